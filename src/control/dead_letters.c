@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "control/dead_letters.h"
 
+#include "store/batch.h"
 #include "store/fetch.h"
 
 #include <stdio.h>
@@ -17,7 +18,7 @@ struct dead_letters {
     bool counting;       /* then the reading thread has the following */
     struct store_fetch fetch;
     char dn[CONF_DN_MAX + 1];
-    size_t counted;
+    struct store_count counted;
 };
 
 static int64_t now_of(const struct dead_letters *d)
@@ -25,20 +26,12 @@ static int64_t now_of(const struct dead_letters *d)
     return mta_io(d->mta)->ops->now(mta_io(d->mta));
 }
 
-static bool count_one(void *ctx, const struct store_delivery *delivery)
-{
-    struct dead_letters *d = ctx;
-
-    (void)delivery;
-    return ++d->counted < DEAD_LETTERS_MAX;
-}
-
 static int count_all(struct store *reader, void *ctx)
 {
     struct dead_letters *d = ctx;
 
-    d->counted = 0;
-    return store_scan_deliveries(reader, slice_str(d->dn), count_one, d);
+    d->counted = (struct store_count){slice_str(d->dn), DEAD_LETTERS_MAX};
+    return store_count_deliveries(reader, &d->counted, 1);
 }
 
 static void counted(void *ctx, int result)
@@ -52,7 +45,8 @@ static void counted(void *ctx, int result)
     }
     if (result)
         return;
-    d->count = d->counted;
+    d->count =
+        d->counted.entries < DEAD_LETTERS_MAX ? (size_t)d->counted.entries : DEAD_LETTERS_MAX;
     if (d->outdated)
         dead_letters_recount(d);
 }

@@ -3,7 +3,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
-#include "store/lookup.h"
+#include "store/txn.h"
 
 #include <search.h>
 #include <stdlib.h>

@@ -5,9 +5,9 @@
 
 #include "base/error.h"
 #include "mta/internal.h"
+#include "store/batch.h"
 #include "store/fetch.h"
 #include "store/inspect.h"
-#include "store/lookup.h"
 
 #include <stdlib.h>
 
@@ -64,7 +64,8 @@ static void take_digests(struct mta_answers *a, const bool **stored)
 
 static int read_digests(struct batch *b)
 {
-    struct buf keys;
+    struct buf keys; /* an array of struct slice */
+    size_t count;
     bool *stored;
     const bool *next;
     int error;
@@ -74,15 +75,15 @@ static int read_digests(struct batch *b)
     {
         for (size_t n = 0; n < mta_digests_asked(asker_at(it)); n++) {
             const struct mta_digest_asked *d = mta_digest_asked(asker_at(it), n);
+            const struct slice key = slice_make(d->key, MTA_DIGEST);
 
             if (d->is_wanted)
-                buf_append(&keys, d->key, MTA_DIGEST);
+                buf_append(&keys, &key, sizeof(key));
         }
     }
-    next = stored = keys.error ? NULL : calloc(keys.len / MTA_DIGEST + 1, sizeof(*stored));
-    error = stored ? store_find_digests(b->reader,
-                                        (struct store_digests){buf_view(&keys), MTA_DIGEST}, stored)
-                   : X4_ENOMEM;
+    count = keys.len / sizeof(struct slice);
+    next = stored = keys.error ? NULL : calloc(count + 1, sizeof(*stored));
+    error = stored ? store_find_digests(b->reader, (const void *)keys.p, count, stored) : X4_ENOMEM;
     for (struct list *it = b->askers.next; !error && it != &b->askers; it = it->next)
         take_digests(asker_at(it), &next);
     free(stored);
@@ -124,11 +125,11 @@ static int read_counts(struct store *reader, struct question *q, size_t count)
     return error;
 }
 
-static void take_note(void *questions, size_t n, struct slice json)
+static void take_note(void *questions, size_t n, const struct store_note *note)
 {
     const struct question *q = (struct question *)questions + n;
 
-    q->fact->u.note.json = arena_dup(&q->asker->arena, json);
+    q->fact->u.note.json = arena_dup(&q->asker->arena, note->json);
     if (!slice_present(q->fact->u.note.json))
         q->asker->error = X4_ENOMEM;
 }
@@ -142,7 +143,8 @@ static int read_notes(struct store *reader, struct question *q, size_t count)
         return X4_ENOMEM;
     for (size_t n = 0; n < count; n++)
         ranges[n] = q[n].fact->u.note.range;
-    error = store_find_notes(reader, ranges, count, take_note, q);
+    error = store_scan_note_ranges(reader, &(struct store_notes_wanted){ranges, count, 1},
+                                   take_note, q);
     free(ranges);
     return error;
 }

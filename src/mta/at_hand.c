@@ -36,34 +36,43 @@ struct mta_row_fetch {
     struct mta *mta; /* NULL: it has been freed */
     size_t count, found;
     bool out_of_memory;
-    struct store_item_wish wishes[MTA_REQUEST_MAX];
+    int64_t ids[MTA_REQUEST_MAX];
+    enum store_part parts[MTA_REQUEST_MAX];
     struct place places[MTA_REQUEST_MAX];
 };
 
 /* ---- on the reading thread ------------------------------------------------------------------- */
 
-static void take_found(void *ctx, const struct store_item_rows *found)
+/* Whoever needs a content that is left out here reads it again, and learns what is wrong. */
+static bool take_found(void *ctx, const struct store_row *found)
 {
     struct mta_row_fetch *f = ctx;
     struct place *p = &f->places[f->found++];
+    const bool lacks_object =
+        !found->item.id || found->error == X4_EMISSING || f->parts[found->index] == STORE_PART_NONE;
+    struct store_object object = found->object;
 
-    p->item_error = found->item_error;
-    p->object_error = found->object_error;
-    if (!found->item_error) {
+    p->item_error = found->item.id ? X4_OK : found->error;
+    p->object_error = lacks_object ? X4_ENOTFOUND : found->error;
+    if (!p->item_error) {
         p->row = record_clone(&record_item, &found->item);
         f->out_of_memory |= !p->row;
     }
-    if (!found->object_error || found->object_error == X4_EDAMAGED) {
-        p->envelope = mta_envelope_new(&found->object);
+    if (!p->object_error || p->object_error == X4_EDAMAGED) {
+        object.content = found->error || found->head_is_damaged ? SLICE_NONE : found->head;
+        p->envelope = mta_envelope_new(&object);
         f->out_of_memory |= !p->envelope;
     }
+    return true;
 }
 
 static int read_rows(struct store *reader, void *ctx)
 {
     struct mta_row_fetch *f = ctx;
-    const struct store_item_query query = {f->wishes, f->count, OCTETS_AT_ONCE, take_found, f};
-    const int error = f->count ? store_read_items(reader, &query) : X4_OK;
+    const struct store_rows_wanted wanted = {
+        STORE_OF_ITEMS,     f->ids, f->count, .parts = f->parts, .octets = OCTETS_AT_ONCE,
+        .past_errors = true};
+    const int error = f->count ? store_get_rows(reader, &wanted, take_found, f) : X4_OK;
 
     return f->out_of_memory ? X4_ENOMEM : error;
 }
@@ -78,7 +87,7 @@ static struct mta_rows *want(struct mta *mta, int64_t id, bool with_content)
     if (!rows && (rows = mta_rows_new(mta, id, item)) != NULL)
         list_push_back(&mta->at_hand.wanted, &rows->wanted);
     if (rows && with_content)
-        rows->part = STORE_PART_CONTENT;
+        rows->part = STORE_PART_SHORT_HEAD;
     return rows;
 }
 
@@ -195,8 +204,16 @@ static void add_place(struct mta_row_fetch *f, struct mta_rows *rows)
         if (other->rows->object_id == rows->object_id)
             p->shares_with = other;
     }
-    f->wishes[f->count++] = (struct store_item_wish){
-        rows->id, p->envelope || p->shares_with ? STORE_PART_ITEM : rows->part};
+    f->ids[f->count] = rows->id;
+    f->parts[f->count++] = p->envelope || p->shares_with ? STORE_PART_NONE : rows->part;
+}
+
+/* That is told when the read ends, not when the item is loaded. */
+static void tell_failure(const struct mta_rows *rows)
+{
+    LOG_EVENT(rows->mta->log, mta_wall(rows->mta), EVENT_INTERNAL_ERROR,
+              EV_STR("where", "reading a queued item"), EV_INT("item", rows->id),
+              EV_STR("detail", x4_strerror(X4_EIO)));
 }
 
 static void install(struct place *p, bool has_own_object)
@@ -213,13 +230,15 @@ static void install(struct place *p, bool has_own_object)
     mta_rows_fill(p->rows, p->row, p->envelope ? p->envelope : owner->envelope);
     p->row = NULL;
     if (mta_rows_error(p->rows) == X4_EIO)
-        mta_rows_tell_failure(p->rows);
+        tell_failure(p->rows);
 }
 
+/* A node that wakes from a pause misses what the next home has sent, which counts as no answer. */
 static int doubt_missing(const struct mta_row_fetch *f)
 {
     for (size_t i = 0; i < f->found; i++) {
-        if (mta_rows_are_doubtful(f->places[i].rows, f->places[i].item_error))
+        if (f->places[i].item_error == X4_ENOTFOUND && f->places[i].rows->item &&
+            !mta_has_lease(f->mta))
             return X4_EAGAIN;
     }
     return X4_OK;
@@ -235,6 +254,32 @@ static void fetch_free(struct mta_row_fetch *f)
     free(f);
 }
 
+static int install_all(struct mta_row_fetch *f, int result)
+{
+    if (!result)
+        result = doubt_missing(f);
+    for (size_t i = 0; !result && i < f->found; i++)
+        install(&f->places[i], f->parts[i] != STORE_PART_NONE);
+    if (result == X4_EIO && f->count)
+        tell_failure(f->places[0].rows);
+    return result;
+}
+
+int mta_rows_read_directly(struct mta_rows *rows)
+{
+    struct mta_row_fetch *f = calloc(1, sizeof(*f));
+    int error;
+
+    if (!f)
+        return X4_ENOMEM;
+    f->mta = rows->mta;
+    rows->part = STORE_PART_SHORT_HEAD;
+    add_place(f, rows);
+    error = install_all(f, read_rows(f->mta->store, f));
+    fetch_free(f);
+    return error;
+}
+
 static int start_fetch(struct mta *mta);
 
 static void fetched(void *ctx, int result)
@@ -242,12 +287,8 @@ static void fetched(void *ctx, int result)
     struct mta_row_fetch *f = ctx;
     struct mta *mta = f->mta;
 
-    if (mta && !result)
-        result = doubt_missing(f);
-    for (size_t i = 0; mta && !result && i < f->found; i++)
-        install(&f->places[i], f->wishes[i].part != STORE_PART_ITEM);
-    if (mta && result == X4_EIO && f->count)
-        mta_rows_tell_failure(f->places[0].rows);
+    if (mta)
+        result = install_all(f, result);
     fetch_free(f);
     if (!mta)
         return;
@@ -319,7 +360,7 @@ void mta_requests_free(struct mta *mta)
         return;
     for (size_t i = 0; i < f->count; i++) {
         mta_rows_release(&f->places[i].rows);
-        if (f->wishes[i].part == STORE_PART_ITEM) /* else it is the reading thread's */
+        if (f->parts[i] == STORE_PART_NONE) /* else it is the reading thread's */
             mta_envelope_release(&f->places[i].envelope);
     }
     f->mta = NULL;

@@ -7,7 +7,7 @@
 #include "base/error.h"
 #include "base/json.h"
 #include "mta/work.h"
-#include "store/lookup.h"
+#include "store/batch.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -393,20 +393,22 @@ static void search_add_dn(struct search *s, const char *dn, int64_t time_ms, siz
         search_add(s, &name, time_ms, owner);
 }
 
-static void search_found(void *search, size_t n, struct slice json)
+static void search_found(void *search, size_t n, const struct store_note *note)
 {
     struct search *s = search;
 
-    s->notes[n] = arena_dup(s->arena, json);
+    s->notes[n] = arena_dup(s->arena, note->json);
     if (!slice_present(s->notes[n]))
         s->error = X4_ENOMEM;
 }
 
 static int search_run(struct search *s, struct store *reader)
 {
-    const int error = s->error || !s->count
-                          ? X4_OK
-                          : store_find_notes(reader, s->ranges, s->count, search_found, s);
+    const int error =
+        s->error || !s->count
+            ? X4_OK
+            : store_scan_note_ranges(reader, &(struct store_notes_wanted){s->ranges, s->count, 1},
+                                     search_found, s);
 
     return error ? error : s->error;
 }

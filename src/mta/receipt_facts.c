@@ -4,7 +4,7 @@
 #include "base/error.h"
 #include "mta/former_holder.h"
 #include "mta/internal.h"
-#include "store/lookup.h"
+#include "store/batch.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -24,11 +24,11 @@ struct note_search {
     int error;
 };
 
-static void keep_note(void *ctx, size_t n, struct slice json)
+static void keep_note(void *ctx, size_t n, const struct store_note *note)
 {
     struct note_search *s = ctx;
 
-    s->facts[n].note = arena_dup(s->arena, json);
+    s->facts[n].note = arena_dup(s->arena, note->json);
     if (!slice_present(s->facts[n].note))
         s->error = X4_ENOMEM;
 }
@@ -48,7 +48,8 @@ int mta_receipt_read_notes(struct store *reader, struct mta_receipt_facts *facts
 
         ranges[n] = (struct store_note_range){MTA_RECEIPT_TOPIC, key, key, false};
     }
-    error = store_find_notes(reader, ranges, count, keep_note, &s);
+    error = store_scan_note_ranges(reader, &(struct store_notes_wanted){ranges, count, 1},
+                                   keep_note, &s);
     return error ? error : s.error;
 }
 

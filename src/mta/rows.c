@@ -167,45 +167,14 @@ void mta_at_hand_free(struct mta *mta)
 
 /* ---- using them ------------------------------------------------------------------------------ */
 
-bool mta_rows_are_doubtful(const struct mta_rows *rows, int error)
-{
-    return error == X4_ENOTFOUND && rows->item && !mta_has_lease(rows->mta);
-}
-
-void mta_rows_tell_failure(const struct mta_rows *rows)
-{
-    LOG_EVENT(rows->mta->log, mta_wall(rows->mta), EVENT_INTERNAL_ERROR,
-              EV_STR("where", "reading a queued item"), EV_INT("item", rows->id),
-              EV_STR("detail", x4_strerror(X4_EIO)));
-}
-
-static void fill_directly(void *ctx, const struct store_item_rows *found)
-{
-    struct mta_rows *rows = ctx;
-    const bool has_object = !found->object_error || found->object_error == X4_EDAMAGED;
-    struct store_item *row = found->item_error ? NULL : record_clone(&record_item, &found->item);
-    struct mta_envelope *envelope = has_object ? mta_envelope_new(&found->object) : NULL;
-
-    rows->error = found->item_error || row ? found->item_error : X4_ENOMEM;
-    rows->object_error = !has_object || envelope ? found->object_error : X4_ENOMEM;
-    mta_rows_fill(rows, row, envelope);
-    mta_envelope_release(&envelope);
-}
-
 static int read_directly(struct mta *mta, int64_t id, struct mta_item *item, struct mta_rows **out)
 {
-    const struct store_item_wish wish = {id, STORE_PART_CONTENT};
-    struct store_item_query query = {&wish, 1, .each = fill_directly};
     int error;
 
-    query.ctx = *out = mta_rows_new(mta, id, item);
+    *out = mta_rows_new(mta, id, item);
     if (!*out)
         return X4_ENOMEM;
-    error = store_read_items(mta->store, &query);
-    if ((error ? error : mta_rows_error(*out)) == X4_EIO)
-        mta_rows_tell_failure(*out);
-    if (!error && mta_rows_are_doubtful(*out, (*out)->error))
-        error = X4_EAGAIN;
+    error = mta_rows_read_directly(*out);
     if (error)
         mta_rows_release(out);
     return mta_read_result(mta, error);

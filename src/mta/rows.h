@@ -7,7 +7,8 @@
 #pragma once
 
 #include "base/list.h"
-#include "store/items.h"
+#include "store/batch.h"
+#include "store/txn.h"
 
 struct mta;
 struct mta_envelope;
@@ -20,7 +21,7 @@ struct mta_rows {
     unsigned users;
     int64_t id, object_id; /* the second is 0 for an item of another node */
     struct mta_item *item; /* whose rows they are; NULL: none in memory, or no longer */
-    enum store_item_part part;
+    enum store_part part;
     bool has_come; /* else it is a placeholder, and the following are empty */
     int error;     /* of reading the item's row */
     struct store_item *row;
@@ -70,11 +71,6 @@ struct mta_rows *mta_rows_use(struct mta_rows *rows);
 void mta_rows_release(struct mta_rows **rows);
 /* X4_OK, or what keeps the item from being loaded: X4_ENOTFOUND, X4_EDAMAGED, X4_EIO. */
 int mta_rows_error(const struct mta_rows *rows);
-/* Does this error of reading the item's row count as no answer? A node that wakes from a pause
- * misses what the next home has sent. */
-bool mta_rows_are_doubtful(const struct mta_rows *rows, int error);
-/* Raises the event for X4_EIO. That is done when the read ends, not when the item is loaded. */
-void mta_rows_tell_failure(const struct mta_rows *rows);
 /* The next commit writes this row. X4_ENOMEM. */
 int mta_rows_change(struct mta_rows *rows, const struct store_item *row);
 
@@ -86,6 +82,8 @@ void mta_item_forget_rows(struct mta_item *item);
 
 /* ---- at_hand.c ------------------------------------------------------------------------------- */
 
+/* Fills a placeholder without a fetch, for a caller that has no event loop. */
+int mta_rows_read_directly(struct mta_rows *rows);
 /* Of the request whose done() is running; NULL: it has none with this id. */
 struct mta_rows *mta_rows_of_request(const struct mta *mta, int64_t id);
 /* Lets the first so many items of that request linger. */

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Each function asks the engine, or else is made of single reads. */
+/* Reads of many rows at once: by the engine if it can, and else as a series of single reads. */
 #include "store/batch.h"
 
-#include "base/limits.h"
 #include "store/front.h"
 
 #include <stdlib.h>
@@ -20,58 +19,83 @@ struct row_reading {
     store_row_fn *each;
     void *ctx;
     struct arena arena;
-    uint8_t *chunk; /* NULL: no heads are wanted */
+    uint8_t *chunk; /* for a head; NULL until one is needed */
     int error;
 };
+
+static bool ends_read(const struct row_reading *r, int error)
+{
+    if (!error || error == X4_ENOTFOUND || error == X4_EMISSING || error == X4_EDAMAGED)
+        return false;
+    return !r->wanted->past_errors || error == X4_EAGAIN || error == X4_ENOMEM;
+}
 
 static int read_head(struct row_reading *r, struct store_row *row)
 {
     int rc;
 
-    if (!r->chunk || row->object.kind == STORE_PROBE)
-        return X4_OK;
+    if (!r->chunk && !(r->chunk = malloc(LIMIT_CHUNK)))
+        return X4_ENOMEM;
     row->head = slice_make(r->chunk, 0);
     rc = store_read_content(r->store, row->object.id, 0, r->chunk, LIMIT_CHUNK, &row->head.len);
-    row->head_is_damaged = rc == X4_EDAMAGED;
+    row->head_is_damaged = rc && rc != X4_ENOTFOUND;
     if (rc == X4_ENOTFOUND) /* it has been deleted since its row was read */
-        row->error = rc;
-    return rc == X4_EDAMAGED || rc == X4_ENOTFOUND ? X4_OK : rc;
+        *row = (struct store_row){.index = row->index, .error = rc};
+    return rc;
+}
+
+/* Reads the item or the delivery, and says which object goes with it. */
+static int read_referrer(struct row_reading *r, struct store_row *row, int64_t *object_id)
+{
+    const int64_t id = r->wanted->ids[row->index];
+    int rc = X4_OK;
+
+    *object_id = id;
+    if (r->wanted->table == STORE_OF_ITEMS) {
+        rc = store_get_item(r->store, id, &r->arena, &row->item);
+        *object_id = row->item.object_id;
+    } else if (r->wanted->table == STORE_OF_DELIVERIES) {
+        rc = store_get_delivery(r->store, id, &r->arena, &row->delivery);
+        *object_id = row->delivery.object_id;
+    }
+    if (rc)
+        *row = (struct store_row){.index = row->index, .error = rc};
+    return rc;
 }
 
 static int read_row(struct row_reading *r, struct store_row *row)
 {
-    const int64_t id = r->wanted->ids[row->index];
-    int64_t object_id = id;
-    int rc = X4_OK;
+    const enum store_part part = store_part_of(r->wanted, row->index);
+    int64_t object_id;
 
-    if (r->wanted->table == STORE_OF_ITEMS) {
-        rc = store_get_item(r->store, id, &r->arena, &row->item);
-        object_id = row->item.object_id;
-    } else if (r->wanted->table == STORE_OF_DELIVERIES) {
-        rc = store_get_delivery(r->store, id, &r->arena, &row->delivery);
-        object_id = row->delivery.object_id;
-    }
-    row->error = rc;
-    if (rc)
-        return rc == X4_ENOTFOUND ? X4_OK : rc;
-    rc = store_get_object(r->store, object_id, &r->arena, &row->object);
-    row->error = rc == X4_ENOTFOUND && r->wanted->table != STORE_OF_OBJECTS ? X4_EMISSING : rc;
-    if (rc == X4_ENOTFOUND)
-        return X4_OK;
-    return rc && rc != X4_EDAMAGED ? rc : read_head(r, row);
+    if (read_referrer(r, row, &object_id) || part == STORE_PART_NONE)
+        return row->error;
+    row->error = store_get_object(r->store, object_id, &r->arena, &row->object);
+    /* Both may have been deleted in between. */
+    if (row->error == X4_ENOTFOUND && r->wanted->table != STORE_OF_OBJECTS &&
+        read_referrer(r, row, &object_id) == X4_OK)
+        row->error = X4_EMISSING;
+    if ((row->error && row->error != X4_EDAMAGED) || !store_part_has_head(part, &row->object))
+        return row->error;
+    return read_head(r, row);
 }
 
 static void read_rows(void *ctx)
 {
     struct row_reading *r = ctx;
-    bool go_on = true;
+    const size_t most = r->wanted->octets ? r->wanted->octets : SIZE_MAX;
 
-    for (size_t i = 0; go_on && i < r->wanted->count; i++) {
+    for (size_t i = 0, octets = 0; i < r->wanted->count && octets < most; i++) {
         struct store_row row = {.index = i};
+        int rc;
 
         arena_reset(&r->arena);
-        r->error = read_row(r, &row);
-        go_on = !r->error && r->each(r->ctx, &row);
+        rc = read_row(r, &row);
+        if (ends_read(r, rc))
+            r->error = rc;
+        if (r->error || !r->each(r->ctx, &row))
+            return;
+        octets += row.item.recipients.len + row.object.envelope.len + row.head.len;
     }
 }
 
@@ -84,13 +108,24 @@ int store_get_rows(struct store *store, const struct store_rows_wanted *wanted, 
         return X4_OK;
     if (batch_ops(store))
         return batch_ops(store)->get_rows(engine_to_read(store), wanted, each, ctx);
-    if (wanted->heads && !(r.chunk = malloc(LIMIT_CHUNK)))
-        return X4_ENOMEM;
     arena_init(&r.arena, TXN_OCTETS_MAX);
     store_read_together(store, read_rows, &r);
     arena_free(&r.arena);
     free(r.chunk);
     return r.error;
+}
+
+/* ---- digests --------------------------------------------------------------------------------- */
+
+int store_find_digests(struct store *store, const struct slice *digests, size_t count, bool *stored)
+{
+    int rc = X4_OK;
+
+    if (batch_ops(store) && count)
+        return batch_ops(store)->find_digests(engine_to_read(store), digests, count, stored);
+    for (size_t n = 0; n < count && !rc; n++)
+        rc = store->engine->ops->has_digest(engine_to_read(store), digests[n], &stored[n]);
+    return rc;
 }
 
 /* ---- tracking -------------------------------------------------------------------------------- */
@@ -155,6 +190,15 @@ int store_find_track_since(struct store *store, int64_t time_ms, int64_t *number
 
 /* ---- mailboxes ------------------------------------------------------------------------------- */
 
+static int tally_step(struct store *store, struct slice mailbox, struct store_tally *tally)
+{
+    const int64_t before = tally->entries;
+    const int rc = store->engine->ops->tally_deliveries(engine_to_read(store), mailbox, tally);
+
+    tally->complete = rc || tally->entries - before < STORE_TALLY_STEP;
+    return rc;
+}
+
 int store_tally_mailboxes(struct store *store, const struct store_tallies_wanted *wanted)
 {
     int64_t counted = 0;
@@ -166,9 +210,25 @@ int store_tally_mailboxes(struct store *store, const struct store_tallies_wanted
         struct store_tally *tally = &wanted->tallies[i];
         const int64_t before = tally->entries;
 
-        rc = store_tally_step(store, wanted->mailboxes[i], tally);
+        rc = tally_step(store, wanted->mailboxes[i], tally);
         counted += tally->entries - before;
         i += tally->complete;
+    }
+    return rc;
+}
+
+int store_count_deliveries(struct store *store, struct store_count *counts, size_t count)
+{
+    int rc = X4_OK;
+
+    if (batch_ops(store) && count)
+        return batch_ops(store)->count_deliveries(engine_to_read(store), counts, count);
+    for (size_t n = 0; n < count && !rc; n++) {
+        struct store_tally tally = {.entries = 0};
+
+        while (!tally.complete && tally.entries < counts[n].enough)
+            rc = tally_step(store, counts[n].mailbox, &tally);
+        counts[n].entries = tally.entries;
     }
     return rc;
 }

@@ -1,35 +1,65 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads of many rows at once, for lists. A database answers each in one round trip, or in a few if
- * the rows are long. Callbacks come in the order of the request, and as in store.h may end the
- * read. */
+/* Reads of many rows at once. A database answers each in one round trip, or in a few if the rows
+ * are long. Callbacks come in the order of the request, and as in store.h may end the read. */
 #pragma once
 
+#include "base/limits.h"
 #include "store/store.h"
 
 /* ---- items or deliveries, with their objects ------------------------------------------------- */
+
+/* What is read besides the row of the item or delivery. A head is the first chunk of a content. */
+enum store_part {
+    STORE_PART_OBJECT,     /* with its envelope */
+    STORE_PART_HEAD,       /* the object and its head */
+    STORE_PART_SHORT_HEAD, /* the object, and its head if that is the whole content */
+    STORE_PART_NONE,
+};
 
 struct store_rows_wanted {
     enum { STORE_OF_ITEMS, STORE_OF_DELIVERIES, STORE_OF_OBJECTS } table;
     const int64_t *ids;
     size_t count;
-    bool heads; /* also the first chunk of each content */
+    enum store_part part;
+    const enum store_part *parts; /* unless NULL, one for each id instead */
+    /* Unless 0, the read ends with the row that makes recipients, envelopes and heads so long. */
+    size_t octets;
+    bool past_errors; /* what cannot be read of one row, as with X4_EIO, does not end the read */
 };
+
+static inline enum store_part store_part_of(const struct store_rows_wanted *wanted, size_t index)
+{
+    return wanted->parts ? wanted->parts[index] : wanted->part;
+}
+
+static inline bool store_part_has_head(enum store_part part, const struct store_object *object)
+{
+    return object->kind != STORE_PROBE &&
+           (part == STORE_PART_HEAD ||
+            (part == STORE_PART_SHORT_HEAD && object->content_len <= LIMIT_CHUNK));
+}
 
 struct store_row {
     size_t index; /* in ids */
     /* X4_ENOTFOUND: there is no such row. X4_EMISSING: it has lost its object.
-     * X4_EDAMAGED: as in store_get_object(). */
+     * X4_EDAMAGED: as in store_get_object(). Others only with past_errors. */
     int error;
-    struct store_item item;
+    struct store_item item; /* this, or the next, has the id 0 if it was not read */
     struct store_delivery delivery;
     struct store_object object;
     struct slice head;
-    bool head_is_damaged;
+    bool head_is_damaged; /* or, with past_errors, unreadable */
 };
 typedef bool store_row_fn(void *ctx, const struct store_row *row);
-/* Calls each() for every id. */
+/* Calls each() for every id, or with a limit of octets at least for the first. */
 int store_get_rows(struct store *store, const struct store_rows_wanted *wanted, store_row_fn *each,
                    void *ctx);
+
+/* ---- digests --------------------------------------------------------------------------------- */
+
+/* Sets stored[n] for each digest. */
+int store_find_digests(struct store *store, const struct slice *digests, size_t count,
+                       bool *stored);
 
 /* ---- tracking -------------------------------------------------------------------------------- */
 
@@ -48,6 +78,14 @@ int store_find_track_since(struct store *store, int64_t time_ms, int64_t *number
 
 /* ---- mailboxes ------------------------------------------------------------------------------- */
 
+/* Numbers of deliveries, without reading each. */
+struct store_tally {
+    int64_t entries, unread;
+    int64_t last; /* id of the newest, 0: none */
+    bool complete;
+};
+enum { STORE_TALLY_STEP = 4096 }; /* so many are counted in about a millisecond */
+
 struct store_tallies_wanted {
     const struct slice *mailboxes;
     struct store_tally *tallies; /* all but the first are zeros */
@@ -56,6 +94,14 @@ struct store_tallies_wanted {
 };
 /* Counts on from the first mailbox. Call it again from the first tally that is not complete. */
 int store_tally_mailboxes(struct store *store, const struct store_tallies_wanted *wanted);
+
+/* For limits, such as quotas. It needs only an index, and one call for mailboxes of any size. */
+struct store_count {
+    struct slice mailbox;
+    int64_t enough;  /* counting may stop here */
+    int64_t entries; /* the result */
+};
+int store_count_deliveries(struct store *store, struct store_count *counts, size_t count);
 
 /* ---- notes ----------------------------------------------------------------------------------- */
 
@@ -70,14 +116,17 @@ int store_scan_note_ranges(struct store *store, const struct store_notes_wanted 
 
 /* ---- for engines ----------------------------------------------------------------------------- */
 
-/* An engine for which a single read costs no round trip needs none of this. */
+/* An engine for which a single read costs no round trip needs none of this. No count is 0. */
 struct engine_batch_ops {
     int (*get_rows)(struct engine *engine, const struct store_rows_wanted *wanted,
                     store_row_fn *each, void *ctx);
+    int (*find_digests)(struct engine *engine, const struct slice *digests, size_t count,
+                        bool *stored);
     int (*scan_tracks)(struct engine *engine, const struct store_tracks_wanted *wanted,
                        store_tracks_fn *each, void *ctx);
     int (*find_track_since)(struct engine *engine, int64_t time_ms, int64_t *number);
     int (*tally_mailboxes)(struct engine *engine, const struct store_tallies_wanted *wanted);
+    int (*count_deliveries)(struct engine *engine, struct store_count *counts, size_t count);
     int (*scan_note_ranges)(struct engine *engine, const struct store_notes_wanted *wanted,
                             store_notes_fn *each, void *ctx);
 };

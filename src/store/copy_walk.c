@@ -147,7 +147,7 @@ static bool note_object(void *ctx, const struct store_kept *kept)
 
 static int walk_objects(struct walker *w)
 {
-    struct store_rows_wanted wanted = {STORE_OF_OBJECTS, w->ids, .heads = true};
+    struct store_rows_wanted wanted = {STORE_OF_OBJECTS, w->ids, .part = STORE_PART_HEAD};
     int rc;
 
     do {
@@ -234,20 +234,7 @@ static bool take_delivery(void *ctx, const struct store_delivery *d)
 
 static int walk_deliveries(struct walker *w)
 {
-    struct buf names[2];
-    int rc = X4_OK;
-
-    buf_init(&names[0], LIMIT_ORADDR_TEXT);
-    buf_init(&names[1], LIMIT_ORADDR_TEXT);
-    for (int next = 0; !rc && !w->error; next = !next) {
-        buf_reset(&names[next]);
-        rc = store_next_mailbox(w->walk->from, buf_view(&names[!next]), &names[next]);
-        if (!rc)
-            rc = store_scan_deliveries(w->walk->from, buf_view(&names[next]), take_delivery, w);
-    }
-    buf_free(&names[0]);
-    buf_free(&names[1]);
-    return rc == X4_ENOTFOUND ? X4_OK : rc;
+    return store_scan_all_deliveries(w->walk->from, take_delivery, w);
 }
 
 static bool take_digest(void *ctx, struct slice digest, int64_t until_ms)

@@ -7,11 +7,11 @@
 
 #include "base/error.h"
 #include "base/list.h"
+#include "store/batch.h"
 #include "store/database.h"
 #include "store/inspect.h"
-#include "store/items.h"
-#include "store/lookup.h"
 #include "store/shared.h"
+#include "store/txn.h"
 
 enum {
     ENGINE_TEXT = 256,                  /* room for an error's text */
@@ -302,17 +302,12 @@ struct engine_ops {
                         size_t *got);
     int (*scan_partials)(struct engine *engine, store_partial_fn *each, void *ctx);
     int (*get_item)(struct engine *engine, int64_t id, struct arena *arena, struct store_item *out);
-    /* As in items.h. NULL: lookups are cheap, and it is done with them. */
-    int (*read_items)(struct engine *engine, const struct store_item_query *query);
     void (*read_together)(struct engine *engine, void (*read)(void *ctx), void *ctx); /* or NULL */
     int (*scan_items)(struct engine *engine,
                       bool (*each)(void *ctx, const struct store_queued *queued), void *ctx);
-    int (*has_digest)(struct engine *engine, struct slice digest, bool *out);
     int (*scan_deliveries)(struct engine *engine, const struct delivery_range *range,
                            bool (*each)(void *ctx, const struct store_delivery *delivery),
                            void *ctx);
-    /* Adds up to STORE_TALLY_STEP of those after out->last. */
-    int (*tally_deliveries)(struct engine *engine, struct slice mailbox, struct store_tally *out);
     int (*get_delivery)(struct engine *engine, int64_t id, struct arena *arena,
                         struct store_delivery *out);
     int (*scan_track)(struct engine *engine, struct slice local_id, int64_t after,
@@ -326,17 +321,18 @@ struct engine_ops {
     /* range->last is present. */
     int (*scan_notes)(struct engine *engine, const struct store_note_range *range,
                       bool (*each)(void *ctx, const struct store_note *note), void *ctx);
-    const struct engine_batch_ops *batch; /* see batch.h; may be NULL */
+    const struct engine_batch_ops *batch; /* see batch.h; NULL: the following two serve instead */
+    int (*has_digest)(struct engine *engine, struct slice digest, bool *out);
+    /* Adds up to STORE_TALLY_STEP of those after out->last. */
+    int (*tally_deliveries)(struct engine *engine, struct slice mailbox, struct store_tally *out);
     int (*check)(struct engine *engine, char *text, size_t size);
     int64_t (*free_space)(struct engine *engine); /* octets, INT64_MAX: not limited */
-    /* As in lookup.h; each may be NULL. */
-    int (*find_digests)(struct engine *engine, struct store_digests digests, bool *stored);
-    int (*count_deliveries)(struct engine *engine, struct store_count *counts, size_t count);
-    const struct engine_copy_ops *copy; /* see copy.h */
+    const struct engine_copy_ops *copy;           /* see copy.h */
     /* As in inspect.h; each may be NULL. */
-    int (*next_mailbox)(struct engine *engine, struct slice after, struct buf *out);
     int (*scan_mailboxes)(struct engine *engine, struct slice after, unsigned limit,
                           store_name_fn *each, void *ctx);
+    /* Instead of that: appends the first such name. X4_ENOTFOUND. */
+    int (*next_mailbox)(struct engine *engine, struct slice after, struct buf *out);
     int (*scan_objects)(struct engine *engine, int64_t after, store_kept_fn *each, void *ctx);
     int64_t (*used_space)(struct engine *engine);
 };

@@ -6,6 +6,8 @@
 
 #include <stdlib.h>
 
+enum { NAMES_AT_ONCE = 256 };
+
 int store_scan_objects(struct store *store, int64_t after, store_kept_fn *each, void *ctx)
 {
     const struct engine_ops *ops = store->engine->ops;
@@ -14,7 +16,7 @@ int store_scan_objects(struct store *store, int64_t after, store_kept_fn *each, 
                              : X4_EUNSUPP;
 }
 
-int store_next_mailbox(struct store *store, struct slice after, struct buf *out)
+static int next_mailbox(struct store *store, struct slice after, struct buf *out)
 {
     const struct engine_ops *ops = store->engine->ops;
     const int rc =
@@ -37,7 +39,7 @@ int store_scan_mailboxes(struct store *store, struct slice after, unsigned limit
         struct buf *name = &names[i % 2];
 
         buf_reset(name);
-        rc = store_next_mailbox(store, after, name);
+        rc = next_mailbox(store, after, name);
         after = buf_view(name);
         if (!rc)
             each(ctx, after);
@@ -45,6 +47,56 @@ int store_scan_mailboxes(struct store *store, struct slice after, unsigned limit
     buf_free(&names[0]);
     buf_free(&names[1]);
     return rc == X4_ENOTFOUND ? X4_OK : rc;
+}
+
+struct delivery_walk {
+    struct store *store;
+    bool (*each)(void *ctx, const struct store_delivery *delivery);
+    void *ctx;
+    struct buf last; /* mailbox */
+    unsigned names;  /* of this page */
+    bool ended;
+    int error;
+};
+
+static bool pass_delivery(void *ctx, const struct store_delivery *delivery)
+{
+    struct delivery_walk *w = ctx;
+
+    w->ended = !w->each(w->ctx, delivery);
+    return !w->ended;
+}
+
+static void walk_mailbox(void *ctx, struct slice name)
+{
+    struct delivery_walk *w = ctx;
+
+    if (w->ended || w->error)
+        return;
+    if (++w->names == NAMES_AT_ONCE)
+        buf_slice(&w->last, name);
+    w->error =
+        w->last.error ? w->last.error : store_scan_deliveries(w->store, name, pass_delivery, w);
+}
+
+int store_scan_all_deliveries(struct store *store,
+                              bool (*each)(void *ctx, const struct store_delivery *delivery),
+                              void *ctx)
+{
+    struct delivery_walk w = {store, each, ctx};
+    int rc;
+
+    buf_init(&w.last, LIMIT_ORADDR_TEXT);
+    do {
+        struct buf after = w.last;
+
+        buf_init(&w.last, LIMIT_ORADDR_TEXT);
+        w.names = 0;
+        rc = store_scan_mailboxes(store, buf_view(&after), NAMES_AT_ONCE, walk_mailbox, &w);
+        buf_free(&after);
+    } while (!rc && !w.error && !w.ended && w.names == NAMES_AT_ONCE);
+    buf_free(&w.last);
+    return rc ? rc : w.error;
 }
 
 int64_t store_used_space(struct store *store)

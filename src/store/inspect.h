@@ -16,13 +16,15 @@ struct store_kept {
 typedef bool store_kept_fn(void *ctx, const struct store_kept *kept);
 /* By id. X4_EUNSUPP: the engine cannot. */
 int store_scan_objects(struct store *store, int64_t after, store_kept_fn *each, void *ctx);
-/* Appends the name of the first mailbox after that one that has deliveries. X4_ENOTFOUND,
- * X4_EUNSUPP. */
-int store_next_mailbox(struct store *store, struct slice after, struct buf *out);
-/* The same for up to limit names, in one round trip to a database. */
+/* Up to limit names of mailboxes that have deliveries, from the first after that one. X4_EUNSUPP.
+ */
 typedef void store_name_fn(void *ctx, struct slice name);
 int store_scan_mailboxes(struct store *store, struct slice after, unsigned limit,
                          store_name_fn *each, void *ctx);
+/* Mailbox by mailbox, as store_scan_deliveries(). X4_EUNSUPP. */
+int store_scan_all_deliveries(struct store *store,
+                              bool (*each)(void *ctx, const struct store_delivery *delivery),
+                              void *ctx);
 /* Octets that are in use in the store's files; 0: unknown. */
 int64_t store_used_space(struct store *store);
 

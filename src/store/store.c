@@ -95,6 +95,16 @@ size_t store_pending(const struct store *store)
     return store->main.pending;
 }
 
+uint64_t store_next_commit(const struct store *store)
+{
+    return store->main.handed + 1;
+}
+
+bool store_has_completed(const struct store *store, uint64_t commit)
+{
+    return store->main.completed >= commit;
+}
+
 static struct lane *lane_of(const struct store_txn *txn)
 {
     return txn->bulk ? &txn->store->bulk : &txn->store->main;
@@ -280,19 +290,6 @@ int store_scan_items(struct store *store,
     return store->engine->ops->scan_items(engine_to_read(store), each, ctx);
 }
 
-int store_find_digest(struct store *store, struct slice digest)
-{
-    bool there = false;
-    const int error = store->engine->ops->has_digest(engine_to_read(store), digest, &there);
-
-    return error || there ? error : X4_ENOTFOUND;
-}
-
-bool store_has_digest(struct store *store, struct slice digest)
-{
-    return store_find_digest(store, digest) == X4_OK;
-}
-
 int store_scan_deliveries(struct store *store, struct slice mailbox,
                           bool (*each)(void *ctx, const struct store_delivery *delivery), void *ctx)
 {
@@ -315,25 +312,6 @@ int store_scan_deliveries_before(struct store *store, struct slice mailbox, int6
     const struct delivery_range range = {mailbox, .before = before};
 
     return store->engine->ops->scan_deliveries(engine_to_read(store), &range, each, ctx);
-}
-
-int store_tally_deliveries(struct store *store, struct slice mailbox, struct store_tally *out)
-{
-    int rc = X4_OK;
-
-    *out = (struct store_tally){.entries = 0};
-    while (!out->complete)
-        rc = store_tally_step(store, mailbox, out);
-    return rc;
-}
-
-int store_tally_step(struct store *store, struct slice mailbox, struct store_tally *tally)
-{
-    const int64_t before = tally->entries;
-    const int rc = store->engine->ops->tally_deliveries(engine_to_read(store), mailbox, tally);
-
-    tally->complete = rc || tally->entries - before < STORE_TALLY_STEP;
-    return rc;
 }
 
 int store_get_delivery(struct store *store, int64_t id, struct arena *arena,

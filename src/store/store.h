@@ -223,7 +223,7 @@ void store_set_read(struct store_txn *txn, int64_t delivery_id, bool read);
 /* Remembers a digest until that time, to detect duplicates. */
 void store_put_digest(struct store_txn *txn, struct slice digest, int64_t until_ms);
 /* The same, but if the digest exists, the whole transaction fails with X4_EEXIST. This also detects
- * duplicates of pending transactions, which store_has_digest() cannot see. */
+ * duplicates of pending transactions, which no read can see. */
 void store_claim_digest(struct store_txn *txn, struct slice digest, int64_t until_ms);
 void store_put_track(struct store_txn *txn, const struct store_track *track);
 void store_put_event(struct store_txn *txn, const struct store_event *event);
@@ -272,9 +272,6 @@ void store_read_together(struct store *store, void (*read)(void *ctx), void *ctx
 /* Urgent first, then normal, then non-urgent; within each by arrival. */
 int store_scan_items(struct store *store,
                      bool (*each)(void *ctx, const struct store_queued *queued), void *ctx);
-int store_find_digest(struct store *store, struct slice digest);
-/* Also false if reading fails; for who claims the digest afterwards, which then tells. */
-bool store_has_digest(struct store *store, struct slice digest);
 /* Oldest id first. */
 int store_scan_deliveries(struct store *store, struct slice mailbox,
                           bool (*each)(void *ctx, const struct store_delivery *delivery),
@@ -287,16 +284,6 @@ int store_scan_deliveries_after(struct store *store, struct slice mailbox, int64
 int store_scan_deliveries_before(struct store *store, struct slice mailbox, int64_t before,
                                  bool (*each)(void *ctx, const struct store_delivery *delivery),
                                  void *ctx);
-/* Numbers of deliveries, without reading each. */
-struct store_tally {
-    int64_t entries, unread;
-    int64_t last; /* id of the newest, 0: none */
-    bool complete;
-};
-int store_tally_deliveries(struct store *store, struct slice mailbox, struct store_tally *out);
-/* The same in steps of about a millisecond: begin with zeros, repeat until it is complete. */
-enum { STORE_TALLY_STEP = 4096 };
-int store_tally_step(struct store *store, struct slice mailbox, struct store_tally *tally);
 int store_get_delivery(struct store *store, int64_t id, struct arena *arena,
                        struct store_delivery *out);
 /* The part after the first ';' of an MTS identifier in text form, "EX1.1]"; the whole text if there

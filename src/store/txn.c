@@ -492,3 +492,16 @@ void store_raise_ids(struct store_txn *txn, int64_t epoch)
 {
     add_record(txn, OP_RAISE_IDS, &(struct record_shape){.size = sizeof(epoch)}, &epoch);
 }
+
+void store_visit_puts(const struct store_txn *txn, const struct store_put_visitor *visitor,
+                      void *ctx)
+{
+    for (const struct op *op = txn->first; op; op = op->next) {
+        if (op->kind == OP_PUT_OBJECT)
+            visitor->object(ctx, &op->u.object);
+        else if (op->kind == OP_PUT_CHUNK)
+            visitor->chunk(ctx, op->u.chunk.object_id, op->u.chunk.seq, op->u.chunk.data);
+        else if (op->kind == OP_PUT_ITEM)
+            visitor->item(ctx, &op->u.item);
+    }
+}

@@ -3,6 +3,7 @@
 
 #include "base/error.h"
 #include "ipm/types.h"
+#include "memory_store/reads.h"
 #include "mta/archive.h"
 #include "mta/mail.h"
 #include "mta/receipt.h"

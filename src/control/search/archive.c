@@ -299,7 +299,7 @@ void control_archive_search(void *ctx, const struct admin_query *query, struct a
     search_read_page(s, query);
     s->pass = &pass;
     s->rest = end_page;
-    s->stored = (struct store_rows_wanted){STORE_OF_DELIVERIES, .heads = true};
+    s->stored = (struct store_rows_wanted){STORE_OF_DELIVERIES, .part = STORE_PART_HEAD};
     s->offer_stored = offer;
     a->histories = json_object();
     LOG_EVENT(mta_log(control_mta(ctx)), s->now_ms, EVENT_ARCHIVE_SEARCHED,

@@ -232,7 +232,8 @@ static struct entries *begin(struct control *c, const char *dn, const char *filt
     if (!e)
         return NULL;
     s->pass = &listing;
-    s->stored = (struct store_rows_wanted){STORE_OF_DELIVERIES, .heads = search_uses_contents(s)};
+    s->stored = (struct store_rows_wanted){
+        STORE_OF_DELIVERIES, .part = search_uses_contents(s) ? STORE_PART_HEAD : STORE_PART_OBJECT};
     s->offer_stored = offer_entry;
     e->mailbox = search_copy(s, dn, &s->arena);
     e->shows_all_results = control_is_dead_letter_mailbox(c, dn);
@@ -350,7 +351,7 @@ void control_entry_heads(void *ctx, const struct admin_query *query, struct admi
     LOG_EVENT(mta_log(control_mta(ctx)), s->now_ms, EVENT_HEADS_READ,
               EV_STR("user", admin_reply_user(reply)), EV_STR("mailbox", dn),
               EV_INT("count", (int64_t)e->id_count), EV_STR("entries", ids));
-    s->stored.heads = true;
+    s->stored.part = STORE_PART_HEAD;
     s->offer_stored = offer_head;
     s->pass = &pass;
     s->opening = "{";

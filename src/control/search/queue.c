@@ -241,8 +241,9 @@ void *queue_search_new(struct control *c, const struct search_source *source,
     if (!q)
         return NULL;
     q->search.pass = &walking;
-    q->search.stored =
-        (struct store_rows_wanted){STORE_OF_ITEMS, .heads = search_uses_contents(&q->search)};
+    q->search.stored = (struct store_rows_wanted){
+        STORE_OF_ITEMS,
+        .part = search_uses_contents(&q->search) ? STORE_PART_HEAD : STORE_PART_OBJECT};
     q->search.offer_stored = offer_item;
     q->connector = search_copy(&q->search, filter->value[QUEUE_BY_CONNECTOR], &q->search.arena);
     q->state = search_copy(&q->search, filter->value[QUEUE_BY_STATE], &q->search.arena);

@@ -5,7 +5,7 @@
 #pragma once
 
 #include "base/arena.h"
-#include "store/store.h"
+#include "store/batch.h"
 
 /* Places are compared by key, name, DN and id. */
 struct rank {

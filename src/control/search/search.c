@@ -219,7 +219,7 @@ static bool offer_if_stored(void *ctx, const struct store_row *stored)
 int search_load_stored(struct search *s, struct store *reader, void **rows, size_t count)
 {
     int64_t ids[SEARCH_LOADED_AT_ONCE];
-    struct store_rows_wanted wanted = {s->stored.table, ids, count, s->stored.heads};
+    struct store_rows_wanted wanted = {s->stored.table, ids, count, s->stored.part};
 
     for (size_t i = 0; i < count; i++)
         ids[i] = *(const int64_t *)rows[i];

@@ -156,24 +156,6 @@ static bool advise_on_entry(void *ctx, const struct store_delivery *row)
     return true;
 }
 
-static int advise_on_entries(struct store *store, struct findings *found)
-{
-    struct buf names[2];
-    int error = X4_OK;
-
-    buf_init(&names[0], LIMIT_ORADDR_TEXT);
-    buf_init(&names[1], LIMIT_ORADDR_TEXT);
-    for (int next = 0; !error; next = !next) {
-        buf_reset(&names[next]);
-        error = store_next_mailbox(store, buf_view(&names[!next]), &names[next]);
-        if (!error)
-            error = store_scan_deliveries(store, buf_view(&names[next]), advise_on_entry, found);
-    }
-    buf_free(&names[0]);
-    buf_free(&names[1]);
-    return error == X4_ENOTFOUND ? X4_OK : error;
-}
-
 static int check_mail(struct store *store, struct findings *found)
 {
     int error;
@@ -183,7 +165,7 @@ static int check_mail(struct store *store, struct findings *found)
     if (!error)
         error = store_scan_items(store, check_item, found);
     if (!error && found->advises && found->object_ids.len)
-        error = advise_on_entries(store, found);
+        error = store_scan_all_deliveries(store, advise_on_entry, found);
     buf_free(&found->object_ids);
     return error;
 }

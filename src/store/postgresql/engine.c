@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Opening and closing, what the threads have in common, and the tables of functions. */
-#include "store/postgresql/lookup.h"
 #include "store/postgresql/reader.h"
 
 #include <poll.h>
@@ -74,7 +73,7 @@ static void engine_close(struct engine **engine)
     pg_close(&e->writer.line);
     pg_close(&e->bulk.line);
     pg_close(&e->reader.line);
-    pg_close_windows(&e->reader, INT64_MAX);
+    pg_close_window(&e->reader.window);
     pg_group_clear(&e->writer.group);
     summer_free(&e->writer.group.summer);
     summer_free(&e->bulk.group.summer);
@@ -331,11 +330,8 @@ static const struct engine_ops ops = {
     .read_partial = pg_read_partial,
     .scan_partials = pg_scan_partials,
     .get_item = pg_get_item,
-    .read_items = pg_read_items,
     .scan_items = pg_scan_items,
-    .has_digest = pg_has_digest,
     .scan_deliveries = pg_scan_deliveries,
-    .tally_deliveries = pg_tally_deliveries,
     .get_delivery = pg_get_delivery,
     .batch = &pg_batch_ops,
     .scan_track = pg_scan_track,
@@ -343,11 +339,8 @@ static const struct engine_ops ops = {
     .scan_events = pg_scan_events,
     .scan_entries = pg_scan_entries,
     .scan_notes = pg_scan_notes,
-    .find_digests = pg_find_digests,
-    .count_deliveries = pg_count_deliveries,
     .check = pg_check,
     .copy = &pg_copy_ops,
-    .next_mailbox = pg_next_mailbox,
     .scan_mailboxes = pg_scan_mailboxes,
     .scan_objects = pg_scan_objects,
     .free_space = pg_free_space,

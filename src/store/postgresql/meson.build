@@ -6,14 +6,12 @@ dep_lib_database = declare_dependency(
     c_args: [version_arg, '-DMODULE_DIRECTORY="@0@"'.format(module_directory)]),
   dependencies: dependency('dl'))
 
-connection_sources = ['address.c', 'connect.c', 'follow.c', 'health.c', 'loss.c']
 lib_postgresql = static_library('postgresql',
-  ['blame.c', 'bulk.c', 'conditions.c',
-   'engine.c', 'group.c', 'keeper.c', 'line.c', 'look.c', 'lookup.c', 'read.c', 'read_content.c',
-   'read_batch.c', 'read_copy.c', 'read_items.c',
-   'reader.c', 'schema.c', 'steps.c', 'watcher.c', 'write.c'],
-  ['copied.c', 'operations.c', 'sequences.c', 'versions.c'],
-  connection_sources, c_args: version_arg, gnu_symbol_visibility: 'hidden', dependencies: [dep_lib_base, dep_pq])
+  'address.c', 'blame.c', 'bulk.c', 'conditions.c', 'connect.c', 'copied.c', 'engine.c', 'follow.c',
+  'group.c', 'health.c', 'keeper.c', 'line.c', 'look.c', 'loss.c', 'operations.c', 'read.c',
+  'read_batch.c', 'read_content.c', 'read_copy.c', 'reader.c', 'schema.c', 'sequences.c', 'steps.c',
+  'versions.c', 'watcher.c', 'write.c',
+  c_args: version_arg, gnu_symbol_visibility: 'hidden', dependencies: [dep_lib_base, dep_pq])
 dep_lib_postgresql = declare_dependency(link_with: lib_postgresql,
   dependencies: [dep_lib_store, dep_pq])
 module_postgresql = shared_module('x400d-postgresql', name_prefix: '',

@@ -21,7 +21,6 @@ enum {
     PG_TURN_MS = STORE_SLOW_COMMIT_MS + 1000,
     PG_NAME_MAX = 63, /* of any name in the server */
     PG_WARNINGS = 8,  /* different ones that are told */
-    PG_WINDOWS = 32,
 };
 
 /* What a connection is for. */
@@ -80,7 +79,6 @@ struct pg_bulk {
 /* A part of a content that was read before it was asked for. */
 struct pg_window {
     int64_t object_id;
-    int64_t used_ms;
     uint64_t offset;
     uint64_t content_len;
     PGresult *rows; /* a row for each chunk; NULL: it is free */
@@ -92,7 +90,7 @@ struct pg_reader {
     struct summer *summer;
     int64_t used_ms;
     bool given_up; /* the store is being closed, and the server is silent */
-    struct pg_window windows[PG_WINDOWS];
+    struct pg_window window;
 };
 
 struct pg_thread {

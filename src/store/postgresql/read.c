@@ -8,15 +8,6 @@
 
 enum { PAGE = 1000, PAGE_OF_LARGE = 128 };
 
-static int read_int(struct engine *engine, const struct pg_scan *scan, const union pg_value *values,
-                    int64_t *out)
-{
-    struct pg_cursor c = pg_cursor(engine, scan, values);
-
-    *out = pg_next(&c) ? pg_int(&c.row) : 0;
-    return pg_end(&c);
-}
-
 /* ---- objects and items ----------------------------------------------------------------------- */
 
 struct store_object pg_object_of(struct pg_row *row, int64_t id)
@@ -124,29 +115,6 @@ int pg_scan_queue(struct engine *engine, const struct store_page *page, store_qu
     return give_queued(pg_cursor(engine, &scan, values), each, ctx);
 }
 
-int pg_id_array(struct buf *out, const int64_t *ids, size_t count)
-{
-    buf_init(out, TXN_OCTETS_MAX);
-    pg_array_begin(out, 'I', count);
-    for (size_t i = 0; i < count; i++)
-        pg_array_add(out, 'I', (union pg_value){ids[i]});
-    return out->error;
-}
-
-int pg_scan_ids(struct engine *engine, const int64_t *ids, size_t count, store_queued_fn *each,
-                void *ctx)
-{
-    static const struct pg_scan scan = {
-        {"I", "SELECT " PG_QUEUED " FROM items WHERE id = ANY ($1)"}};
-    struct buf array;
-    int rc = pg_id_array(&array, ids, count);
-
-    if (!rc)
-        rc = give_queued(pg_cursor(engine, &scan, PG_VALUES({.b = buf_view(&array)})), each, ctx);
-    buf_free(&array);
-    return rc;
-}
-
 int pg_scan_lengths(struct engine *engine, store_length_fn *each, void *ctx)
 {
     static const struct pg_scan scan = {{"", "SELECT queue, COUNT(*) FROM items GROUP BY queue"}};
@@ -210,32 +178,7 @@ int pg_scan_deliveries(struct engine *engine, const struct delivery_range *range
     return pg_end(&c);
 }
 
-int pg_tally_deliveries(struct engine *engine, struct slice mailbox, struct store_tally *out)
-{
-    static const struct pg_scan tally = {
-        {"iib", "SELECT COUNT(*), COUNT(*) FILTER (WHERE seen = 0), COALESCE(MAX(id), $2)"
-                " FROM (SELECT id, seen" IN_MAILBOX(">", "ASC") ") portion"}};
-    struct pg_cursor c =
-        pg_cursor(engine, &tally, PG_VALUES({STORE_TALLY_STEP}, {out->last}, {.b = mailbox}));
-
-    if (pg_find(&c)) {
-        out->entries += pg_int(&c.row);
-        out->unread += pg_int(&c.row);
-        out->last = pg_int(&c.row);
-    }
-    return pg_end(&c);
-}
-
-/* ---- digests, tracking, events --------------------------------------------------------------- */
-
-int pg_has_digest(struct engine *engine, struct slice digest, bool *out)
-{
-    static const struct pg_scan get = {{"b", "SELECT 1 FROM digests WHERE digest = $1"}};
-    struct pg_cursor c = pg_cursor(engine, &get, PG_VALUES({.b = digest}));
-
-    *out = pg_next(&c);
-    return pg_end(&c);
-}
+/* ---- tracking, events ------------------------------------------------------------------------ */
 
 struct store_track pg_track_of(struct pg_row *row)
 {
@@ -319,8 +262,10 @@ int pg_scan_events(struct engine *engine, const struct store_event_filter *range
 int pg_directory_version(struct engine *engine, int64_t *out)
 {
     static const struct pg_scan get = {{"", "SELECT value FROM meta WHERE name = 'directory'"}};
+    struct pg_cursor c = pg_cursor(engine, &get, NULL);
 
-    return read_int(engine, &get, NULL, out);
+    *out = pg_next(&c) ? pg_int(&c.row) : 0;
+    return pg_end(&c);
 }
 
 /* Not in pages, which might be of different versions. */
@@ -385,17 +330,6 @@ int pg_scan_orders(struct engine *engine, store_order_fn *each, void *ctx)
 }
 
 /* ---- checking -------------------------------------------------------------------------------- */
-
-int pg_next_mailbox(struct engine *engine, struct slice after, struct buf *out)
-{
-    static const struct pg_scan get = {
-        {"b", "SELECT mailbox FROM deliveries WHERE mailbox > $1 ORDER BY mailbox LIMIT 1"}};
-    struct pg_cursor c = pg_cursor(engine, &get, PG_VALUES({.b = after}));
-
-    if (pg_find(&c))
-        buf_slice(out, pg_octets(&c.row));
-    return pg_end(&c);
-}
 
 /* The recursion jumps from name to name in the index, where DISTINCT would read every delivery. */
 int pg_scan_mailboxes(struct engine *engine, struct slice after, unsigned limit,

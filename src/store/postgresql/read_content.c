@@ -10,36 +10,15 @@ enum {
     CHUNKS_MAX = INT32_MAX / SUM_OCTETS - 2 * WINDOW_CHUNKS, /* beyond any content; for substr() */
 };
 
-static void close_window(struct pg_window *window)
+void pg_close_window(struct pg_window *window)
 {
     PQclear(window->rows);
     *window = (struct pg_window){.rows = NULL};
 }
 
-void pg_close_windows(struct pg_reader *reader, int64_t before_ms)
-{
-    for (struct pg_window *w = reader->windows; w < reader->windows + PG_WINDOWS; w++)
-        if (w->rows && w->used_ms < before_ms)
-            close_window(w);
-}
-
 static bool shows(const struct pg_window *w, int64_t object_id, uint64_t at)
 {
     return w->object_id == object_id && at >= w->offset && at - w->offset < w->len;
-}
-
-/* The one that has that octet, or else the one that was unused for longest. */
-static struct pg_window *choose_window(struct pg_reader *reader, int64_t object_id, uint64_t at)
-{
-    struct pg_window *oldest = reader->windows;
-
-    for (struct pg_window *w = reader->windows; w < reader->windows + PG_WINDOWS; w++) {
-        if (shows(w, object_id, at))
-            return w;
-        if (w->used_ms < oldest->used_ms)
-            oldest = w;
-    }
-    return oldest;
 }
 
 enum { SEQ_COLUMN = 2 };
@@ -86,7 +65,7 @@ static int fetch(struct engine *engine, struct pg_window *w, int64_t object_id, 
     struct slice sums;
     int rc;
 
-    close_window(w);
+    pg_close_window(w);
     rc = pg_read(engine, &get, PG_VALUES({object_id}, {first}, {count}), &w->rows);
     if (rc || PQntuples(w->rows) == 0)
         return rc ? rc : X4_ENOTFOUND;
@@ -113,9 +92,10 @@ static size_t give(struct content_span *span, struct slice octets, uint64_t from
 /* A read from the front always asks, and so finds out whether the object is still there. */
 int pg_read_content(struct engine *engine, int64_t object_id, struct content_span *span)
 {
+    struct pg_window *w = &pg_of(engine)->reader.window;
+
     for (;;) {
         const uint64_t at = span->offset + span->got;
-        struct pg_window *w = choose_window(&pg_of(engine)->reader, object_id, at);
         const int rc =
             at > 0 && shows(w, object_id, at) ? X4_OK : fetch(engine, w, object_id, at, span->len);
         size_t len;
@@ -126,10 +106,9 @@ int pg_read_content(struct engine *engine, int64_t object_id, struct content_spa
         if (!shows(w, object_id, at))
             return X4_EDAMAGED;
         len = give(span, chunk_of(w, (at - w->offset) / LIMIT_CHUNK), at % LIMIT_CHUNK);
-        w->used_ms = pg_now_ms();
         done = span->got == span->len || at + len == w->content_len;
         if (!shows(w, object_id, at + len))
-            close_window(w);
+            pg_close_window(w);
         if (done)
             return X4_OK;
     }

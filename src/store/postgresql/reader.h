@@ -37,8 +37,6 @@ int pg_end(struct pg_cursor *c);
 /* For a statement of one row: as pg_next(), but without a row the error is X4_ENOTFOUND. */
 bool pg_find(struct pg_cursor *c);
 
-/* Makes a parameter of type 'I', which is to be freed also after an error. */
-int pg_id_array(struct buf *out, const int64_t *ids, size_t count);
 /* Takes the columns PG_QUEUED. */
 struct store_queued pg_queued_of(struct pg_row *row);
 /* Likewise PG_ITEM, PG_REPEATED, PG_DELIVERY and PG_TRACK. */
@@ -49,17 +47,15 @@ struct store_track pg_track_of(struct pg_row *row);
 
 extern const struct engine_batch_ops pg_batch_ops; /* read_batch.c */
 
-/* ---- the engine's functions: read.c, read_content.c, read_items.c ---- */
+/* ---- the engine's functions: read.c, read_content.c, read_batch.c ---- */
 int pg_get_object(struct engine *engine, int64_t id, struct arena *arena, struct store_object *out);
 int pg_read_content(struct engine *engine, int64_t object_id, struct content_span *span);
-/* Frees those that were last used before that time. */
-void pg_close_windows(struct pg_reader *reader, int64_t before_ms);
+void pg_close_window(struct pg_window *window);
 int pg_get_partial(struct engine *engine, int64_t object_id, struct arena *arena,
                    struct store_partial *out);
 int pg_read_partial(struct engine *engine, int64_t object_id, uint32_t seq, void *to, size_t *got);
 int pg_scan_partials(struct engine *engine, store_partial_fn *each, void *ctx);
 int pg_get_item(struct engine *engine, int64_t id, struct arena *arena, struct store_item *out);
-int pg_read_items(struct engine *engine, const struct store_item_query *query);
 int pg_scan_items(struct engine *engine, store_queued_fn *each, void *ctx);
 int pg_scan_queue(struct engine *engine, const struct store_page *page, store_queued_fn *each,
                   void *ctx);
@@ -70,8 +66,6 @@ int pg_get_delivery(struct engine *engine, int64_t id, struct arena *arena,
                     struct store_delivery *out);
 int pg_scan_deliveries(struct engine *engine, const struct delivery_range *range,
                        bool (*each)(void *ctx, const struct store_delivery *delivery), void *ctx);
-int pg_tally_deliveries(struct engine *engine, struct slice mailbox, struct store_tally *out);
-int pg_has_digest(struct engine *engine, struct slice digest, bool *out);
 int pg_scan_track(struct engine *engine, struct slice local_id, int64_t after,
                   bool (*each)(void *ctx, const struct store_track *track), void *ctx);
 int pg_scan_track_before(struct engine *engine, int64_t before,
@@ -84,7 +78,6 @@ int pg_scan_notes(struct engine *engine, const struct store_note_range *range,
                   bool (*each)(void *ctx, const struct store_note *note), void *ctx);
 int pg_scan_orders(struct engine *engine, store_order_fn *each, void *ctx);
 int pg_directory_version(struct engine *engine, int64_t *out);
-int pg_next_mailbox(struct engine *engine, struct slice after, struct buf *out);
 int pg_scan_mailboxes(struct engine *engine, struct slice after, unsigned limit,
                       store_name_fn *each, void *ctx);
 int pg_scan_objects(struct engine *engine, int64_t after, store_kept_fn *each, void *ctx);

@@ -11,7 +11,6 @@ enum {
     RETRY_MS = 200,
     HEALTH_MS = 1000,
     IDLE_READER_MS = 1000,
-    UNUSED_MS = 10 * 1000, /* of what was read ahead */
     PAYLOAD_MAX = 7900,
     ONE_NEWS_MAX = 64, /* of its text */
     LOOK_OCTETS_MAX = 256 * 1024 * 1024,
@@ -222,7 +221,6 @@ void pg_ask_look(struct engine *engine)
 
     if (e->threaded && pg_now_ms() - e->reader.used_ms > IDLE_READER_MS)
         pg_close(&e->reader.line);
-    pg_close_windows(&e->reader, pg_now_ms() - UNUSED_MS);
     e->wants_look = true;
     pg_ring(&e->watcher);
 }

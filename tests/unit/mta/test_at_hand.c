@@ -28,14 +28,15 @@ static struct {
     bool content_is_damaged;
 } reads;
 
-int __real_store_read_items(struct store *store, const struct store_item_query *query);
-int __wrap_store_read_items(struct store *store, const struct store_item_query *query);
-int __wrap_store_read_items(struct store *store, const struct store_item_query *query)
+__typeof__(store_get_rows) __real_store_get_rows, __wrap_store_get_rows;
+
+int __wrap_store_get_rows(struct store *store, const struct store_rows_wanted *wanted,
+                          store_row_fn *each, void *ctx)
 {
     reads.items++;
     reads.direct_items += !store->fetcher.reading;
     reads.direct += !store->fetcher.reading;
-    return reads.error ? reads.error : __real_store_read_items(store, query);
+    return reads.error ? reads.error : __real_store_get_rows(store, wanted, each, ctx);
 }
 
 static struct store *counted_store;

@@ -5,8 +5,8 @@
 #include "base/error.h"
 #include "mta/former_holder.h"
 #include "mta/internal.h"
+#include "store/batch.h"
 #include "store/fetch.h"
-#include "store/lookup.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -18,16 +18,16 @@
 static unsigned fetches, commits;
 static int read_error; /* of all lookups of digests */
 
-int __real_store_find_digests(struct store *store, struct store_digests digests, bool *stored);
-int __wrap_store_find_digests(struct store *store, struct store_digests digests, bool *stored);
+__typeof__(store_find_digests) __real_store_find_digests, __wrap_store_find_digests;
 void __real_store_fetch(struct store *store, struct store_fetch *fetch);
 void __wrap_store_fetch(struct store *store, struct store_fetch *fetch);
 void __real_store_commit(struct store_txn **txn, mta_done_fn *done, void *ctx);
 void __wrap_store_commit(struct store_txn **txn, mta_done_fn *done, void *ctx);
 
-int __wrap_store_find_digests(struct store *store, struct store_digests digests, bool *stored)
+int __wrap_store_find_digests(struct store *store, const struct slice *digests, size_t count,
+                              bool *stored)
 {
-    return read_error ? read_error : __real_store_find_digests(store, digests, stored);
+    return read_error ? read_error : __real_store_find_digests(store, digests, count, stored);
 }
 
 void __wrap_store_fetch(struct store *store, struct store_fetch *fetch)

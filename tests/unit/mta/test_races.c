@@ -4,6 +4,7 @@
 #include "lists.h"
 
 #include "base/error.h"
+#include "memory_store/reads.h"
 #include "memory_store/shared.h"
 #include "mta/digest.h"
 

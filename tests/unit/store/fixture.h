@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "memory_store/reads.h"
 #include "store/store.h"
 
 #include <setjmp.h>

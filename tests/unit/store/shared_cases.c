@@ -353,7 +353,7 @@ static void deliveries_are_numbered_in_the_order_of_commits(void **state)
     store_commit(&slow, NULL, NULL);
     store_flush(a->store);
     for (struct store_tally later = {.last = seen}; !later.complete;) {
-        assert_int_equal(store_tally_step(b->store, letter.mailbox, &later), X4_OK);
+        assert_int_equal(store_tally_on(b->store, letter.mailbox, &later), X4_OK);
         assert_int_equal(later.entries, 1500);
     }
     assert_int_equal(tally_of(slip.mailbox).last, tally_of(letter.mailbox).last + 1);

@@ -4,6 +4,7 @@
 
 #include "base/limits.h"
 #include "store/batch.h"
+#include "store/inspect.h"
 
 #include <stdio.h>
 
@@ -44,6 +45,10 @@ static void rows_come_in_the_order_of_the_request(void **state)
     const struct store_delivery entry = {6, 5, BOX("a")};
     struct fixture *f = *state;
     int64_t ids[REPEATS] = {4, 9, 2};
+    const enum store_part parts[] = {STORE_PART_NONE, STORE_PART_OBJECT, STORE_PART_SHORT_HEAD,
+                                     STORE_PART_HEAD, STORE_PART_OBJECT};
+    const struct store_rows_wanted until_a_head = {STORE_OF_DELIVERIES, ids, 5, .parts = parts,
+                                                   .octets = LIMIT_CHUNK};
     struct told told = {.count = 0};
 
     assert_int_equal(put_message(f, 1, 2, "x"), X4_OK);
@@ -51,19 +56,23 @@ static void rows_come_in_the_order_of_the_request(void **state)
     COMMIT_OK(f, store_put_chunk(txn, 5, 0, slice_make(chunk, sizeof(chunk)));
               store_put_chunk(txn, 5, 1, SLICE_LIT("z")); store_put_object(txn, &big);
               store_put_delivery(txn, &entry));
-    assert_int_equal(store_get_rows(f->store,
-                                    &(struct store_rows_wanted){STORE_OF_ITEMS, ids, 3, true},
-                                    say_row, &told),
-                     X4_OK);
+    assert_int_equal(
+        store_get_rows(f->store,
+                       &(struct store_rows_wanted){STORE_OF_ITEMS, ids, 3, STORE_PART_HEAD},
+                       say_row, &told),
+        X4_OK);
     assert_string_equal(told.text, "0:3,2 1:gone 2:1,1 ");
     for (size_t i = 0; i < REPEATS; i++)
         ids[i] = entry.id;
+    told = (struct told){.count = 0};
+    assert_int_equal(store_get_rows(f->store, &until_a_head, say_row, &told), X4_OK);
+    assert_string_equal(told.text, "0:0,0 1:5,0 2:5,0 3:5,65536 ");
     told = (struct told){.stop_after = REPEATS - 1};
-    assert_int_equal(
-        store_get_rows(f->store,
-                       &(struct store_rows_wanted){STORE_OF_DELIVERIES, ids, REPEATS, true},
-                       say_row, &told),
-        X4_OK);
+    assert_int_equal(store_get_rows(f->store,
+                                    &(struct store_rows_wanted){STORE_OF_DELIVERIES, ids, REPEATS,
+                                                                STORE_PART_HEAD},
+                                    say_row, &told),
+                     X4_OK);
     assert_memory_equal(told.text, "0:5,65536 1:5,65536 ", 20);
     assert_int_equal(told.count, REPEATS - 1);
 }
@@ -136,6 +145,36 @@ static void mailboxes_are_counted_in_steps_of_any_size(void **state)
     }
 }
 
+static bool count_delivery(void *ctx, const struct store_delivery *delivery)
+{
+    struct told *t = ctx;
+
+    assert_int_equal(delivery->id, 10 + t->count);
+    return ++t->count != t->stop_after;
+}
+
+static void put_mailboxes(struct store_txn *txn, int count)
+{
+    for (int i = 0; i < count; i++) {
+        char name[32];
+
+        snprintf(name, sizeof(name), "/cn=%04d", i);
+        store_put_delivery(txn, &(struct store_delivery){10 + i, 1, slice_str(name)});
+    }
+}
+
+static void all_deliveries_come_over_several_pages_of_names(void **state)
+{
+    struct fixture *f = *state;
+    struct told all = {.count = 0}, some = {.stop_after = 3};
+
+    assert_int_equal(put_message(f, 1, 2, "x"), X4_OK);
+    COMMIT_OK(f, put_mailboxes(txn, 300));
+    assert_int_equal(store_scan_all_deliveries(f->store, count_delivery, &all), X4_OK);
+    assert_int_equal(store_scan_all_deliveries(f->store, count_delivery, &some), X4_OK);
+    assert_true(all.count == 300 && some.count == 3);
+}
+
 static void say_note(void *ctx, size_t index, const struct store_note *note)
 {
     say(ctx, "%zu:%.*s ", index, SLICE_ARG(note->key));
@@ -170,6 +209,7 @@ int main(void)
         CASE(rows_come_in_the_order_of_the_request),
         CASE(tracks_come_by_identifier_over_several_pages),
         CASE(mailboxes_are_counted_in_steps_of_any_size),
+        CASE(all_deliveries_come_over_several_pages_of_names),
         CASE(notes_come_from_either_end_of_each_range),
     };
 

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The contract of lookup.h and of quotas, over every engine. */
+/* What a commit checks, and the reads that follow its objection, over every engine. */
 #include "fixture.h"
 
 #include "store/deliver.h"
 #include "store/engine.h"
-#include "store/lookup.h"
+#include "store/txn.h"
 
 #define PAIRS(text) ((struct store_digests){SLICE_LIT(text), 2})
 
@@ -14,6 +14,7 @@ static void what_is_expected_absent_stops_a_transaction_and_is_not_written(void 
 {
     struct fixture *f = *state;
     struct store_txn *pending = store_begin(f->store);
+    const struct slice asked[] = {SLICE_LIT("aa"), SLICE_LIT("bb"), SLICE_LIT("cc")};
     bool stored[3];
 
     store_claim_digest(pending, SLICE_LIT("bb"), 100);
@@ -21,7 +22,7 @@ static void what_is_expected_absent_stops_a_transaction_and_is_not_written(void 
     COMMIT_FAILS(f, X4_EEXIST, store_put_digest(txn, SLICE_LIT("cc"), 100);
                  store_expect_absent(txn, PAIRS("aabb")));
     COMMIT_OK(f, store_expect_absent(txn, PAIRS("aacc")));
-    assert_int_equal(store_find_digests(f->store, PAIRS("aabbcc"), stored), X4_OK);
+    assert_int_equal(store_find_digests(f->store, asked, 3, stored), X4_OK);
     assert_true(!stored[0] && stored[1] && !stored[2]);
 }
 
@@ -49,9 +50,9 @@ static void a_commit_keeps_to_the_quota(void **state)
                  store_deliver(txn, &(struct store_delivery){0, 1, counts[0].mailbox}, 3));
 }
 
-static void see_found(void *seen, size_t n, struct slice json)
+static void see_found(void *seen, size_t n, const struct store_note *note)
 {
-    see(seen, "%zu:%.*s ", n, SLICE_ARG(json));
+    see(seen, "%zu:%.*s ", n, SLICE_ARG(note->json));
 }
 
 static void the_first_note_of_each_range_is_found(void **state)
@@ -67,7 +68,9 @@ static void the_first_note_of_each_range_is_found(void **state)
 
     COMMIT_OK(f, store_put_note(txn, &(struct store_note){a, one, 100, one});
               store_put_note(txn, &(struct store_note){a, two, 100, two}));
-    assert_int_equal(store_find_notes(f->store, ranges, 4, see_found, &seen), X4_OK);
+    assert_int_equal(store_scan_note_ranges(f->store, &(struct store_notes_wanted){ranges, 4, 1},
+                                            see_found, &seen),
+                     X4_OK);
     assert_string_equal(seen.text, "0:1 2:2 ");
 }
 

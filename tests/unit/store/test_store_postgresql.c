@@ -300,10 +300,9 @@ static bool skip_queued(void *ctx, const struct store_queued *queued)
     return ctx || queued;
 }
 
-static void skip_rows(void *ctx, const struct store_item_rows *rows)
+static bool skip_row(void *ctx, const struct store_row *row)
 {
-    (void)ctx;
-    (void)rows;
+    return ctx || row;
 }
 
 static int64_t rows_read(void)
@@ -328,10 +327,10 @@ static void use_message(int64_t id)
     store_tally_deliveries(a->store, delivery.mailbox, &tally);
     COMMIT_OK(a, store_delete_delivery(txn, tally.last, id));
     COMMIT_OK(a, store_put_delivery(txn, &delivery); store_end_item(txn, id, id));
-    assert_int_equal(store_read_items(a->store,
-                                      &(struct store_item_query){
-                                          &(struct store_item_wish){item.id, STORE_PART_CONTENT}, 1,
-                                          1, skip_rows}),
+    assert_int_equal(store_get_rows(a->store,
+                                    &(struct store_rows_wanted){STORE_OF_ITEMS, &item.id, 1,
+                                                                STORE_PART_SHORT_HEAD},
+                                    skip_row, NULL),
                      X4_OK);
     store_scan_queue(a->store, &(struct store_page){item.queue, .limit = 10}, skip_queued, NULL);
     COMMIT_OK(a, store_delete_delivery(txn, id, id); store_delete_item(txn, item.id, id));

@@ -172,45 +172,45 @@ static void damaged_chunks_are_found(void **state)
 }
 
 struct found_items {
-    struct store_item_rows rows[5]; /* of their slices, only the lengths are valid */
+    struct store_row rows[5]; /* of their slices, only the lengths are valid */
     size_t count;
 };
 
-static void note_rows(void *ctx, const struct store_item_rows *rows)
+static bool note_row(void *ctx, const struct store_row *row)
 {
     struct found_items *found = ctx;
 
-    found->rows[found->count++] = *rows;
+    found->rows[found->count++] = *row;
+    return true;
 }
 
 static void damage_is_not_read_ahead_as_good(void **state)
 {
-    static const struct store_item_wish wishes[] = {{3, STORE_PART_CONTENT},
-                                                    {77, STORE_PART_CONTENT},
-                                                    {1, STORE_PART_CONTENT},
-                                                    {2, STORE_PART_CONTENT},
-                                                    {3, STORE_PART_ITEM}};
+    static const int64_t ids[] = {3, 77, 1, 2, 3};
+    static const enum store_part parts[] = {STORE_PART_SHORT_HEAD, STORE_PART_SHORT_HEAD,
+                                            STORE_PART_SHORT_HEAD, STORE_PART_SHORT_HEAD,
+                                            STORE_PART_NONE};
     struct fixture *f = *state;
     struct found_items found = {.count = 0};
-    struct store_item_query query = {wishes, 5, LIMIT_CHUNK, note_rows, &found};
-    const struct store_item_rows *rows = found.rows;
+    struct store_rows_wanted wanted = {STORE_OF_ITEMS, ids, 5, .parts = parts};
+    const struct store_row *rows = found.rows;
     uint64_t before;
 
     for (int64_t id = 1; id <= 3; id++)
         put(f, id, STORE_MESSAGE, "to bob", "pay 100");
     server_sql("UPDATE objects SET " FLIP("envelope") " WHERE id = 1");
     server_sql("UPDATE objects SET " FLIP("content") " WHERE id = 2");
-    assert_int_equal(store_read_items(f->store, &query), X4_OK);
+    assert_int_equal(store_get_rows(f->store, &wanted, note_row, &found), X4_OK);
     assert_int_equal(found.count, 5);
-    assert_true(rows[0].item.id == 3 && !rows[0].object_error && rows[0].object.content.len == 7);
-    assert_int_equal(rows[1].item_error, X4_ENOTFOUND);
-    assert_true(!rows[2].item_error && rows[2].object_error == X4_EDAMAGED);
-    assert_true(!rows[3].object_error && rows[3].object.content.len == 0);
-    assert_true(!rows[4].item_error && rows[4].object.envelope.len == 0);
+    assert_true(rows[0].item.id == 3 && !rows[0].error && rows[0].head.len == 7);
+    assert_int_equal(rows[1].error, X4_ENOTFOUND);
+    assert_true(rows[2].item.id == 1 && rows[2].error == X4_EDAMAGED);
+    assert_true(!rows[3].error && rows[3].head_is_damaged && rows[3].head.len == 0);
+    assert_true(!rows[4].error && rows[4].object.envelope.len == 0);
     found.count = 0;
-    query.octets = 1;
+    wanted.octets = 1;
     before = pg_of(f->store->engine)->reader.line.sent;
-    assert_int_equal(store_read_items(f->store, &query), X4_OK);
+    assert_int_equal(store_get_rows(f->store, &wanted, note_row, &found), X4_OK);
     assert_int_equal(found.count, 1);
     assert_int_equal(pg_of(f->store->engine)->reader.line.sent, before + 1);
 }

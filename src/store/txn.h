@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Transactions, for a caller who avoids reading: the commit checks what was taken for granted, and
+ * what has just been written is taken from the transaction itself. */
+#pragma once
+
+#include "store/store.h"
+
+/* Digests of one size, one after the other. */
+struct store_digests {
+    struct slice octets;
+    size_t size; /* of each; not 0 */
+};
+
+static inline size_t store_digests_count(struct store_digests digests)
+{
+    return digests.octets.len / digests.size;
+}
+
+static inline struct slice store_digests_at(struct store_digests digests, size_t n)
+{
+    return slice_sub(digests.octets, n * digests.size, digests.size);
+}
+
+/* The transaction fails with X4_EEXIST if the store has one of these. It must not put or claim them
+ * itself. Unlike a claim this writes nothing, so it does not see what another node is committing at
+ * the same moment. */
+void store_expect_absent(struct store_txn *txn, struct store_digests digests);
+
+/* Shows the rows that a transaction puts, in their order. They are valid as long as it is. */
+struct store_put_visitor {
+    void (*object)(void *ctx, const struct store_object *object);
+    void (*chunk)(void *ctx, int64_t object_id, uint32_t seq, struct slice data);
+    void (*item)(void *ctx, const struct store_item *item);
+};
+void store_visit_puts(const struct store_txn *txn, const struct store_put_visitor *visitor,
+                      void *ctx);
+
+/* The number that the next commit gets, and whether the completion of a commit has run. Those of
+ * store/bulk.h have no number. */
+uint64_t store_next_commit(const struct store *store);
+bool store_has_completed(const struct store *store, uint64_t commit);
