@@ -11,14 +11,14 @@
 #include "control/usage.h"
 #include "mta/archive.h"
 #include "mta/damage.h"
+#include "store/batch.h"
 
 #include <stdlib.h>
 
 /* Work is measured in octets read. */
 enum {
     WORK_OF_AN_OBJECT = 8 * 1024,
-    WORK_OF_A_PORTION = 16 * LIMIT_CHUNK,            /* other requests share that thread */
-    WORK_OF_A_REMOTE_OBJECT = WORK_OF_A_PORTION / 4, /* round trips to a database */
+    WORK_OF_A_PORTION = 16 * LIMIT_CHUNK, /* other requests share that thread */
     PORTIONS = 64, /* of one answer, which still ends only between two objects */
 };
 
@@ -27,54 +27,66 @@ struct check {
     struct admin_reply *reply;
     int64_t entry; /* of the archive; 0: all objects are checked */
     unsigned portions;
-    uint64_t work_of_an_object;
     json_int_t damaged;
 
     int64_t object_id; /* that is being checked, or was last */
     bool within;       /* its content is checked up to offset */
     uint64_t offset, content_len;
-    int result; /* of the last portion. X4_ENOTFOUND: no object is left */
+    int result;  /* for that object */
+    bool at_end; /* no object is left */
 };
 
-static int begin_object(struct check *k, struct store *store, uint64_t *work)
-{
-    struct store_object object;
-    struct arena arena;
-    int error;
+/* The objects that one fetch begins. Only the last can be too long for it. */
+struct portion {
+    struct check *k;
+    struct store *store;
+    int64_t ids[WORK_OF_A_PORTION / WORK_OF_AN_OBJECT];
+    size_t count;
+    uint64_t work;
+};
 
-    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    error = store_get_object(store, k->object_id, &arena, &object);
-    arena_free(&arena);
-    *work += k->work_of_an_object + (error ? 0 : object.envelope.len);
-    k->offset = 0;
-    k->content_len = error || object.kind == STORE_PROBE ? 0 : object.content_len;
-    return error;
-}
-
-static int check_further(struct check *k, struct store *store, uint64_t *work)
+static void check_further(struct check *k, struct store *store)
 {
-    int error = k->within ? X4_OK : begin_object(k, store, work);
     const uint64_t left = k->content_len - k->offset;
     const uint64_t len = left < WORK_OF_A_PORTION ? left : WORK_OF_A_PORTION;
 
-    if (!error)
-        error = store_check_content(store, k->object_id, k->offset, k->offset + len);
+    k->result = store_check_content(store, k->object_id, k->offset, k->offset + len);
     k->offset += len;
-    *work += len;
-    k->within = !error && len < left;
-    return error;
+    k->within = !k->result && len < left;
+}
+
+static bool begin_object(void *portion, const struct store_row *row)
+{
+    const struct portion *p = portion;
+    struct check *k = p->k;
+
+    k->object_id = p->ids[row->index];
+    k->offset = row->head.len;
+    k->content_len = row->object.kind == STORE_PROBE ? 0 : row->object.content_len;
+    k->result = row->head_is_damaged ? X4_EDAMAGED : row->error;
+    if (!k->result)
+        check_further(k, p->store);
+    return !k->within && (!k->result || k->result == X4_ENOTFOUND);
+}
+
+/* Damage and absence are what the check is looking for, and no errors. */
+static int check_portion(struct portion *p)
+{
+    const struct store_rows_wanted wanted = {STORE_OF_OBJECTS, p->ids, p->count, STORE_PART_HEAD};
+    struct check *k = p->k;
+    int error = X4_OK;
+
+    if (k->within)
+        check_further(k, p->store);
+    else
+        error = store_get_rows(p->store, &wanted, begin_object, p);
+    return error || k->result == X4_EDAMAGED || k->result == X4_ENOTFOUND ? error : k->result;
 }
 
 static void fail(struct check *k, int error)
 {
     admin_reply_error(k->reply, error, "%s", x4_strerror(error));
     free(k);
-}
-
-/* Damage and absence are what the check is looking for. */
-static int failure_of(const struct check *k)
-{
-    return k->result == X4_EDAMAGED || k->result == X4_ENOTFOUND ? X4_OK : k->result;
 }
 
 static void read_portion(struct check *k, int (*read)(struct store *reader, void *ctx),
@@ -88,11 +100,7 @@ static struct check *check_new(struct control *c, struct admin_reply *reply, int
     struct check *k = malloc(sizeof(*k));
 
     if (k)
-        *k = (struct check){.c = c,
-                            .reply = reply,
-                            .object_id = object_id,
-                            .work_of_an_object =
-                                c->roster ? WORK_OF_A_REMOTE_OBJECT : WORK_OF_AN_OBJECT};
+        *k = (struct check){.c = c, .reply = reply, .object_id = object_id};
     else
         admin_reply_error(reply, X4_ENOMEM, "out of memory");
     return k;
@@ -100,51 +108,40 @@ static struct check *check_new(struct control *c, struct admin_reply *reply, int
 
 /* ---- all objects ----------------------------------------------------------------------------- */
 
-static bool take_id(void *id, const struct store_kept *kept)
+static bool take_id(void *portion, const struct store_kept *kept)
 {
-    *(int64_t *)id = kept->object_id;
-    return false;
-}
+    struct portion *p = portion;
 
-static int find_next(struct check *k, struct store *store)
-{
-    const int64_t last = k->object_id;
-    const int error = store_scan_objects(store, last, take_id, &k->object_id);
-
-    return !error && k->object_id == last ? X4_ENOTFOUND : error;
+    p->ids[p->count++] = kept->object_id;
+    p->work += WORK_OF_AN_OBJECT + kept->envelope_len + kept->content_len;
+    return p->work < WORK_OF_A_PORTION;
 }
 
 static int check_objects(struct store *store, void *ctx)
 {
     struct check *k = ctx;
-    uint64_t work = 0;
+    struct portion p = {k, store};
+    const int error = k->within ? X4_OK : store_scan_objects(store, k->object_id, take_id, &p);
 
-    do {
-        k->result = k->within ? X4_OK : find_next(k, store);
-        if (k->result)
-            break;
-        k->result = check_further(k, store, &work);
-        if (k->result == X4_ENOTFOUND) /* it has just been deleted */
-            k->result = X4_OK;
-    } while (!k->result && work < WORK_OF_A_PORTION && (k->within || k->portions < PORTIONS));
-    return failure_of(k);
+    k->result = X4_OK;
+    k->at_end = !k->within && p.count == 0;
+    return error ? error : check_portion(&p);
 }
 
 static void objects_checked(void *ctx)
 {
     struct check *k = ctx;
-    const bool is_last = k->result == X4_ENOTFOUND;
 
     if (k->result == X4_EDAMAGED) {
         k->damaged++;
         mta_damage_found(control_mta(k->c), k->object_id, "a check has found it");
     }
-    if (!is_last && (++k->portions < PORTIONS || k->within)) {
+    if (!k->at_end && (++k->portions < PORTIONS || k->within)) {
         read_portion(k, check_objects, objects_checked);
         return;
     }
     admin_reply_json(k->reply, json_pack("{s:I, s:o}", "damaged", k->damaged, "next",
-                                         is_last ? json_null() : control_id(k->object_id)));
+                                         k->at_end ? json_null() : control_id(k->object_id)));
     free(k);
 }
 
@@ -177,10 +174,8 @@ static void deleted(void *ctx, int result)
 static int check_entry(struct store *store, void *ctx)
 {
     struct check *k = ctx;
-    uint64_t work = 0;
 
-    k->result = check_further(k, store, &work);
-    return failure_of(k);
+    return check_portion(&(struct portion){k, store, {k->object_id}, 1});
 }
 
 static void entry_checked(void *ctx)

@@ -413,15 +413,20 @@ static int search_run(struct search *s, struct store *reader)
     return error ? error : s->error;
 }
 
-int mta_read_removal(struct store *reader, const char *dn, int64_t since_ms, struct arena *arena,
-                     struct slice *note)
+int mta_read_removals(struct store *reader, struct mta_removal_query *queries, size_t count,
+                      struct arena *arena)
 {
-    struct search s = search_of(arena, 1);
+    struct search s = search_of(arena, count);
     int error;
 
-    search_add_dn(&s, dn, since_ms, 0);
+    for (size_t n = 0; n < count; n++) {
+        queries[n].note = SLICE_NONE;
+        if (queries[n].dn)
+            search_add_dn(&s, queries[n].dn, queries[n].since_ms, n);
+    }
     error = search_run(&s, reader);
-    *note = error ? SLICE_NONE : s.notes[0];
+    for (size_t i = 0; !error && i < s.count; i++)
+        queries[s.owners[i]].note = s.notes[i];
     return error;
 }
 

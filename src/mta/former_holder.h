@@ -48,10 +48,15 @@ struct mta_former_holder mta_work_former_holder(struct mta_work *work, bool is_i
 
 /* ---- for fetches ----------------------------------------------------------------------------- */
 
-/* mta_follow_rename() in two halves. The first is for a reading thread; *note is absent if no
- * connector of that name has been removed since. The second yields X4_OK or X4_ENOMEM. */
-int mta_read_removal(struct store *reader, const char *dn, int64_t since_ms, struct arena *arena,
-                     struct slice *note);
+struct mta_removal_query {
+    const char *dn; /* NULL: nothing is asked */
+    int64_t since_ms;
+    struct slice note; /* absent: no connector of that name has been removed since */
+};
+/* mta_follow_rename() in two halves. The first is for a reading thread, and takes one round trip.
+ * The second yields X4_OK or X4_ENOMEM. */
+int mta_read_removals(struct store *reader, struct mta_removal_query *queries, size_t count,
+                      struct arena *arena);
 int mta_follow_removal(const struct mta *mta, struct slice note, const char **dn);
 
 struct mta_holder_query {

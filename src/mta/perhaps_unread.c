@@ -5,6 +5,7 @@
 #include "mta/encoding_probe.h"
 #include "mta/former_holder.h"
 #include "store/deliver.h"
+#include "store/record.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -27,7 +28,7 @@ struct label {
 struct facts {
     int error; /* of reading the object */
     struct store_object object;
-    struct slice removal; /* of its connector, see mta_read_removal() */
+    struct slice removal; /* of its connector, see mta_read_removals() */
 };
 
 static const char *name_of_peer(const struct mta_next_hop *hop)
@@ -275,28 +276,43 @@ static enum mta_swept review(struct mta *mta, const struct mta_portion *portion,
     }
 }
 
+static bool keep_object(void *portion, const struct store_row *row)
+{
+    struct mta_portion *p = portion;
+    struct facts *f = (struct facts *)p->facts + row->index;
+
+    *f = (struct facts){.error = row->error};
+    if (!f->error)
+        f->error = record_copy(&record_object, &p->arena, &row->object, &f->object);
+    p->count = row->index + 1;
+    return true;
+}
+
 static int read_facts(struct store *reader, struct mta_portion *p)
 {
+    struct mta_removal_query *removals = arena_array(&p->arena, p->count, sizeof(*removals));
     struct facts *facts = arena_array(&p->arena, p->count, sizeof(*facts));
-    int error = facts ? X4_OK : X4_ENOMEM;
-    size_t n = 0;
+    int64_t ids[MTA_BATCH];
+    const struct store_rows_wanted wanted = {STORE_OF_OBJECTS, ids, p->count,
+                                             .octets = MTA_BATCH_OCTETS, .past_errors = true};
+    int error;
 
-    for (size_t octets = 0; !error && n < p->count && octets < MTA_BATCH_OCTETS; n++) {
-        const struct store_delivery *row = &p->rows[n];
-        struct facts *f = &facts[n];
+    if (!removals || !facts)
+        return X4_ENOMEM;
+    for (size_t n = 0; n < p->count; n++) {
         struct label label;
+        const bool is_sound = read_label(p->rows[n].envelope, &label);
 
-        *f = (struct facts){.removal = SLICE_NONE};
-        f->error = store_get_object(reader, row->object_id, &p->arena, &f->object);
-        octets += f->object.envelope.len;
-        if (f->error == X4_EAGAIN)
-            error = f->error;
-        else if (read_label(row->envelope, &label))
-            error = mta_read_removal(reader, label.connector, row->delivered_ms, &p->arena,
-                                     &f->removal);
+        ids[n] = p->rows[n].object_id;
+        removals[n] =
+            (struct mta_removal_query){is_sound ? label.connector : NULL, p->rows[n].delivered_ms};
     }
     p->facts = facts;
-    p->count = n;
+    error = store_get_rows(reader, &wanted, keep_object, p);
+    if (!error)
+        error = mta_read_removals(reader, removals, p->count, &p->arena);
+    for (size_t n = 0; !error && n < p->count; n++)
+        facts[n].removal = removals[n].note;
     return error;
 }
 

@@ -44,11 +44,9 @@ struct check {
     struct store_fetch fetch;
     struct mta_receipts *receipts; /* NULL: they are gone */
     size_t count;
-    struct {
-        struct sending *sending; /* not for the reading thread */
-        int64_t entry;           /* 0: it was gone before */
-        bool is_gone;
-    } of[CHECKED_AT_ONCE];
+    struct sending *sendings[CHECKED_AT_ONCE]; /* not for the reading thread */
+    int64_t entries[CHECKED_AT_ONCE];          /* 0: it was gone before */
+    bool is_gone[CHECKED_AT_ONCE];
 };
 
 struct order {
@@ -226,13 +224,8 @@ static void sending_free(struct sending *s)
 static int read_entries(struct store *reader, void *ctx)
 {
     struct check *c = ctx;
-    int error = X4_OK;
 
-    for (size_t i = 0; !error && i < c->count; i++) {
-        if (c->of[i].entry)
-            error = mta_entry_is_gone(reader, c->of[i].entry, &c->of[i].is_gone);
-    }
-    return error;
+    return mta_find_gone_entries(reader, c->entries, c->count, c->is_gone);
 }
 
 static void let_note_expire(const struct sending *s)
@@ -254,9 +247,9 @@ static void checked(void *ctx, int result)
 
     (void)result; /* in doubt the note stays */
     for (size_t i = 0; r && i < c->count; i++) {
-        struct sending *s = c->of[i].sending;
+        struct sending *s = c->sendings[i];
 
-        if (s->lasting && (s->deleted || c->of[i].is_gone))
+        if (s->lasting && (s->deleted || c->is_gone[i]))
             let_note_expire(s);
         sending_free(s);
     }
@@ -280,8 +273,8 @@ static void check_next(struct mta_receipts *r)
 
         if (!s->is_committed)
             continue;
-        c->of[c->count].sending = s;
-        c->of[c->count].entry = s->lasting ? s->entry : 0;
+        c->sendings[c->count] = s;
+        c->entries[c->count] = s->lasting ? s->entry : 0;
         if (++c->count == CHECKED_AT_ONCE)
             break;
     }

@@ -53,17 +53,23 @@ int mta_receipt_read_notes(struct store *reader, struct mta_receipt_facts *facts
     return error ? error : s.error;
 }
 
-int mta_entry_is_gone(struct store *reader, int64_t entry, bool *is_gone)
+static bool note_absence(void *is_gone, const struct store_row *row)
 {
-    struct store_delivery row;
-    struct arena arena;
-    int error;
+    ((bool *)is_gone)[row->index] &= row->error == X4_ENOTFOUND;
+    return true;
+}
 
-    arena_init(&arena, MTA_ARENA);
-    error = store_get_delivery(reader, entry, &arena, &row);
-    arena_free(&arena);
-    *is_gone = error == X4_ENOTFOUND;
-    return error == X4_EAGAIN ? error : X4_OK;
+int mta_find_gone_entries(struct store *reader, const int64_t *entries, size_t count, bool *is_gone)
+{
+    const struct store_rows_wanted wanted = {STORE_OF_DELIVERIES, entries, count, STORE_PART_NONE,
+                                             .past_errors = true};
+    bool any = false;
+
+    for (size_t n = 0; n < count; n++) {
+        is_gone[n] = entries[n] != 0;
+        any |= is_gone[n];
+    }
+    return any ? store_get_rows(reader, &wanted, note_absence, is_gone) : X4_OK;
 }
 
 /* ---- what is requested ----------------------------------------------------------------------- */
@@ -94,10 +100,24 @@ static int find_specifier(struct mta_receipt_facts *f, const struct mts_recipien
     return error;
 }
 
-static int read_request(struct store *reader, struct mta_receipt_facts *f, size_t *octets)
+/* Without a sound row, the message is there already, or a read of its own says what is wrong. */
+static int take_mail(struct store *reader, struct mta_receipt_facts *f, const struct store_row *row,
+                     size_t *octets)
+{
+    int error;
+
+    if (!row->object.id || row->error || row->head_is_damaged)
+        return mta_mail_read(f->mail, reader, f->entry.object_id, octets);
+    error = mta_mail_take(f->mail, reader, row);
+    *octets += row->object.envelope.len + f->mail->head_len;
+    return error;
+}
+
+static int read_request(struct store *reader, struct mta_receipt_facts *f,
+                        const struct store_row *row, size_t *octets)
 {
     const struct mts_envelope *env = &f->mail->apdu.message.envelope;
-    const int error = mta_mail_read(f->mail, reader, f->entry.object_id, octets);
+    const int error = take_mail(reader, f, row, octets);
 
     if (error || f->mail->damaged)
         return error ? error : X4_EDAMAGED;
@@ -129,20 +149,71 @@ static bool is_asked(const struct mta_receipt_facts *f)
     return !f->error && ipm_requests_of(f->specifier);
 }
 
+struct mail_reading {
+    struct store *reader;
+    struct mta_receipt_facts *facts;
+    struct arena *arena;
+    size_t count, octets; /* so far */
+    int error;
+};
+
 /* A store that does not answer ends the whole read; other errors concern only this entry. */
-static int read_one(struct store *reader, struct mta_receipt_facts *f, struct arena *arena,
-                    size_t *octets)
+static bool read_one(void *ctx, const struct store_row *row)
 {
+    struct mail_reading *r = ctx;
+    struct mta_receipt_facts *f = &r->facts[r->count++];
+
     if (slice_present(f->note))
-        return X4_OK;
-    f->error = read_request(reader, f, octets);
-    if (!is_asked(f))
-        return f->error == X4_EAGAIN ? X4_EAGAIN : X4_OK;
-    f->content_error = read_returned(reader, f, arena);
-    *octets += f->content.len;
-    if (f->content_error == X4_EAGAIN)
-        return X4_EAGAIN;
-    return mta_entry_is_gone(reader, f->entry.id, &f->is_gone);
+        return true;
+    f->error = read_request(r->reader, f, row, &r->octets);
+    if (is_asked(f))
+        f->content_error = read_returned(r->reader, f, r->arena);
+    r->octets += f->content.len;
+    if (f->error == X4_EAGAIN || f->content_error == X4_EAGAIN)
+        r->error = X4_EAGAIN;
+    return !r->error && r->octets < MTA_BATCH_OCTETS;
+}
+
+/* A message that several entries share is read for the first. */
+static int read_mails(struct store *reader, struct mta_receipt_facts *facts, size_t *count,
+                      struct arena *arena)
+{
+    int64_t ids[MTA_RECEIPT_PORTION];
+    enum store_part parts[MTA_RECEIPT_PORTION];
+    const struct store_rows_wanted wanted = {
+        STORE_OF_OBJECTS,   ids, *count, .parts = parts, .octets = MTA_BATCH_OCTETS,
+        .past_errors = true};
+    struct mail_reading r = {reader, facts, arena};
+    const struct mta_mail *last = NULL;
+    int error;
+
+    for (size_t n = 0; n < *count; n++) {
+        const struct mta_receipt_facts *f = &facts[n];
+
+        ids[n] = f->entry.object_id;
+        parts[n] = STORE_PART_NONE;
+        if (slice_present(f->note) || f->mail == last || f->mail->object.id == ids[n])
+            continue;
+        parts[n] = STORE_PART_HEAD;
+        last = f->mail;
+    }
+    error = store_get_rows(reader, &wanted, read_one, &r);
+    *count = r.count;
+    return error ? error : r.error;
+}
+
+static int read_absences(struct store *reader, struct mta_receipt_facts *facts, size_t count)
+{
+    int64_t entries[MTA_RECEIPT_PORTION] = {0};
+    bool is_gone[MTA_RECEIPT_PORTION];
+    int error;
+
+    for (size_t n = 0; n < count; n++)
+        entries[n] = is_asked(&facts[n]) ? facts[n].entry.id : 0;
+    error = mta_find_gone_entries(reader, entries, count, is_gone);
+    for (size_t n = 0; !error && n < count; n++)
+        facts[n].is_gone = is_gone[n];
+    return error;
 }
 
 static int read_former_holders(struct store *reader, struct mta_receipt_facts *facts, size_t count,
@@ -171,12 +242,12 @@ int mta_receipt_read(struct store *reader, struct mta_receipt_facts *facts, size
                      struct arena *arena)
 {
     int error = mta_receipt_read_notes(reader, facts, *count, arena);
-    size_t n = 0;
 
-    for (size_t octets = 0; !error && n < *count && octets < MTA_BATCH_OCTETS; n++)
-        error = read_one(reader, &facts[n], arena, &octets);
-    *count = n;
-    return error ? error : read_former_holders(reader, facts, n, arena);
+    if (!error)
+        error = read_mails(reader, facts, count, arena);
+    if (!error)
+        error = read_absences(reader, facts, *count);
+    return error ? error : read_former_holders(reader, facts, *count, arena);
 }
 
 /* ---- the shelf ------------------------------------------------------------------------------- */

@@ -36,13 +36,16 @@ struct mta_receipt_facts {
 };
 
 struct slice mta_receipt_key(int64_t entry, char key[MTA_RECEIPT_KEY]);
-/* Lowers *count, but not to 0, when it has read MTA_BATCH_OCTETS. Texts are in the arena. */
+/* Lowers *count, which is at most MTA_RECEIPT_PORTION, when it has read MTA_BATCH_OCTETS, but not
+ * to 0. Texts are in the arena. */
 int mta_receipt_read(struct store *reader, struct mta_receipt_facts *facts, size_t *count,
                      struct arena *arena);
 /* Only the notes, which is enough for a deletion; no mail is needed. */
 int mta_receipt_read_notes(struct store *reader, struct mta_receipt_facts *facts, size_t count,
                            struct arena *arena);
-int mta_entry_is_gone(struct store *reader, int64_t entry, bool *is_gone);
+/* Sets is_gone[n] for each entry. One that is 0, or cannot be read, does not count as gone. */
+int mta_find_gone_entries(struct store *reader, const int64_t *entries, size_t count,
+                          bool *is_gone);
 
 /* For the sweep of the shelf. The facts are an array; a mailbox is NULL if its label is unreadable.
  */

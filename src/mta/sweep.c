@@ -9,11 +9,7 @@
 
 #include <stdlib.h>
 
-enum {
-    EXPECT_MS = 50,
-    LABEL_MAX = 4 * LIMIT_ORADDR_TEXT,
-    FACTS_OF_SHARED = 8, /* rows whose facts one fetch reads, where each read is a round trip */
-};
+enum { EXPECT_MS = 50, LABEL_MAX = 4 * LIMIT_ORADDR_TEXT };
 
 struct mta_sweep {
     struct mta *mta; /* NULL: it is gone, and the fetch in hand frees this */
@@ -27,7 +23,6 @@ struct mta_sweep {
     /* The reading thread's while it is fetching: */
     int64_t after; /* the last row of this pass so far */
     bool with_facts;
-    size_t most; /* rows */
     struct mta_portion portion;
     size_t octets; /* of its labels */
     bool is_cut;   /* more rows may follow it */
@@ -85,7 +80,7 @@ static bool keep_row(void *sweep, const struct store_delivery *row)
     kept->envelope = arena_dup(&s->portion.arena, row->envelope);
     s->lacks_memory = kept->envelope.len != row->envelope.len;
     s->octets += row->envelope.len;
-    s->is_cut = s->portion.count == s->most || s->octets >= MTA_BATCH_OCTETS;
+    s->is_cut = s->portion.count == s->ops->portion || s->octets >= MTA_BATCH_OCTETS;
     return !s->is_cut && !s->lacks_memory;
 }
 
@@ -96,7 +91,7 @@ static int read_portion(struct store *reader, void *sweep)
     size_t scanned;
     int error;
 
-    p->rows = arena_array(&p->arena, s->most, sizeof(*p->rows));
+    p->rows = arena_array(&p->arena, s->ops->portion, sizeof(*p->rows));
     if (!p->rows)
         return X4_ENOMEM;
     error = store_scan_deliveries_after(reader, slice_str(s->ops->shelf), s->after, keep_row, s);
@@ -225,7 +220,6 @@ static void step(void *sweep)
         s->expects = false;
     s->portion = (struct mta_portion){.kept = s->portion.kept};
     arena_init(&s->portion.arena, MTA_ARENA);
-    s->most = s->with_facts && s->mta->cluster ? FACTS_OF_SHARED : s->ops->portion;
     s->octets = 0;
     s->is_cut = s->lacks_memory = false;
     s->fetching = true;

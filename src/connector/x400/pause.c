@@ -165,16 +165,16 @@ static void inherit(struct x400_connector *successor, const char *dn, json_t *pa
 /* Before the event loop runs. */
 static int follow_rename(struct mta *mta, const char **dn)
 {
-    struct slice removal;
+    struct mta_removal_query removal = {*dn, MTS_NO_TIME};
     struct arena arena;
     int error;
 
     if (directory_find(mta_directory(mta), *dn))
         return X4_OK;
     arena_init(&arena, LIMIT_ENVELOPE);
-    error = mta_read_removal(mta_store(mta), *dn, MTS_NO_TIME, &arena, &removal);
+    error = mta_read_removals(mta_store(mta), &removal, 1, &arena);
     if (!error)
-        error = mta_follow_removal(mta, removal, dn);
+        error = mta_follow_removal(mta, removal.note, dn);
     arena_free(&arena);
     return error;
 }

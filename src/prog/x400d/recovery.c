@@ -6,6 +6,7 @@
 #include "confine/confine.h"
 #include "confine/privileges.h"
 #include "control/check.h"
+#include "store/batch.h"
 #include "store/inspect.h"
 #include "store/restore.h"
 #include "store/wal_audit.h"
@@ -34,18 +35,27 @@ int recovery_become_user(struct daemon *d)
 
 /* ---- checking -------------------------------------------------------------------------------- */
 
-enum { ADVISED_MAX = 100000 };
+enum { ADVISED_MAX = 100000, OBJECTS_AT_ONCE = 64 };
 
 /* One object, taken out of its scan: a long read within that would keep the log from shrinking. */
 struct examined {
     int64_t object_id;
     uint64_t content_len;
     char name[DAEMON_TEXT];
+    int error;      /* of reading its envelope */
+    uint64_t sound; /* so much of its content has been checked with that */
 };
 
-static bool take_object(void *ctx, const struct store_kept *kept)
+struct portion {
+    int64_t ids[OBJECTS_AT_ONCE];
+    struct examined objects[OBJECTS_AT_ONCE];
+    size_t count;
+};
+
+static bool take_object(void *portion, const struct store_kept *kept)
 {
-    struct examined *e = ctx;
+    struct portion *p = portion;
+    struct examined *e = &p->objects[p->count];
     const bool one = slice_eq(kept->first_mailbox, kept->last_mailbox);
 
     e->object_id = kept->object_id;
@@ -58,7 +68,17 @@ static bool take_object(void *ctx, const struct store_kept *kept)
         if ((unsigned char)*c < ' ' || *c == '\x7f')
             *c = '?';
     }
-    return false;
+    p->ids[p->count++] = kept->object_id;
+    return p->count < OBJECTS_AT_ONCE;
+}
+
+static bool take_row(void *portion, const struct store_row *row)
+{
+    struct examined *e = &((struct portion *)portion)->objects[row->index];
+
+    e->error = row->error;
+    e->sound = row->head.len;
+    return true;
 }
 
 struct findings {
@@ -71,18 +91,6 @@ struct findings {
     struct buf object_ids;             /* of those contents and envelopes, ascending */
 };
 
-static int check_envelope(struct store *store, int64_t object_id)
-{
-    struct store_object object;
-    struct arena arena;
-    int error;
-
-    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    error = store_get_object(store, object_id, &arena, &object);
-    arena_free(&arena);
-    return error;
-}
-
 /* Returns an error that ends the check. A running MTA may have deleted the object meanwhile. */
 static int tell_finding(int error, const char *part, const struct examined *e, size_t *count)
 {
@@ -93,25 +101,39 @@ static int tell_finding(int error, const char *part, const struct examined *e, s
     return X4_OK;
 }
 
+static int check_object(struct store *store, const struct examined *e, struct findings *found)
+{
+    const size_t known = found->envelopes + found->contents;
+    int error = tell_finding(e->error, "envelope", e, &found->envelopes);
+
+    if (!error)
+        error = tell_finding(store_check_content(store, e->object_id, e->sound, e->content_len),
+                             "content", e, &found->contents);
+    if (found->envelopes + found->contents > known)
+        buf_slice(&found->object_ids, slice_make(&e->object_id, sizeof(e->object_id)));
+    found->objects++;
+    return error;
+}
+
 static int check_objects(struct store *store, struct findings *found)
 {
-    for (int64_t after = 0;; found->objects++) {
-        struct examined e = {.object_id = 0};
-        const size_t known = found->envelopes + found->contents;
-        int error = store_scan_objects(store, after, take_object, &e);
+    struct portion p = {.count = 0};
+    struct store_rows_wanted wanted = {STORE_OF_OBJECTS, p.ids, 0, STORE_PART_HEAD,
+                                       .past_errors = true};
+    int error;
 
-        if (error || !e.object_id)
-            return error;
-        after = e.object_id;
-        error = tell_finding(check_envelope(store, e.object_id), "envelope", &e, &found->envelopes);
+    do {
+        const int64_t after = p.count ? p.ids[p.count - 1] : 0;
+
+        p.count = 0;
+        error = store_scan_objects(store, after, take_object, &p);
+        wanted.count = p.count;
         if (!error)
-            error = tell_finding(store_check_content(store, e.object_id, 0, e.content_len),
-                                 "content", &e, &found->contents);
-        if (error)
-            return error;
-        if (found->envelopes + found->contents > known)
-            buf_slice(&found->object_ids, slice_make(&e.object_id, sizeof(e.object_id)));
-    }
+            error = store_get_rows(store, &wanted, take_row, &p);
+        for (size_t i = 0; !error && i < p.count; i++)
+            error = check_object(store, &p.objects[i], found);
+    } while (!error && p.count == OBJECTS_AT_ONCE);
+    return error;
 }
 
 static int compare_ids(const void *a, const void *b)
