@@ -6,6 +6,7 @@
 #include "base/limits.h"
 #include "control/search/tracking.h"
 #include "oraddr/attr.h"
+#include "oraddr/charset.h"
 
 /* ---- the records of one message -------------------------------------------------------------- */
 
@@ -59,18 +60,23 @@ void control_track(void *ctx, const char *mts_id, struct admin_reply *reply)
 
 /* ---- messages by originator, recipient and time ---------------------------------------------- */
 
-/* A value that begins like attributes must be some, so that a mistyped label is pointed out. */
-static int check_attributes(const char *text, struct buf *why)
+/* A parameter S=Smith does not find Smithson, and neither does the filter's "/S=Smith/". */
+static int put_between_slashes(struct slice text, struct buf *out, struct buf *why)
 {
-    const char *label = text + (*text == '/');
-    struct or_attributes attributes;
+    struct or_attributes all = {.count = 0};
     struct arena arena;
+    size_t count = 0;
     int error;
 
-    if (label[strcspn(label, "=/;")] != '=' || strpbrk(text, "@*"))
-        return X4_OK;
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    error = or_attributes_parse(slice_str(text), OR_PARSE_ADDRESS, &arena, &attributes, why);
+    error = or_attributes_parse(text, OR_PARSE_ADDRESS, &arena, &all, why);
+    for (size_t i = 0; !error && i < all.count; i++) {
+        if (!or_text_is_blank(all.items[i].text))
+            all.items[count++] = all.items[i];
+    }
+    all.count = count;
+    if (!error && count)
+        error = or_attributes_print(&all, OR_TEXT_B, out);
     arena_free(&arena);
     return error;
 }
@@ -78,11 +84,19 @@ static int check_attributes(const char *text, struct buf *why)
 static int spell_term(const struct control *c, const char *field, const char *wanted,
                       struct buf *filter, struct buf *why)
 {
-    if (!wanted || !*wanted)
-        return X4_OK;
-    filter_put_term(field, slice_str(wanted), filter);
-    return directory_find(mta_directory(control_mta(c)), wanted) ? X4_OK
-                                                                 : check_attributes(wanted, why);
+    struct buf value;
+    int error = X4_OK;
+
+    buf_init(&value, LIMIT_ORADDR_TEXT);
+    if (wanted && strchr(wanted, '=') && !directory_find(mta_directory(control_mta(c)), wanted))
+        error = put_between_slashes(slice_str(wanted), &value, why);
+    else if (wanted)
+        buf_text(&value, wanted);
+    if (value.len)
+        filter_put_term(field, buf_view(&value), filter);
+    error = error ? error : value.error;
+    buf_free(&value);
+    return error;
 }
 
 static json_t *end_page(struct search *s)

@@ -193,9 +193,6 @@ static void an_address_is_found_in_every_form(void **state)
                  {"Smith, Ann", 1},
                  {"reception", 1},
                  {BOX_ANN, 1},
-                 {"S=Smi", 1},
-                 {"S=Sm*h", 1},
-                 {"mith/O=London", 1},
                  {"/S=Smi/", 0},
                  {"S=Smith; C=FR", 0},
                  {"S=Smit; C=GB", 0},
@@ -219,6 +216,11 @@ static void an_address_is_found_in_every_form(void **state)
         if (json_array_size(json_object_get(ask_await(b), "messages")) != cases[i].found)
             fail_msg("originator=%s", cases[i].words);
     }
+    /* The parameter has always taken whole values, and a filter also parts of the address. */
+    control_track_search(
+        c, &(struct admin_track_filter){"S=Smi", .until_ms = INT64_MAX, .limit = 9}, ask(0));
+    assert_int_equal(json_array_size(json_object_get(ask_await(b), "messages")), 0);
+    assert_int_equal(found(TRACKING, "from:S=Smi from:S=Sm*h from:mith/O=London"), 1);
     assert_int_equal(found(TRACKING, "from=\"S=Smith; C=GB\""), 0);
     assert_int_equal(found(TRACKING, "from=\"C=GB; P=ACME; O=London; S=Smith; G=Ann\""), 1);
 }
