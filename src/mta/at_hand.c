@@ -66,14 +66,28 @@ static bool take_found(void *ctx, const struct store_row *found)
     return true;
 }
 
+static int read_first(struct store *reader, struct mta_row_fetch *f, size_t count)
+{
+    const struct store_rows_wanted wanted = {
+        STORE_OF_ITEMS,     f->ids, count, .parts = f->parts, .octets = OCTETS_AT_ONCE,
+        .past_errors = true};
+
+    return store_get_rows(reader, &wanted, take_found, f);
+}
+
+/* One bad row makes a database fail the whole statement, and must not hold up the other items for
+ * ever. So the fetches go on one item at a time, until the failure is that of a single one. */
 static int read_rows(struct store *reader, void *ctx)
 {
     struct mta_row_fetch *f = ctx;
-    const struct store_rows_wanted wanted = {
-        STORE_OF_ITEMS,     f->ids, f->count, .parts = f->parts, .octets = OCTETS_AT_ONCE,
-        .past_errors = true};
-    const int error = f->count ? store_get_rows(reader, &wanted, take_found, f) : X4_OK;
+    int error = f->count ? read_first(reader, f, f->count) : X4_OK;
 
+    if (error == X4_EIO && !f->found && f->count > 1)
+        error = read_first(reader, f, 1);
+    if (error == X4_EIO && !f->found)
+        take_found(f, &(struct store_row){.error = X4_EIO});
+    if (error == X4_EIO)
+        error = X4_OK;
     return f->out_of_memory ? X4_ENOMEM : error;
 }
 
@@ -260,8 +274,6 @@ static int install_all(struct mta_row_fetch *f, int result)
         result = doubt_missing(f);
     for (size_t i = 0; !result && i < f->found; i++)
         install(&f->places[i], f->parts[i] != STORE_PART_NONE);
-    if (result == X4_EIO && f->count)
-        tell_failure(f->places[0].rows);
     return result;
 }
 

@@ -16,9 +16,9 @@ enum { MTA_REQUEST_MAX = 256 }; /* items in one request */
 bool mta_item_is_at_hand(const struct mta_item *item);
 
 /* X4_OK: the first `count` items of the request are at hand during the call. These are all, unless
- * their envelopes are large, and at least one. That an item is gone or damaged is no error here.
- * Else count is 0: X4_EAGAIN, the store does not answer now; X4_ESTATE, it is being closed;
- * X4_ENOMEM, X4_EIO. */
+ * their envelopes are large, and at least one. That an item is gone, damaged or unreadable is no
+ * error here. Else count is 0: X4_EAGAIN, the store does not answer now; X4_ESTATE, it is being
+ * closed; X4_ENOMEM. */
 typedef void mta_items_fn(void *ctx, int result, size_t count);
 
 /* Has these items at hand, then calls done(): once, and never from within. They may be items of

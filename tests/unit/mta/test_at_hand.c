@@ -26,6 +26,7 @@ static struct {
     unsigned direct_items;
     int error;
     bool content_is_damaged;
+    int64_t unreadable; /* an item that fails every read that it is part of, as in a database */
 } reads;
 
 __typeof__(store_get_rows) __real_store_get_rows, __wrap_store_get_rows;
@@ -36,6 +37,10 @@ int __wrap_store_get_rows(struct store *store, const struct store_rows_wanted *w
     reads.items++;
     reads.direct_items += !store->fetcher.reading;
     reads.direct += !store->fetcher.reading;
+    for (size_t i = 0; i < wanted->count; i++) {
+        if (wanted->ids[i] == reads.unreadable)
+            return X4_EIO;
+    }
     return reads.error ? reads.error : __real_store_get_rows(store, wanted, each, ctx);
 }
 
@@ -221,6 +226,23 @@ static void a_store_that_does_not_answer_changes_no_item(void **state)
     bench_advance(b, SECOND_MS);
     assert_true(kicks > before);
     send_next(b, CONTENT);
+}
+
+static void a_row_that_cannot_be_read_holds_up_no_other_item(void **state)
+{
+    struct bench *b = *state;
+    struct mta_item *bad;
+
+    backlog(b, 3, CONTENT);
+    bad = mta_queue_after(first(b));
+    reads.unreadable = bad->id;
+    send_next(b, CONTENT);
+    send_next(b, CONTENT);
+    assert_int_equal(bad->place, MTA_PLACE_WAITING);
+    reads.unreadable = 0;
+    bench_advance(b, MTA_REPAIR_MS);
+    send_next(b, CONTENT);
+    assert_int_equal(reads.direct, 0);
 }
 
 static void a_transfer_may_jump_and_outlasts_a_silent_store(void **state)
@@ -503,6 +525,7 @@ int main(void)
         T(mail_that_waits_leaves_the_memory),
         T(a_backlog_takes_few_round_trips),
         T(a_store_that_does_not_answer_changes_no_item),
+        T(a_row_that_cannot_be_read_holds_up_no_other_item),
         T(a_transfer_may_jump_and_outlasts_a_silent_store),
         T(a_batch_fetches_what_expires),
         T(batches_fetch_what_they_release_and_reroute),
