@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Has questions answered. One fetch is under way on a lane at a time, and the next serves all who
- * have come meanwhile: a thousand duplicates must not cost a thousand round trips in a row. */
+/* Fetches from the store what decisions have asked for (answers.h). One fetch is under way on a
+ * lane at a time, and the next serves all who have come meanwhile: a thousand duplicates must not
+ * cost a thousand round trips in a row. */
 #include "mta/questions.h"
 
 #include "base/error.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Makes a work of a queued item. */
+/* Decodes the rows of a queued item into a work (work.h), so that it can be sent or decided on. */
 #include "mta/work.h"
 
 #include "base/error.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The archive, newest first. */
+/* The archive as a source of the search (search.h): its entries, newest first. */
 #include "mta/archive.h"
 
 #include "base/error.h"

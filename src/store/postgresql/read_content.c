@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reading of contents and partials. Contents are asked for in small pieces, from front to end, and
- * never change: so a round trip fetches a window, from which the next pieces come. */
+ * never change: so a round trip fetches a window, from which the next pieces come. A thread reads
+ * one content at a time, and so needs only one window. */
 #include "base/limits.h"
 #include "store/postgresql/reader.h"
 #include "store/record.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What only store/copy.h reads. */
+/* The reads of PostgreSQL that are needed only to copy a store into another (store/copy.h). */
 #include "store/copy.h"
 #include "store/postgresql/reader.h"
 

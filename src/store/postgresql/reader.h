@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reading, on the caller's thread. Each statement is a transaction of its own and its rows come at
- * once: so callbacks may read too, and no snapshot waits for them and keeps VACUUM from its work.
- */
+/* Reading, with one connection for each thread. Each statement is a transaction of its own and its
+ * rows come at once: so callbacks may read too, and no snapshot waits for them and keeps VACUUM
+ * from its work. */
 #pragma once
 
 #include "store/postgresql/postgresql.h"
