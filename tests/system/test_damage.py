@@ -248,6 +248,18 @@ def test_backup_tells_of_damage_and_check_how_to_remove_it(world, tmp_path):
     assert mta.run('backup', tmp_path / 'b.tar') == (0, '', '')
 
 
+def test_checks_go_through_more_objects_than_they_read_at_once(world):
+    mta = world.single()
+    sent = [send(mta, mta.place.user('bob'), 200_000 if n % 45 == 0 else 10,
+                 mark=b'pay 100' if n in (64, 65, 135) else b'') for n in range(140)]
+    mta.stop()
+    exchange(mta.store, b'pay 100', b'pay 900')
+    code, text = mta.tool('--check')
+    assert code == DAMAGED and 'probes: 140, with a damaged content: 3,' in text
+    assert [n for n, mts_id in enumerate(sent) if mts_id in text] == [64, 65, 135]
+    assert Api(mta.start()).post('/v1/store/check') == {'damaged': 3, 'next': None}
+
+
 @pytest.mark.parametrize('change', [
     "x'00000000' || substr(recipients, 5)",  # the recipient who has it already
     "x'00000007'",  # as older versions wrote it, and beyond the envelope

@@ -12,6 +12,17 @@
 
 #include <cmocka.h>
 
+static unsigned reads_of_rows;
+
+__typeof__(store_get_rows) __real_store_get_rows, __wrap_store_get_rows;
+
+int __wrap_store_get_rows(struct store *store, const struct store_rows_wanted *wanted,
+                          store_row_fn *each, void *ctx)
+{
+    reads_of_rows++;
+    return __real_store_get_rows(store, wanted, each, ctx);
+}
+
 static struct slice wrap(struct bench *b, uint32_t tag, struct slice first, struct slice second)
 {
     struct slice kept;
@@ -29,7 +40,7 @@ static struct slice wrap(struct bench *b, uint32_t tag, struct slice first, stru
 static bool take_entry(void *entry, const struct store_delivery *row)
 {
     *(struct mta_entry *)entry = (struct mta_entry){row->id, row->object_id, BOX_ANN, 0};
-    return false;
+    return true; /* until the newest */
 }
 
 /* A message that asks Ann for a receipt. */
@@ -128,6 +139,27 @@ static void the_note_stays_with_its_entry(void **state)
     assert_int_equal(notes_after_a_year(*state), 0);
 }
 
+static void messages_and_entries_are_each_read_at_once(void **state)
+{
+    enum { COUNT = 3 };
+    struct bench *b = *state;
+    struct mta_mail mails[COUNT] = {{.head_len = 0}};
+    struct mta_receipt_facts facts[COUNT];
+    size_t count = COUNT;
+
+    for (size_t n = 0; n < COUNT; n++)
+        facts[n] = (struct mta_receipt_facts){deliver(b), &mails[n]};
+    facts[1].entry.id = INT64_MAX; /* no entry has this id */
+    reads_of_rows = 0;
+    assert_int_equal(mta_receipt_read(b->store, facts, &count, &b->arena), X4_OK);
+    assert_true(count == COUNT && reads_of_rows == 2);
+    for (size_t n = 0; n < COUNT; n++) {
+        assert_true(facts[n].specifier && mails[n].object.id == facts[n].entry.object_id);
+        assert_int_equal(facts[n].is_gone, n == 1);
+        mta_mail_clear(&mails[n]);
+    }
+}
+
 static void deleted_while_the_receipt_is_committed(void **state)
 {
     const struct mta_entry entry = deliver(*state);
@@ -214,6 +246,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(the_note_stays_with_its_entry),
+        TEST(messages_and_entries_are_each_read_at_once),
         TEST(deleted_while_the_receipt_is_committed),
         TEST(confirmed_while_the_deletion_is_committed),
         TEST(what_was_fetched_before_a_receipt_is_committed_does_no_harm),
