@@ -21,7 +21,7 @@ enum {
     SILENCES_MAX = 120,
 };
 
-/* It outlives an MTA that is freed before its store. */
+/* While it is under way, it outlives an MTA that is freed before its store. */
 struct batch {
     struct store_fetch fetch;
     struct lane *lane; /* NULL: the MTA is gone */
@@ -34,7 +34,8 @@ struct lane {
     struct mta *mta;
     enum store_fetch_lane which;
     struct list waiting;
-    struct batch *batch;    /* under way, or NULL */
+    struct batch *batch;
+    bool is_busy;           /* that is under way */
     struct io_timer *timer; /* ends a rest */
     bool rests;
 };
@@ -241,24 +242,14 @@ static int read_batch(struct store *reader, void *batch)
 
 static void fetched(void *batch, int result);
 
-static void rest(struct lane *lane)
-{
-    lane->rests = true;
-    lane->mta->io->ops->timer_set(lane->timer, SILENCE_MS);
-}
-
 static void start(struct lane *lane)
 {
-    struct batch *b;
+    struct batch *b = lane->batch;
     size_t digests = 0;
 
-    if (lane->batch || lane->rests || list_empty(&lane->waiting))
+    if (lane->is_busy || lane->rests || list_empty(&lane->waiting))
         return;
-    b = lane->batch = calloc(1, sizeof(*b));
-    if (!b) {
-        rest(lane);
-        return;
-    }
+    lane->is_busy = true;
     b->fetch = (struct store_fetch){lane->which, read_batch, fetched, b};
     b->lane = lane;
     list_init(&b->askers);
@@ -317,16 +308,16 @@ static void fetched(void *batch, int result)
         result = read_batch(lane->mta->store, b);
     if (result == X4_EAGAIN && (is_stopping || lane->mta->hurried))
         result = X4_EBUSY;
-    if (result == X4_EAGAIN)
-        rest(lane);
+    lane->rests = result == X4_EAGAIN;
+    if (lane->rests)
+        lane->mta->io->ops->timer_set(lane->timer, SILENCE_MS);
     while (!list_empty(&b->askers)) {
         struct mta_answers *a = asker_at(b->askers.next);
 
         list_remove(&a->link);
         serve(b, a, result);
     }
-    free(b);
-    lane->batch = NULL;
+    lane->is_busy = false;
     start(&lane->mta->fetches->mail);
     start(&lane->mta->fetches->content);
 }
@@ -351,19 +342,20 @@ static bool init_lane(struct lane *lane, struct mta *mta, enum store_fetch_lane 
     *lane = (struct lane){.mta = mta, .which = which};
     list_init(&lane->waiting);
     lane->timer = mta->io->ops->timer_new(mta->io, end_rest, lane);
-    return lane->timer != NULL;
+    lane->batch = calloc(1, sizeof(*lane->batch));
+    return lane->timer && lane->batch;
 }
 
 struct mta_fetches *mta_fetches_new(struct mta *mta)
 {
     struct mta_fetches *all = malloc(sizeof(*all));
-    bool has_timers;
+    bool is_whole;
 
     if (!all)
         return NULL;
-    has_timers = init_lane(&all->mail, mta, STORE_FETCH_MAIL);
-    has_timers &= init_lane(&all->content, mta, STORE_FETCH_CONTENT);
-    if (!has_timers)
+    is_whole = init_lane(&all->mail, mta, STORE_FETCH_MAIL);
+    is_whole &= init_lane(&all->content, mta, STORE_FETCH_CONTENT);
+    if (!is_whole)
         mta_fetches_free(&all);
     return all;
 }
@@ -387,9 +379,11 @@ static void dismiss(struct list *askers)
 /* A store with threads is closed before its MTA is freed, so no read is running. */
 static void free_lane(struct lane *lane)
 {
-    if (lane->batch) {
+    if (lane->is_busy) {
         dismiss(&lane->batch->askers);
         lane->batch->lane = NULL;
+    } else {
+        free(lane->batch);
     }
     dismiss(&lane->waiting);
     if (lane->timer)

@@ -140,7 +140,7 @@ static void nothing_leaves_unrecorded_unless_the_store_is_full(void **state)
         site_change(&p->a, "{\"schedule\": \"always\"}");
         pair_settle(p);
         commit_error = 0;
-        assert_int_equal(site_events(&p->b, EVENT_MESSAGE_RECEIVED), full);
+        assert_int_equal(mta_counters(p->b.mta)->octets_in > 0, full);
         pair_advance(p, 6 * SECOND);
         assert_int_equal(site_messages(&p->b), 1);
         pair_free(&p);
