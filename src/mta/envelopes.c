@@ -126,16 +126,17 @@ bool mta_envelopes_lend(struct mta_envelopes *all, struct mta_envelope *e, struc
         put_first(all, kept, w->mta);
         e = kept;
     }
-    w->shared = mta_envelope_use(e);
     w->object_exists = true;
     w->kind = e->object->kind;
     w->arrival_ms = e->object->arrival_ms;
     w->content_len = e->object->content_len;
     w->stored = e->object->envelope;
     w->mta->batch_octets += w->stored.len;
-    if (e->is_decoded)
+    const bool is_decoded = e->is_decoded;
+    if (is_decoded)
         w->apdu = e->apdu;
-    return e->is_decoded;
+    w->shared = mta_envelope_use(e);
+    return is_decoded;
 }
 
 void mta_envelopes_offer(struct mta_envelopes *all, struct mta_work *w)
