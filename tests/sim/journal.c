@@ -148,11 +148,11 @@ void sim_journal_add(struct sim_world *w, const struct sim_node *n, struct sim_n
         if (!j->note)
             abort();
     }
-    note.at = sim_now(w);
+    note.at = note.decided_at = sim_now(w);
     if (n)
         describe_node(n, &note);
     if (n && note.seen == SIM_GIVEN_UP && sim_decided()) {
-        note.at -= sim_node_io(n)->ops->now(sim_node_io(n)) - sim_decided()->now_ms;
+        note.decided_at -= sim_node_io(n)->ops->now(sim_node_io(n)) - sim_decided()->now_ms;
         note.wall_ms = sim_decided()->wall_ms;
         note.lags =
             n->member && sim_decided()->directory < memory_database_directory(w->cluster.db);

@@ -37,6 +37,7 @@ enum { SIM_NO_FAILURE = -1 };
 struct sim_note {
     enum sim_seen seen;
     int64_t at, wall_ms; /* virtual time, and by the clock of the node */
+    int64_t decided_at;  /* SIM_GIVEN_UP: before its commit; wall_ms is of that moment too */
     int node, peer;
     uint64_t id, report;
     unsigned serial;   /* of the letter, where no MTA tells it */

@@ -289,7 +289,7 @@ static bool has_cause(const struct case_ *c, const struct sim_note *g)
     if (is_returned(c, g->reason, g->diagnostic))
         return excuse(c, SIM_X_RETURNED);
     if (c->newcomer && g->diagnostic == MTS_UNRECOGNISED_OR_NAME)
-        return (!known_since(c) || g->at <= known_since(c) || g->lags) &&
+        return (!known_since(c) || g->decided_at <= known_since(c) || g->lags) &&
                excuse(c, SIM_X_NO_MAILBOX_YET);
     /* Without a history, a circle of deputies looks like any loop. */
     if (c->lead.diagnostic == MTS_REDIRECTION_LOOP_DETECTED && g->diagnostic == MTS_LOOP_DETECTED &&
