@@ -56,8 +56,10 @@ static void strike(struct sim_world *w, struct sim_node *n, const struct mta_ite
     if (!chunk)
         abort();
     sim_disk_damage_next_read(n->disk, octet % LIMIT_CHUNK);
+    sim_node_allow_reads(n);
     (void)store_read_content(n->store, item->object_id, octet - octet % LIMIT_CHUNK, chunk,
                              LIMIT_CHUNK, &got);
+    sim_node_forbid_reads(n);
     free(chunk);
     w->damage = (struct sim_damage){.reads_before = sim_disk_counts(n->disk)->damaged};
     if (w->damage.reads_before == before) { /* the read has failed */

@@ -60,13 +60,16 @@ static bool keeps_what_pp_has_discarded(const struct sim_world *w)
 {
     for (unsigned i = 1; i <= SIM_ROBOTS; i++) {
         const struct sim_robot *r = &w->robot[i];
+        const struct sim_node *n;
         struct discarded d = {.found = false};
 
         if (!r->entry || sim_get(r->entry, "pp") != SIM_PP)
             continue;
         snprintf(d.connector, sizeof(d.connector), "=%s", r->name);
-        store_scan_deliveries(w->node[sim_get(r->entry, "a")].store, SLICE_LIT(MTA_PERHAPS_UNREAD),
-                              find_discarded, &d);
+        n = &w->node[sim_get(r->entry, "a")];
+        sim_node_allow_reads(n);
+        store_scan_deliveries(n->store, SLICE_LIT(MTA_PERHAPS_UNREAD), find_discarded, &d);
+        sim_node_forbid_reads(n);
         if (d.found)
             return true;
     }
@@ -81,7 +84,8 @@ bool sim_is_quiet(const struct sim_world *w)
         const struct sim_node *n = &w->node[i];
 
         if (!n->running || store_pending(n->store) || !list_empty(&n->mta->unfinished_deletes) ||
-            n->mta->unread_review_at || w->place[i].restore_at >= 0)
+            !list_empty(&n->mta->at_hand.requests) || n->mta->unread_review_at ||
+            w->place[i].restore_at >= 0)
             return false;
         for (struct mta_queue *q = mta_next_queue(n->mta, NULL); q; q = mta_next_queue(n->mta, q)) {
             if (q->count && q != n->mta->quarantine)
@@ -205,8 +209,10 @@ static void check_store(struct sim_world *w, struct sim_node *n)
 
     if (audit && (audit->damaged || audit->has_copy))
         sim_violated(w, "store-sound", 0, "%s: its log was taken for damaged", n->name);
+    sim_node_allow_reads(n);
     if (store_check(n->store, text, sizeof(text)))
         sim_violated(w, "store-sound", 0, "%s: %s", n->name, text);
+    sim_node_forbid_reads(n);
 }
 
 static void restart(struct sim_world *w, struct sim_node *n)

@@ -185,9 +185,13 @@ static void collect_remains(struct sim_world *w, struct sim_node *n)
         const int64_t id = strtoll(json_string_value(json_object_get(remains, "id")), NULL, 10);
         struct store_delivery row;
         struct arena arena;
+        int error;
 
         arena_init(&arena, CONTROL_ARENA);
-        if (store_get_delivery(n->store, id, &arena, &row) == X4_OK)
+        sim_node_allow_reads(n);
+        error = store_get_delivery(n->store, id, &arena, &row);
+        sim_node_forbid_reads(n);
+        if (!error)
             sim_ledger_collect_from(w, n, SIM_LODGER_USER, arena_str(&arena, row.mailbox));
         arena_free(&arena);
     }

@@ -130,8 +130,10 @@ static int make_parts(struct sim_node *n)
 /* In the order of the daemon. */
 static void take_apart(struct sim_node *n)
 {
-    if (n->store)
+    if (n->store) {
+        sim_node_allow_reads(n);
         store_stop_fetching(n->store);
+    }
     if (n->mta)
         mta_decide_all(n->mta);
     if (n->store)
@@ -176,6 +178,7 @@ int sim_node_start(struct sim_node *n)
         return error ? error : X4_EIO;
     }
     n->running = true;
+    sim_node_forbid_reads(n);
     return X4_OK;
 }
 

@@ -67,6 +67,18 @@ void sim_node_stop(struct sim_node *node);
 /* The process is gone as it is. power: so is the machine, and what was not on the platter. */
 void sim_node_crash(struct sim_node *node, bool power);
 
+/* A running node must not read its store but by fetches, which X400_STRICT_READS=1 enforces. The
+ * simulator's own reads stand between these two, and no call of the MTA may. */
+static inline void sim_node_allow_reads(const struct sim_node *node)
+{
+    store_set_serving(node->store, false);
+}
+
+static inline void sim_node_forbid_reads(const struct sim_node *node)
+{
+    store_set_serving(node->store, true);
+}
+
 /* For a judge who has asked the API: lets the reads happen that its answer waits for. */
 static inline void sim_node_await_fetches(const struct sim_node *node)
 {

@@ -195,7 +195,9 @@ static struct finding find(const struct sim_node *n, const char *mailbox, const 
     struct finding f = {.store = n->store};
 
     snprintf(f.id, sizeof(f.id), "%d", (int)(m - n->world->offices.memo));
+    sim_node_allow_reads(n);
     store_scan_deliveries(n->store, slice_str(mailbox), look_at, &f);
+    sim_node_forbid_reads(n);
     return f;
 }
 
@@ -329,11 +331,13 @@ void sim_office_inspect(struct sim_world *w, struct sim_node *n)
     const char *empty = office ? MTA_RECEIPTS : MTA_ARCHIVE;
     struct store_tally left;
 
+    sim_node_allow_reads(n);
     if (store_tally_deliveries(n->store, slice_str(empty), &left) == X4_OK && left.entries)
         sim_violated(w, "put-away", 0, "%s has %lld rows in %s", n->name, (long long)left.entries,
                      empty);
     if (office)
         judge_archive(w, n);
+    sim_node_forbid_reads(n);
     for (unsigned i = 0; i < w->offices.count; i++) {
         if (sim_get(w->offices.memo[i].entry, "node") == n->number)
             judge_memo(w, n, &w->offices.memo[i]);

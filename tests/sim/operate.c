@@ -224,13 +224,26 @@ void sim_operate_mailbox(struct sim_world *w, const struct sim_entry *e)
 
 /* ---- back ------------------------------------------------------------------------------------ */
 
+static void released(void *ctx, int error, json_t *body, const char *text)
+{
+    struct sim_node *n = ctx;
+
+    (void)body;
+    if (error && !n->dying)
+        sim_say(n->world, n, "release refused: %s", text);
+}
+
 static void release_all(struct sim_node *n)
 {
     for (struct mta_queue *q = mta_next_queue(n->mta, NULL); q; q = mta_next_queue(n->mta, q)) {
         LIST_EACH_SAFE(it, &q->held)
         {
-            mta_release(n->mta, LIST_ITEM(it, struct mta_item, in_place)->id, false,
-                        (struct mta_done){.fn = NULL});
+            const struct admin_queue_order order = {
+                .action = ADMIN_QUEUE_RELEASE,
+                .item = LIST_ITEM(it, struct mta_item, in_place)->id};
+
+            control_queue_do(n->control, &order,
+                             sim_reply_new(&(struct admin_reply){.done = released, .ctx = n}));
         }
     }
 }

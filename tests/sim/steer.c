@@ -134,8 +134,10 @@ static bool read_item(struct sim_world *w, struct sim_node *n, const struct mta_
     *s = (struct subject){.in_doubt = item->in_doubt, .is_report = item->kind == STORE_REPORT};
     s->is_quarantined = item->kind == STORE_QUARANTINE;
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    sim_node_allow_reads(n);
     ok = store_get_object(n->store, item->object_id, &arena, &object) == X4_OK &&
          store_get_item(n->store, item->id, &arena, &row) == X4_OK;
+    sim_node_forbid_reads(n);
     if (ok && !s->is_quarantined)
         ok = mta_recipients_read(row.recipients, &arena, &recipients) == X4_OK &&
              mts_apdu_decode(object.envelope, &arena, &apdu, NULL) == X4_OK;
