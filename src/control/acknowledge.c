@@ -7,6 +7,7 @@
 #include "control/event_row.h"
 #include "control/fetch.h"
 #include "control/internal.h"
+#include "store/database.h"
 #include "store/shared.h"
 
 #include <stdio.h>
@@ -173,12 +174,27 @@ static struct alert_change change_of(const struct act_order *o, const char *grou
         .is_given_back = first || o->act == GIVE_BACK};
 }
 
+static int64_t notes_expire_ms(const struct act_order *o)
+{
+    const int64_t days = conf_int(mta_server(o->c->p.mta), "event-retention") + SPARE_DAYS;
+
+    return number_in(o->note, "time-ms") + days * DAY_MS;
+}
+
+static void acknowledge_losses(const struct act_order *o, struct store_txn *txn, int64_t up_to)
+{
+    char seq[sizeof("-9223372036854775808")];
+
+    snprintf(seq, sizeof(seq), "%lld", (long long)up_to);
+    store_put_note(txn, &(struct store_note){SLICE_LIT(DATABASE_LOSSES_ACKNOWLEDGED),
+                                             slice_str(seq), notes_expire_ms(o), SLICE_LIT("{}")});
+}
+
 static int put_note(const struct act_order *o, struct store_txn *txn,
                     const struct alert_change *change, enum event_note kind)
 {
-    const int64_t days = conf_int(mta_server(o->c->p.mta), "event-retention") + SPARE_DAYS;
     const struct event_group_change note = {change->group, kind, json_copy(o->note),
-                                            number_in(o->note, "time-ms") + days * DAY_MS};
+                                            notes_expire_ms(o)};
 
     if (kind == EVENT_NOTE_ACKNOWLEDGED)
         json_object_set_new(note.note, "up-to", json_integer(change->up_to));
@@ -197,6 +213,8 @@ static int put_notes(const struct act_order *o, struct store_txn *txn, const cha
         return put_note(o, txn, &change, EVENT_NOTE_TAKEN);
     if (change.is_given_back)
         event_group_give_back(txn, group);
+    if (change.up_to && number_in(row, "number") == EVENT_DATABASE_FORGETFUL)
+        acknowledge_losses(o, txn, change.up_to);
     if (change.up_to)
         error = put_note(o, txn, &change, EVENT_NOTE_ACKNOWLEDGED);
     if (!error && change.quiet_until_ms)

@@ -26,6 +26,11 @@ enum database_condition {
     DATABASE_CONDITIONS
 };
 
+/* DATABASE_HAS_FORGOTTEN begins again if that event expires before somebody has acknowledged it.
+ * Who does so leaves a note of this topic, whose key is the event's seq; it covers all earlier
+ * ones. */
+#define DATABASE_LOSSES_ACKNOWLEDGED "lost-commits-acknowledged"
+
 /* Any store: whether that holds now. If so, text has the details, unless it is NULL. */
 bool store_has_condition(struct store *store, enum database_condition condition, char *text,
                          size_t size);

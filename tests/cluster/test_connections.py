@@ -167,3 +167,5 @@ def test_lost_commits_are_an_alarm_until_it_is_acknowledged(cold, running):
     second.ask('events', 'ack', LOST_COMMITS)
     for node in first, second:
         wait_for(lambda: not any(alarms(node)), f'{node.name} has heard of that', every=0.2)
+    lasting = "SELECT 1 FROM x400.notes WHERE topic = 'lost-commits' AND until_ms > 4e18"
+    wait_for(lambda: not standby.sql(lasting), 'it will not be raised again', every=0.2)

@@ -10,8 +10,9 @@
 
 enum { SAMPLE_MS = 100, SECOND_MS = 1000, TIME_TEXT = 32 };
 
-/* A note's name is the epoch. It never expires until its event is stored, and stays for a while
- * after that, so that the node's next start does not report the loss again. */
+/* A note's name is the epoch. Its until_ms is UNTOLD at first, and once its event is stored, that
+ * less the event's seq: so it does not expire. After the acknowledgement it stays for a while, so
+ * that the node's next start does not report the loss again. */
 #define TOPIC  "'lost-commits'"
 #define UNTOLD "9223372036854775807"
 
@@ -224,13 +225,21 @@ int pg_check_last_start(struct engine_pg *e, struct pg_line *line)
 
 void pg_review_losses(struct engine_pg *e, struct pg_line *line)
 {
-    static const struct pg_statement next = {
-        "", "WITH told AS (UPDATE notes n"
-            "  SET until_ms = EXTRACT(EPOCH FROM now() + INTERVAL '400 days') * 1000"
-            "  WHERE topic = " TOPIC " AND until_ms + 0 = " UNTOLD " AND EXISTS (SELECT FROM events"
-            "   WHERE severity >= 2 AND position(n.json IN json) > 0) RETURNING name)"
-            " SELECT json FROM notes WHERE topic = " TOPIC " AND until_ms + 0 = " UNTOLD
-            " AND name NOT IN (TABLE told) ORDER BY name LIMIT 1"};
+    /* clang-format off */
+    static const struct pg_statement next = {"",
+        "WITH open AS (SELECT name, json AS words, until_ms AS was, " UNTOLD " - until_ms AS event"
+        "  FROM notes WHERE topic = " TOPIC " AND until_ms + 0 > " UNTOLD " / 2),"
+        " next AS MATERIALIZED (SELECT name, words, was, CASE"
+        "  WHEN event = 0 THEN " UNTOLD " - COALESCE((SELECT seq FROM events"
+        "   WHERE severity >= 2 AND position(words IN json) > 0 ORDER BY seq + 0 DESC LIMIT 1), 0)"
+        "  WHEN event <= (SELECT MAX(encode(name, 'escape')::BIGINT) FROM notes"
+        "   WHERE topic = '" DATABASE_LOSSES_ACKNOWLEDGED "')"
+        "   THEN (EXTRACT(EPOCH FROM now() + INTERVAL '400 days') * 1000)::BIGINT"
+        "  ELSE COALESCE((SELECT was FROM events WHERE seq = event), " UNTOLD ") END AS until FROM open),"
+        " u AS (UPDATE notes SET until_ms = until FROM next"
+        "  WHERE topic = " TOPIC " AND notes.name = next.name AND until <> was)"
+        " SELECT words FROM next WHERE until = " UNTOLD " ORDER BY name LIMIT 1"};
+    /* clang-format on */
     struct pg_condition *c = &e->exchange.conditions[DATABASE_HAS_FORGOTTEN];
     PGresult *rows = NULL;
     const char *text;

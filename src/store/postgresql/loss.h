@@ -3,7 +3,8 @@
  *
  * A node remembers when its heartbeat had which number, also in a file for its next start. If the
  * database has a lower one, that gives the span of time that is lost. The node then ends, and can
- * store no event, so it leaves a note. The home of the upkeep raises the event for each note. */
+ * store no event, so it leaves a note. The home of the upkeep raises the event for each note, and
+ * again if that expires before somebody has acknowledged it. */
 #pragma once
 
 #include "store/postgresql/line.h"
