@@ -2,6 +2,7 @@
 #include "store/postgresql/copied.h"
 
 #include "base/limits.h"
+#include "store/postgresql/sums.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -33,7 +34,25 @@ static const struct pg_statement find_gap = {"ii",
     " ) gaps (name, missing, seen), (SELECT MAX(value) FROM meta WHERE name = 'original') m (mark)"
     " WHERE missing > CASE WHEN mark IS NULL THEN seen / 2 WHEN mark >= 0 THEN 0 END LIMIT 1"};
 
+/* A copy writes the sums of a reception apart from its octets, so that they no longer count (sums.h).
+ * This writes them together again where no node of version 0.2.0 can have replaced the octets. Such a
+ * node would have given the reception an id of its own epoch, under which the tail has no sum. */
+static const struct pg_statement mark_original = {"",
+    "WITH l AS MATERIALIZED (SELECT content FROM loose WHERE content >> 32 = object_id >> 32 AND " PG_IS_COPIED "),"
+    " c AS (UPDATE chunks SET seq = seq WHERE content = ANY (ARRAY(TABLE l))),"
+    " s AS (UPDATE notes SET json = json WHERE topic = " PG_CHUNK_TOPIC
+    "  AND substr(name, 1, 8) = ANY (ARRAY(SELECT int8send(content) FROM l))),"
+    " t AS (UPDATE notes SET json = json WHERE topic = " PG_TAIL_TOPIC " AND " PG_IS_COPIED " RETURNING name),"
+    " p AS (UPDATE partials SET chunks = chunks WHERE " PG_SUMS_NAME("object_id") " = ANY (ARRAY(TABLE t)))"
+    " INSERT INTO meta VALUES ('original', pg_current_xact_id()::TEXT::BIGINT % 4294967296)"
+    " ON CONFLICT (name) DO UPDATE SET value = excluded.value"};
+
 /* clang-format on */
+
+void pg_send_mark_of_original(struct pg_line *line)
+{
+    pg_send(line, &mark_original, NULL);
+}
 
 int pg_check_copy(struct pg_line *line)
 {

@@ -10,9 +10,8 @@
 /* Have the rows been copied since a node last marked them, or has none ever done so? */
 #define PG_IS_COPIED                                                                               \
     "NOT EXISTS (SELECT FROM meta WHERE name = 'original' AND value = xmin::TEXT::BIGINT)"
-#define PG_MARK_ORIGINAL                                                                           \
-    "INSERT INTO meta VALUES ('original', pg_current_xact_id()::TEXT::BIGINT % 4294967296)"        \
-    " ON CONFLICT (name) DO UPDATE SET value = excluded.value"
 
 /* Looks at the oldest and the newest mail. X4_EUNSUPP: the text says which table lacks rows. */
 int pg_check_copy(struct pg_line *line);
+/* With the transaction under way, the tables become the original. */
+void pg_send_mark_of_original(struct pg_line *line);

@@ -12,6 +12,7 @@ enum {
     WATCHER_PATIENCE_MS = 3000,
     KEEPER_PATIENCE_MS = 60 * 60 * 1000,
     READER_STOPPING_MS = 1000,
+    OWN_CONNECTIONS = 2, /* of those that check_unused() counts */
 };
 
 /* ---- for all threads ------------------------------------------------------------------------- */
@@ -151,7 +152,7 @@ static int told(int rc, const struct pg_line *line, char *text)
 }
 
 /* By the connections, because the nodes in a restored dump seem to live. */
-static int check_unused(struct pg_line *line)
+static int check_unused(struct pg_line *line, int64_t own)
 {
     static const struct pg_statement count = {
         "", "SELECT COUNT(*) FROM pg_stat_activity WHERE datname = current_database()"
@@ -159,7 +160,7 @@ static int check_unused(struct pg_line *line)
     int64_t lines;
     const int rc = pg_run_int(line, &count, NULL, &lines);
 
-    return rc || !lines ? rc : pg_fail(line, X4_EBUSY, "a node is using this database");
+    return rc || lines <= own ? rc : pg_fail(line, X4_EBUSY, "a node is using this database");
 }
 
 /* Tables are made, and rolled back. A pooler that shares sessions shows it when a second
@@ -195,7 +196,7 @@ static int open_for_reading(struct engine_pg *e, char *text)
     int trouble;
 
     if (!rc && e->params.must_be_unused)
-        rc = check_unused(line);
+        rc = check_unused(line, 0);
     rc = told(rc ? rc : pg_check_schema(line, &pg_schema, &version), line, text);
     if (!e->params.must_allow_start || (rc && rc != X4_ENOTFOUND))
         return rc;
@@ -203,7 +204,7 @@ static int open_for_reading(struct engine_pg *e, char *text)
     return trouble ? trouble : rc;
 }
 
-/* Silence and a lock may be mere effects. */
+/* Silence or a lock may only be the effect of a missing standby, which is then named instead. */
 static int join(struct engine_pg *e, char *text)
 {
     struct pg_line *line = &e->writer.line;
@@ -211,11 +212,11 @@ static int join(struct engine_pg *e, char *text)
     int rc = pg_check_last_start(e, line);
 
     rc = told(rc ? rc : pg_join(line, &pg_schema, e->name, &e->base.epoch), line, text);
+    e->writer.knows_server = !rc;
     if (!rc) {
         pg_save_history(e);
         rc = told(pg_repair_sequences(line, &e->writer.least_count), line, text);
     }
-    e->writer.knows_server = !rc;
     if ((rc == X4_ELOST || rc == X4_ETIMEOUT) && pg_check_health(e, &e->watcher.line) == X4_OK &&
         pg_condition(&e->base, DATABASE_AWAITS_STANDBY, cause, sizeof(cause)))
         snprintf(text, ENGINE_TEXT, "commits wait for the database's standby: %s", cause);
@@ -229,8 +230,10 @@ static int open_for_writing(struct engine_pg *e, char *text)
     struct pg_line *writer = &e->writer.line;
     int rc = told(pg_connect(writer), writer, text);
 
-    if (!rc)
+    if (!rc) {
+        pg_lead(e, &writer->server); /* joining checks the tables before the others use them */
         rc = told(pg_listen(e), watcher, text);
+    }
     if (!rc)
         rc = told(pg_check_health(e, watcher), watcher, text);
     if (!rc)
@@ -238,6 +241,8 @@ static int open_for_writing(struct engine_pg *e, char *text)
     e->reader.used_ms = pg_now_ms();
     if (!rc)
         rc = join(e, text);
+    if (!rc && e->params.must_be_unused) /* a node that joins from now on gets a later epoch */
+        rc = told(check_unused(writer, OWN_CONNECTIONS), writer, text);
     if (!rc && !(start_thread(e, &e->watcher, pg_watch) && start_thread(e, &e->keeper, pg_keep)))
         rc = X4_ENOMEM;
     return rc;

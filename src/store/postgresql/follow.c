@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Keeps the connections of a node at one server. The writer chooses it, because only the writer
- * finds out whether a server has all our commits; the others follow. */
+ * finds out whether a server has all our commits. The others follow once it has seen that the
+ * tables there are whole: in half a copy a reader would take good mail for damaged, and the keeper
+ * would remove contents whose owners have not arrived yet. */
 #include "store/postgresql/postgresql.h"
 
 #include <stdio.h>
@@ -80,8 +82,6 @@ static void note_outcome(struct engine_pg *e, const struct pg_line *line, bool w
         f->wrong_server = wrong_server;
         memcpy(f->text, line->text, sizeof(f->text));
     } else if (chooses(e, line->role)) {
-        x->server = line->server;
-        e->identity = line->server.identity;
         memset(x->failures, 0, sizeof(x->failures));
     } else {
         f->first_ms = 0;
@@ -91,6 +91,16 @@ static void note_outcome(struct engine_pg *e, const struct pg_line *line, bool w
 }
 
 /* ---- opening --------------------------------------------------------------------------------- */
+
+void pg_lead(struct engine_pg *e, const struct pg_server *server)
+{
+    pthread_mutex_lock(&e->exchange.lock);
+    e->exchange.server = server ? *server : (struct pg_server){.identity = 0};
+    e->identity = e->exchange.server.identity;
+    pthread_mutex_unlock(&e->exchange.lock);
+    if (e->watcher.bell >= 0)
+        pg_ring(&e->watcher);
+}
 
 int pg_connect(struct pg_line *line)
 {
@@ -111,12 +121,14 @@ int pg_connect(struct pg_line *line)
     pthread_mutex_lock(&e->exchange.lock);
     server = e->exchange.server;
     pthread_mutex_unlock(&e->exchange.lock);
+    if (follows && !server.identity)
+        return pg_fail(line, X4_ELOST, "the node has found no server with all its tables");
     wrong_server = pg_open(line, e->address, name, follows ? &server : NULL) == X4_OK && follows &&
                    line->server.identity != server.identity;
     if (wrong_server)
         pg_lose(line, "new connections reach another server than the one that this node writes to");
+    if (line->conn && !follows && line->server.identity != server.identity)
+        pg_lead(e, NULL);
     note_outcome(e, line, wrong_server);
-    if (line->conn && line->role == PG_WRITER && e->base.epoch)
-        pg_ring(&e->watcher);
     return line->conn ? X4_OK : X4_ELOST;
 }

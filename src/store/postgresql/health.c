@@ -32,11 +32,11 @@ enum {
 #define OLDEST_HORIZON                                                                             \
     "(SELECT xid::TEXT::BIGINT, holder FROM ("                                                     \
     " SELECT backend_xid, 0, 'server process ' || pid FROM a"                                      \
-    "  WHERE application_name NOT LIKE 'x400d %'"                                                  \
+    "  WHERE application_name !~ '^x400d[ /]'"                                                     \
     " UNION ALL SELECT transaction, 0, 'prepared transaction ' || gid FROM pg_prepared_xacts"      \
     " UNION ALL SELECT xmin, 1, 'replication slot ' || slot_name FROM pg_replication_slots"        \
     " UNION ALL SELECT backend_xmin, 2, 'server process ' || pid FROM a"                           \
-    "  WHERE application_name NOT LIKE 'x400d %' AND COALESCE(datname = current_database(), TRUE)" \
+    "  WHERE application_name !~ '^x400d[ /]' AND COALESCE(datname = current_database(), TRUE)"    \
     "  AND pid NOT IN (SELECT pid FROM pg_stat_progress_vacuum)"                                   \
     ") h (xid, rank, holder) WHERE xid IS NOT NULL ORDER BY age(xid) DESC, rank LIMIT 1)"
 

@@ -118,6 +118,14 @@ static bool has_field(const PGresult *notice, int field, const char *value)
     return found && strcmp(found, value) == 0;
 }
 
+/* A server that crashes or is stopped at once says so in a warning; the lost connection tells that.
+ */
+static bool is_farewell(const PGresult *notice)
+{
+    return has_field(notice, PG_DIAG_SQLSTATE, "57P01") ||
+           has_field(notice, PG_DIAG_SQLSTATE, "57P02");
+}
+
 /* Most warnings have the same SQLSTATE, and words in the server's language, so they are told apart
  * by where they come from. One that does not say so may be the dangerous one. Two are our own
  * doing: VACUUM has skipped a locked table, or a process that was to be ended has gone already. */
@@ -132,7 +140,7 @@ void pg_take_notice(void *ctx, const PGresult *notice)
         line->warned = true;
     else if (message && has_field(notice, PG_DIAG_SEVERITY_NONLOCALIZED, "WARNING") &&
              !has_field(notice, PG_DIAG_SQLSTATE, "55P03") &&
-             !has_field(notice, PG_DIAG_SOURCE_FILE, "signalfuncs.c"))
+             !has_field(notice, PG_DIAG_SOURCE_FILE, "signalfuncs.c") && !is_farewell(notice))
         snprintf(line->warning, sizeof(line->warning), "%s", message);
 }
 

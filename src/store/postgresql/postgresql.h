@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The parts of the engine for PostgreSQL (docs/internals/postgresql.md). Each has a line of its
- * own, and a thread: the store's two writers, its caller, and two of the engine. Each reading
+/* The parts of the engine for PostgreSQL (docs/internals/postgresql.md). Each has a connection of
+ * its own, and one thread uses it: the writer and the bulk writer run on the store's two threads,
+ * the reader on the caller's, the watcher and the keeper on threads of the engine. Each reading
  * thread of the store has a further engine, of which only the reader is used. */
 #pragma once
 
@@ -53,7 +54,7 @@ struct pg_writer {
     struct pg_lookback unnumbered;
     int64_t highest_item; /* of this epoch, that any operation has named */
     int64_t least_count;  /* for the counters of deliveries */
-    bool knows_server;    /* it has been checked since the connection was made */
+    bool knows_server;    /* its tables have been checked since the connection was made */
     /* of the group under way */
     struct pg_group group;
     struct buf news;
@@ -114,7 +115,7 @@ struct pg_exchange {
     struct buf to_tell, heard; /* struct store_news */
     bool looked;
     PGresult *look;          /* NULL: no answer */
-    struct pg_server server; /* the writer's */
+    struct pg_server server; /* see pg_lead() */
     struct pg_failure failures[PG_ROLES];
     uint64_t warnings[PG_WARNINGS]; /* hashes of those that were told */
     size_t warning_count;
@@ -172,6 +173,8 @@ void pg_sleep(struct pg_thread *thread, int ms);
 void pg_assign(struct engine_pg *e, enum pg_role role, struct pg_line *line);
 /* Opens it unless it is open: the writer's at any server, the others at the writer's. X4_ELOST. */
 int pg_connect(struct pg_line *line);
+/* Where the others are to follow the writer. NULL: nowhere, for now. */
+void pg_lead(struct engine_pg *e, const struct pg_server *server);
 bool pg_writer_is_away(struct engine_pg *e);
 /* Makes conditions of the failures of pg_connect(), or ends them. */
 void pg_review_failures(struct engine_pg *e);

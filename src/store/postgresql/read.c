@@ -6,7 +6,7 @@
 
 #include <stdio.h>
 
-enum { PAGE = 1000, PAGE_OF_LARGE = 128 };
+enum { PAGE = 1000, PAGE_OF_LARGE = 128, CHECK_PATIENCE_MS = 24 * 3600 * 1000 };
 
 /* ---- objects and items ----------------------------------------------------------------------- */
 
@@ -383,6 +383,7 @@ int pg_scan_objects(struct engine *engine, int64_t after, store_kept_fn *each, v
     return pg_end(&c);
 }
 
+/* The server is silent while it goes through all tables. TCP notices if it has gone. */
 int pg_check(struct engine *engine, char *text, size_t size)
 {
     static const struct pg_scan check = {
@@ -405,14 +406,18 @@ int pg_check(struct engine *engine, char *text, size_t size)
          "  AND NOT EXISTS (SELECT FROM items WHERE object_id = o.id)"
          "  AND NOT EXISTS (SELECT FROM deliveries WHERE object_id = o.id) LIMIT 1"}};
     struct pg_cursor c = pg_cursor(engine, &check, NULL);
+    struct pg_line *line = &pg_of(engine)->reader.line;
+    const int patience_ms = line->patience_ms;
 
+    line->patience_ms = CHECK_PATIENCE_MS;
     if (pg_next(&c)) {
         const struct slice what = pg_octets(&c.row);
 
         snprintf(text, size, "%.*s: %lld", SLICE_ARG(what), (long long)pg_int(&c.row));
         c.error = X4_EIO;
     } else if (c.error) {
-        snprintf(text, size, "%s", pg_of(engine)->reader.line.text);
+        snprintf(text, size, "%s", line->text);
     }
+    line->patience_ms = patience_ms;
     return pg_end(&c);
 }

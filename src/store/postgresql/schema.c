@@ -207,7 +207,7 @@ int pg_adopt_copy(struct pg_line *line, const struct pg_schema *schema)
     rc = pg_check_schema(line, schema, &version);
     if (rc)
         return rc;
-    pg_send_once(line, PG_MARK_ORIGINAL);
+    pg_send_mark_of_original(line);
     return pg_commit(line, NULL);
 }
 
@@ -271,7 +271,7 @@ int pg_join(struct pg_line *line, const struct pg_schema *schema, const char *na
         "  (EXTRACT(EPOCH FROM now())::BIGINT - 1577836800) % 2000000000,"
         "  (SELECT MAX(epoch) + 1 FROM nodes), " AFTER_IDS("objects", "id") "," AFTER_IDS("items", "id") ","
         AFTER_IDS("partials", "object_id") "," AFTER_IDS("chunks", "content") ")"
-        "  WHERE name = 'epoch' RETURNING value), m AS (" PG_MARK_ORIGINAL ")"
+        "  WHERE name = 'epoch' RETURNING value)"
         " INSERT INTO nodes (epoch, name, speaks) SELECT value, $1, $2 FROM e RETURNING epoch,"
         PG_UNLESS(VERSION " > $2", PG_EUNSUPP, "the database has just got schema", VERSION)};
     /* clang-format on */
@@ -283,6 +283,7 @@ int pg_join(struct pg_line *line, const struct pg_schema *schema, const char *na
     if (rc)
         return rc;
     await_turn(line);
+    pg_send_mark_of_original(line);
     return pg_run_int(line, &join, PG_VALUES({.b = slice_str(name)}, {schema->version}), epoch);
 }
 

@@ -47,10 +47,11 @@ int pg_run_durably(struct pg_line *line, const struct pg_statement *statement,
 #define FENCE(change, condition)                                                                   \
     PG_FENCE("UPDATE nodes SET " change " WHERE epoch = $1 AND dead = 0 AND " condition, "beat")
 
+/* The fence compares the beat too, because tables can be restored under an open connection. */
 static int run_group(struct pg_writer *w, int64_t epoch)
 {
-    static const struct pg_statement fence = {"iiii",
-                                              FENCE("beat = $3, session = $4", "session = $2")};
+    static const struct pg_statement fence = {
+        "iiii", FENCE("beat = $3, session = $4", "session = $2 AND beat = $3 - 1")};
     const union pg_value *values =
         PG_VALUES({epoch}, {pg_session_column(w->session, w->beat)}, {w->beat + 1},
                   {pg_session_column(w->session, w->beat + 1)});
@@ -133,8 +134,7 @@ static void note_lock(struct engine_pg *e, bool in_the_way, int64_t began_ms)
                      stays && !w->takes_turns ? "another session holds a lock" : NULL);
 }
 
-/* Is the server at work on a commit of another node, which therefore ends whatever that node does?
- */
+/* Is the server at work on a commit of another node? That one ends even if the node has stalled. */
 static bool another_node_commits(struct pg_line *line)
 {
     static const struct pg_statement ask = {
@@ -194,7 +194,9 @@ int pg_commit_group(struct engine *engine)
     if (rc == X4_EFULL) /* deletions and beats must not fail for want of room for events */
         w->numbered_ms = pg_now_ms() + STORE_LEASE_MS;
     if (rc)
-        return pg_unless_fenced(&w->line, engine->epoch, rc);
+        rc = pg_unless_fenced(&w->line, engine->epoch, rc);
+    if (rc)
+        return rc == X4_EFENCED ? pg_end_node(e, &w->line, false) : rc;
     note_stored(e);
     pg_group_clear(&w->group);
     return X4_OK;
@@ -213,10 +215,13 @@ static int connect_writer(struct engine_pg *e)
     rc = pg_connect(&w->line);
     if (!rc)
         rc = pg_adopt_copy(&w->line, &pg_schema);
-    if (rc == X4_EUNSUPP)
+    if (rc == X4_EUNSUPP) {
         pg_set_condition(e, DATABASE_UNFIT, w->line.text);
-    if (!rc)
+        pg_lead(e, NULL);
+    } else if (!rc) {
+        pg_lead(e, &w->line.server);
         rc = pg_repair_sequences(&w->line, &w->least_count);
+    }
     w->knows_server = !rc;
     return rc;
 }
@@ -263,11 +268,19 @@ int pg_expire_more(struct engine *engine, bool *more)
     return rc == X4_ELOST || rc == X4_ETIMEOUT ? X4_OK : rc;
 }
 
-/* If this fails, the others find out by the beat. */
+/* If this fails, the others find out by the beat. A tool that had the database to itself leaves no
+ * row, which operators would see as a node that has gone. */
 void pg_leave(struct engine_pg *e)
 {
-    e->writer.line.patience_ms = LEAVING_MS;
-    pg_send(&e->writer.line, &pg_steps[STEP_SHUT_BULK].statement, PG_VALUES({e->base.epoch}));
-    (void)pg_run(&e->writer.line, &pg_steps[STEP_BURY_NODE].statement, PG_VALUES({e->base.epoch}),
-                 NULL);
+    struct pg_line *line = &e->writer.line;
+    const union pg_value *epoch = PG_VALUES({e->base.epoch});
+
+    if (!e->writer.knows_server)
+        return;
+    line->patience_ms = LEAVING_MS;
+    pg_send(line, &pg_steps[STEP_SHUT_BULK].statement, epoch);
+    pg_send(line, &pg_steps[STEP_BURY_NODE].statement, epoch);
+    if (e->params.must_be_unused)
+        pg_send(line, &pg_steps[STEP_FORGET_NODE].statement, epoch);
+    (void)pg_commit(line, NULL);
 }

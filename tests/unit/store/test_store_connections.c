@@ -400,6 +400,18 @@ static void a_warning_is_told_once_and_stops_nothing(void **state)
     assert_int_equal(engine_of(a)->writer.session, 0);
 }
 
+static void the_last_words_of_a_server_are_no_warning(void **state)
+{
+    (void)state;
+    server_sql("CREATE FUNCTION warn() RETURNS TRIGGER LANGUAGE plpgsql AS $$BEGIN"
+               " RAISE WARNING USING ERRCODE = encode(NEW.action, 'escape'); RETURN NEW; END$$;"
+               "CREATE TRIGGER warn BEFORE INSERT ON track FOR EACH ROW EXECUTE FUNCTION warn()");
+    commit_track("admin_shutdown");
+    commit_track("crash_shutdown");
+    server_sql("DROP FUNCTION warn CASCADE");
+    assert_int_equal(begun[DATABASE_WARNS], 0);
+}
+
 static void set(const char *name, const char *value)
 {
     run_on(superuser, TEXT("ALTER SYSTEM SET %s = %s", name, value));
@@ -523,6 +535,63 @@ static void end_writer(void)
     server_sql(TEXT("SELECT pg_terminate_backend(%d, 30000)", (int)backend_of("x400d writer a")));
 }
 
+static void store_event_of_loss(void)
+{
+    const struct store_event event = {.severity = 3, .json = slice_str(told[DATABASE_FORGETFUL])};
+
+    COMMIT_OK(a, store_put_event(txn, &event));
+}
+
+static void acknowledge_losses(const char *seq)
+{
+    const struct store_note note = {SLICE_LIT(DATABASE_LOSSES_ACKNOWLEDGED), slice_str(seq),
+                                    INT64_MAX, SLICE_LIT("{}")};
+
+    COMMIT_OK(a, store_put_note(txn, &note));
+}
+
+/* As the watcher does each second, but now. */
+static bool review_finds_untold_loss(void)
+{
+    struct pg_line *line = &engine_of(a)->reader.line;
+
+    assert_int_equal(pg_connect(line), X4_OK);
+    pg_review_losses(engine_of(a), line);
+    return store_has_condition(a->store, DATABASE_HAS_FORGOTTEN, NULL, 0);
+}
+
+/* As when a dump is restored in one quick transaction. */
+static void a_loss_is_found_although_the_connection_stays(void **state)
+{
+    (void)state;
+    commit_track("lost");
+    server_sql("UPDATE nodes SET beat = beat - 1");
+    COMMIT_FAILS(a, X4_EFENCED, (void)txn);
+    assert_int_equal(count_losses(), 1);
+}
+
+static void a_loss_is_told_again_if_its_event_expires_unacknowledged(void **state)
+{
+    (void)state;
+    commit_track("lost");
+    server_sql("UPDATE nodes SET beat = beat - 1");
+    end_writer();
+    COMMIT_FAILS(a, X4_EFENCED, (void)txn);
+    fixture_reopen(a);
+    store_set_upkeep(a->store, true);
+    for (int round = 1; round <= 2; round++) {
+        AWAIT(review_finds_untold_loss());
+        store_event_of_loss(); /* number 1, then 3 */
+        AWAIT(!review_finds_untold_loss());
+        acknowledge_losses(round == 1 ? "0" : "3");
+        COMMIT_OK(a, store_put_event(txn, &(struct store_event){.time_ms = 2}));
+        COMMIT_OK(a, store_expire(txn, 0, 1, 0));
+        assert_int_equal(server_sql("SELECT COUNT(*) FROM events WHERE severity = 3"), 0);
+    }
+    assert_false(review_finds_untold_loss());
+    assert_false(review_finds_untold_loss());
+}
+
 static void a_loss_is_told_until_its_event_is_stored(void **state)
 {
     (void)state;
@@ -538,9 +607,7 @@ static void a_loss_is_told_until_its_event_is_stored(void **state)
     fixture_reopen(a); /* it has ended before it could store the event */
     store_set_upkeep(a->store, true);
     AWAIT(begun[DATABASE_HAS_FORGOTTEN] == 2);
-    COMMIT_OK(
-        a, store_put_event(txn, &(struct store_event){
-                                    .severity = 3, .json = slice_str(told[DATABASE_FORGETFUL])}));
+    store_event_of_loss();
     AWAIT(ended[DATABASE_HAS_FORGOTTEN]);
 }
 
@@ -624,11 +691,14 @@ int main(int argc, char **argv)
         ON_SERVER(sites_in_one_database_do_not_meet),
         ON_SERVER(the_limit_is_for_our_tables),
         ON_SERVER(a_warning_is_told_once_and_stops_nothing),
+        ON_SERVER(the_last_words_of_a_server_are_no_warning),
         ON_SERVER(a_cancelled_wait_for_the_standby_is_no_success),
         ON_SERVER(time_limits_of_the_role_do_not_apply),
         ON_SERVER(unsafe_is_what_can_lose_mail),
         ON_SERVER(writing_and_prepared_transactions_hold_back_vacuum),
         ON_SERVER(so_does_a_replication_slot),
+        ON_SERVER(a_loss_is_found_although_the_connection_stays),
+        ON_SERVER(a_loss_is_told_again_if_its_event_expires_unacknowledged),
         ON_SERVER(a_loss_is_told_until_its_event_is_stored),
         ON_SERVER(a_missing_row_is_a_loss_only_if_it_never_got_there),
         ON_SERVER(the_next_start_finds_what_was_lost_meanwhile),
