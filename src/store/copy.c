@@ -10,6 +10,7 @@
 
 #define MARK                                                                                       \
     ((struct store_note){SLICE_LIT(COPY_MARK_TOPIC), SLICE_LIT("copy"), INT64_MAX, SLICE_LIT("{}")})
+#define NODE_STARTED "a node has been started on it meanwhile"
 
 /* text NULL: the error says it all. */
 static int fail(struct store_copy *copy, const struct store *store, int error, const char *text)
@@ -24,6 +25,8 @@ static int fail_to_write(struct store_copy *copy, const struct store *store, int
 {
     const char *text = error ? store->engine->ops->text(store->engine) : "";
 
+    if (error == X4_EFENCED) /* a copy sends no heartbeats */
+        return fail(copy, store, X4_EBUSY, NODE_STARTED);
     return fail(copy, store, error, *text ? text : NULL);
 }
 
@@ -99,12 +102,39 @@ static int number_events(struct store_copy *copy)
     return rc;
 }
 
+/* A store on disk is locked. A shared one cannot be, but each node that joins it leaves a row. */
+static int check_left_alone(struct store_copy *copy, struct store *store)
+{
+    struct store_look look = {.node_count = 0};
+    struct arena arena;
+    int rc = X4_OK;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    if (store_is_shared(store))
+        rc = fail(copy, store, store_look_now(store, &arena, &look), NULL);
+    if (!rc && look.node_count && look.nodes[look.node_count - 1].epoch != store_epoch(store))
+        rc = fail(copy, store, X4_EBUSY, NODE_STARTED);
+    arena_free(&arena);
+    return rc;
+}
+
+static int remove_mark(struct store_copy *copy)
+{
+    struct store_txn *txn = store_begin(copy->to);
+
+    if (txn)
+        store_delete_note(txn, MARK.topic, MARK.key);
+    return copy_commit(copy->to, &txn);
+}
+
+/* A node that has joined before the mark has found an empty store, and serves. It would send what
+ * is copied, and the mail that it has accepted must not be dropped with an unfinished copy. */
 static int begin(struct store_copy *copy)
 {
     struct engine *from = copy->from->engine;
     struct store_txn *txn;
     int64_t epoch = 0;
-    const int rc = fail(copy, copy->from, from->ops->copy->highest_epoch(from, &epoch), NULL);
+    int rc = fail(copy, copy->from, from->ops->copy->highest_epoch(from, &epoch), NULL);
 
     if (rc)
         return rc;
@@ -113,8 +143,14 @@ static int begin(struct store_copy *copy)
         store_put_note(txn, &MARK);
         store_raise_ids(txn, epoch);
     }
-    copy->has_begun = true;
-    return fail_to_write(copy, copy->to, copy_commit(copy->to, &txn));
+    rc = fail_to_write(copy, copy->to, copy_commit(copy->to, &txn));
+    copy->has_begun = rc != X4_EBUSY;
+    if (rc)
+        return rc;
+    rc = check_left_alone(copy, copy->to);
+    if (rc == X4_EBUSY && remove_mark(copy) == X4_OK)
+        copy->has_begun = false;
+    return rc;
 }
 
 /* ---- the tables ------------------------------------------------------------------------------ */
@@ -178,31 +214,6 @@ static int check_sound(struct store_copy *copy, struct store *store)
     return fail(copy, store, rc == X4_EIO ? X4_EDAMAGED : rc, *text ? text : NULL);
 }
 
-/* A store on disk is locked. A shared one cannot be, but each node that joins it leaves a row. */
-static int check_left_alone(struct store_copy *copy)
-{
-    struct store_look look = {.node_count = 0};
-    struct arena arena;
-    int rc = X4_OK;
-
-    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    if (store_is_shared(copy->from))
-        rc = fail(copy, copy->from, store_look_now(copy->from, &arena, &look), NULL);
-    if (!rc && look.node_count && look.nodes[look.node_count - 1].epoch != store_epoch(copy->from))
-        rc = fail(copy, copy->from, X4_EBUSY, "a node has been started on it meanwhile");
-    arena_free(&arena);
-    return rc;
-}
-
-static int finish(struct store_copy *copy)
-{
-    struct store_txn *txn = store_begin(copy->to);
-
-    if (txn)
-        store_delete_note(txn, MARK.topic, MARK.key);
-    return fail_to_write(copy, copy->to, copy_commit(copy->to, &txn));
-}
-
 int store_copy(struct store_copy *copy)
 {
     int rc = check_finished(copy, copy->from);
@@ -220,6 +231,6 @@ int store_copy(struct store_copy *copy)
     if (!rc)
         rc = check_sound(copy, copy->to);
     if (!rc)
-        rc = check_left_alone(copy);
-    return rc ? rc : finish(copy);
+        rc = check_left_alone(copy, copy->from);
+    return rc ? rc : fail_to_write(copy, copy->to, remove_mark(copy));
 }

@@ -1,13 +1,18 @@
 # SPDX-License-Identifier: Apache-2.0
 """x400d --copy-from. tests/system/test_upgrade.py shows that an MTA goes on with all that was copied."""
 import contextlib
+import json
+import pathlib
+import shutil
 import sqlite3
+import tempfile
 
 import pytest
 
+from harness import postgresql
 from harness.mta import wait_for
 from harness.site import Place, site
-from upgrade.store import use_store, wait_ready
+from upgrade.store import database as another_database, use_database, use_store, wait_ready
 
 FAILED, DAMAGED, CONFIG = 1, 4, 78
 TABLES = 'objects', 'items', 'deliveries', 'digests', 'track', 'events', 'entries'
@@ -81,6 +86,37 @@ def test_there_and_back_and_there_again(mta, database, tmp_path):
         mta.store = directory
         assert shown(mta.start()) == before and gets_later_entry(mta)
         database.sql('DROP SCHEMA x400 CASCADE')
+
+
+def test_two_databases_may_differ_in_what_their_names_do_not_show(mta, database):
+    before = shown(mta)
+    mta.stop()
+    copy(mta, address_of(database))
+    wait_unused(database)
+    with another_database(mta.directory / 'other.log') as other:
+        status, said = mta.tool('--copy-from', use_database(mta, other) + '&password=secret')
+        assert status == 0 and 'secret' not in said and postgresql.PASSWORD not in said, said
+        wait_ready(mta.start())
+        assert shown(mta) == before
+        assert len(mta.ctl('node', 'list')) == 1
+        mta.stop()
+
+
+def test_root_copies_as_the_user_of_the_node_file(mta, database):
+    mta.stop()
+    with tempfile.TemporaryDirectory(dir='/tmp') as name:
+        home = pathlib.Path(name)
+        home.chmod(0o755)
+        shutil.copytree(mta.store, home / 'first')
+        for path in home / 'first', *(home / 'first').iterdir():
+            shutil.chown(path, 'nobody')
+        mta.config.write_text(json.dumps({**json.loads(mta.config.read_text()), 'user': 'nobody'}))
+        use_store(mta, home / 'first')
+        copy(mta, address_of(database))
+        wait_unused(database)
+        copy(mta, home / 'second')
+        assert rows_in(home / 'second') == rows_in(mta.store)
+        assert {path.owner() for path in (home / 'second', *(home / 'second').iterdir())} == {'nobody'}
 
 
 def test_nothing_is_copied_from_or_into_what_is_in_use(mta, database, world, tmp_path):

@@ -59,7 +59,6 @@ static int open_end(struct daemon *d, struct end *end, bool must_exist)
             error = X4_OK;
     }
     params.read_only = false;
-    params.database = NULL;
     if (!error)
         error = store_open(&params, &end->store, d->why, sizeof(d->why));
     if (error)
@@ -139,7 +138,7 @@ int copy_from(struct daemon *d, const char *place)
         error = recovery_make_directory(d);
     if (!error)
         error = recovery_become_user(d);
-    if (!error && strcmp(from.storage.name, to.storage.name) == 0)
+    if (!error && strcmp(from.place, to.place) == 0)
         error = recovery_fail(X4_ECONFIG, d->config,
                               "its store is the one to copy from; it has to name the new one");
     if (!error)

@@ -3,6 +3,7 @@
  * or parts are missing. Runs under ./with-postgresql. */
 #include "fixture.h"
 #include "server.h"
+#include "store/copy.h"
 #include "store/deliver.h"
 #include "store/front.h"
 
@@ -279,29 +280,123 @@ static void keep_result(void *ctx, int result)
     *(int *)ctx = result;
 }
 
-static void a_running_node_writes_nothing_into_an_incomplete_copy(void **state)
+/* The writer connects anew, and finds a copy without chunks. *result gets that of its commit. */
+static void meet_incomplete_copy(int *result)
 {
-    enum { PENDING = 1 };
     struct store_txn *txn;
-    int result = PENDING;
 
-    (void)state;
     fill_tables();
     server_sql("CREATE TEMPORARY TABLE gone AS TABLE chunks; DELETE FROM chunks;" COPY_MARK);
     server_sql("SELECT pg_terminate_backend(pid, 30000) FROM pg_stat_activity"
                " WHERE application_name LIKE 'x400d writer %'");
     txn = store_begin(f->store);
     store_put_track(txn, &(struct store_track){.time_ms = 1});
-    store_commit(&txn, keep_result, &result);
-    for (const int64_t end = pg_now_ms() + 60 * 1000;
-         !store_has_condition(f->store, DATABASE_UNFIT, f->text, sizeof(f->text));
-         usleep(10 * 1000))
+    store_commit(&txn, keep_result, result);
+    for (const int64_t end = pg_now_ms() + 60 * 1000; engine()->identity; usleep(10 * 1000))
         assert_true(pg_now_ms() < end);
+    assert_true(store_has_condition(f->store, DATABASE_UNFIT, f->text, sizeof(f->text)));
     assert_non_null(strstr(f->text, "x400.chunks lacks"));
+}
+
+static void a_running_node_neither_reads_nor_writes_an_incomplete_copy(void **state)
+{
+    static int result = 1;
+
+    (void)state;
+    meet_incomplete_copy(&result);
+    assert_int_equal(store_check_content(f->store, 1, 0, LONG), X4_EAGAIN); /* not damaged */
     assert_int_equal(server_sql("SELECT COUNT(*) FROM track"), 0);
     server_sql("INSERT INTO chunks TABLE gone; DROP TABLE gone");
     store_flush(f->store);
     assert_int_equal(result, X4_OK);
+    assert_pattern(1);
+}
+
+/* Leaving would delete the chunks of receptions whose partials have not arrived yet. */
+static void nor_does_it_when_it_stops(void **state)
+{
+    static int result;
+
+    (void)state;
+    meet_incomplete_copy(&result);
+    store_close(&f->store);
+    server_sql("DROP TABLE gone");
+    assert_int_equal(server_sql("SELECT dead FROM nodes"), 0);
+}
+
+/* Each table is restored by a transaction of its own. */
+static void a_reception_keeps_its_sums_in_a_copy(void **state)
+{
+    static uint8_t chunk[LIMIT_CHUNK];
+    const int64_t id = store_new_id(f->store), taken = store_new_id(f->store);
+    size_t len;
+
+    (void)state;
+    for (int64_t each = id; each <= taken; each++) {
+        const struct store_partial partial = {each, .chunks = 1, .tail = SLICE_LIT("tail")};
+
+        COMMIT_OK(f, store_put_chunk(txn, each, 0, slice_make(chunk, sizeof(chunk)));
+                  store_put_partial(txn, &partial));
+    }
+    store_close(&f->store);
+    /* A node of version 0.2.0 has taken the second over, and may have replaced its octets. */
+    server_sql(
+        "UPDATE loose SET object_id = 2 WHERE object_id = (SELECT MAX(object_id) FROM loose);"
+        "UPDATE partials SET object_id = 2 WHERE object_id NOT IN"
+        " (SELECT object_id FROM loose)");
+    server_sql("UPDATE chunks SET data = set_byte(data, 0, 1); UPDATE partials SET tail = "
+               "'tale';" COPY_MARK);
+    fixture_reopen(f);
+    for (uint32_t seq = 0; seq <= 1; seq++) {
+        assert_int_equal(store_read_partial(f->store, id, seq, chunk, &len), X4_EDAMAGED);
+        assert_int_equal(store_read_partial(f->store, 2, seq, chunk, &len), X4_OK);
+    }
+}
+
+/* ---- store_copy() ---------------------------------------------------------------------------- */
+
+static void checking_may_take_longer_than_other_reads(void **state)
+{
+    int rc;
+
+    (void)state;
+    COMMIT_OK(f, store_put_partial(txn, &(struct store_partial){2, .frame = SLICE_LIT("frame")}));
+    server_sql("CREATE POLICY slow ON frames USING (pg_sleep(0.3)::TEXT = '');"
+               "ALTER TABLE frames ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY");
+    engine()->reader.line.patience_ms = PG_POLL_MS;
+    rc = store_check(f->store, f->text, sizeof(f->text));
+    server_sql("ALTER TABLE frames DISABLE ROW LEVEL SECURITY; DROP POLICY slow ON frames");
+    assert_int_equal(rc, X4_OK);
+}
+
+static int open_for_copy(const char *more, struct store **store)
+{
+    const struct store_params params = {
+        f->params.engine, arena_printf(&f->arena, "%s%s", server_address(), more), "(copy)",
+        .database = &(struct database_params){.must_be_unused = true}};
+
+    return store_open(&params, store, f->text, sizeof(f->text));
+}
+
+/* Such a node has found an empty store, and would send the mail that is copied into it. */
+static void nothing_is_copied_into_a_store_that_a_node_has_joined_meanwhile(void **state)
+{
+    struct store_copy copy = {.from = NULL};
+
+    (void)state;
+    assert_int_equal(open_for_copy("", &copy.to), X4_EBUSY);
+    store_close(&f->store);
+    for (const int64_t end = pg_now_ms() + 60 * 1000; open_for_copy("", &copy.to);
+         usleep(10 * 1000))
+        assert_true(pg_now_ms() < end);
+    assert_int_equal(open_for_copy("&schema=original", &copy.from), X4_OK);
+    fixture_reopen(f);
+    assert_int_equal(store_copy(&copy), X4_EBUSY);
+    store_close(&copy.from);
+    store_close(&copy.to);
+    server_sql("DROP SCHEMA original CASCADE");
+    assert_false(copy.in_original || copy.has_begun);
+    assert_int_equal(store_check_copy_finished(f->store), X4_OK);
 }
 
 #define ON_SERVER(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
@@ -317,7 +412,11 @@ int main(int argc, char **argv)
         ON_SERVER(a_missing_part_is_named),
         ON_SERVER(a_copy_that_lacks_rows_is_refused),
         ON_SERVER(damage_in_the_original_and_an_accepted_loss_stop_no_start),
-        ON_SERVER(a_running_node_writes_nothing_into_an_incomplete_copy),
+        ON_SERVER(a_running_node_neither_reads_nor_writes_an_incomplete_copy),
+        ON_SERVER(nor_does_it_when_it_stops),
+        ON_SERVER(a_reception_keeps_its_sums_in_a_copy),
+        ON_SERVER(checking_may_take_longer_than_other_reads),
+        ON_SERVER(nothing_is_copied_into_a_store_that_a_node_has_joined_meanwhile),
     };
 
     if (!server_address()) {
