@@ -9,6 +9,7 @@
 #include "mta/cluster.h"
 
 #include "base/error.h"
+#include "base/throttle.h"
 #include "mta/receipt.h"
 #include "store/record.h"
 
@@ -403,15 +404,6 @@ static int64_t ids_due_at(const struct mta_cluster *c, int64_t now)
     return c->heard.len >= IDS_AT_ONCE * sizeof(int64_t) ? now : c->gather_until;
 }
 
-/* Each fetch uses up GATHER_MS, of which a burst's worth can be saved. */
-static void count_fetch(struct mta_cluster *c, int64_t now)
-{
-    const int64_t earliest = now - BURST * GATHER_MS;
-
-    if (c->gather_until <= now)
-        c->gather_until = (c->gather_until > earliest ? c->gather_until : earliest) + GATHER_MS;
-}
-
 /* The end of a fetch or of a stall calls it again. */
 void mta_items_read(void *ctx)
 {
@@ -433,5 +425,5 @@ void mta_items_read(void *ctx)
     else if (!fetch_items(mta, page_at <= now ? q : NULL))
         mta->io->ops->timer_set(c->reader, STORE_LOOK_MS);
     else if (page_at > now)
-        count_fetch(c, now);
+        c->gather_until = throttle_count(c->gather_until, now, GATHER_MS, BURST);
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The thread that looks, listens, tells the news, and has the health checked. News go in
  * transactions of their own, because the server lets commits with a NOTIFY through one by one. */
+#include "base/throttle.h"
 #include "store/postgresql/reader.h"
 
 #include <inttypes.h>
@@ -11,6 +12,10 @@ enum {
     RETRY_MS = 200,
     HEALTH_MS = 1000,
     IDLE_READER_MS = 1000,
+    /* A notification wakes a server process for each node, whatever it holds. So after a burst of
+     * them, news are gathered for a moment; those of a lone message never wait. */
+    BURST = 16,
+    GATHER_MS = 10,
     PAYLOAD_MAX = 7900,
     ONE_NEWS_MAX = 64, /* of its text */
     LOOK_OCTETS_MAX = 256 * 1024 * 1024,
@@ -56,8 +61,9 @@ void pg_tell(struct engine_pg *e, const struct buf *news)
     pg_ring(&e->watcher);
 }
 
-/* A payload is hexadecimal numbers: the teller's epoch, then kind, id and about of each. */
-static void send_news(struct engine_pg *e)
+/* A payload is hexadecimal numbers: the teller's epoch, then kind, id and about of each.
+ * False: there were none. */
+static bool send_news(struct engine_pg *e)
 {
     static const struct pg_statement notify = {"b", "SELECT pg_notify(" PG_SITE
                                                     ", encode($1, 'escape'))"};
@@ -77,6 +83,19 @@ static void send_news(struct engine_pg *e)
     if (count && pg_commit(&e->watcher.line, NULL))
         put_news(e, &e->exchange.to_tell, news, count * sizeof(*news));
     buf_free(&list);
+    return count > 0;
+}
+
+/* Returns how long the thread may sleep. */
+static int send_news_if_due(struct engine_pg *e, int64_t *next_ms)
+{
+    const int64_t now = pg_now_ms();
+
+    if (now < *next_ms)
+        return (int)(*next_ms - now);
+    if (send_news(e))
+        *next_ms = throttle_count(*next_ms, now, GATHER_MS, BURST);
+    return RETRY_MS;
 }
 
 static bool take_number(char **text, int64_t *out)
@@ -192,8 +211,11 @@ void *pg_watch(void *engine)
     struct engine_pg *e = engine;
     int64_t checked_ms = pg_now_ms();
     int64_t mended_ms = 0;
+    int64_t notify_ms = 0;
 
     while (!e->stop) {
+        int sleep_ms = RETRY_MS;
+
         /* A look that was asked for while the line was lost must not count as answered. */
         if (atomic_exchange(&e->wants_look, false))
             look(e);
@@ -201,12 +223,12 @@ void *pg_watch(void *engine)
         if (!e->watcher.line.conn && is_due(&mended_ms, RETRY_MS))
             listen_again(e);
         if (e->watcher.line.conn)
-            send_news(e);
+            sleep_ms = send_news_if_due(e, &notify_ms);
         if (is_due(&checked_ms, HEALTH_MS))
             pg_review_conditions(e);
         receive_news(e);
         pg_save_history(e);
-        pg_sleep(&e->watcher, RETRY_MS);
+        pg_sleep(&e->watcher, sleep_ms);
     }
     return NULL;
 }

@@ -359,6 +359,35 @@ static void sites_in_one_database_do_not_meet(void **state)
     assert_int_equal(open_b("", &unused), X4_EBUSY);
 }
 
+static void count_news(void *ctx, const struct store_news *news, size_t count)
+{
+    (void)news;
+    *(size_t *)ctx += count;
+}
+
+/* The bound follows from the time that has passed, so a slow machine cannot break it. */
+static void a_flood_of_news_shares_notifications(void **state)
+{
+    enum { NEWS = 400, BURST = 16, GATHER_MS = 10 };
+    static size_t heard;
+    static struct store_listener listener = {.heard = count_news, .ctx = &heard};
+    int64_t began_ms, notifications = 0;
+    PGnotify *notification;
+
+    (void)state;
+    store_listen(a->store, &listener);
+    assert_int_equal(open_b("", NULL), X4_OK);
+    run_on(superuser, "LISTEN x400d");
+    began_ms = pg_now_ms();
+    for (int id = 1; id <= NEWS; id++)
+        COMMIT_OK(b, store_tell(txn, STORE_NEWS_ITEM, id, 0));
+    AWAIT(heard == NEWS);
+    run_on(superuser, "UNLISTEN x400d");
+    for (; (notification = PQnotifies(superuser)) != NULL; notifications++)
+        PQfreemem(notification);
+    assert_in_range(notifications, 1, BURST + 2 + (pg_now_ms() - began_ms) / GATHER_MS);
+}
+
 static void the_limit_is_for_our_tables(void **state)
 {
     int64_t before;
@@ -689,6 +718,7 @@ int main(int argc, char **argv)
         cmocka_unit_test(the_address_may_name_a_schema),
         ON_SERVER(a_role_needs_only_its_schema_and_a_test_knows_that),
         ON_SERVER(sites_in_one_database_do_not_meet),
+        ON_SERVER(a_flood_of_news_shares_notifications),
         ON_SERVER(the_limit_is_for_our_tables),
         ON_SERVER(a_warning_is_told_once_and_stops_nothing),
         ON_SERVER(the_last_words_of_a_server_are_no_warning),
