@@ -34,7 +34,7 @@ class Load(NamedTuple):
     messages: int
 
 
-FAR, FEW, MANY, LONG = Load(KIB, 27, 2700), Load(KIB, 9, 7200), Load(KIB, 50, 12000), Load(MIB, 4, 160)
+FAR, FEW, MANY, LONG = Load(KIB, 27, 2700), Load(KIB, 9, 5400), Load(KIB, 50, 10000), Load(MIB, 4, 200)
 
 
 class Cost(NamedTuple):
@@ -95,10 +95,12 @@ class Site:
         return float(measure.cpu_seconds(self.lab.database.process.pid))
 
     def cost(self, load: Load) -> Cost:
-        """A tenth of the load goes first, so that connections are open and statements are prepared."""
-        self.relay(load._replace(messages=max(load.callers, load.messages // 10)))
+        """Of a site that has been running: a new store spends half of its time for long contents on making
+        its files grow. The server uses those of its log again only after a checkpoint."""
+        self.relay(load if load.size > KIB else load._replace(messages=load.messages // 5))
         if not self.shared:
             return Cost(self.relay(load))
+        self.lab.database.sql('CHECKPOINT')
         commits, seconds = self.commits(), self.server_seconds()
         rate = self.relay(load)
         seconds = self.server_seconds() - seconds
