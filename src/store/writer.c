@@ -305,10 +305,31 @@ static void execute_upkeep(struct writer *w)
 
 /* ---- the queue ------------------------------------------------------------------------------- */
 
-/* Takes the next group from the queue; the lock is held. The oldest come first, so that none waits
- * for ever. */
-static void take_group(struct writer *w, struct list *group)
+static int64_t now_ns(void)
 {
+    struct timespec now;
+
+    clock_gettime(CLOCK_MONOTONIC, &now);
+    return (int64_t)now.tv_sec * SECOND_NS + now.tv_nsec;
+}
+
+/* Does it count for linger.h? With SQLite a commit as such costs too little for that. */
+static bool brings_message(const struct writer *w, const struct store_txn *txn)
+{
+    if (!w->engine->ops->shared || txn->lazy)
+        return false;
+    for (const struct op *op = txn->first; op; op = op->next) {
+        if (op->kind == OP_PUT_OBJECT)
+            return true;
+    }
+    return false;
+}
+
+/* Takes the next group from the queue; the lock is held. The oldest come first, so that none waits
+ * for ever. Returns how many bring a message. */
+static unsigned take_group(struct writer *w, struct list *group)
+{
+    unsigned messages = 0;
     size_t octets = 0;
 
     for (unsigned n = 0; n < GROUP_TXNS_MAX && !list_empty(&w->queue); n++) {
@@ -321,7 +342,10 @@ static void take_group(struct writer *w, struct list *group)
         list_push_back(group, link);
         w->queued--;
         w->awaited -= !txn_of(link)->lazy;
+        messages += brings_message(w, txn_of(link));
     }
+    w->linger.queued -= messages;
+    return messages;
 }
 
 static void move_all(struct list *from, struct list *to)
@@ -337,16 +361,17 @@ static void move_all(struct list *from, struct list *to)
  * return, and released in between. */
 static void work_once(struct writer *w)
 {
+    const unsigned messages = list_empty(&w->group) ? take_group(w, &w->group) : 0;
+    const int64_t began_ns = now_ns();
     bool first;
 
-    if (list_empty(&w->group))
-        take_group(w, &w->group);
     pthread_mutex_unlock(&w->lock);
     if (!list_empty(&w->group))
         execute_group(w, &w->group);
     pthread_mutex_lock(&w->lock);
     if (w->lost)
         return;
+    linger_begin(&w->linger, messages, began_ns, now_ns());
     first = list_empty(&w->ended) && !list_empty(&w->group);
     w->engine->awaited = !list_empty(&w->queue);
     move_all(&w->group, &w->ended);
@@ -360,29 +385,33 @@ static void work_once(struct writer *w)
 
 /* ---- lazy transactions ----------------------------------------------------------------------- */
 
-static struct timespec after_ms(long ms)
+static int64_t after_ms(int64_t ms)
 {
-    struct timespec due;
-
-    clock_gettime(CLOCK_MONOTONIC, &due);
-    due.tv_nsec += ms % 1000 * MS_NS;
-    due.tv_sec += ms / 1000 + due.tv_nsec / SECOND_NS;
-    due.tv_nsec %= SECOND_NS;
-    return due;
+    return now_ns() + ms * MS_NS;
 }
 
-static bool is_over(const struct timespec *due)
+static bool is_over(int64_t due_ns)
 {
-    struct timespec now;
+    return now_ns() >= due_ns;
+}
 
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return now.tv_sec > due->tv_sec || (now.tv_sec == due->tv_sec && now.tv_nsec >= due->tv_nsec);
+/* The lock is held at entry and at return. */
+static void await_work(struct writer *w, int64_t until_ns)
+{
+    const struct timespec until = {(time_t)(until_ns / SECOND_NS), (long)(until_ns % SECOND_NS)};
+
+    pthread_cond_timedwait(&w->work, &w->lock, &until);
+}
+
+static bool is_pressed(const struct writer *w)
+{
+    return w->queued >= LAZY_TXNS_MAX || w->hurry || w->stop;
 }
 
 /* The queue is not empty: must it be executed now? */
 static bool is_due(const struct writer *w)
 {
-    return w->awaited > 0 || w->queued >= LAZY_TXNS_MAX || w->hurry || w->stop || is_over(&w->due);
+    return w->awaited > 0 || is_pressed(w) || is_over(w->due_ns);
 }
 
 /* The lock is held at entry and at return. */
@@ -397,11 +426,11 @@ static void upkeep_once(struct writer *w)
 /* The lock is held at entry and at return. */
 static void retry_line(struct writer *w)
 {
-    const struct timespec next = after_ms(LINE_RETRY_MS);
+    const int64_t next_ns = after_ms(LINE_RETRY_MS);
 
-    while (!is_over(&next))
-        pthread_cond_timedwait(&w->work, &w->lock, &next);
-    if (w->stop || (w->hurry && is_over(&w->patience)))
+    while (!is_over(next_ns))
+        await_work(w, next_ns);
+    if (w->stop || (w->hurry && is_over(w->patience_ns)))
         give_up_line(w);
     work_once(w);
 }
@@ -416,6 +445,8 @@ static void *thread_main(void *ctx)
 
         if (w->lost)
             retry_line(w);
+        else if (!idle && !is_pressed(w) && linger_goes_on(&w->linger, now_ns()))
+            await_work(w, w->linger.until_ns);
         else if (!idle && is_due(w))
             work_once(w);
         else if (w->upkeep_due && !w->stop)
@@ -425,7 +456,7 @@ static void *thread_main(void *ctx)
         else if (idle)
             pthread_cond_wait(&w->work, &w->lock);
         else
-            pthread_cond_timedwait(&w->work, &w->lock, &w->due);
+            await_work(w, w->due_ns);
     }
     pthread_mutex_unlock(&w->lock);
     return NULL;
@@ -433,10 +464,19 @@ static void *thread_main(void *ctx)
 
 void writer_submit(struct writer *w, struct store_txn *txn)
 {
+    bool wakes = !txn->lazy;
+
     pthread_mutex_lock(&w->lock);
+    if (brings_message(w, txn)) {
+        const int64_t now = now_ns();
+        const bool lingered = linger_goes_on(&w->linger, now);
+
+        linger_add(&w->linger, now);
+        wakes = !lingered || !linger_goes_on(&w->linger, now);
+    }
     if (w->queued == 0)
-        w->due = after_ms(LAZY_MS);
-    if (w->queued == 0 || !txn->lazy || w->queued + 1 == LAZY_TXNS_MAX)
+        w->due_ns = after_ms(LAZY_MS);
+    if (w->queued == 0 || wakes || w->queued + 1 == LAZY_TXNS_MAX)
         pthread_cond_signal(&w->work);
     list_push_back(&w->queue, &txn->link);
     w->queued++;
@@ -457,7 +497,7 @@ void writer_wait(struct writer *w)
 {
     pthread_mutex_lock(&w->lock);
     w->hurry = true;
-    w->patience = after_ms(LINE_PATIENCE_MS);
+    w->patience_ns = after_ms(LINE_PATIENCE_MS);
     pthread_cond_signal(&w->work);
     while (list_empty(&w->ended))
         pthread_cond_wait(&w->news, &w->lock);

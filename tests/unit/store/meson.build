@@ -8,7 +8,7 @@ dep_store_test = declare_dependency(link_with: store_fixture,
 released_store = meson.project_source_root() / 'tests/upgrade/0.1.0/store.tar.xz'
 store_tests = {}
 threaded_tests = []
-foreach name : ['kv', 'store_content', 'store_queue', 'store_tables', 'store_txn', 'store_sqlite',
+foreach name : ['kv', 'linger', 'store_content', 'store_queue', 'store_tables', 'store_txn', 'store_sqlite',
                 'store_faults', 'store_kill', 'log_vfs', 'store_model', 'store_threads', 'store_writer',
                 'store_fetch', 'store_shared', 'store_sums', 'store_lookup', 'store_batch']
   store_tests += {name: executable('test_' + name, 'test_' + name + '.c',
