@@ -197,7 +197,7 @@ bool log_behind_free(struct log_behind **behind, void (*done)(void *ctx))
 
 bool log_behind_put(struct log_behind *b, struct slice line)
 {
-    bool taken;
+    bool taken, is_idle;
 
     pthread_mutex_lock(&b->lock);
     if (b->waiting.len == 0)
@@ -208,9 +208,10 @@ bool log_behind_put(struct log_behind *b, struct slice line)
     else
         b->lost++;
     b->waiting.error = X4_OK; /* for want of memory one line is lost, and not all that follow */
-    if (b->is_idle)
-        pthread_cond_signal(&b->more);
+    is_idle = b->is_idle;
     pthread_mutex_unlock(&b->lock);
+    if (is_idle)
+        pthread_cond_signal(&b->more);
     return taken;
 }
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Sinks. */
+#include "base/decimal.h"
 #include "base/error.h"
 #include "log/behind.h"
 #include "log/event.h"
@@ -176,8 +177,13 @@ static void text_sink(void *ctx, const struct event_record *record)
 
     buf_init(&line, LOG_LINE_MAX);
     log_print_time(&line, record->wall_ms);
-    buf_printf(&line, " %s %d %s: ", event_severity_name(record->entry->severity),
-               record->entry->number, event_category_name(record->entry->category));
+    buf_u8(&line, ' ');
+    buf_text(&line, event_severity_name(record->entry->severity));
+    buf_u8(&line, ' ');
+    decimal_print(&line, record->entry->number, 1);
+    buf_u8(&line, ' ');
+    buf_text(&line, event_category_name(record->entry->category));
+    buf_text(&line, ": ");
     buf_text(&line, record->text);
     buf_u8(&line, '\n');
     hand_over(sink, &line);

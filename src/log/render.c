@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* From number and fields to a sentence and to JSON. */
+#include "base/decimal.h"
 #include "base/limits.h"
 #include "log/event.h"
 #include "log/log_internal.h"
 #include "text/control.h"
 #include "text/utf8.h"
 
-#include <inttypes.h>
 #include <time.h>
 
 /* Octets at the front of s that stay as they are wherever they are printed: most are. */
@@ -80,22 +80,23 @@ static bool is_graphic(struct slice s)
     return s.len > 0;
 }
 
-/* A field's value as text, before escaping. */
-static void put_value(struct buf *out, const struct event_field *field)
+/* A field's value as text. put_text() gets what may need escaping. */
+static void put_value(struct buf *out, const struct event_field *field,
+                      void (*put_text)(struct buf *out, struct slice text))
 {
     struct slice text = slice_sub(field->text, 0, EVENT_VALUE_MAX);
 
     if (log_is_secret(field->name)) {
         buf_text(out, "***");
     } else if (field->type == EVENT_FIELD_INT) {
-        buf_printf(out, "%" PRId64, field->number);
+        decimal_print(out, field->number, 1);
     } else if (field->type == EVENT_FIELD_BOOL) {
         buf_text(out, field->number ? "true" : "false");
     } else if (field->type == EVENT_FIELD_HEX && !is_graphic(text)) {
         buf_text(out, "0x");
         buf_hex(out, text);
     } else {
-        buf_slice(out, text);
+        put_text(out, text);
     }
     if (text.len < field->text.len)
         buf_text(out, "...");
@@ -110,16 +111,11 @@ static bool is_absent(const struct event_field *field)
 static void put_named(struct buf *out, struct slice name, const struct event_field *fields,
                       size_t count)
 {
-    struct buf value;
-
     for (size_t i = 0; i < count; i++) {
-        if (!slice_eq(slice_str(fields[i].name), name) || is_absent(&fields[i]))
-            continue;
-        buf_init(&value, LOG_LINE_MAX);
-        put_value(&value, &fields[i]);
-        event_escape(out, buf_view(&value));
-        buf_free(&value);
-        return;
+        if (slice_eq(slice_str(fields[i].name), name) && !is_absent(&fields[i])) {
+            put_value(out, &fields[i], event_escape);
+            return;
+        }
     }
     buf_u8(out, '-');
 }
@@ -157,6 +153,12 @@ void event_print_text(struct buf *out, const struct event_entry *entry,
     cut(out, start + LIMIT_EVENT_TEXT);
 }
 
+static void put_time_part(struct buf *out, int64_t value, unsigned digits, unsigned separator)
+{
+    decimal_print(out, value, digits);
+    buf_u8(out, separator);
+}
+
 void log_print_time(struct buf *out, int64_t wall_ms)
 {
     int64_t part = wall_ms % 1000;
@@ -167,8 +169,13 @@ void log_print_time(struct buf *out, int64_t wall_ms)
         part += 1000;
     seconds = (time_t)((wall_ms - part) / 1000);
     gmtime_r(&seconds, &tm);
-    buf_printf(out, "%04d-%02d-%02dT%02d:%02d:%02d.%03dZ", tm.tm_year + 1900, tm.tm_mon + 1,
-               tm.tm_mday, tm.tm_hour, tm.tm_min, tm.tm_sec, (int)part);
+    put_time_part(out, tm.tm_year + 1900, 4, '-');
+    put_time_part(out, tm.tm_mon + 1, 2, '-');
+    put_time_part(out, tm.tm_mday, 2, 'T');
+    put_time_part(out, tm.tm_hour, 2, ':');
+    put_time_part(out, tm.tm_min, 2, ':');
+    put_time_part(out, tm.tm_sec, 2, '.');
+    put_time_part(out, part, 3, 'Z');
 }
 
 static void put_json_field(struct buf *out, const struct event_field *field)
@@ -179,7 +186,7 @@ static void put_json_field(struct buf *out, const struct event_field *field)
     buf_u8(out, ':');
     buf_init(&value, LOG_LINE_MAX);
     buf_init(&escaped, LOG_LINE_MAX);
-    put_value(&value, field);
+    put_value(&value, field, buf_slice);
     if ((field->type == EVENT_FIELD_INT || field->type == EVENT_FIELD_BOOL) &&
         !log_is_secret(field->name)) {
         buf_slice(out, buf_view(&value));

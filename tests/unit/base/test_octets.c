@@ -2,6 +2,7 @@
 /* Slices, the cursor, gathered user data, lists, words, character classes, error texts. */
 #include "base/ascii.h"
 #include "base/cursor.h"
+#include "base/decimal.h"
 #include "base/gather.h"
 #include "base/list.h"
 #include "base/words.h"
@@ -191,6 +192,27 @@ static void faults_of_files_have_few_meanings(void **state)
     assert_int_equal(x4_error_of_errno(EBADF), X4_EIO);
 }
 
+static void assert_decimal(int64_t value, unsigned least, const char *expected)
+{
+    struct buf text;
+
+    buf_init(&text, 100);
+    decimal_print(&text, value, least);
+    assert_string_equal(buf_cstr(&text), expected);
+    buf_free(&text);
+}
+
+static void decimals_are_padded_but_never_cut(void **state)
+{
+    (void)state;
+    assert_decimal(0, 1, "0");
+    assert_decimal(7, 3, "007");
+    assert_decimal(12345, 2, "12345");
+    assert_decimal(-40, 1, "-40");
+    assert_decimal(INT64_MAX, 19, "9223372036854775807");
+    assert_decimal(INT64_MIN, 1, "-9223372036854775808");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -204,6 +226,7 @@ int main(void)
         cmocka_unit_test(list_keeps_order),
         cmocka_unit_test(printable_string_is_x680s),
         cmocka_unit_test(hex_digits_have_values),
+        cmocka_unit_test(decimals_are_padded_but_never_cut),
         cmocka_unit_test(every_error_has_its_own_text),
         cmocka_unit_test(faults_of_files_have_few_meanings),
     };
