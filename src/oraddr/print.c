@@ -76,7 +76,7 @@ static void put_pair_a(struct printer *p, const struct or_group *g)
         buf_text(p->out, ":");
         put_a(p, item->type, "=;", true);
     }
-    buf_text(p->out, "=");
+    buf_u8(p->out, '=');
     if (g->attr == OR_DDA && item->text.len && item->text.p[0] == '=')
         buf_text(p->out, "$"); /* else it would belong to the type */
     put_a(p, value_a(p, item), ";", g->attr == OR_DDA);
@@ -89,11 +89,16 @@ static void put_pair_a(struct printer *p, const struct or_group *g)
  * own parser takes it. */
 static void put_plain_b(struct printer *p, struct slice text)
 {
+    size_t done = 0;
+
     for (size_t i = 0; i < text.len; i++) {
-        if (strchr("/=$*{}|", text.p[i]))
-            buf_text(p->out, "$");
-        buf_u8(p->out, text.p[i]);
+        if (ascii_is_alpha(text.p[i]) || !strchr("/=$*{}|", text.p[i]))
+            continue;
+        buf_slice(p->out, slice_sub(text, done, i - done));
+        buf_u8(p->out, '$');
+        done = i;
     }
+    buf_slice(p->out, slice_from(text, done));
 }
 
 static void put_octets_b(struct printer *p, struct slice octets)
@@ -173,7 +178,7 @@ static struct shown show_group(struct printer *p, const struct or_group *g)
 
 static void open_pair_b(struct printer *p, enum or_attr attr)
 {
-    buf_text(p->out, "/");
+    buf_u8(p->out, '/');
     buf_text(p->out, or_attr_info(attr)->key);
     p->any = true;
 }
@@ -209,7 +214,7 @@ static void put_dda_b(struct printer *p, const struct or_attribute *printable,
              p->std && p->ddas == 1 && slice_eq(first->type, SLICE_LIT("RFC-822")) ? "/" : "/DD.");
     p->any = true;
     put_shown(p, &type);
-    buf_text(p->out, "=");
+    buf_u8(p->out, '=');
     put_shown(p, &value);
 }
 
@@ -226,7 +231,7 @@ static void put_pair_b(struct printer *p, const struct or_group *g)
     open_pair_b(p, g->attr);
     if (g->attr == OR_EXT)
         buf_printf(p->out, ".%u", g->index);
-    buf_text(p->out, "=");
+    buf_u8(p->out, '=');
     put_shown(p, &s);
 }
 
@@ -283,7 +288,7 @@ static void put_postal_b(struct printer *p, const struct or_group *groups, size_
         return;
     }
     open_pair_b(p, OR_PD_A);
-    buf_text(p->out, "=");
+    buf_u8(p->out, '=');
     for (size_t i = 0; before && i < count; i++) {
         buf_text(p->out, i ? "|" : "");
         put_plain_b(p, or_group_best(&groups[i])->text);
