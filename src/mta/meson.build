@@ -15,7 +15,7 @@ lib_mta = static_library('mta',
    'pending.c', 'room.c', 'offers.c', 'breakers.c', 'failed_opens.c',
    'envelopes.c', 'at_hand.c', 'rows.c', 'fresh.c', 'item_load.c', 'next_hops.c',
    'kept.c', 'kept_survey.c', 'replay.c', 'resume.c', 'resumption.c',
-   'operator.c', 'foresee.c', 'housekeeping.c', 'track.c', 'work.c'],
+   'operator.c', 'foresee.c', 'housekeeping.c', 'track.c', 'compact_json.c', 'work.c'],
   include_directories: src_inc,
   dependencies: [dep_lib_log, dep_lib_p1, dep_lib_ipm, dep_lib_store, dep_lib_route, dep_lib_conf, dep_lib_io, dep_jansson, dep_crypto])
 dep_lib_mta = declare_dependency(link_with: lib_mta, include_directories: src_inc,

@@ -7,6 +7,7 @@
 #include "base/limits.h"
 #include "ipm/excerpt.h"
 #include "ipm/notify.h"
+#include "mta/compact_json.h"
 #include "text/transfer.h"
 
 #include <stdlib.h>
@@ -136,21 +137,20 @@ struct mta_correspondents mta_item_correspondents(struct mta *mta, int64_t id, s
  * detail can show the excerpt, not even a node of release 0.2.0 that shares the database. */
 #define EXCERPT_OPENING "{\"kind\":\"="
 
-/* For free(). */
-static char *put_in_front(struct slice excerpt, const char *detail)
+static void print_detail(struct slice excerpt, json_t *detail, struct buf *out)
 {
-    const size_t rest = strlen(detail);
-    size_t len = strlen(EXCERPT_OPENING);
-    char *text = malloc(len + (excerpt.len + 2) / 3 * 4 + 2 + rest);
+    uint8_t digits[(IPM_EXCERPT_MAX + 2) / 3 * 4];
+    size_t brace;
 
-    if (!text)
-        return NULL;
-    memcpy(text, EXCERPT_OPENING, len + 1);
-    len += base64_write(excerpt, (uint8_t *)text + len);
-    text[len++] = '"';
-    text[len++] = ',';
-    memcpy(text + len, detail + 1, rest);
-    return text;
+    if (excerpt.len) {
+        buf_text(out, EXCERPT_OPENING);
+        buf_append(out, digits, base64_write(excerpt, digits));
+        buf_u8(out, '"');
+    }
+    brace = out->len;
+    compact_json_print(detail, out);
+    if (excerpt.len && !out->error)
+        out->p[brace] = ','; /* its members continue the object that the excerpt has opened */
 }
 
 void mta_track_keep_excerpt(struct buf *kept, struct slice beginning)
@@ -177,20 +177,18 @@ size_t mta_track_excerpt(struct slice detail, uint8_t to[IPM_EXCERPT_MAX])
 static void put_record(struct mta *mta, struct store_txn *txn, const struct mta_tracked *t,
                        json_t *detail)
 {
-    char *text = detail ? json_dumps(detail, JSON_COMPACT) : NULL;
-    char *extended = text && t->excerpt.len ? put_in_front(t->excerpt, text) : NULL;
-    const struct store_track track = {
+    struct store_track track = {
         .time_ms = mta_wall(mta),
         .mts_id = slice_str(t->mts_id ? t->mts_id : ""),
         .action = slice_str(t->action),
-        .detail = slice_str(extended ? extended
-                            : text   ? text
-                                     : "{}"),
     };
+    struct buf text;
 
+    buf_init(&text, SIZE_MAX); /* the names in a record are limited */
+    print_detail(t->excerpt, detail, &text);
+    track.detail = text.error ? SLICE_LIT("{}") : buf_view(&text);
     store_put_track(txn, &track);
-    free(extended);
-    conf_json_text_free(text);
+    buf_free(&text);
     json_decref(detail);
 }
 
@@ -226,7 +224,7 @@ void mta_track_recipients(struct mta *mta, struct store_txn *txn, const struct m
     const struct mta_tracked further = {.mts_id = t->mts_id, .action = t->action};
 
     for (size_t from = 0; from == 0 || from < count; from += MTA_TRACKED_NAMES) {
-        json_t *record = json_copy(detail);
+        json_t *record = count > MTA_TRACKED_NAMES ? json_copy(detail) : json_incref(detail);
         json_t *names = json_array();
 
         for (size_t i = from; i < count && i < from + MTA_TRACKED_NAMES; i++)

@@ -13,7 +13,7 @@ wrapped = {'resume': '-Wl,--wrap=store_free_space', 'hidden_loops': '-Wl,--wrap=
            'receipt': '-Wl,--wrap=store_get_rows',
            'orphans': '-Wl,--wrap=store_get_item',
            'decision': '-Wl,--wrap=store_find_digests,--wrap=store_fetch,--wrap=store_commit'}
-foreach name : ['at_hand', 'circles', 'convert', 'dead_letters', 'decision', 'dedup', 'digest', 'expand',
+foreach name : ['at_hand', 'circles', 'compact_json', 'convert', 'dead_letters', 'decision', 'dedup', 'digest', 'expand',
                 'hidden_loops', 'large', 'loop_cache', 'loops', 'mta',
                 'order', 'orphans', 'peers', 'portions', 'quarantine', 'races', 'receipt',
                 'recipients', 'reroute', 'resend', 'resume', 'retention', 'track']
