@@ -4,25 +4,23 @@
 #include "base/error.h"
 #include "mta/identifiers.h"
 
-#include <openssl/evp.h>
-
 enum { NUMBER_OCTETS = 8 };
 
 bool mta_work_hash(struct mta_work *w, const struct buf *text, uint8_t out[MTA_DIGEST])
 {
-    unsigned len = MTA_DIGEST;
-
     /* A text longer than any envelope is hashed up to that length. */
-    if (text->error == X4_ENOMEM ||
-        EVP_Digest(text->p, text->len, out, &len, EVP_sha256(), NULL) != 1)
+    if (text->error == X4_ENOMEM || mta_sha256(buf_view(text), out))
         w->error = X4_ENOMEM;
     return w->error == X4_OK;
 }
 
 static void put_number(struct buf *out, int64_t n)
 {
+    uint8_t octets[NUMBER_OCTETS];
+
     for (unsigned i = 0; i < NUMBER_OCTETS; i++)
-        buf_u8(out, (unsigned)(n >> (8 * i)) & 0xff);
+        octets[i] = (uint8_t)(n >> (8 * i));
+    buf_append(out, octets, sizeof(octets));
 }
 
 static void put_text(struct buf *out, struct slice text)

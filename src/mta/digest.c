@@ -5,6 +5,7 @@
 #include "ber/ber.h"
 
 #include <openssl/evp.h>
+#include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -22,6 +23,32 @@ struct mta_digest {
     bool failed;
 };
 
+/* Given EVP_sha256(), OpenSSL looks for an implementation at each use, which takes longer than to
+ * hash an envelope. */
+static struct {
+    pthread_once_t once;
+    EVP_MD *sha256;
+    EVP_CIPHER *gcm;
+} fetched = {.once = PTHREAD_ONCE_INIT};
+
+static void fetch_algorithms(void)
+{
+    fetched.sha256 = EVP_MD_fetch(NULL, "SHA256", NULL);
+    fetched.gcm = EVP_CIPHER_fetch(NULL, "AES-128-GCM", NULL);
+}
+
+static const EVP_MD *sha256(void)
+{
+    pthread_once(&fetched.once, fetch_algorithms);
+    return fetched.sha256 ? fetched.sha256 : EVP_sha256();
+}
+
+static const EVP_CIPHER *gcm(void)
+{
+    pthread_once(&fetched.once, fetch_algorithms);
+    return fetched.gcm ? fetched.gcm : EVP_aes_128_gcm();
+}
+
 struct mta_digest *mta_digest_new(void)
 {
     static const uint8_t key[] = "x400d duplicates"; /* the cipher takes 16 of these octets */
@@ -32,8 +59,7 @@ struct mta_digest *mta_digest_new(void)
         return NULL;
     d->sum = EVP_CIPHER_CTX_new();
     d->content = EVP_CIPHER_CTX_new();
-    if (!d->sum || !d->content ||
-        EVP_EncryptInit_ex(d->sum, EVP_aes_128_gcm(), NULL, key, nonce) != 1 ||
+    if (!d->sum || !d->content || EVP_EncryptInit_ex(d->sum, gcm(), NULL, key, nonce) != 1 ||
         EVP_CIPHER_CTX_copy(d->content, d->sum) != 1)
         mta_digest_free(&d);
     return d;
@@ -122,10 +148,15 @@ int mta_digest_content(struct mta_digest *d, uint8_t out[MTA_CHECKSUM])
     return get_sum(d, d->content, out) ? X4_OK : X4_ENOMEM;
 }
 
+int mta_sha256(struct slice octets, uint8_t out[MTA_DIGEST])
+{
+    return EVP_Digest(octets.p, octets.len, out, NULL, sha256(), NULL) == 1 ? X4_OK : X4_ENOMEM;
+}
+
 int mta_digest_of(const struct slice *parts, size_t count, uint8_t out[MTA_DIGEST])
 {
     EVP_MD_CTX *sha = EVP_MD_CTX_new();
-    bool made = sha && EVP_DigestInit_ex(sha, EVP_sha256(), NULL) == 1;
+    bool made = sha && EVP_DigestInit_ex(sha, sha256(), NULL) == 1;
 
     for (size_t i = 0; made && i < count; i++) {
         const uint64_t len = parts[i].len;
@@ -148,7 +179,7 @@ int mta_digest_end(struct mta_digest *d, const char *connector, struct slice hea
 
     for (unsigned i = 0; i < LENGTH_OCTETS; i++)
         len[i] = (uint8_t)(d->len >> (8 * (LENGTH_OCTETS - 1 - i)));
-    made = sha && get_sum(d, d->sum, sum) && EVP_DigestInit_ex(sha, EVP_sha256(), NULL) == 1 &&
+    made = sha && get_sum(d, d->sum, sum) && EVP_DigestInit_ex(sha, sha256(), NULL) == 1 &&
            EVP_DigestUpdate(sha, connector, strlen(connector) + 1) == 1 &&
            EVP_DigestUpdate(sha, len, sizeof(len)) == 1 &&
            EVP_DigestUpdate(sha, sum, sizeof(sum)) == 1 &&

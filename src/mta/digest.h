@@ -10,6 +10,8 @@
 
 enum { MTA_DIGEST = 32, MTA_CHECKSUM = 16 };
 
+/* X4_ENOMEM. */
+int mta_sha256(struct slice octets, uint8_t out[MTA_DIGEST]);
 /* SHA-256 over the parts and their lengths. X4_ENOMEM. */
 int mta_digest_of(const struct slice *parts, size_t count, uint8_t out[MTA_DIGEST]);
 
