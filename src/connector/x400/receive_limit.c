@@ -44,7 +44,7 @@ static void waited_long_enough(void *ctx)
 
 static void settle(struct x400 *x)
 {
-    if (x->room == X400_ROOM && x->receiving > quarters(x, QUARTERS_FULL))
+    if (x->room == X400_ROOM && x->receiving > 0 && x->receiving > quarters(x, QUARTERS_FULL))
         enter(x, X400_NO_ROOM);
     else if (x->room != X400_ROOM && x->receiving <= quarters(x, QUARTERS_FREE))
         enter(x, X400_ROOM);

@@ -335,9 +335,9 @@ void x400_receive_look(struct x400_assoc *a)
 bool x400_receive_is_too_much(const struct x400_assoc *a)
 {
     const struct x400 *x = a->x;
-    uint64_t limit = (uint64_t)conf_int(mta_server(x->mta), "receive-memory") * KIB * KIB;
 
-    return x->memory > limit && a->memory > x->memory / x->association_count;
+    return a->memory > x->memory / x->association_count &&
+           x->memory > (uint64_t)conf_int(mta_server(x->mta), "receive-memory") * KIB * KIB;
 }
 
 void x400_receive_shed(struct x400_assoc *a)
