@@ -133,6 +133,11 @@ const char *const *const sql_steps[SQL_SCHEMA_VERSION] = {[2] = from_2, [3] = fr
 #define CONTRADICTED(column) " OR i." #column " <> o." #column
 #define REPEATED_COLUMNS     REPEATED(NAMED)
 
+#define INTO_ITEMS                                                                                 \
+    " INTO items (" ITEM_COLUMNS ", rank" REPEATED_COLUMNS ")"                                     \
+    " SELECT $1, id, $2, $3, $4, $5, $6, $7, $8, " RANK REPEATED_COLUMNS                           \
+    " FROM objects WHERE id = $9"
+
 /* A list of sums begins with the 8 octets of the envelope's, see sum.h. */
 #define SUMS_NAMED " WHERE topic = '" SQL_OBJECT_SUMS "' AND name = "
 #define PUT_SUMS                                                                                   \
@@ -179,10 +184,12 @@ const char *const sql_text[SQL_COUNT] = {
     [SQL_OBJECT_SIZE] =
         "SELECT o.kind, o.content_len, LENGTH(o.content), p.length FROM objects AS o"
         " LEFT JOIN places AS p ON p.object_id = o.id WHERE o.id = $1",
-    [SQL_REAP_OBJECT] = "DELETE FROM objects WHERE id = $1"
-                        " AND NOT EXISTS (SELECT 1 FROM items WHERE object_id = $1)"
-                        " AND NOT EXISTS (SELECT 1 FROM deliveries WHERE object_id = $1)"
-                        " RETURNING content IS NULL",
+    /* DELETE with RETURNING would do both, but makes a temporary table each time. TYPEOF() does not
+     * read the content. */
+    [SQL_UNUSED_OBJECT] = "SELECT TYPEOF(content) = 'null' FROM objects WHERE id = $1"
+                          " AND NOT EXISTS (SELECT 1 FROM items WHERE object_id = $1)"
+                          " AND NOT EXISTS (SELECT 1 FROM deliveries WHERE object_id = $1)",
+    [SQL_DELETE_OBJECT] = "DELETE FROM objects WHERE id = $1",
     [SQL_SCAN_OBJECTS] =
         "SELECT id, CASE kind WHEN 2 THEN 0 ELSE content_len END, LENGTH(envelope), mts_id,"
         " EXISTS (SELECT 1 FROM items WHERE object_id = o.id),"
@@ -211,10 +218,11 @@ const char *const sql_text[SQL_COUNT] = {
     [SQL_CUT_FRAME] = "DELETE FROM frames WHERE object_id = $1 AND start >= $2",
     [SQL_GET_FRAME] = "SELECT start, octets FROM frames WHERE object_id = $1 ORDER BY start",
 
+    /* For a statement that could fail halfway, SQLite saves each page before it changes it. That
+     * doubles the cost of SQL_PUT_ITEM, so a new item goes without. */
+    [SQL_INSERT_ITEM] = "INSERT OR IGNORE" INTO_ITEMS,
     [SQL_PUT_ITEM] =
-        "INSERT INTO items (" ITEM_COLUMNS ", rank" REPEATED_COLUMNS ")"
-        " SELECT $1, id, $2, $3, $4, $5, $6, $7, $8, " RANK REPEATED_COLUMNS
-        " FROM objects WHERE id = $9"
+        "INSERT" INTO_ITEMS
         " ON CONFLICT (id) DO UPDATE SET object_id = excluded.object_id, state = excluded.state,"
         " attempts = excluded.attempts, next_ms = excluded.next_ms,"
         " expires_ms = excluded.expires_ms, queue = excluded.queue,"
@@ -234,7 +242,8 @@ const char *const sql_text[SQL_COUNT] = {
         "SELECT mailbox FROM deliveries WHERE mailbox > $1 ORDER BY mailbox LIMIT 1",
     [SQL_ANY_REFERENCE_BELOW] = "SELECT id FROM items WHERE object_id < $1"
                                 " UNION ALL SELECT id FROM deliveries WHERE object_id < $1 LIMIT 1",
-    /* Asks the tables, and SQL_REAP_OBJECT the indexes. Kind 3, quarantine, needs no reference. */
+    /* Asks the tables, and SQL_UNUSED_OBJECT the indexes. Kind 3, quarantine, needs no reference.
+     */
     [SQL_NEXT_ORPHAN] = "SELECT id FROM objects WHERE id > $1"
                         " AND id NOT IN (SELECT +object_id FROM items NOT INDEXED)"
                         " AND id NOT IN (SELECT +object_id FROM deliveries NOT INDEXED)"

@@ -45,7 +45,8 @@ enum sql_id {
     SQL_SCAN_PLACES,
     SQL_SCAN_PLACES_BY_CONTENT,
     SQL_OBJECT_SIZE,
-    SQL_REAP_OBJECT,
+    SQL_UNUSED_OBJECT,
+    SQL_DELETE_OBJECT,
     SQL_SCAN_OBJECTS,
     /* checksums */
     SQL_PUT_SUMS,
@@ -62,6 +63,7 @@ enum sql_id {
     SQL_CUT_FRAME,
     SQL_GET_FRAME,
     /* items and deliveries */
+    SQL_INSERT_ITEM,
     SQL_PUT_ITEM,
     SQL_DELETE_ITEM,
     SQL_PUT_DELIVERY,

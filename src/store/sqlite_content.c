@@ -146,17 +146,18 @@ static int free_places(struct engine_sqlite *e, int64_t object_id)
 int content_settle_delete(struct engine_sqlite *e, int64_t object_id)
 {
     struct conn *c = &e->writer;
-    struct query q = query_begin(c, SQL_REAP_OBJECT);
-    bool reaped = false, placed = false;
+    struct query q = query_begin(c, SQL_UNUSED_OBJECT);
+    bool unused, placed;
     int rc;
 
     query_int(&q, object_id);
-    while (query_row(&q)) {
-        reaped = true;
-        placed = query_get_int(&q, 0) != 0;
-    }
+    unused = query_row(&q);
+    placed = unused && query_get_int(&q, 0) != 0;
     rc = query_end(&q);
-    if (!rc && reaped)
+    if (rc || !unused)
+        return rc;
+    rc = conn_run_id(c, SQL_DELETE_OBJECT, object_id);
+    if (!rc)
         rc = sums_delete(e, SQL_OBJECT_SUMS, object_id);
     return rc || !placed ? rc : free_places(e, object_id);
 }

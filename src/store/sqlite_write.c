@@ -51,11 +51,9 @@ static int put_object(struct engine_sqlite *e, const struct op *op)
 
 /* ---- items and deliveries -------------------------------------------------------------------- */
 
-static int put_item(struct engine_sqlite *e, const struct op *op)
+static int write_item(struct conn *c, enum sql_id id, const struct store_item *item)
 {
-    const struct store_item *item = &op->u.item;
-    struct query q = query_begin(&e->writer, SQL_PUT_ITEM);
-    int rc;
+    struct query q = query_begin(c, id);
 
     query_int(&q, item->id);
     query_int(&q, item->state);
@@ -66,7 +64,16 @@ static int put_item(struct engine_sqlite *e, const struct op *op)
     query_blob(&q, item->recipients);
     query_text(&q, item->reason);
     query_int(&q, item->object_id);
-    rc = query_run(&q);
+    return query_run(&q);
+}
+
+static int put_item(struct engine_sqlite *e, const struct op *op)
+{
+    const struct store_item *item = &op->u.item;
+    int rc = write_item(&e->writer, SQL_INSERT_ITEM, item);
+
+    if (!rc && conn_changes(&e->writer) == 0)
+        rc = write_item(&e->writer, SQL_PUT_ITEM, item);
     if (!rc && conn_changes(&e->writer) == 0)
         rc = conn_refuse(&e->writer, X4_ENOTFOUND,
                          "item for an object that is not there:", item->object_id);
