@@ -476,12 +476,13 @@ void writer_submit(struct writer *w, struct store_txn *txn)
     }
     if (w->queued == 0)
         w->due_ns = after_ms(LAZY_MS);
-    if (w->queued == 0 || wakes || w->queued + 1 == LAZY_TXNS_MAX)
-        pthread_cond_signal(&w->work);
+    wakes |= w->queued == 0 || w->queued + 1 == LAZY_TXNS_MAX;
     list_push_back(&w->queue, &txn->link);
     w->queued++;
     w->awaited += !txn->lazy;
     pthread_mutex_unlock(&w->lock);
+    if (wakes) /* only now, or it would wake up to wait for the lock */
+        pthread_cond_signal(&w->work);
 }
 
 void writer_run(struct writer *w)
