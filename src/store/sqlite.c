@@ -554,6 +554,8 @@ static int engine_upkeep(struct engine *engine, bool *more)
     if (rc == X4_EIO)
         engine_recover(engine);
     if (!rc)
+        room_extend_log(e);
+    if (!rc && contents_free_space(&e->contents) > 0)
         rc = contents_trim(&e->contents, room_is_tight(e) ? TRIM_BLOCKS_TIGHT : TRIM_BLOCKS);
     room_count(e);
     *more = e->expiring || (e->secret && engine->awaited);

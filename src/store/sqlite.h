@@ -56,6 +56,8 @@ struct engine_sqlite {
     int64_t allocated;           /* of the database's file */
     int64_t pages;               /* of the database, at the last commit */
     int64_t unused;              /* in the database's pages */
+    int64_t wal_commits;         /* that this process has made since the log began anew */
+    int64_t log_extended;        /* room_extend_log() has nothing to do before this offset */
     int64_t log_limit;           /* as set in SQLite */
     struct store_backup *backup; /* the backup that the transaction begins */
     atomic_int hold;             /* enum backup_hold of the backup that is being read */
@@ -101,6 +103,8 @@ int log_rewrite(struct engine_sqlite *e, char *text);
 int log_move_again(struct conn *c);
 /* Keeps e->wal_pages up to date; call it after opening the writer's connection. */
 void log_watch(struct engine_sqlite *e);
+/* Up to the end of the last commit; the file may be longer. */
+int64_t log_octets(const struct engine_sqlite *e);
 /* Is a checkpoint due? */
 bool log_is_long(const struct engine_sqlite *e);
 int log_checkpoint(struct engine_sqlite *e);
@@ -124,6 +128,8 @@ bool room_is_tight(const struct engine_sqlite *e);
 bool room_is_gone(const struct engine_sqlite *e);
 /* Keeps the log short if there is little space. */
 int room_limit_log(struct engine_sqlite *e);
+/* Writes zeros behind the log before commits get there, if there is plenty of space. */
+void room_extend_log(struct engine_sqlite *e);
 /* Is a log that has grown by so many pages too long for the available space? */
 bool room_wants_checkpoint(const struct engine_sqlite *e, int grown);
 void room_after_checkpoint(struct engine_sqlite *e);

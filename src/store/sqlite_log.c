@@ -142,6 +142,7 @@ static int note_length(void *ctx, sqlite3 *db, const char *name, int pages)
     (void)name;
     if (pages < e->wal_checked)
         e->wal_checked = 0; /* the log has started again from the beginning */
+    e->wal_commits = pages < e->wal_pages ? 1 : e->wal_commits + 1;
     e->wal_pages = pages;
     return SQLITE_OK;
 }
@@ -149,6 +150,11 @@ static int note_length(void *ctx, sqlite3 *db, const char *name, int pages)
 void log_watch(struct engine_sqlite *e)
 {
     sqlite3_wal_hook(e->writer.db, note_length, e);
+}
+
+int64_t log_octets(const struct engine_sqlite *e)
+{
+    return e->wal_pages > 0 ? LOG_HEAD + e->wal_pages * (FRAME_HEAD + e->page_size) : 0;
 }
 
 bool log_is_long(const struct engine_sqlite *e)
@@ -186,8 +192,7 @@ void log_hold(struct engine_sqlite *e)
     b->file[0] = (struct backup_file){"store.db", e->file, files->size(files->ctx, e->file)};
     /* included even if it is empty, so that it replaces an existing one */
     b->file[1] = (struct backup_file){"store.db-wal", files->open(files->ctx, path, false), 0};
-    if (e->wal_pages > 0)
-        b->file[1].size = LOG_HEAD + e->wal_pages * (FRAME_HEAD + e->page_size);
+    b->file[1].size = log_octets(e);
     b->file[2] =
         (struct backup_file){"contents", e->contents.file, contents < end ? contents : end};
     b->hold = &e->hold;
@@ -201,6 +206,7 @@ static int has_begun_anew(struct engine_sqlite *e)
 {
     e->wal_checked = 0;
     e->wal_pages = 0;
+    e->wal_commits = 0;
     room_after_checkpoint(e);
     return room_limit_log(e);
 }

@@ -13,6 +13,9 @@ enum {
     LOG_LEAST = 4 * AHEAD,     /* a new log always gets so much */
     LOG_MOST = 16 * LOG_LEAST, /* and is truncated to this after a burst */
     TIGHT = 8 * LOG_MOST,      /* if less than this is free, the log is kept short */
+    LOG_STEP = 1024 * 1024,    /* of zeros at the log's end, */
+    LOG_ZEROS = 64 * 1024,     /* written in such pieces */
+    SMALL_COMMIT = 64 * 1024,  /* octets of log; for larger ones zeros cost more than they save */
     CHECKPOINT_PAGES_LEAST = 256,
     LOG_SHARE = 8, /* the log may grow by this fraction of the free space before it is moved */
 };
@@ -158,8 +161,39 @@ int room_limit_log(struct engine_sqlite *e)
     if (!rc) {
         keep_log_blocks(e);
         e->log_limit = limit;
+        e->log_extended = 0;
     }
     return rc;
+}
+
+static void append_zeros(const struct store_files *files, int file, int64_t end)
+{
+    static const uint8_t zeros[LOG_ZEROS];
+    int64_t at = files->size(files->ctx, file);
+
+    while (at >= 0 && at < end &&
+           files->write(files->ctx, file, slice_make(zeros, LOG_ZEROS), at) >= 0)
+        at += LOG_ZEROS;
+}
+
+/* A flush that makes the file longer must also write its inode and its map of blocks, and takes
+ * twice as long. With this, one flush in each step does so for all. Zeros are no valid frame, and a
+ * wiped log has them too. If it fails, commits extend the file themselves. A log that is shorter
+ * than a step is not worth it, and one that is longer than LOG_MOST will be truncated. */
+void room_extend_log(struct engine_sqlite *e)
+{
+    const int64_t end = log_octets(e);
+    int file;
+
+    if (end < LOG_STEP || end > LOG_MOST - 2 * LOG_STEP || end + LOG_STEP / 4 < e->log_extended ||
+        end > e->wal_commits * SMALL_COMMIT)
+        return;
+    e->log_extended = end + LOG_STEP;
+    file = room_is_tight(e) ? -1 : open_log_file(e);
+    if (file < 0)
+        return;
+    append_zeros(e->files, file, e->log_extended);
+    e->files->close(e->files->ctx, file);
 }
 
 bool room_wants_checkpoint(const struct engine_sqlite *e, int grown)

@@ -632,6 +632,56 @@ static void killed_process_leaves_what_it_wrote(void **state)
     world_free(&w);
 }
 
+static int64_t size_of_log(const struct world *w)
+{
+    const struct store_files *files = w->f.params.files;
+    char path[200];
+    int64_t size;
+    int file;
+
+    snprintf(path, sizeof(path), "%s/store.db-wal", w->f.params.directory);
+    file = files->open(files->ctx, path, false);
+    assert_true(file >= 0);
+    size = files->size(files->ctx, file);
+    files->close(files->ctx, file);
+    return size;
+}
+
+/* Returns how many of the commits after the log's first MiB have made its file longer. */
+static unsigned put_many(struct world *w, int64_t count)
+{
+    unsigned grown = 0;
+
+    for (int64_t id = 1; id < 2 * count; id += 2) {
+        const int64_t before = size_of_log(w);
+
+        assert_int_equal(put_message(&w->f, id, id + 1, "x"), X4_OK);
+        grown += before > 1024 * 1024 && size_of_log(w) > before;
+    }
+    return grown;
+}
+
+/* Such a commit takes twice as long. The zeros that spare it are neither frames nor damage, whether
+ * they have been flushed or not. */
+static void log_grows_in_steps(void **state)
+{
+    (void)state;
+    for (int64_t count = 30; count < 70; count += 3) {
+        struct world w;
+
+        world_new(&w, (uint64_t)count);
+        assert_int_equal(start(&w), X4_OK);
+        assert_in_range(put_many(&w, count), 0, 2);
+        assert_true(count < 60 || size_of_log(&w) > 2 * 1024 * 1024);
+        sim_disk_cut(w.disk);
+        start_again(&w);
+        assert_false(store_log_audit(w.f.store)->damaged);
+        assert_int_equal(count_items(&w.f), count);
+        assert_sound(&w.f);
+        world_free(&w);
+    }
+}
+
 static void two_nodes_share_a_disk_by_turns(void **state)
 {
     struct world w;
@@ -1037,6 +1087,7 @@ int main(void)
         CASE(failed_sync_of_contents_is_told_to_all_receptions),
         CASE(group_that_is_tried_again_leaves_no_room_taken),
         CASE(killed_process_leaves_what_it_wrote),
+        CASE(log_grows_in_steps),
         CASE(two_nodes_share_a_disk_by_turns),
         CASE(reader_beside_the_writer),
         CASE(reader_does_not_keep_the_server_from_starting),
