@@ -24,7 +24,8 @@ struct uv_item {
 struct io_uv {
     struct io io; /* first: struct io * and struct io_uv * are the same address */
     uv_loop_t loop;
-    uv_async_t wake;
+    int wake_fd; /* an eventfd */
+    uv_poll_t wake;
     uv_prepare_t flush; /* sends collected output once per iteration */
     uv_idle_t again;    /* active while the next iteration must not wait */
     uv_timer_t look;    /* checks connections for peers that are gone */

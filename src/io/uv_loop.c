@@ -7,6 +7,8 @@
 
 #include <signal.h>
 #include <stdlib.h>
+#include <sys/eventfd.h>
+#include <unistd.h>
 
 struct io_timer {
     uv_timer_t handle;
@@ -153,32 +155,6 @@ static void op_timer_free(struct io_timer **t)
     *t = NULL;
 }
 
-/* ---- waking ---------------------------------------------------------------------------------- */
-
-static void on_wake(uv_async_t *handle)
-{
-    struct io_uv *loop = handle->data;
-
-    aside_dispatch(loop->aside);
-    if (loop->io.on_wake)
-        loop->io.on_wake(loop->io.wake_ctx);
-}
-
-static void op_wake(struct io *io)
-{
-    uv_async_send(&uv_of(io)->wake);
-}
-
-static void work_has_ended(void *ctx)
-{
-    op_wake(ctx);
-}
-
-static bool op_work(struct io *io, void (*run)(void *ctx), void (*done)(void *ctx), void *ctx)
-{
-    return aside_try(uv_of(io)->aside, run, done, ctx);
-}
-
 /* ---- output of a round ----------------------------------------------------------------------- */
 
 void uv_mark_dirty(struct io_conn *conn)
@@ -187,11 +163,8 @@ void uv_mark_dirty(struct io_conn *conn)
         list_push_back(&conn->loop->dirty, &conn->dirty);
 }
 
-/* Sends collected output before the loop waits. What callbacks write meanwhile is sent in the next
- * iteration, after input and timers were handled; so that iteration must not wait. */
-static void on_flush(uv_prepare_t *handle)
+static void flush_dirty(struct io_uv *loop)
 {
-    struct io_uv *loop = handle->data;
     struct list batch;
 
     list_init(&batch);
@@ -207,6 +180,15 @@ static void on_flush(uv_prepare_t *handle)
         list_remove(&conn->dirty);
         uv_conn_flush(conn);
     }
+}
+
+/* Sends collected output before the loop waits. What callbacks write meanwhile is sent in the next
+ * iteration, after input and timers were handled; so that iteration must not wait. */
+static void on_flush(uv_prepare_t *handle)
+{
+    struct io_uv *loop = handle->data;
+
+    flush_dirty(loop);
     if (list_empty(&loop->dirty) && list_empty(&loop->soon))
         uv_idle_stop(&loop->again);
     else
@@ -216,6 +198,41 @@ static void on_flush(uv_prepare_t *handle)
 static void on_look(uv_timer_t *handle)
 {
     uv_conns_look(handle->data);
+}
+
+/* ---- waking ---------------------------------------------------------------------------------- */
+
+/* What another thread has finished is mostly a commit, whose acknowledgement a peer is waiting for.
+ * So that is sent at once, and the peer prepares its next message while we pass this one on. */
+static void on_wake(uv_poll_t *handle, int status, int events)
+{
+    struct io_uv *loop = handle->data;
+    eventfd_t count;
+
+    (void)status;
+    (void)events;
+    (void)eventfd_read(loop->wake_fd, &count);
+    aside_dispatch(loop->aside);
+    if (loop->io.on_wake)
+        loop->io.on_wake(loop->io.wake_ctx);
+    flush_dirty(loop);
+}
+
+/* Not uv_async_send(): before libuv 1.45 the loop spins until that has returned, and then gives up
+ * its time slice. If it was woken on the sender's processor, that happens for each commit. */
+static void op_wake(struct io *io)
+{
+    (void)eventfd_write(uv_of(io)->wake_fd, 1);
+}
+
+static void work_has_ended(void *ctx)
+{
+    op_wake(ctx);
+}
+
+static bool op_work(struct io *io, void (*run)(void *ctx), void (*done)(void *ctx), void *ctx)
+{
+    return aside_try(uv_of(io)->aside, run, done, ctx);
 }
 
 /* ---- signals --------------------------------------------------------------------------------- */
@@ -350,13 +367,16 @@ static bool open_loop(struct io_uv *loop)
 {
     if (uv_loop_init(&loop->loop))
         return false;
-    if (uv_async_init(&loop->loop, &loop->wake, on_wake) == 0) {
+    loop->wake_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+    if (loop->wake_fd >= 0 && uv_poll_init(&loop->loop, &loop->wake, loop->wake_fd) == 0) {
         loop->names = uv_names_new(loop);
         if (loop->names)
             return true;
         uv_close((uv_handle_t *)&loop->wake, NULL);
         uv_run(&loop->loop, UV_RUN_DEFAULT);
     }
+    if (loop->wake_fd >= 0)
+        close(loop->wake_fd);
     uv_loop_close(&loop->loop);
     return false;
 }
@@ -379,6 +399,7 @@ struct io *io_uv_new(void)
     loop->socket_end = uv_socket_end();
     loop->loop.data = loop;
     loop->wake.data = loop;
+    uv_poll_start(&loop->wake, UV_READABLE, on_wake);
     list_init(&loop->dirty);
     list_init(&loop->soon);
     list_init(&loop->items);
@@ -425,6 +446,7 @@ void io_uv_free(struct io **io)
         uv_run(&loop->loop, UV_RUN_DEFAULT)) { /* a pending io_uv_stop() ends the first run early */
     }
     uv_loop_close(&loop->loop);
+    close(loop->wake_fd);
     uv_names_release(loop->names);
     free(loop->read_buffer);
     free(loop);
