@@ -1,7 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Messages through a relay that accepts each durably: x400d beside Postfix, in turns."""
+"""Messages through a relay that accepts each durably: x400d beside Postfix or another build, in turns."""
+import functools
 import pathlib
 import shutil
+import sys
+import types
 
 import measure
 import postfix
@@ -21,21 +24,38 @@ PACED = {'size': KIB, 'sessions': 50, 'rate': 100, 'messages': 600}
 
 
 def count(system, size, sessions, quick):
-    messages = COUNTS[system][size][sessions > 1] // (QUICK if quick else 1)
+    messages = COUNTS.get(system, COUNTS['x400d'])[size][sessions > 1] // (QUICK if quick else 1)
     return max(messages, sessions)
 
 
+def name(size: int, sessions: int) -> str:
+    """As --only has it: 1KiB/10"""
+    return f'{measure.size_name(size)}/{sessions}'.replace(' ', '')
+
+
+def chosen(only: str) -> list[tuple[int, int]]:
+    """Sizes and sessions of the cells in a list with commas; all for an empty one."""
+    cells = {name(size, sessions): (size, sessions) for size in SIZES for sessions in SESSIONS}
+    wanted = only.split(',') if only else list(cells)
+    if set(wanted) - set(cells):
+        sys.exit(f'--only takes one or more of {",".join(cells)}')
+    return [cells[one] for one in wanted]
+
+
 class Bench:
-    def __init__(self, build, scratch, quick, say):
+    def __init__(self, build, scratch, quick, say, only=''):
         self.build, self.scratch, self.quick, self.say = build, scratch, quick, say
+        self.cells, self.is_paced = chosen(only), not only
         self.without = postfix.missing()
         self.serial = 0
 
-    def x400(self, **cell):
+    def x400(self, daemon=None, **cell):
         self.serial += 1
         directory = pathlib.Path(self.scratch, f'x400d-{self.serial}')
         try:
-            with x400.Relay(self.build, directory) as relay:
+            relay = x400.Relay(self.build, directory)
+            relay.daemon = daemon
+            with relay:
                 return relay.measure(**cell)
         finally:
             shutil.rmtree(directory, ignore_errors=True)
@@ -47,30 +67,37 @@ class Bench:
                  f'{rate:8.0f} messages/s, {cpu:7.3f} ms CPU each')
         return {'system': system, **cell, **result}
 
-    def round(self, peer):
+    def round(self, peer, other):
         """All cells once, both systems side by side."""
         cells = []
-        for size in SIZES:
-            for sessions in SESSIONS:
-                for system, run in (('x400d', self.x400), ('Postfix', peer and peer.measure)):
-                    if run:
-                        cell = {'size': size, 'sessions': sessions,
-                                'messages': count(system, size, sessions, self.quick)}
-                        cells.append(self.measured(system, cell, run(**cell)))
+        for size, sessions in self.cells:
+            for system, run in (('x400d', self.x400), (other, peer and peer.measure)):
+                if run:
+                    cell = {'size': size, 'sessions': sessions,
+                            'messages': count(system, size, sessions, self.quick)}
+                    cells.append(self.measured(system, cell, run(**cell)))
         return cells
 
-    def paced(self, peer):
+    def paced(self, peer, other):
+        if not self.is_paced:
+            return []
         size, sessions = PACED['size'], PACED['sessions']
         messages = PACED['messages'] // (2 if self.quick else 1)
         cell = {'size': size, 'sessions': sessions, 'messages': messages}
         out = [self.measured('x400d', cell, self.x400(**cell, rate=PACED['rate']))]
         if peer:
-            out.append(self.measured('Postfix', cell, peer.measure(**cell, pause=1)))
+            pace = {'pause': 1} if other == 'Postfix' else {'rate': PACED['rate']}
+            out.append(self.measured(other, cell, peer.measure(**cell, **pace)))
         return out
 
-    def run(self, rounds):
+    def run(self, rounds, against=None):
+        """against: the build whose x400d takes the place of Postfix."""
         result = {'machine': measure.machine(), 'flushes': [], 'cells': [], 'paced': [],
-                  'without': self.without}
+                  'without': self.without, 'other': 'Postfix'}
+        if against:
+            run = functools.partial(self.x400, against / 'src/prog/x400d/x400d')
+            return self.rounds(rounds, types.SimpleNamespace(measure=run),
+                               {**result, 'without': None, 'other': 'other'})
         peer = None if self.without else postfix.Postfix(pathlib.Path(self.scratch, 'postfix'))
         if not peer:
             self.say(f'Without Postfix: {self.without}')
@@ -85,8 +112,8 @@ class Bench:
             flushes = measure.flush_rate(self.scratch)
             self.say(f'round {n + 1} of {rounds}: {flushes:.0f} flushes/s')
             result['flushes'].append(flushes)
-            for kind, cells in (('cells', self.round(peer)), ('paced', self.paced(peer))):
-                result[kind] += [{'round': n, **cell} for cell in cells]
+            for kind, run in (('cells', self.round), ('paced', self.paced)):
+                result[kind] += [{'round': n, **cell} for cell in run(peer, result['other'])]
         return result
 
 
@@ -115,7 +142,7 @@ def three(values, form):
     return ' / '.join(form.format(v) for v in measure.spread(values))
 
 
-def ratio(ours, theirs, form='{:.1f}'):
+def ratio(ours, theirs, form):
     """Of the medians, and of the runs of one round: smallest and largest."""
     pairs = [a / b for a, b in zip(ours, theirs)]
     middle = measure.spread(ours)[1] / measure.spread(theirs)[1]
@@ -126,11 +153,13 @@ def rows(result):
     flushes = result['flushes']
     for size in SIZES:
         for sessions in SESSIONS:
-            ours, theirs = (runs(result, s, size, sessions) for s in ('x400d', 'Postfix'))
+            ours, theirs = (runs(result, s, size, sessions) for s in ('x400d', result['other']))
+            if not ours:
+                continue
             row = [measure.size_name(size), sessions, three(map_list(rate, ours), '{:.0f}')]
             if theirs:
                 row += [three(map_list(rate, theirs), '{:.0f}'),
-                        ratio(map_list(rate, ours), map_list(rate, theirs))]
+                        ratio(map_list(rate, ours), map_list(rate, theirs), '{:.2f}')]
             row += [three(map_list(cpu_ms, ours), '{:.3f}')]
             if theirs:
                 row += [three(map_list(cpu_ms, theirs), '{:.2f}'),
@@ -144,7 +173,7 @@ def map_list(function, cells):
 
 
 def latency_rows(result):
-    for system in ('x400d', 'Postfix'):
+    for system in ('x400d', result['other']):
         cells = [c for c in result['paced'] if c['system'] == system]
         if cells:
             yield [system, three(map_list(rate, cells), '{:.0f}'),
@@ -154,21 +183,23 @@ def latency_rows(result):
 
 def text(result):
     """Tables in Markdown."""
-    at, both = result['machine'], not result['without']
+    at, both, other = result['machine'], not result['without'], result['other']
     head = ['message', 'sessions', 'x400d messages/s']
-    head += ['Postfix messages/s', 'ratio'] if both else []
-    head += ['x400d CPU ms/message'] + (['Postfix CPU ms/message', 'ratio'] if both else [])
+    head += [f'{other} messages/s', 'ratio'] if both else []
+    head += ['x400d CPU ms/message'] + ([f'{other} CPU ms/message', 'ratio'] if both else [])
     lines = [f'{at["date"]}, {at["cores"]} cores ({at["cpu"]}), kernel {at["kernel"]}, load at the '
              f'start {at["load"]:.1f}; {three(result["flushes"], "{:.0f}")} flushes/s of 4 KiB. All '
              'figures: smallest / median / largest of '
              f'{len(result["flushes"])} rounds; ratios of medians (and within each round).', '']
     lines += measure.table([*head, 'x400d messages/flush'], rows(result))
+    if not result['paced']:
+        return '\n'.join(lines)
     lines += ['', f'At about {PACED["rate"]} messages of {measure.size_name(PACED["size"])} a second '
               f'over {PACED["sessions"]} sessions:', '']
     lines += measure.table(['', 'messages/s', 'p50 ms', 'p99 ms', 'max ms', 'CPU ms/message'],
                            latency_rows(result))
     loads = {s: [load_us(c) for c in result['cells'] if c['system'] == s and c['size'] == KIB]
-             for s in ('x400d', 'Postfix')}
+             for s in ('x400d', result['other'])}
     lines += ['', 'CPU of source and sink for each message of 1 KiB: ' + ', '.join(
         f'{three(v, "{:.0f}")} us around {s}' for s, v in loads.items() if v) + '.']
     return '\n'.join(lines)

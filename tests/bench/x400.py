@@ -18,6 +18,7 @@ TIMEOUT = 900  # seconds that any one measurement may take
 class Relay:
     """A fresh x400d with an empty store in directory, a neighbour that sends and one that takes."""
     name = 'x400d'
+    daemon: pathlib.Path | None = None  # the x400d of another build, which takes the place of ours
 
     def __init__(self, build, directory, associations=50, line=None):
         """line: the sink is at its far end, and connectors have their defaults, as for anybody."""
@@ -39,7 +40,9 @@ class Relay:
                            debug=False)
 
     def __enter__(self):
-        self.mta.start()
+        from harness.mta import X400D, wait_for
+        self.mta.spawn(self.daemon or X400D)
+        wait_for(self.mta.answers, 'x400d answers')
         return self
 
     def __exit__(self, *_):

@@ -51,6 +51,15 @@ def test_relay_without_a_peer(small, monkeypatch, tmp_path):
     assert len(drawing.findall('{http://www.w3.org/2000/svg}polyline')) == 2 * 4
 
 
+def test_relay_of_one_cell_against_a_build(small, tmp_path):
+    result = relay.Bench(BUILD, tmp_path, False, heard([]), only='1KiB/3').run(1, against=BUILD)
+    assert [(c['system'], c['size'], c['sessions']) for c in result['cells']] == [
+        ('x400d', KIB, 3), ('other', KIB, 3)]
+    assert 'other CPU ms/message | ratio' in relay.text(result) and 'Postfix' not in relay.text(result)
+    with pytest.raises(SystemExit, match='1KiB/1,1KiB/3,1MiB/1,1MiB/3'):
+        relay.chosen('1KiB/2')
+
+
 @pytest.mark.needs('postfix')
 def test_relay_beside_postfix(small):
     with tempfile.TemporaryDirectory() as scratch:
