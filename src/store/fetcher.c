@@ -38,7 +38,7 @@ static int read_with(struct fetch_thread *t, struct store **reader, struct store
     char text[ENGINE_TEXT];
     int rc = X4_OK;
 
-    params.lane = t->lane;
+    params.lane = (int)t->lane;
     if (!*reader)
         rc = store_open(&params, reader, text, sizeof(text));
     if (rc)
