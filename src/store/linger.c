@@ -6,7 +6,7 @@
  */
 enum { COMMIT_IN_MESSAGES = 8 };
 
-void linger_begin(struct linger *linger, unsigned committed, int64_t began_ns, int64_t now_ns)
+void linger_begin(struct lingering *linger, unsigned committed, int64_t began_ns, int64_t now_ns)
 {
     const int64_t took_ns = now_ns - began_ns;
     const int64_t fixed_ns = took_ns * COMMIT_IN_MESSAGES / (COMMIT_IN_MESSAGES + committed);
@@ -17,13 +17,13 @@ void linger_begin(struct linger *linger, unsigned committed, int64_t began_ns, i
     linger->stale_ns = now_ns + 2 * linger->wait_ns;
 }
 
-void linger_add(struct linger *linger, int64_t now_ns)
+void linger_add(struct lingering *linger, int64_t now_ns)
 {
     if (linger->queued++ == 0 && now_ns < linger->stale_ns)
         linger->until_ns = now_ns + linger->wait_ns;
 }
 
-bool linger_goes_on(const struct linger *linger, int64_t now_ns)
+bool linger_goes_on(const struct lingering *linger, int64_t now_ns)
 {
     return linger->queued > 0 && linger->queued < linger->expected && now_ns < linger->until_ns;
 }

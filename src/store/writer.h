@@ -42,17 +42,17 @@ struct writer {
     bool loss_told;
     int64_t beating; /* the beat_asked that is being committed; it stays while the line is lost */
     int out;         /* X4_EFENCED or X4_ELOST: all transactions end with it */
-    pthread_mutex_t lock; /* guards what is below */
-    pthread_cond_t work;  /* the queue is not empty, or stop */
-    pthread_cond_t news;  /* ended is not empty */
-    struct list queue;    /* committed struct store_txn */
-    unsigned queued;      /* in it */
-    unsigned awaited;     /* those that a caller waits for */
-    struct linger linger; /* shared: the callers that are about to come back */
-    bool hurry;           /* writer_wait() waits for all */
-    int64_t patience_ns;  /* until when it does so for a lost line */
-    int64_t due_ns;       /* CLOCK_MONOTONIC: when the oldest lazy transaction must be executed */
-    struct list ended;    /* struct store_txn with results */
+    pthread_mutex_t lock;    /* guards what is below */
+    pthread_cond_t work;     /* the queue is not empty, or stop */
+    pthread_cond_t news;     /* ended is not empty */
+    struct list queue;       /* committed struct store_txn */
+    unsigned queued;         /* in it */
+    unsigned awaited;        /* those that a caller waits for */
+    struct lingering linger; /* shared: the callers that are about to come back */
+    bool hurry;              /* writer_wait() waits for all */
+    int64_t patience_ns;     /* until when it does so for a lost line */
+    int64_t due_ns;    /* CLOCK_MONOTONIC: when the oldest lazy transaction must be executed */
+    struct list ended; /* struct store_txn with results */
     struct writer_fault fault;
     struct writer_fault trouble; /* error of the last commit if the disk caused it; else error 0 */
     int upkeep_error;            /* already reported, so that a full disk is reported once */

@@ -6,7 +6,7 @@
 
 #define MS(n) ((n)*INT64_C(1000000))
 
-static void add(struct linger *linger, unsigned messages, int64_t now_ns)
+static void add(struct lingering *linger, unsigned messages, int64_t now_ns)
 {
     while (messages--)
         linger_add(linger, now_ns);
@@ -14,7 +14,7 @@ static void add(struct linger *linger, unsigned messages, int64_t now_ns)
 
 static void a_lone_message_never_waits(void **state)
 {
-    struct linger linger = {0};
+    struct lingering linger = {0};
 
     (void)state;
     linger_add(&linger, 0);
@@ -29,7 +29,7 @@ static void a_lone_message_never_waits(void **state)
 
 static void nor_does_one_long_after_a_rush(void **state)
 {
-    struct linger linger = {0};
+    struct lingering linger = {0};
 
     (void)state;
     linger_begin(&linger, 8, 0, MS(4));
@@ -39,7 +39,7 @@ static void nor_does_one_long_after_a_rush(void **state)
 
 static void two_halves_of_the_callers_become_one_group(void **state)
 {
-    struct linger linger = {0};
+    struct lingering linger = {0};
 
     (void)state;
     add(&linger, 5, MS(1));
@@ -52,7 +52,7 @@ static void two_halves_of_the_callers_become_one_group(void **state)
 
 static void the_first_that_comes_back_waits_for_the_others(void **state)
 {
-    struct linger linger = {0};
+    struct lingering linger = {0};
 
     (void)state;
     linger_begin(&linger, 8, 0, MS(4));
@@ -65,7 +65,7 @@ static void the_first_that_comes_back_waits_for_the_others(void **state)
 
 static void the_wait_is_short_after_a_large_group_and_after_a_slow_commit(void **state)
 {
-    struct linger linger = {.queued = 1};
+    struct lingering linger = {.queued = 1};
 
     (void)state;
     linger_begin(&linger, 72, 0, MS(10));
