@@ -46,9 +46,10 @@ bool control_commits_wait(const struct control *c)
     struct io *io = mta_io(c->p.mta);
     const int64_t lease = store_lease(control_store(c));
 
-    if (mta_node_state(c->p.mta) >= MTA_NODE_FROZEN && store_has_problem(control_store(c)))
-        return true;
-    return lease != INT64_MIN && lease < io->ops->now(io) - PATIENCE_MS;
+    if (mta_node_state(c->p.mta) < MTA_NODE_FROZEN) /* a commit that is merely slow will end */
+        return false;
+    return store_has_problem(control_store(c)) ||
+           (lease != INT64_MIN && lease < io->ops->now(io) - PATIENCE_MS);
 }
 
 bool roster_is_silent(const struct control *c, const struct roster_node *node)

@@ -15,7 +15,7 @@ enum {
     SKEW_WRONG_MS = 5000,
     SKEW_RIGHT_MS = 4000, /* from wrong back to ready */
     GAP_MS = 1000, /* between two answers, after which the store counts as having been away */
-    SLOW_MS = 4 * STORE_SLOW_COMMIT_MS, /* without a lease, while nodes take turns at a lock */
+    TURNS_MIN = 3, /* so that one or two nodes are as patient with a slow commit as three */
     PAGE = 1000,
     TEXT_MAX = 1024 * 1024,
     HEARD_MAX = 1024 * 1024,
@@ -114,6 +114,14 @@ static bool is_blind(const struct mta_cluster *c)
     return c->blind_ms >= MTA_BLIND_MS;
 }
 
+/* Nodes take turns at the lock of a mailbox, so a slow commit may wait for one of every node. */
+static int64_t slow_commit_patience_ms(const struct mta_cluster *c)
+{
+    const size_t turns = c->member_count > TURNS_MIN ? c->member_count : TURNS_MIN;
+
+    return (int64_t)(turns + 1) * STORE_SLOW_COMMIT_MS;
+}
+
 /* The lease has lapsed, but all that is known of the store says that a commit merely takes long.
  * Then only last octets wait; all else that the node does is fenced. */
 static bool awaits_slow_commit(const struct mta *mta)
@@ -122,7 +130,8 @@ static bool awaits_slow_commit(const struct mta *mta)
     const int64_t now = mta_now(mta);
 
     return mta->state < MTA_NODE_FROZEN && c->in_touch && now < c->answered_at + GAP_MS &&
-           store_lease(mta->store) > now - SLOW_MS && !store_has_problem(mta->store);
+           store_lease(mta->store) > now - slow_commit_patience_ms(c) &&
+           !store_has_problem(mta->store);
 }
 
 static bool commits_work(const struct mta *mta)
@@ -154,7 +163,7 @@ static enum mta_node_state present_state(const struct mta *mta)
     return mta->draining ? MTA_NODE_DRAINING : MTA_NODE_READY;
 }
 
-/* A database that is known to be slow freezes the node again and again. */
+/* A database that is too slow freezes the node again and again, and has its own event. */
 static void tell_frozen(struct mta *mta)
 {
     struct mta_cluster *c = mta->cluster;
@@ -314,7 +323,8 @@ static void probed(void *ctx, int result)
         go_on(mta);
 }
 
-/* A poll was answered, but fetches have connections of their own. */
+/* A poll was answered. That says nothing about fetches, which have connections of their own: after
+ * one has failed, only a trial fetch ends the stall. */
 static void review_reads(struct mta *mta)
 {
     struct mta_cluster *c = mta->cluster;

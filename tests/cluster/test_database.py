@@ -6,16 +6,20 @@ import http.client
 import os
 import shutil
 import signal
+import smtplib
 import time
 
 import pytest
 
 from harness import postgresql
 from harness.api import Api
+from harness.crossing import SENDER, letter
 from harness.disk import MIB, Disk
 from harness.form import Form
-from harness.lab import FENCED, FROZEN, GONE, HOSTS, NO_ANSWER, TEMPORARY, Active
-from harness.mta import wait_for
+from harness.gateway import DOMAIN, Gateway, gateway_objects
+from harness.lab import FENCED, FROZEN, GONE, HOSTS, NO_ANSWER, PORT, TEMPORARY, Active
+from harness.mta import HANGS, wait_for
+from harness.site import Place
 from harness.traffic import BUSY, LOCAL_ID, Mailbox, pattern
 
 NO_ROOM, REFUSED_FOR_NOW, FULL, FAILS, CANNOT_START = 9411, 20024, 20052, 20054, 20059
@@ -184,6 +188,32 @@ def test_slow_commits_refuse_no_bind_and_end_no_node(lab, form, slowness):
     lab.wait_idle()
     assert here.numbers() == there.numbers() == dict.fromkeys(numbers, 1)
     assert not lab.events(GONE, FENCED, LOCKED, AWAITS_STANDBY)
+
+
+@LONG
+def test_slow_commits_refuse_no_submission(lab):
+    """All nodes deliver to one mailbox, so each is without a lease for the commits of all three. The
+    submissions begin at all times of that round."""
+    def submit(number):
+        time.sleep(2 * number)
+        node = lab.nodes[number % len(lab.nodes)]
+        if number % 4 != 3:
+            return node.send(here.user('ann'), [here.user('bob')])
+        with smtplib.LMTP(str(gateway.lmtp), local_hostname='mail.example.org', timeout=HANGS) as client:
+            return client.sendmail(SENDER, f'/S=bob/O=Test/PRMD={here.prmd}/C={here.country}/@{DOMAIN}',
+                                   letter(f'number {number}'))
+
+    here, gate, beside, count = lab.place, Place('gate', HOSTS['ex1'], 10102), lab.nodes[0], 16
+    Api(beside).call('POST', '/v1/apply', {'objects': gateway_objects(here, gate)})
+    gateway = Gateway(gate, lab.directory / 'gate', beside,
+                      {'smtp': '127.0.0.1:25', 'mta': f'{lab.addresses[1]}:{PORT}'},
+                      lab.network.on(beside.name))
+    lab.callback(gateway.kill)
+    gateway.start()
+    with held_at_commit(lab, 5), concurrent.futures.ThreadPoolExecutor(count) as pool:
+        list(pool.map(submit, range(count)))
+    assert len(beside.messages('bob')) == count
+    assert not lab.events(GONE, FENCED)
 
 
 def test_a_backlog_does_not_take_a_slow_commit_for_each_message(lab):

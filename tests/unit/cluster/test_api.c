@@ -523,7 +523,7 @@ static void test_changes_are_refused_while_commits_hang(void **state)
     (void)state;
     for (int n = 0; n < NODES; n++)
         nodes[n].is_slow = true;
-    trio_advance(7000);
+    trio_advance(22000);
     ask(0, PATCH, "{'window-size':7}", 503);
     get(0, "mailboxes" MAILBOX);
     for (int n = 0; n < NODES; n++)

@@ -2,6 +2,7 @@
 /* One set of mailboxes: nothing is missed or doubled, whichever nodes a client uses. */
 #include "cluster/merge.h"
 #include "store/batch.h"
+#include "store/shared.h"
 #include "trio.h"
 
 #include <setjmp.h>
@@ -83,6 +84,23 @@ static void test_polling_finds_an_entry_that_was_overtaken(void **state)
     later = ask(2, TEXT("GET " BOX "?after=%s", seen), NULL, 200);
     assert_int_equal(json_array_size(later), 1);
     assert_string_equal(cluster_text(json_array_get(later, 0), "mts-id"), expected);
+}
+
+/* As when each node waits for the commits of the others, at the lock of a mailbox. */
+static void test_a_submission_waits_for_slow_commits(void **state)
+{
+    int begun;
+
+    (void)state;
+    for (int i = 0; i < NODES; i++)
+        nodes[i].is_slow = true;
+    trio_advance(NODES * STORE_SLOW_COMMIT_MS);
+    begun = begin(0, NULL, "slow");
+    trio_advance(100);
+    for (int i = 0; i < NODES; i++)
+        nodes[i].is_slow = false;
+    trio_finish(begun, 200);
+    assert_int_equal(count("message"), 1);
 }
 
 static void test_who_loses_the_last_place_gets_a_report(void **state)
@@ -256,6 +274,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         CASE(test_polling_finds_an_entry_that_was_overtaken),
+        CASE(test_a_submission_waits_for_slow_commits),
         CASE(test_who_loses_the_last_place_gets_a_report),
         CASE(test_a_key_at_all_nodes_at_once),
         CASE(test_a_key_whose_node_died_after_the_commit),
