@@ -191,7 +191,8 @@ static bool has_departed(const struct mta_item_fetch *f, int64_t id)
            bsearch(&id, f->departed.p, f->departed.len / sizeof(id), sizeof(id), compare_ids);
 }
 
-/* By an earlier home. That may have had our own items, which are read after their completion. */
+/* May an earlier home have sent it? Such an item comes with the first reading of the queue, unless
+ * a commit of ours was still adding it then. */
 static bool may_have_been_sent(const struct mta *mta, const struct mta_item *item)
 {
     return item->arrival_ms <= item->queue->tenure.doubt_until_ms &&
@@ -243,7 +244,7 @@ static void use_ids(const struct mta_item_fetch *f)
         error = admit(f, q, &rows[i]);
         mta_kick(q);
     }
-    if (error) /* which finds out whose it is */
+    if (error) /* reading the queues finds out which of them has the bad row */
         mta_items_read_again(f->mta);
 }
 
@@ -295,6 +296,14 @@ static void rows_free(struct rows *rows)
     buf_free(&rows->list);
 }
 
+/* If a queue has lost its connector meanwhile, its page is read again, with the directory's
+ * version. Fetched by id, its items would arrive when the queue counts as loaded, and so not be in
+ * doubt. */
+static bool is_outdated(const struct mta_item_fetch *f)
+{
+    return f->outdated || (f->queue && lacks_connector(f->queue) && !f->with_directory);
+}
+
 /* After a failure of the whole fetch the MTA stalls, and the end of that is the next attempt. */
 static void fetched(void *ctx, int result)
 {
@@ -302,7 +311,7 @@ static void fetched(void *ctx, int result)
     struct mta *mta = f->mta;
 
     mta->cluster->item_fetch = NULL;
-    if (result || f->outdated || mta->hurried || mta->cluster->fenced) {
+    if (result || is_outdated(f) || mta->hurried || mta->cluster->fenced) {
         mta->stalled |= result != X4_OK;
         mta->cluster->wants_directory |= f->with_directory;
         for (size_t i = 0; i < f->id_count; i++)

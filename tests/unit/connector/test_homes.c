@@ -119,6 +119,30 @@ static void a_commit_that_does_not_end_freezes_the_node(void **state)
     trio_free(&t);
 }
 
+static void a_node_stays_ready_until_all_can_have_had_their_turn(void **state)
+{
+    enum { MORE = 5 };
+    struct trio *t = trio_of("", CALLS(VIRTUAL));
+    struct store *starting[MORE];
+    char name[16], text[256];
+
+    (void)state;
+    for (int i = 0; i < MORE; i++) {
+        const struct store_params params = {.engine = memory_database_engine(t->db), .owner = name};
+
+        snprintf(name, sizeof(name), "more%d", i);
+        assert_int_equal(store_open(&params, &starting[i], text, sizeof(text)), X4_OK);
+    }
+    t->commit_ms[0] = 60 * 1000;
+    trio_advance(t, (NODES + MORE) * STORE_SLOW_COMMIT_MS);
+    assert_int_equal(mta_node_state(t->node[0].mta), MTA_NODE_READY);
+    trio_advance(t, 2 * STORE_SLOW_COMMIT_MS);
+    assert_int_equal(mta_node_state(t->node[0].mta), MTA_NODE_FROZEN);
+    for (int i = 0; i < MORE; i++)
+        store_close(&starting[i]);
+    trio_free(&t);
+}
+
 static void a_long_queue_moves_whole_and_nothing_unoffered_comes_into_doubt(void **state)
 {
     struct trio *t = trio_of(WAITS, CALLS(VIRTUAL));
@@ -417,6 +441,25 @@ static void a_queue_is_read_to_its_end_however_often_news_are_lost(void **state)
     trio_free(&t);
 }
 
+/* Items that came after the end of the reading would not count as perhaps sent by the last home. */
+static void a_queue_that_loses_its_connector_during_a_fetch_is_read_whole(void **state)
+{
+    struct trio *t = with_first_of_pages(2);
+    struct mta_queue *q = trio_queue(t, 1);
+
+    (void)state;
+    t->node[1].mta->cluster->page = 10;
+    run_fetch(t, 1);
+    site_change(&t->node[1], "null");
+    store_complete(t->node[1].store);
+    assert_false(mta_queue_is_loaded(q));
+    run_fetch(t, 1);
+    store_complete(t->node[1].store);
+    assert_true(mta_queue_is_loaded(q));
+    assert_int_equal(q->count, 2);
+    trio_free(&t);
+}
+
 /* The node reads the connector's queue again, and the rows are held back. */
 static struct store_fetch *hold_page(struct trio *t, int node)
 {
@@ -613,6 +656,7 @@ int main(void)
         cmocka_unit_test(slow_commits_make_mail_slow_and_end_no_node),
         cmocka_unit_test(a_dead_home_is_replaced_while_commits_are_slow),
         cmocka_unit_test(a_commit_that_does_not_end_freezes_the_node),
+        cmocka_unit_test(a_node_stays_ready_until_all_can_have_had_their_turn),
         cmocka_unit_test(a_long_queue_moves_whole_and_nothing_unoffered_comes_into_doubt),
         cmocka_unit_test(a_node_dies_between_commit_and_news),
         cmocka_unit_test(the_home_does_not_hear),
@@ -629,6 +673,7 @@ int main(void)
         cmocka_unit_test(a_home_that_can_commit_but_not_read_is_replaced),
         cmocka_unit_test(a_queue_that_cannot_be_read_is_told_and_holds_up_no_other),
         cmocka_unit_test(a_queue_is_read_to_its_end_however_often_news_are_lost),
+        cmocka_unit_test(a_queue_that_loses_its_connector_during_a_fetch_is_read_whole),
         cmocka_unit_test(an_item_that_was_sent_during_a_fetch_stays_gone),
         cmocka_unit_test(an_item_that_another_home_sent_during_a_fetch_stays_gone),
         cmocka_unit_test(news_that_come_or_are_lost_during_a_fetch_count),
