@@ -390,7 +390,8 @@ static void take_order(struct post *p, const struct store_order *order)
     }
 }
 
-/* All orders for us have just been seen. */
+/* Forgets answers that nobody has asked for lately. Only right when we have just seen all orders
+ * for us, or that there are none. */
 static void forget_unwanted(struct post *p)
 {
     const int64_t now = now_of(p);

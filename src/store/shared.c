@@ -190,7 +190,7 @@ static void renew_lease(struct sharing *s, int64_t from_ms)
 /* The latest moment at which no other node can have seen the beat of this transaction yet. That is
  * its handing over, or a later poll that still showed the row as it found it; never its completion,
  * which may come at any time afterwards. The session proves that the poll went to the writer's
- * server. */
+ * server: a former primary has an older one, and a standby is never connected to. */
 static int64_t unseen_until(const struct sharing *s, const struct store_txn *txn)
 {
     int64_t until_ms = txn->handed_ms;
