@@ -173,7 +173,7 @@ void store_expect(struct store_txn *txn, int64_t directory);
 void store_set_node(struct store_txn *txn, const struct store_node_state *state); /* this one's */
 /* Marks another node dead, and deletes its calls, the orders from it, and the chunks it has put
  * that belong to neither an object nor a partial. Its queues are for store_move_queue(). X4_ESTALE:
- * it is dead already, or session or beat are not as seen. X4_EBUSY: it is committing. */
+ * it is dead, not as seen, or our connection was lost meanwhile. X4_EBUSY: it is committing. */
 void store_take_node(struct store_txn *txn, const struct store_node *seen);
 /* Deletes the row if it is dead. */
 void store_forget_node(struct store_txn *txn, int64_t epoch);

@@ -100,17 +100,45 @@ static bool settle_line(struct writer *w, bool *committed)
     return !w->lost;
 }
 
+static void cancel_takeovers_in(struct list *from, const struct list *to)
+{
+    for (struct list *link = from; link != to; link = link->next) {
+        struct store_txn *txn = txn_of(link);
+        const struct op *op = txn->first;
+
+        while (op && op->kind != OP_TAKE_NODE)
+            op = op->next;
+        if (op) {
+            txn->result = X4_ESTALE;
+            txn->first = NULL;
+        }
+    }
+}
+
+/* They were decided before an outage. That may have cut off a slow commit of the other node, which
+ * would have made them fail, and the node may need a little longer than we to come back. */
+static void cancel_takeovers(struct writer *w, struct list *unstored)
+{
+    cancel_takeovers_in(unstored, &w->group);
+    pthread_mutex_lock(&w->lock);
+    cancel_takeovers_in(w->queue.next, &w->queue);
+    pthread_mutex_unlock(&w->lock);
+}
+
 /* Commits the range exactly once, however often the line breaks. If w->lost is set afterwards,
  * there is no result yet, and the call is to be repeated later. */
-static int commit_once(struct writer *w, struct list *from, const struct list *to)
+static int commit_once(struct writer *w, struct list *from, struct list *to)
 {
     int rc = X4_ELOST;
 
     for (int round = 0; round < 2 && rc == X4_ELOST; round++) {
         bool committed = false;
 
-        if (w->lost && !settle_line(w, &committed))
-            break;
+        if (w->lost) {
+            if (!settle_line(w, &committed))
+                break;
+            cancel_takeovers(w, committed ? to : from);
+        }
         if (w->out || committed)
             return w->out;
         rc = commit_range(w, from, to);
