@@ -37,8 +37,11 @@ static const struct {
 
 /* ---- faults ---------------------------------------------------------------------------------- */
 
+/* While commits are slow, the members may not get over a fault before they are quick again. */
 static void disturb(struct sim_world *w, int64_t until)
 {
+    if (until < w->cluster.slow_until)
+        until = w->cluster.slow_until;
     if (w->cluster.calm_at < until)
         w->cluster.calm_at = until;
 }
@@ -74,10 +77,8 @@ static bool silences(struct sim_member *m, int ailment, int64_t ms)
 {
     if (ailments[ailment].blinds)
         return (m->blind_ms += ms + STORE_LEASE_MS) >= MTA_BLIND_MS;
-    /* a member that was silent, or loses a slow commit, cannot make up for it while the store is
-     * down */
-    return ailments[ailment].silences ||
-           (ailment == SIM_STORE_DOWN && (sim_member_was_silent(m) || m->commit_ends_at));
+    /* a member that was silent cannot make up for it while the store is down */
+    return ailments[ailment].silences || (ailment == SIM_STORE_DOWN && sim_member_was_silent(m));
 }
 
 static void afflict(struct sim_member *m, int ailment, int64_t ms)
@@ -88,7 +89,8 @@ static void afflict(struct sim_member *m, int ailment, int64_t ms)
         m->until[ailment] = until;
     if (silences(m, ailment, ms) && m->silent_until < until)
         m->silent_until = until;
-    disturb(m->node->world, ailments[ailment].is_made_up_for ? now : until);
+    if (ailment != SIM_SLOW_COMMITS)
+        disturb(m->node->world, ailments[ailment].is_made_up_for ? now : until);
     put_in_effect(m);
 }
 
@@ -107,17 +109,24 @@ void sim_cluster_fault(struct sim_world *w, const struct sim_entry *e)
     }
 }
 
-/* The last slow commit may end later, and the others expect one more after it. */
+/* By themselves slow commits excuse nothing but delays. The last one may end after the entry's
+ * time, and the others expect one more after it. */
 void sim_cluster_slow(struct sim_world *w, const struct sim_entry *e)
 {
-    for (struct sim_member *m = w->cluster.member; m < w->cluster.member + w->cluster.members;
-         m++) {
+    struct sim_cluster *c = &w->cluster;
+    const int64_t until = sim_now(w) + sim_get(e, "ms") + sim_get(e, "each") + STORE_SLOW_COMMIT_MS;
+    const bool meets_fault = !sim_cluster_is_calm(w) || sim_cluster_has_ailment(c);
+
+    for (struct sim_member *m = c->member; m < c->member + c->members; m++) {
         if (!sim_get(e, "all") && m != member_of(w, e))
             continue;
         m->slow_ms = sim_get(e, "each");
         afflict(m, SIM_SLOW_COMMITS, sim_get(e, "ms"));
-        disturb(w, m->until[SIM_SLOW_COMMITS] + m->slow_ms + STORE_SLOW_COMMIT_MS);
     }
+    c->slow_ms = sim_get(e, "each");
+    c->slow_until = c->slow_until > until ? c->slow_until : until;
+    if (meets_fault)
+        disturb(w, sim_now(w));
 }
 
 void sim_cluster_doze(struct sim_world *w, const struct sim_entry *e)
@@ -141,11 +150,19 @@ void sim_cluster_snap(struct sim_world *w, const struct sim_entry *e)
     put_in_effect(m);
 }
 
+/* A short outage can fall between two polls of the others. If it cuts off a member's slow commit,
+ * that member looks to them like one that is cut off alone. */
 void sim_cluster_store_down(struct sim_world *w, const struct sim_entry *e)
 {
-    for (unsigned i = 0; i < w->cluster.members; i++)
-        afflict(&w->cluster.member[i], SIM_STORE_DOWN,
-                sim_get(e, "ms") + sim_rng_between(&w->rng, 0, APART_MS));
+    const bool may_go_unnoticed = sim_get(e, "ms") < STORE_LOOK_MS + 2 * w->commit_ms;
+
+    for (unsigned i = 0; i < w->cluster.members; i++) {
+        struct sim_member *m = &w->cluster.member[i];
+
+        afflict(m, SIM_STORE_DOWN, sim_get(e, "ms") + sim_rng_between(&w->rng, 0, APART_MS));
+        if (may_go_unnoticed && m->commit_ends_at && m->silent_until < m->until[SIM_STORE_DOWN])
+            m->silent_until = m->until[SIM_STORE_DOWN];
+    }
 }
 
 void sim_cluster_give(struct sim_world *w, const struct sim_entry *e)
@@ -437,6 +454,8 @@ static void make_round(struct sim_world *w)
     for (struct sim_member *m = c->member; m < c->member + c->members; m++) {
         const bool ready = sim_is_awake(m->node) && mta_node_state(m->node->mta) == MTA_NODE_READY;
 
+        if (m->ready && !ready)
+            sim_cluster_watch_freezing(w, m->node);
         if (ready != m->ready || m->running != m->node->running)
             disturb(w, sim_now(w));
         m->running = m->node->running;

@@ -67,8 +67,9 @@ struct sim_cluster {
     int64_t doze_ms;  /* of a pause that waits for its moment */
     int64_t wanders, wander_ms; /* likewise */
     int64_t round_at;
-    int64_t calm_at; /* the last moment at which a fault excuses a home */
-    json_t *homes;   /* epochs by DN, after the last operation */
+    int64_t calm_at;             /* the last moment at which a fault excuses a home */
+    int64_t slow_ms, slow_until; /* of each slow commit; until when they may have effects */
+    json_t *homes;               /* epochs by DN, after the last operation */
     struct sim_stored *stored;
     size_t stored_count;
     struct sim_open open[SIM_PEERS];
@@ -113,6 +114,10 @@ void sim_cluster_give(struct sim_world *w, const struct sim_entry *e);
 void sim_cluster_committed(void *world, int64_t epoch, const struct op *op);
 void sim_cluster_watch(struct sim_world *w);       /* after each step */
 void sim_cluster_watch_items(struct sim_world *w); /* a few times a second */
+void sim_cluster_watch_freezing(struct sim_world *w, const struct sim_node *no_longer_ready);
+/* Have the members had the time to get over all faults so far? */
+bool sim_cluster_is_calm(const struct sim_world *w);
+bool sim_cluster_has_ailment(const struct sim_cluster *c);
 bool sim_cluster_is_quiet(const struct sim_world *w);
 
 /* ---- cluster_generate.c */

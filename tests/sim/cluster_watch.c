@@ -10,6 +10,7 @@ enum {
     TAKEOVER_MS = 2000, /* after a fault, until homes must be settled */
     KNOWN_MS = 1000,    /* until a home must have an item then, without the store's delays */
     TURNS = 16,         /* of stores that both may take */
+    SLOW_TURNS = 4,     /* slow commits, to make a queue's row and to move it */
 };
 
 /* ---- commits --------------------------------------------------------------------------------- */
@@ -104,12 +105,38 @@ void sim_cluster_committed(void *world, int64_t epoch, const struct op *op)
     }
 }
 
+/* ---- members --------------------------------------------------------------------------------- */
+
+bool sim_cluster_is_calm(const struct sim_world *w)
+{
+    return sim_now(w) >= w->cluster.calm_at + TAKEOVER_MS;
+}
+
+bool sim_cluster_has_ailment(const struct sim_cluster *c)
+{
+    for (const struct sim_member *m = c->member; m < c->member + c->members; m++) {
+        for (int i = 0; i < SIM_AILMENTS; i++) {
+            if (m->until[i])
+                return true;
+        }
+    }
+    return false;
+}
+
+void sim_cluster_watch_freezing(struct sim_world *w, const struct sim_node *n)
+{
+    if (sim_is_awake(n) && mta_node_state(n->mta) == MTA_NODE_FROZEN && sim_cluster_is_calm(w))
+        sim_violated(w, "stays-alive", 0, "%s is frozen, but has no fault", n->label);
+}
+
 /* ---- items ----------------------------------------------------------------------------------- */
 
-/* A member that stands still, or has lost its lease, serves nobody. */
+/* A member that stands still, or has lost its lease, serves nobody. A slow commit ends with a new
+ * lease. */
 static bool is_known(const struct sim_stored *s, const struct sim_node *home)
 {
-    return home && sim_is_awake(home) && mta_has_lease(home->mta) &&
+    return home && sim_is_awake(home) &&
+           (mta_has_lease(home->mta) || home->member->commit_ends_at) &&
            mta_table_find(&home->mta->items, s->id);
 }
 
@@ -133,6 +160,8 @@ static bool can_be_known(const struct sim_cluster *c, const struct sim_stored *s
 void sim_cluster_watch_items(struct sim_world *w)
 {
     struct sim_cluster *c = &w->cluster;
+    const int64_t slow_ms = sim_now(w) < c->slow_until ? c->slow_ms : 0;
+    const int64_t delays_ms = TURNS * w->commit_ms + SLOW_TURNS * slow_ms;
 
     for (size_t i = 0; i < c->stored_count; i++) {
         struct sim_stored *s = &c->stored[i];
@@ -141,9 +170,9 @@ void sim_cluster_watch_items(struct sim_world *w)
         if (s->ended)
             continue;
         home = sim_cluster_node(c, json_integer_value(json_object_get(c->homes, s->queue)));
-        if (sim_now(w) < c->calm_at + TAKEOVER_MS || is_known(s, home) || !can_be_known(c, s, home))
+        if (!sim_cluster_is_calm(w) || is_known(s, home) || !can_be_known(c, s, home))
             s->known_at = sim_now(w);
-        else if (sim_now(w) > s->known_at + KNOWN_MS + TURNS * w->commit_ms)
+        else if (sim_now(w) > s->known_at + KNOWN_MS + delays_ms)
             sim_violated(w, "at-home", 0, "item %lld of %s is unknown to its home, %s",
                          (long long)s->id, s->queue, home ? home->label : "nobody");
     }
@@ -158,13 +187,7 @@ bool sim_cluster_is_quiet(const struct sim_world *w)
             strcmp(c->stored[i].queue, c->member->node->mta->quarantine->dn) != 0)
             return false;
     }
-    for (const struct sim_member *m = c->member; m < c->member + c->members; m++) {
-        for (int i = 0; i < SIM_AILMENTS; i++) {
-            if (m->until[i])
-                return false;
-        }
-    }
-    return !c->members || sim_now(w) >= c->calm_at + TAKEOVER_MS;
+    return !c->members || (!sim_cluster_has_ailment(c) && sim_cluster_is_calm(w));
 }
 
 /* ---- limits ---------------------------------------------------------------------------------- */
