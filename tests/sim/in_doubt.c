@@ -3,6 +3,7 @@
 
 #include "mta/cluster.h"
 #include "mta/decision.h"
+#include "world.h"
 
 #include <assert.h>
 
@@ -10,13 +11,14 @@ enum { COMMITTING_MAX = 16 * 1024 };
 
 struct commit {
     const struct mta_decision *decision;
-    struct sim_decided decided;
+    struct sim_moment decided;
 };
 
 /* Of all nodes, in their order. */
 static struct commit committing[COMMITTING_MAX];
 static size_t count;
-static const struct sim_decided *being_logged;
+static const struct sim_moment *being_logged;
+static const struct sim_world *world;
 
 void __real_mta_decision_confirm(struct mta_decision *decision);
 void __wrap_mta_decision_confirm(struct mta_decision *decision);
@@ -27,7 +29,22 @@ bool __wrap_mta_decision_revise(struct mta_decision *decision, bool was_objected
 void __real_mta_decision_free(struct mta_decision *decision);
 void __wrap_mta_decision_free(struct mta_decision *decision);
 
-const struct sim_decided *sim_decided(void)
+void sim_watch_decisions(const struct sim_world *w)
+{
+    world = w;
+}
+
+static const struct sim_node *node_of(const struct mta *mta)
+{
+    const struct sim_node *n = world->node + 1;
+
+    while (n < world->node + world->processes && n->mta != mta)
+        n++;
+    assert(n->mta == mta);
+    return n;
+}
+
+const struct sim_moment *sim_decided(void)
 {
     return being_logged;
 }
@@ -57,12 +74,10 @@ static bool end_commit(const struct mta_decision *decision, struct commit *out)
 
 void __wrap_mta_answers_write(struct mta_answers *answers, struct store_txn *txn)
 {
-    struct mta *mta = answers->mta;
-
     assert(count < COMMITTING_MAX);
-    committing[count++] = (struct commit){
-        LIST_ITEM(&answers->link, struct mta_decision, answers.link),
-        {mta->io->ops->now(mta->io), mta_wall(mta), mta->cluster ? mta->cluster->directory : 0}};
+    committing[count++] =
+        (struct commit){LIST_ITEM(&answers->link, struct mta_decision, answers.link),
+                        sim_moment_of(node_of(answers->mta))};
     __real_mta_answers_write(answers, txn);
 }
 

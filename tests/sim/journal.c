@@ -6,6 +6,7 @@
 #include "mts/report.h"
 #include "world.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -92,49 +93,81 @@ void sim_journal_free(struct sim_journal *j)
     *j = (struct sim_journal){.note = NULL};
 }
 
-static void lower_limit(struct sim_note *note, const struct conf_object *o)
+static int64_t lower_limit(int64_t octets, const struct conf_object *o)
 {
     const int64_t limit = conf_int(o, "message-size-limit") * KIB;
 
-    if (limit && limit < note->size_limit)
-        note->size_limit = limit;
+    return limit && limit < octets ? limit : octets;
 }
 
-static bool concerns(const struct sim_node *n, const struct sim_note *note, const char *connector)
+static struct sim_terms *terms_with(struct sim_moment *m, const char *connector)
 {
     const int peer = peer_of(slice_str(connector));
+    struct sim_terms *t = m->terms;
 
+    while (t < m->terms + m->peers && t->peer != peer)
+        t++;
+    if (t == m->terms + m->peers) {
+        assert(m->peers < sizeof(m->terms) / sizeof(*t));
+        m->terms[m->peers++] = (struct sim_terms){peer, .size_limit = INT64_MAX};
+    }
+    return t;
+}
+
+struct sim_moment sim_moment_of(const struct sim_node *n)
+{
+    struct sim_moment m = {sim_now(n->world), sim_node_io(n)->ops->wall(sim_node_io(n)),
+                           .size_limit = INT64_MAX};
+    const struct conf_object *o = NULL;
+
+    if (!n->mta || !n->x400) /* it is starting */
+        return m;
+    m.lags =
+        n->member && n->mta->cluster->directory < memory_database_directory(n->world->cluster.db);
+    m.size_limit = lower_limit(INT64_MAX, mta_server(n->mta));
+    while ((o = directory_next(mta_directory(n->mta), CONF_CONNECTOR, o))) {
+        struct sim_terms *t = terms_with(&m, o->dn);
+
+        m.ia5_only |= conf_count(o, "body-parts") == 1;
+        t->size_limit = lower_limit(t->size_limit, o);
+        t->speaks_1984 |= conf_enum(o, "conformance") == CONF_1984;
+    }
+    LIST_EACH(it, &n->x400->associations)
+    {
+        const struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
+
+        if (a->mode == STACK_X410_1984 && a->connector)
+            terms_with(&m, a->connector->dn)->speaks_1984 = true;
+    }
+    return m;
+}
+
+static bool concerns(const struct sim_node *n, const struct sim_note *note, int peer)
+{
     if (note->seen == SIM_DROPPED) /* the event does not say where the report was bound */
         return true;
     return peer == note->peer ||
            (note->address && sim_site_leads(n->world->plan, n->number, peer, note->address / 100));
 }
 
+/* A failure is judged by what held when it was decided, which is before its commit and its event.
+ */
 static void describe_node(const struct sim_node *n, struct sim_note *note)
 {
-    const struct conf_object *o = NULL;
+    const struct sim_moment m =
+        note->seen == SIM_GIVEN_UP && sim_decided() ? *sim_decided() : sim_moment_of(n);
 
     note->node = n->number;
-    note->wall_ms = sim_node_io(n)->ops->wall(sim_node_io(n));
-    note->size_limit = INT64_MAX;
-    if (!n->mta || !n->x400) /* it is starting */
-        return;
-    note->lags = note->seen == SIM_GIVEN_UP && n->member &&
-                 n->mta->cluster->directory < memory_database_directory(n->world->cluster.db);
-    lower_limit(note, mta_server(n->mta));
-    while ((o = directory_next(mta_directory(n->mta), CONF_CONNECTOR, o))) {
-        note->ia5_only |= conf_count(o, "body-parts") == 1;
-        if (!concerns(n, note, o->dn))
+    note->decided_at = m.at;
+    note->wall_ms = m.wall_ms;
+    note->lags = note->seen == SIM_GIVEN_UP && m.lags;
+    note->ia5_only = m.ia5_only;
+    note->size_limit = m.size_limit;
+    for (const struct sim_terms *t = m.terms; t < m.terms + m.peers; t++) {
+        if (!concerns(n, note, t->peer))
             continue;
-        lower_limit(note, o);
-        note->speaks_1984 |= conf_enum(o, "conformance") == CONF_1984;
-    }
-    LIST_EACH(it, &n->x400->associations)
-    {
-        const struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
-
-        note->speaks_1984 |=
-            a->mode == STACK_X410_1984 && a->connector && concerns(n, note, a->connector->dn);
+        note->size_limit = t->size_limit < note->size_limit ? t->size_limit : note->size_limit;
+        note->speaks_1984 |= t->speaks_1984;
     }
 }
 
@@ -151,12 +184,6 @@ void sim_journal_add(struct sim_world *w, const struct sim_node *n, struct sim_n
     note.at = note.decided_at = sim_now(w);
     if (n)
         describe_node(n, &note);
-    if (n && note.seen == SIM_GIVEN_UP && sim_decided()) {
-        note.decided_at -= sim_node_io(n)->ops->now(sim_node_io(n)) - sim_decided()->now_ms;
-        note.wall_ms = sim_decided()->wall_ms;
-        note.lags =
-            n->member && sim_decided()->directory < memory_database_directory(w->cluster.db);
-    }
     j->note[j->count++] = note;
 }
 

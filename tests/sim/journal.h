@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The journal: what was seen to happen to messages, probes and reports, in order. Most notes are
- * events of the MTAs. An event comes before its transaction is durable, so a crash can undo what a
- * note says. */
+ * events of the MTAs. Some are of commits in doubt (in_doubt.h), so a crash can undo what a note
+ * says. */
 #pragma once
 
 #include "node.h"
@@ -37,7 +37,7 @@ enum { SIM_NO_FAILURE = -1 };
 struct sim_note {
     enum sim_seen seen;
     int64_t at, wall_ms; /* virtual time, and by the clock of the node */
-    int64_t decided_at;  /* SIM_GIVEN_UP: before its commit; wall_ms is of that moment too */
+    int64_t decided_at;  /* SIM_GIVEN_UP: before its commit; "that moment" below, and wall_ms */
     int node, peer;
     uint64_t id, report;
     unsigned serial;   /* of the letter, where no MTA tells it */
@@ -56,6 +56,20 @@ struct sim_note {
     bool speaks_1984;   /* a connector or an association */
     int64_t size_limit; /* the lowest, in octets; INT64_MAX: none */
 };
+
+/* What held at a node at one moment, as far as notes need it. */
+struct sim_moment {
+    int64_t at, wall_ms;
+    bool lags, ia5_only;
+    int64_t size_limit; /* the server's */
+    struct sim_terms {
+        int peer;
+        bool speaks_1984;
+        int64_t size_limit;
+    } terms[1 + SIM_NODES + SIM_ROBOTS];
+    size_t peers;
+};
+struct sim_moment sim_moment_of(const struct sim_node *n);
 
 struct sim_journal {
     struct sim_note *note;

@@ -570,6 +570,7 @@ void sim_run(const struct sim_plan *plan, FILE *out, struct sim_result *result)
     w->net = sim_net_new(sim_zone_begin(plan));
     sim_ledger_init(&w->ledger);
     sim_journal_init(&w->journal);
+    sim_watch_decisions(w);
     sim_cluster_make(w);
     make_nodes(w);
     sim_robots_start(w);
