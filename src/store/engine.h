@@ -175,6 +175,15 @@ struct store_txn {
     void *ctx;
 };
 
+static inline bool txn_has_op(const struct store_txn *txn, enum op_kind kind)
+{
+    for (const struct op *op = txn->first; op; op = op->next) {
+        if (op->kind == kind)
+            return true;
+    }
+    return false;
+}
+
 /* Where a read of content goes. */
 struct content_span {
     uint64_t offset;

@@ -104,11 +104,8 @@ static void cancel_takeovers_in(struct list *from, const struct list *to)
 {
     for (struct list *link = from; link != to; link = link->next) {
         struct store_txn *txn = txn_of(link);
-        const struct op *op = txn->first;
 
-        while (op && op->kind != OP_TAKE_NODE)
-            op = op->next;
-        if (op) {
+        if (txn_has_op(txn, OP_TAKE_NODE)) {
             txn->result = X4_ESTALE;
             txn->first = NULL;
         }
@@ -344,13 +341,7 @@ static int64_t now_ns(void)
 /* Does it count for linger.h? With SQLite a commit as such costs too little for that. */
 static bool brings_message(const struct writer *w, const struct store_txn *txn)
 {
-    if (!w->engine->ops->shared || txn->lazy)
-        return false;
-    for (const struct op *op = txn->first; op; op = op->next) {
-        if (op->kind == OP_PUT_OBJECT)
-            return true;
-    }
-    return false;
+    return w->engine->ops->shared && !txn->lazy && txn_has_op(txn, OP_PUT_OBJECT);
 }
 
 /* Takes the next group from the queue; the lock is held. The oldest come first, so that none waits
