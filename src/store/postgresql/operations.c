@@ -340,6 +340,15 @@ int pg_apply(struct engine *engine, const struct op *op)
     return X4_OK;
 }
 
+/* As at the end of a reception. The object's settling then does for the chunk too. */
+static bool precedes_its_object(const struct op *chunk)
+{
+    const struct op *next = chunk->next;
+
+    return next && next->kind == OP_PUT_OBJECT && next->u.object.id == chunk->u.chunk.object_id &&
+           !slice_present(next->u.object.content);
+}
+
 int pg_settle(struct engine *engine, const struct op *op)
 {
     struct pg_writer *w = &pg_of(engine)->writer;
@@ -353,7 +362,7 @@ int pg_settle(struct engine *engine, const struct op *op)
             adopt(w, op->u.object.id);
         break;
     case OP_PUT_CHUNK:
-        if (op_is_last_chunk(op))
+        if (op_is_last_chunk(op) && !precedes_its_object(op))
             adopt(w, op->u.chunk.object_id);
         break;
     case OP_SHARE_CONTENT: adopt(w, op->u.share.to); break;
