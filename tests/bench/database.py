@@ -4,6 +4,7 @@ nodes. The hosts are those of tests/cluster, in network namespaces, which needs 
 import argparse
 import contextlib
 import dataclasses
+import functools
 import json
 import os
 import pathlib
@@ -144,6 +145,11 @@ class Round:
                      'X400_TEST_DATABASE': f'postgresql://x400d@{HOSTS["db1"]}/?passfile={lab.passfile}'})
         return float(re.findall(r'plain +(\d+) us', said)[0])
 
+    @functools.cached_property
+    def few_callers(self) -> tuple[float, Cost]:
+        """The plain statement and one node, which two rows compare with."""
+        return self.plain_us(FEW), self.cost(FEW)
+
     # ---- the rows -------------------------------------------------------------------------------
 
     def far(self) -> Result:
@@ -179,15 +185,18 @@ class Round:
                                                   'us of the server': shared.server_us})
 
     def to_plain(self) -> Result:
-        plain_us, cost = self.plain_us(FEW), self.cost(FEW)
+        plain_us, cost = self.few_callers
         return Result(cost.server_us / plain_us,
                       {'us': cost.server_us, 'us plain': plain_us, 'messages a commit': cost.in_a_commit})
 
     def three_nodes(self) -> Result:
-        one, three = self.cost(FEW), self.cost(FEW, nodes=3)
+        """Each has a third of the callers, so even the plain statement would cost more."""
+        (plain_us, one), three = self.few_callers, self.cost(FEW, nodes=3)
+        plain = self.plain_us(FEW._replace(callers=FEW.callers // 3)) / plain_us
         return Result(three.server_us / one.server_us,
                       {'us': three.server_us, 'us with one': one.server_us,
-                       'messages a commit': three.in_a_commit, 'with one': one.in_a_commit})
+                       'messages a commit': three.in_a_commit, 'with one': one.in_a_commit,
+                       'for the plain statement': plain})
 
 
 class Row(NamedTuple):
@@ -230,9 +239,9 @@ def bench(arguments: argparse.Namespace, scratch: str,
         sys.exit('this needs root, and the PostgreSQL server')
     results: dict[str, list[Result]] = {row.name: [] for row in rows}
     with postgresql.template(scratch) as template:
-        one = Round(arguments.build, pathlib.Path(scratch), template, arguments.quick)
         for n in range(1 if arguments.quick else arguments.rounds):
             say(f'round {n + 1}, load {os.getloadavg()[0]:.1f}, {measure.flush_rate(scratch):.0f} flushes/s')
+            one = Round(arguments.build, pathlib.Path(scratch), template, arguments.quick)
             for row in rows:
                 result = row.measure(one)
                 results[row.name].append(result)
