@@ -151,7 +151,7 @@ static bool concerns(const struct sim_node *n, const struct sim_note *note, int 
 }
 
 /* A failure is judged by what held when it was decided, which is before its commit and its event.
- */
+ * An object's age counts from the decision too. */
 static void describe_node(const struct sim_node *n, struct sim_note *note)
 {
     const struct sim_moment m =
@@ -159,7 +159,7 @@ static void describe_node(const struct sim_node *n, struct sim_note *note)
 
     note->node = n->number;
     note->decided_at = m.at;
-    note->wall_ms = m.wall_ms;
+    note->wall_ms = sim_decided() ? sim_decided()->wall_ms : m.wall_ms;
     note->lags = note->seen == SIM_GIVEN_UP && m.lags;
     note->ia5_only = m.ia5_only;
     note->size_limit = m.size_limit;

@@ -36,8 +36,9 @@ enum { SIM_NO_FAILURE = -1 };
 /* MTS-identifiers are kept as sim_id(), addresses as in plans (node * 100 + user); 0: none. */
 struct sim_note {
     enum sim_seen seen;
-    int64_t at, wall_ms; /* virtual time, and by the clock of the node */
-    int64_t decided_at;  /* SIM_GIVEN_UP: before its commit; "that moment" below, and wall_ms */
+    int64_t at;         /* virtual time */
+    int64_t wall_ms;    /* by the clock of the node; of a decision, when that was made */
+    int64_t decided_at; /* SIM_GIVEN_UP: before its commit; "that moment" below */
     int node, peer;
     uint64_t id, report;
     unsigned serial;   /* of the letter, where no MTA tells it */
