@@ -8,7 +8,8 @@
 #include <stdlib.h>
 
 enum {
-    MANY_RECIPIENTS = 256, /* fewer are decoded in less time than a transfer takes anyway */
+    MANY_RECIPIENTS = 256,        /* fewer are decoded in less time than a transfer takes anyway */
+    INHERITED_OCTETS = 16 * 1024, /* of a reception's arena, at most */
     KEPT_OCTETS = LIMIT_ENVELOPE_ARENA, /* of all but the newest */
 };
 
@@ -51,7 +52,9 @@ size_t mta_envelope_count_once(struct mta_envelope *e)
     const bool was_counted = e->is_counted;
 
     e->is_counted = true;
-    return was_counted ? 0 : sizeof(*e) + e->object->envelope.len + e->object->content.len;
+    return was_counted
+               ? 0
+               : sizeof(*e) + e->object->envelope.len + e->object->content.len + e->arena.used;
 }
 
 bool mta_envelope_has_content(const struct mta_envelope *e)
@@ -118,6 +121,31 @@ static void put_first(struct mta_envelopes *all, struct mta_envelope *e, const s
     list_push_front(&all->kept, &e->link);
 }
 
+/* The work gets its own array of names, because it adds those that are missing. */
+static void lend_decoded(const struct mta_envelope *e, struct mta_work *w)
+{
+    w->apdu = e->apdu;
+    w->stored = e->stored;
+    w->originator = e->originator;
+    if (e->names) {
+        const size_t count = mta_work_envelope(w)->recipients.count;
+
+        w->names = arena_array(w->arena, count, sizeof(*w->names));
+        if (w->names)
+            memcpy(w->names, e->names, count * sizeof(*w->names));
+    }
+}
+
+/* The work must be one of the envelope's users. */
+static void take_decoded(struct mta_envelope *e, struct mta_work *w)
+{
+    e->is_decoded = true;
+    e->apdu = w->apdu;
+    e->stored = w->stored;
+    e->arena = w->memory;
+    arena_init(&w->memory, MTA_ARENA); /* what it had is the envelope's now */
+}
+
 bool mta_envelopes_lend(struct mta_envelopes *all, struct mta_envelope *e, struct mta_work *w)
 {
     struct mta_envelope *kept = mta_envelopes_find(all, w->object_id);
@@ -134,7 +162,7 @@ bool mta_envelopes_lend(struct mta_envelopes *all, struct mta_envelope *e, struc
     w->mta->batch_octets += w->stored.len;
     const bool is_decoded = e->is_decoded;
     if (is_decoded)
-        w->apdu = e->apdu;
+        lend_decoded(e, w);
     w->shared = mta_envelope_use(e);
     return is_decoded;
 }
@@ -147,12 +175,20 @@ void mta_envelopes_offer(struct mta_envelopes *all, struct mta_work *w)
 
     if (count < MANY_RECIPIENTS || w->recipients.count > count / 2)
         return;
-    e->is_decoded = true;
-    e->apdu = w->apdu;
-    e->arena = w->memory;
-    arena_init(&w->memory, MTA_ARENA); /* what it had is the envelope's now */
+    take_decoded(e, w);
     while (all->octets > KEPT_OCTETS)
         forget_oldest(all);
     all->octets += size_of(e);
     put_first(all, mta_envelope_use(e), w->mta);
+}
+
+void mta_envelope_inherit(struct mta_envelope *e, struct mta_work *w)
+{
+    if (!w->owns_stored || w->shared || e->object->id != w->object_id ||
+        e->object->kind != STORE_MESSAGE || w->memory.used > INHERITED_OCTETS)
+        return;
+    w->shared = mta_envelope_use(e);
+    take_decoded(e, w);
+    e->originator = w->originator;
+    e->names = w->names;
 }

@@ -2,7 +2,7 @@
 /* The object of queued items in memory, which they share. A message to thousands of recipients
  * behind hundreds of connectors has an item for each connector, and to read and decode all
  * recipients for each item would cost their product. A queued message never changes, so such an
- * envelope is kept decoded for the next. */
+ * envelope is kept decoded for the next. So is a short one that is sent as soon as it has come. */
 #pragma once
 
 #include "base/list.h"
@@ -20,9 +20,13 @@ struct mta_envelope {
     /* if it is or was in the list: */
     struct list link;
     int64_t used_ms;
+    /* then, or if it has inherited from its reception: */
     bool is_decoded;
     struct arena arena;
     struct mts_apdu apdu;
+    struct slice stored;    /* the octets that apdu points into */
+    const char *originator; /* as in struct mta_work; both may be NULL */
+    const char **names;
 };
 
 struct mta_envelopes {
@@ -51,5 +55,8 @@ bool mta_envelopes_lend(struct mta_envelopes *all, struct mta_envelope *envelope
 /* Keeps the envelope of a work that has just decoded it, if its item has only a part of many
  * recipients. */
 void mta_envelopes_offer(struct mta_envelopes *all, struct mta_work *work);
+/* Gives the new envelope of a message that the work has received what that has decoded and printed,
+ * unless it needs much memory. */
+void mta_envelope_inherit(struct mta_envelope *envelope, struct mta_work *work);
 /* Forgets those that nobody has asked for since this time (monotonic). Works keep theirs. */
 void mta_envelopes_forget(struct mta_envelopes *all, int64_t since_ms);

@@ -8,7 +8,10 @@
 
 #include <stdlib.h>
 
-enum { CONTENTS_OCTETS = 32 * 1024 * 1024 }; /* of all long contents in memory */
+enum {
+    CONTENTS_OCTETS = 32 * 1024 * 1024, /* of all long contents in memory */
+    DECODED_OCTETS = 1024 * 1024, /* with more at hand, the room is better used for further rows */
+};
 
 /* ---- long contents --------------------------------------------------------------------------- */
 
@@ -95,8 +98,11 @@ static struct mta_envelope *envelope_for(struct keeping *k, int64_t object_id)
     const struct mta_work *w = k->work;
 
     if (k->object && k->object->id == object_id) {
-        if (!k->envelope && (k->envelope = mta_envelope_new(k->object)) != NULL)
-            attach_content(k, k->envelope);
+        if (k->envelope || (k->envelope = mta_envelope_new(k->object)) == NULL)
+            return k->envelope;
+        attach_content(k, k->envelope);
+        if (w->mta->at_hand.octets < DECODED_OCTETS)
+            mta_envelope_inherit(k->envelope, k->work);
         return k->envelope;
     }
     return object_id == w->object_id && w->rows && !k->changes_own ? w->rows->envelope : NULL;

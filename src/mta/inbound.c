@@ -484,6 +484,17 @@ static void decide_on(void *ctx)
     commit(in, X4_OK);
 }
 
+/* Then what is decoded can outlive the reception, see mta_envelope_inherit(). */
+static void own_short_envelope(struct mta_work *w)
+{
+    enum { SHORT = 4096 };
+    const struct slice copy = w->stored.len <= SHORT ? arena_dup(w->arena, w->stored) : SLICE_NONE;
+
+    w->owns_stored = slice_present(copy);
+    if (w->owns_stored)
+        w->stored = copy;
+}
+
 /* Makes the work of a reception. An envelope that cannot be decoded is no error here. */
 static int read_envelope(struct mta_in *in)
 {
@@ -493,6 +504,7 @@ static int read_envelope(struct mta_in *in)
     if (in->framing)
         return X4_OK;
     in->work->stored = in->submission ? buf_view(&in->envelope) : in->framed.stored;
+    own_short_envelope(in->work);
     in->decoding.code = mta_work_decode(in->work, &in->decoding);
     return in->decoding.code == X4_ENOMEM ? X4_ENOMEM : X4_OK;
 }

@@ -105,6 +105,7 @@ struct mta_work {
     bool from_other_md;
     int64_t arrival_ms;
     struct slice stored; /* the envelope's octets */
+    bool owns_stored;    /* they are in its arena */
     struct mts_apdu apdu;
     struct mta_envelope *shared; /* of a queued object: owns the octets, and perhaps both */
     uint64_t content_len;

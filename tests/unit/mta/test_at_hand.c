@@ -165,6 +165,25 @@ static void flowing_mail_is_never_read(void **state)
     assert_int_equal(b->mta->at_hand.octets + b->mta->at_hand.content_octets, 0);
 }
 
+/* The reception is over by then, and its octets are gone. */
+static void a_relayed_envelope_is_decoded_once_and_gives_the_same_copy(void **state)
+{
+    struct bench *b = *state;
+    const struct letter letter = {.originator = EVA, .recipients = {JIM, BOB}};
+    unsigned waits = 0;
+    struct mta_out *out;
+    struct slice copy;
+
+    serve(b);
+    assert_int_equal(bench_receive(b, TO_BERLIN, bench_foreign(b, &letter, CONTENT)), X4_OK);
+    assert_true(first(b)->rows->envelope->is_decoded);
+    out = open_next(b, &waits);
+    copy = bench_octets(b, out);
+    mta_out_failed(&out, &(struct mta_failed){.what = MTA_FAIL_ABANDON, .text = "stopped"});
+    bench_restart(b);
+    assert_true(slice_eq(bench_send(b, TO_PARIS), copy));
+}
+
 static void a_content_beyond_the_bound_is_streamed(void **state)
 {
     struct bench *b = *state;
@@ -521,6 +540,7 @@ int main(void)
 #define T(fn) cmocka_unit_test_setup_teardown(fn, bench_setup, bench_teardown)
     const struct CMUnitTest tests[] = {
         T(flowing_mail_is_never_read),
+        T(a_relayed_envelope_is_decoded_once_and_gives_the_same_copy),
         T(a_content_beyond_the_bound_is_streamed),
         T(mail_that_waits_leaves_the_memory),
         T(a_backlog_takes_few_round_trips),
