@@ -37,6 +37,7 @@ struct sim_node {
     bool is_to_know[SIM_NEWCOMERS];
     enum sim_certificate certificate;
     uint64_t renewals;
+    unsigned open_orders; /* on items, which have not been answered */
 
     bool running;
     bool uses_good_certificate;

@@ -266,6 +266,8 @@ bool sim_operate_restore(struct sim_node *n)
 
     if (n->control->changing) /* another change waits for the disk */
         return false;
+    if (n->open_orders) /* one of them may yet hold an item */
+        return false;
     release_all(n);
     conf_errors_init(&errors, n->name);
     if (sim_node_site(n, mta_directory(n->mta), &document, &errors) == X4_OK) {

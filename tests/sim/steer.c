@@ -24,8 +24,7 @@ struct order {
     struct sim_node *node;
     struct subject subject;
     enum admin_queue_action action;
-    bool answered, refused, placed;
-    bool attempted; /* refused, but only by the disk: like one whose commit fails */
+    int64_t item;
 };
 
 /* ---- which item ------------------------------------------------------------------------------ */
@@ -169,7 +168,7 @@ static void note(const struct subject *s, enum admin_queue_action action, bool d
     }
 }
 
-static void put_in_journal(const struct order *o, int64_t item)
+static void put_in_journal(const struct order *o)
 {
     const struct subject *s = &o->subject;
     struct sim_note note = {.seen = s->is_report                      ? SIM_REPORT_DELETED
@@ -183,7 +182,14 @@ static void put_in_journal(const struct order *o, int64_t item)
     }
     if (s->is_quarantined)
         sim_journal_add(o->world, o->node,
-                        (struct sim_note){.seen = SIM_UNQUARANTINED, .item = item});
+                        (struct sim_note){.seen = SIM_UNQUARANTINED, .item = o->item});
+}
+
+/* The item is gone or being sent, so the order excuses nothing. After other errors its commit may
+ * be durable all the same. */
+static bool is_refusal(int error)
+{
+    return error == X4_ENOTFOUND || error == X4_ESTATE;
 }
 
 static void carried_out(void *ctx, int error, json_t *body, const char *text)
@@ -193,13 +199,11 @@ static void carried_out(void *ctx, int error, json_t *body, const char *text)
     (void)body;
     if (!o->node->dying)
         sim_say(o->world, o->node, "order %s: %s", error ? "refused" : "carried out", text);
-    o->answered = true;
-    o->refused = error != X4_OK;
-    o->attempted = error == X4_EIO;
-    if (!o->placed)
-        return;
-    if (!error && !o->node->dying)
-        note(&o->subject, o->action, true);
+    if (o->node->dying || !is_refusal(error)) {
+        note(&o->subject, o->action, !error && !o->node->dying);
+        put_in_journal(o);
+    }
+    o->node->open_orders--;
     free(o);
 }
 
@@ -225,17 +229,11 @@ void sim_operate_steer(struct sim_world *w, const struct sim_entry *e)
     o->world = w;
     o->node = n;
     o->action = order.action;
-    order.item = item->id;
+    o->item = order.item = item->id;
+    n->open_orders++;
     sim_say(w, n, "item %lld, of letter %u%s", (long long)order.item,
             o->subject.letter ? o->subject.letter->serial : 0,
             o->subject.in_doubt ? ", in doubt" : "");
     control_queue_do(n->control, &order,
                      sim_reply_new(&(struct admin_reply){.done = carried_out, .ctx = o}));
-    o->placed = true;
-    if (!o->refused || o->attempted) {
-        note(&o->subject, o->action, o->answered && !o->refused);
-        put_in_journal(o, order.item);
-    }
-    if (o->answered)
-        free(o);
 }
