@@ -262,7 +262,7 @@ void mta_sweep_free(struct mta_sweep **sweep)
     *sweep = NULL;
     if (!s)
         return;
-    if (s->timer)
+    if (s->mta && s->timer)
         s->mta->io->ops->timer_free(&s->timer);
     s->mta = NULL;
     if (s->fetching)
