@@ -753,8 +753,8 @@ static void what_has_many_recipients_is_a_portion(void **state)
     for (uint64_t i = 1; i <= FEW; i++) {
         bench_have_at_hand(b, TO_BERLIN);
         mta_run_batch(b->mta);
+        bench_finish_fetches(b); /* it is counted at the commit; no timer begins another batch */
         assert_int_equal(mta_counters(b->mta)->expired, i);
-        store_dispatch(b->store);
     }
 }
 
