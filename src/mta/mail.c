@@ -29,6 +29,7 @@ static int read_heading(struct mta_mail *m, struct store *store, struct slice he
 {
     int error = head.len ? ipm_open_beginning(head, &m->arena, &m->ipm) : X4_EAGAIN;
 
+    m->head = head.p;
     m->head_len = head.len;
     for (size_t len = head.len ? head.len * GROWTH : FIRST_READ;
          error == X4_EAGAIN && len <= MTA_HEADING_MAX && m->head_len < m->object.content_len;
@@ -39,6 +40,7 @@ static int read_heading(struct mta_mail *m, struct store *store, struct slice he
         m->damaged = error == X4_EDAMAGED;
         if (error)
             return m->damaged ? X4_OK : error;
+        m->head = beginning.p;
         m->head_len = beginning.len;
         error = ipm_open_beginning(beginning, &m->arena, &m->ipm);
     }

@@ -14,8 +14,9 @@ struct mta_mail {
     struct store_object object; /* id 0: none */
     struct mts_apdu apdu;
     struct ipm_opened ipm; /* without a body; all NULL unless it is a readable IPM or IPN */
-    size_t head_len;       /* octets of content read for that */
-    bool damaged;          /* that read has failed with X4_EDAMAGED */
+    const uint8_t *head;   /* the beginning of the content, as read for that */
+    size_t head_len;
+    bool damaged; /* that read has failed with X4_EDAMAGED */
 };
 
 /* Does nothing if it has this object already, as for the next member of a list. Else adds the

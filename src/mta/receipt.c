@@ -13,7 +13,7 @@
 /* A note outlives its entry, because a rule may still be waiting on the shelf. */
 #define AFTERLIFE_MS (INT64_C(60) * 24 * 3600 * 1000)
 
-enum { NOTE_MAX = 1024, CHECKED_AT_ONCE = 8 };
+enum { NOTE_MAX = 1024, CHECKED_AT_ONCE = MTA_RECEIPT_PORTION };
 
 struct mta_receipts {
     struct mta *mta;
@@ -472,11 +472,7 @@ static enum mta_swept judge(const struct order *o, int error)
 static enum mta_swept apply_rule(struct mta *mta, const struct mta_portion *portion, size_t n)
 {
     const struct mta_receipt_facts *facts = portion->facts;
-    struct order o;
-
-    if (!facts)
-        return MTA_SWEPT_UNREAD;
-    o = (struct order){
+    struct order o = {
         .mta = mta,
         .facts = &facts[n],
         .notice = {.kind = facts[n].for_non_receipt ? IPM_NOTIFY_NON_RECEIPT : IPM_NOTIFY_RECEIPT,
@@ -485,14 +481,18 @@ static enum mta_swept apply_rule(struct mta *mta, const struct mta_portion *port
         .shelved = portion->rows[n].id,
         .done = {.fn = mta_sweep_done, .ctx = mta->receipts->sweep},
     };
+
     return judge(&o, facts[n].entry.mailbox ? notify(&o) : X4_ENOMEM);
 }
 
 struct mta_receipts *mta_receipts_new(struct mta *mta)
 {
-    static const struct mta_sweep_ops rules = {MTA_RECEIPTS, MTA_RECEIPT_PORTION,
-                                               .read = mta_receipt_read_shelf, .each = apply_rule,
-                                               .free_kept = mta_receipt_free_kept};
+    static const struct mta_sweep_ops rules = {.shelf = MTA_RECEIPTS,
+                                               .portion = MTA_RECEIPT_PORTION,
+                                               .read = mta_receipt_read_shelf,
+                                               .each = apply_rule,
+                                               .free_kept = mta_receipt_free_kept,
+                                               .always_reads = true};
     struct mta_receipts *r = calloc(1, sizeof(*r));
 
     if (!r)

@@ -10,6 +10,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+enum {
+    SEARCH_SPEEDUP = 4,                 /* octets of a heading searched for one that is decoded */
+    KEPT_OCTETS_MAX = 32 * 1024 * 1024, /* of decoded messages, from one portion to the next */
+};
+
 /* ---- what was sent --------------------------------------------------------------------------- */
 
 struct slice mta_receipt_key(int64_t entry, char key[MTA_RECEIPT_KEY])
@@ -124,7 +129,7 @@ static int read_request(struct store *reader, struct mta_receipt_facts *f,
     if (!f->mail->ipm.heading || (uint64_t)f->entry.recipient >= env->recipients.count)
         return X4_OK;
     /* Its recipients are searched, even if it was decoded before. */
-    *octets += f->mail->ipm.heading->raw.len;
+    *octets += f->mail->ipm.heading->raw.len / SEARCH_SPEEDUP;
     f->recipient = BER_ITEM(env->recipients, struct mts_recipient, (size_t)f->entry.recipient);
     return find_specifier(f, f->recipient);
 }
@@ -138,6 +143,10 @@ static int read_returned(struct store *reader, struct mta_receipt_facts *f, stru
     if (!f->for_non_receipt || !(ipm_requests_of(f->specifier) & IPM_REQUEST_IPM_RETURN) ||
         mts_converted_eits(&f->mail->apdu.message.envelope.trace) || len > MTA_HEADING_MAX)
         return X4_OK;
+    if (f->mail->head_len == len) {
+        f->content = slice_make(f->mail->head, len);
+        return X4_OK;
+    }
     octets = arena_alloc(arena, len);
     f->content = slice_make(octets, 0);
     return octets ? store_read_content(reader, f->entry.object_id, 0, octets, len, &f->content.len)
@@ -171,31 +180,35 @@ static bool read_one(void *ctx, const struct store_row *row)
     r->octets += f->content.len;
     if (f->error == X4_EAGAIN || f->content_error == X4_EAGAIN)
         r->error = X4_EAGAIN;
-    return !r->error && r->octets < MTA_BATCH_OCTETS;
+    return !r->error && r->octets < MTA_RECEIPT_OCTETS;
 }
 
-/* A message that several entries share is read for the first. */
+/* A message that several entries share is read for the first that has no note. */
+static bool must_read_mail(const struct mta_receipt_facts *facts, size_t n)
+{
+    if (slice_present(facts[n].note) || facts[n].mail->object.id == facts[n].entry.object_id)
+        return false;
+    for (size_t i = 0; i < n; i++) {
+        if (facts[i].mail == facts[n].mail && !slice_present(facts[i].note))
+            return false;
+    }
+    return true;
+}
+
 static int read_mails(struct store *reader, struct mta_receipt_facts *facts, size_t *count,
                       struct arena *arena)
 {
     int64_t ids[MTA_RECEIPT_PORTION];
     enum store_part parts[MTA_RECEIPT_PORTION];
     const struct store_rows_wanted wanted = {
-        STORE_OF_OBJECTS,   ids, *count, .parts = parts, .octets = MTA_BATCH_OCTETS,
+        STORE_OF_OBJECTS,   ids, *count, .parts = parts, .octets = MTA_RECEIPT_OCTETS,
         .past_errors = true};
     struct mail_reading r = {reader, facts, arena};
-    const struct mta_mail *last = NULL;
     int error;
 
     for (size_t n = 0; n < *count; n++) {
-        const struct mta_receipt_facts *f = &facts[n];
-
-        ids[n] = f->entry.object_id;
-        parts[n] = STORE_PART_NONE;
-        if (slice_present(f->note) || f->mail == last || f->mail->object.id == ids[n])
-            continue;
-        parts[n] = STORE_PART_HEAD;
-        last = f->mail;
+        ids[n] = facts[n].entry.object_id;
+        parts[n] = must_read_mail(facts, n) ? STORE_PART_HEAD : STORE_PART_NONE;
     }
     error = store_get_rows(reader, &wanted, read_one, &r);
     *count = r.count;
@@ -252,32 +265,66 @@ int mta_receipt_read(struct store *reader, struct mta_receipt_facts *facts, size
 
 /* ---- the shelf ------------------------------------------------------------------------------- */
 
-/* Those of a portion. The members of a list have the same one, which is decoded only once. */
+/* The messages of a portion, each decoded only once. A long list makes one for every few hundred
+ * members, and with PostgreSQL their rows are mingled on the shelf, because ids go by mailbox. */
 struct mails {
-    struct mta_mail mail[MTA_RECEIPT_PORTION];
+    struct mta_mail *mail[MTA_RECEIPT_PORTION];
+    size_t count;
+    size_t kept_octets; /* of those that come from the portion before */
 };
+
+static void clear_mails(struct mails *mails)
+{
+    for (size_t i = 0; i < mails->count; i++) {
+        mta_mail_clear(mails->mail[i]);
+        free(mails->mail[i]);
+    }
+}
 
 void mta_receipt_free_kept(void *kept)
 {
-    struct mails *mails = kept;
-
-    for (size_t i = 0; i < MTA_RECEIPT_PORTION; i++)
-        mta_mail_clear(&mails->mail[i]);
-    free(mails);
+    clear_mails(kept);
+    free(kept);
 }
 
-/* Clears all but the one that the next portion begins with, and returns its place. */
-static size_t keep_only(struct mails *mails, int64_t object_id)
+/* Adds the message: taken from the portion before, or else still to be read. NULL: out of memory.
+ */
+static struct mta_mail *add_mail(struct mails *mails, struct mails *before, int64_t object_id)
 {
-    size_t place = 0;
+    struct mta_mail *mail = NULL;
 
-    for (size_t i = 0; i < MTA_RECEIPT_PORTION; i++) {
-        if (mails->mail[i].object.id == object_id)
-            place = i;
-        else
-            mta_mail_clear(&mails->mail[i]);
+    for (size_t i = 0; !mail && i < before->count && mails->kept_octets < KEPT_OCTETS_MAX; i++) {
+        if (before->mail[i]->object.id != object_id)
+            continue;
+        mail = before->mail[i];
+        before->mail[i] = before->mail[--before->count];
+        mails->kept_octets += mail->arena.used;
     }
-    return place;
+    if (!mail)
+        mail = calloc(1, sizeof(*mail));
+    if (mail)
+        mails->mail[mails->count++] = mail;
+    return mail;
+}
+
+/* Gives each entry its message, and frees those that this portion does not need. */
+static int share_mails(struct mails *mails, struct mta_receipt_facts *facts, size_t count)
+{
+    struct mails before = *mails;
+    int error = X4_OK;
+
+    mails->count = mails->kept_octets = 0;
+    for (size_t n = 0; n < count && !error; n++) {
+        const int64_t object_id = facts[n].entry.object_id;
+        size_t first = 0;
+
+        while (facts[first].entry.object_id != object_id)
+            first++;
+        facts[n].mail = first < n ? facts[first].mail : add_mail(mails, &before, object_id);
+        error = facts[n].mail ? X4_OK : X4_ENOMEM;
+    }
+    clear_mails(&before);
+    return error;
 }
 
 static struct mta_receipt_facts facts_of(const struct store_delivery *row, struct arena *arena)
@@ -301,18 +348,14 @@ int mta_receipt_read_shelf(struct store *reader, struct mta_portion *p)
 {
     struct mta_receipt_facts *facts = arena_array(&p->arena, p->count, sizeof(*facts));
     struct mails *mails = p->kept ? p->kept : calloc(1, sizeof(*mails));
-    size_t place;
+    int error;
 
     p->kept = mails;
     if (!facts || !mails)
         return X4_ENOMEM;
-    place = keep_only(mails, p->rows[0].object_id);
-    for (size_t n = 0; n < p->count; n++) {
-        if (n && p->rows[n].object_id != p->rows[n - 1].object_id)
-            place = (place + 1) % MTA_RECEIPT_PORTION;
+    for (size_t n = 0; n < p->count; n++)
         facts[n] = facts_of(&p->rows[n], &p->arena);
-        facts[n].mail = &mails->mail[place];
-    }
     p->facts = facts;
-    return mta_receipt_read(reader, facts, &p->count, &p->arena);
+    error = share_mails(mails, facts, p->count);
+    return error ? error : mta_receipt_read(reader, facts, &p->count, &p->arena);
 }

@@ -10,7 +10,13 @@
 #define MTA_RECEIPT_TOPIC                                                                          \
     SLICE_LIT("receipt") /* of notes: the notification that was sent, by entry */
 
-enum { MTA_RECEIPT_KEY = 24, MTA_RECEIPT_PORTION = 32 };
+enum {
+    MTA_RECEIPT_KEY = 24,
+    /* A portion costs about ten round trips however large it is, and its notifications are
+     * committed side by side. */
+    MTA_RECEIPT_PORTION = 256,
+    MTA_RECEIPT_OCTETS = 1024 * 1024, /* of its messages: a reading thread decodes them in time */
+};
 
 struct mta_entry {
     int64_t id, object_id;
@@ -36,7 +42,7 @@ struct mta_receipt_facts {
 };
 
 struct slice mta_receipt_key(int64_t entry, char key[MTA_RECEIPT_KEY]);
-/* Lowers *count, which is at most MTA_RECEIPT_PORTION, when it has read MTA_BATCH_OCTETS, but not
+/* Lowers *count, which is at most MTA_RECEIPT_PORTION, when it has read MTA_RECEIPT_OCTETS, but not
  * to 0. Texts are in the arena. */
 int mta_receipt_read(struct store *reader, struct mta_receipt_facts *facts, size_t *count,
                      struct arena *arena);

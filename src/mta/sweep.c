@@ -97,7 +97,7 @@ static int read_portion(struct store *reader, void *sweep)
     error = store_scan_deliveries_after(reader, slice_str(s->ops->shelf), s->after, keep_row, s);
     if (s->lacks_memory)
         return X4_ENOMEM;
-    if (error || !p->count || !s->with_facts)
+    if (error || !p->count || !(s->with_facts || s->ops->always_reads))
         return error == X4_ENOTFOUND ? X4_OK : error;
     scanned = p->count;
     error = s->ops->read(reader, p);

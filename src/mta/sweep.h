@@ -36,10 +36,11 @@ struct mta_sweep_ops {
     const char *shelf;
     unsigned portion; /* rows */
     /* On the reading thread, if each() has asked for it. It lowers the count, but not to 0, when it
-     * has read MTA_BATCH_OCTETS. */
+     * has read enough for one fetch. */
     int (*read)(struct store *reader, struct mta_portion *portion);
     enum mta_swept (*each)(struct mta *mta, const struct mta_portion *portion, size_t n);
     void (*free_kept)(void *kept); /* at the end of a pass */
+    bool always_reads;             /* every row needs facts, so each() need not ask */
 };
 
 struct mta_sweep;

@@ -53,6 +53,31 @@ def test_a_thousand_recipients_take_a_few_statements(logged):
     assert 0 < len(of_mail) <= 20, of_mail
 
 
+def test_the_receipts_of_a_long_list_share_reads_and_commits(logged):
+    lab, here, count = logged, logged.place, 1000
+    start(lab)
+    members = [f'u{n}' for n in range(1, count + 1)]
+    objects = {here.mailbox(name): {'addresses': [here.user(name)], 'receipts': 'on-delivery'}
+               for name in members}
+    everybody = here.mailbox('all').replace('cn=Recipients', 'cn=Distribution Lists')
+    objects[everybody] = {'addresses': [here.user('all')], 'members': members}
+    lab.nodes[0].ctl('apply', '-', text_input=json.dumps({'objects': objects}).encode())
+
+    def entries(condition):
+        return int(lab.database.sql(f'SELECT COUNT(*) FROM x400.deliveries WHERE mailbox {condition}'))
+
+    def ask_for_receipts():
+        lab.nodes[0].ctl('send', '--from', here.user('ann'), '--to', here.user('all'), '--receipt',
+                         '--text', 'hello')
+        wait_for(lambda: entries("= '(receipts)'") == 0, 'all receipts are sent')
+    statements = statements_of(lab, ask_for_receipts)
+    assert entries("LIKE '%cn=ann'") == count
+    scans = [text for text in statements if re.match('SELECT .* FROM deliveries WHERE mailbox', text)]
+    commits = [text for text in statements if re.search('FROM objects .* FOR UPDATE', text)]  # locks once
+    assert 0 < len(scans) <= count / 10
+    assert 0 < len(commits) <= count / 10
+
+
 def test_callers_share_a_commit_when_the_database_is_far(logged):
     """Two halves that take turns would need two commits for a message of each."""
     lab, callers, turns = logged, 4, 20

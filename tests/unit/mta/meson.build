@@ -10,7 +10,8 @@ wrapped = {'resume': '-Wl,--wrap=store_free_space', 'hidden_loops': '-Wl,--wrap=
                      '-Wl,--wrap=mta_track_failed'],
            'expand': '-Wl,--wrap=mta_track_failed',
            'at_hand': '-Wl,--wrap=store_get_rows',
-           'receipt': '-Wl,--wrap=store_get_rows',
+           'receipt': ['-Wl,--wrap=store_get_rows,--wrap=store_fetch,--wrap=store_commit',
+                       '-Wl,--wrap=mta_mail_take'],
            'orphans': '-Wl,--wrap=store_get_item',
            'decision': '-Wl,--wrap=store_find_digests,--wrap=store_fetch,--wrap=store_commit'}
 foreach name : ['at_hand', 'circles', 'compact_json', 'convert', 'dead_letters', 'decision', 'dedup', 'digest', 'expand',

@@ -6,13 +6,16 @@
 #include "memory_store/shared.h"
 #include "mta/home.h"
 #include "mta/receipt.h"
+#include "store/fetch.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
 
 #include <cmocka.h>
 
-static unsigned reads_of_rows;
+enum { BODY_OCTETS = 10000, MESSAGES = 8, THOUSANDS = 2000 };
+
+static unsigned reads_of_rows, fetches, commits, decodings;
 
 __typeof__(store_get_rows) __real_store_get_rows, __wrap_store_get_rows;
 
@@ -23,12 +26,36 @@ int __wrap_store_get_rows(struct store *store, const struct store_rows_wanted *w
     return __real_store_get_rows(store, wanted, each, ctx);
 }
 
+__typeof__(store_fetch) __real_store_fetch, __wrap_store_fetch;
+
+void __wrap_store_fetch(struct store *store, struct store_fetch *fetch)
+{
+    fetches++;
+    __real_store_fetch(store, fetch);
+}
+
+__typeof__(store_commit) __real_store_commit, __wrap_store_commit;
+
+void __wrap_store_commit(struct store_txn **txn, void (*done)(void *ctx, int result), void *ctx)
+{
+    commits++;
+    __real_store_commit(txn, done, ctx);
+}
+
+__typeof__(mta_mail_take) __real_mta_mail_take, __wrap_mta_mail_take;
+
+int __wrap_mta_mail_take(struct mta_mail *mail, struct store *store, const struct store_row *row)
+{
+    decodings++;
+    return __real_mta_mail_take(mail, store, row);
+}
+
 static struct slice wrap(struct bench *b, uint32_t tag, struct slice first, struct slice second)
 {
     struct slice kept;
     struct buf tlv;
 
-    buf_init(&tlv, 1024);
+    buf_init(&tlv, 2 * BODY_OCTETS);
     ber_put_header(&tlv, tag, true, first.len + second.len);
     buf_slice(&tlv, first);
     buf_slice(&tlv, second);
@@ -43,19 +70,32 @@ static bool take_entry(void *entry, const struct store_delivery *row)
     return true; /* until the newest */
 }
 
-/* A message that asks Ann for a receipt. */
+static struct slice long_body(struct bench *b)
+{
+    enum { TEXT = BODY_OCTETS };
+    static const uint8_t header[] = {0x31, 0, 0x16, 0x82, TEXT >> 8, TEXT & 0xff};
+    uint8_t *text = arena_alloc(&b->arena, TEXT);
+
+    assert_non_null(text);
+    memset(text, 'x', TEXT);
+    return wrap(b, BER_T_SEQUENCE,
+                wrap(b, BER_CONTEXT(0), slice_make(header, sizeof(header)), slice_make(text, TEXT)),
+                SLICE_LIT(""));
+}
+
+/* A message that asks Ann for a receipt, or a non-receipt that returns it. */
 static struct mta_entry deliver(struct bench *b)
 {
     const struct or_name ann = bench_name(b, ANN);
     const struct slice who =
         wrap(b, BER_CONTEXT(0), bench_encoded(b, &ber_type_or_name, &ann), SLICE_LIT(""));
-    const struct slice specifier = wrap(b, BER_T_SET, who, SLICE_LIT("\x81\x02\x06\xc0"));
+    const struct slice specifier = wrap(b, BER_T_SET, who, SLICE_LIT("\x81\x02\x05\xe0"));
     const struct slice heading = wrap(b, BER_T_SET, SLICE_LIT("\x6b\x03\x13\x01x"),
                                       wrap(b, BER_CONTEXT(2), specifier, SLICE_LIT("")));
     struct mta_entry entry = {.id = 0};
 
     bench_submit(b, &(struct letter){.originator = JIM, .recipients = {ANN}},
-                 wrap(b, BER_CONTEXT(0), heading, SLICE_LIT("\x30\x00")));
+                 wrap(b, BER_CONTEXT(0), heading, long_body(b)));
     assert_int_equal(
         store_scan_deliveries_after(b->store, SLICE_LIT(BOX_ANN), 0, take_entry, &entry), 0);
     return entry;
@@ -240,6 +280,98 @@ static void one_node_applies_the_rules_for_all(void **state)
     memory_database_free(&db);
 }
 
+/* As a list leaves them in PostgreSQL: the rows of a few messages, mingled. The entries are made
+ * up, which is like entries that have been deleted since. */
+static void shelve_mingled(struct bench *b, size_t count, enum mta_entry_change change)
+{
+    struct mta_entry entries[MESSAGES];
+    struct store_txn *txn;
+
+    for (size_t n = 0; n < MESSAGES; n++)
+        entries[n] = deliver(b);
+    bench_change(b, BOX_ANN, "{\"receipts\": \"on-reading\", \"non-receipts\": true}");
+    txn = store_begin(b->store);
+    for (size_t n = 0; n < count; n++) {
+        entries[n % MESSAGES].id = INT64_MAX - (int64_t)n;
+        assert_int_equal(mta_receipt_note(b->mta, txn, &entries[n % MESSAGES], change), X4_OK);
+    }
+    store_commit(&txn, succeeded, NULL);
+    store_flush(b->store);
+    bench_skip(b, 100);
+    fetches = commits = decodings = 0;
+}
+
+static int64_t entries_of(struct bench *b, const char *mailbox)
+{
+    struct store_count count = {slice_str(mailbox), 2 * THOUSANDS};
+
+    assert_int_equal(store_count_deliveries(b->store, &count, 1), X4_OK);
+    return count.entries;
+}
+
+/* A step stands for what is under way together, and so for a wait for a distant database. */
+static void thousands_take_few_fetches_and_share_their_commits(void **state)
+{
+    enum { PORTIONS = THOUSANDS / 256 + 1 };
+    struct bench *b = *state;
+    unsigned steps_with_commits = 0, most_at_once = 0;
+
+    shelve_mingled(b, THOUSANDS, MTA_ENTRY_READ);
+    for (; bench_step(b); commits = 0) {
+        steps_with_commits += commits > 0;
+        most_at_once = commits > most_at_once ? commits : most_at_once;
+    }
+    assert_in_range(fetches, PORTIONS, 4 * PORTIONS);
+    assert_in_range(steps_with_commits, PORTIONS, 2 * PORTIONS);
+    assert_in_range(most_at_once, 1, MTA_RECEIPT_PORTION);
+    assert_int_equal(decodings, MESSAGES);
+    bench_advance(b, 1000);
+    assert_int_equal(entries_of(b, BOX_JIM), THOUSANDS);
+    assert_int_equal(bench_entries(b, MTA_RECEIPTS), 0);
+}
+
+static void a_short_content_is_not_read_again_to_be_returned(void **state)
+{
+    struct bench *b = *state;
+    struct mta_mail mail = {.head_len = 0};
+    struct mta_receipt_facts facts = {deliver(b), &mail, .for_non_receipt = true};
+    size_t count = 1;
+
+    assert_int_equal(mta_receipt_read(b->store, &facts, &count, &b->arena), X4_OK);
+    assert_int_equal(facts.content.len, mail.object.content_len);
+    assert_ptr_equal(facts.content.p, mail.head);
+    mta_mail_clear(&mail);
+}
+
+static void all_who_share_a_message_return_it(void **state)
+{
+    struct bench *b = *state;
+    struct mta_entry last = {.id = 0};
+    struct store_object object;
+
+    bench_change(b, BOX_JIM, "{\"message-size-limit\": null}");
+    shelve_mingled(b, 4 * MESSAGES, MTA_ENTRY_DELETED_UNREAD);
+    bench_settle(b);
+    assert_int_equal(bench_entries(b, BOX_JIM), 4 * MESSAGES);
+    assert_int_equal(store_scan_deliveries(b->store, SLICE_LIT(BOX_JIM), take_entry, &last), X4_OK);
+    assert_int_equal(store_get_object(b->store, last.object_id, &b->arena, &object), X4_OK);
+    assert_true(object.content_len > BODY_OCTETS);
+}
+
+static void a_crash_between_portions_loses_and_doubles_none(void **state)
+{
+    enum { COUNT = 3 * MTA_RECEIPT_PORTION };
+    struct bench *b = *state;
+
+    shelve_mingled(b, COUNT, MTA_ENTRY_READ);
+    while (commits < MTA_RECEIPT_PORTION)
+        assert_true(bench_step(b));
+    assert_true(entries_of(b, BOX_JIM) < COUNT);
+    bench_crash(b);
+    bench_advance(b, 1000);
+    assert_int_equal(entries_of(b, BOX_JIM), COUNT);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, bench_setup, bench_teardown)
 
 int main(void)
@@ -250,6 +382,10 @@ int main(void)
         TEST(deleted_while_the_receipt_is_committed),
         TEST(confirmed_while_the_deletion_is_committed),
         TEST(what_was_fetched_before_a_receipt_is_committed_does_no_harm),
+        TEST(thousands_take_few_fetches_and_share_their_commits),
+        TEST(a_short_content_is_not_read_again_to_be_returned),
+        TEST(all_who_share_a_message_return_it),
+        TEST(a_crash_between_portions_loses_and_doubles_none),
         cmocka_unit_test(confirmed_at_two_nodes_at_once),
         cmocka_unit_test(one_node_applies_the_rules_for_all),
     };
