@@ -1,8 +1,8 @@
 # One static library per layer; a layer's link dependencies repeat src/LAYERS.
 subdir('base')
 subdir('api')
-subdir('filter')
 subdir('text')
+subdir('filter')
 subdir('terminal')
 subdir('log')
 subdir('ber')

@@ -2,16 +2,8 @@
 /* Tests rows against a parsed filter. */
 #include "base/ascii.h"
 #include "filter/term.h"
-
-/* The octet in lower case. Besides ASCII, this covers the letters of Latin-1 in UTF-8. */
-static uint8_t folded(struct slice s, size_t at)
-{
-    const uint8_t c = s.p[at];
-
-    if (c >= 0x80 && c <= 0x9e && c != 0x97 && at > 0 && s.p[at - 1] == 0xc3)
-        return c | 0x20;
-    return ascii_lower(c);
-}
+#include "text/ascii_text.h"
+#include "text/caseless.h"
 
 /* After a mismatch only the last * takes more, so no pattern needs exponential time. A pattern that
  * need not match the whole text has an unwritten * at each end. */
@@ -25,7 +17,7 @@ static bool fits(struct slice pattern, struct slice text, bool whole)
             star = true;
             star_p = ++p;
             star_t = t;
-        } else if (p < pattern.len && t < text.len && folded(pattern, p) == folded(text, t)) {
+        } else if (p < pattern.len && t < text.len && pattern.p[p] == ascii_lower(text.p[t])) {
             p++;
             t++;
         } else if (star && t < text.len) {
@@ -38,13 +30,52 @@ static bool fits(struct slice pattern, struct slice text, bool whole)
     return true;
 }
 
+static bool goes_on_from(struct slice pattern, struct slice text)
+{
+    return slice_eq_nocase(slice_sub(pattern, 0, text.len), text);
+}
+
+/* The result may have capitals of ASCII, so most texts need no copy. One for whose copy there is no
+ * memory is compared as it stands. The caller frees the copy. */
+static struct slice comparable(struct slice text, struct buf *copy)
+{
+    buf_init(copy, SIZE_MAX / 2);
+    if (text_is_ascii(text))
+        return text;
+    caseless_put(text, copy);
+    return copy->error ? text : buf_view(copy);
+}
+
+bool filter_value_is(const struct filter_value *value, struct slice text)
+{
+    struct buf copy;
+    const bool is = slice_eq_nocase(value->caseless, comparable(text, &copy));
+
+    buf_free(&copy);
+    return is;
+}
+
+static bool any_fits(const struct filter_term *term, struct slice text, bool is_cut)
+{
+    const struct filter_value *v = slice_present(text) ? term->values : NULL;
+    struct buf copy;
+
+    text = comparable(text, &copy);
+    while (v && !fits(v->caseless, text, term->whole) &&
+           !(is_cut && goes_on_from(v->caseless, text)))
+        v = v->next;
+    buf_free(&copy);
+    return v != NULL;
+}
+
 bool filter_text(const struct filter_term *term, struct slice value)
 {
-    for (const struct filter_value *v = term->values; v && slice_present(value); v = v->next) {
-        if (fits(v->text, value, term->whole))
-            return true;
-    }
-    return false;
+    return any_fits(term, value, false);
+}
+
+bool filter_cut_text(const struct filter_term *term, struct slice beginning)
+{
+    return any_fits(term, beginning, true);
 }
 
 bool filter_number(const struct filter_term *term, int64_t value)

@@ -4,6 +4,7 @@
 #include "base/error.h"
 #include "base/words.h"
 #include "filter/term.h"
+#include "text/caseless.h"
 
 #include <stdio.h>
 
@@ -177,10 +178,11 @@ static int read_value(struct parser *p, struct filter_term *term)
         !filter_read_quantity(field->type, text, p->source->now_ms, &value->number))
         return refuse_term(p, "%s must be %s", field->name, types[field->type].expected);
     value->text = arena_dup(p->arena, slice_str(text));
+    value->caseless = caseless_copy(slice_str(text), p->arena);
     value->index = p->values - 1;
     value->next = term->values;
     term->values = value;
-    return slice_present(value->text) ? X4_OK : X4_ENOMEM;
+    return slice_present(value->text) && slice_present(value->caseless) ? X4_OK : X4_ENOMEM;
 }
 
 static int read_term(struct parser *p, struct filter *filter)

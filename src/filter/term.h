@@ -11,6 +11,7 @@ enum { FILTER_LESS = 1, FILTER_EQUAL = 2, FILTER_GREATER = 4 };
 struct filter_value {
     const struct filter_value *next;
     struct slice text;
+    struct slice caseless; /* the text as it is compared */
     int64_t number;
     unsigned index; /* among all values of the filter */
 };
@@ -29,6 +30,11 @@ struct filter {
     const struct filter_field *fields;
     struct filter_term *terms; /* ordered by field */
 };
+
+/* As filter_text() for a text whose end may have been cut off: a value that begins with it fits. */
+bool filter_cut_text(const struct filter_term *term, struct slice beginning);
+/* Whether it is this text in any case; * stands for itself. */
+bool filter_value_is(const struct filter_value *value, struct slice text);
 
 /* Reads the value of a field that is neither text nor word. */
 bool filter_read_quantity(enum filter_type type, const char *text, int64_t now_ms, int64_t *out);

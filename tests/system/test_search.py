@@ -48,5 +48,19 @@ def test_an_internet_address_finds_what_the_gateway_maps_it_to(mta):
     mta.ctl('apply', '-', text_input=json.dumps({'objects': objects}).encode())
     sent = [mta.send(mta.place.user('ann'), [mta.place.user(name)]) for name in ('bob', 'ann')]
     assert tracked(mta, '--to', 'Bob@example.net') == sent[:1]
+    assert tracked(mta, '--to', 'mailto:Bob@example.net') == sent[:1]
+    [shown] = mta.ctl('track', '--to', 'bob')['messages'][0]['recipients']
+    assert tracked(mta, '--to', f'{shown["address"]}@{DOMAIN}') == sent[:1]
     assert [m['name'] for m in mta.ctl('mailbox', 'list', '--filter', 'bob@example.net')] == ['bob']
     assert mta.ctl('mailbox', 'list', '--filter', 'bob@example.com') == []
+
+
+def test_orders_select_by_subject_and_identifier(mta):
+    ann, bob = mta.place.user('ann'), mta.place.user('bob')
+    for subject in ('one', 'two', 'three'):
+        mta.ctl('send', '--from', ann, '--to', bob, '--subject', subject, '--text', 'x', '--deferred', '+1h')
+    assert mta.ctl('queue', 'hold', '--subject', 'ONE')['done'] == 1
+    assert mta.ctl('queue', 'delete', '--all', '--subject', 'none')['done'] == 0
+    [two] = mta.ctl('track', '--subject', 'two')['messages']
+    mta.ctl('queue', 'delete', '--message-id', two['ipm'], '--comment', 'as a job')
+    assert sorted(item['state'] for item in mta.ctl('queue', 'list')['items']) == ['deferred', 'held']

@@ -10,6 +10,8 @@
 #include "oraddr/attr.h"
 #include "oraddr/charset.h"
 #include "oraddr/readable.h"
+#include "text/ascii_text.h"
+#include "text/caseless.h"
 
 #include <strings.h>
 
@@ -49,6 +51,11 @@ static int fold(struct or_attributes *all, struct arena *arena)
         all->items[count] = item;
         if (or_item_fold(&item, arena, &all->items[count].type, &all->items[count].text))
             return X4_ENOMEM;
+        if (!text_is_ascii(all->items[count].text)) {
+            all->items[count].text = caseless_copy(all->items[count].text, arena);
+            if (!slice_present(all->items[count].text))
+                return X4_ENOMEM;
+        }
         count += !or_text_is_blank(item.text);
     }
     all->count = count;
@@ -86,7 +93,7 @@ static bool has_all(const struct or_attributes *address, const struct or_attribu
 
 /* ---- what a value means ---------------------------------------------------------------------- */
 
-/* The first letters of the most specific attribute, which no spelling of it changes. */
+/* The first letters of the most specific attribute, which no spelling of it in ASCII changes. */
 static const char *clue_of(const struct or_attributes *all, struct arena *arena)
 {
     const struct or_attribute *last = &all->items[all->count - 1];
@@ -123,6 +130,64 @@ static void add_attributes(struct search *s, struct address_pattern **list, stru
     search_check(s, error == X4_ENOMEM ? error : X4_OK);
 }
 
+struct slice search_with_semicolons(struct slice text, struct arena *arena)
+{
+    char *copy = arena_alloc(arena, text.len + 1);
+    size_t value = 0; /* where the last one begins */
+
+    if (!copy)
+        return SLICE_NONE;
+    memcpy(copy, text.p, text.len);
+    if (slice_find(text, SLICE_LIT(";")) || slice_find(text, SLICE_LIT("/")))
+        return slice_make(copy, text.len);
+    for (size_t at = 0; at < text.len; at++) {
+        size_t gap = at;
+
+        if (copy[at] != '=')
+            continue;
+        while (gap > value && copy[gap - 1] != ' ' && copy[gap - 1] != ',')
+            gap--;
+        if (value && gap > value) {
+            while (gap > value && (copy[gap - 1] == ' ' || copy[gap - 1] == ','))
+                copy[--gap] = ' ';
+            copy[gap] = ';';
+        }
+        value = at + 1;
+    }
+    return slice_make(copy, text.len);
+}
+
+/* A comma or a blank may separate attributes, or be part of a value. */
+static void add_typed_attributes(struct search *s, struct address_pattern **list, struct slice text)
+{
+    const struct slice separated = search_with_semicolons(text, &s->arena);
+
+    add_attributes(s, list, text, false);
+    if (search_check(s, slice_present(separated) ? X4_OK : X4_ENOMEM) && !slice_eq(separated, text))
+        add_attributes(s, list, separated, false);
+}
+
+/* "Ann.B.Smith", as in the local part of an Internet address (RFC 2156 4.1.2). */
+static void add_dotted_name(struct search *s, struct address_pattern **list, struct slice name)
+{
+    const char *text = arena_printf(&s->arena, "PN=%.*s", SLICE_ARG(name));
+
+    if (search_check(s, text ? X4_OK : X4_ENOMEM))
+        add_attributes(s, list, slice_str(text), false);
+}
+
+/* Exchange puts the type in front of an address, and a link its scheme. */
+static struct slice without_type(struct slice text)
+{
+    const struct slice types[] = {SLICE_LIT("SMTP:"), SLICE_LIT("mailto:")};
+
+    for (size_t i = 0; i < sizeof(types) / sizeof(types[0]); i++) {
+        if (slice_eq_nocase(slice_sub(text, 0, types[i].len), types[i]))
+            return slice_from(text, types[i].len);
+    }
+    return text;
+}
+
 /* "Carol <carol@example.org>" is what people copy from their mail. */
 static struct slice without_display_name(struct slice text)
 {
@@ -156,14 +221,15 @@ static void add_internet(struct search *s, struct address_pattern **list, struct
     }
 }
 
-static bool is_called(const struct conf_object *mailbox, struct slice name)
+static bool is_called(const struct conf_object *mailbox, const struct filter_value *name)
 {
-    return slice_eq_nocase(name, slice_str(conf_dn_leaf(mailbox->dn))) ||
-           slice_eq_nocase(name, slice_str(mailbox->dn)) ||
-           slice_eq_nocase(name, slice_str(conf_str(mailbox, "display-name")));
+    return filter_value_is(name, slice_str(conf_dn_leaf(mailbox->dn))) ||
+           filter_value_is(name, slice_str(mailbox->dn)) ||
+           filter_value_is(name, slice_str(conf_str(mailbox, "display-name")));
 }
 
-static void add_mailboxes(struct search *s, struct address_pattern **list, struct slice name)
+static void add_mailboxes(struct search *s, struct address_pattern **list,
+                          const struct filter_value *name)
 {
     const struct conf_object *mailbox = NULL;
     const char *address;
@@ -185,10 +251,12 @@ static const struct address_pattern *patterns_of(struct search *s, const struct 
     if (!search_check(s, *list ? X4_OK : X4_ENOMEM))
         return NULL;
     if (slice_find(value->text, SLICE_LIT("=")))
-        add_attributes(s, list, value->text, false);
+        add_typed_attributes(s, list, value->text);
+    else if (slice_find(value->text, SLICE_LIT(".")) && !slice_find(value->text, SLICE_LIT("@")))
+        add_dotted_name(s, list, value->text);
     if (slice_find(value->text, SLICE_LIT("@")))
-        add_internet(s, list, without_display_name(value->text));
-    add_mailboxes(s, list, value->text);
+        add_internet(s, list, without_type(without_display_name(value->text)));
+    add_mailboxes(s, list, value);
     return *list;
 }
 
@@ -210,12 +278,17 @@ static bool parse(struct candidate *a)
     return !error && a->attributes.count > 0;
 }
 
+/* Other letters may be folded to those of the clue, as in "Strasse". */
+static bool has_clue(const struct candidate *a, const struct address_pattern *p)
+{
+    return p->clue && (strcasestr(a->text, p->clue) || !text_is_ascii(slice_str(a->text)));
+}
+
 static bool is_meant(struct candidate *a, const struct filter_term *term)
 {
     for (const struct filter_value *v = term->values; v; v = v->next) {
         for (const struct address_pattern *p = patterns_of(a->s, v); p && p->next; p = p->next) {
-            if (p->clue && strcasestr(a->text, p->clue) && parse(a) &&
-                has_all(&a->attributes, &p->attributes) &&
+            if (has_clue(a, p) && parse(a) && has_all(&a->attributes, &p->attributes) &&
                 (!(p->is_whole || (term->whole && slice_find(v->text, SLICE_LIT("=")))) ||
                  has_all(&p->attributes, &a->attributes)))
                 return true;

@@ -102,6 +102,7 @@ static int read_mail(struct archive *a, const struct store_row *stored)
     error = mta_mail_take(&a->mail, a->reader, stored);
     if (!error)
         a->heading = heading_of(s, &a->mail.ipm, &a->mail.arena);
+    search_charge(s, stored->object.envelope.len);
     search_charge(s, a->mail.ipm.heading ? a->mail.ipm.heading->raw.len : 0);
     return error;
 }
@@ -221,6 +222,7 @@ static bool test(struct search *s, void *ctx, size_t field, const struct filter_
     case ID:
         return search_text_fits(term, search_member(row->json, "mts-id")) ||
                search_text_fits(term, search_member(row->json, "subject-mts-id"));
+    case SUBJECT: return heading_subject_fits(term, &a->heading);
     case MESSAGE_ID: return heading_id_fits(s, term, &a->heading);
     case FROM: return search_address_fits(s, term, search_member(row->json, "originator"));
     case TO: return test_recipients(s, row, term);
@@ -252,9 +254,58 @@ static int scan(struct search *s, struct store *reader)
                                         s->cursor ? s->cursor : INT64_MAX, take, s);
 }
 
+/* The entries of one message lie side by side, and a list makes thousands of them. Its envelope,
+ * which is then long too, is read only with the first entry of such a run. */
+struct runs {
+    struct search *s;
+    void **rows;
+    size_t starts[SEARCH_LOADED_AT_ONCE + 1]; /* in rows; after the last run, their number */
+    size_t gone_from, gone_to;                /* a run whose first entry has been deleted */
+};
+
+static bool offer_run(void *ctx, const struct store_row *stored)
+{
+    struct runs *r = ctx;
+    const size_t from = r->starts[stored->index], to = r->starts[stored->index + 1];
+    bool goes_on = true;
+
+    if (stored->error == X4_ENOTFOUND && to - from > 1) {
+        r->gone_from = from;
+        r->gone_to = to;
+        return false;
+    }
+    r->s->work += (stored->object.envelope.len + stored->head.len) / SEARCH_COPIED_PER_WORK;
+    for (size_t i = from; i < to && goes_on; i++)
+        goes_on = offer(r->s, r->rows[i], stored);
+    return goes_on;
+}
+
+static int load_runs(struct search *s, struct store *reader, void **rows, size_t count)
+{
+    int64_t ids[SEARCH_LOADED_AT_ONCE], object_id = 0;
+    struct store_rows_wanted wanted = {s->stored.table, ids, 0, s->stored.part};
+    struct runs r = {s, rows};
+    int error;
+
+    for (size_t i = 0; i < count; i++) {
+        const struct store_delivery *entry = rows[i];
+
+        if (i == 0 || entry->object_id != object_id) {
+            r.starts[wanted.count] = i;
+            ids[wanted.count++] = entry->id;
+        }
+        object_id = entry->object_id;
+    }
+    r.starts[wanted.count] = count;
+    error = store_get_rows(reader, &wanted, offer_run, &r);
+    if (error || !r.gone_to)
+        return error;
+    return search_load_stored(s, reader, rows + r.gone_from, r.gone_to - r.gone_from);
+}
+
 static int load(struct search *s, struct store *reader, void **rows, size_t count)
 {
-    const char *dns[SEARCH_LOADED_AT_ONCE];
+    const char *dns[SEARCH_LOADED_AT_ONCE] = {NULL};
     size_t named = 0;
     int error;
 
@@ -264,7 +315,7 @@ static int load(struct search *s, struct store *reader, void **rows, size_t coun
     }
     archive_of(s)->reader = reader;
     error = namesakes_read_many(reader, dns, named, archive_of(s)->histories);
-    return error ? error : search_load_stored(s, reader, rows, count);
+    return error ? error : load_runs(s, reader, rows, count);
 }
 
 static bool show(struct search *s, void *row)

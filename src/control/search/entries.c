@@ -92,7 +92,7 @@ static bool test(struct search *s, void *ctx, size_t field, const struct filter_
     case ID:
         return search_text_fits(term, search_member(summary, "mts-id")) ||
                search_text_fits(term, search_member(summary, "subject-mts-id"));
-    case SUBJECT: return search_text_fits(term, row->heading.subject);
+    case SUBJECT: return heading_subject_fits(term, &row->heading);
     case MESSAGE_ID: return heading_id_fits(s, term, &row->heading);
     default: return search_text_fits(term, search_member(summary, fields[field].name));
     }

@@ -24,6 +24,8 @@ enum {
     USER,
     NODE,
     TEXT,
+    FROM,
+    TO,
     SUBJECT,
     MESSAGE_ID
 };
@@ -39,6 +41,8 @@ static const struct filter_field fields[] = {
     [USER] = {"user", FILTER_TEXT, NULL, "who acted; * for anybody"},
     [NODE] = {"node", FILTER_TEXT, NULL, "which of several active nodes logged it"},
     [TEXT] = {"text", FILTER_TEXT, NULL, "the sentence, or the number"},
+    [FROM] = {"from", FILTER_TEXT, NULL, "originator that it names"},
+    [TO] = {"to", FILTER_TEXT, NULL, "any recipient that it names"},
     [SUBJECT] = HEADING_SUBJECT_FIELD(FILTER_CONTENTS_BY_NAME),
     [MESSAGE_ID] = HEADING_ID_FIELD(FILTER_CONTENTS_BY_NAME),
     {0},
@@ -130,6 +134,44 @@ static bool fits_text(struct search *s, struct row *row, const struct filter_ter
            filter_text(term, text_of(json_object_get(parsed(s, row), "text")));
 }
 
+/* Of several recipients an event names the first, as "/S=Smith/C=GB/ and 2 more". */
+static bool fits_address(struct search *s, const struct filter_term *term, struct slice text)
+{
+    const uint8_t *more = slice_find(text, SLICE_LIT("/ and "));
+    const char *address;
+
+    if (!text.len)
+        return false;
+    address = arena_str(&s->batch, more ? slice_sub(text, 0, (size_t)(more - text.p) + 1) : text);
+    return search_check(s, address ? X4_OK : X4_ENOMEM) && search_address_fits(s, term, address);
+}
+
+/* A mailbox or a list is named by its DN, and stands for the addresses that it has today. */
+static bool fits_object(struct search *s, const struct filter_term *term, struct slice dn)
+{
+    const struct conf_object *o = dn.len ? directory_find(s->directory, (const char *)dn.p) : NULL;
+    const char *address;
+
+    if (!o || (o->class_->id != CONF_MAILBOX && o->class_->id != CONF_LIST))
+        return false;
+    for (size_t i = 0; (address = conf_item(o, "addresses", i)); i++) {
+        if (search_address_fits(s, term, address))
+            return true;
+    }
+    return false;
+}
+
+/* Events that are about no message use some of these names for other things. */
+static bool fits_recipient(struct search *s, struct row *row, const struct filter_term *term)
+{
+    return field_of(s, row, "mts-id").len &&
+           (fits_address(s, term, field_of(s, row, "to")) ||
+            fits_address(s, term, field_of(s, row, "intended")) ||
+            fits_address(s, term, field_of(s, row, "destination")) ||
+            fits_object(s, term, field_of(s, row, "mailbox")) ||
+            fits_object(s, term, field_of(s, row, "list")));
+}
+
 static bool is_acknowledged(struct search *s, const struct store_event *event)
 {
     const struct event_mark mark = event_notes_mark(&events_of(s)->notes, event);
@@ -149,7 +191,7 @@ static bool test_heading(struct search *s, struct row *row, size_t field,
 {
     if (!row->is_loaded)
         return message_of(s, row).len && search_undecided(s);
-    return field == SUBJECT ? search_text_fits(term, row->heading.subject)
+    return field == SUBJECT ? heading_subject_fits(term, &row->heading)
                             : heading_id_fits(s, term, &row->heading);
 }
 
@@ -179,6 +221,8 @@ static bool test(struct search *s, void *ctx, size_t field, const struct filter_
     case USER: return filter_text(term, field_of(s, row, "user"));
     case NODE: return search_text_fits(term, search_member(parsed(s, row), "node"));
     case TEXT: return fits_text(s, row, term);
+    case FROM: return fits_address(s, term, field_of(s, row, "originator"));
+    case TO: return fits_recipient(s, row, term);
     default: return test_heading(s, row, field, term);
     }
 }

@@ -8,6 +8,7 @@
 #include "mixer/address/message_id.h"
 #include "mta/track.h"
 #include "oraddr/charset.h"
+#include "text/utf8.h"
 
 enum { WORK_OF_A_HEADING = 10 };
 
@@ -78,6 +79,21 @@ struct heading heading_tracked(struct search *s, const struct store_track *recor
     uint8_t excerpt[IPM_EXCERPT_MAX];
 
     return heading_read(s, slice_make(excerpt, mta_track_excerpt(record->detail, excerpt)), arena);
+}
+
+/* ---- subjects -------------------------------------------------------------------------------- */
+
+bool heading_subject_fits(const struct filter_term *term, const struct heading *h)
+{
+    struct slice rest = slice_str(h->subject);
+    size_t characters = 0;
+
+    if (rest.len < IPM_EXTENDED_SUBJECT_MAX)
+        return search_text_fits(term, h->subject);
+    for (; rest.len; characters++)
+        (void)utf8_next(&rest);
+    return characters == IPM_EXTENDED_SUBJECT_MAX ? filter_cut_text(term, slice_str(h->subject))
+                                                  : search_text_fits(term, h->subject);
 }
 
 /* ---- identifiers ----------------------------------------------------------------------------- */

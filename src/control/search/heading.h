@@ -32,6 +32,8 @@ struct heading heading_read(struct search *s, struct slice beginning, struct are
 struct heading heading_tracked(struct search *s, const struct store_track *record,
                                struct arena *arena);
 
+/* A subject that is as long as X.420 allows is also found by the text from which it was cut. */
+bool heading_subject_fits(const struct filter_term *term, const struct heading *h);
 /* Takes a Message-ID with or without < >, or a part of it; or this-IPM as "LOCAL of ADDRESS", or
  * its local part. */
 bool heading_id_fits(struct search *s, const struct filter_term *term, const struct heading *h);

@@ -75,7 +75,7 @@ static bool test_texts(struct search *s, struct queue_row *row, size_t field,
     case FROM: return search_address_fits(s, term, t->originator);
     case ID: return search_text_fits(term, t->mts_id);
     case CONTENT_ID: return search_text_fits(term, t->content_id);
-    case SUBJECT: return search_text_fits(term, t->heading->subject);
+    case SUBJECT: return heading_subject_fits(term, t->heading);
     case MESSAGE_ID: return heading_id_fits(s, term, t->heading);
     default: return false;
     }

@@ -97,7 +97,8 @@ static bool describe(struct search *s, void *row, const struct store_row *stored
     else if (error != X4_EMISSING)
         search_check(s, error);
     s->work += WORK_OF_COLUMNS;
-    return search_skip(s); /* it is the loop that prints it */
+    /* It is the loop that prints it, so the portion stays short also with a database. */
+    return search_skip(s) && s->work < SEARCH_PORTION;
 }
 
 static void forget_described(struct page *p)

@@ -5,6 +5,7 @@
 #include "control/fetch.h"
 #include "control/search/request.h"
 #include "mta/damage.h"
+#include "store/shared.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -15,8 +16,9 @@ enum {
      * database it is round trips that take the time, so every portion counts for something. */
     WORK_OF_A_PAGE = 64 * SEARCH_PORTION,
     WORK_OF_A_PORTION_AT_LEAST = SEARCH_PORTION / 4,
+    /* What a load leaves over is read again, and that costs a database a further round trip. */
+    WORK_MOST_WITH_A_DATABASE = 3 * SEARCH_PORTION,
     WORK_OF_A_LOAD = SEARCH_PORTION / 16,
-    HEAD_OCTETS_PER_WORK = 1024, /* which are only copied and checked */
     DAMAGE_TEXT = 80,
 };
 
@@ -192,7 +194,7 @@ bool search_skip(struct search *s)
 {
     s->cursor = s->progress->positions[s->progress->at++];
     s->work += SEARCH_WORK_OF_A_ROW;
-    return !s->error && s->work < SEARCH_PORTION;
+    return !s->error && s->work < s->work_most;
 }
 
 bool search_offer(struct search *s)
@@ -212,7 +214,7 @@ static bool offer_if_stored(void *ctx, const struct store_row *stored)
     if (stored->error == X4_ENOTFOUND)
         return search_skip(s);
     search_charge(s, stored->object.envelope.len);
-    s->work += stored->head.len / HEAD_OCTETS_PER_WORK;
+    s->work += stored->head.len / SEARCH_COPIED_PER_WORK;
     return s->offer_stored(s, s->progress->rows[s->progress->at], stored);
 }
 
@@ -436,6 +438,7 @@ void *search_new(struct control *c, const struct search_source *source, const ch
                          .goes_to_end = true,
                          .opening = "{\"items\":[",
                          .progress = progress};
+    s->work_most = store_is_shared(control_store(c)) ? WORK_MOST_WITH_A_DATABASE : SEARCH_PORTION;
     arena_init(&s->arena, CONTROL_ARENA);
     arena_init(&s->batch, CONTROL_ARENA);
     buf_init(&s->text, CONTROL_ARENA);

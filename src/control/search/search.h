@@ -23,8 +23,9 @@
 enum {
     SEARCH_PORTION = 16384,
     SEARCH_WORK_OF_A_ROW = 4,
-    SEARCH_OCTETS_PER_WORK = 16, /* that are decoded or printed */
-    SEARCH_TALLIED_PER_WORK = 4, /* entries of mailboxes that are counted */
+    SEARCH_OCTETS_PER_WORK = 16,   /* that are decoded or printed */
+    SEARCH_COPIED_PER_WORK = 1024, /* octets that are only copied and checked */
+    SEARCH_TALLIED_PER_WORK = 4,   /* entries of mailboxes that are counted */
     SEARCH_TALLIED_AT_ONCE = SEARCH_PORTION * SEARCH_TALLIED_PER_WORK,
 };
 enum { SEARCH_LOADED_AT_ONCE = 256 };
@@ -85,6 +86,7 @@ struct search {
     int64_t next;       /* after a pass: the cursor for the next page; 0: there is none */
     bool scan_goes_on;  /* a scan that stops by itself sets this */
     size_t work;        /* of this portion */
+    size_t work_most;   /* at which a load that has begun stops */
     int error;          /* the first one ends the search */
     struct arena batch; /* for rows that are taken, until the next scan */
     struct buf text;    /* of the answer, from this portion */
@@ -177,3 +179,6 @@ static inline const char *search_member(const json_t *object, const char *name)
  * name an address: a part of either text form, some attributes in any order, a person's name, an
  * Internet address, the name of a mailbox. */
 bool search_address_fits(struct search *s, const struct filter_term *term, const char *address);
+/* "S=Smith, G=Ann" or "G=Ann S=Smith" as the parser of addresses takes it. A text that has its
+ * separators stays as it is. Absent if there is no memory. */
+struct slice search_with_semicolons(struct slice text, struct arena *arena);

@@ -60,6 +60,26 @@ void control_track(void *ctx, const char *mts_id, struct admin_reply *reply)
 
 /* ---- messages by originator, recipient and time ---------------------------------------------- */
 
+/* Its local part may be a whole O/R address. */
+static bool ends_in_domain(const char *text)
+{
+    const char *at = strrchr(text, '@');
+
+    return at && !strpbrk(at, "=;/");
+}
+
+static int read_attributes(struct slice text, struct arena *arena, struct or_attributes *out,
+                           struct buf *why)
+{
+    const struct slice separated = search_with_semicolons(text, arena);
+
+    if (!slice_present(separated))
+        return X4_ENOMEM;
+    if (or_attributes_parse(separated, OR_PARSE_ADDRESS, arena, out, NULL) == X4_OK)
+        return X4_OK;
+    return or_attributes_parse(text, OR_PARSE_ADDRESS, arena, out, why);
+}
+
 /* A parameter S=Smith does not find Smithson, and neither does the filter's "/S=Smith/". */
 static int put_between_slashes(struct slice text, struct buf *out, struct buf *why)
 {
@@ -69,7 +89,7 @@ static int put_between_slashes(struct slice text, struct buf *out, struct buf *w
     int error;
 
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    error = or_attributes_parse(text, OR_PARSE_ADDRESS, &arena, &all, why);
+    error = read_attributes(text, &arena, &all, why);
     for (size_t i = 0; !error && i < all.count; i++) {
         if (!or_text_is_blank(all.items[i].text))
             all.items[count++] = all.items[i];
@@ -92,6 +112,11 @@ static int spell_term(const struct control *c, const char *field, const char *wa
         error = put_between_slashes(slice_str(wanted), &value, why);
     else if (wanted)
         buf_text(&value, wanted);
+    if (wanted && error == X4_ESYNTAX && ends_in_domain(wanted)) {
+        error = X4_OK;
+        buf_reset(why);
+        buf_text(&value, wanted);
+    }
     if (value.len)
         filter_put_term(field, buf_view(&value), filter);
     error = error ? error : value.error;

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Tracked messages, newest first. An index by address would be paid for by every relayed message,
  * so the scan reads the arrivals of its period. Only where one may match are the other records of
- * that message loaded. */
+ * that message loaded. Any arrival may match a recipient, because lists and redirections add some.
+ */
 #include "control/search/tracking.h"
 
 #include "base/error.h"
@@ -96,12 +97,8 @@ static bool test_arrival(struct search *s, struct tracked_row *row, size_t field
         row->detail = x4_json_parse(row->arrival->detail);
         search_charge(s, row->arrival->detail.len);
     }
-    if (test_envelope(s, row->detail, field, term))
-        return true;
-    /* The list may go on in the next record. */
-    return field == TO &&
-           json_array_size(json_object_get(row->detail, "recipients")) == MTA_TRACKED_NAMES &&
-           search_undecided(s);
+    /* Later records may add recipients: the rest of many, members of lists, deputies. */
+    return test_envelope(s, row->detail, field, term) || (field == TO && search_undecided(s));
 }
 
 static bool test(struct search *s, void *ctx, size_t field, const struct filter_term *term)
@@ -117,7 +114,7 @@ static bool test(struct search *s, void *ctx, size_t field, const struct filter_
     }
     switch (field) {
     case ID: return filter_text(term, row->mts_id);
-    case SUBJECT: return search_text_fits(term, row->heading.subject);
+    case SUBJECT: return heading_subject_fits(term, &row->heading);
     case MESSAGE_ID: return heading_id_fits(s, term, &row->heading);
     default: break;
     }
@@ -274,7 +271,7 @@ static bool take_record(void *ctx, size_t index, const struct store_track *recor
     add_record(l->t, l->rows[index], record);
     l->t->after = record->number;
     s->work += SEARCH_WORK_OF_A_ROW;
-    l->goes_on = !s->error && s->work < SEARCH_PORTION;
+    l->goes_on = !s->error && s->work < s->work_most;
     return l->goes_on;
 }
 
@@ -295,17 +292,39 @@ int tracking_load(struct search *s, struct store *reader, void **rows, size_t co
 
 /* ---- the answer ------------------------------------------------------------------------------ */
 
+static bool is_sought(struct search *s, const json_t *recipient)
+{
+    for (const struct filter_term *t = s->filter->terms; t; t = t->next) {
+        if (!t->negated && (t->field == TO || t->field == FILTER_ANY_FIELD) &&
+            search_address_fits(s, t, search_member(recipient, "address")))
+            return true;
+    }
+    return false;
+}
+
+/* The last ones go first, but up to half of the room is for those whom the filter names. */
+static void cut_recipients(struct search *s, json_t *recipients, size_t most)
+{
+    size_t sought = 0;
+
+    for (size_t i = json_array_size(recipients); json_array_size(recipients) > most && i-- > 0;) {
+        if (sought < most / 2 && is_sought(s, json_array_get(recipients, i)))
+            sought++;
+        else
+            json_array_remove(recipients, i);
+    }
+}
+
 static bool show(struct search *s, void *ctx)
 {
     const struct tracked_row *row = ctx;
     const struct track_message *m = row->message;
     const size_t most = tracking_of(s)->recipients_most;
-    size_t count = json_array_size(m->recipients);
+    const size_t count = json_array_size(m->recipients);
 
     if (count > most)
         json_object_set_new(m->json, "more-recipients", json_integer((json_int_t)(count - most)));
-    while (count > most)
-        json_array_remove(m->recipients, --count);
+    cut_recipients(s, m->recipients, most);
     if (row->heading.subject)
         json_object_set_new(m->json, "subject", json_string(row->heading.subject));
     if (row->heading.local)

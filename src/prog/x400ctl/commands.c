@@ -36,7 +36,7 @@
     }
 #define SOME_ITEMS                                                                                 \
     QUEUE_FILTERS(FILTER)                                                                          \
-    DRY_RUN, {"comment", "TEXT", "why, for the event log", NULL},                                  \
+    OF_CONTENTS, DRY_RUN, {"comment", "TEXT", "why, for the event log", NULL},                     \
     {                                                                                              \
         "all", NULL, "the whole queue", NULL                                                       \
     }

@@ -10,10 +10,12 @@
 #include "lists.h"
 #include "mixer/address/message_id.h"
 #include "store/batch.h"
+#include "store/shared.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 #include <cmocka.h>
 
@@ -27,27 +29,42 @@ static struct bench *b;
 static struct control *c;
 static size_t loads, rows_loaded, loads_backwards, failing_load;
 static int64_t last_loaded;
+static int64_t deleted_entry; /* as if between the scan and the load */
+static bool is_database, is_asking;
 
 #define DECLARE(name) __typeof__(name) __real_##name, __wrap_##name
 DECLARE(store_get_rows);
 DECLARE(store_scan_tracks);
+DECLARE(store_is_shared);
 DECLARE(x400_connectors);
 
 int __wrap_store_get_rows(struct store *store, const struct store_rows_wanted *wanted,
                           store_row_fn *each, void *ctx)
 {
+    struct store_rows_wanted left = *wanted;
+    int64_t ids[THOUSANDS];
+
+    assert_true(wanted->count <= THOUSANDS);
+    left.ids = ids;
     for (size_t i = 0; i < wanted->count; i++) {
+        ids[i] = wanted->ids[i] == deleted_entry ? INT64_MAX : wanted->ids[i];
         loads_backwards += wanted->ids[i] < last_loaded;
         last_loaded = wanted->ids[i];
     }
     rows_loaded += wanted->count;
-    return ++loads == failing_load ? X4_EAGAIN : __real_store_get_rows(store, wanted, each, ctx);
+    return ++loads == failing_load ? X4_EAGAIN : __real_store_get_rows(store, &left, each, ctx);
 }
 
 int __wrap_store_scan_tracks(struct store *store, const struct store_tracks_wanted *wanted,
                              store_tracks_fn *each, void *ctx)
 {
     return ++loads == failing_load ? X4_EAGAIN : __real_store_scan_tracks(store, wanted, each, ctx);
+}
+
+/* Only a search that begins is told so, not the MTA. */
+bool __wrap_store_is_shared(const struct store *store)
+{
+    return (is_database && is_asking) || __real_store_is_shared(store);
 }
 
 json_t *__wrap_x400_connectors(struct x400 *x400, const char *dn)
@@ -74,10 +91,12 @@ static json_t *page(enum source source, const char *filter, unsigned withheld, i
 
     loads = rows_loaded = loads_backwards = 0;
     last_loaded = 0;
+    is_asking = true;
     if (source == QUEUE)
         control_queue(c, &items, ask(withheld));
     else
         calls[source](c, &query, ask(withheld));
+    is_asking = false;
     json_decref(query.params);
     return ask_await(b);
 }
@@ -112,11 +131,22 @@ static bool answer_has(const json_t *answer, const char *part)
 
 /* ---- mail ------------------------------------------------------------------------------------ */
 
+static void put_event(const char *json)
+{
+    struct store_txn *txn = store_begin(b->store);
+
+    store_put_event(txn, &(struct store_event){.time_ms = bench_now(b),
+                                               .number = 62,
+                                               .severity = SEVERITY_WARNING,
+                                               .json = slice_str(json)});
+    store_commit(&txn, NULL, NULL);
+    bench_advance(b, 1000);
+}
+
 /* Carol writes to Ann and Eva, so it is in every source. The text is in the store's first chunk, or
  * pushes that out before the message is accepted. */
 static const char *send_everywhere(const char *subject, struct ipm_id id, size_t padding)
 {
-    struct store_txn *txn = store_begin(b->store);
     const char *mts_id;
     struct buf content;
 
@@ -128,14 +158,7 @@ static const char *send_everywhere(const char *subject, struct ipm_id id, size_t
     mts_id = bench_submit(b, &(struct letter){.originator = CAROL, .recipients = {ANN, BOB}},
                           buf_view(&content));
     buf_free(&content);
-    store_put_event(
-        txn, &(struct store_event){.time_ms = bench_now(b),
-                                   .number = 62,
-                                   .severity = SEVERITY_WARNING,
-                                   .json = slice_str(arena_printf(
-                                       &b->arena, "{\"fields\":{\"mts-id\":\"%s\"}}", mts_id))});
-    store_commit(&txn, NULL, NULL);
-    bench_advance(b, 1000);
+    put_event(arena_printf(&b->arena, "{\"fields\":{\"mts-id\":\"%s\"}}", mts_id));
     return mts_id;
 }
 
@@ -168,6 +191,20 @@ static void queue_for_thousands(void)
     assert_int_equal(bench_receive(b, TO_PARIS, bench_encoded(b, &ber_type_mts_apdu, apdu)), 0);
 }
 
+/* Its members are Jim, and after him so many in Berlin. */
+static void make_list(int remote)
+{
+    struct buf text;
+
+    buf_init(&text, LIMIT_ENVELOPE);
+    buf_text(&text, "{\"addresses\": [\"" ALL "\"], \"members\": [\"jim\"");
+    for (int i = 1; i <= remote; i++)
+        buf_printf(&text, ", \"/S=m%dx/PRMD=BIER/ADMD= /C=DE/\"", i);
+    buf_text(&text, "]}");
+    bench_change(b, LIST_ALL, buf_cstr(&text));
+    buf_free(&text);
+}
+
 static void submit_many(int count)
 {
     for (int i = 0; i < count; i++)
@@ -191,27 +228,36 @@ static void an_address_is_found_in_every_form(void **state)
                  {ANN, 1},
                  {"Ann Smith", 1},
                  {"Smith, Ann", 1},
-                 {"reception", 1},
+                 {"Ann.Smith", 1},
+                 {"S=Smith, G=Ann", 1},
+                 {"G=Ann S=Smith", 1},
+                 {"C=GB A= P=ACME,S=Smith", 1},
+                 {"réception", 1},
                  {BOX_ANN, 1},
                  {"/S=Smi/", 0},
                  {"S=Smith; C=FR", 0},
                  {"S=Smit; C=GB", 0},
                  {"S=Smith; C=GB; A=BT", 0},
+                 {"Bob.Smith", 0},
+                 {"G=Bob S=Smith", 0},
                  {"jim", 0}};
     char filter[256];
 
     (void)state;
-    bench_change(b, BOX_ANN, "{\"display-name\": \"Reception\"}");
+    bench_change(b, BOX_ANN, "{\"display-name\": \"RÉCEPTION\"}");
     bench_submit(b, &(struct letter){.originator = ANN, .recipients = {ANN, BOB}}, SLICE_LIT("x"));
+    put_event("{\"fields\":{\"mts-id\":\"1\",\"originator\":\"" ANN "\"}}");
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         const struct admin_track_filter option = {cases[i].words, .until_ms = INT64_MAX,
                                                   .limit = 9};
 
         snprintf(filter, sizeof(filter), "from:\"%s\"", cases[i].words);
-        for (enum source source = TRACKING; source <= ARCHIVE; source++) {
+        for (enum source source = TRACKING; source < SOURCES; source++) {
             if ((found(source, filter) > 0) != cases[i].found)
                 fail_msg("source %d: %s", source, filter);
         }
+        if (found(EVENTS, filter + strlen("from:")) != cases[i].found)
+            fail_msg("events: %s", cases[i].words);
         control_track_search(c, &option, ask(0));
         if (json_array_size(json_object_get(ask_await(b), "messages")) != cases[i].found)
             fail_msg("originator=%s", cases[i].words);
@@ -233,8 +279,59 @@ static void an_internet_address_is_found(void **state)
         assert_true(found(source, "from:@example.org"));
         assert_true(found(source, "from=Carol@Example.org"));
         assert_true(found(source, "from:\"Carol C. <carol@example.org>\""));
+        assert_true(found(source, "from:SMTP:carol@example.org"));
+        assert_true(found(source, "from:\"Carol <mailto:carol@example.org>\""));
         assert_false(found(source, "from:carol@example.com"));
     }
+}
+
+static void a_name_is_found_in_any_case(void **state)
+{
+    const char *from = "/G=Łukasz/S=Großmann/O=London/PRMD=ACME/ADMD= /C=GB/";
+
+    (void)state;
+    bench_submit(b, &(struct letter){.originator = from, .recipients = {ANN, BOB}}, SLICE_LIT("x"));
+    for (enum source source = TRACKING; source <= ARCHIVE; source++) {
+        assert_true(found(source, "from:łukasz"));
+        assert_true(found(source, "from:\"ŁUKASZ GROSSMANN\""));
+        assert_true(found(source, "from:\"S=GROSSMANN; C=GB\""));
+        assert_false(found(source, "from:\"S=GROSMANN; C=GB\""));
+    }
+}
+
+static void events_know_their_recipients(void **state)
+{
+    (void)state;
+    put_event("{\"fields\":{\"mts-id\":\"1\",\"to\":\"" BOB " and 2 more\"}}");
+    put_event("{\"fields\":{\"mts-id\":\"2\",\"intended\":\"" JIM "\",\"to\":\"" EVA "\"}}");
+    put_event("{\"fields\":{\"mts-id\":\"3\",\"mailbox\":\"" BOX_ANN "\"}}");
+    put_event("{\"fields\":{\"user\":\"root\",\"mailbox\":\"" BOX_ANN "\"}}");
+    assert_int_equal(found(EVENTS, "to:\"C=FR; S=Bob\""), 1);
+    assert_int_equal(found(EVENTS, "to:jim to:eva"), 1);
+    assert_int_equal(found(EVENTS, "to:\"Ann Smith\""), 1);
+    assert_int_equal(found(EVENTS, "to:more"), 0);
+    assert_int_equal(found(EVENTS, "from:bob"), 0);
+}
+
+static void tracking_finds_members_deputies_and_alternates(void **state)
+{
+    (void)state;
+    make_list(1100);
+    bench_submit(b, &(struct letter){.recipients = {ALL}}, SLICE_LIT("to a list"));
+    bench_change(b, BOX_ANN, "{\"deputy\": \"" EVA "\"}");
+    bench_submit(b, &(struct letter){.recipients = {ANN}}, SLICE_LIT("to a deputy"));
+    bench_submit(b, &(struct letter){.recipients = {NOBODY}, .alternate = BOB}, SLICE_LIT("else"));
+    assert_int_equal(found(TRACKING, "to:jim to:S=All outcome:delivered"), 1);
+    assert_int_equal(found(TRACKING, "jim"), 1);
+    assert_int_equal(found(TRACKING, "-to:jim"), 2);
+    assert_int_equal(found(TRACKING, "to:eva to:smith"), 1);
+    assert_int_equal(found(TRACKING, "to:bob to:nobody"), 1);
+    /* A row has room for fewer recipients than that, and shows the one who is sought. */
+    assert_true(answer_has(page(TRACKING, "to:m1100x", 0, 9), "m1100x"));
+    control_track_search(
+        c, &(struct admin_track_filter){.recipient = "S=Jim", .until_ms = INT64_MAX, .limit = 9},
+        ask(0));
+    assert_int_equal(json_array_size(json_object_get(ask_await(b), "messages")), 1);
 }
 
 /* ---- subjects and identifiers ---------------------------------------------------------------- */
@@ -251,6 +348,28 @@ static void every_source_knows_subjects(void **state)
     assert_everywhere("subject:nothing", 0);
     assert_true(answer_has(page(TRACKING, "Счёт", 0, 1), "Счёт"));
     assert_false(answer_has(page(TRACKING, "from:carol", 0, 9), "Счёт"));
+}
+
+static void subjects_are_found_in_any_case(void **state)
+{
+    (void)state;
+    send_everywhere("Привет ŁÓDŹ ΟΔΟΣ Straße Café", (struct ipm_id){.local = "1"}, 0);
+    assert_everywhere("subject:ПРИВЕТ subject:łódź subject:οδος subject:STRASSE", 1);
+    assert_everywhere("subject:Cafe\xcc\x81", 1);
+}
+
+static void a_subject_that_was_cut_is_found_by_its_whole_text(void **state)
+{
+    const char *whole = "";
+
+    (void)state;
+    for (int i = 0; i < 40; i++)
+        whole = arena_printf(&b->arena, "%sWört %d, ", whole, i);
+    send_everywhere(whole, (struct ipm_id){.local = "1"}, 0);
+    send_everywhere("Wört 0", (struct ipm_id){.local = "2"}, 0);
+    assert_everywhere(arena_printf(&b->arena, "subject:\"%s\"", whole), 1);
+    assert_everywhere(arena_printf(&b->arena, "subject=\"%s\"", whole), 1);
+    assert_everywhere(arena_printf(&b->arena, "subject:\"Re: %s\"", whole), 0);
 }
 
 static void every_source_knows_identifiers(void **state)
@@ -407,6 +526,39 @@ static void a_page_is_loaded_at_once(void **state)
     }
 }
 
+static void the_archive_reads_a_message_once_for_all_its_entries(void **state)
+{
+    (void)state;
+    for (int i = 0; i < MANY / 2; i++)
+        bench_submit(b, &(struct letter){.recipients = {ANN, JIM}}, SLICE_LIT("content"));
+    assert_int_equal(found(ARCHIVE, "to:jim"), MANY);
+    assert_int_equal(rows_loaded, MANY / 2);
+}
+
+static void the_other_entries_of_a_message_outlast_one_that_is_deleted(void **state)
+{
+    (void)state;
+    bench_submit(b, &(struct letter){.recipients = {ANN, JIM}}, SLICE_LIT("content"));
+    bench_submit(b, &(struct letter){.recipients = {ANN, JIM}}, SLICE_LIT("content"));
+    deleted_entry =
+        strtoll(json_string_value(json_object_get(
+                    json_array_get(json_object_get(page(ARCHIVE, "", 0, 1), "items"), 0), "id")),
+                NULL, 10);
+    assert_int_equal(found(ARCHIVE, ""), 5);
+}
+
+static void what_a_database_has_sent_is_not_read_again(void **state)
+{
+    (void)state;
+    submit_many(250);
+    assert_int_equal(found(TRACKING, "to:bob"), 250);
+    assert_true(loads > 1); /* or this test needs more work for each row */
+    is_database = true;
+    assert_int_equal(found(TRACKING, "to:bob"), 250);
+    assert_int_equal(loads, 1);
+    assert_int_equal(found(QUEUE, ""), 500);
+}
+
 static void items_are_read_once_and_in_the_order_of_the_store(void **state)
 {
     (void)state;
@@ -474,6 +626,8 @@ static int setup(void **state)
     b = bench_new(", archive: true");
     c = control_new(&(struct control_params){.mta = b->mta});
     failing_load = 0;
+    deleted_entry = 0;
+    is_database = false;
     return 0;
 }
 
@@ -491,7 +645,12 @@ int main(void)
     const struct CMUnitTest tests[] = {
         T(an_address_is_found_in_every_form),
         T(an_internet_address_is_found),
+        T(a_name_is_found_in_any_case),
+        T(events_know_their_recipients),
+        T(tracking_finds_members_deputies_and_alternates),
         T(every_source_knows_subjects),
+        T(subjects_are_found_in_any_case),
+        T(a_subject_that_was_cut_is_found_by_its_whole_text),
         T(every_source_knows_identifiers),
         T(tracking_knows_the_subject_when_the_content_has_gone),
         T(what_is_readable_of_other_contents_is_found),
@@ -500,6 +659,9 @@ int main(void)
         T(a_message_to_thousands_is_on_one_page_only),
         T(an_item_leaves_while_it_is_tested),
         T(a_page_is_loaded_at_once),
+        T(the_archive_reads_a_message_once_for_all_its_entries),
+        T(the_other_entries_of_a_message_outlast_one_that_is_deleted),
+        T(what_a_database_has_sent_is_not_read_again),
         T(items_are_read_once_and_in_the_order_of_the_store),
         T(a_changed_reason_is_found),
         T(a_failure_half_way_is_no_short_list),

@@ -84,6 +84,36 @@ static void rows_are_matched(void **state)
     check_all(no, false);
 }
 
+static bool test_text(void *text, size_t field, const struct filter_term *term)
+{
+    return field == TO && filter_text(term, slice_str(text));
+}
+
+static void case_and_composition_do_not_matter(void **state)
+{
+    static struct {
+        char text[32];
+        const char *filter;
+        bool fits;
+    } cases[] = {{"Привет, Мир", "to=пРИВЕТ*мир", true},
+                 {"ΟΔΟΣ", "οδος οδοσ", true},
+                 {"Straße", "STRASSE", true},
+                 {"STRASSE", "to=straße", true},
+                 {"İstanbul", "istanbul ISTANBUL I\xcc\x87stanbul", true},
+                 {"Diyarbakır", "DİYARBAKIR", true},
+                 {"Café", "CAFE\xcc\x81", true},
+                 {"Cafe\xcc\x81", "to=café", true},
+                 {"Café", "cafe", false},
+                 {"Мир", "мор", false},
+                 {"\xff Ü \xc3", "ü", true}};
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        if (filter_matches(parse(cases[i].filter), test_text, cases[i].text) != cases[i].fits)
+            fail_msg("%s: %s", cases[i].text, cases[i].filter);
+    }
+}
+
 static void wrong_terms_are_pointed_at(void **state)
 {
     static const struct {
@@ -149,6 +179,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(rows_are_matched),
+        cmocka_unit_test(case_and_composition_do_not_matter),
         cmocka_unit_test(wrong_terms_are_pointed_at),
         cmocka_unit_test(filters_are_bounded),
         cmocka_unit_test(scans_learn_what_they_can_skip),
