@@ -79,6 +79,28 @@ def test_a_restored_dump_is_whole_or_refused(servers, way, node, tmp_path):
     assert_each_has_their_own(node)
 
 
+def test_a_queue_is_missed_although_the_archive_has_its_messages(servers, way, world, tmp_path):
+    old, new = servers
+    paris = Place('paris', country='FR')
+    node = world.mta(LONDON, site(LONDON, [paris], server={'archive': True}),
+                     store=f'postgresql:///x400d?host={way}&user=postgres').start()
+    ask(node, 'send', '--from', LONDON.user('ann'), '--to', paris.user('bob'), '--text', 'x')
+    evidence = "SELECT 1 FROM x400.meta, x400.queues WHERE name = 'queued tracking' AND length > 0"
+    wait_for(lambda: old.sql(evidence), 'the keeper has seen the message', every=0.2)
+    old.dump(tmp_path / 'running')
+    node.stop()
+    old.dump(tmp_path / 'stopped')
+    way.unlink()
+    way.symlink_to(new.data)
+
+    for dump in tmp_path / 'running', tmp_path / 'stopped':
+        restore(new, dump)
+        assert node.tool('--check')[0] == 0
+        new.sql('DELETE FROM x400.items')
+        code, text = node.tool('--check')
+        assert code != 0 and 'table x400.items lacks' in text
+
+
 def test_a_running_node_goes_on_at_a_logical_replica(servers, way, node, tmp_path):
     old, new = servers
     old.dump(tmp_path / 'dump')

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The thread that gets space back and upgrades the schema. None of it needs the fence: it is right
  * whoever does it. */
+#include "store/postgresql/copied.h"
 #include "store/postgresql/postgresql.h"
 
 #include <stdio.h>
@@ -205,7 +206,12 @@ static int keep_up(struct engine_pg *e, struct progress *progress, int64_t *more
         rc = vacuum(e, &progress->vacuum_horizon);
     if (!rc)
         rc = pg_widen_key_of_nodes(&e->keeper.line);
-    return rc ? rc : pg_upgrade(&e->keeper.line, &pg_schema);
+    if (!rc)
+        rc = pg_upgrade(&e->keeper.line, &pg_schema);
+    /* Under an old snapshot, the way to the oldest item leads over all that were sent since. */
+    if (!rc && !pg_condition(&e->base, DATABASE_OLD_SNAPSHOT, NULL, 0))
+        rc = pg_record_evidence(&e->keeper.line);
+    return rc;
 }
 
 static bool has_told_cause(struct engine_pg *e)

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The commit of a group: its steps and the fence, locks in its way, and a lost connection. */
+#include "store/postgresql/copied.h"
 #include "store/postgresql/postgresql.h"
 
 #include <stdio.h>
@@ -282,5 +283,6 @@ void pg_leave(struct engine_pg *e)
     pg_send(line, &pg_steps[STEP_BURY_NODE].statement, epoch);
     if (e->params.must_be_unused)
         pg_send(line, &pg_steps[STEP_FORGET_NODE].statement, epoch);
-    (void)pg_commit(line, NULL);
+    if (pg_commit(line, NULL) == X4_OK)
+        (void)pg_record_evidence_at_stop(line);
 }

@@ -6,6 +6,7 @@
 #include "store/copy.h"
 #include "store/deliver.h"
 #include "store/front.h"
+#include "store/postgresql/copied.h"
 
 #include <stdio.h>
 #include <unistd.h>
@@ -258,6 +259,80 @@ static void a_copy_that_lacks_rows_is_refused(void **state)
     }
 }
 
+/* One message is both queued and archived, so that neither row is missed by its object. The
+ * configuration has no version, as after --copy-from. */
+static void queue_and_archive(void)
+{
+    assert_int_equal(put_message(f, 1, 1, "text"), X4_OK);
+    COMMIT_OK(f, store_deliver(txn, &(struct store_delivery){0, 1, SLICE_LIT("(archive)")}, 0);
+              store_put_digest(txn, SLICE_LIT("digest"), INT64_MAX / 2);
+              store_put_entry(txn, &(struct store_entry){SLICE_LIT("/o=Acme")}));
+}
+
+static void assert_missed(const char *table)
+{
+    server_sql(arena_printf(&f->arena, "CREATE TEMPORARY TABLE gone AS TABLE %s; DELETE FROM %s",
+                            table, table));
+    assert_int_equal(look(), X4_EUNSUPP);
+    assert_non_null(strstr(f->text, arena_printf(&f->arena, "x400.%s lacks", table)));
+    server_sql(arena_printf(&f->arena, "INSERT INTO %s TABLE gone; DROP TABLE gone", table));
+    assert_int_equal(look(), X4_OK);
+}
+
+static void a_copy_of_a_stopped_site_has_rows_where_that_had_some(void **state)
+{
+    (void)state;
+    queue_and_archive();
+    store_close(&f->store);
+    server_sql(COPY_MARK);
+    assert_missed("items");
+    assert_missed("deliveries");
+    assert_missed("digests");
+    assert_missed("entries");
+
+    fixture_reopen(f); /* which makes that evidence void */
+    COMMIT_OK(f, store_delete_item(txn, 1, 1));
+    server_sql(COPY_MARK);
+    assert_int_equal(look(), X4_OK);
+}
+
+static void a_node_that_stops_beside_another_vouches_for_nothing(void **state)
+{
+    struct store *other;
+
+    (void)state;
+    queue_and_archive();
+    assert_int_equal(store_open(&f->params, &other, f->text, sizeof(f->text)), X4_OK);
+    store_close(&other);
+    COMMIT_OK(f, store_delete_item(txn, 1, 1));
+    server_sql(COPY_MARK);
+    assert_int_equal(look(), X4_OK);
+}
+
+#define TRACK(action)                                                                              \
+    "INSERT INTO track (time_ms, mts_id, action, detail) SELECT 1, mts_id, '" action               \
+    "', '' FROM objects"
+
+static void a_copy_of_a_running_site_lacks_only_what_has_ended(void **state)
+{
+    (void)state;
+    store_set_upkeep(f->store, false);
+    queue_and_archive();
+    server_sql(TRACK("submitted") "; INSERT INTO queues (dn, id, length) VALUES ('q', 1, 1)");
+    assert_int_equal(pg_record_evidence(&engine()->reader.line), X4_OK);
+    server_sql(COPY_MARK);
+    assert_missed("items");
+    assert_missed("digests");
+    assert_missed("entries");
+
+    server_sql("DELETE FROM items;" TRACK("transfer-out")); /* the length is not written yet */
+    assert_int_equal(look(), X4_OK);
+    server_sql("DELETE FROM track WHERE action = 'transfer-out'; UPDATE queues SET length = 0");
+    assert_int_equal(look(), X4_OK);
+    server_sql("DELETE FROM digests; UPDATE meta SET value = 1 WHERE name = 'digests until'");
+    assert_int_equal(look(), X4_OK); /* they have expired */
+}
+
 static void damage_in_the_original_and_an_accepted_loss_stop_no_start(void **state)
 {
     (void)state;
@@ -411,6 +486,9 @@ int main(int argc, char **argv)
         ON_SERVER(ids_go_on_above_those_in_use),
         ON_SERVER(a_missing_part_is_named),
         ON_SERVER(a_copy_that_lacks_rows_is_refused),
+        ON_SERVER(a_copy_of_a_stopped_site_has_rows_where_that_had_some),
+        ON_SERVER(a_node_that_stops_beside_another_vouches_for_nothing),
+        ON_SERVER(a_copy_of_a_running_site_lacks_only_what_has_ended),
         ON_SERVER(damage_in_the_original_and_an_accepted_loss_stop_no_start),
         ON_SERVER(a_running_node_neither_reads_nor_writes_an_incomplete_copy),
         ON_SERVER(nor_does_it_when_it_stops),
