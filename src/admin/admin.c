@@ -6,6 +6,7 @@
 #include "base/error.h"
 
 #include <errno.h>
+#include <libgen.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/epoll.h>
@@ -60,20 +61,42 @@ static int remove_stale(const struct sockaddr_un *address, char *text, size_t si
     return result;
 }
 
+/* Makes the address, and room for a socket there. */
+static int clear_path(const char *path, struct sockaddr_un *address, char *text, size_t size)
+{
+    *address = (struct sockaddr_un){.sun_family = AF_UNIX};
+    if (strlen(path) >= sizeof(address->sun_path)) {
+        snprintf(text, size, "%s: the name is too long for a socket", path);
+        return X4_ENOTFOUND;
+    }
+    memcpy(address->sun_path, path, strlen(path) + 1);
+    return remove_stale(address, text, size);
+}
+
+int admin_check_socket(const char *path, bool directory_exists, char *text, size_t size)
+{
+    struct sockaddr_un address;
+    const int result = clear_path(path, &address, text, size);
+    int cause = EADDRINUSE; /* of a socket that we may not remove */
+
+    if (result)
+        return result;
+    if (access(path, F_OK))
+        cause = access(dirname(address.sun_path), W_OK | X_OK) ? errno : 0;
+    if (!cause || (cause == ENOENT && !directory_exists))
+        return X4_OK;
+    snprintf(text, size, "%s: %s", path, strerror(cause));
+    return x4_error_of_errno(cause);
+}
+
 /* The listening socket with its permissions, -1 after an error. It is made unusable for others
  * until the permissions are set. */
 static int open_socket(const struct admin_params *params, int *result, char *text, size_t size)
 {
-    struct sockaddr_un address = {.sun_family = AF_UNIX};
+    struct sockaddr_un address;
     int fd;
 
-    *result = X4_ENOTFOUND;
-    if (strlen(params->socket) >= sizeof(address.sun_path)) {
-        snprintf(text, size, "%s: the name is too long for a socket", params->socket);
-        return -1;
-    }
-    memcpy(address.sun_path, params->socket, strlen(params->socket) + 1);
-    *result = remove_stale(&address, text, size);
+    *result = clear_path(params->socket, &address, text, size);
     if (*result != X4_OK)
         return -1;
     fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);

@@ -7,6 +7,7 @@
 #include "control/event_batch.h"
 #include "control/event_row.h"
 #include "control/internal.h"
+#include "store/database.h"
 #include "store/fetch.h"
 
 #include <stdlib.h>
@@ -16,6 +17,7 @@ enum {
     EVENTS_AT_ONCE = 256,
     GROUPS_AT_ONCE = EVENT_BATCH_MAX - EVENTS_AT_ONCE,
     EXPIRY_CHECK_MS = 3600 * 1000,
+    LOSS_AWAITED_MS = 30 * 1000, /* none comes if it was acknowledged at a node of version 0.2.0 */
 };
 
 struct tally {
@@ -59,6 +61,7 @@ struct alerts {
     bool expiry_is_due; /* events may have expired */
     bool fetching;      /* then the portion is the reading thread's */
     bool notes_changed; /* since that fetch began */
+    bool has_shown_loss;
     struct portion portion;
 };
 
@@ -199,6 +202,7 @@ static void show_counts(struct alerts *a, bool complete)
             continue;
         g->recounting = false;
         g->shown = g->counted;
+        a->has_shown_loss |= g->shown.count && g->entry->number == EVENT_DATABASE_FORGETFUL;
         if (newer)
             find_words(g);
     }
@@ -494,12 +498,19 @@ const char *control_alert_refusal(const struct control_alert *alert)
     }
 }
 
-int64_t control_count_alerts(const struct control *c, enum event_number number)
+bool control_awaits_loss_alert(const struct control *c)
 {
-    int64_t count = 0;
+    return !(c->alerts && c->alerts->has_shown_loss) &&
+           llabs(mta_wall(c->p.mta) - c->p.started_ms) < LOSS_AWAITED_MS &&
+           store_has_condition(control_store(c), DATABASE_LOSS_AT_START, NULL, 0);
+}
+
+int64_t control_count_losses(const struct control *c)
+{
+    int64_t count = control_awaits_loss_alert(c);
 
     for (size_t i = 0; c->alerts && i < c->alerts->count; i++) {
-        if (c->alerts->groups[i]->entry->number == (int)number)
+        if (c->alerts->groups[i]->entry->number == EVENT_DATABASE_FORGETFUL)
             count += c->alerts->groups[i]->shown.count;
     }
     return count;

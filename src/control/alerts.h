@@ -21,7 +21,10 @@ void control_each_alert(struct control *c,
                         void (*each)(void *ctx, const struct control_alert *alert), void *ctx);
 /* {errors, warnings}: the events of all alerts. */
 json_t *control_unacknowledged(struct control *c);
-int64_t control_count_alerts(const struct control *c, enum event_number number); /* its events */
+/* The store knew of lost commits at the start, and their alert has not appeared yet. */
+bool control_awaits_loss_alert(const struct control *c);
+/* The events of the alert about lost commits; 1 while it is awaited. */
+int64_t control_count_losses(const struct control *c);
 
 /* Events have been stored. */
 void control_alerts_follow(struct control *c);

@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "base/json.h"
+#include "control/alerts.h"
 #include "control/reload.h"
 #include "mta/home.h"
 #include "store/shared.h"
@@ -44,7 +45,8 @@ const char *control_why_not_ready(const struct mta *mta)
         [MTA_NODE_DRAINING] = "calls are refused and nothing is sent until the node is resumed",
         [MTA_NODE_WRONG_CLOCK] = "calls are refused: the clock is far from the database's",
         [MTA_NODE_FROZEN] = "calls are refused: the database does not answer",
-        [MTA_NODE_FENCED] = "the node was taken for dead, and ends",
+        [MTA_NODE_FENCED] =
+            "the node was taken for dead, or the database has lost its commits; it ends",
     };
 
     return texts[mta_node_state(mta)];
@@ -89,6 +91,8 @@ static const char *own_state(const struct control *c, bool has_fault)
     if (state == MTA_NODE_DRAINING && mta_node_has_given_all(c->p.mta) &&
         !x400_association_count(c->p.x400))
         return "drained";
+    if (state == MTA_NODE_READY && !has_fault && control_awaits_loss_alert(c))
+        return "starting"; /* who waits for "ready" and then looks must find the alarm */
     return state == MTA_NODE_READY && has_fault ? "broken" : mta_node_state_name(state);
 }
 
@@ -156,21 +160,32 @@ static json_t *other_node(const struct control *c, const struct roster_node *n)
     return node;
 }
 
-json_t *control_all_nodes(const struct control *c)
+/* Of each name that the list lacks, adds the last start among the dead, or among the living. */
+static void add_last_starts(const struct control *c, json_t *list, bool dead)
 {
     const struct roster_view *view = roster_view(c);
-    json_t *list = json_pack("[o]", this_node(c));
 
-    for (size_t i = view->node_count; i-- > 0;) { /* of each name the last start */
+    for (size_t i = view->node_count; i-- > 0;) {
         size_t at = 0;
         int order = 1;
 
+        if (view->nodes[i].dead != dead)
+            continue;
         while (at < json_array_size(list) &&
                (order = strcmp(view->nodes[i].name, text_of(json_array_get(list, at), "node"))) > 0)
             at++;
         if (order != 0)
             json_array_insert_new(list, at, other_node(c, &view->nodes[i]));
     }
+}
+
+/* The living come first, because a second start of a running node may have joined and failed. */
+json_t *control_all_nodes(const struct control *c)
+{
+    json_t *list = json_pack("[o]", this_node(c));
+
+    add_last_starts(c, list, false);
+    add_last_starts(c, list, true);
     return list;
 }
 

@@ -75,7 +75,7 @@ static void add_warnings(const struct control *c, json_t *body)
 {
     json_t *list = json_array();
 
-    add_conditions(c, list, DATABASE_FIRST_WARNING, DATABASE_CONDITIONS);
+    add_conditions(c, list, DATABASE_FIRST_WARNING, DATABASE_LOSS_AT_START);
     if (json_array_size(list))
         json_object_set(body, "warnings", list);
     json_decref(list);
@@ -121,11 +121,11 @@ static void add_store_problems(const struct control *c, json_t *list)
 /* No repair ends this, only somebody who has seen to it. */
 static void add_lost_commits(const struct control *c, json_t *list)
 {
-    const int64_t count = control_count_alerts(c, EVENT_DATABASE_FORGETFUL);
+    const int64_t count = control_count_losses(c);
 
     if (count)
         add_problem(
-            c, list, "content",
+            c, list, "database",
             json_sprintf("has lost commits, and accepted mail may be gone: events %d say when"
                          " (%lld not acknowledged)",
                          EVENT_DATABASE_FORGETFUL, (long long)count));
@@ -341,7 +341,7 @@ static void problem_metrics(const struct control *c, struct admin_metrics *out)
         return;
     admin_metric(out, ADMIN_GAUGE, "x400d_lost_commit_alarms",
                  "Events about commits that the database has lost, not acknowledged yet");
-    admin_metric_value(out, NULL, NULL, (double)control_count_alerts(c, EVENT_DATABASE_FORGETFUL));
+    admin_metric_value(out, NULL, NULL, (double)control_count_losses(c));
 }
 
 void control_metrics(void *ctx, struct admin_metrics *out)

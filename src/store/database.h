@@ -23,6 +23,10 @@ enum database_condition {
     DATABASE_UNKEPT,
     DATABASE_WARNS,
     DATABASE_HAS_FORGOTTEN, /* some node found it FORGETFUL, and no stored event says so yet */
+    /* A loss that was not acknowledged when the store was opened, and still is not. It has no event
+     * of its own: it stands in for that of the loss, which a node that starts needs time to find.
+     */
+    DATABASE_LOSS_AT_START,
     DATABASE_CONDITIONS
 };
 

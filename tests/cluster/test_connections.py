@@ -153,13 +153,16 @@ def test_lost_commits_are_an_alarm_until_it_is_acknowledged(cold, running):
     standby.start().sql('SELECT pg_promote()')
     if running:
         first.wait_event(LOST_COMMITS)
+        wait_for(lambda: standby.sql("SELECT 1 FROM x400.notes WHERE topic = 'lost-commits'"), 'it is noted')
     else:
         cold.start(first)
+        assert alarms(first) == 3 * [True], 'as soon as it is ready'
     cold.start(second)
+    assert alarms(second) == 3 * [True], 'as soon as it is ready'
+    assert 'PROBLEM: database postgresql://' in second.run('status', '--check')[1]
     cold.wait_ready()
 
-    for node in first, second:
-        wait_for(lambda: alarms(node) == 3 * [True], f'{node.name} shows it', every=0.2)
+    wait_for(lambda: alarms(first) == 3 * [True], 'the first shows it', every=0.2)
     [line] = [line for line in second.run('events', '--limit', 500)[1].splitlines() if ' 20601 ' in line]
     span = re.search('node ex1 stored from (.*) to (.*);', line).groups()
     since, until = (datetime.datetime.fromisoformat(text).timestamp() for text in span)

@@ -21,6 +21,15 @@ def ask(node, *arguments):
     return wait_for(answer, f'it answers {arguments}')[0]
 
 
+def test_a_start_that_is_refused_for_its_socket_does_not_join(database, world):
+    london = Place('london')
+    store = f'postgresql:///x400d?host={database.data}&user=postgres'
+    node = world.mta(london, site(london, []), store=store)
+    code, text = node.start().tool()
+    assert code == FAILED and 'another process listens there' in text
+    assert database.sql('SELECT COUNT(*) FROM x400.nodes') == '1'
+
+
 @pytest.mark.unrecorded('tshark joins the segments of a discarded activity to the next one')
 def test_damage_is_found_held_and_can_be_looked_at(database, world, tmp_path):
     london, paris = Place('london'), Place('paris', country='FR')

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 declare namespace Api {
   interface Problem {
-    kind: 'store' | 'listener' | 'node' | 'content';
+    kind: 'store' | 'listener' | 'node' | 'content' | 'database';
     /** The path of the store, the DN of a stack, or the name of this node. */
     object: string;
     text: string;
@@ -61,7 +61,7 @@ declare namespace Api {
     quarantined: Integer;
   }
 
-  /** From starting on, as another node sees it. */
+  /** After starting, as another node sees it. */
   type NodeState =
     | 'ready'
     | 'draining'

@@ -9,6 +9,7 @@
 #include "prog/x400d/places.h"
 #include "prog/x400d/site.h"
 #include "store/fetch.h"
+#include "store/lock.h"
 #include "store/shared.h"
 
 #include <errno.h>
@@ -332,11 +333,26 @@ static int keep_seed(struct daemon *d, struct directory **directory)
     return error;
 }
 
+/* Opening makes a store, or joins the nodes of a database, so a start that is refused for its
+ * socket must not get that far. A store in files may make the socket's directory; and if it is
+ * locked, it refuses the start itself, and names who has it. */
+static int check_socket(struct daemon *d)
+{
+    const bool in_files = d->storage.engine == &engine_sqlite;
+    char holder[LOCK_TEXT];
+
+    if (in_files && lock_is_held(d->storage.name, holder))
+        return X4_OK;
+    return admin_check_socket(conf_str(&d->node, "socket"), !in_files, d->why, sizeof(d->why));
+}
+
 static int start(struct daemon *d)
 {
     struct directory *directory = NULL;
-    int error = wrong_path(storage_open(d));
+    int error = wrong_path(check_socket(d));
 
+    if (!error)
+        error = wrong_path(storage_open(d));
     if (!error)
         error = site_load(d, &directory);
     if (!error)

@@ -107,6 +107,8 @@ static void on_condition(void *ctx, enum database_condition condition, const cha
     struct storage *s = &d->storage;
     const int64_t now = d->io->ops->now(d->io);
 
+    if (condition == DATABASE_LOSS_AT_START)
+        return;
     if (text)
         LOG_EVENT(d->log, wall(d), conditions[condition].event, EV_STR("store", s->name),
                   EV_STR("detail", text));

@@ -217,6 +217,8 @@ static int join(struct engine_pg *e, char *text)
         pg_save_history(e);
         rc = told(pg_repair_sequences(line, &e->writer.least_count), line, text);
     }
+    if (!rc)
+        rc = told(pg_find_unacknowledged_loss(e, line), line, text);
     if ((rc == X4_ELOST || rc == X4_ETIMEOUT) && pg_check_health(e, &e->watcher.line) == X4_OK &&
         pg_condition(&e->base, DATABASE_AWAITS_STANDBY, cause, sizeof(cause)))
         snprintf(text, ENGINE_TEXT, "commits wait for the database's standby: %s", cause);

@@ -223,17 +223,42 @@ int pg_check_last_start(struct engine_pg *e, struct pg_line *line)
 
 /* ---- telling it ------------------------------------------------------------------------------ */
 
+/* clang-format off */
+#define OPEN_NOTES                                                                                 \
+    "WITH open AS (SELECT name, json AS words, until_ms AS was, " UNTOLD " - until_ms AS event"    \
+    "  FROM notes WHERE topic = " TOPIC " AND until_ms + 0 > " UNTOLD " / 2)"
+#define EVENT_WITH_WORDS                                                                           \
+    "(SELECT seq FROM events WHERE severity >= 2 AND position(words IN json) > 0"                  \
+    " ORDER BY seq + 0 DESC LIMIT 1)"
+#define LAST_ACKNOWLEDGED                                                                          \
+    "(SELECT MAX(encode(name, 'escape')::BIGINT) FROM notes"                                       \
+    " WHERE topic = '" DATABASE_LOSSES_ACKNOWLEDGED "')"
+
+static const struct pg_statement unacknowledged = {"",
+    OPEN_NOTES " SELECT words FROM open"
+    " WHERE (COALESCE(NULLIF(event, 0), " EVENT_WITH_WORDS ") <= " LAST_ACKNOWLEDGED ") IS NOT TRUE"
+    " ORDER BY name LIMIT 1"};
+/* clang-format on */
+
+int pg_find_unacknowledged_loss(struct engine_pg *e, struct pg_line *line)
+{
+    PGresult *rows;
+    const int rc = pg_run(line, &unacknowledged, NULL, &rows);
+
+    if (!rc)
+        pg_set_condition(e, DATABASE_LOSS_AT_START,
+                         (const char *)pg_octets(&(struct pg_row){.rows = rows}).p);
+    PQclear(rows);
+    return rc;
+}
+
 void pg_review_losses(struct engine_pg *e, struct pg_line *line)
 {
     /* clang-format off */
     static const struct pg_statement next = {"",
-        "WITH open AS (SELECT name, json AS words, until_ms AS was, " UNTOLD " - until_ms AS event"
-        "  FROM notes WHERE topic = " TOPIC " AND until_ms + 0 > " UNTOLD " / 2),"
-        " next AS MATERIALIZED (SELECT name, words, was, CASE"
-        "  WHEN event = 0 THEN " UNTOLD " - COALESCE((SELECT seq FROM events"
-        "   WHERE severity >= 2 AND position(words IN json) > 0 ORDER BY seq + 0 DESC LIMIT 1), 0)"
-        "  WHEN event <= (SELECT MAX(encode(name, 'escape')::BIGINT) FROM notes"
-        "   WHERE topic = '" DATABASE_LOSSES_ACKNOWLEDGED "')"
+        OPEN_NOTES ", next AS MATERIALIZED (SELECT name, words, was, CASE"
+        "  WHEN event = 0 THEN " UNTOLD " - COALESCE(" EVENT_WITH_WORDS ", 0)"
+        "  WHEN event <= " LAST_ACKNOWLEDGED
         "   THEN (EXTRACT(EPOCH FROM now() + INTERVAL '400 days') * 1000)::BIGINT"
         "  ELSE COALESCE((SELECT was FROM events WHERE seq = event), " UNTOLD ") END AS until FROM open),"
         " u AS (UPDATE notes SET until_ms = until FROM next"
@@ -244,6 +269,8 @@ void pg_review_losses(struct engine_pg *e, struct pg_line *line)
     PGresult *rows = NULL;
     const char *text;
 
+    if (pg_condition(&e->base, DATABASE_LOSS_AT_START, NULL, 0))
+        (void)pg_find_unacknowledged_loss(e, line);
     if (e->upkeep && pg_run(line, &next, NULL, &rows))
         return;
     text = (const char *)pg_octets(&(struct pg_row){.rows = rows}).p;

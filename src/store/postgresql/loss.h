@@ -30,5 +30,8 @@ void pg_close_history(struct engine_pg *e);
 /* When a connection that writes has found that commits are lost (is_certain), or that the node is
  * fenced, which may be because its row is lost. X4_EFENCED; X4_ELOST: it is to be tried again. */
 int pg_end_node(struct engine_pg *e, struct pg_line *line, bool is_certain);
-/* Makes DATABASE_HAS_FORGOTTEN of the first note whose event is not in the database yet. */
+/* After joining: finds out whether DATABASE_LOSS_AT_START holds. */
+int pg_find_unacknowledged_loss(struct engine_pg *e, struct pg_line *line);
+/* Ends that condition, and makes DATABASE_HAS_FORGOTTEN of the first note whose event is not in the
+ * database yet. */
 void pg_review_losses(struct engine_pg *e, struct pg_line *line);

@@ -274,7 +274,7 @@ const struct pg_step pg_steps[STEP_COUNT] = {
     [STEP_SPARE_NODE] = {NULL, {"ii",
         "SELECT" PG_UNLESS("TRUE", PG_ETIMEOUT, "it is committing: node", "epoch")
         "FROM nodes n WHERE epoch = $1 AND dead = 0"
-        " AND NOT EXISTS (SELECT FROM nodes WHERE epoch > $1 AND name = n.name)"
+        " AND NOT EXISTS (SELECT FROM nodes WHERE epoch > $1 AND name = n.name AND dead = 0)"
         " AND EXISTS (SELECT FROM pg_stat_activity WHERE" PG_IS_AT_WORK
         "  AND application_name = left(" PG_SITE " || ' writer ' || left(encode(n.name, 'escape'), 40), 63)"
         "  AND query_start > now() - $2 * INTERVAL '1 ms')"}},

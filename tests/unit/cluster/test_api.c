@@ -689,6 +689,14 @@ static void test_metrics_add_up_and_show_a_dead_node_until_it_is_forgotten(void 
     assert_int_equal(metric("queues_without_home"), QUEUES);
 }
 
+static void test_a_failed_second_start_hides_no_running_node(void **state)
+{
+    (void)state;
+    trio_fail_to_start(1);
+    trio_advance(1000);
+    assert_string_equal(column(get(0, "nodes"), "state"), "ready ready ready ");
+}
+
 #define CASE(test) cmocka_unit_test_setup_teardown(test, trio_start, trio_end)
 
 int main(void)
@@ -719,6 +727,7 @@ int main(void)
         CASE(test_changes_are_refused_while_commits_hang),
         CASE(test_a_report_stays_overdue_through_an_outage),
         CASE(test_a_job_outlasts_an_outage),
+        CASE(test_a_failed_second_start_hides_no_running_node),
         CASE(test_a_job_tells_what_it_has_lost),
         CASE(test_a_stopped_job_tells_what_stays_held),
         CASE(test_a_draft_with_a_password_is_not_kept),

@@ -139,6 +139,17 @@ void trio_stop(int node)
     mta_free(&n->mta);
 }
 
+void trio_fail_to_start(int node)
+{
+    const struct store_params params = {
+        .engine = memory_database_engine(db), .owner = nodes[node].name, .now_ms = wall(NULL)};
+    struct store *store;
+    char why[256];
+
+    assert_int_equal(store_open(&params, &store, why, sizeof(why)), 0);
+    store_close(&store);
+}
+
 static int start_nodes(int count)
 {
     arena_init(&trio_texts, 1 << 24);

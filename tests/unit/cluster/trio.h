@@ -33,6 +33,8 @@ int trio_start(void **state);
 int trio_start_alone(void **state);
 int trio_end(void **state);
 void trio_stop(int node);
+/* Another process of that name joins, and leaves at once. */
+void trio_fail_to_start(int node);
 void trio_fault(int node, unsigned faults);
 void trio_advance(int64_t ms);
 void trio_run_timers(void); /* those that are due, and nothing of the stores */
