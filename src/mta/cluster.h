@@ -88,6 +88,9 @@ void mta_note_directory(struct mta *mta, int64_t version);
 /* unbroken: the store has served us ever since the last look. X4_ENOMEM. */
 int mta_members_look(struct mta *mta, const struct store_look *look, bool unbroken);
 struct mta_member *mta_member(const struct mta *mta, int64_t epoch); /* or NULL */
+/* Before the first commit: as if there had been one at the start. So this measures how long commits
+ * take, and gives no right to anything. */
+int64_t mta_lease_end(const struct mta *mta);
 /* NULL: this node has been taken for dead. */
 const struct store_node *mta_own_row(const struct mta *mta, const struct store_look *look);
 bool mta_epoch_is_dead(const struct mta *mta, int64_t epoch);

@@ -53,6 +53,13 @@ bool mta_has_lease(const struct mta *mta)
     return !mta->cluster || mta_now(mta) < store_lease(mta->store);
 }
 
+int64_t mta_lease_end(const struct mta *mta)
+{
+    const int64_t lease = store_lease(mta->store);
+
+    return lease == INT64_MIN ? mta->cluster->started_at + STORE_LEASE_MS : lease;
+}
+
 bool mta_is_stalled(const struct mta *mta)
 {
     return mta->stalled;
@@ -130,8 +137,7 @@ static bool awaits_slow_commit(const struct mta *mta)
     const int64_t now = mta_now(mta);
 
     return mta->state < MTA_NODE_FROZEN && c->in_touch && now < c->answered_at + GAP_MS &&
-           store_lease(mta->store) > now - slow_commit_patience_ms(c) &&
-           !store_has_problem(mta->store);
+           mta_lease_end(mta) > now - slow_commit_patience_ms(c) && !store_has_problem(mta->store);
 }
 
 static bool commits_work(const struct mta *mta)
@@ -142,11 +148,9 @@ static bool commits_work(const struct mta *mta)
 /* For how long the store is known not to have served us. */
 static int64_t unserved_ms(const struct mta *mta)
 {
-    const int64_t lease = store_lease(mta->store);
-
     if (is_blind(mta->cluster))
         return MTA_BLIND_MS;
-    return STORE_LEASE_MS + (lease == INT64_MIN ? 0 : mta_now(mta) - lease);
+    return STORE_LEASE_MS + mta_now(mta) - mta_lease_end(mta);
 }
 
 static enum mta_node_state present_state(const struct mta *mta)

@@ -145,7 +145,7 @@ static void forget_one(struct mta *mta, const struct store_look *look)
 static bool may_be_as_slow_as_we(const struct mta *mta, const struct mta_member *m,
                                  int64_t our_beat)
 {
-    const bool has_lapsed = store_lease(mta->store) != INT64_MIN && !mta_has_lease(mta);
+    const bool has_lapsed = mta_now(mta) >= mta_lease_end(mta);
 
     return has_lapsed && our_beat - m->our_beat <= (int64_t)mta->cluster->member_count;
 }

@@ -105,6 +105,23 @@ static void a_dead_home_is_replaced_while_commits_are_slow(void **state)
     trio_free(&t);
 }
 
+static void a_node_that_starts_during_slow_commits_does_not_freeze(void **state)
+{
+    const struct pair_options options = {.a_connector = "", .a_stack = "freebind: true"};
+    struct trio *t = trio_of("", CALLS(VIRTUAL));
+
+    (void)state;
+    trio_kill(t, 2);
+    trio_advance(t, 2 * STORE_DEAD_MS);
+    for (int i = 0; i < NODES; i++)
+        t->commit_ms[i] = STORE_SLOW_COMMIT_MS;
+    site_join(&t->node[2], sim_host(t->net, "10.0.1.4"), memory_database_engine(t->db), &options);
+    trio_advance(t, 4 * STORE_SLOW_COMMIT_MS);
+    assert_int_equal(trio_events(t, EVENT_NODE_FROZEN), 0);
+    assert_int_equal(trio_events(t, EVENT_NODE_GONE), 1);
+    trio_free(&t);
+}
+
 static void a_commit_that_does_not_end_freezes_the_node(void **state)
 {
     struct trio *t = trio_of("", CALLS(VIRTUAL));
@@ -655,6 +672,7 @@ int main(void)
         cmocka_unit_test(a_dead_home_is_replaced_after_its_lease),
         cmocka_unit_test(slow_commits_make_mail_slow_and_end_no_node),
         cmocka_unit_test(a_dead_home_is_replaced_while_commits_are_slow),
+        cmocka_unit_test(a_node_that_starts_during_slow_commits_does_not_freeze),
         cmocka_unit_test(a_commit_that_does_not_end_freezes_the_node),
         cmocka_unit_test(a_node_stays_ready_until_all_can_have_had_their_turn),
         cmocka_unit_test(a_long_queue_moves_whole_and_nothing_unoffered_comes_into_doubt),
