@@ -527,8 +527,9 @@ EVENT(NODE_GONE, 20620, WARNING, X400,
       "node {name} is gone; the others take over its queues ({count})",
       "Mail goes on. Look at that machine and its way to the database.")
 EVENT(NODE_FENCED, 20621, ERROR, X400,
-      "this node (epoch {epoch}) was taken for dead, and has to start again",
-      "It stood still, or was cut off from the database. No mail is lost.")
+      "this node (epoch {epoch}) has to start again: the database has lost its commits, or it was taken for dead",
+      "If event 20601 comes with this, see to that. "
+      "Otherwise the node stood still, or was cut off from the database, and no mail is lost.")
 EVENT(NODE_FROZEN, 20622, WARNING, X400,
       "no answer from the database for {ms} ms: binds are refused, transfers wait",
       "Check the database and the network. The node goes on by itself.")

@@ -149,7 +149,7 @@ def test_damage_gets_no_new_checksum_and_no_mta_starts_on_half_a_copy(mta, datab
         contents.write(b'9')
     original = use_store(mta, address_of(database))
     status, said = mta.tool('--copy-from', original)
-    assert status == DAMAGED and long['mts-id'] in said and 'DROP SCHEMA' in said
+    assert status == DAMAGED and long['mts-id'] in said and 'DROP SCHEMA' in said and 'CREATE SCHEMA' in said
     wait_unused(database)
     for options in [], ['-t'], ['--copy-from', original]:
         status, said = mta.tool(*options)

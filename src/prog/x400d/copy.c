@@ -21,7 +21,8 @@ static const char *how_to_remove(const struct storage *s)
 {
     return s->engine == &engine_sqlite
                ? "remove that directory"
-               : "drop its schema with all tables (DROP SCHEMA ... CASCADE)";
+               : "drop its schema with all tables (DROP SCHEMA ... CASCADE; if the role owns only "
+                 "that, have it made again: CREATE SCHEMA ... AUTHORIZATION ...)";
 }
 
 int copy_refuse_unfinished(struct daemon *d, struct store *store)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "store/postgresql/address.h"
 
+#include "base/buf.h"
 #include "base/error.h"
 
 #include <stdbool.h>
@@ -61,6 +62,32 @@ const char *pg_option(const PQconninfoOption *options, const char *keyword)
     return "";
 }
 
+/* libpq has a list of hosts, and either one port for all or a list of those, with gaps. */
+static void print_servers(const PQconninfoOption *options, struct buf *out)
+{
+    const char *host = pg_option(options, "host");
+    const char *port = pg_option(options, "port");
+
+    if (*host == '/')
+        return;
+    while (*host) {
+        const size_t len = strcspn(host, ",");
+        const size_t digits = strspn(port, "0123456789");
+        const bool has_port = digits > 0 && digits == strcspn(port, ",");
+        const bool needs_brackets = has_port && memchr(host, ':', len);
+
+        buf_printf(out, "%s%.*s%s", needs_brackets ? "[" : "", (int)len, host,
+                   needs_brackets ? "]" : "");
+        if (has_port)
+            buf_printf(out, ":%.*s", (int)digits, port);
+        host += len;
+        if (*host)
+            buf_u8(out, (uint8_t)*host++);
+        if (strchr(port, ','))
+            port = strchr(port, ',') + 1;
+    }
+}
+
 /* With an unescaped '/' or '@' in a password, parts of it would count as host or database, and be
  * shown. libpq's complaints quote the address, so they are not passed on. */
 int pg_describe(const char *address, char *text, size_t size)
@@ -72,10 +99,13 @@ int pg_describe(const char *address, char *text, size_t size)
     const char *at = strrchr(address, '@');
     const bool good = options && slashes && (!at || at == strpbrk(slashes + 2, "@/?"));
     const bool is_default = strcmp(split.schema, PG_DEFAULT_SCHEMA) == 0;
+    struct buf servers;
 
+    buf_init(&servers, SIZE_MAX); /* the address limits it */
     if (good)
-        snprintf(text, size, "postgresql://%s/%s%s%s",
-                 *pg_option(options, "host") == '/' ? "" : pg_option(options, "host"),
+        print_servers(options, &servers);
+    if (good)
+        snprintf(text, size, "postgresql://%s/%s%s%s", buf_cstr(&servers) ? buf_cstr(&servers) : "",
                  pg_option(options, "dbname"),
                  is_default ? "" : "?schema=", is_default ? "" : split.schema);
     else if (rc == X4_ECONFIG)
@@ -89,6 +119,7 @@ int pg_describe(const char *address, char *text, size_t size)
                  " with parameters of libpq, and %%XX for any of @ / ? & %% in a value");
     PQconninfoFree(options);
     free(split.uri);
+    buf_free(&servers);
     return good ? X4_OK : X4_ECONFIG;
 }
 

@@ -225,13 +225,29 @@ static void send_step(struct pg_line *line, const char *const *step)
     pg_send_once(line, NEXT_VERSION);
 }
 
+/* What to do if the role can make no schema and has none; else "". It is asked beforehand, because
+ * a refusal ends the connection. */
+static void advise_on_schema(struct pg_line *line, char *advice, size_t size)
+{
+    static const struct pg_statement ask = {
+        "", "SELECT format('; let its owner run CREATE SCHEMA %I AUTHORIZATION %I',"
+            " " PG_SCHEMA_NAME ", current_user) WHERE " PG_NAMESPACE " IS NULL"
+            " AND NOT has_database_privilege(current_database(), 'CREATE')"};
+    PGresult *rows = NULL;
+
+    (void)pg_run(line, &ask, NULL, &rows);
+    snprintf(advice, size, "%s", PQntuples(rows) ? PQgetvalue(rows, 0, 0) : "");
+    PQclear(rows);
+}
+
 /* Of nodes that start together all but one fail, and find the tables then. */
 static int create(struct pg_line *line, const struct pg_schema *schema, bool for_good)
 {
-    char why[ENGINE_TEXT];
+    char why[ENGINE_TEXT], advice[ENGINE_TEXT / 2];
     int64_t version;
     int rc;
 
+    advise_on_schema(line, advice, sizeof(advice));
     if (!for_good)
         pg_send_once(line, "BEGIN");
     await_turn(line);
@@ -247,7 +263,11 @@ static int create(struct pg_line *line, const struct pg_schema *schema, bool for
     }
     if (!rc || pg_check_schema(line, schema, &version) == X4_OK)
         return X4_OK;
-    snprintf(line->text, sizeof(line->text), "the tables cannot be made: %.200s", why);
+    if (*advice)
+        snprintf(line->text, sizeof(line->text), "the tables cannot be made: %.100s%s", why,
+                 advice);
+    else
+        snprintf(line->text, sizeof(line->text), "the tables cannot be made: %.200s", why);
     return rc;
 }
 

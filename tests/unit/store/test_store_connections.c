@@ -277,7 +277,11 @@ static void no_address_shows_its_password(void **state)
     }
     assert_int_equal(pg_describe("postgres://u:s@db1:5,db2/x?password=s", text, sizeof(text)),
                      X4_OK);
-    assert_string_equal(text, "postgresql://db1,db2/x");
+    assert_string_equal(text, "postgresql://db1:5,db2/x");
+    assert_int_equal(pg_describe("postgres:///x?host=::1,db&port=6", text, sizeof(text)), X4_OK);
+    assert_string_equal(text, "postgresql://[::1]:6,db:6/x");
+    assert_int_equal(pg_describe("postgres://u:1secret/x", text, sizeof(text)), X4_OK);
+    assert_string_equal(text, "postgresql://u/x");
 }
 
 static void the_address_may_name_a_schema(void **state)
@@ -292,7 +296,8 @@ static void the_address_may_name_a_schema(void **state)
     for (size_t i = 0; i < sizeof(right) / sizeof(right[0]); i++) {
         snprintf(address, sizeof(address), "postgresql://db/x?%s", right[i]);
         assert_int_equal(pg_describe(address, text, sizeof(text)), X4_OK);
-        assert_string_equal(text, "postgresql://db/x?schema=s_2");
+        assert_string_equal(text,
+                            i ? "postgresql://db:5/x?schema=s_2" : "postgresql://db/x?schema=s_2");
         pg_parameter(address, "port", text, sizeof(text));
         assert_true(i == 0 || strcmp(text, "5") == 0);
     }
@@ -313,9 +318,11 @@ static void a_role_needs_only_its_schema_and_a_test_knows_that(void **state)
     run_on(superuser, "CREATE USER tenant");
     assert_int_equal(open_b(tenant, &test), X4_ELOST);
     assert_has(b->text, "permission denied for database");
+    assert_has(b->text, "CREATE SCHEMA \"order\" AUTHORIZATION tenant");
     run_on(superuser, "CREATE SCHEMA \"order\"; GRANT USAGE ON SCHEMA \"order\" TO tenant");
     assert_int_equal(open_b(tenant, &test), X4_ELOST);
     assert_has(b->text, "permission denied for schema order");
+    assert_null(strstr(b->text, "CREATE SCHEMA"));
     run_on(superuser,
            "ALTER SCHEMA \"order\" OWNER TO tenant; ALTER USER tenant CONNECTION LIMIT 6");
     assert_int_equal(open_b(tenant, &test), X4_EDENIED);
@@ -640,6 +647,25 @@ static void a_loss_is_told_until_its_event_is_stored(void **state)
     AWAIT(ended[DATABASE_HAS_FORGOTTEN]);
 }
 
+static void each_start_knows_of_a_loss_until_it_is_acknowledged(void **state)
+{
+    (void)state;
+    commit_track("lost");
+    server_sql("UPDATE nodes SET beat = beat - 1");
+    COMMIT_FAILS(a, X4_EFENCED, (void)txn);
+    AWAIT(begun[DATABASE_FORGETFUL]);
+    fixture_reopen(a);
+    assert_true(store_has_condition(a->store, DATABASE_LOSS_AT_START, NULL, 0));
+    store_set_upkeep(a->store, true);
+    store_event_of_loss();
+    AWAIT(server_sql("SELECT COUNT(*) FROM events"));
+    fixture_reopen(a);
+    assert_true(store_has_condition(a->store, DATABASE_LOSS_AT_START, NULL, 0));
+    acknowledge_losses("1");
+    review_finds_untold_loss();
+    assert_false(store_has_condition(a->store, DATABASE_LOSS_AT_START, NULL, 0));
+}
+
 static void a_missing_row_is_a_loss_only_if_it_never_got_there(void **state)
 {
     (void)state;
@@ -730,6 +756,7 @@ int main(int argc, char **argv)
         ON_SERVER(a_loss_is_found_although_the_connection_stays),
         ON_SERVER(a_loss_is_told_again_if_its_event_expires_unacknowledged),
         ON_SERVER(a_loss_is_told_until_its_event_is_stored),
+        ON_SERVER(each_start_knows_of_a_loss_until_it_is_acknowledged),
         ON_SERVER(a_missing_row_is_a_loss_only_if_it_never_got_there),
         ON_SERVER(the_next_start_finds_what_was_lost_meanwhile),
         cmocka_unit_test(the_history_stays_fine_near_its_end),
