@@ -39,17 +39,18 @@ static int apply_txn(struct engine *engine, const struct store_txn *txn)
     return rc;
 }
 
-/* Up to the first operation that could free a digest or a place for those after it. */
-static bool is_refused(struct engine *engine, const struct store_txn *txn)
+/* Up to the first operation that could free a digest or a place for those after it. An error other
+ * than X4_EEXIST ends the group: SQLite may have rolled back, and would commit each statement. */
+static int test_txn(struct engine *engine, const struct store_txn *txn)
 {
-    for (const struct op *op = txn->first; op; op = op->next) {
-        if (op->kind == OP_EXPIRE || op->kind == OP_DELETE_DELIVERY ||
-            op->kind == OP_MOVE_DELIVERIES)
-            break;
-        if (engine->ops->test(engine, op) == X4_EEXIST)
-            return true;
-    }
-    return false;
+    int rc = X4_OK;
+
+    for (const struct op *op = txn->first;
+         op && !rc && op->kind != OP_EXPIRE && op->kind != OP_DELETE_DELIVERY &&
+         op->kind != OP_MOVE_DELIVERIES;
+         op = op->next)
+        rc = engine->ops->test(engine, op);
+    return rc;
 }
 
 static void note_trouble(struct writer *w, int rc)
@@ -73,10 +74,10 @@ static int commit_range(struct writer *w, struct list *from, const struct list *
 
     for (struct list *link = from; link != to && !rc; link = link->next) {
         struct store_txn *txn = txn_of(link);
+        const int tested = w->testing ? test_txn(engine, txn) : X4_OK;
 
-        txn->blamed = w->testing && is_refused(engine, txn);
-        if (!txn->blamed)
-            rc = apply_txn(engine, txn);
+        txn->blamed = tested == X4_EEXIST;
+        rc = txn->blamed ? X4_OK : tested ? tested : apply_txn(engine, txn);
     }
     if (!rc)
         rc = engine->ops->commit(engine);
