@@ -8,7 +8,7 @@ from harness.gateway import DOMAIN, gateway_address, gateway_dn
 
 SUBJECTS_SEARCHED, ARCHIVE_SEARCHED = 20212, 20400
 
-pytestmark = pytest.mark.unrecorded('only the API is used')
+pytestmark = [pytest.mark.unrecorded('only the API is used'), pytest.mark.threads]
 
 
 @pytest.fixture

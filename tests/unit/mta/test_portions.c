@@ -29,6 +29,14 @@ static void submit_many(struct bench *b, int64_t latest_ms)
     assert_int_equal(bench_queued(b, TO_BERLIN), MANY);
 }
 
+/* An expiry is counted at its commit. No timer runs here, so no further batch begins. */
+static uint64_t expired_so_far(struct bench *b)
+{
+    while (bench_finish_fetches(b))
+        ;
+    return mta_counters(b->mta)->expired;
+}
+
 static void what_is_too_old_goes_back_in_portions(void **state)
 {
     struct bench *b = *state;
@@ -37,9 +45,9 @@ static void what_is_too_old_goes_back_in_portions(void **state)
     bench_skip(b, 2 * MINUTE_MS);
     bench_have_at_hand(b, TO_BERLIN);
     mta_housekeeping(b->mta);
-    assert_int_equal(mta_counters(b->mta)->expired, MTA_BATCH);
+    assert_int_equal(expired_so_far(b), MTA_BATCH);
     mta_run_batch(b->mta);
-    assert_int_equal(mta_counters(b->mta)->expired, 2 * MTA_BATCH);
+    assert_int_equal(expired_so_far(b), 2 * MTA_BATCH);
     bench_settle(b);
     assert_int_equal(mta_counters(b->mta)->expired, MANY);
     assert_int_equal(bench_queued(b, TO_BERLIN), 0);
@@ -63,9 +71,9 @@ static void what_is_too_old_goes_back_when_the_disk_is_busy(void **state)
     store_commit(&txn, NULL, NULL);
     for (int i = 0; i < MTA_BATCH_WAITS; i++)
         mta_run_batch(b->mta);
-    assert_int_equal(mta_counters(b->mta)->expired, 0);
+    assert_int_equal(store_in_hand(b->store), 1);
     mta_run_batch(b->mta);
-    assert_int_equal(mta_counters(b->mta)->expired, MTA_BATCH);
+    assert_int_equal(expired_so_far(b), MTA_BATCH);
 }
 
 /* Its end is looked for among those that end then, however many others there are. */
