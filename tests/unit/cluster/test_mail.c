@@ -232,6 +232,7 @@ static void test_a_rule_goes_on_when_the_database_is_back(void **state)
 }
 
 static bool next_is_gone;
+static int64_t gone_id; /* the entry that was asked for first after that */
 
 __typeof__(store_get_rows) __real_store_get_rows, __wrap_store_get_rows;
 
@@ -241,12 +242,14 @@ int __wrap_store_get_rows(struct store *store, const struct store_rows_wanted *w
     struct store_rows_wanted late = *wanted;
     int64_t ids[4];
 
-    if (next_is_gone) {
-        assert_int_equal(wanted->count, 4);
-        late.ids = memcpy(ids, wanted->ids, sizeof(ids));
-        ids[0] = INT64_MAX;
-    }
+    if (next_is_gone)
+        gone_id = wanted->ids[0];
     next_is_gone = false;
+    if (gone_id && wanted->count <= 4) {
+        for (size_t i = 0; i < wanted->count; i++)
+            ids[i] = wanted->ids[i] == gone_id ? INT64_MAX : wanted->ids[i];
+        late.ids = ids;
+    }
     return __real_store_get_rows(store, &late, each, ctx);
 }
 
@@ -265,6 +268,7 @@ static void test_a_search_skips_what_expires_meanwhile(void **state)
         json_array_remove(all, 0);
         next_is_gone = true;
         assert_true(json_equal(json_object_get(ask(1, searches[i], NULL, 200), "items"), all));
+        gone_id = 0;
     }
 }
 
