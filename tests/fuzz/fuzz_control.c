@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* needs: dep_operator */
 /* slow: 4 */
-/* words: src/control/submit.c src/control/queue.c src/conf/schema.c src/connector/x400/ping.c */
+/* words: src/management/submit.c src/management/queue.c src/conf/schema.c src/connector/x400/ping.c
+ */
 /* API requests to a whole MTA, one per line: the first octet selects the request, the rest is its
  * text. Every request must be answered once, accepted messages must be trackable, queued items must
  * be printable, and the store must stay consistent. The request 'a' reaches every CALL of
- * api/routes.inc. */
+ * api/spec/routes.inc. */
 #include "../sim/reply.h"
 #include "../unit/connector/pair.h"
 #include "base/error.h"
-#include "control/internal.h"
+#include "management/internal.h"
 #include "store/fetch.h"
 
 #include <stdio.h>
@@ -213,10 +214,10 @@ static const struct call {
 #define ROUTE(...)
 #define CALL(method, path, right, body, answer, name, doc, ...)                                    \
     {#name, path, #body, control_##name, {__VA_ARGS__}},
-#include "api/routes.inc"
+#include "api/spec/routes.inc"
 };
 
-/* Those that admin/call.c would let pass. */
+/* Those that api/server/call.c would let pass. */
 static json_t *checked_params(const struct call *call, const json_t *given)
 {
     json_t *params = json_object();
@@ -308,7 +309,7 @@ static void take(struct desk *d, char kind, const char *text)
 
 /* ---- the whole ------------------------------------------------------------------------------- */
 
-/* The API lets no other texts pass (admin/backend.h). */
+/* The API lets no other texts pass (api/server/backend.h). */
 static bool is_text(const char *line)
 {
     json_t *utf8 = json_string(line);

@@ -4,7 +4,7 @@
  * right and whose cookie was sent, with no header but the known ones. No connection hangs. */
 /* needs: dep_lib_console */
 /* slow: 4 */
-/* words: src/prog/x400-admin/admit.c src/prog/x400-admin/relay.c src/api/routes/queue.inc */
+/* words: src/prog/x400-admin/admit.c src/prog/x400-admin/relay.c src/api/spec/routes/queue.inc */
 #include "prog/x400-admin/http.h"
 #include "prog/x400-admin/routes.h"
 #include "prog/x400-admin/secret.h"

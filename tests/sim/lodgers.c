@@ -2,7 +2,7 @@
 #include "lodgers.h"
 
 #include "base/error.h"
-#include "control/remains.h"
+#include "management/remains.h"
 #include "operate.h"
 
 #include <stdlib.h>

@@ -4,8 +4,8 @@
 #pragma once
 
 #include "connector/x400/internal.h"
-#include "control/internal.h"
 #include "disk.h"
+#include "management/internal.h"
 #include "network.h"
 #include "pki.h"
 #include "plan.h"

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reply.h"
 
-#include "admin/idempotency.h"
-#include "admin/inner.h"
-#include "api/rights.h"
+#include "api/server/idempotency.h"
+#include "api/server/inner.h"
+#include "api/spec/rights.h"
 #include "base/error.h"
 
 #include <stdio.h>

@@ -13,7 +13,7 @@ import pytest
 from harness.mta import HANGS, X400CTL, X400D, wait_for
 from harness.site import Place, site
 
-AGENT = pathlib.Path(__file__).parents[2] / 'cluster/ocf/x400d'
+AGENT = pathlib.Path(__file__).parents[2] / 'pacemaker/ocf/x400d'
 SUCCESS, GENERIC, ARGS, UNIMPLEMENTED, INSTALLED, NOT_RUNNING, DEGRADED = 0, 1, 2, 3, 5, 7, \
     190
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The search as x400ctl offers it. What it finds in each source is in tests/unit/control/test_search.c."""
+"""The search as x400ctl offers it. What it finds in each source is in tests/unit/management/test_search.c."""
 import json
 
 import pytest

@@ -2,7 +2,7 @@
 /* Connectors and associations, as the API shows them. */
 #include "connector/x400/internal.h"
 
-#include "api/lists.h"
+#include "api/spec/lists.h"
 
 enum { SECOND_MS = 1000 };
 

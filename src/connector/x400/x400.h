@@ -67,7 +67,7 @@ struct x400_figures {
 /* False: no connector serves the queue. */
 bool x400_figures(const struct mta_queue *queue, struct x400_figures *out);
 unsigned x400_association_count(const struct x400 *x);
-/* One object per connector as in admin/backend.h; dn NULL: all, as an array. NULL: no such. */
+/* One object per connector as in api/server/backend.h; dn NULL: all, as an array. NULL: no such. */
 json_t *x400_connectors(struct x400 *x, const char *dn);
 json_t *x400_associations(const struct x400 *x);
 /* {unbound, sources, blocked-sources, failed-binds, untold, refused: {LIMIT: n}}: guard.h. */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The accounts as x400d last told them: Api.Account of api/types/accounts.d.ts. No I/O. */
+/* The accounts as x400d last told them: Api.Account of api/spec/types/accounts.d.ts. No I/O. */
 #pragma once
 
 #include "prog/x400-admin/person.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400-admin/http.h"
 
-#include "api/target.h"
+#include "api/spec/target.h"
 #include "prog/x400-admin/admit.h"
 #include "prog/x400-admin/call.h"
 #include "prog/x400-admin/clients.h"

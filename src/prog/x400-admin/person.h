@@ -2,8 +2,8 @@
 /* Who asks. */
 #pragma once
 
-#include "api/path.h"
-#include "api/rights.h"
+#include "api/spec/path.h"
+#include "api/spec/rights.h"
 
 enum { PERSON_NAME_MAX = 256, DIGEST_TEXT = 65 };
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400-admin/request.h"
 
-#include "api/body.h"
+#include "api/spec/body.h"
 #include "prog/x400-admin/audit.h"
 #include "text/utf8.h"
 

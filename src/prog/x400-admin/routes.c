@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400-admin/routes.h"
 
-#include "api/path.h"
-#include "api/rights.h"
+#include "api/spec/path.h"
+#include "api/spec/rights.h"
 #include "conf/document.h"
 
 /* x400d has the exact limits. */
@@ -17,7 +17,7 @@ static const struct relay_route routes[] = {
 #define ROUTE(method, path, right, body, answer, ...)                                              \
     {#method, path, BODY_MAX_##body, API_##right, ENDLESS_##answer},
 #define CALL ROUTE
-#include "api/routes.inc"
+#include "api/spec/routes.inc"
 };
 
 const struct relay_route *relay_route_find(const char *method, const char *path, bool *other_method)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400-admin/syntax.h"
 
-#include "api/target.h"
+#include "api/spec/target.h"
 
 #include "base/ascii.h"
 

@@ -2,7 +2,7 @@
 /* Orders about queued items that the MTA carries out as a job: preview, start, wait. */
 #include "prog/x400ctl/ctl.h"
 
-#include "api/refusals.h"
+#include "api/spec/refusals.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400d/daemon.h"
 
+#include "api/forwarding/cluster.h"
 #include "base/error.h"
 #include "base/heap.h"
-#include "cluster/cluster.h"
 #include "confine/confine.h"
 #include "confine/privileges.h"
 #include "prog/x400d/places.h"

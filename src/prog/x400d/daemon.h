@@ -3,8 +3,8 @@
 #pragma once
 
 #include "conf/error.h"
-#include "control/control.h"
 #include "io/io_uv.h"
+#include "management/control.h"
 #include "prog/x400d/storage.h"
 
 #include <sys/types.h>

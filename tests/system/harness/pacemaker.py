@@ -17,7 +17,7 @@ from .mta import HANGS, wait_for
 
 HERE = pathlib.Path(__file__).parent
 ROOT = HERE.parents[2]
-MANUAL = ROOT / 'cluster/ocf/ocf_x400d_x400d.7'
+MANUAL = ROOT / 'pacemaker/ocf/ocf_x400d_x400d.7'
 PATIENCE = 60  # seconds of a quiet machine for a cluster to settle; 2 to 15 are usual
 
 COROSYNC = """totem {{
@@ -143,7 +143,7 @@ class Cluster:
             f'    node {{\n        name: {name}\n        nodeid: {number}\n'
             f'        ring0_addr: {address}\n    }}\n'
             for number, (name, address) in enumerate(addresses.items(), 1))))
-        for source, folder in ((ROOT / 'cluster/ocf/x400d', 'agents/x400d'), (HERE / 'fence_test', 'sbin')):
+        for source, folder in ((ROOT / 'pacemaker/ocf/x400d', 'agents/x400d'), (HERE / 'fence_test', 'sbin')):
             (self.directory / folder).mkdir(parents=True)
             shutil.copy(source, self.directory / folder)
 

@@ -1,0 +1,274 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "api/forwarding/merge.h"
+
+#include "base/error.h"
+#include "base/words.h"
+#include "management/queue.h"
+#include "management/roster.h"
+
+#include <stdlib.h>
+
+#define ORDER(a, b) (((a) > (b)) - ((a) < (b)))
+
+const char *cluster_text(const json_t *object, const char *name)
+{
+    const char *text = json_string_value(json_object_get(object, name));
+
+    return text ? text : "";
+}
+
+json_int_t cluster_number(const json_t *object, const char *name)
+{
+    return json_integer_value(json_object_get(object, name));
+}
+
+json_t *merge_first(json_t *answers, const json_t *request)
+{
+    (void)request;
+    return json_incref(json_object_iter_value(json_object_iter(answers)));
+}
+
+json_t *merge_sums(json_t *answers, const json_t *request)
+{
+    json_t *sum = json_object(), *answer;
+    const char *node;
+
+    (void)request;
+    json_object_foreach(answers, node, answer) control_add_up(sum, answer);
+    return sum;
+}
+
+static void append_from(json_t *all, json_t *list, const char *node)
+{
+    for (size_t i = 0; i < json_array_size(list); i++)
+        json_object_set_new(json_array_get(list, i), "node", json_string(node));
+    json_array_extend(all, list);
+}
+
+json_t *merge_lists(json_t *answers, const json_t *request)
+{
+    json_t *all = json_array(), *list;
+    const char *node;
+
+    (void)request;
+    json_object_foreach(answers, node, list) append_from(all, list, node);
+    return all;
+}
+
+/* Of lists: merges the elements that have the same key. */
+static json_t *merge_by(json_t *answers, const char *key, merge_fn *merge)
+{
+    json_t *groups = json_object(), *all = json_array(), *value;
+    const char *name;
+
+    json_object_foreach(answers, name, value)
+    {
+        for (size_t i = 0; i < json_array_size(value); i++) {
+            json_t *element = json_array_get(value, i);
+
+            if (!json_object_get(groups, cluster_text(element, key)))
+                json_object_set_new(groups, cluster_text(element, key), json_object());
+            json_object_set(json_object_get(groups, cluster_text(element, key)), name, element);
+        }
+    }
+    json_object_foreach(groups, name, value) json_array_append_new(all, merge(value, NULL));
+    json_decref(groups);
+    return all;
+}
+
+/* Takes the reference. */
+static json_t *sorted(json_t *list, int (*compare)(const void *, const void *))
+{
+    const size_t count = json_array_size(list);
+    json_t **elements = calloc(count + 1, sizeof(json_t *));
+    json_t *out = elements ? json_array() : NULL;
+
+    for (size_t i = 0; out && i < count; i++)
+        elements[i] = json_array_get(list, i);
+    if (out)
+        qsort(elements, count, sizeof(json_t *), compare);
+    for (size_t i = 0; out && i < count; i++)
+        json_array_append(out, elements[i]);
+    free(elements);
+    json_decref(list);
+    return out;
+}
+
+/* ---- the queue ------------------------------------------------------------------------------- */
+
+static int compare_cursors(const char *a, const char *b)
+{
+    char *rest_a, *rest_b;
+    long long x = strtoll(a, &rest_a, 10), y = strtoll(b, &rest_b, 10);
+
+    if (x == y && *rest_a && *rest_b) {
+        x = strtoll(rest_a + 1, NULL, 10);
+        y = strtoll(rest_b + 1, NULL, 10);
+    }
+    return ORDER(x, y);
+}
+
+static int by_cursor(const void *a, const void *b)
+{
+    return compare_cursors(cluster_text(*(json_t *const *)a, "cursor"),
+                           cluster_text(*(json_t *const *)b, "cursor"));
+}
+
+/* A page ends where that of any node does, even a short one: its next rows may come first. */
+json_t *merge_pages(json_t *answers, const json_t *request)
+{
+    const char *given = cluster_text(json_object_get(request, "params"), "limit");
+    const size_t limit = *given ? strtoul(given, NULL, 10) : ADMIN_PAGE_ROWS;
+    json_t *rows = json_array(), *shown = json_array(), *page;
+    const char *node, *end = "";
+
+    json_object_foreach(answers, node, page)
+    {
+        const char *next = cluster_text(page, "next");
+
+        append_from(rows, json_object_get(page, "items"), node);
+        json_object_del(page, "items");
+        if (*next && (!*end || compare_cursors(next, end) < 0))
+            end = next;
+    }
+    rows = sorted(rows, by_cursor);
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        const char *cursor = cluster_text(json_array_get(rows, i), "cursor");
+
+        if (*end && compare_cursors(cursor, end) > 0)
+            break;
+        json_array_append(shown, json_array_get(rows, i));
+        if (i + 1 == limit && limit < json_array_size(rows))
+            end = cursor;
+    }
+    page = rows ? merge_sums(answers, request) : NULL;
+    json_object_set_new(page, "items", shown);
+    json_object_set_new(page, "next", *end ? json_string(end) : json_null());
+    json_decref(rows);
+    return page;
+}
+
+/* Of items that are named by their ids, each node misses those that the others have. */
+json_t *merge_previews(json_t *answers, const json_t *request)
+{
+    const char *missing = control_order_refusal(NULL, X4_ENOTFOUND), *why;
+    const json_int_t nodes = (json_int_t)json_object_size(answers);
+    json_t *sum = merge_sums(answers, request), *skipped = json_object_get(sum, "skipped"), *count;
+    json_int_t judged = cluster_number(sum, "matched"), nowhere;
+
+    json_object_foreach(skipped, why, count) judged += json_integer_value(count);
+    nowhere = cluster_number(skipped, missing) - judged / nodes * (nodes - 1);
+    if (nowhere > 0)
+        json_object_set_new(skipped, missing, json_integer(nowhere));
+    else
+        json_object_del(skipped, missing);
+    return sum;
+}
+
+static int progress_of(const json_t *job)
+{
+    return words_index("selected|holding|waiting|running|undoing|stopped|done",
+                       cluster_text(job, "state"));
+}
+
+/* It is as far as its slowest part. Each part knows the size of the whole. */
+json_t *merge_job(json_t *answers, const json_t *request)
+{
+    json_t *job = merge_sums(answers, request), *part, *slowest = NULL;
+    const char *node;
+    json_int_t lost;
+
+    json_object_foreach(answers, node, part)
+    {
+        if (!slowest || progress_of(part) < progress_of(slowest))
+            slowest = part;
+    }
+    json_object_set(job, "state", json_object_get(slowest, "state"));
+    json_object_set(job, "due-ms", json_object_get(slowest, "due-ms"));
+    json_object_del(job, "whole");
+    lost = cluster_number(slowest, "whole") - cluster_number(job, "of");
+    if (lost > 0) {
+        json_object_set(job, "of", json_object_get(slowest, "whole"));
+        json_object_set_new(json_object_get(job, "refused"),
+                            "its node no longer tells of this job; look at the queue",
+                            json_integer(lost));
+    }
+    return job;
+}
+
+json_t *merge_jobs(json_t *answers, const json_t *request)
+{
+    (void)request;
+    return merge_by(answers, "job", merge_job);
+}
+
+/* ---- connectors ------------------------------------------------------------------------------ */
+
+/* The home knows its state, but its peer may call any node. */
+json_t *merge_connector(json_t *answers, const json_t *request)
+{
+    static const char *const added[] = {"associations", "sent", "received", "refused"};
+    json_t *sum = merge_sums(answers, request), *row, *home = NULL;
+    const char *node;
+
+    json_object_foreach(answers, node, row)
+    {
+        if (!home || strcmp(cluster_text(row, "home"), node) == 0)
+            home = row;
+    }
+    for (size_t i = 0; i < sizeof(added) / sizeof(*added); i++)
+        json_object_set(home, added[i], json_object_get(sum, added[i]));
+    if (cluster_number(home, "associations") && strcmp(cluster_text(home, "state"), "idle") == 0)
+        json_object_set_new(home, "state", json_string("connected"));
+    json_decref(sum);
+    return json_incref(home);
+}
+
+json_t *merge_connectors(json_t *answers, const json_t *request)
+{
+    (void)request;
+    return merge_by(answers, "connector", merge_connector);
+}
+
+/* ---- attention ------------------------------------------------------------------------------- */
+
+/* In the order that each node has given its own. */
+static int rank_of(const json_t *matter)
+{
+    const int level =
+        words_index("stopped|late|refused|look|soon|solved", cluster_text(matter, "level"));
+
+    if (strcmp(cluster_text(matter, "id"), "more") == 0)
+        return INT_MAX;
+    return 4 * level + 2 * !!json_object_get(matter, "event") + !json_object_get(matter, "urgent");
+}
+
+static int worst_first(const void *x, const void *y)
+{
+    const json_t *a = *(json_t *const *)x, *b = *(json_t *const *)y;
+    int order = ORDER(rank_of(a), rank_of(b));
+
+    if (!order)
+        order = ORDER(cluster_number(a, "since-ms"), cluster_number(b, "since-ms"));
+    return order ? order : strcmp(cluster_text(a, "id"), cluster_text(b, "id"));
+}
+
+static json_t *merge_matter(json_t *answers, const json_t *request)
+{
+    json_t *matter = merge_first(answers, request), *other;
+    json_int_t count = 0;
+    const char *node;
+
+    if (strcmp(cluster_text(matter, "id"), "more") != 0)
+        return matter;
+    json_object_foreach(answers, node, other) count += cluster_number(other, "count");
+    json_object_set_new(matter, "count", json_integer(count));
+    json_object_set_new(matter, "text", json_sprintf("and %lld more", count));
+    return matter;
+}
+
+json_t *merge_matters(json_t *answers, const json_t *request)
+{
+    (void)request;
+    return sorted(merge_by(answers, "id", merge_matter), worst_first);
+}

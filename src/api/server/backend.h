@@ -1,0 +1,304 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What the API asks of the MTA: a table of functions that the daemon fills in.
+ *
+ * Every call gets a reply object and must finish it exactly once, inside the call or later (from
+ * the event loop's thread), with one of the admin_reply_*() functions. A client that went away
+ * changes nothing: finish it all the same. Before admin_free() every reply must be finished.
+ *
+ * DNs that come in have been found in the directory; texts are UTF-8 without control characters.
+ * The backend answers with JSON as described at each call; names of fields are lower case, words
+ * joined by '-', times are milliseconds since 1970 UTC in fields that end in "-ms". */
+#pragma once
+
+#include "api/spec/lists.h"
+#include "base/buf.h"
+#include "base/slice.h"
+#include "conf/directory.h"
+
+#include <jansson.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+struct admin_reply;
+
+/* Finish with 200 and this body; takes the reference, also when it is NULL (500: no memory). */
+void admin_reply_json(struct admin_reply *reply, json_t *body);
+/* The same with another status: 202, or an error that has further members. */
+void admin_reply_json_status(struct admin_reply *reply, unsigned status, json_t *body);
+/* Finish with an error: the HTTP status follows from enum x4_error (404 X4_ENOTFOUND, 409
+ * X4_ESTATE/X4_EEXIST, 400 X4_EINVAL/X4_ESYNTAX/X4_EBOUNDS, 422 X4_ECONFIG, 503 X4_EBUSY, 507
+ * X4_EFULL, 504 X4_ETIMEOUT, 413 X4_ELIMIT, 403 X4_EDENIED, 501 X4_EUNSUPP, else 500). */
+void admin_reply_error(struct admin_reply *reply, int error, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+/* Finish with octets that are read piece by piece: read() gives up to len octets from offset, *got
+ * 0 only at the end. After X4_EAGAIN nothing is called until admin_reply_resume(). done() releases
+ * ctx, whatever happens. */
+struct admin_stream {
+    const char *content_type;
+    uint64_t length;
+    int (*read)(void *ctx, uint64_t offset, void *to, size_t len, size_t *got);
+    void (*done)(void *ctx);
+    void *ctx;
+    bool ranges; /* every request gets the same octets, so it may ask for a Range of them */
+};
+void admin_reply_stream(struct admin_reply *reply, const struct admin_stream *stream);
+/* The first octet that a stream with ranges will read, and in *end the one after its last. */
+uint64_t admin_reply_range(const struct admin_reply *reply, uint64_t length, uint64_t *end);
+/* Finish with text that is made while the client reads it, so that nobody waits for a long answer
+ * but who asked for it. more() appends a little (a blank while it is still looking) and returns
+ * whether there is more; an error of out ends the connection before the answer's end. It runs when
+ * the client has taken what was there, between everything else. done() releases ctx, whatever
+ * happens. If more() appends nothing and returns true, neither is called until
+ * admin_reply_resume(). */
+struct admin_pieces {
+    const char *content_type;
+    bool (*more)(void *ctx, struct buf *out);
+    void (*done)(void *ctx);
+    void *ctx;
+};
+void admin_reply_pieces(struct admin_reply *reply, const struct admin_pieces *pieces);
+/* Who asks, for the event log: "root", "uid 1000", "ann". Lives as long as the reply. */
+const char *admin_reply_user(const struct admin_reply *reply);
+/* What that user may do: enum api_right. */
+unsigned admin_reply_rights(const struct admin_reply *reply);
+/* The upload that submit_data() answered with X4_EAGAIN may go on. Optional: without it the data is
+ * offered again every few milliseconds. */
+void admin_reply_resume(struct admin_reply *reply);
+
+/* Calls run(ctx) on the API's thread: it frees what would take long. */
+struct admin;
+void admin_aside(struct admin *admin, void (*run)(void *ctx), void *ctx);
+
+/* What /metrics answers with, as it grows. */
+struct admin_metrics;
+enum admin_metric_type { ADMIN_COUNTER, ADMIN_GAUGE };
+/* Begins a metric: all its values must follow before the next one begins. */
+void admin_metric(struct admin_metrics *out, enum admin_metric_type type, const char *name,
+                  const char *help);
+/* A value of it, connector="to Paris" say, escaped here; label NULL: the only one. */
+void admin_metric_value(struct admin_metrics *out, const char *label, const char *label_value,
+                        double value);
+
+enum admin_connector_action {
+    ADMIN_CONNECTOR_OPEN,  /* open an association now, whatever the retry timers say */
+    ADMIN_CONNECTOR_CLOSE, /* close all associations in order */
+};
+enum admin_queue_action {
+    ADMIN_QUEUE_HOLD,
+    ADMIN_QUEUE_RELEASE,
+    ADMIN_QUEUE_DELETE, /* without report */
+    ADMIN_QUEUE_RETURN, /* non-delivery report with reason and diagnostic */
+    ADMIN_QUEUE_REROUTE,
+    ADMIN_QUEUE_PRIORITY,
+};
+
+enum { ADMIN_PAGE_ROWS = 100 }; /* unless a request has a limit */
+
+struct admin_queue_filter {
+    const char *value[QUEUE_FILTER_COUNT]; /* of each of QUEUE_FILTERS; NULL: all */
+    unsigned limit;                        /* at most so many, 1..10000 */
+    int64_t after;                         /* item ids above this one */
+    const char *sort, *cursor;             /* may be NULL */
+};
+
+/* Which messages tracking is to tell of. */
+struct admin_track_filter {
+    const char *originator, *recipient; /* an O/R address, or a part of one; NULL: all */
+    int64_t since_ms, until_ms;
+    int64_t before; /* go on with the records before this one; 0: the newest */
+    unsigned limit; /* at most so many messages, 1..1000 */
+};
+
+struct admin_route_query {
+    const char *address;
+    const char *source;     /* DN of the connector that the message comes from, or NULL */
+    int64_t size;           /* octets of its content */
+    const char *originator; /* or NULL */
+};
+
+/* Part of a list, in the order of the numbers in it. */
+struct admin_range {
+    int64_t after;  /* numbers above this one */
+    unsigned limit; /* at most so many; 0: all */
+    bool last;      /* the newest one only */
+};
+
+struct admin_queue_order {
+    int64_t item;
+    enum admin_queue_action action;
+    int reason;     /* RETURN: X.411 non-delivery-reason-code */
+    int diagnostic; /* RETURN: non-delivery-diagnostic-code, -1 = none */
+    bool now;       /* RELEASE: also before a deferred delivery time */
+    const char *to; /* REROUTE: DN of a connector; NULL: by the address spaces */
+    bool in_doubt;  /* REROUTE: also if the peer may have it already */
+    int rank;       /* PRIORITY: 0 urgent, 1 normal, 2 non-urgent */
+    /* item 0: all that fit at the time of the order; limit and after are not looked at */
+    struct admin_queue_filter filter;
+};
+
+/* Reads the difference of a revision in parts. Begin with revision set and the rest zero. */
+struct admin_difference {
+    int64_t revision;
+    json_t *changes;   /* the part that was read last; NULL at the end */
+    int64_t next, end; /* the backend's */
+};
+typedef void admin_difference_fn(void *ctx, int error, const char *why);
+
+struct admin_change {
+    struct directory *before, *after;
+    json_t *diff; /* directory_diff_json() */
+    bool dry_run;
+    const char *user, *comment; /* for the revision; comment may be NULL */
+    int64_t time_ms;
+    int64_t reverts;      /* the revision that it takes back; 0: none */
+    json_t *not_reverted; /* of a revert, for the answer */
+    void *prepared;       /* by the backend, or NULL */
+    void (*drop)(void *prepared);
+};
+
+struct admin_event_filter {
+    int64_t after;
+    unsigned limit;
+    int least; /* enum event_severity */
+};
+
+struct admin_event {
+    int64_t seq;
+    struct slice json; /* one JSON object */
+};
+
+struct admin_event_reader {
+    bool (*each)(void *ctx, const struct admin_event *event); /* false: no more */
+    void (*done)(void *ctx, int error);
+    void *ctx;
+};
+
+/* The request for a CALL of api/spec/routes.inc; valid during the call. */
+struct admin_query {
+    const struct conf_object *object; /* {dn} of the path, of any class; or NULL */
+    int64_t id;                       /* {id} of the path */
+    json_t *params; /* those given, checked by the types and bounds of the route */
+    json_t *body;   /* an object, if the route has a body */
+};
+typedef void admin_call_fn(void *ctx, const struct admin_query *query, struct admin_reply *reply);
+
+/* NULL: not given. */
+static inline const char *admin_query_text(const struct admin_query *query, const char *name)
+{
+    return json_string_value(json_object_get(query->params, name));
+}
+
+static inline bool admin_query_flag(const struct admin_query *query, const char *name)
+{
+    return json_is_true(json_object_get(query->params, name));
+}
+
+static inline int64_t admin_query_int(const struct admin_query *query, const char *name,
+                                      int64_t absent)
+{
+    const json_t *value = json_object_get(query->params, name);
+
+    return value ? json_integer_value(value) : absent;
+}
+
+struct admin_backend {
+#define ROUTE(...)
+#define CALL(method, path, right, body, answer, name, ...) admin_call_fn *(name);
+#include "api/spec/routes.inc"
+
+    /* {mta-name, version, node, started-ms, uptime-s, store: {...}, associations, queued, held,
+     * deferred, delivered, calls: {unbound, blocked-sources, refused: {LIMIT: n}, ...}, listeners:
+     * [...], problems: [{kind, object, text}], ...}; problems is empty when all is well. */
+    void (*status)(void *ctx, struct admin_reply *reply);
+
+    /* The snapshot in force; borrowed, valid until the loop goes on. */
+    struct directory *(*directory)(void *ctx);
+    /* Does what takes long in a change, and needs nothing but the directories and what follows from
+     * the one in force: this runs on another thread, while the loop goes on. Sets prepared and
+     * drop. An error with text ends the change. May be NULL. */
+    int (*prepare)(void *ctx, struct admin_change *change, char *text, size_t size);
+    /* Make change->after the directory in force, durably, and finish with {changes, warnings:
+     * [text]}, where changes is change->diff. With dry_run only look for warnings, such as messages
+     * that would be left without a way. X4_EBUSY when before is no longer in force. What is needed
+     * beyond the call is to be referenced; prepared is taken over. */
+    void (*change)(void *ctx, const struct admin_change *change, struct admin_reply *reply);
+    /* Replaces difference->changes by the next part, and calls done, inside the call or later.
+     * Until then the difference is the backend's. May be NULL. */
+    void (*difference)(void *ctx, struct admin_difference *difference, admin_difference_fn *done,
+                       void *done_ctx);
+
+    /* A list of objects with CONNECTOR_COLUMNS (api/spec/lists.h); dn NULL: all, else one object.
+     */
+    void (*connectors)(void *ctx, const char *dn, struct admin_reply *reply);
+    void (*connector_do)(void *ctx, const char *dn, enum admin_connector_action action,
+                         struct admin_reply *reply);
+    /* [{association, connector, direction, peer, local, mode, dialogue, state, turn, checkpoint,
+     * window, opened-ms, idle-ms, sent, received, transfer: {mts-id, octets, of}}] */
+    void (*associations)(void *ctx, struct admin_reply *reply);
+
+    /* A QueuePage (api/spec/types), with the QUEUE_COLUMNS of api/spec/lists.h. */
+    void (*queue)(void *ctx, const struct admin_queue_filter *filter, struct admin_reply *reply);
+    /* One item with envelope: recipients, trace, extensions. */
+    void (*queue_show)(void *ctx, int64_t item, struct admin_reply *reply);
+    /* {item}, or with a filter {done: n, refused: n} */
+    void (*queue_do)(void *ctx, const struct admin_queue_order *order, struct admin_reply *reply);
+
+    /* {address, normal-form, candidates: [{connector|mailbox, space, cost, matched, usable,
+     * why}], chosen} */
+    void (*route)(void *ctx, const struct admin_route_query *query, struct admin_reply *reply);
+
+    /* Submission. envelope: {originator, recipients: [{address, report: "none"|"non-delivery"|
+     * "delivery", ...}], priority: "urgent"|"normal"|"non-urgent", content-type: "p2"|"p22"|
+     * "unidentified"|"external OID", content-identifier, deferred-until-ms, latest-delivery-ms,
+     * disclose-recipients, conversion-prohibited, alternate-recipient-allowed, return-content,
+     * encoded-information-types: [X.411's name or object identifier]}.
+     * begin returns the backend's handle, or NULL after it finished the reply with an error.
+     * data: X4_OK; X4_EAGAIN: nothing was taken, offer it again later; another error ends the
+     * upload with it (abandon follows). end: answer when durable: {mts-id}. After end or abandon
+     * the handle is gone. */
+    void *(*submit_begin)(void *ctx, const json_t *envelope, struct admin_reply *reply);
+    int (*submit_data)(void *ctx, void *submission, struct slice octets);
+    void (*submit_end)(void *ctx, void *submission, struct admin_reply *reply);
+    void (*submit_abandon)(void *ctx, void *submission);
+    /* envelope as above, with content-length; {mts-id} */
+    void (*probe)(void *ctx, const json_t *envelope, struct admin_reply *reply);
+
+    /* [{mailbox, name, entries, unread}] */
+    void (*mailboxes)(void *ctx, struct admin_reply *reply);
+    /* [{entry, kind, mts-id, originator, delivered-ms, read, content-length, content-type}] */
+    void (*mailbox_entries)(void *ctx, const char *dn, const struct admin_range *range,
+                            struct admin_reply *reply);
+    /* One entry with its delivery envelope or report as JSON. */
+    void (*mailbox_entry)(void *ctx, const char *dn, int64_t entry, struct admin_reply *reply);
+    /* Its content, streamed. */
+    void (*mailbox_content)(void *ctx, const char *dn, int64_t entry, struct admin_reply *reply);
+    /* All of the store as a tar archive, streamed, while the MTA works on. X4_EBUSY: one at a time.
+     */
+    void (*backup)(void *ctx, struct admin_reply *reply);
+    void (*mailbox_delete)(void *ctx, const char *dn, int64_t entry, struct admin_reply *reply);
+    void (*mailbox_mark)(void *ctx, const char *dn, int64_t entry, bool read,
+                         struct admin_reply *reply);
+
+    /* [{time-ms, action, detail: {...}, mts-id}], oldest first. mts_id in any usual spelling, also
+     * only its local part; then there may be several messages. */
+    void (*track)(void *ctx, const char *mts_id, struct admin_reply *reply);
+    /* {messages: [{mts-id, time-ms, kind, originator, source, from (the same), user,
+     * content-length, recipients: [{address, outcome, time-ms, detail}]}], next: number to go on
+     * before, null at the end}, newest first */
+    void (*track_search)(void *ctx, const struct admin_track_filter *filter,
+                         struct admin_reply *reply);
+    /* A list of the stored events of at least that severity with seq > after, oldest first, at most
+     * limit; after 0: the newest limit. */
+    void (*events)(void *ctx, const struct admin_event_filter *filter, struct admin_reply *reply);
+    /* For a follower: passes the next few events with seq > after to each(), with after -1 the
+     * newest one, and then calls done(). Both happen on the loop, within the call or later. */
+    void (*next_events)(void *ctx, int64_t after, const struct admin_event_reader *reader);
+
+    /* A test bind. params: {connector: DN} or {host, port}. Finishes with a Ping. */
+    void (*ping)(void *ctx, const json_t *params, struct admin_reply *reply);
+    /* The same for a connector of a directory that is not in force. */
+    void (*ping_draft)(void *ctx, struct directory *draft, const json_t *params,
+                       struct admin_reply *reply);
+
+    void (*metrics)(void *ctx, struct admin_metrics *out);
+};

@@ -1,0 +1,357 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Handlers that read and change the configuration. One change runs at a time; others wait for it,
+ * and begin anew from what it leaves. What a change comes to is found out aside. */
+#include "api/server/admin_internal.h"
+#include "api/spec/body.h"
+#include "base/error.h"
+#include "conf/history.h"
+#include "text/utf8.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+enum { COMMENT_MAX = 500 }; /* characters */
+
+typedef int change_fn(const struct directory *from, const char *dn, const json_t *json,
+                      struct directory **out, struct conf_errors *errors);
+
+static void drop_directory(void *ctx)
+{
+    struct directory *directory = ctx;
+
+    directory_unref(&directory);
+}
+
+/* The last reference to a large directory takes long to give up. */
+void admin_change_ended(struct request *request)
+{
+    struct admin *admin = request->reply.admin;
+
+    admin->changing = NULL;
+    aside_do(admin->aside, drop_directory, NULL, request->before);
+    aside_do(admin->aside, drop_directory, NULL, request->after);
+    request->before = request->after = NULL;
+}
+
+/* true: another change runs, and this request has been put in line. */
+static bool must_wait(struct request *request)
+{
+    struct admin *admin = request->reply.admin;
+
+    if (!admin->changing)
+        return false;
+    list_push_back(&admin->waiting, &request->link);
+    return true;
+}
+
+static void reply_rejected(struct request *request, int result, const struct conf_errors *errors)
+{
+    struct admin *admin = request->reply.admin;
+    int64_t wall = admin->params.wall ? admin->params.wall(admin->params.wall_ctx) : 0;
+    char text[CONF_ERROR_TEXT];
+
+    if (errors->count > 0) {
+        conf_error_print(errors, 0, text);
+        if (!request_flag(request, "dry-run"))
+            LOG_EVENT(admin->params.log, wall, EVENT_CONFIG_REJECTED, EV_STR("detail", text),
+                      EV_STR("user", request->reply.user));
+        admin_reply_errors(&request->reply, errors);
+    } else if (result == X4_ENOTFOUND) {
+        admin_reply_error(&request->reply, result, "there is no object %s", request->match.dn);
+    } else {
+        admin_reply_error(&request->reply, result, "%s", x4_strerror(result));
+    }
+}
+
+/* What a request would make of the directory. */
+struct proposal {
+    struct request *request;
+    change_fn *fn;                    /* NULL: the body is a document */
+    json_t *json;                     /* for fn */
+    struct admin_difference reverted; /* of a revert: the revision, as far as it is read */
+    enum directory_mode mode;
+    bool is_json;
+    struct admin_change change;
+    struct conf_errors errors;
+    json_error_t not_json; /* without a text: it is */
+    int result;
+    char why[CONF_ERROR_TEXT]; /* what the backend has against it */
+};
+
+static int read_document(struct proposal *p, struct conf_document *document)
+{
+    const struct slice body = buf_view(&p->request->body);
+
+    *document = (struct conf_document){.root = NULL};
+    if (!p->is_json)
+        return conf_document_parse(body, document, &p->errors);
+    document->root = api_body_parse(body, &p->not_json);
+    return document->root ? X4_OK : X4_ESYNTAX;
+}
+
+static int make_directory(struct proposal *p)
+{
+    struct admin_change *change = &p->change;
+    struct conf_document document;
+    int result;
+
+    if (p->fn)
+        return p->fn(change->before, p->request->match.dn, p->json, &change->after, &p->errors);
+    result = read_document(p, &document);
+    if (result == X4_OK)
+        result = directory_apply(change->before, &document, p->mode, &change->after, &p->errors);
+    conf_document_free(&document);
+    return result;
+}
+
+/* On a thread: a large document takes seconds, and mail does not wait for it. */
+static void work_out_change(void *ctx)
+{
+    struct proposal *p = ctx;
+    const struct admin_params *params = &p->request->reply.admin->params;
+
+    p->result = make_directory(p);
+    if (p->result != X4_OK)
+        return;
+    p->change.diff = directory_diff_json(p->change.before, p->change.after);
+    if (!p->change.diff)
+        p->result = X4_ENOMEM;
+    else if (json_array_size(p->change.diff) > 0 && params->backend->prepare)
+        p->result =
+            params->backend->prepare(params->backend_ctx, &p->change, p->why, sizeof(p->why));
+}
+
+static void proposal_free(void *ctx)
+{
+    struct proposal *p = ctx;
+
+    if (p->change.prepared)
+        p->change.drop(p->change.prepared);
+    conf_errors_free(&p->errors);
+    json_decref(p->change.diff);
+    json_decref(p->change.not_reverted);
+    json_decref(p->reverted.changes);
+    json_decref(p->json);
+    free(p);
+}
+
+/* What has been looked at goes to the backend. */
+static void hand_over(void *ctx)
+{
+    struct proposal *p = ctx;
+    struct request *request = p->request;
+    struct admin *admin = request->reply.admin;
+
+    request->after = p->change.after;
+    if (admin->stopping) {
+        admin_reply_error(&request->reply, X4_EBUSY, "the MTA is stopping");
+    } else if (*p->not_json.text) {
+        request_refuse_json(request, &p->not_json);
+    } else if (*p->why) {
+        admin_reply_error(&request->reply, p->result, "%s", p->why);
+    } else if (p->result != X4_OK) {
+        reply_rejected(request, p->result, &p->errors);
+    } else if (json_array_size(p->change.diff) == 0) {
+        admin_reply_json(&request->reply,
+                         json_pack("{s:[], s:[], s:I, s:O*}", "changes", "warnings", "revision",
+                                   (json_int_t)directory_revision(p->change.before), "not-reverted",
+                                   p->change.not_reverted));
+    } else if (admin_confirm_change(request, &p->change)) {
+        const struct admin_change change = p->change;
+
+        p->change.prepared = NULL;
+        admin->params.backend->change(admin->params.backend_ctx, &change, &request->reply);
+    }
+    aside_do(admin->aside, proposal_free, NULL, p);
+}
+
+/* False after an error reply. */
+static bool comment_is_valid(struct request *request, const char *comment)
+{
+    struct slice rest = slice_str(comment ? comment : "");
+    uint32_t code;
+
+    for (unsigned n = 0; rest.len; n++) {
+        if (n < COMMENT_MAX && utf8_take(&rest, &code) && code >= ' ' &&
+            (code < 0x7F || code > 0x9F))
+            continue;
+        admin_reply_error(&request->reply, X4_EINVAL,
+                          "comment: must be one line of UTF-8 with at most %d characters",
+                          COMMENT_MAX);
+        return false;
+    }
+    return true;
+}
+
+/* Makes this request the change that runs. NULL: it waits, or has been refused. */
+static struct proposal *propose(struct request *request, change_fn *fn)
+{
+    struct admin *admin = request->reply.admin;
+    const char *comment = request_param(request, "comment");
+    struct proposal *p;
+
+    if (!comment_is_valid(request, comment) || must_wait(request) ||
+        !request_conditions_hold(request))
+        return NULL;
+    p = calloc(1, sizeof(*p));
+    if (!p) {
+        admin_reply_error(&request->reply, X4_ENOMEM, "out of memory");
+        return NULL;
+    }
+    *p = (struct proposal){
+        .request = request,
+        .fn = fn,
+        .mode = request_flag(request, "replace") ? DIRECTORY_REPLACE : DIRECTORY_MERGE,
+        .is_json = request_is_json(request),
+        .change = {.before = request_directory(request),
+                   .dry_run = request_flag(request, "dry-run"),
+                   .user = request->reply.user,
+                   .comment = comment && *comment ? comment : NULL,
+                   .time_ms = admin->params.wall ? admin->params.wall(admin->params.wall_ctx) : 0},
+    };
+    conf_errors_init(&p->errors, fn ? NULL : request_param(request, "file"));
+    request->before = directory_ref(p->change.before);
+    admin->changing = request;
+    return p;
+}
+
+/* json is borrowed. */
+static void start_change(struct request *request, change_fn *fn, json_t *json)
+{
+    struct proposal *p = propose(request, fn);
+
+    if (!p)
+        return;
+    p->json = json_incref(json);
+    aside_do(request->reply.admin->aside, work_out_change, hand_over, p);
+}
+
+void admin_apply(struct request *request)
+{
+    start_change(request, NULL, NULL);
+}
+
+/* ---- a revert: the backend reads the revision in parts, the thread makes a document of them -- */
+
+static int apply_document(const struct directory *from, const char *dn, const json_t *json,
+                          struct directory **out, struct conf_errors *errors)
+{
+    const struct conf_document document = {.root = (json_t *)(uintptr_t)json};
+
+    (void)dn;
+    return directory_apply(from, &document, DIRECTORY_MERGE, out, errors);
+}
+
+static void revert_part(void *ctx)
+{
+    struct proposal *p = ctx;
+
+    for (size_t i = 0; !p->result && i < json_array_size(p->reverted.changes); i++)
+        p->result = conf_change_revert(p->change.before, json_array_get(p->reverted.changes, i),
+                                       json_object_get(p->json, "objects"), p->change.not_reverted);
+}
+
+static void read_part(void *ctx);
+
+static void part_read(void *ctx, int error, const char *why)
+{
+    struct proposal *p = ctx;
+    struct admin *admin = p->request->reply.admin;
+
+    p->result = error;
+    snprintf(p->why, sizeof(p->why), "%s", why);
+    if (error || admin->stopping)
+        hand_over(p);
+    else if (p->reverted.changes)
+        aside_do(admin->aside, revert_part, read_part, p);
+    else
+        aside_do(admin->aside, work_out_change, hand_over, p);
+}
+
+static void read_part(void *ctx)
+{
+    struct proposal *p = ctx;
+    const struct admin *admin = p->request->reply.admin;
+
+    if (p->result || admin->stopping)
+        hand_over(p);
+    else
+        admin->params.backend->difference(admin->params.backend_ctx, &p->reverted, part_read, p);
+}
+
+void admin_revert(struct request *request)
+{
+    struct proposal *p = propose(request, apply_document);
+
+    if (!p)
+        return;
+    p->reverted.revision = p->change.reverts = request->match.id;
+    p->json = json_pack("{s:{}}", "objects");
+    p->change.not_reverted = json_array();
+    if (!p->json || !p->change.not_reverted)
+        p->result = X4_ENOMEM;
+    else if (!request->reply.admin->params.backend->difference)
+        p->result = X4_EUNSUPP;
+    read_part(p);
+}
+
+/* ---- one object ------------------------------------------------------------------------------ */
+
+static int delete_one(const struct directory *from, const char *dn, const json_t *json,
+                      struct directory **out, struct conf_errors *errors)
+{
+    (void)json;
+    return directory_delete(from, dn, out, errors);
+}
+
+static void change_by_body(struct request *request, change_fn *fn)
+{
+    json_t *json = request_json(request);
+
+    if (json && json_is_object(json))
+        start_change(request, fn, json);
+    else if (json)
+        admin_reply_error(&request->reply, X4_EINVAL, "the body must be a JSON object");
+    json_decref(json);
+}
+
+void admin_put_object(struct request *request)
+{
+    change_by_body(request, directory_put);
+}
+
+void admin_patch_object(struct request *request)
+{
+    change_by_body(request, directory_patch);
+}
+
+void admin_delete_object(struct request *request)
+{
+    start_change(request, delete_one, NULL);
+}
+
+static void set_enabled(struct request *request, bool enabled)
+{
+    const struct conf_object *object =
+        directory_find(request_directory(request), request->match.dn);
+    json_t *changes;
+
+    if (!object || object->class_->id != CONF_CONNECTOR) {
+        admin_reply_error(&request->reply, X4_ENOTFOUND, "there is no connector %s",
+                          request->match.dn);
+        return;
+    }
+    changes = json_pack("{s:b}", "enabled", enabled);
+    start_change(request, directory_patch, changes);
+    json_decref(changes);
+}
+
+void admin_enable_connector(struct request *request)
+{
+    set_enabled(request, true);
+}
+
+void admin_disable_connector(struct request *request)
+{
+    set_enabled(request, false);
+}

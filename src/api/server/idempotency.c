@@ -1,0 +1,49 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "api/server/idempotency.h"
+
+#include "api/server/admin_internal.h"
+#include "base/error.h"
+
+const char *admin_reply_key(const struct admin_reply *reply)
+{
+    return MHD_lookup_connection_value(reply->connection, MHD_HEADER_KIND, "Idempotency-Key");
+}
+
+uint64_t admin_reply_digest(const struct admin_reply *reply)
+{
+    return ((const struct request *)(const void *)reply)->digest;
+}
+
+/* FNV-1a: it only has to notice a client's mistake. Digests are stored. */
+static int add_to_digest(const char *text, size_t len, void *ctx)
+{
+    uint64_t digest = *(uint64_t *)ctx;
+
+    for (size_t i = 0; i < len; i++)
+        digest = (digest ^ (uint8_t)text[i]) * UINT64_C(0x100000001b3);
+    *(uint64_t *)ctx = digest;
+    return 0;
+}
+
+bool admin_key_note_envelope(struct request *request, const json_t *envelope)
+{
+    const char *key = admin_reply_key(&request->reply);
+
+    if (!key)
+        return true;
+    /* A probe is not its message. */
+    request->digest = UINT64_C(0xcbf29ce484222325);
+    add_to_digest(request->route->path, strlen(request->route->path), &request->digest);
+    if (!*key || strlen(key) > ADMIN_KEY_MAX)
+        admin_reply_error(&request->reply, X4_EINVAL, "Idempotency-Key: must have 1 to %d octets",
+                          ADMIN_KEY_MAX);
+    else if (json_dump_callback(envelope, add_to_digest, &request->digest, JSON_SORT_KEYS))
+        admin_reply_error(&request->reply, X4_ENOMEM, "out of memory");
+    return !request->reply.finished;
+}
+
+void admin_key_note_content(struct request *request, struct slice octets)
+{
+    if (admin_reply_key(&request->reply))
+        add_to_digest((const char *)octets.p, octets.len, &request->digest);
+}

@@ -1,0 +1,98 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* One object with its ETag, and changes on the condition that it is still the same (RFC
+ * 9110, 13.1). The ETag is the revision in which the object was last changed. */
+#include "api/server/admin_internal.h"
+#include "base/error.h"
+
+#include <stdio.h>
+
+enum { ETAG_SIZE = 24 };
+
+struct directory *request_directory(const struct request *request)
+{
+    const struct admin_params *params = &request->reply.admin->params;
+
+    return params->backend->directory(params->backend_ctx);
+}
+
+static void make_etag(int64_t revision, char etag[ETAG_SIZE])
+{
+    snprintf(etag, ETAG_SIZE, "\"%lld\"", (long long)revision);
+}
+
+static json_t *object_json(const struct conf_object *object, bool effective)
+{
+    return json_pack("{s:s, s:o, s:I, s:o*}", "dn", object->dn, "object",
+                     conf_object_json(object, false, effective), "revision",
+                     (json_int_t)object->revision, "effective",
+                     effective ? conf_effective_json(object) : NULL);
+}
+
+void admin_get_object(struct request *request)
+{
+    const struct conf_object *object =
+        directory_find(request_directory(request), request->match.dn);
+    char etag[ETAG_SIZE];
+
+    if (!object) {
+        admin_reply_error(&request->reply, X4_ENOTFOUND, "there is no object %s",
+                          request->match.dn);
+        return;
+    }
+    make_etag(object->revision, etag);
+    admin_reply_json(&request->reply, object_json(object, request_flag(request, "effective")));
+    if (request->reply.response)
+        MHD_add_response_header(request->reply.response, MHD_HTTP_HEADER_ETAG, etag);
+}
+
+/* Is the revision in this list of ETags? Revision 0: the object does not exist. */
+static bool is_listed(const char *list, int64_t revision)
+{
+    char etag[ETAG_SIZE];
+
+    make_etag(revision, etag);
+    while (revision && *list) {
+        const struct slice item = slice_make(list, strcspn(list, ", \t"));
+
+        if (slice_eq(item, SLICE_LIT("*")) || slice_eq(item, slice_str(etag)))
+            return true;
+        list += item.len + strspn(list + item.len, ", \t");
+    }
+    return false;
+}
+
+/* NULL: the conditions hold. */
+static const char *broken_condition(const struct request *request, int64_t revision)
+{
+    struct MHD_Connection *connection = request->reply.connection;
+    const char *match =
+        MHD_lookup_connection_value(connection, MHD_HEADER_KIND, MHD_HTTP_HEADER_IF_MATCH);
+    const char *none =
+        MHD_lookup_connection_value(connection, MHD_HEADER_KIND, MHD_HTTP_HEADER_IF_NONE_MATCH);
+
+    if (match && !is_listed(match, revision))
+        return revision ? "has been changed meanwhile" : "has been removed meanwhile";
+    return none && is_listed(none, revision) ? "exists already" : NULL;
+}
+
+bool request_conditions_hold(struct request *request)
+{
+    const struct directory *directory = request_directory(request);
+    const struct conf_object *object = directory_find_as_written(directory, request->match.dn);
+    const char *what = *request->match.dn ? "the object" : "the directory";
+    int64_t revision = *request->match.dn ? 0 : directory_revision(directory);
+    const char *broken;
+
+    if (object) {
+        what = conf_dn_leaf(object->dn);
+        revision = object->revision;
+    }
+    broken = broken_condition(request, revision);
+    if (broken)
+        admin_reply_json_status(&request->reply, MHD_HTTP_PRECONDITION_FAILED,
+                                json_pack("{s:s, s:o, s:s, s:o?}", "error", "changed", "message",
+                                          json_sprintf("%s %s", what, broken), "where",
+                                          object ? object->dn : "", "present",
+                                          object ? object_json(object, true) : NULL));
+    return !broken;
+}

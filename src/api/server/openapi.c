@@ -1,0 +1,334 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The OpenAPI 3 document and /v1/schema, from the tables. */
+#include "api/server/admin_internal.h"
+
+#include "base/json.h"
+
+#include <ctype.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+static json_t *list_of(json_t *items)
+{
+    return json_pack("{s:s, s:o}", "type", "array", "items", items);
+}
+
+static json_t *text_type(const char *format)
+{
+    return format ? json_pack("{s:s, s:s}", "type", "string", "format", format)
+                  : json_pack("{s:s}", "type", "string");
+}
+
+static json_t *words_of(const struct conf_attribute *a)
+{
+    json_t *values = json_array();
+
+    for (size_t i = 0; a->values[i]; i++)
+        json_array_append_new(values, json_string(a->values[i]));
+    return values;
+}
+
+static json_t *choice_type(const struct conf_attribute *a)
+{
+    return json_pack("{s:s, s:o}", "type", "string", "enum", words_of(a));
+}
+
+static json_t *space_type(void)
+{
+    return json_pack("{s:s, s:{s:{s:s}, s:{s:s, s:i, s:i}}, s:[s]}", "type", "object", "properties",
+                     "space", "type", "string", "cost", "type", "integer", "minimum", 1, "maximum",
+                     100, "required", "space");
+}
+
+static json_t *gdi_type(void)
+{
+    return json_pack("{s:s, s:{s:{s:s}, s:{s:s}, s:{s:s}}, s:[s]}", "type", "object", "properties",
+                     "country", "type", "string", "admd", "type", "string", "prmd", "type",
+                     "string", "required", "country");
+}
+
+static json_t *sink_type(void)
+{
+    return json_pack("{s:s, s:{s:{s:s}, s:{s:s}}, s:[s]}", "type", "object", "properties", "to",
+                     "type", "string", "level", "type", "string", "required", "to");
+}
+
+static json_t *assignment_type(void)
+{
+    return json_pack("{s:s, s:{s:{s:s}, s:{s:s}}, s:[s, s]}", "type", "object", "properties",
+                     "space", "type", "string", "to", "type", "string", "required", "space", "to");
+}
+
+static json_t *type_of(const struct conf_attribute *a)
+{
+    switch (a->type) {
+    case CONF_BOOL: return json_pack("{s:s}", "type", "boolean");
+    case CONF_INT:
+        return json_pack("{s:s, s:I, s:I}", "type", "integer", "minimum", (json_int_t)a->min,
+                         "maximum", (json_int_t)a->max);
+    case CONF_ENUM: return choice_type(a);
+    case CONF_FLAGS: return list_of(choice_type(a));
+    case CONF_ADDRESSES:
+    case CONF_HOSTS:
+    case CONF_TEXTS:
+    case CONF_RECIPIENTS:
+    case CONF_SENDERS:
+    case CONF_ORADDRS: return list_of(text_type(NULL));
+    case CONF_SPACES: return list_of(space_type());
+    case CONF_ASSIGNMENTS: return list_of(assignment_type());
+    case CONF_SINKS: return list_of(sink_type());
+    case CONF_GDI: return gdi_type();
+    case CONF_IA5:
+    case CONF_TEXT:
+        if (a->flags & CONF_SECRET)
+            return text_type("password");
+        return json_pack("{s:s, s:I, s:I}", "type", "string", "minLength", (json_int_t)a->min,
+                         "maxLength", (json_int_t)a->max);
+    default: return text_type(NULL);
+    }
+}
+
+/* "Remote MTA name" for remote-mta-name. */
+static json_t *label_of(const struct conf_attribute *a)
+{
+    char label[64];
+
+    if (a->label)
+        return json_string(a->label);
+    snprintf(label, sizeof(label), "%s", a->name);
+    for (char *word = label; *word;) {
+        const size_t len = strcspn(word, "-");
+        const bool acronym =
+            strncmp(word, "mta-", len + 1) == 0 || strncmp(word, "tpdu-", len + 1) == 0;
+
+        for (size_t i = 0; i < len && (acronym || word + i == label); i++)
+            word[i] = (char)toupper((unsigned char)word[i]);
+        word += len;
+        if (*word)
+            *word++ = ' ';
+    }
+    return json_string(label);
+}
+
+/* Where and how the n-th attribute stands on the property pages. */
+static json_t *place_of(const struct conf_class *class_, size_t n)
+{
+    const struct conf_attribute *all = class_->attributes;
+    const char *page = "General", *group = NULL;
+
+    for (size_t i = 0; i <= n; i++) {
+        if (all[i].page)
+            page = all[i].page;
+        if (all[i].page || all[i].group)
+            group = all[i].group;
+    }
+    return json_pack("{s:s, s:s*, s:i, s:o, s:s*}", "x-page", page, "x-group", group, "x-order",
+                     (int)n, "x-label", label_of(&all[n]), "x-example", all[n].example);
+}
+
+static void add_bounds(json_t *schema, const struct conf_attribute *a)
+{
+    if (json_object_get(schema, "items") && a->max) {
+        json_object_set_new(schema, "minItems", json_integer(a->min));
+        json_object_set_new(schema, "maxItems", json_integer(a->max));
+    }
+    if (a->type == CONF_SELECTOR)
+        json_object_set_new(schema, "x-max-octets", json_integer(a->max));
+    if (a->type == CONF_SCHEDULE)
+        json_object_set_new(schema, "x-words", words_of(a));
+    if (a->type == CONF_DN)
+        json_object_set_new(schema, "x-refers", json_string(conf_class(a->refers)->name));
+    if (a->flags & CONF_UNIQUE)
+        json_object_set_new(schema, "x-unique", json_true());
+}
+
+static json_t *attribute_schema(const struct conf_attribute *a)
+{
+    json_t *schema = type_of(a);
+
+    add_bounds(schema, a);
+    json_object_set_new(schema, "description", json_string(a->doc));
+    if (a->def)
+        json_object_set_new(schema, "default", x4_json_parse(slice_str(a->def)));
+    if (*a->unit)
+        json_object_set_new(schema, "x-unit", json_string(a->unit));
+    if (a->flags & CONF_INHERIT)
+        json_object_set_new(schema, "x-inherited", json_true());
+    json_object_set_new(schema, "x-reload", json_string(conf_reload_name(a->reload)));
+    json_object_set_new(schema, "x-type", json_string(conf_type_name(a->type)));
+    return schema;
+}
+
+static json_t *class_schema(const struct conf_class *class_)
+{
+    json_t *properties =
+        json_pack("{s:{s:s, s:[s]}}", "class", "type", "string", "enum", class_->name);
+    json_t *required = json_array();
+    json_t *schema;
+
+    for (size_t i = 0; i < class_->count; i++) {
+        const struct conf_attribute *a = &class_->attributes[i];
+
+        json_object_set_new(properties, a->name, attribute_schema(a));
+        json_object_update_new(json_object_get(properties, a->name), place_of(class_, i));
+        if (a->flags & CONF_REQUIRED)
+            json_array_append_new(required, json_string(a->name));
+    }
+    schema =
+        json_pack("{s:s, s:s, s:s, s:o, s:b}", "type", "object", "description", class_->doc,
+                  "x-name", class_->shape, "properties", properties, "additionalProperties", 0);
+    if (json_array_size(required) > 0)
+        json_object_set(schema, "required", required);
+    json_decref(required);
+    return schema;
+}
+
+static json_t *class_schemas(void)
+{
+    json_t *schemas = json_object();
+
+    for (int id = 0; id < CONF_NODE; id++)
+        json_object_set_new(schemas, conf_class((enum conf_class_id)id)->name,
+                            class_schema(conf_class((enum conf_class_id)id)));
+    return schemas;
+}
+
+void admin_get_schema(struct request *request)
+{
+    admin_reply_json(&request->reply, class_schemas());
+}
+
+static void add_parameter(json_t *list, const char *name, const char *in, const char *type,
+                          const char *doc)
+{
+    bool in_path = in[0] == 'p';
+
+    json_array_append_new(list, json_pack("{s:s, s:s, s:b, s:s, s:{s:s}}", "name", name, "in", in,
+                                          "required", in_path, "description", doc, "schema", "type",
+                                          type));
+}
+
+static json_t *parameters(const struct route *route)
+{
+    json_t *list = json_array();
+
+    if (strstr(route->path, "{dn}"))
+        add_parameter(list, "dn", "path", "string",
+                      "distinguished name with its leading '/', its slashes not escaped");
+    if (strstr(route->path, "{id}"))
+        add_parameter(list, "id", "path", "integer", "number of the item or entry");
+    for (size_t i = 0; i < ROUTE_PARAMS && route->params[i].name; i++)
+        add_parameter(list, route->params[i].name, "query", route->params[i].type,
+                      route->params[i].doc);
+    return list;
+}
+
+/* shapes: {body, answer, accepted} of the route, as far as it has them. */
+static json_t *media(const char *type, const json_t *shapes, const char *which)
+{
+    return json_pack("{s:{s:O*}}", type, "schema", json_object_get(shapes, which));
+}
+
+static json_t *request_body(const struct route *route, const json_t *shapes)
+{
+    static const char *const types[] = {
+        [BODY_NONE] = NULL,
+        [BODY_JSON] = "application/json",
+        [BODY_DOCUMENT] = "application/yaml",
+        [BODY_SUBMISSION] = "application/vnd.x400d.submission",
+    };
+    static const char *const docs[] = {
+        [BODY_NONE] = "",
+        [BODY_JSON] = "a JSON object",
+        [BODY_DOCUMENT] = "a site file; also as application/json",
+        [BODY_SUBMISSION] =
+            ("the envelope as one line of JSON, a line feed, the content octet for octet; or as "
+             "application/json with a member content in base64"),
+    };
+
+    return json_pack("{s:b, s:s, s:o}", "required", 1, "description", docs[route->body], "content",
+                     media(types[route->body], shapes, "body"));
+}
+
+static json_t *responses(const struct route *route, const json_t *shapes)
+{
+    static const char *const types[] = {
+        [ANSWER_JSON] = "application/json",
+        [ANSWER_OCTETS] = "application/octet-stream",
+        [ANSWER_EVENTS] = "text/event-stream",
+        [ANSWER_TEXT] = "text/plain",
+    };
+    json_t *all = json_pack("{s:{s:s, s:o}, s:{s:s, s:{s:{s:{s:s}}}}}", "200", "description",
+                            "done", "content", media(types[route->answer], shapes, "answer"),
+                            "default", "description", "an error", "content", "application/json",
+                            "schema", "$ref", "#/components/schemas/error");
+
+    if (json_object_get(shapes, "accepted"))
+        json_object_set_new(all, "202",
+                            json_pack("{s:s, s:o}", "description", "begun", "content",
+                                      media("application/json", shapes, "accepted")));
+    return all;
+}
+
+static json_t *right_names(unsigned rights)
+{
+    json_t *names = json_array();
+
+    for (unsigned right = 1; right <= rights; right <<= 1) {
+        if (rights & right)
+            json_array_append_new(names, json_string(api_right_name((enum api_right)right)));
+    }
+    return names;
+}
+
+static const json_t *shapes_of(const json_t *types, const struct route *route)
+{
+    char name[128];
+
+    snprintf(name, sizeof(name), "%s %s", route->method, route->path);
+    return json_object_get(json_object_get(types, "routes"), name);
+}
+
+static void add_route(json_t *paths, const struct route *route, const json_t *shapes)
+{
+    json_t *path = json_object_get(paths, route->path);
+    char method[16];
+    json_t *operation = json_pack("{s:s, s:o, s:o}", "summary", route->doc, "parameters",
+                                  parameters(route), "responses", responses(route, shapes));
+
+    if (!path) {
+        json_object_set_new(paths, route->path, json_object());
+        path = json_object_get(paths, route->path);
+    }
+    if (route->body != BODY_NONE)
+        json_object_set_new(operation, "requestBody", request_body(route, shapes));
+    json_object_set_new(operation, "x-right",
+                        json_string(route->rights == API_VIEW ? "view" : "control"));
+    json_object_set_new(operation, "x-rights", right_names(route->rights));
+    snprintf(method, sizeof(method), "%s", route->method);
+    for (char *p = method; *p; p++)
+        *p = (char)(*p | 0x20);
+    json_object_set_new(path, method, operation);
+}
+
+json_t *admin_openapi(const char *version)
+{
+    json_t *paths = json_object(), *schemas = class_schemas();
+    json_t *types = x4_json_parse(slice_str(admin_schemas));
+    size_t count;
+    const struct route *routes = admin_routes(&count);
+
+    for (size_t i = 0; i < count; i++)
+        add_route(paths, &routes[i], shapes_of(types, &routes[i]));
+    json_object_update(schemas, json_object_get(types, "schemas"));
+    json_decref(types);
+    json_object_set_new(schemas, "error",
+                        json_pack("{s:s, s:{s:{s:s}, s:{s:s}, s:{s:s}}, s:[s, s]}", "type",
+                                  "object", "properties", "error", "type", "string", "message",
+                                  "type", "string", "where", "type", "string", "required", "error",
+                                  "message"));
+    return json_pack("{s:s, s:{s:s, s:s, s:s}, s:o, s:{s:o}}", "openapi", "3.0.3", "info", "title",
+                     "x400d", "version", version, "description",
+                     "Administration of the X.400 MTA over its control socket", "paths", paths,
+                     "components", "schemas", schemas);
+}

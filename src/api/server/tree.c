@@ -1,0 +1,177 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* GET /v1/directory: the children of a node, or the objects that a search finds, a page at a time.
+ * The cursor is the last DN of a page, so changes between two pages lose nothing. */
+#include "api/server/admin_internal.h"
+#include "base/error.h"
+#include "conf/search.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+enum {
+    LIMIT_DEFAULT = 100,
+    LIMIT_MOST = 1000,
+    EFFORT_AT_ONCE = 2048, /* objects looked at in one portion */
+    EFFORT_TO_PRINT = 16,  /* printing one takes as long as looking at so many */
+    TEXT_SIZE = CONF_DN_MAX + 1,
+};
+
+struct walk {
+    struct directory *directory;
+    const struct conf_object *at;    /* the next one to look at */
+    const struct conf_class *class_; /* NULL: any */
+    char parent[TEXT_SIZE], search[TEXT_SIZE], name[TEXT_SIZE];
+    char cursor[TEXT_SIZE];
+    bool by_name;
+    int64_t limit, printed, total;
+    size_t effort; /* in this portion */
+    bool begun, more;
+};
+
+/* Takes the reference. */
+static void print_json(json_t *json, struct buf *out)
+{
+    char *text = json_dumps(json, JSON_COMPACT | JSON_ENCODE_ANY);
+
+    if (text)
+        buf_text(out, text);
+    else
+        out->error = X4_ENOMEM;
+    conf_json_text_free(text);
+    json_decref(json);
+}
+
+/* What a table shows of it; NULL: it has none. */
+static json_t *address_of(const json_t *object)
+{
+    json_t *address = json_array_get(json_object_get(object, "addresses"), 0);
+
+    if (!address)
+        address = json_object_get(object, "internet-address");
+    return address ? address : json_object_get(object, "domain");
+}
+
+/* object NULL: a container. The walk has gone on to the first object after the node itself. */
+static void found(struct walk *w, const char *dn, const struct conf_object *object, struct buf *out)
+{
+    const json_t *own = object ? object->json : NULL;
+
+    w->total++;
+    if (w->more || conf_dn_compare(dn, w->cursor) <= 0)
+        return;
+    w->more = w->printed == w->limit;
+    if (w->more)
+        return;
+    buf_text(out, w->printed++ ? "," : "");
+    print_json(json_pack("{s:s, s:s, s:s?, s:b, s:O*, s:O*}", "dn", dn, "name", conf_dn_leaf(dn),
+                         "class", object ? object->class_->name : NULL, "has-children",
+                         w->at && conf_dn_is_below(w->at->dn, dn), "display-name",
+                         json_object_get(own, "display-name"), "address", address_of(own)),
+               out);
+    snprintf(w->cursor, sizeof(w->cursor), "%s", dn);
+    w->effort += EFFORT_TO_PRINT;
+}
+
+static const struct conf_object *advance(struct walk *w)
+{
+    const struct conf_object *object = w->at;
+
+    w->at = directory_next(w->directory, CONF_CLASS_COUNT, object);
+    return object;
+}
+
+static void next_child(struct walk *w, struct buf *out)
+{
+    const char *end = strchrnul(w->at->dn + strlen(w->parent) + 1, '/');
+    char dn[TEXT_SIZE];
+
+    snprintf(dn, sizeof(dn), "%.*s", (int)(end - w->at->dn), w->at->dn);
+    found(w, dn, *end ? NULL : advance(w), out);
+    if (w->at && conf_dn_is_below(w->at->dn, dn))
+        w->at = directory_seek(w->directory, dn, true);
+}
+
+static void next_match(struct walk *w, struct buf *out)
+{
+    const struct conf_object *object = advance(w);
+
+    if ((w->class_ && object->class_ != w->class_) ||
+        (w->by_name && conf_name_fit(object->dn, w->name) == CONF_FIT_NONE))
+        return;
+    w->effort += strlen(w->search) / 2;
+    if (conf_object_has_words(object, w->search))
+        found(w, object->dn, object, out);
+}
+
+static bool walk_on(void *ctx, struct buf *out)
+{
+    struct walk *w = ctx;
+
+    buf_text(out, w->begun ? " " : "{\"items\":[");
+    w->begun = true;
+    for (w->effort = 0; w->at && conf_dn_is_below(w->at->dn, w->parent); w->effort++) {
+        if (w->effort >= EFFORT_AT_ONCE)
+            return true;
+        if (w->class_ || w->by_name || *w->search)
+            next_match(w, out);
+        else
+            next_child(w, out);
+    }
+    buf_printf(out, "],\"total\":%lld,\"next\":", (long long)w->total);
+    print_json(w->more ? json_string(w->cursor) : json_null(), out);
+    buf_u8(out, '}');
+    return false;
+}
+
+static void walk_free(void *ctx)
+{
+    struct walk *w = ctx;
+
+    directory_unref(&w->directory);
+    free(w);
+}
+
+/* False after an error reply. */
+static bool take_text(struct request *request, const char *name, char to[TEXT_SIZE])
+{
+    const char *text = request_param(request, name);
+
+    if (snprintf(to, TEXT_SIZE, "%s", text ? text : "") < TEXT_SIZE)
+        return true;
+    admin_reply_error(&request->reply, X4_EINVAL, "%s: longer than %d octets", name, CONF_DN_MAX);
+    return false;
+}
+
+static bool take_params(struct request *request, struct walk *w)
+{
+    const char *class_name = request_param(request, "class");
+
+    w->class_ = class_name ? conf_class_find(class_name) : NULL;
+    w->by_name = request_param(request, "name") != NULL;
+    w->limit = LIMIT_DEFAULT;
+    if (class_name && !w->class_) {
+        admin_reply_error(&request->reply, X4_EINVAL, "class: '%.64s' is not a class", class_name);
+        return false;
+    }
+    return take_text(request, "parent", w->parent) && take_text(request, "search", w->search) &&
+           take_text(request, "name", w->name) && take_text(request, "cursor", w->cursor) &&
+           request_int(request, "limit", &w->limit, 1, LIMIT_MOST);
+}
+
+void admin_get_directory(struct request *request)
+{
+    struct walk *w = calloc(1, sizeof(*w));
+
+    if (!w)
+        admin_reply_error(&request->reply, X4_ENOMEM, "out of memory");
+    if (!w || !take_params(request, w)) {
+        free(w);
+        return;
+    }
+    w->directory = directory_ref(request_directory(request));
+    w->at = directory_seek(w->directory, w->parent, false);
+    if (w->at && conf_dn_equal(w->at->dn, w->parent))
+        advance(w);
+    admin_reply_pieces(&request->reply,
+                       &(struct admin_pieces){"application/json", walk_on, walk_free, w});
+}

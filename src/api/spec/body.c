@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "api/spec/body.h"
+
+#include "base/json.h"
+
+#include <stdio.h>
+
+/* What jansson takes, in octets, and what a text may cost. A list of six-digit numbers, the densest
+ * that the API knows, costs nine times its length. */
+enum { OBJECT = 240, ARRAY = 128, MEMBER = 96, ELEMENT = 64, ALWAYS = 8 << 20, TIMES = 16 };
+
+static size_t size_of_tree(struct slice text)
+{
+    bool in_string = false;
+    size_t size = 0;
+
+    for (size_t i = 0; i < text.len; i++) {
+        const uint8_t c = text.p[i];
+
+        if (c == '"')
+            in_string = !in_string;
+        else if (in_string)
+            i += c == '\\';
+        else
+            size += c == '{'   ? OBJECT
+                    : c == '[' ? ARRAY
+                    : c == ':' ? MEMBER
+                    : c == ',' ? ELEMENT
+                               : 0;
+    }
+    return size;
+}
+
+json_t *api_body_parse(struct slice text, json_error_t *error)
+{
+    if (size_of_tree(text) <= ALWAYS + TIMES * text.len)
+        return x4_json_parse_request(text, error);
+    if (error) {
+        *error = (json_error_t){.line = 1};
+        snprintf(error->text, sizeof(error->text), "too many values for %zu octets", text.len);
+    }
+    return NULL;
+}

@@ -1,0 +1,88 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What the API's lists have and x400ctl prints, by one row for each column:
+ *
+ * X(name, value, title, cell)
+ *   name   of the member in JSON
+ *   value  makes its json_t; NULL: not known. Only the file named below reads this
+ *   title  in x400ctl's table, behind the sign of its width (enum table_kind); NULL: JSON only
+ *   cell   x400ctl's function that prints it (prog/x400ctl/ctl.h)
+ *
+ * The order is that of the table, and of x400ctl's "show". */
+#pragma once
+
+#define JSON_NUMBER(n) json_integer((json_int_t)(n))
+
+/* Values: management/queue_item.c, with q, a struct shown. */
+#define QUEUE_COLUMNS(X)                                                                           \
+    X("item", JSON_NUMBER(q->item->id), ">ITEM", table_add_member)                                 \
+    X("id", control_id(q->item->id), NULL, NULL)                                                   \
+    X("connector", json_string(q->item->queue->dn), NULL, NULL)                                    \
+    X("kind", envelope_member(q, "kind"), "=KIND", table_add_member)                               \
+    X("priority", priority_of(q), "=PRIORITY", table_add_member)                                   \
+    X("rank", json_string(control_rank_name(q->item->rank)), NULL, NULL)                           \
+    X("state", json_string(control_place_name(q->item->place)), "=STATE", table_add_member)        \
+    X("originator", envelope_member(q, "originator"), "FROM", table_add_member)                    \
+    X("recipient", json_incref(recipient_at(q->envelope, q->row, 0)), "TO", table_add_member)      \
+    X("to", first_recipients(q), NULL, NULL)                                                       \
+    X("arrival-ms", envelope_member(q, "arrival-ms"), "=SINCE", table_add_time)                    \
+    X("attempts", JSON_NUMBER(mta_item_attempts(q->item)), "+TRIES", table_add_member)             \
+    X("next-ms", JSON_NUMBER(q->item->next_ms), NULL, NULL)                                        \
+    X("expires-ms", JSON_NUMBER(end_of(q)), NULL, NULL)                                            \
+    X("waits-for", json_string(q->waits.text), "+WAITS FOR", table_add_waiting)                    \
+    X("until-ms", JSON_NUMBER(q->waits.until), NULL, NULL)                                         \
+    X("reason", reason_of(q), NULL, NULL)                                                          \
+    X("mts-id", envelope_member(q, "mts-id"), "+MTS-ID", table_add_mts_id)                         \
+    X("source", envelope_member(q, "source"), NULL, NULL)                                          \
+    X("from", envelope_member(q, "source"), NULL, NULL) /* its name in release 0.1.0 */            \
+    X("content-length", envelope_member(q, "content-length"), NULL, NULL)                          \
+    X("recipients", q->listed ? JSON_NUMBER(mta_recipients_count(q->row->recipients)) : NULL,      \
+      NULL, NULL)
+
+/* Which items are listed, or an order is about: parameters of the API and options of x400ctl.
+ *
+ * X(name, placeholder, words, doc, index)
+ *   placeholder  "N", "TIME"... (prog/x400ctl/values.c); CONNECTOR: x400ctl takes short names
+ *   words        "a|b": the values there are; NULL: any
+ *   index        in admin_queue_filter.value
+ *
+ * A further criterion is a field of the filter, in management/search/queue.c. */
+#define QUEUE_FILTERS(X)                                                                           \
+    X("connector", "CONNECTOR", NULL, "only items of the connector with this name",                \
+      QUEUE_BY_CONNECTOR)                                                                          \
+    X("state", "STATE", "ready|held|deferred|sending",                                             \
+      "only items that are ready, held, deferred or sending", QUEUE_BY_STATE)                      \
+    X("filter", "FILTER", NULL, "only items that match, as in 'to:smith priority:urgent age>10m'", \
+      QUEUE_BY_FILTER)
+
+#define INDEX(name, placeholder, words, doc, index) index,
+enum { QUEUE_FILTERS(INDEX) QUEUE_FILTER_COUNT };
+#undef INDEX
+
+/* Values: connector/x400/view.c, with c, a struct x400_connector. */
+#define CONNECTOR_COLUMNS(X)                                                                       \
+    X("connector", json_string(c->dn), NULL, NULL)                                                 \
+    X("name", json_string(conf_dn_leaf(c->dn)), "CONNECTOR", table_add_member)                     \
+    X("state", json_string(connector_state(c)), "=STATE", table_add_member)                        \
+    X("home", NULL, "?=HOME", table_add_member) /* by management/connectors.c */                   \
+    X("schedule", json_string(conf_str(c->profile.object, "schedule")), "SCHEDULE",                \
+      table_add_member)                                                                            \
+    X("enabled", json_boolean(c->profile.enabled), NULL, NULL)                                     \
+    X("conformance", json_string(x400_mode_name(c->profile.mode)), NULL, NULL)                     \
+    X("remote-mta-name", json_string(c->profile.remote_name), NULL, NULL)                          \
+    X("associations", JSON_NUMBER(open_count(c)), ">ASSOC", table_add_member)                      \
+    X("queued", JSON_NUMBER(c->queue->count), ">QUEUED", table_add_member)                         \
+    X("queued-octets", JSON_NUMBER(c->queue->octets), NULL, NULL)                                  \
+    X("ready", JSON_NUMBER(c->queue->ready_count), NULL, NULL)                                     \
+    X("held", JSON_NUMBER(c->queue->held_count), NULL, NULL)                                       \
+    X("oldest-ms", JSON_NUMBER(mta_queue_oldest(c->queue)), "=OLDEST", table_add_time)             \
+    X("next-open-ms", JSON_NUMBER(next_open(c)), "=NEXT OPEN", table_add_time)                     \
+    X("open-attempts", JSON_NUMBER(c->open_attempts), NULL, NULL)                                  \
+    X("last-error", json_string(c->last_error), "+LAST ERROR", table_add_member)                   \
+    X("failure", json_incref(c->failure), NULL, NULL)                                              \
+    X("failing-since-ms", c->failure ? JSON_NUMBER(c->failing_since) : NULL, NULL, NULL)           \
+    X("pause", x400_is_paused(c) ? json_incref(c->pause.json) : NULL, NULL, NULL)                  \
+    X("collecting", x400_collect_json(c), NULL, NULL)                                              \
+    X("learned", mta_seen_json(&c->queue->seen, x400_wall(c->x)), NULL, NULL)                      \
+    X("sent", JSON_NUMBER(c->sent), NULL, NULL)                                                    \
+    X("received", JSON_NUMBER(c->received), NULL, NULL)                                            \
+    X("refused", JSON_NUMBER(c->refused), NULL, NULL)

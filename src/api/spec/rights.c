@@ -1,0 +1,53 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "api/spec/rights.h"
+
+#include <string.h>
+
+static const struct right {
+    enum api_right right;
+    const char *name, *holder;
+} known[] = {
+    {API_CONSOLE, "console", "the program x400-admin"},
+    {API_CONFIGURE, "configure", "the role administrator"},
+    {API_OPERATE, "operate", "the role operator"},
+    {API_CONTENTS, "contents", "the right to read contents"},
+    {API_VIEW, "view", "the role viewer"},
+};
+
+unsigned api_role_rights(const char *role, bool contents)
+{
+    static const struct {
+        const char *name;
+        unsigned rights;
+    } roles[] = {
+        {"viewer", API_VIEW},
+        {"operator", API_VIEW | API_OPERATE},
+        {"administrator", API_VIEW | API_OPERATE | API_CONFIGURE},
+        {"console", API_VIEW | API_CONSOLE},
+    };
+
+    for (size_t i = 0; i < sizeof(roles) / sizeof(roles[0]); i++) {
+        if (strcmp(roles[i].name, role) == 0)
+            return roles[i].rights | (contents ? API_CONTENTS : 0U);
+    }
+    return 0;
+}
+
+static const struct right *first_of(unsigned rights)
+{
+    const struct right *r = known;
+
+    while (r->right != API_VIEW && !(rights & r->right))
+        r++;
+    return r;
+}
+
+const char *api_right_holder(unsigned rights)
+{
+    return first_of(rights)->holder;
+}
+
+const char *api_right_name(enum api_right right)
+{
+    return first_of(right)->name;
+}

@@ -1,0 +1,49 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Similar events: those with the same number and connector. Operators acknowledge such a group up
+ * to one of its events, so an acknowledgement is one note in the store however many it covers. */
+#pragma once
+
+#include "management/control.h"
+
+/* A group is known by a text: the number in five digits, a blank, and the connector as it is
+ * written in the event's JSON. */
+enum { EVENT_GROUP_MAX = 2 * EVENT_VALUE_MAX };
+void event_group_of(const struct store_event *event, char group[EVENT_GROUP_MAX]);
+
+enum event_note {
+    EVENT_NOTE_ACKNOWLEDGED, /* {user, time-ms, comment, up-to}: one for each acknowledgement */
+    EVENT_NOTE_QUIET,        /* {user, time-ms, comment, quiet-until-ms} */
+    EVENT_NOTE_TAKEN,        /* {user, time-ms, comment} */
+};
+
+struct event_group_change {
+    const char *group;
+    enum event_note kind;
+    json_t *note; /* is taken over */
+    int64_t keep_until_ms;
+};
+int event_group_put(struct store_txn *txn, const struct event_group_change *change);
+void event_group_give_back(struct store_txn *txn, const char *group);
+
+/* Which events of a group need nobody any more. */
+struct event_mark {
+    int64_t up_to;
+    int64_t quiet_until_ms;
+};
+bool event_mark_covers(const struct event_mark *mark, const struct store_event *event);
+
+/* The notes about some events, which are read together. Begin with zeros. */
+struct event_notes {
+    bool for_rows; /* also which note has acknowledged each event */
+    json_t *by_group, *by_seq;
+};
+/* The functions below then answer for these events. Their results are borrowed; NULL: none. */
+int event_notes_read(struct event_notes *notes, struct store *store,
+                     const struct store_event *const *events, size_t count);
+json_t *event_notes_latest(const struct event_notes *notes, const struct store_event *event,
+                           enum event_note kind);
+struct event_mark event_notes_mark(const struct event_notes *notes,
+                                   const struct store_event *event);
+json_t *event_notes_acknowledgement(const struct event_notes *notes,
+                                    const struct store_event *event);
+void event_notes_clear(struct event_notes *notes);

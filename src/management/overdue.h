@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Messages that were submitted here within the last day and whose delivery report is overdue. */
+#pragma once
+
+#include "management/control.h"
+
+struct control_overdue {
+    size_t count;
+    int64_t since_ms;
+};
+
+/* The result of the last count. If that is old, a new one begins in the background: so nothing is
+ * done while nobody asks. */
+struct control_overdue control_overdue(struct control *c);
+void control_overdue_free(struct control *c);

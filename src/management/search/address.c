@@ -1,0 +1,416 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The one matcher of addresses. A value of a filter fits an address if it is a part of one of its
+ * spellings, or if it means that address. What a value means is found out once for each search. */
+#include "management/search/search.h"
+
+#include "base/ascii.h"
+#include "base/error.h"
+#include "base/limits.h"
+#include "conf/gateway.h"
+#include "oraddr/attr.h"
+#include "oraddr/charset.h"
+#include "oraddr/readable.h"
+#include "text/ascii_text.h"
+#include "text/caseless.h"
+
+#include <strings.h>
+
+enum { WORK_OF_PARSING = 4 };
+
+/* One meaning of a value. A list of them ends with an empty one, so that a value without any
+ * meaning differs from one that has not been examined. */
+struct address_pattern {
+    struct address_pattern *next;
+    struct or_attributes attributes; /* folded */
+    bool is_whole;                   /* the address has no others */
+    const char *clue; /* letters that such an address contains, to rule out most without parsing */
+};
+
+/* An address that is being tested. */
+struct candidate {
+    struct search *s;
+    const char *text; /* in slash form */
+    struct arena arena;
+    bool is_parsed;
+    struct or_address address;
+    struct or_attributes attributes; /* folded; none if it cannot be parsed */
+};
+
+/* ---- attributes ------------------------------------------------------------------------------ */
+
+/* Leaves out a blank ADMD, which the parser adds if there is none. */
+static int fold(struct or_attributes *all, struct arena *arena)
+{
+    size_t count = 0;
+
+    for (size_t i = 0; i < all->count; i++) {
+        struct or_attribute item = all->items[i];
+
+        if (item.attr == OR_C)
+            item.text = or_country_letters(item.text);
+        all->items[count] = item;
+        if (or_item_fold(&item, arena, &all->items[count].type, &all->items[count].text))
+            return X4_ENOMEM;
+        if (!text_is_ascii(all->items[count].text)) {
+            all->items[count].text = caseless_copy(all->items[count].text, arena);
+            if (!slice_present(all->items[count].text))
+                return X4_ENOMEM;
+        }
+        count += !or_text_is_blank(item.text);
+    }
+    all->count = count;
+    return X4_OK;
+}
+
+static bool is_same(const struct or_attribute *a, const struct or_attribute *b)
+{
+    return a->attr == b->attr && slice_eq_nocase(a->text, b->text) &&
+           (a->attr != OR_DDA || slice_eq(a->type, b->type) ||
+            (or_dda_is_internet(a->type) && or_dda_is_internet(b->type)));
+}
+
+static bool are_variants(const struct or_attribute *a, const struct or_attribute *b)
+{
+    return a->attr == b->attr && a->index == b->index;
+}
+
+/* Of the printable, teletex and universal variants of an attribute, one has to be there. */
+static bool has_all(const struct or_attributes *address, const struct or_attributes *wanted)
+{
+    bool found = false;
+
+    for (size_t i = 0; i < wanted->count; i++) {
+        for (size_t k = 0; k < address->count && !found; k++)
+            found = is_same(&wanted->items[i], &address->items[k]);
+        if (i + 1 < wanted->count && are_variants(&wanted->items[i], &wanted->items[i + 1]))
+            continue;
+        if (!found)
+            return false;
+        found = false;
+    }
+    return true;
+}
+
+/* ---- what a value means ---------------------------------------------------------------------- */
+
+/* The first letters of the most specific attribute, which no spelling of it in ASCII changes. */
+static const char *clue_of(const struct or_attributes *all, struct arena *arena)
+{
+    const struct or_attribute *last = &all->items[all->count - 1];
+    size_t len = 0;
+
+    if (last->attr == OR_C || (all->count > 1 && are_variants(last - 1, last)))
+        return "";
+    while (len < last->text.len && ascii_is_alpha(last->text.p[len]))
+        len++;
+    return arena_str(arena, slice_sub(last->text, 0, len));
+}
+
+static void add_pattern(struct search *s, struct address_pattern **list,
+                        struct or_attributes attributes, bool is_whole)
+{
+    struct address_pattern *p = arena_alloc(&s->arena, sizeof(*p));
+
+    if (!p || fold(&attributes, &s->arena)) {
+        search_check(s, X4_ENOMEM);
+    } else if (attributes.count) {
+        *p = (struct address_pattern){*list, attributes, is_whole, clue_of(&attributes, &s->arena)};
+        *list = p;
+    }
+}
+
+static void add_attributes(struct search *s, struct address_pattern **list, struct slice text,
+                           bool is_whole)
+{
+    struct or_attributes attributes;
+    const int error = or_attributes_parse(text, OR_PARSE_ADDRESS, &s->arena, &attributes, NULL);
+
+    if (!error)
+        add_pattern(s, list, attributes, is_whole);
+    search_check(s, error == X4_ENOMEM ? error : X4_OK);
+}
+
+struct slice search_with_semicolons(struct slice text, struct arena *arena)
+{
+    char *copy = arena_alloc(arena, text.len + 1);
+    size_t value = 0; /* where the last one begins */
+
+    if (!copy)
+        return SLICE_NONE;
+    memcpy(copy, text.p, text.len);
+    if (slice_find(text, SLICE_LIT(";")) || slice_find(text, SLICE_LIT("/")))
+        return slice_make(copy, text.len);
+    for (size_t at = 0; at < text.len; at++) {
+        size_t gap = at;
+
+        if (copy[at] != '=')
+            continue;
+        while (gap > value && copy[gap - 1] != ' ' && copy[gap - 1] != ',')
+            gap--;
+        if (value && gap > value) {
+            while (gap > value && (copy[gap - 1] == ' ' || copy[gap - 1] == ','))
+                copy[--gap] = ' ';
+            copy[gap] = ';';
+        }
+        value = at + 1;
+    }
+    return slice_make(copy, text.len);
+}
+
+/* A comma or a blank may separate attributes, or be part of a value. */
+static void add_typed_attributes(struct search *s, struct address_pattern **list, struct slice text)
+{
+    const struct slice separated = search_with_semicolons(text, &s->arena);
+
+    add_attributes(s, list, text, false);
+    if (search_check(s, slice_present(separated) ? X4_OK : X4_ENOMEM) && !slice_eq(separated, text))
+        add_attributes(s, list, separated, false);
+}
+
+/* "Ann.B.Smith", as in the local part of an Internet address (RFC 2156 4.1.2). */
+static void add_dotted_name(struct search *s, struct address_pattern **list, struct slice name)
+{
+    const char *text = arena_printf(&s->arena, "PN=%.*s", SLICE_ARG(name));
+
+    if (search_check(s, text ? X4_OK : X4_ENOMEM))
+        add_attributes(s, list, slice_str(text), false);
+}
+
+/* Exchange puts the type in front of an address, and a link its scheme. */
+static struct slice without_type(struct slice text)
+{
+    const struct slice types[] = {SLICE_LIT("SMTP:"), SLICE_LIT("mailto:")};
+
+    for (size_t i = 0; i < sizeof(types) / sizeof(types[0]); i++) {
+        if (slice_eq_nocase(slice_sub(text, 0, types[i].len), types[i]))
+            return slice_from(text, types[i].len);
+    }
+    return text;
+}
+
+/* "Carol <carol@example.org>" is what people copy from their mail. */
+static struct slice without_display_name(struct slice text)
+{
+    const uint8_t *open = slice_find(text, SLICE_LIT("<"));
+    const size_t from = open ? (size_t)(open - text.p) + 1 : 0;
+
+    return open && text.p[text.len - 1] == '>' ? slice_sub(text, from, text.len - from - 1) : text;
+}
+
+/* It is carried in a domain-defined attribute, or a gateway maps it to other attributes. */
+static void add_internet(struct search *s, struct address_pattern **list, struct slice internet)
+{
+    struct or_attribute *carried = arena_alloc(&s->arena, sizeof(*carried));
+    const struct conf_object *gateway = NULL;
+
+    if (!search_check(s, carried ? X4_OK : X4_ENOMEM) || !carried)
+        return;
+    *carried = (struct or_attribute){OR_DDA, .type = SLICE_LIT("RFC-822"), .text = internet};
+    add_pattern(s, list, (struct or_attributes){carried, 1}, false);
+    while ((gateway = directory_next(s->directory, CONF_GATEWAY, gateway))) {
+        const struct address_mapper mapper = {conf_gateway_map(s->directory, gateway), NULL};
+        struct or_attributes attributes;
+        struct address_result mapped;
+
+        if (mapper.map &&
+            search_check(s,
+                         address_to_x400(&mapper, internet, ADDRESS_HEADING, &s->arena, &mapped)) &&
+            !mapped.refusal &&
+            search_check(s, or_address_attributes(&mapped.x400.address, &s->arena, &attributes)))
+            add_pattern(s, list, attributes, true);
+    }
+}
+
+static bool is_called(const struct conf_object *mailbox, const struct filter_value *name)
+{
+    return filter_value_is(name, slice_str(conf_dn_leaf(mailbox->dn))) ||
+           filter_value_is(name, slice_str(mailbox->dn)) ||
+           filter_value_is(name, slice_str(conf_str(mailbox, "display-name")));
+}
+
+static void add_mailboxes(struct search *s, struct address_pattern **list,
+                          const struct filter_value *name)
+{
+    const struct conf_object *mailbox = NULL;
+    const char *address;
+
+    while ((mailbox = directory_next(s->directory, CONF_MAILBOX, mailbox))) {
+        for (size_t i = 0;
+             is_called(mailbox, name) && (address = conf_item(mailbox, "addresses", i)); i++)
+            add_attributes(s, list, slice_str(address), true);
+    }
+}
+
+static const struct address_pattern *patterns_of(struct search *s, const struct filter_value *value)
+{
+    struct address_pattern **list = &s->addresses[value->index];
+
+    if (*list)
+        return *list;
+    *list = arena_alloc(&s->arena, sizeof(**list));
+    if (!search_check(s, *list ? X4_OK : X4_ENOMEM))
+        return NULL;
+    if (slice_find(value->text, SLICE_LIT("=")))
+        add_typed_attributes(s, list, value->text);
+    else if (slice_find(value->text, SLICE_LIT(".")) && !slice_find(value->text, SLICE_LIT("@")))
+        add_dotted_name(s, list, value->text);
+    if (slice_find(value->text, SLICE_LIT("@")))
+        add_internet(s, list, without_type(without_display_name(value->text)));
+    add_mailboxes(s, list, value);
+    return *list;
+}
+
+/* False: it is no address that can be read. */
+static bool parse(struct candidate *a)
+{
+    int error;
+
+    if (a->is_parsed)
+        return a->attributes.count > 0;
+    a->is_parsed = true;
+    a->s->work += WORK_OF_PARSING;
+    error = or_address_parse(slice_str(a->text), &a->arena, &a->address, NULL);
+    if (!error)
+        error = or_address_meaning(&a->address, &a->arena, &a->attributes);
+    if (!error)
+        error = fold(&a->attributes, &a->arena);
+    search_check(a->s, error == X4_ENOMEM ? error : X4_OK);
+    return !error && a->attributes.count > 0;
+}
+
+/* Other letters may be folded to those of the clue, as in "Strasse". */
+static bool has_clue(const struct candidate *a, const struct address_pattern *p)
+{
+    return p->clue && (strcasestr(a->text, p->clue) || !text_is_ascii(slice_str(a->text)));
+}
+
+static bool is_meant(struct candidate *a, const struct filter_term *term)
+{
+    for (const struct filter_value *v = term->values; v; v = v->next) {
+        for (const struct address_pattern *p = patterns_of(a->s, v); p && p->next; p = p->next) {
+            if (has_clue(a, p) && parse(a) && has_all(&a->attributes, &p->attributes) &&
+                (!(p->is_whole || (term->whole && slice_find(v->text, SLICE_LIT("=")))) ||
+                 has_all(&p->attributes, &a->attributes)))
+                return true;
+        }
+    }
+    return false;
+}
+
+/* ---- spellings ------------------------------------------------------------------------------- */
+
+static void print_readable(struct candidate *a, struct buf *out)
+{
+    or_text_readable(slice_str(a->text), out);
+}
+
+static void print_with_semicolons(struct candidate *a, struct buf *out)
+{
+    if (parse(a))
+        or_address_print(&a->address, OR_TEXT_A, out);
+}
+
+/* As the Administrator's lists show it. */
+static void print_without_blank_admd(struct candidate *a, struct buf *out)
+{
+    const struct slice blank = SLICE_LIT("; A= ;");
+    const uint8_t *found;
+
+    print_with_semicolons(a, out);
+    found = slice_find(buf_view(out), blank);
+    if (found) {
+        const size_t at = (size_t)(found - out->p), gap = blank.len - 1;
+
+        out->len -= gap;
+        memmove(out->p + at, found + gap, out->len - at);
+    }
+}
+
+static struct slice value_after(const struct candidate *a, const char *label)
+{
+    const char *found = strstr(a->text, label), *value = found ? found + strlen(label) : "";
+
+    return slice_make(value, strcspn(value, "/"));
+}
+
+static void print_name(struct candidate *a, struct buf *out)
+{
+    buf_slice(out, value_after(a, "/G="));
+    buf_u8(out, ' ');
+    buf_slice(out, value_after(a, "/S="));
+}
+
+static void print_surname_first(struct candidate *a, struct buf *out)
+{
+    buf_slice(out, value_after(a, "/S="));
+    buf_text(out, ", ");
+    buf_slice(out, value_after(a, "/G="));
+}
+
+/* Printing costs time, so a spelling is tried only if a value contains one of its signs. */
+static const struct spelling {
+    const char *signs;
+    void (*print)(struct candidate *a, struct buf *out);
+} spellings[] = {
+    {"@_%!", print_readable},        {" ", print_name},
+    {",", print_surname_first},      {";", print_with_semicolons},
+    {";", print_without_blank_admd},
+};
+
+static bool has_sign(const struct filter_term *term, const char *signs)
+{
+    for (const struct filter_value *v = term->values; v; v = v->next) {
+        for (const char *sign = signs; *sign; sign++) {
+            if (memchr(v->text.p, *sign, v->text.len))
+                return true;
+        }
+    }
+    return false;
+}
+
+static bool is_spelled(struct candidate *a, const struct filter_term *term)
+{
+    struct buf text;
+    bool fits = false;
+
+    buf_init(&text, LIMIT_ORADDR_TEXT);
+    for (size_t i = 0; i < sizeof(spellings) / sizeof(spellings[0]) && !fits; i++) {
+        if (has_sign(term, spellings[i].signs)) {
+            buf_reset(&text);
+            spellings[i].print(a, &text);
+            fits = filter_text(term, buf_view(&text));
+        }
+    }
+    buf_free(&text);
+    return fits;
+}
+
+/* The directory has addresses as they were typed. */
+static void turn_into_slash_form(struct candidate *a)
+{
+    const char *slashed = NULL;
+    struct buf text;
+
+    buf_init(&text, LIMIT_ORADDR_TEXT);
+    if (parse(a) && or_address_print(&a->address, OR_TEXT_B, &text) == X4_OK)
+        slashed = arena_str(&a->arena, buf_view(&text));
+    buf_free(&text);
+    a->text = slashed ? slashed : a->text;
+}
+
+bool search_address_fits(struct search *s, const struct filter_term *term, const char *address)
+{
+    struct candidate a = {.s = s, .text = address};
+    bool fits;
+
+    s->work++;
+    if (!address || search_text_fits(term, address))
+        return address != NULL;
+    arena_init(&a.arena, LIMIT_ENVELOPE_ARENA);
+    if (*address != '/')
+        turn_into_slash_form(&a);
+    fits = (a.text != address && search_text_fits(term, a.text)) || is_spelled(&a, term) ||
+           is_meant(&a, term);
+    arena_free(&a.arena);
+    return fits;
+}

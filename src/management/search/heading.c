@@ -1,0 +1,179 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "management/search/heading.h"
+
+#include "base/error.h"
+#include "base/limits.h"
+#include "conf/gateway.h"
+#include "ipm/excerpt.h"
+#include "mixer/address/message_id.h"
+#include "mta/track.h"
+#include "oraddr/charset.h"
+#include "text/utf8.h"
+
+enum { WORK_OF_A_HEADING = 10 };
+
+/* ---- reading --------------------------------------------------------------------------------- */
+
+/* A Message-ID that was too long for X.400 cannot be told from its digest; it is found by what the
+ * typed one becomes. */
+static const char *message_id_of(struct search *s, const struct ipm_identifier *id,
+                                 struct arena *arena)
+{
+    const struct conf_object *gateway = directory_next(s->directory, CONF_GATEWAY, NULL);
+    const struct address_map *map = gateway ? conf_gateway_map(s->directory, gateway) : NULL;
+    const struct slice local = id->user_relative_identifier;
+    struct slice internet = SLICE_NONE;
+    const char *text = NULL;
+    struct buf made;
+
+    buf_init(&made, LIMIT_ENVELOPE);
+    if (!id->user && or_printable_to_ascii(local, arena, &internet) == X4_OK &&
+        message_id_is_internet_born(internet))
+        text = arena_printf(arena, "<%.*s>", SLICE_ARG(internet));
+    else if (!message_id_is_hashed(local) &&
+             !message_id_spell(local, id->user, map ? address_map_domain(map) : "", &made))
+        text = arena_printf(arena, "<%.*s>", SLICE_ARG(buf_view(&made)));
+    buf_free(&made);
+    return text;
+}
+
+struct heading heading_of(struct search *s, const struct ipm_opened *ipm, struct arena *arena)
+{
+    const struct ipm_identifier *id = ipm->ipn       ? &ipm->ipn->subject_ipm
+                                      : ipm->heading ? &ipm->heading->this_ipm
+                                                     : NULL;
+    struct heading h = {.subject = NULL};
+
+    s->work += WORK_OF_A_HEADING;
+    h.subject = search_copy(s, ipm->subject, arena);
+    if (id && (id->user || id->user_relative_identifier.len)) {
+        h.local = search_keep_string(s, control_text(id->user_relative_identifier), arena);
+        h.user =
+            id->user ? search_keep_string(s, control_address(&id->user->address), arena) : NULL;
+        h.message_id = message_id_of(s, id, arena);
+    }
+    return h;
+}
+
+struct heading heading_read(struct search *s, struct slice beginning, struct arena *arena)
+{
+    uint8_t excerpt[IPM_EXCERPT_MAX];
+    const size_t len = ipm_excerpt(beginning, excerpt);
+    struct heading h = {.subject = NULL};
+    struct ipm_opened ipm;
+    struct arena decoded;
+    int error;
+
+    arena_init(&decoded, LIMIT_ENVELOPE_ARENA);
+    error = len ? ipm_open_beginning(slice_make(excerpt, len), &decoded, &ipm) : X4_ESYNTAX;
+    if (!error)
+        h = heading_of(s, &ipm, arena);
+    search_check(s, error == X4_ENOMEM ? error : X4_OK);
+    arena_free(&decoded);
+    return h;
+}
+
+struct heading heading_tracked(struct search *s, const struct store_track *record,
+                               struct arena *arena)
+{
+    uint8_t excerpt[IPM_EXCERPT_MAX];
+
+    return heading_read(s, slice_make(excerpt, mta_track_excerpt(record->detail, excerpt)), arena);
+}
+
+/* ---- subjects -------------------------------------------------------------------------------- */
+
+bool heading_subject_fits(const struct filter_term *term, const struct heading *h)
+{
+    struct slice rest = slice_str(h->subject);
+    size_t characters = 0;
+
+    if (rest.len < IPM_EXTENDED_SUBJECT_MAX)
+        return search_text_fits(term, h->subject);
+    for (; rest.len; characters++)
+        (void)utf8_next(&rest);
+    return characters == IPM_EXTENDED_SUBJECT_MAX ? filter_cut_text(term, slice_str(h->subject))
+                                                  : search_text_fits(term, h->subject);
+}
+
+/* ---- identifiers ----------------------------------------------------------------------------- */
+
+/* The IPM identifier that a value of the filter stands for. */
+struct id_pattern {
+    struct slice local;
+    struct or_address *user; /* NULL: it has none */
+};
+
+/* "LOCAL of ADDRESS" as x400ctl prints it; "LOCAL*ADDRESS@MHS" as any gateway may spell it. */
+static bool read_x400_born(struct search *s, struct slice text, struct id_pattern *out)
+{
+    const uint8_t *of = slice_find(text, SLICE_LIT(" of "));
+    struct slice user = of ? slice_from(text, (size_t)(of - text.p) + strlen(" of ")) : SLICE_NONE;
+
+    if (of)
+        out->local = slice_sub(text, 0, (size_t)(of - text.p));
+    else if (!message_id_split(text, &out->local, &user))
+        return false;
+    out->user = user.len ? arena_alloc(&s->arena, sizeof(*out->user)) : NULL;
+    return !user.len || (out->user && or_address_parse(user, &s->arena, out->user, NULL) == X4_OK);
+}
+
+static const struct id_pattern *pattern_of(struct search *s, const struct filter_value *value)
+{
+    const struct slice id = message_id_without_brackets(value->text);
+    struct id_pattern *p = s->ids[value->index];
+
+    if (p)
+        return p;
+    p = s->ids[value->index] = arena_alloc(&s->arena, sizeof(*p));
+    search_check(s, p ? X4_OK : X4_ENOMEM);
+    if (p && !read_x400_born(s, id, p)) {
+        p->user = NULL;
+        search_check(s, message_id_to_local(id, &s->arena, &p->local));
+    }
+    return p;
+}
+
+static bool is_user(const struct or_address *wanted, const char *user)
+{
+    struct or_address address;
+    struct arena arena;
+    bool is;
+
+    if (!wanted || !user)
+        return !wanted && !user;
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    is = or_address_parse(slice_str(user), &arena, &address, NULL) == X4_OK &&
+         or_address_equal(wanted, &address);
+    arena_free(&arena);
+    return is;
+}
+
+/* The digest in "x4i.DIGEST@DOMAIN" is the same at every gateway. */
+static bool has_same_digest(struct slice typed, struct slice ours)
+{
+    const uint8_t *at = slice_find(ours, SLICE_LIT("@"));
+    const struct slice left = slice_sub(ours, 0, at ? (size_t)(at - ours.p) + 1 : 0);
+
+    return slice_eq(slice_sub(left, 0, strlen(MESSAGE_ID_MADE)), SLICE_LIT(MESSAGE_ID_MADE)) &&
+           slice_eq_nocase(slice_sub(typed, 0, left.len), left);
+}
+
+bool heading_id_fits(struct search *s, const struct filter_term *term, const struct heading *h)
+{
+    const struct slice bare = message_id_without_brackets(slice_str(h->message_id));
+
+    if (!h->local)
+        return false;
+    if (search_text_fits(term, h->local) || search_text_fits(term, h->message_id) ||
+        filter_text(term, bare))
+        return true;
+    for (const struct filter_value *v = term->values; v; v = v->next) {
+        const struct id_pattern *p = pattern_of(s, v);
+
+        if (has_same_digest(message_id_without_brackets(v->text), bare) ||
+            (p && slice_eq(p->local, slice_str(h->local)) && is_user(p->user, h->user)))
+            return true;
+    }
+    return false;
+}

@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What a search knows of a content: its subject and its identifier. */
+#pragma once
+
+#include "ipm/open.h"
+#include "management/search/search.h"
+
+/* Each is NULL if the content has none, or is no interpersonal message. The identifier of a
+ * notification is that of the message which it is about. */
+struct heading {
+    const char *subject;
+    const char *local, *user; /* the parts of this-IPM; user in slash form */
+    const char *message_id;   /* what a gateway makes of them, with < > */
+};
+
+/* The rows of a table of fields. */
+#define HEADING_SUBJECT_FIELD(reach)                                                               \
+    {                                                                                              \
+        "subject", FILTER_TEXT, NULL, "subject", reach                                             \
+    }
+#define HEADING_ID_FIELD(reach)                                                                    \
+    {                                                                                              \
+        "message-id", FILTER_TEXT, NULL,                                                           \
+            "Message-ID or this-IPM, also of a notification's subject", reach                      \
+    }
+
+/* The texts are put into the arena. */
+struct heading heading_of(struct search *s, const struct ipm_opened *ipm, struct arena *arena);
+/* From the beginning of a content, or an excerpt of it (ipm/excerpt.h). */
+struct heading heading_read(struct search *s, struct slice beginning, struct arena *arena);
+/* The same from a tracking record. */
+struct heading heading_tracked(struct search *s, const struct store_track *record,
+                               struct arena *arena);
+
+/* A subject that is as long as X.420 allows is also found by the text from which it was cut. */
+bool heading_subject_fits(const struct filter_term *term, const struct heading *h);
+/* Takes a Message-ID with or without < >, or a part of it; or this-IPM as "LOCAL of ADDRESS", or
+ * its local part. */
+bool heading_id_fits(struct search *s, const struct filter_term *term, const struct heading *h);

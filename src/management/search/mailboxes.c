@@ -1,0 +1,257 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Lists of mailboxes. Counting the entries of one is what takes time, so it is done only for those
+ * that are shown, unless filter or order need a count. */
+#include "base/error.h"
+#include "management/search/ranking.h"
+#include "management/search/search.h"
+
+#include <stdlib.h>
+
+enum { NAME, ADDRESS, ENTRIES, UNREAD };
+static const struct filter_field fields[] = {
+    [NAME] = {"name", FILTER_TEXT, NULL, "name or display name"},
+    [ADDRESS] = {"address", FILTER_TEXT, NULL, "one of its O/R addresses"},
+    [ENTRIES] = {"entries", FILTER_NUMBER, NULL, "number of entries"},
+    [UNREAD] = {"unread", FILTER_NUMBER, NULL, "number of unread entries"},
+    {0},
+};
+
+#define SORTS "dn|name|entries|unread"
+enum sort { BY_DN, BY_NAME, BY_ENTRIES, BY_UNREAD };
+
+/* A row is a struct ranked of a mailbox. */
+struct mailboxes {
+    struct search search;
+    const struct conf_object *next; /* to be scanned */
+    bool counts;                    /* in this pass */
+    enum sort sort;
+    bool reversed;
+    bool ends_early; /* the directory has the wanted order, and no total is wanted */
+    int64_t total;   /* -1: not wanted */
+    struct rank from;
+    struct ranking ranking;
+};
+
+static struct mailboxes *mailboxes_of(struct search *s)
+{
+    return (struct mailboxes *)s;
+}
+
+/* ---- rows ------------------------------------------------------------------------------------ */
+
+static bool test(struct search *s, void *ctx, size_t field, const struct filter_term *term)
+{
+    const struct ranked *row = ctx;
+    const struct conf_object *mailbox = row->row;
+    const char *address;
+
+    if (field == NAME)
+        return search_text_fits(term, conf_dn_leaf(mailbox->dn)) ||
+               search_text_fits(term, conf_str(mailbox, "display-name"));
+    if (field != ADDRESS)
+        return row->tally.complete
+                   ? filter_number(term, field == ENTRIES ? row->tally.entries : row->tally.unread)
+                   : search_undecided(s);
+    for (size_t i = 0; (address = conf_item(mailbox, "addresses", i)); i++) {
+        if (search_address_fits(s, term, address))
+            return true;
+    }
+    return false;
+}
+
+static int scan_directory(struct search *s, struct store *reader)
+{
+    struct mailboxes *m = mailboxes_of(s);
+
+    (void)reader;
+    if (m->ends_early && m->ranking.count > m->ranking.limit)
+        return X4_OK;
+    for (bool goes_on = true; goes_on && m->next;) {
+        struct ranked row = {.row = m->next};
+
+        m->next = directory_next(s->directory, CONF_MAILBOX, m->next);
+        goes_on = search_take(s, 0, search_keep(s, &row, sizeof(row)));
+    }
+    return X4_OK;
+}
+
+/* Goes on with the first row, whose count may have been begun. */
+static int count_entries(struct search *s, struct store *reader, void **rows, size_t count)
+{
+    struct slice names[SEARCH_LOADED_AT_ONCE];
+    struct store_tally tallies[SEARCH_LOADED_AT_ONCE];
+    struct ranked *open[SEARCH_LOADED_AT_ONCE];
+    struct store_tallies_wanted wanted = {names, tallies, 0, SEARCH_TALLIED_AT_ONCE};
+    int error;
+
+    for (size_t i = 0; i < count; i++) {
+        struct ranked *row = rows[i];
+
+        if (row->tally.complete)
+            continue;
+        open[wanted.count] = row;
+        names[wanted.count] = slice_str(((const struct conf_object *)row->row)->dn);
+        tallies[wanted.count++] = row->tally;
+    }
+    error = store_tally_mailboxes(reader, &wanted);
+    for (size_t i = 0; i < wanted.count; i++) {
+        s->work += (size_t)(tallies[i].entries - open[i]->tally.entries) / SEARCH_TALLIED_PER_WORK;
+        open[i]->tally = tallies[i];
+    }
+    return error;
+}
+
+static int load(struct search *s, struct store *reader, void **rows, size_t count)
+{
+    const bool counts = mailboxes_of(s)->counts;
+    const int error = counts ? count_entries(s, reader, rows, count) : X4_OK;
+
+    for (size_t i = 0; i < count && !error; i++) {
+        if ((counts && !((const struct ranked *)rows[i])->tally.complete) || !search_offer(s))
+            break;
+    }
+    return error;
+}
+
+static bool show(struct search *s, void *ctx)
+{
+    const struct ranked *row = ctx;
+    const struct conf_object *o = row->row;
+
+    return search_print(
+        s, json_pack("{s:s, s:s, s:s*, s:s*, s:I, s:I}", "mailbox", o->dn, "name",
+                     conf_dn_leaf(o->dn), "display-name", conf_str(o, "display-name"), "address",
+                     conf_item(o, "addresses", 0), "entries", (json_int_t)row->tally.entries,
+                     "unread", (json_int_t)row->tally.unread));
+}
+
+/* ---- a page ---------------------------------------------------------------------------------- */
+
+static struct rank rank_of(const struct mailboxes *m, const char *dn, int64_t count)
+{
+    return (struct rank){.key = m->sort >= BY_ENTRIES ? -count : 0,
+                         .name = m->sort == BY_NAME ? conf_dn_leaf(dn) : NULL,
+                         .dn = dn,
+                         .reversed = m->reversed};
+}
+
+static bool rank(struct search *s, void *ctx)
+{
+    struct mailboxes *m = mailboxes_of(s);
+    struct ranked *row = ctx;
+
+    row->rank = rank_of(m, ((const struct conf_object *)row->row)->dn,
+                        m->sort == BY_UNREAD ? row->tally.unread : row->tally.entries);
+    m->total += m->total >= 0;
+    ranking_add(&m->ranking, row);
+    return true;
+}
+
+static int scan_page(struct search *s, struct store *reader)
+{
+    const struct ranking *r = &mailboxes_of(s)->ranking;
+
+    (void)reader;
+    return search_take_array(s, r->best, r->count, sizeof(*r->best));
+}
+
+static const struct search_pass *go_on_to_page(struct search *s)
+{
+    static const struct search_pass showing = {scan_page, load, NULL, show};
+
+    ranking_finish(&mailboxes_of(s)->ranking);
+    mailboxes_of(s)->counts = true;
+    return &showing;
+}
+
+/* A cursor is the place of a page's first row: the DN, after the count if that is the order. */
+static json_t *end_page(struct search *s)
+{
+    const struct mailboxes *m = mailboxes_of(s);
+    const struct rank *at = &m->ranking.best[m->ranking.limit].rank;
+    json_t *next = !m->ranking.has_more    ? json_null()
+                   : m->sort >= BY_ENTRIES ? json_sprintf("%lld%s", (long long)-at->key, at->dn)
+                                           : json_string(at->dn);
+
+    return json_pack("{s:o, s:o*}", "next", next, "total",
+                     m->total < 0 ? NULL : json_integer(m->total));
+}
+
+static bool read_cursor(struct mailboxes *m, const char *text)
+{
+    const struct directory *directory = m->search.directory;
+    const char *kept = arena_str(&m->search.arena, slice_str(text));
+    char *dn = NULL;
+    const int64_t count = kept ? strtoll(kept, &dn, 10) : 0;
+
+    if (!dn || *dn != '/' || (dn > kept) != (m->sort >= BY_ENTRIES) || count < 0)
+        return false;
+    m->from = rank_of(m, dn, count);
+    m->ranking.from = &m->from;
+    if (m->ends_early)
+        m->next = directory_seek(directory, dn, false);
+    if (m->next && m->next->class_->id != CONF_MAILBOX)
+        m->next = directory_next(directory, CONF_MAILBOX, m->next);
+    return true;
+}
+
+/* ---- requests -------------------------------------------------------------------------------- */
+
+static struct mailboxes *begin(struct control *c, const char *filter, struct admin_reply *reply)
+{
+    static const struct search_source source = {sizeof(struct mailboxes), fields};
+    struct mailboxes *m = search_new(c, &source, filter, reply);
+
+    if (m)
+        m->next = directory_next(m->search.directory, CONF_MAILBOX, NULL);
+    return m;
+}
+
+void control_mailbox_search(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    static const struct search_pass ranking = {scan_directory, load, test, rank,
+                                               .next = go_on_to_page};
+    const char *cursor = admin_query_text(query, "cursor");
+    const size_t limit = (size_t)admin_query_int(query, "limit", ADMIN_PAGE_ROWS);
+    bool reversed;
+    const int sort = search_read_sort(admin_query_text(query, "sort"), SORTS, &reversed, reply);
+    struct mailboxes *m = sort < 0 ? NULL : begin(ctx, admin_query_text(query, "filter"), reply);
+    struct search *s = (struct search *)m;
+
+    if (!m)
+        return;
+    s->pass = &ranking;
+    s->rest = end_page;
+    m->sort = (enum sort)sort;
+    m->reversed = reversed;
+    m->total = admin_query_flag(query, "total") ? 0 : -1;
+    m->ends_early = sort == BY_DN && !reversed && m->total < 0;
+    m->counts = sort >= BY_ENTRIES || search_uses(s, ENTRIES) || search_uses(s, UNREAD);
+    search_check(s, ranking_init(&m->ranking, limit, &s->arena));
+    if (!cursor || !*cursor || read_cursor(m, cursor)) {
+        search_answer(s, reply);
+        return;
+    }
+    admin_reply_error(reply, X4_EINVAL, "cursor: must be next of a page with the same sort");
+    search_free(s);
+}
+
+void control_mailboxes(void *ctx, struct admin_reply *reply)
+{
+    static const struct search_pass listing = {scan_directory, load, NULL, show};
+    struct mailboxes *m = begin(ctx, NULL, reply);
+
+    if (!m)
+        return;
+    m->search.pass = &listing;
+    m->search.opening = "[";
+    m->counts = true;
+    search_answer(&m->search, reply);
+}
+
+void control_mailbox_fields(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    (void)ctx;
+    (void)query;
+    search_answer_fields(fields, reply);
+}

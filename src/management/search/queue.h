@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Queued items as rows. Their state is in the loop's memory, so the loop copies that of some
+ * thousand items for each portion. Items that come or go during a search may be found or not. */
+#pragma once
+
+#include "management/search/search.h"
+
+/* The copy of an item. */
+struct queue_row {
+    int64_t id; /* first, for search_load_stored() */
+    int64_t arrival_ms, expires_ms;
+    int64_t content_len;
+    const char *connector; /* DN */
+    int attempts;
+    uint8_t kind, rank, place;
+    bool is_rewritten;               /* the reason in the cache may be out of date */
+    bool is_read;                    /* the texts are from the store */
+    const struct queue_texts *texts; /* while it is judged; NULL: not at hand */
+};
+
+/* The first member of the struct of a search of the queue: for a page, or for an order. */
+struct queue_search {
+    struct search search;
+    /* On the reading thread, for each item that matches, in any order. */
+    void (*found)(struct queue_search *q, const struct queue_row *row);
+    /* On the loop, as collect() and next() of a pass. Each may be NULL. */
+    void (*collect)(struct queue_search *q);
+    const struct search_pass *(*next)(struct queue_search *q);
+    size_t by_place[MTA_PLACE_TAKEN + 1]; /* matching items, whatever state is wanted */
+
+    const char *connector, *state; /* that are wanted; NULL: any */
+    struct mta_walk walk;
+    bool is_walked;
+    json_t *connectors; /* the DNs that rows point to */
+    const char *last_connector;
+    struct buf copies; /* struct queue_row, */
+    size_t judged;     /* of which so many have been judged */
+    struct buf unread; /* those that need the store */
+    struct queue_cache *cache;
+    struct arena texts;
+};
+
+extern const struct filter_field queue_fields[];
+
+/* As search_new(). The source has the queue's fields, and its clear() calls this one. */
+void *queue_search_new(struct control *c, const struct search_source *source,
+                       const struct admin_queue_filter *filter, struct admin_reply *reply);
+void queue_search_clear(struct search *s);
+
+/* The selection for an order. Both functions are called on the loop; ended() also after an error,
+ * unless the search has been abandoned. */
+struct queue_selector {
+    void (*found)(void *ctx, const struct mta_item *item);
+    void (*ended)(void *ctx, int error);
+    void *ctx;
+};
+/* Returns the running search; NULL after an error reply. */
+struct search *queue_select(struct control *c, const struct admin_queue_filter *filter,
+                            const struct queue_selector *selector, struct admin_reply *reply);

@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "management/search/ranking.h"
+
+#include "base/error.h"
+#include "conf/directory.h"
+
+#include <stdlib.h>
+#include <strings.h>
+
+/* Two pages, so that sorting is rare. */
+static size_t room_for(size_t limit)
+{
+    return 2 * (limit + 1);
+}
+
+static int compare_ranks(const void *first, const void *second)
+{
+    const struct rank *a = first, *b = second;
+    int order = (a->key > b->key) - (a->key < b->key);
+
+    if (!order && a->name)
+        order = strcasecmp(a->name, b->name);
+    if (!order && a->dn)
+        order = conf_dn_compare(a->dn, b->dn);
+    if (!order)
+        order = (a->id > b->id) - (a->id < b->id);
+    return a->reversed ? -order : order;
+}
+
+static void keep_best(struct ranking *r)
+{
+    qsort(r->best, r->count, sizeof(*r->best), compare_ranks);
+    r->has_more = r->count > r->limit;
+    if (r->has_more)
+        r->count = r->limit + 1;
+}
+
+int ranking_init(struct ranking *r, size_t limit, struct arena *arena)
+{
+    *r = (struct ranking){.limit = limit,
+                          .best = arena_array(arena, room_for(limit), sizeof(*r->best))};
+    return r->best ? X4_OK : X4_ENOMEM;
+}
+
+void ranking_add(struct ranking *r, const struct ranked *row)
+{
+    if ((r->from && compare_ranks(&row->rank, r->from) < 0) ||
+        (r->has_more && compare_ranks(&row->rank, &r->best[r->limit].rank) > 0))
+        return;
+    r->best[r->count++] = *row;
+    if (r->count == room_for(r->limit))
+        keep_best(r);
+}
+
+void ranking_finish(struct ranking *r)
+{
+    keep_best(r);
+    r->count -= r->has_more;
+}

@@ -1,0 +1,463 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "management/search/search.h"
+
+#include "base/error.h"
+#include "management/fetch.h"
+#include "management/search/request.h"
+#include "mta/damage.h"
+#include "store/shared.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+enum {
+    ROWS_AT_ONCE = 4 * SEARCH_LOADED_AT_ONCE, /* that one scan takes */
+    /* A page ends after about a second of work, even if it is empty; its cursor leads on. With a
+     * database it is round trips that take the time, so every portion counts for something. */
+    WORK_OF_A_PAGE = 64 * SEARCH_PORTION,
+    WORK_OF_A_PORTION_AT_LEAST = SEARCH_PORTION / 4,
+    /* What a load leaves over is read again, and that costs a database a further round trip. */
+    WORK_MOST_WITH_A_DATABASE = 3 * SEARCH_PORTION,
+    WORK_OF_A_LOAD = SEARCH_PORTION / 16,
+    DAMAGE_TEXT = 80,
+};
+
+const struct filter_field search_no_fields[] = {{0}};
+
+struct damage {
+    int64_t object_id;
+    char what[DAMAGE_TEXT];
+};
+
+struct search_progress {
+    /* The rows of the last scan. Those before at have been dealt with. */
+    void *rows[ROWS_AT_ONCE];
+    int64_t positions[ROWS_AT_ONCE];
+    size_t at, count;
+    int64_t certain; /* of them: those that match whatever is loaded */
+    int64_t scanned; /* position of the last row that the scan has seen */
+
+    bool undecided; /* the term that is being tested */
+    bool is_full;   /* a row has matched for which the answer has no room */
+    bool is_opened; /* the answer */
+    size_t work;    /* of the pass */
+    struct buf damage;
+
+    struct store_fetch fetch; /* of search_run() */
+    void (*ended)(void *ctx, int error);
+    void *ctx;
+};
+
+/* ---- the filter ------------------------------------------------------------------------------ */
+
+struct tested {
+    struct search *s;
+    void *row;
+    bool is_undecided;
+};
+
+/* Whether a word without a field is looked for in this one. Terms that name a field need no such
+ * test: search_read_filter() has refused them if the user may not read contents. */
+static bool takes_words(const struct search *s, size_t field)
+{
+    const enum filter_reach reach = s->source->fields[field].reach;
+
+    return reach == FILTER_OPEN || (reach == FILTER_CONTENTS && s->sees_contents);
+}
+
+/* A field that is not loaded yet counts as satisfying the term, so that the row is kept. */
+static bool test_field(void *ctx, size_t field, const struct filter_term *term)
+{
+    struct tested *t = ctx;
+    struct search_progress *p = t->s->progress;
+    bool fits;
+
+    p->undecided = false;
+    fits = (term->field == field || takes_words(t->s, field)) &&
+           t->s->pass->test(t->s, t->row, field, term);
+    t->is_undecided |= p->undecided;
+    return p->undecided ? !term->negated : fits;
+}
+
+bool search_undecided(struct search *s)
+{
+    s->progress->undecided = true;
+    return false;
+}
+
+enum search_verdict search_judge(struct search *s, void *row)
+{
+    struct tested t = {s, row, false};
+
+    if (s->pass->test && !filter_matches(s->filter, test_field, &t))
+        return SEARCH_NO;
+    return t.is_undecided ? SEARCH_UNDECIDED : SEARCH_YES;
+}
+
+bool search_uses(const struct search *s, size_t field)
+{
+    for (const struct filter_term *t = s->filter->terms; t; t = t->next) {
+        if (t->field == field)
+            return true;
+    }
+    return takes_words(s, field) && filter_uses(s->filter, field);
+}
+
+bool search_uses_contents(const struct search *s)
+{
+    for (size_t i = 0; s->source->fields[i].name; i++) {
+        if (s->source->fields[i].reach != FILTER_OPEN && search_uses(s, i))
+            return true;
+    }
+    return false;
+}
+
+/* ---- rows ------------------------------------------------------------------------------------ */
+
+bool search_check(struct search *s, int error)
+{
+    if (!s->error)
+        s->error = error;
+    return !s->error;
+}
+
+void search_charge(struct search *s, size_t octets)
+{
+    s->work += octets / SEARCH_OCTETS_PER_WORK;
+}
+
+void *search_keep(struct search *s, void *row, size_t size)
+{
+    const enum search_verdict verdict = search_judge(s, row);
+    void *kept = verdict == SEARCH_NO ? NULL : arena_alloc(&s->batch, size);
+
+    if (!kept) {
+        search_check(s, verdict == SEARCH_NO ? X4_OK : X4_ENOMEM);
+        return NULL;
+    }
+    s->progress->certain += verdict == SEARCH_YES;
+    return memcpy(kept, row, size);
+}
+
+struct slice search_keep_text(struct search *s, struct slice text)
+{
+    const struct slice copy = arena_dup(&s->batch, text);
+
+    search_check(s, slice_present(text) && !slice_present(copy) ? X4_ENOMEM : X4_OK);
+    return copy;
+}
+
+const char *search_copy(struct search *s, const char *text, struct arena *arena)
+{
+    const char *copy = text ? arena_str(arena, slice_str(text)) : NULL;
+
+    search_check(s, text && !copy ? X4_ENOMEM : X4_OK);
+    return copy;
+}
+
+const char *search_keep_string(struct search *s, json_t *string, struct arena *arena)
+{
+    const char *kept = search_copy(s, json_string_value(string), arena);
+
+    search_check(s, string ? X4_OK : X4_ENOMEM);
+    json_decref(string);
+    return kept;
+}
+
+/* A row's position includes what the scan passes over after it, because a source may have merged
+ * that into the row. The scan stops one row beyond the page, which shows that there is a next. */
+bool search_take(struct search *s, int64_t position, void *kept)
+{
+    struct search_progress *p = s->progress;
+
+    if (kept)
+        p->rows[p->count++] = kept;
+    if (p->count)
+        p->positions[p->count - 1] = position;
+    p->scanned = position;
+    s->work += SEARCH_WORK_OF_A_ROW;
+    s->scan_goes_on =
+        s->error || s->work >= SEARCH_PORTION || p->count == ROWS_AT_ONCE || p->certain > s->room;
+    return !s->scan_goes_on;
+}
+
+int search_take_array(struct search *s, void *rows, size_t count, size_t size)
+{
+    size_t at = (size_t)s->cursor;
+
+    while (at < count && search_take(s, (int64_t)at + 1, (char *)rows + at * size))
+        at++;
+    return X4_OK;
+}
+
+bool search_skip(struct search *s)
+{
+    s->cursor = s->progress->positions[s->progress->at++];
+    s->work += SEARCH_WORK_OF_A_ROW;
+    return !s->error && s->work < s->work_most;
+}
+
+bool search_offer(struct search *s)
+{
+    struct search_progress *p = s->progress;
+    void *row = p->rows[p->at];
+
+    if (!s->error && search_judge(s, row) == SEARCH_YES)
+        p->is_full = s->room == 0 || !s->pass->found(s, row);
+    return !p->is_full && search_skip(s);
+}
+
+static bool offer_if_stored(void *ctx, const struct store_row *stored)
+{
+    struct search *s = ctx;
+
+    if (stored->error == X4_ENOTFOUND)
+        return search_skip(s);
+    search_charge(s, stored->object.envelope.len);
+    s->work += stored->head.len / SEARCH_COPIED_PER_WORK;
+    return s->offer_stored(s, s->progress->rows[s->progress->at], stored);
+}
+
+int search_load_stored(struct search *s, struct store *reader, void **rows, size_t count)
+{
+    int64_t ids[SEARCH_LOADED_AT_ONCE];
+    struct store_rows_wanted wanted = {s->stored.table, ids, count, s->stored.part};
+
+    for (size_t i = 0; i < count; i++)
+        ids[i] = *(const int64_t *)rows[i];
+    return store_get_rows(reader, &wanted, offer_if_stored, s);
+}
+
+bool search_print(struct search *s, json_t *row)
+{
+    const size_t before = s->text.len;
+
+    control_print(row, &s->any, &s->text);
+    search_charge(s, s->text.len - before);
+    s->room--;
+    return true;
+}
+
+void search_note_damage(struct search *s, int64_t object_id, const char *what)
+{
+    struct damage damage = {.object_id = object_id};
+
+    snprintf(damage.what, sizeof(damage.what), "%s", what);
+    buf_append(&s->progress->damage, &damage, sizeof(damage));
+}
+
+/* ---- a portion, on the reading thread -------------------------------------------------------- */
+
+static void scan(struct search *s, struct store *reader)
+{
+    struct search_progress *p = s->progress;
+
+    arena_reset(&s->batch);
+    p->at = p->count = 0;
+    p->certain = 0;
+    p->scanned = s->cursor;
+    s->scan_goes_on = false;
+    search_check(s, s->pass->scan(s, reader));
+}
+
+static void load(struct search *s, struct store *reader)
+{
+    struct search_progress *p = s->progress;
+    const size_t left = p->count - p->at;
+
+    if (!s->pass->load) {
+        while (p->at < p->count && search_offer(s))
+            ;
+        return;
+    }
+    s->work += WORK_OF_A_LOAD;
+    search_check(s, s->pass->load(s, reader, p->rows + p->at,
+                                  left < SEARCH_LOADED_AT_ONCE ? left : SEARCH_LOADED_AT_ONCE));
+}
+
+/* No load begins late in a portion, because most of what it reads would have to be read again. */
+static int read_portion(struct store *reader, void *ctx)
+{
+    struct search *s = ctx;
+    struct search_progress *p = s->progress;
+
+    s->work = 0;
+    if (p->at == p->count && !s->error)
+        scan(s, reader);
+    while (p->at < p->count && !p->is_full && !s->error && s->work < SEARCH_PORTION / 2)
+        load(s, reader);
+    if (p->at == p->count)
+        s->cursor = p->scanned;
+    search_check(s, s->text.error);
+    return s->error;
+}
+
+/* ---- between portions, on the loop ----------------------------------------------------------- */
+
+static void report_damage(struct search *s)
+{
+    struct buf *list = &s->progress->damage;
+    const struct damage *damage = (const void *)list->p;
+
+    for (size_t i = 0; i < list->len / sizeof(*damage); i++)
+        mta_damage_found(control_mta(s->c), damage[i].object_id, damage[i].what);
+    buf_reset(list);
+}
+
+/* Ends the pass if its rows, its room or its time have run out. False: it goes on. */
+static bool end_pass(struct search *s)
+{
+    struct search_progress *p = s->progress;
+    const bool is_between_scans = p->at == p->count;
+    const bool is_exhausted = is_between_scans && !s->scan_goes_on;
+
+    p->work += s->work > WORK_OF_A_PORTION_AT_LEAST ? s->work : WORK_OF_A_PORTION_AT_LEAST;
+    if (!is_exhausted && !p->is_full && s->room > 0 &&
+        (s->goes_to_end || !is_between_scans || p->work < WORK_OF_A_PAGE))
+        return false;
+    s->next = is_exhausted ? 0 : s->cursor;
+    s->cursor = 0;
+    p->at = p->count = p->work = 0;
+    p->is_full = false;
+    return true;
+}
+
+static void prepare(struct search *s)
+{
+    if (s->pass->prepare && s->progress->at == s->progress->count)
+        s->pass->prepare(s);
+}
+
+/* True: a further portion is to be read. */
+static bool follow_portion(struct search *s)
+{
+    report_damage(s);
+    if (s->pass->collect)
+        s->pass->collect(s);
+    if (end_pass(s))
+        s->pass = s->pass->next ? s->pass->next(s) : NULL;
+    if (s->pass)
+        prepare(s);
+    return search_check(s, s->text.error) && s->pass;
+}
+
+/* ---- with an answer -------------------------------------------------------------------------- */
+
+static void print_end(struct search *s, struct buf *out)
+{
+    json_t *rest = s->rest ? s->rest(s) : NULL;
+
+    if (s->rest)
+        control_print_rest(rest, out);
+    else
+        buf_u8(out, *s->opening == '[' ? ']' : '}');
+    json_decref(rest);
+}
+
+static bool print_portion(void *ctx, struct buf *out)
+{
+    struct search *s = ctx;
+    bool more;
+
+    if (!s->progress->is_opened)
+        buf_text(out, s->opening);
+    s->progress->is_opened = true;
+    more = follow_portion(s);
+    buf_slice(out, buf_view(&s->text));
+    buf_reset(&s->text);
+    if (s->error)
+        out->error = s->error; /* or the client would take the list for complete */
+    else if (!more)
+        print_end(s, out);
+    return more;
+}
+
+static void drop(void *s)
+{
+    search_free(s);
+}
+
+void search_answer(struct search *s, struct admin_reply *reply)
+{
+    prepare(s);
+    control_reply_in_portions(s->c, reply,
+                              &(struct control_portions){read_portion, print_portion, drop, s});
+}
+
+/* ---- without one ----------------------------------------------------------------------------- */
+
+static void portion_read(void *ctx, int result)
+{
+    struct search *s = ctx;
+    struct search_progress *p = s->progress;
+
+    if (p->ended && search_check(s, result) && follow_portion(s)) {
+        store_fetch(control_store(s->c), &p->fetch);
+        return;
+    }
+    if (p->ended)
+        p->ended(p->ctx, s->error);
+    search_free(s);
+}
+
+void search_run(struct search *s, void (*ended)(void *ctx, int error), void *ctx)
+{
+    struct search_progress *p = s->progress;
+
+    p->fetch = (struct store_fetch){STORE_FETCH_ADMIN, read_portion, portion_read, s};
+    p->ended = ended;
+    p->ctx = ctx;
+    prepare(s);
+    store_fetch(control_store(s->c), &p->fetch);
+}
+
+void search_abandon(struct search *s)
+{
+    s->progress->ended = NULL;
+}
+
+/* ---- its life -------------------------------------------------------------------------------- */
+
+void *search_new(struct control *c, const struct search_source *source, const char *filter,
+                 struct admin_reply *reply)
+{
+    struct search *s = calloc(1, source->size);
+    struct search_progress *progress = s ? calloc(1, sizeof(*progress)) : NULL;
+
+    if (!progress) {
+        free(s);
+        if (reply)
+            control_reply_unread(reply, X4_ENOMEM);
+        return NULL;
+    }
+    *s = (struct search){.source = source,
+                         .c = c,
+                         .directory = directory_ref(mta_directory(control_mta(c))),
+                         .now_ms = mta_wall(control_mta(c)),
+                         .room = INT64_MAX,
+                         .goes_to_end = true,
+                         .opening = "{\"items\":[",
+                         .progress = progress};
+    s->work_most = store_is_shared(control_store(c)) ? WORK_MOST_WITH_A_DATABASE : SEARCH_PORTION;
+    arena_init(&s->arena, CONTROL_ARENA);
+    arena_init(&s->batch, CONTROL_ARENA);
+    buf_init(&s->text, CONTROL_ARENA);
+    buf_init(&progress->damage, CONTROL_ARENA);
+    if (search_read_filter(s, filter, reply))
+        return s;
+    search_free(s);
+    return NULL;
+}
+
+void search_free(struct search *s)
+{
+    if (s->source->clear)
+        s->source->clear(s);
+    directory_unref(&s->directory);
+    buf_free(&s->progress->damage);
+    buf_free(&s->text);
+    arena_free(&s->batch);
+    arena_free(&s->arena);
+    free(s->progress);
+    free(s);
+}

@@ -1,0 +1,184 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The one search. Tracking, events, queue, mailboxes and archive are sources of rows; this driver
+ * filters and pages them on the store's reading thread, one portion after the other.
+ *
+ * A search makes one or more passes over rows. In a pass, scan() goes through what is cheap to
+ * read, and takes the rows that the filter does not rule out. Then load() reads the rest of many
+ * such rows at once, so that no row costs a round trip to a database, and offers them one by one.
+ * Those that match go to found().
+ *
+ * Every row has a position, a number that rises or falls in the order of the scan. A cursor is the
+ * position of the last row that was dealt with. A list in another order ranks its rows in one pass
+ * (ranking.h), and shows them in the next.
+ *
+ * While a portion is being read, the search belongs to the reading thread, and else to the event
+ * loop. Only functions that are said to run on the loop may use the MTA. */
+#pragma once
+
+#include "filter/term.h"
+#include "management/internal.h"
+#include "store/batch.h"
+
+/* Work is measured in units of about a microsecond. */
+enum {
+    SEARCH_PORTION = 16384,
+    SEARCH_WORK_OF_A_ROW = 4,
+    SEARCH_OCTETS_PER_WORK = 16,   /* that are decoded or printed */
+    SEARCH_COPIED_PER_WORK = 1024, /* octets that are only copied and checked */
+    SEARCH_TALLIED_PER_WORK = 4,   /* entries of mailboxes that are counted */
+    SEARCH_TALLIED_AT_ONCE = SEARCH_PORTION * SEARCH_TALLIED_PER_WORK,
+};
+enum { SEARCH_LOADED_AT_ONCE = 256 };
+
+struct search;
+
+struct search_pass {
+    /* Goes on after s->cursor (0: from the beginning), and calls search_take() for each row until
+     * that returns false. */
+    int (*scan)(struct search *s, struct store *reader);
+    /* Calls search_offer() or search_skip() for these rows in their order, until one returns false.
+     * It may also stop when the portion is full. NULL: the rows are complete as they are taken. */
+    int (*load)(struct search *s, struct store *reader, void **rows, size_t count);
+    /* As filter_test_fn. If the answer is not loaded yet, it returns search_undecided(). NULL: all
+     * rows match. */
+    bool (*test)(struct search *s, void *row, size_t field, const struct filter_term *term);
+    /* False: the answer has no room for it. */
+    bool (*found)(struct search *s, void *row);
+    /* These run on the loop, and may be NULL: before a scan; after each portion; and at the end of
+     * the pass, to name the next one or NULL. */
+    void (*prepare)(struct search *s);
+    void (*collect)(struct search *s);
+    const struct search_pass *(*next)(struct search *s);
+};
+
+struct search_source {
+    size_t size; /* of its struct, which begins with a struct search */
+    const struct filter_field *fields;
+    void (*clear)(struct search *s); /* frees what else that struct has; may be NULL */
+};
+
+extern const struct filter_field search_no_fields[];
+
+struct search {
+    const struct search_source *source;
+    struct control *c;
+    struct arena arena;          /* for the whole search */
+    struct directory *directory; /* as it was at the beginning */
+    int64_t now_ms;
+    const struct filter *filter;
+    const char *filter_text;
+    int64_t since_ms, until_ms; /* no row outside of this period matches */
+    bool sees_contents;         /* the user may, and the filter has terms */
+
+    /* The source sets these before the search begins, and between passes. */
+    const struct search_pass *pass;
+    int64_t cursor;
+    int64_t room;        /* for rows in the answer */
+    bool goes_to_end;    /* it has no cursor to offer, so it must not end for having taken long */
+    const char *opening; /* of the answer; by default a page, {"items":[ */
+    /* Gives the members after the list, on the loop. NULL if the opening is just [ or {. */
+    json_t *(*rest)(struct search *s);
+    /* For search_load_stored(): the table, and whether heads are wanted. offer_stored() completes
+     * a row, and returns the result of search_offer() or search_skip(). */
+    struct store_rows_wanted stored;
+    bool (*offer_stored)(struct search *s, void *row, const struct store_row *stored);
+
+    int64_t next;       /* after a pass: the cursor for the next page; 0: there is none */
+    bool scan_goes_on;  /* a scan that stops by itself sets this */
+    size_t work;        /* of this portion */
+    size_t work_most;   /* at which a load that has begun stops */
+    int error;          /* the first one ends the search */
+    struct arena batch; /* for rows that are taken, until the next scan */
+    struct buf text;    /* of the answer, from this portion */
+    bool any;           /* a row has been printed */
+
+    /* What the matchers make of the filter's values, when they first need it. */
+    struct address_pattern *addresses[FILTER_VALUES_MAX];
+    struct id_pattern *ids[FILTER_VALUES_MAX];
+
+    struct search_progress *progress; /* the driver's own */
+};
+
+/* ---- on the loop ----------------------------------------------------------------------------- */
+
+/* Allocates the source's struct, in which all that follows the struct search is zero. Returns NULL
+ * after an error reply. filter may be NULL, and then reply too. */
+void *search_new(struct control *c, const struct search_source *source, const char *filter,
+                 struct admin_reply *reply);
+void search_free(struct search *s);
+/* Takes the parameters cursor and limit. */
+void search_read_page(struct search *s, const struct admin_query *query);
+/* Answers with the rows, and frees the search. It ends early if the client goes away. */
+void search_answer(struct search *s, struct admin_reply *reply);
+/* Runs a search that has no answer, calls ended(), and frees it. */
+void search_run(struct search *s, void (*ended)(void *ctx, int error), void *ctx);
+/* Of such a search: none of its functions but clear() is called on the loop any more. */
+void search_abandon(struct search *s);
+/* The filter as an event may show it to people who may not read contents: without the values of
+ * the terms that name a field of the contents. */
+const char *search_filter_in_public(struct search *s);
+/* Answers with the fields that this user can search, as a list of FilterField. */
+void search_answer_fields(const struct filter_field *fields, struct admin_reply *reply);
+/* The index of "name" or "-name" in "a|b|c"; 0 if text is NULL. Negative after an error reply. */
+int search_read_sort(const char *text, const char *sorts, bool *reversed,
+                     struct admin_reply *reply);
+
+/* ---- for a pass ------------------------------------------------------------------------------ */
+
+enum search_verdict { SEARCH_NO, SEARCH_UNDECIDED, SEARCH_YES };
+enum search_verdict search_judge(struct search *s, void *row);
+bool search_undecided(struct search *s);
+/* Whether the filter may look at the field. */
+bool search_uses(const struct search *s, size_t field);
+/* Whether it may look at subjects or identifiers of contents. */
+bool search_uses_contents(const struct search *s);
+
+/* Returns a copy of the row in s->batch unless the filter rules it out; else NULL. */
+void *search_keep(struct search *s, void *row, size_t size);
+/* A copy of text in s->batch, for such a row. */
+struct slice search_keep_text(struct search *s, struct slice text);
+/* A copy in an arena; NULL for NULL, or if the search has run out of memory. */
+const char *search_copy(struct search *s, const char *text, struct arena *arena);
+/* The same for the text of a JSON string. Takes the reference. */
+const char *search_keep_string(struct search *s, json_t *string, struct arena *arena);
+/* kept: from search_keep(), or a row that outlives the scan; NULL only moves the scan on. False:
+ * the scan has to stop. */
+bool search_take(struct search *s, int64_t position, void *kept);
+/* A whole scan over rows that are in memory already. Returns X4_OK. */
+int search_take_array(struct search *s, void *rows, size_t count, size_t size);
+/* A load() for rows that begin with the id of an item or a delivery. It skips those that have been
+ * deleted since the scan. */
+int search_load_stored(struct search *s, struct store *reader, void **rows, size_t count);
+/* The next row that was taken is loaded, or does not exist any more. False: loading has to stop. */
+bool search_offer(struct search *s);
+bool search_skip(struct search *s);
+/* Appends a row to the answer, and takes its reference. Returns true. */
+bool search_print(struct search *s, json_t *row);
+
+/* Counts the work of decoding so many octets. */
+void search_charge(struct search *s, size_t octets);
+/* Notes an error unless it is X4_OK. False: the search has one. */
+bool search_check(struct search *s, int error);
+/* The loop will call mta_damage_found(). */
+void search_note_damage(struct search *s, int64_t object_id, const char *what);
+
+/* filter_text() for a text that may be NULL, and for a member of an object. */
+static inline bool search_text_fits(const struct filter_term *term, const char *text)
+{
+    return text && filter_text(term, slice_str(text));
+}
+
+static inline const char *search_member(const json_t *object, const char *name)
+{
+    return json_string_value(json_object_get(object, name));
+}
+
+/* ---- address.c ------------------------------------------------------------------------------- */
+
+/* Like filter_text() for an O/R address in text form, or NULL. It knows every way in which people
+ * name an address: a part of either text form, some attributes in any order, a person's name, an
+ * Internet address, the name of a mailbox. */
+bool search_address_fits(struct search *s, const struct filter_term *term, const char *address);
+/* "S=Smith, G=Ann" or "G=Ann S=Smith" as the parser of addresses takes it. A text that has its
+ * separators stays as it is. Absent if there is no memory. */
+struct slice search_with_semicolons(struct slice text, struct arena *arena);

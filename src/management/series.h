@@ -1,0 +1,77 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Traffic and queue lengths over time, of the MTA and of each connector. series.c records them,
+ * series_read.c answers the API.
+ *
+ * A row covers a minute or an hour. The rows of an hour or a day are a block, which is one note:
+ *     key   SCALE/SUBJECT/NUMBER OF THE BLOCK/WHEN IT WAS OPENED
+ *     JSON  [[number of the row, its columns without trailing zeros]...]
+ * Rows can be added up. So a restart or a changed clock just opens another note for the same block,
+ * and recording never reads one. So does a connector that is made anew (namesakes.h).
+ *
+ * Nodes that share a store each record their own counts, with their epoch after the key. Levels and
+ * seconds are recorded by one: a connector's by its home, the MTA's by the node that does upkeep.
+ *
+ * The last hour also has rows of 10 s, whose blocks are only in memory. */
+#pragma once
+
+#include "management/control.h"
+
+/* Each level has these three columns. The area is level times seconds, for the mean. */
+enum { SERIES_MIN, SERIES_MAX, SERIES_AREA, SERIES_LEVEL };
+
+/* The order is stored: add at the end. */
+enum series_column {
+    SERIES_SECONDS, /* that the row covers; during the rest all was zero */
+    SERIES_RECEIVED,
+    SERIES_SENT,
+    SERIES_ASSOCIATIONS,
+    SERIES_QUEUED = SERIES_ASSOCIATIONS + SERIES_LEVEL,
+    SERIES_SUBMITTED = SERIES_QUEUED + SERIES_LEVEL, /* from here on only of the whole MTA */
+    SERIES_DELIVERED,
+    SERIES_NON_DELIVERED,
+    SERIES_DISK_FREE,
+    SERIES_COLUMNS = SERIES_DISK_FREE + SERIES_LEVEL,
+};
+
+struct series_row {
+    int64_t column[SERIES_COLUMNS];
+};
+void series_row_add(struct series_row *to, const struct series_row *row);
+
+enum { SERIES_KINDS = 8, SERIES_ROWS = 60, SERIES_KEY = 64 };
+extern const struct series_kind {
+    const char *name;
+    enum series_column column;
+    bool is_level; /* else a count */
+} series_kinds[SERIES_KINDS];
+
+enum { SERIES_MINUTES, SERIES_HOURS, SERIES_STORED, SERIES_RECENT = SERIES_STORED, SERIES_SCALES };
+extern const struct series_scale {
+    char letter;
+    int64_t row_s, rows, kept_s;
+} series_scales[SERIES_SCALES];
+
+#define SERIES_TOPIC SLICE_LIT("series")
+/* dn "": the whole MTA. */
+void series_key(int scale, const char *dn, int64_t block, int64_t opened_ms, char key[SERIES_KEY]);
+
+struct series_block {
+    char key[SERIES_KEY];
+    int64_t number; /* since 1970 */
+    struct series_row row[SERIES_ROWS];
+};
+
+struct series;
+struct series *series_new(struct control *c); /* NULL: out of memory */
+/* The directory has changed: a connector may have been made anew. */
+void series_follow_names(struct series *series);
+/* Stores what is only in memory. */
+void series_flush(struct series *series);
+void series_free(struct series **series);
+/* The blocks in memory, up to this moment. Of a stored scale that is the one that is being filled,
+ * which is newer than its note. */
+typedef void series_block_fn(void *ctx, const struct series_block *block);
+void series_each_open(struct series *series, int scale, const char *dn, series_block_fn *each,
+                      void *ctx);
+/* From when on SERIES_RECENT has been recorded. */
+int64_t series_started_ms(const struct series *series);

@@ -1,0 +1,81 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* When the objects in the store are counted. The linker supplies them. */
+#include "management/usage.h"
+
+#include "base/error.h"
+#include "fixture.h"
+#include "store/inspect.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+
+#include <cmocka.h>
+
+static int64_t objects;
+
+__typeof__(store_scan_objects) __wrap_store_scan_objects;
+
+int __wrap_store_scan_objects(struct store *store, int64_t after, store_kept_fn *each, void *ctx)
+{
+    (void)store;
+    while (after < objects && each(ctx, &(struct store_kept){.object_id = ++after}))
+        ;
+    return X4_OK;
+}
+
+static bool is_counted(struct bench *b, const struct usage *usage)
+{
+    json_t *disk = json_object();
+    bool is;
+
+    bench_advance(b, 100);
+    usage_describe(usage, disk);
+    assert_null(json_object_get(disk, "counting"));
+    is = json_object_get(disk, "used") != NULL;
+    json_decref(disk);
+    return is;
+}
+
+static void few_objects_are_counted_unasked(void **state)
+{
+    struct bench *b = bench_new("");
+    struct usage *usage = usage_new(b->mta);
+
+    (void)state;
+    objects = 3;
+    usage_keep_fresh(usage);
+    assert_true(is_counted(b, usage));
+    usage_free(&usage);
+    bench_free(&b);
+}
+
+static void many_are_counted_only_for_who_asks(void **state)
+{
+    struct bench *b = bench_new("");
+    struct usage *usage = usage_new(b->mta);
+
+    (void)state;
+    objects = 1000;
+    usage_keep_fresh(usage);
+    assert_false(is_counted(b, usage));
+    usage_refresh(usage);
+    assert_true(is_counted(b, usage));
+    usage_free(&usage);
+
+    usage = usage_new(b->mta);
+    usage_keep_fresh(usage);
+    usage_refresh(usage); /* while the first portion is read */
+    assert_true(is_counted(b, usage));
+    usage_free(&usage);
+    bench_free(&b);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(few_objects_are_counted_unasked),
+        cmocka_unit_test(many_are_counted_only_for_who_asks),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,345 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Attention, pauses and series over hours and days of virtual time. */
+#include "../connector/pair.h"
+#include "management/control.h"
+#include "mta/internal.h"
+#include "reply.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdlib.h>
+
+#include <cmocka.h>
+
+enum { SECOND = 1000, MINUTE = 60 * SECOND, HOUR = 60 * MINUTE };
+#define MIDNIGHT INT64_C(1795046400000)
+
+static struct pair *p;
+static struct control *control;
+static json_t *answer;
+static unsigned notes, steps;
+
+void __real_store_put_note(struct store_txn *txn, const struct store_note *note);
+void __wrap_store_put_note(struct store_txn *txn, const struct store_note *note);
+bool __real_mta_walk_step(const struct mta *mta, struct mta_walk *walk);
+bool __wrap_mta_walk_step(const struct mta *mta, struct mta_walk *walk);
+
+void __wrap_store_put_note(struct store_txn *txn, const struct store_note *note)
+{
+    notes++;
+    __real_store_put_note(txn, note);
+}
+
+bool __wrap_mta_walk_step(const struct mta *mta, struct mta_walk *walk)
+{
+    steps++;
+    return __real_mta_walk_step(mta, walk);
+}
+
+static void watch(void)
+{
+    control =
+        control_new(&(struct control_params){p->a.mta, p->a.x400, "1", "a", "memory", MIDNIGHT});
+    assert_int_equal(control_watch(control), X4_OK);
+    pair_settle(p);
+}
+
+static void start(const char *connector, const char *server)
+{
+    p = pair_new(
+        &(struct pair_options){.a_connector = connector, .a_server = server, .wall_ms = MIDNIGHT});
+    notes = steps = 0;
+    watch();
+}
+
+static int end(void **state)
+{
+    (void)state;
+    control_free(&control);
+    pair_free(&p);
+    json_decref(answer);
+    answer = NULL;
+    return 0;
+}
+
+static void answered(void *ctx, int error, json_t *body, const char *text)
+{
+    (void)ctx;
+    if (error)
+        fail_msg("%s", text);
+    json_decref(answer);
+    answer = json_incref(body);
+}
+
+/* given: parameters or body. */
+static json_t *ask(admin_call_fn *call, json_t *given)
+{
+    const struct admin_query query = {
+        .object = directory_find(p->a.directory, p->a.connector), .params = given, .body = given};
+
+    call(control, &query, sim_reply_new(&(struct admin_reply){.done = answered}));
+    json_decref(given);
+    pair_settle(p);
+    return answer;
+}
+
+static void submit(int count, enum mts_priority priority)
+{
+    while (count-- > 0)
+        site_send(&p->a, &(struct parcel){.octets = 10, .priority = priority});
+    pair_settle(p);
+}
+
+static void assert_attention(const char *expected)
+{
+    const json_t *list = ask(control_backend.attention, NULL);
+    struct buf text;
+
+    buf_init(&text, 1024);
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const char *level, *rule;
+        int count;
+
+        assert_int_equal(json_unpack(json_array_get(list, i), "{s:s, s:s, s:i}", "level", &level,
+                                     "rule", &rule, "count", &count),
+                         0);
+        buf_printf(&text, "%s%s %s %d", i ? ", " : "", level, rule, count);
+    }
+    assert_string_equal(buf_cstr(&text), expected);
+    buf_free(&text);
+}
+
+static void test_mail_is_late_by_its_priority_and_fades_when_sent(void **state)
+{
+    (void)state;
+    start("schedule: remote-initiated, two-way-alternate: true, late-non-urgent: 40",
+          "message-timeout-urgent: 50");
+    submit(2, MTS_URGENT);
+    submit(3, MTS_NORMAL);
+    submit(4, MTS_NON_URGENT);
+    pair_advance(p, 5 * MINUTE - SECOND);
+    assert_attention("");
+    submit(1, MTS_URGENT);
+    pair_advance(p, 2 * SECOND);
+    assert_attention("late late-urgent 2");
+    pair_advance(p, 25 * MINUTE);
+    assert_attention("late late-urgent 3, late late-normal 3");
+    pair_advance(p, 15 * MINUTE);
+    assert_attention(
+        "late late-urgent 3, late expiring 2, late late-normal 3, late late-non-urgent 4");
+    site_change(&p->a, "{\"schedule\": \"always\"}");
+    pair_advance(p, SECOND);
+    assert_attention(
+        "solved late-urgent 3, solved late-normal 3, solved late-non-urgent 4, solved expiring 2");
+    pair_advance(p, MINUTE);
+    assert_attention("");
+    assert_int_equal(site_events(&p->a, EVENT_ATTENTION), 4);
+    assert_int_equal(site_events(&p->a, EVENT_ATTENTION_SOLVED), 4);
+}
+
+static void test_failing_collection_needs_attention_without_mail(void **state)
+{
+    (void)state;
+    start("collect: always, two-way-alternate: true", ""); /* the peer allows only monologue */
+    pair_advance(p, MINUTE);
+    assert_attention("stopped cannot-collect 0");
+}
+
+static void test_held_mail_is_not_late_but_not_forgotten(void **state)
+{
+    const struct mta_item *item;
+
+    (void)state;
+    start("enabled: false", "");
+    submit(1, MTS_URGENT);
+    assert_attention("look closed 1");
+    item = mta_queue_first(mta_find_queue(p->a.mta, p->a.connector), MTA_RANK_URGENT);
+    assert_int_equal(mta_hold(p->a.mta, item->id, (struct mta_done){.fn = NULL}), X4_OK);
+    pair_advance(p, HOUR - SECOND);
+    assert_attention("");
+    pair_advance(p, 2 * SECOND);
+    assert_attention("look held 1");
+}
+
+static void test_asking_more_often_does_not_count_a_long_queue_faster(void **state)
+{
+    (void)state;
+    start("schedule: remote-initiated, two-way-alternate: true", "");
+    submit(4200, MTS_URGENT);
+    pair_advance(p, 5 * MINUTE + SECOND);
+    steps = 0;
+    for (int i = 0; i < 50; i++)
+        ask(control_backend.attention, NULL);
+    assert_in_range(steps, 1, 32);
+    pair_advance(p, SECOND);
+    assert_attention("late backlog 4200, late late-urgent 4200");
+}
+
+static void test_a_pause_lets_urgent_mail_pass_and_ends_by_itself(void **state)
+{
+    (void)state;
+    start("", "");
+    ask(control_backend.pause, json_pack("{s:I}", "until-ms", (json_int_t)MIDNIGHT + HOUR + 500));
+    submit(3, MTS_NORMAL);
+    assert_int_equal(site_associations(&p->a), 0);
+    submit(2, MTS_URGENT);
+    pair_advance(p, HOUR);
+    assert_int_equal(site_messages(&p->b), 2);
+    pair_advance(p, SECOND);
+    assert_int_equal(site_messages(&p->b), 5);
+}
+
+static void test_a_full_pause_only_receives(void **state)
+{
+    (void)state;
+    start("two-way-alternate: true", "");
+    site_change(&p->b, "{\"two-way-alternate\": true}");
+    ask(control_backend.pause, json_pack("{s:b}", "urgent-passes", false));
+    submit(1, MTS_URGENT);
+    site_send(&p->b, &(struct parcel){.octets = 10});
+    pair_advance(p, MINUTE);
+    assert_int_equal(site_messages(&p->a), 1);
+    assert_int_equal(site_messages(&p->b), 0);
+    ask(control_backend.resume_connector, NULL);
+    pair_advance(p, SECOND);
+    assert_int_equal(site_messages(&p->b), 1);
+}
+
+static void assert_series(const char *name, int points, const char *expected)
+{
+    const json_t *all =
+        ask(control_backend.series, json_pack("{s:s, s:I, s:i}", "connector", p->a.connector,
+                                              "from", (json_int_t)MIDNIGHT, "points", points));
+    const json_t *level = json_object_get(json_object_get(all, "levels"), name);
+    char *text = json_dumps(level ? level : json_object_get(json_object_get(all, "counts"), name),
+                            JSON_COMPACT);
+
+    assert_string_equal(text, expected);
+    conf_json_text_free(text);
+}
+
+static void test_series_add_up_over_hours_and_days(void **state)
+{
+    (void)state;
+    start("enabled: false", "");
+    pair_advance(p, 31 * SECOND);
+    submit(4, MTS_NORMAL);
+    pair_advance(p, 90 * SECOND);
+    site_change(&p->a, "{\"enabled\": true}");
+    pair_advance(p, 20 * SECOND);
+    assert_series("queued", 4, "{\"min\":[0,4,0],\"max\":[4,4,0],\"mean\":[2,4,0]}");
+    assert_series("sent", 4, "[0,0,4]");
+    pair_advance(p, 2 * HOUR);
+    submit(3, MTS_NORMAL);
+    pair_advance(p, 2 * MINUTE);
+    assert_series("sent", 14, "[4,0,0,0,0,0,0,0,0,0,0,0,3]"); /* by minute */
+    assert_series("sent", 4, "[4,0,3]");                      /* by hour */
+    pair_advance(p, 23 * HOUR);
+    submit(1, MTS_NORMAL);
+    assert_series("sent", 3, "[7,1]");
+}
+
+/* "step: second=count ..." of what was sent in the last hour; seconds since midnight. */
+static void assert_last_hour(const char *expected)
+{
+    json_int_t from = mta_wall(p->a.mta) - HOUR, step;
+    json_t *sent;
+    struct buf text;
+
+    ask(control_backend.series, json_pack("{s:I, s:i}", "from", from, "points", 361));
+    assert_int_equal(json_unpack(answer, "{s:I, s:I, s:{s:o}}", "from-ms", &from, "step-s", &step,
+                                 "counts", "sent", &sent),
+                     0);
+    buf_init(&text, 1024);
+    buf_printf(&text, "%lld:", step);
+    for (size_t i = 0; i < json_array_size(sent); i++, from += step * SECOND) {
+        const json_int_t count = json_integer_value(json_array_get(sent, i));
+
+        if (count)
+            buf_printf(&text, " %lld=%lld", (from - MIDNIGHT) / SECOND, count);
+    }
+    assert_string_equal(buf_cstr(&text), expected);
+    buf_free(&text);
+}
+
+static void test_the_last_hour_is_by_ten_seconds_unless_that_hides_traffic(void **state)
+{
+    (void)state;
+    start("", "");
+    pair_advance(p, 12 * SECOND);
+    submit(2, MTS_NORMAL);
+    pair_advance(p, 20 * SECOND);
+    submit(3, MTS_NORMAL);
+    pair_advance(p, 59 * MINUTE);
+    assert_last_hour("10: 10=2 30=3");
+    pair_advance(p, 21 * MINUTE); /* once round the ring */
+    submit(1, MTS_NORMAL);
+    pair_advance(p, 2 * MINUTE);
+    assert_last_hour("10: 4830=1");
+    control_free(&control);
+    p->a.mta->counters.sent = 0; /* as after a restart */
+    watch();
+    assert_last_hour("60: 4800=1");
+    pair_advance(p, HOUR + SECOND);
+    assert_last_hour("10:");
+}
+
+static void observe(const char *certificate, int64_t ends_ms, const char *peers)
+{
+    ask(control_backend.observe,
+        json_pack("{s:s, s:I, s:o}", "certificate", certificate, "ends-ms", (json_int_t)ends_ms,
+                  "peers", json_loads(peers, 0, NULL)));
+}
+
+static void test_what_consoles_observe_counts_for_a_minute(void **state)
+{
+    (void)state;
+    start("", "");
+    observe("one", MIDNIGHT + INT64_C(21) * 24 * HOUR + SECOND,
+            "[{\"name\": \"PARIS\", \"standby\": false, \"missing\": \"refused\"},"
+            " {\"name\": \"a\", \"standby\": true, \"missing\": \"refused\"},"
+            " {\"name\": \"b\", \"standby\": true, \"ahead-s\": 30}]");
+    assert_attention("");
+    pair_advance(p, SECOND);
+    observe("two", INT64_MAX,
+            "[{\"name\": \"PARIS\", \"standby\": false, \"ahead-s\": -31},"
+            " {\"name\": \"b\", \"standby\": true, \"missing\": \"refused\"}]");
+    assert_attention("soon certificate 1, soon clock 1, soon standby 1");
+    observe("one", INT64_MIN, "[]");
+    observe("two", INT64_MAX, "[]");
+    assert_attention("soon certificate 1, solved clock 1, solved standby 1");
+    pair_advance(p, MINUTE);
+    assert_attention("solved certificate 1");
+}
+
+static void test_nothing_is_written_while_nothing_happens(void **state)
+{
+    (void)state;
+    start("enabled: false", "");
+    pair_advance(p, 2 * HOUR);
+    assert_int_equal(notes, 0);
+    submit(1, MTS_NORMAL);
+    pair_advance(p, 59 * MINUTE);
+    assert_int_equal(notes, 4); /* minutes and hours, of the MTA and of the connector */
+    pair_advance(p, 59 * MINUTE);
+    assert_int_equal(notes, 8); /* a queue that stands still is stored once an hour */
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test_teardown(test_mail_is_late_by_its_priority_and_fades_when_sent, end),
+        cmocka_unit_test_teardown(test_failing_collection_needs_attention_without_mail, end),
+        cmocka_unit_test_teardown(test_held_mail_is_not_late_but_not_forgotten, end),
+        cmocka_unit_test_teardown(test_asking_more_often_does_not_count_a_long_queue_faster, end),
+        cmocka_unit_test_teardown(test_a_pause_lets_urgent_mail_pass_and_ends_by_itself, end),
+        cmocka_unit_test_teardown(test_a_full_pause_only_receives, end),
+        cmocka_unit_test_teardown(test_series_add_up_over_hours_and_days, end),
+        cmocka_unit_test_teardown(test_the_last_hour_is_by_ten_seconds_unless_that_hides_traffic,
+                                  end),
+        cmocka_unit_test_teardown(test_what_consoles_observe_counts_for_a_minute, end),
+        cmocka_unit_test_teardown(test_nothing_is_written_while_nothing_happens, end),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
