@@ -64,6 +64,30 @@ def test_layers_list_what_is_used(tree):
     assert 'mta includes nothing of base' in said
 
 
+ROOMS = 'base:\nio: base\nosi/session:\nmta/*: base\nmta/queue:\nmta/accept: mta/queue\n'
+
+
+@pytest.mark.parametrize('path, text, wanted', [
+    ('mta/queue/q.c', '#include "base/a.h"', 'keep the rules'),
+    ('mta/queue/q.c', '#include "mta/accept/accept.h"', 'mta/queue may not include mta/accept'),
+    ('mta/queue/q.h', 'int accept_message(void);', 'accept_message() is defined in another room'),
+    ('mta/queue/queue.h', '#pragma once', 'begins with the contract'),
+    ('mta/report/r.c', '', 'no line in src/LAYERS'),
+    ('LAYERS', ROOMS.replace('queue:', 'queue: mta/accept'), 'mta/accept, which has no line above it'),
+    ('LAYERS', ROOMS.replace('io: base', 'io: base mta/*'), 'mta/*, which has no line above it'),
+    ('LAYERS', ROOMS.replace('accept: mta/queue', 'accept: mta/*'), 'mta/*, which has no line above it'),
+])
+def test_rooms(tree, path, text, wanted):
+    files = {'LAYERS': ROOMS, 'mta/queue/queue.h': '/* What a queue is. */',
+             'mta/accept/accept.h': '/* What accepting means. */\n#include "base/a.h"',
+             'mta/accept/a.c': '#include "mta/queue/queue.h"\nint accept_message(void)\n{\n}', path: text}
+    for name, content in files.items():
+        (tree / 'src' / name).parent.mkdir(exist_ok=True)
+        (tree / 'src' / name).write_text((FIRST if name != 'LAYERS' else '') + content + '\n')
+    status, said = check('check-layers', tree)
+    assert wanted in said and status == (wanted != 'keep the rules')
+
+
 @pytest.mark.parametrize('text, wanted', [
     ('int f(int a, int b, int c, int d, int e, int (*g)(int, int))\n{\n}', '6 parameters'),
     ('static int f(void)\n{\n' + '    f();\n' * 80 + '}', '83 lines'),
