@@ -146,7 +146,7 @@ struct mta_supply {
     bool has_failed; /* since the last housekeeping */
 };
 
-/* What only a look at every item can tell. management/census.c counts it. */
+/* What only a look at every item can tell. management/queue/statistics.c counts it. */
 struct mta_census {
     struct {
         size_t count, late;

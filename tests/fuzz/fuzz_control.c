@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* needs: dep_operator */
 /* slow: 4 */
-/* words: src/management/submit.c src/management/queue.c src/conf/schema.c src/connector/x400/ping.c
+/* words: src/management/submission/submit.c src/management/queue/queue.c src/conf/schema.c
+ * src/connector/x400/ping.c
  */
 /* API requests to a whole MTA, one per line: the first octet selects the request, the rest is its
  * text. Every request must be answered once, accepted messages must be trackable, queued items must
@@ -10,7 +11,7 @@
 #include "../sim/reply.h"
 #include "../unit/connector/pair.h"
 #include "base/error.h"
-#include "management/internal.h"
+#include "management/common/handlers.h"
 #include "store/fetch.h"
 
 #include <stdio.h>

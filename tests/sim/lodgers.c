@@ -2,7 +2,7 @@
 #include "lodgers.h"
 
 #include "base/error.h"
-#include "management/remains.h"
+#include "management/storage/removed_mailboxes.h"
 #include "operate.h"
 
 #include <stdlib.h>

@@ -5,7 +5,7 @@
 
 #include "connector/x400/internal.h"
 #include "disk.h"
-#include "management/internal.h"
+#include "management/common/handlers.h"
 #include "network.h"
 #include "pki.h"
 #include "plan.h"

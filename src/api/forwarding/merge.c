@@ -3,8 +3,8 @@
 
 #include "base/error.h"
 #include "base/words.h"
-#include "management/queue.h"
-#include "management/roster.h"
+#include "management/common/roster.h"
+#include "management/queue/queue.h"
 
 #include <stdlib.h>
 

@@ -5,7 +5,7 @@
 #include "api/server/inner.h"
 #include "base/error.h"
 #include "base/json.h"
-#include "management/roster.h"
+#include "management/common/roster.h"
 #include "mta/home.h"
 #include "store/fetch.h"
 #include "store/record.h"

@@ -2,7 +2,7 @@
 #include "api/forwarding/rules.h"
 
 #include "api/server/inner.h"
-#include "management/internal.h"
+#include "management/common/handlers.h"
 
 #define ORDERS "/v1/queue/orders"
 #define JOB    "/v1/jobs/{id}"

@@ -12,7 +12,7 @@
 
 #define JSON_NUMBER(n) json_integer((json_int_t)(n))
 
-/* Values: management/queue_item.c, with q, a struct shown. */
+/* Values: management/queue/item_columns.c, with q, a struct shown. */
 #define QUEUE_COLUMNS(X)                                                                           \
     X("item", JSON_NUMBER(q->item->id), ">ITEM", table_add_member)                                 \
     X("id", control_id(q->item->id), NULL, NULL)                                                   \
@@ -45,7 +45,7 @@
  *   words        "a|b": the values there are; NULL: any
  *   index        in admin_queue_filter.value
  *
- * A further criterion is a field of the filter, in management/search/queue.c. */
+ * A further criterion is a field of the filter, in management/queue/item_search.c. */
 #define QUEUE_FILTERS(X)                                                                           \
     X("connector", "CONNECTOR", NULL, "only items of the connector with this name",                \
       QUEUE_BY_CONNECTOR)                                                                          \
@@ -63,7 +63,7 @@ enum { QUEUE_FILTERS(INDEX) QUEUE_FILTER_COUNT };
     X("connector", json_string(c->dn), NULL, NULL)                                                 \
     X("name", json_string(conf_dn_leaf(c->dn)), "CONNECTOR", table_add_member)                     \
     X("state", json_string(connector_state(c)), "=STATE", table_add_member)                        \
-    X("home", NULL, "?=HOME", table_add_member) /* by management/connectors.c */                   \
+    X("home", NULL, "?=HOME", table_add_member) /* by management/monitor/connectors.c */           \
     X("schedule", json_string(conf_str(c->profile.object, "schedule")), "SCHEDULE",                \
       table_add_member)                                                                            \
     X("enabled", json_boolean(c->profile.enabled), NULL, NULL)                                     \

@@ -2,8 +2,8 @@
 #include "management/search/search.h"
 
 #include "base/error.h"
-#include "management/fetch.h"
-#include "management/search/request.h"
+#include "management/common/fetch.h"
+#include "management/search/parameters.h"
 #include "mta/damage.h"
 #include "store/shared.h"
 

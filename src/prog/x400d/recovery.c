@@ -5,7 +5,7 @@
 #include "base/limits.h"
 #include "confine/confine.h"
 #include "confine/privileges.h"
-#include "management/check.h"
+#include "management/storage/integrity_check.h"
 #include "store/batch.h"
 #include "store/inspect.h"
 #include "store/restore.h"

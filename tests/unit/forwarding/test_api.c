@@ -2,7 +2,7 @@
 /* One MTA through the API of each of its nodes. */
 #include "api/forwarding/merge.h"
 #include "api/server/inner.h"
-#include "management/overdue.h"
+#include "management/tracking/overdue_reports.h"
 #include "mta/home.h"
 #include "network.h"
 #include "trio.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The submission of a message to thousands. */
-#include "management/internal.h"
+#include "management/common/handlers.h"
 
 #include "fixture.h"
 

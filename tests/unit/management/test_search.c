@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What the search finds in each source, for whom, and how often it asks the store for that. The
  * linker counts. */
-#include "management/internal.h"
+#include "management/common/handlers.h"
 
 #include "api/spec/rights.h"
 #include "ask.h"

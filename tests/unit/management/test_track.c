@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The route /v1/track: a message to as many recipients as one can have, and pages. */
-#include "management/internal.h"
+#include "management/common/handlers.h"
 
 #include "ask.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* When the objects in the store are counted. The linker supplies them. */
-#include "management/usage.h"
+#include "management/storage/disk_usage.h"
 
 #include "base/error.h"
 #include "fixture.h"

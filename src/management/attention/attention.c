@@ -1,0 +1,565 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Matters: findings over time. One begins when a rule first holds, and is forgotten a minute after
+ * it has ceased to. Owner and comment are notes in the store, so they outlast a restart. Of
+ * several nodes one has the matter, and reads its note when it comes to have it. */
+#include "management/attention/attention.h"
+
+#include "base/error.h"
+#include "base/json.h"
+#include "conf/console.h"
+#include "management/common/handlers.h"
+#include "management/mailbox/dead_letters.h"
+#include "management/storage/disk_usage.h"
+#include "mta/home.h"
+#include "store/fetch.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+enum {
+    LOOK_MS = 30 * 1000, /* while nobody asks */
+    FADE_MS = 60 * 1000,
+    RETURN_MS = 5 * 60 * 1000, /* for a stored matter to show again after a start */
+    OBSERVED_S = 60,           /* for which the word of a console counts */
+    CONSOLES_MAX = 8,
+    OBSERVATION_MAX = 64 * 1024,
+    LISTED_MAX = 100,
+    MATTERS_MAX = 8192,
+    COMMENT_MAX = 500,
+    ID_MAX = CONF_DN_MAX + 256,
+    NOTE_MS = 14 * 24 * 3600 * 1000, /* in a shared store: who should delete it may have died */
+};
+#define TOPIC SLICE_LIT("attention")
+
+struct matter {
+    struct finding finding; /* the last one; without a text: known from the store only */
+    bool found;             /* by the last look */
+    int64_t since_ms, solved_ms;
+    int64_t forget_at; /* monotonic; unless it is found again */
+    json_t *note;      /* {id, owner, comment}, or NULL */
+    /* Of several nodes: the look since which its note is still to be read; or 0. */
+    unsigned unread_since;
+    bool untold; /* it is logged as new, unless it has a note */
+    char id[];
+};
+
+struct attention {
+    struct control *c;
+    struct io *io;
+    struct io_timer *timer;
+    struct arena arenas[2]; /* texts of the last look, and of the next one */
+    json_t *consoles;       /* their observations, each with a monotonic "until" */
+    unsigned looks;
+    struct list fetches; /* of notes */
+    size_t count;
+    struct matter *by_id[MATTERS_MAX];
+    const struct matter *by_rank[MATTERS_MAX];
+};
+
+static const char *const levels[] = {
+    [ATTENTION_STOPPED] = "stopped", [ATTENTION_LATE] = "late", [ATTENTION_REFUSED] = "refused",
+    [ATTENTION_LOOK] = "look",       [ATTENTION_SOON] = "soon", [ATTENTION_SOLVED] = "solved"};
+
+/* *at: where it is, or would be. */
+static struct matter *find(const struct attention *a, const char *id, size_t *at)
+{
+    size_t end = a->count;
+
+    for (*at = 0; *at < end;) {
+        const size_t middle = (*at + end) / 2;
+
+        if (strcmp(a->by_id[middle]->id, id) < 0)
+            *at = middle + 1;
+        else
+            end = middle;
+    }
+    return *at < a->count && strcmp(a->by_id[*at]->id, id) == 0 ? a->by_id[*at] : NULL;
+}
+
+static struct matter *find_or_add(struct attention *a, const char *id)
+{
+    size_t at;
+    struct matter *m = find(a, id, &at);
+
+    if (m || a->count == MATTERS_MAX)
+        return m;
+    m = calloc(1, sizeof(*m) + strlen(id) + 1);
+    if (!m)
+        return NULL;
+    memcpy(m->id, id, strlen(id) + 1);
+    memmove(&a->by_id[at + 1], &a->by_id[at], (a->count++ - at) * sizeof(struct matter *));
+    a->by_id[at] = m;
+    return m;
+}
+
+static const char *noted(const json_t *note, const char *name, const char *otherwise)
+{
+    const char *text = json_string_value(json_object_get(note, name));
+
+    return text ? text : otherwise;
+}
+
+/* ---- what consoles observe ------------------------------------------------------------------- */
+
+/* Those that are too old, and that of this certificate unless it is NULL. */
+static void drop_observations(struct attention *a, const json_t *certificate)
+{
+    for (size_t i = json_array_size(a->consoles); i-- > 0;) {
+        const json_t *o = json_array_get(a->consoles, i);
+
+        if (json_integer_value(json_object_get(o, "until")) <= a->io->ops->now(a->io) ||
+            json_equal(json_object_get(o, "certificate"), certificate))
+            json_array_remove(a->consoles, i);
+    }
+}
+
+static bool is_observation(json_t *body)
+{
+    const json_t *peers = json_object_get(body, "peers");
+    bool good = json_unpack_ex(body, NULL, JSON_VALIDATE_ONLY, "{s:s, s:I, s:[] !}", "certificate",
+                               "ends-ms", "peers") == 0 &&
+                json_array_size(peers) <= CONF_PEERS;
+
+    for (size_t i = 0; good && i < json_array_size(peers); i++)
+        good =
+            json_unpack_ex(json_array_get(peers, i), NULL, JSON_VALIDATE_ONLY,
+                           "{s:s, s:b, s?s, s?I !}", "name", "standby", "missing", "ahead-s") == 0;
+    return good && json_dumpb(body, NULL, 0, JSON_COMPACT) <= OBSERVATION_MAX;
+}
+
+void control_observe(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    struct attention *a = ((struct control *)ctx)->attention;
+    json_t *kept;
+
+    if (!is_observation(query->body)) {
+        admin_reply_error(reply, X4_EINVAL, "expected are certificate, ends-ms and up to %d peers",
+                          CONF_PEERS);
+        return;
+    }
+    drop_observations(a, json_object_get(query->body, "certificate"));
+    if (json_array_size(a->consoles) == CONSOLES_MAX)
+        json_array_remove(a->consoles, 0);
+    kept = json_deep_copy(query->body);
+    json_object_set_new(kept, "until",
+                        json_integer(a->io->ops->now(a->io) + OBSERVED_S * INT64_C(1000)));
+    json_array_append_new(a->consoles, kept);
+    admin_reply_json(reply, json_pack("{s:i}", "valid-s", OBSERVED_S));
+}
+
+/* ---- looking --------------------------------------------------------------------------------- */
+
+static void adopt_note(struct matter *m, const json_t *stored)
+{
+    m->note = json_incref(json_object_get(stored, "note"));
+    m->since_ms = json_integer_value(json_object_get(stored, "since-ms"));
+}
+
+static const char *id_in(const json_t *stored)
+{
+    return noted(json_object_get(stored, "note"), "id", NULL);
+}
+
+static bool load_note(void *ctx, const struct store_note *row)
+{
+    struct attention *a = ctx;
+    json_t *stored = x4_json_parse(row->json);
+    struct matter *m = id_in(stored) ? find_or_add(a, id_in(stored)) : NULL;
+
+    if (m && !m->note) {
+        adopt_note(m, stored);
+        m->forget_at = a->io->ops->now(a->io) + RETURN_MS;
+    }
+    json_decref(stored);
+    return true;
+}
+
+static void tell_new(const struct attention *a, struct matter *m)
+{
+    struct mta *mta = a->c->p.mta;
+
+    if (m->untold)
+        LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_ATTENTION,
+                  EV_STR("level", levels[m->finding.level]), EV_STR("matter", m->finding.headline),
+                  EV_STR("detail", m->finding.text));
+    m->untold = false;
+}
+
+static void found(void *ctx, const struct finding *f)
+{
+    struct attention *a = ctx;
+    struct mta *mta = a->c->p.mta;
+    const bool own = a->c->roster && !f->duty;
+    char id[ID_MAX];
+    struct matter *m;
+
+    snprintf(id, sizeof(id), "%s%s%s:%s%s", f->rule, own ? "@" : "", own ? a->c->p.node : "",
+             f->part ? f->part : "", f->object ? f->object : "");
+    m = find_or_add(a, id);
+    if (!m || m->found)
+        return;
+    if (!m->since_ms) {
+        m->since_ms = f->since_ms ? f->since_ms : mta_wall(mta);
+        m->unread_since = a->c->roster ? a->looks : 0;
+        m->untold = !f->event;
+    }
+    m->finding = *f;
+    if (!m->unread_since)
+        tell_new(a, m);
+    if (own)
+        m->finding.text =
+            arena_printf(&a->arenas[a->looks % 2], "On %s: %s", a->c->p.node, f->text);
+    m->found = true;
+    m->solved_ms = 0;
+}
+
+static const char *copy(struct arena *arena, const char *text)
+{
+    return text ? arena_str(arena, slice_str(text)) : NULL;
+}
+
+/* Keeps what is still shown of a matter that was not found. False: it is to be forgotten. */
+static bool fade(struct attention *a, struct matter *m, struct arena *arena)
+{
+    const struct finding last = m->finding;
+    const int64_t now = a->io->ops->now(a->io);
+
+    if (last.duty && !mta_is_home(last.duty) && !m->solved_ms) { /* another node goes on with it */
+        json_decref(m->note);
+        m->note = NULL;
+        return false;
+    }
+    if (last.event)
+        return false;
+    if (last.text && !m->solved_ms) {
+        m->solved_ms = mta_wall(a->c->p.mta);
+        m->forget_at = now + FADE_MS;
+    }
+    m->finding = (struct finding){
+        .rule = last.rule,
+        .level = ATTENTION_SOLVED,
+        .object = copy(arena, last.object),
+        .headline = copy(arena, last.headline),
+        .text = copy(arena, last.text),
+        .count = last.count,
+    };
+    return now < m->forget_at;
+}
+
+/* The end is logged only now, so that a matter that comes and goes does not fill the log. */
+static void forget(struct attention *a, struct matter *m)
+{
+    struct mta *mta = a->c->p.mta;
+    struct store_txn *txn = m->note ? store_begin(mta_store(mta)) : NULL;
+
+    if (m->solved_ms)
+        LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_ATTENTION_SOLVED,
+                  EV_STR("matter", m->finding.headline),
+                  EV_INT("seconds", (m->solved_ms - m->since_ms) / 1000));
+    if (txn) {
+        store_delete_note(txn, TOPIC, slice_str(m->id));
+        store_commit(&txn, NULL, NULL);
+    }
+    json_decref(m->note);
+    free(m);
+}
+
+static void look(struct attention *a)
+{
+    struct arena *old = &a->arenas[a->looks++ % 2];
+    struct arena *arena = &a->arenas[a->looks % 2];
+    size_t kept = 0;
+
+    for (size_t i = 0; i < a->count; i++)
+        a->by_id[i]->found = false;
+    drop_observations(a, NULL);
+    attention_find(a->c, a->consoles, arena, found, a);
+    attention_find_nodes(a->c, arena, found, a);
+    for (size_t i = 0; i < a->count; i++) {
+        struct matter *m = a->by_id[i];
+
+        if (m->found || fade(a, m, arena))
+            a->by_id[kept++] = m;
+        else
+            forget(a, m);
+    }
+    a->count = kept;
+    arena_free(old);
+    arena_init(old, CONTROL_ARENA);
+    a->io->ops->timer_set(a->timer, LOOK_MS);
+}
+
+/* ---- the list -------------------------------------------------------------------------------- */
+
+static int worst_first(const void *x, const void *y)
+{
+    const struct matter *a = *(const struct matter *const *)x;
+    const struct matter *b = *(const struct matter *const *)y;
+
+    if (a->finding.level != b->finding.level)
+        return a->finding.level < b->finding.level ? -1 : 1;
+    if (!a->finding.event != !b->finding.event)
+        return a->finding.event ? 1 : -1;
+    if (a->finding.urgent != b->finding.urgent)
+        return a->finding.urgent ? -1 : 1;
+    if (a->since_ms != b->since_ms)
+        return a->since_ms < b->since_ms ? -1 : 1;
+    return strcmp(a->id, b->id);
+}
+
+static json_t *matter_json(const struct matter *m)
+{
+    const struct finding *f = &m->finding;
+    json_t *event = f->event ? json_pack("{s:i, s:s}", "number", (int)f->event->number, "severity",
+                                         event_severity_name(f->event->severity))
+                             : NULL;
+    json_t *offers = json_array();
+
+    for (size_t i = 0; i < ATTENTION_OFFERS && f->offers[i].action; i++)
+        json_array_append_new(offers, json_pack("{s:s, s:s*}", "action", f->offers[i].action,
+                                                "with", f->offers[i].with));
+    return json_pack(
+        "{s:s, s:s, s:s, s:s*, s:s, s:s, s:I, s:o*, s:I, s:b, s:o, s:s*, s:s*, s:o*, s:o*}", "id",
+        m->id, "rule", f->rule, "level", levels[f->level], "object", f->object, "headline",
+        f->headline, "text", f->text, "since-ms", (json_int_t)m->since_ms, "solved-ms",
+        m->solved_ms ? json_integer(m->solved_ms) : NULL, "count", (json_int_t)f->count, "alarm",
+        f->alarm, "offers", offers, "owner", noted(m->note, "owner", f->owner), "comment",
+        noted(m->note, "comment", f->comment), "event", event, "urgent",
+        f->urgent ? json_true() : NULL);
+}
+
+/* Stands for those that are not listed; first is the worst of them. */
+static json_t *rest_json(const struct matter *first, size_t count)
+{
+    return json_pack("{s:s, s:s, s:s, s:s, s:o, s:I, s:I, s:b, s:[]}", "id", "more", "rule", "more",
+                     "level", levels[first->finding.level], "headline", "More", "text",
+                     json_sprintf("and %zu more", count), "since-ms", (json_int_t)first->since_ms,
+                     "count", (json_int_t)count, "alarm", false, "offers");
+}
+
+static void reply_list(struct attention *a, struct admin_reply *reply)
+{
+    json_t *list = json_array();
+    size_t count = 0;
+
+    for (size_t i = 0; i < a->count; i++) {
+        if (a->by_id[i]->finding.text)
+            a->by_rank[count++] = a->by_id[i];
+    }
+    qsort(a->by_rank, count, sizeof(struct matter *), worst_first);
+    for (size_t i = 0; i < count && i < LISTED_MAX; i++)
+        json_array_append_new(list, matter_json(a->by_rank[i]));
+    if (count > LISTED_MAX)
+        json_array_append_new(list, rest_json(a->by_rank[LISTED_MAX], count - LISTED_MAX));
+    admin_reply_json(reply, list);
+}
+
+/* ---- notes that another node may have left --------------------------------------------------- */
+
+struct note_fetch {
+    struct store_fetch fetch;
+    struct list link;
+    struct attention *a;       /* NULL: it has been freed */
+    struct admin_reply *reply; /* waits for the list; or NULL */
+    unsigned look;             /* the last one before it */
+    json_t *by_id;
+};
+
+static bool take_note(void *by_id, const struct store_note *row)
+{
+    json_t *stored = x4_json_parse(row->json);
+
+    if (id_in(stored))
+        json_object_set(by_id, id_in(stored), stored);
+    json_decref(stored);
+    return true;
+}
+
+static int read_notes(struct store *reader, void *ctx)
+{
+    const struct note_fetch *f = ctx;
+
+    return store_scan_notes(reader, &(struct store_note_range){.topic = TOPIC}, take_note,
+                            f->by_id);
+}
+
+/* After a failure the next look tries again. The list is given all the same: it is most needed when
+ * the store is in trouble. */
+static void notes_fetched(void *ctx, int result)
+{
+    struct note_fetch *f = ctx;
+
+    for (size_t i = 0; f->a && i < f->a->count; i++) {
+        struct matter *m = f->a->by_id[i];
+        const json_t *stored = json_object_get(f->by_id, m->id);
+
+        if (!m->unread_since || m->unread_since > f->look)
+            continue;
+        if (stored && !m->note)
+            adopt_note(m, stored);
+        m->untold &= !stored;
+        tell_new(f->a, m);
+        if (!result)
+            m->unread_since = 0;
+    }
+    if (f->reply && f->a)
+        reply_list(f->a, f->reply);
+    else if (f->reply)
+        admin_reply_error(f->reply, X4_EBUSY, "the MTA is stopping");
+    list_remove(&f->link);
+    json_decref(f->by_id);
+    free(f);
+}
+
+/* False: there is no need, or no memory. */
+static bool fetch_notes(struct attention *a, struct admin_reply *reply)
+{
+    struct note_fetch *f;
+    bool needed = false;
+
+    for (size_t i = 0; i < a->count; i++)
+        needed |= a->by_id[i]->unread_since != 0;
+    f = needed && (reply || list_empty(&a->fetches)) ? malloc(sizeof(*f)) : NULL;
+    if (!f)
+        return false;
+    *f = (struct note_fetch){.fetch = {STORE_FETCH_ADMIN, read_notes, notes_fetched, f},
+                             .a = a,
+                             .reply = reply,
+                             .look = a->looks,
+                             .by_id = json_object()};
+    list_push_back(&a->fetches, &f->link);
+    store_fetch(control_store(a->c), &f->fetch);
+    return true;
+}
+
+static void look_unasked(void *ctx)
+{
+    struct attention *a = ctx;
+
+    look(a);
+    fetch_notes(a, NULL);
+    /* The status answers from memory, and its first reader should not get old figures. */
+    usage_keep_fresh(a->c->usage);
+    dead_letters_count(a->c->dead_letters);
+}
+
+void control_attention(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    struct attention *a = ((struct control *)ctx)->attention;
+    const bool may_wait = mta_node_state(a->c->p.mta) < MTA_NODE_FROZEN;
+
+    (void)query;
+    look(a);
+    if (!fetch_notes(a, may_wait ? reply : NULL) || !may_wait)
+        reply_list(a, reply);
+}
+
+/* ---- owners and comments --------------------------------------------------------------------- */
+
+/* The note is in force even if the disk refuses it: a full disk is a matter that people take. */
+static void keep_note(struct attention *a, const struct matter *m, struct admin_reply *reply)
+{
+    json_t *stored = json_pack("{s:I, s:O}", "since-ms", (json_int_t)m->since_ms, "note", m->note);
+    char *text = json_dumps(stored, JSON_COMPACT);
+    struct control_wait *wait = text ? control_wait_new(reply, json_incref(m->note)) : NULL;
+    struct store_txn *txn = wait ? store_begin(control_store(a->c)) : NULL;
+
+    if (txn) {
+        const int64_t until_ms = a->c->roster ? mta_wall(a->c->p.mta) + NOTE_MS : INT64_MAX;
+
+        store_put_note(txn,
+                       &(struct store_note){TOPIC, slice_str(m->id), until_ms, slice_str(text)});
+        store_commit(&txn, control_wait_done, wait);
+    } else if (wait) {
+        control_wait_done(wait, X4_ENOMEM);
+    } else {
+        admin_reply_error(reply, X4_ENOMEM, "out of memory");
+    }
+    if (text)
+        conf_json_text_free(text);
+    json_decref(stored);
+}
+
+void control_attend(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    struct control *c = ctx;
+    const char *id, *owner, *comment = NULL;
+    const char *user = admin_reply_user(reply);
+    int take = -1;
+    struct matter *m;
+    json_t *before;
+    size_t at;
+
+    if (json_unpack(query->body, "{s:s, s?b, s?s !}", "id", &id, "take", &take, "comment",
+                    &comment) ||
+        (comment && strlen(comment) > COMMENT_MAX)) {
+        admin_reply_error(reply, X4_EINVAL,
+                          "expected are id, take (true or false) and a comment of up to %d octets",
+                          COMMENT_MAX);
+        return;
+    }
+    m = find(c->attention, id, &at);
+    if (!m || !m->finding.text) {
+        admin_reply_error(reply, X4_ENOTFOUND, "this no longer needs attention");
+        return;
+    }
+    LOG_EVENT(mta_log(c->p.mta), mta_wall(c->p.mta), EVENT_ATTENTION_NOTED, EV_STR("user", user),
+              EV_STR("action", take < 0 ? "commented on"
+                               : take   ? "took"
+                                        : "gave back"),
+              EV_STR("matter", m->finding.headline), EV_STR("comment", comment));
+    before = m->note;
+    owner = take < 0 ? noted(before, "owner", NULL) : take ? user : NULL;
+    comment = comment ? comment : noted(before, "comment", "");
+    m->note = json_pack("{s:s, s:s*, s:s*}", "id", id, "owner", owner, "comment",
+                        *comment ? comment : NULL);
+    json_decref(before);
+    keep_note(c->attention, m, reply);
+}
+
+struct attention *attention_new(struct control *c)
+{
+    struct attention *a = calloc(1, sizeof(*a));
+
+    if (!a)
+        return NULL;
+    a->c = c;
+    a->io = mta_io(c->p.mta);
+    a->timer = a->io->ops->timer_new(a->io, look_unasked, a);
+    if (!a->timer) {
+        free(a);
+        return NULL;
+    }
+    list_init(&a->fetches);
+    a->consoles = json_array();
+    arena_init(&a->arenas[0], CONTROL_ARENA);
+    arena_init(&a->arenas[1], CONTROL_ARENA);
+    if (!c->roster)
+        store_scan_notes(control_store(c), &(struct store_note_range){.topic = TOPIC}, load_note,
+                         a);
+    a->io->ops->timer_set(a->timer, LOOK_MS);
+    return a;
+}
+
+void attention_free(struct attention **handle)
+{
+    struct attention *a = *handle;
+
+    *handle = NULL;
+    if (!a)
+        return;
+    for (size_t i = 0; i < a->count; i++) {
+        json_decref(a->by_id[i]->note);
+        free(a->by_id[i]);
+    }
+    LIST_EACH_SAFE(it, &a->fetches)
+    {
+        LIST_ITEM(it, struct note_fetch, link)->a = NULL;
+        list_remove(it);
+    }
+    json_decref(a->consoles);
+    arena_free(&a->arenas[0]);
+    arena_free(&a->arenas[1]);
+    a->io->ops->timer_free(&a->timer);
+    free(a);
+}

@@ -1,0 +1,593 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The rules by which something needs an operator. They run every second while somebody looks on, so
+ * they read counters only, never the items. */
+#include "management/attention/attention.h"
+
+#include "management/common/handlers.h"
+#include "management/events/alerts.h"
+#include "management/mailbox/dead_letters.h"
+#include "management/queue/queue.h"
+#include "management/queue/statistics.h"
+#include "management/tracking/overdue_reports.h"
+#include "mta/home.h"
+
+#include <stdio.h>
+
+enum { MINUTE_MS = 60 * 1000, HOUR_MIN = 60, MIB = 1024 * 1024 };
+enum { DAY_MS = 24 * HOUR_MIN * MINUTE_MS, CERTIFICATE_DAYS = 21, CLOCK_TOLERANCE_S = 30 };
+
+/* What a rule looks at. */
+struct subject {
+    struct control *c;
+    struct arena *arena;
+    finding_fn *found;
+    void *ctx;
+    const json_t *problem;         /* EACH_PROBLEM */
+    const struct mta_queue *queue; /* EACH_QUEUE: of a connector, not empty */
+    const struct mta_queue *duty;
+    const char *name;
+    struct x400_figures connector;
+    const struct control_alert *alert; /* EACH_ALERT */
+    const json_t *console;             /* EACH_CONSOLE: what it has observed */
+    const json_t *peer;                /* EACH_PEER: of a console */
+    const json_t *file;                /* EACH_FILE: a CertificateFile */
+};
+
+#define TEXT(...) arena_printf(s->arena, __VA_ARGS__)
+
+static void offer(struct finding *f, const char *action, const char *with)
+{
+    for (size_t i = 0; i < ATTENTION_OFFERS; i++) {
+        if (!f->offers[i].action) {
+            f->offers[i] = (struct finding_offer){action, with};
+            return;
+        }
+    }
+}
+
+static const char *plural(size_t count)
+{
+    return count == 1 ? "" : "s";
+}
+
+static const char *member(const json_t *object, const char *name)
+{
+    const char *text = json_string_value(json_object_get(object, name));
+
+    return text ? text : "";
+}
+
+/* A filter for this connector, with further terms. */
+static const char *filter_of(const struct subject *s, const char *connector, const char *more)
+{
+    char quoted[2 * CONF_DN_MAX + 1];
+    size_t len = 0;
+
+    for (const char *p = connector; *p && len + 2 < sizeof(quoted); p++) {
+        if (*p == '"' || *p == '\\')
+            quoted[len++] = '\\';
+        quoted[len++] = *p;
+    }
+    return more ? TEXT("connector=\"%.*s\"%s%s", (int)len, quoted, *more ? " " : "", more) : NULL;
+}
+
+/* ---- the MTA --------------------------------------------------------------------------------- */
+
+static bool store_refuses(const struct subject *s, struct finding *f)
+{
+    const char *text = member(s->problem, "text");
+
+    if (strcmp(member(s->problem, "kind"), "store") != 0)
+        return false;
+    f->headline = "The store takes no mail";
+    f->text = TEXT("Store %s: %s", member(s->problem, "object"), text);
+    offer(f, "events", "severity:error since:-1h");
+    offer(f, "command", "journalctl -u x400d -n 50; df -h");
+    return true;
+}
+
+static bool does_not_listen(const struct subject *s, struct finding *f)
+{
+    if (strcmp(member(s->problem, "kind"), "listener") != 0)
+        return false;
+    f->object = TEXT("%s", member(s->problem, "object"));
+    f->headline = "Peers cannot call us";
+    f->text =
+        TEXT("Stack %s %s", conf_dn_leaf(member(s->problem, "object")), member(s->problem, "text"));
+    offer(f, "edit", "local-addresses");
+    offer(f, "command", "ip -brief address; ss -ltnp");
+    return true;
+}
+
+static bool report_overdue(const struct subject *s, struct finding *f)
+{
+    const struct control_overdue overdue = control_overdue(s->c);
+
+    f->count = overdue.count;
+    f->since_ms = overdue.since_ms;
+    f->headline = "Reports are overdue";
+    f->text = TEXT("No report yet for %zu message%s", f->count, plural(f->count));
+    offer(f, "track", "overdue:yes");
+    return f->count > 0;
+}
+
+static bool in_quarantine(const struct subject *s, struct finding *f)
+{
+    f->count = mta_quarantine_count(s->c->p.mta);
+    f->headline = "Mail is in quarantine";
+    f->text = TEXT("%zu unreadable message%s in quarantine", f->count, plural(f->count));
+    offer(f, "queue", "kind:quarantine");
+    return f->count > 0;
+}
+
+static bool dead_letters(const struct subject *s, struct finding *f)
+{
+    f->count = dead_letters_count(s->c->dead_letters);
+    if (!f->count)
+        return false;
+    f->object = TEXT("%s", conf_str(mta_server(s->c->p.mta), "dead-letter-mailbox"));
+    f->headline = "There are dead letters";
+    f->text = TEXT("%zu%s dead letter%s", f->count, f->count == DEAD_LETTERS_MAX ? " or more" : "",
+                   plural(f->count));
+    offer(f, "mailbox", NULL);
+    return true;
+}
+
+static bool disk_fills(const struct subject *s, struct finding *f)
+{
+    const long long left = store_free_space(control_store(s->c)) / MIB;
+    const long long limit = conf_int(mta_server(s->c->p.mta), "minimum-free-disk");
+
+    f->object = TEXT("%s", mta_server(s->c->p.mta)->dn);
+    f->headline = "The disk is filling up";
+    f->text = TEXT("%lld MiB of disk are free, and below %lld MiB mail is refused. Make room, or "
+                   "keep records for less time",
+                   left, limit);
+    offer(f, "edit", "tracking-retention");
+    return left >= limit && left < 2 * limit;
+}
+
+/* ---- certificates ---------------------------------------------------------------------------- */
+
+static int64_t days_left(const struct subject *s, const json_t *thing)
+{
+    const int64_t end = json_integer_value(json_object_get(thing, "ends-ms"));
+    const int64_t now = mta_wall(s->c->p.mta);
+
+    return end > now ? (end - now - 1) / DAY_MS + 1 : 0;
+}
+
+static const char *ending(const struct subject *s, int64_t days)
+{
+    return days ? TEXT("ends within %lld day%s", (long long)days, plural((size_t)days))
+                : "has ended";
+}
+
+/* Lists are issued every few days, so only their last day is worth a word. */
+/* Comes first, because a terminal cuts the text off. */
+static const char *who_lacks_it(const struct subject *s)
+{
+    const json_t *connectors = json_object_get(s->file, "connectors");
+    const char *first = json_string_value(json_array_get(connectors, 0));
+
+    if (!first)
+        return "";
+    if (json_array_size(connectors) == 1)
+        return TEXT("%s has no usable certificate for TLS: ", conf_dn_leaf(first));
+    return TEXT("%s and %zu more have no usable certificate for TLS: ", conf_dn_leaf(first),
+                json_array_size(connectors) - 1);
+}
+
+static bool file_needs_renewal(const struct subject *s, struct finding *f)
+{
+    const char *attribute = member(s->file, "attribute"), *problem = member(s->file, "problem");
+    const bool is_list = strcmp(attribute, "revocation-lists") == 0;
+    const bool in_use = json_is_true(json_object_get(s->file, "in-use"));
+    const int64_t days = json_object_get(s->file, "ends-ms") ? days_left(s, s->file) : INT64_MAX;
+    const char *what = *problem ? TEXT("cannot be used: %s", problem) : ending(s, days);
+    const char *who = who_lacks_it(s);
+
+    if (!what || !who || (!*problem && days > (is_list ? 1 : CERTIFICATE_DAYS)))
+        return false;
+    f->alarm = !in_use || !days;
+    f->level = f->alarm ? ATTENTION_STOPPED : f->level;
+    f->object = TEXT("%s", member(s->file, "object"));
+    f->part = TEXT("%s", attribute);
+    f->headline = TEXT("A %s %s", is_list ? "revocation list" : "certificate",
+                       *problem ? "cannot be used"
+                       : days   ? "ends soon"
+                                : "has ended");
+    f->text = TEXT("%s%s (%s) %s. Replace the file; x400d needs no restart", who,
+                   member(s->file, "file"), attribute, what);
+    offer(f, "edit", f->part);
+    return true;
+}
+
+/* ---- consoles and their peers ---------------------------------------------------------------- */
+
+static bool certificate_ends(const struct subject *s, struct finding *f)
+{
+    const int64_t days = days_left(s, s->console);
+    const char *when = ending(s, days);
+
+    if (days > CERTIFICATE_DAYS || !when)
+        return false;
+    f->part = TEXT("%s", member(s->console, "certificate"));
+    f->headline = TEXT("The console's certificate %s", days ? "ends soon" : when);
+    f->text = TEXT("The certificate %s %s. Replace it and its key; x400-admin needs no restart",
+                   member(s->console, "certificate"), when);
+    return true;
+}
+
+static bool clocks_differ(const struct subject *s, struct finding *f)
+{
+    const double ahead = json_number_value(json_object_get(s->peer, "ahead-s"));
+    const double seconds = ahead < 0 ? -ahead : ahead, minutes = seconds / 60;
+    const char *name = member(s->peer, "name");
+
+    f->part = TEXT("%s", name);
+    f->headline = "Clocks differ";
+    f->text = TEXT("The clock of %s is %.0f %s %s ours, so mail may expire early or late. Check "
+                   "the time service on both machines",
+                   name, minutes < 2 ? seconds : minutes, minutes < 2 ? "s" : "min",
+                   ahead < 0 ? "behind" : "ahead of");
+    offer(f, "command", "timedatectl status");
+    return seconds > CLOCK_TOLERANCE_S;
+}
+
+/* Nodes may share one list of peers, which then has the active node too. */
+static bool standby_missing(const struct subject *s, struct finding *f)
+{
+    const char *name = member(s->peer, "name"), *why = member(s->peer, "missing");
+
+    if (!*why || !json_is_true(json_object_get(s->peer, "standby")) ||
+        strcmp(name, s->c->p.node) == 0)
+        return false;
+    f->part = TEXT("%s", name);
+    f->headline = "A standby node is missing";
+    f->text = TEXT("The console of %s does not answer (%s). Check that this node could take over",
+                   name, why);
+    offer(f, "cluster", NULL);
+    offer(f, "command", "crm_mon -1");
+    return true;
+}
+
+/* ---- connectors ------------------------------------------------------------------------------ */
+
+static bool is_stopped(const struct subject *s)
+{
+    const struct x400_figures *c = &s->connector;
+
+    if (!c->failure)
+        return false;
+    return c->activation == MTA_PAUSED
+               ? c->sendable
+               : c->activation == MTA_ACTIVE && s->queue->count > s->queue->held_count;
+}
+
+static void offer_items(const struct subject *s, struct finding *f, const char *terms,
+                        const char *order)
+{
+    const char *filter = filter_of(s, s->name, terms);
+
+    offer(f, "queue", filter);
+    offer(f, order, filter);
+}
+
+/* "to Paris" reads on after "Mail"; other names need a word in between. */
+static const char *mail_is(const struct subject *s, const char *mail, const char *state)
+{
+    return TEXT("%s %s%s %s", mail, strncmp(s->name, "to ", 3) == 0 ? "" : "for ", s->name, state);
+}
+
+static bool cannot_open(const struct subject *s, struct finding *f)
+{
+    const json_t *failure = s->connector.failure;
+    const char *field = json_string_value(json_array_get(json_object_get(failure, "fields"), 0));
+
+    if (!is_stopped(s))
+        return false;
+    f->since_ms = s->connector.failing_since_ms;
+    f->headline = mail_is(s, "Mail", "is stopped");
+    f->text = TEXT("%s", member(failure, "summary"));
+    offer(f, "test", NULL);
+    if (field)
+        offer(f, "edit", TEXT("%s", field));
+    offer(f, "reroute", filter_of(s, s->name, "-state:held"));
+    return true;
+}
+
+static bool cannot_collect(const struct subject *s, struct finding *f)
+{
+    if (!s->connector.not_collected || s->connector.activation == MTA_NEVER || is_stopped(s))
+        return false;
+    f->since_ms = s->connector.not_collected_since_ms;
+    f->headline = TEXT("Mail cannot be collected over %s", s->name);
+    f->text = TEXT("%s", s->connector.not_collected);
+    offer(f, "test", NULL);
+    return true;
+}
+
+/* Where another rule says why mail waits, only urgent mail is worth a second entry. */
+static bool is_late(const struct subject *s, struct finding *f, enum mta_rank rank)
+{
+    const struct mta_census *n = &s->queue->census;
+    const long long minutes = n->late_ms[rank] / MINUTE_MS;
+    const bool explained = is_stopped(s) || (s->connector.activation != MTA_ACTIVE &&
+                                             s->connector.activation != MTA_WHEN_CALLED);
+
+    f->count = n->rank[rank].late;
+    f->urgent = rank == MTA_RANK_URGENT;
+    if (!f->count || (explained && !f->urgent))
+        return false;
+    f->since_ms = n->rank[rank].oldest_ms + n->late_ms[rank];
+    f->headline = mail_is(s, f->urgent ? "Urgent mail" : "Mail", "is late");
+    f->text = TEXT("%zu %s message%s older than %lld min", f->count, control_rank_name(rank),
+                   plural(f->count), minutes);
+    offer_items(s, f, TEXT("priority:%s age>%lldm -state:held", control_rank_name(rank), minutes),
+                "reroute");
+    return true;
+}
+
+static bool urgent_late(const struct subject *s, struct finding *f)
+{
+    return is_late(s, f, MTA_RANK_URGENT);
+}
+
+static bool normal_late(const struct subject *s, struct finding *f)
+{
+    return is_late(s, f, MTA_RANK_NORMAL);
+}
+
+static bool non_urgent_late(const struct subject *s, struct finding *f)
+{
+    return is_late(s, f, MTA_RANK_NON_URGENT);
+}
+
+static bool expires_soon(const struct subject *s, struct finding *f)
+{
+    const int64_t left = s->queue->census.expiring_by_ms - mta_wall(s->c->p.mta);
+    const long long minutes = (left > 0 ? left : 0) / MINUTE_MS + 1;
+
+    f->count = s->queue->census.expiring;
+    if (!f->count)
+        return false;
+    f->headline = mail_is(s, "Mail", "is about to expire");
+    f->text = TEXT("%zu message%s will expire within %lld %s", f->count, plural(f->count),
+                   minutes > HOUR_MIN ? minutes / HOUR_MIN + 1 : minutes,
+                   minutes > HOUR_MIN ? "h" : "min");
+    offer_items(s, f, TEXT("expires<%lldm", minutes), "reroute");
+    return true;
+}
+
+static bool has_backlog(const struct subject *s, struct finding *f)
+{
+    if (!s->queue->backlog || is_stopped(s))
+        return false;
+    f->count = s->queue->count;
+    f->headline = mail_is(s, "Mail", "piles up");
+    f->text = TEXT("a backlog of %zu message%s", f->count, plural(f->count));
+    offer_items(s, f, "", NULL);
+    return true;
+}
+
+static bool is_closed(const struct subject *s, struct finding *f)
+{
+    const struct x400_figures *c = &s->connector;
+
+    if (!f->count || c->activation == MTA_ACTIVE || c->activation == MTA_WHEN_CALLED)
+        return false;
+    f->headline = mail_is(s, "Mail", "waits");
+    f->text = TEXT("%s, with %zu message%s waiting",
+                   !c->enabled ? "disabled"
+                   : c->paused ? "paused"
+                               : "out of schedule",
+                   f->count, plural(f->count));
+    offer_items(s, f, "-state:held", NULL);
+    if (c->enabled && !c->paused)
+        offer(f, "edit", "schedule");
+    else
+        offer(f, c->enabled ? "resume" : "enable", NULL);
+    return true;
+}
+
+static bool held_long(const struct subject *s, struct finding *f)
+{
+    long long minutes;
+
+    f->count = s->queue->census.held_long;
+    if (!f->count || !s->queue->held_count)
+        return false;
+    minutes = conf_int(mta_server(s->c->p.mta), "held-alarm");
+    f->headline = mail_is(s, "Mail", "is held");
+    f->text = TEXT("%zu held message%s older than %lld min", f->count, plural(f->count), minutes);
+    offer_items(s, f, TEXT("state:held age>%lldm", minutes), "release");
+    return true;
+}
+
+/* ---- events ---------------------------------------------------------------------------------- */
+
+static void describe_alert(const struct subject *s, struct finding *f)
+{
+    const struct control_alert *a = s->alert;
+    const char *terms = TEXT("number:%d acked:no", (int)a->entry->number);
+
+    f->event = a->entry;
+    f->object = a->connector && *a->connector == '/' ? TEXT("%s", a->connector) : NULL;
+    f->part = TEXT("%d", (int)a->entry->number);
+    f->text = TEXT("%s", a->text ? a->text : "");
+    f->since_ms = a->first_ms;
+    f->count = (size_t)a->count;
+    f->owner = a->owner ? TEXT("%s", a->owner) : NULL;
+    f->comment = a->comment ? TEXT("%s", a->comment) : NULL;
+    offer(f, "events", f->object ? filter_of(s, f->object, terms) : terms);
+    offer(f, "acknowledge", TEXT("%lld", (long long)a->last_seq));
+}
+
+/* What remote-hosts lacks for the last caller, or NULL. Anybody can claim a name, so it is a
+ * prefix: that is never called, as an address would be, with our password. */
+static const char *missing_host(const struct subject *s, const char *connector)
+{
+    const struct control_alert *a = s->alert;
+    const char *port = a->peer ? strrchr(a->peer, ':') : NULL;
+    char text[IO_ADDR_TEXT];
+    struct io_addr caller;
+
+    if (a->entry->number != EVENT_NO_CONNECTOR || !connector || !port)
+        return NULL;
+    snprintf(text, sizeof(text), "%.*s", (int)(port - a->peer), a->peer);
+    if (io_addr_parse(text, 0, &caller) ||
+        !x400_lacks_address(s->c->p.x400, connector, &caller, slice_str(a->mta_name)))
+        return NULL;
+    io_addr_print(&caller, false, text);
+    return TEXT("%s/%s", text, strchr(text, ':') ? "128" : "32");
+}
+
+static bool peer_refused(const struct subject *s, struct finding *f)
+{
+    const char *field = control_alert_refusal(s->alert);
+    const char *host;
+
+    if (!field)
+        return false;
+    describe_alert(s, f);
+    f->headline = "A peer was refused";
+    host = missing_host(s, f->object);
+    if (host)
+        offer(f, "add-host", host);
+    else if (f->object && *field)
+        offer(f, "edit", field);
+    return true;
+}
+
+static bool commits_lost(const struct subject *s, struct finding *f)
+{
+    if (s->alert->entry->number != EVENT_DATABASE_FORGETFUL)
+        return false;
+    describe_alert(s, f);
+    f->headline = "Accepted mail may be lost";
+    return true;
+}
+
+static bool not_acknowledged(const struct subject *s, struct finding *f)
+{
+    if (control_alert_refusal(s->alert) || s->alert->entry->number == EVENT_DATABASE_FORGETFUL)
+        return false;
+    describe_alert(s, f);
+    f->headline = "Events are not acknowledged";
+    return true;
+}
+
+/* ---- the table ------------------------------------------------------------------------------- */
+
+enum scope {
+    ONCE,
+    QUARANTINE,
+    EACH_PROBLEM,
+    EACH_CONNECTOR,
+    EACH_QUEUE,
+    EACH_ALERT,
+    EACH_CONSOLE,
+    EACH_PEER,
+    EACH_FILE
+};
+
+static const struct rule {
+    const char *name;
+    enum scope scope;
+    enum attention_level level;
+    bool alarm;
+    bool (*holds)(const struct subject *s, struct finding *f);
+} rules[] = {
+    {"store", EACH_PROBLEM, ATTENTION_STOPPED, true, store_refuses},
+    {"listener", EACH_PROBLEM, ATTENTION_STOPPED, true, does_not_listen},
+    {"lost-commits", EACH_ALERT, ATTENTION_STOPPED, true, commits_lost},
+    {"cannot-open", EACH_QUEUE, ATTENTION_STOPPED, true, cannot_open},
+    {"cannot-collect", EACH_CONNECTOR, ATTENTION_STOPPED, true, cannot_collect},
+    {"late-urgent", EACH_QUEUE, ATTENTION_LATE, true, urgent_late},
+    {"late-normal", EACH_QUEUE, ATTENTION_LATE, false, normal_late},
+    {"late-non-urgent", EACH_QUEUE, ATTENTION_LATE, false, non_urgent_late},
+    {"expiring", EACH_QUEUE, ATTENTION_LATE, false, expires_soon},
+    {"backlog", EACH_QUEUE, ATTENTION_LATE, false, has_backlog},
+    {"report-overdue", ONCE, ATTENTION_LATE, false, report_overdue},
+    {"refused", EACH_ALERT, ATTENTION_REFUSED, false, peer_refused},
+    {"closed", EACH_QUEUE, ATTENTION_LOOK, false, is_closed},
+    {"held", EACH_QUEUE, ATTENTION_LOOK, false, held_long},
+    {"quarantine", QUARANTINE, ATTENTION_LOOK, false, in_quarantine},
+    {"dead-letters", ONCE, ATTENTION_LOOK, false, dead_letters},
+    {"events", EACH_ALERT, ATTENTION_LOOK, false, not_acknowledged},
+    {"disk", ONCE, ATTENTION_SOON, false, disk_fills},
+    {"certificate", EACH_CONSOLE, ATTENTION_SOON, false, certificate_ends},
+    {"mta-certificate", EACH_FILE, ATTENTION_SOON, false, file_needs_renewal},
+    {"clock", EACH_PEER, ATTENTION_SOON, false, clocks_differ},
+    {"standby", EACH_PEER, ATTENTION_SOON, false, standby_missing},
+};
+
+static void test_rules(const struct subject *s, enum scope scope)
+{
+    for (size_t i = 0; i < sizeof(rules) / sizeof(*rules); i++) {
+        const struct rule *r = &rules[i];
+        struct finding f;
+
+        if (r->scope != scope || (s->duty && !mta_is_home(s->duty)))
+            continue;
+        f = (struct finding){.rule = r->name,
+                             .level = r->level,
+                             .alarm = r->alarm,
+                             .count = 1,
+                             .duty = s->duty,
+                             .urgent = scope == EACH_PROBLEM};
+        if (scope == EACH_CONNECTOR || scope == EACH_QUEUE) {
+            f.object = s->queue->dn;
+            f.count = s->queue->count - s->queue->held_count;
+            f.urgent = s->queue->census.rank[MTA_RANK_URGENT].count > 0;
+        }
+        if (r->holds(s, &f) && f.headline && f.text)
+            s->found(s->ctx, &f);
+    }
+}
+
+static void test_alert(void *ctx, const struct control_alert *alert)
+{
+    struct subject *s = ctx;
+
+    s->alert = alert;
+    test_rules(s, EACH_ALERT);
+}
+
+void attention_find(struct control *c, const json_t *consoles, struct arena *arena,
+                    finding_fn *found, void *ctx)
+{
+    struct subject s = {.c = c, .arena = arena, .found = found, .ctx = ctx};
+    json_t *problems = control_problems(c);
+    json_t *files = x400_certificate_files(c->p.x400);
+
+    census_refresh(c->census);
+    for (size_t i = 0; (s.problem = json_array_get(problems, i)) != NULL; i++)
+        test_rules(&s, EACH_PROBLEM);
+    json_decref(problems);
+    for (size_t i = 0; (s.file = json_array_get(files, i)) != NULL; i++)
+        test_rules(&s, EACH_FILE);
+    json_decref(files);
+    for (size_t i = 0; (s.console = json_array_get(consoles, i)) != NULL; i++) {
+        const json_t *peers = json_object_get(s.console, "peers");
+
+        test_rules(&s, EACH_CONSOLE);
+        for (size_t k = 0; (s.peer = json_array_get(peers, k)) != NULL; k++)
+            test_rules(&s, EACH_PEER);
+    }
+    while ((s.queue = mta_next_queue(c->p.mta, s.queue)) != NULL) {
+        if (!x400_figures(s.queue, &s.connector))
+            continue;
+        s.duty = s.queue;
+        s.name = conf_dn_leaf(s.queue->dn);
+        test_rules(&s, EACH_CONNECTOR);
+        if (s.queue->count)
+            test_rules(&s, EACH_QUEUE);
+    }
+    s.duty = mta_find_queue(c->p.mta, "(quarantine)");
+    test_rules(&s, QUARANTINE);
+    s.duty = mta_find_queue(c->p.mta, "(upkeep)");
+    test_rules(&s, ONCE);
+    control_each_alert(c, test_alert, &s);
+}

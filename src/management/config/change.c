@@ -1,0 +1,567 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Changes the directory. A change is prepared on a thread, made durable and put in force. The event
+ * loop does its part in portions if that grows with the change. */
+#include "management/common/handlers.h"
+
+#include "base/error.h"
+#include "base/limits.h"
+#include "management/common/fetch.h"
+#include "management/common/roster.h"
+#include "management/config/reload.h"
+#include "management/config/revision.h"
+#include "management/mailbox/entry_counts.h"
+#include "management/routing/reroute_preview.h"
+#include "management/storage/name_history.h"
+#include "management/storage/removed_mailboxes.h"
+#include "mta/former_holder.h"
+#include "mta/home.h"
+#include "mta/identifiers.h"
+#include "store/deliver.h"
+#include "store/shared.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { LOOKS_AT_ONCE = 256, PRINTED_AT_ONCE = 64, NODES_WAIT_MS = 5000, NODES_POLL_MS = 50 };
+
+/* ---- on a thread ----------------------------------------------------------------------------- */
+
+/* What a thread prepares for a change. */
+struct prepared {
+    const struct admin_change *order; /* while it is prepared */
+    struct mta_settings *settings;
+    struct store_txn *txn; /* NULL: a dry run */
+    int error;             /* of the transaction */
+    unsigned count[DIRECTORY_REMOVED + 1];
+    int64_t revision_part; /* of struct control, once it is committed */
+    bool needs_survey;     /* a dry run that may alter routes */
+    json_t *files;         /* with certificates, that it names newly */
+    struct x400_read_ahead *large_files;
+};
+
+static void prepared_free(void *ctx)
+{
+    struct prepared *p = ctx;
+
+    mta_settings_free(&p->settings);
+    store_abandon(&p->txn);
+    json_decref(p->files);
+    x400_read_ahead_free(&p->large_files);
+    free(p);
+}
+
+static bool has_records(const struct conf_object *o)
+{
+    return o->class_->id == CONF_MAILBOX || o->class_->id == CONF_CONNECTOR;
+}
+
+static void put_change(void *ctx, enum directory_change change, const struct conf_object *before,
+                       const struct conf_object *after)
+{
+    struct prepared *p = ctx;
+
+    p->count[change]++;
+    if (before)
+        mta_former_holder_note(p->txn, p->order->before, before, after, p->order->time_ms);
+    if (change == DIRECTORY_REMOVED && before->class_->id == CONF_ACCOUNT)
+        control_forget_account(p->txn, before->dn);
+    if (change == DIRECTORY_REMOVED && before->class_->id == CONF_MAILBOX)
+        remains_removed(p->txn, p->order, before->dn);
+    if (change == DIRECTORY_ADDED && after->class_->id == CONF_MAILBOX)
+        remains_added(p->txn, p->order, after->dn);
+    if (change == DIRECTORY_REMOVED && has_records(before))
+        namesakes_note(p->txn, p->order, before->dn, true);
+    if (change == DIRECTORY_ADDED && has_records(after))
+        namesakes_note(p->txn, p->order, after->dn, false);
+    if (change == DIRECTORY_REMOVED)
+        store_delete_entry(p->txn, slice_str(before->dn));
+    else if (!p->error)
+        p->error = control_put_entry(p->txn, after);
+}
+
+int control_prepare(void *ctx, struct admin_change *change, char *text, size_t size)
+{
+    const struct control *c = ctx;
+    struct prepared *p = calloc(1, sizeof(*p));
+    int error = p ? mta_prepare(c->p.mta, change->after, &p->settings, text, size) : X4_ENOMEM;
+
+    if (!error && !change->dry_run) {
+        p->txn = store_begin(control_store(c));
+        if (p->txn) {
+            store_expect(p->txn, c->version);
+            store_tell(p->txn, STORE_NEWS_DIRECTORY, c->version + 1, 0);
+            mta_identifiers_note(p->txn, c->p.mta, p->settings, change->time_ms);
+            p->order = change;
+            directory_diff(change->before, change->after, put_change, p);
+        }
+        error = p->txn ? p->error : X4_ENOMEM;
+        p->revision_part = c->revision_part;
+        if (!error)
+            error = revision_put(p->txn, change, p->count, &p->revision_part);
+    }
+    if (error && p)
+        prepared_free(p);
+    if (error)
+        return error;
+    p->needs_survey = change->dry_run && route_survey_is_needed(change->diff);
+    p->files = x400_try_certificate_files(mta_io(c->p.mta), change->before, change->after,
+                                          mta_settings_server(p->settings), &p->large_files);
+    change->prepared = p;
+    change->drop = prepared_free;
+    return X4_OK;
+}
+
+/* ---- on the loop ----------------------------------------------------------------------------- */
+
+struct change {
+    struct control *c;
+    struct admin_reply *reply;
+    struct prepared *prepared;
+    bool dry_run;
+    bool committing;
+    bool counting, abandoned; /* mailboxes, by a fetch; and meanwhile the MTA has begun to stop */
+    int64_t wait_until;       /* for other nodes, once it is in force here; monotonic */
+    json_t *changes;          /* removed objects come first */
+    json_t *warnings;         /* texts */
+    json_t *stranded;         /* names of removed connectors that have a queue */
+    size_t looked_at;         /* of the changes */
+    struct tallies removed;   /* mailboxes whose entries are being counted */
+    struct route_survey *survey;
+    json_t *queued;       /* its result */
+    json_t *not_reverted; /* of a revert */
+    int64_t reverts;
+    const char *comment; /* lives as long as the reply */
+    struct io_timer *timer;
+};
+
+static void drop_json(void *json)
+{
+    json_decref(json);
+}
+
+/* Frees large data on the API's thread, because it may take long. */
+static void drop(const struct control *c, void (*free_it)(void *what), void *what)
+{
+    if (c->admin)
+        admin_aside(c->admin, free_it, what);
+    else
+        free_it(what);
+}
+
+static void change_free(struct change *ch)
+{
+    const struct io_ops *ops = mta_io(ch->c->p.mta)->ops;
+
+    if (ch->c->changing == ch)
+        ch->c->changing = NULL;
+    route_survey_free(&ch->survey);
+    if (ch->timer)
+        ops->timer_free(&ch->timer);
+    if (ch->prepared)
+        drop(ch->c, prepared_free, ch->prepared);
+    drop(ch->c, drop_json, ch->changes);
+    json_decref(ch->warnings);
+    json_decref(ch->stranded);
+    drop(ch->c, drop_json, ch->not_reverted);
+    free(ch);
+}
+
+static void refuse_change(struct change *ch, int error)
+{
+    admin_reply_error(
+        ch->reply, error, "%s",
+        error == X4_ESTALE
+            ? "the configuration was changed meanwhile at another node; nothing was done"
+            : x4_strerror(error));
+    change_free(ch);
+}
+
+/* ---- the answer ------------------------------------------------------------------------------ */
+
+/* The lists of an answer, each of which can be as long as the directory. */
+static const char *const lists[] = {"changes", "warnings", "not-reverted"};
+enum { LISTS = sizeof(lists) / sizeof(*lists) };
+
+struct printing {
+    struct control *c;
+    json_t *list[LISTS]; /* the last may be NULL */
+    json_t *rest;
+    size_t which, at;
+};
+
+static bool print_some(void *ctx, struct buf *out)
+{
+    struct printing *p = ctx;
+    const json_t *list = p->list[p->which];
+    bool any = p->at > 0;
+
+    if (!any)
+        buf_printf(out, "%s\"%s\":[", p->which ? "]," : "{", lists[p->which]);
+    for (size_t n = 0; n < PRINTED_AT_ONCE && p->at < json_array_size(list); n++, p->at++)
+        control_print(json_incref(json_array_get(list, p->at)), &any, out);
+    if (p->at < json_array_size(list))
+        return true;
+    p->at = 0;
+    if (++p->which < LISTS && p->list[p->which])
+        return true;
+    control_print_rest(p->rest, out);
+    return false;
+}
+
+static void printed(void *ctx)
+{
+    struct printing *p = ctx;
+
+    for (size_t i = 0; i < LISTS; i++)
+        drop(p->c, drop_json, p->list[i]);
+    json_decref(p->rest);
+    free(p);
+}
+
+static json_int_t revision_in_force(const struct change *ch)
+{
+    return directory_revision(mta_directory(ch->c->p.mta));
+}
+
+static void answer(struct change *ch)
+{
+    struct printing *p = calloc(1, sizeof(*p));
+    const struct admin_pieces pieces = {"application/json", print_some, printed, p};
+
+    if (!p) {
+        refuse_change(ch, X4_ENOMEM);
+        return;
+    }
+    *p = (struct printing){
+        .c = ch->c,
+        .list = {json_incref(ch->changes), json_incref(ch->warnings),
+                 json_incref(ch->not_reverted)},
+        .rest = json_pack("{s:I, s:O*}", "revision", revision_in_force(ch), "queued", ch->queued),
+    };
+    admin_reply_pieces(ch->reply, &pieces);
+    change_free(ch);
+}
+
+/* ---- when it is durable ---------------------------------------------------------------------- */
+
+/* Logged before the change is in force: afterwards, the messages have been rerouted. */
+static void tell_stranded(const struct change *ch)
+{
+    const struct mta *mta = ch->c->p.mta;
+    size_t i;
+    json_t *dn;
+
+    json_array_foreach(ch->stranded, i, dn)
+    {
+        const struct mta_queue *q = mta_find_queue(mta, json_string_value(dn));
+
+        if (q && mta_queue_length(q))
+            LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_CONFIG_STRANDED,
+                      EV_INT("count", mta_queue_length(q)), EV_STR("connector", q->dn));
+    }
+}
+
+static bool holds(const json_t *array, const json_t *value)
+{
+    size_t i;
+    json_t *item;
+
+    json_array_foreach(array, i, item)
+    {
+        if (json_equal(item, value))
+            return true;
+    }
+    return false;
+}
+
+static void warn_of(json_t *warnings, const json_t *problem)
+{
+    json_array_append_new(
+        warnings, json_sprintf("%s: %s", json_string_value(json_object_get(problem, "object")),
+                               json_string_value(json_object_get(problem, "text"))));
+}
+
+/* Puts the change in force. Problems that were not there before become warnings. */
+static void put_in_force(struct change *ch)
+{
+    json_t *before = control_problems(ch->c);
+    json_t *after;
+    size_t i;
+    json_t *problem;
+
+    mta_adopt(ch->c->p.mta, &ch->prepared->settings);
+    x400_take_files(ch->c->p.x400, ch->prepared->large_files);
+    control_follow_directory(ch->c);
+    after = control_problems(ch->c);
+    json_array_foreach(after, i, problem)
+    {
+        if (!holds(before, problem))
+            warn_of(ch->warnings, problem);
+    }
+    json_decref(before);
+    json_decref(after);
+}
+
+static void tell_applied(const struct change *ch)
+{
+    const struct mta *mta = ch->c->p.mta;
+    const unsigned *count = ch->prepared->count;
+    struct buf objects;
+
+    buf_init(&objects, LIMIT_EVENT_TEXT);
+    directory_diff_text(ch->changes, &objects);
+    LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_CONFIG_APPLIED,
+              EV_STR("user", admin_reply_user(ch->reply)), EV_INT("added", count[DIRECTORY_ADDED]),
+              EV_INT("changed", count[DIRECTORY_CHANGED]),
+              EV_INT("removed", count[DIRECTORY_REMOVED]), EV_STR("objects", buf_cstr(&objects)),
+              EV_INT("revision", revision_in_force(ch)), EV_STR("comment", ch->comment));
+    if (ch->reverts)
+        LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_CONFIG_REVERTED,
+                  EV_STR("user", admin_reply_user(ch->reply)), EV_INT("reverted", ch->reverts),
+                  EV_INT("revision", revision_in_force(ch)));
+    buf_free(&objects);
+    control_audit_accounts(mta, ch->changes, admin_reply_user(ch->reply));
+}
+
+/* Whoever has the answer can count on the change at every node, or is told at which not. */
+static void wait_for_nodes(struct change *ch)
+{
+    const struct control *c = ch->c;
+    const struct roster_view *view = roster_view(c);
+    struct io *io = mta_io(c->p.mta);
+
+    for (size_t i = 0; i < view->node_count; i++) {
+        const struct roster_node *n = &view->nodes[i];
+
+        if (n->dead || n->version >= c->version || n->epoch == store_epoch(control_store(c)))
+            continue;
+        if (io->ops->now(io) < ch->wait_until) {
+            io->ops->timer_set(ch->timer, NODES_POLL_MS);
+            return;
+        }
+        json_array_append_new(
+            ch->warnings, json_sprintf("node %s: the change is not in force there yet", n->name));
+    }
+    answer(ch);
+}
+
+static void change_done(void *ctx, int result)
+{
+    struct change *ch = ctx;
+    struct io *io = mta_io(ch->c->p.mta);
+
+    if (result) {
+        refuse_change(ch, result);
+        return;
+    }
+    ch->c->revision_part = ch->prepared->revision_part;
+    tell_stranded(ch);
+    put_in_force(ch);
+    tell_applied(ch);
+    if (ch->c->roster)
+        control_set_version(ch->c, ch->c->version + 1);
+    ch->wait_until = io->ops->now(io) + NODES_WAIT_MS;
+    wait_for_nodes(ch);
+}
+
+/* ---- what would be left behind --------------------------------------------------------------- */
+
+static void look_at_connector(struct change *ch, const char *dn)
+{
+    const struct mta_queue *q = mta_find_queue(ch->c->p.mta, dn);
+
+    if (!q)
+        return;
+    json_array_append_new(ch->stranded, json_string(dn));
+    if (mta_queue_length(q))
+        json_array_append_new(ch->warnings,
+                              json_sprintf("%s: %zu queued %s will be rerouted", dn,
+                                           mta_queue_length(q),
+                                           mta_queue_length(q) == 1 ? "message" : "messages"));
+}
+
+static void look_on(void *ctx);
+static void count_entries(struct change *ch);
+
+/* The numbers are only for the warnings. Mail that arrives before the commit is safe all the same,
+ * because the transaction moves whatever the mailbox has then (remains.h). So a damaged mailbox,
+ * which cannot be counted, can be removed too. */
+static int read_tallies(struct store *reader, void *ctx)
+{
+    struct change *ch = ctx;
+    const int error = tallies_count_on(&ch->removed, reader);
+
+    if (error)
+        ch->removed.complete = ch->removed.count;
+    return control_is_unanswered(error) ? error : X4_OK;
+}
+
+static void warn_of_entries(void *ctx)
+{
+    struct change *ch = ctx;
+
+    ch->counting = false;
+    if (ch->abandoned) {
+        refuse_change(ch, X4_EBUSY);
+        return;
+    }
+    if (ch->removed.complete < ch->removed.count) {
+        count_entries(ch);
+        return;
+    }
+    for (size_t i = 0; i < ch->removed.count; i++) {
+        const long long entries = ch->removed.tally[i].entries;
+
+        if (entries)
+            json_array_append_new(
+                ch->warnings,
+                json_sprintf("%.*s: %lld %s will be left behind: see x400ctl remains list",
+                             SLICE_ARG(ch->removed.mailbox[i]), entries,
+                             entries == 1 ? "entry" : "entries"));
+    }
+    ch->removed = (struct tallies){.count = 0};
+    look_on(ch);
+}
+
+static void drop_change(void *ch)
+{
+    change_free(ch);
+}
+
+static void count_entries(struct change *ch)
+{
+    ch->counting = true;
+    control_fetch(ch->c, ch->reply,
+                  &(struct control_read){read_tallies, warn_of_entries, drop_change, ch});
+}
+
+/* No reason to refuse the change: the file may be installed afterwards. */
+static void look_at_files(struct change *ch)
+{
+    size_t i;
+    json_t *file;
+
+    json_array_foreach(ch->prepared->files, i, file)
+    {
+        const char *object, *attribute, *path, *effect, *problem = NULL, *remark = NULL;
+
+        if (json_unpack(file, "{s:s, s:s, s:s, s:s, s?s, s?s}", "object", &object, "attribute",
+                        &attribute, "file", &path, "effect", &effect, "problem", &problem, "remark",
+                        &remark) != 0)
+            continue;
+        if (problem)
+            json_array_append_new(ch->warnings, json_sprintf("%s: %s %s: %s; %s", object, attribute,
+                                                             path, problem, effect));
+        else if (remark)
+            json_array_append_new(ch->warnings,
+                                  json_sprintf("%s: %s %s: %s", object, attribute, path, remark));
+    }
+}
+
+/* Checks the next removed object. False: there are no more. */
+static bool look_at_next(struct change *ch)
+{
+    const json_t *item = json_array_get(ch->changes, ch->looked_at);
+    const char *change = json_string_value(json_object_get(item, "change"));
+    const char *class_name = json_string_value(json_object_get(item, "class"));
+    const char *dn = json_string_value(json_object_get(item, "object"));
+
+    if (!change || strcmp(change, "removed") != 0)
+        return false;
+    if (strcmp(class_name, conf_class(CONF_CONNECTOR)->name) == 0)
+        look_at_connector(ch, dn);
+    else if (strcmp(class_name, conf_class(CONF_MAILBOX)->name) == 0)
+        tallies_add(&ch->removed, slice_str(dn));
+    ch->looked_at++;
+    return true;
+}
+
+static void survey_routes(struct change *ch)
+{
+    if (!ch->survey)
+        ch->survey = route_survey_new(ch->c, ch->prepared->settings);
+    if (!ch->survey || route_survey_step(ch->survey, ch->timer, &ch->queued))
+        refuse_change(ch, X4_ENOMEM);
+    else if (ch->queued)
+        answer(ch);
+}
+
+static void look_on(void *ctx)
+{
+    struct change *ch = ctx;
+
+    if (ch->wait_until) {
+        wait_for_nodes(ch);
+        return;
+    }
+    for (unsigned n = 0; n < LOOKS_AT_ONCE; n++) {
+        if (ch->removed.count < TALLIES_MAX && look_at_next(ch))
+            continue;
+        if (ch->removed.count) {
+            count_entries(ch);
+            return;
+        }
+        ch->committing = !ch->dry_run;
+        if (ch->committing)
+            store_commit(&ch->prepared->txn, change_done, ch);
+        else if (ch->prepared->needs_survey && (ch->c->roster || mta_item_count(ch->c->p.mta) > 0))
+            survey_routes(ch);
+        else
+            answer(ch);
+        return;
+    }
+    mta_io(ch->c->p.mta)->ops->timer_set(ch->timer, 0);
+}
+
+void control_end_change(struct control *c)
+{
+    if (c->changing && c->changing->wait_until)
+        answer(c->changing);
+    else if (c->changing && c->changing->counting)
+        c->changing->abandoned = true;
+    else if (c->changing && !c->changing->committing)
+        refuse_change(c->changing, X4_EBUSY);
+}
+
+void control_change(void *ctx, const struct admin_change *order, struct admin_reply *reply)
+{
+    struct control *c = ctx;
+    struct io *io = mta_io(c->p.mta);
+    struct admin_change prepared = *order;
+    struct change *ch = calloc(1, sizeof(*ch));
+    char text[CONTROL_TEXT] = "";
+    int error = ch ? X4_OK : X4_ENOMEM;
+
+    if (!error && (c->changing || order->before != mta_directory(c->p.mta)))
+        error = X4_EBUSY;
+    if (!error && !prepared.prepared) {
+        prepared.user = admin_reply_user(reply);
+        prepared.time_ms = mta_wall(c->p.mta);
+        error = control_prepare(c, &prepared, text, sizeof(text));
+    }
+    if (error) {
+        if (prepared.prepared)
+            drop(c, prepared.drop, prepared.prepared);
+        free(ch);
+        admin_reply_error(reply, error, "%s", *text ? text : x4_strerror(error));
+        return;
+    }
+    *ch = (struct change){.c = c,
+                          .reply = reply,
+                          .prepared = prepared.prepared,
+                          .dry_run = order->dry_run,
+                          .changes = json_incref(order->diff),
+                          .not_reverted = json_incref(order->not_reverted),
+                          .reverts = order->reverts,
+                          .comment = order->comment ? order->comment : "",
+                          .warnings = json_array(),
+                          .stranded = json_array(),
+                          .timer = io->ops->timer_new(io, look_on, ch)};
+    c->changing = ch;
+    look_at_files(ch);
+    if (ch->timer && ch->warnings && ch->stranded)
+        look_on(ch);
+    else
+        refuse_change(ch, X4_ENOMEM);
+}

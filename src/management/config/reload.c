@@ -1,0 +1,195 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "management/config/reload.h"
+
+#include "api/server/inner.h"
+#include "base/error.h"
+#include "mta/home.h"
+#include "store/fetch.h"
+#include "store/shared.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+struct reload {
+    struct control *c;
+    struct io_timer *timer; /* because the store also calls back while the MTA is taken apart */
+    enum { IDLE, READING, PREPARING } state;
+    bool with_api;
+    int64_t refused;               /* a version that this node cannot use, */
+    char trouble[CONF_ERROR_TEXT]; /* and why */
+
+    /* The threads', while they work. */
+    struct store_fetch fetch;
+    int error;
+    char why[CONF_ERROR_TEXT];
+    struct stored_directory stored;
+    struct mta_settings *settings;
+    struct x400_read_ahead *large_files;
+};
+
+void control_set_version(struct control *c, int64_t version)
+{
+    c->version = version;
+    mta_node_set_directory(c->p.mta, version);
+}
+
+static int read_directory(struct store *reader, void *ctx)
+{
+    struct reload *r = ctx;
+
+    return control_read_directory(reader, &r->stored);
+}
+
+static void directory_read(void *ctx, int result)
+{
+    struct reload *r = ctx;
+
+    r->error = result;
+    mta_io(r->c->p.mta)->ops->timer_set(r->timer, 0);
+}
+
+static void prepare(void *ctx)
+{
+    struct reload *r = ctx;
+    struct mta *mta = r->c->p.mta;
+    struct directory *directory = NULL;
+    struct conf_errors errors;
+
+    conf_errors_init(&errors, NULL);
+    if (r->stored.version > r->c->version)
+        r->error =
+            directory_finish_after(r->stored.loaded, mta_directory(mta), &directory, &errors);
+    if (errors.count)
+        conf_error_print(&errors, 0, r->why);
+    if (directory)
+        r->error = mta_prepare(mta, directory, &r->settings, r->why, sizeof(r->why));
+    if (r->settings) /* the node that made the change has warned of them */
+        json_decref(x400_try_certificate_files(mta_io(mta), mta_directory(mta), directory,
+                                               mta_settings_server(r->settings), &r->large_files));
+    conf_errors_free(&errors);
+    directory_unref(&directory);
+    directory_unref(&r->stored.loaded);
+}
+
+static void free_settings(void *ctx)
+{
+    struct mta_settings *settings = ctx;
+
+    mta_settings_free(&settings);
+}
+
+static void free_files(void *ctx)
+{
+    struct x400_read_ahead *files = ctx;
+
+    x400_read_ahead_free(&files);
+}
+
+static void put_in_force(struct reload *r)
+{
+    struct control *c = r->c;
+
+    mta_adopt(c->p.mta, &r->settings);
+    x400_take_files(c->p.x400, r->large_files);
+    control_follow_directory(c);
+    c->revision_part = r->stored.head.part;
+    control_set_version(c, r->stored.version);
+    LOG_EVENT(mta_log(c->p.mta), mta_wall(c->p.mta), EVENT_CONFIG_FOLLOWED,
+              EV_INT("revision", r->stored.head.revision), EV_STR("node", c->p.node));
+    if (c->admin) {
+        admin_aside(c->admin, free_settings, r->settings);
+        admin_aside(c->admin, free_files, r->large_files);
+    } else {
+        free_settings(r->settings);
+        free_files(r->large_files);
+    }
+    r->settings = NULL;
+    r->large_files = NULL;
+}
+
+/* After an error that may pass, the next look is the next attempt. */
+static void conclude(void *ctx)
+{
+    struct reload *r = ctx;
+    const struct control *c = r->c;
+
+    if (r->with_api && !c->admin)
+        return; /* the MTA stops */
+    r->state = IDLE;
+    directory_unref(&r->stored.loaded);
+    if (r->settings)
+        put_in_force(r);
+    if (r->error != X4_ECONFIG && r->error != X4_ESYNTAX)
+        return;
+    r->refused = r->stored.version;
+    snprintf(r->trouble, sizeof(r->trouble), "%s", *r->why ? r->why : x4_strerror(r->error));
+    LOG_EVENT(mta_log(c->p.mta), mta_wall(c->p.mta), EVENT_CONFIG_NOT_FOLLOWED,
+              EV_STR("node", c->p.node), EV_STR("detail", r->trouble));
+}
+
+static void step(void *ctx)
+{
+    struct reload *r = ctx;
+
+    r->state = PREPARING;
+    r->with_api = r->c->admin != NULL;
+    if (!r->error && r->with_api && admin_work_alone(r->c->admin, prepare, conclude, r))
+        return;
+    if (!r->error && !r->with_api && !r->c->changing)
+        prepare(r);
+    conclude(r);
+}
+
+void reload_follow(struct reload *r, int64_t version)
+{
+    if (r->state != IDLE || version <= r->c->version || version <= r->refused)
+        return;
+    r->state = READING;
+    *r->why = '\0';
+    r->fetch = (struct store_fetch){STORE_FETCH_ADMIN, read_directory, directory_read, r};
+    store_fetch(control_store(r->c), &r->fetch);
+}
+
+void reload_start(struct reload *r)
+{
+    struct store *store = control_store(r->c);
+    struct revision_head head;
+    int64_t version;
+
+    if (store_directory_version(store, &version) == X4_OK &&
+        revision_read_head(store, &head) == X4_OK &&
+        head.revision == directory_revision(mta_directory(r->c->p.mta)))
+        control_set_version(r->c, version);
+}
+
+const char *reload_trouble(const struct reload *r)
+{
+    return r->refused > r->c->version ? r->trouble : NULL;
+}
+
+struct reload *reload_new(struct control *c)
+{
+    struct reload *r = calloc(1, sizeof(*r));
+    struct io *io = mta_io(c->p.mta);
+
+    if (!r || !(r->timer = io->ops->timer_new(io, step, r))) {
+        free(r);
+        return NULL;
+    }
+    r->c = c;
+    return r;
+}
+
+void reload_free(struct reload **handle)
+{
+    struct reload *r = *handle;
+
+    *handle = NULL;
+    if (!r)
+        return;
+    mta_io(r->c->p.mta)->ops->timer_free(&r->timer);
+    directory_unref(&r->stored.loaded);
+    mta_settings_free(&r->settings);
+    x400_read_ahead_free(&r->large_files);
+    free(r);
+}

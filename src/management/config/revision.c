@@ -1,0 +1,416 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "management/config/revision.h"
+
+#include "base/error.h"
+#include "base/json.h"
+#include "store/fetch.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+enum {
+    REVISIONS_KEPT = 1000,
+    PART_SIZE = 32 * 1024, /* a part with one larger object uses up several numbers */
+    PARTS_KEPT = 2048,
+    PARTS_OF_ONE =
+        PARTS_KEPT / 2, /* a larger difference is not kept: it would push out all others */
+    KEY_SIZE = 24,
+    WINDOW_NOTES = 64,
+    WINDOW_OCTETS = 8 * PART_SIZE,
+    WORK_OF_A_READ = REVISION_PORTION / 4,
+};
+#define KEPT_MS (INT64_C(400) * 24 * 3600 * 1000)
+
+static const char HEAD[] = "revision-head", RECORDS[] = "revision", PARTS[] = "revision-part";
+
+static struct slice key_of(int64_t number, char key[KEY_SIZE])
+{
+    snprintf(key, KEY_SIZE, "%019lld", (long long)number);
+    return slice_str(key);
+}
+
+static int64_t numbers_used(size_t octets)
+{
+    return (int64_t)(octets / PART_SIZE) + 1;
+}
+
+static int64_t number_in(const json_t *json, const char *name)
+{
+    return json_integer_value(json_object_get(json, name));
+}
+
+/* ---- writing --------------------------------------------------------------------------------- */
+
+struct writer {
+    struct store_txn *txn;
+    int64_t until_ms;
+};
+
+static void put_text(const struct writer *w, const char *topic, int64_t number, struct slice text)
+{
+    char key[KEY_SIZE];
+
+    store_put_note(w->txn, &(struct store_note){.topic = slice_str(topic),
+                                                .key = key_of(number, key),
+                                                .until_ms = w->until_ms,
+                                                .json = text});
+}
+
+/* Takes the reference. */
+static int put_json(const struct writer *w, const char *topic, int64_t number, json_t *json)
+{
+    char *text = json_dumps(json, JSON_COMPACT);
+
+    json_decref(json);
+    if (!text)
+        return X4_ENOMEM;
+    put_text(w, topic, number, slice_str(text));
+    conf_json_text_free(text);
+    return X4_OK;
+}
+
+static void forget(const struct writer *w, const char *topic, int64_t number)
+{
+    char key[KEY_SIZE];
+
+    if (number > 0)
+        store_delete_note(w->txn, slice_str(topic), key_of(number, key));
+}
+
+/* Prints a difference as arrays, one a line. Returns how many numbers they use up. */
+static int64_t print_parts(const json_t *diff, struct buf *out)
+{
+    int64_t numbers = 0;
+    size_t start = 0;
+
+    for (size_t i = 0; i < json_array_size(diff) && !out->error; i++) {
+        char *text = json_dumps(json_array_get(diff, i), JSON_COMPACT);
+
+        if (!text) {
+            out->error = X4_ENOMEM;
+            break;
+        }
+        if (out->len > start && out->len - start + strlen(text) + strlen(",]") >= PART_SIZE) {
+            numbers += numbers_used(out->len - start + 1);
+            buf_text(out, "]\n");
+            start = out->len;
+        }
+        buf_u8(out, out->len > start ? ',' : '[');
+        buf_text(out, text);
+        conf_json_text_free(text);
+    }
+    numbers += numbers_used(out->len - start + 1);
+    buf_text(out, out->len ? "]\n" : "[]\n");
+    return numbers;
+}
+
+static int put_parts(const struct writer *w, const json_t *diff, int64_t *part)
+{
+    const char *line = NULL;
+    struct buf lines;
+    int error;
+
+    buf_init(&lines, (size_t)PARTS_OF_ONE * PART_SIZE);
+    if (print_parts(diff, &lines) <= PARTS_OF_ONE && !lines.error)
+        line = buf_cstr(&lines);
+    while (line && *line) {
+        const size_t len = strcspn(line, "\n");
+
+        put_text(w, PARTS, *part, slice_make(line, len));
+        for (int64_t n = numbers_used(len); n > 0; n--)
+            forget(w, PARTS, (*part)++ - PARTS_KEPT);
+        line += len + 1;
+    }
+    error = lines.error == X4_ENOMEM ? X4_ENOMEM : X4_OK;
+    buf_free(&lines);
+    return error;
+}
+
+static json_t *record_of(const struct admin_change *change, const unsigned *count, json_int_t first,
+                         json_int_t end)
+{
+    struct buf summary;
+    json_t *record;
+
+    buf_init(&summary, PART_SIZE);
+    directory_diff_text(change->diff, &summary);
+    record = json_pack(
+        "{s:I, s:I, s:o, s:s?, s:o, s:i, s:i, s:i, s:s, s:I, s:I}", "revision",
+        (json_int_t)directory_revision(change->after), "time-ms", (json_int_t)change->time_ms,
+        "user", control_text(slice_str(change->user)), "comment", change->comment, "reverts",
+        change->reverts ? json_integer(change->reverts) : json_null(), "added",
+        (int)count[DIRECTORY_ADDED], "changed", (int)count[DIRECTORY_CHANGED], "removed",
+        (int)count[DIRECTORY_REMOVED], "summary", buf_cstr(&summary), "first", first, "end", end);
+    buf_free(&summary);
+    return record;
+}
+
+int revision_put(struct store_txn *txn, const struct admin_change *change, const unsigned *count,
+                 int64_t *part)
+{
+    const struct writer w = {txn, change->time_ms + KEPT_MS}, for_ever = {txn, INT64_MAX};
+    const json_int_t revision = directory_revision(change->after), first = *part;
+    int error = put_parts(&w, change->diff, part);
+
+    if (!error)
+        error = put_json(&w, RECORDS, revision, record_of(change, count, first, *part));
+    if (error)
+        return error;
+    forget(&w, RECORDS, revision - REVISIONS_KEPT);
+    return put_json(&for_ever, HEAD, 0,
+                    json_pack("{s:I, s:I}", "revision", revision, "part", (json_int_t)*part));
+}
+
+/* ---- reading --------------------------------------------------------------------------------- */
+
+struct found {
+    json_t *json;
+    size_t octets;
+    int error;
+};
+
+/* In a window, each note's text follows one of these. */
+struct note_head {
+    int64_t number;
+    size_t len;
+};
+
+struct filling {
+    struct revision_window *window;
+    bool backward;
+    unsigned count;
+};
+
+static bool keep_note(void *ctx, const struct store_note *note)
+{
+    struct filling *f = ctx;
+    struct revision_window *w = f->window;
+    struct note_head head = {.len = note->json.len};
+    char key[KEY_SIZE];
+
+    snprintf(key, sizeof(key), "%.*s", SLICE_ARG(note->key));
+    head.number = strtoll(key, NULL, 10);
+    buf_append(&w->notes, &head, sizeof(head));
+    buf_slice(&w->notes, note->json);
+    if (++f->count < WINDOW_NOTES && w->notes.len < WINDOW_OCTETS)
+        return true;
+    *(f->backward ? &w->low : &w->high) = head.number;
+    return false;
+}
+
+static void window_init(struct revision_window *w)
+{
+    *w = (struct revision_window){.low = 0, .high = -1};
+    buf_init(&w->notes, CONTROL_ARENA);
+}
+
+/* Makes the window begin at that number, unless it has it. */
+static int aim(struct revision_reader *r, struct revision_window *w, int64_t number, bool backward)
+{
+    char first[KEY_SIZE], last[KEY_SIZE];
+    struct store_note_range range = {.topic = slice_str(w == &r->parts ? PARTS : RECORDS),
+                                     .backward = backward};
+    int error;
+
+    if (w->low <= number && number <= w->high)
+        return X4_OK;
+    buf_reset(&w->notes);
+    w->low = backward ? 0 : number;
+    w->high = backward ? number : INT64_MAX;
+    range.first = key_of(w->low, first);
+    range.last = key_of(w->high, last);
+    error = store_scan_notes(r->store, &range, keep_note, &(struct filling){w, backward});
+    r->work += WORK_OF_A_READ;
+    if (error || w->notes.error)
+        w->high = -1;
+    return error ? error : w->notes.error;
+}
+
+static struct found parsed(struct slice text)
+{
+    json_t *json = x4_json_parse(text);
+
+    return (struct found){json, text.len, json ? X4_OK : X4_EIO};
+}
+
+/* The note with the highest number from least to most. */
+static struct found newest_in(const struct revision_window *w, int64_t least, int64_t most)
+{
+    struct slice rest = buf_view(&w->notes), best = SLICE_NONE;
+    struct note_head head;
+
+    while (rest.len) {
+        memcpy(&head, rest.p, sizeof(head));
+        rest = slice_from(rest, sizeof(head));
+        if (least <= head.number && head.number <= most) {
+            least = head.number;
+            best = slice_sub(rest, 0, head.len);
+        }
+        rest = slice_from(rest, head.len);
+    }
+    return slice_present(best) ? parsed(best) : (struct found){.error = X4_ENOTFOUND};
+}
+
+static bool take_head(void *ctx, const struct store_note *note)
+{
+    *(struct found *)ctx = parsed(note->json);
+    return false;
+}
+
+int revision_read_head(struct store *store, struct revision_head *head)
+{
+    struct found f = {.json = NULL};
+    const int error = store_scan_notes(store, &(struct store_note_range){.topic = slice_str(HEAD)},
+                                       take_head, &f);
+
+    head->revision = f.json ? number_in(f.json, "revision") : 1;
+    head->part = f.json ? number_in(f.json, "part") : 1;
+    json_decref(f.json);
+    return error ? error : f.error;
+}
+
+void revision_reader_init(struct revision_reader *r, const struct control *c, bool backward)
+{
+    *r = (struct revision_reader){
+        .backward = backward,
+        .head = {directory_revision(mta_directory(control_mta(c))), c->revision_part}};
+    window_init(&r->records);
+    window_init(&r->parts);
+}
+
+void revision_reader_free(struct revision_reader *r)
+{
+    buf_free(&r->records.notes);
+    buf_free(&r->parts.notes);
+}
+
+int revision_find(struct revision_reader *r, int64_t revision, json_t **record,
+                  struct admin_difference *difference)
+{
+    const int error = revision < 0 ? X4_ENOTFOUND : aim(r, &r->records, revision, r->backward);
+    const struct found f = error ? (struct found){.error = error}
+                                 : newest_in(&r->records, r->backward ? 0 : revision, revision);
+    const int64_t first = number_in(f.json, "first"), end = number_in(f.json, "end");
+    const bool kept = first < end && first >= r->head.part - PARTS_KEPT;
+
+    r->work += f.octets;
+    *record = f.json;
+    json_decref(difference->changes);
+    *difference = (struct admin_difference){
+        .revision = number_in(f.json, "revision"), .next = kept ? first : end, .end = end};
+    json_object_del(f.json, "first");
+    json_object_del(f.json, "end");
+    json_object_set_new(f.json, "kept", json_boolean(kept));
+    return f.error;
+}
+
+/* After the first part of a revision come its others, or else those of the older revisions. */
+int revision_read_part(struct revision_reader *r, struct admin_difference *d)
+{
+    struct found f = {.json = NULL};
+
+    if (d->next < d->end) {
+        f.error = aim(r, &r->parts, d->next, r->backward && !d->changes);
+        if (!f.error)
+            f = newest_in(&r->parts, d->next, d->next);
+        d->next += numbers_used(f.octets);
+    }
+    r->work += f.octets;
+    json_decref(d->changes);
+    d->changes = f.json;
+    return f.error;
+}
+
+int revision_read_difference(struct revision_reader *r, struct admin_difference *d)
+{
+    int error = X4_OK;
+
+    if (!d->end) {
+        json_t *record;
+
+        error = revision_find(r, d->revision, &record, d);
+        json_decref(record);
+        if (!error && d->next == d->end)
+            error = X4_ENOTFOUND;
+    }
+    return error ? error : revision_read_part(r, d);
+}
+
+void revision_explain(const struct revision_reader *r, int64_t revision, int error, char *text,
+                      size_t size)
+{
+    const long long n = revision;
+
+    if (error != X4_ENOTFOUND)
+        snprintf(text, size, "revision %lld cannot be read: %s", n, x4_strerror(error));
+    else if (n < 1 || n > r->head.revision)
+        snprintf(text, size, "there is no revision %lld", n);
+    else if (n == 1)
+        snprintf(text, size, "revision 1 is the first configuration, not a change");
+    else
+        snprintf(text, size, "the difference of revision %lld is not kept: too old or too large",
+                 n);
+}
+
+/* ---- for a revert ---------------------------------------------------------------------------- */
+
+struct reverting {
+    struct store_fetch fetch;
+    struct revision_reader reader;
+    struct admin_difference *difference;
+    int64_t revision;
+    admin_difference_fn *done;
+    void *ctx;
+};
+
+/* Gives all parts of one window as one. */
+static int read_parts(struct store *store, void *ctx)
+{
+    struct reverting *v = ctx;
+    struct admin_difference *d = v->difference;
+    json_t *all;
+    int error;
+
+    v->reader.store = store;
+    error = revision_read_difference(&v->reader, d);
+    all = json_incref(d->changes);
+    while (!error && all && d->next < d->end && d->next <= v->reader.parts.high) {
+        error = revision_read_part(&v->reader, d);
+        if (!error && json_array_extend(all, d->changes))
+            error = X4_ENOMEM;
+    }
+    json_decref(d->changes);
+    d->changes = all;
+    return error;
+}
+
+static void parts_fetched(void *ctx, int result)
+{
+    struct reverting *v = ctx;
+    const int error = result == X4_ESTATE ? X4_EBUSY : result;
+    char why[CONTROL_TEXT] = "";
+
+    if (error)
+        revision_explain(&v->reader, v->revision, error, why, sizeof(why));
+    v->done(v->ctx, error, why);
+    revision_reader_free(&v->reader);
+    free(v);
+}
+
+void control_difference(void *ctx, struct admin_difference *d, admin_difference_fn *done,
+                        void *done_ctx)
+{
+    struct reverting *v = malloc(sizeof(*v));
+
+    if (!v) {
+        done(done_ctx, X4_ENOMEM, "out of memory");
+        return;
+    }
+    *v = (struct reverting){.fetch = {STORE_FETCH_ADMIN, read_parts, parts_fetched, v},
+                            .difference = d,
+                            .revision = d->revision,
+                            .done = done,
+                            .ctx = done_ctx};
+    revision_reader_init(&v->reader, ctx, false);
+    store_fetch(control_store(ctx), &v->fetch);
+}

@@ -1,0 +1,297 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Lists, shows and compares revisions. The reading thread makes the text of an answer, in steps of
+ * one part of a difference; the event loop passes it on. */
+#include "management/config/revision.h"
+
+#include "base/error.h"
+#include "conf/history.h"
+#include "management/common/fetch.h"
+
+#include <stdlib.h>
+
+enum { LISTED = 50, CHANGES_LISTED = 3, OBJECTS_COMPARED = 2000, PRINTED_AT_ONCE = 64 };
+
+struct reader {
+    struct control *c;
+    struct admin_reply *reply;
+    struct revision_reader revisions;
+    bool (*step)(struct reader *r, struct buf *out); /* false: that was the last one */
+    struct buf text;                                 /* of the portion */
+    bool more;
+    struct admin_query query; /* only its params and id */
+    json_t *record;           /* of the revision that is being read */
+    struct admin_difference difference;
+    int64_t left;   /* revisions or changes that may still be printed */
+    int64_t before; /* a list goes on before this revision */
+    json_t *sum;    /* of a comparison, see conf_change_add() */
+    bool begun, any, incomplete;
+};
+
+static void reader_free(void *ctx)
+{
+    struct reader *r = ctx;
+
+    json_decref(r->query.params);
+    json_decref(r->record);
+    json_decref(r->difference.changes);
+    json_decref(r->sum);
+    revision_reader_free(&r->revisions);
+    buf_free(&r->text);
+    free(r);
+}
+
+/* NULL after an error reply. */
+static struct reader *reader_new(struct control *c, const struct admin_query *query, bool backward,
+                                 struct admin_reply *reply)
+{
+    struct reader *r = malloc(sizeof(*r));
+
+    if (!r) {
+        admin_reply_error(reply, X4_ENOMEM, "out of memory");
+        return NULL;
+    }
+    *r = (struct reader){.c = c, .reply = reply, .query.params = json_deep_copy(query->params)};
+    revision_reader_init(&r->revisions, c, backward);
+    buf_init(&r->text, CONTROL_ARENA);
+    return r;
+}
+
+static int read_portion(struct store *store, void *ctx)
+{
+    struct reader *r = ctx;
+
+    r->revisions.store = store;
+    r->revisions.work = 0;
+    buf_reset(&r->text);
+    do
+        r->more = r->step(r, &r->text);
+    while (r->more && !r->text.error && r->revisions.work + r->text.len < REVISION_PORTION);
+    return r->text.error;
+}
+
+static bool print_portion(void *ctx, struct buf *out)
+{
+    const struct reader *r = ctx;
+
+    buf_slice(out, buf_view(&r->text));
+    return r->more;
+}
+
+static void reply_in_steps(struct reader *r, bool (*step)(struct reader *r, struct buf *out))
+{
+    r->step = step;
+    control_reply_in_portions(
+        r->c, r->reply, &(struct control_portions){read_portion, print_portion, reader_free, r});
+}
+
+static const char *text_in(const json_t *json, const char *name)
+{
+    const char *text = json_string_value(json_object_get(json, name));
+
+    return text ? text : "";
+}
+
+/* ---- the list -------------------------------------------------------------------------------- */
+
+static bool is_searched(const struct reader *r)
+{
+    const char *text = admin_query_text(&r->query, "search");
+
+    return !text || strcasestr(text_in(r->record, "user"), text) ||
+           strcasestr(text_in(r->record, "comment"), text) ||
+           strcasestr(text_in(r->record, "summary"), text);
+}
+
+/* dn NULL: of any object. */
+static json_t *first_changes(const json_t *part, const char *dn)
+{
+    json_t *changes = json_array();
+
+    for (size_t i = 0; i < json_array_size(part) && json_array_size(changes) < CHANGES_LISTED;
+         i++) {
+        json_t *change = json_array_get(part, i);
+
+        if (!dn || conf_dn_equal(text_in(change, "object"), dn))
+            json_array_append(changes, change);
+    }
+    return changes;
+}
+
+/* Prints the revision if it is wanted. False: only a further part can tell. */
+static bool list_revision(struct reader *r, struct buf *out)
+{
+    const char *dn = admin_query_text(&r->query, "object");
+    const int error = revision_read_part(&r->revisions, &r->difference);
+
+    if (error && error != X4_ENOTFOUND)
+        out->error = error;
+    if (json_object_set_new(r->record, "changes", first_changes(r->difference.changes, dn)))
+        out->error = X4_ENOMEM;
+    if (dn && json_array_size(json_object_get(r->record, "changes")) == 0)
+        return r->difference.next >= r->difference.end;
+    control_print(json_incref(r->record), &r->any, out);
+    r->left--;
+    return true;
+}
+
+static bool list_more(struct reader *r, struct buf *out)
+{
+    const int error =
+        r->record ? X4_OK : revision_find(&r->revisions, r->before - 1, &r->record, &r->difference);
+
+    buf_text(out, r->begun ? "" : "{\"items\":[");
+    r->begun = true;
+    if (error == X4_ENOTFOUND)
+        buf_text(out, "],\"next\":null}");
+    else if (error)
+        out->error = error;
+    else if (!r->left)
+        buf_printf(out, "],\"next\":\"%lld\"}", (long long)r->before);
+    if (error || !r->left)
+        return false;
+    if (!is_searched(r) || list_revision(r, out)) {
+        r->before = r->difference.revision;
+        json_decref(r->record);
+        r->record = NULL;
+    }
+    return true;
+}
+
+void control_revisions(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    struct reader *r = reader_new(ctx, query, true, reply);
+
+    if (!r)
+        return;
+    r->left = admin_query_int(query, "limit", LISTED);
+    r->before = admin_query_int(query, "cursor", INT64_MAX);
+    reply_in_steps(r, list_more);
+}
+
+/* ---- one revision ---------------------------------------------------------------------------- */
+
+static bool show_more(struct reader *r, struct buf *out)
+{
+    const int error = revision_read_part(&r->revisions, &r->difference);
+    const json_t *part = r->difference.changes;
+
+    if (error)
+        out->error = error;
+    buf_text(out, r->begun ? "" : "{\"changes\":[");
+    r->begun = true;
+    for (size_t i = 0; i < json_array_size(part) && r->left; i++, r->left--)
+        control_print(json_incref(json_array_get(part, i)), &r->any, out);
+    if (part && r->left)
+        return true;
+    control_print_rest(r->record, out);
+    return false;
+}
+
+static int find_shown(struct store *store, void *ctx)
+{
+    struct reader *r = ctx;
+    int error;
+
+    r->revisions.store = store;
+    error = revision_find(&r->revisions, r->query.id, &r->record, &r->difference);
+    return error == X4_ENOTFOUND ? X4_OK : error;
+}
+
+static void show_if_found(void *ctx)
+{
+    struct reader *r = ctx;
+    char text[CONTROL_TEXT];
+
+    if (r->record) {
+        reply_in_steps(r, show_more);
+        return;
+    }
+    revision_explain(&r->revisions, r->query.id, X4_ENOTFOUND, text, sizeof(text));
+    admin_reply_error(r->reply, X4_ENOTFOUND, "%s", text);
+    reader_free(r);
+}
+
+void control_revision(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    struct reader *r = reader_new(ctx, query, false, reply);
+
+    if (!r)
+        return;
+    r->left = admin_query_int(query, "limit", INT64_MAX);
+    r->query.id = query->id;
+    control_fetch(ctx, reply, &(struct control_read){find_shown, show_if_found, reader_free, r});
+}
+
+/* ---- two revisions --------------------------------------------------------------------------- */
+
+static int add_part(struct reader *r)
+{
+    struct admin_difference *d = &r->difference;
+    int error = revision_read_difference(&r->revisions, d);
+
+    for (size_t i = 0; !error && i < json_array_size(d->changes); i++) {
+        const int added = conf_change_add(r->sum, json_array_get(d->changes, i), OBJECTS_COMPARED);
+
+        r->incomplete |= added == X4_ELIMIT;
+        error = added == X4_ELIMIT ? X4_OK : added;
+    }
+    if (error == X4_ENOTFOUND) { /* a sum with a gap would be wrong */
+        json_object_clear(r->sum);
+        r->incomplete = true;
+        r->left = 0;
+        return X4_OK;
+    }
+    if (!error && !d->changes) {
+        *d = (struct admin_difference){.revision = d->revision + 1};
+        r->left--;
+    }
+    return error;
+}
+
+static bool compare_more(struct reader *r, struct buf *out)
+{
+    const int error = r->left ? add_part(r) : X4_OK;
+
+    if (error)
+        out->error = error;
+    buf_text(out, r->begun ? "" : "{\"changes\":[");
+    r->begun = true;
+    for (int n = 0; !r->left && n < PRINTED_AT_ONCE; n++) {
+        void *first = json_object_iter(r->sum);
+
+        if (!first) {
+            buf_printf(out, "],\"complete\":%s}", r->incomplete ? "false" : "true");
+            return false;
+        }
+        if (!conf_change_is_void(json_object_iter_value(first)))
+            control_print(json_incref(json_object_iter_value(first)), &r->any, out);
+        json_object_del(r->sum, json_object_iter_key(first));
+    }
+    return true;
+}
+
+void control_revisions_compare(void *ctx, const struct admin_query *query,
+                               struct admin_reply *reply)
+{
+    const int64_t newest = directory_revision(mta_directory(control_mta(ctx)));
+    const int64_t from = admin_query_int(query, "from", 0),
+                  to = admin_query_int(query, "to", newest);
+    struct reader *r;
+
+    if (from > newest || to > newest) {
+        admin_reply_error(reply, X4_ENOTFOUND, "there is no revision %lld",
+                          (long long)(from > to ? from : to));
+        return;
+    }
+    if (from < 1 || from > to) {
+        admin_reply_error(reply, X4_EINVAL, "from: must be the earlier of the two revisions");
+        return;
+    }
+    r = reader_new(ctx, query, false, reply);
+    if (!r)
+        return;
+    r->sum = json_object();
+    r->left = to - from;
+    r->difference.revision = from + 1;
+    reply_in_steps(r, compare_more);
+}

@@ -1,0 +1,328 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Operators acknowledge events, or take them. A request names events that were shown; each stands
+ * for the similar ones before it, never for those that have come since. */
+#include "base/error.h"
+#include "management/common/fetch.h"
+#include "management/common/handlers.h"
+#include "management/events/alerts.h"
+#include "management/events/event_batch.h"
+#include "management/events/event_row.h"
+#include "store/database.h"
+#include "store/shared.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+enum { EVENTS_MOST = 100, COMMENT_MOST = 1000, QUIET_MOST_S = 7 * 24 * 3600 };
+/* Notes outlive their events, in case event-retention is raised. */
+enum { SPARE_DAYS = 365, DAY_MS = 24 * 3600 * 1000 };
+
+enum { SKIPPED_MOST = 64 }; /* events between two that are named; after more, a new scan begins */
+
+enum act { ACKNOWLEDGE, TAKE, GIVE_BACK };
+
+struct act_order {
+    struct control *c;
+    struct admin_reply *reply;
+    enum act act;
+    json_t *note;       /* {user, time-ms, comment} */
+    json_t *rows;       /* the newest event that was named, by group */
+    json_int_t quiet_s; /* negative: as it is */
+    size_t count;
+    int64_t named[EVENTS_MOST]; /* in their order in the log */
+
+    /* of the fetch */
+    size_t next; /* of named */
+    struct event_batch found;
+};
+
+static json_int_t number_in(const json_t *object, const char *name)
+{
+    return json_integer_value(json_object_get(object, name));
+}
+
+static void free_order(void *ctx)
+{
+    struct act_order *o = ctx;
+
+    event_batch_clear(&o->found);
+    json_decref(o->note);
+    json_decref(o->rows);
+    free(o);
+}
+
+/* ---- the request: false after an error reply ------------------------------------------------- */
+
+static bool refuse(const struct act_order *o, const char *why)
+{
+    admin_reply_error(o->reply, X4_EINVAL, "%s", why);
+    return false;
+}
+
+static int compare_numbers(const void *first, const void *second)
+{
+    const int64_t a = *(const int64_t *)first, b = *(const int64_t *)second;
+
+    return (a > b) - (a < b);
+}
+
+/* quiet-s of an acknowledgement, or take. */
+static bool read_option(struct act_order *o, const json_t *value)
+{
+    if (o->act != ACKNOWLEDGE) {
+        o->act = json_is_true(value) ? TAKE : GIVE_BACK;
+        return json_is_boolean(value) || refuse(o, "take: must be true or false");
+    }
+    o->quiet_s = json_is_integer(value) ? json_integer_value(value) : -1;
+    return (o->quiet_s >= 0 && o->quiet_s <= QUIET_MOST_S) ||
+           refuse(o, "quiet-s: must be 0 to 604800, a week");
+}
+
+static bool read_body(struct act_order *o, json_t *body)
+{
+    json_t *events, *option = NULL;
+    const char *comment = "";
+    json_error_t why;
+
+    if (json_unpack_ex(body, &why, JSON_STRICT, "{s:o, s?s, s?o}", "events", &events, "comment",
+                       &comment, o->act == ACKNOWLEDGE ? "quiet-s" : "take", &option))
+        return refuse(o, why.text);
+    if (json_array_size(events) == 0 || json_array_size(events) > EVENTS_MOST)
+        return refuse(o, "events: must be a list of 1 to 100");
+    if (strlen(comment) > COMMENT_MOST)
+        return refuse(o, "comment: longer than 1000 octets");
+    for (; o->count < json_array_size(events); o->count++) {
+        if (!json_is_integer(json_array_get(events, o->count)))
+            return refuse(o, "events: must be integers, the seq of each");
+        o->named[o->count] = json_integer_value(json_array_get(events, o->count));
+    }
+    qsort(o->named, o->count, sizeof(*o->named), compare_numbers);
+    o->note = json_pack("{s:s, s:I, s:s*}", "user", admin_reply_user(o->reply), "time-ms",
+                        (json_int_t)mta_wall(o->c->p.mta), "comment", *comment ? comment : NULL);
+    return !option || read_option(o, option);
+}
+
+/* ---- the events that it names ---------------------------------------------------------------- */
+
+/* They are mostly close to each other, so that one scan finds many. */
+static bool take_event(void *ctx, const struct store_event *event)
+{
+    struct act_order *o = ctx;
+
+    for (; o->next < o->count && o->named[o->next] <= event->seq; o->next++) {
+        if (o->named[o->next] == event->seq)
+            event_batch_add(&o->found, event);
+    }
+    return o->next < o->count && o->named[o->next] - event->seq <= SKIPPED_MOST;
+}
+
+static int read_events(struct store *reader, void *ctx)
+{
+    struct act_order *o = ctx;
+
+    while (o->next < o->count) {
+        const size_t first = o->next;
+        const int error = o->named[first] > 0
+                              ? store_scan_events(reader, o->named[first] - 1, 0, take_event, o)
+                              : X4_OK;
+
+        if (error)
+            return error;
+        if (o->next == first) /* it is not there, which ends the request */
+            break;
+    }
+    return event_batch_read_notes(&o->found, reader);
+}
+
+/* event: the first that was found from seq on. False after an error reply. */
+static bool choose_event(struct act_order *o, json_int_t seq, const struct store_event *event)
+{
+    char group[EVENT_GROUP_MAX];
+
+    if (!event || event->seq != seq) {
+        admin_reply_error(o->reply, X4_ENOTFOUND, "the store has no event #%lld", seq);
+        return false;
+    }
+    if (event->severity < SEVERITY_WARNING) {
+        admin_reply_error(o->reply, X4_ESTATE, "event #%lld is neither a warning nor an error",
+                          seq);
+        return false;
+    }
+    event_group_of(event, group);
+    if (json_object_set_new_nocheck(o->rows, group,
+                                    event_row(event, &o->found.notes, mta_wall(o->c->p.mta))) == 0)
+        return true;
+    admin_reply_error(o->reply, X4_ENOMEM, "out of memory");
+    return false;
+}
+
+/* ---- its effect ------------------------------------------------------------------------------ */
+
+static struct alert_change change_of(const struct act_order *o, const char *group,
+                                     const json_t *row)
+{
+    /* Who acknowledged an event first stays on record. */
+    const bool first = o->act == ACKNOWLEDGE && !json_object_get(row, "acknowledged");
+    const bool sets_quiet =
+        o->quiet_s > 0 || (o->quiet_s == 0 && json_object_get(row, "quiet-until-ms"));
+
+    return (struct alert_change){
+        .group = group,
+        .up_to = first ? number_in(row, "seq") : 0,
+        .quiet_until_ms = sets_quiet ? number_in(o->note, "time-ms") + o->quiet_s * 1000 : 0,
+        .taken = o->act == TAKE ? o->note : NULL,
+        .is_given_back = first || o->act == GIVE_BACK};
+}
+
+static int64_t notes_expire_ms(const struct act_order *o)
+{
+    const int64_t days = conf_int(mta_server(o->c->p.mta), "event-retention") + SPARE_DAYS;
+
+    return number_in(o->note, "time-ms") + days * DAY_MS;
+}
+
+static void acknowledge_losses(const struct act_order *o, struct store_txn *txn, int64_t up_to)
+{
+    char seq[sizeof("-9223372036854775808")];
+
+    snprintf(seq, sizeof(seq), "%lld", (long long)up_to);
+    store_put_note(txn, &(struct store_note){SLICE_LIT(DATABASE_LOSSES_ACKNOWLEDGED),
+                                             slice_str(seq), notes_expire_ms(o), SLICE_LIT("{}")});
+}
+
+static int put_note(const struct act_order *o, struct store_txn *txn,
+                    const struct alert_change *change, enum event_note kind)
+{
+    const struct event_group_change note = {change->group, kind, json_copy(o->note),
+                                            notes_expire_ms(o)};
+
+    if (kind == EVENT_NOTE_ACKNOWLEDGED)
+        json_object_set_new(note.note, "up-to", json_integer(change->up_to));
+    if (kind == EVENT_NOTE_QUIET)
+        json_object_set_new(note.note, "quiet-until-ms", json_integer(change->quiet_until_ms));
+    return event_group_put(txn, &note);
+}
+
+static int put_notes(const struct act_order *o, struct store_txn *txn, const char *group,
+                     const json_t *row)
+{
+    const struct alert_change change = change_of(o, group, row);
+    int error = X4_OK;
+
+    if (change.taken)
+        return put_note(o, txn, &change, EVENT_NOTE_TAKEN);
+    if (change.is_given_back)
+        event_group_give_back(txn, group);
+    if (change.up_to && number_in(row, "number") == EVENT_DATABASE_FORGETFUL)
+        acknowledge_losses(o, txn, change.up_to);
+    if (change.up_to)
+        error = put_note(o, txn, &change, EVENT_NOTE_ACKNOWLEDGED);
+    if (!error && change.quiet_until_ms)
+        error = put_note(o, txn, &change, EVENT_NOTE_QUIET);
+    return error;
+}
+
+static void audit(const struct act_order *o, const json_t *row)
+{
+    struct mta *mta = o->c->p.mta;
+    const char *connector = event_row_field(row, "connector");
+    const char *comment = json_string_value(json_object_get(o->note, "comment"));
+    const char *user = admin_reply_user(o->reply);
+    char events[EVENT_VALUE_MAX];
+
+    snprintf(events, sizeof(events), "%lld%s%s up to #%lld", number_in(row, "number"),
+             connector ? " of " : "", connector ? connector : "", number_in(row, "seq"));
+    if (o->act != ACKNOWLEDGE)
+        LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_ALERT_TAKEN, EV_STR("events", events),
+                  EV_STR("action", o->act == TAKE ? "taken" : "given back"), EV_STR("user", user),
+                  EV_STR("comment", comment));
+    else if (o->quiet_s >= 0)
+        LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_ALERT_SILENCED, EV_STR("events", events),
+                  EV_INT("seconds", o->quiet_s), EV_STR("user", user), EV_STR("comment", comment));
+    else
+        LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_ACKNOWLEDGED, EV_STR("events", events),
+                  EV_STR("user", user), EV_STR("comment", comment));
+}
+
+static void stored(void *ctx, int result)
+{
+    struct act_order *o = ctx;
+    const char *group;
+    json_t *row;
+
+    if (result) {
+        admin_reply_error(o->reply, result, "%s", x4_strerror(result));
+    } else {
+        json_object_foreach(o->rows, group, row)
+        {
+            const struct alert_change change = change_of(o, group, row);
+
+            control_alert_changed(o->c, &change);
+            audit(o, row);
+        }
+        admin_reply_json(o->reply, json_pack("{s:i}", "groups", (int)json_object_size(o->rows)));
+    }
+    free_order(o);
+}
+
+static void commit(struct act_order *o)
+{
+    struct store_txn *txn = json_object_size(o->rows) ? store_begin(control_store(o->c)) : NULL;
+    const char *group;
+    json_t *row;
+
+    json_object_foreach(o->rows, group, row)
+    {
+        if (txn && put_notes(o, txn, group, row))
+            store_abandon(&txn);
+    }
+    if (!txn) {
+        stored(o, X4_ENOMEM);
+        return;
+    }
+    store_tell(txn, STORE_NEWS_NOTE, 0, ALERT_NEWS);
+    store_commit(&txn, stored, o);
+}
+
+static void act_on_events(void *ctx)
+{
+    struct act_order *o = ctx;
+    size_t at = 0;
+
+    for (size_t i = 0; i < o->count; i++) {
+        while (at < o->found.count && o->found.events[at]->seq < o->named[i])
+            at++;
+        if (!choose_event(o, o->named[i], at < o->found.count ? o->found.events[at] : NULL)) {
+            free_order(o);
+            return;
+        }
+    }
+    commit(o);
+}
+
+static void begin(struct control *c, enum act act, json_t *body, struct admin_reply *reply)
+{
+    struct act_order *o = malloc(sizeof(*o));
+
+    if (!o) {
+        admin_reply_error(reply, X4_ENOMEM, "out of memory");
+        return;
+    }
+    *o = (struct act_order){
+        .c = c, .reply = reply, .act = act, .rows = json_object(), .quiet_s = -1};
+    event_batch_init(&o->found, true);
+    if (read_body(o, body))
+        control_fetch(c, reply, &(struct control_read){read_events, act_on_events, free_order, o});
+    else
+        free_order(o);
+}
+
+void control_events_ack(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    begin(ctx, ACKNOWLEDGE, query->body, reply);
+}
+
+void control_events_take(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    begin(ctx, TAKE, query->body, reply);
+}

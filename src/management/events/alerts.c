@@ -1,0 +1,528 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* One reader follows the warnings and errors in the store, from the first on, and counts them into
+ * their groups. When a group's notes change, the reader goes back and counts that group again; the
+ * others skip what they have seen. So memory never holds anything that the store does not. */
+#include "management/events/alerts.h"
+
+#include "management/common/handlers.h"
+#include "management/events/event_batch.h"
+#include "management/events/event_row.h"
+#include "store/database.h"
+#include "store/fetch.h"
+
+#include <stdlib.h>
+
+enum {
+    GROUPS_MOST = 2048, /* further ones appear when some have been acknowledged */
+    EVENTS_AT_ONCE = 256,
+    GROUPS_AT_ONCE = EVENT_BATCH_MAX - EVENTS_AT_ONCE,
+    EXPIRY_CHECK_MS = 3600 * 1000,
+    LOSS_AWAITED_MS = 30 * 1000, /* none comes if it was acknowledged at a node of version 0.2.0 */
+};
+
+struct tally {
+    int64_t count;
+    int64_t first_seq, first_ms, last_seq, last_ms;
+};
+
+struct group {
+    const struct event_entry *entry;
+    struct event_mark mark;
+    int64_t seen; /* events up to this one have been counted */
+    struct tally counted;
+    struct tally shown; /* stays while the group is counted again, so that no alert flickers */
+    bool recounting;
+    bool doubted;            /* mark and taken may be out of date */
+    json_t *taken;           /* the note of who has; or NULL */
+    struct store_event last; /* that was counted, or else the first that was seen; owns its JSON */
+    json_t *words;           /* {text, connector, peer, mta-name} of the last event shown */
+    char key[];
+};
+
+/* What one fetch reads. */
+struct portion {
+    struct store_fetch fetch;
+    struct event_batch batch;
+    size_t doubted; /* the first so many events only stand for groups whose notes are wanted */
+    bool follows;   /* the others come from the log, */
+    int64_t after;  /* after this one */
+    bool finds_oldest;
+    int64_t oldest; /* event in the store */
+};
+
+struct alerts {
+    struct control *c;                 /* NULL: it was freed during a fetch */
+    struct group *groups[GROUPS_MOST]; /* ordered by key */
+    size_t count;
+    int64_t after;   /* where the reader is */
+    int64_t omitted; /* the first event whose group found no room; or 0 */
+    int64_t expiry_checked_ms;
+    bool is_behind;     /* the store may have events after the reader */
+    bool expiry_is_due; /* events may have expired */
+    bool fetching;      /* then the portion is the reading thread's */
+    bool notes_changed; /* since that fetch began */
+    bool has_shown_loss;
+    struct portion portion;
+};
+
+/* ---- the table ------------------------------------------------------------------------------- */
+
+/* *at: where it is, or belongs. */
+static struct group *find(const struct alerts *a, const char *key, size_t *at)
+{
+    size_t end = a->count;
+
+    for (*at = 0; *at < end;) {
+        const size_t middle = (*at + end) / 2;
+
+        if (strcmp(a->groups[middle]->key, key) < 0)
+            *at = middle + 1;
+        else
+            end = middle;
+    }
+    return *at < a->count && strcmp(a->groups[*at]->key, key) == 0 ? a->groups[*at] : NULL;
+}
+
+static void free_group(struct group *g)
+{
+    json_decref(g->words);
+    json_decref(g->taken);
+    free((void *)(uintptr_t)g->last.json.p);
+    free(g);
+}
+
+/* Groups without an alert only save reading their marks again. */
+static void make_room(struct alerts *a)
+{
+    size_t kept = 0;
+
+    for (size_t i = 0; i < a->count; i++) {
+        if (a->groups[i]->counted.count || a->groups[i]->shown.count)
+            a->groups[kept++] = a->groups[i];
+        else
+            free_group(a->groups[i]);
+    }
+    a->count = kept;
+}
+
+/* Without memory the group keeps an earlier event, which only makes its words older. */
+static void keep_as_last(struct group *g, const struct store_event *event)
+{
+    char *json = slice_strdup(event->json);
+
+    if (!json)
+        return;
+    free((void *)(uintptr_t)g->last.json.p);
+    g->last = *event;
+    g->last.json = slice_str(json);
+}
+
+static void set_taken(struct group *g, json_t *note)
+{
+    json_incref(note);
+    json_decref(g->taken);
+    g->taken = note;
+}
+
+/* The event is one of the portion. */
+static struct group *group_of(struct alerts *a, const struct store_event *event)
+{
+    char key[EVENT_GROUP_MAX];
+    struct group *g;
+    size_t at;
+
+    if (a->count == GROUPS_MOST && !a->omitted)
+        make_room(a);
+    event_group_of(event, key);
+    g = find(a, key, &at);
+    if (g || a->count == GROUPS_MOST)
+        return g;
+    g = calloc(1, sizeof(*g) + strlen(key) + 1);
+    if (!g)
+        return NULL;
+    memcpy(g->key, key, strlen(key) + 1);
+    g->entry = event_find(event->number);
+    keep_as_last(g, event);
+    g->mark = event_notes_mark(&a->portion.batch.notes, event);
+    set_taken(g, event_notes_latest(&a->portion.batch.notes, event, EVENT_NOTE_TAKEN));
+    g->doubted = a->notes_changed;
+    for (size_t i = a->count++; i > at; i--)
+        a->groups[i] = a->groups[i - 1];
+    a->groups[at] = g;
+    return g;
+}
+
+/* ---- counting -------------------------------------------------------------------------------- */
+
+static void count_into(struct group *g, const struct store_event *event)
+{
+    if (event->seq <= g->seen || event_mark_covers(&g->mark, event))
+        return;
+    if (g->counted.count++ == 0) {
+        g->counted.first_seq = event->seq;
+        g->counted.first_ms = event->time_ms;
+    }
+    g->seen = g->counted.last_seq = event->seq;
+    g->counted.last_ms = event->time_ms;
+    keep_as_last(g, event);
+}
+
+static void count_event(struct alerts *a, const struct store_event *event)
+{
+    if (event_find(event->number)) { /* a later version may have written others */
+        struct group *g = group_of(a, event);
+
+        if (g)
+            count_into(g, event);
+        else if (!a->omitted)
+            a->omitted = event->seq;
+    }
+    a->after = event->seq;
+}
+
+static void find_words(struct group *g)
+{
+    json_t *row = event_row_plain(&g->last);
+
+    json_decref(g->words);
+    g->words =
+        json_pack("{s:O, s:s*, s:s*, s:s*}", "text", json_object_get(row, "text"), "connector",
+                  event_row_field(row, "connector"), "peer", event_row_field(row, "peer"),
+                  "mta-name", event_row_field(row, "mta-name"));
+    json_decref(row);
+}
+
+static void show_counts(struct alerts *a, bool complete)
+{
+    for (size_t i = 0; i < a->count; i++) {
+        struct group *g = a->groups[i];
+        const bool newer = g->shown.last_seq != g->counted.last_seq;
+
+        if (g->recounting && !complete)
+            continue;
+        g->recounting = false;
+        g->shown = g->counted;
+        a->has_shown_loss |= g->shown.count && g->entry->number == EVENT_DATABASE_FORGETFUL;
+        if (newer)
+            find_words(g);
+    }
+}
+
+static void go_back(struct alerts *a, int64_t after)
+{
+    if (after < a->after)
+        a->after = after;
+    a->is_behind = true;
+}
+
+static void recount(struct alerts *a, struct group *g)
+{
+    const struct store_event last = {.seq = g->shown.last_seq, .time_ms = g->shown.last_ms};
+
+    if (!g->recounting && event_mark_covers(&g->mark, &last)) {
+        g->shown = (struct tally){.count = 0};
+    } else {
+        g->recounting = true;
+        g->seen = g->mark.up_to;
+        go_back(a, g->seen);
+    }
+    g->counted = (struct tally){.count = 0};
+    if (a->omitted)
+        go_back(a, a->omitted - 1);
+    a->omitted = 0;
+}
+
+static void set_mark(struct alerts *a, struct group *g, struct event_mark mark)
+{
+    const bool differs =
+        mark.up_to != g->mark.up_to || mark.quiet_until_ms != g->mark.quiet_until_ms;
+
+    g->mark = mark;
+    if (differs)
+        recount(a, g);
+}
+
+/* ---- the reader ------------------------------------------------------------------------------ */
+
+static bool take_seq(void *ctx, const struct store_event *event)
+{
+    *(int64_t *)ctx = event->seq;
+    return false;
+}
+
+static bool take_event(void *ctx, const struct store_event *event)
+{
+    struct portion *p = ctx;
+
+    event_batch_add(&p->batch, event);
+    return !p->batch.error && p->batch.count - p->doubted < EVENTS_AT_ONCE;
+}
+
+static int read_portion(struct store *reader, void *ctx)
+{
+    struct portion *p = &((struct alerts *)ctx)->portion;
+    /* After 0 would mean the newest events. */
+    const struct store_event_filter grave = {
+        .after = p->after ? p->after : -1, .limit = EVENTS_AT_ONCE, .least = SEVERITY_WARNING};
+    int error = p->finds_oldest ? store_scan_events(reader, 0, 0, take_seq, &p->oldest) : X4_OK;
+
+    if (!error && p->follows)
+        error = store_scan_events_of(reader, &grave, take_event, p);
+    return error ? error : event_batch_read_notes(&p->batch, reader);
+}
+
+/* A group that is doubted again has changed since it was read. After a failure all stay so. */
+static void review_groups(struct alerts *a, int result)
+{
+    const struct portion *p = &a->portion;
+
+    for (size_t i = 0; i < p->doubted; i++) {
+        const struct store_event *event = p->batch.events[i];
+        char key[EVENT_GROUP_MAX];
+        struct group *g;
+        size_t at;
+
+        event_group_of(event, key);
+        g = find(a, key, &at);
+        if (g && result)
+            g->doubted = true;
+        if (!g || g->doubted)
+            continue;
+        set_taken(g, event_notes_latest(&p->batch.notes, event, EVENT_NOTE_TAKEN));
+        set_mark(a, g, event_notes_mark(&p->batch.notes, event));
+    }
+}
+
+static void forget_expired(struct alerts *a, int64_t oldest)
+{
+    for (size_t i = 0; i < a->count; i++) {
+        if (a->groups[i]->counted.count && a->groups[i]->counted.first_seq < oldest)
+            recount(a, a->groups[i]);
+    }
+}
+
+/* If the reader has gone back meanwhile, it comes to these events again. */
+static void count_portion(struct alerts *a)
+{
+    const struct portion *p = &a->portion;
+    const bool is_last = p->batch.count - p->doubted < EVENTS_AT_ONCE;
+
+    if (!p->follows || a->after != p->after)
+        return;
+    for (size_t i = p->doubted; i < p->batch.count; i++)
+        count_event(a, p->batch.events[i]);
+    show_counts(a, is_last);
+    a->is_behind |= !is_last;
+}
+
+static void fetch_portion(struct alerts *a);
+
+static void portion_fetched(void *ctx, int result)
+{
+    struct alerts *a = ctx;
+
+    if (!a->c) {
+        event_batch_clear(&a->portion.batch);
+        free(a);
+        return;
+    }
+    review_groups(a, result);
+    if (!result) {
+        count_portion(a);
+        forget_expired(a, a->portion.oldest);
+    }
+    event_batch_clear(&a->portion.batch);
+    a->fetching = false;
+    if (result) /* the next event or review is the next attempt */
+        a->is_behind |= a->portion.follows;
+    else
+        fetch_portion(a);
+}
+
+static void fetch_portion(struct alerts *a)
+{
+    struct portion *p = &a->portion;
+
+    if (a->fetching || !a->c->admin)
+        return;
+    *p = (struct portion){.fetch = {STORE_FETCH_ADMIN, read_portion, portion_fetched, a},
+                          .follows = a->is_behind,
+                          .after = a->after,
+                          .finds_oldest = a->expiry_is_due};
+    event_batch_init(&p->batch, false);
+    for (size_t i = 0; i < a->count && p->batch.count < GROUPS_AT_ONCE; i++) {
+        struct group *g = a->groups[i];
+
+        if (!g->doubted)
+            continue;
+        event_batch_add(&p->batch, &g->last);
+        g->doubted = p->batch.error != X4_OK;
+    }
+    p->doubted = p->batch.count;
+    a->fetching = p->doubted || p->follows || p->finds_oldest;
+    a->is_behind = a->expiry_is_due = a->notes_changed = false;
+    if (a->fetching)
+        store_fetch(control_store(a->c), &p->fetch);
+}
+
+/* ---- for others ------------------------------------------------------------------------------ */
+
+void control_alerts_follow(struct control *c)
+{
+    if (!c->admin)
+        return; /* nobody could ask */
+    if (!c->alerts)
+        c->alerts = calloc(1, sizeof(*c->alerts));
+    if (!c->alerts)
+        return;
+    c->alerts->c = c;
+    c->alerts->is_behind = true;
+    fetch_portion(c->alerts);
+}
+
+/* The notes are read again all the same, because another node may have written them last. */
+void control_alert_changed(struct control *c, const struct alert_change *change)
+{
+    struct alerts *a = c->alerts;
+    struct event_mark mark;
+    struct group *g;
+    size_t at;
+
+    if (!a)
+        return;
+    a->notes_changed = true;
+    g = find(a, change->group, &at);
+    if (!g)
+        return;
+    mark = g->mark;
+    if (change->up_to > mark.up_to)
+        mark.up_to = change->up_to;
+    if (change->quiet_until_ms)
+        mark.quiet_until_ms = change->quiet_until_ms;
+    if (change->taken || change->is_given_back)
+        set_taken(g, change->taken);
+    set_mark(a, g, mark);
+    g->doubted = true;
+    fetch_portion(a);
+}
+
+void control_alerts_doubt(struct control *c)
+{
+    if (!c->alerts)
+        return;
+    c->alerts->notes_changed = true;
+    for (size_t i = 0; i < c->alerts->count; i++)
+        c->alerts->groups[i]->doubted = true;
+}
+
+void control_alerts_review(struct control *c)
+{
+    if (c->alerts)
+        fetch_portion(c->alerts);
+}
+
+static void check_expiry(struct alerts *a)
+{
+    const int64_t now = mta_wall(a->c->p.mta);
+
+    if (llabs(now - a->expiry_checked_ms) < EXPIRY_CHECK_MS)
+        return;
+    a->expiry_checked_ms = now;
+    a->expiry_is_due = true;
+    fetch_portion(a);
+}
+
+static const char *text_in(const json_t *object, const char *name)
+{
+    return json_string_value(json_object_get(object, name));
+}
+
+static struct control_alert alert_of(const struct group *g)
+{
+    return (struct control_alert){
+        .entry = g->entry,
+        .connector = text_in(g->words, "connector"),
+        .count = g->shown.count,
+        .first_ms = g->shown.first_ms,
+        .last_ms = g->shown.last_ms,
+        .last_seq = g->shown.last_seq,
+        .text = g->words ? text_in(g->words, "text") : g->entry->name,
+        .peer = text_in(g->words, "peer"),
+        .mta_name = text_in(g->words, "mta-name"),
+        .owner = text_in(g->taken, "user"),
+        .comment = text_in(g->taken, "comment"),
+    };
+}
+
+void control_each_alert(struct control *c,
+                        void (*each)(void *ctx, const struct control_alert *alert), void *ctx)
+{
+    if (!c->alerts)
+        return;
+    check_expiry(c->alerts);
+    for (size_t i = 0; i < c->alerts->count; i++) {
+        const struct control_alert alert = alert_of(c->alerts->groups[i]);
+
+        if (alert.count)
+            each(ctx, &alert);
+    }
+}
+
+static void add_up(void *ctx, const struct control_alert *alert)
+{
+    ((json_int_t *)ctx)[alert->entry->severity] += alert->count;
+}
+
+json_t *control_unacknowledged(struct control *c)
+{
+    json_int_t counts[SEVERITY_ERROR + 1] = {0};
+
+    control_each_alert(c, add_up, counts);
+    return json_pack("{s:I, s:I}", "errors", counts[SEVERITY_ERROR], "warnings",
+                     counts[SEVERITY_WARNING]);
+}
+
+const char *control_alert_refusal(const struct control_alert *alert)
+{
+    switch (alert->entry->number) {
+    case EVENT_BAD_CREDENTIALS: return "remote-mta-password";
+    case EVENT_UNKNOWN_MTA: return "remote-mta-name";
+    case EVENT_WRONG_DIALOGUE_MODE: return "two-way-alternate";
+    case EVENT_NO_CONNECTOR: return "remote-hosts";
+    case EVENT_TLS_CALLER_REFUSED: return "tls";
+    case EVENT_STRONG_REFUSED: return "authentication";
+    case EVENT_WRONG_TSELECTOR:
+    case EVENT_WRONG_SELECTOR:
+    case EVENT_SOURCE_BLOCKED: return "";
+    default: return NULL;
+    }
+}
+
+bool control_awaits_loss_alert(const struct control *c)
+{
+    return !(c->alerts && c->alerts->has_shown_loss) &&
+           llabs(mta_wall(c->p.mta) - c->p.started_ms) < LOSS_AWAITED_MS &&
+           store_has_condition(control_store(c), DATABASE_LOSS_AT_START, NULL, 0);
+}
+
+int64_t control_count_losses(const struct control *c)
+{
+    int64_t count = control_awaits_loss_alert(c);
+
+    for (size_t i = 0; c->alerts && i < c->alerts->count; i++) {
+        if (c->alerts->groups[i]->entry->number == EVENT_DATABASE_FORGETFUL)
+            count += c->alerts->groups[i]->shown.count;
+    }
+    return count;
+}
+
+void control_alerts_free(struct control *c)
+{
+    for (size_t i = 0; c->alerts && i < c->alerts->count; i++)
+        free_group(c->alerts->groups[i]);
+    if (c->alerts && c->alerts->fetching)
+        c->alerts->c = NULL;
+    else
+        free(c->alerts);
+    c->alerts = NULL;
+}

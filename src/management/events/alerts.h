@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Alerts: the warnings and errors that nobody has acknowledged, grouped by number and connector.
+ * They are kept in memory, so asking is cheap. After a start they are counted in the background. */
+#pragma once
+
+#include "management/control.h"
+
+struct control_alert {
+    const struct event_entry *entry;
+    const char *connector; /* the events' field of that name; NULL: they have none */
+    int64_t count;
+    int64_t first_ms, last_ms;
+    int64_t last_seq;            /* acknowledging this event ends the alert */
+    const char *text;            /* of the last event */
+    const char *peer, *mta_name; /* its fields; or NULL */
+    const char *owner, *comment; /* who has taken it; or NULL */
+};
+
+/* In the order of their numbers. The alert is valid during the call. */
+void control_each_alert(struct control *c,
+                        void (*each)(void *ctx, const struct control_alert *alert), void *ctx);
+/* {errors, warnings}: the events of all alerts. */
+json_t *control_unacknowledged(struct control *c);
+/* The store knew of lost commits at the start, and their alert has not appeared yet. */
+bool control_awaits_loss_alert(const struct control *c);
+/* The events of the alert about lost commits; 1 while it is awaited. */
+int64_t control_count_losses(const struct control *c);
+
+/* Events have been stored. */
+void control_alerts_follow(struct control *c);
+/* What this node has committed about a group (management/events/event_group.h); 0 and NULL: no
+ * change. */
+struct alert_change {
+    const char *group;
+    int64_t up_to, quiet_until_ms;
+    json_t *taken; /* the note */
+    bool is_given_back;
+};
+void control_alert_changed(struct control *c, const struct alert_change *change);
+/* Another node may have changed some notes. The next review reads them again. */
+enum { ALERT_NEWS = 1 }; /* store_news.about of such a STORE_NEWS_NOTE */
+void control_alerts_doubt(struct control *c);
+void control_alerts_review(struct control *c);
+void control_alerts_free(struct control *c);
+/* The attribute to check, of the connector that nearly fitted; "": none; NULL: it is no refusal. */
+const char *control_alert_refusal(const struct control_alert *alert);

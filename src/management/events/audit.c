@@ -1,0 +1,92 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The audit: events that x400-admin hands in, and changes of accounts. */
+#include "base/error.h"
+#include "base/limits.h"
+#include "management/common/handlers.h"
+
+enum { EVENTS_MAX = 100, FIELDS_MAX = 8, LATE_MS = 5000 };
+
+/* x400-admin cannot pass itself off as the MTA. */
+static bool is_of_console(json_int_t number)
+{
+    static const enum event_number numbers[] = {
+        EVENT_ADMIN_DENIED,     EVENT_SIGNED_IN,        EVENT_SIGN_IN_REFUSED, EVENT_SIGNED_OUT,
+        EVENT_CERTIFICATE_READ, EVENT_CERTIFICATE_ENDS, EVENT_CONSOLE_FILE};
+
+    for (size_t i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++) {
+        if (numbers[i] == number)
+            return true;
+    }
+    return false;
+}
+
+static json_int_t integer(const json_t *object, const char *name)
+{
+    return json_integer_value(json_object_get(object, name));
+}
+
+/* Stored events are in the order of time, so one that had to wait keeps its own time in a field. */
+static void raise_event(struct mta *mta, const json_t *event)
+{
+    static const char *const names[] = {"user", "from",        "role", "method", "path",
+                                        "file", "fingerprint", "day",  "detail"};
+    struct event_field fields[FIELDS_MAX + 1];
+    size_t count = 0;
+
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]) && count < FIELDS_MAX; i++) {
+        const char *text =
+            json_string_value(json_object_get(json_object_get(event, "fields"), names[i]));
+
+        if (text)
+            fields[count++] = EV_STR(names[i], text);
+    }
+    if (integer(event, "time-ms") < mta_wall(mta) - LATE_MS)
+        fields[count++] = EV_INT("happened-ms", integer(event, "time-ms"));
+    log_event(mta_log(mta), mta_wall(mta), (enum event_number)integer(event, "number"), fields,
+              count);
+}
+
+void control_audit(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    struct mta *mta = ((struct control *)ctx)->p.mta;
+    const json_t *events = json_object_get(query->body, "events");
+    const size_t count = json_array_size(events);
+    bool good = count > 0 && count <= EVENTS_MAX;
+
+    for (size_t i = 0; good && i < count; i++)
+        good = is_of_console(integer(json_array_get(events, i), "number"));
+    if (!good) {
+        admin_reply_error(reply, X4_EINVAL, "events: must be 1..%d events of x400-admin",
+                          EVENTS_MAX);
+        return;
+    }
+    for (size_t i = 0; i < count; i++)
+        raise_event(mta, json_array_get(events, i));
+    if (integer(query->body, "lost") > 0)
+        LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_AUDIT_LOST,
+                  EV_INT("count", integer(query->body, "lost")));
+    admin_reply_json(reply, json_pack("{s:I}", "logged", (json_int_t)count));
+}
+
+void control_audit_accounts(const struct mta *mta, const json_t *diff, const char *user)
+{
+    size_t told = 0;
+
+    for (size_t i = 0; i < json_array_size(diff) && told < EVENTS_MAX; i++) {
+        json_t *change = json_array_get(diff, i), *one;
+        struct buf text;
+
+        if (!slice_eq(slice_str(json_string_value(json_object_get(change, "class"))),
+                      SLICE_LIT("account")))
+            continue;
+        one = json_pack("[O]", change);
+        buf_init(&text, LIMIT_EVENT_TEXT);
+        directory_diff_text(one, &text);
+        LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_ACCOUNT_CHANGED, EV_STR("user", user),
+                  EV_STR("account", json_string_value(json_object_get(change, "object"))),
+                  EV_STR("detail", buf_cstr(&text)));
+        buf_free(&text);
+        json_decref(one);
+        told++;
+    }
+}

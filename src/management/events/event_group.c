@@ -1,0 +1,218 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "management/events/event_group.h"
+
+#include "base/error.h"
+#include "base/json.h"
+#include "management/common/handlers.h"
+#include "store/batch.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+enum { KEY_MAX = EVENT_GROUP_MAX + 32 };
+
+static const char *const topics[] = {
+    [EVENT_NOTE_ACKNOWLEDGED] = "events-acknowledged",
+    [EVENT_NOTE_QUIET] = "events-quiet",
+    [EVENT_NOTE_TAKEN] = "events-taken",
+};
+
+/* Parsing would cost many times as much as reading the event. No text in it can imitate the
+ * member, because its quotes are escaped. */
+static struct slice connector_of(struct slice json)
+{
+    const struct slice member = SLICE_LIT("\"connector\":\"");
+    const uint8_t *at = slice_find(json, member);
+    size_t len = 0;
+
+    if (!at)
+        return SLICE_LIT("");
+    json = slice_from(json, (size_t)(at - json.p) + member.len);
+    while (len < json.len && json.p[len] != '"')
+        len += json.p[len] == '\\' ? 2 : 1;
+    return slice_sub(json, 0, len);
+}
+
+void event_group_of(const struct store_event *event, char group[EVENT_GROUP_MAX])
+{
+    const struct slice connector = connector_of(event->json);
+
+    snprintf(group, EVENT_GROUP_MAX, "%05d %.*s", event->number, SLICE_ARG(connector));
+}
+
+/* No group contains a tab, so the keys of one group lie together. */
+static struct slice key_of(const char *group, int64_t up_to, char key[KEY_MAX])
+{
+    snprintf(key, KEY_MAX, "%s\t%019" PRId64, group, up_to);
+    return slice_str(key);
+}
+
+static int64_t number_in(const json_t *note, const char *name)
+{
+    return json_integer_value(json_object_get(note, name));
+}
+
+int event_group_put(struct store_txn *txn, const struct event_group_change *change)
+{
+    char key[KEY_MAX];
+    char *text = json_dumps(change->note, JSON_COMPACT);
+    const struct store_note note = {
+        .topic = slice_str(topics[change->kind]),
+        .key = key_of(change->group, number_in(change->note, "up-to"), key),
+        .until_ms = change->keep_until_ms,
+        .json = slice_str(text)};
+
+    json_decref(change->note);
+    if (!text)
+        return X4_ENOMEM;
+    store_put_note(txn, &note);
+    conf_json_text_free(text);
+    return X4_OK;
+}
+
+void event_group_give_back(struct store_txn *txn, const char *group)
+{
+    char key[KEY_MAX];
+
+    store_delete_note(txn, slice_str(topics[EVENT_NOTE_TAKEN]), key_of(group, 0, key));
+}
+
+bool event_mark_covers(const struct event_mark *mark, const struct store_event *event)
+{
+    return event->seq <= mark->up_to || event->time_ms < mark->quiet_until_ms;
+}
+
+/* ---- the notes of many events ---------------------------------------------------------------- */
+
+enum { NOTE_KINDS = sizeof(topics) / sizeof(topics[0]), GROUPS_KEPT = 2048 };
+
+struct note_request {
+    struct arena arena;
+    struct store_note_range *ranges;
+    json_t **places; /* for each range, an array of which it fills one element */
+    size_t *elements;
+    size_t count;
+    int error;
+};
+
+/* For the first note that reaches up to seq; with seq 0 for the last one. */
+static void ask(struct note_request *r, const char *group, enum event_note kind, int64_t seq,
+                json_t *place)
+{
+    char key[KEY_MAX];
+    struct store_note_range *range = &r->ranges[r->count];
+
+    *range = (struct store_note_range){.topic = slice_str(topics[kind]), .backward = seq == 0};
+    range->first = arena_dup(&r->arena, key_of(group, seq, key));
+    range->last = arena_dup(&r->arena, key_of(group, INT64_MAX, key));
+    r->elements[r->count] = kind;
+    r->places[r->count++] = place;
+    if (!slice_present(range->first) || !slice_present(range->last))
+        r->error = X4_ENOMEM;
+}
+
+static json_t *new_place(struct note_request *r, json_t *object, const char *name)
+{
+    if (json_object_set_new_nocheck(object, name, json_pack("[n, n, n]")))
+        r->error = X4_ENOMEM;
+    return json_object_get(object, name);
+}
+
+static const char *seq_text(const struct store_event *event, char text[KEY_MAX])
+{
+    snprintf(text, KEY_MAX, "%" PRId64, event->seq);
+    return text;
+}
+
+static void ask_about(struct note_request *r, struct event_notes *notes,
+                      const struct store_event *event)
+{
+    char group[EVENT_GROUP_MAX], seq[KEY_MAX];
+
+    event_group_of(event, group);
+    if (!json_object_get(notes->by_group, group)) {
+        json_t *place = new_place(r, notes->by_group, group);
+
+        for (int kind = 0; kind < NOTE_KINDS; kind++)
+            ask(r, group, (enum event_note)kind, 0, place);
+    }
+    if (notes->for_rows)
+        ask(r, group, EVENT_NOTE_ACKNOWLEDGED, event->seq,
+            new_place(r, notes->by_seq, seq_text(event, seq)));
+}
+
+static void place_note(void *ctx, size_t index, const struct store_note *note)
+{
+    const struct note_request *r = ctx;
+
+    json_array_set_new(r->places[index], r->elements[index], x4_json_parse(note->json));
+}
+
+int event_notes_read(struct event_notes *notes, struct store *store,
+                     const struct store_event *const *events, size_t count)
+{
+    const size_t most = count * (NOTE_KINDS + 1);
+    struct note_request r = {.count = 0};
+
+    if (!notes->by_group) {
+        notes->by_group = json_object();
+        notes->by_seq = json_object();
+    }
+    json_object_clear(notes->by_seq);
+    if (json_object_size(notes->by_group) > GROUPS_KEPT)
+        json_object_clear(notes->by_group);
+    arena_init(&r.arena, CONTROL_ARENA);
+    r.ranges = arena_array(&r.arena, most, sizeof(*r.ranges));
+    r.places = arena_array(&r.arena, most, sizeof(json_t *));
+    r.elements = arena_array(&r.arena, most, sizeof(*r.elements));
+    r.error = r.ranges && r.places && r.elements ? X4_OK : X4_ENOMEM;
+    for (size_t i = 0; i < count && !r.error; i++) {
+        if (events[i]->severity >= SEVERITY_WARNING)
+            ask_about(&r, notes, events[i]);
+    }
+    if (!r.error)
+        r.error = store_scan_note_ranges(store, &(struct store_notes_wanted){r.ranges, r.count, 1},
+                                         place_note, &r);
+    arena_free(&r.arena);
+    return r.error;
+}
+
+static json_t *note_in(const json_t *object, const char *name, enum event_note kind)
+{
+    json_t *note = json_array_get(json_object_get(object, name), kind);
+
+    return json_is_object(note) ? note : NULL;
+}
+
+json_t *event_notes_latest(const struct event_notes *notes, const struct store_event *event,
+                           enum event_note kind)
+{
+    char group[EVENT_GROUP_MAX];
+
+    event_group_of(event, group);
+    return note_in(notes->by_group, group, kind);
+}
+
+struct event_mark event_notes_mark(const struct event_notes *notes, const struct store_event *event)
+{
+    return (struct event_mark){
+        number_in(event_notes_latest(notes, event, EVENT_NOTE_ACKNOWLEDGED), "up-to"),
+        number_in(event_notes_latest(notes, event, EVENT_NOTE_QUIET), "quiet-until-ms")};
+}
+
+json_t *event_notes_acknowledgement(const struct event_notes *notes,
+                                    const struct store_event *event)
+{
+    char seq[KEY_MAX];
+    json_t *note = note_in(notes->by_seq, seq_text(event, seq), EVENT_NOTE_ACKNOWLEDGED);
+    json_t *quiet = event_notes_latest(notes, event, EVENT_NOTE_QUIET);
+
+    return note ? note : event->time_ms < number_in(quiet, "quiet-until-ms") ? quiet : NULL;
+}
+
+void event_notes_clear(struct event_notes *notes)
+{
+    json_decref(notes->by_group);
+    json_decref(notes->by_seq);
+    notes->by_group = notes->by_seq = NULL;
+}

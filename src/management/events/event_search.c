@@ -1,0 +1,506 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Events: newest first, as a list or counted into their groups; or as they were logged. An event
+ * has nothing of a content. Its subject is that of the tracked message which it names. */
+#include "base/error.h"
+#include "base/json.h"
+#include "management/events/event_row.h"
+#include "management/search/heading.h"
+#include "management/tracking/tracked_message.h"
+#include "store/batch.h"
+
+#include <stdio.h>
+
+enum { GROUPS_MOST = 500 };
+
+enum {
+    SINCE,
+    UNTIL,
+    NUMBER,
+    SEVERITY,
+    CATEGORY,
+    ACKED,
+    CONNECTOR,
+    ID,
+    USER,
+    NODE,
+    TEXT,
+    FROM,
+    TO,
+    SUBJECT,
+    MESSAGE_ID
+};
+static const struct filter_field fields[] = {
+    [SINCE] = {"since", FILTER_SINCE, NULL, "at or after this time"},
+    [UNTIL] = {"until", FILTER_UNTIL, NULL, "before this time"},
+    [NUMBER] = {"number", FILTER_NUMBER, NULL, "number in the catalogue"},
+    [SEVERITY] = {"severity", FILTER_WORD, "error|warning|info", "exactly this severity"},
+    [CATEGORY] = {"category", FILTER_TEXT, NULL, "such as Security or Configuration"},
+    [ACKED] = {"acked", FILTER_WORD, "no|yes", "whether a warning or error is acknowledged"},
+    [CONNECTOR] = {"connector", FILTER_TEXT, NULL, "name or DN of the connector"},
+    [ID] = {"id", FILTER_TEXT, NULL, "MTS identifier of a message or its report"},
+    [USER] = {"user", FILTER_TEXT, NULL, "who acted; * for anybody"},
+    [NODE] = {"node", FILTER_TEXT, NULL, "which of several active nodes logged it"},
+    [TEXT] = {"text", FILTER_TEXT, NULL, "the sentence, or the number"},
+    [FROM] = {"from", FILTER_TEXT, NULL, "originator that it names"},
+    [TO] = {"to", FILTER_TEXT, NULL, "any recipient that it names"},
+    [SUBJECT] = HEADING_SUBJECT_FIELD(FILTER_CONTENTS_BY_NAME),
+    [MESSAGE_ID] = HEADING_ID_FIELD(FILTER_CONTENTS_BY_NAME),
+    {0},
+};
+
+struct row {
+    struct store_event event; /* first, to be cast */
+    json_t *parsed;           /* only while the row is judged */
+    struct slice mts_id;      /* of the message that it is about, if the filter needs that */
+    struct heading heading;
+    bool is_loaded;
+};
+
+struct group {
+    struct row last; /* first, to be cast */
+    json_int_t count, unacknowledged, first_ms;
+};
+
+struct events {
+    struct search search;
+    int least; /* severity */
+    int64_t after, newest;
+    struct event_notes notes;
+    struct group *groups; /* NULL: a list */
+    json_t *places;       /* in groups, by group */
+    int64_t next;         /* after the events that are counted in the groups */
+};
+
+static struct events *events_of(struct search *s)
+{
+    return (struct events *)s;
+}
+
+/* ---- the filter ------------------------------------------------------------------------------ */
+
+static const json_t *parsed(struct search *s, struct row *row)
+{
+    if (!row->parsed) {
+        row->parsed = x4_json_parse(row->event.json);
+        search_charge(s, row->event.json.len);
+    }
+    return row->parsed;
+}
+
+static void forget_parsed(struct row *row)
+{
+    json_decref(row->parsed);
+    row->parsed = NULL;
+}
+
+/* With its length, because a peer may have put a NUL into it. */
+static struct slice text_of(const json_t *string)
+{
+    return slice_make(json_string_value(string), json_string_length(string));
+}
+
+/* An event in which the name does not occur need not be parsed. */
+static struct slice field_of(struct search *s, struct row *row, const char *name)
+{
+    if (!slice_find(row->event.json, slice_str(name)))
+        return SLICE_NONE;
+    return text_of(json_object_get(json_object_get(parsed(s, row), "fields"), name));
+}
+
+static bool fits_whole(const struct filter_term *term, struct slice text)
+{
+    struct filter_term whole = *term;
+
+    whole.whole = true;
+    return filter_text(&whole, text);
+}
+
+/* Only the whole DN counts: its first steps are the same for all connectors. */
+static bool fits_connector(const struct filter_term *term, struct slice dn)
+{
+    size_t name = dn.len;
+
+    while (name > 0 && dn.p[name - 1] != '=')
+        name--;
+    return slice_present(dn) && (filter_text(term, slice_from(dn, name)) || fits_whole(term, dn));
+}
+
+static bool fits_text(struct search *s, struct row *row, const struct filter_term *term)
+{
+    char number[16];
+
+    snprintf(number, sizeof(number), "%d", row->event.number);
+    return fits_whole(term, slice_str(number)) ||
+           filter_text(term, text_of(json_object_get(parsed(s, row), "text")));
+}
+
+/* Of several recipients an event names the first, as "/S=Smith/C=GB/ and 2 more". */
+static bool fits_address(struct search *s, const struct filter_term *term, struct slice text)
+{
+    const uint8_t *more = slice_find(text, SLICE_LIT("/ and "));
+    const char *address;
+
+    if (!text.len)
+        return false;
+    address = arena_str(&s->batch, more ? slice_sub(text, 0, (size_t)(more - text.p) + 1) : text);
+    return search_check(s, address ? X4_OK : X4_ENOMEM) && search_address_fits(s, term, address);
+}
+
+/* A mailbox or a list is named by its DN, and stands for the addresses that it has today. */
+static bool fits_object(struct search *s, const struct filter_term *term, struct slice dn)
+{
+    const struct conf_object *o = dn.len ? directory_find(s->directory, (const char *)dn.p) : NULL;
+    const char *address;
+
+    if (!o || (o->class_->id != CONF_MAILBOX && o->class_->id != CONF_LIST))
+        return false;
+    for (size_t i = 0; (address = conf_item(o, "addresses", i)); i++) {
+        if (search_address_fits(s, term, address))
+            return true;
+    }
+    return false;
+}
+
+/* Events that are about no message use some of these names for other things. */
+static bool fits_recipient(struct search *s, struct row *row, const struct filter_term *term)
+{
+    return field_of(s, row, "mts-id").len &&
+           (fits_address(s, term, field_of(s, row, "to")) ||
+            fits_address(s, term, field_of(s, row, "intended")) ||
+            fits_address(s, term, field_of(s, row, "destination")) ||
+            fits_object(s, term, field_of(s, row, "mailbox")) ||
+            fits_object(s, term, field_of(s, row, "list")));
+}
+
+static bool is_acknowledged(struct search *s, const struct store_event *event)
+{
+    const struct event_mark mark = event_notes_mark(&events_of(s)->notes, event);
+
+    return event_mark_covers(&mark, event);
+}
+
+static struct slice message_of(struct search *s, struct row *row)
+{
+    const struct slice subject = field_of(s, row, "subject-mts-id");
+
+    return subject.len ? subject : field_of(s, row, "mts-id");
+}
+
+static bool test_heading(struct search *s, struct row *row, size_t field,
+                         const struct filter_term *term)
+{
+    if (!row->is_loaded)
+        return message_of(s, row).len && search_undecided(s);
+    return field == SUBJECT ? heading_subject_fits(term, &row->heading)
+                            : heading_id_fits(s, term, &row->heading);
+}
+
+static bool test(struct search *s, void *ctx, size_t field, const struct filter_term *term)
+{
+    struct row *row = ctx;
+    const struct store_event *e = &row->event;
+    const struct event_entry *entry = field == CATEGORY ? event_find(e->number) : NULL;
+
+    switch (field) {
+    case SINCE:
+    case UNTIL: return filter_number(term, e->time_ms);
+    case NUMBER: return filter_number(term, e->number);
+    case SEVERITY:
+        return search_text_fits(term, event_severity_name((enum event_severity)e->severity));
+    case CATEGORY: return entry && search_text_fits(term, event_category_name(entry->category));
+    case ACKED: /* the bare word "no" is looked for in the sentence */
+        if (term->field != ACKED || e->severity < SEVERITY_WARNING)
+            return false;
+        return row->is_loaded ? search_text_fits(term, is_acknowledged(s, e) ? "yes" : "no")
+                              : search_undecided(s);
+    case CONNECTOR: return fits_connector(term, field_of(s, row, "connector"));
+    case ID:
+        return filter_text(term, field_of(s, row, "mts-id")) ||
+               filter_text(term, field_of(s, row, "subject-mts-id")) ||
+               filter_text(term, field_of(s, row, "report-mts-id"));
+    case USER: return filter_text(term, field_of(s, row, "user"));
+    case NODE: return search_text_fits(term, search_member(parsed(s, row), "node"));
+    case TEXT: return fits_text(s, row, term);
+    case FROM: return fits_address(s, term, field_of(s, row, "originator"));
+    case TO: return fits_recipient(s, row, term);
+    default: return test_heading(s, row, field, term);
+    }
+}
+
+/* Could any event of severity info match? If not, the index of warnings and errors will do. */
+static bool test_info(void *ctx, size_t field, const struct filter_term *term)
+{
+    (void)ctx;
+    (void)field;
+    if (term->field == SEVERITY)
+        return search_text_fits(term, "info");
+    return term->field != ACKED && !term->negated;
+}
+
+/* ---- reading --------------------------------------------------------------------------------- */
+
+static bool take_event(void *ctx, const struct store_event *event)
+{
+    struct search *s = ctx;
+    struct row row = {.event = *event};
+    struct row *kept = search_keep(s, &row, sizeof(row));
+
+    if (kept) {
+        kept->parsed = NULL;
+        kept->event.json = search_keep_text(s, event->json);
+        if (search_uses_contents(s))
+            kept->mts_id = search_keep_text(s, message_of(s, &row));
+    }
+    forget_parsed(&row);
+    return search_take(s, event->seq, kept);
+}
+
+static bool take_if_recent(void *ctx, const struct store_event *event)
+{
+    struct events *e = ctx;
+
+    if (event->seq > e->newest)
+        e->newest = event->seq;
+    return event->seq > e->after && event->time_ms >= e->search.since_ms && take_event(e, event);
+}
+
+static int scan_backward(struct search *s, struct store *reader)
+{
+    const struct store_event_filter range = {.least = events_of(s)->least,
+                                             .before = s->cursor ? s->cursor : INT64_MAX};
+
+    return store_scan_events_of(reader, &range, take_if_recent, s);
+}
+
+struct subjects {
+    struct search *s;
+    struct row *rows[SEARCH_LOADED_AT_ONCE];
+    struct slice ids[SEARCH_LOADED_AT_ONCE]; /* each only once */
+    size_t count;
+};
+
+static bool take_heading(void *ctx, size_t index, const struct store_track *record)
+{
+    struct subjects *subjects = ctx;
+    struct row *row = subjects->rows[index];
+
+    subjects->s->work++;
+    if (!row->heading.local && !row->heading.subject && track_is_arrival(record) &&
+        slice_eq(record->mts_id, row->mts_id))
+        row->heading = heading_tracked(subjects->s, record, &subjects->s->batch);
+    return true;
+}
+
+static size_t find_subject(const struct subjects *subjects, struct slice mts_id)
+{
+    size_t at = 0;
+
+    while (at < subjects->count && !slice_eq(subjects->ids[at], mts_id))
+        at++;
+    return at;
+}
+
+static int load_headings(struct search *s, struct store *reader, void **rows, size_t count)
+{
+    struct subjects subjects = {.s = s};
+    int error;
+
+    for (size_t i = 0; i < count; i++) {
+        struct row *row = rows[i];
+
+        if (row->mts_id.len && find_subject(&subjects, row->mts_id) == subjects.count) {
+            subjects.rows[subjects.count] = row;
+            subjects.ids[subjects.count++] = row->mts_id;
+        }
+    }
+    error = store_scan_tracks(reader, &(struct store_tracks_wanted){subjects.ids, subjects.count},
+                              take_heading, &subjects);
+    for (size_t i = 0; i < count; i++) {
+        struct row *row = rows[i];
+
+        if (row->mts_id.len)
+            row->heading = subjects.rows[find_subject(&subjects, row->mts_id)]->heading;
+    }
+    return error;
+}
+
+static int load(struct search *s, struct store *reader, void **rows, size_t count)
+{
+    const struct store_event *events[SEARCH_LOADED_AT_ONCE] = {NULL};
+    bool goes_on = true;
+    int error;
+
+    for (size_t i = 0; i < count; i++)
+        events[i] = rows[i];
+    error = event_notes_read(&events_of(s)->notes, reader, events, count);
+    if (!error)
+        error = load_headings(s, reader, rows, count);
+    for (size_t i = 0; i < count && !error && goes_on; i++) {
+        struct row *row = rows[i];
+
+        row->is_loaded = true;
+        goes_on = search_offer(s);
+        forget_parsed(row);
+    }
+    return error;
+}
+
+/* ---- a list ---------------------------------------------------------------------------------- */
+
+static bool show_event(struct search *s, void *row)
+{
+    return search_print(s, event_row(row, &events_of(s)->notes, s->now_ms));
+}
+
+static json_t *end_page(struct search *s)
+{
+    const struct events *e = events_of(s);
+    const int64_t next = e->groups ? e->next : s->next;
+
+    return json_pack("{s:I, s:o?}", "newest", (json_int_t)e->newest, "next",
+                     next ? json_integer(next) : NULL);
+}
+
+/* ---- groups ---------------------------------------------------------------------------------- */
+
+static bool count_event(struct search *s, void *row)
+{
+    struct events *e = events_of(s);
+    const struct store_event *event = row;
+    const size_t count = json_object_size(e->places);
+    char key[EVENT_GROUP_MAX];
+    const json_t *place;
+    struct group *g;
+
+    event_group_of(event, key);
+    place = json_object_get(e->places, key);
+    if (!place && count == GROUPS_MOST)
+        return false;
+    g = &e->groups[place ? (size_t)json_integer_value(place) : count];
+    if (!place) {
+        g->last.event = *event;
+        g->last.event.json = arena_dup(&s->arena, event->json);
+        if (!slice_present(g->last.event.json) ||
+            json_object_set_new_nocheck(e->places, key, json_integer((json_int_t)count)))
+            search_check(s, X4_ENOMEM);
+    }
+    g->count++;
+    g->unacknowledged += event->severity >= SEVERITY_WARNING && !is_acknowledged(s, event);
+    g->first_ms = event->time_ms;
+    return true;
+}
+
+static int scan_groups(struct search *s, struct store *reader)
+{
+    const struct events *e = events_of(s);
+
+    (void)reader;
+    return search_take_array(s, e->groups, json_object_size(e->places), sizeof(*e->groups));
+}
+
+static bool show_group(struct search *s, void *row)
+{
+    const struct group *g = row;
+
+    return search_print(s, json_pack("{s:I, s:I, s:I, s:o}", "count", g->count, "unacknowledged",
+                                     g->unacknowledged, "first-ms", g->first_ms, "last",
+                                     event_row(row, &events_of(s)->notes, s->now_ms)));
+}
+
+static const struct search_pass *go_on_to_groups(struct search *s)
+{
+    static const struct search_pass showing = {scan_groups, load, NULL, show_group};
+
+    events_of(s)->next = s->next;
+    events_of(s)->notes.for_rows = true;
+    s->goes_to_end = true;
+    return &showing;
+}
+
+/* ---- requests -------------------------------------------------------------------------------- */
+
+static void clear(struct search *s)
+{
+    event_notes_clear(&events_of(s)->notes);
+    json_decref(events_of(s)->places);
+}
+
+static const struct search_source source = {sizeof(struct events), fields, clear};
+
+static struct events *begin(struct control *c, const struct admin_query *query,
+                            struct admin_reply *reply)
+{
+    struct events *e = search_new(c, &source, admin_query_text(query, "filter"), reply);
+
+    if (!e)
+        return NULL;
+    search_read_page(&e->search, query);
+    e->search.rest = end_page;
+    e->least =
+        filter_matches(e->search.filter, test_info, NULL) ? SEVERITY_DEBUG : SEVERITY_WARNING;
+    e->newest = e->after = admin_query_int(query, "after", 0);
+    return e;
+}
+
+void control_event_search(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    static const struct search_pass listing = {scan_backward, load, test, show_event};
+    struct events *e = begin(ctx, query, reply);
+
+    if (!e)
+        return;
+    e->search.pass = &listing;
+    e->notes.for_rows = true;
+    search_answer(&e->search, reply);
+}
+
+void control_event_groups(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    static const struct search_pass counting = {scan_backward, load, test, count_event,
+                                                .next = go_on_to_groups};
+    struct events *e = begin(ctx, query, reply);
+
+    if (!e)
+        return;
+    e->search.pass = &counting;
+    e->search.room = INT64_MAX;
+    e->groups = arena_array(&e->search.arena, GROUPS_MOST, sizeof(*e->groups));
+    e->places = json_object();
+    search_check(&e->search, e->groups && e->places ? X4_OK : X4_ENOMEM);
+    search_answer(&e->search, reply);
+}
+
+/* Without a cursor the store begins with the oldest of the newest so many. */
+static int scan_forward(struct search *s, struct store *reader)
+{
+    const struct store_event_filter range = {s->cursor, (unsigned)s->room, events_of(s)->least};
+
+    return store_scan_events_of(reader, &range, take_event, s);
+}
+
+static bool show_as_logged(struct search *s, void *row)
+{
+    return search_print(s, event_row_plain(row));
+}
+
+void control_events(void *ctx, const struct admin_event_filter *filter, struct admin_reply *reply)
+{
+    static const struct search_pass pass = {.scan = scan_forward, .found = show_as_logged};
+    struct events *e = search_new(ctx, &source, NULL, reply);
+
+    if (!e)
+        return;
+    e->least = filter->least;
+    e->search.pass = &pass;
+    e->search.cursor = filter->after;
+    e->search.room = filter->limit;
+    e->search.opening = "[";
+    search_answer(&e->search, reply);
+}
+
+void control_event_fields(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    (void)ctx;
+    (void)query;
+    search_answer_fields(fields, reply);
+}

@@ -1,0 +1,138 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Puts events into the store, and reads them for those who follow. */
+#include "management/common/handlers.h"
+
+#include "base/error.h"
+#include "management/events/alerts.h"
+#include "management/mailbox/dead_letters.h"
+#include "store/fetch.h"
+
+#include <stdlib.h>
+
+enum { EVENT_DELAY_MS = 100 };
+
+static void events_kept(void *ctx, int result)
+{
+    struct control *c = ctx;
+
+    if (c->admin && result == X4_OK)
+        admin_events_changed(c->admin);
+    control_alerts_follow(c);
+    dead_letters_follow(c->dead_letters); /* each of them leaves an event */
+}
+
+void control_flush_events(void *ctx)
+{
+    struct control *c = ctx;
+
+    if (!c->events)
+        return;
+    store_set_lazy(c->events);
+    store_commit(&c->events, events_kept, c);
+}
+
+/* Events about every message are not stored, because tracking has them, too. This saves two rows
+ * for each message. */
+static bool is_per_message(int number)
+{
+    return number == EVENT_MESSAGE_SENT || number == EVENT_MESSAGE_RECEIVED ||
+           number == EVENT_MAILBOX_DELIVERED || number == EVENT_DELIVERY_REPORTED ||
+           number == EVENT_SUBMITTED || number == EVENT_DELIVERY_REPORT_MADE ||
+           number == EVENT_RECEIPT_SENT || number == EVENT_CONVERTED;
+}
+
+/* All nodes write one log, so each event says whose it is. */
+static void put_signed(struct control *c, struct store_event event)
+{
+    struct buf json;
+    bool any = false;
+
+    buf_init(&json, CONTROL_ARENA);
+    buf_slice(&json, slice_sub(event.json, 0, event.json.len - 1));
+    buf_text(&json, ",\"node\":");
+    control_print(control_text(slice_str(c->p.node)), &any, &json);
+    buf_u8(&json, '}');
+    if (!json.error)
+        event.json = buf_view(&json);
+    store_put_event(c->events, &event);
+    buf_free(&json);
+}
+
+void control_event(void *ctx, const struct event_record *record)
+{
+    struct control *c = ctx;
+    struct store_event event = {
+        .time_ms = record->wall_ms,
+        .number = record->entry->number,
+        .severity = (int)record->entry->severity,
+    };
+
+    if (is_per_message(record->entry->number) && !mta_keeps_message_events(c->p.mta))
+        return;
+    if (!c->events) {
+        c->events = store_begin(control_store(c));
+        mta_io(c->p.mta)->ops->timer_set(c->event_timer, EVENT_DELAY_MS);
+    }
+    event.json = event_json(record);
+    if (!c->events || !slice_present(event.json))
+        return;
+    if (c->roster)
+        put_signed(c, event);
+    else
+        store_put_event(c->events, &event);
+}
+
+/* ---- for followers --------------------------------------------------------------------------- */
+
+enum { EVENTS_AT_ONCE = 100 };
+
+struct next_events {
+    struct store_fetch fetch;
+    struct admin_event_reader reader;
+    struct store_event_filter range;
+    struct arena arena;
+    struct admin_event events[EVENTS_AT_ONCE];
+    size_t count;
+};
+
+static bool keep_event(void *ctx, const struct store_event *event)
+{
+    struct next_events *n = ctx;
+
+    n->events[n->count] = (struct admin_event){event->seq, arena_dup(&n->arena, event->json)};
+    return slice_present(n->events[n->count].json) && ++n->count < n->range.limit;
+}
+
+static int read_events(struct store *reader, void *ctx)
+{
+    struct next_events *n = ctx;
+
+    return store_scan_events_of(reader, &n->range, keep_event, n);
+}
+
+static void pass_events(void *ctx, int result)
+{
+    struct next_events *n = ctx;
+
+    for (size_t i = 0; i < n->count && n->reader.each(n->reader.ctx, &n->events[i]); i++)
+        ;
+    n->reader.done(n->reader.ctx, result);
+    arena_free(&n->arena);
+    free(n);
+}
+
+void control_next_events(void *ctx, int64_t after, const struct admin_event_reader *reader)
+{
+    struct next_events *n = malloc(sizeof(*n));
+
+    if (!n) {
+        reader->done(reader->ctx, X4_ENOMEM);
+        return;
+    }
+    *n = (struct next_events){
+        .fetch = {STORE_FETCH_ADMIN, read_events, pass_events, n},
+        .reader = *reader,
+        .range = {.after = after < 0 ? 0 : after, .limit = after < 0 ? 1 : EVENTS_AT_ONCE}};
+    arena_init(&n->arena, CONTROL_ARENA);
+    store_fetch(control_store(ctx), &n->fetch);
+}

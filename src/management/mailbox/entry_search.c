@@ -1,0 +1,359 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The entries of a mailbox: a page of them and then their number, all of them, or the beginnings
+ * of their contents. */
+#include "base/ascii.h"
+#include "base/error.h"
+#include "management/mailbox/mailbox.h"
+#include "management/search/heading.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+enum { HEAD_OCTETS = 8192 }; /* the subject follows the recipients: enough for about 70 */
+
+/* From KIND on they need the object. */
+enum { READ, SINCE, UNTIL, KIND, PRIORITY, SIZE, OUTCOME, FROM, ID, SUBJECT, MESSAGE_ID };
+static const struct filter_field fields[] = {
+    [READ] = {"read", FILTER_WORD, "yes|no", "whether it is marked as read"},
+    [SINCE] = {"since", FILTER_SINCE, NULL, "delivered at or after this time"},
+    [UNTIL] = {"until", FILTER_UNTIL, NULL, "delivered before this time"},
+    [KIND] = {"kind", FILTER_WORD, "message|report", "kind of entry"},
+    [PRIORITY] = {"priority", FILTER_WORD, "urgent|normal|non-urgent", "priority of a message"},
+    [SIZE] = {"size", FILTER_SIZE, NULL, "length of the content"},
+    [OUTCOME] = {"outcome", FILTER_WORD, "delivered|not-delivered", "what a report says"},
+    [FROM] = {"from", FILTER_TEXT, NULL, "originator, or a recipient that a report is about"},
+    [ID] = {"id", FILTER_TEXT, NULL, "MTS identifier, also the one that a report is about"},
+    [SUBJECT] = HEADING_SUBJECT_FIELD(FILTER_CONTENTS),
+    [MESSAGE_ID] = HEADING_ID_FIELD(FILTER_CONTENTS),
+    {0},
+};
+
+struct row {
+    struct store_delivery delivery; /* first, for its id */
+    /* While it is offered: */
+    json_t *summary;
+    struct heading heading;
+};
+
+struct entries {
+    struct search search;
+    const char *mailbox;
+    bool oldest_first;
+    bool shows_all_results;
+    int64_t next;
+    int64_t total; /* -1: not wanted */
+    struct store_tally tally;
+    int64_t ids[ADMIN_PAGE_ROWS]; /* whose beginnings are wanted, */
+    struct slice head;            /* and that of the one which is offered */
+    size_t id_count;
+};
+
+static struct entries *entries_of(struct search *s)
+{
+    return (struct entries *)s;
+}
+
+/* ---- rows ------------------------------------------------------------------------------------ */
+
+static bool test_results(struct search *s, const json_t *summary, size_t field,
+                         const struct filter_term *term)
+{
+    const json_t *result;
+    size_t i;
+
+    json_array_foreach(json_object_get(summary, "results"), i, result)
+    {
+        const bool delivered = json_is_true(json_object_get(result, "delivered"));
+
+        if (field == OUTCOME ? search_text_fits(term, delivered ? "delivered" : "not-delivered")
+                             : search_address_fits(s, term, search_member(result, "address")))
+            return true;
+    }
+    return false;
+}
+
+static bool test(struct search *s, void *ctx, size_t field, const struct filter_term *term)
+{
+    const struct row *row = ctx;
+    const json_t *summary = row->summary;
+
+    if (field >= KIND && !summary)
+        return search_undecided(s);
+    switch (field) {
+    case READ: return search_text_fits(term, row->delivery.read ? "yes" : "no");
+    case SINCE:
+    case UNTIL: return filter_number(term, row->delivery.delivered_ms);
+    case SIZE:
+        return filter_number(term, json_integer_value(json_object_get(summary, "content-length")));
+    case OUTCOME: return test_results(s, summary, field, term);
+    case FROM:
+        return search_address_fits(s, term, search_member(summary, "originator")) ||
+               test_results(s, summary, field, term);
+    case ID:
+        return search_text_fits(term, search_member(summary, "mts-id")) ||
+               search_text_fits(term, search_member(summary, "subject-mts-id"));
+    case SUBJECT: return heading_subject_fits(term, &row->heading);
+    case MESSAGE_ID: return heading_id_fits(s, term, &row->heading);
+    default: return search_text_fits(term, search_member(summary, fields[field].name));
+    }
+}
+
+static bool take_entry(void *ctx, const struct store_delivery *d)
+{
+    struct row row = {{d->id, d->object_id, .delivered_ms = d->delivered_ms, .read = d->read}};
+
+    return search_take(ctx, d->id, search_keep(ctx, &row, sizeof(row)));
+}
+
+static int scan_mailbox(struct search *s, struct store *reader,
+                        bool (*take)(void *s, const struct store_delivery *delivery))
+{
+    const struct slice mailbox = slice_str(entries_of(s)->mailbox);
+
+    if (entries_of(s)->oldest_first)
+        return store_scan_deliveries_after(reader, mailbox, s->cursor, take, s);
+    return store_scan_deliveries_before(reader, mailbox, s->cursor ? s->cursor : INT64_MAX, take,
+                                        s);
+}
+
+static int scan(struct search *s, struct store *reader)
+{
+    return scan_mailbox(s, reader, take_entry);
+}
+
+/* NULL: it is damaged; the entry is listed all the same, so that it can be deleted. */
+static json_t *describe(struct search *s, const struct store_row *stored)
+{
+    char what[sizeof("entry -9223372036854775808 has lost its envelope and content")];
+    json_t *whole = NULL;
+    const int error =
+        stored->error ? stored->error : control_object_describe(&stored->object, s->now_ms, &whole);
+
+    if (error == X4_EMISSING) {
+        snprintf(what, sizeof(what), "entry %lld has lost its envelope and content",
+                 (long long)stored->delivery.id);
+        search_note_damage(s, stored->delivery.object_id, what);
+    } else if (error == X4_EDAMAGED) {
+        search_note_damage(s, stored->delivery.object_id, "its envelope is not shown");
+    } else {
+        search_check(s, error);
+    }
+    return whole;
+}
+
+static bool offer_entry(struct search *s, void *ctx, const struct store_row *stored)
+{
+    static const char *const shown[] = {"kind",           "mts-id",   "originator",
+                                        "content-length", "priority", "content-type",
+                                        "subject-mts-id", "results",  "content-type-text"};
+    struct row *row = ctx;
+    json_t *whole = describe(s, stored);
+    bool goes_on;
+
+    row->summary = json_object();
+    search_check(s, row->summary ? X4_OK : X4_ENOMEM);
+    control_entry_put_times(row->summary, &row->delivery);
+    control_entry_hide_results(whole, entries_of(s)->shows_all_results);
+    for (size_t i = 0; i < sizeof(shown) / sizeof(shown[0]); i++) {
+        json_t *value = json_object_get(whole, shown[i]);
+
+        if (value)
+            json_object_set(row->summary, shown[i], value);
+    }
+    json_decref(whole);
+    if (stored->head.len)
+        row->heading = heading_read(s, stored->head, &s->batch);
+    goes_on = search_offer(s);
+    json_decref(row->summary);
+    return goes_on;
+}
+
+static bool show(struct search *s, void *row)
+{
+    return search_print(s, json_incref(((struct row *)row)->summary));
+}
+
+/* ---- their number ---------------------------------------------------------------------------- */
+
+static bool count_entry(struct search *s, void *row)
+{
+    (void)row;
+    entries_of(s)->total++;
+    return true;
+}
+
+static bool count_or_take(void *ctx, const struct store_delivery *d)
+{
+    struct row row = {.delivery = *d};
+
+    if (search_judge(ctx, &row) != SEARCH_YES)
+        return take_entry(ctx, d);
+    return count_entry(ctx, &row) && search_take(ctx, d->id, NULL);
+}
+
+/* Without a filter the index is enough. */
+static int scan_to_count(struct search *s, struct store *reader)
+{
+    struct entries *e = entries_of(s);
+    const struct slice mailbox = slice_str(e->mailbox);
+    int error;
+
+    if (s->filter->terms)
+        return scan_mailbox(s, reader, count_or_take);
+    error = store_tally_mailboxes(
+        reader, &(struct store_tallies_wanted){&mailbox, &e->tally, 1, SEARCH_TALLIED_AT_ONCE});
+    e->total = e->tally.entries;
+    s->scan_goes_on = !e->tally.complete;
+    return error;
+}
+
+static const struct search_pass *go_on_to_count(struct search *s)
+{
+    static const struct search_pass counting = {scan_to_count, search_load_stored, test,
+                                                count_entry};
+
+    entries_of(s)->next = s->next;
+    s->room = INT64_MAX;
+    s->goes_to_end = true;
+    return entries_of(s)->total < 0 ? NULL : &counting;
+}
+
+/* ---- lists ----------------------------------------------------------------------------------- */
+
+static struct entries *begin(struct control *c, const char *dn, const char *filter,
+                             struct admin_reply *reply)
+{
+    static const struct search_source source = {sizeof(struct entries), fields};
+    static const struct search_pass listing = {scan, search_load_stored, test, show,
+                                               .next = go_on_to_count};
+    struct entries *e = search_new(c, &source, filter, reply);
+    struct search *s = (struct search *)e;
+
+    if (!e)
+        return NULL;
+    s->pass = &listing;
+    s->stored = (struct store_rows_wanted){
+        STORE_OF_DELIVERIES, .part = search_uses_contents(s) ? STORE_PART_HEAD : STORE_PART_OBJECT};
+    s->offer_stored = offer_entry;
+    e->mailbox = search_copy(s, dn, &s->arena);
+    e->shows_all_results = control_is_dead_letter_mailbox(c, dn);
+    e->total = -1;
+    return e;
+}
+
+static json_t *end_page(struct search *s)
+{
+    const struct entries *e = entries_of(s);
+
+    return json_pack("{s:o?, s:o*}", "next", e->next ? control_id(e->next) : NULL, "total",
+                     e->total < 0 ? NULL : json_integer(e->total));
+}
+
+void control_entry_search(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    const char *dn = control_mailbox_of(query, reply), *sort = admin_query_text(query, "sort");
+    struct entries *e;
+    bool reversed;
+
+    if (!dn || search_read_sort(sort, "delivered", &reversed, reply) < 0 ||
+        !(e = begin(ctx, dn, admin_query_text(query, "filter"), reply)))
+        return;
+    search_read_page(&e->search, query);
+    e->search.rest = end_page;
+    e->oldest_first = sort && !reversed;
+    e->total = admin_query_flag(query, "total") ? 0 : -1;
+    search_answer(&e->search, reply);
+}
+
+void control_mailbox_entries(void *ctx, const char *dn, const struct admin_range *range,
+                             struct admin_reply *reply)
+{
+    struct entries *e = begin(ctx, dn, NULL, reply);
+    struct search *s = (struct search *)e;
+
+    if (!e)
+        return;
+    e->oldest_first = !range->last;
+    s->cursor = range->last ? 0 : range->after;
+    s->room = range->last ? 1 : range->limit ? range->limit : INT64_MAX;
+    s->opening = "[";
+    search_answer(s, reply);
+}
+
+void control_entry_fields(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    (void)ctx;
+    (void)query;
+    search_answer_fields(fields, reply);
+}
+
+/* ---- beginnings of contents ------------------------------------------------------------------ */
+/* A client takes the subjects for a list from them. It is one request so that the audit can tell
+ * looking at a list from reading each of its messages. */
+
+static int scan_ids(struct search *s, struct store *reader)
+{
+    (void)reader;
+    return search_take_array(s, entries_of(s)->ids, entries_of(s)->id_count, sizeof(int64_t));
+}
+
+static bool offer_head(struct search *s, void *id, const struct store_row *stored)
+{
+    (void)id;
+    if (stored->error == X4_EMISSING ||
+        !slice_eq_nocase(stored->delivery.mailbox, slice_str(entries_of(s)->mailbox)))
+        return search_skip(s);
+    if (stored->head_is_damaged) {
+        search_note_damage(s, stored->delivery.object_id, "it is not shown");
+        return search_skip(s);
+    }
+    entries_of(s)->head = slice_sub(stored->head, 0, HEAD_OCTETS);
+    return search_offer(s);
+}
+
+static bool show_head(struct search *s, void *id)
+{
+    buf_printf(&s->text, "%s\"%lld\":\"", s->any ? "," : "", (long long)*(const int64_t *)id);
+    buf_hex(&s->text, entries_of(s)->head);
+    buf_u8(&s->text, '"');
+    s->any = true;
+    return true;
+}
+
+static bool read_ids(const char *text, struct entries *e)
+{
+    while (text && ascii_is_digit((uint8_t)*text) && e->id_count < ADMIN_PAGE_ROWS) {
+        char *end;
+
+        e->ids[e->id_count++] = strtoll(text, &end, 10);
+        if (*end != ',')
+            return !*end;
+        text = end + 1;
+    }
+    return false;
+}
+
+void control_entry_heads(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    static const struct search_pass pass = {scan_ids, search_load_stored, NULL, show_head};
+    const char *dn = control_mailbox_of(query, reply), *ids = admin_query_text(query, "ids");
+    struct entries *e = dn ? begin(ctx, dn, NULL, reply) : NULL;
+    struct search *s = (struct search *)e;
+
+    if (!e)
+        return;
+    if (!read_ids(ids, e)) {
+        admin_reply_error(reply, X4_EINVAL, "ids: must be 1 to %d numbers, separated by commas",
+                          ADMIN_PAGE_ROWS);
+        search_free(s);
+        return;
+    }
+    LOG_EVENT(mta_log(control_mta(ctx)), s->now_ms, EVENT_HEADS_READ,
+              EV_STR("user", admin_reply_user(reply)), EV_STR("mailbox", dn),
+              EV_INT("count", (int64_t)e->id_count), EV_STR("entries", ids));
+    s->stored.part = STORE_PART_HEAD;
+    s->offer_stored = offer_head;
+    s->pass = &pass;
+    s->opening = "{";
+    search_answer(s, reply);
+}

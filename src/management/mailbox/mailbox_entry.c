@@ -1,0 +1,172 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* One entry of a mailbox, as the API shows and changes it. */
+#include "management/mailbox/mailbox.h"
+
+#include "base/error.h"
+#include "management/mailbox/dead_letters.h"
+#include "management/object/lookup.h"
+#include "mta/damage.h"
+#include "mta/receipt.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+/* If disclosure of recipients is prohibited, each one sees only itself (R1.3 bit 0). */
+static void hide_others(json_t *whole, int64_t recipient)
+{
+    json_t *all = json_object_get(whole, "recipients");
+    json_t *own = json_array_get(all, (size_t)recipient);
+
+    if (!own)
+        return;
+    json_object_set(whole, "this-recipient", own);
+    if (!json_is_true(json_object_get(whole, "disclose-recipients")))
+        json_object_del(whole, "recipients");
+}
+
+/* ---- showing --------------------------------------------------------------------------------- */
+
+/* Nobody need confirm what a rule is about to. */
+static void show_receipt(const struct lookup *q, json_t *out)
+{
+    json_t *state;
+
+    if (mta_receipt_state(control_mta(q->c), &q->receipt, &state) || !state)
+        return;
+    if (!q->entry.read && !json_object_get(state, "automatic") &&
+        mta_receipt_has_rule(control_mta(q->c), q->dn, MTA_ENTRY_READ))
+        json_object_set_new(state, "automatic", json_true());
+    json_object_set_new(out, "receipt", state);
+}
+
+static void tell_damage(const struct lookup *q)
+{
+    char what[sizeof("entry -9223372036854775808 has lost its envelope and content")];
+
+    snprintf(what, sizeof(what), "entry %lld has lost its envelope and content", (long long)q->id);
+    if (q->object_error == X4_ENOTFOUND)
+        mta_damage_found(control_mta(q->c), q->object_id, what);
+    else if (q->object_error == X4_EDAMAGED)
+        mta_damage_found(control_mta(q->c), q->object_id, "its envelope is not shown");
+}
+
+static void show_entry(struct lookup *q)
+{
+    const int64_t recipient = mailbox_recipient_of(q->entry.envelope);
+    json_t *out = q->description ? json_incref(q->description) : json_object();
+
+    tell_damage(q);
+    control_entry_put_times(out, &q->entry);
+    show_receipt(q, out);
+    control_entry_hide_results(out, control_is_dead_letter_mailbox(q->c, q->dn));
+    if (recipient != MAILBOX_NO_RECIPIENT)
+        hide_others(out, recipient);
+    admin_reply_json(q->reply, out);
+}
+
+void control_mailbox_entry(void *ctx, const char *dn, int64_t id, struct admin_reply *reply)
+{
+    control_look_up(
+        &(struct lookup){ctx, reply, show_entry, id, dn, LOOKUP_DESCRIPTION, .with_receipt = true});
+}
+
+/* ---- confirming ------------------------------------------------------------------------------ */
+
+static void confirm(struct lookup *q)
+{
+    json_t *state = json_object();
+    struct control_wait *w = control_wait_new(q->reply, state);
+    const struct mta_done done = {control_wait_done, w, admin_reply_user(q->reply)};
+    const int error =
+        w ? mta_receipt_confirm(control_mta(q->c), &q->receipt, done, state) : X4_ENOMEM;
+
+    if (!error)
+        return;
+    if (w)
+        control_wait_cancel(w);
+    admin_reply_error(q->reply, error, "entry %lld: %s", (long long)q->id, mta_receipt_why(error));
+}
+
+void control_entry_receipt(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    const char *dn = control_mailbox_of(query, reply);
+
+    if (dn && mta_is_inquiry(control_mta(ctx)))
+        admin_reply_error(reply, X4_ESTATE, "x400d was started for an inquiry, and takes no mail");
+    else if (dn)
+        control_look_up(&(struct lookup){ctx, reply, confirm, query->id, dn, .with_receipt = true});
+}
+
+/* ---- marking and deleting -------------------------------------------------------------------- */
+
+static void put_change(const struct lookup *q, struct store_txn *txn)
+{
+    const struct mta_entry entry = lookup_entry(q);
+    struct mta *mta = control_mta(q->c);
+    int error = X4_OK;
+
+    if (q->change == LOOKUP_DELETE) {
+        error = mta_receipt_note(mta, txn, &entry,
+                                 q->entry.read ? MTA_ENTRY_DELETED : MTA_ENTRY_DELETED_UNREAD);
+        mta_receipt_forget(mta, txn, &q->receipt);
+        store_delete_delivery(txn, q->id, q->object_id);
+    } else {
+        if (q->change == LOOKUP_MARK_READ && !q->entry.read)
+            error = mta_receipt_note(mta, txn, &entry, MTA_ENTRY_READ);
+        store_set_read(txn, q->id, q->change == LOOKUP_MARK_READ);
+    }
+    if (error)
+        store_fail(txn, error);
+}
+
+struct changing {
+    struct control *c;
+    struct admin_reply *reply;
+    int64_t id;
+    bool deletes_dead_letter;
+};
+
+/* X4_ENOTFOUND comes from a rule for receipts, if another request has just deleted the entry. The
+ * outcome is the same as if this change had come first, so it counts as done. */
+static void changed(void *ctx, int result)
+{
+    struct changing *ch = ctx;
+
+    if (ch->deletes_dead_letter)
+        dead_letters_recount(ch->c->dead_letters);
+    if (result && result != X4_ENOTFOUND)
+        admin_reply_error(ch->reply, result, "%s", x4_strerror(result));
+    else
+        admin_reply_json(ch->reply, control_entry_id(ch->id));
+    free(ch);
+}
+
+static void change_entry(struct lookup *q)
+{
+    const char *dead = conf_str(mta_server(control_mta(q->c)), "dead-letter-mailbox");
+    struct changing *ch = malloc(sizeof(*ch));
+    struct store_txn *txn = ch ? store_begin(control_store(q->c)) : NULL;
+
+    if (!txn) {
+        free(ch);
+        admin_reply_error(q->reply, X4_ENOMEM, "out of memory");
+        return;
+    }
+    *ch = (struct changing){q->c, q->reply, q->id,
+                            q->change == LOOKUP_DELETE && dead && conf_dn_equal(dead, q->dn)};
+    put_change(q, txn);
+    store_commit(&txn, changed, ch);
+}
+
+void control_mailbox_delete(void *ctx, const char *dn, int64_t id, struct admin_reply *reply)
+{
+    control_look_up(&(struct lookup){ctx, reply, change_entry, id, dn, .change = LOOKUP_DELETE,
+                                     .with_receipt = true});
+}
+
+void control_mailbox_mark(void *ctx, const char *dn, int64_t id, bool read,
+                          struct admin_reply *reply)
+{
+    control_look_up(&(struct lookup){ctx, reply, change_entry, id, dn,
+                                     .change = read ? LOOKUP_MARK_READ : LOOKUP_MARK_UNREAD});
+}

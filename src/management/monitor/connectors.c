@@ -1,0 +1,256 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Connectors: their state, orders of operators, test binds. */
+#include "management/common/handlers.h"
+
+#include "base/error.h"
+#include "management/common/roster.h"
+#include "management/queue/statistics.h"
+#include "mta/home.h"
+
+#include <stdlib.h>
+
+#define PAUSE_MAX_MS (INT64_C(366) * 24 * 3600 * 1000)
+
+/* NULL: the connector belongs to another server. */
+static json_t *state_of(struct control *c, const char *dn)
+{
+    json_t *state = x400_connectors(c->p.x400, dn);
+    const struct mta_queue *q = mta_find_queue(c->p.mta, dn);
+
+    if (state && q->count)
+        json_object_set_new(state, "priorities", census_json(&q->census));
+    if (state && c->roster) {
+        const struct roster_node *home = roster_living(c, mta_queue_home(q));
+
+        json_object_set_new(state, "home", home ? json_string(home->name) : json_null());
+        json_object_set_new(state, "queued", json_integer((json_int_t)mta_queue_length(q)));
+    }
+    return state;
+}
+
+static json_t *connector_json(struct control *c, const struct conf_object *o)
+{
+    return state_of(c, o->dn);
+}
+
+void control_connectors(void *ctx, const char *dn, struct admin_reply *reply)
+{
+    struct control *c = ctx;
+    json_t *body;
+
+    census_refresh(c->census);
+    if (!dn) {
+        control_list_objects(c, CONF_CONNECTOR, connector_json, reply);
+        return;
+    }
+    body = state_of(c, dn);
+    if (body)
+        admin_reply_json(reply, body);
+    else
+        admin_reply_error(reply, X4_ENOTFOUND, "%s: no such connector of this server", dn);
+}
+
+/* True after an error reply. */
+static bool inquiry_refuses(const struct control *c, const char *dn, struct admin_reply *reply)
+{
+    if (!mta_is_inquiry(c->p.mta) || !mta_find_queue(c->p.mta, dn))
+        return false;
+    admin_reply_error(reply, X4_ESTATE,
+                      "%s: x400d was started for an inquiry, and transfers no mail", dn);
+    return true;
+}
+
+void control_connector_do(void *ctx, const char *dn, enum admin_connector_action action,
+                          struct admin_reply *reply)
+{
+    struct control *c = ctx;
+    bool open = action == ADMIN_CONNECTOR_OPEN;
+    int error;
+
+    if (open && inquiry_refuses(c, dn, reply))
+        return;
+    error = open ? x400_open_now(c->p.x400, dn) : x400_close_all(c->p.x400, dn);
+    if (error) {
+        admin_reply_error(reply, error,
+                          error == X4_ENOTFOUND ? "%s: no such connector of this server"
+                          : error == X4_EBUSY
+                              ? "%s: its limit of associations is reached"
+                              : "%s: disabled, or its schedule does not allow it now",
+                          dn);
+        return;
+    }
+    LOG_EVENT(mta_log(c->p.mta), mta_wall(c->p.mta), EVENT_CONNECTOR_STATE, EV_STR("connector", dn),
+              EV_STR("action", open ? "opened" : "closed"),
+              EV_STR("user", admin_reply_user(reply)));
+    admin_reply_json(
+        reply, json_pack("{s:s, s:s}", "connector", dn, "action", open ? "opening" : "closing"));
+}
+
+void control_associations(void *ctx, struct admin_reply *reply)
+{
+    admin_reply_json(reply, x400_associations(((struct control *)ctx)->p.x400));
+}
+
+static void answer(void *ctx, json_t *result)
+{
+    admin_reply_json(ctx, result);
+}
+
+void control_ping(void *ctx, const json_t *params, struct admin_reply *reply)
+{
+    struct control *c = ctx;
+    const char *dn = json_string_value(json_object_get(params, "connector"));
+    int error = x400_ping(c->p.x400, params, answer, reply);
+
+    if (error == X4_ENOTFOUND && dn)
+        admin_reply_error(reply, error, "%s: no such connector of this server", dn);
+    else if (error == X4_ENOTFOUND)
+        admin_reply_error(reply, error, "there is no connector whose MTA names the test could use");
+    else if (error == X4_EINVAL)
+        admin_reply_error(reply, error, "host must be a name or an address, and port 1 to 65535");
+    else if (error)
+        admin_reply_error(reply, error, "%s", x4_strerror(error));
+}
+
+static void refuse(struct admin_reply *reply, int error, const char *dn)
+{
+    admin_reply_error(reply, error, "%s: %s", dn,
+                      error == X4_ENOTFOUND ? "no such connector of this server"
+                                            : x4_strerror(error));
+}
+
+void control_ping_draft(void *ctx, struct directory *draft, const json_t *params,
+                        struct admin_reply *reply)
+{
+    const struct control *c = ctx;
+    const int error = x400_ping_draft(c->p.x400, draft, params, answer, reply);
+
+    if (error)
+        refuse(reply, error, json_string_value(json_object_get(params, "connector")));
+}
+
+void control_pings(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    const struct control *c = ctx;
+
+    (void)query;
+    admin_reply_json(reply, x400_pings(c->p.x400));
+}
+
+void control_host_names(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    const struct control *c = ctx;
+    json_t *names = x400_host_names(c->p.x400, query->object->dn);
+
+    if (names)
+        admin_reply_json(reply, names);
+    else
+        refuse(reply, X4_ENOTFOUND, query->object->dn);
+}
+
+void control_resolve(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    const struct control *c = ctx;
+    const int error = x400_resolve(c->p.x400, admin_query_text(query, "name"), answer, reply);
+
+    if (error == X4_EINVAL)
+        admin_reply_error(reply, error, "name: must be a host name");
+    else if (error == X4_EBUSY)
+        admin_reply_error(reply, error, "too many names are being looked up");
+    else if (error)
+        admin_reply_error(reply, error, "%s", x4_strerror(error));
+}
+
+void control_collect(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    const struct control *c = ctx;
+    const char *dn = query->object->dn;
+    int error;
+
+    if (inquiry_refuses(c, dn, reply))
+        return;
+    error = x400_collect_now(c->p.x400, dn);
+    if (error == X4_EINVAL) {
+        admin_reply_error(reply, X4_ESTATE, "%s: collecting needs two-way-alternate", dn);
+    } else if (error == X4_ESTATE) {
+        admin_reply_error(reply, error, "%s: disabled, or its schedule allows no call now", dn);
+    } else if (error) {
+        refuse(reply, error, dn);
+    } else {
+        LOG_EVENT(mta_log(c->p.mta), mta_wall(c->p.mta), EVENT_CONNECTOR_STATE,
+                  EV_STR("connector", dn), EV_STR("action", "told to collect"),
+                  EV_STR("user", admin_reply_user(reply)));
+        admin_reply_json(reply, json_pack("{s:s, s:s}", "connector", dn, "action", "collecting"));
+    }
+}
+
+struct pausing {
+    struct control *c;
+    struct admin_reply *reply;
+    const char *action;
+    char dn[];
+};
+
+static void pause_stored(void *ctx, int result)
+{
+    struct pausing *p = ctx;
+    struct mta *mta = p->c->p.mta;
+
+    if (result) {
+        refuse(p->reply, result, p->dn);
+    } else {
+        LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_CONNECTOR_STATE, EV_STR("connector", p->dn),
+                  EV_STR("action", p->action), EV_STR("user", admin_reply_user(p->reply)));
+        admin_reply_json(p->reply,
+                         json_pack("{s:s, s:s}", "connector", p->dn, "action", p->action));
+    }
+    free(p);
+}
+
+static void set_pause(struct control *c, const char *dn, json_t *pause, struct admin_reply *reply)
+{
+    struct pausing *p = malloc(sizeof(*p) + strlen(dn) + 1);
+    int error;
+
+    if (!p) {
+        refuse(reply, X4_ENOMEM, dn);
+        return;
+    }
+    *p = (struct pausing){c, reply, pause ? "paused" : "resumed"};
+    memcpy(p->dn, dn, strlen(dn) + 1);
+    error = x400_pause(c->p.x400, dn, pause, (struct mta_done){.fn = pause_stored, .ctx = p});
+    if (error)
+        pause_stored(p, error);
+}
+
+void control_pause(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    const int64_t now = mta_wall(control_mta(ctx));
+    json_t *until = NULL, *pause;
+    int urgent_passes = true;
+
+    if (json_unpack(query->body, "{s?o, s?b !}", "until-ms", &until, "urgent-passes",
+                    &urgent_passes)) {
+        admin_reply_error(reply, X4_EINVAL,
+                          "a pause has only until-ms and urgent-passes (true or false)");
+        return;
+    }
+    if (until &&
+        (json_integer_value(until) <= now || json_integer_value(until) > now + PAUSE_MAX_MS)) {
+        admin_reply_error(reply, X4_EINVAL,
+                          "until-ms: a pause must end in the future, within a year");
+        return;
+    }
+    pause = json_pack("{s:I, s:O*, s:b, s:s}", "since-ms", (json_int_t)now, "until-ms", until,
+                      "urgent-passes", urgent_passes, "user", admin_reply_user(reply));
+    if (pause)
+        set_pause(ctx, query->object->dn, pause, reply);
+    else
+        refuse(reply, X4_ENOMEM, query->object->dn);
+    json_decref(pause);
+}
+
+void control_resume_connector(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    set_pause(ctx, query->object->dn, NULL, reply);
+}

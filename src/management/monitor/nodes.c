@@ -1,0 +1,343 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Nodes as operators see them, and draining. A node with a store of its own is the only one. */
+#include "management/common/roster.h"
+
+#include "base/error.h"
+#include "base/json.h"
+#include "management/config/reload.h"
+#include "management/events/alerts.h"
+#include "mta/home.h"
+#include "store/shared.h"
+
+void control_add_up(json_t *sum, const json_t *more)
+{
+    const char *name;
+    json_t *value;
+
+    json_object_foreach((json_t *)(uintptr_t)more, name, value)
+    {
+        json_t *own = json_object_get(sum, name);
+        const json_int_t a = json_integer_value(own), b = json_integer_value(value);
+        json_int_t both = a < b ? a : b;
+
+        if (!own || json_is_null(own))
+            json_object_set_new(sum, name, json_deep_copy(value));
+        else if (json_is_object(own))
+            control_add_up(own, value);
+        else if (json_is_integer(value) &&
+                 (strcmp(name, "oldest-ms") == 0 || !__builtin_add_overflow(a, b, &both)))
+            json_integer_set(own, both);
+    }
+}
+
+static const char *text_of(const json_t *object, const char *name)
+{
+    const char *text = json_string_value(json_object_get(object, name));
+
+    return text ? text : "";
+}
+
+/* ---- this node ------------------------------------------------------------------------------- */
+
+const char *control_why_not_ready(const struct mta *mta)
+{
+    static const char *const texts[] = {
+        [MTA_NODE_DRAINING] = "calls are refused and nothing is sent until the node is resumed",
+        [MTA_NODE_WRONG_CLOCK] = "calls are refused: the clock is far from the database's",
+        [MTA_NODE_FROZEN] = "calls are refused: the database does not answer",
+        [MTA_NODE_FENCED] =
+            "the node was taken for dead, or the database has lost its commits; it ends",
+    };
+
+    return texts[mta_node_state(mta)];
+}
+
+static void add_problem(const struct control *c, json_t *problems, json_t *text)
+{
+    json_array_append_new(
+        problems, json_pack("{s:s, s:s, s:o}", "kind", "node", "object", c->p.node, "text", text));
+}
+
+void control_add_node_problems(const struct control *c, json_t *problems)
+{
+    if (control_why_not_ready(c->p.mta))
+        add_problem(c, problems, json_string(control_why_not_ready(c->p.mta)));
+    if (c->reload && reload_trouble(c->reload))
+        add_problem(c, problems,
+                    json_sprintf("keeps an old configuration: %s", reload_trouble(c->reload)));
+}
+
+/* What a restart, or another node, may do better. Not a full store: only sending empties it. */
+static const char *why_broken(const struct control *c, const json_t *problems)
+{
+    json_t *listeners = x400_listeners(c->p.x400);
+    const bool listens = json_array_size(listeners) > 0;
+    int error;
+
+    json_decref(listeners);
+    if (store_trouble(control_store(c), &error) && error != X4_EFULL)
+        return "cannot write to the store";
+    for (size_t i = 0; !listens && i < json_array_size(problems); i++) {
+        if (strcmp(text_of(json_array_get(problems, i), "kind"), "listener") == 0)
+            return "listens on no address";
+    }
+    return NULL;
+}
+
+static const char *own_state(const struct control *c, bool has_fault)
+{
+    const enum mta_node_state state = mta_node_state(c->p.mta);
+
+    if (state == MTA_NODE_DRAINING && mta_node_has_given_all(c->p.mta) &&
+        !x400_association_count(c->p.x400))
+        return "drained";
+    if (state == MTA_NODE_READY && !has_fault && control_awaits_loss_alert(c))
+        return "starting"; /* who waits for "ready" and then looks must find the alarm */
+    return state == MTA_NODE_READY && has_fault ? "broken" : mta_node_state_name(state);
+}
+
+json_t *control_own_node(const struct control *c)
+{
+    const struct mta *mta = c->p.mta;
+    json_t *problems = control_problems(c);
+    const char *why =
+        control_why_not_ready(mta) ? control_why_not_ready(mta) : why_broken(c, problems);
+
+    return json_pack("{s:s, s:s, s:s*, s:s, s:I, s:I, s:o, s:o}", "node", c->p.node, "state",
+                     own_state(c, why != NULL), "why", why, "version", c->p.version, "started-ms",
+                     (json_int_t)c->p.started_ms, "revision",
+                     (json_int_t)directory_revision(mta_directory(mta)), "problems", problems,
+                     "counts", control_counts(c));
+}
+
+/* ---- all nodes ------------------------------------------------------------------------------- */
+
+static json_t *queues_of(const struct control *c, int64_t epoch)
+{
+    json_t *list = json_array();
+
+    for (struct mta_queue *q = mta_next_queue(c->p.mta, NULL); q; q = mta_next_queue(c->p.mta, q)) {
+        const bool exists = *q->dn != '/' || q->ops || mta_queue_length(q);
+
+        if (exists && (!c->roster || mta_queue_home(q) == epoch))
+            json_array_append_new(list, json_string(q->dn));
+    }
+    return list;
+}
+
+static json_t *this_node(const struct control *c)
+{
+    json_t *node = control_own_node(c);
+
+    json_object_set_new(node, "self", json_true());
+    json_object_set_new(node, "queues", queues_of(c, store_epoch(control_store(c))));
+    return node;
+}
+
+/* NULL: as it says itself. A node that was told to stop leaves its row as draining. */
+static const char *seen_state(const struct control *c, const struct roster_node *n)
+{
+    if (n->dead)
+        return mta_node_state_of(n->flags) == MTA_NODE_DRAINING ? "stopped" : "gone";
+    if (mta_node_state(c->p.mta) >= MTA_NODE_FROZEN)
+        return "unknown";
+    return !n->figures.len ? "starting" : roster_is_silent(c, n) ? "silent" : NULL;
+}
+
+static json_t *other_node(const struct control *c, const struct roster_node *n)
+{
+    json_t *node = json_pack("{s:s, s:s*, s:b, s:o}", "node", n->name, "state", seen_state(c, n),
+                             "self", false, "queues", queues_of(c, n->epoch));
+    json_t *told = x4_json_parse(n->figures);
+
+    if (seen_state(c, n)) {
+        json_object_del(told, "why");
+        json_object_del(told, "problems");
+    }
+    if (n->dead)
+        json_object_del(told, "counts");
+    json_object_update_missing_new(node, told);
+    return node;
+}
+
+/* Of each name that the list lacks, adds the last start among the dead, or among the living. */
+static void add_last_starts(const struct control *c, json_t *list, bool dead)
+{
+    const struct roster_view *view = roster_view(c);
+
+    for (size_t i = view->node_count; i-- > 0;) {
+        size_t at = 0;
+        int order = 1;
+
+        if (view->nodes[i].dead != dead)
+            continue;
+        while (at < json_array_size(list) &&
+               (order = strcmp(view->nodes[i].name, text_of(json_array_get(list, at), "node"))) > 0)
+            at++;
+        if (order != 0)
+            json_array_insert_new(list, at, other_node(c, &view->nodes[i]));
+    }
+}
+
+/* The living come first, because a second start of a running node may have joined and failed. */
+json_t *control_all_nodes(const struct control *c)
+{
+    json_t *list = json_pack("[o]", this_node(c));
+
+    add_last_starts(c, list, false);
+    add_last_starts(c, list, true);
+    return list;
+}
+
+static size_t count_homeless(const struct control *c)
+{
+    const struct roster_view *view = roster_view(c);
+    size_t count = 0;
+
+    for (size_t i = 0; i < view->queue_count; i++) {
+        const struct mta_queue *q = mta_find_queue(c->p.mta, view->queues[i]);
+
+        count += q && !roster_living(c, mta_queue_home(q));
+    }
+    return count;
+}
+
+void control_add_other_nodes(const struct control *c, json_t *status)
+{
+    json_t *nodes = control_all_nodes(c), *states = json_object(), *node;
+    size_t i, queued = 0;
+
+    json_array_foreach(nodes, i, node)
+    {
+        json_object_set(states, text_of(node, "node"), json_object_get(node, "state"));
+        if (!json_is_true(json_object_get(node, "self")))
+            control_add_up(status, json_object_get(node, "counts"));
+    }
+    for (struct mta_queue *q = mta_next_queue(c->p.mta, NULL); q; q = mta_next_queue(c->p.mta, q))
+        queued += mta_queue_length(q); /* also while it changes its home */
+    json_object_set_new(status, "queued", json_integer((json_int_t)queued));
+    json_object_set_new(status, "nodes", states);
+    json_decref(nodes);
+}
+
+void control_node_metrics(const struct control *c, struct admin_metrics *out)
+{
+    json_t *nodes = control_all_nodes(c), *node;
+    size_t i;
+
+    admin_metric(out, ADMIN_GAUGE, "x400d_node_ready", "Whether a node takes calls and sends");
+    json_array_foreach(nodes, i, node) admin_metric_value(
+        out, "node", text_of(node, "node"), strcmp(text_of(node, "state"), "ready") == 0);
+    if (c->roster) {
+        admin_metric(out, ADMIN_GAUGE, "x400d_node_queues", "Queues whose home a node is");
+        json_array_foreach(nodes, i, node)
+            admin_metric_value(out, "node", text_of(node, "node"),
+                               (double)json_array_size(json_object_get(node, "queues")));
+        admin_metric(out, ADMIN_GAUGE, "x400d_queues_without_home", "Queues that no node serves");
+        admin_metric_value(out, NULL, NULL, (double)count_homeless(c));
+        admin_metric(out, ADMIN_GAUGE, "x400d_clock_ahead_seconds",
+                     "This node's clock less the database's");
+        admin_metric_value(out, NULL, NULL, (double)mta_node_skew_ms(c->p.mta) / 1000);
+    }
+    json_decref(nodes);
+}
+
+/* ---- requests -------------------------------------------------------------------------------- */
+
+void control_nodes(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    (void)query;
+    admin_reply_json(reply, control_all_nodes(ctx));
+}
+
+/* A request for another node that runs has been sent there. False after an error reply. */
+static bool is_meant(const struct control *c, const struct admin_query *query,
+                     struct admin_reply *reply)
+{
+    const char *name = admin_query_text(query, "node");
+
+    if (!name || strcmp(name, c->p.node) == 0)
+        return true;
+    admin_reply_error(reply, X4_ENOTFOUND, "no node '%s' is running; this one is %s", name,
+                      c->p.node);
+    return false;
+}
+
+void control_node(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    if (is_meant(ctx, query, reply))
+        admin_reply_json(reply, this_node(ctx));
+}
+
+static void tell_order(const struct control *c, const char *node, const char *action,
+                       struct admin_reply *reply)
+{
+    LOG_EVENT(mta_log(c->p.mta), mta_wall(c->p.mta), EVENT_NODE_ORDERED, EV_STR("node", node),
+              EV_STR("action", action), EV_STR("user", admin_reply_user(reply)));
+}
+
+static void drain(struct control *c, bool on, struct admin_reply *reply)
+{
+    tell_order(c, c->p.node, on ? "drain" : "resume", reply);
+    mta_node_drain(c->p.mta, on);
+    admin_reply_json(reply, this_node(c));
+}
+
+void control_drain_node(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    if (is_meant(ctx, query, reply))
+        drain(ctx, true, reply);
+}
+
+void control_resume_node(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    if (is_meant(ctx, query, reply))
+        drain(ctx, false, reply);
+}
+
+/* False after an error reply. */
+static bool has_ended(const struct control *c, const char *name, struct admin_reply *reply)
+{
+    const struct roster_view *view = roster_view(c);
+    bool runs = strcmp(name, c->p.node) == 0, known = false;
+
+    for (size_t i = 0; i < view->node_count; i++) {
+        if (strcmp(view->nodes[i].name, name) == 0) {
+            known = true;
+            runs |= !view->nodes[i].dead;
+        }
+    }
+    if (runs)
+        admin_reply_error(reply, X4_ESTATE, "node %s is running; stop it first", name);
+    else if (!known)
+        admin_reply_error(reply, X4_ENOTFOUND, "no node '%s' is known", name);
+    return known && !runs;
+}
+
+void control_forget_node(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    const struct control *c = ctx;
+    const struct roster_view *view = roster_view(c);
+    const char *name = text_of(query->params, "node");
+    struct control_wait *wait;
+    struct store_txn *txn;
+
+    if (!has_ended(c, name, reply))
+        return;
+    txn = store_begin(control_store(c));
+    wait =
+        txn ? control_wait_new(reply, json_pack("{s:s, s:s}", "node", name, "state", "forgotten"))
+            : NULL;
+    if (!wait) {
+        store_abandon(&txn);
+        admin_reply_error(reply, X4_ENOMEM, "out of memory");
+        return;
+    }
+    for (size_t i = 0; i < view->node_count; i++) {
+        if (strcmp(view->nodes[i].name, name) == 0)
+            store_forget_node(txn, view->nodes[i].epoch);
+    }
+    store_tell(txn, STORE_NEWS_MISSED, 0, 0); /* rule 3, for a node that has never seen the row */
+    tell_order(c, name, "leave the list", reply);
+    store_commit(&txn, control_wait_done, wait);
+}

@@ -1,0 +1,489 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "management/monitor/series.h"
+
+#include "base/ascii.h"
+#include "management/common/handlers.h"
+#include "management/common/roster.h"
+#include "management/storage/name_history.h"
+#include "mta/home.h"
+#include "store/fetch.h"
+#include "store/shared.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+enum {
+    SECOND_MS = 1000,
+    MINUTE_S = 60,
+    HOUR_S = 3600,
+    DAY_S = 24 * HOUR_S,
+    SAMPLE_S = 10,
+    SAMPLE_MS = SAMPLE_S * SECOND_MS,
+    RECENT_BLOCKS = 8, /* more than an hour, as a client's hour may begin a little earlier */
+    SUBJECTS_AT_ONCE = 16,
+    BLOCK_TEXT = 64 * 1024,
+    MIB = 1024 * 1024,
+};
+
+const struct series_kind series_kinds[SERIES_KINDS] = {
+    {"received", SERIES_RECEIVED, false},           {"sent", SERIES_SENT, false},
+    {"associations", SERIES_ASSOCIATIONS, true},    {"queued", SERIES_QUEUED, true},
+    {"submitted", SERIES_SUBMITTED, false},         {"delivered", SERIES_DELIVERED, false},
+    {"non-delivered", SERIES_NON_DELIVERED, false}, {"disk-free", SERIES_DISK_FREE, true},
+};
+
+const struct series_scale series_scales[SERIES_SCALES] = {
+    [SERIES_MINUTES] = {'m', MINUTE_S, 60, INT64_C(31) * DAY_S},
+    [SERIES_HOURS] = {'h', HOUR_S, 24, INT64_C(400) * DAY_S},
+    [SERIES_RECENT] = {'s', SAMPLE_S, SERIES_ROWS,
+                       (int64_t)(RECENT_BLOCKS - 1) * SERIES_ROWS *SAMPLE_S},
+};
+
+struct subject {
+    struct subject *next;
+    const struct mta_queue *queue; /* NULL: the whole MTA */
+    struct series_row last;        /* counters and levels as they were read, */
+    int64_t last_s;                /* at this time */
+    int64_t revision;      /* of the directory, when the history of its name was read; or 0 */
+    int64_t held_ms;       /* when the name last changed hands */
+    bool changed, unsaved; /* since the blocks were stored: something happened; they have grown */
+    struct series_block *block[SERIES_STORED];  /* NULL while all is zero */
+    struct series_block *recent[RECENT_BLOCKS]; /* likewise; a ring by their numbers */
+};
+
+struct series {
+    struct control *c;
+    struct mta *mta;
+    struct io_timer *timer;
+    int64_t started_ms;
+    struct subject whole; /* followed by one for each queue, in their order */
+    struct subject *tail;
+    struct subject *turn; /* the next one of this round */
+    struct names *names;  /* that are being fetched; or NULL */
+};
+
+void series_row_add(struct series_row *to, const struct series_row *row)
+{
+    for (size_t i = 0; i < SERIES_KINDS; i++) {
+        int64_t *sum = &to->column[series_kinds[i].column];
+        const int64_t *value = &row->column[series_kinds[i].column];
+
+        if (!series_kinds[i].is_level) {
+            *sum += *value;
+            continue;
+        }
+        if (row->column[SERIES_SECONDS] &&
+            (!to->column[SERIES_SECONDS] || value[SERIES_MIN] < sum[SERIES_MIN]))
+            sum[SERIES_MIN] = value[SERIES_MIN];
+        if (value[SERIES_MAX] > sum[SERIES_MAX])
+            sum[SERIES_MAX] = value[SERIES_MAX];
+        sum[SERIES_AREA] += value[SERIES_AREA];
+    }
+    to->column[SERIES_SECONDS] += row->column[SERIES_SECONDS];
+}
+
+/* The subject is an FNV-1a hash, because a DN would be longer than many a block. */
+void series_key(int scale, const char *dn, int64_t block, int64_t opened_ms, char key[SERIES_KEY])
+{
+    uint64_t hash = UINT64_C(0xcbf29ce484222325);
+
+    for (; *dn; dn++)
+        hash = (hash ^ ascii_lower((uint8_t)*dn)) * UINT64_C(0x100000001b3);
+    snprintf(key, SERIES_KEY, "%c/%016" PRIx64 "/%08" PRId64 "/%013" PRId64,
+             series_scales[scale].letter, hash, block, opened_ms);
+}
+
+static void print_block(const struct series_block *b, struct buf *out)
+{
+    buf_text(out, "[");
+    for (int i = 0; i < SERIES_ROWS; i++) {
+        int used = SERIES_COLUMNS;
+
+        while (used && !b->row[i].column[used - 1])
+            used--;
+        if (!used)
+            continue;
+        buf_printf(out, "%s[%d", out->len > 1 ? "," : "", i);
+        for (int k = 0; k < used; k++)
+            buf_printf(out, ",%" PRId64, b->row[i].column[k]);
+        buf_text(out, "]");
+    }
+    buf_text(out, "]");
+}
+
+static void save(struct series *s, struct subject *subject)
+{
+    struct store_txn *txn = subject->unsaved ? store_begin(mta_store(s->mta)) : NULL;
+
+    if (!txn)
+        return;
+    for (int i = 0; i < SERIES_STORED; i++) {
+        const struct series_scale *scale = &series_scales[i];
+        const struct series_block *b = subject->block[i];
+        struct store_note note = {.topic = SERIES_TOPIC};
+        struct buf text;
+
+        if (!b)
+            continue;
+        buf_init(&text, BLOCK_TEXT);
+        print_block(b, &text);
+        note.key = slice_str(b->key);
+        note.until_ms = ((b->number + 1) * scale->rows * scale->row_s + scale->kept_s) * SECOND_MS;
+        note.json = buf_view(&text);
+        if (!text.error)
+            store_put_note(txn, &note);
+        buf_free(&text);
+    }
+    store_commit(&txn, NULL, NULL);
+    subject->changed = subject->unsaved = false;
+}
+
+static void free_blocks(struct subject *subject)
+{
+    for (int i = 0; i < SERIES_STORED; i++) {
+        free(subject->block[i]);
+        subject->block[i] = NULL;
+    }
+    for (int i = 0; i < RECENT_BLOCKS; i++) {
+        free(subject->recent[i]);
+        subject->recent[i] = NULL;
+    }
+}
+
+static struct series_row read_whole(struct mta *mta)
+{
+    const struct mta_counters *n = mta_counters(mta);
+    const int64_t free_mib = store_free_space(mta_store(mta)) / MIB;
+    struct series_row now = {{
+        [SERIES_RECEIVED] = (int64_t)n->received,
+        [SERIES_SENT] = (int64_t)n->sent,
+        [SERIES_QUEUED] = (int64_t)mta_item_count(mta),
+        [SERIES_SUBMITTED] = (int64_t)n->submitted,
+        [SERIES_DELIVERED] = (int64_t)n->delivered,
+        [SERIES_NON_DELIVERED] = (int64_t)n->non_delivered,
+        [SERIES_DISK_FREE] = free_mib < INT32_MAX ? free_mib : INT32_MAX,
+    }};
+    struct x400_figures f;
+
+    for (struct mta_queue *q = mta_next_queue(mta, NULL); q; q = mta_next_queue(mta, q))
+        now.column[SERIES_ASSOCIATIONS] += x400_figures(q, &f) ? f.associations : 0;
+    return now;
+}
+
+static struct series_row read_connector(const struct mta_queue *q)
+{
+    struct x400_figures f;
+
+    if (!x400_figures(q, &f))
+        return (struct series_row){{0}};
+    return (struct series_row){{
+        [SERIES_RECEIVED] = (int64_t)f.received,
+        [SERIES_SENT] = (int64_t)f.sent,
+        [SERIES_ASSOCIATIONS] = f.associations,
+        [SERIES_QUEUED] = (int64_t)q->count,
+    }};
+}
+
+static void take_own_share(const struct series *s, const struct mta_queue *q,
+                           struct series_row *now, struct series_row *row)
+{
+    if (!(q ? mta_is_home(q) : mta_does_upkeep(s->mta))) {
+        row->column[SERIES_SECONDS] = 0;
+        now->column[SERIES_QUEUED] = now->column[SERIES_ASSOCIATIONS] = 0;
+        now->column[SERIES_DISK_FREE] = 0;
+    } else if (!q) {
+        json_t *sum = json_object();
+
+        control_add_other_nodes(s->c, sum);
+        now->column[SERIES_QUEUED] = json_integer_value(json_object_get(sum, "queued"));
+        now->column[SERIES_ASSOCIATIONS] +=
+            json_integer_value(json_object_get(sum, "associations"));
+        json_decref(sum);
+    }
+}
+
+/* Fills the row with what has happened since the last reading. False: all is zero. The disk does
+ * not count for that, since other programs change it all the time. */
+static bool measure(struct series *s, struct subject *subject, struct series_row *row)
+{
+    struct series_row now = subject->queue ? read_connector(subject->queue) : read_whole(s->mta);
+    bool any = false;
+
+    if (s->c->roster)
+        take_own_share(s, subject->queue, &now, row);
+    for (size_t i = 0; i < SERIES_KINDS; i++) {
+        const enum series_column at = series_kinds[i].column;
+        const int64_t value = now.column[at], last = subject->last.column[at];
+
+        if (series_kinds[i].is_level) {
+            row->column[at + SERIES_MIN] = row->column[at + SERIES_MAX] = value;
+            row->column[at + SERIES_AREA] = value * row->column[SERIES_SECONDS];
+        } else { /* a connector that is made anew counts from 0 */
+            row->column[at] = value >= last ? value - last : value;
+        }
+        any |= at != SERIES_DISK_FREE && row->column[at];
+        subject->changed |= at != SERIES_DISK_FREE && value != last;
+    }
+    subject->last = now;
+    return any;
+}
+
+static void remember(struct subject *subject, int64_t at_s, const struct series_row *row)
+{
+    const int64_t number = at_s / SAMPLE_S / SERIES_ROWS;
+    struct series_block **b = &subject->recent[number % RECENT_BLOCKS];
+
+    if (*b && (*b)->number != number) {
+        free(*b);
+        *b = NULL;
+    }
+    if (row && !*b && (*b = calloc(1, sizeof(**b))) != NULL)
+        (*b)->number = number;
+    if (row && *b)
+        series_row_add(&(*b)->row[at_s / SAMPLE_S % SERIES_ROWS], row);
+}
+
+static void record(struct series *s, struct subject *subject, int64_t at_s,
+                   const struct series_row *row)
+{
+    for (int i = 0; i < SERIES_STORED; i++) {
+        const struct series_scale *scale = &series_scales[i];
+        const int64_t number = at_s / scale->row_s / scale->rows;
+        struct series_block **b = &subject->block[i];
+
+        if (*b && (*b)->number != number) {
+            save(s, subject);
+            free(*b);
+            *b = NULL;
+        }
+        if (row && !*b && (*b = calloc(1, sizeof(**b))) != NULL) {
+            (*b)->number = number;
+            series_key(i, subject->queue ? subject->queue->dn : "", number, mta_wall(s->mta),
+                       (*b)->key);
+            if (s->c->roster)
+                snprintf(strchr((*b)->key, '\0'), SERIES_KEY - strlen((*b)->key), "/%" PRId64,
+                         store_epoch(mta_store(s->mta)));
+        }
+        if (row && *b)
+            series_row_add(&(*b)->row[at_s / scale->row_s % scale->rows], row);
+    }
+    subject->unsaved |= row != NULL;
+    remember(subject, at_s, row);
+}
+
+/* Blocks are stored after a minute in which something has changed, else at the end of the hour. For
+ * other nodes to see, a change is stored at once. */
+static void sample(struct series *s, struct subject *subject)
+{
+    const int64_t now_s = mta_wall(s->mta) / SECOND_MS;
+    const bool clock_set = now_s < subject->last_s || now_s > subject->last_s + MINUTE_S;
+    const int64_t at_s = clock_set ? now_s : subject->last_s;
+    struct series_row row = {{[SERIES_SECONDS] = now_s - at_s}};
+
+    if (at_s < 0)
+        return;
+    record(s, subject, at_s, measure(s, subject, &row) ? &row : NULL);
+    subject->last_s = now_s;
+    if (now_s / HOUR_S != at_s / HOUR_S ||
+        (subject->changed && (s->c->roster || now_s / MINUTE_S != at_s / MINUTE_S)))
+        save(s, subject);
+}
+
+/* Queues are only ever added, at the end. */
+static void follow_queues(struct series *s)
+{
+    const struct mta_queue *q;
+
+    while ((q = mta_next_queue(s->mta, s->tail->queue)) != NULL) {
+        s->tail->next = calloc(1, sizeof(struct subject));
+        if (!s->tail->next)
+            return;
+        s->tail = s->tail->next;
+        s->tail->queue = q;
+    }
+}
+
+/* ---- names that change hands ----------------------------------------------------------------- */
+
+/* A fetch of the histories of all queues' names. */
+struct names {
+    struct store_fetch fetch;
+    struct series *series; /* NULL: it has been freed */
+    int64_t revision;      /* of the directory, before it */
+    struct arena arena;
+    const char **dns;
+    size_t count;
+    json_t *histories;
+};
+
+static void names_free(struct names *n)
+{
+    json_decref(n->histories);
+    arena_free(&n->arena);
+    free(n);
+}
+
+static int read_names(struct store *reader, void *ctx)
+{
+    const struct names *n = ctx;
+
+    return namesakes_read_many(reader, n->dns, n->count, n->histories);
+}
+
+/* A block is of one holder of the name, so that a reader can tell by the time of its opening. */
+static void follow_name(struct series *s, struct subject *subject, const struct names *n)
+{
+    const int64_t held_ms = namesakes_last_ms(json_object_get(n->histories, subject->queue->dn));
+
+    if (subject->revision && held_ms != subject->held_ms) {
+        save(s, subject);
+        free_blocks(subject);
+    }
+    subject->revision = n->revision;
+    subject->held_ms = held_ms;
+}
+
+/* After a failure, the next round tries again. */
+static void names_fetched(void *ctx, int result)
+{
+    struct names *n = ctx;
+    struct series *s = n->series;
+
+    if (s)
+        s->names = NULL;
+    if (s && !result) {
+        struct subject *subject = s->whole.next;
+
+        for (size_t i = 0; i < n->count; i++, subject = subject->next)
+            follow_name(s, subject, n);
+        series_follow_names(s);
+    }
+    names_free(n);
+}
+
+static bool list_names(struct names *n, const struct subject *first)
+{
+    size_t count = 0;
+
+    for (const struct subject *subject = first; subject; subject = subject->next)
+        count++;
+    n->dns = arena_array(&n->arena, count, sizeof(const char *));
+    for (const struct subject *subject = first; n->dns && subject; subject = subject->next) {
+        n->dns[n->count] = arena_str(&n->arena, slice_str(subject->queue->dn));
+        if (!n->dns[n->count++])
+            return false;
+    }
+    return n->dns != NULL;
+}
+
+/* The newest subject is the last to be known, so it stands for all. */
+void series_follow_names(struct series *s)
+{
+    const int64_t revision = directory_revision(mta_directory(s->mta));
+    struct names *n;
+
+    follow_queues(s);
+    n = s->names || !s->tail->queue || s->tail->revision == revision ? NULL : malloc(sizeof(*n));
+    if (!n)
+        return;
+    *n = (struct names){
+        {STORE_FETCH_ADMIN, read_names, names_fetched, n}, s, revision, .histories = json_object()};
+    arena_init(&n->arena, CONTROL_ARENA);
+    if (!list_names(n, s->whole.next)) {
+        names_free(n);
+        return;
+    }
+    s->names = n;
+    store_fetch(mta_store(s->mta), &n->fetch);
+}
+
+/* ---- the whole ------------------------------------------------------------------------------- */
+
+static void tick(void *ctx)
+{
+    struct series *s = ctx;
+
+    follow_queues(s);
+    if (!s->turn) {
+        series_follow_names(s);
+        s->turn = &s->whole;
+    }
+    for (int i = 0; i < SUBJECTS_AT_ONCE && s->turn; i++, s->turn = s->turn->next)
+        sample(s, s->turn);
+    mta_io(s->mta)->ops->timer_set(s->timer,
+                                   s->turn ? 1 : SAMPLE_MS - mta_wall(s->mta) % SAMPLE_MS);
+}
+
+void series_each_open(struct series *s, int scale, const char *dn, series_block_fn *each, void *ctx)
+{
+    const struct mta_queue *q = mta_find_queue(s->mta, dn);
+    struct subject *subject = &s->whole;
+
+    follow_queues(s);
+    while (subject && subject->queue != q)
+        subject = subject->next;
+    if (!subject || (*dn && !q))
+        return;
+    sample(s, subject);
+    if (scale != SERIES_RECENT && subject->block[scale])
+        each(ctx, subject->block[scale]);
+    for (int i = 0; scale == SERIES_RECENT && i < RECENT_BLOCKS; i++) {
+        if (subject->recent[i])
+            each(ctx, subject->recent[i]);
+    }
+}
+
+int64_t series_started_ms(const struct series *s)
+{
+    return s->started_ms;
+}
+
+struct series *series_new(struct control *c)
+{
+    struct mta *mta = c->p.mta;
+    struct series *s = calloc(1, sizeof(*s));
+    struct io *io = mta_io(mta);
+
+    if (!s)
+        return NULL;
+    s->c = c;
+    s->mta = mta;
+    s->started_ms = mta_wall(mta);
+    s->tail = &s->whole;
+    s->timer = io->ops->timer_new(io, tick, s);
+    if (!s->timer) {
+        free(s);
+        return NULL;
+    }
+    io->ops->timer_set(s->timer, 0);
+    return s;
+}
+
+void series_flush(struct series *s)
+{
+    follow_queues(s);
+    for (struct subject *subject = &s->whole; subject; subject = subject->next) {
+        sample(s, subject);
+        save(s, subject);
+    }
+}
+
+void series_free(struct series **handle)
+{
+    struct series *s = *handle;
+
+    *handle = NULL;
+    if (!s)
+        return;
+    if (s->names)
+        s->names->series = NULL;
+    for (struct subject *subject = &s->whole, *next; subject; subject = next) {
+        next = subject->next;
+        free_blocks(subject);
+        if (subject->queue)
+            free(subject);
+    }
+    mta_io(s->mta)->ops->timer_free(&s->timer);
+    free(s);
+}

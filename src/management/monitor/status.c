@@ -1,0 +1,383 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The status of the MTA: figures and problems. */
+#include "management/common/handlers.h"
+#include "management/events/alerts.h"
+
+#include "management/common/roster.h"
+#include "management/mailbox/dead_letters.h"
+#include "management/queue/statistics.h"
+#include "management/storage/disk_usage.h"
+#include "mta/damage.h"
+#include "mta/home.h"
+#include "store/bulk.h"
+#include "store/database.h"
+#include "store/fetch.h"
+#include "store/wal_audit.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <time.h>
+
+enum { SECOND_MS = 1000, MIB = 1024 * 1024 };
+
+static void count_places(const struct mta *mta, json_int_t *queued, json_int_t *held,
+                         json_int_t *waiting)
+{
+    for (struct mta_queue *q = mta_next_queue(mta, NULL); q; q = mta_next_queue(mta, q)) {
+        *queued += (json_int_t)q->count;
+        *held += (json_int_t)q->held_count;
+        *waiting += (json_int_t)q->waiting_count;
+    }
+}
+
+static void add_problem(const struct control *c, json_t *list, const char *kind, json_t *text)
+{
+    json_array_append_new(
+        list, json_pack("{s:s, s:s, s:o}", "kind", kind, "object", c->p.store_path, "text", text));
+}
+
+static void add_store_problem(const struct control *c, json_t *list, json_t *text)
+{
+    add_problem(c, list, "store", text);
+}
+
+static void add_conditions(const struct control *c, json_t *list, enum database_condition from,
+                           enum database_condition to)
+{
+    static const char *const words[DATABASE_CONDITIONS] = {
+        [DATABASE_UNREACHABLE] = "cannot connect",
+        [DATABASE_WRONG_SERVER] = "leads to a wrong server",
+        [DATABASE_POOLED] = "cannot be used through this pooler",
+        [DATABASE_FORGETFUL] = "has lost commits",
+        [DATABASE_LOCKED] = "commits wait",
+        [DATABASE_AWAITS_STANDBY] = "commits wait for its standby",
+        [DATABASE_FULL] = "is full",
+        [DATABASE_UNFIT] = "has the wrong schema",
+        [DATABASE_FAILING] = "fails",
+        [DATABASE_SLOW] = "is slow",
+        [DATABASE_UNSAFE] = "may lose accepted mail when it fails",
+        [DATABASE_OLD_SNAPSHOT] = "grows because of an old snapshot",
+        [DATABASE_UNKEPT] = "reclaiming space or upgrading fails",
+        [DATABASE_WARNS] = "warns",
+        [DATABASE_HAS_FORGOTTEN] = "has lost commits",
+    };
+
+    for (enum database_condition i = from; i < to; i++) {
+        char text[512];
+        const size_t len = (size_t)snprintf(text, sizeof(text), "%s: ", words[i]);
+
+        if (store_has_condition(control_store(c), i, text + len, sizeof(text) - len))
+            add_store_problem(c, list, control_text(slice_str(text)));
+    }
+}
+
+static void add_warnings(const struct control *c, json_t *body)
+{
+    json_t *list = json_array();
+
+    add_conditions(c, list, DATABASE_FIRST_WARNING, DATABASE_LOSS_AT_START);
+    if (json_array_size(list))
+        json_object_set(body, "warnings", list);
+    json_decref(list);
+}
+
+static void add_store_problems(const struct control *c, json_t *list)
+{
+    struct store *store = control_store(c);
+    const int64_t left = store_free_space(store) / MIB;
+    const int64_t wanted = conf_int(mta_server(c->p.mta), "minimum-free-disk");
+    int error;
+    const char *trouble = store_trouble(store, &error);
+    const struct log_audit *audit = store_log_audit(store);
+    char largest[CONTROL_TEXT];
+
+    usage_name_largest(c->usage, largest, sizeof(largest));
+    add_conditions(c, list, 0, DATABASE_FIRST_WARNING);
+    if (trouble && !store_tells_of(store, error))
+        add_store_problem(c, list,
+                          json_sprintf("cannot be written, %s: %s", x4_strerror(error), trouble));
+    if (left < wanted)
+        add_store_problem(
+            c, list,
+            json_sprintf("only %lld MiB free, %lld MiB required: refusing new messages%s",
+                         (long long)left, (long long)wanted, largest));
+    if (mta_is_inquiry(c->p.mta))
+        add_store_problem(
+            c, list,
+            json_string("is open for an inquiry: nothing is received, sent, delivered or expired"));
+    if (audit && audit->has_copy && log_audit_has_copy(audit->files, audit->database))
+        add_store_problem(
+            c, list,
+            json_sprintf("has lost commits with its write-ahead log: see event 20104, "
+                         "then %s",
+                         log_audit_advice(audit->files, audit->database)));
+    if (mta_damage_remains(c->p.mta))
+        add_problem(
+            c, list, "content",
+            json_string(
+                "has messages that are damaged or missing: see event 20101, and x400d --check"));
+}
+
+/* No repair ends this, only somebody who has seen to it. */
+static void add_lost_commits(const struct control *c, json_t *list)
+{
+    const int64_t count = control_count_losses(c);
+
+    if (count)
+        add_problem(
+            c, list, "database",
+            json_sprintf("has lost commits, and accepted mail may be gone: events %d say when"
+                         " (%lld not acknowledged)",
+                         EVENT_DATABASE_FORGETFUL, (long long)count));
+}
+
+json_t *control_problems(const struct control *c)
+{
+    json_t *list = json_array();
+
+    control_add_node_problems(c, list);
+    add_store_problems(c, list);
+    add_lost_commits(c, list);
+    x400_add_problems(c->p.x400, list);
+    return list;
+}
+
+void control_describe(const struct control *c, char *text, size_t size)
+{
+    json_t *list = control_problems(c);
+    const json_t *first = json_array_get(list, 0);
+
+    snprintf(text, size, "in order");
+    if (first)
+        snprintf(text, size, "problems: %zu; %s: %s", json_array_size(list),
+                 json_string_value(json_object_get(first, "object")),
+                 json_string_value(json_object_get(first, "text")));
+    json_decref(list);
+}
+
+static json_t *zone_json(int64_t now_ms)
+{
+    const time_t now = (time_t)(now_ms / SECOND_MS);
+    struct tm local = {.tm_zone = "UTC"};
+
+    localtime_r(&now, &local);
+    return json_pack("{s:s, s:i}", "name", local.tm_zone, "offset-s", (int)local.tm_gmtoff);
+}
+
+static void add_machine(const struct control *c, json_t *body)
+{
+    const struct conf_object *server = mta_server(c->p.mta);
+    const int64_t now = mta_wall(c->p.mta);
+
+    json_object_update_new(
+        body, json_pack("{s:s, s:I, s:o, s:{s:I, s:I}}", "server", server->dn, "now-ms",
+                        (json_int_t)now, "zone", zone_json(now), "disk", "free-mib",
+                        (json_int_t)(store_free_space(control_store(c)) / MIB), "limit-mib",
+                        (json_int_t)conf_int(server, "minimum-free-disk")));
+    usage_describe(c->usage, json_object_get(body, "disk"));
+}
+
+static void add_certificates(const struct control *c, json_t *body)
+{
+    json_t *files = x400_certificate_files(c->p.x400);
+
+    if (json_array_size(files))
+        json_object_set(body, "certificates", files);
+    json_decref(files);
+}
+
+json_t *control_counts(const struct control *c)
+{
+    const struct mta *mta = c->p.mta;
+    const struct mta_counters *n = mta_counters(mta);
+    json_int_t queued = 0, held = 0, waiting = 0;
+    json_t *body = json_object();
+
+    count_places(mta, &queued, &held, &waiting);
+    const struct {
+        const char *name;
+        json_int_t value;
+    } numbers[] = {
+        {"associations", x400_association_count(c->p.x400)},
+        {"queued", queued},
+        {"held", held},
+        {"deferred", waiting},
+        {"received", (json_int_t)n->received},
+        {"submitted", (json_int_t)n->submitted},
+        {"sent", (json_int_t)n->sent},
+        {"delivered", (json_int_t)n->delivered},
+        {"non-delivered", (json_int_t)n->non_delivered},
+        {"reports", (json_int_t)n->reports_made},
+        {"duplicates", (json_int_t)n->duplicates},
+        {"quarantined", (json_int_t)n->quarantined},
+        {"quarantine", (json_int_t)mta_quarantine_count(mta)},
+        {"expiring", (json_int_t)census_total(c->census)->expiring},
+    };
+    for (size_t i = 0; i < sizeof(numbers) / sizeof(*numbers); i++)
+        json_object_set_new(body, numbers[i].name, json_integer(numbers[i].value));
+    json_object_set_new(body, "priorities", census_json(census_total(c->census)));
+    return body;
+}
+
+static void reply_status(struct control *c, struct admin_reply *reply)
+{
+    struct mta *mta = c->p.mta;
+    json_t *body;
+
+    usage_refresh(c->usage);
+    body = json_pack("{s:s, s:s, s:s, s:s, s:o, s:o, s:o}", "mta-name",
+                     conf_str(mta_server(mta), "mta-name"), "version", c->p.version, "node",
+                     c->p.node, "store", c->p.store_path, "calls", x400_calls(c->p.x400),
+                     "listeners", x400_listeners(c->p.x400), "problems", control_problems(c));
+    add_warnings(c, body);
+    add_certificates(c, body);
+    json_object_update_new(body,
+                           json_pack("{s:I, s:I, s:I, s:I}", "revision",
+                                     (json_int_t)directory_revision(mta_directory(mta)),
+                                     "started-ms", (json_int_t)c->p.started_ms, "uptime-s",
+                                     (json_int_t)((mta_wall(mta) - c->p.started_ms) / SECOND_MS),
+                                     "store-pending",
+                                     (json_int_t)store_pending(control_store(c)) +
+                                         (json_int_t)store_bulk_pending(control_store(c))));
+    census_refresh(c->census);
+    json_object_update_new(body, control_counts(c));
+    if (census_time(c->census))
+        json_object_set_new(body, "counted-ms", json_integer(census_time(c->census)));
+    json_object_set_new(body, "dead-letters",
+                        json_integer((json_int_t)dead_letters_count(c->dead_letters)));
+    json_object_set_new(body, "unacknowledged", control_unacknowledged(c));
+    if (c->roster)
+        control_add_other_nodes(c, body);
+    add_machine(c, body);
+    admin_reply_json(reply, body);
+}
+
+/* Who has just deleted the last damaged message expects the problem to be gone. */
+struct status_request {
+    struct store_fetch fetch;
+    struct control *c;
+    struct admin_reply *reply;
+    struct mta_damage_review review;
+};
+
+static int review_damage(struct store *reader, void *ctx)
+{
+    return mta_damage_read(reader, &((struct status_request *)ctx)->review);
+}
+
+static void reply_after_review(void *ctx, int result)
+{
+    struct status_request *r = ctx;
+
+    (void)result; /* without an answer, the problem stays as it is */
+    mta_damage_end_review(r->c->p.mta, &r->review);
+    reply_status(r->c, r->reply);
+    free(r);
+}
+
+/* The status never waits for a database, which may be away: there the review serves the next one.
+ */
+void control_status(void *ctx, struct admin_reply *reply)
+{
+    struct control *c = ctx;
+    const bool waits = mta_damage_remains(c->p.mta) && !c->roster;
+    struct status_request *r = waits ? malloc(sizeof(*r)) : NULL;
+
+    if (!r) {
+        mta_damage_review(c->p.mta);
+        reply_status(c, reply);
+        return;
+    }
+    *r = (struct status_request){
+        {STORE_FETCH_ADMIN, review_damage, reply_after_review, r}, c, reply};
+    mta_damage_begin_review(c->p.mta, &r->review);
+    store_fetch(control_store(c), &r->fetch);
+}
+
+/* x400d does not run without the lock of a store of its own, so whoever answers has had it since
+ * its start.
+ */
+void control_cluster(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    const struct control *c = ctx;
+
+    (void)query;
+    admin_reply_json(reply,
+                     json_pack("{s:s, s:s, s:s, s:{s:s, s:s, s:I}, s:o, s:b, s:o}", "node",
+                               c->p.node, "mta-name", conf_str(mta_server(c->p.mta), "mta-name"),
+                               "version", c->p.version, "store", "path", c->p.store_path, "owner",
+                               c->p.node, "since-ms", (json_int_t)c->p.started_ms, "addresses",
+                               x400_addresses(c->p.x400), "shared", c->roster != NULL, "nodes",
+                               control_all_nodes(c)));
+}
+
+static void call_metrics(struct control *c, struct admin_metrics *out)
+{
+    struct guard_counters n;
+
+    x400_count_calls(c->p.x400, &n);
+    admin_metric(out, ADMIN_COUNTER, "x400d_calls_refused_total",
+                 "Incoming connections closed because of a limit");
+    for (int i = 0; i < GUARD_LIMITS; i++)
+        admin_metric_value(out, "limit", guard_limit_name((enum guard_limit)i), (double)n.acted[i]);
+    admin_metric(out, ADMIN_COUNTER, "x400d_failed_binds_total",
+                 "Incoming connections without a successful bind");
+    admin_metric_value(out, NULL, NULL, (double)n.failed_binds);
+    admin_metric(out, ADMIN_GAUGE, "x400d_connections_unbound",
+                 "Incoming connections that have not bound yet");
+    admin_metric_value(out, NULL, NULL, (double)n.unbound);
+    admin_metric(out, ADMIN_GAUGE, "x400d_sources_blocked", "Sources blocked after failed binds");
+    admin_metric_value(out, NULL, NULL, (double)n.blocked);
+}
+
+static void problem_metrics(const struct control *c, struct admin_metrics *out)
+{
+    json_t *list = control_problems(c);
+
+    admin_metric(out, ADMIN_GAUGE, "x400d_problems", "Problems, as in the status");
+    admin_metric_value(out, NULL, NULL, (double)json_array_size(list));
+    json_decref(list);
+    if (!c->roster)
+        return;
+    admin_metric(out, ADMIN_GAUGE, "x400d_lost_commit_alarms",
+                 "Events about commits that the database has lost, not acknowledged yet");
+    admin_metric_value(out, NULL, NULL, (double)control_count_losses(c));
+}
+
+void control_metrics(void *ctx, struct admin_metrics *out)
+{
+    struct control *c = ctx;
+    const struct mta_counters *n = mta_counters(c->p.mta);
+    const struct {
+        const char *name, *help;
+        uint64_t value;
+    } counters[] = {
+        {"x400d_received_total", "Objects received from peers", n->received},
+        {"x400d_submitted_total", "Objects submitted here", n->submitted},
+        {"x400d_sent_total", "Copies transferred to peers", n->sent},
+        {"x400d_delivered_total", "Recipients delivered to local mailboxes", n->delivered},
+        {"x400d_non_delivered_total", "Recipients not delivered", n->non_delivered},
+        {"x400d_reports_total", "Reports generated", n->reports_made},
+        {"x400d_duplicates_total", "Duplicates dropped", n->duplicates},
+        {"x400d_quarantined_total", "APDUs quarantined", n->quarantined},
+        {"x400d_loops_total", "Loops detected", n->loops},
+        {"x400d_dead_letters_total", "Objects kept in the dead-letter mailbox", n->dead_letters},
+        {"x400d_expired_total", "Items expired in a queue", n->expired},
+        {"x400d_octets_in_total", "Octets of APDUs received", n->octets_in},
+        {"x400d_octets_out_total", "Octets of APDUs sent", n->octets_out},
+    };
+
+    for (size_t i = 0; i < sizeof(counters) / sizeof(counters[0]); i++) {
+        admin_metric(out, ADMIN_COUNTER, counters[i].name, counters[i].help);
+        admin_metric_value(out, NULL, NULL, (double)counters[i].value);
+    }
+    call_metrics(c, out);
+    problem_metrics(c, out);
+    control_node_metrics(c, out);
+    admin_metric(out, ADMIN_GAUGE, "x400d_queue_length", "Items in a queue");
+    for (struct mta_queue *q = mta_next_queue(c->p.mta, NULL); q; q = mta_next_queue(c->p.mta, q)) {
+        /* Each queue at one node, so that sums are right. */
+        if (mta_is_home(q) || (!mta_queue_home(q) && mta_does_upkeep(c->p.mta)))
+            admin_metric_value(out, "queue", q->dn, (double)mta_queue_length(q));
+    }
+}

@@ -1,0 +1,187 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Contents and envelopes, octet for octet. Every request for them leaves an event. */
+#include "management/object/lookup.h"
+
+#include "base/error.h"
+#include "management/common/fetch.h"
+#include "mta/archive.h"
+#include "mta/damage.h"
+#include "p1/p1_whole.h"
+#include "store/inspect.h"
+
+#include <stdlib.h>
+
+enum { CHECKED_AT_ONCE = 1024 * 1024 };
+
+struct reading {
+    struct control *c;
+    struct admin_reply *reply;
+    int64_t object_id;
+    struct buf head; /* what comes before the content */
+    uint64_t length; /* of both */
+
+    uint64_t from, end; /* the part of the content that is still to be checked */
+    bool is_damaged;
+};
+
+enum part { ENVELOPE, CONTENT, WHOLE };
+
+static void reading_free(void *ctx)
+{
+    struct reading *r = ctx;
+
+    buf_free(&r->head);
+    free(r);
+}
+
+static struct reading *reading_new(const struct lookup *q, enum part part)
+{
+    const struct store_object *o = &q->object;
+    /* a probe only states a length */
+    const uint64_t content_len = part == ENVELOPE || o->kind == STORE_PROBE ? 0 : o->content_len;
+    struct reading *r = malloc(sizeof(*r));
+
+    if (!r)
+        return NULL;
+    *r = (struct reading){.c = q->c, .reply = q->reply, .object_id = o->id};
+    buf_init(&r->head, CONTROL_ARENA);
+    if (part == ENVELOPE)
+        buf_slice(&r->head, o->envelope);
+    if (part == WHOLE ? p1_whole_prefix(o->envelope, content_len, &r->head) : r->head.error) {
+        reading_free(r);
+        return NULL;
+    }
+    r->length = r->head.len + content_len;
+    return r;
+}
+
+/* ---- sending --------------------------------------------------------------------------------- */
+
+static int read_octets(struct store *reader, void *ctx, uint64_t offset, uint8_t *to, size_t len)
+{
+    const struct reading *r = ctx;
+    const struct slice head =
+        offset < r->head.len ? slice_sub(buf_view(&r->head), (size_t)offset, len) : SLICE_LIT("");
+    size_t got = 0;
+    int error = X4_OK;
+
+    if (head.len)
+        memcpy(to, head.p, head.len);
+    if (head.len < len)
+        error = store_read_content(reader, r->object_id, offset + head.len - r->head.len,
+                                   to + head.len, len - head.len, &got);
+    return error || head.len + got == len ? error : X4_EDAMAGED;
+}
+
+static void end_reading(void *ctx, int error)
+{
+    struct reading *r = ctx;
+
+    if (error == X4_EDAMAGED)
+        mta_damage_found(control_mta(r->c), r->object_id, "it is not shown");
+    reading_free(r);
+}
+
+/* ---- checking first -------------------------------------------------------------------------- */
+
+/* Other errors may pass; if not, they break off the answer. */
+static int check_portion(struct store *reader, void *ctx)
+{
+    struct reading *r = ctx;
+    const uint64_t end = r->end - r->from < CHECKED_AT_ONCE ? r->end : r->from + CHECKED_AT_ONCE;
+    const int error = store_check_content(reader, r->object_id, r->from, end);
+
+    r->is_damaged = error == X4_EDAMAGED;
+    r->from = error ? r->end : end;
+    return control_is_unanswered(error) ? error : X4_OK;
+}
+
+static void check_or_send(void *ctx)
+{
+    struct reading *r = ctx;
+
+    if (r->is_damaged) {
+        admin_reply_error(r->reply, X4_EDAMAGED, "its content is damaged or missing in the store");
+        end_reading(r, X4_EDAMAGED);
+    } else if (r->from < r->end) {
+        control_fetch(r->c, r->reply,
+                      &(struct control_read){check_portion, check_or_send, reading_free, r});
+    } else {
+        control_reply_octets(r->c, r->reply,
+                             &(struct control_octets){"application/octet-stream", r->length, true,
+                                                      read_octets, end_reading, r});
+    }
+}
+
+/* An answer that has begun can only be broken off, without a reason. So what it will have is read
+ * once before. Of a database that is one portion only. */
+static void check_and_send(struct reading *r)
+{
+    uint64_t end;
+    const uint64_t start = admin_reply_range(r->reply, r->length, &end);
+
+    r->from = start > r->head.len ? start - r->head.len : 0;
+    r->end = end > r->head.len ? end - r->head.len : 0;
+    if (r->c->roster && r->end - r->from > CHECKED_AT_ONCE)
+        r->end = r->from + CHECKED_AT_ONCE;
+    check_or_send(r);
+}
+
+/* ---- the requests ---------------------------------------------------------------------------- */
+
+static void send_part(const struct lookup *q, enum part part)
+{
+    static const char *const names[] = {"envelope", "content", "envelope and content"};
+    struct mta *mta = control_mta(q->c);
+    struct reading *r = q->object_error ? NULL : reading_new(q, part);
+
+    if (r) {
+        LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_CONTENT_READ,
+                  EV_SLICE("mts-id", q->object.mts_id), EV_STR("user", admin_reply_user(q->reply)),
+                  EV_STR("part", names[part]), EV_STR("where", lookup_place(q)));
+        check_and_send(r);
+    } else if (q->object_error == X4_EDAMAGED) {
+        mta_damage_found(mta, q->object_id, "its envelope is not shown, nor its content");
+        admin_reply_error(q->reply, X4_EDAMAGED, "its envelope is damaged or missing in the store");
+    } else {
+        admin_reply_error(q->reply, q->object_error ? X4_EIO : X4_ENOMEM,
+                          "the object of %s %lld cannot be read", q->dn ? "entry" : "item",
+                          (long long)q->id);
+    }
+}
+
+static void send_envelope(struct lookup *q)
+{
+    send_part(q, ENVELOPE);
+}
+
+static void send_content(struct lookup *q)
+{
+    send_part(q, CONTENT);
+}
+
+static void send_whole(struct lookup *q)
+{
+    send_part(q, WHOLE);
+}
+
+void control_mailbox_content(void *ctx, const char *dn, int64_t id, struct admin_reply *reply)
+{
+    control_look_up(&(struct lookup){ctx, reply, send_content, id, dn, LOOKUP_OBJECT});
+}
+
+void control_item_content(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    control_look_up(&(struct lookup){ctx, reply, send_content, query->id, NULL, LOOKUP_OBJECT});
+}
+
+void control_item_envelope(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    control_look_up(&(struct lookup){ctx, reply, send_envelope, query->id, NULL, LOOKUP_OBJECT});
+}
+
+void control_archive_apdu(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    control_look_up(
+        &(struct lookup){ctx, reply, send_whole, query->id, MTA_ARCHIVE, LOOKUP_OBJECT});
+}

@@ -1,0 +1,158 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "management/object/lookup.h"
+
+#include "base/error.h"
+#include "connector/mailbox/mailbox.h"
+#include "management/common/fetch.h"
+#include "mta/archive.h"
+
+#include <stdlib.h>
+
+struct looking {
+    struct lookup q;
+    struct arena arena;
+    struct mta_mail mail;
+    int64_t now_ms;
+    bool is_shared;
+    bool found;
+    char dn[];
+};
+
+const char *lookup_place(const struct lookup *q)
+{
+    return !q->dn ? "the queue" : strcmp(q->dn, MTA_ARCHIVE) == 0 ? "the archive" : q->dn;
+}
+
+void lookup_reply_not_found(const struct lookup *q)
+{
+    if (q->dn)
+        admin_reply_error(q->reply, X4_ENOTFOUND, "%s has no entry %lld", lookup_place(q),
+                          (long long)q->id);
+    else
+        admin_reply_error(q->reply, X4_ENOTFOUND, "no item %lld in the queue", (long long)q->id);
+}
+
+bool lookup_is_void(const struct store_delivery *entry)
+{
+    return entry->object_id < 0;
+}
+
+struct mta_entry lookup_entry(const struct lookup *q)
+{
+    const struct store_delivery *d = &q->entry;
+
+    return (struct mta_entry){d->id, d->object_id, q->dn,
+                              lookup_is_void(d) ? -1 : mailbox_recipient_of(d->envelope)};
+}
+
+/* ---- on the reading thread ------------------------------------------------------------------- */
+
+/* A void entry may be listed in one mailbox and name another, so it can be deleted from any. */
+static int read_entry(struct store *reader, struct looking *l)
+{
+    struct lookup *q = &l->q;
+    const int error = store_get_delivery(reader, q->id, &l->arena, &q->entry);
+
+    l->found = !error && (slice_eq_nocase(q->entry.mailbox, slice_str(q->dn)) ||
+                          (q->change == LOOKUP_DELETE && lookup_is_void(&q->entry)));
+    q->object_id = q->entry.object_id;
+    return error == X4_ENOTFOUND ? X4_OK : error;
+}
+
+/* An item that is in memory is shown even if its row is damaged. */
+static int read_item(struct store *reader, struct looking *l)
+{
+    struct lookup *q = &l->q;
+    const bool is_in_memory = q->object_id != 0;
+    const int error = store_get_item(reader, q->id, &l->arena, &q->item);
+
+    if (error)
+        q->item = (struct store_item){.id = 0};
+    else if (!is_in_memory && l->is_shared) /* its home may be another node */
+        q->object_id = q->item.object_id;
+    l->found = q->object_id != 0;
+    return error == X4_ENOTFOUND || (is_in_memory && !control_is_unanswered(error)) ? X4_OK : error;
+}
+
+/* An object is deleted only with its last row. So it is lost only if the row is still there. */
+static int see_if_gone(struct store *reader, struct looking *l)
+{
+    struct store_item item;
+    int error;
+
+    if (l->q.dn)
+        return read_entry(reader, l);
+    error = store_get_item(reader, l->q.id, &l->arena, &item);
+    l->found = error != X4_ENOTFOUND;
+    return control_is_unanswered(error) ? error : X4_OK;
+}
+
+static int read_receipt(struct store *reader, struct looking *l)
+{
+    struct lookup *q = &l->q;
+    size_t count = 1;
+
+    q->receipt = (struct mta_receipt_facts){lookup_entry(q), &l->mail};
+    return q->change == LOOKUP_DELETE ? mta_receipt_read_notes(reader, &q->receipt, 1, &l->arena)
+                                      : mta_receipt_read(reader, &q->receipt, &count, &l->arena);
+}
+
+static int read_subject(struct store *reader, void *ctx)
+{
+    struct looking *l = ctx;
+    struct lookup *q = &l->q;
+    int error = q->dn ? read_entry(reader, l) : read_item(reader, l);
+
+    if (!error && l->found && q->with_receipt)
+        error = read_receipt(reader, l);
+    if (error || !l->found || q->depth == LOOKUP_ROW)
+        return error;
+    q->object_error = store_get_object(reader, q->object_id, &l->arena, &q->object);
+    if (q->object_error == X4_ENOTFOUND)
+        return see_if_gone(reader, l);
+    if (!q->object_error && q->depth == LOOKUP_DESCRIPTION)
+        q->object_error = control_object_describe(&q->object, l->now_ms, &q->description);
+    return control_is_unanswered(q->object_error) ? q->object_error : X4_OK;
+}
+
+/* ---- on the loop ----------------------------------------------------------------------------- */
+
+static void looking_free(void *ctx)
+{
+    struct looking *l = ctx;
+
+    json_decref(l->q.description);
+    mta_mail_clear(&l->mail);
+    arena_free(&l->arena);
+    free(l);
+}
+
+static void run(void *ctx)
+{
+    struct looking *l = ctx;
+
+    if (l->found)
+        l->q.run(&l->q);
+    else
+        lookup_reply_not_found(&l->q);
+    looking_free(l);
+}
+
+void control_look_up(const struct lookup *q)
+{
+    struct mta *mta = control_mta(q->c);
+    const struct mta_item *item = q->dn ? NULL : mta_find_item(mta, q->id);
+    const size_t dn_size = q->dn ? strlen(q->dn) + 1 : 0;
+    struct looking *l = malloc(sizeof(*l) + dn_size);
+
+    if (!l) {
+        control_reply_unread(q->reply, X4_ENOMEM);
+        return;
+    }
+    *l = (struct looking){.q = *q, .now_ms = mta_wall(mta), .is_shared = q->c->roster != NULL};
+    if (q->dn)
+        l->q.dn = memcpy(l->dn, q->dn, dn_size);
+    l->q.object_id = item ? item->object_id : 0;
+    arena_init(&l->arena, CONTROL_ARENA);
+    control_fetch(q->c, q->reply, &(struct control_read){read_subject, run, looking_free, l});
+}

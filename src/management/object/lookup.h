@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A request about one queued item or one entry of a mailbox: fetches it, then runs. */
+#pragma once
+
+#include "management/common/handlers.h"
+#include "mta/receipt_facts.h"
+
+enum lookup_depth { LOOKUP_ROW, LOOKUP_OBJECT, LOOKUP_DESCRIPTION };
+
+struct lookup {
+    struct control *c;
+    struct admin_reply *reply;
+    /* Is called only if the item or entry exists. It may have gone since it was read. */
+    void (*run)(struct lookup *lookup);
+    int64_t id;
+    const char *dn; /* of the mailbox or shelf; NULL: id is an item */
+    enum lookup_depth depth;
+    enum { LOOKUP_KEEP, LOOKUP_MARK_READ, LOOKUP_MARK_UNREAD, LOOKUP_DELETE } change;
+
+    bool with_receipt; /* of a mailbox's entry; for a deletion only the note is read */
+
+    /* What has been read, valid during run(). */
+    struct store_delivery entry;
+    struct store_item item; /* zeros, if only memory has it */
+    int64_t object_id;
+    int object_error; /* X4_ENOTFOUND: the store has lost it */
+    struct store_object object;
+    json_t *description; /* see control_object_describe(); NULL after an object_error */
+    struct mta_receipt_facts receipt;
+};
+
+/* The caller fills the members up to with_receipt. */
+void control_look_up(const struct lookup *lookup);
+/* Where its item or entry is, for people. */
+const char *lookup_place(const struct lookup *lookup);
+void lookup_reply_not_found(const struct lookup *lookup);
+/* The store says so if the row's reference to its message or to its mailbox is damaged. */
+bool lookup_is_void(const struct store_delivery *entry);
+struct mta_entry lookup_entry(const struct lookup *lookup);

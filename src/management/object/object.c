@@ -1,0 +1,367 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* An object's envelope as JSON. */
+#include "management/common/handlers.h"
+
+#include "base/error.h"
+#include "base/limits.h"
+#include "ipm/convert.h"
+#include "mta/damage.h"
+#include "mts/content_type.h"
+
+static json_t *time_json(struct slice utctime, int64_t now)
+{
+    int64_t ms;
+
+    if (!slice_present(utctime) || mts_utctime_parse(utctime, now, &ms))
+        return json_null();
+    return json_integer((json_int_t)ms);
+}
+
+static json_t *gdi_json(const struct mts_gdi *gdi)
+{
+    return json_pack("{s:o, s:o, s:o*}", "country", control_text(gdi->country.value), "admd",
+                     control_text(gdi->admd.value), "prmd",
+                     gdi->prmd.which ? control_text(gdi->prmd.value) : NULL);
+}
+
+/* Adds what an MTA did besides relaying. Takes over the reference to attempted. */
+static void put_actions(json_t *element, json_t *attempted, json_t *deferred,
+                        const struct ber_bits *actions)
+{
+    json_object_set_new(element, "action", json_string(attempted ? "rerouted" : "relayed"));
+    if (attempted)
+        json_object_set_new(element, "attempted", attempted);
+    if (json_is_integer(deferred))
+        json_object_set(element, "deferred-ms", deferred);
+    json_decref(deferred);
+    if (ber_bit(actions, 0)) /* OtherActions: redirected(0), dl-operation(1) */
+        json_object_set_new(element, "redirected", json_true());
+    if (ber_bit(actions, 1))
+        json_object_set_new(element, "dl-operation", json_true());
+}
+
+static json_t *attempted_domain(const struct mts_domain_supplied *info)
+{
+    if (info->routing_action != MTS_REROUTED)
+        return NULL;
+    return info->attempted_domain ? gdi_json(info->attempted_domain) : json_string("?");
+}
+
+static json_t *attempted_mta(const struct mts_mta_supplied *info)
+{
+    if (info->routing_action != MTS_REROUTED)
+        return NULL;
+    switch (info->attempted.which) {
+    case MTS_ATTEMPTED_MTA: return control_text(info->attempted.mta);
+    case MTS_ATTEMPTED_DOMAIN: return gdi_json(&info->attempted.domain);
+    default: return json_string("?");
+    }
+}
+
+static json_t *trace_json(const struct ber_list *trace, int64_t now)
+{
+    json_t *list = json_array();
+
+    for (size_t i = 0; i < trace->count; i++) {
+        const struct mts_trace_element *e = BER_ITEM(*trace, struct mts_trace_element, i);
+
+        json_t *element = json_pack("{s:o, s:o}", "domain", gdi_json(&e->gdi), "arrival-ms",
+                                    time_json(e->info.arrival_time, now));
+
+        put_actions(element, attempted_domain(&e->info), time_json(e->info.deferred_time, now),
+                    &e->info.other_actions);
+        json_array_append_new(list, element);
+    }
+    return list;
+}
+
+static json_t *internal_json(const struct ber_list *extensions, struct arena *arena, int64_t now)
+{
+    struct ber_list trace = mts_internal_trace(extensions, arena, NULL);
+    json_t *list = json_array();
+
+    for (size_t i = 0; i < trace.count; i++) {
+        const struct mts_internal_element *e = BER_ITEM(trace, struct mts_internal_element, i);
+
+        json_t *element = json_pack("{s:o, s:o, s:o}", "domain", gdi_json(&e->gdi), "mta-name",
+                                    control_text(e->mta_name), "arrival-ms",
+                                    time_json(e->info.arrival_time, now));
+
+        put_actions(element, attempted_mta(&e->info), time_json(e->info.deferred_time, now),
+                    &e->info.other_actions);
+        json_array_append_new(list, element);
+    }
+    return list;
+}
+
+static const char *request_name(const struct ber_bits *bits)
+{
+    if (ber_bit(bits, MTS_ORIGINATOR_REPORT))
+        return "delivery";
+    return ber_bit(bits, MTS_ORIGINATOR_NON_DELIVERY_REPORT) ? "non-delivery" : "none";
+}
+
+/* NULL: there were none. */
+static json_t *redirections_json(const struct ber_list *extensions, int64_t now)
+{
+    static const char *const reasons[] = {"deputy", "alternate recipient", "default recipient",
+                                          "directory look-up", "alias"};
+    struct ber_list history;
+    struct arena arena;
+    json_t *list = NULL;
+
+    arena_init(&arena, CONTROL_ARENA);
+    if (mts_extension_get(extensions, MTS_EXT_REDIRECTION_HISTORY, &arena, &history) == X4_OK)
+        list = json_array();
+    for (size_t i = 0; list && i < history.count; i++) {
+        const struct mts_redirection *r = BER_ITEM(history, struct mts_redirection, i);
+        const bool known = r->reason >= 0 && r->reason <= MTS_REDIRECT_ALIAS;
+
+        json_array_append_new(list, json_pack("{s:o, s:o, s:s}", "intended",
+                                              control_address(&r->intended.name.address), "time-ms",
+                                              time_json(r->intended.time, now), "reason",
+                                              known ? reasons[r->reason] : "unknown"));
+    }
+    arena_free(&arena);
+    return list;
+}
+
+static json_t *recipients_json(const struct mts_envelope *env, int64_t now)
+{
+    json_t *list = json_array();
+
+    for (size_t i = 0; i < env->recipients.count; i++) {
+        const struct mts_recipient *r = BER_ITEM(env->recipients, struct mts_recipient, i);
+
+        json_array_append_new(
+            list, json_pack("{s:o, s:I, s:b, s:s, s:s*, s:o*}", "address",
+                            control_address(&r->name.address), "number", (json_int_t)r->number,
+                            "responsible", mts_responsible(r), "report",
+                            request_name(&r->indicators), "malformed", r->unread, "redirections",
+                            redirections_json(&r->extensions, now)));
+    }
+    return list;
+}
+
+static json_t *content_type_json(const struct mts_content_type *type)
+{
+    struct buf text;
+    json_t *out;
+
+    buf_init(&text, LIMIT_EVENT_TEXT);
+    mts_content_type_print(type, &text);
+    out = json_string(buf_cstr(&text) ? buf_cstr(&text) : "");
+    buf_free(&text);
+    return out;
+}
+
+json_t *control_content_type_text(const struct mts_content_type *type)
+{
+    struct buf text;
+    json_t *out;
+
+    buf_init(&text, LIMIT_EVENT_TEXT);
+    out = mts_content_type_describe(type, &text) ? control_text(buf_view(&text)) : NULL;
+    buf_free(&text);
+    return out;
+}
+
+static json_t *extensions_json(const struct ber_list *extensions)
+{
+    json_t *list = json_array();
+
+    for (size_t i = 0; i < extensions->count; i++) {
+        struct buf name;
+
+        buf_init(&name, LIMIT_EVENT_TEXT);
+        mts_extension_print_id(BER_ITEM(*extensions, struct mts_extension, i), &name);
+        json_array_append_new(list, json_string(buf_cstr(&name) ? buf_cstr(&name) : "?"));
+        buf_free(&name);
+    }
+    return list;
+}
+
+/* In the form that POST /v1/messages accepts. */
+static json_t *information_types_json(const struct mts_eits *eits)
+{
+    json_t *list = json_array();
+
+    for (unsigned bit = 0; bit < 32; bit++)
+        if (ber_bit(&eits->built_in, bit) && mts_eit_name(bit))
+            json_array_append_new(list, json_string(mts_eit_name(bit)));
+    for (size_t i = 0; i < eits->extended.count; i++) {
+        char oid[LIMIT_ORADDR_TEXT];
+
+        if (ber_oid_print(*BER_ITEM(eits->extended, struct slice, i), oid, sizeof(oid)) > 0)
+            json_array_append_new(list, json_string(oid));
+    }
+    return list;
+}
+
+static void put_converted(json_t *out, const struct mts_eits *eits)
+{
+    struct ipm_types types;
+    struct buf text;
+
+    if (!eits)
+        return;
+    types = ipm_types_of(eits);
+    buf_init(&text, LIMIT_EVENT_TEXT);
+    ipm_types_print(&types, &text);
+    json_object_set_new(out, "converted-information-types", information_types_json(eits));
+    json_object_set_new(out, "converted", control_text(buf_view(&text)));
+    buf_free(&text);
+}
+
+static json_t *message_json(const struct mts_envelope *env, struct arena *arena, int64_t now)
+{
+    json_t *out = json_pack("{s:o, s:s, s:o, s:o*, s:o, s:o, s:o, s:o}", "originator",
+                            control_address(&env->originator.address), "priority",
+                            mta_priority_name((int)env->priority), "content-type",
+                            content_type_json(&env->content_type), "content-type-text",
+                            control_content_type_text(&env->content_type), "recipients",
+                            recipients_json(env, now), "trace", trace_json(&env->trace, now),
+                            "internal-trace", internal_json(&env->extensions, arena, now),
+                            "extensions", extensions_json(&env->extensions));
+
+    json_object_set_new(
+        out, "disclose-recipients",
+        json_boolean(ber_bit(&env->indicators, MTS_DISCLOSURE_OF_OTHER_RECIPIENTS)));
+    if (env->original_eits)
+        json_object_set_new(out, "encoded-information-types",
+                            information_types_json(env->original_eits));
+    put_converted(out, mts_converted_eits(&env->trace));
+    if (slice_present(env->deferred_delivery_time))
+        json_object_set_new(out, "deferred-until-ms", time_json(env->deferred_delivery_time, now));
+    if (slice_present(env->content_identifier))
+        json_object_set_new(out, "content-identifier", control_text(env->content_identifier));
+    return out;
+}
+
+static json_t *reported_json(const struct mts_reported_recipient *r, int64_t now)
+{
+    const struct mts_report_type *t = &r->last_trace.report_type;
+    json_t *out =
+        json_pack("{s:o, s:I, s:b}", "address", control_address(&r->actual.address), "number",
+                  (json_int_t)r->number, "delivered", t->which == MTS_REPORT_DELIVERY);
+
+    if (t->which == MTS_REPORT_DELIVERY) {
+        json_object_set_new(out, "delivery-ms", time_json(t->delivery.delivery_time, now));
+    } else {
+        const struct mts_non_delivery_report *n = &t->non_delivery;
+        const char *reason = mts_reason_text(n->reason);
+        const char *diagnostic =
+            n->diagnostic.present ? mts_diagnostic_text(n->diagnostic.value) : NULL;
+
+        json_object_set_new(out, "reason", json_integer((json_int_t)n->reason));
+        json_object_set_new(out, "reason-text", json_string(reason ? reason : "?"));
+        if (n->diagnostic.present)
+            json_object_set_new(out, "diagnostic", json_integer((json_int_t)n->diagnostic.value));
+        if (diagnostic)
+            json_object_set_new(out, "diagnostic-text", json_string(diagnostic));
+    }
+    if (slice_present(r->supplementary))
+        json_object_set_new(out, "supplementary", control_text(r->supplementary));
+    if (r->originally_intended)
+        json_object_set_new(out, "intended", control_address(&r->originally_intended->address));
+    json_object_set_new(out, "redirections", redirections_json(&r->extensions, now));
+    json_object_set_new(out, "for-originator", json_boolean(mts_report_wanted_by_user(r)));
+    return out;
+}
+
+json_t *control_mts_id(const struct mts_identifier *id)
+{
+    struct buf text;
+    json_t *out;
+
+    buf_init(&text, LIMIT_ORADDR_TEXT);
+    mts_identifier_print(id, &text);
+    out = json_string(buf_cstr(&text) ? buf_cstr(&text) : "");
+    buf_free(&text);
+    return out;
+}
+
+static json_t *report_json(const struct mts_report *report, int64_t now)
+{
+    json_t *list = json_array();
+    json_t *out;
+
+    for (size_t i = 0; i < report->content.recipients.count; i++)
+        json_array_append_new(
+            list, reported_json(
+                      BER_ITEM(report->content.recipients, struct mts_reported_recipient, i), now));
+    out = json_pack("{s:o, s:o, s:o, s:o, s:o*}", "destination",
+                    control_address(&report->envelope.destination.address), "subject-mts-id",
+                    control_mts_id(&report->content.subject), "results", list, "trace",
+                    trace_json(&report->envelope.trace, now), "content-type-text",
+                    control_content_type_text(&report->content.content_type));
+    if (slice_present(report->content.content_identifier))
+        json_object_set_new(out, "content-identifier",
+                            control_text(report->content.content_identifier));
+    return out;
+}
+
+static void put_lists(json_t *out, const struct mts_apdu *apdu, struct arena *arena, int64_t now)
+{
+    const struct mts_envelope *env = mts_apdu_envelope(apdu);
+    const struct ber_list *extensions = env ? &env->extensions : &apdu->report.envelope.extensions;
+    const int number =
+        env ? MTS_EXT_DL_EXPANSION_HISTORY : MTS_EXT_ORIGINATOR_AND_DL_EXPANSION_HISTORY;
+    struct ber_list history;
+    struct or_name reporting;
+    json_t *lists;
+
+    if (!env && !mts_extension_get(extensions, MTS_EXT_REPORTING_DL_NAME, arena, &reporting))
+        json_object_set_new(out, "reporting-list", control_address(&reporting.address));
+    if (mts_extension_get(extensions, number, arena, &history))
+        return;
+    lists = json_array();
+    for (size_t i = env ? 0 : 1; i < history.count; i++) { /* a report's has the originator first */
+        const struct mts_dl_expansion *e = BER_ITEM(history, struct mts_dl_expansion, i);
+
+        json_array_append_new(lists,
+                              json_pack("{s:o, s:o}", "address", control_address(&e->name.address),
+                                        "time-ms", time_json(e->time, now)));
+    }
+    json_object_set_new(out, "expansion-history", lists);
+}
+
+/* The readable part of an APDU that could not be decoded. */
+static json_t *quarantined_json(const struct store_object *object, struct arena *arena, int64_t now)
+{
+    struct mts_apdu apdu;
+    const struct mts_envelope *env =
+        mta_quarantine_read(object, arena, &apdu) ? mts_apdu_envelope(&apdu) : NULL;
+    json_t *out = env ? message_json(env, arena, now) : json_object();
+
+    json_object_set_new(out, "problem", json_string("an APDU that could not be decoded"));
+    return out;
+}
+
+int control_object_describe(const struct store_object *object, int64_t now_ms, json_t **json)
+{
+    struct mts_apdu apdu;
+    struct arena arena;
+    json_t *out = NULL;
+    int error = X4_OK;
+
+    arena_init(&arena, CONTROL_ARENA);
+    if (object->kind == STORE_QUARANTINE)
+        out = quarantined_json(object, &arena, now_ms);
+    else if (!(error = mts_apdu_decode(object->envelope, &arena, &apdu, NULL)))
+        out = mts_apdu_envelope(&apdu) ? message_json(mts_apdu_envelope(&apdu), &arena, now_ms)
+                                       : report_json(&apdu.report, now_ms);
+    if (out && object->kind != STORE_QUARANTINE)
+        put_lists(out, &apdu, &arena, now_ms);
+    if (out) {
+        json_object_set_new(out, "mts-id", control_text(object->mts_id));
+        json_object_set_new(out, "kind", json_string(mta_kind_name(object->kind)));
+        json_object_set_new(out, "arrival-ms", json_integer((json_int_t)object->arrival_ms));
+        json_object_set_new(out, "content-length", json_integer((json_int_t)object->content_len));
+        json_object_set_new(out, "source", control_text(object->source));
+        json_object_set_new(out, "from", control_text(object->source)); /* name in release 0.1.0 */
+    }
+    arena_free(&arena);
+    *json = out;
+    return error ? mta_damage_of_decoding(error) : out ? X4_OK : X4_ENOMEM;
+}

@@ -1,0 +1,495 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Carries out an order about many items: in portions, so that other events are handled in between
+ * and the disk can catch up.
+ *
+ *     selecting > selected > (holding > waiting >) running > done
+ *                             stopped by the operator: undoing > stopped */
+#include "management/queue/queue.h"
+
+#include "base/error.h"
+#include "management/common/fetch.h"
+#include "management/queue/item_search.h"
+#include "mta/at_hand.h"
+#include "mta/hold.h"
+#include "mta/home.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+enum {
+    JOBS_MAX = 32,
+    PENDING_MAX = 4 * 1024 * 1024, /* pause while more octets wait for the disk */
+    ITEMS_AT_ONCE = 64,
+    SHARED_WAITING_MAX = 2 * ITEMS_AT_ONCE, /* commits; the node's beat waits behind them */
+    BEHIND_MS = 20,
+    UNANSWERED_MS = 200,
+    KEPT_MS = 5 * 60 * 1000, /* a selection, or a job that has ended */
+};
+
+struct job_item {
+    int64_t id;
+    bool held; /* by this job */
+};
+
+static struct job_item *items_of(const struct job *job)
+{
+    return (void *)job->items.p;
+}
+
+const char *job_action_name(enum admin_queue_action action)
+{
+    static const char *const names[] = {"hold",    "release",  "delete", "return",
+                                        "reroute", "priority", NULL};
+
+    return names[action];
+}
+
+static void count_one(json_t *counts, const char *name)
+{
+    json_t *count = json_object_get(counts, name);
+
+    if (count)
+        json_integer_set(count, json_integer_value(count) + 1);
+    else
+        json_object_set_new(counts, name, json_integer(1));
+}
+
+static void continue_in(struct job *job, int64_t ms)
+{
+    mta_io(control_mta(job->c))->ops->timer_set(job->timer, ms);
+}
+
+static bool is_at_rest(const struct job *job)
+{
+    return job->state == JOB_SELECTED || job->state >= JOB_DONE;
+}
+
+static void enter(struct job *job, enum job_state state)
+{
+    job->state = state;
+    job->at = 0;
+    job->due_ms = state == JOB_WAITING ? mta_wall(control_mta(job->c)) + job->delay_ms : 0;
+    if (state >= JOB_DONE)
+        buf_free(&job->items);
+    continue_in(job, is_at_rest(job) ? KEPT_MS : state == JOB_WAITING ? job->delay_ms : 0);
+}
+
+/* The store may still call back after the MTA has gone, so only the job's own memory is left. */
+void job_drop(struct job *job)
+{
+    if (job->timer)
+        mta_io(control_mta(job->c))->ops->timer_free(&job->timer);
+    mta_request_cancel(&job->portion);
+    list_remove(&job->link);
+    job->dropped = true;
+    if (job->search)
+        search_abandon(job->search);
+    job->search = NULL;
+    if (job->waiting)
+        return;
+    free(job->filter);
+    buf_free(&job->items);
+    json_decref(job->request);
+    json_decref(job->by_connector);
+    json_decref(job->by_priority);
+    json_decref(job->skipped);
+    json_decref(job->refused);
+    free(job);
+}
+
+static void abandon(struct job *job, int error, const char *why)
+{
+    if (job->reply)
+        admin_reply_error(job->reply, error, "%s", why);
+    job_drop(job);
+}
+
+/* One thing less waits for the disk. False: the job has been dropped meanwhile. */
+static bool resume(struct job *job)
+{
+    job->waiting--;
+    if (job->dropped) {
+        job_drop(job);
+        return false;
+    }
+    continue_in(job, 0);
+    return true;
+}
+
+/* ---- selecting ------------------------------------------------------------------------------- */
+
+static void select_item(void *ctx, const struct mta_item *item)
+{
+    struct job *job = ctx;
+    const int obstacle = job->selected ? control_order_obstacle(job->c, &job->order, item) : X4_OK;
+
+    if (obstacle) {
+        count_one(job->skipped, control_order_refusal(&job->order, obstacle));
+        return;
+    }
+    buf_append(&job->items, &(struct job_item){item->id}, sizeof(struct job_item));
+    count_one(job->by_connector, item->queue->dn);
+    count_one(job->by_priority, control_rank_name(item->rank));
+    if (job->count++ == 0 || item->arrival_ms < job->oldest_ms)
+        job->oldest_ms = item->arrival_ms;
+}
+
+static int compare_items(const void *first, const void *second)
+{
+    const struct job_item *a = first, *b = second;
+
+    return (a->id > b->id) - (a->id < b->id);
+}
+
+static void end_selection(struct job *job)
+{
+    if (job->items.error) {
+        abandon(job, X4_ENOMEM, "out of memory");
+        return;
+    }
+    if (job->count) /* what is released or rerouted keeps its order */
+        qsort(job->items.p, job->count, sizeof(struct job_item), compare_items);
+    enter(job, JOB_SELECTED);
+    if (job->selected)
+        job->selected(job);
+    else
+        job_run(job);
+}
+
+static void search_ended(void *ctx, int error)
+{
+    struct job *job = ctx;
+
+    if (job->order.filter.value[QUEUE_BY_FILTER])
+        job->filter = strdup(search_filter_in_public(job->search));
+    job->search = NULL;
+    if (!error) {
+        end_selection(job);
+        return;
+    }
+    control_reply_unread(job->reply, error);
+    job_drop(job);
+}
+
+static void select_named(struct job *job, const json_t *ids)
+{
+    const size_t count = json_array_size(ids);
+    struct job_item *named = calloc(count + 1, sizeof(*named));
+
+    if (!named) {
+        abandon(job, X4_ENOMEM, "out of memory");
+        return;
+    }
+    for (size_t i = 0; i < count; i++)
+        named[i].id = control_read_id(json_array_get(ids, i));
+    qsort(named, count, sizeof(*named), compare_items);
+    for (size_t i = 0; i < count; i++) {
+        const struct mta_item *item = mta_find_item(control_mta(job->c), named[i].id);
+
+        if (i > 0 && named[i].id == named[i - 1].id)
+            continue;
+        if (item)
+            select_item(job, item);
+        else
+            count_one(job->skipped, control_order_refusal(&job->order, X4_ENOTFOUND));
+    }
+    free(named);
+    end_selection(job);
+}
+
+void job_select(struct job *job, const json_t *ids)
+{
+    if (ids) {
+        select_named(job, ids);
+        return;
+    }
+    job->search =
+        queue_select(job->c, &job->order.filter,
+                     &(struct queue_selector){select_item, search_ended, job}, job->reply);
+    if (!job->search)
+        job_drop(job);
+}
+
+/* ---- passes over the items ------------------------------------------------------------------- */
+
+static void count_refusal(struct job *job, const char *why)
+{
+    count_one(job->refused, why);
+    job->failed++;
+}
+
+static void count_result(struct job *job, int result)
+{
+    if (result)
+        count_refusal(job, control_order_refusal(&job->order, result));
+    else
+        job->done++;
+}
+
+static void on_carried_out(void *ctx, int result)
+{
+    if (resume(ctx))
+        count_result(ctx, result);
+}
+
+static void on_moved(void *ctx, int result)
+{
+    (void)result; /* in memory it is where it belongs */
+    resume(ctx);
+}
+
+/* Of an item that is not in memory. */
+static bool has_moved(const struct job *job, int64_t id)
+{
+    const struct mta_queue *queue;
+
+    return job->c->roster && control_find_queue_of(job->c, id, &queue) &&
+           !(queue && mta_queue_is_loaded(queue));
+}
+
+/* The job does not follow an item to another home or through a restart, but this reason does. */
+static bool hold(const struct job *job, int64_t id, struct mta_done done)
+{
+    char reason[2 * CONTROL_TEXT];
+
+    snprintf(reason, sizeof(reason), "held for deletion by %s", job->user);
+    return mta_hold_for(control_mta(job->c), id, reason, done) == X4_OK;
+}
+
+static bool put_back(struct job *job, int64_t id, struct mta_done done)
+{
+    struct mta *mta = control_mta(job->c);
+
+    if (!mta_find_item(mta, id) && has_moved(job, id))
+        count_refusal(job, "its queue has moved to another node; it stays held until released");
+    return mta_undo_hold(mta, id, done) == X4_OK;
+}
+
+/* True: a callback follows. Nothing is done or counted if that stalls the MTA. */
+static bool treat(struct job *job, struct job_item *entry)
+{
+    struct mta *mta = control_mta(job->c);
+    const struct mta_item *item = mta_find_item(mta, entry->id);
+    const struct mta_done moved = {on_moved, job, job->user};
+    int error;
+
+    if (job->state == JOB_HOLDING) {
+        entry->held = item && item->place != MTA_PLACE_HELD && hold(job, entry->id, moved);
+        return entry->held;
+    }
+    if (job->state == JOB_UNDOING)
+        return entry->held && put_back(job, entry->id, moved);
+    if (job->delay_ms && item && item->place != MTA_PLACE_HELD) { /* a later release prevails */
+        count_refusal(job, "it was not held when the delay ended");
+        return false;
+    }
+    if (!item && has_moved(job, entry->id)) {
+        count_refusal(job, "its queue has moved to another node; repeat the order");
+        entry->held = false; /* or stopping would count it again */
+        return false;
+    }
+    job->order.item = entry->id;
+    error = control_order(job->c, &job->order, (struct mta_done){on_carried_out, job, job->user});
+    if (error && !mta_is_stalled(mta))
+        count_result(job, error);
+    return !error;
+}
+
+static size_t envelope_octets(const struct job *job, int64_t id)
+{
+    struct store_queued rows;
+
+    return mta_item_rows(control_mta(job->c), id, &rows) ? 0 : rows.object.envelope.len;
+}
+
+static void treat_portion(struct job *job, size_t count)
+{
+    const struct mta *mta = control_mta(job->c);
+
+    for (size_t octets = 0; count > 0 && octets < CONTROL_PORTION && !mta_is_stalled(mta);
+         count--) {
+        struct job_item *entry = &items_of(job)[job->at];
+        bool begun;
+
+        octets += envelope_octets(job, entry->id);
+        job->waiting++;
+        begun = treat(job, entry);
+        job->waiting -= !begun;
+        job->at += begun || !mta_is_stalled(mta);
+    }
+}
+
+/* The job outlasts a store that is away. At a stop, control_end_orders() ends it. */
+static void portion_fetched(void *ctx, int result, size_t count)
+{
+    struct job *job = ctx;
+
+    if (result == X4_ESTATE)
+        return;
+    if (control_is_unanswered(result)) {
+        continue_in(job, UNANSWERED_MS);
+        return;
+    }
+    if (result) { /* the next attempt begins after this item, so the job comes to an end */
+        count_refusal(job, "it cannot be read");
+        job->at++;
+    }
+    treat_portion(job, count);
+    continue_in(job, 0);
+}
+
+static void fetch_portion(struct job *job)
+{
+    int64_t ids[ITEMS_AT_ONCE] = {0};
+    struct mta_wanted wanted = {.ids = ids, .done = portion_fetched, .ctx = job};
+
+    for (; wanted.count < ITEMS_AT_ONCE && job->at + wanted.count < job->count; wanted.count++)
+        ids[wanted.count] = items_of(job)[job->at + wanted.count].id;
+    if (mta_request_items(control_mta(job->c), &wanted, &job->portion))
+        continue_in(job, UNANSWERED_MS);
+}
+
+static void end_pass(struct job *job)
+{
+    static const enum job_state next[] = {
+        [JOB_HOLDING] = JOB_WAITING, [JOB_RUNNING] = JOB_DONE, [JOB_UNDOING] = JOB_STOPPED};
+
+    enter(job, next[job->state]);
+    if (!job->reply)
+        return;
+    admin_reply_json(job->reply, json_pack("{s:I, s:I}", "done", (json_int_t)job->done, "refused",
+                                           (json_int_t)job->failed));
+    job_drop(job);
+}
+
+static bool is_store_behind(const struct job *job)
+{
+    return store_pending(control_store(job->c)) > PENDING_MAX ||
+           (job->c->roster && job->waiting > SHARED_WAITING_MAX) ||
+           mta_is_stalled(control_mta(job->c));
+}
+
+static void pass_on(struct job *job)
+{
+    if (job->portion || (job->at == job->count && job->waiting))
+        return;
+    if (job->at == job->count)
+        end_pass(job);
+    else if (is_store_behind(job))
+        continue_in(job, BEHIND_MS);
+    else
+        fetch_portion(job);
+}
+
+static void end_delay(struct job *job)
+{
+    enter(job, JOB_RUNNING);
+}
+
+static void on_timer(void *ctx)
+{
+    static void (*const steps[])(struct job *) = {
+        [JOB_SELECTED] = job_drop, [JOB_HOLDING] = pass_on, [JOB_WAITING] = end_delay,
+        [JOB_RUNNING] = pass_on,   [JOB_UNDOING] = pass_on, [JOB_DONE] = job_drop,
+        [JOB_STOPPED] = job_drop,
+    };
+    struct job *job = ctx;
+
+    steps[job->state](job);
+}
+
+void job_run(struct job *job)
+{
+    const struct mta *mta = control_mta(job->c);
+
+    if (job->count || !job->c->roster)
+        LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_ORDER_GIVEN, EV_STR("user", job->user),
+                  EV_STR("action", job_action_name(job->order.action)), EV_INT("count", job->count),
+                  EV_STR("filter", job->filter),
+                  EV_STR("comment", json_string_value(json_object_get(job->request, "comment"))));
+    enter(job, job->delay_ms ? JOB_HOLDING : JOB_RUNNING);
+}
+
+bool job_stop(struct job *job)
+{
+    if (job->state < JOB_HOLDING || job->state > JOB_RUNNING)
+        return false;
+    mta_request_cancel(&job->portion);
+    enter(job, JOB_UNDOING);
+    if (!job->delay_ms)
+        job->at = job->count; /* nothing was held */
+    return true;
+}
+
+/* ---- all jobs -------------------------------------------------------------------------------- */
+
+struct job *job_find(const struct control *c, int64_t id)
+{
+    LIST_EACH(it, &c->orders)
+    {
+        struct job *job = LIST_ITEM(it, struct job, link);
+
+        if (job->id == id && job->state != JOB_SELECTING)
+            return job;
+    }
+    return NULL;
+}
+
+/* Drops the oldest job at rest if there are too many. */
+static bool make_room(struct control *c)
+{
+    struct job *oldest = NULL;
+    size_t count = 0;
+
+    LIST_EACH(it, &c->orders)
+    {
+        struct job *job = LIST_ITEM(it, struct job, link);
+
+        count++;
+        if (!oldest && is_at_rest(job))
+            oldest = job;
+    }
+    if (count < JOBS_MAX || !oldest)
+        return count < JOBS_MAX;
+    job_drop(oldest);
+    return true;
+}
+
+struct job *job_new(struct control *c, const struct admin_queue_order *order,
+                    struct admin_reply *reply)
+{
+    struct io *io = mta_io(control_mta(c));
+    struct job *job = make_room(c) ? malloc(sizeof(*job)) : NULL;
+
+    if (!job) {
+        admin_reply_error(reply, X4_EBUSY,
+                          "too many orders are being carried out; try again later");
+        return NULL;
+    }
+    /* The store's ids are not used again after a restart, so an old selection is never taken for a
+     * new one. */
+    *job = (struct job){.c = c,
+                        .id = store_new_id(control_store(c)),
+                        .order = *order,
+                        .reply = reply,
+                        .by_connector = json_object(),
+                        .by_priority = json_object(),
+                        .skipped = json_object(),
+                        .refused = json_object(),
+                        .timer = io->ops->timer_new(io, on_timer, job)};
+    buf_init(&job->items, CONTROL_ARENA);
+    snprintf(job->user, sizeof(job->user), "%s", admin_reply_user(reply));
+    list_push_back(&c->orders, &job->link);
+    if (job->timer)
+        return job;
+    abandon(job, X4_ENOMEM, "out of memory");
+    return NULL;
+}
+
+void control_end_orders(struct control *c)
+{
+    LIST_EACH_SAFE(it, &c->orders)
+    {
+        abandon(LIST_ITEM(it, struct job, link), X4_EBUSY, "the MTA is stopping");
+    }
+}

@@ -1,0 +1,273 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Requests about jobs: an order with its preview, progress, stopping. */
+#include "management/queue/queue.h"
+
+#include "base/error.h"
+#include "base/words.h"
+
+#include <stdio.h>
+
+enum {
+    ACCEPTED = 202,
+    IDS_MAX = 10000,
+    DELAY_MAX_S = 3600,
+    COMMENT_MAX = 1000,
+    SECOND_MS = 1000,
+    CODES_MAX = 128
+};
+
+static json_t *job_json(const struct job *job)
+{
+    static const char *const states[] = {"selecting", "selected", "holding", "waiting",
+                                         "running",   "undoing",  "done",    "stopped"};
+    const bool is_part = job->c->roster && job->state > JOB_SELECTED;
+
+    return json_pack("{s:o, s:s, s:s, s:s, s:I, s:I, s:o, s:o?, s:O*}", "job", control_id(job->id),
+                     "action", job_action_name(job->order.action), "user", job->user, "state",
+                     states[job->state], "done", (json_int_t)job->done, "of",
+                     (json_int_t)job->count, "refused", json_deep_copy(job->refused), "due-ms",
+                     job->due_ms ? json_integer(job->due_ms) : NULL, "whole",
+                     is_part ? json_object_get(job->request, "count") : NULL);
+}
+
+static void answer_preview(struct job *job)
+{
+    admin_reply_json(job->reply,
+                     json_pack("{s:o, s:I, s:O, s:{s:O, s:O}, s:o?}", "selection",
+                               control_id(job->id), "matched", (json_int_t)job->count, "skipped",
+                               job->skipped, "by", "connector", job->by_connector, "priority",
+                               job->by_priority, "oldest-ms",
+                               job->count ? json_integer(job->oldest_ms) : NULL));
+    job->reply = NULL;
+}
+
+/* False after an error reply. With several nodes it is the sum of their parts, checked before. */
+static bool has_count(const struct job *job, const json_t *request, struct admin_reply *reply)
+{
+    const json_t *count = json_object_get(request, "count");
+
+    if (!count || json_integer_value(count) == (json_int_t)job->count ||
+        (job->c->roster && json_integer_value(count) > (json_int_t)job->count))
+        return true;
+    admin_reply_error(reply, X4_ESTATE, "count: %zu items are selected; nothing was done",
+                      job->count);
+    return false;
+}
+
+static void answer_and_run(struct job *job)
+{
+    struct admin_reply *reply = job->reply;
+
+    job->reply = NULL;
+    if (!has_count(job, job->request, reply))
+        return;
+    job_run(job);
+    admin_reply_json_status(reply, ACCEPTED, job_json(job));
+}
+
+/* ---- reading an order ------------------------------------------------------------------------ */
+
+struct wish {
+    struct admin_queue_order order;
+    const char *action, *priority, *comment;
+    json_t *ids, *selection;
+    json_int_t delay_s, reason, diagnostic;
+};
+
+static bool are_ids(const json_t *ids)
+{
+    for (size_t i = 0; i < json_array_size(ids); i++) {
+        if (!control_read_id(json_array_get(ids, i)))
+            return false;
+    }
+    return json_is_array(ids) && json_array_size(ids) <= IDS_MAX;
+}
+
+/* NULL: nothing is wrong. */
+static const char *complete_order(const struct control *c, struct wish *w)
+{
+    struct admin_queue_order *order = &w->order;
+    const char *const *by = order->filter.value;
+    const struct mta_queue *to = order->to ? mta_find_queue(control_mta(c), order->to) : NULL;
+
+    while (job_action_name(order->action) && strcmp(job_action_name(order->action), w->action) != 0)
+        order->action++;
+    if (!job_action_name(order->action))
+        return "action: must be hold, release, delete, return, reroute or priority";
+    if (!!w->ids + !!w->selection +
+            (by[QUEUE_BY_FILTER] || by[QUEUE_BY_CONNECTOR] || by[QUEUE_BY_STATE]) !=
+        1)
+        return "give either ids, a filter or a selection";
+    if (w->ids && !are_ids(w->ids))
+        return "ids: must be a list of at most 10000 ids, each as text";
+    if (order->to && (!to || !to->ops || *to->dn != '/'))
+        return "to: no connector of this server has this name";
+    order->rank = words_index(CONTROL_RANKS, w->priority);
+    if (order->action == ADMIN_QUEUE_PRIORITY && order->rank < 0)
+        return "priority: must be urgent, normal or non-urgent";
+    if (w->delay_s < 0 || w->delay_s > DELAY_MAX_S ||
+        (w->delay_s && order->action != ADMIN_QUEUE_DELETE))
+        return "delay-s: only delete takes a delay, of at most 3600 seconds";
+    if (w->reason < 0 || w->reason > INT16_MAX || w->diagnostic < -1 || w->diagnostic > INT16_MAX)
+        return "reason, diagnostic: must be codes of X.411";
+    order->reason = (int)w->reason;
+    order->diagnostic = (int)w->diagnostic;
+    return strlen(w->comment) > COMMENT_MAX ? "comment: at most 1000 octets" : NULL;
+}
+
+/* An unknown member is an error: a misspelt filter must not widen an order. False after an error
+ * reply. */
+static bool read_wish(const struct control *c, json_t *body, struct wish *w,
+                      struct admin_reply *reply)
+{
+    const char **by = w->order.filter.value;
+    json_error_t error;
+    const char *wrong = error.text;
+    int now = 0, in_doubt = 0;
+    json_int_t count;
+
+    *w = (struct wish){
+        .priority = "", .comment = "", .reason = MTS_UNABLE_TO_TRANSFER, .diagnostic = -1};
+    if (json_unpack_ex(
+            body, &error, JSON_STRICT,
+            "{s:s, s?s, s?s, s?s, s?o, s?o, s?I, s?s, s?I, s?I, s?I, s?b, s?s, s?b, s?s}", "action",
+            &w->action, "filter", &by[QUEUE_BY_FILTER], "connector", &by[QUEUE_BY_CONNECTOR],
+            "state", &by[QUEUE_BY_STATE], "ids", &w->ids, "selection", &w->selection, "count",
+            &count, "comment", &w->comment, "delay-s", &w->delay_s, "reason", &w->reason,
+            "diagnostic", &w->diagnostic, "now", &now, "to", &w->order.to, "in-doubt", &in_doubt,
+            "priority", &w->priority) == 0)
+        wrong = complete_order(c, w);
+    w->order.now = now;
+    w->order.in_doubt = in_doubt;
+    if (wrong)
+        admin_reply_error(reply, X4_EINVAL, "%s", wrong);
+    return !wrong && control_order_check_codes(&w->order, reply);
+}
+
+static void adopt(struct job *job, const struct wish *w, json_t *body)
+{
+    json_decref(job->request);
+    job->request = json_incref(body);
+    job->order = w->order;
+    job->delay_ms = w->delay_s * SECOND_MS;
+}
+
+/* A selection runs once: repeating the request only returns its job. */
+static void run_selection(struct control *c, const struct wish *w, json_t *body,
+                          struct admin_reply *reply)
+{
+    struct job *job = job_find(c, control_read_id(w->selection));
+
+    if (!job || job->order.action != w->order.action ||
+        strcmp(job->user, admin_reply_user(reply)) != 0) {
+        admin_reply_error(reply, X4_ENOTFOUND,
+                          "selection: it has expired, or was made for another action or user; ask "
+                          "for a new preview");
+    } else if (job->state != JOB_SELECTED) {
+        admin_reply_json_status(reply, ACCEPTED, job_json(job));
+    } else {
+        adopt(job, w, body);
+        job->reply = reply;
+        answer_and_run(job);
+    }
+}
+
+/* The parts of a job have the same id at all nodes. A selection that is repeated replaces the last.
+ */
+static void make_part_of(struct job *job, int64_t id)
+{
+    struct job *earlier = job_find(job->c, id);
+
+    if (earlier && earlier->state == JOB_SELECTED)
+        job_drop(earlier);
+    job->id = id;
+}
+
+void control_orders(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    const bool dry_run = admin_query_flag(query, "dry-run");
+    struct job *job;
+    struct wish w;
+
+    if (!read_wish(ctx, query->body, &w, reply))
+        return;
+    if (w.selection && dry_run) {
+        admin_reply_error(reply, X4_EINVAL,
+                          "a dry run takes ids or a filter, and returns the selection");
+    } else if (w.selection) {
+        run_selection(ctx, &w, query->body, reply);
+    } else if ((job = job_new(ctx, &w.order, reply))) {
+        if (query->id)
+            make_part_of(job, query->id);
+        adopt(job, &w, query->body);
+        job->selected = dry_run ? answer_preview : answer_and_run;
+        job_select(job, w.ids);
+    }
+}
+
+/* ---- jobs ------------------------------------------------------------------------------------ */
+
+void control_jobs(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    const struct control *c = ctx;
+    json_t *list = json_array();
+
+    (void)query;
+    LIST_EACH(it, &c->orders)
+    {
+        const struct job *job = LIST_ITEM(it, struct job, link);
+
+        if (job->state > JOB_SELECTED)
+            json_array_append_new(list, job_json(job));
+    }
+    admin_reply_json(reply, list);
+}
+
+void control_job(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    const struct job *job = job_find(ctx, query->id);
+
+    if (job)
+        admin_reply_json(reply, job_json(job));
+    else
+        admin_reply_error(
+            reply, X4_ENOTFOUND,
+            "there is no such job; jobs end with the MTA, and are kept for 5 minutes");
+}
+
+void control_stop_job(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    const struct mta *mta = control_mta(ctx);
+    struct job *job = job_find(ctx, query->id);
+
+    if (job && !job_stop(job)) {
+        admin_reply_error(reply, X4_ESTATE, "the job is not running any more");
+        return;
+    }
+    if (job)
+        LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_ORDER_STOPPED,
+                  EV_STR("user", admin_reply_user(reply)),
+                  EV_STR("action", job_action_name(job->order.action)),
+                  EV_INT("count", job->count));
+    control_job(ctx, query, reply);
+}
+
+static json_t *codes_json(const char *(*name_of)(int64_t code))
+{
+    json_t *list = json_array();
+
+    for (int code = 0; code < CODES_MAX; code++) {
+        if (name_of(code))
+            json_array_append_new(list,
+                                  json_pack("{s:i, s:s}", "code", code, "name", name_of(code)));
+    }
+    return list;
+}
+
+void control_codes(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    (void)ctx;
+    (void)query;
+    admin_reply_json(reply, json_pack("{s:o, s:o}", "reasons", codes_json(mts_reason_text),
+                                      "diagnostics", codes_json(mts_diagnostic_text)));
+}

@@ -1,0 +1,225 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Shows a queued item: what it is, where it is going, and what it waits for. */
+#include "management/queue/queue.h"
+
+#include "base/error.h"
+#include "management/common/roster.h"
+#include "management/object/lookup.h"
+#include "mta/at_hand.h"
+#include "mta/damage.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { SECOND_MS = 1000, RECIPIENTS_SHOWN = 3 };
+
+/* ---- what it waits for ----------------------------------------------------------------------- */
+
+struct waiting {
+    char text[CONTROL_TEXT];
+    const char *why;   /* details, or "" */
+    int64_t until;     /* wall clock, 0: not known */
+    int64_t next_open; /* the next that counts, if the connector could not be opened; else 0 */
+};
+
+/* Why the connector has not sent the item yet. */
+static void wait_for_connector(const struct mta_item *item, const json_t *connector,
+                               struct waiting *w)
+{
+    const bool passes =
+        item->rank == MTA_RANK_URGENT &&
+        json_is_true(json_object_get(json_object_get(connector, "pause"), "urgent-passes"));
+    const char *state = json_string_value(json_object_get(connector, "state"));
+    const char *schedule = json_string_value(json_object_get(connector, "schedule"));
+    const char *what = "sends it in turn";
+
+    w->until = json_integer_value(json_object_get(connector, "next-open-ms"));
+    if (!connector)
+        what = "is no connector of this server";
+    else if (strcmp(state, "disabled") == 0)
+        what = "is disabled";
+    else if (strcmp(state, "paused") == 0 && !passes)
+        what = "is paused";
+    else if (strcmp(state, "retrying") == 0)
+        what = json_object_get(connector, "failure") ? "cannot be opened"
+                                                     : "waits after a broken transfer";
+    else if (strcmp(state, "scheduled") == 0)
+        what = "is closed at this time";
+    else if (strcmp(state, "idle") == 0 && strcmp(schedule, "remote-initiated") == 0)
+        what = "waits until the peer calls";
+    else if (strcmp(state, "idle") == 0 && strcmp(schedule, "never") == 0)
+        what = "is opened by operators only";
+    if (connector && strcmp(state, "retrying") == 0)
+        w->why = json_string_value(json_object_get(connector, "last-error"));
+    snprintf(w->text, sizeof(w->text), "%s %s", conf_dn_leaf(item->queue->dn), what);
+}
+
+static void find_out(const struct mta_item *item, const json_t *connector, struct waiting *w)
+{
+    const char *state = json_string_value(json_object_get(connector, "state"));
+    struct x400_figures figures;
+
+    *w = (struct waiting){.why = ""};
+    if (state && strcmp(state, "retrying") == 0 && x400_figures(item->queue, &figures) &&
+        figures.failure) {
+        w->next_open = json_integer_value(json_object_get(connector, "next-open-ms"));
+        if (w->next_open && w->next_open < figures.opens_count_from_ms)
+            w->next_open = figures.opens_count_from_ms;
+    }
+    switch ((enum mta_place)item->place) {
+    case MTA_PLACE_TAKEN: snprintf(w->text, sizeof(w->text), "is being sent"); break;
+    case MTA_PLACE_HELD: snprintf(w->text, sizeof(w->text), "release"); break;
+    case MTA_PLACE_WAITING:
+        snprintf(w->text, sizeof(w->text), "%s",
+                 *item->queue->dn == '/' ? "a transfer failed" : "its time");
+        w->until = item->next_ms;
+        break;
+    default: wait_for_connector(item, connector, w); break;
+    }
+}
+
+/* ---- columns --------------------------------------------------------------------------------- */
+
+/* An item, and the data for its columns. */
+struct shown {
+    struct control *c;
+    const struct mta_item *item;
+    const struct store_item *row;
+    const json_t *envelope; /* control_object_describe(); NULL: it cannot be read */
+    bool listed;            /* false: shown alone, with its envelope */
+    struct waiting waits;
+};
+
+/* When the item will be returned to its originator if nothing changes: at the end of its lifetime,
+ * or after as many failed attempts as the connector allows. 0: never, as in quarantine. */
+static int64_t end_of(const struct shown *q)
+{
+    const struct mta_item *item = q->item;
+    const struct conf_object *o = directory_find(mta_directory(q->c->p.mta), item->queue->dn);
+    int64_t left, end;
+
+    if (item->expires_ms == INT64_MAX)
+        return 0;
+    if (!o || !q->waits.next_open || item->kind == STORE_REPORT ||
+        !conf_value(o, "max-open-retries"))
+        return item->expires_ms;
+    left = conf_int(o, "max-open-retries") - mta_item_attempts(item);
+    end = q->waits.next_open + (left > 0 ? left : 0) * conf_int(o, "open-interval") * SECOND_MS;
+    return end < item->expires_ms ? end : item->expires_ms;
+}
+
+static json_t *reason_of(const struct shown *q)
+{
+    return q->row->reason.len ? control_text(q->row->reason) : json_string(q->waits.why);
+}
+
+static json_t *envelope_member(const struct shown *q, const char *name)
+{
+    return json_incref(json_object_get(q->envelope, name));
+}
+
+/* Reports are sent like urgent messages. APDUs in quarantine have no known priority. */
+static json_t *priority_of(const struct shown *q)
+{
+    json_t *priority = envelope_member(q, "priority");
+
+    if (priority)
+        return priority;
+    if (!q->envelope && q->item->rank != MTA_RANK_URGENT) /* the row still knows */
+        return json_string(
+            mta_priority_name(q->item->rank == MTA_RANK_NORMAL ? MTS_NORMAL : MTS_NON_URGENT));
+    return json_string(
+        mta_priority_name(q->item->kind == STORE_QUARANTINE ? MTS_NORMAL : MTS_URGENT));
+}
+
+/* The address of the item's n-th recipient, or a report's destination; borrowed. NULL: no more. */
+static json_t *recipient_at(const json_t *envelope, const struct store_item *row, size_t n)
+{
+    const json_t *all = json_object_get(envelope, "recipients");
+    const size_t index = mta_recipients_at(row->recipients, n);
+
+    if (n == 0 && mta_damage_in_recipients(row->recipients))
+        return NULL;
+    if (!all)
+        return n == 0 ? json_object_get(envelope, "destination") : NULL;
+    /* An item in quarantine lists none. */
+    return json_object_get(json_array_get(all, n == 0 && index == SIZE_MAX ? 0 : index), "address");
+}
+
+static json_t *first_recipients(const struct shown *q)
+{
+    json_t *list = json_array(), *address;
+
+    for (size_t n = 0; n < RECIPIENTS_SHOWN && (address = recipient_at(q->envelope, q->row, n));
+         n++)
+        json_array_append(list, address);
+    return list;
+}
+
+/* If the item is shown alone, members of its envelope take precedence, and unknown values are left
+ * out. */
+static void put(const struct shown *q, json_t *out, const char *name, json_t *value)
+{
+    if (json_object_get(out, name))
+        json_decref(value);
+    else if (value || q->listed)
+        json_object_set_new(out, name, value ? value : json_string(""));
+}
+
+static void put_columns(struct shown *q, json_t *out)
+{
+    json_t *connector = x400_connectors(q->c->p.x400, q->item->queue->dn);
+
+    find_out(q->item, connector, &q->waits);
+    if (mta_is_inquiry(control_mta(q->c)) && q->item->place != MTA_PLACE_HELD)
+        q->waits = (struct waiting){.text = "the end of the inquiry", .why = ""};
+#define PUT(name, value, title, cell) put(q, out, name, value);
+    QUEUE_COLUMNS(PUT)
+#undef PUT
+    json_decref(connector);
+}
+
+static void show_item(struct lookup *q)
+{
+    const struct mta_item *item = mta_find_item(control_mta(q->c), q->id);
+    json_t *body;
+
+    if (!item) {
+        lookup_reply_not_found(q);
+        return;
+    }
+    if (q->object_error == X4_EDAMAGED)
+        mta_damage_found(control_mta(q->c), q->object_id, "its envelope is not shown");
+    body = q->description ? json_incref(q->description)
+                          : json_pack("{s:s}", "problem", "the envelope cannot be read");
+    put_columns(&(struct shown){q->c, item, &q->item, body}, body);
+    admin_reply_json(q->reply, body);
+}
+
+void control_queue_show(void *ctx, int64_t id, struct admin_reply *reply)
+{
+    control_look_up(&(struct lookup){ctx, reply, show_item, id, NULL, LOOKUP_DESCRIPTION});
+}
+
+json_t *control_item_json(struct control *c, const struct mta_item *item,
+                          const struct store_item *row, const json_t *envelope)
+{
+    json_t *out = json_object();
+
+    put_columns(&(struct shown){c, item, row, envelope, .listed = true}, out);
+    return out;
+}
+
+bool control_find_queue_of(const struct control *c, int64_t item, const struct mta_queue **out)
+{
+    struct store_queued rows;
+    char dn[CONF_DN_MAX + 1];
+
+    *out = NULL;
+    if (mta_item_rows(control_mta(c), item, &rows) && !rows.item.queue.len)
+        return false;
+    snprintf(dn, sizeof(dn), "%.*s", SLICE_ARG(rows.item.queue));
+    *out = mta_find_queue(control_mta(c), dn);
+    return true;
+}

@@ -1,0 +1,254 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Orders of operators about one queued item. */
+#include "management/queue/queue.h"
+
+#include "api/spec/refusals.h"
+#include "base/error.h"
+#include "management/common/fetch.h"
+#include "mta/at_hand.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+/* An order in progress. What its event says about the message is read before, because the item may
+ * be gone afterwards. The event is logged when the result is durable. */
+struct ordered {
+    struct control *c;
+    mta_done_fn *done; /* called at the end */
+    void *ctx;
+    struct admin_queue_order order;
+    struct arena arena;
+    const char *mts_id;
+    const char *connector; /* NULL: there is no such item */
+    struct mta_correspondents people;
+    char user[CONTROL_TEXT];
+};
+
+static void find_subject(struct ordered *o)
+{
+    const struct mta_item *item = mta_find_item(control_mta(o->c), o->order.item);
+    struct store_queued rows;
+    int error;
+
+    if (!item)
+        return;
+    o->connector = arena_str(&o->arena, slice_str(item->queue->dn));
+    error = mta_item_rows(control_mta(o->c), item->id, &rows);
+    o->mts_id = arena_str(&o->arena, rows.object.mts_id);
+    if (error)
+        return;
+    o->people = mta_item_correspondents(control_mta(o->c), o->order.item, &o->arena);
+}
+
+/* An order about one item; NULL: out of memory. */
+static struct ordered *ordered_new(struct control *c, const struct admin_queue_order *order,
+                                   struct mta_done done)
+{
+    struct ordered *o = calloc(1, sizeof(*o));
+
+    if (!o)
+        return NULL;
+    o->c = c;
+    o->order = *order;
+    o->done = done.fn;
+    o->ctx = done.ctx;
+    arena_init(&o->arena, CONTROL_ARENA);
+    snprintf(o->user, sizeof(o->user), "%s", done.user);
+    find_subject(o);
+    return o;
+}
+
+static void ordered_free(struct ordered *o)
+{
+    arena_free(&o->arena);
+    free(o);
+}
+
+static void tell(const struct ordered *o)
+{
+    static const enum event_number events[] = {[ADMIN_QUEUE_HOLD] = EVENT_QUEUE_HELD,
+                                               [ADMIN_QUEUE_RELEASE] = EVENT_QUEUE_RELEASED,
+                                               [ADMIN_QUEUE_DELETE] = EVENT_QUEUE_DELETED,
+                                               [ADMIN_QUEUE_RETURN] = EVENT_QUEUE_RETURNED,
+                                               [ADMIN_QUEUE_REROUTE] = EVENT_QUEUE_REROUTED,
+                                               [ADMIN_QUEUE_PRIORITY] = EVENT_QUEUE_REORDERED};
+    const struct admin_queue_order *order = &o->order;
+    const struct mta *mta = control_mta(o->c);
+    bool returned = order->action == ADMIN_QUEUE_RETURN;
+
+    LOG_EVENT(mta_log(mta), mta_wall(mta), events[order->action], EV_STR("mts-id", o->mts_id),
+              EV_STR("originator", o->people.originator), EV_STR("to", o->people.recipients),
+              EV_STR("connector", o->connector), EV_STR("user", o->user),
+              EV_STR("priority", order->action == ADMIN_QUEUE_PRIORITY
+                                     ? control_rank_name((enum mta_rank)order->rank)
+                                     : NULL),
+              EV_STR("reason", returned ? mts_reason_text(order->reason) : NULL),
+              EV_STR("diagnostic", returned ? mts_diagnostic_text(order->diagnostic) : NULL));
+}
+
+static void carried_out(void *ctx, int result)
+{
+    struct ordered *o = ctx;
+
+    if (result == X4_OK)
+        tell(o);
+    o->done(o->ctx, result);
+    ordered_free(o);
+}
+
+static int reroute_obstacle(const struct admin_queue_order *order, const struct mta_item *item)
+{
+    if (item->place == MTA_PLACE_HELD || *item->queue->dn != '/')
+        return X4_EUNSUPP;
+    if (order->to && conf_dn_equal(order->to, item->queue->dn))
+        return X4_EEXIST;
+    return item->in_doubt && !order->in_doubt ? X4_EDUP : X4_OK;
+}
+
+int control_order_obstacle(const struct control *c, const struct admin_queue_order *order,
+                           const struct mta_item *item)
+{
+    if (item->place == MTA_PLACE_TAKEN)
+        return X4_ESTATE;
+    if (mta_is_inquiry(control_mta(c)) &&
+        (order->action == ADMIN_QUEUE_RELEASE || order->action == ADMIN_QUEUE_RETURN))
+        return X4_EDENIED;
+    if (order->action == ADMIN_QUEUE_RELEASE && !order->now && *item->queue->dn != '/' &&
+        item->place == MTA_PLACE_WAITING && item->next_ms > mta_wall(control_mta(c)) &&
+        item->kind != STORE_QUARANTINE)
+        return X4_EAGAIN;
+    return order->action == ADMIN_QUEUE_REROUTE ? reroute_obstacle(order, item) : X4_OK;
+}
+
+const char *control_order_refusal(const struct admin_queue_order *order, int error)
+{
+    switch (error) {
+    case X4_ENOTFOUND: return "it is not in the queue";
+    case X4_ESTATE: return "it is being transferred right now";
+    case X4_ESYNTAX:
+        return order->action == ADMIN_QUEUE_RETURN
+                   ? "its originator cannot be decoded, so it cannot be returned, only deleted"
+                   : "it is too damaged to be processed; return it to its originator, or delete it";
+    case X4_EAGAIN: return "it waits for its deferred delivery time; only \"now\" sends it earlier";
+    case X4_EDENIED: return "x400d was started for an inquiry, and sends and delivers nothing";
+    case X4_EUNSUPP: return "it is held, or waits for its deferred delivery time";
+    case X4_EEXIST: return "no other connector can take it";
+    case X4_EDUP: return API_REFUSAL_IN_DOUBT;
+    default: return x4_strerror(error);
+    }
+}
+
+/* Calls carried_out() later, unless it returns an error. */
+static int begin_order(struct ordered *o)
+{
+    const struct mta_done done = {.fn = carried_out, .ctx = o, .user = o->user};
+    const struct admin_queue_order *order = &o->order;
+    struct mta *mta = control_mta(o->c);
+    const struct mta_item *item = mta_find_item(mta, order->item);
+    const int obstacle = item ? control_order_obstacle(o->c, order, item) : X4_ENOTFOUND;
+
+    if (obstacle)
+        return obstacle;
+    switch (order->action) {
+    case ADMIN_QUEUE_REROUTE: return mta_reroute(mta, order->item, order->to, done);
+    case ADMIN_QUEUE_PRIORITY:
+        return mta_set_rank(mta, order->item, (enum mta_rank)order->rank, done);
+    case ADMIN_QUEUE_HOLD: return mta_hold(mta, order->item, done);
+    case ADMIN_QUEUE_RELEASE: return mta_release(mta, order->item, order->now, done);
+    case ADMIN_QUEUE_DELETE: return mta_delete(mta, order->item, done);
+    case ADMIN_QUEUE_RETURN:
+        return mta_return(mta, order->item, order->reason, order->diagnostic, done);
+    }
+    return X4_EINVAL;
+}
+
+int control_order(struct control *c, const struct admin_queue_order *order, struct mta_done done)
+{
+    struct ordered *o = ordered_new(c, order, done);
+    int error = o ? begin_order(o) : X4_ENOMEM;
+
+    if (error && o)
+        ordered_free(o);
+    return error;
+}
+
+/* A request that waits until its item is at hand. */
+struct single_order {
+    struct control *c;
+    struct admin_reply *reply;
+    struct admin_queue_order order;
+};
+
+static void order_one(const struct single_order *r)
+{
+    const struct admin_queue_order *order = &r->order;
+    struct admin_reply *reply = r->reply;
+    struct control_wait *wait =
+        control_wait_new(reply, json_pack("{s:o, s:I}", "id", control_id(order->item), "item",
+                                          (json_int_t)order->item));
+    const struct mta_done done = {
+        .fn = control_wait_done, .ctx = wait, .user = admin_reply_user(reply)};
+    int error = wait ? control_order(r->c, order, done) : X4_ENOMEM;
+
+    if (!error)
+        return;
+    if (wait)
+        control_wait_cancel(wait);
+    admin_reply_error(
+        reply, error == X4_EAGAIN || error == X4_ESYNTAX || error == X4_EDENIED ? X4_ESTATE : error,
+        "item %lld: %s", (long long)order->item, control_order_refusal(order, error));
+}
+
+static void item_at_hand(void *ctx, int result, size_t count)
+{
+    struct single_order *r = ctx;
+
+    (void)count;
+    if (result)
+        control_reply_unread(r->reply, result);
+    else
+        order_one(r);
+    free(r);
+}
+
+static void fetch_and_order(struct control *c, const struct admin_queue_order *order,
+                            struct admin_reply *reply)
+{
+    struct single_order *r = malloc(sizeof(*r));
+    const struct mta_wanted wanted = {
+        .ids = &order->item, .count = 1, .done = item_at_hand, .ctx = r};
+
+    if (!r) {
+        control_reply_unread(reply, X4_ENOMEM);
+        return;
+    }
+    *r = (struct single_order){c, reply, *order};
+    if (mta_request_items(control_mta(c), &wanted, NULL))
+        item_at_hand(r, X4_ENOMEM, 0);
+}
+
+/* Accepts only codes that X.411 defines, because the originator has to understand them. */
+bool control_order_check_codes(const struct admin_queue_order *order, struct admin_reply *reply)
+{
+    if (order->action != ADMIN_QUEUE_RETURN)
+        return true;
+    if (!mts_reason_text(order->reason))
+        admin_reply_error(reply, X4_EINVAL, "reason: X.411 has no code %d", order->reason);
+    else if (order->diagnostic >= 0 && !mts_diagnostic_text(order->diagnostic))
+        admin_reply_error(reply, X4_EINVAL, "diagnostic: X.411 has no code %d", order->diagnostic);
+    else
+        return true;
+    return false;
+}
+
+void control_queue_do(void *ctx, const struct admin_queue_order *order, struct admin_reply *reply)
+{
+    struct job *job;
+
+    if (!control_order_check_codes(order, reply))
+        return;
+    if (order->item)
+        fetch_and_order(ctx, order, reply);
+    else if ((job = job_new(ctx, order, reply)))
+        job_select(job, NULL);
+}

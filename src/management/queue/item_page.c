@@ -1,0 +1,204 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A page of the queue. The reading thread describes the envelopes of its items, and the loop adds
+ * what they wait for. A cursor is the sort key and the id of the last row. */
+#include "base/error.h"
+#include "management/queue/item_search.h"
+#include "management/queue/queue.h"
+#include "management/search/ranking.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#define SORTS "number|priority|age|size|expires"
+enum sort { BY_NUMBER, BY_PRIORITY, BY_AGE, BY_SIZE, BY_EXPIRY };
+
+/* The loop's share of the work for a row, which keeps its turns at a few milliseconds. */
+enum { WORK_OF_COLUMNS = 100 };
+
+struct described {
+    const struct rank *rank;
+    struct store_item item;
+    json_t *envelope; /* NULL: it is damaged */
+};
+
+struct page {
+    struct queue_search queue;
+    enum sort sort;
+    bool reversed;
+    int64_t after;
+    size_t total;
+    struct rank from;
+    struct ranking ranking;
+    struct described described[SEARCH_PORTION / WORK_OF_COLUMNS + 1]; /* in this portion */
+    size_t count;
+};
+
+static struct page *page_of(void *s)
+{
+    return s;
+}
+
+/* ---- ranking --------------------------------------------------------------------------------- */
+
+static int64_t key_of(enum sort sort, const struct queue_row *row)
+{
+    enum { TIME_BITS = 48 };
+
+    switch (sort) {
+    case BY_PRIORITY: return ((int64_t)row->rank << TIME_BITS) + row->arrival_ms;
+    case BY_AGE: return row->arrival_ms;
+    case BY_SIZE: return -row->content_len;
+    case BY_EXPIRY: return row->expires_ms;
+    default: return row->id;
+    }
+}
+
+static void rank(struct queue_search *q, const struct queue_row *row)
+{
+    struct page *p = page_of(q);
+    const int64_t key = key_of(p->sort, row);
+
+    if (row->id <= p->after)
+        return;
+    p->total++;
+    ranking_add(&p->ranking, &(struct ranked){{.key = p->reversed ? -key : key, .id = row->id}});
+}
+
+static json_t *cursor_json(const struct rank *rank)
+{
+    return json_sprintf("%" PRId64 "_%" PRId64, rank->key, rank->id);
+}
+
+/* ---- showing --------------------------------------------------------------------------------- */
+
+static int scan_page(struct search *s, struct store *reader)
+{
+    const struct ranking *r = &page_of(s)->ranking;
+
+    (void)reader;
+    return search_take_array(s, r->best, r->count, sizeof(*r->best));
+}
+
+static bool describe(struct search *s, void *row, const struct store_row *stored)
+{
+    struct page *p = page_of(s);
+    struct described *d = &p->described[p->count];
+    int error = stored->error;
+
+    *d = (struct described){row, stored->item};
+    d->item.queue = search_keep_text(s, stored->item.queue);
+    d->item.recipients = search_keep_text(s, stored->item.recipients);
+    d->item.reason = search_keep_text(s, stored->item.reason);
+    p->count++;
+    if (!error)
+        error = control_object_describe(&stored->object, s->now_ms, &d->envelope);
+    if (error == X4_EDAMAGED)
+        search_note_damage(s, stored->item.object_id, "its envelope is not shown");
+    else if (error != X4_EMISSING)
+        search_check(s, error);
+    s->work += WORK_OF_COLUMNS;
+    /* It is the loop that prints it, so the portion stays short also with a database. */
+    return search_skip(s) && s->work < SEARCH_PORTION;
+}
+
+static void forget_described(struct page *p)
+{
+    while (p->count)
+        json_decref(p->described[--p->count].envelope);
+}
+
+/* Skips items that have left the queue since they were ranked. */
+static void print_described(struct search *s)
+{
+    struct page *p = page_of(s);
+
+    for (const struct described *d = p->described; d < p->described + p->count; d++) {
+        const struct mta_item *item = mta_find_item(control_mta(s->c), d->item.id);
+        json_t *row = item ? control_item_json(s->c, item, &d->item, d->envelope) : NULL;
+
+        if (row && s->c->roster) /* the pages of all nodes are merged by it */
+            json_object_set_new(row, "cursor", cursor_json(d->rank));
+        if (item)
+            search_print(s, row);
+    }
+    forget_described(p);
+}
+
+static const struct search_pass *go_on_to_page(struct queue_search *q)
+{
+    static const struct search_pass showing = {scan_page, search_load_stored,
+                                               .collect = print_described};
+
+    q->search.stored.part = false;
+    q->search.offer_stored = describe;
+    ranking_finish(&page_of(q)->ranking);
+    return page_of(q)->ranking.count ? &showing : NULL;
+}
+
+static json_t *end_page(struct search *s)
+{
+    const struct page *p = page_of(s);
+    const struct ranking *r = &p->ranking;
+    json_t *counts = json_object();
+
+    for (enum mta_place place = MTA_PLACE_READY; place <= MTA_PLACE_TAKEN; place++)
+        json_object_set_new(counts, control_place_name(place),
+                            json_integer((json_int_t)p->queue.by_place[place]));
+    return json_pack("{s:I, s:o, s:o}", "total", (json_int_t)p->total, "counts", counts, "next",
+                     r->has_more ? cursor_json(&r->best[r->limit - 1].rank) : json_null());
+}
+
+/* ---- the request ----------------------------------------------------------------------------- */
+
+static bool read_cursor(struct page *p, const char *text)
+{
+    char *end;
+
+    p->from.key = strtoll(text, &end, 10);
+    if (*end != '_')
+        return false;
+    p->from.id = strtoll(end + 1, &end, 10);
+    p->from.id += p->from.id < INT64_MAX; /* the page begins after that row */
+    p->ranking.from = &p->from;
+    return *end == '\0';
+}
+
+/* False after an error reply. */
+static bool read_order(struct page *p, const struct admin_queue_filter *filter,
+                       struct admin_reply *reply)
+{
+    const int sort = search_read_sort(filter->sort, SORTS, &p->reversed, reply);
+
+    if (sort < 0)
+        return false;
+    p->sort = (enum sort)sort;
+    if (!filter->cursor || read_cursor(p, filter->cursor))
+        return true;
+    admin_reply_error(reply, X4_EINVAL, "cursor: must be the member next of an earlier answer");
+    return false;
+}
+
+static void clear(struct search *s)
+{
+    forget_described(page_of(s));
+    queue_search_clear(s);
+}
+
+void control_queue(void *ctx, const struct admin_queue_filter *filter, struct admin_reply *reply)
+{
+    static const struct search_source source = {sizeof(struct page), queue_fields, clear};
+    struct page *p = queue_search_new(ctx, &source, filter, reply);
+    struct search *s = (struct search *)p;
+
+    if (!p)
+        return;
+    p->queue.found = rank;
+    p->queue.next = go_on_to_page;
+    p->after = filter->after;
+    s->rest = end_page;
+    search_check(s, ranking_init(&p->ranking, filter->limit, &s->arena));
+    if (read_order(p, filter, reply))
+        search_answer(s, reply);
+    else
+        search_free(s);
+}

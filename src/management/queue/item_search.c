@@ -1,0 +1,329 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Finds the queued items that a request selects. The first pass decides what it can by the copies
+ * and the cache. The second reads the remaining items, in the order of their ids, in which they lie
+ * in the store. */
+#include "management/queue/item_search.h"
+
+#include "base/error.h"
+#include "management/queue/item_texts.h"
+#include "management/queue/queue.h"
+
+#include <stdlib.h>
+
+static struct queue_search *queue_of(struct search *s)
+{
+    return (struct queue_search *)s;
+}
+
+/* ---- the filter ------------------------------------------------------------------------------ */
+
+/* From REASON on they need the store. */
+enum {
+    STATE,
+    PRIORITY,
+    KIND,
+    AGE,
+    EXPIRES,
+    SIZE,
+    ATTEMPTS,
+    CONNECTOR,
+    REASON,
+    FROM,
+    TO,
+    ID,
+    CONTENT_ID,
+    SUBJECT,
+    MESSAGE_ID
+};
+
+/* Orders act on what matches, so a word has to select the same items for every user. */
+const struct filter_field queue_fields[] = {
+    [STATE] = {"state", FILTER_WORD, "ready|held|deferred|sending", "state of the item"},
+    [PRIORITY] = {"priority", FILTER_WORD, CONTROL_RANKS, "its place in the queue"},
+    [KIND] = {"kind", FILTER_WORD, "message|report|probe|quarantine", "what it is"},
+    [AGE] = {"age", FILTER_DURATION, NULL, "time since it arrived"},
+    [EXPIRES] = {"expires", FILTER_DURATION, NULL, "time until its lifetime ends"},
+    [SIZE] = {"size", FILTER_SIZE, NULL, "length of the content"},
+    [ATTEMPTS] = {"attempts", FILTER_NUMBER, NULL, "failed attempts"},
+    [CONNECTOR] = {"connector", FILTER_TEXT, NULL, "name of the connector"},
+    [REASON] = {"reason", FILTER_TEXT, NULL, "why it is held or deferred"},
+    [FROM] = {"from", FILTER_TEXT, NULL, "originator"},
+    [TO] = {"to", FILTER_TEXT, NULL, "any recipient"},
+    [ID] = {"id", FILTER_TEXT, NULL, "MTS identifier"},
+    [CONTENT_ID] = {"content-id", FILTER_TEXT, NULL, "content identifier"},
+    [SUBJECT] = HEADING_SUBJECT_FIELD(FILTER_CONTENTS_BY_NAME),
+    [MESSAGE_ID] = HEADING_ID_FIELD(FILTER_CONTENTS_BY_NAME),
+    {0},
+};
+
+static bool test_texts(struct search *s, struct queue_row *row, size_t field,
+                       const struct filter_term *term)
+{
+    const struct queue_texts *t =
+        row->texts ? row->texts : queue_cache_find(queue_of(s)->cache, row->id);
+
+    row->texts = t;
+    if (!t || (field == REASON && row->is_rewritten && !row->is_read) ||
+        (field >= SUBJECT && !t->heading))
+        return search_undecided(s);
+    for (size_t i = 0; field == TO && i < t->count; i++) {
+        if (search_address_fits(s, term, t->recipients[i]))
+            return true;
+    }
+    switch (field) {
+    case REASON: return search_text_fits(term, t->reason);
+    case FROM: return search_address_fits(s, term, t->originator);
+    case ID: return search_text_fits(term, t->mts_id);
+    case CONTENT_ID: return search_text_fits(term, t->content_id);
+    case SUBJECT: return heading_subject_fits(term, t->heading);
+    case MESSAGE_ID: return heading_id_fits(s, term, t->heading);
+    default: return false;
+    }
+}
+
+static bool test(struct search *s, void *ctx, size_t field, const struct filter_term *term)
+{
+    struct queue_row *row = ctx;
+
+    switch (field) {
+    case STATE: return search_text_fits(term, control_place_name(row->place));
+    case PRIORITY: return search_text_fits(term, control_rank_name(row->rank));
+    case KIND: return search_text_fits(term, mta_kind_name(row->kind));
+    case AGE: return filter_number(term, s->now_ms - row->arrival_ms);
+    case EXPIRES: return filter_number(term, row->expires_ms - s->now_ms);
+    case SIZE: return filter_number(term, row->content_len);
+    case ATTEMPTS: return filter_number(term, row->attempts);
+    case CONNECTOR:
+        return search_text_fits(term, *row->connector == '/' ? conf_dn_leaf(row->connector)
+                                                             : row->connector);
+    default: return test_texts(s, row, field, term);
+    }
+}
+
+static bool count_match(struct search *s, void *ctx)
+{
+    struct queue_search *q = queue_of(s);
+    const struct queue_row *row = ctx;
+
+    q->by_place[row->place]++;
+    if (!q->state ||
+        slice_eq_nocase(slice_str(control_place_name(row->place)), slice_str(q->state)))
+        q->found(q, row);
+    return true;
+}
+
+/* ---- on the loop ----------------------------------------------------------------------------- */
+
+/* The queue may be gone before the row is judged. NULL: out of memory. */
+static const char *keep_connector(struct queue_search *q, const char *dn)
+{
+    if (q->last_connector && strcmp(q->last_connector, dn) == 0)
+        return q->last_connector;
+    if (!json_object_get(q->connectors, dn))
+        json_object_set_new_nocheck(q->connectors, dn, json_string_nocheck(dn));
+    q->last_connector = search_member(q->connectors, dn);
+    return q->last_connector;
+}
+
+/* With several nodes, another may have rewritten the item while it was the home. */
+static void copy_item(void *ctx, const struct mta_item *item)
+{
+    struct queue_search *q = ctx;
+    const struct queue_row row = {.id = item->id,
+                                  .arrival_ms = item->arrival_ms,
+                                  .expires_ms = item->expires_ms,
+                                  .content_len = (int64_t)item->content_len,
+                                  .connector = keep_connector(q, item->queue->dn),
+                                  .attempts = mta_item_attempts(item),
+                                  .kind = item->kind,
+                                  .rank = item->rank,
+                                  .place = item->place,
+                                  .is_rewritten = item->rewritten || q->search.c->roster};
+
+    buf_append(&q->copies, &row, sizeof(row));
+    search_check(&q->search, row.connector ? q->copies.error : X4_ENOMEM);
+}
+
+static void copy_portion(struct search *s)
+{
+    enum { COPIES = SEARCH_PORTION / SEARCH_WORK_OF_A_ROW };
+    struct queue_search *q = queue_of(s);
+
+    if (q->judged < q->copies.len / sizeof(struct queue_row))
+        return;
+    buf_reset(&q->copies);
+    q->judged = 0;
+    while (!q->is_walked && !s->error && q->copies.len < COPIES * sizeof(struct queue_row))
+        q->is_walked = !mta_walk_step(control_mta(s->c), &q->walk);
+}
+
+static void collect(struct search *s)
+{
+    if (queue_of(s)->collect)
+        queue_of(s)->collect(queue_of(s));
+}
+
+static const struct search_pass *hand_on(struct search *s)
+{
+    return queue_of(s)->next ? queue_of(s)->next(queue_of(s)) : NULL;
+}
+
+/* ---- the second pass ------------------------------------------------------------------------- */
+
+static int compare_ids(const void *first, const void *second)
+{
+    const struct queue_row *a = first, *b = second;
+
+    return (a->id > b->id) - (a->id < b->id);
+}
+
+static int scan_unread(struct search *s, struct store *reader)
+{
+    struct queue_row *rows = (void *)queue_of(s)->unread.p;
+    const size_t count = queue_of(s)->unread.len / sizeof(*rows);
+
+    (void)reader;
+    if (s->cursor == 0)
+        qsort(rows, count, sizeof(*rows), compare_ids);
+    return search_take_array(s, rows, count, sizeof(*rows));
+}
+
+static bool offer_item(struct search *s, void *ctx, const struct store_row *stored)
+{
+    struct queue_search *q = queue_of(s);
+    struct queue_row *row = ctx;
+
+    arena_reset(&q->texts);
+    row->is_read = true;
+    row->texts = stored->error ? NULL : queue_texts_make(s, q->cache, stored, &q->texts);
+    return row->texts ? search_offer(s) : search_skip(s);
+}
+
+/* ---- the first pass -------------------------------------------------------------------------- */
+
+static int scan_copies(struct search *s, struct store *reader)
+{
+    struct queue_search *q = queue_of(s);
+    struct queue_row *rows = (void *)q->copies.p;
+    const size_t count = q->copies.len / sizeof(*rows);
+
+    (void)reader;
+    while (q->judged < count && s->work < SEARCH_PORTION) {
+        struct queue_row *row = &rows[q->judged++];
+        const bool is_wanted = !q->connector || conf_dn_equal(row->connector, q->connector);
+        const enum search_verdict verdict = is_wanted ? search_judge(s, row) : SEARCH_NO;
+
+        if (verdict == SEARCH_YES)
+            count_match(s, row);
+        else if (verdict == SEARCH_UNDECIDED)
+            buf_append(&q->unread, row, sizeof(*row));
+        s->work++;
+    }
+    s->scan_goes_on = q->judged < count || !q->is_walked;
+    return q->unread.error;
+}
+
+static const struct search_pass *go_on_to_unread(struct search *s)
+{
+    static const struct search_pass reading = {
+        scan_unread, search_load_stored, test, count_match, NULL, collect, hand_on};
+
+    return queue_of(s)->unread.len ? &reading : hand_on(s);
+}
+
+void *queue_search_new(struct control *c, const struct search_source *source,
+                       const struct admin_queue_filter *filter, struct admin_reply *reply)
+{
+    static const struct search_pass walking = {scan_copies,  NULL,    test,           NULL,
+                                               copy_portion, collect, go_on_to_unread};
+    struct queue_search *q = search_new(c, source, filter->value[QUEUE_BY_FILTER], reply);
+
+    if (!q)
+        return NULL;
+    q->search.pass = &walking;
+    q->search.stored = (struct store_rows_wanted){
+        STORE_OF_ITEMS,
+        .part = search_uses_contents(&q->search) ? STORE_PART_HEAD : STORE_PART_OBJECT};
+    q->search.offer_stored = offer_item;
+    q->connector = search_copy(&q->search, filter->value[QUEUE_BY_CONNECTOR], &q->search.arena);
+    q->state = search_copy(&q->search, filter->value[QUEUE_BY_STATE], &q->search.arena);
+    q->walk = (struct mta_walk){.each = copy_item, .ctx = q};
+    q->connectors = json_object();
+    buf_init(&q->copies, CONTROL_ARENA);
+    buf_init(&q->unread, SIZE_MAX / 2); /* less than the items themselves take */
+    arena_init(&q->texts, CONTROL_ARENA);
+    for (size_t field = REASON; queue_fields[field].name && !q->cache; field++)
+        q->cache = search_uses(&q->search, field) ? queue_cache_hold(c) : NULL;
+    return q;
+}
+
+void queue_search_clear(struct search *s)
+{
+    struct queue_search *q = queue_of(s);
+
+    json_decref(q->connectors);
+    buf_free(&q->copies);
+    buf_free(&q->unread);
+    arena_free(&q->texts);
+    queue_cache_release(&q->cache);
+}
+
+void control_queue_fields(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    (void)ctx;
+    (void)query;
+    search_answer_fields(queue_fields, reply);
+}
+
+/* ---- the selection for an order -------------------------------------------------------------- */
+
+struct selection {
+    struct queue_search queue;
+    struct queue_selector selector;
+    struct buf ids; /* found in this portion */
+};
+
+static void note_id(struct queue_search *q, const struct queue_row *row)
+{
+    struct buf *ids = &((struct selection *)q)->ids;
+
+    buf_append(ids, &row->id, sizeof(row->id));
+    search_check(&q->search, ids->error);
+}
+
+static void pass_items(struct queue_search *q)
+{
+    struct selection *selection = (struct selection *)q;
+    const int64_t *ids = (const void *)selection->ids.p;
+
+    for (size_t i = 0; i < selection->ids.len / sizeof(*ids); i++) {
+        const struct mta_item *item = mta_find_item(control_mta(q->search.c), ids[i]);
+
+        if (item)
+            selection->selector.found(selection->selector.ctx, item);
+    }
+    buf_reset(&selection->ids);
+}
+
+static void clear_selection(struct search *s)
+{
+    buf_free(&((struct selection *)s)->ids);
+    queue_search_clear(s);
+}
+
+struct search *queue_select(struct control *c, const struct admin_queue_filter *filter,
+                            const struct queue_selector *selector, struct admin_reply *reply)
+{
+    static const struct search_source source = {sizeof(struct selection), queue_fields,
+                                                clear_selection};
+    struct selection *selection = queue_search_new(c, &source, filter, reply);
+
+    if (!selection)
+        return NULL;
+    selection->selector = *selector;
+    selection->queue.found = note_id;
+    selection->queue.collect = pass_items;
+    buf_init(&selection->ids, CONTROL_ARENA);
+    search_run(&selection->queue.search, selector->ended, selector->ctx);
+    return &selection->queue.search;
+}

@@ -1,0 +1,360 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Distribution lists: which there are, and what an address expands to. Members are taken in the
+ * order of mta/expand.c, so each shows under the list that would serve it. */
+#include "management/common/handlers.h"
+
+#include "base/error.h"
+#include "mta/follow.h"
+#include "mta/lists.h"
+#include "mta/routes.h"
+
+#include <stdlib.h>
+
+enum { ROWS_AT_ONCE = 32 };
+
+enum outcome { MAILBOX, CONNECTOR, LIST, REPEATED, LOOP, FAILS, OUTCOMES };
+static const char *const outcome_names[OUTCOMES] = {"mailbox",  "connector", "list",
+                                                    "repeated", "loop",      "fails"};
+
+struct row {
+    enum outcome outcome;
+    const char *to; /* DN */
+    const char *why;
+};
+
+/* A list whose members are being shown. */
+struct level {
+    struct list link;
+    const struct level *above;
+    const struct conf_object *list; /* NULL: the question itself */
+    struct mts_envelope envelope;   /* as far as restrictions read it */
+    size_t depth, next;
+    size_t asked; /* the quotas of the members up to here are known */
+};
+
+struct walk {
+    struct mta *mta;
+    struct admin_reply *reply;   /* NULL: it has ended while we waited */
+    struct mta_answers answers;  /* for one portion of members */
+    bool is_waiting, has_waited; /* for these */
+    struct directory *directory; /* a snapshot of the lists */
+    struct arena arena;
+    struct mta_party asked;
+    bool has_originator;
+    uint64_t size;
+    int64_t rows_left;
+    bool only_failing;
+    struct level top;
+    struct list levels;
+    struct level *current;         /* NULL: between two portions of members */
+    struct arena portion;          /* lasts for the rows that are printed at once */
+    struct mta_choices choices;    /* in that arena, */
+    const struct level *chosen_at; /* for the members of this list */
+    json_t *served;                /* key of a party: name of the list that serves it */
+    int64_t count[OUTCOMES];
+    bool any;
+    int error;
+};
+
+static const struct mts_envelope *sent_as(const struct walk *w, const struct level *at)
+{
+    return w->has_originator ? &at->envelope : NULL;
+}
+
+static int descend(struct walk *w, struct level *at, const struct conf_object *list)
+{
+    struct level *below = arena_alloc(&w->arena, sizeof(*below));
+
+    if (!below)
+        return X4_ENOMEM;
+    *below =
+        (struct level){.above = at, .list = list, .envelope = at->envelope, .depth = at->depth + 1};
+    list_push_back(at->list ? &at->link : &w->levels, &below->link); /* before the rest of it */
+    return mta_list_record(list, mta_wall(w->mta), (struct ber_list){.count = 0}, &below->envelope,
+                           &w->arena);
+}
+
+static struct row enter(struct walk *w, struct level *at, const struct conf_object *list)
+{
+    const struct mta_list_refusal r =
+        mta_list_refusal(w->mta, list, sent_as(w, at), w->size, at->depth);
+
+    w->error = r.error || r.why ? r.error : descend(w, at, list);
+    return (struct row){r.why ? FAILS : LIST, list->dn, r.why};
+}
+
+static struct row route(struct walk *w, const struct level *at, const struct or_address *to,
+                        struct arena *arena)
+{
+    const struct mta_route_question q = {.to = to,
+                                         .content_len = w->size,
+                                         .sent_as = sent_as(w, at),
+                                         .is_brief = true,
+                                         .choices = &w->choices};
+    struct mta_route_followed f;
+    const struct mta_route_explained *e = &f.route;
+    const char *why;
+
+    if (w->chosen_at != at)
+        w->choices = (struct mta_choices){.arena = &w->portion};
+    w->chosen_at = at;
+    w->error = mta_route_follow(&w->answers, q, arena, &f);
+    if (w->error)
+        return (struct row){.outcome = FAILS};
+    if (e->no_route)
+        return (struct row){FAILS, e->mailbox, e->no_route};
+    why = f.count ? arena_printf(arena, "redirected: %s", f.redirection[0].why) : NULL;
+    if (e->chosen >= 0)
+        return (struct row){CONNECTOR, e->candidate[e->chosen].connector, why};
+    return e->list ? (struct row){LIST, e->list, why} : (struct row){MAILBOX, e->mailbox, why};
+}
+
+static struct row decide(struct walk *w, struct level *at, const struct mta_party *party,
+                         struct arena *arena)
+{
+    const char *server = json_string_value(json_object_get(w->served, party->key));
+    const bool is_list = mta_party_is_list(party);
+    struct row row;
+
+    for (const struct level *l = at; is_list && l; l = l->above) {
+        if (l->list == party->object)
+            return (struct row){LOOP, l->list->dn, "the message has come through this list"};
+    }
+    if (server)
+        return (struct row){REPEATED, NULL, arena_printf(arena, "already a member of %s", server)};
+    row = is_list ? enter(w, at, party->object) : route(w, at, &party->name.address, arena);
+    /* a list that refuses one list may accept another */
+    if (at->list && !(is_list && row.outcome == FAILS) &&
+        json_object_set_new_nocheck(w->served, party->key, json_string(conf_dn_leaf(at->list->dn))))
+        w->error = X4_ENOMEM;
+    return row;
+}
+
+static void print_row(struct walk *w, struct level *at, const struct mta_party *party,
+                      struct arena *arena, struct buf *out)
+{
+    const struct row row = decide(w, at, party, arena);
+    const char *outcome = outcome_names[row.outcome];
+
+    w->count[row.outcome]++;
+    if (w->error || w->rows_left == 0 || (w->only_failing && row.outcome != FAILS))
+        return;
+    w->rows_left--;
+    control_print(json_pack("{s:o, s:s*, s:s, s:s*, s:s*}", "address",
+                            control_address(&party->name.address), "list",
+                            at->list ? at->list->dn : NULL, "outcome", outcome, "to", row.to, "why",
+                            row.why),
+                  &w->any, out);
+}
+
+/* ---- quotas ---------------------------------------------------------------------------------- */
+
+static void walk_free(struct walk *w)
+{
+    mta_answers_free(&w->answers);
+    json_decref(w->served);
+    arena_free(&w->arena);
+    directory_unref(&w->directory);
+    free(w);
+}
+
+static void fetched(void *walk, int error)
+{
+    struct walk *w = walk;
+
+    w->error = error;
+    w->is_waiting = false;
+    if (w->reply)
+        admin_reply_resume(w->reply);
+    else
+        walk_free(w);
+}
+
+static void ask_about(struct walk *w, const struct level *at, const struct mta_party *party,
+                      struct arena *arena)
+{
+    const struct conf_object *o = party->object;
+
+    if (o && o->class_->id == CONF_MAILBOX && (conf_int(o, "quota") || conf_str(o, "deputy")))
+        (void)route(w, at, &party->name.address, arena);
+}
+
+/* A row cannot be taken back, so the next portion of members is first routed on trial, to learn
+ * which mailboxes have to be counted. False: that is being done. */
+static bool knows_quotas(struct walk *w, struct level *at)
+{
+    const size_t count = at->list ? conf_count(at->list, "members") : 1;
+    const size_t end =
+        count - at->next < MTA_MEMBERS_AT_ONCE ? count : at->next + MTA_MEMBERS_AT_ONCE;
+
+    if (at->next < at->asked)
+        return true;
+    if (!w->has_waited) {
+        mta_answers_free(&w->answers);
+        mta_answers_init(&w->answers, w->mta);
+    }
+    mta_answers_begin(&w->answers);
+    for (size_t n = at->next; n < end && !w->error; n++) {
+        struct mta_party party = w->asked;
+        struct arena arena;
+
+        arena_init(&arena, CONTROL_ARENA);
+        if (at->list)
+            w->error = mta_party_read(w->directory, at->list, conf_item(at->list, "members", n),
+                                      &arena, &party);
+        if (!w->error)
+            ask_about(w, at, &party, &arena);
+        arena_free(&arena);
+    }
+    w->is_waiting = w->has_waited = !w->error && mta_answers_are_incomplete(&w->answers);
+    if (w->is_waiting)
+        mta_answers_fetch(&w->answers, fetched, w);
+    else
+        at->asked = end;
+    return !w->is_waiting && !w->error;
+}
+
+/* ---- the answer ------------------------------------------------------------------------------ */
+
+static void print_member(struct walk *w, struct arena *arena, struct buf *out)
+{
+    struct level *at = w->current ? w->current : LIST_ITEM(w->levels.next, struct level, link);
+    struct mta_party member;
+
+    w->current = NULL;
+    if (at->next == conf_count(at->list, "members")) {
+        list_remove(&at->link);
+        return;
+    }
+    if (!knows_quotas(w, at))
+        return;
+    w->error = mta_party_read(w->directory, at->list, conf_item(at->list, "members", at->next++),
+                              arena, &member);
+    if (!w->error)
+        print_row(w, at, &member, arena, out);
+    if (at->next % MTA_MEMBERS_AT_ONCE)
+        w->current = at;
+}
+
+static bool print_some(void *ctx, struct buf *out)
+{
+    struct walk *w = ctx;
+
+    if (w->is_waiting)
+        return true;
+    arena_init(&w->portion, CONTROL_ARENA);
+    w->chosen_at = NULL;
+    if (w->top.next) {
+        buf_text(out, " ");
+    } else if (!w->error && knows_quotas(w, &w->top)) {
+        buf_text(out, "{\"items\":[");
+        w->top.next++;
+        print_row(w, &w->top, &w->asked, &w->arena, out);
+    }
+    for (int n = 0; n < ROWS_AT_ONCE && !w->error && !w->is_waiting && !list_empty(&w->levels);
+         n++) {
+        struct arena arena;
+
+        arena_init(&arena, CONTROL_ARENA);
+        print_member(w, &arena, out);
+        arena_free(&arena);
+    }
+    arena_free(&w->portion);
+    if (w->error)
+        out->error = w->error;
+    else if (w->is_waiting || !list_empty(&w->levels))
+        return true;
+    buf_text(out, "],\"totals\":{");
+    for (int i = 0; i < OUTCOMES; i++)
+        buf_printf(out, "%s\"%s\":%lld", i ? "," : "", outcome_names[i], (long long)w->count[i]);
+    buf_text(out, "}}");
+    return false;
+}
+
+static void end_walk(void *walk)
+{
+    struct walk *w = walk;
+
+    w->reply = NULL;
+    if (!w->is_waiting)
+        walk_free(w);
+}
+
+static int read_name(struct walk *w, const char *what, const char *text, struct or_name *name,
+                     struct buf *why)
+{
+    const char *kept = arena_str(&w->arena, slice_str(text));
+
+    buf_reset(why);
+    buf_printf(why, "%s: ", what);
+    if (!kept)
+        return X4_ENOMEM;
+    return or_name_check(slice_str(kept), &w->arena, name, why) ? X4_ESYNTAX : X4_OK;
+}
+
+static int read_question(struct walk *w, const struct admin_query *query, struct buf *why)
+{
+    const char *address = admin_query_text(query, "address");
+    const char *originator = admin_query_text(query, "originator");
+    const struct conf_object *list = address ? directory_find(w->directory, address) : NULL;
+    struct or_name name;
+    int error;
+
+    if (!address) {
+        buf_text(why, "address: missing");
+        return X4_ESYNTAX;
+    }
+    if (list && list->class_->id == CONF_LIST)
+        address = conf_item(list, "addresses", 0);
+    error = read_name(w, "address", address, &name, why);
+    w->has_originator = originator != NULL;
+    if (!error && originator)
+        error = read_name(w, "originator", originator, &w->top.envelope.originator, why);
+    return error ? error : mta_party_of(w->directory, &name, &w->arena, &w->asked);
+}
+
+void control_expansion(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    struct walk *w = calloc(1, sizeof(*w));
+    struct buf why;
+    int error;
+
+    if (!w) {
+        admin_reply_error(reply, X4_ENOMEM, "out of memory");
+        return;
+    }
+    *w = (struct walk){.mta = control_mta(ctx),
+                       .reply = reply,
+                       .directory = directory_ref(mta_directory(control_mta(ctx))),
+                       .size = (uint64_t)admin_query_int(query, "size", 0),
+                       .rows_left = admin_query_int(query, "limit", INT64_MAX),
+                       .only_failing = admin_query_flag(query, "failing"),
+                       .served = json_object()};
+    mta_answers_init(&w->answers, w->mta);
+    list_init(&w->levels);
+    arena_init(&w->arena, CONTROL_ARENA);
+    buf_init(&why, LIMIT_EVENT_TEXT);
+    error = read_question(w, query, &why);
+    if (error) {
+        admin_reply_error(reply, error, "%.*s", SLICE_ARG(buf_view(&why)));
+        walk_free(w);
+    } else {
+        admin_reply_pieces(reply,
+                           &(struct admin_pieces){"application/json", print_some, end_walk, w});
+    }
+    buf_free(&why);
+}
+
+static json_t *list_json(struct control *c, const struct conf_object *list)
+{
+    (void)c;
+    return json_pack("{s:s, s:s, s:s*, s:I}", "list", list->dn, "address",
+                     conf_item(list, "addresses", 0), "owner", conf_str(list, "owner"), "members",
+                     (json_int_t)conf_count(list, "members"));
+}
+
+void control_lists(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    (void)query;
+    control_list_objects(ctx, CONF_LIST, list_json, reply);
+}

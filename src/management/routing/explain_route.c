@@ -1,0 +1,146 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Where a message to an address would go, and why. */
+#include "management/common/fetch.h"
+#include "management/common/handlers.h"
+
+#include "base/error.h"
+#include "base/limits.h"
+#include "mta/follow.h"
+
+#include <stdlib.h>
+
+static json_t *explained_json(const struct mta_route_explained *e)
+{
+    json_t *list = json_array();
+
+    for (size_t i = 0; i < e->count; i++) {
+        const struct mta_candidate *c = &e->candidate[i];
+
+        json_array_append_new(list,
+                              json_pack("{s:s, s:s, s:i, s:b, s:b, s:s*, s:s, s:s*}", "connector",
+                                        c->connector, "space", c->space ? c->space : "", "cost",
+                                        c->cost, "matched", c->matched, "usable", c->usable,
+                                        "attribute", *c->attribute ? c->attribute : NULL, "why",
+                                        c->why ? c->why : "", "passed-over", c->passed_over));
+    }
+    return list;
+}
+
+/* NULL: none. */
+static json_t *redirections_json(const struct mta_route_followed *f)
+{
+    json_t *list = f->count ? json_array() : NULL;
+
+    for (size_t i = 0; i < f->count; i++)
+        json_array_append_new(
+            list, json_pack("{s:s, s:s, s:o}", "mailbox", f->redirection[i].mailbox, "why",
+                            f->redirection[i].why, "to", control_address(&f->redirection[i].to)));
+    return list;
+}
+
+static json_t *answer_json(const char *address, const struct or_address *parsed,
+                           const struct mta_route_followed *f)
+{
+    static const char *const obstacles[] = {[MTA_OBSTACLE_RESTRICTED] = "restricted",
+                                            [MTA_OBSTACLE_DISABLED] = "disabled",
+                                            [MTA_OBSTACLE_FULL] = "full",
+                                            [MTA_OBSTACLE_CIRCLE] = "circle",
+                                            [MTA_OBSTACLE_EMPTY_LIST] = "empty-list"};
+    const struct mta_route_explained *e = &f->route;
+    const char *local = e->list ? e->list : e->mailbox;
+    const char *chosen = e->chosen >= 0 ? e->candidate[e->chosen].connector : local;
+
+    return json_pack("{s:s, s:o, s:o, s:s?, s:s*, s:s*, s:s*, s:o*, s:s*, s:o*, s:s*}", "address",
+                     address, "normal-form", control_address(parsed), "candidates",
+                     explained_json(e), "chosen", e->no_route ? NULL : chosen, "mailbox",
+                     e->mailbox, "list", e->list, "no-route", e->no_route, "redirections",
+                     redirections_json(f), "default-recipient", f->default_recipient, "unknown",
+                     e->is_unknown ? json_true() : NULL, "obstacle", obstacles[f->obstacle]);
+}
+
+static bool is_connector(struct mta *mta, const char *dn)
+{
+    const struct conf_object *o = directory_find(mta_directory(mta), dn);
+
+    return o && o->class_->id == CONF_CONNECTOR;
+}
+
+/* It waits for the store if a mailbox on the way has a quota. */
+struct inquiry {
+    struct admin_reply *reply;
+    struct arena arena;
+    const char *address;
+    struct or_address parsed;
+    struct mts_envelope sent_as;
+    struct mta_route_question question;
+    struct mta_answers answers;
+};
+
+static void inquiry_free(struct inquiry *q)
+{
+    mta_answers_free(&q->answers);
+    arena_free(&q->arena);
+    free(q);
+}
+
+static void answer(void *inquiry, int error)
+{
+    struct inquiry *q = inquiry;
+    struct mta_route_followed followed;
+
+    mta_answers_begin(&q->answers);
+    if (error) {
+        control_reply_unread(q->reply, error == X4_EBUSY ? X4_EAGAIN : error);
+    } else if (mta_route_follow(&q->answers, q->question, &q->arena, &followed)) {
+        admin_reply_error(q->reply, X4_ENOMEM, "out of memory");
+    } else if (mta_answers_are_incomplete(&q->answers)) {
+        mta_answers_fetch(&q->answers, answer, q);
+        return;
+    } else {
+        admin_reply_json(q->reply, answer_json(q->address, &q->parsed, &followed));
+    }
+    inquiry_free(q);
+}
+
+/* False: the reply has been finished. */
+static bool read_query(struct inquiry *q, const struct admin_route_query *query, struct buf *why)
+{
+    const struct slice originator = arena_dup(&q->arena, slice_str(query->originator));
+    const char *source = query->source ? arena_str(&q->arena, slice_str(query->source)) : NULL;
+
+    q->address = arena_str(&q->arena, slice_str(query->address));
+    q->question = (struct mta_route_question){&q->parsed, source, (uint64_t)query->size,
+                                              query->originator ? &q->sent_as : NULL};
+    if (!q->address || (query->originator && !slice_present(originator)) ||
+        (query->source && !source))
+        admin_reply_error(q->reply, X4_ENOMEM, "out of memory");
+    else if (or_address_check(slice_str(q->address), &q->arena, &q->parsed, why))
+        admin_reply_error(q->reply, X4_ESYNTAX, "%.*s", SLICE_ARG(buf_view(why)));
+    else if (query->originator && or_name_check(originator, &q->arena, &q->sent_as.originator, why))
+        admin_reply_error(q->reply, X4_ESYNTAX, "originator: %.*s", SLICE_ARG(buf_view(why)));
+    else if (source && !is_connector(q->answers.mta, source))
+        admin_reply_error(q->reply, X4_ENOTFOUND, "source: there is no connector %s", source);
+    else
+        return true;
+    return false;
+}
+
+void control_route(void *ctx, const struct admin_route_query *query, struct admin_reply *reply)
+{
+    struct inquiry *q = malloc(sizeof(*q));
+    struct buf why;
+
+    if (!q) {
+        admin_reply_error(reply, X4_ENOMEM, "out of memory");
+        return;
+    }
+    *q = (struct inquiry){.reply = reply, .sent_as.priority = MTS_NORMAL};
+    arena_init(&q->arena, CONTROL_ARENA);
+    mta_answers_init(&q->answers, control_mta(ctx));
+    buf_init(&why, LIMIT_EVENT_TEXT);
+    if (read_query(q, query, &why))
+        answer(q, X4_OK);
+    else
+        inquiry_free(q);
+    buf_free(&why);
+}

@@ -1,0 +1,285 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "management/routing/reroute_preview.h"
+
+#include "base/error.h"
+#include "management/common/fetch.h"
+#include "mta/at_hand.h"
+#include "mta/foresee.h"
+#include "mta/home.h"
+#include "store/shared.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+enum {
+    EXAMINED = 20000, /* other changes wait meanwhile */
+    ROUTES_SHOWN = 100,
+    SAMPLE = 5,
+    PAGE = 1000,
+    ITEMS_AT_ONCE = 128,
+};
+
+struct route_survey {
+    struct control *c;
+    struct mta_settings *settings;
+    struct mta_walk walk;
+    int64_t *ids;
+    size_t count, total; /* of ids; of all routed items */
+    bool searching;
+    json_t *others;              /* DNs of the queues that have another home */
+    size_t other;                /* the next of the queues to look for in the store, */
+    struct store_place after;    /* from here */
+    size_t of_other;             /* ids so far */
+    size_t at;                   /* of ids: examined */
+    struct mta_request *portion; /* the next of them, while they are fetched */
+    struct page *page;           /* of the other queue, while it is fetched */
+    struct io_timer *timer;
+    json_t *result;
+    bool failed; /* out of memory */
+};
+
+bool route_survey_is_needed(const json_t *diff)
+{
+    static const char *const deciding[] = {
+        "address-spaces", "addresses", "share-address-space", "stack",
+        "enabled",        "schedule",  "message-size-limit",  "conformance"};
+
+    for (size_t i = 0; i < json_array_size(diff); i++) {
+        const json_t *attributes = json_object_get(json_array_get(diff, i), "attributes");
+
+        for (size_t n = 0; n < sizeof(deciding) / sizeof(*deciding); n++)
+            if (json_object_get(attributes, deciding[n]))
+                return true;
+    }
+    return false;
+}
+
+static void collect(void *ctx, const struct mta_item *item)
+{
+    struct route_survey *s = ctx;
+
+    if (mta_queue_is_loaded(item->queue) && mta_item_is_routed(control_mta(s->c), item) &&
+        s->total++ < EXAMINED)
+        s->ids[s->count++] = item->id;
+}
+
+static void go_on(const struct route_survey *s)
+{
+    mta_io(control_mta(s->c))->ops->timer_set(s->timer, 0);
+}
+
+/* ---- queues that have another home ----------------------------------------------------------- */
+
+static json_t *other_queues(const struct control *c)
+{
+    json_t *names = json_array();
+
+    for (const struct mta_queue *q = c->roster ? mta_next_queue(control_mta(c), NULL) : NULL; q;
+         q = mta_next_queue(control_mta(c), q)) {
+        if (*q->dn == '/' && !mta_queue_is_loaded(q))
+            json_array_append_new(names, json_string(q->dn));
+    }
+    return names;
+}
+
+struct page {
+    struct store_fetch fetch;
+    struct route_survey *survey; /* NULL: it has been freed */
+    char dn[CONF_DN_MAX + 1];
+    struct store_place after;
+    int64_t ids[PAGE];
+    size_t count;
+};
+
+static bool collect_stored(void *ctx, const struct store_queued *queued)
+{
+    struct page *p = ctx;
+
+    p->after = store_place_of(queued);
+    p->ids[p->count++] = queued->item.id;
+    return p->count < PAGE;
+}
+
+static int read_page(struct store *reader, void *ctx)
+{
+    struct page *p = ctx;
+
+    return store_scan_queue(reader, &(struct store_page){slice_str(p->dn), p->after, PAGE},
+                            collect_stored, p);
+}
+
+/* What was cut short counts as not examined, by the length that its home has told. */
+static void end_other(struct route_survey *s, bool cut_short)
+{
+    const struct mta_queue *q =
+        mta_find_queue(control_mta(s->c), json_string_value(json_array_get(s->others, s->other++)));
+    const size_t told = q ? mta_queue_length(q) : 0;
+
+    s->total += cut_short && told > s->of_other ? told : s->of_other;
+    s->after = (struct store_place){.id = 0};
+    s->of_other = 0;
+}
+
+static void page_fetched(void *ctx, int result)
+{
+    struct page *p = ctx;
+    struct route_survey *s = p->survey;
+
+    if (s) {
+        for (size_t i = 0; i < p->count && s->count < EXAMINED; i++)
+            s->ids[s->count++] = p->ids[i];
+        s->of_other += p->count;
+        s->after = p->after;
+        s->page = NULL;
+        if (result || p->count < PAGE)
+            end_other(s, result != X4_OK);
+        go_on(s);
+    }
+    free(p);
+}
+
+static void collect_other(struct route_survey *s)
+{
+    struct page *p = s->count < EXAMINED ? malloc(sizeof(*p)) : NULL;
+
+    if (!p) {
+        end_other(s, true);
+        return;
+    }
+    *p = (struct page){{STORE_FETCH_ADMIN, read_page, page_fetched, p}, s, .after = s->after};
+    snprintf(p->dn, sizeof(p->dn), "%s", json_string_value(json_array_get(s->others, s->other)));
+    s->page = p;
+    store_fetch(control_store(s->c), &p->fetch);
+}
+
+/* ---- the survey ------------------------------------------------------------------------------ */
+
+struct route_survey *route_survey_new(struct control *c, struct mta_settings *settings)
+{
+    struct route_survey *s = calloc(1, sizeof(*s));
+
+    if (!s)
+        return NULL;
+    *s = (struct route_survey){
+        .c = c, .settings = settings, .walk = {.each = collect, .ctx = s}, .searching = true};
+    s->others = other_queues(c);
+    s->ids = calloc(EXAMINED, sizeof(*s->ids));
+    s->result = json_pack("{s:i, s:i, s:[]}", "count", 0, "not-examined", 0, "routes");
+    if (!s->result || !s->ids || !s->others)
+        route_survey_free(&s);
+    return s;
+}
+
+void route_survey_free(struct route_survey **survey)
+{
+    struct route_survey *s = *survey;
+
+    *survey = NULL;
+    if (!s)
+        return;
+    if (s->page)
+        s->page->survey = NULL;
+    mta_request_cancel(&s->portion);
+    json_decref(s->others);
+    free(s->ids);
+    json_decref(s->result);
+    free(s);
+}
+
+static void count_up(json_t *object, const char *name, size_t by)
+{
+    json_t *number = json_object_get(object, name);
+
+    json_integer_set(number, json_integer_value(number) + (json_int_t)by);
+}
+
+static bool names(const json_t *route, const char *member, const char *dn)
+{
+    const char *text = json_string_value(json_object_get(route, member));
+
+    return text && dn ? conf_dn_equal(text, dn) : text == dn;
+}
+
+/* NULL: there are too many. */
+static json_t *route_of(struct route_survey *s, const char *from, const char *to)
+{
+    json_t *routes = json_object_get(s->result, "routes"), *route;
+    size_t i;
+
+    json_array_foreach(routes, i, route)
+    {
+        if (names(route, "from", from) && names(route, "to", to))
+            return route;
+    }
+    if (i < ROUTES_SHOWN)
+        s->failed |=
+            json_array_append_new(routes, json_pack("{s:s, s:s?, s:i, s:[], s:[]}", "from", from,
+                                                    "to", to, "count", 0, "sample", "ids")) != 0;
+    return json_array_get(routes, i);
+}
+
+static void note_change(void *ctx, const struct mta_route_change *change)
+{
+    struct route_survey *s = ctx;
+    json_t *route = route_of(s, change->item->queue->dn, change->to);
+    json_t *sample = json_object_get(route, "sample");
+
+    count_up(s->result, "count", 1);
+    if (!route)
+        return;
+    count_up(route, "count", 1);
+    s->failed |=
+        json_array_append_new(json_object_get(route, "ids"), control_id(change->item->id)) != 0;
+    if (json_array_size(sample) < SAMPLE)
+        json_array_append_new(sample,
+                              json_pack("{s:o, s:o, s:o?}", "id", control_id(change->item->id),
+                                        "mts-id", control_text(slice_str(change->mts_id)),
+                                        "recipient", control_address(change->recipient)));
+}
+
+/* If the store does not answer, the rest is not examined: other changes wait for this one. */
+static void examine_portion(void *ctx, int result, size_t count)
+{
+    struct route_survey *s = ctx;
+    struct mta_foresight foresight = {.settings = s->settings, .changed = note_change, .ctx = s};
+
+    if (result) {
+        count_up(s->result, "not-examined", s->count - s->at);
+        s->at = s->count;
+    }
+    for (; count > 0 && foresight.octets < CONTROL_PORTION; count--) {
+        if (mta_foresee(control_mta(s->c), s->ids[s->at++], &foresight))
+            count_up(s->result, "not-examined", 1);
+    }
+    go_on(s);
+}
+
+static void fetch_portion(struct route_survey *s)
+{
+    const size_t left = s->count - s->at;
+    const struct mta_wanted wanted = {.ids = s->ids + s->at,
+                                      .count = left < ITEMS_AT_ONCE ? left : ITEMS_AT_ONCE,
+                                      .done = examine_portion,
+                                      .ctx = s};
+
+    s->failed |= mta_request_items(control_mta(s->c), &wanted, &s->portion) != X4_OK;
+}
+
+int route_survey_step(struct route_survey *s, struct io_timer *timer, json_t **result)
+{
+    *result = NULL;
+    s->timer = timer;
+    if (s->searching) {
+        s->searching = mta_walk_step(control_mta(s->c), &s->walk);
+    } else if (s->other < json_array_size(s->others)) {
+        collect_other(s);
+    } else if (s->at < s->count) {
+        fetch_portion(s);
+    } else {
+        count_up(s->result, "not-examined", s->total - s->count);
+        *result = s->result;
+    }
+    if (!*result && !s->page && !s->portion)
+        go_on(s);
+    return s->failed ? X4_ENOMEM : X4_OK;
+}

@@ -1,0 +1,129 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "management/search/parameters.h"
+
+#include "api/spec/rights.h"
+#include "base/error.h"
+#include "base/words.h"
+
+enum { BAD_REQUEST = 400 };
+
+static bool is_about_contents(const struct search *s, const struct filter_term *term)
+{
+    return term->field != FILTER_ANY_FIELD && s->source->fields[term->field].reach != FILTER_OPEN;
+}
+
+static void refuse_syntax(const struct filter_error *why, struct admin_reply *reply)
+{
+    json_t *term = json_pack("{s:i, s:i, s:s?}", "at", (int)why->at, "length", (int)why->len,
+                             "meant", *why->meant ? why->meant : NULL);
+
+    admin_reply_json_status(reply, BAD_REQUEST,
+                            json_pack("{s:s, s:s+, s:s, s:o}", "error", "syntax", "message",
+                                      "filter: ", why->text, "where", "filter", "filter", term));
+}
+
+static bool has_rights(struct search *s, struct admin_reply *reply)
+{
+    s->sees_contents = s->filter->terms && (admin_reply_rights(reply) & API_CONTENTS);
+    for (const struct filter_term *t = s->filter->terms; t && !s->sees_contents; t = t->next) {
+        if (is_about_contents(s, t)) {
+            admin_reply_error(reply, X4_EDENIED, "filter: %s may not search by %s; it takes %s",
+                              admin_reply_user(reply), s->source->fields[t->field].name,
+                              api_right_holder(API_CONTENTS));
+            return false;
+        }
+    }
+    return true;
+}
+
+bool search_read_filter(struct search *s, const char *text, struct admin_reply *reply)
+{
+    struct filter_error why;
+    int error = X4_ENOMEM;
+
+    s->filter_text = arena_str(&s->arena, slice_str(text ? text : ""));
+    if (s->filter_text)
+        error = filter_parse(&(struct filter_source){s->filter_text, s->source->fields, s->now_ms},
+                             &s->arena, &s->filter, &why);
+    if (error == X4_ESYNTAX)
+        refuse_syntax(&why, reply);
+    else if (error && reply)
+        admin_reply_error(reply, error, "%s", x4_strerror(error));
+    else if (!error)
+        filter_period(s->filter, &s->since_ms, &s->until_ms);
+    return !error && has_rights(s, reply);
+}
+
+/* Terms are kept in the order of their fields. This gives the next in the order of the text. */
+static const struct filter_term *next_about_contents(const struct search *s, const uint8_t *from)
+{
+    const struct filter_term *first = NULL;
+
+    for (const struct filter_term *t = s->filter->terms; t; t = t->next) {
+        if (is_about_contents(s, t) && t->typed.p >= from &&
+            (!first || t->typed.p < first->typed.p))
+            first = t;
+    }
+    return first;
+}
+
+const char *search_filter_in_public(struct search *s)
+{
+    struct slice rest = slice_str(s->filter_text);
+    const char *text = "";
+
+    for (const struct filter_term *t; text && (t = next_about_contents(s, rest.p));) {
+        const size_t before = (size_t)(t->typed.p - rest.p);
+
+        text = arena_printf(&s->arena, "%s%.*s%s%s:(withheld)", text, (int)before, rest.p,
+                            t->negated ? "-" : "", s->source->fields[t->field].name);
+        rest = slice_from(rest, before + t->typed.len);
+    }
+    text = text ? arena_printf(&s->arena, "%s%.*s", text, SLICE_ARG(rest)) : NULL;
+    return text ? text : "(withheld)";
+}
+
+void search_read_page(struct search *s, const struct admin_query *query)
+{
+    s->cursor = admin_query_int(query, "cursor", 0);
+    s->room = admin_query_int(query, "limit", ADMIN_PAGE_ROWS);
+    s->goes_to_end = false;
+}
+
+int search_read_sort(const char *text, const char *sorts, bool *reversed, struct admin_reply *reply)
+{
+    int sort;
+
+    *reversed = text && *text == '-';
+    sort = text ? words_index(sorts, text + *reversed) : 0;
+    if (sort < 0)
+        admin_reply_error(reply, X4_EINVAL, "sort: must be one of %s; a leading - reverses it",
+                          sorts);
+    return sort;
+}
+
+static json_t *words_json(const char *words)
+{
+    json_t *list = json_array();
+
+    while (words && *words) {
+        const size_t len = strcspn(words, "|");
+
+        json_array_append_new(list, json_stringn(words, len));
+        words += len + (words[len] == '|');
+    }
+    return list;
+}
+
+void search_answer_fields(const struct filter_field *fields, struct admin_reply *reply)
+{
+    json_t *list = json_array();
+
+    for (const struct filter_field *f = fields; f->name; f++) {
+        if (f->reach == FILTER_OPEN || (admin_reply_rights(reply) & API_CONTENTS))
+            json_array_append_new(list, json_pack("{s:s, s:s, s:o, s:s}", "name", f->name, "type",
+                                                  filter_type_name(f->type), "words",
+                                                  words_json(f->words), "description", f->doc));
+    }
+    admin_reply_json(reply, list);
+}

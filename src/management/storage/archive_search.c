@@ -1,0 +1,367 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The archive as a source of the search (search.h): its entries, newest first. */
+#include "mta/archive.h"
+
+#include "base/error.h"
+#include "management/search/heading.h"
+#include "management/storage/name_history.h"
+#include "mta/mail.h"
+
+enum { NAMES_SHOWN = 10 };
+
+/* From KIND on they need the object. */
+enum {
+    SINCE,
+    UNTIL,
+    DIRECTION,
+    MAILBOX,
+    FORMER,
+    USER,
+    KIND,
+    PRIORITY,
+    SIZE,
+    ID,
+    IPM,
+    SUBJECT,
+    MESSAGE_ID,
+    FROM,
+    TO
+};
+static const struct filter_field fields[] = {
+    [SINCE] = {"since", FILTER_SINCE, NULL, "sent or received at or after this time"},
+    [UNTIL] = {"until", FILTER_UNTIL, NULL, "sent or received before this time"},
+    [DIRECTION] = {"direction", FILTER_WORD, "sent|received", "submitted here, or delivered here"},
+    [MAILBOX] = {"mailbox", FILTER_TEXT, NULL, "name of the mailbox that sent or received it"},
+    [FORMER] = {"former", FILTER_TEXT, NULL, "the same, of a mailbox that has been removed"},
+    [USER] = {"user", FILTER_TEXT, NULL, "who submitted it"},
+    [KIND] = {"kind", FILTER_WORD, "message|notification|report", "kind of entry"},
+    [PRIORITY] = {"priority", FILTER_WORD, "urgent|normal|non-urgent", "priority of a message"},
+    [SIZE] = {"size", FILTER_SIZE, NULL, "length of the content"},
+    [ID] = {"id", FILTER_TEXT, NULL, "MTS identifier, also the one that a report is about"},
+    [IPM] = {"ipm", FILTER_TEXT, NULL, "IPM identifier, also the one that a notification is about",
+             FILTER_CONTENTS},
+    [SUBJECT] = HEADING_SUBJECT_FIELD(FILTER_CONTENTS),
+    [MESSAGE_ID] = HEADING_ID_FIELD(FILTER_CONTENTS),
+    [FROM] = {"from", FILTER_TEXT, NULL, "originator"},
+    [TO] = {"to", FILTER_TEXT, NULL, "any recipient of what was sent; who received it"},
+    {0},
+};
+
+struct row {
+    struct store_delivery delivery; /* first, for its id */
+    const char *mailbox;            /* DN; NULL: none has sent it */
+    json_t *json;                   /* while it is judged: its label, or all that is shown */
+    bool is_loaded, has_no_envelope;
+    size_t first, end; /* its recipients in the envelope */
+};
+
+struct archive {
+    struct search search;
+    struct store *reader; /* while rows are loaded */
+    json_t *histories;    /* of the names of mailboxes, by DN, as far as they were needed */
+    struct mta_mail mail; /* of the last row; the members of a list share it */
+    struct heading heading;
+};
+
+static struct archive *archive_of(struct search *s)
+{
+    return (struct archive *)s;
+}
+
+/* ---- describing ------------------------------------------------------------------------------ */
+
+static json_t *recipient_json(const struct mts_apdu *apdu, size_t i)
+{
+    const struct mts_envelope *env = mts_apdu_envelope(apdu);
+
+    return control_address(env ? &BER_ITEM(env->recipients, struct mts_recipient, i)->name.address
+                               : &apdu->report.envelope.destination.address);
+}
+
+static json_t *kind_json(const struct archive *a)
+{
+    const struct mts_envelope *env = mts_apdu_envelope(&a->mail.apdu);
+
+    if (!env)
+        return json_pack("{s:s, s:o}", "kind", "report", "subject-mts-id",
+                         control_mts_id(&a->mail.apdu.report.content.subject));
+    return json_pack(
+        "{s:s, s:o, s:s, s:o*, s:s*, s:o*}", "kind", a->mail.ipm.ipn ? "notification" : "message",
+        "originator", control_address(&env->originator.address), "priority",
+        mta_priority_name((int)env->priority), "subject", json_string(a->heading.subject), "ipm",
+        a->heading.local, "content-type-text", control_content_type_text(&env->content_type));
+}
+
+static int read_mail(struct archive *a, const struct store_row *stored)
+{
+    struct search *s = &a->search;
+    int error;
+
+    if (stored->error || a->mail.object.id == stored->object.id)
+        return stored->error;
+    error = mta_mail_take(&a->mail, a->reader, stored);
+    if (!error)
+        a->heading = heading_of(s, &a->mail.ipm, &a->mail.arena);
+    search_charge(s, stored->object.envelope.len);
+    search_charge(s, a->mail.ipm.heading ? a->mail.ipm.heading->raw.len : 0);
+    return error;
+}
+
+/* Without the envelope there is little to say, but the search goes on. */
+static int describe(struct archive *a, struct row *row, const struct store_row *stored)
+{
+    const struct mts_envelope *env = mts_apdu_envelope(&a->mail.apdu);
+    const struct store_object *object = &stored->object;
+    const json_t *own = json_object_get(row->json, "recipient");
+    json_t *to = json_array(), *kind;
+
+    row->end = row->has_no_envelope ? 0 : env ? env->recipients.count : 1;
+    if (own && (size_t)json_integer_value(own) < row->end) {
+        row->first = (size_t)json_integer_value(own);
+        row->end = row->first + 1;
+    }
+    json_object_del(row->json, "recipient");
+    for (size_t i = row->first; i < row->end && i < row->first + NAMES_SHOWN; i++)
+        json_array_append_new(to, recipient_json(&a->mail.apdu, i));
+    if (json_object_update_new(
+            row->json,
+            json_pack("{s:o, s:I, s:o, s:I, s:o, s:I}", "id", control_id(row->delivery.id),
+                      "time-ms", (json_int_t)row->delivery.delivered_ms, "mts-id",
+                      control_text(stored->error == X4_EMISSING ? SLICE_LIT("-") : object->mts_id),
+                      "content-length", (json_int_t)object->content_len, "to", to, "recipients",
+                      (json_int_t)(row->end - row->first))))
+        return X4_ENOMEM;
+    kind = row->has_no_envelope
+               ? json_pack("{s:s}", "kind", object->kind == STORE_REPORT ? "report" : "message")
+               : kind_json(a);
+    return json_object_update_new(row->json, kind) ? X4_ENOMEM : X4_OK;
+}
+
+static json_t *label_of(struct search *s, struct row *row)
+{
+    if (!row->json) {
+        row->json = mta_shelf_label(&row->delivery);
+        search_check(s, row->json ? X4_OK : X4_ENOMEM);
+        search_charge(s, row->delivery.envelope.len);
+    }
+    return row->json;
+}
+
+static bool offer(struct search *s, void *ctx, const struct store_row *stored)
+{
+    struct archive *a = archive_of(s);
+    struct row *row = ctx;
+    const int error = read_mail(a, stored);
+    const int64_t removal =
+        namesakes_removal(row->mailbox ? json_object_get(a->histories, row->mailbox) : NULL,
+                          row->delivery.delivered_ms);
+    bool goes_on;
+
+    if (error == X4_ENOTFOUND) /* it has expired while a long heading was read */
+        return search_skip(s);
+    row->is_loaded = true;
+    row->has_no_envelope = error == X4_EDAMAGED || error == X4_EMISSING;
+    if (label_of(s, row) && search_check(s, row->has_no_envelope ? X4_OK : error))
+        search_check(s, describe(a, row, stored));
+    if (removal)
+        json_object_set_new(row->json, "mailbox-removed", json_integer(removal));
+    if (row->has_no_envelope || a->mail.damaged) {
+        json_object_set_new(row->json, "damaged", json_true());
+        search_note_damage(s, row->delivery.object_id, "the archive lists it as damaged");
+    }
+    goes_on = search_offer(s);
+    json_decref(row->json);
+    return goes_on;
+}
+
+/* ---- the filter ------------------------------------------------------------------------------ */
+
+static bool test_recipients(struct search *s, const struct row *row, const struct filter_term *term)
+{
+    bool fits = false;
+
+    for (size_t i = row->first; i < row->end && !fits; i++) {
+        json_t *address = recipient_json(&archive_of(s)->mail.apdu, i);
+
+        fits = search_address_fits(s, term, json_string_value(address));
+        json_decref(address);
+    }
+    return fits;
+}
+
+/* A name stands for the mailbox that has it today; only if there is none, for those that had it. */
+static bool test_mailbox(struct search *s, struct row *row, size_t field,
+                         const struct filter_term *term)
+{
+    const char *dn = search_member(label_of(s, row), "mailbox");
+    const bool is_removed = json_object_get(row->json, "mailbox-removed") != NULL;
+
+    if (!dn || !search_text_fits(term, conf_dn_leaf(dn)))
+        return false;
+    if (!row->is_loaded)
+        return search_undecided(s);
+    return field == FORMER ? is_removed : !is_removed || !directory_find(s->directory, dn);
+}
+
+static bool test(struct search *s, void *ctx, size_t field, const struct filter_term *term)
+{
+    const struct archive *a = archive_of(s);
+    struct row *row = ctx;
+
+    if (field >= KIND && !row->is_loaded)
+        return search_undecided(s);
+    if (row->has_no_envelope ? field >= KIND
+                             : fields[field].reach == FILTER_CONTENTS && a->mail.damaged)
+        return !term->negated; /* it may be the one that is sought */
+    switch (field) {
+    case SINCE:
+    case UNTIL: return filter_number(term, row->delivery.delivered_ms);
+    case MAILBOX:
+    case FORMER: return test_mailbox(s, row, field, term);
+    case SIZE: return filter_number(term, (int64_t)a->mail.object.content_len);
+    case ID:
+        return search_text_fits(term, search_member(row->json, "mts-id")) ||
+               search_text_fits(term, search_member(row->json, "subject-mts-id"));
+    case SUBJECT: return heading_subject_fits(term, &a->heading);
+    case MESSAGE_ID: return heading_id_fits(s, term, &a->heading);
+    case FROM: return search_address_fits(s, term, search_member(row->json, "originator"));
+    case TO: return test_recipients(s, row, term);
+    default: return search_text_fits(term, search_member(label_of(s, row), fields[field].name));
+    }
+}
+
+/* ---- the pass -------------------------------------------------------------------------------- */
+
+static bool take(void *ctx, const struct store_delivery *delivery)
+{
+    struct search *s = ctx;
+    struct row row = {.delivery = *delivery};
+    struct row *kept = search_keep(s, &row, sizeof(row));
+
+    if (kept) {
+        kept->json = NULL;
+        kept->delivery.mailbox = SLICE_NONE;
+        kept->delivery.envelope = search_keep_text(s, delivery->envelope);
+        kept->mailbox = search_copy(s, search_member(label_of(s, &row), "mailbox"), &s->batch);
+    }
+    json_decref(row.json);
+    return search_take(s, delivery->id, kept);
+}
+
+static int scan(struct search *s, struct store *reader)
+{
+    return store_scan_deliveries_before(reader, SLICE_LIT(MTA_ARCHIVE),
+                                        s->cursor ? s->cursor : INT64_MAX, take, s);
+}
+
+/* The entries of one message lie side by side, and a list makes thousands of them. Its envelope,
+ * which is then long too, is read only with the first entry of such a run. */
+struct runs {
+    struct search *s;
+    void **rows;
+    size_t starts[SEARCH_LOADED_AT_ONCE + 1]; /* in rows; after the last run, their number */
+    size_t gone_from, gone_to;                /* a run whose first entry has been deleted */
+};
+
+static bool offer_run(void *ctx, const struct store_row *stored)
+{
+    struct runs *r = ctx;
+    const size_t from = r->starts[stored->index], to = r->starts[stored->index + 1];
+    bool goes_on = true;
+
+    if (stored->error == X4_ENOTFOUND && to - from > 1) {
+        r->gone_from = from;
+        r->gone_to = to;
+        return false;
+    }
+    r->s->work += (stored->object.envelope.len + stored->head.len) / SEARCH_COPIED_PER_WORK;
+    for (size_t i = from; i < to && goes_on; i++)
+        goes_on = offer(r->s, r->rows[i], stored);
+    return goes_on;
+}
+
+static int load_runs(struct search *s, struct store *reader, void **rows, size_t count)
+{
+    int64_t ids[SEARCH_LOADED_AT_ONCE], object_id = 0;
+    struct store_rows_wanted wanted = {s->stored.table, ids, 0, s->stored.part};
+    struct runs r = {s, rows};
+    int error;
+
+    for (size_t i = 0; i < count; i++) {
+        const struct store_delivery *entry = rows[i];
+
+        if (i == 0 || entry->object_id != object_id) {
+            r.starts[wanted.count] = i;
+            ids[wanted.count++] = entry->id;
+        }
+        object_id = entry->object_id;
+    }
+    r.starts[wanted.count] = count;
+    error = store_get_rows(reader, &wanted, offer_run, &r);
+    if (error || !r.gone_to)
+        return error;
+    return search_load_stored(s, reader, rows + r.gone_from, r.gone_to - r.gone_from);
+}
+
+static int load(struct search *s, struct store *reader, void **rows, size_t count)
+{
+    const char *dns[SEARCH_LOADED_AT_ONCE] = {NULL};
+    size_t named = 0;
+    int error;
+
+    for (size_t i = 0; i < count; i++) {
+        dns[named] = ((const struct row *)rows[i])->mailbox;
+        named += dns[named] != NULL;
+    }
+    archive_of(s)->reader = reader;
+    error = namesakes_read_many(reader, dns, named, archive_of(s)->histories);
+    return error ? error : load_runs(s, reader, rows, count);
+}
+
+static bool show(struct search *s, void *row)
+{
+    return search_print(s, json_incref(((struct row *)row)->json));
+}
+
+static json_t *end_page(struct search *s)
+{
+    const struct conf_object *server = mta_server(control_mta(s->c));
+
+    return json_pack("{s:o?, s:b, s:I}", "next", s->next ? control_id(s->next) : NULL, "enabled",
+                     conf_bool(server, "archive"), "retention-days",
+                     (json_int_t)conf_int(server, "archive-retention"));
+}
+
+static void clear(struct search *s)
+{
+    mta_mail_clear(&archive_of(s)->mail);
+    json_decref(archive_of(s)->histories);
+}
+
+void control_archive_search(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    static const struct search_source source = {sizeof(struct archive), fields, clear};
+    static const struct search_pass pass = {scan, load, test, show};
+    struct archive *a = search_new(ctx, &source, admin_query_text(query, "filter"), reply);
+    struct search *s = (struct search *)a;
+
+    if (!a)
+        return;
+    search_read_page(s, query);
+    s->pass = &pass;
+    s->rest = end_page;
+    s->stored = (struct store_rows_wanted){STORE_OF_DELIVERIES, .part = STORE_PART_HEAD};
+    s->offer_stored = offer;
+    a->histories = json_object();
+    LOG_EVENT(mta_log(control_mta(ctx)), s->now_ms, EVENT_ARCHIVE_SEARCHED,
+              EV_STR("user", admin_reply_user(reply)),
+              EV_STR("filter", *s->filter_text ? search_filter_in_public(s) : "everything"));
+    search_answer(s, reply);
+}
+
+void control_archive_fields(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    (void)ctx;
+    (void)query;
+    search_answer_fields(fields, reply);
+}

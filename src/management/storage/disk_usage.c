@@ -1,0 +1,213 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "management/storage/disk_usage.h"
+
+#include "base/error.h"
+#include "management/storage/removed_mailboxes.h"
+#include "mta/archive.h"
+#include "mta/home.h"
+#include "mta/perhaps_unread.h"
+#include "store/fetch.h"
+#include "store/inspect.h"
+#include "store/shared.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+enum {
+    PORTION = 256, /* objects */
+    REST_FEW_MS = 1000,
+    REST_MANY_MS = 10 * 1000,
+    REST_FACTOR = 100,
+    MIB = 1024 * 1024,
+};
+
+enum holder { QUEUE, MAILBOXES, ARCHIVE, RECORDS, HOLDERS };
+static const struct {
+    const char *member, *holds;
+} holders[HOLDERS] = {
+    [QUEUE] = {"queue-mib", "the queue holds"},
+    [MAILBOXES] = {"mailboxes-mib", "mailboxes hold"},
+    [ARCHIVE] = {"archive-mib", "the archive holds"},
+    [RECORDS] = {"records-mib", "tracking, events and indexes hold"},
+};
+
+struct count {
+    int64_t octets[HOLDERS];
+    int64_t all_objects; /* octets */
+    int64_t after;       /* the last object so far */
+    unsigned portions, in_portion;
+};
+
+struct usage {
+    struct mta *mta; /* NULL: it was freed while it was counting */
+    struct count last;
+    int64_t counted_ms;            /* of that; 0: there is none */
+    int64_t began_ms, rests_until; /* monotonic */
+    bool outdated;
+    bool is_large; /* the store, at the last count: it had more than one portion */
+    bool is_asked; /* somebody wants the count that runs */
+    bool counting; /* then the other thread has the following */
+    struct store_fetch fetch;
+    struct count running;
+};
+
+static int64_t now_of(const struct usage *u)
+{
+    return mta_io(u->mta)->ops->now(mta_io(u->mta));
+}
+
+static bool begins_with(struct slice name, const char *text)
+{
+    return slice_eq(slice_sub(name, 0, strlen(text)), slice_str(text));
+}
+
+/* In the order of names the archive is the first; remains, then mailboxes, are the last. */
+static bool count_object(void *ctx, const struct store_kept *kept)
+{
+    struct count *n = ctx;
+    const int64_t octets = (int64_t)(kept->content_len + kept->envelope_len);
+
+    n->all_objects += octets;
+    if (kept->queued || slice_eq(kept->first_mailbox, SLICE_LIT(MTA_PERHAPS_UNREAD)))
+        n->octets[QUEUE] += octets;
+    if (begins_with(kept->last_mailbox, "/") || begins_with(kept->last_mailbox, REMAINS_SHELF))
+        n->octets[MAILBOXES] += octets;
+    if (slice_eq(kept->first_mailbox, SLICE_LIT(MTA_ARCHIVE)))
+        n->octets[ARCHIVE] += octets;
+    n->after = kept->object_id;
+    return ++n->in_portion < PORTION;
+}
+
+static int count_portion(struct store *reader, void *ctx)
+{
+    struct count *n = &((struct usage *)ctx)->running;
+
+    n->in_portion = 0;
+    n->portions++;
+    return store_scan_objects(reader, n->after, count_object, n);
+}
+
+static bool is_cheap(const struct usage *u)
+{
+    return !u->is_large && !store_is_shared(mta_store(u->mta));
+}
+
+static void end_count(struct usage *u, int error)
+{
+    const int64_t records = store_used_space(mta_store(u->mta)) - u->running.all_objects;
+    const int64_t rest_ms =
+        is_cheap(u) ? REST_FEW_MS : REST_MANY_MS + REST_FACTOR * (now_of(u) - u->began_ms);
+
+    u->counting = false;
+    u->rests_until = now_of(u) + rest_ms;
+    if (error)
+        return;
+    u->last = u->running;
+    u->last.octets[RECORDS] = records > 0 ? records : 0;
+    u->counted_ms = mta_wall(u->mta);
+}
+
+/* Only the first portion shows that a store is large. Then the count goes on only for who asks. */
+static void portion_counted(void *ctx, int result)
+{
+    struct usage *u = ctx;
+    const bool is_last = result || u->running.in_portion < PORTION;
+
+    if (!u->mta) {
+        free(u);
+        return;
+    }
+    u->is_large = !is_last || u->running.portions > 1;
+    if (is_last)
+        end_count(u, result);
+    else if (u->is_asked)
+        store_fetch(mta_store(u->mta), &u->fetch);
+    else
+        u->counting = false;
+}
+
+static void begin_count(struct usage *u)
+{
+    if (u->counting || (now_of(u) < u->rests_until && !u->outdated) ||
+        mta_node_state(u->mta) > MTA_NODE_DRAINING)
+        return;
+    u->is_asked = false;
+    u->outdated = false;
+    u->counting = true;
+    u->began_ms = now_of(u);
+    u->running = (struct count){.after = 0};
+    u->fetch = (struct store_fetch){STORE_FETCH_ADMIN, count_portion, portion_counted, u};
+    store_fetch(mta_store(u->mta), &u->fetch);
+}
+
+void usage_refresh(struct usage *u)
+{
+    begin_count(u);
+    u->is_asked = true;
+}
+
+void usage_keep_fresh(struct usage *u)
+{
+    if (is_cheap(u))
+        begin_count(u);
+}
+
+void usage_outdate(struct usage *u)
+{
+    u->outdated = true;
+    usage_keep_fresh(u);
+}
+
+static json_int_t mib_of(int64_t octets)
+{
+    return (octets + MIB / 2) / MIB;
+}
+
+void usage_describe(const struct usage *u, json_t *disk)
+{
+    json_t *used;
+
+    if (u->counting)
+        json_object_set_new(disk, "counting", json_true());
+    if (!u->counted_ms)
+        return;
+    used = json_object();
+    for (int i = 0; i < HOLDERS; i++) {
+        if (i != RECORDS || !store_is_shared(mta_store(u->mta)))
+            json_object_set_new(used, holders[i].member, json_integer(mib_of(u->last.octets[i])));
+    }
+    json_object_set_new(used, "counted-ms", json_integer(u->counted_ms));
+    json_object_set_new(disk, "used", used);
+}
+
+void usage_name_largest(const struct usage *u, char *text, size_t size)
+{
+    const int64_t *octets = u->last.octets;
+    int largest = 0;
+
+    for (int i = 1; i < HOLDERS; i++) {
+        if (octets[i] >= octets[largest])
+            largest = i;
+    }
+    *text = '\0';
+    if (mib_of(octets[largest]) > 0)
+        snprintf(text, size, "; %s %lld MiB", holders[largest].holds, mib_of(octets[largest]));
+}
+
+struct usage *usage_new(struct mta *mta)
+{
+    struct usage *u = calloc(1, sizeof(*u));
+
+    if (u)
+        u->mta = mta;
+    return u;
+}
+
+void usage_free(struct usage **usage)
+{
+    if (*usage && (*usage)->counting)
+        (*usage)->mta = NULL;
+    else
+        free(*usage);
+    *usage = NULL;
+}

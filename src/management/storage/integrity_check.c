@@ -1,0 +1,251 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Compares envelopes and contents with their checksums, in portions on the store's reading thread:
+ * all of them, or those of an entry of the archive that is to be deleted for its damage. */
+#include "management/storage/integrity_check.h"
+
+#include "base/error.h"
+#include "base/limits.h"
+#include "management/common/fetch.h"
+#include "management/object/lookup.h"
+#include "management/storage/disk_usage.h"
+#include "management/storage/removed_mailboxes.h"
+#include "mta/archive.h"
+#include "mta/damage.h"
+#include "store/batch.h"
+
+#include <stdlib.h>
+
+/* Work is measured in octets read. */
+enum {
+    WORK_OF_AN_OBJECT = 8 * 1024,
+    WORK_OF_A_PORTION = 16 * LIMIT_CHUNK, /* other requests share that thread */
+    PORTIONS = 64, /* of one answer, which still ends only between two objects */
+};
+
+struct check {
+    struct control *c;
+    struct admin_reply *reply;
+    int64_t entry; /* of the archive; 0: all objects are checked */
+    unsigned portions;
+    json_int_t damaged;
+
+    int64_t object_id; /* that is being checked, or was last */
+    bool within;       /* its content is checked up to offset */
+    uint64_t offset, content_len;
+    int result;  /* for that object */
+    bool at_end; /* no object is left */
+};
+
+/* The objects that one fetch begins. Only the last can be too long for it. */
+struct portion {
+    struct check *k;
+    struct store *store;
+    int64_t ids[WORK_OF_A_PORTION / WORK_OF_AN_OBJECT];
+    size_t count;
+    uint64_t work;
+};
+
+static void check_further(struct check *k, struct store *store)
+{
+    const uint64_t left = k->content_len - k->offset;
+    const uint64_t len = left < WORK_OF_A_PORTION ? left : WORK_OF_A_PORTION;
+
+    k->result = store_check_content(store, k->object_id, k->offset, k->offset + len);
+    k->offset += len;
+    k->within = !k->result && len < left;
+}
+
+static bool begin_object(void *portion, const struct store_row *row)
+{
+    const struct portion *p = portion;
+    struct check *k = p->k;
+
+    k->object_id = p->ids[row->index];
+    k->offset = row->head.len;
+    k->content_len = row->object.kind == STORE_PROBE ? 0 : row->object.content_len;
+    k->result = row->head_is_damaged ? X4_EDAMAGED : row->error;
+    if (!k->result)
+        check_further(k, p->store);
+    return !k->within && (!k->result || k->result == X4_ENOTFOUND);
+}
+
+/* Damage and absence are what the check is looking for, and no errors. */
+static int check_portion(struct portion *p)
+{
+    const struct store_rows_wanted wanted = {STORE_OF_OBJECTS, p->ids, p->count, STORE_PART_HEAD};
+    struct check *k = p->k;
+    int error = X4_OK;
+
+    if (k->within)
+        check_further(k, p->store);
+    else
+        error = store_get_rows(p->store, &wanted, begin_object, p);
+    return error || k->result == X4_EDAMAGED || k->result == X4_ENOTFOUND ? error : k->result;
+}
+
+static void fail(struct check *k, int error)
+{
+    admin_reply_error(k->reply, error, "%s", x4_strerror(error));
+    free(k);
+}
+
+static void read_portion(struct check *k, int (*read)(struct store *reader, void *ctx),
+                         void (*done)(void *ctx))
+{
+    control_fetch(k->c, k->reply, &(struct control_read){read, done, free, k});
+}
+
+static struct check *check_new(struct control *c, struct admin_reply *reply, int64_t object_id)
+{
+    struct check *k = malloc(sizeof(*k));
+
+    if (k)
+        *k = (struct check){.c = c, .reply = reply, .object_id = object_id};
+    else
+        admin_reply_error(reply, X4_ENOMEM, "out of memory");
+    return k;
+}
+
+/* ---- all objects ----------------------------------------------------------------------------- */
+
+static bool take_id(void *portion, const struct store_kept *kept)
+{
+    struct portion *p = portion;
+
+    p->ids[p->count++] = kept->object_id;
+    p->work += WORK_OF_AN_OBJECT + kept->envelope_len + kept->content_len;
+    return p->work < WORK_OF_A_PORTION;
+}
+
+static int check_objects(struct store *store, void *ctx)
+{
+    struct check *k = ctx;
+    struct portion p = {k, store};
+    const int error = k->within ? X4_OK : store_scan_objects(store, k->object_id, take_id, &p);
+
+    k->result = X4_OK;
+    k->at_end = !k->within && p.count == 0;
+    return error ? error : check_portion(&p);
+}
+
+static void objects_checked(void *ctx)
+{
+    struct check *k = ctx;
+
+    if (k->result == X4_EDAMAGED) {
+        k->damaged++;
+        mta_damage_found(control_mta(k->c), k->object_id, "a check has found it");
+    }
+    if (!k->at_end && (++k->portions < PORTIONS || k->within)) {
+        read_portion(k, check_objects, objects_checked);
+        return;
+    }
+    admin_reply_json(k->reply, json_pack("{s:I, s:o}", "damaged", k->damaged, "next",
+                                         k->at_end ? json_null() : control_id(k->object_id)));
+    free(k);
+}
+
+void control_store_check(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    struct check *k = check_new(ctx, reply, admin_query_int(query, "cursor", 0));
+
+    if (k)
+        read_portion(k, check_objects, objects_checked);
+}
+
+/* ---- an entry of the archive ----------------------------------------------------------------- */
+
+static void deleted(void *ctx, int result)
+{
+    struct check *k = ctx;
+    struct mta *mta = control_mta(k->c);
+
+    if (result) {
+        fail(k, result);
+        return;
+    }
+    LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_ARCHIVE_DELETED,
+              EV_STR("user", admin_reply_user(k->reply)), EV_INT("entry", k->entry));
+    usage_outdate(k->c->usage);
+    admin_reply_json(k->reply, json_pack("{s:o}", "id", control_id(k->entry)));
+    free(k);
+}
+
+static int check_entry(struct store *store, void *ctx)
+{
+    struct check *k = ctx;
+
+    return check_portion(&(struct portion){k, store, {k->object_id}, 1});
+}
+
+static void entry_checked(void *ctx)
+{
+    struct check *k = ctx;
+    const bool is_damaged = k->result != X4_OK;
+    struct store_txn *txn = is_damaged ? store_begin(control_store(k->c)) : NULL;
+
+    if (txn) {
+        store_delete_delivery(txn, k->entry, k->object_id);
+        store_commit(&txn, deleted, k);
+    } else if (is_damaged) {
+        fail(k, X4_ENOMEM);
+    } else if (k->within) {
+        read_portion(k, check_entry, entry_checked);
+    } else {
+        admin_reply_error(k->reply, X4_ESTATE,
+                          "entry %lld is not damaged: it leaves the archive only by its age",
+                          (long long)k->entry);
+        free(k);
+    }
+}
+
+static void delete_entry(struct lookup *q)
+{
+    struct check *k = check_new(q->c, q->reply, q->object_id);
+
+    if (!k)
+        return;
+    k->entry = q->id;
+    read_portion(k, check_entry, entry_checked);
+}
+
+void control_archive_delete(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    control_look_up(&(struct lookup){ctx, reply, delete_entry, query->id, MTA_ARCHIVE,
+                                     .change = LOOKUP_DELETE});
+}
+
+/* ---- for x400d --check ----------------------------------------------------------------------- */
+
+bool control_item_is_damaged(const struct store_item *item)
+{
+    return mta_damage_in_recipients(item->recipients);
+}
+
+static bool begins_with(struct slice name, const char *beginning)
+{
+    return slice_eq(slice_sub(name, 0, strlen(beginning)), slice_str(beginning));
+}
+
+/* The MTA empties its other shelves by itself. */
+void control_advise_on_entry(const struct store_delivery *entry, FILE *to)
+{
+    const long long id = entry->id;
+
+    if (begins_with(entry->mailbox, MTA_ARCHIVE))
+        fprintf(to, "to remove it: x400ctl archive delete %lld\n", id);
+    else if (begins_with(entry->mailbox, REMAINS_SHELF))
+        fprintf(to, "to remove all that its mailbox has left: x400ctl remains delete %lld\n", id);
+    if (!begins_with(entry->mailbox, "/"))
+        return;
+    fputs("to remove it: x400ctl mailbox delete '", to);
+    for (size_t i = 0; i < entry->mailbox.len; i++) { /* quoted for a shell */
+        const int c = entry->mailbox.p[i];
+
+        if (c == '\'')
+            fputs("'\\''", to);
+        else
+            fputc(c < ' ' ? '?' : c, to);
+    }
+    fprintf(to, "' %lld\n", id);
+}

@@ -1,0 +1,131 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A note has the key "DN|REVISION", and the JSON {"time-ms", "removed" or "reverts": revision}. */
+#include "management/storage/name_history.h"
+
+#include "base/ascii.h"
+#include "base/error.h"
+#include "base/json.h"
+#include "base/limits.h"
+#include "store/batch.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#define TOPIC SLICE_LIT("namesakes")
+
+enum { KEY_MAX = CONF_DN_MAX + sizeof("|9223372036854775807"), JSON_MAX = 80 };
+_Static_assert((int)KEY_MAX <= (int)LIMIT_ORADDR_TEXT, "the store takes the key");
+
+static struct slice key_of(const char *dn, int64_t revision, char key[KEY_MAX])
+{
+    snprintf(key, KEY_MAX, "%s|%019" PRId64, dn, revision);
+    for (char *c = key; *c; c++)
+        *c = (char)ascii_lower((uint8_t)*c);
+    return slice_str(key);
+}
+
+void namesakes_note(struct store_txn *txn, const struct admin_change *change, const char *dn,
+                    bool is_removed)
+{
+    const int64_t revision = directory_revision(change->after);
+    char key[KEY_MAX], json[JSON_MAX];
+
+    if (!is_removed && !change->reverts)
+        return;
+    snprintf(json, sizeof(json), "{\"time-ms\":%" PRId64 ",\"%s\":%" PRId64 "}", change->time_ms,
+             is_removed ? "removed" : "reverts", is_removed ? revision : change->reverts);
+    store_put_note(txn, &(struct store_note){.topic = TOPIC,
+                                             .key = key_of(dn, revision, key),
+                                             .until_ms = INT64_MAX,
+                                             .json = slice_str(json)});
+}
+
+struct reading {
+    json_t *history;
+    size_t key_len; /* a longer DN may lie in the range too */
+};
+
+static bool take_note(void *ctx, const struct store_note *note)
+{
+    struct reading *r = ctx;
+
+    if (note->key.len == r->key_len)
+        json_array_append_new(r->history, x4_json_parse(note->json));
+    return true;
+}
+
+int namesakes_read(struct store *store, const char *dn, json_t **history)
+{
+    char first[KEY_MAX], last[KEY_MAX];
+    const struct store_note_range range = {
+        .topic = TOPIC, .first = key_of(dn, 0, first), .last = key_of(dn, INT64_MAX, last)};
+    struct reading r = {.history = json_array(), .key_len = range.first.len};
+    const int error = r.history ? store_scan_notes(store, &range, take_note, &r) : X4_ENOMEM;
+
+    *history = error ? NULL : r.history;
+    if (error)
+        json_decref(r.history);
+    return error;
+}
+
+static void take_note_of(void *ctx, size_t index, const struct store_note *note)
+{
+    take_note((struct reading *)ctx + index, note);
+}
+
+int namesakes_read_many(struct store *store, const char *const *dns, size_t count,
+                        json_t *histories)
+{
+    struct store_notes_wanted wanted = {.most = INT64_MAX};
+    struct store_note_range *ranges;
+    struct reading *readings;
+    struct arena arena;
+    int error;
+
+    arena_init(&arena, CONTROL_ARENA);
+    wanted.ranges = ranges = arena_array(&arena, count, sizeof(*ranges));
+    readings = arena_array(&arena, count, sizeof(*readings));
+    error = ranges && readings ? X4_OK : X4_ENOMEM;
+    for (size_t i = 0; i < count && !error; i++) {
+        char *keys;
+
+        if (json_object_get(histories, dns[i]))
+            continue;
+        keys = arena_array(&arena, 2, KEY_MAX);
+        if (!keys || json_object_set_new(histories, dns[i], json_array())) {
+            error = X4_ENOMEM;
+            break;
+        }
+        ranges[wanted.count] = (struct store_note_range){TOPIC, key_of(dns[i], 0, keys),
+                                                         key_of(dns[i], INT64_MAX, keys + KEY_MAX)};
+        readings[wanted.count++] =
+            (struct reading){json_object_get(histories, dns[i]), strlen(keys)};
+    }
+    if (!error)
+        error = store_scan_note_ranges(store, &wanted, take_note_of, readings);
+    arena_free(&arena);
+    return error;
+}
+
+static int64_t member(const json_t *history, size_t i, const char *name)
+{
+    return json_integer_value(json_object_get(json_array_get(history, i), name));
+}
+
+int64_t namesakes_removal(const json_t *history, int64_t time_ms)
+{
+    int64_t removal = 0;
+
+    for (size_t i = 0; i < json_array_size(history); i++) {
+        if (!removal && member(history, i, "time-ms") >= time_ms)
+            removal = member(history, i, "removed");
+        else if (member(history, i, "reverts") == removal)
+            removal = 0;
+    }
+    return removal;
+}
+
+int64_t namesakes_last_ms(const json_t *history)
+{
+    return member(history, json_array_size(history) - 1, "time-ms");
+}

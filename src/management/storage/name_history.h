@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The archive and the series record under the DN of a mailbox or a connector, but a name is no
+ * identity. So each removal leaves a note, and so does the revert that brings the object back. They
+ * tell whether what was recorded at some time is of the object that has the name today. */
+#pragma once
+
+#include "management/common/handlers.h"
+
+/* Adds to the transaction of a change what it means for this name. */
+void namesakes_note(struct store_txn *txn, const struct admin_change *change, const char *dn,
+                    bool is_removed);
+
+/* The history of a name, for the functions below; the caller owns it. On any thread. */
+int namesakes_read(struct store *store, const char *dn, json_t **history);
+/* Adds those of these names that are missing to an object of histories by DN, in one read. */
+int namesakes_read_many(struct store *store, const char *const *dns, size_t count,
+                        json_t *histories);
+/* The revision that has removed the object that had the name at that time; 0: it still has it. */
+int64_t namesakes_removal(const json_t *history, int64_t time_ms);
+/* When the name last changed hands; 0: never. */
+int64_t namesakes_last_ms(const json_t *history);

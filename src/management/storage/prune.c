@@ -1,0 +1,198 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "management/storage/prune.h"
+
+#include "base/error.h"
+#include "management/common/fetch.h"
+#include "management/storage/disk_usage.h"
+#include "management/storage/removed_mailboxes.h"
+#include "mta/archive.h"
+#include "store/shared.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <time.h>
+
+enum { PORTION = 256, ROWS_OF_A_REQUEST = 32 * PORTION, SECOND_MS = 1000 };
+
+struct pruning {
+    struct control *c;
+    struct admin_reply *reply;
+    int64_t before_ms;
+    bool dry_run;
+    char *shelf;
+    char user[CONTROL_TEXT]; /* for the event, which may outlive the reply */
+    int64_t after;           /* the last row that is settled */
+    int64_t removed;         /* up to that */
+    unsigned rows;           /* that were looked at */
+    unsigned portion;
+    bool more;
+    int64_t next; /* then the first row that was not looked at */
+
+    /* of the portion */
+    int64_t now_ms;
+    int64_t directory; /* its version, after the rows were read */
+    int64_t last;
+    unsigned seen, removals;
+    struct {
+        int64_t id, object_id;
+    } removal[PORTION];
+};
+
+static void tell(const struct pruning *p)
+{
+    const time_t seconds = (time_t)(p->before_ms / SECOND_MS);
+    char before[32] = "";
+    struct tm tm;
+
+    if (strcmp(p->shelf, MTA_ARCHIVE) != 0) {
+        LOG_EVENT(mta_log(control_mta(p->c)), mta_wall(control_mta(p->c)), EVENT_REMAINS_DELETED,
+                  EV_STR("user", p->user), EV_INT("count", p->removed), EV_STR("from", p->shelf));
+        return;
+    }
+    if (gmtime_r(&seconds, &tm))
+        strftime(before, sizeof(before), "%Y-%m-%dT%H:%M:%SZ", &tm);
+    LOG_EVENT(mta_log(control_mta(p->c)), mta_wall(control_mta(p->c)), EVENT_ARCHIVE_PRUNED,
+              EV_STR("user", p->user), EV_INT("count", p->removed), EV_STR("before", before));
+}
+
+static void end(void *ctx)
+{
+    struct pruning *p = ctx;
+
+    if (p->removed && !p->dry_run) {
+        tell(p);
+        usage_outdate(p->c->usage);
+    }
+    free(p->shelf);
+    free(p);
+}
+
+static void finish(struct pruning *p, int error)
+{
+    if (error)
+        admin_reply_error(p->reply, error, "%s", x4_strerror(error));
+    else
+        admin_reply_json(p->reply, json_pack("{s:I, s:o}", "removed", (json_int_t)p->removed,
+                                             "next", p->more ? control_id(p->next) : json_null()));
+    end(p);
+}
+
+/* A row from the future is of a clock that was ahead: older ones may follow. */
+static bool take_row(void *ctx, const struct store_delivery *row)
+{
+    struct pruning *p = ctx;
+
+    p->more = p->seen == p->portion;
+    p->next = row->id;
+    if (p->more)
+        return false;
+    if (row->delivered_ms < p->before_ms) {
+        p->removal[p->removals].id = row->id;
+        p->removal[p->removals++].object_id = row->object_id;
+    } else if (row->delivered_ms <= p->now_ms) {
+        return false;
+    }
+    p->last = row->id;
+    p->seen++;
+    return true;
+}
+
+static void fetch_portion(struct pruning *p);
+
+/* Deleted pages are overwritten, by way of the log: on a full disk only a few may fit at a time. */
+static void committed(void *ctx, int result)
+{
+    struct pruning *p = ctx;
+
+    if (result == X4_EFULL && p->portion > 1) {
+        p->portion /= 2;
+        fetch_portion(p);
+        return;
+    }
+    if (!result) {
+        p->after = p->last;
+        p->removed += p->removals;
+        p->rows += p->seen;
+    }
+    if (!result && p->more && p->rows < ROWS_OF_A_REQUEST)
+        fetch_portion(p);
+    else
+        finish(p, result);
+}
+
+static int read_portion(struct store *reader, void *ctx)
+{
+    struct pruning *p = ctx;
+    const int error =
+        store_scan_deliveries_after(reader, slice_str(p->shelf), p->after, take_row, p);
+
+    return error || *p->shelf != '/' ? error : store_directory_version(reader, &p->directory);
+}
+
+/* Remains may lie under a DN. If a mailbox of that name has been made meanwhile, the rows may be
+ * its mail. */
+static void remove_portion(void *ctx)
+{
+    struct pruning *p = ctx;
+    struct store_txn *txn;
+
+    if (*p->shelf == '/' && !remains_are_under(p->c, p->shelf, p->directory)) {
+        finish(p, X4_ESTALE);
+        return;
+    }
+    if (!p->removals || p->dry_run) {
+        committed(p, X4_OK);
+        return;
+    }
+    txn = store_begin(control_store(p->c));
+    if (!txn) {
+        finish(p, X4_ENOMEM);
+        return;
+    }
+    for (unsigned i = 0; i < p->removals; i++)
+        store_delete_delivery(txn, p->removal[i].id, p->removal[i].object_id);
+    store_commit(&txn, committed, p);
+}
+
+static void fetch_portion(struct pruning *p)
+{
+    p->seen = p->removals = 0;
+    p->more = false;
+    p->now_ms = mta_wall(control_mta(p->c));
+    control_fetch(p->c, p->reply, &(struct control_read){read_portion, remove_portion, end, p});
+}
+
+void control_prune(struct control *c, const struct control_pruning *order,
+                   struct admin_reply *reply)
+{
+    struct pruning *p = malloc(sizeof(*p));
+    char *shelf = p ? strdup(order->shelf) : NULL;
+
+    if (!shelf) {
+        free(p);
+        admin_reply_error(reply, X4_ENOMEM, "out of memory");
+        return;
+    }
+    *p = (struct pruning){.c = c,
+                          .reply = reply,
+                          .shelf = shelf,
+                          .before_ms = order->before_ms,
+                          .dry_run = order->dry_run,
+                          .after = order->after,
+                          .portion = PORTION};
+    snprintf(p->user, sizeof(p->user), "%s", admin_reply_user(reply));
+    fetch_portion(p);
+}
+
+void control_archive_prune(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    const struct control_pruning order = {.shelf = MTA_ARCHIVE,
+                                          .before_ms = admin_query_int(query, "before", 0),
+                                          .after = admin_query_int(query, "cursor", 1) - 1,
+                                          .dry_run = admin_query_flag(query, "dry-run")};
+
+    if (!order.before_ms || order.before_ms > mta_wall(control_mta(ctx)))
+        admin_reply_error(reply, X4_EINVAL, "before: must be a time that has passed");
+    else
+        control_prune(ctx, &order, reply);
+}

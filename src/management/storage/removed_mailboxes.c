@@ -1,0 +1,324 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "management/storage/removed_mailboxes.h"
+
+#include "base/error.h"
+#include "base/limits.h"
+#include "management/common/fetch.h"
+#include "management/mailbox/dead_letters.h"
+#include "management/mailbox/entry_counts.h"
+#include "management/mailbox/mailbox.h"
+#include "management/storage/prune.h"
+#include "store/deliver.h"
+#include "store/inspect.h"
+#include "store/shared.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+enum {
+    SHELF_MAX = CONF_DN_MAX + sizeof(REMAINS_SHELF "before 9223372036854775807)"),
+    NAMES_AT_ONCE = TALLIES_MAX
+};
+_Static_assert((int)SHELF_MAX <= (int)LIMIT_ORADDR_TEXT, "the store takes the name of a shelf");
+
+/* ---- changes of the directory ---------------------------------------------------------------- */
+
+static struct slice shelf_of(const char *when, int64_t revision, const char *dn,
+                             char out[SHELF_MAX])
+{
+    snprintf(out, SHELF_MAX, REMAINS_SHELF "%s %lld)%s", when, (long long)revision, dn);
+    return slice_str(out);
+}
+
+void remains_removed(struct store_txn *txn, const struct admin_change *change, const char *dn)
+{
+    char shelf[SHELF_MAX];
+
+    store_move_deliveries(txn, slice_str(dn),
+                          shelf_of("in", directory_revision(change->after), dn, shelf));
+}
+
+/* Entries under a name without a mailbox were left by an older version, or were being delivered
+ * while it was removed. */
+void remains_added(struct store_txn *txn, const struct admin_change *change, const char *dn)
+{
+    char shelf[SHELF_MAX];
+
+    if (change->reverts)
+        store_move_deliveries(txn, shelf_of("in", change->reverts, dn, shelf), slice_str(dn));
+    else
+        store_move_deliveries(txn, slice_str(dn),
+                              shelf_of("before", directory_revision(change->after), dn, shelf));
+}
+
+/* ---- finding them ---------------------------------------------------------------------------- */
+
+/* The DN that the mailbox had; NULL: name is a mailbox of today, or another shelf. */
+static const char *former_dn(const struct directory *directory, const char *name)
+{
+    const struct conf_object *o;
+
+    if (strncmp(name, REMAINS_SHELF, strlen(REMAINS_SHELF)) == 0)
+        return strchr(name, '/');
+    if (*name != '/')
+        return NULL;
+    o = directory_find(directory, name);
+    return o && o->class_->id == CONF_MAILBOX && strcmp(o->dn, name) == 0 ? NULL : name;
+}
+
+bool remains_are_under(const struct control *c, const char *name, int64_t directory)
+{
+    return directory <= c->version && former_dn(mta_directory(control_mta(c)), name);
+}
+
+/* A request that names an entry, which stands for all that its mailbox has left. */
+struct finding {
+    struct control *c;
+    struct admin_reply *reply;
+    void (*run)(struct finding *f); /* takes it over */
+    int64_t entry;
+    struct admin_range range;
+    char to[CONF_DN_MAX + 1];
+
+    char shelf[SHELF_MAX]; /* "": there is no such entry */
+    int64_t directory;
+};
+
+static int read_shelf(struct store *reader, void *ctx)
+{
+    struct finding *f = ctx;
+    struct store_delivery row;
+    struct arena arena;
+    int error;
+
+    arena_init(&arena, CONTROL_ARENA);
+    error = store_get_delivery(reader, f->entry, &arena, &row);
+    if (!error) {
+        snprintf(f->shelf, sizeof(f->shelf), "%.*s", SLICE_ARG(row.mailbox));
+        error = store_directory_version(reader, &f->directory);
+    }
+    arena_free(&arena);
+    return error == X4_ENOTFOUND ? X4_OK : error;
+}
+
+static void run_if_found(void *ctx)
+{
+    struct finding *f = ctx;
+
+    if (remains_are_under(f->c, f->shelf, f->directory)) {
+        f->run(f);
+        return;
+    }
+    admin_reply_error(f->reply, X4_ENOTFOUND, "no removed mailbox has left an entry %lld",
+                      (long long)f->entry);
+    free(f);
+}
+
+static void find(const struct finding *asked)
+{
+    struct finding *f = malloc(sizeof(*f));
+
+    if (!f) {
+        control_reply_unread(asked->reply, X4_ENOMEM);
+        return;
+    }
+    *f = *asked;
+    control_fetch(f->c, f->reply, &(struct control_read){read_shelf, run_if_found, free, f});
+}
+
+/* ---- the list -------------------------------------------------------------------------------- */
+
+struct listing {
+    struct directory *directory;
+    char after[SHELF_MAX];
+    bool begun, any;
+
+    /* The portion: so many names were seen, and these are of remains. */
+    size_t seen;
+    char names[NAMES_AT_ONCE][SHELF_MAX];
+    struct tallies tallies;
+};
+
+static void take_name(void *ctx, struct slice name)
+{
+    struct listing *l = ctx;
+
+    l->seen++;
+    snprintf(l->after, sizeof(l->after), "%.*s", SLICE_ARG(name));
+    if (!former_dn(l->directory, l->after))
+        return;
+    memcpy(l->names[l->tallies.count], l->after, sizeof(l->after));
+    tallies_add(&l->tallies, slice_str(l->names[l->tallies.count]));
+}
+
+static bool is_counted(const struct listing *l)
+{
+    return l->tallies.complete == l->tallies.count;
+}
+
+static int read_some(struct store *reader, void *ctx)
+{
+    struct listing *l = ctx;
+    char after[SHELF_MAX];
+    int error = X4_OK;
+
+    if (is_counted(l)) {
+        l->seen = 0;
+        l->tallies = (struct tallies){.count = 0};
+        memcpy(after, l->after, sizeof(after));
+        error = store_scan_mailboxes(reader, slice_str(after), NAMES_AT_ONCE, take_name, l);
+    }
+    return error ? error : tallies_count_on(&l->tallies, reader);
+}
+
+static json_t *remains_json(const struct listing *l, size_t i)
+{
+    static const char in[] = REMAINS_SHELF "in ";
+    const char *name = l->names[i];
+    const bool has_revision = strncmp(name, in, strlen(in)) == 0;
+    const struct store_tally *tally = &l->tallies.tally[i];
+
+    return json_pack("{s:o, s:s, s:o*, s:I, s:I}", "id", control_id(tally->last), "mailbox",
+                     former_dn(l->directory, name), "revision",
+                     has_revision ? json_integer(strtoll(name + strlen(in), NULL, 10)) : NULL,
+                     "entries", (json_int_t)tally->entries, "unread", (json_int_t)tally->unread);
+}
+
+static bool print_some(void *ctx, struct buf *out)
+{
+    struct listing *l = ctx;
+
+    if (!l->begun)
+        buf_u8(out, '[');
+    l->begun = true;
+    if (!is_counted(l))
+        return true;
+    for (size_t i = 0; i < l->tallies.count; i++) {
+        if (l->tallies.tally[i].entries)
+            control_print(remains_json(l, i), &l->any, out);
+    }
+    if (l->seen < NAMES_AT_ONCE)
+        buf_u8(out, ']');
+    return l->seen == NAMES_AT_ONCE;
+}
+
+static void listing_free(void *ctx)
+{
+    struct listing *l = ctx;
+
+    directory_unref(&l->directory);
+    free(l);
+}
+
+void control_remains(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    struct listing *l = calloc(1, sizeof(*l));
+
+    (void)query;
+    if (!l) {
+        admin_reply_error(reply, X4_ENOMEM, "out of memory");
+        return;
+    }
+    l->directory = directory_ref(mta_directory(control_mta(ctx)));
+    control_reply_in_portions(ctx, reply,
+                              &(struct control_portions){read_some, print_some, listing_free, l});
+}
+
+/* ---- their entries --------------------------------------------------------------------------- */
+
+static void list_entries(struct finding *f)
+{
+    control_mailbox_entries(f->c, f->shelf, &f->range, f->reply);
+    free(f);
+}
+
+void control_remains_entries(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    const struct admin_range range = {.after = admin_query_int(query, "after", 0),
+                                      .limit = (unsigned)admin_query_int(query, "limit", 0)};
+
+    find(&(struct finding){ctx, reply, list_entries, query->id, range});
+}
+
+static void send_content(struct finding *f)
+{
+    control_mailbox_content(f->c, f->shelf, f->entry, f->reply);
+    free(f);
+}
+
+void control_remains_content(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    find(&(struct finding){ctx, reply, send_content, query->id});
+}
+
+/* ---- giving and deleting --------------------------------------------------------------------- */
+
+static void given(void *ctx, int result)
+{
+    struct finding *f = ctx;
+    struct mta *mta = control_mta(f->c);
+
+    if (result) {
+        admin_reply_error(f->reply, result, "%s", x4_strerror(result));
+    } else {
+        dead_letters_recount(f->c->dead_letters);
+        LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_REMAINS_GIVEN,
+                  EV_STR("user", admin_reply_user(f->reply)), EV_STR("from", f->shelf),
+                  EV_STR("mailbox", f->to));
+        admin_reply_json(f->reply, json_pack("{s:s}", "mailbox", f->to));
+    }
+    free(f);
+}
+
+/* Sets f->to to the mailbox's own spelling. False after an error reply. */
+static bool find_receiver(struct finding *f, const char *to)
+{
+    const struct conf_object *mailbox =
+        to ? directory_find(mta_directory(control_mta(f->c)), to) : NULL;
+
+    if (!mailbox || mailbox->class_->id != CONF_MAILBOX) {
+        admin_reply_error(f->reply, X4_EINVAL, "to: must be the DN of a mailbox");
+        return false;
+    }
+    snprintf(f->to, sizeof(f->to), "%s", mailbox->dn);
+    return true;
+}
+
+/* The receiver may have been removed while the entry was read. */
+static void give(struct finding *f)
+{
+    struct store_txn *txn;
+
+    if (!find_receiver(f, f->to)) {
+        free(f);
+        return;
+    }
+    txn = store_begin(control_store(f->c));
+    if (!txn) {
+        given(f, X4_ENOMEM);
+        return;
+    }
+    store_move_deliveries(txn, slice_str(f->shelf), slice_str(f->to));
+    store_commit(&txn, given, f);
+}
+
+void control_remains_give(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    struct finding asked = {ctx, reply, give, query->id};
+
+    if (find_receiver(&asked, admin_query_text(query, "to")))
+        find(&asked);
+}
+
+static void prune(struct finding *f)
+{
+    control_prune(f->c, &(struct control_pruning){.shelf = f->shelf, .before_ms = INT64_MAX},
+                  f->reply);
+    free(f);
+}
+
+/* The cursor of the answer is an entry that is left, and so stands for the rest. */
+void control_remains_delete(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    find(&(struct finding){ctx, reply, prune, query->id});
+}

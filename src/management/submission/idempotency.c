@@ -1,0 +1,265 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "management/submission/idempotency.h"
+
+#include "api/server/idempotency.h"
+#include "base/error.h"
+#include "base/json.h"
+#include "store/fetch.h"
+#include "store/shared.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#define TOPIC "submission" /* of notes: digest and MTS identifier of the first request */
+
+enum {
+    KEEP_MS = 24 * 3600 * 1000,
+    GRACE_MS = 3600 * 1000, /* a claim without its note would only make the key busy */
+    NAME_SIZE = 512 + ADMIN_KEY_MAX,
+    NOTE_MAX = 1024,
+};
+
+struct once {
+    struct list link; /* in control.keyed */
+    struct control *c;
+    struct admin_reply *reply;
+    json_t *note; /* of this request */
+    char name[NAME_SIZE];
+    struct mta_in *in;      /* until it is handed to the MTA */
+    bool is_submitted;      /* it has been */
+    unsigned attempts;      /* to commit it */
+    bool was_under_way;     /* another request with this key, when this one came */
+    bool ended;             /* the MTA has finished with it, or never gets it: */
+    int result;             /* with this, */
+    char why[CONTROL_TEXT]; /* and these words, or none */
+
+    json_t *first; /* the note of the first request, once it has been found */
+    struct store_fetch fetch;
+    void (*then)(struct once *o, int error); /* of the fetch in hand; or NULL */
+    json_t *found;                           /* by that fetch */
+};
+
+/* Of note and claim. Keys belong to a user. */
+static const char *name_of(const struct admin_reply *reply, char name[NAME_SIZE])
+{
+    snprintf(name, NAME_SIZE, TOPIC "\n%s\n%s", admin_reply_user(reply), admin_reply_key(reply));
+    return name;
+}
+
+/* ---- looking the key up ---------------------------------------------------------------------- */
+
+static bool parse_note(void *once, const struct store_note *note)
+{
+    struct once *o = once;
+
+    o->found = x4_json_parse(note->json);
+    return false;
+}
+
+static int read_note(struct store *reader, void *once)
+{
+    struct once *o = once;
+    const struct store_note_range range = {SLICE_LIT(TOPIC), slice_str(o->name), slice_str(o->name),
+                                           false};
+    int error;
+
+    o->found = json_null();
+    error = store_scan_notes(reader, &range, parse_note, o);
+    return o->found ? error : X4_ENOMEM;
+}
+
+static void note_fetched(void *once, int result)
+{
+    struct once *o = once;
+    void (*const then)(struct once * o, int error) = o->then;
+
+    json_decref(o->first);
+    o->first = json_is_null(o->found) ? NULL : o->found;
+    o->found = NULL;
+    o->then = NULL;
+    then(o, result == X4_ESTATE ? X4_EBUSY : result);
+}
+
+static void look_up(struct once *o, void (*then)(struct once *o, int error))
+{
+    o->then = then;
+    o->fetch = (struct store_fetch){STORE_FETCH_MAIL, read_note, note_fetched, o};
+    store_fetch(control_store(o->c), &o->fetch);
+}
+
+/* ---- answering ------------------------------------------------------------------------------- */
+
+/* Frees o. */
+static void answer(struct once *o, const json_t *first, int error)
+{
+    if (error && *o->why)
+        admin_reply_error(o->reply, error, "%s", o->why);
+    else if (error)
+        admin_reply_error(o->reply, error, "%s; repeat the request with the same Idempotency-Key",
+                          x4_strerror(error));
+    else if (!json_equal(json_object_get(first, "digest"), json_object_get(o->note, "digest")))
+        admin_reply_error(o->reply, X4_EEXIST,
+                          "this Idempotency-Key was used with another envelope or content");
+    else
+        admin_reply_json(o->reply, json_pack("{s:O}", "mts-id", json_object_get(first, "mts-id")));
+    list_remove(&o->link);
+    mta_in_drop(&o->in);
+    json_decref(o->note);
+    json_decref(o->first);
+    free(o);
+}
+
+static void answer_as_first(struct once *o, int error)
+{
+    answer(o, o->first, error || !o->first ? X4_EBUSY : X4_OK);
+}
+
+static void secured(void *once, int result)
+{
+    if (result)
+        answer(once, NULL, X4_EBUSY);
+    else
+        look_up(once, answer_as_first);
+}
+
+/* What was only read may be lost when the database fails over. A commit of our own takes it to the
+ * standby. */
+static void repeat(struct once *o)
+{
+    struct store *store = control_store(o->c);
+    struct store_txn *txn = store_is_shared(store) ? store_begin(store) : NULL;
+
+    *o->why = '\0';
+    mta_in_drop(&o->in);
+    if (txn)
+        store_commit(&txn, secured, o);
+    else
+        answer_as_first(o, store_is_shared(store) ? X4_ENOMEM : X4_OK);
+}
+
+/* Of a request that has failed. A repetition needs neither room nor an envelope that is still
+ * valid. */
+static void repeat_or_refuse(struct once *o, int error)
+{
+    if (o->first) {
+        repeat(o);
+    } else if (error && o->result != X4_ELOST) { /* it is unknown whether it was sent before */
+        *o->why = '\0';
+        answer(o, NULL, error);
+    } else {
+        answer(o, NULL, o->result);
+    }
+}
+
+/* ---- submitting ------------------------------------------------------------------------------ */
+
+/* Goes on when the MTA has finished and no fetch is in hand. */
+static void conclude(struct once *o, int error)
+{
+    (void)error; /* a failure is followed by another look */
+    if (!o->ended || o->then)
+        return;
+    if (o->result)
+        look_up(o, repeat_or_refuse);
+    else
+        answer(o, o->note, X4_OK);
+}
+
+static void ended(void *once, int result)
+{
+    struct once *o = once;
+
+    o->ended = true;
+    o->result = result;
+    conclude(o, X4_OK);
+}
+
+/* The MTA tries again when it has lost any claim. If that is the one on the key, the note of the
+ * winner is found meanwhile, and ends the attempts. */
+static int record(void *once, struct store_txn *txn)
+{
+    struct once *o = once;
+    const int64_t until_ms = mta_wall(control_mta(o->c)) + KEEP_MS;
+    char text[NOTE_MAX];
+    const size_t len = json_dumpb(o->note, text, sizeof(text), JSON_COMPACT);
+
+    if (len == 0 || len > sizeof(text))
+        return X4_ENOMEM;
+    if (o->first)
+        return X4_EEXIST;
+    if (o->attempts++ && !o->then)
+        look_up(o, conclude);
+    store_claim_digest(txn, slice_str(o->name), until_ms);
+    store_put_note(txn, &(struct store_note){SLICE_LIT(TOPIC), slice_str(o->name),
+                                             until_ms + GRACE_MS, slice_make(text, len)});
+    return X4_OK;
+}
+
+/* Repetitions must not pile up behind a store that is slow. */
+static bool is_under_way(const struct once *o)
+{
+    LIST_EACH(it, &o->c->keyed)
+    {
+        const struct once *other = LIST_ITEM(it, struct once, link);
+
+        if (other != o && other->is_submitted && strcmp(other->name, o->name) == 0)
+            return true;
+    }
+    return false;
+}
+
+static void submit_or_repeat(struct once *o, int error)
+{
+    if (o->first) {
+        repeat(o);
+    } else if (error) {
+        answer(o, NULL, error);
+    } else if (o->was_under_way || is_under_way(o)) {
+        answer(o, NULL, X4_EBUSY);
+    } else {
+        o->is_submitted = true;
+        mta_in_record(o->in, record, o);
+        mta_in_end(&o->in, ended, o);
+    }
+}
+
+/* NULL after an error reply. */
+static struct once *once_new(struct control *c, struct admin_reply *reply, const char *mts_id)
+{
+    struct once *o = malloc(sizeof(*o));
+    json_t *note =
+        json_pack("{s:I, s:s*}", "digest", (json_int_t)admin_reply_digest(reply), "mts-id", mts_id);
+
+    if (!o || !note) {
+        free(o);
+        json_decref(note);
+        admin_reply_error(reply, X4_ENOMEM, "out of memory");
+        return NULL;
+    }
+    *o = (struct once){.c = c, .reply = reply, .note = note};
+    name_of(reply, o->name);
+    list_push_back(&c->keyed, &o->link);
+    return o;
+}
+
+void once_submit(struct control *c, struct mta_in **in, struct admin_reply *reply)
+{
+    struct once *o = once_new(c, reply, mta_in_mts_id(*in));
+
+    if (!o)
+        return;
+    o->in = *in;
+    *in = NULL;
+    o->was_under_way = is_under_way(o);
+    look_up(o, submit_or_repeat);
+}
+
+void once_refuse(struct control *c, int error, const char *why, struct admin_reply *reply)
+{
+    struct once *o = once_new(c, reply, NULL);
+
+    if (!o)
+        return;
+    snprintf(o->why, sizeof(o->why), "%s", why);
+    ended(o, error);
+}

@@ -1,0 +1,232 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Messages and probes submitted through the API. */
+#include "management/common/handlers.h"
+
+#include "api/server/idempotency.h"
+#include "base/error.h"
+#include "base/limits.h"
+#include "management/common/roster.h"
+#include "management/submission/idempotency.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+enum { CONGESTION_POLL_MS = 10 };
+
+/* A submission in progress. An envelope with many recipients is read in portions. If the client
+ * sends faster than this, or than the disk can write, it has to wait. */
+struct submission {
+    struct list link; /* in control.submissions */
+    struct control *c;
+    struct control_envelope *envelope; /* until the MTA has taken it over */
+    struct mta_in *in;
+    struct io *io;
+    struct io_timer *timer; /* reads the next portion, or checks the disk again */
+    struct admin_reply *reply;
+    bool composed;
+    bool is_long;        /* read in portions */
+    struct slice stored; /* the encoded envelope, when it is complete */
+    struct buf early;    /* content that came before the envelope was complete */
+    bool waits;          /* the client has to wait */
+    bool ends;           /* the client has sent everything */
+    int error;           /* reported at the end */
+    char why[CONTROL_TEXT];
+};
+
+static void submission_free(struct submission *s)
+{
+    list_remove(&s->link);
+    control_envelope_free(&s->envelope);
+    mta_in_drop(&s->in);
+    buf_free(&s->early);
+    if (s->timer)
+        s->io->ops->timer_free(&s->timer);
+    free(s);
+}
+
+/* Reads the next portion of the envelope. When it is complete, gives it to the MTA. */
+static int read_on(struct submission *s)
+{
+    int error;
+
+    if (!slice_present(s->stored)) {
+        error = control_envelope_read(s->envelope, &s->stored);
+        if (error || s->is_long || !slice_present(s->stored))
+            return error;
+    }
+    s->in = mta_submit(s->c->p.mta, s->stored);
+    if (!s->in)
+        return X4_ENOMEM;
+    mta_in_user(s->in, admin_reply_user(s->reply));
+    if (s->composed)
+        mta_in_composed(s->in);
+    if (s->early.len)
+        mta_in_content(s->in, buf_view(&s->early));
+    buf_free(&s->early);
+    control_envelope_free(&s->envelope);
+    return X4_OK;
+}
+
+static void fail_submission(struct submission *s, int error)
+{
+    const char *why = s->envelope ? control_envelope_why(s->envelope) : "";
+
+    s->error = error;
+    snprintf(s->why, sizeof(s->why), "%s", *why ? why : x4_strerror(error));
+    control_envelope_free(&s->envelope);
+}
+
+static void end_without_key(struct submission *s)
+{
+    struct control_wait *w =
+        control_wait_new(s->reply, json_pack("{s:s}", "mts-id", mta_in_mts_id(s->in)));
+
+    if (w)
+        mta_in_end(&s->in, control_wait_done, w);
+    else
+        admin_reply_error(s->reply, X4_ENOMEM, "out of memory");
+}
+
+/* Submits the object, or replies with the error. Frees s. */
+static void end(struct submission *s)
+{
+    if (s->error && admin_reply_key(s->reply))
+        once_refuse(s->c, s->error, s->why, s->reply);
+    else if (s->error)
+        admin_reply_error(s->reply, s->error, "%s", s->why);
+    else if (admin_reply_key(s->reply))
+        once_submit(s->c, &s->in, s->reply);
+    else
+        end_without_key(s);
+    submission_free(s);
+}
+
+static void go_on(void *ctx)
+{
+    struct submission *s = ctx;
+    int error = s->envelope ? read_on(s) : X4_OK;
+
+    if (error)
+        fail_submission(s, error);
+    if (s->envelope) {
+        s->io->ops->timer_set(s->timer, 0);
+    } else if (s->ends) {
+        end(s);
+    } else if (s->waits && s->in && mta_in_congested(s->in)) {
+        s->io->ops->timer_set(s->timer, CONGESTION_POLL_MS);
+    } else if (s->waits) {
+        s->waits = false;
+        admin_reply_resume(s->reply);
+    }
+}
+
+/* An envelope of a single portion is read at once, so the client gets errors at once. NULL: it has
+ * got one. */
+static struct submission *begin_submission(struct control *c, enum mts_kind kind,
+                                           const json_t *json, struct admin_reply *reply)
+{
+    struct submission *s;
+    int error = X4_OK;
+
+    if (mta_is_inquiry(c->p.mta)) {
+        admin_reply_error(reply, X4_ESTATE, "x400d was started for an inquiry, and takes no mail");
+        return NULL;
+    }
+    s = calloc(1, sizeof(*s));
+    if (!s) {
+        admin_reply_error(reply, X4_ENOMEM, "out of memory");
+        return NULL;
+    }
+    *s = (struct submission){.c = c, .io = mta_io(c->p.mta), .reply = reply};
+    list_push_back(&c->submissions, &s->link);
+    buf_init(&s->early, LIMIT_ENVELOPE);
+    s->is_long = json_array_size(json_object_get(json, "recipients")) > CONTROL_NAMES_AT_ONCE;
+    s->composed = json_is_true(json_object_get(json, "composed"));
+    s->envelope = control_envelope_new(c, kind, json);
+    s->timer = s->io->ops->timer_new(s->io, go_on, s);
+    if (!s->envelope || !s->timer)
+        error = X4_ENOMEM;
+    if (!error && control_commits_wait(c))
+        error = X4_ELOST;
+    if (!error)
+        error = mta_has_room(c->p.mta) ? read_on(s) : X4_EFULL;
+    while (!error && !s->is_long && s->envelope)
+        error = read_on(s);
+    if (!error) {
+        if (s->envelope)
+            s->io->ops->timer_set(s->timer, 0);
+        return s;
+    }
+    fail_submission(s, error);
+    if (admin_reply_key(reply)) /* it may be a repetition, which the digest of all of it tells */
+        return s;
+    admin_reply_error(reply, error, "%s", s->why);
+    submission_free(s);
+    return NULL;
+}
+
+/* Answers clients that have sent everything. The others see that their upload is refused. */
+void control_end_submissions(struct control *c)
+{
+    LIST_EACH_SAFE(it, &c->submissions)
+    {
+        struct submission *s = LIST_ITEM(it, struct submission, link);
+
+        if (!s->ends)
+            continue;
+        fail_submission(s, X4_EBUSY);
+        end(s);
+    }
+}
+
+void *control_submit_begin(void *ctx, const json_t *envelope, struct admin_reply *reply)
+{
+    return begin_submission(ctx, MTS_MESSAGE, envelope, reply);
+}
+
+int control_submit_data(void *ctx, void *submission, struct slice octets)
+{
+    struct submission *s = submission;
+
+    (void)ctx;
+    if (s->error)
+        return X4_OK; /* reported at the end */
+    if (s->envelope && !s->early.len) {
+        buf_slice(&s->early, octets);
+        return s->early.error;
+    }
+    s->waits = s->envelope || mta_in_congested(s->in);
+    if (!s->waits)
+        mta_in_content(s->in, octets);
+    else if (s->in)
+        s->io->ops->timer_set(s->timer, CONGESTION_POLL_MS);
+    return s->waits ? X4_EAGAIN : X4_OK;
+}
+
+static void end_when_read(struct submission *s)
+{
+    s->ends = true;
+    if (!s->envelope)
+        end(s);
+}
+
+void control_submit_end(void *ctx, void *submission, struct admin_reply *reply)
+{
+    (void)ctx;
+    (void)reply; /* the same as at the beginning */
+    end_when_read(submission);
+}
+
+void control_submit_abandon(void *ctx, void *submission)
+{
+    (void)ctx;
+    submission_free(submission);
+}
+
+void control_probe(void *ctx, const json_t *envelope, struct admin_reply *reply)
+{
+    struct submission *s = begin_submission(ctx, MTS_PROBE, envelope, reply);
+
+    if (s)
+        end_when_read(s);
+}

@@ -1,0 +1,164 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The route /v1/track: the records of one message, or the search of tracking.c with parameters in
+ * the place of a filter. */
+#include "base/error.h"
+#include "base/json.h"
+#include "base/limits.h"
+#include "management/tracking/tracking.h"
+#include "oraddr/attr.h"
+#include "oraddr/charset.h"
+
+/* ---- the records of one message -------------------------------------------------------------- */
+
+static bool take_record(void *ctx, const struct store_track *record)
+{
+    struct search *s = ctx;
+    struct store_track row = *record;
+
+    if (!tracking_is_wanted(ctx, record))
+        return search_take(s, record->number, NULL);
+    row.mts_id = search_keep_text(s, record->mts_id);
+    row.action = search_keep_text(s, record->action);
+    row.detail = search_keep_text(s, record->detail);
+    return search_take(s, record->number, search_keep(s, &row, sizeof(row)));
+}
+
+static int scan_records(struct search *s, struct store *reader)
+{
+    return store_scan_track_after(reader, slice_str(((struct tracking_search *)s)->key), s->cursor,
+                                  take_record, s);
+}
+
+/* Parsing drops what a detail has of the content, see mta/track.c. */
+static bool show_record(struct search *s, void *row)
+{
+    const struct store_track *t = row;
+    json_t *detail = x4_json_parse(t->detail);
+
+    return search_print(s, json_pack("{s:I, s:o, s:o, s:o}", "time-ms", (json_int_t)t->time_ms,
+                                     "action", control_text(t->action), "detail",
+                                     detail ? detail : json_object(), "mts-id",
+                                     control_text(t->mts_id)));
+}
+
+void control_track(void *ctx, const char *mts_id, struct admin_reply *reply)
+{
+    static const struct search_source source = {sizeof(struct tracking_search), search_no_fields,
+                                                tracking_clear};
+    static const struct search_pass pass = {.scan = scan_records, .found = show_record};
+    struct tracking_search *t = tracking_new(ctx, &source, NULL, reply);
+
+    if (!t)
+        return;
+    t->search.pass = &pass;
+    t->search.opening = "[";
+    if (tracking_read_id(t, mts_id, reply))
+        search_answer(&t->search, reply);
+    else
+        search_free(&t->search);
+}
+
+/* ---- messages by originator, recipient and time ---------------------------------------------- */
+
+/* Its local part may be a whole O/R address. */
+static bool ends_in_domain(const char *text)
+{
+    const char *at = strrchr(text, '@');
+
+    return at && !strpbrk(at, "=;/");
+}
+
+static int read_attributes(struct slice text, struct arena *arena, struct or_attributes *out,
+                           struct buf *why)
+{
+    const struct slice separated = search_with_semicolons(text, arena);
+
+    if (!slice_present(separated))
+        return X4_ENOMEM;
+    if (or_attributes_parse(separated, OR_PARSE_ADDRESS, arena, out, NULL) == X4_OK)
+        return X4_OK;
+    return or_attributes_parse(text, OR_PARSE_ADDRESS, arena, out, why);
+}
+
+/* A parameter S=Smith does not find Smithson, and neither does the filter's "/S=Smith/". */
+static int put_between_slashes(struct slice text, struct buf *out, struct buf *why)
+{
+    struct or_attributes all = {.count = 0};
+    struct arena arena;
+    size_t count = 0;
+    int error;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    error = read_attributes(text, &arena, &all, why);
+    for (size_t i = 0; !error && i < all.count; i++) {
+        if (!or_text_is_blank(all.items[i].text))
+            all.items[count++] = all.items[i];
+    }
+    all.count = count;
+    if (!error && count)
+        error = or_attributes_print(&all, OR_TEXT_B, out);
+    arena_free(&arena);
+    return error;
+}
+
+static int spell_term(const struct control *c, const char *field, const char *wanted,
+                      struct buf *filter, struct buf *why)
+{
+    struct buf value;
+    int error = X4_OK;
+
+    buf_init(&value, LIMIT_ORADDR_TEXT);
+    if (wanted && strchr(wanted, '=') && !directory_find(mta_directory(control_mta(c)), wanted))
+        error = put_between_slashes(slice_str(wanted), &value, why);
+    else if (wanted)
+        buf_text(&value, wanted);
+    if (wanted && error == X4_ESYNTAX && ends_in_domain(wanted)) {
+        error = X4_OK;
+        buf_reset(why);
+        buf_text(&value, wanted);
+    }
+    if (value.len)
+        filter_put_term(field, buf_view(&value), filter);
+    error = error ? error : value.error;
+    buf_free(&value);
+    return error;
+}
+
+static json_t *end_page(struct search *s)
+{
+    return json_pack("{s:o?}", "next", s->next ? json_integer(s->next) : NULL);
+}
+
+void control_track_search(void *ctx, const struct admin_track_filter *wanted,
+                          struct admin_reply *reply)
+{
+    struct tracking_search *t = NULL;
+    struct buf filter, why;
+    int error;
+
+    buf_init(&filter, CONTROL_ARENA);
+    buf_init(&why, LIMIT_EVENT_TEXT);
+    error = spell_term(ctx, "from", wanted->originator, &filter, &why);
+    if (!error)
+        error = spell_term(ctx, "to", wanted->recipient, &filter, &why);
+    if (!error && !buf_cstr(&filter))
+        error = X4_ENOMEM;
+    if (error)
+        admin_reply_error(reply, error, "%s",
+                          why.len && buf_cstr(&why) ? buf_cstr(&why) : x4_strerror(error));
+    else
+        t = tracking_begin(ctx, buf_cstr(&filter), reply);
+    buf_free(&filter);
+    buf_free(&why);
+    if (!t)
+        return;
+    t->recipients_most = SIZE_MAX;
+    t->search.since_ms = wanted->since_ms;
+    t->search.until_ms = wanted->until_ms;
+    t->search.cursor = wanted->before;
+    t->search.room = wanted->limit;
+    t->search.goes_to_end = false;
+    t->search.opening = "{\"messages\":[";
+    t->search.rest = end_page;
+    search_answer(&t->search, reply);
+}

@@ -1,0 +1,253 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "management/tracking/tracked_message.h"
+
+#include "base/error.h"
+#include "base/json.h"
+#include "management/common/handlers.h"
+#include "mta/redirect.h"
+
+enum { SECOND_MS = 1000 };
+
+/* ---- records --------------------------------------------------------------------------------- */
+
+bool track_is_arrival(const struct store_track *record)
+{
+    return slice_eq(record->action, SLICE_LIT("submitted")) ||
+           slice_eq(record->action, SLICE_LIT("transfer-in"));
+}
+
+bool track_requests_report(const struct store_track *record)
+{
+    return slice_eq(record->action, SLICE_LIT("submitted")) &&
+           slice_find(record->detail, SLICE_LIT("\"report-requests\":"));
+}
+
+/* ---- outcomes -------------------------------------------------------------------------------- */
+
+enum { RANK_HERE, RANK_SENT, RANK_SPARED, RANK_FINAL, RANK_ORDERED };
+
+/* What a tracking record means for its recipients. A later record replaces an earlier one, unless
+ * that has a higher rank: a report may be recorded before the transfer of its subject. */
+static const struct meaning {
+    const char *action, *outcome;
+    int rank;
+    const char *detail[2]; /* members that explain it */
+} meanings[] = {
+    {"held", "held", RANK_HERE, {"user"}},
+    {"released", "on-its-way", RANK_HERE, {"user"}},
+    {"transfer-out", "sent", RANK_SENT, {"connector"}},
+    {"delivered", "delivered", RANK_FINAL, {"mailbox"}},
+    {"redirected", "redirected", RANK_FINAL, {"to"}},
+    {"distributed", "on-its-way", RANK_HERE, {"list"}},
+    {"expanded", "expanded", RANK_FINAL, {"list"}},
+    {"already-served", "delivered", RANK_SPARED, {"object"}},
+    {"dead-letter", "dead-letter", RANK_FINAL, {"mailbox"}},
+    {"not-delivered", "not-delivered", RANK_FINAL, {"reason", "diagnostic"}},
+    {"reported-delivered", "delivered", RANK_FINAL, {NULL}},
+    {"reported-failed", "not-delivered", RANK_FINAL, {"reason", "diagnostic"}},
+    {"returned", "returned", RANK_ORDERED, {"user"}},
+    {"deleted", "deleted", RANK_ORDERED, {"user"}},
+};
+
+static const struct meaning *meaning_of(struct slice action)
+{
+    for (size_t i = 0; i < sizeof(meanings) / sizeof(meanings[0]); i++) {
+        if (slice_eq(action, slice_str(meanings[i].action)))
+            return &meanings[i];
+    }
+    return NULL;
+}
+
+static json_t *explanation(const struct meaning *m, const json_t *detail)
+{
+    const char *first =
+        json_string_value(json_object_get(detail, m->detail[0] ? m->detail[0] : ""));
+    const char *second =
+        json_string_value(json_object_get(detail, m->detail[1] ? m->detail[1] : ""));
+
+    if (first && second)
+        return json_sprintf("%s/%s", first, second);
+    return first ? json_string(first) : NULL;
+}
+
+static const char *text_in(const json_t *object, const char *name)
+{
+    const char *text = json_string_value(json_object_get(object, name));
+
+    return text ? text : "";
+}
+
+static void copy_member(json_t *to, const char *name, json_t *value)
+{
+    if (value)
+        json_object_set(to, name, value);
+}
+
+/* Its member of by_address. */
+static json_t *find_recipient(const struct track_message *m, const json_t *name)
+{
+    const char *address = json_string_value(name);
+
+    if (address && !json_object_get(m->by_address, address)) {
+        json_t *r = json_pack("{s:s, s:s}", "address", address, "outcome", "on-its-way");
+
+        json_object_set_new(m->by_address, address, json_pack("[O, i]", r, RANK_HERE));
+        json_array_append_new(m->recipients, r);
+    }
+    return json_object_get(m->by_address, address);
+}
+
+static void note_outcome(json_t *known, const struct meaning *m, const struct store_track *t,
+                         const json_t *detail)
+{
+    static const char *const copied[] = {"connector", "reason", "diagnostic", "report"};
+    json_t *recipient = json_array_get(known, 0), *rank = json_array_get(known, 1);
+
+    for (size_t i = 0; i < sizeof(copied) / sizeof(copied[0]); i++)
+        copy_member(recipient, copied[i], json_object_get(detail, copied[i]));
+    copy_member(recipient, "why", json_object_get(detail, "detail"));
+    if (json_integer_value(rank) > m->rank)
+        return;
+    json_integer_set(rank, m->rank);
+    json_object_set_new(recipient, "outcome", json_string(m->outcome));
+    json_object_set_new(recipient, "time-ms", json_integer((json_int_t)t->time_ms));
+    if (json_object_set_new(recipient, "detail", explanation(m, detail)))
+        json_object_del(recipient, "detail");
+}
+
+static const char *redirected_to(const json_t *known)
+{
+    const json_t *r = json_array_get(known, 0);
+
+    return strcmp(text_in(r, "outcome"), "redirected") == 0 ? text_in(r, "detail") : NULL;
+}
+
+/* The new recipient takes the place of the intended one, of whom no report will come. */
+static void add_redirection(struct track_message *m, const struct store_track *t,
+                            const json_t *detail)
+{
+    static const struct meaning elsewhere = {NULL, "redirected", RANK_FINAL, {"to"}};
+    json_t *address = json_object_get(detail, "address");
+    const json_t *to = json_object_get(detail, "to"),
+                 *intended = json_object_get(detail, "intended");
+
+    if (to && slice_eq(t->action, SLICE_LIT("redirected"))) {
+        const json_t *before = json_array_get(find_recipient(m, address), 0);
+
+        copy_member(json_array_get(find_recipient(m, to), 0), "report-requested",
+                    json_object_get(before, "report-requested"));
+    } else if (intended) {
+        const char *name;
+        json_t *step = json_pack("{s:O*}", "to", address), *known = find_recipient(m, intended);
+
+        for (int n = 0; n < MTA_REDIRECTIONS && (name = redirected_to(known)); n++)
+            known = json_object_get(m->by_address, name);
+        note_outcome(known, &elsewhere, t, step);
+        json_decref(step);
+    }
+}
+
+static void add_outcome(struct track_message *m, const struct meaning *meaning,
+                        const struct store_track *t, const json_t *detail)
+{
+    const json_t *names = json_object_get(detail, "recipients");
+    const json_t *name = json_object_get(detail, "address");
+    const char *address;
+    json_t *each;
+    size_t i;
+
+    add_redirection(m, t, detail);
+    if (!name) /* dead letters, and deliveries recorded by the first release */
+        name = json_object_get(detail, "mailbox");
+    if (names) {
+        json_array_foreach(names, i, each)
+            note_outcome(find_recipient(m, each), meaning, t, detail);
+    } else if (name) {
+        note_outcome(find_recipient(m, name), meaning, t, detail);
+    } else {
+        json_object_foreach(m->by_address, address, each) note_outcome(each, meaning, t, detail);
+    }
+}
+
+static void add_arrival(struct track_message *m, const struct store_track *t, const json_t *detail)
+{
+    static const char *const copied[] = {"kind",       "originator",     "from",
+                                         "user",       "content-length", "priority",
+                                         "content-id", "content-type",   "last-trace"};
+    const json_t *names = json_object_get(detail, "recipients");
+    const json_t *each;
+    size_t i;
+
+    json_array_foreach(names, i, each) find_recipient(m, each);
+    json_array_foreach(json_object_get(detail, "report-requests"), i, each)
+    {
+        const json_t *name = json_array_get(names, (size_t)json_integer_value(each));
+
+        json_object_set_new(json_array_get(find_recipient(m, name), 0), "report-requested",
+                            json_true());
+    }
+    if (json_object_get(m->json, "time-ms"))
+        return; /* a further copy, or more recipients */
+    json_object_set_new(m->json, "time-ms", json_integer((json_int_t)t->time_ms));
+    for (i = 0; i < sizeof(copied) / sizeof(copied[0]); i++)
+        copy_member(m->json, copied[i], json_object_get(detail, copied[i]));
+    copy_member(m->json, "source", json_object_get(detail, "from")); /* name in release 0.1.0 */
+}
+
+/* The time runs from the transfer: a message that is still here is late itself, or deferred. */
+void track_message_finish(struct track_message *m, const struct conf_object *server, int64_t now_ms)
+{
+    const char *priority = text_in(m->json, "priority");
+    const char *limit = strcmp(priority, "urgent") == 0       ? "report-overdue-urgent"
+                        : strcmp(priority, "non-urgent") == 0 ? "report-overdue-non-urgent"
+                                                              : "report-overdue-normal";
+    const char *address;
+    json_t *known;
+
+    json_object_foreach(m->by_address, address, known)
+    {
+        json_t *r = json_array_get(known, 0);
+        const json_int_t rank = json_integer_value(json_array_get(known, 1));
+        int64_t due_ms = json_integer_value(json_object_get(r, "time-ms"));
+
+        if (rank > RANK_SENT || !json_object_get(r, "report-requested"))
+            continue;
+        m->awaits_report = true;
+        due_ms += conf_int(server, limit) * SECOND_MS;
+        if (rank < RANK_SENT || due_ms > now_ms)
+            continue;
+        json_object_set_new(r, "overdue-ms", json_integer(due_ms));
+        if (!m->overdue_ms || due_ms < m->overdue_ms)
+            m->overdue_ms = due_ms;
+    }
+}
+
+void track_message_add(struct track_message *m, const struct store_track *t)
+{
+    const struct meaning *meaning = meaning_of(t->action);
+    json_t *detail = meaning || track_is_arrival(t) ? x4_json_parse(t->detail) : NULL;
+
+    if (meaning)
+        add_outcome(m, meaning, t, detail);
+    else if (track_is_arrival(t))
+        add_arrival(m, t, detail);
+    json_decref(detail);
+}
+
+int track_message_begin(struct track_message *m, struct slice mts_id)
+{
+    *m = (struct track_message){
+        .json = json_pack("{s:o, s:s, s:[]}", "mts-id", control_text(mts_id), "priority", "normal",
+                          "recipients"),
+        .by_address = json_object(),
+    };
+    m->recipients = json_object_get(m->json, "recipients");
+    return m->json && m->by_address ? X4_OK : X4_ENOMEM;
+}
+
+void track_message_end(struct track_message *m)
+{
+    json_decref(m->json);
+    json_decref(m->by_address);
+    *m = (struct track_message){.json = NULL};
+}

@@ -1,0 +1,420 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Tracked messages, newest first. An index by address would be paid for by every relayed message,
+ * so the scan reads the arrivals of its period. Only where one may match are the other records of
+ * that message loaded. Any arrival may match a recipient, because lists and redirections add some.
+ */
+#include "management/tracking/tracking.h"
+
+#include "base/error.h"
+#include "base/json.h"
+#include "base/limits.h"
+#include "store/batch.h"
+
+enum { RECIPIENTS_MOST = 1000 };
+
+enum {
+    SINCE,
+    UNTIL,
+    ID,
+    OVERDUE,
+    KIND,
+    PRIORITY,
+    CONTENT_ID,
+    FROM,
+    TO,
+    SUBJECT,
+    MESSAGE_ID,
+    OUTCOME
+};
+static const struct filter_field fields[] = {
+    [SINCE] = {"since", FILTER_SINCE, NULL, "arrived at or after this time"},
+    [UNTIL] = {"until", FILTER_UNTIL, NULL, "arrived before this time"},
+    [ID] = {"id", FILTER_TEXT, NULL, "MTS identifier"},
+    [OVERDUE] = {"overdue", FILTER_WORD, "yes|no",
+                 "a requested delivery report has not come in time"},
+    [KIND] = {"kind", FILTER_WORD, "message|probe", "message or probe"},
+    [PRIORITY] = {"priority", FILTER_WORD, "urgent|normal|non-urgent", "priority of the envelope"},
+    [CONTENT_ID] = {"content-id", FILTER_TEXT, NULL, "content identifier"},
+    [FROM] = {"from", FILTER_TEXT, NULL, "O/R address of the originator"},
+    [TO] = {"to", FILTER_TEXT, NULL, "O/R address of any recipient"},
+    [SUBJECT] = HEADING_SUBJECT_FIELD(FILTER_CONTENTS),
+    [MESSAGE_ID] = HEADING_ID_FIELD(FILTER_CONTENTS),
+    [OUTCOME] = {"outcome", FILTER_WORD,
+                 "on-its-way|held|sent|delivered|expanded|not-delivered|returned|deleted|dead-"
+                 "letter|redirected",
+                 "outcome for any recipient"},
+    {0},
+};
+
+static struct tracking_search *tracking_of(struct search *s)
+{
+    return (struct tracking_search *)s;
+}
+
+/* ---- the filter ------------------------------------------------------------------------------ */
+
+static bool test_recipients(struct search *s, const json_t *json, size_t field,
+                            const struct filter_term *term)
+{
+    const json_t *r;
+    size_t i;
+
+    json_array_foreach(json_object_get(json, "recipients"), i, r)
+    {
+        const char *address =
+            json_is_string(r) ? json_string_value(r) : search_member(r, "address");
+
+        if (field == OUTCOME ? search_text_fits(term, search_member(r, "outcome"))
+                             : search_address_fits(s, term, address))
+            return true;
+    }
+    return false;
+}
+
+/* What an arrival and a whole message have in common. */
+static bool test_envelope(struct search *s, const json_t *json, size_t field,
+                          const struct filter_term *term)
+{
+    const char *text = search_member(json, field == FROM ? "originator" : fields[field].name);
+
+    if (field == TO || field == OUTCOME)
+        return test_recipients(s, json, field, term);
+    if (field == FROM)
+        return search_address_fits(s, term, text);
+    return search_text_fits(term, field == PRIORITY && !text ? "normal" : text);
+}
+
+static bool test_arrival(struct search *s, struct tracked_row *row, size_t field,
+                         const struct filter_term *term)
+{
+    if (field == SINCE || field == UNTIL)
+        return filter_number(term, row->arrival->time_ms);
+    if (field == OVERDUE && !track_requests_report(row->arrival))
+        return search_text_fits(term, "no");
+    if (field == OVERDUE || field == OUTCOME)
+        return search_undecided(s);
+    if (!row->detail) {
+        row->detail = x4_json_parse(row->arrival->detail);
+        search_charge(s, row->arrival->detail.len);
+    }
+    /* Later records may add recipients: the rest of many, members of lists, deputies. */
+    return test_envelope(s, row->detail, field, term) || (field == TO && search_undecided(s));
+}
+
+static bool test(struct search *s, void *ctx, size_t field, const struct filter_term *term)
+{
+    struct tracked_row *row = ctx;
+
+    /* A word is not looked for there, or every message would have to be loaded. */
+    if ((field == OVERDUE || field == OUTCOME) && term->field != field)
+        return false;
+    if ((field == SUBJECT || field == MESSAGE_ID) && !row->has_heading && row->arrival) {
+        row->heading = heading_tracked(s, row->arrival, &tracking_of(s)->texts);
+        row->has_heading = true;
+    }
+    switch (field) {
+    case ID: return filter_text(term, row->mts_id);
+    case SUBJECT: return heading_subject_fits(term, &row->heading);
+    case MESSAGE_ID: return heading_id_fits(s, term, &row->heading);
+    default: break;
+    }
+    if (row->arrival)
+        return test_arrival(s, row, field, term);
+    if (field == SINCE || field == UNTIL)
+        return !term->negated; /* the arrival has decided */
+    if (field == OVERDUE)
+        return search_text_fits(term, row->message->overdue_ms ? "yes" : "no");
+    return test_envelope(s, row->message->json, field, term);
+}
+
+bool tracking_is_wanted(const struct tracking_search *t, const struct store_track *record)
+{
+    struct mts_identifier id;
+    struct arena arena;
+    bool is;
+
+    if (!t->key)
+        return true;
+    arena_init(&arena, (size_t)LIMIT_ORADDR_TEXT * 2);
+    is = mts_identifier_parse(record->mts_id, &arena, &id) == X4_OK &&
+         mts_identifier_matches(&t->wanted, &id);
+    arena_free(&arena);
+    return is;
+}
+
+static bool is_arrival_in_period(struct search *s, const struct store_track *record)
+{
+    return track_is_arrival(record) && record->time_ms >= s->since_ms &&
+           record->time_ms < s->until_ms &&
+           !slice_find(record->detail, SLICE_LIT("\"kind\":\"report\"")) &&
+           tracking_is_wanted(tracking_of(s), record);
+}
+
+/* ---- scanning -------------------------------------------------------------------------------- */
+
+bool tracking_take(struct search *s, int64_t position, struct slice mts_id)
+{
+    struct tracked_row row = {.mts_id = search_keep_text(s, mts_id)};
+
+    return search_take(s, position, search_keep(s, &row, sizeof(row)));
+}
+
+struct scan {
+    struct search *s;
+    struct tracked_row *previous;
+};
+
+/* The arrival of a message to thousands is hundreds of adjacent records. They become one row, with
+ * the number of the earliest that may match. */
+static bool look_at(void *ctx, const struct store_track *record)
+{
+    struct scan *scan = ctx;
+    struct search *s = scan->s;
+    struct tracked_row row = {record->mts_id, record->number, record}, *kept = NULL;
+
+    if (record->time_ms < s->since_ms && !tracking_of(s)->key)
+        return false;
+    if (!is_arrival_in_period(s, record))
+        return search_take(s, record->number, NULL);
+    if (!scan->previous || !slice_eq(scan->previous->mts_id, record->mts_id))
+        kept = search_keep(s, &row, sizeof(row));
+    else if (record->number < scan->previous->number && search_judge(s, &row) != SEARCH_NO)
+        scan->previous->number = record->number;
+    json_decref(row.detail);
+    arena_reset(&tracking_of(s)->texts);
+    if (kept) {
+        *kept = (struct tracked_row){search_keep_text(s, record->mts_id), record->number};
+        scan->previous = kept;
+    }
+    return search_take(s, record->number, kept);
+}
+
+static int scan_arrivals(struct search *s, struct store *reader)
+{
+    const char *key = tracking_of(s)->key;
+    struct scan scan = {s, NULL};
+    int64_t before = s->cursor;
+    int error;
+
+    if (key)
+        return store_scan_track_after(reader, slice_str(key), s->cursor, look_at, &scan);
+    error = before ? X4_OK : store_find_track_since(reader, s->until_ms, &before);
+    return error ? error : store_scan_track_before(reader, before, look_at, &scan);
+}
+
+/* ---- loading --------------------------------------------------------------------------------- */
+
+struct loading {
+    struct tracking_search *t;
+    void **rows;
+    size_t at;
+    bool goes_on;
+};
+
+/* A message has several arrivals if it came in several copies, or has many recipients. It is listed
+ * at the first that may match, so it appears once whatever the pages are. */
+static bool is_earlier_match(struct search *s, const struct tracked_row *listed,
+                             const struct store_track *record)
+{
+    struct tracked_row row = {record->mts_id, record->number, record};
+    const bool is = record->number < listed->number && is_arrival_in_period(s, record) &&
+                    search_judge(s, &row) != SEARCH_NO;
+
+    json_decref(row.detail);
+    return is;
+}
+
+static void add_record(struct tracking_search *t, struct tracked_row *row,
+                       const struct store_track *record)
+{
+    struct search *s = &t->search;
+
+    if (t->is_listed_elsewhere || !slice_eq(record->mts_id, row->mts_id))
+        return;
+    t->is_listed_elsewhere = is_earlier_match(s, row, record);
+    if (!t->message.json && !search_check(s, track_message_begin(&t->message, row->mts_id)))
+        return;
+    track_message_add(&t->message, record);
+    search_charge(s, record->detail.len);
+    if (track_is_arrival(record) && !row->heading.local && !row->heading.subject &&
+        search_uses_contents(s))
+        row->heading = heading_tracked(s, record, &s->batch);
+}
+
+static void offer_message(struct loading *l)
+{
+    struct tracking_search *t = l->t;
+    struct tracked_row *row = l->rows[l->at++];
+
+    row->message = &t->message;
+    if (t->is_listed_elsewhere || !json_object_get(t->message.json, "time-ms")) {
+        l->goes_on = search_skip(&t->search); /* or its records have just expired */
+    } else {
+        track_message_finish(&t->message, t->server, t->search.now_ms);
+        l->goes_on = search_offer(&t->search);
+    }
+    track_message_end(&t->message);
+    arena_reset(&t->texts);
+    t->after = 0;
+    t->is_listed_elsewhere = false;
+}
+
+static bool take_record(void *ctx, size_t index, const struct store_track *record)
+{
+    struct loading *l = ctx;
+    struct search *s = &l->t->search;
+
+    while (l->goes_on && l->at < index)
+        offer_message(l);
+    if (!l->goes_on)
+        return false;
+    add_record(l->t, l->rows[index], record);
+    l->t->after = record->number;
+    s->work += SEARCH_WORK_OF_A_ROW;
+    l->goes_on = !s->error && s->work < s->work_most;
+    return l->goes_on;
+}
+
+int tracking_load(struct search *s, struct store *reader, void **rows, size_t count)
+{
+    struct loading l = {tracking_of(s), rows, .goes_on = true};
+    struct slice ids[SEARCH_LOADED_AT_ONCE];
+    int error;
+
+    for (size_t i = 0; i < count; i++)
+        ids[i] = ((const struct tracked_row *)rows[i])->mts_id;
+    error = store_scan_tracks(reader, &(struct store_tracks_wanted){ids, count, l.t->after},
+                              take_record, &l);
+    while (!error && l.goes_on && l.at < count)
+        offer_message(&l);
+    return error;
+}
+
+/* ---- the answer ------------------------------------------------------------------------------ */
+
+static bool is_sought(struct search *s, const json_t *recipient)
+{
+    for (const struct filter_term *t = s->filter->terms; t; t = t->next) {
+        if (!t->negated && (t->field == TO || t->field == FILTER_ANY_FIELD) &&
+            search_address_fits(s, t, search_member(recipient, "address")))
+            return true;
+    }
+    return false;
+}
+
+/* The last ones go first, but up to half of the room is for those whom the filter names. */
+static void cut_recipients(struct search *s, json_t *recipients, size_t most)
+{
+    size_t sought = 0;
+
+    for (size_t i = json_array_size(recipients); json_array_size(recipients) > most && i-- > 0;) {
+        if (sought < most / 2 && is_sought(s, json_array_get(recipients, i)))
+            sought++;
+        else
+            json_array_remove(recipients, i);
+    }
+}
+
+static bool show(struct search *s, void *ctx)
+{
+    const struct tracked_row *row = ctx;
+    const struct track_message *m = row->message;
+    const size_t most = tracking_of(s)->recipients_most;
+    const size_t count = json_array_size(m->recipients);
+
+    if (count > most)
+        json_object_set_new(m->json, "more-recipients", json_integer((json_int_t)(count - most)));
+    cut_recipients(s, m->recipients, most);
+    if (row->heading.subject)
+        json_object_set_new(m->json, "subject", json_string(row->heading.subject));
+    if (row->heading.local)
+        json_object_set_new(m->json, "ipm", json_string(row->heading.local));
+    return search_print(s, json_incref(m->json));
+}
+
+void tracking_clear(struct search *s)
+{
+    track_message_end(&tracking_of(s)->message);
+    arena_free(&tracking_of(s)->texts);
+}
+
+void *tracking_new(struct control *c, const struct search_source *source, const char *filter,
+                   struct admin_reply *reply)
+{
+    struct tracking_search *t = search_new(c, source, filter, reply);
+
+    if (t) {
+        t->server = mta_server(control_mta(c));
+        arena_init(&t->texts, CONTROL_ARENA);
+    }
+    return t;
+}
+
+bool tracking_read_id(struct tracking_search *t, const char *text, struct admin_reply *reply)
+{
+    struct arena *arena = &t->search.arena;
+    const char *copy = arena_str(arena, slice_str(text));
+    int error = copy ? mts_identifier_read(slice_str(copy), arena, &t->wanted) : X4_ENOMEM;
+    struct buf key;
+
+    buf_init(&key, LIMIT_ORADDR_TEXT);
+    if (!error)
+        mts_identifier_print(&t->wanted, &key);
+    if (!error && !(t->key = arena_str(arena, buf_view(&key))))
+        error = X4_ENOMEM;
+    buf_free(&key);
+    if (error)
+        admin_reply_error(reply, error,
+                          "mts-id: '%.200s' is not an MTS identifier such as [/PRMD=ACME/ADMD= "
+                          "/C=GB/;EX1.1], c=GB;a= ;p=ACME;l=EX1.1 or EX1.1",
+                          text);
+    return !error;
+}
+
+/* Rows have their subjects only if the filter looks at them, and then the audit knows of it. */
+struct tracking_search *tracking_begin(struct control *c, const char *filter,
+                                       struct admin_reply *reply)
+{
+    static const struct search_source source = {sizeof(struct tracking_search), fields,
+                                                tracking_clear};
+    static const struct search_pass pass = {scan_arrivals, tracking_load, test, show};
+    struct tracking_search *t = tracking_new(c, &source, filter, reply);
+
+    if (!t)
+        return NULL;
+    t->search.pass = &pass;
+    if (search_uses_contents(&t->search))
+        LOG_EVENT(mta_log(control_mta(c)), t->search.now_ms, EVENT_SUBJECTS_SEARCHED,
+                  EV_STR("user", admin_reply_user(reply)));
+    return t;
+}
+
+static json_t *end_page(struct search *s)
+{
+    return json_pack("{s:I, s:o?}", "retention-days",
+                     (json_int_t)conf_int(tracking_of(s)->server, "tracking-retention"), "next",
+                     s->next ? json_integer(s->next) : NULL);
+}
+
+void control_track_messages(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    const char *mts_id = admin_query_text(query, "mts-id");
+    struct tracking_search *t = tracking_begin(ctx, admin_query_text(query, "filter"), reply);
+
+    if (!t)
+        return;
+    search_read_page(&t->search, query);
+    t->search.rest = end_page;
+    t->recipients_most = RECIPIENTS_MOST;
+    if (!mts_id || tracking_read_id(t, mts_id, reply))
+        search_answer(&t->search, reply);
+    else
+        search_free(&t->search);
+}
+
+void control_track_fields(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    (void)ctx;
+    (void)query;
+    search_answer_fields(fields, reply);
+}

@@ -1,0 +1,53 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Tracked messages as rows, for a source that finds them in its own way. */
+#pragma once
+
+#include "management/search/heading.h"
+#include "management/tracking/tracked_message.h"
+
+struct tracked_row {
+    struct slice mts_id;
+    int64_t number; /* of the arrival at which it was found */
+
+    /* While an arrival is judged: */
+    const struct store_track *arrival;
+    json_t *detail;
+    bool has_heading;
+    /* While the message is offered: */
+    struct track_message *message;
+
+    struct heading heading;
+};
+
+/* The first member of the struct of each such source. */
+struct tracking_search {
+    struct search search;
+    const struct conf_object *server;
+    struct mts_identifier wanted; /* the parameter mts-id, */
+    const char *key;              /* and its text; NULL: none */
+    size_t recipients_most;       /* in a row of the answer */
+
+    /* The message that is being read, which may take several portions. */
+    struct track_message message;
+    int64_t after; /* its last record so far */
+    bool is_listed_elsewhere;
+    struct arena texts; /* of headings */
+};
+
+/* As search_new(). */
+void *tracking_new(struct control *c, const struct search_source *source, const char *filter,
+                   struct admin_reply *reply);
+void tracking_clear(struct search *s);
+/* For a scan: takes the row of a message. */
+bool tracking_take(struct search *s, int64_t position, struct slice mts_id);
+/* The load() of a pass. */
+int tracking_load(struct search *s, struct store *reader, void **rows, size_t count);
+
+/* Reads the parameter mts-id. False after an error reply. */
+bool tracking_read_id(struct tracking_search *t, const char *text, struct admin_reply *reply);
+/* Whether a record is of that message, or of any if there is no such parameter. */
+bool tracking_is_wanted(const struct tracking_search *t, const struct store_track *record);
+
+/* What /v1/track/search and /v1/track have in common: a search that lacks only its page. */
+struct tracking_search *tracking_begin(struct control *c, const char *filter,
+                                       struct admin_reply *reply);
