@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reply.h"
 
+#include "api/server/forwarded.h"
 #include "api/server/idempotency.h"
-#include "api/server/inner.h"
 #include "api/spec/rights.h"
 #include "base/error.h"
 

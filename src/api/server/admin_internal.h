@@ -5,7 +5,7 @@
 #pragma once
 
 #include "api/server/admin.h"
-#include "api/server/inner.h"
+#include "api/server/forwarded.h"
 #include "api/spec/path.h"
 #include "api/spec/rights.h"
 #include "base/list.h"

@@ -10,7 +10,7 @@
  * joined by '-', times are milliseconds since 1970 UTC in fields that end in "-ms". */
 #pragma once
 
-#include "api/spec/lists.h"
+#include "api/spec/columns.h"
 #include "base/buf.h"
 #include "base/slice.h"
 #include "conf/directory.h"
@@ -227,7 +227,7 @@ struct admin_backend {
     void (*difference)(void *ctx, struct admin_difference *difference, admin_difference_fn *done,
                        void *done_ctx);
 
-    /* A list of objects with CONNECTOR_COLUMNS (api/spec/lists.h); dn NULL: all, else one object.
+    /* A list of objects with CONNECTOR_COLUMNS (api/spec/columns.h); dn NULL: all, else one object.
      */
     void (*connectors)(void *ctx, const char *dn, struct admin_reply *reply);
     void (*connector_do)(void *ctx, const char *dn, enum admin_connector_action action,
@@ -236,7 +236,7 @@ struct admin_backend {
      * window, opened-ms, idle-ms, sent, received, transfer: {mts-id, octets, of}}] */
     void (*associations)(void *ctx, struct admin_reply *reply);
 
-    /* A QueuePage (api/spec/types), with the QUEUE_COLUMNS of api/spec/lists.h. */
+    /* A QueuePage (api/spec/types), with the QUEUE_COLUMNS of api/spec/columns.h. */
     void (*queue)(void *ctx, const struct admin_queue_filter *filter, struct admin_reply *reply);
     /* One item with envelope: recipients, trace, extensions. */
     void (*queue_show)(void *ctx, int64_t item, struct admin_reply *reply);

@@ -2,7 +2,7 @@
 /* Connectors and associations, as the API shows them. */
 #include "connector/x400/internal.h"
 
-#include "api/spec/lists.h"
+#include "api/spec/columns.h"
 
 enum { SECOND_MS = 1000 };
 

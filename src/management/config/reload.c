@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "management/config/reload.h"
 
-#include "api/server/inner.h"
+#include "api/server/forwarded.h"
 #include "base/error.h"
 #include "mta/home.h"
 #include "store/fetch.h"

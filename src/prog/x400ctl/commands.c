@@ -2,7 +2,7 @@
 /* The table of commands: what each takes, and what its help says. */
 #include "prog/x400ctl/ctl.h"
 
-#include "api/spec/lists.h"
+#include "api/spec/columns.h"
 
 #define NONE                                                                                       \
     {                                                                                              \

@@ -2,7 +2,7 @@
 /* connector, associations, route, ping. */
 #include "prog/x400ctl/ctl.h"
 
-#include "api/spec/lists.h"
+#include "api/spec/columns.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -2,7 +2,7 @@
 /* queue: its list, and orders. */
 #include "prog/x400ctl/ctl.h"
 
-#include "api/spec/lists.h"
+#include "api/spec/columns.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400d/daemon.h"
 
-#include "api/forwarding/cluster.h"
+#include "api/forwarding/forwarding.h"
 #include "base/error.h"
 #include "base/heap.h"
 #include "confine/confine.h"
@@ -182,7 +182,8 @@ static int open_admin(struct daemon *d)
         return wrong_path(error);
     LOG_EVENT(d->log, wall(d), EVENT_ADMIN_LISTENING, EV_STR("socket", params.socket));
     control_set_admin(d->control, d->admin);
-    if (store_is_shared(d->store) && !(d->cluster = cluster_new(d->mta, d->control, d->admin)))
+    if (store_is_shared(d->store) &&
+        !(d->forwarding = forwarding_new(d->mta, d->control, d->admin)))
         return X4_ENOMEM;
     d->admin_timer = d->io->ops->timer_new(d->io, admin_ready, d);
     if (!d->admin_timer)
@@ -284,8 +285,8 @@ static void say_stopped(struct daemon *d)
 
 static void take_apart(struct daemon *d)
 {
-    if (d->cluster)
-        cluster_stop(d->cluster);
+    if (d->forwarding)
+        forwarding_stop(d->forwarding);
     if (d->store)
         store_stop_fetching(d->store); /* requests that wait for it need all parts */
     if (d->mta)
@@ -312,7 +313,7 @@ static void take_apart(struct daemon *d)
         store_close(&d->store);
     log_free(&d->log);
     mailboxes_free(&d->mailboxes);
-    cluster_free(&d->cluster);
+    forwarding_free(&d->forwarding);
     control_free(&d->control);
     mta_free(&d->mta);
     io_uv_free(&d->io);

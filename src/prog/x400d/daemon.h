@@ -27,7 +27,7 @@ struct daemon {
     struct x400 *x400;
     struct control *control;
     struct admin *admin;
-    struct cluster *cluster; /* NULL: the store is not shared */
+    struct forwarding *forwarding; /* NULL: the store is not shared */
     struct io_timer *admin_timer;
     struct io_timer *memory_timer;
     bool inquiry;  /* see struct mta_params */

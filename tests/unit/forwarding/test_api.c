@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* One MTA through the API of each of its nodes. */
 #include "api/forwarding/merge.h"
-#include "api/server/inner.h"
+#include "api/server/forwarded.h"
 #include "management/tracking/overdue_reports.h"
 #include "mta/home.h"
 #include "network.h"

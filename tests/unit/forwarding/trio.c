@@ -108,7 +108,7 @@ static void start(struct node *n)
     api.console = geteuid();
     assert_int_equal(admin_new(&api, &n->admin, why, sizeof(why)), 0);
     control_set_admin(n->control, n->admin);
-    n->cluster = db ? cluster_new(n->mta, n->control, n->admin) : NULL;
+    n->forwarding = db ? forwarding_new(n->mta, n->control, n->admin) : NULL;
     assert_int_equal(mta_load(n->mta), 0);
     assert_int_equal(control_watch(n->control), 0);
     directory_unref(&directory);
@@ -122,8 +122,8 @@ void trio_stop(int node)
     if (!n->mta)
         return;
     store_set_serving(n->store, false);
-    if (n->cluster)
-        cluster_stop(n->cluster);
+    if (n->forwarding)
+        forwarding_stop(n->forwarding);
     store_stop_fetching(n->store);
     store_flush(n->store);
     x400_free(&n->x400);
@@ -134,7 +134,7 @@ void trio_stop(int node)
     store_close(&n->store);
     log_free(&n->log);
     mailboxes_free(&n->mailboxes);
-    cluster_free(&n->cluster);
+    forwarding_free(&n->forwarding);
     control_free(&n->control);
     mta_free(&n->mta);
 }

@@ -3,7 +3,7 @@
  * N has the address from which connector cN calls, so it is its home. No peer answers. */
 #pragma once
 
-#include "api/forwarding/cluster.h"
+#include "api/forwarding/forwarding.h"
 #include "memory_store/shared.h"
 
 #define SITE      "/o=Net/ou=Site"
@@ -21,7 +21,7 @@ extern struct node {
     struct x400 *x400;
     struct control *control;
     struct admin *admin;
-    struct cluster *cluster;
+    struct forwarding *forwarding;
     bool is_slow;       /* its commits wait */
     bool holds_fetches; /* so do its reads, and all completions */
 } nodes[NODES];

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "api/forwarding/post.h"
+#include "api/forwarding/channel.h"
 
 #include "api/forwarding/merge.h"
-#include "api/server/inner.h"
+#include "api/server/forwarded.h"
 #include "base/error.h"
 #include "base/json.h"
 #include "management/common/roster.h"

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A request goes through rounds: find the nodes, send it, wait, merge. A round is repeated while
  * queues change their homes, if that does no harm. */
-#include "api/forwarding/cluster.h"
+#include "api/forwarding/forwarding.h"
 
-#include "api/forwarding/post.h"
-#include "api/forwarding/rules.h"
-#include "api/server/inner.h"
+#include "api/forwarding/channel.h"
+#include "api/forwarding/rounds.h"
+#include "api/server/forwarded.h"
 #include "base/error.h"
 #include "base/json.h"
 #include "management/common/roster.h"
@@ -29,7 +29,7 @@ enum {
     CONFLICT = 409,
 };
 
-struct cluster {
+struct forwarding {
     struct mta *mta;
     struct control *control;
     struct admin *admin;
@@ -60,7 +60,7 @@ struct round {
 
 struct inquiry {
     struct list link; /* in inquiries, unless it is being merged */
-    struct cluster *cl;
+    struct forwarding *cl;
     struct admin_reply *reply;
     struct io_timer *timer;
     json_t *request;
@@ -83,12 +83,12 @@ static void continue_in(const struct inquiry *q, int64_t ms)
     mta_io(q->cl->mta)->ops->timer_set(q->timer, ms);
 }
 
-static bool is_cut_off(const struct cluster *cl)
+static bool is_cut_off(const struct forwarding *cl)
 {
     return mta_node_state(cl->mta) >= MTA_NODE_FROZEN;
 }
 
-static int64_t own_epoch(const struct cluster *cl)
+static int64_t own_epoch(const struct forwarding *cl)
 {
     return store_epoch(mta_store(cl->mta));
 }
@@ -232,7 +232,7 @@ static const char *choose_nodes(struct inquiry *q)
 
 static void send_round(struct inquiry *q)
 {
-    struct cluster *cl = q->cl;
+    struct forwarding *cl = q->cl;
     struct round *r = &q->round;
     const char *why;
 
@@ -459,7 +459,7 @@ static void step(void *ctx)
 
 /* ---- the whole ------------------------------------------------------------------------------- */
 
-static void inquire(struct cluster *cl, json_t *request, struct admin_reply *reply)
+static void inquire(struct forwarding *cl, json_t *request, struct admin_reply *reply)
 {
     struct io *io = mta_io(cl->mta);
     struct inquiry *q = malloc(sizeof(*q));
@@ -481,7 +481,7 @@ static void inquire(struct cluster *cl, json_t *request, struct admin_reply *rep
 }
 
 /* A database that is locked, or waits for its standby, can still be read. */
-static bool is_hopeless(const struct cluster *cl, const char *method, const char *route)
+static bool is_hopeless(const struct forwarding *cl, const char *method, const char *route)
 {
     return cluster_needs_store(method, route) &&
            ((strcmp(method, "GET") != 0 && control_commits_wait(cl->control)) ||
@@ -490,7 +490,7 @@ static bool is_hopeless(const struct cluster *cl, const char *method, const char
 
 static bool divert(void *ctx, const char *method, const char *route, struct admin_reply *reply)
 {
-    struct cluster *cl = ctx;
+    struct forwarding *cl = ctx;
     json_t *request;
 
     if (is_hopeless(cl, method, route)) {
@@ -511,13 +511,13 @@ static bool has_rule(const json_t *request)
     return cluster_rule_of(request) != NULL;
 }
 
-struct cluster *cluster_new(struct mta *mta, struct control *control, struct admin *admin)
+struct forwarding *forwarding_new(struct mta *mta, struct control *control, struct admin *admin)
 {
-    struct cluster *cl = malloc(sizeof(*cl));
+    struct forwarding *cl = malloc(sizeof(*cl));
 
     if (!cl)
         return NULL;
-    *cl = (struct cluster){mta, control, admin, .post = post_new(mta, control, admin, has_rule)};
+    *cl = (struct forwarding){mta, control, admin, .post = post_new(mta, control, admin, has_rule)};
     if (!cl->post) {
         free(cl);
         return NULL;
@@ -527,7 +527,7 @@ struct cluster *cluster_new(struct mta *mta, struct control *control, struct adm
     return cl;
 }
 
-void cluster_stop(struct cluster *cl)
+void forwarding_stop(struct forwarding *cl)
 {
     cl->stopped = true;
     admin_divert(cl->admin, NULL, NULL);
@@ -538,9 +538,9 @@ void cluster_stop(struct cluster *cl)
     post_stop(cl->post);
 }
 
-void cluster_free(struct cluster **handle)
+void forwarding_free(struct forwarding **handle)
 {
-    struct cluster *cl = *handle;
+    struct forwarding *cl = *handle;
 
     *handle = NULL;
     if (cl)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "api/server/inner.h"
+#include "api/server/forwarded.h"
 
 #include "api/server/admin_internal.h"
 #include "base/error.h"

@@ -6,11 +6,11 @@
 
 #include "management/control.h"
 
-struct cluster;
+struct forwarding;
 
 /* For a shared store. NULL: out of memory. */
-struct cluster *cluster_new(struct mta *mta, struct control *control, struct admin *admin);
+struct forwarding *forwarding_new(struct mta *mta, struct control *control, struct admin *admin);
 /* Before anything else is taken apart: ends the requests that wait, and takes no more. */
-void cluster_stop(struct cluster *cluster);
+void forwarding_stop(struct forwarding *forwarding);
 /* After the API and the store. */
-void cluster_free(struct cluster **cluster);
+void forwarding_free(struct forwarding **forwarding);

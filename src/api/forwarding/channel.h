@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Carries requests to other nodes and their answers back, as orders in the store.
- *     what    a request (api/server/inner.h) with until-ms, after which it is begun only if
+ *     what    a request (api/server/forwarded.h) with until-ms, after which it is begun only if
  * "harmless" answer  [HTTP status, share, body] A long answer comes in slices, so that neither a
  * commit nor a read takes long. All but the last end with an added '+', and the next is asked for
  * by {"rest-of": id of the last order}. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "api/forwarding/rules.h"
+#include "api/forwarding/rounds.h"
 
-#include "api/server/inner.h"
+#include "api/server/forwarded.h"
 #include "management/common/handlers.h"
 
 #define ORDERS "/v1/queue/orders"
