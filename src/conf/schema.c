@@ -105,7 +105,7 @@ static const char *const downgrade_values[] = {"auto", "always", "never", NULL};
           "Age at which a queued non-urgent message needs attention; 0 = never",                   \
           .label = "Non-urgent messages")
 
-/* Of connectors, lists and mailboxes; see mta/restrict.h. */
+/* Of connectors, lists and mailboxes; see mta/config/restrictions.h. */
 #define RESTRICTIONS                                                                               \
     A("accept-from", SENDERS, 0, 10000, "[]", "", LIVE, 0,                                         \
       "Only these may send: mailboxes, lists with their members, and address spaces; none = "      \

@@ -3,7 +3,7 @@
 #include "mta/cluster.h"
 
 #include "base/error.h"
-#include "mta/receipt.h"
+#include "mta/receipt/receipt.h"
 #include "store/database.h"
 
 #include <stdlib.h>

@@ -10,7 +10,7 @@
 
 #include "base/error.h"
 #include "base/throttle.h"
-#include "mta/receipt.h"
+#include "mta/receipt/receipt.h"
 #include "store/record.h"
 
 #include <stdio.h>

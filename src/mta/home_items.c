@@ -3,8 +3,8 @@
  * commits add and delete items. home_fetch.c reads them. */
 #include "mta/cluster.h"
 
-#include "mta/content.h"
-#include "mta/receipt.h"
+#include "mta/convert/content.h"
+#include "mta/receipt/receipt.h"
 
 #include <stdlib.h>
 

@@ -5,8 +5,8 @@
 
 #include "base/error.h"
 #include "base/json.h"
-#include "mta/perhaps_unread.h"
-#include "mta/work.h"
+#include "mta/send/silent_discard.h"
+#include "mta/work/work.h"
 
 #include <inttypes.h>
 #include <stdio.h>

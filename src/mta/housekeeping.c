@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Periodic work: items whose retry is due, expired items, old records. */
 #include "mta/cluster.h"
-#include "mta/work.h"
+#include "mta/work/work.h"
 
 #include "base/error.h"
-#include "mta/offers.h"
-#include "mta/perhaps_unread.h"
-#include "mta/receipt.h"
-#include "mta/supply.h"
-#include "mta/sweep.h"
+#include "mta/receipt/receipt.h"
+#include "mta/retain/sweep.h"
+#include "mta/send/prefetch.h"
+#include "mta/send/silent_discard.h"
+#include "mta/spool/send_intent.h"
 
 enum { ORPHANS_REST_MS = 60 * 1000, DOUBT_AFTER_START_MS = 10 * 60 * 1000 };
 

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mta/cluster.h"
-#include "mta/content.h"
-#include "mta/work.h"
+#include "mta/convert/content.h"
+#include "mta/work/work.h"
 
 #include "base/error.h"
-#include "mta/archive.h"
-#include "mta/identifiers.h"
-#include "mta/perhaps_unread.h"
-#include "mta/receipt.h"
+#include "mta/config/identifiers.h"
+#include "mta/receipt/receipt.h"
+#include "mta/retain/archive.h"
+#include "mta/send/silent_discard.h"
 
 #include <stdio.h>
 #include <stdlib.h>

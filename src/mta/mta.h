@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The message transfer agent: accepts objects, routes or delivers to each recipient, queues, and
  * reports. It knows no protocol below P1 and no means of delivery: those are connectors, which
- * serve a queue (mta/outbound.h) or deliver locally (struct mta_local). Everything runs on the
+ * serve a queue (mta/send/outbound.h) or deliver locally (struct mta_local). Everything runs on the
  * event loop's thread. Each accepted object is one transaction: envelope, content, queue items,
  * deliveries and reports become durable together or not at all, and only then the object is
  * acknowledged. */
@@ -10,7 +10,7 @@
 #include "conf/directory.h"
 #include "io/io.h"
 #include "log/event.h"
-#include "mta/queue.h"
+#include "mta/queue/queue.h"
 #include "mts/report.h"
 #include "mts/submit.h"
 #include "store/store.h"
@@ -232,5 +232,5 @@ int mta_route_explain(struct mta *mta, const struct mta_route_question *question
 
 struct mta_in;
 /* Submits a message or probe, in the stored form that mts_submit() makes. The content follows with
- * mta_in_content(), then mta_in_end(): see mta/inbound.h. NULL: out of memory. */
+ * mta_in_content(), then mta_in_end(): see mta/accept/inbound.h. NULL: out of memory. */
 struct mta_in *mta_submit(struct mta *mta, struct slice stored);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A change here changes the octets of copies that are in doubt during an upgrade. So a new
- * substitute needs a new edition, which the MTA stores with an item (mta/terms.c). */
+ * substitute needs a new edition, which the MTA stores with an item (mta/convert/rules.c). */
 #include "text/substitutes.h"
 
 #include "text/t61.h"

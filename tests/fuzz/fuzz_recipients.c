@@ -2,7 +2,7 @@
 /* needs: dep_lib_mta */
 /* An item's stored recipients and history: a decoded record must survive encoding and decoding. */
 #include "base/error.h"
-#include "mta/work.h"
+#include "mta/work/work.h"
 
 #include <stdlib.h>
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The end of a world: faults are over, everything drains, and what is left is looked at. */
 #include "mta/internal.h"
-#include "mta/perhaps_unread.h"
+#include "mta/send/silent_discard.h"
 #include "operate.h"
 #include "store/wal_audit.h"
 

@@ -2,7 +2,7 @@
 #include "in_doubt.h"
 
 #include "mta/cluster.h"
-#include "mta/decision.h"
+#include "mta/work/decision.h"
 #include "world.h"
 
 #include <assert.h>

@@ -366,7 +366,7 @@ static bool is_obeyed(const struct case_ *c)
     return sim_has_second_copy(c->world, c->id) && excuse(c, SIM_X_SECOND_COPY);
 }
 
-/* A copy that would only be returned again is dropped as a duplicate (mta/resend.c). */
+/* A copy that would only be returned again is dropped as a duplicate (mta/dedup/resend.c). */
 static bool would_fail_again(const struct case_ *c, const struct sim_note *duplicate)
 {
     struct sim_note g = *duplicate;

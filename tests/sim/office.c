@@ -4,9 +4,9 @@
 #include "base/error.h"
 #include "ipm/types.h"
 #include "memory_store/reads.h"
-#include "mta/archive.h"
-#include "mta/mail.h"
-#include "mta/receipt.h"
+#include "mta/receipt/receipt.h"
+#include "mta/retain/archive.h"
+#include "mta/retain/stored_mail.h"
 #include "world.h"
 
 #include <stdlib.h>

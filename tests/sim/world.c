@@ -7,7 +7,7 @@
 #include "in_doubt.h"
 #include "memory.h"
 #include "mta/internal.h"
-#include "mta/perhaps_unread.h"
+#include "mta/send/silent_discard.h"
 #include "operate.h"
 
 #include "store/fetch.h"

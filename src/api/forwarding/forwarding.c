@@ -10,8 +10,8 @@
 #include "base/json.h"
 #include "management/common/roster.h"
 #include "management/queue/queue.h"
-#include "mta/at_hand.h"
 #include "mta/home.h"
+#include "mta/spool/row_fetch.h"
 #include "store/shared.h"
 
 #include <stdio.h>

@@ -4,9 +4,9 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "connector/mailbox/screen.h"
-#include "mta/answers.h"
-#include "mta/archive.h"
-#include "mta/receipt.h"
+#include "mta/receipt/receipt.h"
+#include "mta/retain/archive.h"
+#include "mta/work/lookups.h"
 #include "store/deliver.h"
 
 #include <stdio.h>

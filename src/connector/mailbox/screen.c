@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "connector/mailbox/screen.h"
 
-#include "mta/answers.h"
-#include "mta/restrict.h"
+#include "mta/config/restrictions.h"
+#include "mta/work/lookups.h"
 
 enum condition { AWAY, FULL, DISABLED, CONDITIONS }; /* as the values of deputy-when */
 

@@ -5,7 +5,7 @@
 #include "connector/x400/internal.h"
 
 #include "base/error.h"
-#include "mta/at_hand.h"
+#include "mta/spool/row_fetch.h"
 
 #include <stdio.h>
 #include <stdlib.h>

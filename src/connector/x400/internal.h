@@ -21,7 +21,7 @@
 #include "connector/x400/trust.h"
 #include "connector/x400/x400.h"
 #include "link/link.h"
-#include "mta/inbound.h"
+#include "mta/accept/inbound.h"
 
 enum {
     X400_AHEAD = STACK_OUTPUT_HIGH, /* maximum that is read from the store at once */

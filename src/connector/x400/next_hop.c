@@ -3,7 +3,7 @@
 #include "connector/x400/next_hop.h"
 
 #include "connector/x400/x400.h"
-#include "mta/next_hop.h"
+#include "mta/config/next_hop.h"
 
 enum { KIB = 1024 };
 

@@ -9,7 +9,7 @@
 
 #include "base/error.h"
 #include "base/json.h"
-#include "mta/former_holder.h"
+#include "mta/routing/former_holder.h"
 
 #include <stdlib.h>
 

@@ -4,8 +4,8 @@
 
 #include "conf/directory.h"
 #include "io/io.h"
-#include "mta/outbound.h"
-#include "mta/takes.h"
+#include "mta/config/capabilities.h"
+#include "mta/send/outbound.h"
 #include "osi/stack/stack.h"
 
 enum {

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "connector/x400/identify.h"
-#include "mta/inbound.h"
+#include "mta/accept/inbound.h"
 #include "store/note_fetch.h"
 
 struct x400_assoc;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Lets a peer resume what it was sending. The MTA keeps the octets (mta/inbound.h) under the names
- * that they have in RTSE, and with them a note: stamp and origin of the association. */
+/* Lets a peer resume what it was sending. The MTA keeps the octets (mta/accept/inbound.h) under the
+ * names that they have in RTSE, and with them a note: stamp and origin of the association. */
 #include "connector/x400/internal.h"
 
 #include "base/error.h"

@@ -6,7 +6,7 @@
 #include "base/error.h"
 #include "base/json.h"
 #include "connector/x400/internal.h"
-#include "mta/digest.h"
+#include "mta/core/digest.h"
 #include "tls/kept_lists.h"
 
 #include <stdio.h>

@@ -5,7 +5,7 @@
 #include "connector/x400/replay.h"
 
 #include "base/error.h"
-#include "mta/former_holder.h"
+#include "mta/routing/former_holder.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -13,9 +13,9 @@
 #include "management/routing/reroute_preview.h"
 #include "management/storage/name_history.h"
 #include "management/storage/removed_mailboxes.h"
-#include "mta/former_holder.h"
+#include "mta/config/identifiers.h"
 #include "mta/home.h"
-#include "mta/identifiers.h"
+#include "mta/routing/former_holder.h"
 #include "store/deliver.h"
 #include "store/shared.h"
 

@@ -5,8 +5,8 @@
 #include "base/error.h"
 #include "management/mailbox/dead_letters.h"
 #include "management/object/lookup.h"
-#include "mta/damage.h"
-#include "mta/receipt.h"
+#include "mta/receipt/receipt.h"
+#include "mta/spool/damage.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -4,8 +4,8 @@
 
 #include "base/error.h"
 #include "management/common/fetch.h"
-#include "mta/archive.h"
-#include "mta/damage.h"
+#include "mta/retain/archive.h"
+#include "mta/spool/damage.h"
 #include "p1/p1_whole.h"
 #include "store/inspect.h"
 

@@ -4,7 +4,7 @@
 #include "base/error.h"
 #include "connector/mailbox/mailbox.h"
 #include "management/common/fetch.h"
-#include "mta/archive.h"
+#include "mta/retain/archive.h"
 
 #include <stdlib.h>
 

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "management/common/handlers.h"
-#include "mta/receipt_facts.h"
+#include "mta/receipt/receipt_facts.h"
 
 enum lookup_depth { LOOKUP_ROW, LOOKUP_OBJECT, LOOKUP_DESCRIPTION };
 

@@ -5,7 +5,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "ipm/convert.h"
-#include "mta/damage.h"
+#include "mta/spool/damage.h"
 #include "mts/content_type.h"
 
 static json_t *time_json(struct slice utctime, int64_t now)

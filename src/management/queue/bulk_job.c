@@ -9,9 +9,9 @@
 #include "base/error.h"
 #include "management/common/fetch.h"
 #include "management/queue/item_search.h"
-#include "mta/at_hand.h"
-#include "mta/hold.h"
 #include "mta/home.h"
+#include "mta/requeue/hold.h"
+#include "mta/spool/row_fetch.h"
 
 #include <stdio.h>
 #include <stdlib.h>

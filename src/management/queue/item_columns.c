@@ -5,8 +5,8 @@
 #include "base/error.h"
 #include "management/common/roster.h"
 #include "management/object/lookup.h"
-#include "mta/at_hand.h"
-#include "mta/damage.h"
+#include "mta/spool/damage.h"
+#include "mta/spool/row_fetch.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -5,7 +5,7 @@
 #include "api/spec/refusals.h"
 #include "base/error.h"
 #include "management/common/fetch.h"
-#include "mta/at_hand.h"
+#include "mta/spool/row_fetch.h"
 
 #include <stdio.h>
 #include <stdlib.h>

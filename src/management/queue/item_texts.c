@@ -2,7 +2,7 @@
 #include "management/queue/item_texts.h"
 
 #include "base/error.h"
-#include "mta/damage.h"
+#include "mta/spool/damage.h"
 
 #include <stdlib.h>
 

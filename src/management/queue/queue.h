@@ -13,8 +13,8 @@ const char *control_rank_name(enum mta_rank rank);
 
 /* ---- queue_item.c ---------------------------------------------------------------------------- */
 
-/* For an item at hand (mta/at_hand.h), also of another home. False: it is gone. *out NULL: this
- * node knows no such queue. */
+/* For an item at hand (mta/spool/row_fetch.h), also of another home. False: it is gone. *out NULL:
+ * this node knows no such queue. */
 bool control_find_queue_of(const struct control *c, int64_t item, const struct mta_queue **out);
 /* A row of the list. envelope: from control_object_describe(); NULL if it is damaged. */
 json_t *control_item_json(struct control *c, const struct mta_item *item,
@@ -22,8 +22,8 @@ json_t *control_item_json(struct control *c, const struct mta_item *item,
 
 /* ---- queue_order.c --------------------------------------------------------------------------- */
 
-/* Carries out an order about one item that is at hand (mta/at_hand.h), in the name of done.user.
- * Calls done later, unless it returns an error. */
+/* Carries out an order about one item that is at hand (mta/spool/row_fetch.h), in the name of
+ * done.user. Calls done later, unless it returns an error. */
 int control_order(struct control *c, const struct admin_queue_order *order, struct mta_done done);
 /* The error that it would return, as far as that is known without reading the item. */
 int control_order_obstacle(const struct control *c, const struct admin_queue_order *order,

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Distribution lists: which there are, and what an address expands to. Members are taken in the
- * order of mta/expand.c, so each shows under the list that would serve it. */
+ * order of mta/decide/expand.c, so each shows under the list that would serve it. */
 #include "management/common/handlers.h"
 
 #include "base/error.h"
-#include "mta/follow.h"
-#include "mta/lists.h"
-#include "mta/routes.h"
+#include "mta/config/lists.h"
+#include "mta/routing/resolve.h"
+#include "mta/routing/routes.h"
 
 #include <stdlib.h>
 

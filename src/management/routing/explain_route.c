@@ -5,7 +5,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
-#include "mta/follow.h"
+#include "mta/routing/resolve.h"
 
 #include <stdlib.h>
 

@@ -3,9 +3,9 @@
 
 #include "base/error.h"
 #include "management/common/fetch.h"
-#include "mta/at_hand.h"
-#include "mta/foresee.h"
 #include "mta/home.h"
+#include "mta/routing/preview.h"
+#include "mta/spool/row_fetch.h"
 #include "store/shared.h"
 
 #include <stdio.h>

@@ -6,7 +6,7 @@
 #include "conf/gateway.h"
 #include "ipm/excerpt.h"
 #include "mixer/address/message_id.h"
-#include "mta/track.h"
+#include "mta/retain/track.h"
 #include "oraddr/charset.h"
 #include "text/utf8.h"
 

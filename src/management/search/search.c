@@ -4,7 +4,7 @@
 #include "base/error.h"
 #include "management/common/fetch.h"
 #include "management/search/parameters.h"
-#include "mta/damage.h"
+#include "mta/spool/damage.h"
 #include "store/shared.h"
 
 #include <stdio.h>

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The archive as a source of the search (search.h): its entries, newest first. */
-#include "mta/archive.h"
+#include "mta/retain/archive.h"
 
 #include "base/error.h"
 #include "management/search/heading.h"
 #include "management/storage/name_history.h"
-#include "mta/mail.h"
+#include "mta/retain/stored_mail.h"
 
 enum { NAMES_SHOWN = 10 };
 

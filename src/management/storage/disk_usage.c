@@ -3,9 +3,9 @@
 
 #include "base/error.h"
 #include "management/storage/removed_mailboxes.h"
-#include "mta/archive.h"
 #include "mta/home.h"
-#include "mta/perhaps_unread.h"
+#include "mta/retain/archive.h"
+#include "mta/send/silent_discard.h"
 #include "store/fetch.h"
 #include "store/inspect.h"
 #include "store/shared.h"

@@ -9,8 +9,8 @@
 #include "management/object/lookup.h"
 #include "management/storage/disk_usage.h"
 #include "management/storage/removed_mailboxes.h"
-#include "mta/archive.h"
-#include "mta/damage.h"
+#include "mta/retain/archive.h"
+#include "mta/spool/damage.h"
 #include "store/batch.h"
 
 #include <stdlib.h>

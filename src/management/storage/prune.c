@@ -5,7 +5,7 @@
 #include "management/common/fetch.h"
 #include "management/storage/disk_usage.h"
 #include "management/storage/removed_mailboxes.h"
-#include "mta/archive.h"
+#include "mta/retain/archive.h"
 #include "store/shared.h"
 
 #include <stdio.h>

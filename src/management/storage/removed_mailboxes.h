@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What removed mailboxes have left. A name is no identity, so the transaction that removes a
- * mailbox moves its entries to a shelf (mta/sweep.h) named "(removed in REVISION)DN". Only a revert
- * of that revision, or an operator, takes them from there. */
+ * mailbox moves its entries to a shelf (mta/retain/sweep.h) named "(removed in REVISION)DN". Only a
+ * revert of that revision, or an operator, takes them from there. */
 #pragma once
 
 #include "management/common/handlers.h"

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "management/common/handlers.h"
-#include "mta/inbound.h"
+#include "mta/accept/inbound.h"
 
 /* Ends a submission that has a key, and replies. If *in is not consumed, the caller drops it. */
 void once_submit(struct control *c, struct mta_in **in, struct admin_reply *reply);

@@ -29,7 +29,7 @@ static int scan_records(struct search *s, struct store *reader)
                                   take_record, s);
 }
 
-/* Parsing drops what a detail has of the content, see mta/track.c. */
+/* Parsing drops what a detail has of the content, see mta/retain/track.c. */
 static bool show_record(struct search *s, void *row)
 {
     const struct store_track *t = row;

@@ -4,7 +4,7 @@
 #include "base/error.h"
 #include "base/json.h"
 #include "management/common/handlers.h"
-#include "mta/redirect.h"
+#include "mta/decide/redirect.h"
 
 enum { SECOND_MS = 1000 };
 

@@ -4,7 +4,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "memory_store/engine.h"
-#include "mta/inbound.h"
+#include "mta/accept/inbound.h"
 
 #include <assert.h>
 #include <stdio.h>

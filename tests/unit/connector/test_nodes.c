@@ -5,9 +5,9 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "connector/x400/internal.h"
-#include "mta/inbound.h"
-#include "mta/outbound.h"
-#include "mta/rows.h"
+#include "mta/accept/inbound.h"
+#include "mta/send/outbound.h"
+#include "mta/spool/row_cache.h"
 #include "store/bulk.h"
 #include "store/fetch.h"
 

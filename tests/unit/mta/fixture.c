@@ -6,9 +6,9 @@
 #include "connector/x400/next_hop.h"
 #include "memory_store/engine.h"
 #include "memory_store/shared.h"
-#include "mta/at_hand.h"
-#include "mta/offers.h"
-#include "mta/rows.h"
+#include "mta/spool/row_cache.h"
+#include "mta/spool/row_fetch.h"
+#include "mta/spool/send_intent.h"
 #include "p1/p1_in.h"
 #include "store/fetch.h"
 

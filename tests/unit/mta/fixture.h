@@ -4,8 +4,8 @@
 #pragma once
 
 #include "connector/mailbox/mailbox.h"
-#include "mta/inbound.h"
-#include "mta/outbound.h"
+#include "mta/accept/inbound.h"
+#include "mta/send/outbound.h"
 
 #define ANN    "/G=Ann/S=Smith/O=London/PRMD=ACME/ADMD= /C=GB/"
 #define JIM    "/S=Jim/O=London/PRMD=ACME/ADMD= /C=GB/"

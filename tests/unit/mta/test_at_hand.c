@@ -4,9 +4,9 @@
 
 #include "base/error.h"
 #include "base/limits.h"
-#include "mta/at_hand.h"
 #include "mta/internal.h"
-#include "mta/offers.h"
+#include "mta/spool/row_fetch.h"
+#include "mta/spool/send_intent.h"
 #include "store/fetch.h"
 #include "store/front.h"
 

@@ -7,9 +7,9 @@
 #include "ipm/convert.h"
 #include "ipm/open.h"
 #include "memory_store/shared.h"
+#include "mta/convert/rules.h"
 #include "mta/home.h"
 #include "mta/internal.h"
-#include "mta/terms.h"
 
 #include "../mts/ber_text.h"
 

@@ -3,8 +3,8 @@
 #include "fixture.h"
 
 #include "base/error.h"
-#include "mta/former_holder.h"
 #include "mta/internal.h"
+#include "mta/routing/former_holder.h"
 #include "store/batch.h"
 #include "store/fetch.h"
 

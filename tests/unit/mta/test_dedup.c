@@ -5,7 +5,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
-#include "mta/claim.h"
+#include "mta/dedup/claim.h"
 #include "mts/amend.h"
 #include "mts/report.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The digest of an APDU: what it depends on, and what not. */
-#include "mta/digest.h"
+#include "mta/core/digest.h"
 
 #include "base/buf.h"
 #include "base/error.h"

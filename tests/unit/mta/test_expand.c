@@ -4,8 +4,8 @@
 #include "lists.h"
 
 #include "base/error.h"
-#include "mta/lists.h"
-#include "mta/receipt.h"
+#include "mta/config/lists.h"
+#include "mta/receipt/receipt.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

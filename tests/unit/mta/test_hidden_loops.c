@@ -5,7 +5,7 @@
 
 #include "base/error.h"
 #include "memory_store/shared.h"
-#include "mta/work.h"
+#include "mta/work/work.h"
 #include "mts/report.h"
 
 #include <setjmp.h>

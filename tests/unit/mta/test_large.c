@@ -7,7 +7,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "ber/strict.h"
-#include "mta/work.h"
+#include "mta/work/work.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

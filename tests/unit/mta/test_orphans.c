@@ -3,7 +3,7 @@
 #include "fixture.h"
 
 #include "base/error.h"
-#include "mta/former_holder.h"
+#include "mta/routing/former_holder.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

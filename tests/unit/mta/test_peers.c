@@ -3,7 +3,7 @@
 #include "fixture.h"
 
 #include "ipm/open.h"
-#include "mta/queue.h"
+#include "mta/queue/queue.h"
 
 #include "../mts/ber_text.h"
 

@@ -4,7 +4,7 @@
 #include "fixture.h"
 
 #include "base/error.h"
-#include "mta/work.h"
+#include "mta/work/work.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -6,7 +6,7 @@
 #include "base/error.h"
 #include "memory_store/reads.h"
 #include "memory_store/shared.h"
-#include "mta/digest.h"
+#include "mta/core/digest.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -5,7 +5,7 @@
 #include "base/error.h"
 #include "memory_store/shared.h"
 #include "mta/home.h"
-#include "mta/receipt.h"
+#include "mta/receipt/receipt.h"
 #include "store/fetch.h"
 
 #include <setjmp.h>

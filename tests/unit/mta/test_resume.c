@@ -5,7 +5,7 @@
 #include "base/error.h"
 #include "memory_store/shared.h"
 #include "mta/internal.h"
-#include "mta/track.h"
+#include "mta/retain/track.h"
 #include "store/fetch.h"
 
 #include <setjmp.h>

@@ -2,7 +2,7 @@
 /* Retentions wait for an hour after each start. */
 #include "fixture.h"
 
-#include "mta/archive.h"
+#include "mta/retain/archive.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,0 +1,351 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Makes a reception durable before its checkpoints are confirmed, so that it can be taken up again
+ * (resumption.c). */
+#include "mta/accept/resumable.h"
+
+#include "base/error.h"
+#include "store/bulk.h"
+
+#include <stdlib.h>
+
+enum {
+    PATIENCE_MS = 10, /* a checkpoint waits so long for the end of the APDU, or for further ones */
+    UNCOMPARED_MAX = 4 * LIMIT_CHUNK, /* with more repeated octets the peer has to wait */
+};
+
+/* A shared store does not answer, or another node has been quicker: the peer is to ask again. */
+static bool is_passing(int error)
+{
+    return error == X4_EAGAIN || error == X4_ESTALE;
+}
+
+void mta_resumable_fail(struct mta_in *in, int error)
+{
+    if (in->error)
+        return;
+    if (is_passing(error) && in->resumable->kept)
+        mta_resumable_leave(in);
+    in->error = is_passing(error) ? X4_EBUSY : error;
+}
+
+void mta_resumable_refuse(struct mta_in *in, const char *why)
+{
+    if (!in->error)
+        LOG_EVENT(in->mta->log, mta_wall(in->mta), EVENT_RECEPTION_MISFIT,
+                  EV_STR("connector", in->source), EV_INT("association", in->association),
+                  EV_STR("detail", why));
+    mta_resumable_fail(in, X4_EINVAL);
+}
+
+/* ---- beginning and leaving ------------------------------------------------------------------- */
+
+static struct slice copy_name(struct mta_resumable *r, struct slice name)
+{
+    uint8_t *copy = r->names + r->names_len;
+
+    r->unfit |= name.len > MTA_IN_NAME;
+    if (r->unfit || !name.len)
+        return slice_make(copy, 0);
+    memcpy(copy, name.p, name.len);
+    r->names_len += name.len;
+    return slice_make(copy, name.len);
+}
+
+struct mta_in_key mta_resumable_copy_key(struct mta_resumable *r, const struct mta_in_key *key)
+{
+    return (struct mta_in_key){copy_name(r, key->connection), copy_name(r, key->activity)};
+}
+
+static void patience_over(void *ctx)
+{
+    struct mta_in *in = ctx;
+
+    in->resumable->eager = true;
+    mta_resumable_save_if_due(in);
+}
+
+/* Without memory no checkpoint is confirmed, and the transfer fails at its end or times out. */
+void mta_in_keep(struct mta_in *in, const struct mta_in_keeping *how)
+{
+    struct mta_resumable *r = calloc(1, sizeof(*r));
+
+    if (!r) {
+        mta_resumable_fail(in, X4_ENOMEM);
+        return;
+    }
+    in->resumable = r;
+    r->secured = how->secured;
+    r->on_resumed = how->resumed;
+    r->ctx = how->ctx;
+    r->window = how->window;
+    buf_init(&r->frame, MTA_KEPT_FRAME);
+    buf_init(&r->repeated, SIZE_MAX); /* UNCOMPARED_MAX and one TSDU */
+    r->state.kind = MTA_KEPT_PART;
+    r->state.connector = slice_make(in->source, strlen(in->source) + 1);
+    r->state.keys[MTA_KEY_LAST] = mta_resumable_copy_key(r, &how->key);
+    r->state.keys[MTA_KEY_FIRST] = r->state.keys[MTA_KEY_NAMED] = r->state.keys[MTA_KEY_LAST];
+    r->state.note = copy_name(r, how->note);
+}
+
+static void stop_confirming(struct mta_in *in)
+{
+    in->resumable->secured = NULL;
+    in->resumable->on_resumed = NULL;
+    if (in->resumable->timer)
+        in->mta->io->ops->timer_free(&in->resumable->timer);
+}
+
+/* The error stops all further writing. */
+void mta_resumable_leave(struct mta_in *in)
+{
+    struct mta_resumable *r = in->resumable;
+
+    r->kept->chunks = in->chunks;
+    r->kept->owner = NULL;
+    r->kept->ending = false;
+    r->kept = in->pending->kept = NULL;
+    r->left = true;
+    in->error = X4_ESTATE;
+}
+
+void mta_resumable_drop(struct mta_in *in)
+{
+    if (!in->resumable)
+        return;
+    stop_confirming(in);
+    mta_kept_lose(in->mta, &in->resumable->kept);
+}
+
+void mta_resumable_free(struct mta_in *in)
+{
+    if (!in->resumable)
+        return;
+    mta_replay_free(&in->resumable->replay);
+    buf_free(&in->resumable->frame);
+    buf_free(&in->resumable->repeated);
+    free(in->resumable);
+}
+
+bool mta_in_is_in_store(const struct mta_in *in)
+{
+    const struct mta_resumable *r = in->resumable;
+
+    return r ? !r->left && (r->kept || in->chunks) : in->chunks > 0;
+}
+
+size_t mta_resumable_memory(const struct mta_in *in)
+{
+    const struct mta_resumable *r = in->resumable;
+
+    if (!r)
+        return 0;
+    return r->frame.cap + r->repeated.cap + (r->replay ? mta_replay_memory(r->replay) : 0);
+}
+
+void mta_in_suspend(struct mta_in **handle)
+{
+    struct mta_in *in = *handle;
+
+    if (in && in->resumable && in->resumable->kept && !in->error) {
+        mta_resumable_leave(in);
+        mta_kept_trim(in->mta, 0);
+    }
+    mta_in_drop(handle);
+}
+
+/* ---- octets ---------------------------------------------------------------------------------- */
+
+uint64_t mta_in_offset(const struct mta_in *in)
+{
+    const struct mta_resumable *r = in->resumable;
+
+    return in->split.position - (r ? r->to_repeat : 0);
+}
+
+/* A peer that goes on at the wrong place sends too much or too little. So an APDU that was resumed
+ * must be framed without any flaw. */
+bool mta_resumable_put(struct mta_in *in, struct slice octets)
+{
+    struct mta_resumable *r = in->resumable;
+
+    if (!r)
+        return false;
+    if (r->resumed)
+        octets = mta_resumption_put(in, octets);
+    else
+        mta_digest_put(in->digest, octets);
+    while (octets.len && !in->error) {
+        bool is_content;
+        const struct slice run =
+            slice_sub(octets, 0, p1_in_run(&in->split, octets.len, &is_content));
+
+        if (r->resumed && p1_in_is_over(&in->split) &&
+            in->split.trailing + run.len > r->state.trailer)
+            mta_resumable_refuse(in, "it sends more than belongs to the APDU");
+        if (!is_content)
+            buf_slice(&r->frame, run);
+        p1_in_put(&in->split, run);
+        octets = slice_from(octets, run.len);
+    }
+    r->unfit |= r->frame.error || in->split.error;
+    if (r->resumed && r->unfit)
+        mta_resumable_refuse(in, "the APDU is malformed, or has too much beside its content");
+    return true;
+}
+
+/* ---- checkpoints ----------------------------------------------------------------------------- */
+
+static int enter_in_list(struct mta_in *in)
+{
+    struct mta_resumable *r = in->resumable;
+
+    if (!r->kept)
+        r->kept = mta_kept_new(in->mta, in->object_id);
+    if (!r->kept)
+        return X4_ENOMEM;
+    r->kept->owner = r->kept->ending ? NULL : in;
+    r->state.time_ms = mta_wall(in->mta);
+    r->state.ambiguous |=
+        mta_kept_find(in->mta, in->source, &r->state.keys[MTA_KEY_LAST], r->kept) != NULL;
+    return mta_kept_set(in->mta, r->kept, &r->state);
+}
+
+static int put_partial(struct mta_in *in, struct slice former_state, struct store_txn *txn)
+{
+    struct mta_resumable *r = in->resumable;
+
+    if (enter_in_list(in))
+        return X4_ENOMEM;
+    store_put_partial(txn, &(struct store_partial){
+                               .object_id = in->object_id,
+                               .chunks = in->chunks,
+                               .tail = buf_view(&in->chunk),
+                               .frame = slice_from(buf_view(&r->frame), r->frame_saved),
+                               .frame_at = (uint32_t)r->frame_saved,
+                               .state = buf_view(&r->kept->encoded),
+                               .former_id = in->mta->cluster ? r->saved_as : 0,
+                               .former_state = former_state,
+                           });
+    r->saved_as = in->object_id;
+    r->frame_saved = r->frame.len;
+    return X4_OK;
+}
+
+void mta_resumable_save(struct mta_in *in, struct slice former_state, mta_done_fn *done)
+{
+    struct store_txn *txn = store_begin_bulk(in->mta->store);
+
+    if (!txn) {
+        mta_resumable_fail(in, X4_ENOMEM);
+        return;
+    }
+    if (!in->error && !in->resumable->unfit)
+        mta_resumable_fail(in, put_partial(in, former_state, txn));
+    in->outstanding++;
+    store_commit(&txn, done, in);
+}
+
+static void checkpoint_saved(void *ctx, int result)
+{
+    struct mta_in *in = ctx;
+    struct mta_resumable *r = in->resumable;
+
+    mta_kept_saved(in->mta, in->object_id);
+    mta_resumable_fail(in, result);
+    if (r->secured)
+        r->secured(r->ctx, r->being_saved, in->error);
+    r->saving = false;
+    mta_resumable_save_if_due(in);
+    mta_in_step_done(in, result);
+}
+
+/* With half of the window left, the peer can go on sending while we flush. */
+void mta_resumable_save_if_due(struct mta_in *in)
+{
+    struct mta_resumable *r = in->resumable;
+    struct io *io = in->mta->io;
+
+    if (!r->secured || r->saving || r->comparing || !r->unsaved)
+        return;
+    if (!r->timer)
+        r->timer = io->ops->timer_new(io, patience_over, in);
+    if (r->timer && !r->eager && r->unsaved < (r->window + 1) / 2) {
+        io->ops->timer_set(r->timer, PATIENCE_MS);
+        return;
+    }
+    if (r->timer)
+        io->ops->timer_set(r->timer, -1);
+    r->saving = true;
+    r->being_saved = r->checkpoint;
+    r->unsaved = 0;
+    mta_resumable_save(in, SLICE_NONE, checkpoint_saved);
+}
+
+bool mta_resumable_is_overrun(const struct mta_in *in)
+{
+    const struct mta_resumable *r = in->resumable;
+
+    return r && ((r->saving && r->unsaved > r->window) || r->repeated.len > UNCOMPARED_MAX);
+}
+
+void mta_in_trailer(struct mta_in *in, unsigned octets)
+{
+    if (in->resumable && !in->resumable->resumed)
+        in->resumable->state.trailer = octets;
+}
+
+void mta_in_checkpoint(struct mta_in *in, uint32_t checkpoint)
+{
+    struct mta_resumable *r = in->resumable;
+    struct mta_kept_state *s;
+
+    if (!r)
+        return;
+    s = &r->state;
+    if (!s->mark_count) /* from now on the peer may try to resume it, saved or not */
+        mta_kept_reuse(in->mta, in->source, &s->keys[MTA_KEY_LAST]);
+    if (s->mark_count == MTA_MARKS)
+        memmove(s->marks, s->marks + 1, --s->mark_count * sizeof(s->marks[0]));
+    s->marks[s->mark_count++] = (struct mta_mark){checkpoint, mta_in_offset(in)};
+    r->checkpoint = checkpoint;
+    r->unsaved++;
+    mta_resumable_save_if_due(in);
+}
+
+/* ---- the end --------------------------------------------------------------------------------- */
+
+void mta_resumable_end(struct mta_in *in)
+{
+    struct mta_resumable *r = in->resumable;
+
+    if (!r)
+        return;
+    stop_confirming(in);
+    if (r->resumed)
+        mta_resumption_end(in);
+    /* The last checkpoint is confirmed just before the end, and the line may break in between. */
+    if (!r->kept && r->state.mark_count && !r->unfit && !in->error)
+        mta_resumable_fail(in, enter_in_list(in));
+    if (!r->kept)
+        return;
+    r->kept->owner = NULL;
+    r->kept->ending = true;
+    in->pending->kept = r->kept;
+}
+
+void mta_resumable_accept(struct mta_in *in, struct store_txn *txn)
+{
+    struct mta_kept *k = in->pending->kept;
+
+    if (!k || in->mta->cluster) /* another node would not see that the peer repeats its names */
+        return;
+    in->resumable->state.kind = MTA_KEPT_COMPLETE;
+    in->resumable->state.ambiguous |= k->state.ambiguous; /* since it ended, see mta_kept_reuse() */
+    if (mta_kept_set(in->mta, k, &in->resumable->state))
+        return; /* the peer would send it again, and the digest tell */
+    k->id = store_new_id(in->mta->store);
+    k->chunks = 0;
+    mta_kept_drop_previous(in->mta, k);
+    store_put_partial(txn,
+                      &(struct store_partial){.object_id = k->id, .state = buf_view(&k->encoded)});
+}

@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Finds out early that the disk cannot hold what is being received. Otherwise one long APDU would
+ * fill it at each attempt, and all other mail would be refused meanwhile. */
+#include "mta/accept/reception.h"
+
+/* Other receptions use the disk too, and a length may be indefinite. So we look again and again. */
+enum { LOOK_EVERY = 16 * LIMIT_CHUNK };
+
+static uint64_t held_for_resumption(const struct mta *mta)
+{
+    uint64_t chunks = 0;
+
+    LIST_EACH(it, &mta->kept)
+    {
+        const struct mta_kept *k = LIST_ITEM(it, struct mta_kept, link);
+
+        chunks += k->owner ? 0 : k->chunks;
+    }
+    return chunks * LIMIT_CHUNK;
+}
+
+/* The first chunk is taken on trust: a short APDU whose length is garbled belongs in quarantine,
+ * and must not be refused for ever. */
+uint64_t mta_in_lacking(struct mta_in *in)
+{
+    struct mta *mta = in->mta;
+    uint64_t rest, lacking;
+    int64_t spare;
+
+    if (!in->chunks || in->content_len < in->room_until)
+        return 0;
+    in->room_until = in->content_len + LOOK_EVERY;
+    rest = p1_in_announced(&in->split);
+    rest = rest < INT64_MAX / 4 ? rest : INT64_MAX / 4;
+    spare = store_free_space(mta->store) - mta->settings->min_free;
+    if (spare >= (int64_t)rest)
+        return 0;
+    lacking = (uint64_t)((int64_t)rest - spare);
+    if (lacking <= held_for_resumption(mta) &&
+        (uint64_t)mta_kept_trim(mta, (int64_t)lacking) >= lacking)
+        return 0;
+    return lacking;
+}

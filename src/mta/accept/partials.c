@@ -1,0 +1,507 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "mta/accept/reception.h"
+#include "mta/cluster.h"
+
+#include "base/cursor.h"
+
+#include <stdlib.h>
+
+/* ---- the state in the store ------------------------------------------------------------------ */
+
+static void put_number(struct buf *b, uint64_t value)
+{
+    buf_be32(b, (uint32_t)(value >> 32));
+    buf_be32(b, (uint32_t)value);
+}
+
+static uint64_t take_number(struct cursor *c)
+{
+    uint64_t value = 0;
+
+    for (size_t i = 0; i < sizeof(value); i++)
+        value = value << 8 | cursor_u8(c);
+    return value;
+}
+
+static void put_name(struct buf *b, struct slice name)
+{
+    buf_be16(b, (unsigned)name.len);
+    buf_slice(b, name);
+}
+
+static struct slice take_name(struct cursor *c)
+{
+    return cursor_take(c, cursor_be16(c));
+}
+
+static void encode(const struct mta_kept_state *s, struct buf *b)
+{
+    buf_u8(b, s->kind);
+    buf_u8(b, s->trailer << 1 | s->ambiguous);
+    put_number(b, (uint64_t)s->time_ms);
+    put_name(b, s->connector);
+    for (unsigned i = 0; i < MTA_KEYS; i++) {
+        put_name(b, s->keys[i].connection);
+        put_name(b, s->keys[i].activity);
+    }
+    put_name(b, s->note);
+    for (unsigned i = 0; i < s->mark_count; i++) {
+        put_number(b, s->marks[i].checkpoint);
+        put_number(b, s->marks[i].offset);
+    }
+}
+
+int mta_kept_decode(struct slice encoded, struct mta_kept_state *out)
+{
+    struct cursor c = cursor_make(encoded);
+    const unsigned kind = cursor_u8(&c);
+    const unsigned flags = cursor_u8(&c);
+
+    out->ambiguous = flags & 1;
+    out->trailer = flags >> 1;
+    out->time_ms = (int64_t)take_number(&c);
+    out->connector = take_name(&c);
+    for (unsigned i = 0; i < MTA_KEYS; i++) {
+        out->keys[i].connection = take_name(&c);
+        out->keys[i].activity = take_name(&c);
+    }
+    out->note = take_name(&c);
+    for (out->mark_count = 0; cursor_left(&c) && out->mark_count < MTA_MARKS; out->mark_count++) {
+        out->marks[out->mark_count].checkpoint = (uint32_t)take_number(&c);
+        out->marks[out->mark_count].offset = take_number(&c);
+    }
+    if (c.error || (kind != MTA_KEPT_PART && kind != MTA_KEPT_COMPLETE) || !out->connector.len ||
+        out->connector.p[out->connector.len - 1] != 0)
+        return X4_EIO;
+    out->kind = (enum mta_kept_kind)kind;
+    return X4_OK;
+}
+
+/* A sender that was restarted goes back to the checkpoint that it has stored, which may be older
+ * than our marks. Senders cut evenly, so its place can be worked out. If that is wrong, the octets
+ * that it repeats differ from ours. */
+static bool reckon_back(const struct mta_kept_state *s, uint32_t checkpoint, struct mta_mark *out)
+{
+    const struct mta_mark *oldest = &s->marks[0];
+    uint64_t step, steps;
+
+    if (s->mark_count < 2 || checkpoint == 0 || checkpoint >= oldest->checkpoint ||
+        oldest[1].checkpoint != oldest->checkpoint + 1 || oldest[1].offset <= oldest->offset)
+        return false;
+    step = oldest[1].offset - oldest->offset;
+    steps = oldest->checkpoint - checkpoint;
+    if (steps > oldest->offset / step)
+        return false;
+    *out = (struct mta_mark){checkpoint, oldest->offset - steps * step};
+    return true;
+}
+
+bool mta_kept_mark(const struct mta_kept_state *state, uint32_t checkpoint, struct mta_mark *out)
+{
+    for (unsigned i = state->mark_count; i > 0; i--) {
+        if (state->marks[i - 1].checkpoint == checkpoint) {
+            *out = state->marks[i - 1];
+            return true;
+        }
+    }
+    return reckon_back(state, checkpoint, out);
+}
+
+/* ---- the list -------------------------------------------------------------------------------- */
+
+static struct mta_kept *kept_at(struct list *link)
+{
+    return LIST_ITEM(link, struct mta_kept, link);
+}
+
+static const char *connector_of(const struct mta_kept *k)
+{
+    return k->state.connector.len ? (const char *)k->state.connector.p : "";
+}
+
+struct mta_kept *mta_kept_new(struct mta *mta, int64_t id)
+{
+    struct mta_kept *k = calloc(1, sizeof(*k));
+
+    if (!k)
+        return NULL;
+    k->id = id;
+    list_push_front(&mta->kept, &k->link);
+    return k;
+}
+
+int mta_kept_set(struct mta *mta, struct mta_kept *kept, const struct mta_kept_state *state)
+{
+    struct buf encoded;
+
+    buf_init(&encoded, MTA_KEPT_STATE);
+    encode(state, &encoded);
+    if (encoded.error) {
+        buf_free(&encoded);
+        return X4_ENOMEM;
+    }
+    buf_free(&kept->encoded);
+    kept->encoded = encoded;
+    list_remove(&kept->link);
+    list_push_front(&mta->kept, &kept->link);
+    return mta_kept_decode(buf_view(&kept->encoded), &kept->state);
+}
+
+void mta_kept_free(struct mta_kept **kept)
+{
+    if (!*kept)
+        return;
+    list_remove(&(*kept)->link);
+    buf_free(&(*kept)->encoded);
+    free(*kept);
+    *kept = NULL;
+}
+
+void mta_kept_free_all(struct mta *mta)
+{
+    LIST_EACH_SAFE(it, &mta->kept)
+    {
+        struct mta_kept *k = kept_at(it);
+
+        mta_kept_free(&k);
+    }
+}
+
+static int enlist(struct mta *mta, const struct store_partial *partial, struct mta_kept **out)
+{
+    struct mta_kept_state state;
+    int error;
+
+    *out = mta_kept_new(mta, partial->object_id);
+    if (!*out)
+        return X4_ENOMEM;
+    (*out)->chunks = partial->chunks;
+    error = mta_kept_decode(partial->state, &state);
+    if (!error)
+        error = mta_kept_set(mta, *out, &state);
+    if (error)
+        mta_kept_free(out);
+    return error;
+}
+
+/* What cannot be loaded is sent anew. */
+static bool load(void *mta, const struct store_partial *partial)
+{
+    struct mta_kept *k;
+
+    if (enlist(mta, partial, &k))
+        mta_drop_chunks(mta, partial->object_id);
+    return true;
+}
+
+int mta_kept_load(struct mta *mta)
+{
+    return store_scan_partials(mta->store, load, mta);
+}
+
+/* activity NULL: any. */
+static bool is_called(const struct mta_kept *k, struct slice connection,
+                      const struct slice *activity)
+{
+    for (unsigned i = 0; i < MTA_KEYS; i++) {
+        if (slice_eq(k->state.keys[i].connection, connection) &&
+            (!activity || slice_eq(k->state.keys[i].activity, *activity)))
+            return true;
+    }
+    return activity && slice_eq(k->state.keys[MTA_KEY_FIRST].connection, connection) &&
+           slice_eq(k->state.keys[MTA_KEY_LAST].activity, *activity);
+}
+
+struct mta_kept *mta_kept_find(const struct mta *mta, const char *connector,
+                               const struct mta_in_key *key, const struct mta_kept *except)
+{
+    LIST_EACH(it, &mta->kept)
+    {
+        struct mta_kept *k = kept_at(it);
+
+        if (k != except && is_called(k, key->connection, &key->activity) &&
+            strcmp(connector_of(k), connector) == 0)
+            return k;
+    }
+    return NULL;
+}
+
+void mta_in_scan_kept(const struct mta *mta, struct slice connection,
+                      bool (*each)(void *ctx, const char *connector, struct slice note), void *ctx)
+{
+    LIST_EACH(it, &mta->kept)
+    {
+        const struct mta_kept *k = kept_at(it);
+
+        if ((!slice_present(connection) || is_called(k, connection, NULL)) &&
+            !each(ctx, connector_of(k), k->state.note))
+            return;
+    }
+}
+
+static bool share_a_connection(const struct mta_kept *a, const struct mta_kept *b)
+{
+    for (unsigned i = 0; i < MTA_KEYS; i++) {
+        if (is_called(a, b->state.keys[i].connection, NULL))
+            return strcmp(connector_of(a), connector_of(b)) == 0;
+    }
+    return false;
+}
+
+/* Would a peer that resumes it be told "accepted before", now or once its decision is stored? */
+static bool answers_as_accepted(const struct mta *mta, const struct mta_kept *k)
+{
+    return !k->state.ambiguous &&
+           (k->state.kind == MTA_KEPT_COMPLETE || (k->ending && !mta->cluster));
+}
+
+/* For one that is ending, the store is told by mta_kept_ended(). */
+static void doubt_completed(struct mta *mta, struct mta_kept *k)
+{
+    struct store_txn *txn;
+    struct buf encoded;
+
+    k->state.ambiguous = true;
+    buf_init(&encoded, MTA_KEPT_STATE);
+    encode(&k->state, &encoded);
+    txn = encoded.error || k->ending ? NULL : store_begin(mta->store);
+    if (txn) {
+        store_put_partial(txn,
+                          &(struct store_partial){.object_id = k->id, .state = buf_view(&encoded)});
+        store_commit(&txn, NULL, NULL);
+    }
+    buf_free(&encoded);
+}
+
+/* If the peer repeats its names, a completed one would now answer "accepted before" for this one,
+ * and the peer would delete a message that we do not have. */
+void mta_kept_lose(struct mta *mta, struct mta_kept **kept)
+{
+    if (!*kept)
+        return;
+    LIST_EACH(it, &mta->kept)
+    {
+        struct mta_kept *k = kept_at(it);
+
+        if (k != *kept && answers_as_accepted(mta, k) && share_a_connection(k, *kept))
+            doubt_completed(mta, k);
+    }
+    mta_kept_free(kept);
+}
+
+void mta_kept_reuse(struct mta *mta, const char *connector, const struct mta_in_key *key)
+{
+    struct mta_kept *k = mta_kept_find(mta, connector, key, NULL);
+
+    if (k && answers_as_accepted(mta, k))
+        doubt_completed(mta, k);
+}
+
+void mta_kept_ended(struct mta *mta, struct mta_kept *kept, int result)
+{
+    kept->ending = false;
+    if (result || kept->state.kind != MTA_KEPT_COMPLETE)
+        mta_kept_lose(mta, &kept);
+    else if (kept->state.ambiguous)
+        doubt_completed(mta, kept);
+    mta_kept_trim(mta, 0);
+}
+
+/* ---- limits ---------------------------------------------------------------------------------- */
+
+static bool is_idle(const struct mta_kept *k)
+{
+    return !k->owner && !k->ending;
+}
+
+void mta_kept_drop_previous(struct mta *mta, const struct mta_kept *kept)
+{
+    const struct slice connection = kept->state.keys[MTA_KEY_LAST].connection;
+
+    LIST_EACH(it, &mta->kept)
+    {
+        struct mta_kept *k = kept_at(it);
+
+        if (is_idle(k) && k->state.kind == MTA_KEPT_COMPLETE && !k->state.ambiguous &&
+            slice_eq(k->state.keys[MTA_KEY_LAST].connection, connection) &&
+            slice_eq(k->state.note, kept->state.note) &&
+            slice_eq(k->state.connector, kept->state.connector)) {
+            /* Not with the reception, whose first transaction may be given up. */
+            struct store_txn *txn = store_begin(mta->store);
+
+            if (!txn)
+                return;
+            store_delete_partial(txn, k->id);
+            store_commit(&txn, NULL, NULL);
+            mta_kept_free(&k);
+            return;
+        }
+    }
+}
+
+static bool may_give_up(const struct mta *mta, const struct mta_kept *k)
+{
+    if (mta_kept_is_foreign(mta, k))
+        return mta_does_upkeep(mta) && mta_epoch_is_dead(mta, store_epoch_of(k->id));
+    return is_idle(k);
+}
+
+static void give_up(struct mta *mta, struct mta_kept *k, const char *why)
+{
+    if (k->state.kind == MTA_KEPT_PART)
+        LOG_EVENT(mta->log, mta_wall(mta), EVENT_RECEPTION_GIVEN_UP,
+                  EV_STR("connector", connector_of(k)), EV_STR("detail", why));
+    mta_drop_chunks(mta, k->id);
+    if (k->state.kind == MTA_KEPT_PART)
+        mta_kept_lose(mta, &k);
+    else
+        mta_kept_free(&k);
+}
+
+/* The oldest go first. Complete ones are counted apart, so that a busy peer does not push out what
+ * another has left unfinished. */
+int64_t mta_kept_trim(struct mta *mta, int64_t lacking)
+{
+    const int64_t oldest_ms = mta_is_halted(mta) ? 0 : mta_wall(mta) - MTA_KEPT_MS;
+    unsigned count[MTA_KEPT_COMPLETE + 1] = {0};
+    int64_t chunks = 0;
+    int64_t freed = 0;
+
+    LIST_EACH(it, &mta->kept)
+    {
+        if (!may_give_up(mta, kept_at(it)))
+            continue;
+        count[kept_at(it)->state.kind]++;
+        chunks += kept_at(it)->chunks;
+    }
+    for (struct list *it = mta->kept.prev; it != &mta->kept;) {
+        struct mta_kept *k = kept_at(it);
+        const char *why = NULL;
+
+        it = it->prev;
+        if (k->state.time_ms < oldest_ms)
+            why = "it was not resumed within a day";
+        else if (count[k->state.kind] > MTA_KEPT_COUNT)
+            why = "too many are waiting";
+        else if (k->chunks && chunks > MTA_KEPT_CHUNKS)
+            why = "those that are waiting take too much space";
+        else if (k->state.kind == MTA_KEPT_PART && freed < lacking)
+            why = "the disk is nearly full";
+        if (!why || !may_give_up(mta, k))
+            continue;
+        count[k->state.kind]--;
+        chunks -= k->chunks;
+        freed += (int64_t)k->chunks * LIMIT_CHUNK;
+        give_up(mta, k, why);
+    }
+    return freed;
+}
+
+/* ---- several nodes --------------------------------------------------------------------------- */
+
+/* Only the node that has made an id writes under it. Who resumes another's reception moves it to an
+ * id of its own, so whatever the other still has on its way does no harm. */
+bool mta_kept_is_foreign(const struct mta *mta, const struct mta_kept *k)
+{
+    return mta->cluster && store_epoch_of(k->id) != mta->cluster->epoch;
+}
+
+bool mta_kept_awaits_commit(const struct mta *mta, const struct mta_kept *k)
+{
+    return mta->cluster && !mta_kept_is_foreign(mta, k) && (k->ending || !k->saved);
+}
+
+/* Ours stand first in the list. */
+static struct mta_kept *find_own(const struct mta *mta, int64_t id)
+{
+    LIST_EACH(it, &mta->kept)
+    {
+        struct mta_kept *k = kept_at(it);
+
+        if (mta_kept_is_foreign(mta, k))
+            break;
+        if (k->id == id || k->former_id == id)
+            return k;
+    }
+    return NULL;
+}
+
+void mta_kept_saved(struct mta *mta, int64_t id)
+{
+    struct mta_kept *k = mta->cluster ? find_own(mta, id) : NULL;
+
+    if (!k)
+        return;
+    if (k->former_id)
+        mta_survey_repeat(mta->survey);
+    k->saved = true;
+    k->former_id = 0;
+}
+
+struct survey {
+    struct mta *mta;
+    struct list *last_own;
+    int error;
+};
+
+/* One of ours that is not listed is being dropped. */
+static void note_partial(struct survey *s, const struct store_partial *partial)
+{
+    struct mta_kept *k = find_own(s->mta, partial->object_id);
+
+    if (k)
+        k->missing = false;
+    if (k || store_epoch_of(partial->object_id) == s->mta->cluster->epoch)
+        return;
+    if (enlist(s->mta, partial, &k) == X4_ENOMEM)
+        s->error = X4_ENOMEM;
+    if (k) {
+        list_remove(&k->link);
+        list_push_front(s->last_own, &k->link);
+    }
+}
+
+static void forget_taken(struct mta *mta)
+{
+    LIST_EACH_SAFE(it, &mta->kept)
+    {
+        struct mta_kept *k = kept_at(it);
+
+        if (!k->missing || k->ending)
+            continue;
+        if (k->owner)
+            mta_resumable_leave(k->owner);
+        mta_drop_chunks(mta, k->id); /* that we have put since */
+        mta_kept_free(&k);
+    }
+}
+
+/* The survey may run before the commits that are under way, so it need not find their partials. */
+void mta_kept_begin_survey(struct mta *mta)
+{
+    LIST_EACH(it, &mta->kept)
+    {
+        struct mta_kept *k = kept_at(it);
+
+        k->missing = k->saved && !k->ending;
+    }
+}
+
+int mta_kept_end_survey(struct mta *mta, const struct store_partial *partials, size_t count)
+{
+    struct survey s = {.mta = mta};
+
+    LIST_EACH_SAFE(it, &mta->kept)
+    {
+        struct mta_kept *k = kept_at(it);
+
+        if (mta_kept_is_foreign(mta, k))
+            mta_kept_free(&k);
+    }
+    s.last_own = mta->kept.prev;
+    for (size_t i = 0; i < count && !s.error; i++)
+        note_partial(&s, &partials[i]);
+    if (!s.error)
+        forget_taken(mta);
+    return s.error;
+}

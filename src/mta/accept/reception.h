@@ -1,0 +1,66 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What inbound.c, which receives an APDU, shares with resume.c, which lets it outlive its line. */
+#pragma once
+
+#include "mta/work/work.h"
+#include "p1/p1_in.h"
+
+struct mta_in {
+    struct list link;       /* of mta.deciding, or by itself */
+    struct io_timer *timer; /* for the next portion of a decision; NULL: it was one */
+    struct mta *mta;
+    char *source; /* DN; "" = submitted here */
+    bool from_other_md;
+    bool submission;
+    bool composed;
+    struct buf envelope;   /* of a submission */
+    mta_record_fn *record; /* or NULL */
+    void *record_ctx;
+    char *user;              /* user who submits it, or NULL */
+    struct mta_queue *queue; /* of the connector it comes over, or NULL */
+    uint32_t association;
+    struct mta_work *work; /* submission: already decoded */
+    struct p1_in split;
+    struct p1_in_result framed; /* reception: the splitter's result, */
+    int framing;                /* and its error */
+    struct ber_error decoding;  /* of its envelope */
+    struct mta_digest *digest;
+    uint8_t apdu_digest[MTA_DIGEST], checksum[MTA_CHECKSUM]; /* its results */
+    struct mta_decision decision;
+    int64_t object_id;
+    struct store_content *in_memory; /* the chunks so far, see mta_give_chunk(); or NULL */
+    struct buf chunk;                /* content that the store does not have yet */
+    struct buf excerpt;              /* of the first chunk once that has gone, for tracking */
+    uint32_t chunks;                 /* given to the store */
+    unsigned outstanding;            /* transactions and reads that have not ended */
+    uint64_t content_len;
+    uint64_t room_until; /* content_len at which the free space is looked at again */
+    int error;           /* first failure of a chunk */
+    bool ending;         /* mta_in_end() waits for the chunks */
+    bool taken;          /* the object is to be decided upon */
+    bool dropped;
+    struct mta_pending *pending;
+    struct mta_resumable *resumable; /* or NULL */
+};
+
+/* One of the outstanding has ended. May free the reception. */
+void mta_in_step_done(void *in, int result);
+
+/* ---- resume.c; these do nothing for a reception that is not resumable ------------------------ */
+
+/* Passes the octets on, like mta_in_put(). False: it is not resumable. */
+bool mta_resumable_put(struct mta_in *in, struct slice octets);
+size_t mta_resumable_memory(const struct mta_in *in);
+/* Has the peer sent more checkpoints than its window since the saving began that is under way, or
+ * repeated much that is not compared yet? */
+bool mta_resumable_is_overrun(const struct mta_in *in);
+/* May the store have chunks or a partial? */
+bool mta_in_is_in_store(const struct mta_in *in);
+/* The splitter has finished. Completes the digest, as one of the outstanding. */
+void mta_resumable_end(struct mta_in *in);
+/* The transaction that accepts the APDU also notes that it is complete. */
+void mta_resumable_accept(struct mta_in *in, struct store_txn *txn);
+/* Leaves what is in the store to whoever resumes it; the reception fails. */
+void mta_resumable_leave(struct mta_in *in);
+void mta_resumable_drop(struct mta_in *in);
+void mta_resumable_free(struct mta_in *in);

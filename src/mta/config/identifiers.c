@@ -1,0 +1,141 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Makes MTS identifiers, and recognizes our own. A local identifier has the first letters of the
+ * MTA name and the store's next id, which is never reused, even after a crash (R8.2, R8.6). */
+#include "mta/config/identifiers.h"
+
+#include "base/error.h"
+#include "base/json.h"
+#include "mta/internal.h"
+#include "mta/routing/former_holder.h"
+
+#define TOPIC SLICE_LIT("former-name")
+
+int mta_new_identifier(struct mta *mta, struct arena *arena, struct mts_identifier *out)
+{
+    const struct mta_settings *s = mta->settings;
+    char *local =
+        arena_printf(arena, "%s.%llx", s->token, (unsigned long long)store_new_id(mta->store));
+
+    if (!local)
+        return X4_ENOMEM;
+    *out = (struct mts_identifier){.gdi = s->identity.gdi, .local = slice_str(local)};
+    return X4_OK;
+}
+
+/* ---- former names ---------------------------------------------------------------------------- */
+
+static bool is_renamed(const struct mta_settings *before, const struct mta_settings *after)
+{
+    return before && (strcmp(before->token, after->token) != 0 ||
+                      !mts_gdi_equal(&before->identity.gdi, &after->identity.gdi));
+}
+
+static json_t *part_json(const struct or_domain_name *part)
+{
+    return part->value.len ? json_stringn((const char *)part->value.p, part->value.len)
+                           : json_string("");
+}
+
+/* A name is the array [token, country, ADMD, PRMD]. Its text is both key and value of its note, so
+ * that a name which is given up twice has only one. NULL: out of memory. */
+static char *text_of_name(const struct mta_settings *s)
+{
+    const struct mts_gdi *gdi = &s->identity.gdi;
+    json_t *name = json_pack("[s, o, o, o]", s->token, part_json(&gdi->country),
+                             part_json(&gdi->admd), part_json(&gdi->prmd));
+    char *text = name ? json_dumps(name, JSON_COMPACT) : NULL;
+
+    json_decref(name);
+    return text;
+}
+
+/* Without memory the name is forgotten, which only means that its identifiers count as foreign. */
+static void remember(struct mta *mta, struct slice text)
+{
+    if (!mta->former_names)
+        mta->former_names = json_object();
+    json_object_setn_new(mta->former_names, (const char *)text.p, text.len, x4_json_parse(text));
+}
+
+void mta_identifiers_note(struct store_txn *txn, const struct mta *mta,
+                          const struct mta_settings *next, int64_t now_ms)
+{
+    char *text;
+
+    if (!is_renamed(mta->settings, next))
+        return;
+    text = text_of_name(mta->settings);
+    if (!text) {
+        store_fail(txn, X4_ENOMEM);
+        return;
+    }
+    store_put_note(
+        txn, &(struct store_note){TOPIC, slice_str(text), now_ms + MTA_FORMER_MS, slice_str(text)});
+    conf_json_text_free(text);
+}
+
+void mta_identifiers_follow(struct mta *mta, const struct mta_settings *before)
+{
+    char *text = is_renamed(before, mta->settings) ? text_of_name(before) : NULL;
+
+    if (!text)
+        return;
+    remember(mta, slice_str(text));
+    conf_json_text_free(text);
+}
+
+static bool load_note(void *mta, const struct store_note *note)
+{
+    remember(mta, note->json);
+    return true;
+}
+
+int mta_identifiers_load(struct mta *mta)
+{
+    const int error =
+        store_scan_notes(mta->store, &(struct store_note_range){.topic = TOPIC}, load_note, mta);
+
+    return error == X4_ENOTFOUND ? X4_OK : error;
+}
+
+/* ---- recognising them ------------------------------------------------------------------------ */
+
+/* gdi NULL: in any domain. */
+static bool is_made_by(const struct mts_identifier *id, const char *token,
+                       const struct mts_gdi *gdi)
+{
+    const size_t len = strlen(token);
+
+    return id->local.len > len && memcmp(id->local.p, token, len) == 0 && id->local.p[len] == '.' &&
+           (!gdi || mts_gdi_equal(&id->gdi, gdi));
+}
+
+static bool is_ours(const struct mta *mta, const struct mts_identifier *id, bool in_any_domain)
+{
+    const char *key, *token, *country, *admd, *prmd;
+    json_t *name;
+
+    if (is_made_by(id, mta->settings->token, in_any_domain ? NULL : &mta->settings->identity.gdi))
+        return true;
+    json_object_foreach(mta->former_names, key, name)
+    {
+        struct mts_gdi gdi;
+
+        if (json_unpack(name, "[s, s, s, s]", &token, &country, &admd, &prmd))
+            continue;
+        gdi = mts_gdi_make(country, admd, prmd);
+        if (is_made_by(id, token, in_any_domain ? NULL : &gdi))
+            return true;
+    }
+    return false;
+}
+
+bool mta_has_own_token(const struct mta *mta, const struct mts_identifier *id)
+{
+    return is_ours(mta, id, true);
+}
+
+bool mta_is_own_identifier(const struct mta *mta, const struct mts_identifier *id)
+{
+    return is_ours(mta, id, false);
+}

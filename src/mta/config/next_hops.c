@@ -1,0 +1,200 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Makes the next hops and the routing table from the connectors and their address spaces. */
+#include "mta/config/restrictions.h"
+
+#include "base/ascii.h"
+#include "base/error.h"
+#include "base/limits.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+/* Makes the routes of new settings. */
+struct maker {
+    const struct mta_next_hop_ops *next_hops;
+    struct mta_settings *s;
+};
+
+static struct mta_next_hop describe(const struct mta_next_hop_ops *ops,
+                                    const struct mta_settings *s, const struct conf_object *o)
+{
+    struct mta_next_hop hop = {.dn = o->dn};
+
+    ops->describe(s->directory, o, &s->identity, &hop);
+    hop.restricted = mta_has_restrictions(o) ? o : NULL;
+    return hop;
+}
+
+static int add_spaces(const struct maker *m, const struct conf_object *o, uint32_t target,
+                      char *text, size_t size)
+{
+    const char *space;
+    unsigned cost;
+
+    for (size_t i = 0; (space = m->next_hops->address_space(o, i, &cost)) != NULL; i++) {
+        struct buf why;
+        int error;
+
+        buf_init(&why, LIMIT_EVENT_TEXT);
+        error = route_table_add(m->s->routes, slice_str(space), cost, target, &why);
+        if (error)
+            snprintf(text, size, "%s: address-spaces: \"%s\": %.*s", o->dn, space,
+                     SLICE_ARG(buf_view(&why)));
+        buf_free(&why);
+        if (error)
+            return error == X4_ENOMEM ? error : X4_ECONFIG;
+    }
+    return X4_OK;
+}
+
+static size_t count_connectors(const struct directory *d)
+{
+    size_t n = 0;
+
+    for (const struct conf_object *o = directory_next(d, CONF_CONNECTOR, NULL); o;
+         o = directory_next(d, CONF_CONNECTOR, o))
+        n++;
+    return n;
+}
+
+static int make_all(const struct maker *m, char *text, size_t size)
+{
+    struct mta_settings *s = m->s;
+    const struct directory *d = s->directory;
+    int error = route_table_new(&s->routes);
+
+    s->next_hop_count = 0;
+    s->next_hops = arena_array(&s->arena, count_connectors(d), sizeof(*s->next_hops));
+    if (!s->next_hops)
+        return X4_ENOMEM;
+    for (const struct conf_object *o = directory_next(d, CONF_CONNECTOR, NULL); o && !error;
+         o = directory_next(d, CONF_CONNECTOR, o)) {
+        const struct mta_next_hop hop = describe(m->next_hops, s, o);
+
+        if (hop.server != s->server)
+            continue;
+        s->next_hops[s->next_hop_count] = hop;
+        error = add_spaces(m, o, (uint32_t)s->next_hop_count++, text, size);
+    }
+    return error ? error : route_table_seal(s->routes);
+}
+
+/* Updates the routes in force for a changed directory. */
+struct update {
+    struct maker maker;
+    const struct mta_settings *in_force;
+    bool other_rows; /* the table must be made anew */
+    bool other_hops; /* all next hops must be described anew */
+};
+
+static bool has_same_spaces(const struct mta_next_hop_ops *ops, const struct conf_object *a,
+                            const struct conf_object *b)
+{
+    for (size_t i = 0;; i++) {
+        unsigned cost_a = 0, cost_b = 0;
+        const char *x = ops->address_space(a, i, &cost_a), *y = ops->address_space(b, i, &cost_b);
+
+        if (!x || !y)
+            return x == y;
+        if (cost_a != cost_b || strcmp(x, y) != 0)
+            return false;
+    }
+}
+
+static void update_connector(struct update *u, const struct conf_object *before,
+                             const struct conf_object *after)
+{
+    const struct mta_next_hop_ops *ops = u->maker.next_hops;
+    struct mta_settings *s = u->maker.s;
+    const struct mta_next_hop hop = describe(ops, s, after);
+    const bool was_ours = describe(ops, u->in_force, before).server == u->in_force->server;
+
+    u->other_rows |= was_ours != (hop.server == s->server) || !has_same_spaces(ops, before, after);
+    for (size_t i = 0; i < s->next_hop_count && !u->other_rows; i++) {
+        if (s->next_hops[i].dn == before->dn)
+            s->next_hops[i] = hop;
+    }
+}
+
+static void update(void *ctx, enum directory_change change, const struct conf_object *before,
+                   const struct conf_object *after)
+{
+    struct update *u = ctx;
+    const enum conf_class_id id = (before ? before : after)->class_->id;
+
+    if (!conf_class_concerns_transfer(id))
+        return;
+    if (change != DIRECTORY_CHANGED)
+        u->other_rows = true;
+    else if (id == CONF_CONNECTOR)
+        update_connector(u, before, after);
+    u->other_hops |= id != CONF_CONNECTOR;
+}
+
+static int make_or_update(const struct mta *mta, struct mta_settings *s, char *text, size_t size)
+{
+    const struct mta_settings *in_force = mta->settings;
+    struct update u = {.maker = {mta->next_hops, s}, .in_force = in_force};
+
+    if (!in_force || in_force->server->dn != s->server->dn)
+        return make_all(&u.maker, text, size);
+    s->next_hop_count = in_force->next_hop_count;
+    s->next_hops = arena_array(&s->arena, s->next_hop_count + 1, sizeof(*s->next_hops));
+    if (!s->next_hops)
+        return X4_ENOMEM;
+    if (s->next_hop_count)
+        memcpy(s->next_hops, in_force->next_hops, s->next_hop_count * sizeof(*s->next_hops));
+    directory_diff(in_force->directory, s->directory, update, &u);
+    if (u.other_rows)
+        return make_all(&u.maker, text, size);
+    s->routes = route_table_ref(in_force->routes);
+    for (size_t i = 0; i < s->next_hop_count && u.other_hops; i++)
+        s->next_hops[i] =
+            describe(mta->next_hops, s, directory_find(s->directory, s->next_hops[i].dn));
+    return X4_OK;
+}
+
+/* Any order will do in which case does not count. */
+static int compare_names(const void *a, const void *b)
+{
+    const struct slice *x = a, *y = b;
+    int order = (x->len > y->len) - (x->len < y->len);
+
+    for (size_t i = 0; i < x->len && !order; i++)
+        order = ascii_lower(x->p[i]) - ascii_lower(y->p[i]);
+    return order;
+}
+
+static int gather_own_names(struct mta_settings *s)
+{
+    s->own_names = arena_array(&s->arena, s->next_hop_count + 1, sizeof(*s->own_names));
+    if (!s->own_names)
+        return X4_ENOMEM;
+    for (size_t i = 0; i < s->next_hop_count; i++) {
+        if (s->next_hops[i].own_name)
+            s->own_names[s->own_name_count++] = slice_str(s->next_hops[i].own_name);
+    }
+    qsort(s->own_names, s->own_name_count, sizeof(*s->own_names), compare_names);
+    return X4_OK;
+}
+
+int mta_routes_make(const struct mta *mta, struct mta_settings *s, char *text, size_t size)
+{
+    const int error = make_or_update(mta, s, text, size);
+
+    return error ? error : gather_own_names(s);
+}
+
+bool mta_has_own_name(const struct mta_settings *s, struct slice name)
+{
+    return bsearch(&name, s->own_names, s->own_name_count, sizeof(name), compare_names) != NULL;
+}
+
+bool mta_describe_next_hop(const struct mta *mta, const char *dn, struct mta_next_hop *out)
+{
+    const struct conf_object *o = directory_find(mta->settings->directory, dn);
+
+    if (o)
+        *out = describe(mta->next_hops, mta->settings, o);
+    return o != NULL;
+}

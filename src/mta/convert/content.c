@@ -1,0 +1,440 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "mta/convert/content.h"
+
+#include "base/error.h"
+#include "ipm/convert.h"
+#include "mta/convert/rules.h"
+#include "store/fetch.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+enum {
+    STEPS_AT_ONCE = 64, /* a MiB of text */
+    SUMMED_IN_A_STEP = 16 * 1024,
+};
+
+struct mta_content {
+    unsigned users; /* its owner, and a fetch or streams */
+    struct arena arena;
+    struct mta *mta;
+    int64_t object_id;
+    struct mta_envelope *in_memory; /* has the stored content, which is short; or NULL */
+    struct store_fetch fetch;
+    struct ipm_target target;
+    struct slice types;
+    const char *summary;
+    bool may_come_back;        /* so the copy needs a checksum, see loops.c */
+    bool sealed;               /* the copy's envelope has a signature of the stored octets */
+    struct mta_content *other; /* of the same item, for the other content type */
+    bool busy;                 /* the store's reading thread has the members below, and the arena */
+    struct mta_queue *queue;   /* that waits for it; NULL: it was freed meanwhile */
+
+    struct ipm_conversion *conversion;
+    struct ipm_converted made;
+    struct mta_digest *digest; /* of the copy, once it is made */
+    uint64_t summed;
+    uint8_t checksum[MTA_CHECKSUM];
+    struct store *store; /* of the thread that is reading */
+    int unreadable;      /* the error of the last read that has failed */
+    int result;          /* of the last step */
+};
+
+/* ---- examining ------------------------------------------------------------------------------- */
+
+static int read_stored(void *ctx, uint64_t offset, void *to, size_t len, size_t *got)
+{
+    struct mta_content *c = ctx;
+    int error;
+
+    if (c->in_memory) {
+        *got = mta_envelope_read_content(c->in_memory, offset, to, len);
+        return X4_OK;
+    }
+    error = store_read_content(c->store, c->object_id, offset, to, len, got);
+    if (error)
+        c->unreadable = error;
+    return error ? X4_EIO : X4_OK;
+}
+
+static bool differs(const struct mta_content *c)
+{
+    return c->result == X4_OK && (c->made.converted || (c->conversion && c->target.to_1984));
+}
+
+static int sum_further(struct mta_content *c)
+{
+    uint8_t block[SUMMED_IN_A_STEP];
+    size_t got;
+    const int error = ipm_pieces_read(&c->made.content, c->summed, block, sizeof(block), &got);
+
+    if (error)
+        return error == X4_ENOMEM ? error : X4_EIO;
+    mta_digest_put_content(c->digest, slice_make(block, got));
+    c->summed += got;
+    return got == sizeof(block) ? X4_EAGAIN : mta_digest_content(c->digest, c->checksum);
+}
+
+static void take_step(struct mta_content *c)
+{
+    c->result = c->digest ? sum_further(c) : ipm_conversion_step(c->conversion);
+    if (c->may_come_back && !c->digest && differs(c)) {
+        c->digest = mta_digest_new();
+        c->result = c->digest ? X4_EAGAIN : X4_ENOMEM;
+    }
+}
+
+/* On the reading thread. */
+static int take_steps(struct store *reader, void *ctx)
+{
+    struct mta_content *c = ctx;
+
+    c->store = reader;
+    for (int i = 0; i < STEPS_AT_ONCE && c->result == X4_EAGAIN; i++)
+        take_step(c);
+    return c->unreadable;
+}
+
+static void release(void *ctx)
+{
+    struct mta_content *c = ctx;
+
+    if (--c->users > 0)
+        return;
+    mta_envelope_release(&c->in_memory);
+    mta_digest_free(&c->digest);
+    arena_free(&c->arena);
+    free(c);
+}
+
+static void portion_done(void *ctx, int result);
+
+static void ask_for_portion(struct mta_content *c)
+{
+    c->users++;
+    c->busy = true;
+    c->queue->coming++;
+    c->fetch = (struct store_fetch){STORE_FETCH_CONTENT, take_steps, portion_done, c};
+    store_fetch(c->mta->store, &c->fetch);
+}
+
+/* A read that fails must never pass for a property of the content. */
+static void portion_done(void *ctx, int result)
+{
+    struct mta_content *c = ctx;
+
+    c->busy = false;
+    if (c->queue) {
+        c->queue->coming--;
+        result = mta_read_result(c->mta, result);
+        if (result)
+            c->result = result == X4_EDAMAGED || result == X4_EBUSY ? result : X4_EIO;
+        if (c->result == X4_EAGAIN)
+            ask_for_portion(c);
+        else
+            mta_kick(c->queue);
+    }
+    release(c);
+}
+
+/* A probe has no content, and an encrypted one cannot be read: the envelope has to tell. */
+static bool is_judged_by_types(const struct mta_work *w, const struct ipm_target *target)
+{
+    return w->kind == STORE_PROBE ||
+           (ipm_refuses_any(target) &&
+            mts_extension_find(&mta_work_envelope(w)->extensions,
+                               MTS_EXT_CONTENT_CONFIDENTIALITY_ALGORITHM_IDENTIFIER));
+}
+
+static void examine(struct mta_content *c, const struct mta_work *w)
+{
+    const struct ipm_source source = {.read = read_stored, .ctx = c, .len = w->content_len};
+    const struct mts_envelope *env = mta_work_envelope(w);
+    const struct mts_eits *converted = mts_converted_eits(&env->trace);
+    const struct mts_eits *eits = converted ? converted : env->original_eits;
+
+    if (is_judged_by_types(w, &c->target)) {
+        c->result = eits ? ipm_convert_types(eits, &c->target, &c->made) : X4_OK;
+        return;
+    }
+    c->conversion = ipm_conversion_new(&source, &c->target, &c->arena, &c->made);
+    c->result = c->conversion ? X4_EAGAIN : X4_ENOMEM;
+    while (c->in_memory && c->result == X4_EAGAIN)
+        take_step(c);
+    if (c->result == X4_EAGAIN)
+        ask_for_portion(c);
+}
+
+static struct mta_content *content_new(const struct mta_work *w, const struct ipm_target *target,
+                                       bool may_come_back)
+{
+    struct mta_content *c = calloc(1, sizeof(*c));
+
+    if (!c)
+        return NULL;
+    arena_init(&c->arena, LIMIT_ENVELOPE_ARENA);
+    c->users = 1;
+    c->mta = w->mta;
+    if (slice_present(w->rows->envelope->object->content))
+        c->in_memory = mta_envelope_use(w->rows->envelope);
+    c->queue = w->replaced->queue;
+    c->object_id = w->object_id;
+    c->target = *target;
+    c->may_come_back = may_come_back;
+    examine(c, w);
+    return c;
+}
+
+void mta_content_free(struct mta_content **content)
+{
+    struct mta_content *c = *content;
+
+    *content = NULL;
+    if (!c)
+        return;
+    mta_content_free(&c->other);
+    if (c->busy)
+        c->queue->coming--;
+    c->queue = NULL;
+    release(c);
+}
+
+bool mta_content_is_busy(const struct mta_content *c)
+{
+    return c && (c->busy || mta_content_is_busy(c->other));
+}
+
+/* ---- the verdict (R3.6) ---------------------------------------------------------------------- */
+
+struct refusal {
+    int reason, diagnostic;
+    const char *text;
+};
+
+static const struct refusal obstacles[] = {
+    [IPM_NO_1984_FORM] = {MTS_UNABLE_TO_TRANSFER, MTS_UNABLE_TO_DOWNGRADE,
+                          "the next hop knows P2 only, and the content has no such form"},
+    [IPM_NO_TEXT_TAKEN] = {MTS_UNABLE_TO_TRANSFER, MTS_EITS_UNSUPPORTED,
+                           "the next hop takes no text"},
+    [IPM_NO_ATTACHMENT_TAKEN] = {MTS_UNABLE_TO_TRANSFER, MTS_EITS_UNSUPPORTED,
+                                 "the next hop takes no attachments"},
+    [IPM_UNKNOWN_SET] =
+        {MTS_UNABLE_TO_TRANSFER, MTS_EITS_UNSUPPORTED,
+         "the next hop does not take a text, and its character set cannot be converted"},
+    [IPM_NO_PLAIN_FILE] =
+        {MTS_CONVERSION_NOT_PERFORMED, MTS_CONVERSION_IMPRACTICAL,
+         "the next hop takes plain octets only, and a file is compressed or structured"},
+    [IPM_SIGNED] = {MTS_CONVERSION_NOT_PERFORMED, MTS_CONVERSION_IMPRACTICAL,
+                    "the next hop does not take a body part, and it is signed or encrypted"},
+};
+static const struct refusal signed_as_22 = {
+    MTS_CONVERSION_NOT_PERFORMED, MTS_CONVERSION_IMPRACTICAL,
+    "the next hop knows P2 only, and converting the content would break its signature"};
+static const struct refusal too_complex = {
+    MTS_CONVERSION_NOT_PERFORMED, MTS_CONVERSION_IMPRACTICAL,
+    "the content has too many parts or levels to be converted for the next hop"};
+static const struct refusal malformed = {
+    MTS_UNABLE_TO_TRANSFER, MTS_CONTENT_SYNTAX_ERROR,
+    "the next hop takes certain body parts only, and the content cannot be read"};
+/* index: adapted */
+static const struct refusal conversion_prohibited[] = {
+    {MTS_CONVERSION_NOT_PERFORMED, MTS_IMPLICIT_CONVERSION_NOT_ALLOWED,
+     "the next hop knows P2 only, and the originator forbids to convert body parts"},
+    {MTS_CONVERSION_NOT_PERFORMED, MTS_IMPLICIT_CONVERSION_NOT_ALLOWED,
+     "the next hop does not take a body part, and the originator forbids to convert it"},
+};
+static const struct refusal loss_prohibited[] = {
+    {MTS_CONVERSION_NOT_PERFORMED, MTS_CONVERSION_WITH_LOSS_NOT_ALLOWED,
+     "the next hop knows P2 only, and the originator forbids to lose anything"},
+    {MTS_CONVERSION_NOT_PERFORMED, MTS_CONVERSION_WITH_LOSS_NOT_ALLOWED,
+     "the next hop does not take a body part, and the originator forbids to convert it with loss"},
+};
+
+static bool has_protection(const struct ber_list *extensions)
+{
+    for (int n = MTS_EXT_MESSAGE_TOKEN; n <= MTS_EXT_MESSAGE_ORIGIN_AUTHENTICATION_CHECK; n++) {
+        if (mts_extension_find(extensions, n))
+            return true;
+    }
+    return false;
+}
+
+/* Does the envelope say that the content is encrypted, or that its octets are signed? */
+static bool is_protected(const struct mts_envelope *env)
+{
+    for (size_t i = 0; i < env->recipients.count; i++) {
+        if (has_protection(&BER_ITEM(env->recipients, struct mts_recipient, i)->extensions))
+            return true;
+    }
+    return has_protection(&env->extensions);
+}
+
+/* NULL: there is none. For type 2 alone, a content that is not what its type says goes as it is. */
+static const struct refusal *find_refusal(const struct mta_content *c,
+                                          const struct mts_envelope *env)
+{
+    const struct ipm_converted *made = &c->made;
+
+    if (c->result == X4_EUNSUPP)
+        return &obstacles[made->obstacle];
+    if (c->result == X4_ELIMIT)
+        return ipm_refuses_any(&c->target) ? &too_complex : &obstacles[IPM_NO_1984_FORM];
+    if (c->result)
+        return ipm_refuses_any(&c->target) ? &malformed : NULL;
+    if (made->converted && ber_bit(&env->indicators, MTS_IMPLICIT_CONVERSION_PROHIBITED))
+        return &conversion_prohibited[made->adapted];
+    if (made->adapted && is_protected(env))
+        return &obstacles[IPM_SIGNED];
+    if (made->edited && c->sealed)
+        return &signed_as_22;
+    if (made->lost &&
+        mts_extension_enum(&env->extensions, MTS_EXT_CONVERSION_WITH_LOSS_PROHIBITED) == 1)
+        return &loss_prohibited[made->adapted];
+    return NULL;
+}
+
+static int describe(struct mta_content *c, bool p1_of_1984)
+{
+    struct buf text;
+
+    buf_init(&text, LIMIT_EVENT_TEXT);
+    ipm_types_print(&c->made.types, &text);
+    if (c->made.lost)
+        buf_text(&text, "; with loss");
+    if (c->made.replaced)
+        buf_printf(&text, " (characters replaced: %" PRIu64 ")", c->made.replaced);
+    c->summary = arena_str(&c->arena, buf_view(&text));
+    c->types = ipm_types_encode(&c->made.types, p1_of_1984, &c->arena);
+    buf_free(&text);
+    return c->summary && slice_present(c->types) ? X4_OK : X4_ENOMEM;
+}
+
+static int judge(struct mta_content *c, const struct mts_envelope *env, struct mta_failed *why)
+{
+    const struct refusal *refusal;
+
+    if (c->result == X4_ENOMEM || c->result == X4_EIO || c->result == X4_EDAMAGED)
+        return c->result;
+    refusal = find_refusal(c, env);
+    if (!refusal)
+        return X4_OK;
+    *why = (struct mta_failed){
+        .reason = refusal->reason, .diagnostic = refusal->diagnostic, .text = refusal->text};
+    return X4_EUNSUPP;
+}
+
+/* ---- for the copy ---------------------------------------------------------------------------- */
+
+/* False: nothing can need a conversion. Contents of other types are never converted. */
+static bool find_target(const struct mta_work *w, bool to_p2, struct ipm_target *out)
+{
+    const struct mts_content_type *type = &mta_work_envelope(w)->content_type;
+    const struct mta_takes takes = mta_terms_unpack(mta_terms_of(w));
+
+    *out = (struct ipm_target){.refused_forms = takes.refused_forms,
+                               .refused_sets = takes.refused_sets,
+                               .first_edition = takes.first_edition,
+                               .basic_only = to_p2,
+                               .to_1984 = to_p2 && type->built_in == MTS_CONTENT_P22};
+    return type->which == MTS_CONTENT_BUILT_IN &&
+           (type->built_in == MTS_CONTENT_P2 || type->built_in == MTS_CONTENT_P22) &&
+           (out->to_1984 || ipm_refuses_any(out));
+}
+
+int mta_content_open(struct mta_work *w, const struct mta_peer *peer, struct mta_failed *why,
+                     struct mta_content **out)
+{
+    struct mta_content **kept = &w->replaced->content;
+    struct ipm_target target;
+    int error;
+
+    *out = NULL;
+    if (!find_target(w, peer->to_p2, &target))
+        return X4_OK;
+    /* Associations of two modes may take turns at the item: neither undoes the other's work. */
+    while (*kept && ((*kept)->target.basic_only != target.basic_only ||
+                     (*kept)->may_come_back != peer->same_domain))
+        kept = &(*kept)->other;
+    if (*kept && !(*kept)->busy && (*kept)->result == X4_EBUSY) /* the store did not answer then */
+        mta_content_free(kept);
+    if (!*kept)
+        *kept = content_new(w, &target, peer->same_domain);
+    if (!*kept || (*kept)->busy)
+        return *kept ? X4_EAGAIN : X4_ENOMEM;
+    *out = *kept;
+    *kept = (*out)->other;
+    (*out)->other = NULL;
+    mta_content_free(&w->replaced->content);
+    (*out)->sealed = !peer->to_1984 && is_protected(mta_work_envelope(w));
+    error = judge(*out, mta_work_envelope(w), why);
+    if (!error && (*out)->made.converted)
+        error = describe(*out, peer->to_1984);
+    if (error || !differs(*out))
+        mta_content_free(out);
+    return error;
+}
+
+uint64_t mta_content_len(const struct mta_content *c)
+{
+    return c->sealed ? c->made.content.source.len : c->made.content.len;
+}
+
+bool mta_content_is_as_stored(const struct mta_content *c)
+{
+    return c->sealed;
+}
+
+bool mta_content_is_in_memory(const struct mta_content *c)
+{
+    return c->in_memory;
+}
+
+int mta_content_read(const struct mta_content *c, uint64_t offset, void *to, size_t len,
+                     size_t *got)
+{
+    return ipm_pieces_read(&c->made.content, offset, to, len, got);
+}
+
+/* On the reading thread, which so does the converting too. */
+static int read_window(struct store *reader, void *ctx, uint64_t offset, struct buf *to)
+{
+    struct mta_content *c = ctx;
+    const size_t len = to->max;
+    uint8_t *octets = buf_grow(to, len);
+    int error;
+
+    c->store = reader;
+    c->unreadable = X4_OK;
+    error = octets ? ipm_pieces_read(&c->made.content, offset, octets, len, &to->len) : X4_ENOMEM;
+    return c->unreadable ? c->unreadable : error;
+}
+
+struct store_stream *mta_content_stream(struct mta_content *c, void (*fetched)(void *ctx),
+                                        void *ctx)
+{
+    const struct store_stream_source source = {c->made.content.len, read_window, release, c};
+    struct store_stream *stream = store_stream_of(c->mta->store, &source, fetched, ctx);
+
+    c->users += stream != NULL;
+    return stream;
+}
+
+struct slice mta_content_checksum(const struct mta_content *c)
+{
+    return c && c->digest && !c->sealed ? slice_make(c->checksum, MTA_CHECKSUM) : SLICE_NONE;
+}
+
+struct slice mta_content_types(const struct mta_content *c)
+{
+    return c->types;
+}
+
+bool mta_content_needs_p22(const struct mta_content *c)
+{
+    return c->made.extended;
+}
+
+const char *mta_content_summary(const struct mta_content *c)
+{
+    return c && c->conversion ? c->summary : NULL;
+}

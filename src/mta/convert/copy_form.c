@@ -1,0 +1,203 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Each item keeps the traits by which its copies are made, so that a copy is the same after a
+ * crash. */
+#include "mta/convert/copy_form.h"
+
+#include "mta/cluster.h"
+#include "mta/convert/rules.h"
+#include "mta/send/encoding_probe.h"
+
+enum { TRAITS_OF_DOMAIN = MTA_TRAIT_ELSEWHERE | MTA_TRAIT_HEARD };
+
+/* Bits of a form; the rest are enum p1_extensions and enum p1_internal_trace. */
+enum {
+    FORM_TRACE_SHIFT = 2,
+    FORM_CHOICE = 3,
+    FORM_TRACE_WITHHELD = 3, /* in the place of enum p1_internal_trace */
+    FORM_STRIPPED = 1 << 4,
+    FORM_1984 = 1 << 5,
+    FORM_P2 = 1 << 6,
+    FORM_KNOWN = 1 << 7,
+};
+
+static const struct ber_list *trace_of(const struct mta_work *w)
+{
+    const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
+
+    return env ? &env->trace : &w->apdu.report.envelope.trace;
+}
+
+void mta_peer_seen(const struct mta_work *w, struct mta_queue *queue)
+{
+    if (!queue)
+        return;
+    mta_encoding_seen(w, queue);
+    /* a neighbour in our domain sends a trace that ends with it (R2.5) */
+    if (trace_of(w)->count > 0) {
+        queue->seen.heard = true;
+        queue->seen.elsewhere = !mts_trace_ends_with(trace_of(w), &mta_identity(w->mta)->gdi);
+    }
+    mta_seen_save(w->mta, queue);
+    mta_queue_tell_traits(w->txn, queue);
+}
+
+/* ---- traits ---------------------------------------------------------------------------------- */
+
+static enum p1_extensions encoding_in(int64_t traits)
+{
+    switch (traits & MTA_TRAIT_READS) {
+    case MTA_READS_EXPLICIT: return P1_EXTENSIONS_EXPLICIT;
+    case MTA_READS_CRITICAL: return P1_EXTENSIONS_CRITICAL;
+    default: return traits & MTA_TRAIT_STANDARD ? P1_EXTENSIONS_STANDARD : P1_EXTENSIONS_ALL;
+    }
+}
+
+static bool records_actions(const struct ber_list *trace)
+{
+    for (size_t i = 0; i < trace->count; i++) {
+        if (mts_has_actions(&BER_ITEM(*trace, struct mts_trace_element, i)->info.other_actions))
+            return true;
+    }
+    return false;
+}
+
+/* The internal trace is the only extension of a plain message, and without it every peer can read
+ * one. So a peer that has sent nothing yet gets none, if it seems to be in another domain, or if it
+ * would not tell us that it cannot read it. */
+static struct mta_peer in_its_domain(const struct mta_peer *peer, const struct mta_work *w,
+                                     int64_t traits)
+{
+    const bool unheard = !(traits & TRAITS_OF_DOMAIN) && !peer->to_1984;
+    const bool is_risky = peer->looks_foreign || (peer->confirms_unread && peer->adapt_extensions);
+    struct mta_peer fit = *peer;
+
+    if (mta_is_encoding_probe(w)) {
+        fit.internal_trace = P1_INTERNAL_NONE;
+    } else if (peer->adapt_domain && traits & MTA_TRAIT_ELSEWHERE) {
+        fit.same_domain = false;
+        fit.internal_trace = P1_INTERNAL_FLAGGED;
+    } else if (peer->adapt_domain && unheard && is_risky) {
+        fit.same_domain = false;
+        fit.internal_trace = P1_INTERNAL_NONE;
+        fit.trace_withheld = true;
+    } else if (unheard && peer->internal_trace == P1_INTERNAL_FLAGGED &&
+               records_actions(trace_of(w))) {
+        fit.internal_trace = P1_INTERNAL_NONE;
+    }
+    return fit;
+}
+
+/* A copy that the peer may have keeps its traits, unless the peer cannot have read it. */
+static int64_t traits_for(const struct mta_peer *peer, const struct mta_work *w)
+{
+    static const int64_t traits_of[] = {[P1_EXTENSIONS_ALL] = MTA_READS_UNKNOWN,
+                                        [P1_EXTENSIONS_EXPLICIT] = MTA_READS_EXPLICIT,
+                                        [P1_EXTENSIONS_CRITICAL] = MTA_READS_CRITICAL,
+                                        [P1_EXTENSIONS_STANDARD] = MTA_TRAIT_STANDARD};
+    const struct mta_item *item = w->replaced;
+    const bool binding = mta_terms_are_binding(item);
+    const int64_t stored = w->recipients.history.traits;
+    const int64_t today = mta_seen_traits(&item->queue->seen, mta_wall(w->mta));
+    const int64_t domain = (binding ? stored : today) & TRAITS_OF_DOMAIN;
+    const struct mta_peer fit = in_its_domain(peer, w, domain);
+
+    if (binding && item->denials < MTA_DENIALS_THAT_TELL &&
+        encoding_in(stored) != P1_EXTENSIONS_ALL)
+        return stored;
+    return domain | traits_of[mta_encoding_choose(w, &fit)];
+}
+
+/* ---- the form of a copy ---------------------------------------------------------------------- */
+
+uint8_t mta_peer_form(const struct mta_peer *peer)
+{
+    const unsigned trace =
+        peer->trace_withheld ? FORM_TRACE_WITHHELD : (unsigned)peer->internal_trace;
+
+    return (uint8_t)(FORM_KNOWN | (unsigned)peer->extensions | trace << FORM_TRACE_SHIFT |
+                     (peer->strip_bilateral ? FORM_STRIPPED : 0) | (peer->to_1984 ? FORM_1984 : 0) |
+                     (peer->to_p2 ? FORM_P2 : 0));
+}
+
+static struct mta_peer in_form(const struct mta_peer *peer, uint8_t form)
+{
+    const unsigned trace = form >> FORM_TRACE_SHIFT & FORM_CHOICE;
+    struct mta_peer same = *peer;
+
+    same.extensions = (enum p1_extensions)(form & FORM_CHOICE);
+    same.trace_withheld = trace == FORM_TRACE_WITHHELD;
+    same.same_domain = peer->same_domain && !same.trace_withheld;
+    same.internal_trace = same.trace_withheld ? P1_INTERNAL_NONE : (enum p1_internal_trace)trace;
+    same.strip_bilateral = form & FORM_STRIPPED;
+    same.to_1984 = form & FORM_1984;
+    same.to_p2 = form & FORM_P2;
+    return same;
+}
+
+bool mta_peer_may_have_1988(const struct mta_item *item)
+{
+    return item->in_doubt && !(item->form & FORM_1984);
+}
+
+/* A peer that had the message would have recognized it the second time. */
+void mta_peer_failed(struct mta_item *item, uint8_t form, const struct mta_failed *f, bool whole)
+{
+    const bool denied = f->refused || f->dropped;
+
+    if (!item->form && whole && !f->refused) {
+        item->form = form;
+        item->denials = 0;
+    }
+    if (denied && item->denials < MTA_DENIALS_THAT_TELL && ++item->denials == MTA_DENIALS_THAT_TELL)
+        item->form = 0;
+}
+
+struct mta_peer mta_peer_for(const struct mta_peer *peer, const struct mta_work *w)
+{
+    const struct mta_item *item = w->replaced;
+    const int64_t traits = w->recipients.history.traits;
+    struct mta_peer fit = in_its_domain(peer, w, traits);
+
+    /* 1984 P1 can be sent to 1988 systems, but not the reverse. */
+    if (item->form && (!peer->to_1984 || item->form & FORM_1984))
+        return in_form(peer, item->form);
+    if (mta_terms_are_old(w))
+        fit.to_p2 = mta_downgrades(mta_terms_unpack(mta_terms_of(w)).downgrade, peer->to_1984);
+    if (peer->adapt_extensions)
+        fit.extensions = encoding_in(traits);
+    /* An item gets the traits of its queue whatever it carries, and may be bound to them. */
+    if (peer->adapt_extensions && fit.extensions == P1_EXTENSIONS_CRITICAL &&
+        mta_encoding_carries(w, P1_INTERNAL_NONE) & MTA_CARRIES_LABEL)
+        fit.extensions = P1_EXTENSIONS_ALL;
+    if (fit.extensions == P1_EXTENSIONS_CRITICAL)
+        fit.internal_trace = P1_INTERNAL_NONE; /* it is an extension */
+    return fit;
+}
+
+bool mta_peer_adapt(const struct mta_peer *peer, struct mta_work *w)
+{
+    const int64_t stored = w->recipients.history.traits;
+    const struct mta_peer before = mta_peer_for(peer, w);
+    struct mta_peer after;
+
+    w->recipients.history.traits = traits_for(peer, w);
+    after = mta_peer_for(peer, w);
+    if (mta_peer_form(&before) != mta_peer_form(&after) || before.same_domain != after.same_domain)
+        return true;
+    w->recipients.history.traits = stored;
+    return false;
+}
+
+struct mta_offer mta_peer_offer(const struct mta_peer *peer, const struct mta_work *w)
+{
+    const bool lost_trace = peer->extensions == P1_EXTENSIONS_CRITICAL && peer->same_domain;
+    const enum p1_internal_trace trace = lost_trace ? P1_INTERNAL_ALL : peer->internal_trace;
+
+    return (struct mta_offer){
+        .encoding = peer->extensions,
+        .carries = peer->to_1984 ? 0 : mta_encoding_carries(w, trace),
+        .hang_ups = w->replaced->queue->seen.hang_ups,
+        .adapts = peer->adapt_extensions,
+        .confirms_unread = peer->confirms_unread,
+    };
+}

@@ -1,0 +1,346 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* No refusal says that extensions were its reason, and a passing fault looks the same. So an object
+ * is offered in each encoding more than once, in those that lose nothing first, and what is
+ * concluded from refusals holds for a while only. */
+#include "mta/convert/extension_encoding.h"
+
+#include "base/error.h"
+#include "mta/retain/sweep.h"
+
+/* An encoding is given up for an object at ENOUGH strikes. A crash or a broken line looks like a
+ * hang-up, so that counts less as long as the copy is in its original encoding, or in
+ * the one that the peer is known to read. */
+enum { HANG_UP = 1, REFUSAL = 2, ENOUGH = 4 };
+
+/* Hang-ups in a row over different objects, after which new objects begin with another encoding. */
+enum { SUSPICION = 4, SUSPICION_AGAIN = 2 };
+
+enum { OFFER_AGAIN_MS = 10 * 1000 };
+enum { EXPLICIT_HOLDS_MS = 24 * 3600 * 1000, CRITICAL_HOLDS_MS = 3600 * 1000 };
+
+/* ---- the extensions of an object ------------------------------------------------------------- */
+
+static unsigned describe(const struct mts_extension *extension, bool with_trace)
+{
+    const int64_t number = mts_extension_id(extension).standard;
+    const bool is_trace = number == MTS_EXT_INTERNAL_TRACE_INFORMATION;
+    unsigned carries;
+    struct ber_tlv type;
+
+    if ((is_trace && !with_trace) || ber_single(extension->type, &type) != X4_OK)
+        return 0;
+    carries = type.constructed ? MTA_CARRIES_EXPLICIT : MTA_CARRIES_STANDARD;
+    if (number == MTS_EXT_MESSAGE_SECURITY_LABEL || number == MTS_EXT_MESSAGE_TOKEN)
+        carries |= MTA_CARRIES_LABEL;
+    if (!ber_bit(&extension->criticality, MTS_FOR_TRANSFER) &&
+        !ber_bit(&extension->criticality, MTS_FOR_DELIVERY))
+        carries |= MTA_CARRIES_OPTIONAL | (is_trace ? 0 : MTA_CARRIES_MEANING);
+    return carries;
+}
+
+static unsigned describe_all(const struct ber_list *extensions, bool with_trace)
+{
+    unsigned carries = 0;
+
+    for (size_t i = 0; i < extensions->count; i++)
+        carries |= describe(BER_ITEM(*extensions, struct mts_extension, i), with_trace);
+    return carries;
+}
+
+static unsigned describe_report(const struct mts_apdu *apdu, bool with_trace)
+{
+    const struct mts_report_content *content = &apdu->report.content;
+    unsigned carries = describe_all(&apdu->report.envelope.extensions, with_trace) |
+                       describe_all(&content->extensions, true);
+
+    for (size_t i = 0; i < content->recipients.count; i++)
+        carries |= describe_all(
+            &BER_ITEM(content->recipients, struct mts_reported_recipient, i)->extensions, true);
+    return carries;
+}
+
+/* only: the recipients to look at; NULL: all. */
+static unsigned describe_object(const struct mts_apdu *apdu, const struct mta_recipients *only,
+                                bool with_trace)
+{
+    const struct mts_envelope *env = mts_apdu_envelope(apdu);
+    unsigned carries;
+
+    if (!env)
+        return describe_report(apdu, with_trace);
+    carries = describe_all(&env->extensions, with_trace);
+    for (size_t i = 0; i < (only ? only->count : env->recipients.count); i++) {
+        const size_t index = only ? only->index[i] : i;
+
+        if (index < env->recipients.count)
+            carries |= describe_all(
+                &BER_ITEM(env->recipients, struct mts_recipient, index)->extensions, true);
+    }
+    return carries;
+}
+
+unsigned mta_encoding_carries(const struct mta_work *w, enum p1_internal_trace trace)
+{
+    const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
+    const struct ber_list *extensions =
+        env ? &env->extensions : &w->apdu.report.envelope.extensions;
+    const bool has_trace = mts_extension_find(extensions, MTS_EXT_INTERNAL_TRACE_INFORMATION);
+    const bool writes_trace = trace == P1_INTERNAL_ALL && (has_trace || *w->source != '\0');
+
+    return describe_object(&w->apdu, env && p1_hides_others(env) ? &w->recipients : NULL,
+                           trace == P1_INTERNAL_ALL) |
+           (writes_trace ? MTA_CARRIES_STANDARD : 0) |
+           (writes_trace && !has_trace ? MTA_CARRIES_OPTIONAL : 0);
+}
+
+/* ---- the choice ------------------------------------------------------------------------------ */
+
+/* The encodings to try for one object, in their order; at least one. */
+struct ladder {
+    enum p1_extensions step[MTA_ENCODINGS];
+    size_t count;
+};
+
+static void add_step(struct ladder *ladder, enum p1_extensions encoding, bool if_so)
+{
+    if (if_so)
+        ladder->step[ladder->count++] = encoding;
+}
+
+static struct ladder ladder_for(const struct mta_seen *seen, enum mta_reads reads, unsigned carries,
+                                bool confirms_unread)
+{
+    const bool may_drop = carries & MTA_CARRIES_OPTIONAL && !(carries & MTA_CARRIES_LABEL);
+    struct ladder ladder = {.count = 0};
+
+    if (reads == MTA_READS_EXPLICIT) {
+        /* It may only have relayed such types. But PP would confirm the other form, and lose it. */
+        add_step(&ladder, P1_EXTENSIONS_EXPLICIT, true);
+        add_step(&ladder, P1_EXTENSIONS_STANDARD, carries && !(confirms_unread && seen->shown));
+        return ladder;
+    }
+    add_step(&ladder, P1_EXTENSIONS_CRITICAL,
+             reads == MTA_READS_CRITICAL && (may_drop || !carries));
+    add_step(&ladder, P1_EXTENSIONS_ALL, true);
+    add_step(&ladder, P1_EXTENSIONS_EXPLICIT,
+             reads != MTA_READS_ALL && carries & MTA_CARRIES_STANDARD);
+    add_step(&ladder, P1_EXTENSIONS_STANDARD, carries & MTA_CARRIES_EXPLICIT);
+    add_step(&ladder, P1_EXTENSIONS_CRITICAL, reads == MTA_READS_UNKNOWN && may_drop);
+    return ladder;
+}
+
+/* The first step that is not given up; ladder->count: extensions are not what the peer minds. */
+static size_t next_step(const struct ladder *ladder, const struct mta_item *item)
+{
+    size_t i = 0;
+
+    while (i < ladder->count && item->strikes[ladder->step[i]] >= ENOUGH)
+        i++;
+    return i;
+}
+
+static bool was_denied(const struct mta_item *item)
+{
+    for (size_t i = 0; i < MTA_ENCODINGS; i++) {
+        if (item->strikes[i])
+            return true;
+    }
+    return false;
+}
+
+/* That the peer could not be reached afterwards explains its hang-ups better. */
+static unsigned evidence(const struct mta_queue *q)
+{
+    return q->seen.open_failures == q->open_failures ? q->seen.evidence : 0;
+}
+
+/* An object that was denied goes behind the others, and each hang-up lengthens the pause between
+ * calls. So in a long queue none would get to its second step, unless they shared the way. */
+static size_t suspected_step(const struct ladder *ladder, const struct mta_queue *q)
+{
+    size_t step = evidence(q) / SUSPICION;
+
+    if (q->seen.hint != MTA_READS_UNKNOWN && evidence(q) >= SUSPICION_AGAIN)
+        step = q->seen.hint == MTA_READS_CRITICAL ? ladder->count
+                                                  : (evidence(q) + SUSPICION_AGAIN) / SUSPICION;
+    return step < ladder->count ? step : ladder->count - 1;
+}
+
+enum p1_extensions mta_encoding_choose(const struct mta_work *w, const struct mta_peer *peer)
+{
+    const struct mta_item *item = w->replaced;
+    const struct mta_seen *seen = &item->queue->seen;
+    const enum mta_reads reads = mta_seen_reads(seen, mta_wall(w->mta));
+    const struct ladder ladder = ladder_for(
+        seen, reads, mta_encoding_carries(w, peer->internal_trace), peer->confirms_unread);
+    const size_t step = reads == MTA_READS_UNKNOWN && !was_denied(item)
+                            ? suspected_step(&ladder, item->queue)
+                            : next_step(&ladder, item);
+
+    return ladder.step[step < ladder.count ? step : 0];
+}
+
+/* ---- from what it refuses -------------------------------------------------------------------- */
+
+static void add_evidence(struct mta_queue *q, const struct mta_offer *offer)
+{
+    if (q->seen.hang_ups != offer->hang_ups) /* one crash ends all transfers that are under way */
+        return;
+    q->seen.hang_ups++;
+    q->seen.evidence = evidence(q) + 1;
+    q->seen.open_failures = q->open_failures;
+}
+
+static unsigned weight_of(const struct ladder *ladder, enum p1_extensions encoding, bool hung_up)
+{
+    if (encoding == P1_EXTENSIONS_CRITICAL)
+        return ENOUGH;
+    return hung_up && (encoding == P1_EXTENSIONS_ALL || encoding == ladder->step[0]) ? HANG_UP
+                                                                                     : REFUSAL;
+}
+
+void mta_encoding_denied(struct mta *mta, struct mta_item *item, const struct mta_offer *offer,
+                         struct mta_failed *failed)
+{
+    const bool hung_up = failed->dropped || failed->hung_up;
+    struct mta_seen *seen = &item->queue->seen;
+    const struct ladder ladder = ladder_for(seen, mta_seen_reads(seen, mta_wall(mta)),
+                                            offer->carries, offer->confirms_unread);
+    uint8_t *strikes = &item->strikes[offer->encoding];
+    const bool first = !was_denied(item);
+    size_t next;
+
+    if (!offer->carries || offer->encoding == P1_EXTENSIONS_CRITICAL)
+        seen->evidence = 0; /* so extensions are not the reason */
+    else if (first && hung_up)
+        add_evidence(item->queue, offer);
+    if (!offer->adapts || !offer->carries || *strikes >= ENOUGH ||
+        (ladder.count == 1 && ladder.step[0] == offer->encoding))
+        return;
+    *strikes = (uint8_t)(*strikes + weight_of(&ladder, offer->encoding, hung_up));
+    item->hung_up |= hung_up;
+    next = next_step(&ladder, item);
+    if (*strikes >= ENOUGH && offer->encoding != P1_EXTENSIONS_CRITICAL) {
+        item->form = 0; /* a peer that had this copy would have recognized it by now */
+        item->denials = MTA_DENIALS_THAT_TELL;
+    }
+    if (first || next == ladder.count)
+        return;
+    if (ladder.step[next] == P1_EXTENSIONS_CRITICAL) {
+        failed->early = false; /* a passing fault gets the whole interval to pass */
+        return;
+    }
+    failed->uncounted = true;
+    if (failed->delay_ms > OFFER_AGAIN_MS)
+        failed->delay_ms = OFFER_AGAIN_MS;
+}
+
+/* ---- from what it takes ---------------------------------------------------------------------- */
+
+static void conclude(struct mta_seen *seen, enum mta_reads reads, bool shown, int64_t until_ms)
+{
+    seen->reads = reads;
+    seen->shown = shown;
+    seen->until_ms = until_ms;
+    seen->hint = until_ms ? reads : MTA_READS_UNKNOWN;
+}
+
+static bool has_standard_types(const struct mta_offer *offer)
+{
+    return offer->encoding == P1_EXTENSIONS_STANDARD
+               ? offer->carries != 0
+               : offer->encoding == P1_EXTENSIONS_ALL && offer->carries & MTA_CARRIES_STANDARD;
+}
+
+bool mta_encoding_may_go_unread(const struct mta_queue *queue, const struct mta_offer *offer)
+{
+    return offer->adapts && offer->confirms_unread && has_standard_types(offer) &&
+           !(queue->seen.shown && queue->seen.reads == MTA_READS_ALL);
+}
+
+static void took_standard(struct mta_seen *seen, const struct mta_offer *offer)
+{
+    if (seen->reads != MTA_READS_ALL && !(offer->confirms_unread && seen->shown))
+        conclude(seen, MTA_READS_ALL, !offer->confirms_unread, 0);
+}
+
+/* The peer may just have recovered. So the next object is offered as usual, unless it has been
+ * like this before, or the signs are strong and the conclusion loses nothing. */
+static void took_instead(struct mta *mta, const struct mta_item *item, enum mta_reads reads)
+{
+    struct mta_seen *seen = &item->queue->seen;
+    const bool suspected = evidence(item->queue) >= SUSPICION_AGAIN;
+    const bool lossless = reads == MTA_READS_EXPLICIT;
+    const int64_t now = mta_wall(mta);
+
+    if (mta_seen_reads(seen, now) != MTA_READS_UNKNOWN || !(suspected || was_denied(item)))
+        return;
+    if (seen->hint == reads || (lossless && (suspected || item->hung_up)))
+        conclude(seen, reads, false, now + (lossless ? EXPLICIT_HOLDS_MS : CRITICAL_HOLDS_MS));
+    seen->hint = reads;
+}
+
+/* Each object that has lost something has its event. The internal trace alone is worth one only
+ * while the peer is being tried. */
+static void tell_left_out(struct mta *mta, struct mta_queue *queue, const struct mta_offer *offer,
+                          const char *mts_id)
+{
+    const int64_t now = mta_wall(mta);
+
+    queue->seen.left_out++;
+    queue->seen.left_out_ms = now;
+    if (offer->carries & MTA_CARRIES_MEANING ||
+        mta_seen_reads(&queue->seen, now) != MTA_READS_CRITICAL)
+        LOG_EVENT(mta->log, now, EVENT_EXTENSIONS_LEFT_OUT, EV_STR("connector", queue->dn),
+                  EV_STR("mts-id", mts_id));
+}
+
+void mta_encoding_taken(struct mta *mta, const struct mta_item *item, const struct mta_offer *offer,
+                        const char *mts_id)
+{
+    struct mta_queue *queue = item->queue;
+
+    if (!offer->adapts || !offer->carries)
+        return;
+    if (offer->encoding == P1_EXTENSIONS_EXPLICIT) {
+        took_instead(mta, item, MTA_READS_EXPLICIT);
+    } else if (offer->encoding == P1_EXTENSIONS_CRITICAL) {
+        if (!(offer->carries & MTA_CARRIES_OPTIONAL))
+            return;
+        tell_left_out(mta, queue, offer, mts_id);
+        took_instead(mta, item, MTA_READS_CRITICAL);
+    } else if (has_standard_types(offer)) {
+        took_standard(&queue->seen, offer);
+    }
+    queue->seen.evidence = 0;
+    mta_seen_save(mta, queue);
+}
+
+/* ---- from what it sends ---------------------------------------------------------------------- */
+
+void mta_encoding_seen(const struct mta_work *w, struct mta_queue *queue)
+{
+    const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
+    const struct ber_list *trace = env ? &env->trace : &w->apdu.report.envelope.trace;
+    const struct ber_list *extensions =
+        env ? &env->extensions : &w->apdu.report.envelope.extensions;
+    const unsigned carries = describe_object(&w->apdu, NULL, true);
+    struct mta_seen *seen = &queue->seen;
+    const bool was_shown = seen->shown, was_trusted = seen->reads == MTA_READS_ALL;
+    /* What has come from another domain may have the encoding of that one. But an internal trace
+     * is written anew by whoever passes it on. */
+    const bool may_be_foreign =
+        trace->count > 1 &&
+        (was_shown || !mts_extension_find(extensions, MTS_EXT_INTERNAL_TRACE_INFORMATION));
+
+    if (carries & MTA_CARRIES_STANDARD)
+        conclude(seen, MTA_READS_ALL, true, 0);
+    else if (carries && !(was_trusted && may_be_foreign))
+        conclude(seen, MTA_READS_EXPLICIT, true, 0);
+    if (was_shown || !seen->shown)
+        return;
+    mta_sweep_expect(w->mta->unread_review);
+    if (was_trusted && seen->reads == MTA_READS_EXPLICIT)
+        LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_PERHAPS_UNREAD,
+                  EV_STR("connector", queue->dn));
+}

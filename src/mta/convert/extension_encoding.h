@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* "extensions: auto": finds the encoding of extensions that a peer can read, from what it sends,
+ * takes and refuses. */
+#pragma once
+
+#include "mta/work/work.h"
+
+/* What the extensions of a copy are like before they are adapted: mask; 0: it has none. */
+enum mta_carries {
+    MTA_CARRIES_STANDARD = 1 << 0, /* a type as X.411 encodes it */
+    MTA_CARRIES_EXPLICIT = 1 << 1, /* one with an explicit tag, as it came */
+    MTA_CARRIES_OPTIONAL = 1 << 2, /* one that is not critical */
+    MTA_CARRIES_MEANING = 1 << 3,  /* the same, and not the internal trace */
+    MTA_CARRIES_LABEL = 1 << 4,    /* a security label, or a token that may hold one */
+};
+unsigned mta_encoding_carries(const struct mta_work *w, enum p1_internal_trace trace);
+
+/* The encoding for the next copy of the work's item. */
+enum p1_extensions mta_encoding_choose(const struct mta_work *w, const struct mta_peer *peer);
+
+/* A copy that was offered to the peer. */
+struct mta_offer {
+    enum p1_extensions encoding;
+    unsigned carries;     /* enum mta_carries */
+    unsigned hang_ups;    /* of the peer, when the copy was made */
+    bool adapts;          /* false: the encoding is configured */
+    bool confirms_unread; /* see struct mta_peer */
+};
+/* Might the peer be PP, and confirm it without reading it? See perhaps_unread.h. */
+bool mta_encoding_may_go_unread(const struct mta_queue *queue, const struct mta_offer *offer);
+/* The peer has accepted it. */
+void mta_encoding_taken(struct mta *mta, const struct mta_item *item, const struct mta_offer *offer,
+                        const char *mts_id);
+/* The peer has refused it, or hung up when all of it was sent. Changes when the next attempt is
+ * made, and whether this one counts, if that is part of the search for an encoding. */
+void mta_encoding_denied(struct mta *mta, struct mta_item *item, const struct mta_offer *offer,
+                         struct mta_failed *failed);
+/* The peer has sent the work's object. */
+void mta_encoding_seen(const struct mta_work *w, struct mta_queue *queue);

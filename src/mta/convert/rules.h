@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The terms of an item: the rules by which its content is converted. They are stored when it enters
+ * a queue, so before any octet is sent, and follow the connector only while the next hop cannot
+ * have a copy. That keeps the octets of a repeated copy the same, whatever happens in between. */
+#pragma once
+
+#include "mta/work/work.h"
+
+/* For the work's object in this queue, by the configuration in force; packed. */
+uint32_t mta_terms_for(const struct mta_work *w, struct mta_queue *queue);
+/* Those that are stored with the work's item. */
+uint32_t mta_terms_of(const struct mta_work *w);
+struct mta_takes mta_terms_unpack(uint32_t terms);
+/* Has the configuration changed since they were stored? */
+bool mta_terms_are_old(const struct mta_work *w);
+/* May the next hop have a copy, or the beginning of one, that was made by them? */
+bool mta_terms_are_binding(const struct mta_item *item);
+/* Replaces the item by one with the terms of today. */
+void mta_terms_renew(struct mta_work *w);

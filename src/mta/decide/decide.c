@@ -1,0 +1,527 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Processes an accepted object: the tests of R2.1 in their order, then a decision for each
+ * recipient that this MTA is responsible for. */
+#include "mta/decide/redirect.h"
+#include "mta/dedup/claim.h"
+#include "mta/dedup/resend.h"
+#include "mta/retain/track.h"
+#include "mta/routing/former_holder.h"
+
+#include "base/error.h"
+#include "base/limits.h"
+#include "mts/revisit.h"
+
+struct mta_refusal {
+    int64_t reason, diagnostic;
+    const char *text;
+};
+
+static size_t recipient_count(const struct mta_work *w)
+{
+    return mta_work_envelope(w)->recipients.count;
+}
+
+static struct mts_recipient *recipient(const struct mta_work *w, uint32_t i)
+{
+    return BER_ITEM(mta_work_envelope(w)->recipients, struct mts_recipient, i);
+}
+
+/* ---- tests of the whole object; each says whether it ends here ------------------------------- */
+
+/* Time of arrival; for an object released from quarantine, the time of release. */
+static int64_t came_at(const struct mta_work *w)
+{
+    return w->next_history.released_ms.present ? w->next_history.released_ms.value : w->arrival_ms;
+}
+
+static bool is_expired(const struct mta_work *w, struct mta_refusal *r)
+{
+    int64_t latest = mts_latest_delivery_time(mta_work_envelope(w), w->arrival_ms);
+    int64_t deferred = mts_deferred_until(mta_work_envelope(w), w->arrival_ms);
+
+    if (latest == MTS_NO_TIME)
+        return false;
+    if (deferred != MTS_NO_TIME && deferred > latest) { /* R2.9e */
+        *r = (struct mta_refusal){MTS_DEFERRED_DELIVERY_NOT_PERFORMED, MTS_MAXIMUM_TIME_EXPIRED,
+                                  "deferred delivery time is after latest delivery time"};
+        return true;
+    }
+    *r = (struct mta_refusal){MTS_UNABLE_TO_TRANSFER, MTS_MAXIMUM_TIME_EXPIRED,
+                              "latest delivery time had passed on arrival"};
+    return latest <= came_at(w);
+}
+
+/* Is one of these extensions critical and not supported? */
+static bool demands_too_much(struct mta_work *w, const struct ber_list *extensions,
+                             enum mts_role role)
+{
+    const struct mts_extension *ext = mts_critical_unsupported(extensions, role);
+    struct buf name;
+
+    if (!ext)
+        return false;
+    buf_init(&name, LIMIT_EVENT_TEXT);
+    mts_extension_print_id(ext, &name);
+    MTA_WORK_EVENT(w, EVENT_CRITICAL_UNSUPPORTED, EV_STR("mts-id", w->mts_id),
+                   EV_SLICE("extension", buf_view(&name)),
+                   EV_STR("function", role == MTS_ROLE_DELIVERY ? "delivery" : "transfer"));
+    buf_free(&name);
+    return true;
+}
+
+static bool is_critical(struct mta_work *w, struct mta_refusal *r)
+{
+    *r = (struct mta_refusal){MTS_UNABLE_TO_TRANSFER, MTS_UNSUPPORTED_CRITICAL_FUNCTION,
+                              "an extension critical for transfer is not supported"};
+    return demands_too_much(w, &mta_work_envelope(w)->extensions, MTS_ROLE_RELAY);
+}
+
+/* Did it come from another domain? A neighbour in our own domain sends a trace that ends with this
+ * domain. So the trace answers even if remote-gdi is not set. */
+static bool was_elsewhere(const struct mta_work *w, const struct ber_list *trace)
+{
+    return w->from_other_md || !mts_trace_ends_with(trace, &w->mta->settings->identity.gdi);
+}
+
+/* A trace does not distinguish sites of one domain, so the operator has to configure them. A real
+ * loop is then found one round later. */
+static struct mts_loop_limits loop_limits(const struct mta_work *w, const struct ber_list *trace)
+{
+    struct mts_loop_limits limits = mts_loop_defaults;
+    struct mta_next_hop from;
+
+    limits.sites = trace->count > 1 && mta_describe_next_hop(w->mta, w->source, &from) &&
+                   from.own_domain_beyond;
+    return limits;
+}
+
+/* R2.6h. Notes the recipients whose histories explain the visit. True: those of all do. */
+static bool excuse_revisit(struct mta_work *w, const struct mts_loop_query *query)
+{
+    const struct mts_revisit revisit = mts_revisit_of(query, w->arrival_ms);
+    const struct ber_list expansions = mta_work_expansions(w);
+    bool *excused = arena_array(w->arena, recipient_count(w), sizeof(*excused));
+    bool any = false, all = true;
+
+    if (!excused)
+        w->error = X4_ENOMEM;
+    for (uint32_t i = 0; excused && i < recipient_count(w); i++) {
+        struct ber_list redirections;
+        struct arena scratch;
+
+        if (!mta_work_is_responsible(w, i))
+            continue;
+        redirections = mta_work_redirections(w, &recipient(w, i)->extensions, &scratch);
+        excused[i] = mts_revisit_is_explained(&revisit, &redirections, &expansions);
+        arena_free(&scratch);
+        any |= excused[i];
+        all &= excused[i];
+    }
+    w->excused = any ? excused : NULL;
+    return any && all;
+}
+
+/* Checks all names of this MTA that the trace has: connectors can have their own. */
+static enum mts_loop check_loop(struct mta_work *w, const struct ber_list *trace,
+                                const struct ber_list *internal)
+{
+    const struct mta_settings *s = w->mta->settings;
+    const struct mts_loop_limits limits = loop_limits(w, trace);
+    const bool elsewhere = was_elsewhere(w, trace);
+    struct mts_identity own = s->identity;
+    enum mts_loop loop = mts_loop_check(&own, trace, internal, elsewhere, &limits);
+
+    for (size_t i = 0; i < internal->count && loop == MTS_LOOP_NONE; i++) {
+        own.mta_name = BER_ITEM(*internal, struct mts_internal_element, i)->mta_name;
+        if (mta_has_own_name(s, own.mta_name))
+            loop = mts_loop_check(&own, trace, internal, elsewhere, &limits);
+    }
+    if (w->kind != STORE_REPORT && (loop == MTS_LOOP_EXTERNAL || loop == MTS_LOOP_INTERNAL) &&
+        excuse_revisit(w, &(struct mts_loop_query){&own, trace, internal, elsewhere, &limits}))
+        return MTS_LOOP_NONE;
+    return loop;
+}
+
+/* Objects submitted here cannot have looped. */
+static enum mts_loop loop_of(struct mta_work *w, const struct ber_list *trace,
+                             const struct ber_list *extensions)
+{
+    struct ber_list internal;
+    enum mts_loop loop;
+    int error;
+
+    if (*w->source == '\0')
+        return MTS_LOOP_NONE;
+    internal = mts_internal_trace(extensions, w->arena, &error);
+    if (error)
+        w->error = error;
+    loop = check_loop(w, trace, &internal);
+    if (loop == MTS_LOOP_NONE)
+        return loop;
+    w->root->counters->loops++;
+    MTA_WORK_EVENT(w, loop == MTS_LOOP_TRACE_FULL ? EVENT_TRACE_TOO_LONG : EVENT_LOOP_DETECTED,
+                   EV_STR("mts-id", w->mts_id), EV_STR("connector", w->source),
+                   EV_STR("detail", mts_loop_text(loop)));
+    return loop;
+}
+
+static bool is_looping(struct mta_work *w, struct mta_refusal *r)
+{
+    enum mts_loop loop =
+        loop_of(w, &mta_work_envelope(w)->trace, &mta_work_envelope(w)->extensions);
+
+    *r = (struct mta_refusal){MTS_UNABLE_TO_TRANSFER,
+                              loop == MTS_LOOP_TRACE_FULL ? MTS_SIZE_CONSTRAINT_VIOLATION
+                                                          : MTS_LOOP_DETECTED,
+                              mts_loop_text(loop)};
+    return loop != MTS_LOOP_NONE && !w->excused;
+}
+
+static bool is_too_long(const struct mta_work *w, struct mta_refusal *r)
+{
+    uint64_t limit = w->mta->settings->size_limit;
+
+    *r = (struct mta_refusal){MTS_UNABLE_TO_TRANSFER, MTS_CONTENT_TOO_LONG,
+                              "the content exceeds the size limit of this MTA"};
+    return limit && mta_work_length(w) > limit;
+}
+
+/* The decoder lets a peer exceed bounds, but no MTA behind us need take what we would relay. */
+static bool has_too_many(const struct mta_work *w, struct mta_refusal *r)
+{
+    *r = (struct mta_refusal){MTS_UNABLE_TO_TRANSFER, MTS_TOO_MANY_RECIPIENTS,
+                              "it has more recipients than X.411 allows"};
+    return recipient_count(w) > LIMIT_RECIPIENTS;
+}
+
+/* ---- recipients ------------------------------------------------------------------------------ */
+
+static void delivered(struct mta_work *w, uint32_t i, const struct mta_verdict *v, const char *dn)
+{
+    const struct mts_outcome outcome = {
+        .recipient = i,
+        .delivered = true,
+        .delivery_ms = mta_wall(w->mta),
+        .type_of_user = v->type_of_user,
+    };
+
+    mta_work_note_delivered(w, i);
+    mta_work_end_redirections(w, i);
+    mta_work_note_stood_in(w, i);
+    mta_work_outcome(w, &outcome);
+    if (w->kind == STORE_PROBE) {
+        MTA_WORK_EVENT(w, EVENT_PROBE_ANSWERED, EV_STR("mts-id", w->mts_id),
+                       EV_INT("recipient", mta_work_recipient_number(w, i)), EV_STR("mailbox", dn),
+                       EV_STR("to", mta_work_recipient(w, i)));
+        return;
+    }
+    mta_work_note_copy(w, i, dn, false);
+    w->deliveries++;
+    w->root->counters->delivered++;
+    mta_track_delivered(w, i, dn);
+    MTA_WORK_EVENT(w, EVENT_MAILBOX_DELIVERED, EV_STR("mts-id", w->mts_id), EV_STR("mailbox", dn),
+                   EV_INT("recipient", mta_work_recipient_number(w, i)),
+                   EV_STR("originator", mta_work_originator(w)),
+                   EV_STR("to", mta_work_recipient(w, i)));
+}
+
+/* Lists may lead to one mailbox in several ways. */
+static bool is_served(struct mta_work *w, uint32_t i, const char *dn)
+{
+    if (!mta_work_has_copy(w, i, dn))
+        return false;
+    mta_work_note_delivered(w, i);
+    mta_work_end_redirections(w, i);
+    if (mta_work_spare_copy(w, i, dn))
+        mta_work_outcome(w, &(struct mts_outcome){.recipient = i,
+                                                  .delivered = true,
+                                                  .delivery_ms = mta_wall(w->mta),
+                                                  .type_of_user = MTS_USER_PRIVATE});
+    return true;
+}
+
+/* Has the originator requested an explicit conversion that is still due? A relay may leave it to
+ * the next MTA, but the delivering MTA cannot (R3.6). */
+static bool lacks_conversion(const struct mta_work *w, uint32_t i)
+{
+    return recipient(w, i)->explicit_conversion.present &&
+           !mts_converted_eits(&mta_work_envelope(w)->trace);
+}
+
+static void deliver(struct mta_work *w, uint32_t i, const void *mailbox)
+{
+    const struct mta_local *local = &w->mta->local;
+    const struct mta_delivery d = {
+        .txn = w->txn,
+        .answers = mta_work_answers(w),
+        .object_id = w->object_id,
+        .apdu = &w->apdu,
+        .recipient = i,
+        .content_len = w->content_len,
+        .now_ms = mta_wall(w->mta),
+        .test_only = w->kind == STORE_PROBE,
+    };
+    struct mta_verdict v = {.delivered = false};
+
+    if (demands_too_much(w, &mta_work_abridged(w)->extensions, MTS_ROLE_DELIVERY) ||
+        demands_too_much(w, &recipient(w, i)->extensions, MTS_ROLE_DELIVERY)) {
+        mta_work_fail(w, i, MTS_UNABLE_TO_TRANSFER, MTS_UNSUPPORTED_CRITICAL_FUNCTION,
+                      "an extension critical for delivery is not supported");
+        return;
+    }
+    if (lacks_conversion(w, i)) {
+        mta_work_fail(w, i, MTS_CONVERSION_NOT_PERFORMED, MTS_CONVERSION_IMPRACTICAL,
+                      "a conversion was asked for, and this MTA makes none");
+        return;
+    }
+    if (!mta_work_may_deliver(w, i) || is_served(w, i, local->dn(local->ctx, mailbox)))
+        return;
+    local->deliver(local->ctx, mailbox, &d, &v);
+    if (v.delivered)
+        delivered(w, i, &v, local->dn(local->ctx, mailbox));
+    else
+        mta_work_fail(w, i, v.reason, v.diagnostic, v.text);
+}
+
+/* A deputy comes before the tests of a delivery, which its MTA may pass. */
+static void to_mailbox(struct mta_work *w, uint32_t i, const void *mailbox)
+{
+    const struct mta_local *local = &w->mta->local;
+    const char *dn = local->dn(local->ctx, mailbox);
+    struct mta_verdict v;
+    const int error =
+        local->screen(local->ctx, mailbox, mta_work_abridged(w), mta_work_answers(w), &v);
+
+    if (error)
+        w->error = error;
+    else if (v.delivered)
+        deliver(w, i, mailbox);
+    else if (!mta_work_has_copy(w, i, dn))
+        mta_work_turn_away(w, i, &v);
+    else if (mta_work_may_deliver(w, i)) /* the first copy may have filled it */
+        is_served(w, i, dn);
+}
+
+static void no_way(struct mta_work *w, uint32_t i, enum mta_no_route why)
+{
+    static const struct mta_refusal refusals[] = {
+        [MTA_ROUTE_UNKNOWN] = {MTS_UNABLE_TO_TRANSFER, MTS_UNRECOGNISED_OR_NAME,
+                               "no such recipient, and no way to the address"},
+        [MTA_ROUTE_NOT_SHARED] = {MTS_UNABLE_TO_TRANSFER, MTS_UNRECOGNISED_OR_NAME,
+                                  "there is no such recipient"},
+        [MTA_ROUTE_BACK] = {MTS_UNABLE_TO_TRANSFER, MTS_NO_BILATERAL_AGREEMENT,
+                            "the only way leads back to where it came from"},
+        [MTA_ROUTE_RESTRICTED] = {MTS_RESTRICTED_DELIVERY, MTS_NO_DIAGNOSTIC,
+                                  "delivery restrictions close every way to this sender"},
+        [MTA_ROUTE_TOO_LONG] = {MTS_UNABLE_TO_TRANSFER, MTS_CONTENT_TOO_LONG,
+                                "the content exceeds the size limit of every way"},
+        [MTA_ROUTE_1984] = {MTS_UNABLE_TO_TRANSFER, MTS_UNABLE_TO_DOWNGRADE,
+                            "the next hop speaks 1984 P1 and the object has no 1984 form"},
+        [MTA_ROUTE_NO_ADDRESS] = {MTS_UNABLE_TO_TRANSFER, MTS_UNRECOGNISED_OR_NAME,
+                                  "a directory name without an O/R address leads nowhere"},
+    };
+    const struct mta_refusal *r = &refusals[why];
+    /* users read the report, operators the event */
+    const char *detail = why == MTA_ROUTE_NOT_SHARED
+                             ? "no such mailbox here, and share-address-space is false"
+                             : r->text;
+
+    MTA_WORK_EVENT(w, EVENT_UNROUTABLE, EV_STR("mts-id", w->mts_id),
+                   EV_INT("recipient", mta_work_recipient_number(w, i)),
+                   EV_STR("to", mta_work_recipient(w, i)),
+                   EV_STR("originator", mta_work_originator(w)), EV_STR("detail", detail));
+    mta_work_fail(w, i, r->reason, r->diagnostic, r->text);
+}
+
+void mta_work_fail_loop(struct mta_work *w, uint32_t recipient)
+{
+    static const char why[] =
+        "it has come back and would go over the same connector again, without "
+        "anything in it that shows that";
+
+    w->root->counters->loops++;
+    MTA_WORK_EVENT(w, EVENT_LOOP_DETECTED, EV_STR("mts-id", w->mts_id),
+                   EV_STR("connector", w->source), EV_STR("detail", why));
+    if (w->kind == STORE_REPORT)
+        mta_report_drop(w, why, true);
+    else
+        mta_work_fail(w, recipient, MTS_UNABLE_TO_TRANSFER, MTS_LOOP_DETECTED, why);
+}
+
+/* Only this recipient fails; the others get the message (R2.3). */
+static void refuse_malformed(struct mta_work *w, uint32_t i)
+{
+    const struct mts_recipient *r = recipient(w, i);
+    char *why = arena_printf(w->arena, "the recipient cannot be read, %s is malformed", r->unread);
+
+    MTA_WORK_EVENT(w, EVENT_MALFORMED_RECIPIENT, EV_STR("mts-id", w->mts_id),
+                   EV_STR("connector", w->source), EV_INT("recipient", r->number),
+                   EV_STR("originator", mta_work_originator(w)),
+                   EV_STR("to", mta_work_recipient(w, i)), EV_STR("detail", r->unread));
+    mta_work_fail(w, i, MTS_UNABLE_TO_TRANSFER, MTS_PROTOCOL_VIOLATION, why);
+}
+
+/* Whoever asks for no report would never learn that the address is gone. Receipts are such mail,
+ * and answer a message that has left under that address. */
+static const void *mailbox_for_receipt(struct mta_work *w, const struct mts_recipient *r)
+{
+    const struct mta_local *local = &w->mta->local;
+    struct mta_former_holder holder = {.object = NULL};
+    int error = X4_OK;
+
+    if (w->kind == STORE_MESSAGE && recipient_count(w) == 1 && !mta_work_expansions(w).count &&
+        !mts_report_rule(&r->indicators)->user_failure)
+        error = mta_former_holder_at(mta_work_answers(w), &r->name.address, MTS_NO_TIME, w->arena,
+                                     &holder);
+    if (error)
+        w->error = error;
+    return holder.object ? local->find_dn(local->ctx, holder.object->dn) : NULL;
+}
+
+void mta_decide_recipient(struct mta_work *w, uint32_t i)
+{
+    const struct mts_recipient *r = recipient(w, i);
+    const void *mailbox;
+    struct mta_route choice;
+
+    if (r->unread) {
+        refuse_malformed(w, i);
+        return;
+    }
+    if (or_address_absent(&r->name.address)) {
+        no_way(w, i, MTA_ROUTE_NO_ADDRESS);
+        return;
+    }
+    mailbox = mta_work_mailbox(w, &r->name.address);
+    if (w->error)
+        return;
+    if (mailbox) {
+        if (!mta_work_has_stood_in(w, i))
+            to_mailbox(w, i, mailbox);
+        return;
+    }
+    if (demands_too_much(w, &r->extensions, MTS_ROLE_RELAY)) {
+        mta_work_fail(w, i, MTS_UNABLE_TO_TRANSFER, MTS_UNSUPPORTED_CRITICAL_FUNCTION,
+                      "a recipient's extension critical for transfer is not supported");
+        return;
+    }
+    if (mta_expand(w, i))
+        return;
+    choice = mta_work_find_route(w, i, "");
+    if (!w->error && !choice.queue &&
+        (choice.why == MTA_ROUTE_UNKNOWN || choice.why == MTA_ROUTE_NOT_SHARED))
+        mailbox = mailbox_for_receipt(w, r);
+    if (w->error)
+        return;
+    if (mailbox)
+        to_mailbox(w, i, mailbox);
+    else if (!choice.queue)
+        no_way(w, i, choice.why);
+    else if (mta_work_is_looping(w, i, &choice))
+        mta_work_fail_loop(w, i);
+    else
+        mta_work_route(w, &choice, i);
+}
+
+/* All recipients of a deferred object wait in one item, and are routed at its time (R2.9). */
+static bool is_deferred(struct mta_work *w)
+{
+    int64_t until = mts_deferred_until(mta_work_envelope(w), mta_wall(w->mta));
+    struct mta_recipients all = {.history = w->next_history};
+    struct mta_item *item;
+    struct slice octets;
+    char text[24];
+
+    if (until == MTS_NO_TIME)
+        return false;
+    all.index = arena_array(w->arena, recipient_count(w), sizeof(*all.index));
+    if (!all.index) {
+        w->error = X4_ENOMEM;
+        return true;
+    }
+    for (uint32_t i = 0; i < recipient_count(w); i++) {
+        if (mta_work_is_responsible(w, i))
+            all.index[all.count++] = i;
+    }
+    octets = mta_recipients_write(w->arena, &all);
+    item = all.count ? mta_work_item(w, w->mta->deferred, octets) : NULL;
+    if (!item)
+        return false;
+    item->next_ms = until;
+    mta_work_put_item(w, item, octets, "deferred delivery");
+    for (size_t i = 0; w->resent_for && i < all.count; i++)
+        mta_work_log_resend(w, all.index[i]);
+    mts_time_print_iso(until, text);
+    MTA_WORK_EVENT(w, EVENT_DEFERRED_STARTED, EV_STR("mts-id", w->mts_id), EV_STR("until", text));
+    return true;
+}
+
+/* Does the whole object end here, or wait? */
+static bool is_settled(struct mta_work *w)
+{
+    struct mta_refusal r;
+
+    if (is_expired(w, &r) || is_critical(w, &r) || is_looping(w, &r) || is_too_long(w, &r) ||
+        has_too_many(w, &r)) {
+        struct mta_refusal *kept = arena_alloc(w->arena, sizeof(*kept));
+
+        if (kept)
+            *kept = r;
+        else
+            w->error = X4_ENOMEM;
+        w->refusal = kept;
+        return !kept;
+    }
+    return is_deferred(w);
+}
+
+static void decide_some(struct mta_work *w)
+{
+    const uint32_t left = (uint32_t)recipient_count(w) - w->decided;
+    const uint32_t end =
+        w->decided + (left < MTA_RECIPIENTS_AT_ONCE ? left : MTA_RECIPIENTS_AT_ONCE);
+
+    for (; w->decided < end; w->decided++) {
+        if (!mta_work_is_responsible(w, w->decided))
+            continue;
+        if (w->refusal)
+            mta_work_fail(w, w->decided, w->refusal->reason, w->refusal->diagnostic,
+                          w->refusal->text);
+        else if (w->excused && !w->excused[w->decided])
+            mta_work_fail(w, w->decided, MTS_UNABLE_TO_TRANSFER, MTS_LOOP_DETECTED,
+                          "the trace shows that it has been here before");
+        else
+            mta_decide_recipient(w, w->decided);
+    }
+    w->choices = (struct mta_choices){.arena = NULL};
+}
+
+static void decide_report(struct mta_work *w)
+{
+    const struct mts_report_envelope *env = &w->apdu.report.envelope;
+    enum mts_loop loop = loop_of(w, &env->trace, &env->extensions);
+
+    if (loop == MTS_LOOP_NONE)
+        mta_decide_report(w);
+    else
+        mta_work_dead_letter(w, 0, mts_loop_text(loop)); /* nothing is said of it: I4 */
+}
+
+bool mta_decide(struct mta_work *w)
+{
+    const bool first = w->decided == 0;
+
+    if (w->kind == STORE_REPORT) {
+        decide_report(w);
+        return true;
+    }
+    if (first && is_settled(w))
+        return true;
+    if (w->decided == recipient_count(w))
+        return mta_work_report_some(w);
+    decide_some(w);
+    if (w->decided < recipient_count(w))
+        return false;
+    mta_work_queue(w);
+    return w->outcome_count <= MTA_RECIPIENTS_AT_ONCE && mta_work_report_some(w);
+}

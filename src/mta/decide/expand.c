@@ -1,0 +1,421 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Expands a distribution list (R3.4): its members become the recipients of further messages, which
+ * are decided upon like any other. So lists within lists need nothing special. */
+#include "mta/config/lists.h"
+#include "mta/config/restrictions.h"
+#include "mta/decide/list_deputy.h"
+#include "mta/dedup/claim.h"
+#include "mta/retain/track.h"
+#include "mta/routing/resubmission_loops.h"
+#include "mta/work/derive.h"
+
+#include "base/error.h"
+#include "mts/amend.h"
+
+struct expansion {
+    struct mta_task task;
+    struct directory *directory; /* as it was at the start, whatever changes between portions */
+    const struct conf_object *list;
+    uint32_t recipient;
+    const struct mta_handed_on *handed_on;
+    const char *passed[MTA_LIST_DEPTH]; /* keys of the lists in the history, and of this one */
+    size_t passed_count;
+    struct mts_envelope envelope; /* of the copies, without recipients */
+    struct mts_recipient pattern; /* of their recipients, without a name */
+    uint8_t message_bits, recipient_bits;
+    size_t next, served; /* members */
+};
+
+static const struct mts_recipient *recipient_of(const struct mta_work *w, size_t i)
+{
+    return BER_ITEM(mta_work_envelope(w)->recipients, struct mts_recipient, i);
+}
+
+static bool is_redirected(const struct mta_work *w, size_t i)
+{
+    return mts_extension_find(&recipient_of(w, i)->extensions, MTS_EXT_REDIRECTION_HISTORY) != NULL;
+}
+
+static void refuse(struct mta_work *w, uint32_t i, const struct conf_object *list,
+                   int64_t diagnostic, const char *why)
+{
+    MTA_WORK_EVENT(w, EVENT_LIST_REFUSED, EV_STR("mts-id", w->mts_id),
+                   EV_STR("originator", mta_work_originator(w)), EV_STR("list", list->dn),
+                   EV_STR("detail", why));
+    mta_work_fail(w, i, MTS_UNABLE_TO_TRANSFER, diagnostic,
+                  diagnostic == MTS_NO_DL_SUBMIT_PERMISSION ? "the sender may not use this list"
+                                                            : why);
+}
+
+/* R4.4b. The work has the history from before the list, which is the way of the report. */
+static void succeed(struct mta_work *w, uint32_t i, bool reported)
+{
+    const struct mts_outcome outcome = {.recipient = i,
+                                        .delivered = true,
+                                        .delivery_ms = mta_wall(w->mta),
+                                        .type_of_user = MTS_USER_DL};
+
+    if (!mta_work_may_deliver(w, i))
+        return;
+    mta_work_note_delivered(w, i);
+    if (reported)
+        mta_work_outcome(w, &outcome);
+}
+
+static void log_loop(struct mta_work *w, const struct conf_object *list, const char *to)
+{
+    MTA_WORK_EVENT(w, EVENT_LIST_LOOP, EV_STR("mts-id", w->mts_id), EV_STR("list", list->dn),
+                   EV_STR("to", to));
+}
+
+/* ---- which members get a copy ---------------------------------------------------------------- */
+
+static void leave_out(struct mta_work *w, const struct mta_party *party)
+{
+    mta_claim_note(w, &(struct mta_claim){.fact = MTA_FACT_LISTED, .party = party->key});
+}
+
+/* Notes a portion of those who get no copy: whom the originator has exempted, and the message's own
+ * recipients. Not lists among these, which may refuse the originator and accept this list. False:
+ * there are more. */
+static bool note_others(struct mta_work *w)
+{
+    struct mta_work *root = w->root;
+
+    if (!root->listed && !root->exempted.items)
+        root->exempted = mta_work_history(root, &mta_work_envelope(root)->extensions,
+                                          MTS_EXT_DL_EXEMPTED_RECIPIENTS);
+    for (size_t n = 0; n < MTA_MEMBERS_AT_ONCE; n++) {
+        struct mta_party party;
+
+        if (root->exempted.count) {
+            party =
+                mta_work_party(w, BER_ITEM(root->exempted, struct or_name, --root->exempted.count));
+            leave_out(root, &party);
+        } else if (root->listed == mta_work_envelope(root)->recipients.count) {
+            return true;
+        } else if (!recipient_of(root, root->listed++)->unread) {
+            party = mta_work_party(w, &recipient_of(root, root->listed - 1)->name);
+            if (!mta_party_is_list(&party))
+                leave_out(root, &party);
+        }
+    }
+    return false;
+}
+
+static void read_passed(struct mta_work *w, struct expansion *x, struct arena *arena)
+{
+    const struct ber_list history = mta_work_expansions(w);
+    const struct mts_dl_expansion *lists = history.items;
+
+    x->passed_count = history.count < MTA_LIST_DEPTH ? history.count : MTA_LIST_DEPTH;
+    for (size_t n = 0; n < x->passed_count; n++) {
+        struct mta_party party;
+
+        if (mta_party_of(mta_directory(w->mta), &lists[n].name, arena, &party))
+            w->error = X4_ENOMEM;
+        x->passed[n] = party.key;
+    }
+}
+
+static bool has_passed(const struct expansion *x, const char *key)
+{
+    for (size_t i = 0; i < x->passed_count; i++) {
+        if (strcmp(x->passed[i], key) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* Mailboxes and lists make a lasting claim of their own when they get the message. */
+static bool is_due(struct mta_work *w, const struct mta_party *member)
+{
+    const struct mta_claim claim = {.fact = MTA_FACT_LISTED, .party = member->key};
+
+    if (mta_party_is_list(member))
+        return !mta_claim_exists(w, &claim);
+    return (member->object ? mta_claim_note(w, &claim) : mta_claim_add(w, &claim)) ||
+           mta_claim_exists(w, &(struct mta_claim){.fact = MTA_FACT_ABSENT, .party = member->key});
+}
+
+/* A recipient whose deputy is a list does not count as served. If it is a member too, its copy
+ * comes back to the list; left out, it could end the message in silence. */
+static void note_absent(struct mta_work *w, uint32_t i)
+{
+    struct arena scratch;
+    const struct ber_list history =
+        mta_work_redirections(w, &recipient_of(w, i)->extensions, &scratch);
+    const struct mts_redirection *first = history.items;
+    struct mta_claim claim = {.fact = MTA_FACT_ABSENT};
+
+    if (history.count > 0) {
+        claim.party = mta_work_party(w, &first->intended.name).key;
+        mta_claim_note(w, &claim);
+    }
+    arena_free(&scratch);
+}
+
+/* ---- the copies ------------------------------------------------------------------------------ */
+
+static uint8_t bit(unsigned n)
+{
+    return (uint8_t)(0x80 >> n);
+}
+
+/* Members are asked for no report that the list would drop: systems of 1984 report straight to the
+ * originator (R3.4d). */
+static uint8_t member_requests(const struct ber_bits *asked, struct mta_list_policy policy)
+{
+    const struct mts_report_rule *rule = mts_report_rule(asked);
+
+    if (policy.deliveries && rule->on_success)
+        return mts_first_bits(asked);
+    return bit(MTS_RESPONSIBILITY) | bit(MTS_ORIGINATING_MTA_NON_DELIVERY_REPORT) |
+           (policy.failures && rule->user_failure ? bit(MTS_ORIGINATOR_NON_DELIVERY_REPORT) : 0);
+}
+
+static int make_pattern(struct mta_work *w, struct expansion *x)
+{
+    static const int for_the_list[] = {MTS_EXT_ORIGINATOR_REQUESTED_ALTERNATE_RECIPIENT,
+                                       MTS_EXT_MESSAGE_TOKEN, MTS_EXT_REDIRECTION_HISTORY};
+    int error = X4_OK;
+
+    x->pattern = *recipient_of(w, x->recipient);
+    x->pattern.raw = SLICE_NONE;
+    x->recipient_bits = member_requests(&x->pattern.indicators, mta_list_policy(x->list));
+    x->pattern.indicators = (struct ber_bits){.octets = slice_make(&x->recipient_bits, 1)};
+    for (size_t i = 0; i < sizeof(for_the_list) / sizeof(for_the_list[0]) && !error; i++)
+        error = mts_extension_set(&x->pattern.extensions, for_the_list[i], NULL, w->arena);
+    return error;
+}
+
+static int make_envelope(struct mta_work *w, struct expansion *x, struct ber_list history)
+{
+    x->envelope = *mta_work_envelope(w);
+    if (ber_bit(&x->envelope.indicators, MTS_DISCLOSURE_OF_OTHER_RECIPIENTS)) {
+        /* who is on the list is not for an originator to disclose */
+        x->message_bits =
+            mts_first_bits(&x->envelope.indicators) ^ bit(MTS_DISCLOSURE_OF_OTHER_RECIPIENTS);
+        x->envelope.indicators = (struct ber_bits){.octets = slice_make(&x->message_bits, 1)};
+    }
+    return mta_list_record(x->list, mta_wall(w->mta), history, &x->envelope, w->arena);
+}
+
+static int copy_for_some(struct mta_work *w, struct expansion *x, struct arena *arena)
+{
+    const size_t left = conf_count(x->list, "members") - x->next;
+    const size_t count = left < MTA_MEMBERS_AT_ONCE ? left : MTA_MEMBERS_AT_ONCE;
+    struct mts_recipient *to = arena_array(arena, count + 1, sizeof(*to));
+    struct mts_envelope envelope = x->envelope;
+    int error = to ? X4_OK : X4_ENOMEM;
+
+    envelope.recipients = (struct ber_list){.items = to};
+    for (size_t n = 0; n < count && !error; n++) {
+        const char *item = conf_item(x->list, "members", x->next++);
+        struct mta_party member;
+
+        error = mta_party_read(x->directory, x->list, item, arena, &member);
+        if (!error && has_passed(x, member.key)) {
+            log_loop(w, x->list, item);
+        } else if (!error && is_due(w, &member)) {
+            to[envelope.recipients.count] = x->pattern;
+            to[envelope.recipients.count++].name = member.name;
+        }
+    }
+    if (error || envelope.recipients.count == 0)
+        return error;
+    x->served += envelope.recipients.count;
+    error = mta_derive_message(w, &envelope, MTS_DL_OPERATION, x->handed_on);
+    if (!error)
+        mta_track_members(w, x->list->dn, &envelope.recipients, arena);
+    return error;
+}
+
+/* ---- the task -------------------------------------------------------------------------------- */
+
+static void fail(struct mta_work *w, const struct expansion *x, int error)
+{
+    if (error == X4_ENOMEM)
+        w->error = error;
+    else
+        refuse(w, x->recipient, x->list, MTS_DL_EXPANSION_FAILURE,
+               "not all members are served: their envelopes would be too large");
+}
+
+static void finish(struct mta_work *w, const struct expansion *x)
+{
+    MTA_WORK_EVENT(w, x->next ? EVENT_LIST_EXPANDED : EVENT_LIST_EMPTY, EV_STR("mts-id", w->mts_id),
+                   EV_STR("originator", mta_work_originator(w)), EV_STR("list", x->list->dn),
+                   EV_INT("recipients", x->served), EV_INT("members", x->next));
+    succeed(w, x->recipient, mta_list_policy(x->list).own_delivery || !x->served);
+}
+
+static bool step(struct mta_work *w, struct mta_task *task)
+{
+    struct expansion *x = LIST_ITEM(&task->link, struct expansion, task.link);
+    struct arena arena;
+    int error;
+
+    if (!note_others(w))
+        return false;
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    error = copy_for_some(w, x, &arena);
+    arena_free(&arena);
+    if (error)
+        fail(w, x, error);
+    else if (x->next == conf_count(x->list, "members"))
+        finish(w, x);
+    else
+        return false;
+    return true;
+}
+
+static void release(struct mta_task *task)
+{
+    directory_unref(&LIST_ITEM(&task->link, struct expansion, task.link)->directory);
+}
+
+/* If the message is for the list itself too, this expansion may serve the members for both. Then no
+ * mailbox whose deputy it is must bar their way. */
+static const struct mta_handed_on *who_has_handed_on(struct mta_work *w, const struct expansion *x)
+{
+    const struct mta_claim named = {.fact = MTA_FACT_SERVED, .party = x->list->dn};
+    struct mta_handed_on *last;
+
+    if (!is_redirected(w, x->recipient) || mta_claim_exists(w, &named))
+        return w->handed_on;
+    last = arena_alloc(w->arena, sizeof(*last));
+    if (last)
+        *last = (struct mta_handed_on){recipient_of(w, x->recipient), w->handed_on};
+    else
+        w->error = X4_ENOMEM;
+    return last;
+}
+
+static bool begin(struct mta_work *w, const struct expansion *draft, struct ber_list history)
+{
+    struct expansion *x = arena_alloc(w->arena, sizeof(*x));
+    int error = X4_ENOMEM;
+
+    if (x) {
+        *x = *draft;
+        error = make_envelope(w, x, history);
+    }
+    if (error || (error = make_pattern(w, x))) {
+        fail(w, draft, error);
+        return false;
+    }
+    x->handed_on = who_has_handed_on(w, x);
+    read_passed(w, x, w->arena);
+    x->passed[x->passed_count++] = x->list->dn;
+    x->directory = directory_ref(w->mta->settings->directory);
+    mta_work_add_task(w, &x->task);
+    mta_list_claim_way(w, x->recipient, x->list);
+    mta_team_note_expansion(w, x->recipient, x->list);
+    mta_work_track(w, "expanded",
+                   json_pack("{s:s, s:s, s:I}", "list", x->list->dn, "address",
+                             mta_work_recipient(w, x->recipient), "members",
+                             (json_int_t)conf_count(x->list, "members")));
+    return true;
+}
+
+/* Thousands of recipients may have been redirected to one list. Its members are read once. */
+static void take(struct mta_work *w, const struct expansion *draft, struct ber_list history)
+{
+    const struct mta_claim begun = {
+        .fact = MTA_FACT_BEGUN, .party = draft->list->dn, .passage = "", .number = w->object_id};
+
+    if (mta_claim_is_noted(w, &begun))
+        succeed(w, draft->recipient, true);
+    else if (begin(w, draft, history))
+        mta_claim_note(w, &begun);
+    else
+        return;
+    note_absent(w, draft->recipient);
+    mta_work_note_copy(w, draft->recipient, draft->list->dn, true);
+}
+
+/* ---- the tests ------------------------------------------------------------------------------- */
+
+static bool accepts(struct mta_work *w, uint32_t i, const struct conf_object *list, size_t depth)
+{
+    const struct mta_list_refusal r =
+        mta_list_refusal(w->mta, list, mta_work_abridged(w), mta_work_length(w), depth);
+
+    if (r.error)
+        w->error = r.error;
+    else if (r.why)
+        refuse(w, i, list, r.diagnostic, r.why);
+    return !r.error && !r.why;
+}
+
+static bool reaches_nobody(struct mta_work *w, const struct conf_object *list)
+{
+    const int result = mta_list_reaches_nobody(mta_directory(w->mta), list);
+
+    if (result < 0)
+        w->error = result;
+    return result > 0;
+}
+
+/* The list has had the message. That is no failure, unless its members are redirected back to it
+ * and nobody is left. */
+static void end_second_visit(struct mta_work *w, uint32_t i, const struct conf_object *list,
+                             bool is_loop)
+{
+    if (is_redirected(w, i) && !mta_team_stands_in(w, i, list)) {
+        mta_work_fail(w, i, MTS_UNABLE_TO_TRANSFER, MTS_REDIRECTION_LOOP_DETECTED,
+                      "redirected to a list whose members all lead back to it");
+    } else if (is_loop) {
+        if (!is_redirected(w, i))
+            log_loop(w, list, mta_work_recipient(w, i));
+        mta_work_spare_copy(w, i, list->dn);
+    } else {
+        succeed(w, i, mta_work_spare_copy(w, i, list->dn));
+    }
+}
+
+/* R5.5: for the list itself. */
+static void answer_probe(struct mta_work *w, uint32_t i, const struct conf_object *list)
+{
+    MTA_WORK_EVENT(w, EVENT_PROBE_ANSWERED, EV_STR("mts-id", w->mts_id),
+                   EV_INT("recipient", mta_work_recipient_number(w, i)),
+                   EV_STR("mailbox", list->dn), EV_STR("to", mta_work_recipient(w, i)));
+    succeed(w, i, true);
+}
+
+static void decide(struct mta_work *w, uint32_t i, const struct conf_object *list)
+{
+    const struct ber_list history = mta_work_expansions(w);
+    struct expansion x = {.task = {.step = step, .release = release}, .list = list, .recipient = i};
+    struct arena scratch;
+    bool is_loop;
+
+    /* not in the work's arena, since a peer may name the list thousands of times */
+    arena_init(&scratch, LIMIT_ENVELOPE_ARENA);
+    read_passed(w, &x, &scratch);
+    is_loop = has_passed(&x, list->dn);
+    arena_free(&scratch);
+    if (is_loop || mta_work_has_copy(w, i, list->dn)) {
+        end_second_visit(w, i, list, is_loop);
+    } else if (is_redirected(w, i) && reaches_nobody(w, list)) {
+        refuse(w, i, list, MTS_DL_EXPANSION_FAILURE, MTA_TO_AN_EMPTY_LIST);
+    } else if (accepts(w, i, list, history.count)) {
+        if (w->kind == STORE_PROBE)
+            answer_probe(w, i, list);
+        else if (mta_circle_ends(w, i))
+            mta_work_fail(w, i, MTS_UNABLE_TO_TRANSFER, MTS_LOOP_DETECTED, MTA_KEEPS_COMING_BACK);
+        else
+            take(w, &x, history);
+    }
+}
+
+bool mta_expand(struct mta_work *w, uint32_t i)
+{
+    const struct conf_object *list = mta_work_list(w, &recipient_of(w, i)->name);
+
+    if (list && !mta_list_end_hidden_loop(w, i, list) && !mta_team_end_unnamed_return(w, i, list) &&
+        mta_work_may_deliver(w, i))
+        decide(w, i, list);
+    return list != NULL;
+}

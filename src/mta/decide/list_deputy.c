@@ -1,0 +1,262 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Looks for one member who does not lead back to the list. Such a member gets the message, or its
+ * failure is reported, so the message cannot end in silence. The directory shows where our own
+ * mailboxes lead. Members elsewhere count until their copies come back; then the last one fails. */
+#include "mta/decide/list_deputy.h"
+
+#include "mta/config/lists.h"
+#include "mta/dedup/claim.h"
+#include "mta/routing/resolve.h"
+#include "mta/routing/routes.h"
+
+#include "base/error.h"
+
+enum taker { NOBODY, ELSEWHERE, HERE };
+
+struct search {
+    struct mta_work *w;
+    const struct conf_object *lists[MTA_MEMBERS_AT_ONCE]; /* the team, and those that it leads to */
+    size_t count;
+    size_t returned; /* members whose copies are known to have come back */
+};
+
+static struct mta_claim led_back(const struct conf_object *team, const char *member)
+{
+    return (struct mta_claim){.fact = MTA_FACT_LED_BACK, .party = member, .passage = team->dn};
+}
+
+/* What is known of the team as a whole. The words are a stored format. */
+#define EXPANDED  "expanded"             /* for the recipient of one number */
+#define RELIED_ON "relied on"            /* only members elsewhere may have the message */
+#define UNNAMED   "unnamed has returned" /* a copy without histories, perhaps a member's */
+
+static struct mta_claim of_team(const struct conf_object *team, const char *word, int64_t number)
+{
+    return (struct mta_claim){
+        .fact = MTA_FACT_LED_BACK, .party = team->dn, .passage = word, .number = number};
+}
+
+static void note_exempted(struct mta_work *w)
+{
+    struct mta_claim claim = {.fact = MTA_FACT_EXEMPTED, .party = "all are noted"};
+    struct ber_list names;
+
+    if (!mta_claim_note(w, &claim))
+        return;
+    names = mta_work_history(w, &mta_work_abridged(w)->extensions, MTS_EXT_DL_EXEMPTED_RECIPIENTS);
+    for (size_t i = 0; i < names.count; i++) {
+        claim.party = mta_work_party(w, BER_ITEM(names, struct or_name, i)).key;
+        mta_claim_note(w, &claim);
+    }
+}
+
+static const char *key_of(struct mta_work *w, const struct or_name *name, struct arena *arena)
+{
+    struct mta_party party;
+
+    if (mta_party_of(mta_directory(w->mta), name, arena, &party))
+        w->error = X4_ENOMEM;
+    return party.key;
+}
+
+/* Two nodes may each take the other's member for one who has the message. So returns are numbered,
+ * and the node that loses its number decides again. */
+static void number_return(struct mta_work *w, const struct conf_object *team)
+{
+    struct mta_claim claim = led_back(team, team->dn);
+
+    claim.number = 1;
+    if (!mta_claim_note(w, &claim))
+        return;
+    do
+        claim.number++;
+    while (!mta_claim_add(w, &claim) && claim.number <= MTA_MEMBERS_AT_ONCE);
+    /* Asks for as many again, or each earlier return would take a round of the decision. */
+    for (const int64_t last = 2 * (claim.number - 1); claim.number++ < last;)
+        (void)mta_claim_is_stored(w, &claim);
+}
+
+/* The member is the name with which the redirections began. If it is in a list of another MTA,
+ * nothing shows that this list has anybody else. */
+static void note_return(struct mta_work *w, uint32_t i, const struct conf_object *team)
+{
+    const struct mts_recipient *r =
+        BER_ITEM(mta_work_envelope(w)->recipients, struct mts_recipient, i);
+    const struct ber_list lists = mta_work_expansions(w);
+    struct arena scratch;
+    const struct ber_list history = mta_work_redirections(w, &r->extensions, &scratch);
+    const struct mts_redirection *first = history.items;
+    struct mta_claim claim;
+
+    if (w->mta->cluster)
+        number_return(w, team);
+    if (history.count > 0) {
+        claim = led_back(team, key_of(w, &first->intended.name, &scratch));
+        mta_claim_add(w, &claim);
+    }
+    for (size_t n = 0; n < lists.count && n < MTA_LIST_DEPTH; n++) {
+        claim =
+            led_back(team, key_of(w, &BER_ITEM(lists, struct mts_dl_expansion, n)->name, &scratch));
+        if (strcmp(claim.party, team->dn) != 0)
+            mta_claim_add(w, &claim);
+    }
+    arena_free(&scratch);
+}
+
+static enum taker visit_later(struct search *s, const struct conf_object *list)
+{
+    size_t at = 0;
+
+    while (at < s->count && s->lists[at] != list)
+        at++;
+    if (list && at == s->count && s->count < MTA_MEMBERS_AT_ONCE)
+        s->lists[s->count++] = list;
+    return NOBODY;
+}
+
+/* Behind 1984 P1 a member's copy has no history, so its failure would not reach the list. */
+static enum taker judge_elsewhere(struct mta_work *w, const struct or_address *to)
+{
+    return mta_work_usual_route(w, to).to_1984 ? NOBODY : ELSEWHERE;
+}
+
+static enum taker follow_mailbox(struct search *s, const struct mta_party *member,
+                                 struct arena *arena)
+{
+    struct mta_work *w = s->w;
+    const struct mta_route_question question = {.to = &member->name.address, .is_brief = true};
+    struct mta_route_followed f;
+    int error;
+
+    /* The message may have filled it. */
+    if (mta_claim_exists(w, &(struct mta_claim){.fact = MTA_FACT_SERVED, .party = member->key}))
+        return HERE;
+    error = mta_route_follow(mta_work_answers(w), question, arena, &f);
+    if (error) {
+        w->error = error;
+        return NOBODY;
+    }
+    if (f.route.list)
+        return visit_later(s, directory_find(mta_directory(w->mta), f.route.list));
+    if (f.route.mailbox || f.route.no_route)
+        return HERE;
+    return judge_elsewhere(w, f.count ? &f.redirection[f.count - 1].to : question.to);
+}
+
+static enum taker judge_member(struct search *s, const struct conf_object *list, size_t n,
+                               struct arena *arena)
+{
+    struct mta_work *w = s->w;
+    struct mta_party member;
+    struct mta_claim back;
+
+    if (mta_party_read(mta_directory(w->mta), list, conf_item(list, "members", n), arena,
+                       &member)) {
+        w->error = X4_ENOMEM;
+        return NOBODY;
+    }
+    if (mta_claim_exists(w, &(struct mta_claim){.fact = MTA_FACT_EXEMPTED, .party = member.key}))
+        return NOBODY;
+    if (mta_party_is_list(&member))
+        return visit_later(s, member.object);
+    back = led_back(s->lists[0], member.key);
+    if (mta_claim_exists(w, &back)) {
+        s->returned++;
+        return NOBODY;
+    }
+    return member.object ? follow_mailbox(s, &member, arena)
+                         : judge_elsewhere(w, &member.name.address);
+}
+
+/* Reads one portion of members at most. If all of these lead back, that is reported. Behind the
+ * first taker it looks at as many more as have come back, whose answers the next round of the
+ * decision may need: else it would take a round for each. */
+static enum taker find_taker(struct mta_work *w, const struct conf_object *team)
+{
+    struct search s = {.w = w, .lists = {team}, .count = 1};
+    enum taker taker = NOBODY;
+    size_t read = 0, most = MTA_MEMBERS_AT_ONCE;
+
+    for (size_t i = 0; i < s.count && read < most; i++) {
+        const size_t members = conf_count(s.lists[i], "members");
+
+        for (size_t n = 0; n < members && read < most; n++) {
+            struct arena arena;
+            enum taker member;
+
+            arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+            member = judge_member(&s, s.lists[i], n, &arena);
+            arena_free(&arena);
+            read++;
+            if (taker != NOBODY || member == NOBODY)
+                continue;
+            taker = member;
+            if (read + s.returned < most)
+                most = read + s.returned;
+        }
+    }
+    return taker;
+}
+
+/* Thousands of members may be away, so an answer that cannot change is kept for the transaction. */
+bool mta_team_stands_in(struct mta_work *w, uint32_t recipient, const struct conf_object *list)
+{
+    const struct mta_claim taken = {.fact = MTA_FACT_TAKEN, .party = list->dn};
+    const struct mta_claim deserted = led_back(list, list->dn);
+    const struct mta_claim unnamed = of_team(list, UNNAMED, 0);
+    const struct mta_claim relied_on = of_team(list, RELIED_ON, 0);
+    enum taker taker;
+
+    if (mta_claim_exists(w, &taken))
+        return true;
+    if (mta_claim_exists(w, &deserted))
+        return false;
+    note_exempted(w);
+    note_return(w, recipient, list);
+    taker = find_taker(w, list);
+    if (taker == ELSEWHERE && mta_claim_exists(w, &unnamed))
+        taker = NOBODY;
+    if (taker == ELSEWHERE)
+        mta_claim_add(w, &relied_on);
+    else
+        mta_claim_note(w, taker == HERE ? &taken : &deserted);
+    return taker != NOBODY;
+}
+
+/* ---- copies that come back without their histories ------------------------------------------- */
+
+void mta_team_note_expansion(struct mta_work *w, uint32_t recipient, const struct conf_object *list)
+{
+    const struct mta_claim expanded =
+        of_team(list, EXPANDED, mta_work_recipient_number(w, recipient));
+
+    mta_claim_add(w, &expanded);
+}
+
+/* Members have the number of their list. Nothing shows whose copy this is, so from now on no member
+ * elsewhere counts. */
+bool mta_team_end_unnamed_return(struct mta_work *w, uint32_t recipient,
+                                 const struct conf_object *list)
+{
+    const struct mta_claim expanded =
+        of_team(list, EXPANDED, mta_work_recipient_number(w, recipient));
+    const struct mta_claim unnamed = of_team(list, UNNAMED, 0);
+    const struct mta_claim relied_on = of_team(list, RELIED_ON, 0);
+
+    if (w->kind != STORE_MESSAGE || !*w->root->source || mta_work_is_expanded(w) ||
+        !mta_claim_is_stored(w, &expanded) || !mta_claim_add(w, &unnamed))
+        return false;
+    if (w->mta->cluster)
+        number_return(w, list);
+    if (!mta_claim_is_stored(w, &relied_on))
+        return false;
+    mta_work_give_up(
+        w,
+        &(struct mts_outcome){
+            .recipient = recipient,
+            .reason = MTS_UNABLE_TO_TRANSFER,
+            .diagnostic = MTS_REDIRECTION_LOOP_DETECTED,
+            .supplementary = "the list's members lead back to it, perhaps nobody has the message",
+        });
+    return true;
+}

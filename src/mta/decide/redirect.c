@@ -1,0 +1,457 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "mta/decide/redirect.h"
+
+#include "mta/config/lists.h"
+#include "mta/decide/list_deputy.h"
+#include "mta/dedup/claim.h"
+#include "mta/retain/track.h"
+#include "mta/routing/resubmission_loops.h"
+#include "mta/work/derive.h"
+#include "mts/amend.h"
+
+static const struct mts_recipient *recipient(const struct mta_work *w, size_t i)
+{
+    return BER_ITEM(mta_work_envelope(w)->recipients, struct mts_recipient, i);
+}
+
+/* ---- the further message --------------------------------------------------------------------- */
+
+struct renamed {
+    struct renamed *next;
+    uint32_t recipient;
+    struct slice octets; /* of its new fields */
+};
+
+/* Recipients of a work that go on together. */
+struct mta_redirected {
+    struct mta_task task;
+    struct renamed *first, **last;
+    size_t count;
+};
+
+/* The others are only named. */
+static bool put_others(const struct mta_work *w, struct mts_recipient *all, struct arena *arena)
+{
+    for (size_t i = 0; i < mta_work_envelope(w)->recipients.count; i++) {
+        uint8_t *bits = arena_alloc(arena, 1);
+
+        if (!bits || recipient(w, i)->unread)
+            return false;
+        all[i] = *recipient(w, i);
+        *bits = (uint8_t)(mts_first_bits(&all[i].indicators) & ~(0x80u >> MTS_RESPONSIBILITY));
+        all[i].indicators = (struct ber_bits){.octets = slice_make(bits, 1)};
+        all[i].raw = SLICE_NONE;
+    }
+    return true;
+}
+
+static int derive(struct mta_work *w, const struct mta_redirected *batch, struct arena *arena)
+{
+    struct mts_envelope env = *mta_work_envelope(w);
+    bool disclose = ber_bit(&env.indicators, MTS_DISCLOSURE_OF_OTHER_RECIPIENTS) &&
+                    env.recipients.count <= MTA_RECIPIENTS_AT_ONCE;
+    struct mts_recipient *all =
+        arena_array(arena, disclose ? env.recipients.count : batch->count, sizeof(*all));
+    size_t n = 0;
+
+    if (!all)
+        return w->error = X4_ENOMEM;
+    disclose = disclose && put_others(w, all, arena);
+    for (const struct renamed *r = batch->first; r; r = r->next)
+        all[disclose ? r->recipient : n++] = (struct mts_recipient){.raw = r->octets};
+    env.recipients = (struct ber_list){.items = all, .count = disclose ? env.recipients.count : n};
+    return mta_derive_message(w, &env, MTS_REDIRECTED, w->handed_on);
+}
+
+static bool send_on(struct mta_work *w, struct mta_task *task)
+{
+    const struct mta_redirected *batch = LIST_ITEM(&task->link, struct mta_redirected, task.link);
+    struct mts_outcome failure = {.reason = MTS_UNABLE_TO_TRANSFER,
+                                  .diagnostic = MTS_SIZE_CONSTRAINT_VIOLATION,
+                                  .supplementary = "the envelope has no room for a redirection"};
+    struct arena arena;
+    int error;
+
+    w->redirected = NULL;
+    arena_init(&arena, MTA_ARENA);
+    error = derive(w, batch, &arena);
+    arena_free(&arena);
+    for (const struct renamed *r = batch->first; r && error && !w->error; r = r->next) {
+        failure.recipient = r->recipient;
+        mta_work_give_up(w, &failure);
+    }
+    return true;
+}
+
+static void release(struct mta_task *task)
+{
+    (void)task; /* it is in the work's arena */
+}
+
+static int add_to_batch(struct mta_work *w, uint32_t i, const struct mts_recipient *fields)
+{
+    struct renamed *r = arena_alloc(w->arena, sizeof(*r));
+    struct mta_redirected *batch = w->redirected;
+    const int error =
+        r ? mts_encode(&ber_type_per_recipient_fields, fields, w->arena, &r->octets) : X4_ENOMEM;
+
+    if (error)
+        return error;
+    if (!batch || batch->count == MTA_RECIPIENTS_AT_ONCE) {
+        batch = w->redirected = arena_alloc(w->arena, sizeof(*batch));
+        if (!batch)
+            return X4_ENOMEM;
+        batch->task = (struct mta_task){.step = send_on, .release = release};
+        batch->last = &batch->first;
+        mta_work_add_task(w, &batch->task);
+    }
+    r->recipient = i;
+    *batch->last = r;
+    batch->last = &r->next;
+    batch->count++;
+    return X4_OK;
+}
+
+/* ---- one recipient --------------------------------------------------------------------------- */
+
+struct redirection {
+    uint32_t recipient;
+    enum mts_redirection_reason reason;
+    const char *address; /* NULL: the originator's alternate recipient */
+    const char *why;
+    /* set by redirect() */
+    struct arena arena;
+    struct or_name to;
+    struct ber_list history;
+};
+
+enum result { REDIRECTED, NOT_POSSIBLE, LOOPS };
+
+/* Reads the new name, and the history, to which it adds the present name. */
+static int prepare(struct mta_work *w, struct redirection *r)
+{
+    const struct mts_recipient *from = recipient(w, r->recipient);
+    char *now = arena_alloc(&r->arena, MTS_UTCTIME_LEN + 1);
+    struct mts_redirection *step;
+    int error =
+        mts_extension_get(&from->extensions, MTS_EXT_REDIRECTION_HISTORY, &r->arena, &r->history);
+
+    if (error) /* one that cannot be read is replaced */
+        r->history = (struct ber_list){.count = 0};
+    step = mts_list_append(&r->history, sizeof(*step), &r->arena);
+    if (!now || !step || error == X4_ENOMEM)
+        return X4_ENOMEM;
+    mts_utctime_print(mta_wall(w->mta), now);
+    *step = (struct mts_redirection){.intended = {.name = from->name, .time = slice_str(now)},
+                                     .reason = r->reason};
+    if (r->address)
+        return or_name_parse(slice_str(r->address), &r->arena, &r->to, NULL);
+    error = mts_extension_get(&from->extensions, MTS_EXT_ORIGINATOR_REQUESTED_ALTERNATE_RECIPIENT,
+                              &r->arena, &r->to);
+    return !error && or_address_absent(&r->to.address) ? X4_EMISSING : error;
+}
+
+/* R3.3d */
+static bool is_loop(const struct redirection *r)
+{
+    bool seen = r->history.count > MTA_REDIRECTIONS;
+
+    for (size_t i = 0; i < r->history.count && !seen; i++)
+        seen = or_address_equal(
+            &BER_ITEM(r->history, struct mts_redirection, i)->intended.name.address,
+            &r->to.address);
+    return seen;
+}
+
+static void tell(struct mta_work *w, const struct redirection *r, enum result result)
+{
+    const char *from = mta_work_recipient(w, r->recipient);
+    const int64_t number = mta_work_recipient_number(w, r->recipient);
+    struct buf to;
+
+    buf_init(&to, LIMIT_EVENT_TEXT);
+    or_address_print(&r->to.address, OR_TEXT_B, &to);
+    MTA_WORK_EVENT(w, result == LOOPS ? EVENT_REDIRECTION_LOOP : EVENT_REDIRECTED,
+                   EV_STR("mts-id", w->mts_id), EV_INT("recipient", number),
+                   EV_STR("intended", from), EV_SLICE("to", buf_view(&to)),
+                   EV_STR("detail", r->why));
+    if (result == REDIRECTED)
+        mta_work_track(w, "redirected",
+                       json_pack("{s:s, s:I, s:s*, s:s*}", "address", from, "recipient",
+                                 (json_int_t)number, "to", buf_cstr(&to), "detail", r->why));
+    buf_free(&to);
+}
+
+/* Time and MTA of the first internal trace element. */
+static const char *read_trace_start(struct mta_work *w)
+{
+    const char *start = NULL;
+    struct ber_list trace;
+    struct arena scratch;
+    int error;
+
+    arena_init(&scratch, MTA_ARENA);
+    trace = mts_internal_trace(&mta_work_envelope(w)->extensions, &scratch, &error);
+    if (!error && trace.count > 0) {
+        const struct mts_internal_element *first = BER_ITEM(trace, struct mts_internal_element, 0);
+
+        start = arena_printf(w->arena, "%.*s %.*s", SLICE_ARG(first->info.arrival_time),
+                             SLICE_ARG(first->mta_name));
+    }
+    arena_free(&scratch);
+    return start;
+}
+
+/* The claim that a copy was redirected whose internal trace began like this one's. 1984 P1 drops
+ * that trace, so it begins anew in what has gone round. Without a trace there is no passage. */
+static struct mta_claim claim_of_start(struct mta_work *w, uint32_t i)
+{
+    struct mta_claim claim = mta_claim_for(w, i, MTA_FACT_REDIRECTED);
+
+    if (!w->has_trace_start)
+        w->trace_start = read_trace_start(w);
+    w->has_trace_start = true;
+    claim.passage = w->trace_start;
+    return claim;
+}
+
+/* R3.3c. For later copies of the message the recipient counts as delivered to. */
+static int rename_recipient(struct mta_work *w, struct redirection *r)
+{
+    struct mts_recipient fields = *recipient(w, r->recipient);
+    const struct mta_claim claim = mta_claim_for(w, r->recipient, MTA_FACT_REDIRECTED);
+    int error =
+        mts_extension_set(&fields.extensions, MTS_EXT_REDIRECTION_HISTORY, &r->history, &r->arena);
+
+    fields.raw = SLICE_NONE;
+    fields.name = r->to;
+    if (!error && !r->address)
+        error = mts_extension_set(
+            &fields.extensions, MTS_EXT_ORIGINATOR_REQUESTED_ALTERNATE_RECIPIENT, NULL, &r->arena);
+    if (!error)
+        error = add_to_batch(w, r->recipient, &fields);
+    if (error)
+        return error;
+    mta_work_note_delivered(w, r->recipient);
+    if (*w->source) {
+        const struct mta_claim start = claim_of_start(w, r->recipient);
+
+        mta_claim_add(w, &claim);
+        mta_claim_add(w, &start);
+    }
+    tell(w, r, REDIRECTED);
+    return X4_OK;
+}
+
+/* Under the name with which the recipient's redirections began. scratch: as for
+ * mta_work_redirections(). */
+static struct mta_claim claim_of_end(struct mta_work *w, uint32_t i, struct arena *scratch)
+{
+    struct mta_claim claim = mta_claim_for(w, i, MTA_FACT_LED_HERE);
+    const struct ber_list history = mta_work_redirections(w, claim.extensions, scratch);
+
+    if (history.count > 0)
+        claim.address = &BER_ITEM(history, struct mts_redirection, 0)->intended.name.address;
+    claim.bare = true;
+    return claim;
+}
+
+void mta_work_end_redirections(struct mta_work *w, uint32_t i)
+{
+    struct arena scratch;
+    struct mta_claim claim;
+
+    if (w == w->root ||
+        !mts_extension_find(&recipient(w, i)->extensions, MTS_EXT_REDIRECTION_HISTORY))
+        return;
+    claim = claim_of_end(w, i, &scratch);
+    mta_claim_add(w, &claim);
+    arena_free(&scratch);
+}
+
+static bool has_led_here(struct mta_work *w, uint32_t i)
+{
+    struct arena scratch;
+    const struct mta_claim claim = claim_of_end(w, i, &scratch);
+    const bool has = mta_claim_is_stored(w, &claim);
+
+    arena_free(&scratch);
+    return has;
+}
+
+/* In a copy with this submission time. */
+static bool was_redirected(struct mta_work *w, uint32_t i)
+{
+    const struct mta_claim redirected = mta_claim_for(w, i, MTA_FACT_REDIRECTED);
+
+    return mta_claim_is_stored(w, &redirected);
+}
+
+/* False: that has been reported before. */
+static bool give_up_circle(struct mta_work *w, uint32_t i)
+{
+    const struct mta_claim looped = mta_claim_for(w, i, MTA_FACT_LOOPED);
+
+    if (!mta_claim_add(w, &looped))
+        return false;
+    mta_work_give_up(w, &(struct mts_outcome){.recipient = i,
+                                              .reason = MTS_UNABLE_TO_TRANSFER,
+                                              .diagnostic = MTS_REDIRECTION_LOOP_DETECTED,
+                                              .supplementary = MTA_IN_A_CIRCLE});
+    return true;
+}
+
+/* 1984 P1 has no history, so a recipient that has gone round a circle looks like a second copy of
+ * one that was redirected. It must not be dropped as such. False: no redirection has
+ * sent it away from here. */
+static bool end_hidden_loop(struct mta_work *w, uint32_t i)
+{
+    return *w->source && was_redirected(w, i) && !has_led_here(w, i) && give_up_circle(w, i);
+}
+
+/* A neighbour that keeps the identifier and begins the trace anew makes each round look like a
+ * repetition. But the trace of a repetition begins in the domain of its identifier. */
+static bool is_back_with_new_trace(struct mta_work *w, uint32_t i)
+{
+    const struct mts_envelope *env = mta_work_envelope(w);
+
+    return !mts_trace_begins_with(&env->trace, &env->identifier.gdi) && mta_circle_is_closed(w) &&
+           !was_redirected(w, i);
+}
+
+/* For a recipient that looks like a duplicate or a loop, and has or leads to this name. */
+static bool end_at_team(struct mta_work *w, uint32_t i, const struct or_name *name)
+{
+    const struct conf_object *list = mta_work_list(w, name);
+
+    return list && mta_team_end_unnamed_return(w, i, list);
+}
+
+/* Has it left for an MTA of this domain, and may it have passed 1984 P1 since? */
+static bool may_be_back(struct mta_work *w, const struct redirection *r)
+{
+    const struct mta_route route = mta_work_usual_route(w, &r->to.address);
+    const struct mta_claim start = claim_of_start(w, r->recipient);
+
+    return route.queue && route.trace != MTA_TRACE_EXTERNAL &&
+           mts_trace_ends_with(&mta_work_envelope(w)->trace, &w->mta->settings->identity.gdi) &&
+           (route.to_1984 || !start.passage || !mta_claim_is_stored(w, &start));
+}
+
+static enum result redirect(struct mta_work *w, struct redirection r)
+{
+    enum result result = REDIRECTED;
+    int error;
+
+    arena_init(&r.arena, MTA_ARENA);
+    error = prepare(w, &r);
+    if (!error && is_loop(&r)) {
+        result = LOOPS;
+        tell(w, &r, result);
+    } else if (!error && mta_work_may_deliver(w, r.recipient)) {
+        if (mta_circle_ends(w, r.recipient))
+            result = LOOPS;
+        else
+            error = rename_recipient(w, &r);
+    } else if (!error && is_back_with_new_trace(w, r.recipient)) {
+        give_up_circle(w, r.recipient);
+    } else if (!error && !end_at_team(w, r.recipient, &r.to) && may_be_back(w, &r)) {
+        end_hidden_loop(w, r.recipient);
+    }
+    if (error == X4_ENOMEM && !r.arena.full)
+        w->error = error;
+    arena_free(&r.arena);
+    return error ? NOT_POSSIBLE : result;
+}
+
+/* ---- deputies -------------------------------------------------------------------------------- */
+
+static void to_deputy(struct mta_work *w, uint32_t i, const struct mta_verdict *v)
+{
+    const enum result result = redirect(
+        w, (struct redirection){i, MTS_REDIRECT_RECIPIENT_ASSIGNED, v->deputy, .why = v->text});
+
+    if (result == LOOPS)
+        mta_work_fail(w, i, MTS_UNABLE_TO_TRANSFER, MTS_REDIRECTION_LOOP_DETECTED, MTA_IN_A_CIRCLE);
+    else if (result == NOT_POSSIBLE)
+        mta_work_fail(w, i, v->reason, v->diagnostic, v->text);
+}
+
+void mta_work_turn_away(struct mta_work *w, uint32_t i, const struct mta_verdict *v)
+{
+    const struct ber_list *extensions = &mta_work_abridged(w)->extensions;
+
+    if (v->detail)
+        MTA_WORK_EVENT(w, EVENT_SENDER_REFUSED, EV_STR("mts-id", w->mts_id),
+                       EV_STR("originator", mta_work_originator(w)),
+                       EV_STR("to", mta_work_recipient(w, i)), EV_STR("detail", v->detail));
+    if (!v->deputy)
+        mta_work_fail(w, i, v->reason, v->diagnostic, v->text);
+    else if (mts_extension_enum(extensions, MTS_EXT_RECIPIENT_REASSIGNMENT_PROHIBITED))
+        mta_work_fail(w, i, MTS_UNABLE_TO_TRANSFER, MTS_RECIPIENT_REASSIGNMENT_NOT_ALLOWED,
+                      "the recipient has a deputy, and the originator has prohibited redirection");
+    else
+        to_deputy(w, i, v);
+}
+
+/* ---- alternate recipients -------------------------------------------------------------------- */
+
+int mta_default_recipient(const struct mta *mta, const struct or_address *unknown, const char **out)
+{
+    const struct mta_settings *s = mta->settings;
+    const int error = conf_assigned(s->server, "default-recipients", unknown, out);
+
+    if (*out)
+        *out = conf_party_address(s->directory, s->server, *out);
+    return error;
+}
+
+/* If the default recipient is unknown too, that is what the report says. */
+static bool to_default(struct mta_work *w, const struct mts_outcome *failure)
+{
+    struct redirection r = {(uint32_t)failure->recipient, MTS_REDIRECT_MD_ASSIGNED,
+                            .why = "the name is unknown, and has a default recipient"};
+
+    if ((failure->diagnostic != MTS_UNRECOGNISED_OR_NAME &&
+         failure->diagnostic != MTS_NO_BILATERAL_AGREEMENT) ||
+        !ber_bit(&mta_work_envelope(w)->indicators, MTS_ALTERNATE_RECIPIENT_ALLOWED))
+        return false;
+    if (mta_default_recipient(w->mta, &recipient(w, r.recipient)->name.address, &r.address))
+        w->error = X4_ENOMEM;
+    return r.address && redirect(w, r) == REDIRECTED;
+}
+
+/* Not if the message itself is at fault, or the next MTA may have it. */
+static bool may_go_elsewhere(struct mta_work *w, const struct mts_outcome *failure)
+{
+    const int64_t latest = mts_latest_delivery_time(mta_work_abridged(w), w->arrival_ms);
+
+    return !w->refusal && !w->is_ordered_back && w->kind != STORE_QUARANTINE &&
+           failure->diagnostic != MTS_PROTOCOL_VIOLATION &&
+           (latest == MTS_NO_TIME || latest > mta_wall(w->mta)) &&
+           !(w->replaced && w->replaced->in_doubt);
+}
+
+bool mta_work_rescue(struct mta_work *w, struct mts_outcome *failure)
+{
+    const uint32_t i = (uint32_t)failure->recipient;
+    enum result result = NOT_POSSIBLE;
+
+    if (failure->diagnostic == MTS_LOOP_DETECTED)
+        return end_hidden_loop(w, i) ||
+               (!recipient(w, i)->unread && end_at_team(w, i, &recipient(w, i)->name));
+    if (!may_go_elsewhere(w, failure))
+        return false;
+    if (mts_extension_find(&recipient(w, i)->extensions,
+                           MTS_EXT_ORIGINATOR_REQUESTED_ALTERNATE_RECIPIENT))
+        result = redirect(w, (struct redirection){i, MTS_REDIRECT_ORIGINATOR_REQUESTED,
+                                                  .why = failure->supplementary});
+    if (result == REDIRECTED || to_default(w, failure))
+        return true;
+    if (result == LOOPS) {
+        failure->reason = MTS_UNABLE_TO_TRANSFER;
+        failure->diagnostic = MTS_REDIRECTION_LOOP_DETECTED;
+        failure->supplementary = MTA_IN_A_CIRCLE;
+    }
+    return false;
+}

@@ -1,0 +1,427 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "mta/dedup/claim.h"
+
+#include "base/error.h"
+#include "mta/config/identifiers.h"
+
+enum { NUMBER_OCTETS = 8 };
+
+bool mta_work_hash(struct mta_work *w, const struct buf *text, uint8_t out[MTA_DIGEST])
+{
+    /* A text longer than any envelope is hashed up to that length. */
+    if (text->error == X4_ENOMEM || mta_sha256(buf_view(text), out))
+        w->error = X4_ENOMEM;
+    return w->error == X4_OK;
+}
+
+static void put_number(struct buf *out, int64_t n)
+{
+    uint8_t octets[NUMBER_OCTETS];
+
+    for (unsigned i = 0; i < NUMBER_OCTETS; i++)
+        octets[i] = (uint8_t)(n >> (8 * i));
+    buf_append(out, octets, sizeof(octets));
+}
+
+static void put_text(struct buf *out, struct slice text)
+{
+    put_number(out, (int64_t)text.len);
+    buf_slice(out, text);
+}
+
+/* In its canonical form, because 1984 P1 encodes the same address differently. */
+static void put_address(struct mta_work *w, const struct or_address *address, struct buf *out)
+{
+    int error = or_address_key(address, out);
+
+    if (error == X4_ENOMEM)
+        w->error = error;
+    else if (error)
+        or_address_print(address, OR_TEXT_B, out);
+    buf_u8(out, '\n');
+}
+
+/* ---- the object ------------------------------------------------------------------------------ */
+
+/* Only fields that are the same in every copy. The length that a probe states changes with the form
+ * of its content type (R9.2). */
+static void put_envelope(const struct mts_envelope *env, struct slice checksum, struct buf *out)
+{
+    const bool is_plain = env->content_type.which == MTS_CONTENT_BUILT_IN &&
+                          env->content_type.built_in != MTS_CONTENT_EXTERNAL;
+
+    put_text(out, env->content_identifier);
+    put_text(out, checksum);
+    put_number(out, env->content_length.present && is_plain ? env->content_length.value : 0);
+}
+
+static void put_results(const struct mts_report_content *c, struct buf *out)
+{
+    mts_identifier_print(&c->subject, out);
+    put_text(out, c->content_identifier);
+    for (size_t i = 0; i < c->recipients.count; i++) {
+        const struct mts_reported_recipient *r =
+            BER_ITEM(c->recipients, struct mts_reported_recipient, i);
+
+        put_number(out, r->number);
+        put_number(out, r->last_trace.report_type.which);
+        put_text(out, r->last_trace.report_type.delivery.delivery_time);
+    }
+}
+
+static bool make_identity(struct mta_work *w, struct slice checksum, bool timed,
+                          uint8_t out[MTA_DIGEST])
+{
+    const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
+    struct buf text;
+    bool made;
+
+    buf_init(&text, LIMIT_ENVELOPE);
+    buf_u8(&text, (unsigned)w->apdu.which);
+    if (env) {
+        mts_identifier_print(&env->identifier, &text);
+        if (timed)
+            put_number(&text, mts_submission_time(&env->trace, w->arrival_ms));
+        put_envelope(env, checksum, &text);
+    } else {
+        mts_identifier_print(&w->apdu.report.envelope.identifier, &text);
+        put_results(&w->apdu.report.content, &text);
+    }
+    made = mta_work_hash(w, &text, out);
+    buf_free(&text);
+    return made;
+}
+
+bool mta_work_identity_with(struct mta_work *w, struct slice checksum, uint8_t out[MTA_DIGEST])
+{
+    return make_identity(w, checksum, true, out);
+}
+
+static const uint8_t *timeless_identity(struct mta_work *w)
+{
+    if (!w->has_timeless)
+        w->has_timeless = make_identity(w, w->next_history.checksum, false, w->timeless);
+    return w->timeless;
+}
+
+const uint8_t *mta_work_identity(struct mta_work *w)
+{
+    if (!w->has_identity)
+        w->has_identity = mta_work_identity_with(w, w->next_history.checksum, w->identity);
+    return w->identity;
+}
+
+/* ---- histories ------------------------------------------------------------------------------- */
+
+static struct ber_list read_history(struct mta_work *w, const struct ber_list *extensions,
+                                    int number, struct arena *arena)
+{
+    struct ber_list history = {.count = 0};
+    int error = mts_extension_get(extensions, number, arena, &history);
+
+    if (error == X4_ENOMEM)
+        w->error = error;
+    return error ? (struct ber_list){.count = 0} : history;
+}
+
+struct ber_list mta_work_history(struct mta_work *w, const struct ber_list *extensions, int number)
+{
+    return read_history(w, extensions, number, w->arena);
+}
+
+struct ber_list mta_work_redirections(struct mta_work *w, const struct ber_list *extensions,
+                                      struct arena *scratch)
+{
+    arena_init(scratch, MTA_ARENA);
+    return read_history(w, extensions, MTS_EXT_REDIRECTION_HISTORY, scratch);
+}
+
+/* Names without times, which differ between copies. */
+static void put_lists(struct mta_work *w, const struct ber_list *extensions, int number,
+                      struct buf *out)
+{
+    const struct ber_list history = mta_work_history(w, extensions, number);
+
+    for (size_t i = 0; i < history.count; i++)
+        put_address(w, &BER_ITEM(history, struct mts_dl_expansion, i)->name.address, out);
+}
+
+static void put_redirections(struct mta_work *w, const struct ber_list *extensions, struct buf *out)
+{
+    struct arena scratch;
+    const struct ber_list history = mta_work_redirections(w, extensions, &scratch);
+
+    for (size_t i = 0; i < history.count; i++)
+        put_address(w, &BER_ITEM(history, struct mts_redirection, i)->intended.name.address, out);
+    arena_free(&scratch);
+}
+
+const uint8_t *mta_work_lists(struct mta_work *w)
+{
+    const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
+    struct buf text;
+
+    if (w->has_lists)
+        return w->lists;
+    buf_init(&text, LIMIT_ENVELOPE);
+    if (env)
+        put_lists(w, &env->extensions, MTS_EXT_DL_EXPANSION_HISTORY, &text);
+    else
+        put_lists(w, &w->apdu.report.envelope.extensions,
+                  MTS_EXT_ORIGINATOR_AND_DL_EXPANSION_HISTORY, &text);
+    w->has_lists = mta_work_hash(w, &text, w->lists);
+    buf_free(&text);
+    return w->lists;
+}
+
+struct ber_list mta_work_expansions(struct mta_work *w)
+{
+    const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
+
+    if (env && !w->has_expansions)
+        w->expansions = mta_work_history(w, &env->extensions, MTS_EXT_DL_EXPANSION_HISTORY);
+    w->has_expansions = true;
+    return w->expansions;
+}
+
+bool mta_work_is_expanded(struct mta_work *w)
+{
+    return mta_work_expansions(w).count > 0;
+}
+
+/* ---- facts ----------------------------------------------------------------------------------- */
+
+struct mta_claim mta_claim_for(struct mta_work *w, uint32_t recipient, enum mta_fact fact)
+{
+    static const struct ber_list none = {.count = 0};
+    const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
+    struct mta_claim claim = {
+        .fact = fact, .resend_count = w->next_history.resend_count, .extensions = &none};
+    const struct mts_recipient *r;
+
+    if (!env) {
+        claim.address = &w->apdu.report.envelope.destination.address;
+        return claim;
+    }
+    r = BER_ITEM(env->recipients, struct mts_recipient, recipient);
+    claim.number = r->number;
+    claim.address = &r->name.address;
+    claim.extensions = &r->extensions;
+    return claim;
+}
+
+/* Our own identifiers are unique (R8.6), so several reports on one recipient are recognized. A
+ * foreign identifier may belong to several objects, so each report on it counts as new. */
+static void put_subject(struct mta_work *w, const struct mta_claim *claim, struct buf *out)
+{
+    const struct mts_identifier *subject =
+        claim->result ? &claim->result->subject : &mts_apdu_envelope(&w->apdu)->identifier;
+
+    mts_identifier_print(subject, out);
+    buf_u8(out, (unsigned)claim->told);
+    if (claim->intended)
+        put_address(w, claim->intended, out);
+    if (claim->reader)
+        put_address(w, claim->reader, out);
+    if (mta_is_own_identifier(w->mta, subject))
+        return;
+    if (claim->reader && claim->result) { /* lists pass on different parts of one report */
+        mts_identifier_print(&w->apdu.report.envelope.identifier, out);
+        put_text(out, claim->result->content_identifier);
+    } else {
+        buf_append(out, mta_work_identity(w), MTA_DIGEST);
+    }
+}
+
+static void put_passage(struct mta_work *w, const struct mta_claim *claim, struct buf *out)
+{
+    const struct buf nothing = {.len = 0};
+    uint8_t none[MTA_DIGEST] = {0};
+
+    if (claim->passage)
+        buf_append(out, claim->passage, strlen(claim->passage) + 1);
+    if (claim->bare) {
+        mta_work_hash(w, &nothing, none);
+        buf_append(out, none, MTA_DIGEST);
+        return;
+    }
+    put_redirections(w, claim->extensions, out);
+    if (!claim->reader)
+        buf_append(out, mta_work_lists(w), MTA_DIGEST);
+}
+
+/* Some peers stamp the trace anew at each attempt, so the end of a recipient is claimed without the
+ * submission time. The claims that find loops keep it, or they would take a repetition for one. */
+static bool is_timeless(const struct mta_work *w, const struct mta_claim *claim)
+{
+    return w->kind != STORE_REPORT && !claim->identity &&
+           (claim->fact == MTA_FACT_DELIVERED || claim->fact == MTA_FACT_RETURNED ||
+            claim->fact == MTA_FACT_DELETED || claim->fact == MTA_FACT_LOOPED);
+}
+
+static void put_recipient(struct mta_work *w, const struct mta_claim *claim, struct buf *out)
+{
+    if (claim->fact == MTA_FACT_REPORTED)
+        put_subject(w, claim, out);
+    else if (is_timeless(w, claim))
+        buf_append(out, timeless_identity(w), MTA_DIGEST);
+    else
+        buf_append(out, claim->identity ? claim->identity : mta_work_identity(w), MTA_DIGEST);
+    put_number(out, claim->resend_count);
+    put_number(out, claim->number);
+    put_address(w, claim->address, out);
+    put_passage(w, claim, out);
+}
+
+static void put_party(struct mta_work *w, const struct mta_claim *claim, struct buf *out)
+{
+    const struct mts_envelope *env = mta_work_envelope(w);
+
+    if (claim->fact == MTA_FACT_BY_LIST || claim->fact == MTA_FACT_LED_BACK) {
+        mts_identifier_print(&env->identifier, out);
+        put_number(out, mts_submission_time(&env->trace, w->arrival_ms));
+        put_text(out, env->content_identifier);
+        buf_u8(out, claim->converted);
+    } else {
+        buf_append(out, mta_work_identity(w), MTA_DIGEST);
+    }
+    put_text(out, slice_str(claim->party));
+    if (claim->passage) {
+        put_text(out, slice_str(claim->passage));
+        put_number(out, claim->number);
+    }
+    if (claim->extensions) /* a deputy gets a copy for each whom it stands in for */
+        put_redirections(w, claim->extensions, out);
+}
+
+/* Keys are a stored format: a change makes duplicates pass after an upgrade. */
+static void make_key(struct mta_work *w, const struct mta_claim *claim, uint8_t key[MTA_DIGEST])
+{
+    struct buf text;
+
+    buf_init(&text, LIMIT_ENVELOPE);
+    buf_u8(&text, (unsigned)claim->fact);
+    if (claim->party)
+        put_party(w, claim, &text);
+    else
+        put_recipient(w, claim, &text);
+    mta_work_hash(w, &text, key);
+    buf_free(&text);
+}
+
+/* ---- the keys of earlier releases, which are read but never written -------------------------- */
+
+/* 0.2.0 had the submission time in every key. */
+static bool has_timed_key(struct mta_work *w, struct mta_claim claim)
+{
+    uint8_t key[MTA_DIGEST] = {0};
+
+    if (!is_timeless(w, &claim))
+        return false;
+    claim.identity = mta_work_identity(w);
+    make_key(w, &claim, key);
+    return mta_work_finds(w, key);
+}
+
+/* 0.1.0 knew an object by its identifier alone, and had one claim for every end of a recipient. It
+ * had no shared store. */
+static bool has_first_key(struct mta_work *w, const struct mta_claim *claim)
+{
+    const bool is_result = claim->fact == MTA_FACT_REPORTED && claim->result && !claim->reader;
+    uint8_t key[MTA_DIGEST] = {0};
+    struct buf text;
+
+    if (w->mta->cluster ||
+        !(is_result || (claim->fact == MTA_FACT_DELIVERED && w->kind != STORE_REPORT)))
+        return false;
+    buf_init(&text, LIMIT_ENVELOPE);
+    mts_identifier_print(is_result ? &claim->result->subject : &mta_work_envelope(w)->identifier,
+                         &text);
+    buf_u8(&text, (unsigned)claim->told);
+    put_number(&text, claim->number);
+    put_address(w, claim->address, &text);
+    put_passage(w, claim, &text);
+    mta_work_hash(w, &text, key);
+    buf_free(&text);
+    return mta_work_finds(w, key);
+}
+
+static bool has_former_key(struct mta_work *w, const struct mta_claim *claim)
+{
+    return has_timed_key(w, *claim) || has_first_key(w, claim);
+}
+
+/* ---- in the store, and in this decision ------------------------------------------------------ */
+
+bool mta_work_finds(struct mta_work *w, const uint8_t digest[MTA_DIGEST])
+{
+    return mta_answers_has_digest(mta_work_answers(w), digest);
+}
+
+/* A peer may name a recipient twice in one APDU. */
+static bool is_known(struct mta_work *w, const uint8_t key[MTA_DIGEST])
+{
+    return mta_answers_is_used(mta_work_answers(w), key) || mta_work_finds(w, key);
+}
+
+bool mta_claim_exists(struct mta_work *w, const struct mta_claim *claim)
+{
+    uint8_t key[MTA_DIGEST] = {0};
+
+    make_key(w, claim, key);
+    return is_known(w, key) || has_former_key(w, claim);
+}
+
+bool mta_claim_is_stored(struct mta_work *w, const struct mta_claim *claim)
+{
+    uint8_t key[MTA_DIGEST] = {0};
+
+    make_key(w, claim, key);
+    return mta_work_finds(w, key) || has_former_key(w, claim);
+}
+
+bool mta_claim_is_noted(struct mta_work *w, const struct mta_claim *claim)
+{
+    uint8_t key[MTA_DIGEST] = {0};
+
+    make_key(w, claim, key);
+    return mta_answers_is_used(mta_work_answers(w), key);
+}
+
+bool mta_work_claim_briefly(struct mta_work *w, const uint8_t key[MTA_DIGEST], int64_t until_ms)
+{
+    if (mta_work_finds(w, key))
+        return false;
+    mta_answers_use(mta_work_answers(w), key, MTA_DIGEST_CLAIMED, until_ms);
+    return true;
+}
+
+static bool use_key(struct mta_work *w, const uint8_t key[MTA_DIGEST], enum mta_digest_use use)
+{
+    return mta_answers_use(mta_work_answers(w), key, use,
+                           mta_wall(w->mta) + w->mta->settings->duplicate_ms);
+}
+
+bool mta_claim_add(struct mta_work *w, const struct mta_claim *claim)
+{
+    uint8_t key[MTA_DIGEST] = {0};
+
+    make_key(w, claim, key);
+    return !has_former_key(w, claim) && !is_known(w, key) && use_key(w, key, MTA_DIGEST_CLAIMED);
+}
+
+void mta_claim_insist(struct mta_work *w, const struct mta_claim *claim)
+{
+    uint8_t key[MTA_DIGEST] = {0};
+
+    make_key(w, claim, key);
+    use_key(w, key, MTA_DIGEST_CLAIMED);
+}
+
+bool mta_claim_note(struct mta_work *w, const struct mta_claim *claim)
+{
+    uint8_t key[MTA_DIGEST] = {0};
+
+    make_key(w, claim, key);
+    return use_key(w, key, MTA_DIGEST_NOTED);
+}

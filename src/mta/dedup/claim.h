@@ -1,0 +1,92 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Claims: each is a digest of a recipient and of what has happened to it, which a transaction
+ * stores and which can be stored only once.
+ *
+ * An MTS-identifier is not enough to identify an object: some systems make it from the clock and
+ * use it for two messages within a second, or for a probe and the message after it. So the digest
+ * covers the content too, and the fields of the envelope that are the same in every copy, whatever
+ * route it takes and whichever P1 carries it. */
+#pragma once
+
+#include "mta/work/work.h"
+
+enum mta_fact {
+    MTA_FACT_DELIVERED,  /* or the probe answered */
+    MTA_FACT_RETURNED,   /* failed here, and reported if that was requested */
+    MTA_FACT_LOOPED,     /* the same, because of a loop */
+    MTA_FACT_DELETED,    /* by an operator */
+    MTA_FACT_FORWARDED,  /* sent to a next hop that hides the trace, see loops.c */
+    MTA_FACT_REPORTED,   /* the originator has the result */
+    MTA_FACT_REDIRECTED, /* besides MTA_FACT_DELIVERED */
+    /* Of a party, whatever its number and whichever lists have led to it: */
+    MTA_FACT_LISTED,   /* a list has made it a recipient */
+    MTA_FACT_ABSENT,   /* its copy has been redirected to a list */
+    MTA_FACT_SERVED,   /* the mailbox or list has the message */
+    MTA_FACT_BY_LIST,  /* the same, and a list was on the way; holds for any form of the content */
+    MTA_FACT_LED_HERE, /* the redirections that began with this name have ended at this MTA */
+    MTA_FACT_STOOD_IN, /* delivered after a redirection, whatever its history */
+    /* Of a list that stands in for its members, see team.c: */
+    MTA_FACT_LED_BACK, /* the member's copy has come back to it, in any form of the content */
+    MTA_FACT_EXEMPTED, /* the originator wants no copy for the party */
+    MTA_FACT_TAKEN,    /* one of its members ends here */
+    /* Of any list: */
+    MTA_FACT_BEGUN, /* the object of this number is being expanded by it */
+};
+
+/* The recipient number alone is ambiguous, because all members of a list have the list's number. */
+struct mta_claim {
+    enum mta_fact fact;
+    const uint8_t *identity; /* of a converted copy, see loops.c; NULL: that of the work */
+    int64_t resend_count;    /* of the object, see resend.c */
+    int64_t number;
+    const struct or_address *address;
+    const struct ber_list *extensions;       /* with the redirection history */
+    const struct mts_report_content *result; /* MTA_FACT_REPORTED: the report, or NULL: */
+    int told;                                /* enum mts_report_type_kind */
+    const struct or_address *reader;         /* of the result; see dedup.c */
+    const struct or_address *intended;       /* in whose place the result is, or NULL */
+    const char *passage;                     /* MTA_FACT_FORWARDED: the connector */
+    bool bare;                               /* likewise: by 1984 P1, which has no histories */
+    const char *party; /* key of a struct mta_party, in the place of number and address */
+    bool converted;    /* MTA_FACT_BY_LIST: the content may not be the original */
+};
+
+/* The claim of one recipient of a work; of a report as an object, that of its destination. */
+struct mta_claim mta_claim_for(struct mta_work *work, uint32_t recipient, enum mta_fact fact);
+/* Does the claim exist, in the store or in this work? */
+bool mta_claim_exists(struct mta_work *work, const struct mta_claim *claim);
+/* Does it exist in the store? */
+bool mta_claim_is_stored(struct mta_work *work, const struct mta_claim *claim);
+/* Has this transaction added or noted it? */
+bool mta_claim_is_noted(struct mta_work *work, const struct mta_claim *claim);
+/* Adds the claim. False: it existed. */
+bool mta_claim_add(struct mta_work *work, const struct mta_claim *claim);
+/* The same for this transaction only: nothing is stored. */
+bool mta_claim_note(struct mta_work *work, const struct mta_claim *claim);
+
+/* Adds a claim that the work has looked for, and on whose absence it has acted. */
+void mta_claim_insist(struct mta_work *work, const struct mta_claim *claim);
+
+/* Claims a digest until then. False: another transaction has. */
+bool mta_work_claim_briefly(struct mta_work *work, const uint8_t key[MTA_DIGEST], int64_t until_ms);
+/* Is the digest in the store, as far as the decision knows (answers.h)? */
+bool mta_work_finds(struct mta_work *work, const uint8_t digest[MTA_DIGEST]);
+/* SHA-256; a failure is the work's error. */
+bool mta_work_hash(struct mta_work *work, const struct buf *text, uint8_t out[MTA_DIGEST]);
+/* A digest that identifies the object in every copy of one submission time. */
+const uint8_t *mta_work_identity(struct mta_work *work);
+/* The one that a message would have if its content had this checksum. */
+bool mta_work_identity_with(struct mta_work *work, struct slice checksum, uint8_t out[MTA_DIGEST]);
+/* A digest of the lists that expanded the object, or that the report has passed. */
+const uint8_t *mta_work_lists(struct mta_work *work);
+/* The list in an extension; empty if it is absent or cannot be decoded. */
+struct ber_list mta_work_history(struct mta_work *work, const struct ber_list *extensions,
+                                 int number);
+/* A recipient's redirection history, in an arena that this begins and the caller frees: it is read
+ * for each claim, and would fill that of the work. */
+struct ber_list mta_work_redirections(struct mta_work *work, const struct ber_list *extensions,
+                                      struct arena *scratch);
+/* The dl-expansion-history of a message. */
+struct ber_list mta_work_expansions(struct mta_work *work);
+/* Was the object expanded by a list? */
+bool mta_work_is_expanded(struct mta_work *work);

@@ -1,0 +1,337 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Each recipient is delivered to once, and each result is reported once. An MTA that got no
+ * confirmation may send a message again over another route or in another protocol, so that the same
+ * recipient arrives here in other octets, and the digest of the APDU does not match. So every
+ * recipient that ends here (delivered, reported, returned) is claimed in the same transaction. A
+ * recipient that was returned can still be delivered to when a later copy makes that possible, but
+ * is not reported as failed again. */
+#include "mta/config/identifiers.h"
+#include "mta/config/lists.h"
+#include "mta/decide/redirect.h"
+#include "mta/dedup/claim.h"
+#include "mta/dedup/resend.h"
+#include "mta/retain/track.h"
+
+#include "base/error.h"
+
+static bool is_claimed(struct mta_work *w, uint32_t recipient, enum mta_fact fact)
+{
+    const struct mta_claim claim = mta_claim_for(w, recipient, fact);
+
+    return mta_claim_exists(w, &claim);
+}
+
+static bool add_claim(struct mta_work *w, uint32_t recipient, enum mta_fact fact)
+{
+    const struct mta_claim claim = mta_claim_for(w, recipient, fact);
+
+    return mta_claim_add(w, &claim);
+}
+
+static bool log_duplicate(struct mta_work *w)
+{
+    w->root->counters->duplicates++;
+    MTA_WORK_EVENT(w, EVENT_DUPLICATE_DROPPED, EV_STR("mts-id", w->mts_id),
+                   EV_STR("connector", w->source));
+    return false;
+}
+
+/* There is only one copy of what is submitted here. */
+static bool is_submitted_here(const struct mta_work *w)
+{
+    return *w->source == '\0';
+}
+
+bool mta_work_may_deliver(struct mta_work *w, uint32_t recipient)
+{
+    struct mta_claim claim = mta_claim_for(w, recipient, MTA_FACT_DELIVERED);
+
+    claim.resend_count = 0; /* for all copies */
+    if (is_submitted_here(w) || !mta_claim_exists(w, &claim))
+        return true;
+    return log_duplicate(w);
+}
+
+void mta_work_note_delivered(struct mta_work *w, uint32_t recipient)
+{
+    struct mta_claim claim = mta_claim_for(w, recipient, MTA_FACT_DELIVERED);
+
+    claim.resend_count = 0;
+    if (is_submitted_here(w))
+        return;
+    mta_claim_insist(w, &claim);
+    if (w->resent_for || is_claimed(w, recipient, MTA_FACT_RETURNED))
+        mta_work_log_resend(w, recipient);
+}
+
+/* A second copy may have lost the redirection history, and with it the claim of the first. */
+static struct mta_claim as_deputy(struct mta_work *w, uint32_t recipient)
+{
+    struct mta_claim claim = mta_claim_for(w, recipient, MTA_FACT_STOOD_IN);
+
+    claim.resend_count = 0;
+    claim.bare = true;
+    return claim;
+}
+
+bool mta_work_has_stood_in(struct mta_work *w, uint32_t recipient)
+{
+    const struct mta_claim claim = as_deputy(w, recipient);
+
+    if (!*w->root->source || mta_work_is_expanded(w) || !mta_claim_is_stored(w, &claim))
+        return false;
+    log_duplicate(w);
+    return true;
+}
+
+void mta_work_note_stood_in(struct mta_work *w, uint32_t recipient)
+{
+    const struct mta_claim claim = as_deputy(w, recipient);
+
+    if (mts_extension_find(claim.extensions, MTS_EXT_REDIRECTION_HISTORY))
+        mta_claim_add(w, &claim);
+}
+
+/* ---- several ways through lists -------------------------------------------------------------- */
+
+/* Gateways to 1984 do not all record that they have made type 2 of type 22. */
+static bool may_be_converted(const struct mts_envelope *env)
+{
+    return mts_converted_eits(&env->trace) || (env->content_type.which == MTS_CONTENT_BUILT_IN &&
+                                               env->content_type.built_in == MTS_CONTENT_P2);
+}
+
+static struct mta_claim copy_claim(struct mta_work *w, uint32_t recipient, const char *dn,
+                                   enum mta_fact fact)
+{
+    struct mta_claim claim = mta_claim_for(w, recipient, fact);
+
+    claim.party = dn;
+    claim.converted = may_be_converted(mta_work_envelope(w));
+    return claim;
+}
+
+/* A later copy needs no history, which 1984 P1 drops. But a mailbox that the originator names twice
+ * in one envelope gets two. */
+bool mta_work_has_copy(struct mta_work *w, uint32_t recipient, const char *dn)
+{
+    const struct mta_claim served = copy_claim(w, recipient, dn, MTA_FACT_SERVED);
+    struct mta_claim by_list = copy_claim(w, recipient, dn, MTA_FACT_BY_LIST);
+
+    if (w->kind != STORE_MESSAGE)
+        return false;
+    if (mta_claim_exists(w, &served))
+        return mta_work_is_expanded(w) || mta_claim_is_stored(w, &served) ||
+               mta_claim_exists(w, &by_list);
+    if (!by_list.converted)
+        return false;
+    by_list.converted = false; /* has it got the original? */
+    return mta_claim_exists(w, &by_list);
+}
+
+void mta_work_note_copy(struct mta_work *w, uint32_t recipient, const char *dn, bool is_list)
+{
+    const struct mta_claim served = copy_claim(w, recipient, dn, MTA_FACT_SERVED);
+    const struct mta_claim by_list = copy_claim(w, recipient, dn, MTA_FACT_BY_LIST);
+
+    if (is_list || mta_work_is_expanded(w))
+        mta_claim_add(w, &by_list);
+    else if (is_submitted_here(w) && mta_work_envelope(w)->recipients.count == 1 && w == w->root)
+        return; /* there is no other copy */
+    mta_claim_insist(w, &served);
+}
+
+bool mta_work_spare_copy(struct mta_work *w, uint32_t recipient, const char *dn)
+{
+    MTA_WORK_EVENT(w, EVENT_ALREADY_SERVED, EV_STR("mts-id", w->mts_id),
+                   EV_STR("to", mta_work_recipient(w, recipient)));
+    mta_work_track(
+        w, "already-served",
+        json_pack("{s:s, s:s}", "address", mta_work_recipient(w, recipient), "object", dn));
+    return !mta_work_is_expanded(w);
+}
+
+/* 1984 P1 drops the marks of expansions from the trace, so what a list sends back looks like a
+ * loop. That is no failure for those who have the message. */
+static bool is_back_from_list(struct mta_work *w, uint32_t recipient)
+{
+    const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
+    const struct mts_recipient *r =
+        env ? BER_ITEM(env->recipients, struct mts_recipient, recipient) : NULL;
+    const struct conf_object *own = r && !r->unread ? mta_work_party(w, &r->name).object : NULL;
+
+    if (!own || !mta_work_has_copy(w, recipient, own->dn))
+        return false;
+    mta_work_spare_copy(w, recipient, own->dn);
+    return true;
+}
+
+/* ---- what has arrived all the same ----------------------------------------------------------- */
+
+/* Lists, their owners and the originator may all be here, and each reader is told once, under
+ * whichever name and through whichever lists the recipient has ended. Every result needs its
+ * reader, since after 1984 P1 the report for an owner looks like any other. scratch: as for
+ * mta_work_redirections(). */
+static struct mta_claim for_reader(struct mta_work *w, struct mta_claim claim,
+                                   struct arena *scratch)
+{
+    static const struct ber_list none = {.count = 0};
+    const struct ber_list history = mta_work_redirections(w, claim.extensions, scratch);
+
+    if (history.count > 0)
+        claim.address = &BER_ITEM(history, struct mts_redirection, 0)->intended.name.address;
+    claim.extensions = &none;
+    claim.reader = claim.result ? &w->apdu.report.envelope.destination.address
+                                : &mta_work_envelope(w)->originator.address;
+    return claim;
+}
+
+/* A store may have claims without a reader, from a version without lists. */
+static bool was_told(struct mta_work *w, struct mta_claim claim, int result)
+{
+    struct arena scratch;
+    bool told;
+
+    claim.told = result;
+    if (mta_claim_is_stored(w, &claim))
+        return true;
+    claim = for_reader(w, claim, &scratch);
+    told = mta_claim_exists(w, &claim);
+    claim.intended = claim.address; /* see is_news_of_intended() */
+    told = told || mta_claim_exists(w, &claim);
+    arena_free(&scratch);
+    return told;
+}
+
+static bool was_reported(struct mta_work *w, uint32_t recipient)
+{
+    const struct mta_claim claim = mta_claim_for(w, recipient, MTA_FACT_REPORTED);
+
+    return was_told(w, claim, MTS_REPORT_DELIVERY) || was_told(w, claim, MTS_REPORT_NON_DELIVERY);
+}
+
+/* A report on one recipient of an unconfirmed item shows that the next hop has the item. It is then
+ * responsible for all recipients. A report on a member may be about the copy of another list. */
+bool mta_work_has_arrived(struct mta_work *w)
+{
+    const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
+
+    if (w->has_arrived || !w->replaced || !w->replaced->in_doubt || !env ||
+        !mta_is_own_identifier(w->mta, &env->identifier) || mta_work_is_expanded(w))
+        return w->has_arrived;
+    for (size_t i = 0; i < w->recipients.count && !w->has_arrived; i++)
+        w->has_arrived = was_reported(w, w->recipients.index[i]);
+    if (w->has_arrived)
+        MTA_WORK_EVENT(w, EVENT_ARRIVED_UNCONFIRMED, EV_STR("mts-id", w->mts_id),
+                       EV_STR("connector", w->replaced->queue->dn));
+    else if (mta_line_length(&w->mta->lines, &w->apdu))
+        w->error = X4_EBUSY;
+    return w->has_arrived || w->error;
+}
+
+/* ---- given up -------------------------------------------------------------------------------- */
+
+bool mta_work_may_give_up(struct mta_work *w, uint32_t recipient, bool looped)
+{
+    if (mta_work_has_arrived(w))
+        return false;
+    if (is_submitted_here(w))
+        return true;
+    if (!mta_work_may_deliver(w, recipient) || (looped && is_back_from_list(w, recipient)))
+        return false;
+    if (is_claimed(w, recipient, looped ? MTA_FACT_RETURNED : MTA_FACT_LOOPED) ||
+        !add_claim(w, recipient, looped ? MTA_FACT_LOOPED : MTA_FACT_RETURNED))
+        return log_duplicate(w);
+    return !mta_work_was_returned(w, recipient) || log_duplicate(w);
+}
+
+/* ---- results for an originator --------------------------------------------------------------- */
+
+/* Rewrites the report with only the new results. */
+static void keep_news(struct mta_work *w, const struct ber_list *news)
+{
+    struct mts_report *report = &w->apdu.report;
+    struct buf stored;
+
+    w->apdu.raw = report->raw = report->content.raw = SLICE_NONE;
+    report->content.recipients = *news;
+    buf_init(&stored, LIMIT_ENVELOPE);
+    if (ber_encode(&ber_type_mts_apdu, &w->apdu, &stored, NULL) == X4_OK)
+        w->stored = arena_dup(w->arena, buf_view(&stored));
+    else
+        w->error = X4_ENOMEM;
+    if (!slice_present(w->stored))
+        w->error = X4_ENOMEM;
+    buf_free(&stored);
+    if (!w->error)
+        mta_work_put_object(w, SLICE_NONE); /* the content does not change */
+}
+
+/* Of a redirection, 1984 P1 keeps only the intended name. That cannot stand for the recipient,
+ * since all members of a list may have the list's. So the result is claimed under both names
+ * together, and it is noted that somebody has a result in place of the intended one. */
+static bool is_news_of_intended(struct mta_work *w, const struct mts_reported_recipient *r,
+                                struct mta_claim claim)
+{
+    const struct or_address *intended = &r->originally_intended->address;
+
+    if (!or_address_equal(claim.address, intended)) {
+        claim.address = intended;
+        if (claim.told != MTS_REPORT_DELIVERY && mta_claim_exists(w, &claim))
+            return false;
+        claim.intended = intended;
+        mta_claim_add(w, &claim);
+    }
+    claim.address = &r->actual.address;
+    claim.intended = intended;
+    return or_address_equal(claim.address, intended) || mta_claim_add(w, &claim);
+}
+
+/* After a delivery report, a non-delivery report is about another copy, and is dropped. */
+static bool is_news(struct mta_work *w, const struct mts_reported_recipient *r)
+{
+    struct mta_claim claim = {.fact = MTA_FACT_REPORTED,
+                              .number = r->number,
+                              .address = &r->actual.address,
+                              .extensions = &r->extensions,
+                              .result = &w->apdu.report.content,
+                              .told = r->last_trace.report_type.which};
+    struct arena scratch;
+    bool news;
+
+    if (mta_claim_is_stored(w, &claim) || /* see was_told() */
+        (claim.told != MTS_REPORT_DELIVERY &&
+         (was_told(w, claim, MTS_REPORT_DELIVERY) || was_told(w, claim, claim.told))))
+        return false;
+    claim = for_reader(w, claim, &scratch);
+    news =
+        mta_claim_add(w, &claim) && (!r->originally_intended || is_news_of_intended(w, r, claim));
+    arena_free(&scratch);
+    return news;
+}
+
+bool mta_work_filter_report(struct mta_work *w)
+{
+    const struct mts_report_content *content = &w->apdu.report.content;
+    const size_t count = content->recipients.count;
+    struct mts_reported_recipient *items = arena_array(w->arena, count, sizeof(*items));
+    struct ber_list news = {.items = items};
+
+    if (!items) {
+        w->error = X4_ENOMEM;
+        return false;
+    }
+    mta_work_identity(w); /* before results are removed */
+    for (size_t i = 0; i < count; i++) {
+        const struct mts_reported_recipient *r =
+            BER_ITEM(content->recipients, struct mts_reported_recipient, i);
+
+        if (is_news(w, r))
+            items[news.count++] = *r;
+    }
+    if (news.count == 0) /* nothing was received twice if two lists have one owner */
+        return !w->lists_passed && log_duplicate(w);
+    if (news.count < count)
+        keep_news(w, &news);
+    return true;
+}

@@ -1,0 +1,87 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "mta/dedup/repeated_apdu.h"
+
+#include "mta/dedup/claim.h"
+
+#include "base/error.h"
+
+/* The trace begins where the identifier was made, so nobody has renewed it. And it does not have
+ * our domain, within which a loop can be hidden (loops.c). */
+static bool is_new_to_our_domain(const struct mta_work *w, const struct ber_list *trace,
+                                 const struct mts_identifier *identifier)
+{
+    for (size_t i = 0; i < trace->count; i++) {
+        if (mts_gdi_equal(&BER_ITEM(*trace, struct mts_trace_element, i)->gdi,
+                          &w->mta->settings->identity.gdi))
+            return false;
+    }
+    return mts_trace_begins_with(trace, &identifier->gdi);
+}
+
+/* A string that came in pieces was put together elsewhere, and stays as it is. */
+static void blank(uint8_t *copy, struct slice envelope, struct slice part)
+{
+    const uintptr_t at = (uintptr_t)part.p - (uintptr_t)envelope.p;
+
+    if (at < envelope.len && part.len <= envelope.len - at)
+        memset(copy + at, 0, part.len);
+}
+
+/* Of the object and its connector, without the times in its trace and without the internal trace.
+ * False: it has none, because the object may have been here before, and only those times would show
+ * it. */
+static bool make_timeless_digest(struct mta_work *w, uint8_t out[MTA_DIGEST])
+{
+    const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
+    const struct mts_report_envelope *report = &w->apdu.report.envelope;
+    const struct ber_list *trace = env ? &env->trace : &report->trace;
+    const struct mts_extension *internal = mts_extension_find(
+        env ? &env->extensions : &report->extensions, MTS_EXT_INTERNAL_TRACE_INFORMATION);
+    uint8_t *copy;
+
+    if (!is_new_to_our_domain(w, trace, env ? &env->identifier : &report->identifier))
+        return false;
+    copy = arena_alloc(w->arena, w->stored.len);
+    if (!copy) {
+        w->error = X4_ENOMEM;
+        return false;
+    }
+    memcpy(copy, w->stored.p, w->stored.len);
+    for (size_t i = 0; i < trace->count; i++)
+        blank(copy, w->stored, BER_ITEM(*trace, struct mts_trace_element, i)->info.arrival_time);
+    if (internal)
+        blank(copy, w->stored, internal->value);
+
+    /* This is a stored format. */
+    const struct slice parts[] = {SLICE_LIT("timeless"), slice_str(w->source),
+                                  slice_make(copy, w->stored.len), w->next_history.checksum};
+
+    if (mta_digest_of(parts, sizeof(parts) / sizeof(parts[0]), out))
+        w->error = X4_ENOMEM;
+    return !w->error;
+}
+
+void mta_work_claim_apdu(struct mta_work *w, const uint8_t digest[MTA_DIGEST])
+{
+    mta_answers_use(mta_work_answers(w), digest, MTA_DIGEST_CLAIMED,
+                    w->arrival_ms + w->mta->settings->duplicate_ms);
+}
+
+/* 0.2.0 knows an APDU only by its octets, and may be running on another node. So in a cluster these
+ * are claimed too. */
+bool mta_work_is_repeated(struct mta_work *w, const uint8_t exact[MTA_DIGEST], bool decoded)
+{
+    if (!decoded || !make_timeless_digest(w, w->digest)) {
+        memcpy(w->digest, exact, MTA_DIGEST);
+        return mta_work_finds(w, w->digest);
+    }
+    if (mta_work_finds(w, w->digest))
+        return true;
+    if (mta_work_finds(w, exact)) {
+        memcpy(w->digest, exact, MTA_DIGEST);
+        return true;
+    }
+    if (w->mta->cluster)
+        mta_work_claim_apdu(w, exact);
+    return false;
+}

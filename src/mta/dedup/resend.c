@@ -1,0 +1,217 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Copies of objects that were returned, or deleted by an operator. If the same octets arrive again,
+ * this is either a transfer repeated after a crash, or somebody has sent the object again because
+ * it can be delivered now: there is a new mailbox or connector, or a limit was raised. So
+ * recipients that have not received it are processed once more. If the result is the same, the copy
+ * is dropped like any duplicate, and no second report is sent. Recipients that were delivered to or
+ * forwarded are left alone. */
+#include "mta/dedup/resend.h"
+#include "mta/dedup/claim.h"
+#include "mta/dedup/repeated_apdu.h"
+
+#include "base/error.h"
+#include "base/json.h"
+
+#include <stdio.h>
+
+#define ARRIVALS SLICE_LIT("arrival") /* notes, by MTS identifier */
+
+enum { MOST_RESENDS = 100 }; /* more are a fault of the peer */
+
+/* A digest of the APDU's digest and a word. */
+static bool make_digest(struct mta_work *w, const char *word, struct slice apdu,
+                        uint8_t out[MTA_DIGEST])
+{
+    struct buf text;
+    bool made;
+
+    buf_init(&text, LIMIT_EVENT_TEXT);
+    buf_text(&text, word);
+    buf_slice(&text, apdu);
+    made = mta_work_hash(w, &text, out);
+    buf_free(&text);
+    return made;
+}
+
+/* Each accepted resend of an APDU has a digest made from the one before. */
+static bool make_next(struct mta_work *w, const uint8_t digest[MTA_DIGEST],
+                      uint8_t next[MTA_DIGEST])
+{
+    return make_digest(w, "sent again", slice_make(digest, MTA_DIGEST), next);
+}
+
+/* Asks for those after it, so that they do not each take a round of the decision. */
+static void ask_for_later(struct mta_work *w, const uint8_t digest[MTA_DIGEST], int64_t count)
+{
+    uint8_t next[MTA_DIGEST];
+
+    memcpy(next, digest, sizeof(next));
+    for (; count > 0 && make_next(w, next, next); count--)
+        (void)mta_work_finds(w, next);
+}
+
+/* Finds the last accepted resend. False: there were too many. twin: NULL, or the digest from which
+ * a node of 0.2.0 would count; it becomes that of the next resend. */
+static bool find_last_resend(struct mta_work *w, uint8_t *twin)
+{
+    uint8_t next[MTA_DIGEST] = {0};
+
+    for (w->next_history.resend_count = 0; w->next_history.resend_count < MOST_RESENDS;
+         w->next_history.resend_count++) {
+        if (!make_next(w, w->digest, next) || (twin && !make_next(w, twin, twin)))
+            return false;
+        if (!mta_work_finds(w, next) && !(twin && mta_work_finds(w, twin))) {
+            ask_for_later(w, next, w->next_history.resend_count);
+            if (twin)
+                ask_for_later(w, twin, w->next_history.resend_count);
+            return true;
+        }
+        memcpy(w->digest, next, sizeof(next));
+    }
+    return false;
+}
+
+static bool has_ended_unreceived(struct mta_work *w, uint32_t recipient)
+{
+    const struct mta_claim returned = mta_claim_for(w, recipient, MTA_FACT_RETURNED);
+    const struct mta_claim deleted = mta_claim_for(w, recipient, MTA_FACT_DELETED);
+
+    return mta_claim_exists(w, &returned) || mta_claim_exists(w, &deleted);
+}
+
+/* Was it deleted from quarantine? */
+static bool was_deleted_unread(struct mta_work *w)
+{
+    uint8_t digest[MTA_DIGEST] = {0};
+
+    return make_digest(w, "deleted", slice_make(w->digest, MTA_DIGEST), digest) &&
+           mta_work_finds(w, digest);
+}
+
+static bool find_unreceived(struct mta_work *w)
+{
+    const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
+    const size_t count = env ? env->recipients.count : 1;
+    bool *open = arena_array(w->arena, count, sizeof(*open));
+    bool any = false;
+
+    if (!open) {
+        w->error = X4_ENOMEM;
+        return false;
+    }
+    for (uint32_t i = 0; i < count; i++) {
+        open[i] = (!env || mta_work_is_responsible(w, i)) && has_ended_unreceived(w, i);
+        any |= open[i];
+    }
+    w->resent_for = any ? open : NULL;
+    return any;
+}
+
+static void find_first_arrival(struct mta_work *w)
+{
+    const struct slice id = slice_str(w->mts_id);
+    const struct slice note =
+        mta_answers_note(mta_work_answers(w),
+                         &(struct store_note_range){.topic = ARRIVALS, .first = id, .last = id});
+    json_t *ms = note.len ? x4_json_parse(note) : NULL;
+
+    w->next_history.first_arrival_ms = json_integer_value(ms);
+    json_decref(ms);
+}
+
+int64_t mta_work_first_arrival(const struct mta_work *w)
+{
+    const int64_t first = w->recipients.history.first_arrival_ms;
+
+    return first ? first : w->arrival_ms;
+}
+
+void mta_work_keep_arrival(struct mta_work *w)
+{
+    char ms[sizeof("-9223372036854775808")];
+
+    if (!*w->source || !w->mts_id ||
+        !(w->replaced->in_doubt || w->recipients.history.first_arrival_ms))
+        return;
+    snprintf(ms, sizeof(ms), "%lld", (long long)mta_work_first_arrival(w));
+    store_put_note(
+        w->txn, &(struct store_note){.topic = ARRIVALS,
+                                     .key = slice_str(w->mts_id),
+                                     .until_ms = mta_wall(w->mta) + w->mta->settings->duplicate_ms,
+                                     .json = slice_str(ms)});
+}
+
+bool mta_work_accept_resend(struct mta_work *w, const uint8_t exact[MTA_DIGEST])
+{
+    const bool has_twin = w->mta->cluster && memcmp(exact, w->digest, MTA_DIGEST) != 0;
+    uint8_t first[MTA_DIGEST], twin[MTA_DIGEST];
+
+    memcpy(twin, exact, sizeof(twin));
+    memcpy(first, w->digest, sizeof(first));
+    if (find_last_resend(w, has_twin ? twin : NULL) &&
+        (was_deleted_unread(w) || (w->mts_id && find_unreceived(w))) &&
+        make_next(w, w->digest, w->digest)) {
+        w->next_history.resend_count++;
+        if (has_twin)
+            mta_work_claim_apdu(w, twin);
+        if (w->mts_id)
+            find_first_arrival(w);
+        return true;
+    }
+    memcpy(w->digest, first, sizeof(first));
+    w->next_history.resend_count = 0;
+    return false;
+}
+
+bool mta_work_was_returned(struct mta_work *w, uint32_t recipient)
+{
+    struct mta_claim before = mta_claim_for(w, recipient, MTA_FACT_RETURNED);
+
+    before.resend_count--;
+    return w->resent_for && mta_claim_exists(w, &before);
+}
+
+bool mta_work_resend_had_no_effect(const struct mta_work *w)
+{
+    return w->resent_for && list_empty(&w->items) && w->deliveries == 0 && w->outcome_count == 0 &&
+           w->derived_octets == 0;
+}
+
+void mta_work_log_resend(struct mta_work *w, uint32_t recipient)
+{
+    const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
+
+    MTA_WORK_EVENT(w, EVENT_SENT_AGAIN, EV_STR("mts-id", w->mts_id), EV_STR("connector", w->source),
+                   EV_INT("recipient", env ? mta_work_recipient_number(w, recipient) : 0));
+}
+
+/* ---- an operator deletes it ------------------------------------------------------------------ */
+
+static void note_deleted_unread(struct mta_work *w)
+{
+    uint8_t digest[MTA_DIGEST] = {0};
+
+    if (slice_present(w->recipients.history.apdu) &&
+        make_digest(w, "deleted", w->recipients.history.apdu, digest))
+        mta_answers_use(mta_work_answers(w), digest, MTA_DIGEST_PUT,
+                        mta_wall(w->mta) + w->mta->settings->duplicate_ms);
+}
+
+void mta_work_note_deleted(struct mta_work *w)
+{
+    const size_t count = w->kind == STORE_REPORT ? 1 : w->recipients.count;
+
+    if (*w->source == '\0')
+        return;
+    if (w->kind == STORE_QUARANTINE) {
+        note_deleted_unread(w);
+        return;
+    }
+    mta_work_keep_arrival(w);
+    for (size_t i = 0; i < count; i++) {
+        const struct mta_claim claim = mta_claim_for(
+            w, w->kind == STORE_REPORT ? 0 : w->recipients.index[i], MTA_FACT_DELETED);
+
+        mta_claim_add(w, &claim);
+    }
+}

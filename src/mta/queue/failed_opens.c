@@ -1,0 +1,190 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A failed open counts for every item of the queue, but cannot rewrite a million rows. So a note
+ * has the times of the failures, and an item that is loaded gets those since it came. Nobody waits
+ * for the note's commit: a lost one only delays a return. */
+#include "mta/queue/failed_opens.h"
+
+#include "base/error.h"
+#include "base/json.h"
+#include "mta/internal.h"
+
+#include <stdlib.h>
+
+#define TOPIC   SLICE_LIT("failed opens")
+#define KEPT_MS (INT64_C(365) * 24 * 3600 * 1000)
+
+enum { LISTED = 256 };
+
+struct mta_failed_open {
+    int64_t at_ms, number;
+};
+
+void mta_failed_opens_free(struct mta_failed_opens *f)
+{
+    free(f->list);
+    *f = (struct mta_failed_opens){.list = NULL};
+}
+
+static size_t first_after(const struct mta_failed_opens *f, int64_t wall_ms)
+{
+    size_t low = 0, high = f->count;
+
+    while (low < high) {
+        const size_t middle = low + (high - low) / 2;
+
+        if (f->list[middle].at_ms <= wall_ms)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
+unsigned mta_failed_opens_since(const struct mta_queue *q, int64_t wall_ms)
+{
+    const struct mta_failed_opens *f = &q->failed_opens;
+    const size_t first = first_after(f, wall_ms);
+
+    return first < f->count ? (unsigned)(f->total - f->list[first].number) : 0;
+}
+
+/* ---- the list -------------------------------------------------------------------------------- */
+
+static void take_out(struct mta_failed_opens *f, size_t at, size_t count)
+{
+    if (!count)
+        return;
+    f->count -= count;
+    memmove(f->list + at, f->list + at + count, (f->count - at) * sizeof(*f->list));
+}
+
+/* Of those between the first and the last, the one whose loss makes the smallest gap. */
+static size_t least_needed(const struct mta_failed_opens *f)
+{
+    const struct mta_failed_open *l = f->list;
+    size_t best = 1;
+
+    for (size_t i = 2; i + 1 < f->count; i++) {
+        if (l[i + 1].number - l[i - 1].number < l[best + 1].number - l[best - 1].number)
+            best = i;
+    }
+    return best;
+}
+
+static void add(struct mta_failed_opens *f, struct mta_failed_open open)
+{
+    if (!f->list)
+        f->list = calloc(LISTED, sizeof(*f->list));
+    if (!f->list)
+        return;
+    /* After the clock was set back, earlier failures must not count for items that come now. */
+    for (size_t i = first_after(f, open.at_ms); i < f->count; i++)
+        f->list[i].at_ms = open.at_ms;
+    if (f->count == LISTED)
+        take_out(f, least_needed(f), 1);
+    f->list[f->count++] = open;
+    f->total = open.number + 1;
+}
+
+/* ---- the note -------------------------------------------------------------------------------- */
+
+static char *note_text(const struct mta_queue *q)
+{
+    const struct mta_failed_opens *f = &q->failed_opens;
+    json_t *opens = json_array(), *json;
+    char *text;
+
+    for (size_t i = 0; i < f->count; i++)
+        json_array_append_new(opens, json_pack("[I, I]", (json_int_t)f->list[i].at_ms,
+                                               (json_int_t)f->list[i].number));
+    json = json_pack("{s:s, s:o}", "connector", q->dn, "opens", opens);
+    text = json ? json_dumps(json, JSON_COMPACT) : NULL;
+    json_decref(json);
+    return text;
+}
+
+static void save(struct mta *mta, const struct mta_queue *q)
+{
+    char *text = note_text(q);
+    struct store_txn *txn = text ? store_begin(mta->store) : NULL;
+    char key[CONF_DN_MAX + 1];
+
+    if (txn) {
+        store_put_note(txn, &(struct store_note){TOPIC, conf_dn_key(slice_str(q->dn), key),
+                                                 mta_wall(mta) + KEPT_MS, slice_str(text)});
+        store_commit(&txn, NULL, NULL);
+    }
+    if (text)
+        conf_json_text_free(text);
+}
+
+void mta_failed_opens_note(struct mta *mta, struct mta_queue *q)
+{
+    struct mta_failed_opens *f = &q->failed_opens;
+
+    f->inherited_ms = 0;
+    if (!q->count)
+        return;
+    if (mta_queue_is_loaded(q))
+        take_out(f, 0, first_after(f, mta_queue_oldest(q)));
+    add(f, (struct mta_failed_open){mta_wall(mta), f->total});
+    save(mta, q);
+}
+
+static void read_opens(struct mta_failed_opens *f, const json_t *opens, int64_t now_ms)
+{
+    mta_failed_opens_free(f);
+    for (size_t i = 0; i < json_array_size(opens); i++) {
+        json_int_t at_ms, number;
+
+        if (json_unpack(json_array_get(opens, i), "[I, I]", &at_ms, &number) || at_ms < 0 ||
+            number < f->total || number >= INT_MAX / 2)
+            return;
+        f->inherited_ms = at_ms < now_ms ? at_ms : now_ms;
+        add(f, (struct mta_failed_open){f->inherited_ms, number});
+    }
+}
+
+/* A note outlasts its connector, which must not get a queue again for that. */
+void mta_failed_opens_inherit(struct mta *mta, struct slice note)
+{
+    json_t *json = x4_json_parse(note);
+    const char *dn = json_string_value(json_object_get(json, "connector"));
+    struct mta_queue *q =
+        dn && directory_find(mta_directory(mta), dn) ? mta_queue_of(mta, dn) : NULL;
+
+    if (q)
+        read_opens(&q->failed_opens, json_object_get(json, "opens"), mta_wall(mta));
+    json_decref(json);
+}
+
+static bool load_note(void *mta, const struct store_note *note)
+{
+    mta_failed_opens_inherit(mta, note->json);
+    return true;
+}
+
+int mta_failed_opens_load(struct mta *mta)
+{
+    const struct store_note_range range = {.topic = TOPIC};
+    const int error = store_scan_notes(mta->store, &range, load_note, mta);
+
+    return error == X4_ENOTFOUND ? X4_OK : error;
+}
+
+static bool copy_note(void *copy, const struct store_note *note)
+{
+    buf_slice(copy, note->json);
+    return false;
+}
+
+int mta_failed_opens_read(struct store *reader, const char *dn, struct buf *note)
+{
+    struct store_note_range range = {.topic = TOPIC};
+    char key[CONF_DN_MAX + 1];
+    int error;
+
+    range.first = range.last = conf_dn_key(slice_str(dn), key);
+    error = store_scan_notes(reader, &range, copy_note, note);
+    return error && error != X4_ENOTFOUND ? error : note->error;
+}

@@ -1,0 +1,326 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "mta/queue/queue.h"
+
+#include "base/error.h"
+#include "mta/queue/ready.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+enum { PRIORITY_NON_URGENT = 1, PRIORITY_URGENT = 2 }; /* X.411 8.2.1.1.1.8 */
+
+enum mta_rank mta_rank_of(enum store_kind kind, int priority)
+{
+    if (kind == STORE_REPORT || kind == STORE_PROBE || priority == PRIORITY_URGENT)
+        return MTA_RANK_URGENT;
+    return priority == PRIORITY_NON_URGENT ? MTA_RANK_NON_URGENT : MTA_RANK_NORMAL;
+}
+
+void mta_queue_init(struct mta_queue *q)
+{
+    *q = (struct mta_queue){.count = 0};
+    list_init(&q->link);
+    list_init(&q->by_dn);
+    for (int rank = 0; rank < MTA_RANKS; rank++) {
+        list_init(&q->ready[rank]);
+        buf_init(&q->marks[rank], MTA_MARKS_OCTETS);
+    }
+    list_init(&q->waiting);
+    list_init(&q->held);
+    list_init(&q->taken);
+}
+
+/* The list is sorted; search from the end, because a new time is nearly always the latest. */
+static void put_waiting(struct mta_queue *q, struct mta_item *item)
+{
+    struct list *before = q->waiting.prev;
+
+    while (before != &q->waiting &&
+           LIST_ITEM(before, struct mta_item, in_place)->next_ms > item->next_ms)
+        before = before->prev;
+    list_push_front(before, &item->in_place);
+}
+
+/* NULL: this place has no counter. */
+static size_t *count_of(struct mta_queue *q, enum mta_place place)
+{
+    return place == MTA_PLACE_READY     ? &q->ready_count
+           : place == MTA_PLACE_WAITING ? &q->waiting_count
+           : place == MTA_PLACE_HELD    ? &q->held_count
+                                        : NULL;
+}
+
+static void place(struct mta_queue *q, struct mta_item *item, enum mta_place where)
+{
+    if (count_of(q, where))
+        ++*count_of(q, where);
+    q->offers.has_cleared |= where == MTA_PLACE_READY && !item->unoffered;
+    switch (where) {
+    case MTA_PLACE_READY: mta_ready_add(item); break;
+    case MTA_PLACE_WAITING: put_waiting(q, item); break;
+    case MTA_PLACE_HELD: list_push_back(&q->held, &item->in_place); break;
+    case MTA_PLACE_TAKEN: list_push_back(&q->taken, &item->in_place); break;
+    case MTA_PLACE_NONE: break;
+    }
+    item->place = (uint8_t)where;
+}
+
+struct mta_item *mta_queue_after(const struct mta_item *item)
+{
+    struct list *next = item->in_place.next;
+
+    for (int rank = item->rank; next == &item->queue->ready[rank];) {
+        if (++rank == MTA_RANKS)
+            return NULL;
+        next = item->queue->ready[rank].next;
+    }
+    return LIST_ITEM(next, struct mta_item, in_place);
+}
+
+static void unplace(struct mta_item *item)
+{
+    if (item->queue->rerouting.next == item)
+        item->queue->rerouting.next = mta_queue_after(item);
+    if (count_of(item->queue, item->place))
+        --*count_of(item->queue, item->place);
+    if (item->place == MTA_PLACE_READY)
+        mta_ready_remove(item);
+    else
+        list_remove(&item->in_place);
+    item->place = MTA_PLACE_NONE;
+}
+
+void mta_queue_put(struct mta_queue *q, struct mta_item *item, enum mta_place where)
+{
+    assert(item->place == MTA_PLACE_NONE);
+    item->queue = q;
+    item->open_base = q->open_failures;
+    q->count++;
+    q->octets += item->content_len;
+    place(q, item, where);
+}
+
+void mta_queue_remove(struct mta_item *item)
+{
+    struct mta_queue *q = item->queue;
+
+    unplace(item);
+    q->count--;
+    q->octets -= item->content_len;
+    item->queue = NULL;
+}
+
+void mta_queue_move(struct mta_item *item, enum mta_place where)
+{
+    if (where == MTA_PLACE_TAKEN && item->place != MTA_PLACE_TAKEN)
+        item->taken_from = item->place;
+    unplace(item);
+    place(item->queue, item, where);
+}
+
+void mta_queue_set_rank(struct mta_item *item, enum mta_rank rank)
+{
+    const bool ready = item->place == MTA_PLACE_READY;
+
+    if (ready)
+        unplace(item);
+    item->rank = (uint8_t)rank;
+    if (ready)
+        place(item->queue, item, MTA_PLACE_READY);
+}
+
+enum store_item_state mta_item_stored_state(const struct mta_item *item)
+{
+    return item->place == MTA_PLACE_HELD      ? STORE_HELD
+           : item->place == MTA_PLACE_WAITING ? STORE_DEFERRED
+                                              : STORE_READY;
+}
+
+struct mta_item *mta_queue_first(const struct mta_queue *q, enum mta_rank worst)
+{
+    for (int rank = 0; rank <= (int)worst; rank++) {
+        if (!list_empty(&q->ready[rank]))
+            return LIST_ITEM(q->ready[rank].next, struct mta_item, in_place);
+    }
+    return NULL;
+}
+
+struct mta_item *mta_queue_take(struct mta_queue *q, enum mta_rank worst)
+{
+    struct mta_item *item = mta_queue_first(q, worst);
+
+    if (item)
+        mta_queue_move(item, MTA_PLACE_TAKEN);
+    return item;
+}
+
+size_t mta_queue_wake(struct mta_queue *q, int64_t now_ms)
+{
+    size_t woken = 0;
+
+    while (mta_queue_next(q) <= now_ms) {
+        mta_queue_move(LIST_ITEM(q->waiting.next, struct mta_item, in_place), MTA_PLACE_READY);
+        woken++;
+    }
+    return woken;
+}
+
+int mta_item_attempts(const struct mta_item *item)
+{
+    return item->attempts + (int)(item->queue->open_failures - item->open_base);
+}
+
+int64_t mta_queue_next(const struct mta_queue *q)
+{
+    if (list_empty(&q->waiting))
+        return INT64_MAX;
+    return LIST_ITEM(q->waiting.next, struct mta_item, in_place)->next_ms;
+}
+
+static int64_t oldest_of(const struct list *l, int64_t oldest)
+{
+    if (!list_empty(l)) {
+        int64_t first = LIST_ITEM(l->next, struct mta_item, in_place)->arrival_ms;
+
+        if (oldest == 0 || first < oldest)
+            return first;
+    }
+    return oldest;
+}
+
+int64_t mta_queue_oldest(const struct mta_queue *q)
+{
+    int64_t oldest = 0;
+
+    for (int rank = 0; rank < MTA_RANKS; rank++)
+        oldest = oldest_of(&q->ready[rank], oldest);
+    oldest = oldest_of(&q->waiting, oldest);
+    oldest = oldest_of(&q->held, oldest);
+    return oldest_of(&q->taken, oldest);
+}
+
+static struct list *bucket_of(const struct mta_table *t, int64_t id)
+{
+    uint64_t hash = (uint64_t)id * UINT64_C(0x9e3779b97f4a7c15);
+
+    return &t->bucket[hash >> 32 & (t->size - 1)];
+}
+
+static struct list *new_buckets(size_t size)
+{
+    struct list *bucket = calloc(size, sizeof(*bucket));
+
+    for (size_t i = 0; bucket && i < size; i++)
+        list_init(&bucket[i]);
+    return bucket;
+}
+
+int mta_table_init(struct mta_table *t)
+{
+    *t = (struct mta_table){.bucket = new_buckets(MTA_TABLE_MIN), .size = MTA_TABLE_MIN};
+    return t->bucket ? X4_OK : X4_ENOMEM;
+}
+
+void mta_table_free(struct mta_table *t)
+{
+    free(t->bucket);
+    *t = (struct mta_table){.size = 0};
+}
+
+/* Doubles the table. Out of memory: it stays as it is, and is slower. */
+static void grow(struct mta_table *t)
+{
+    struct mta_table bigger = {.size = t->size * 2, .count = t->count};
+
+    bigger.bucket = new_buckets(bigger.size);
+    if (!bigger.bucket)
+        return;
+    for (size_t i = 0; i < t->size; i++) {
+        while (!list_empty(&t->bucket[i])) {
+            struct mta_item *item = LIST_ITEM(t->bucket[i].next, struct mta_item, by_id);
+
+            list_remove(&item->by_id);
+            list_push_back(bucket_of(&bigger, item->id), &item->by_id);
+        }
+    }
+    free(t->bucket);
+    *t = bigger;
+}
+
+void mta_table_add(struct mta_table *t, struct mta_item *item)
+{
+    if (t->count >= t->size)
+        grow(t);
+    list_push_back(bucket_of(t, item->id), &item->by_id);
+    t->count++;
+}
+
+void mta_table_remove(struct mta_table *t, struct mta_item *item)
+{
+    list_remove(&item->by_id);
+    t->count--;
+}
+
+struct mta_item *mta_table_find(const struct mta_table *t, int64_t id)
+{
+    struct list *bucket = bucket_of(t, id);
+
+    LIST_EACH(it, bucket)
+    {
+        struct mta_item *item = LIST_ITEM(it, struct mta_item, by_id);
+
+        if (item->id == id)
+            return item;
+    }
+    return NULL;
+}
+
+/* ---- ages ------------------------------------------------------------------------------------ */
+
+void mta_ages_init(struct mta_ages *ages, int64_t now_ms)
+{
+    for (size_t i = 0; i < MTA_AGE_STEPS; i++)
+        list_init(&ages->step[i]);
+    list_init(&ages->due);
+    list_init(&ages->soon);
+    ages->present = now_ms / MTA_AGE_STEP_MS;
+    ages->looked_at = now_ms;
+}
+
+void mta_ages_put(struct mta_ages *ages, struct mta_item *item, int64_t at_ms)
+{
+    const int64_t step = at_ms / MTA_AGE_STEP_MS;
+    struct list *place = at_ms <= ages->looked_at ? &ages->due
+                         : step <= ages->present  ? &ages->soon
+                                                  : &ages->step[step % MTA_AGE_STEPS];
+
+    list_remove(&item->by_age);
+    list_push_back(place, &item->by_age);
+}
+
+static void move_all(struct list *from, struct list *to)
+{
+    struct list *first = from->next, *last = from->prev;
+
+    if (list_empty(from))
+        return;
+    first->prev = to->prev;
+    to->prev->next = first;
+    last->next = to;
+    to->prev = last;
+    list_init(from);
+}
+
+struct mta_item *mta_ages_next(struct mta_ages *ages, int64_t now_ms)
+{
+    const int64_t step = now_ms / MTA_AGE_STEP_MS;
+
+    if (now_ms != ages->looked_at)
+        move_all(&ages->soon, &ages->due);
+    if (step < ages->present || step > ages->present + MTA_AGE_STEPS) /* the clock was set */
+        ages->present = step - MTA_AGE_STEPS;
+    while (ages->present < step)
+        move_all(&ages->step[++ages->present % MTA_AGE_STEPS], &ages->due);
+    ages->looked_at = now_ms;
+    return list_empty(&ages->due) ? NULL : LIST_ITEM(ages->due.next, struct mta_item, by_age);
+}

@@ -1,0 +1,251 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The queues in memory: one for each connector, with an item for each store_item. Items are small,
+ * so that a million of them fit; envelopes stay in the store until they are needed. An item is in
+ * exactly one place: the ready list of its rank, the waiting list (until next_ms), the held list,
+ * or taken (a connector is sending it). */
+#pragma once
+
+#include "base/buf.h"
+#include "base/list.h"
+#include "mta/config/capabilities.h"
+#include "mta/queue/failed_opens.h"
+#include "mta/queue/peer_profile.h"
+#include "mta/tenure.h"
+
+#include <limits.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+/* Order of sending: urgent messages, reports and probes first (R7.1). */
+enum mta_rank { MTA_RANK_URGENT, MTA_RANK_NORMAL, MTA_RANK_NON_URGENT, MTA_RANKS };
+
+enum mta_place {
+    MTA_PLACE_NONE,
+    MTA_PLACE_READY,
+    MTA_PLACE_WAITING,
+    MTA_PLACE_HELD,
+    MTA_PLACE_TAKEN
+};
+
+enum { MTA_ENCODINGS = 4 }; /* of enum p1_extensions */
+
+struct mta_content;
+struct mta_queue;
+struct mta_request;
+struct mta_rows;
+
+struct mta_item {
+    struct list in_place; /* ready, waiting, held or taken list of its queue */
+    struct list by_id;    /* bucket of the table of all items */
+    struct list by_age;   /* of struct mta_ages */
+    struct mta_queue *queue;
+    struct mta_content *content; /* being made for its next copy, see content.h; mostly NULL */
+    struct mta_rows *rows;       /* see rows.h; mostly NULL */
+    int64_t id;
+    int64_t object_id;
+    int64_t arrival_ms;
+    int64_t turn_ms; /* sorts the ready list: the arrival, or later after a refusal */
+    int64_t next_ms;
+    int64_t expires_ms;
+    uint64_t content_len;
+    int refusals;       /* by the peer, over an open association */
+    int attempts;       /* transfers and failed opens; stored when the item is put back */
+    unsigned open_base; /* the queue's open_failures when the item came */
+    uint8_t kind;       /* enum store_kind */
+    uint8_t rank;       /* enum mta_rank */
+    uint8_t place;      /* enum mta_place */
+    uint8_t taken_from; /* enum mta_place: before it was taken */
+    bool ranked;        /* by an operator */
+    bool rewritten;     /* its row has changed since it was made or loaded */
+    bool in_doubt; /* the next hop may have it already, and would recognize a duplicate (R2.14e) */
+    bool refused_in_doubt;  /* once, since the last copy that it may have */
+    bool unoffered;         /* its row says that the next hop cannot have it, see offers.c */
+    bool uncleared;         /* the commit that clears it for sending has not ended */
+    uint8_t breaks;         /* associations lost within its transfers */
+    uint8_t early_retries;  /* that came before the interval, and did not count */
+    bool interrupted;       /* a transfer that could be resumed has broken before */
+    bool told_damaged;      /* an event has said why it cannot expire */
+    bool too_long_at_start; /* for the size limit of its connector */
+    bool told;              /* not yet committed, and for another home */
+    uint8_t form;           /* of the copy that it may have, see mta_peer_form(); 0: unknown */
+    uint8_t denials;        /* how often the peer has refused that copy */
+    uint8_t strikes[MTA_ENCODINGS]; /* against each encoding of its extensions, see encoding.c */
+    bool hung_up;                   /* the peer has, over one of them */
+    uint8_t waits;                  /* how often it could not be offered again, see unfit.c */
+    uint32_t claimed_copy; /* tag of the converted copy whose transfer has its claims; 0: none */
+    uint32_t no_route;     /* mta.route_changes when no other route was found; 0: not tried */
+};
+
+/* A peer that had the copy would have recognized it by then. */
+enum { MTA_DENIALS_THAT_TELL = 2 };
+
+/* One break is mostly the line's fault. After so many the item is suspected of causing them. */
+enum { MTA_BREAKS_THAT_TELL = 2 };
+
+static inline bool mta_item_breaks_lines(const struct mta_item *item)
+{
+    return item->breaks >= MTA_BREAKS_THAT_TELL;
+}
+
+enum mta_rank mta_rank_of(enum store_kind kind, int priority);
+
+/* When does a connector send? */
+enum mta_activation {
+    MTA_ACTIVE,      /* now */
+    MTA_PAUSED,      /* after a pause */
+    MTA_LATER,       /* at other times of the week */
+    MTA_WHEN_CALLED, /* when the peer has opened an association */
+    MTA_NEVER,       /* only after an operator has changed something */
+};
+
+/* The associations that could carry a queue's items. */
+enum mta_lines_out { MTA_NO_LINE, MTA_PEERS_LINE, MTA_OWN_LINE };
+
+/* Implemented by connectors. */
+struct mta_queue_ops {
+    void (*kick)(void *ctx);                      /* there is something to send */
+    enum mta_activation (*activation)(void *ctx); /* NULL: no route leads to the queue */
+    /* For several nodes; both or neither. addresses: of mta_node_set_addresses() on any node. */
+    bool (*can_call_from)(void *ctx, struct slice addresses);
+    enum mta_lines_out (*lines)(void *ctx);
+};
+
+/* Progress of rerouting after a failed open, which goes in batches. */
+struct mta_rerouting {
+    size_t left;           /* ready items still to try */
+    struct mta_item *next; /* the ready item to go on with; NULL: the first */
+    int max_attempts;
+    char why[256];
+};
+
+/* See breakers.c. */
+struct mta_breakers {
+    int64_t wait_until; /* monotonic: so long other items go first */
+    int64_t broke_at;   /* monotonic: the last break */
+    unsigned count;     /* of breaks in that time, */
+    uint64_t shortest;  /* and the shortest content that had one */
+};
+
+/* See offers.c. */
+struct mta_offers {
+    int64_t second;                 /* monotonic */
+    unsigned sent[2];               /* items in that second, and in the one before */
+    unsigned takes;                 /* of items for sending */
+    unsigned clearing;              /* commits under way */
+    struct mta_request *withdrawal; /* for items whose clearing is taken back */
+    bool has_cleared;               /* ready items may be cleared that nobody was offered */
+    bool cannot_clear;              /* a commit has failed since the last housekeeping */
+    int64_t cleared_at;             /* monotonic: when the last commit that cleared an item ended */
+};
+
+/* See supply.c. */
+struct mta_supply {
+    struct mta *mta;
+    struct mta_request *request; /* for the next items */
+    unsigned takes;
+    bool has_failed; /* since the last housekeeping */
+};
+
+/* What only a look at every item can tell. management/queue/statistics.c counts it. */
+struct mta_census {
+    struct {
+        size_t count, late;
+        int64_t oldest_ms;
+    } rank[MTA_RANKS]; /* without held items */
+    size_t held_long;
+    size_t expiring;
+    int64_t expiring_by_ms;     /* when the last of those expires */
+    int64_t late_ms[MTA_RANKS]; /* the ages that count as late; 0: none */
+    bool has_limits;            /* late_ms has been read */
+};
+
+struct mta_queue {
+    struct list link;                /* in mta->queues */
+    struct list by_dn;               /* in the MTA's hash table */
+    char *dn;                        /* of the connector */
+    const struct mta_queue_ops *ops; /* NULL while no connector serves it */
+    void *ctx;
+    uint64_t limit_at_start; /* the size limit of the connector then; 0: none */
+    struct list ready[MTA_RANKS];
+    struct buf marks[MTA_RANKS]; /* index of each ready list, see ready.c */
+    struct list waiting;         /* by next_ms, earliest first */
+    struct list held;
+    struct list taken;
+    size_t count; /* all items */
+    size_t ready_count;
+    struct mta_breakers breakers;
+    struct mta_offers offers;
+    unsigned coming; /* commits and reads after which more items can be sent */
+    struct mta_supply supply;
+    size_t waiting_count;
+    size_t held_count;
+    uint64_t octets;        /* contents of all items */
+    unsigned open_failures; /* since the start, see mta_item.open_base */
+    struct mta_failed_opens failed_opens;
+    struct mta_rerouting rerouting;
+    int64_t orphans_rest_until; /* monotonic; its connector is gone, see housekeeping.c */
+    bool backlog;               /* a long queue was reported, and has not shrunk yet */
+    struct mta_seen seen;
+    struct mta_takes takes; /* see terms.c */
+    uint32_t takes_read;    /* mta.route_changes then */
+    bool wanted;            /* items in other queues could take this route if it worked */
+    bool open_retry;        /* the last open failed: prefer other routes */
+    struct mta_census census, counting; /* the last whole one, and the one in progress */
+    struct mta_tenure tenure;
+};
+
+void mta_queue_init(struct mta_queue *q);
+/* Adds an item that is in no queue. */
+void mta_queue_put(struct mta_queue *q, struct mta_item *item, enum mta_place place);
+/* Removes the item from its queue. */
+void mta_queue_remove(struct mta_item *item);
+/* Moves it within its queue. */
+void mta_queue_move(struct mta_item *item, enum mta_place place);
+void mta_queue_set_rank(struct mta_item *item, enum mta_rank rank);
+/* The next item to send of at least that urgency, or NULL. */
+struct mta_item *mta_queue_first(const struct mta_queue *q, enum mta_rank worst);
+/* Takes it. */
+struct mta_item *mta_queue_take(struct mta_queue *q, enum mta_rank worst);
+/* The ready item that is sent after this one, or NULL. */
+struct mta_item *mta_queue_after(const struct mta_item *item);
+/* Makes waiting items ready whose time has come. Returns how many. */
+size_t mta_queue_wake(struct mta_queue *q, int64_t now_ms);
+enum store_item_state mta_item_stored_state(const struct mta_item *item);
+/* Transfers and failed opens since the item came. */
+int mta_item_attempts(const struct mta_item *item);
+/* Failed opens never return a message; it expires by age. */
+enum { MTA_OPENS_UNLIMITED = INT_MAX };
+/* The earliest next_ms of a waiting item; INT64_MAX: none. */
+int64_t mta_queue_next(const struct mta_queue *q);
+/* Arrival of the oldest item, 0 when empty. */
+int64_t mta_queue_oldest(const struct mta_queue *q);
+
+/* All items by id. */
+enum { MTA_TABLE_MIN = 1024 };
+struct mta_table {
+    struct list *bucket;
+    size_t size; /* a power of two */
+    size_t count;
+};
+int mta_table_init(struct mta_table *t);
+void mta_table_free(struct mta_table *t);
+void mta_table_add(struct mta_table *t, struct mta_item *item);
+void mta_table_remove(struct mta_table *t, struct mta_item *item);
+struct mta_item *mta_table_find(const struct mta_table *t, int64_t id);
+
+/* Items by the time when their age must be checked: a timer wheel of lists, one for each
+ * MTA_AGE_STEP_MS, so that only due items are touched. Items beyond its range are checked once in
+ * each round. */
+enum { MTA_AGE_STEP_MS = 5000, MTA_AGE_STEPS = 4096 };
+struct mta_ages {
+    struct list step[MTA_AGE_STEPS];
+    struct list due;
+    struct list soon;  /* in the present step, but after now_ms */
+    int64_t present;   /* step, counted from 1970 */
+    int64_t looked_at; /* of the last look, ms */
+};
+void mta_ages_init(struct mta_ages *ages, int64_t now_ms);
+/* Schedules the item, or moves it to another time. */
+void mta_ages_put(struct mta_ages *ages, struct mta_item *item, int64_t at_ms);
+/* A due item, or NULL. The caller must schedule it again or drop it. */
+struct mta_item *mta_ages_next(struct mta_ages *ages, int64_t now_ms);

@@ -1,0 +1,97 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Keeps ready items in order of arrival, also those that come back from a hold, a failed attempt or
+ * another queue. To find a place among a million, about one item in 64 is a mark: it also stands in
+ * a sorted array. A mark that is missing for lack of memory only makes the search longer. */
+#include "mta/queue/ready.h"
+
+enum { MARK_BITS = 6, MARK_SIZE = sizeof(struct mta_item *) };
+
+static bool is_mark(const struct mta_item *item)
+{
+    return (uint64_t)item->id * UINT64_C(0x9e3779b97f4a7c15) >> (64 - MARK_BITS) == 0;
+}
+
+static bool precedes(const struct mta_item *a, const struct mta_item *b)
+{
+    if (a->turn_ms != b->turn_ms)
+        return a->turn_ms < b->turn_ms;
+    return a->object_id != b->object_id ? a->object_id < b->object_id : a->id < b->id;
+}
+
+static struct mta_item *item_at(struct list *node)
+{
+    return LIST_ITEM(node, struct mta_item, in_place);
+}
+
+/* NULL: beyond the last. */
+static struct mta_item *mark_at(const struct buf *marks, size_t offset)
+{
+    struct mta_item *mark = NULL;
+
+    if (offset < marks->len)
+        memcpy(&mark, marks->p + offset, MARK_SIZE);
+    return mark;
+}
+
+/* The offset of the first mark that does not precede the item. */
+static size_t find_mark(const struct buf *marks, const struct mta_item *item)
+{
+    size_t low = 0, high = marks->len / MARK_SIZE;
+
+    while (low < high) {
+        const size_t middle = low + (high - low) / 2;
+        const struct mta_item *mark = mark_at(marks, middle * MARK_SIZE);
+
+        if (mark && precedes(mark, item))
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low * MARK_SIZE;
+}
+
+static void add_mark(struct buf *marks, struct mta_item *item)
+{
+    const size_t at = find_mark(marks, item), behind = marks->len - at;
+
+    marks->error = 0; /* there may be memory again */
+    buf_append(marks, &item, MARK_SIZE);
+    if (marks->error)
+        return;
+    memmove(marks->p + at + MARK_SIZE, marks->p + at, behind);
+    memcpy(marks->p + at, &item, MARK_SIZE);
+}
+
+void mta_ready_add(struct mta_item *item)
+{
+    struct list *head = &item->queue->ready[item->rank], *before = head->prev;
+    struct buf *marks = &item->queue->marks[item->rank];
+
+    item->turn_ms = item->arrival_ms;
+    if (before != head && precedes(item, item_at(before))) {
+        const struct mta_item *mark = mark_at(marks, find_mark(marks, item));
+
+        /* It goes last, because it may fail again while the others wait. */
+        if (item->refusals || item->early_retries || mta_item_breaks_lines(item))
+            item->turn_ms = item_at(before)->turn_ms + 1;
+        else if (mark)
+            before = mark->in_place.prev;
+    }
+    while (before != head && precedes(item, item_at(before)))
+        before = before->prev;
+    list_push_front(before, &item->in_place);
+    if (is_mark(item))
+        add_mark(marks, item);
+}
+
+void mta_ready_remove(struct mta_item *item)
+{
+    struct buf *marks = &item->queue->marks[item->rank];
+    const size_t at = is_mark(item) ? find_mark(marks, item) : marks->len;
+
+    list_remove(&item->in_place);
+    if (mark_at(marks, at) != item)
+        return;
+    marks->len -= MARK_SIZE;
+    memmove(marks->p + at, marks->p + at + MARK_SIZE, marks->len - at);
+}

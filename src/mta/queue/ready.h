@@ -1,0 +1,11 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The ready lists of a queue, for queue.c. */
+#pragma once
+
+#include "mta/queue/queue.h"
+
+enum { MTA_MARKS_OCTETS = 16 * 1024 * 1024 };
+
+/* The item's rank must not change between these two. */
+void mta_ready_add(struct mta_item *item);
+void mta_ready_remove(struct mta_item *item);

@@ -1,0 +1,533 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "mta/receipt/receipt.h"
+
+#include "base/error.h"
+#include "base/json.h"
+#include "mta/internal.h"
+#include "mta/retain/sweep.h"
+#include "mta/retain/track.h"
+#include "store/fetch.h"
+
+#include <stdlib.h>
+
+/* A note outlives its entry, because a rule may still be waiting on the shelf. */
+#define AFTERLIFE_MS (INT64_C(60) * 24 * 3600 * 1000)
+
+enum { NOTE_MAX = 1024, CHECKED_AT_ONCE = MTA_RECEIPT_PORTION };
+
+struct mta_receipts {
+    struct mta *mta;
+    struct mta_sweep *sweep;
+    struct list sendings;
+    struct check *check; /* in hand, or NULL */
+};
+
+/* A notification whose note a fetch may miss: from its submission until its check, which follows
+ * all fetches that began before its commit had ended. */
+struct sending {
+    struct list link;
+    struct mta *mta;
+    int64_t entry, object_id;
+    int64_t shelved; /* as in struct order */
+    char *subject;   /* MTS identifier */
+    json_t *note;
+    bool is_committed;
+    bool lasting; /* its note has no end, because the entry was there */
+    bool deleted; /* the entry, meanwhile */
+    json_t *told; /* for tracking and the event */
+    struct mta_done done;
+};
+
+/* A deletion and a notification that are committed side by side have not seen each other. So the
+ * entries are looked for once more. */
+struct check {
+    struct store_fetch fetch;
+    struct mta_receipts *receipts; /* NULL: they are gone */
+    size_t count;
+    struct sending *sendings[CHECKED_AT_ONCE]; /* not for the reading thread */
+    int64_t entries[CHECKED_AT_ONCE];          /* 0: it was gone before */
+    bool is_gone[CHECKED_AT_ONCE];
+};
+
+struct order {
+    struct mta *mta;
+    const struct mta_receipt_facts *facts;
+    struct ipm_notice notice;
+    int64_t shelved; /* its row on the shelf; 0: by hand */
+    struct mta_done done;
+    json_t *state; /* gets the members of the note; may be NULL */
+};
+
+static const char *text_of(const json_t *object, const char *name)
+{
+    return json_string_value(json_object_get(object, name));
+}
+
+/* ---- what was sent --------------------------------------------------------------------------- */
+
+static void put_note(struct store_txn *txn, int64_t entry, struct slice note, int64_t until_ms)
+{
+    char key[MTA_RECEIPT_KEY];
+
+    store_put_note(
+        txn, &(struct store_note){MTA_RECEIPT_TOPIC, mta_receipt_key(entry, key), until_ms, note});
+}
+
+static int put_note_of(struct store_txn *txn, const struct sending *s, int64_t until_ms)
+{
+    char text[NOTE_MAX];
+    const size_t len = json_dumpb(s->note, text, sizeof(text), JSON_COMPACT);
+
+    if (len == 0 || len > sizeof(text))
+        return X4_ENOMEM;
+    put_note(txn, s->entry, slice_make(text, len), until_ms);
+    return X4_OK;
+}
+
+static struct sending *sending_of(struct mta *mta, int64_t entry)
+{
+    LIST_EACH(it, &mta->receipts->sendings)
+    {
+        if (LIST_ITEM(it, struct sending, link)->entry == entry)
+            return LIST_ITEM(it, struct sending, link);
+    }
+    return NULL;
+}
+
+static int check_unsent(struct mta *mta, const struct mta_receipt_facts *facts)
+{
+    const struct sending *s = sending_of(mta, facts->entry.id);
+
+    if (s && !s->is_committed)
+        return X4_EBUSY;
+    return s || slice_present(facts->note) ? X4_EEXIST : X4_OK;
+}
+
+void mta_receipt_forget(struct mta *mta, struct store_txn *txn,
+                        const struct mta_receipt_facts *facts)
+{
+    struct sending *s = sending_of(mta, facts->entry.id);
+
+    if (s)
+        s->deleted = true;
+    if (slice_present(facts->note))
+        put_note(txn, facts->entry.id, facts->note, mta_wall(mta) + AFTERLIFE_MS);
+}
+
+/* ---- what is requested ----------------------------------------------------------------------- */
+
+/* Is the entry in the mailbox that has the address, or had it then? A dead letter is not. */
+static int has_reached(const struct order *o, bool *reached)
+{
+    const struct mta_receipt_facts *f = o->facts;
+    const struct mta_local *local = &o->mta->local;
+    const void *mailbox;
+    const int error = local->find(local->ctx, &f->recipient->name.address, &mailbox);
+
+    *reached = !error && mailbox && conf_dn_equal(local->dn(local->ctx, mailbox), f->entry.mailbox);
+    *reached |= f->former_holder && conf_dn_equal(f->former_holder, f->entry.mailbox) &&
+                directory_find(mta_directory(o->mta), f->former_holder);
+    return error;
+}
+
+/* Fills in the notice; it has no specifier if the message asks nothing of this mailbox. */
+static int find_request(struct order *o)
+{
+    const struct mta_receipt_facts *f = o->facts;
+    bool reached = false;
+    int error = f->error;
+
+    if (error == X4_EDAMAGED)
+        mta_damage_found(o->mta, f->entry.object_id, "it is not shown, and gets no receipt");
+    if (!error && f->specifier)
+        error = has_reached(o, &reached);
+    if (error || !reached)
+        return error;
+    o->notice.message = &f->mail->ipm;
+    o->notice.recipient = &f->recipient->name;
+    o->notice.converted = mts_converted_eits(&f->mail->apdu.message.envelope.trace);
+    o->notice.specifier = f->specifier;
+    return X4_OK;
+}
+
+static bool is_requested(const struct order *o, unsigned request)
+{
+    return ipm_requests_of(o->notice.specifier) & request;
+}
+
+int mta_receipt_state(struct mta *mta, const struct mta_receipt_facts *facts, json_t **out)
+{
+    struct order o = {.mta = mta, .facts = facts};
+    int error;
+
+    if (slice_present(facts->note)) {
+        *out = x4_json_parse(facts->note);
+        return *out ? X4_OK : X4_ENOMEM;
+    }
+    error = find_request(&o);
+    *out = is_requested(&o, IPM_REQUEST_RN) ? json_pack("{s:s}", "state", "requested") : NULL;
+    return error;
+}
+
+/* ---- sending --------------------------------------------------------------------------------- */
+
+static int write_content(const struct order *o, struct buf *out)
+{
+    const struct mta_receipt_facts *f = o->facts;
+    struct ipm_notice notice = o->notice;
+    struct ber_tlv ipm;
+
+    if (f->mail->object.content_len > o->mta->settings->return_max)
+        return ipm_notify(&notice, out);
+    if (f->content_error == X4_EDAMAGED)
+        mta_damage_found(o->mta, f->entry.object_id, "the notification lacks its content");
+    else if (f->content_error)
+        return f->content_error;
+    else if (f->content.len && ber_single(f->content, &ipm) == X4_OK)
+        notice.returned = ipm.raw;
+    return ipm_notify(&notice, out);
+}
+
+/* It has the priority and content type of its subject, and wants neither report nor conversion. */
+static int write_envelope(const struct order *o, struct buf *out)
+{
+    const struct mts_envelope *env = &o->facts->mail->apdu.message.envelope;
+    struct mts_submission s = {
+        .kind = MTS_MESSAGE,
+        .own = mta_identity(o->mta),
+        .now_ms = mta_wall(o->mta),
+        .originator = o->notice.recipient,
+        .recipients = &(struct mts_submit_recipient){&env->originator, .report = MTS_NO_REPORT},
+        .recipient_count = 1,
+        .content_type = {.which = MTS_CONTENT_BUILT_IN, .built_in = env->content_type.built_in},
+        .priority = env->priority == MTS_URGENT || env->priority == MTS_NON_URGENT
+                        ? (enum mts_priority)env->priority
+                        : MTS_NORMAL,
+        .indicators = 0x80 >> MTS_IMPLICIT_CONVERSION_PROHIBITED,
+        .deferred_ms = MTS_NO_TIME,
+        .latest_ms = MTS_NO_TIME,
+    };
+    int error = mta_new_identifier(o->mta, &o->facts->mail->arena, &s.identifier);
+
+    return error ? error : mts_submit(&s, out);
+}
+
+static void sending_free(struct sending *s)
+{
+    list_remove(&s->link);
+    json_decref(s->told);
+    json_decref(s->note);
+    free(s->subject);
+    free(s);
+}
+
+static int read_entries(struct store *reader, void *ctx)
+{
+    struct check *c = ctx;
+
+    return mta_find_gone_entries(reader, c->entries, c->count, c->is_gone);
+}
+
+static void let_note_expire(const struct sending *s)
+{
+    struct store_txn *txn = store_begin(s->mta->store);
+
+    if (txn && put_note_of(txn, s, mta_wall(s->mta) + AFTERLIFE_MS) == X4_OK)
+        store_commit(&txn, NULL, NULL);
+    else
+        store_abandon(&txn);
+}
+
+static void check_next(struct mta_receipts *r);
+
+static void checked(void *ctx, int result)
+{
+    struct check *c = ctx;
+    struct mta_receipts *r = c->receipts;
+
+    (void)result; /* in doubt the note stays */
+    for (size_t i = 0; r && i < c->count; i++) {
+        struct sending *s = c->sendings[i];
+
+        if (s->lasting && (s->deleted || c->is_gone[i]))
+            let_note_expire(s);
+        sending_free(s);
+    }
+    free(c);
+    if (!r)
+        return;
+    r->check = NULL;
+    check_next(r);
+}
+
+/* Without memory they wait for the next one that is sent. */
+static void check_next(struct mta_receipts *r)
+{
+    struct check *c = r->check ? NULL : calloc(1, sizeof(*c));
+
+    if (!c)
+        return;
+    LIST_EACH(it, &r->sendings)
+    {
+        struct sending *s = LIST_ITEM(it, struct sending, link);
+
+        if (!s->is_committed)
+            continue;
+        c->sendings[c->count] = s;
+        c->entries[c->count] = s->lasting ? s->entry : 0;
+        if (++c->count == CHECKED_AT_ONCE)
+            break;
+    }
+    if (!c->count) {
+        free(c);
+        return;
+    }
+    c->fetch = (struct store_fetch){
+        .lane = STORE_FETCH_ADMIN, .read = read_entries, .done = checked, .ctx = c};
+    c->receipts = r;
+    r->check = c;
+    store_fetch(r->mta->store, &c->fetch);
+}
+
+static void sent(void *ctx, int result)
+{
+    struct sending *s = ctx;
+    const struct mta_done done = s->done;
+
+    if (result == X4_OK)
+        LOG_EVENT(s->mta->log, mta_wall(s->mta), EVENT_RECEIPT_SENT, EV_STR("mts-id", s->subject),
+                  EV_STR("mailbox", text_of(s->told, "mailbox")),
+                  EV_STR("kind", text_of(s->told, "kind")),
+                  EV_STR("notification", text_of(s->told, "notification")),
+                  EV_STR("user", text_of(s->told, "user")));
+    s->is_committed = result == X4_OK;
+    if (s->is_committed)
+        check_next(s->mta->receipts);
+    else
+        sending_free(s);
+    done.fn(done.ctx, result);
+}
+
+/* In the transaction of the submission, which makes it exactly once. The claim is against another
+ * node that has not seen the note either. */
+static int record(void *sending, struct store_txn *txn)
+{
+    const struct sending *s = sending;
+    const int64_t until_ms = mta_wall(s->mta) + AFTERLIFE_MS;
+    char key[MTA_RECEIPT_KEY];
+
+    if (s->mta->cluster)
+        store_claim_digest(txn, mta_receipt_key(s->entry, key), until_ms);
+    mta_track(s->mta, txn, s->subject, "notified", json_incref(s->told));
+    if (s->shelved)
+        store_delete_delivery(txn, s->shelved, s->object_id);
+    return put_note_of(txn, s, s->lasting ? INT64_MAX : until_ms);
+}
+
+/* False: out of memory. */
+static bool describe(struct sending *s, const struct order *o, const char *mts_id)
+{
+    const char *subject = arena_str(&o->facts->mail->arena, o->facts->mail->object.mts_id);
+
+    s->object_id = o->facts->entry.object_id;
+    s->shelved = o->shelved;
+    s->lasting = !o->facts->is_gone;
+    s->subject = subject ? strdup(subject) : NULL;
+    s->note =
+        json_pack("{s:s, s:I, s:s, s:b}", "state", "sent", "sent-ms", (json_int_t)mta_wall(o->mta),
+                  "mts-id", mts_id, "automatic", o->notice.automatic);
+    s->told = json_pack("{s:s, s:s, s:s, s:o*}", "kind",
+                        o->notice.kind == IPM_NOTIFY_RECEIPT ? "receipt" : "non-receipt", "mailbox",
+                        o->facts->entry.mailbox, "notification", mts_id, "user",
+                        json_string(o->done.user));
+    json_object_update(o->state, s->note);
+    return s->subject && s->note && s->told;
+}
+
+static int submit(const struct order *o, struct slice envelope, struct slice content)
+{
+    struct sending *s = malloc(sizeof(*s));
+    struct mta_in *in;
+
+    if (!s)
+        return X4_ENOMEM;
+    *s = (struct sending){.mta = o->mta, .entry = o->facts->entry.id, .done = o->done};
+    list_push_back(&o->mta->receipts->sendings, &s->link);
+    in = mta_submit(o->mta, envelope);
+    if (!in || !describe(s, o, mta_in_mts_id(in))) {
+        mta_in_drop(&in);
+        sending_free(s);
+        return X4_ENOMEM;
+    }
+    if (o->done.user)
+        mta_in_user(in, o->done.user);
+    mta_in_record(in, record, s);
+    mta_in_content(in, content);
+    mta_in_end(&in, sent, s);
+    return X4_OK;
+}
+
+static int notify(struct order *o)
+{
+    struct buf envelope, content;
+    int error = check_unsent(o->mta, o->facts);
+
+    if (!error)
+        error = find_request(o);
+    if (error)
+        return error;
+    if (!is_requested(o, o->notice.kind == IPM_NOTIFY_RECEIPT ? IPM_REQUEST_RN : IPM_REQUEST_NRN))
+        return X4_ESTATE;
+    if (or_address_absent(&o->facts->mail->apdu.message.envelope.originator.address))
+        return X4_EMISSING;
+    if (!mta_has_room(o->mta))
+        return X4_EFULL;
+    buf_init(&envelope, LIMIT_ENVELOPE);
+    buf_init(&content, LIMIT_ENVELOPE);
+    error = write_envelope(o, &envelope);
+    if (!error)
+        error = write_content(o, &content);
+    if (!error)
+        error = submit(o, buf_view(&envelope), buf_view(&content));
+    buf_free(&envelope);
+    buf_free(&content);
+    return error;
+}
+
+const char *mta_receipt_why(int error)
+{
+    switch (error) {
+    case X4_ESTATE: return "no receipt is requested of this recipient";
+    case X4_EEXIST: return "its receipt has been sent already";
+    case X4_EBUSY: return "its receipt is being sent";
+    case X4_EMISSING: return "the originator has no O/R address";
+    default: return x4_strerror(error);
+    }
+}
+
+int mta_receipt_confirm(struct mta *mta, const struct mta_receipt_facts *facts,
+                        struct mta_done done, json_t *out)
+{
+    return notify(&(struct order){.mta = mta,
+                                  .facts = facts,
+                                  .notice = {.kind = IPM_NOTIFY_RECEIPT, .time_ms = mta_wall(mta)},
+                                  .done = done,
+                                  .state = out});
+}
+
+/* ---- rules ----------------------------------------------------------------------------------- */
+
+bool mta_receipt_has_rule(const struct mta *mta, const char *dn, enum mta_entry_change change)
+{
+    const struct conf_object *mailbox = directory_find(mta_directory(mta), dn);
+
+    if (!mailbox || mailbox->class_->id != CONF_MAILBOX)
+        return false;
+    switch (change) {
+    case MTA_ENTRY_DELIVERED: return strcmp(conf_str(mailbox, "receipts"), "on-delivery") == 0;
+    case MTA_ENTRY_READ: return strcmp(conf_str(mailbox, "receipts"), "on-reading") == 0;
+    case MTA_ENTRY_DELETED_UNREAD: return conf_bool(mailbox, "non-receipts");
+    default: return false;
+    }
+}
+
+int mta_receipt_note(struct mta *mta, struct store_txn *txn, const struct mta_entry *entry,
+                     enum mta_entry_change change)
+{
+    const bool deleted = change == MTA_ENTRY_DELETED || change == MTA_ENTRY_DELETED_UNREAD;
+    json_t *label;
+
+    if (entry->recipient < 0 || !mta_receipt_has_rule(mta, entry->mailbox, change))
+        return X4_OK;
+    mta_sweep_expect(mta->receipts->sweep);
+    store_tell(txn, STORE_NEWS_RECEIPT, 0, 0);
+    label =
+        json_pack("{s:I, s:s, s:I, s:b}", "entry", (json_int_t)entry->id, "mailbox", entry->mailbox,
+                  "recipient", (json_int_t)entry->recipient, "discarded", deleted);
+    return entry->id ? mta_shelve(mta, txn, MTA_RECEIPTS, entry->object_id, label)
+                     : mta_shelve_attached(mta, txn, MTA_RECEIPTS, entry->object_id, label);
+}
+
+static enum mta_swept judge(const struct order *o, int error)
+{
+    switch (mta_read_result(o->mta, error)) {
+    case X4_OK: return MTA_SWEPT_BUSY;
+    case X4_ESTATE:
+    case X4_EEXIST: return MTA_SWEPT_REMOVE;
+    case X4_EBUSY: /* as after two deletions at once; other receipts must not wait for that */
+        mta_sweep_expect(o->mta->receipts->sweep);
+        return MTA_SWEPT_KEEP;
+    case X4_EFULL:
+    case X4_EIO:
+    case X4_ENOMEM: return MTA_SWEPT_FAILED;
+    default:
+        LOG_EVENT(o->mta->log, mta_wall(o->mta), EVENT_RECEIPT_FAILED,
+                  EV_SLICE("mts-id", o->facts->mail->object.mts_id),
+                  EV_STR("mailbox", o->facts->entry.mailbox),
+                  EV_STR("detail", mta_receipt_why(error)));
+        return MTA_SWEPT_REMOVE;
+    }
+}
+
+static enum mta_swept apply_rule(struct mta *mta, const struct mta_portion *portion, size_t n)
+{
+    const struct mta_receipt_facts *facts = portion->facts;
+    struct order o = {
+        .mta = mta,
+        .facts = &facts[n],
+        .notice = {.kind = facts[n].for_non_receipt ? IPM_NOTIFY_NON_RECEIPT : IPM_NOTIFY_RECEIPT,
+                   .time_ms = portion->rows[n].delivered_ms,
+                   .automatic = true},
+        .shelved = portion->rows[n].id,
+        .done = {.fn = mta_sweep_done, .ctx = mta->receipts->sweep},
+    };
+
+    return judge(&o, facts[n].entry.mailbox ? notify(&o) : X4_ENOMEM);
+}
+
+struct mta_receipts *mta_receipts_new(struct mta *mta)
+{
+    static const struct mta_sweep_ops rules = {.shelf = MTA_RECEIPTS,
+                                               .portion = MTA_RECEIPT_PORTION,
+                                               .read = mta_receipt_read_shelf,
+                                               .each = apply_rule,
+                                               .free_kept = mta_receipt_free_kept,
+                                               .always_reads = true};
+    struct mta_receipts *r = calloc(1, sizeof(*r));
+
+    if (!r)
+        return NULL;
+    r->mta = mta;
+    list_init(&r->sendings);
+    r->sweep = mta_sweep_new(mta, &rules);
+    if (!r->sweep)
+        mta_receipts_free(&r);
+    return r;
+}
+
+void mta_receipts_free(struct mta_receipts **receipts)
+{
+    struct mta_receipts *r = *receipts;
+
+    *receipts = NULL;
+    if (!r)
+        return;
+    LIST_EACH_SAFE(it, &r->sendings)
+    {
+        sending_free(LIST_ITEM(it, struct sending, link));
+    }
+    if (r->check)
+        r->check->receipts = NULL;
+    mta_sweep_free(&r->sweep);
+    free(r);
+}
+
+void mta_receipts_catch_up(struct mta_receipts *receipts)
+{
+    mta_sweep_start(receipts->sweep);
+}
+
+void mta_receipts_expect(struct mta_receipts *receipts)
+{
+    mta_sweep_expect(receipts->sweep);
+}

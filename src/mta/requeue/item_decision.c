@@ -1,0 +1,318 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Ends the work on an item. Its decision may take several rounds, each from the work as it was
+ * loaded. A round goes in portions: a message that is released, or fails and has an alternate
+ * recipient, may be for a long list. One such goes on at a time, since each holds its transaction
+ * in memory. */
+#include "mta/work/derive.h"
+
+#include "base/error.h"
+
+#include <stdlib.h>
+
+/* Batches pause while so many works wait for answers: store_pending() does not show their memory.
+ */
+enum { WAITING_MAX = 64 };
+
+struct mta_conclusion {
+    struct list link;       /* of mta.concluding, or by itself */
+    struct io_timer *timer; /* for the next portion, while it is in that list */
+    struct mta_work *work;
+    struct mta_work loaded; /* the work before its first round */
+    struct arena arena;     /* of the round under way */
+    struct mta_decision decision;
+    mta_decide_fn *decide;
+    bool has_changes; /* its result */
+    bool is_waiting;  /* it counts in mta.awaiting_answers */
+    struct mta_pending *pending;
+    struct mta_done done;
+    max_align_t order[];
+};
+
+/* ---- rounds ---------------------------------------------------------------------------------- */
+
+static void restore_work(struct mta_conclusion *c)
+{
+    struct mta_work *w = c->work;
+
+    store_abandon(&w->txn);
+    mta_work_drop_tasks(w);
+    mta_free_items(&w->items);
+    arena_free(&c->arena);
+    arena_init(&c->arena, MTA_ARENA);
+    *w = c->loaded;
+    w->txn = store_begin(w->mta->store);
+    if (!w->txn)
+        w->error = X4_ENOMEM;
+}
+
+static void begin_round(struct mta_conclusion *c)
+{
+    struct mta_work *w = c->work;
+
+    w->arena = &c->arena;
+    mta_decision_begin(&c->decision, w);
+    c->has_changes = !w->error && c->decide(w, c->order);
+}
+
+static bool lacks_answers(const struct mta_conclusion *c)
+{
+    return mta_answers_are_incomplete(&c->decision.answers);
+}
+
+static void put_back(struct mta *mta, struct mta_item *item)
+{
+    mta_queue_move(item, (enum mta_place)item->taken_from);
+    if (item->place == MTA_PLACE_WAITING)
+        mta_housekeeping_by(mta, item->next_ms);
+    mta_kick(item->queue);
+}
+
+/* The work has failed, and its item stays. */
+static int give_up(struct mta_work **work, int error)
+{
+    struct mta *mta = (*work)->mta;
+    struct mta_item *item = (*work)->replaced;
+
+    if (error == X4_EDAMAGED) /* while the work still keeps the item at hand */
+        mta_damage_hold(mta, item);
+    else
+        mta_item_retry_later(mta, item);
+    mta_work_free(work);
+    return error;
+}
+
+static void commit(struct mta_work *w, struct mta_pending *p, struct mta_done done)
+{
+    store_end_item(w->txn, w->replaced->id, w->replaced->object_id);
+    p->done = done.fn;
+    p->ctx = done.ctx;
+    mta_work_hand_over(w, p);
+}
+
+/* After an error the work is gone, and done has not been called. */
+static int end_round(struct mta_conclusion *c)
+{
+    struct mta_work *w = c->work;
+    struct mta *mta = w->mta;
+    struct mta_item *item = w->replaced;
+
+    if (lacks_answers(c)) {
+        restore_work(c);
+        if (!mta_decision_revise(&c->decision, false))
+            return give_up(&w, X4_EBUSY);
+        c->is_waiting = true;
+        mta->awaiting_answers++;
+        return X4_OK;
+    }
+    if (w->error)
+        return give_up(&w, w->error);
+    if (!c->has_changes) {
+        mta_decision_confirm(&c->decision);
+        mta_work_free(&w);
+        put_back(mta, item);
+        return X4_EEXIST;
+    }
+    if (!c->pending && !(c->pending = calloc(1, sizeof(*c->pending))))
+        return give_up(&w, X4_ENOMEM);
+    commit(w, c->pending, c->done);
+    return X4_OK;
+}
+
+/* ---- portions -------------------------------------------------------------------------------- */
+
+static struct mta_conclusion *first(struct mta *mta)
+{
+    return LIST_ITEM(mta->concluding.next, struct mta_conclusion, link);
+}
+
+/* Batches wait until all is concluded. */
+static void plan_next(struct mta *mta)
+{
+    mta->io->ops->timer_set(list_empty(&mta->concluding) ? mta->batch : first(mta)->timer, 0);
+}
+
+static bool take_step(struct mta_work *w)
+{
+    return w->step ? w->step(w) : mta_work_report_some(w);
+}
+
+static void tell_failure(struct mta_done done, int error)
+{
+    if (error && done.fn)
+        done.fn(done.ctx, error);
+}
+
+static void go_on(void *ctx)
+{
+    struct mta_conclusion *c = ctx;
+    struct mta *mta = c->work->mta;
+    const struct mta_done done = c->done;
+    const bool is_complete = take_step(c->work);
+
+    if (is_complete) {
+        list_remove(&c->link);
+        mta->io->ops->timer_free(&c->timer);
+    }
+    plan_next(mta);
+    if (is_complete)
+        tell_failure(done, end_round(c));
+}
+
+/* What follows the decider: tasks, reports, and the end of the round. */
+static int complete_round(struct mta_conclusion *c)
+{
+    struct mta_work *w = c->work;
+    struct mta *mta = w->mta;
+    const bool is_long = w->step || !list_empty(&w->tasks);
+
+    if (!c->has_changes || w->error || (!is_long && w->outcome_count == 0))
+        return end_round(c);
+    if (is_long && !mta->hurried)
+        c->timer = mta->io->ops->timer_new(mta->io, go_on, c);
+    if (c->timer) {
+        list_push_back(&mta->concluding, &c->link);
+        plan_next(mta);
+        return X4_OK;
+    }
+    while (!take_step(w))
+        ;
+    return end_round(c);
+}
+
+/* ---- the decision's owner -------------------------------------------------------------------- */
+
+static void decide_again(void *ctx, int error)
+{
+    struct mta_conclusion *c = ctx;
+    struct mta_work *w = c->work;
+    struct mta *mta = w->mta;
+    const struct mta_done done = c->done;
+
+    if (c->is_waiting && mta->awaiting_answers-- == WAITING_MAX)
+        mta->io->ops->timer_set(mta->batch, 0);
+    c->is_waiting = false;
+    if (error) {
+        tell_failure(done, give_up(&w, error));
+        return;
+    }
+    restore_work(c);
+    begin_round(c);
+    tell_failure(done, complete_round(c));
+}
+
+static void drop(void *ctx)
+{
+    struct mta_work *w = ((struct mta_conclusion *)ctx)->work;
+
+    mta_work_free(&w);
+}
+
+static void end(void *ctx)
+{
+    ((struct mta_conclusion *)ctx)->pending = NULL;
+    drop(ctx);
+}
+
+void mta_conclusion_free(struct mta_conclusion **conclusion)
+{
+    struct mta_conclusion *c = *conclusion;
+
+    if (!c)
+        return;
+    *conclusion = NULL;
+    list_remove(&c->link);
+    if (c->timer)
+        c->work->mta->io->ops->timer_free(&c->timer);
+    mta_decision_free(&c->decision);
+    arena_free(&c->arena);
+    free(c->pending);
+    free(c);
+}
+
+/* ---- for those who work on items ------------------------------------------------------------- */
+
+const char *mta_work_keep_text(struct mta_work *w, const char *text)
+{
+    const char *kept = text ? arena_str(w->arena, slice_str(text)) : NULL;
+
+    if (text && !kept)
+        w->error = X4_ENOMEM;
+    return kept;
+}
+
+bool mta_work_decide(struct mta_work *w, mta_decide_fn *decide, const void *order, size_t size)
+{
+    static const struct mta_decision_ops ops = {decide_again, end, drop};
+    struct mta_conclusion *c = w->conclusion = calloc(1, sizeof(*c) + size);
+
+    if (!c) {
+        w->error = X4_ENOMEM;
+        return true;
+    }
+    list_init(&c->link);
+    arena_init(&c->arena, MTA_ARENA);
+    mta_decision_init(&c->decision, w->mta, &ops, c);
+    memcpy(c->order, order, size);
+    c->decide = decide;
+    c->work = w;
+    w->names = NULL; /* each round fills these caches for itself */
+    w->abridged = NULL;
+    w->way_back = NULL;
+    c->loaded = *w;
+    begin_round(c);
+    if (c->has_changes || w->error || lacks_answers(c))
+        return true;
+    mta_decision_confirm(&c->decision);
+    restore_work(c);
+    mta_conclusion_free(&w->conclusion);
+    return w->error != X4_OK;
+}
+
+int mta_work_conclude(struct mta_work **work, struct mta_done done)
+{
+    struct mta_work *w = *work;
+    struct mta_pending *p;
+
+    *work = NULL;
+    if (w->replaced->place != MTA_PLACE_TAKEN)
+        mta_queue_move(w->replaced, MTA_PLACE_TAKEN);
+    if (w->conclusion) {
+        w->conclusion->done = (struct mta_done){done.fn, done.ctx};
+        return complete_round(w->conclusion);
+    }
+    p = w->error ? NULL : calloc(1, sizeof(*p));
+    if (!p)
+        return give_up(&w, w->error ? w->error : X4_ENOMEM);
+    commit(w, p, done);
+    mta_work_free(&w);
+    return X4_OK;
+}
+
+bool mta_work_check_content(struct mta_work *w)
+{
+    const int error =
+        w->kind == STORE_PROBE
+            ? X4_OK
+            : mta_answers_check_content(mta_work_answers(w), w->object_id, w->content_len);
+
+    if (error && error != X4_EAGAIN)
+        w->error = error;
+    return !error;
+}
+
+bool mta_is_concluding(const struct mta *mta)
+{
+    return !list_empty(&mta->concluding) || mta->awaiting_answers >= WAITING_MAX;
+}
+
+void mta_conclude_all(struct mta *mta)
+{
+    while (!list_empty(&mta->concluding))
+        go_on(first(mta));
+}
+
+void mta_free_concluding(struct mta *mta)
+{
+    while (!list_empty(&mta->concluding))
+        drop(first(mta));
+}

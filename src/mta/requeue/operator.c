@@ -1,0 +1,367 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What operators do with items: hold, release, reorder, reroute, delete, return. */
+#include "mta/retain/track.h"
+
+#include "base/error.h"
+#include "mta/convert/rules.h"
+#include "mta/dedup/resend.h"
+#include "mta/requeue/hold.h"
+#include "mta/requeue/quarantine.h"
+#include "mta/routing/former_holder.h"
+
+#include <stdlib.h>
+
+static int find_movable(struct mta *mta, int64_t id, struct mta_item **item)
+{
+    *item = mta_find_item(mta, id);
+    if (!*item)
+        return X4_ENOTFOUND;
+    return (*item)->place == MTA_PLACE_TAKEN ? X4_ESTATE : X4_OK;
+}
+
+/* Tracks who gave the order. */
+static void track_order(struct mta *mta, struct store_txn *txn, const struct mta_item *item,
+                        enum store_item_state state, const char *user)
+{
+    const struct mta_envelope *e =
+        item->rows && !item->rows->object_error ? item->rows->envelope : NULL;
+    char *mts_id = user && e && e->object->mts_id.len ? slice_strdup(e->object->mts_id) : NULL;
+
+    if (mts_id)
+        mta_track(mta, txn, mts_id, state == STORE_HELD ? "held" : "released",
+                  json_pack("{s:s, s:s}", "user", user, "connector", item->queue->dn));
+    free(mts_id);
+}
+
+static int save_state(struct mta *mta, struct mta_item *item, enum store_item_state state,
+                      const char *reason, struct mta_done done)
+{
+    struct store_txn *txn;
+    int error = mta_item_rewrite(mta, item, state, reason, &txn);
+
+    if (error)
+        return error;
+    track_order(mta, txn, item, state, done.user);
+    store_commit(&txn, done.fn, done.ctx);
+    return X4_OK;
+}
+
+int mta_hold(struct mta *mta, int64_t id, struct mta_done done)
+{
+    return mta_hold_for(mta, id, NULL, done);
+}
+
+int mta_hold_for(struct mta *mta, int64_t id, const char *reason, struct mta_done done)
+{
+    struct mta_item *item;
+    int error = find_movable(mta, id, &item);
+
+    if (!error)
+        error = save_state(mta, item, STORE_HELD, reason, done);
+    if (error)
+        return error;
+    mta_queue_move(item, MTA_PLACE_HELD);
+    mta_item_end_lingering(item);
+    return X4_OK;
+}
+
+/* A held item waits for its deferred delivery time again. */
+static int release_to_wait(struct mta *mta, struct mta_item *item, struct mta_done done)
+{
+    int error = X4_EAGAIN;
+
+    if (item->place == MTA_PLACE_HELD)
+        error = save_state(mta, item, STORE_DEFERRED, NULL, done);
+    if (error)
+        return error;
+    mta_queue_move(item, MTA_PLACE_WAITING);
+    mta_housekeeping_by(mta, item->next_ms);
+    return X4_OK;
+}
+
+/* ---- releasing ------------------------------------------------------------------------------- */
+
+/* A held item stays in the queue of a removed connector. A new connector of that name takes over
+ * the queue, but may lead to quite another MTA. An older message may have been rerouted to the new
+ * one, so what counts is when the item came to the queue. */
+static int check_outlived(struct mta_answers *answers, struct mta_item *item, bool *has_outlived)
+{
+    struct mta_recipients recipients;
+    struct store_item row;
+    struct arena arena;
+    int64_t since_ms = item->arrival_ms;
+    int error;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    error = mta_item_read(answers->mta, item, &arena, &row, &recipients);
+    if (!error && recipients.history.entered_ms)
+        since_ms = recipients.history.entered_ms;
+    arena_free(&arena);
+    return error ? error : mta_was_removed_since(answers, item->queue->dn, since_ms, has_outlived);
+}
+
+/* What an order does with an item that still belongs in its queue. */
+typedef int release_fn(struct mta *mta, struct mta_item *item, struct mta_done done);
+
+/* An order that waits for the notes on its item's connector. */
+struct release {
+    struct mta_answers answers;
+    struct mta_rows *rows; /* keep the item at hand */
+    release_fn *in_its_queue;
+    struct mta_done done;
+    char user[];
+};
+
+static void release_free(struct release *r)
+{
+    mta_rows_release(&r->rows);
+    mta_answers_free(&r->answers);
+    free(r);
+}
+
+static void notes_fetched(void *release, int error);
+
+/* After an error the caller frees it. */
+static int try_release(struct release *r)
+{
+    struct mta *mta = r->answers.mta;
+    struct mta_item *item;
+    bool has_outlived;
+    int error = find_movable(mta, r->rows->id, &item);
+
+    if (!error && item->rows != r->rows) /* its queue has been at another node meanwhile */
+        error = X4_EBUSY;
+    mta_answers_begin(&r->answers);
+    if (error || (error = check_outlived(&r->answers, item, &has_outlived)))
+        return error;
+    if (mta_answers_are_incomplete(&r->answers)) {
+        mta_answers_fetch(&r->answers, notes_fetched, r);
+        return X4_OK;
+    }
+    error = (has_outlived ? mta_item_redecide : r->in_its_queue)(mta, item, r->done);
+    if (!error)
+        release_free(r);
+    return error;
+}
+
+static void notes_fetched(void *release, int error)
+{
+    struct release *r = release;
+    const struct mta_done done = error == X4_ESTATE ? MTA_NO_CALLBACK : r->done;
+
+    if (!error && (error = try_release(r)) == X4_OK)
+        return;
+    release_free(r);
+    if (done.fn)
+        done.fn(done.ctx, error);
+}
+
+static int release_held(struct mta *mta, struct mta_item *item, release_fn *in_its_queue,
+                        struct mta_done done)
+{
+    const size_t user_size = done.user ? strlen(done.user) + 1 : 0;
+    struct release *r = calloc(1, sizeof(*r) + user_size);
+    int error;
+
+    if (!r)
+        return X4_ENOMEM;
+    mta_answers_init(&r->answers, mta);
+    r->in_its_queue = in_its_queue;
+    r->done = done;
+    if (done.user)
+        r->done.user = memcpy(r->user, done.user, user_size);
+    error = mta_rows_get(mta, item, &r->rows);
+    if (error || (error = try_release(r)))
+        release_free(r);
+    return error;
+}
+
+static int make_ready(struct mta *mta, struct mta_item *item, struct mta_done done)
+{
+    int error;
+
+    item->attempts = 0;
+    item->open_base = item->queue->open_failures;
+    item->next_ms = 0;
+    error = save_state(mta, item, STORE_READY, NULL, done);
+    if (error)
+        return error;
+    mta_queue_move(item, MTA_PLACE_READY);
+    mta_kick(item->queue);
+    return X4_OK;
+}
+
+int mta_release(struct mta *mta, int64_t id, bool now, struct mta_done done)
+{
+    struct mta_item *item;
+    const int error = find_movable(mta, id, &item);
+
+    if (error)
+        return error;
+    if (item->place == MTA_PLACE_HELD && *item->queue->dn == '/')
+        return release_held(mta, item, make_ready, done);
+    if (item->queue == mta->quarantine)
+        return mta_quarantine_release(mta, item, done);
+    if (item->queue == mta->deferred && item->next_ms > mta_wall(mta))
+        return now ? mta_item_release(mta, item, done) : release_to_wait(mta, item, done);
+    return make_ready(mta, item, done);
+}
+
+static int put_back(struct mta *mta, struct mta_item *item, struct mta_done done)
+{
+    const bool waits = item->next_ms > mta_wall(mta);
+    const int error = save_state(mta, item, waits ? STORE_DEFERRED : STORE_READY, NULL, done);
+
+    if (error)
+        return error;
+    mta_queue_move(item, waits ? MTA_PLACE_WAITING : MTA_PLACE_READY);
+    if (waits)
+        mta_housekeeping_by(mta, item->next_ms);
+    mta_kick(item->queue);
+    return X4_OK;
+}
+
+int mta_undo_hold(struct mta *mta, int64_t id, struct mta_done done)
+{
+    struct mta_item *item = mta_find_item(mta, id);
+
+    if (!item || item->place != MTA_PLACE_HELD || item->queue == mta->quarantine)
+        return X4_ESTATE;
+    if (item->queue == mta->deferred)
+        return release_to_wait(mta, item, done);
+    return release_held(mta, item, put_back, done);
+}
+
+/* ---- other orders ---------------------------------------------------------------------------- */
+
+int mta_set_rank(struct mta *mta, int64_t id, enum mta_rank rank, struct mta_done done)
+{
+    struct mta_item *item;
+    uint8_t former_rank;
+    bool was_ranked;
+    struct store_txn *txn;
+    int error = find_movable(mta, id, &item);
+
+    if (error)
+        return error;
+    former_rank = item->rank;
+    was_ranked = item->ranked;
+    item->rank = (uint8_t)rank; /* for the row only: its place in the queue depends on the rank */
+    item->ranked = true;
+    error = mta_item_rewrite(mta, item, mta_item_stored_state(item), NULL, &txn);
+    item->rank = former_rank;
+    if (error) {
+        item->ranked = was_ranked;
+        return error;
+    }
+    store_commit(&txn, done.fn, done.ctx);
+    mta_queue_set_rank(item, rank);
+    mta_kick(item->queue);
+    return X4_OK;
+}
+
+/* False: the recipient has no other route. */
+static bool move_recipient(struct mta_work *w, uint32_t recipient, const char *to)
+{
+    const struct mta_route route =
+        to ? mta_work_route_over(w, recipient, to) : mta_work_find_route(w, recipient, "");
+
+    if (!route.queue || route.queue == w->replaced->queue ||
+        mta_work_is_looping(w, recipient, &route))
+        return false;
+    mta_work_route(w, &route, recipient);
+    return true;
+}
+
+struct rerouting {
+    const char *to, *user;
+};
+
+static bool decide_rerouting(struct mta_work *w, const void *order)
+{
+    const struct rerouting *r = order;
+    bool moved = w->kind == STORE_REPORT && move_recipient(w, 0, r->to);
+
+    for (size_t i = 0; w->kind != STORE_REPORT && i < w->recipients.count; i++) {
+        if (move_recipient(w, w->recipients.index[i], r->to))
+            moved = true;
+        else
+            mta_work_keep(w, w->recipients.index[i]);
+    }
+    if (!r->to && mta_terms_are_old(w)) { /* also for the recipients that stay */
+        w->recipients.history.terms = mta_terms_for(w, w->replaced->queue);
+        w->replaced->form = 0;
+    } else if (!moved) {
+        return false;
+    }
+    mta_track_order(w, "rerouted", r->user);
+    mta_work_queue(w);
+    return true;
+}
+
+int mta_reroute(struct mta *mta, int64_t id, const char *to, struct mta_done done)
+{
+    struct rerouting order;
+    struct mta_item *item;
+    struct mta_work *w;
+    int error = find_movable(mta, id, &item);
+
+    if (error || (error = mta_work_load(mta, item, &w)))
+        return error;
+    order = (struct rerouting){mta_work_keep_text(w, to), mta_work_keep_text(w, done.user)};
+    if (mta_work_decide(w, decide_rerouting, &order, sizeof(order)))
+        return mta_work_conclude(&w, done);
+    mta_work_free(&w);
+    return X4_EEXIST;
+}
+
+static bool decide_deletion(struct mta_work *w, const void *user)
+{
+    mta_work_note_deleted(w);
+    if (w->kind != STORE_QUARANTINE)
+        mta_track_order(w, "deleted", *(const char *const *)user);
+    return true;
+}
+
+int mta_delete(struct mta *mta, int64_t id, struct mta_done done)
+{
+    struct mta_item *item;
+    struct mta_work *w;
+    int error = find_movable(mta, id, &item);
+
+    if (error)
+        return error;
+    error = mta_work_load(mta, item, &w);
+    if (!error) {
+        const char *user = mta_work_keep_text(w, done.user);
+
+        mta_work_decide(w, decide_deletion, &user, sizeof(user));
+    } else if (error == X4_EBUSY) {
+        return error;
+    } else { /* an unreadable object can be deleted too */
+        w = mta_work_new(mta, item->object_id);
+    }
+    if (!w)
+        return X4_ENOMEM;
+    w->replaced = item;
+    return mta_work_conclude(&w, done);
+}
+
+int mta_return(struct mta *mta, int64_t id, int64_t reason, int64_t diagnostic,
+               struct mta_done done)
+{
+    const struct mta_failed why = {
+        .reason = reason,
+        .diagnostic = diagnostic,
+        .text = "returned by the operator",
+        .ordered = true,
+    };
+    struct mta_item *item;
+    int error = find_movable(mta, id, &item);
+
+    if (error)
+        return error;
+    if (item->queue == mta->quarantine)
+        return mta_quarantine_return(mta, item, &why, done);
+    return mta_item_return(mta, item, &why, done);
+}

@@ -1,0 +1,121 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Operators can release or return APDUs in quarantine: a later version or another limit may allow
+ * to decode them. */
+#include "mta/requeue/quarantine.h"
+
+#include "base/error.h"
+#include "base/limits.h"
+#include "mta/retain/track.h"
+#include "p1/p1_in.h"
+
+/* Finds the envelope. A complete APDU is in its stored form. An incomplete one, and everything that
+ * version 0.1 put in quarantine, is stored as received, up to the content. */
+static int find_envelope(struct slice kept, uint64_t content_len, struct arena *arena,
+                         struct slice *stored, bool *whole)
+{
+    struct ber_tlv apdu;
+
+    *stored = kept;
+    *whole = ber_single(kept, &apdu) == X4_OK;
+    return *whole ? X4_OK : p1_in_envelope(kept, content_len, arena, stored, whole);
+}
+
+bool mta_quarantine_read(const struct store_object *object, struct arena *arena,
+                         struct mts_apdu *out)
+{
+    struct slice stored;
+    bool whole;
+
+    if (find_envelope(object->envelope, object->content_len, arena, &stored, &whole))
+        return false;
+    return mts_apdu_decode(stored, arena, out, NULL) == X4_OK ||
+           (mts_salvage(stored, arena, out) & MTS_SALVAGED_ENOUGH) == MTS_SALVAGED_ENOUGH;
+}
+
+static int load(struct mta *mta, struct mta_item *item, struct mta_work **out, bool *whole)
+{
+    int error = mta_work_load(mta, item, out);
+
+    if (error)
+        return error;
+    error =
+        find_envelope((*out)->stored, (*out)->content_len, (*out)->arena, &(*out)->stored, whole);
+    if (error == X4_ENOMEM)
+        mta_work_free(out);
+    return error == X4_ENOMEM ? error : X4_OK;
+}
+
+struct order {
+    const char *user;
+    struct mta_failed why; /* of a return */
+};
+
+static int carry_out(struct mta_work **w, mta_decide_fn *decide, struct order order,
+                     struct mta_done done)
+{
+    order.user = mta_work_keep_text(*w, done.user);
+    order.why.text = mta_work_keep_text(*w, order.why.text);
+    mta_work_decide(*w, decide, &order, sizeof(order));
+    return mta_work_conclude(w, done);
+}
+
+static bool decide_release(struct mta_work *w, const void *order)
+{
+    if (!mta_work_check_content(w))
+        return true;
+    w->from_other_md = false; /* the trace decides, see decide.c */
+    w->next_history.released_ms = (struct ber_optint){.present = true, .value = mta_wall(w->mta)};
+    mta_work_put_object(w, SLICE_NONE);
+    mta_track_order(w, "released", ((const struct order *)order)->user);
+    w->step = mta_decide;
+    return true;
+}
+
+int mta_quarantine_release(struct mta *mta, struct mta_item *item, struct mta_done done)
+{
+    struct mta_work *w;
+    bool whole;
+    int error = load(mta, item, &w, &whole);
+
+    if (error)
+        return error;
+    error = whole ? mta_work_decode(w, NULL) : X4_ESYNTAX;
+    if (error) {
+        mta_work_free(&w);
+        return error == X4_ENOMEM ? error : X4_ESYNTAX;
+    }
+    return carry_out(&w, decide_release, (struct order){.user = NULL}, done);
+}
+
+static bool decide_return(struct mta_work *w, const void *order)
+{
+    const struct order *o = order;
+
+    for (uint32_t i = 0; i < mta_work_envelope(w)->recipients.count; i++) {
+        if (mta_work_is_responsible(w, i))
+            mta_work_fail(w, i, o->why.reason, o->why.diagnostic, o->why.text);
+    }
+    mta_work_report(w);
+    mta_track_order(w, "returned", o->user);
+    return true;
+}
+
+int mta_quarantine_return(struct mta *mta, struct mta_item *item, const struct mta_failed *why,
+                          struct mta_done done)
+{
+    struct mta_work *w;
+    bool whole;
+    int error = load(mta, item, &w, &whole);
+
+    if (error)
+        return error;
+    if ((mta_work_decode(w, NULL) && !mta_work_salvage(w)) || !mts_apdu_envelope(&w->apdu)) {
+        mta_work_free(&w);
+        return X4_ESYNTAX;
+    }
+    w->kind = (enum store_kind)mts_apdu_kind(&w->apdu);
+    w->kept = w->is_ordered_back = true;
+    if (!whole)
+        w->content_len = 0; /* the content is incomplete */
+    return carry_out(&w, decide_return, (struct order){.why = *why}, done);
+}

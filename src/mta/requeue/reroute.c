@@ -1,0 +1,306 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Finds other routes: for items whose connector fails or cannot take them, and for those whose
+ * connector was removed. */
+#include "mta/cluster.h"
+#include "mta/retain/track.h"
+#include "mta/spool/send_intent.h"
+
+#include "base/error.h"
+
+#include <stdio.h>
+
+/* Moves one recipient to another connector with a working route, unless that would be a loop.
+ * False: there is none. */
+static bool take_working_route(struct mta_work *w, uint32_t recipient)
+{
+    const struct mta_route_query query = mta_work_route_query(w, recipient, w->replaced->queue->dn);
+    const struct mta_route route = mta_find_working_route(w->mta, &query);
+
+    if (!route.queue && route.why == MTA_ROUTE_NOMEM)
+        w->error = X4_ENOMEM;
+    if (!route.queue || mta_work_is_looping(w, recipient, &route))
+        return false;
+    mta_work_route(w, &route, recipient);
+    return true;
+}
+
+/* The next copies name this next hop as attempted (R2.14a); its domain only if it is configured. */
+static void note_attempt(struct mta_work *w)
+{
+    struct mta_next_hop hop;
+    const bool known = mta_describe_next_hop(w->mta, w->replaced->queue->dn, &hop);
+
+    w->next_history.reroutes++;
+    w->next_history.domain = NULL;
+    w->next_history.mta = known ? slice_str(hop.mta_name) : SLICE_NONE;
+    if (!known || !hop.has_domain)
+        return;
+    w->next_history.domain = arena_alloc(w->arena, sizeof(*w->next_history.domain));
+    if (w->next_history.domain)
+        *w->next_history.domain = hop.domain;
+    else
+        w->error = X4_ENOMEM;
+}
+
+/* Routes each recipient by its own address (R2.12e). Returns how many are moved. */
+static size_t route_elsewhere(struct mta_work *w)
+{
+    size_t moved = 0;
+
+    for (size_t i = 0; i < w->recipients.count; i++) {
+        if (take_working_route(w, w->recipients.index[i]))
+            moved++;
+        else
+            mta_work_keep(w, w->recipients.index[i]);
+    }
+    return moved;
+}
+
+static bool reroute(struct mta_work *w)
+{
+    if (w->kind == STORE_REPORT ? !take_working_route(w, 0) : route_elsewhere(w) == 0)
+        return false;
+    note_attempt(w);
+    mta_work_queue(w);
+    return true;
+}
+
+/* Another MTA would only return an expired item, although it may have arrived in time. */
+static bool may_reroute(const struct mta *mta, const struct mta_item *item, bool last_resort)
+{
+    return (!item->in_doubt || (last_resort && item->expires_ms > mta_wall(mta))) &&
+           item->no_route != mta->route_changes;
+}
+
+struct rerouting {
+    struct mta_failed why;
+    bool or_return;
+};
+
+/* In the first round the caller returns what cannot be moved. */
+static bool decide_rerouting(struct mta_work *w, const void *order)
+{
+    const struct rerouting *r = order;
+
+    if (!mta_work_has_arrived(w) && w->recipients.history.reroutes < MTA_REROUTES && reroute(w)) {
+        MTA_WORK_EVENT(w, EVENT_REROUTED, EV_STR("mts-id", w->mts_id),
+                       EV_STR("connector", w->replaced->queue->dn), EV_STR("detail", r->why.text));
+        return true;
+    }
+    if (!w->error && !mta_answers_are_incomplete(mta_work_answers(w)))
+        w->replaced->no_route = w->mta->route_changes;
+    if (!r->or_return || w->decision->rounds == 1)
+        return false;
+    w->group_count = w->group_room = 0; /* nobody is kept */
+    mta_work_return(w, &r->why, NULL);
+    return true;
+}
+
+bool mta_item_reroute(struct mta *mta, struct mta_item *item, bool last_resort,
+                      const struct mta_failed *why, bool or_return)
+{
+    struct rerouting order = {*why, or_return};
+    struct mta_work *w;
+
+    if (!may_reroute(mta, item, last_resort) || mta_work_load(mta, item, &w))
+        return false;
+    order.why.text = mta_work_keep_text(w, why->text);
+    if (!mta_work_decide(w, decide_rerouting, &order, sizeof(order)) || w->error) {
+        mta_work_free(&w);
+        return false;
+    }
+    mta_work_conclude(&w, MTA_NO_CALLBACK);
+    return true;
+}
+
+/* This counts as a reroute, so that two such connectors do not pass an item to and fro for ever. */
+void mta_work_reroute_unfit(struct mta_work *w, const bool *cannot, const struct mta_failed *failed)
+{
+    struct mta_queue *here = w->replaced->queue;
+    bool again = w->next_history.reroutes++ < MTA_REROUTES;
+
+    for (size_t i = 0; i < w->recipients.count; i++) {
+        uint32_t recipient = w->recipients.index[i];
+        struct mta_route route = {.queue = NULL};
+
+        if (cannot[i] && again)
+            route = mta_work_find_route(w, recipient, here->dn);
+        if (!cannot[i])
+            mta_work_keep(w, recipient);
+        else if (route.queue && !mta_work_is_looping(w, recipient, &route))
+            mta_work_route(w, &route, recipient);
+        else
+            mta_work_fail(w, recipient, failed->reason, failed->diagnostic, failed->text);
+    }
+    mta_work_queue(w);
+}
+
+/* ---- a connector fails ----------------------------------------------------------------------- */
+
+enum outcome { ITEM_STAYS, ITEM_LEFT, ITEM_NOT_READ };
+
+/* Reports cannot be returned, so they are tried until they expire (R4.8c). */
+static enum outcome after_open_failed(struct mta *mta, struct mta_item *item)
+{
+    const int max = item->queue->rerouting.max_attempts;
+    const struct mta_failed why = {.reason = MTS_TRANSFER_FAILURE,
+                                   .diagnostic = MTS_CONGESTION,
+                                   .text = item->queue->rerouting.why};
+    const int attempts = mta_item_attempts(item);
+    const bool last_resort = attempts > (max < MTA_DOUBT_OPENS ? max : MTA_DOUBT_OPENS);
+    const bool give_up = attempts > max && item->kind != STORE_REPORT;
+
+    if ((give_up || may_reroute(mta, item, last_resort)) && mta_batch_must_wait(mta, item, false))
+        return ITEM_NOT_READ;
+    if (mta_item_reroute(mta, item, last_resort, &why, give_up))
+        return ITEM_LEFT;
+    if (!give_up) {
+        mta_item_end_lingering(item);
+        return ITEM_STAYS;
+    }
+    mta_item_return(mta, item, &why, MTA_NO_CALLBACK);
+    return ITEM_LEFT;
+}
+
+/* Walks the ready items to their end, or until MTA_REROUTE_BATCH in a row have stayed. The next
+ * failed open goes on from there. */
+size_t mta_queue_reroute(struct mta *mta, struct mta_queue *q, size_t most)
+{
+    struct mta_rerouting *r = &q->rerouting;
+    size_t tried = 0;
+
+    if (!q->open_retry || !q->ready_count || q->tenure.leaving)
+        r->left = 0;
+    for (; r->left && tried < most && !mta_batch_is_full(mta); tried++) {
+        struct mta_item *item = r->next ? r->next : mta_queue_first(q, MTA_RANK_NON_URGENT);
+
+        r->next = mta_queue_after(item);
+        switch (after_open_failed(mta, item)) {
+        case ITEM_STAYS: r->left--; break;
+        case ITEM_LEFT: r->left = MTA_REROUTE_BATCH; break;
+        case ITEM_NOT_READ: r->next = item; break;
+        }
+        if (!r->next)
+            r->left = 0;
+    }
+    return tried;
+}
+
+static bool works(const struct mta_queue *q)
+{
+    return !q->open_retry && mta_queue_activation(q) == MTA_ACTIVE;
+}
+
+/* What has found no other way is read again only when there may be one: after a change of the
+ * configuration, or when a connector works that it would have taken. */
+static void look_for_ways(struct mta *mta)
+{
+    LIST_EACH(it, &mta->queues)
+    {
+        struct mta_queue *q = LIST_ITEM(it, struct mta_queue, link);
+
+        if (!q->wanted || !works(q))
+            continue;
+        q->wanted = false;
+        mta->route_changes++;
+    }
+}
+
+void mta_queue_open_failed_early(struct mta *mta, struct mta_queue *q, int max_attempts,
+                                 const char *text)
+{
+    q->open_retry = true;
+    q->rerouting.left = MTA_REROUTE_BATCH;
+    q->rerouting.max_attempts = max_attempts;
+    snprintf(q->rerouting.why, sizeof(q->rerouting.why), "%s", text ? text : "");
+    look_for_ways(mta);
+    mta_run_batch(mta);
+    mta_offers_withdraw(mta, q);
+}
+
+void mta_queue_open_failed(struct mta *mta, struct mta_queue *q, int max_attempts, const char *text)
+{
+    q->open_failures++;
+    mta_failed_opens_note(mta, q);
+    mta_queue_open_failed_early(mta, q, max_attempts, text);
+}
+
+void mta_queue_end_open_retry(struct mta_queue *q)
+{
+    if (mta_tenure_holds(&q->tenure))
+        q->open_retry = false;
+}
+
+/* ---- the connector is gone, or a deferred object's time has come ----------------------------- */
+
+struct release {
+    struct ber_optint ms; /* absent: in time */
+    const char *user;
+};
+
+static bool decide_again(struct mta_work *w, const void *order)
+{
+    const struct release *release = order;
+
+    if (!mta_work_check_content(w))
+        return true;
+    mta_track_order(w, "released", release->user);
+    if (release->ms.present)
+        w->next_history.released_ms = release->ms;
+    else if (w->replaced->queue == w->mta->deferred)
+        MTA_WORK_EVENT(w, EVENT_DEFERRED_EXPIRED, EV_STR("mts-id", w->mts_id));
+    if (w->kind == STORE_REPORT) {
+        mta_decide_report(w);
+        return true;
+    }
+    for (size_t i = 0; i < w->recipients.count; i++)
+        mta_decide_recipient(w, w->recipients.index[i]);
+    mta_work_queue(w);
+    return true;
+}
+
+/* The item must be taken. */
+static int redecide(struct mta *mta, struct mta_item *item, const struct ber_optint *released,
+                    struct mta_done done)
+{
+    struct mta_work *w;
+    int error = mta_work_load(mta, item, &w);
+
+    if (error) {
+        mta_damage_set_aside(mta, item, error);
+        return error;
+    }
+    mta_work_decide(w, decide_again, &(struct release){*released, mta_work_keep_text(w, done.user)},
+                    sizeof(struct release));
+    return mta_work_conclude(&w, done);
+}
+
+int mta_item_release(struct mta *mta, struct mta_item *item, struct mta_done done)
+{
+    const struct ber_optint released = {.present = true, .value = mta_wall(mta)};
+
+    mta_queue_move(item, MTA_PLACE_TAKEN);
+    return redecide(mta, item, &released, done);
+}
+
+int mta_item_redecide(struct mta *mta, struct mta_item *item, struct mta_done done)
+{
+    static const struct ber_optint in_time = {.present = false};
+
+    mta_queue_move(item, MTA_PLACE_TAKEN);
+    return redecide(mta, item, &in_time, done);
+}
+
+size_t mta_queue_redecide(struct mta *mta, struct mta_queue *q, size_t most)
+{
+    struct mta_item *item;
+    size_t n = 0;
+
+    while (n < most && !q->tenure.leaving && !mta_batch_is_full(mta) &&
+           (item = mta_queue_first(q, MTA_RANK_NON_URGENT)) != NULL &&
+           !mta_batch_must_wait(mta, item, false)) {
+        mta_item_redecide(mta, item, MTA_NO_CALLBACK);
+        n++;
+    }
+    return n;
+}

@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "mta/retain/archive.h"
+
+#include "base/error.h"
+#include "mta/work/work.h"
+
+void mta_archive_submission(struct mta_work *w, const char *user)
+{
+    const struct mta_local *local = &w->mta->local;
+    const void *mailbox;
+    json_t *label;
+
+    if (!w->mta->settings->archive || w->kind != STORE_MESSAGE)
+        return;
+    mailbox = mta_work_mailbox(w, &mta_work_envelope(w)->originator.address);
+    label = json_pack("{s:s, s:s*, s:o*}", "direction", "sent", "mailbox",
+                      mailbox ? local->dn(local->ctx, mailbox) : NULL, "user", json_string(user));
+    if (mta_shelve(w->mta, w->txn, MTA_ARCHIVE, w->object_id, label))
+        w->error = X4_ENOMEM;
+}
+
+int mta_archive_delivery(struct mta *mta, const struct mta_delivery *d, const char *mailbox)
+{
+    if (!mta->settings->archive)
+        return X4_OK;
+    return mta_shelve(mta, d->txn, MTA_ARCHIVE, d->object_id,
+                      json_pack("{s:s, s:s, s:I}", "direction", "received", "mailbox", mailbox,
+                                "recipient", (json_int_t)d->recipient));
+}
+
+static enum mta_swept expire(struct mta *mta, const struct mta_portion *portion, size_t n)
+{
+    const int64_t age = mta_wall(mta) - portion->rows[n].delivered_ms;
+
+    if (age < 0) /* of a clock that was ahead: older rows may follow */
+        return MTA_SWEPT_KEEP;
+    return age > mta->settings->archive_ms ? MTA_SWEPT_REMOVE : MTA_SWEPT_END;
+}
+
+const struct mta_sweep_ops mta_archive_expiry = {
+    .shelf = MTA_ARCHIVE, .portion = 256, .each = expire};

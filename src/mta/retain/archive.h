@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The archive: a shelf with a row for each submission and each delivery, written in the same
+ * transaction. A label has direction, mailbox and user, as the API shows them. */
+#pragma once
+
+#include "mta/retain/sweep.h"
+
+#define MTA_ARCHIVE "(archive)"
+
+struct mta_work;
+
+/* These do nothing while the archive is off. user may be NULL. X4_OK, X4_ENOMEM. */
+void mta_archive_submission(struct mta_work *work, const char *user);
+int mta_archive_delivery(struct mta *mta, const struct mta_delivery *delivery, const char *mailbox);
+
+/* Removes what is older than archive-retention. */
+extern const struct mta_sweep_ops mta_archive_expiry;

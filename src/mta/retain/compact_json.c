@@ -1,0 +1,83 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "mta/retain/compact_json.h"
+
+#include "base/decimal.h"
+#include "base/error.h"
+
+static int append(const char *text, size_t len, void *ctx)
+{
+    struct buf *out = ctx;
+
+    buf_append(out, text, len);
+    return out->error;
+}
+
+/* Whatever is rare is left to the library, which so remains the only one to know about escapes. */
+static void print_by_library(const json_t *value, struct buf *out)
+{
+    if (json_dump_callback(value, append, out, JSON_COMPACT | JSON_ENCODE_ANY) && !out->error)
+        out->error = X4_ENOMEM;
+}
+
+static bool needs_escape(struct slice text)
+{
+    for (size_t i = 0; i < text.len; i++) {
+        if (text.p[i] < ' ' || text.p[i] == '"' || text.p[i] == '\\')
+            return true;
+    }
+    return false;
+}
+
+static void print_string(struct slice text, struct buf *out)
+{
+    if (needs_escape(text)) {
+        json_t *string = json_stringn((const char *)text.p, text.len);
+
+        print_by_library(string, out);
+        json_decref(string);
+        return;
+    }
+    buf_u8(out, '"');
+    buf_slice(out, text);
+    buf_u8(out, '"');
+}
+
+static void print_object(json_t *object, struct buf *out)
+{
+    void *const first = json_object_iter(object);
+
+    buf_u8(out, '{');
+    for (void *it = first; it; it = json_object_iter_next(object, it)) {
+        if (it != first)
+            buf_u8(out, ',');
+        print_string(slice_str(json_object_iter_key(it)), out);
+        buf_u8(out, ':');
+        compact_json_print(json_object_iter_value(it), out);
+    }
+    buf_u8(out, '}');
+}
+
+static void print_array(const json_t *array, struct buf *out)
+{
+    buf_u8(out, '[');
+    for (size_t i = 0; i < json_array_size(array); i++) {
+        if (i > 0)
+            buf_u8(out, ',');
+        compact_json_print(json_array_get(array, i), out);
+    }
+    buf_u8(out, ']');
+}
+
+void compact_json_print(json_t *value, struct buf *out)
+{
+    if (json_is_string(value))
+        print_string(slice_make(json_string_value(value), json_string_length(value)), out);
+    else if (json_is_integer(value))
+        decimal_print(out, json_integer_value(value), 1);
+    else if (json_is_object(value))
+        print_object(value, out);
+    else if (json_is_array(value))
+        print_array(value, out);
+    else
+        print_by_library(value, out);
+}

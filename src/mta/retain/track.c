@@ -1,0 +1,451 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Tracking records: who sent what to whom, what became of it, and which operator gave an order.
+ * They are written in the message's own transaction. Also the texts of addresses in events. */
+#include "mta/retain/track.h"
+
+#include "base/error.h"
+#include "base/limits.h"
+#include "ipm/excerpt.h"
+#include "ipm/notify.h"
+#include "mta/retain/compact_json.h"
+#include "text/transfer.h"
+
+#include <stdlib.h>
+
+enum {
+    MALFORMED_DEPTH = 8,
+    PEER_TEXT_MOST = 256,
+};
+
+/* ---- names ----------------------------------------------------------------------------------- */
+
+/* Collects the texts in a value that cannot be decoded: "GB / ACME / Jones / Tom / Jones". */
+static void print_texts(struct slice in, struct buf *out, unsigned depth)
+{
+    struct ber_tlv tlv;
+
+    while (ber_next(&in, &tlv) == X4_OK) {
+        if (tlv.constructed && depth < MALFORMED_DEPTH) {
+            print_texts(tlv.value, out, depth + 1);
+        } else if (!tlv.constructed && tlv.value.len) {
+            buf_text(out, out->len ? " / " : "");
+            event_escape(out, tlv.value);
+        }
+    }
+}
+
+static const char *print_name(struct arena *arena, const struct or_name *name, bool malformed)
+{
+    const char *shown;
+    struct buf text;
+
+    buf_init(&text, LIMIT_EVENT_TEXT);
+    if (malformed)
+        print_texts(name->raw, &text, 0);
+    else
+        or_address_print(&name->address, OR_TEXT_B, &text);
+    shown = text.error ? NULL : arena_str(arena, buf_view(&text));
+    buf_free(&text);
+    return shown ? shown : "?";
+}
+
+const char *mta_work_originator(struct mta_work *w)
+{
+    const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
+
+    if (!w->originator)
+        w->originator = env ? print_name(w->arena, &env->originator, false) : "MTS";
+    return w->originator;
+}
+
+const char *mta_work_recipient(struct mta_work *w, uint32_t recipient)
+{
+    const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
+    const struct mts_recipient *r;
+
+    if (!env)
+        return print_name(w->arena, &w->apdu.report.envelope.destination, false);
+    if (!w->names)
+        w->names = arena_array(w->arena, env->recipients.count, sizeof(*w->names));
+    if (!w->names)
+        return "?";
+    r = BER_ITEM(env->recipients, struct mts_recipient, recipient);
+    if (!w->names[recipient])
+        w->names[recipient] = print_name(w->arena, &r->name, r->unread);
+    return w->names[recipient];
+}
+
+/* The next recipient of the work, starting with *at = 0; NULL: no more. */
+static const char *next_recipient(struct mta_work *w, uint32_t *at)
+{
+    const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
+
+    if (!env)
+        return (*at)++ == 0 ? mta_work_recipient(w, 0) : NULL;
+    if (w->replaced)
+        return *at < w->recipients.count ? mta_work_recipient(w, w->recipients.index[(*at)++])
+                                         : NULL;
+    while (*at < env->recipients.count && !mta_work_is_responsible(w, *at))
+        (*at)++;
+    return *at < env->recipients.count ? mta_work_recipient(w, (*at)++) : NULL;
+}
+
+const char *mta_work_recipients(struct mta_work *w)
+{
+    uint32_t at = 0;
+    size_t more = 0;
+    const char *first = next_recipient(w, &at);
+    const char *text = NULL;
+
+    while (first && next_recipient(w, &at))
+        more++;
+    if (more)
+        text = arena_printf(w->arena, "%s and %zu more", first, more);
+    return text ? text : first ? first : "nobody";
+}
+
+json_t *mta_work_list_recipients(struct mta_work *w)
+{
+    json_t *list = json_array();
+    const char *name;
+
+    for (uint32_t at = 0; (name = next_recipient(w, &at)) != NULL;)
+        json_array_append_new(list, json_string(name));
+    return list;
+}
+
+struct mta_correspondents mta_item_correspondents(struct mta *mta, int64_t id, struct arena *arena)
+{
+    struct mta_correspondents people = {.originator = NULL};
+    struct mta_item *item = mta_find_item(mta, id);
+    struct mta_work *w;
+
+    if (item && item->kind != STORE_QUARANTINE && mta_work_load(mta, item, &w) == X4_OK) {
+        people.originator = arena_str(arena, slice_str(mta_work_originator(w)));
+        people.recipients = arena_str(arena, slice_str(mta_work_recipients(w)));
+        mta_work_free(&w);
+    }
+    if (!people.originator || !people.recipients)
+        people = (struct mta_correspondents){.originator = "-", .recipients = "-"};
+    return people;
+}
+
+/* ---- records --------------------------------------------------------------------------------- */
+
+/* The excerpt of a content goes in front of the detail, as a first member "kind". Every arrival has
+ * a member of that name, and of two a parser of JSON keeps the last. So nothing that shows a
+ * detail can show the excerpt, not even a node of release 0.2.0 that shares the database. */
+#define EXCERPT_OPENING "{\"kind\":\"="
+
+static void print_detail(struct slice excerpt, json_t *detail, struct buf *out)
+{
+    uint8_t digits[(IPM_EXCERPT_MAX + 2) / 3 * 4];
+    size_t brace;
+
+    if (excerpt.len) {
+        buf_text(out, EXCERPT_OPENING);
+        buf_append(out, digits, base64_write(excerpt, digits));
+        buf_u8(out, '"');
+    }
+    brace = out->len;
+    compact_json_print(detail, out);
+    if (excerpt.len && !out->error)
+        out->p[brace] = ','; /* its members continue the object that the excerpt has opened */
+}
+
+void mta_track_keep_excerpt(struct buf *kept, struct slice beginning)
+{
+    uint8_t excerpt[IPM_EXCERPT_MAX];
+
+    buf_free(kept);
+    buf_init(kept, sizeof(excerpt));
+    buf_append(kept, excerpt, ipm_excerpt(beginning, excerpt));
+}
+
+size_t mta_track_excerpt(struct slice detail, uint8_t to[IPM_EXCERPT_MAX])
+{
+    const struct slice opening = SLICE_LIT(EXCERPT_OPENING);
+    const struct slice digits = slice_sub(detail, opening.len, (size_t)IPM_EXCERPT_MAX / 3 * 4);
+    const uint8_t *end = slice_find(digits, SLICE_LIT("\""));
+
+    if (!end || !slice_eq(slice_sub(detail, 0, opening.len), opening))
+        return 0;
+    return base64_read(&(struct base64_reader){.bits = 0},
+                       slice_sub(digits, 0, (size_t)(end - digits.p)), to);
+}
+
+static void put_record(struct mta *mta, struct store_txn *txn, const struct mta_tracked *t,
+                       json_t *detail)
+{
+    struct store_track track = {
+        .time_ms = mta_wall(mta),
+        .mts_id = slice_str(t->mts_id ? t->mts_id : ""),
+        .action = slice_str(t->action),
+    };
+    struct buf text;
+
+    buf_init(&text, SIZE_MAX); /* the names in a record are limited */
+    print_detail(t->excerpt, detail, &text);
+    track.detail = text.error ? SLICE_LIT("{}") : buf_view(&text);
+    store_put_track(txn, &track);
+    buf_free(&text);
+    json_decref(detail);
+}
+
+void mta_track(struct mta *mta, struct store_txn *txn, const char *mts_id, const char *action,
+               json_t *detail)
+{
+    put_record(mta, txn, &(struct mta_tracked){.mts_id = mts_id, .action = action}, detail);
+}
+
+void mta_work_track(struct mta_work *w, const char *action, json_t *detail)
+{
+    mta_track(w->mta, w->txn, w->mts_id, action, detail);
+}
+
+/* The positions among a record's recipients of those with a report request. */
+static void add_report_requests(json_t *record, const json_t *reports, size_t from)
+{
+    json_t *positions = json_array();
+
+    for (size_t i = 0; i < MTA_TRACKED_NAMES && from + i < json_array_size(reports); i++) {
+        if (json_is_true(json_array_get(reports, from + i)))
+            json_array_append_new(positions, json_integer((json_int_t)i));
+    }
+    if (json_array_size(positions))
+        json_object_set(record, "report-requests", positions);
+    json_decref(positions);
+}
+
+void mta_track_recipients(struct mta *mta, struct store_txn *txn, const struct mta_tracked *t,
+                          json_t *detail)
+{
+    const size_t count = json_array_size(t->recipients);
+    const struct mta_tracked further = {.mts_id = t->mts_id, .action = t->action};
+
+    for (size_t from = 0; from == 0 || from < count; from += MTA_TRACKED_NAMES) {
+        json_t *record = count > MTA_TRACKED_NAMES ? json_copy(detail) : json_incref(detail);
+        json_t *names = json_array();
+
+        for (size_t i = from; i < count && i < from + MTA_TRACKED_NAMES; i++)
+            json_array_append(names, json_array_get(t->recipients, i));
+        json_object_set_new(record, "recipients", names);
+        if (t->reports)
+            add_report_requests(record, t->reports, from);
+        put_record(mta, txn, from ? &further : t, record);
+    }
+    json_decref(detail);
+}
+
+static json_t *list_report_requests(struct mta_work *w, const struct mts_envelope *env)
+{
+    json_t *list = json_array();
+
+    for (uint32_t i = 0; i < env->recipients.count; i++) {
+        const struct mts_recipient *r = BER_ITEM(env->recipients, struct mts_recipient, i);
+
+        if (mta_work_is_responsible(w, i))
+            json_array_append_new(list,
+                                  json_boolean(ber_bit(&r->indicators, MTS_ORIGINATOR_REPORT)));
+    }
+    return list;
+}
+
+/* Tracks the recipients of a work. Takes ownership of detail and reports. */
+static void track_with_recipients(struct mta_work *w, const char *action, json_t *detail,
+                                  json_t *reports, struct slice excerpt)
+{
+    const struct mta_tracked t = {.mts_id = w->mts_id,
+                                  .action = action,
+                                  .recipients = mta_work_list_recipients(w),
+                                  .reports = reports,
+                                  .excerpt = excerpt};
+
+    mta_track_recipients(w->mta, w->txn, &t, detail);
+    json_decref(t.recipients);
+    json_decref(reports);
+}
+
+/* Peers do not always keep to the characters and the length that X.411 allows. */
+static json_t *peer_text(struct slice octets)
+{
+    struct buf text;
+    json_t *json;
+
+    buf_init(&text, LIMIT_EVENT_TEXT);
+    event_escape(&text, slice_sub(octets, 0, PEER_TEXT_MOST));
+    json = json_string(buf_cstr(&text));
+    buf_free(&text);
+    return json;
+}
+
+/* The results in a report are tracked for its subject. */
+static void track_results(struct mta_work *w)
+{
+    const struct mts_report_content *content = &w->apdu.report.content;
+    struct buf subject;
+
+    buf_init(&subject, LIMIT_ORADDR_TEXT);
+    mts_identifier_print(&content->subject, &subject);
+    for (size_t i = 0; i < content->recipients.count && buf_cstr(&subject); i++) {
+        const struct mts_reported_recipient *r =
+            BER_ITEM(content->recipients, struct mts_reported_recipient, i);
+        const struct mts_non_delivery_report *n = &r->last_trace.report_type.non_delivery;
+        const bool delivered = r->last_trace.report_type.which == MTS_REPORT_DELIVERY;
+        const bool diagnosed = !delivered && n->diagnostic.present;
+
+        mta_track(w->mta, w->txn, buf_cstr(&subject),
+                  delivered ? "reported-delivered" : "reported-failed",
+                  json_pack("{s:s, s:s*, s:s*, s:s*, s:s, s:o*}", "address",
+                            print_name(w->arena, &r->actual, r->unread), "intended",
+                            r->originally_intended
+                                ? print_name(w->arena, r->originally_intended, r->unread)
+                                : NULL,
+                            "reason", delivered ? NULL : mts_reason_text(n->reason), "diagnostic",
+                            diagnosed ? mts_diagnostic_text(n->diagnostic.value) : NULL, "report",
+                            w->mts_id, "detail",
+                            r->supplementary.len ? peer_text(r->supplementary) : NULL));
+    }
+    buf_free(&subject);
+}
+
+/* "/PRMD=p/ADMD=a/C=c/ 261224120000Z relayed", with the time as it came. */
+static void print_last_trace(const struct ber_list *trace, struct buf *out)
+{
+    const struct mts_trace_element *last;
+
+    if (!trace->count)
+        return;
+    last = BER_ITEM(*trace, struct mts_trace_element, trace->count - 1);
+    mts_gdi_print(&last->gdi, out);
+    buf_u8(out, ' ');
+    event_escape(out, last->info.arrival_time);
+    buf_text(out, last->info.routing_action == MTS_REROUTED ? " rerouted" : " relayed");
+}
+
+static void move_text(json_t *detail, const char *name, struct buf *text)
+{
+    if (text->len)
+        json_object_set_new(detail, name, json_string(buf_cstr(text)));
+    buf_reset(text);
+}
+
+/* Completes what air navigation must log of an object (ICAO Doc 9880 IIB, 3.2.3). */
+static json_t *describe(const struct mta_work *w, json_t *detail)
+{
+    const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
+    struct buf text;
+
+    buf_init(&text, LIMIT_ORADDR_TEXT);
+    if (env)
+        mts_content_type_print(&env->content_type, &text);
+    else
+        mts_identifier_print(&w->apdu.report.content.subject, &text);
+    move_text(detail, env ? "content-type" : "subject", &text);
+    print_last_trace(env ? &env->trace : &w->apdu.report.envelope.trace, &text);
+    move_text(detail, "last-trace", &text);
+    buf_free(&text);
+    return detail;
+}
+
+/* ---- what happens ---------------------------------------------------------------------------- */
+
+static bool keeps_subject(const struct mta_work *w, const struct mts_envelope *env)
+{
+    return w->mta->settings->track_subjects && w->kind == STORE_MESSAGE && env &&
+           env->content_type.which == MTS_CONTENT_BUILT_IN &&
+           (env->content_type.built_in == IPM_CONTENT_P2 ||
+            env->content_type.built_in == IPM_CONTENT_P22);
+}
+
+void mta_track_arrival(struct mta_work *w, const char *user, struct slice beginning)
+{
+    uint8_t excerpt[IPM_EXCERPT_MAX];
+    const bool submitted = *w->source == '\0';
+    const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
+    json_t *detail =
+        json_pack("{s:s*, s:s*, s:s, s:I, s:s*}", "from", submitted ? NULL : w->source, "user",
+                  user, "kind", mta_kind_name(w->kind), "content-length",
+                  (json_int_t)w->content_len, "originator", env ? mta_work_originator(w) : NULL);
+
+    if (env && env->priority != MTS_NORMAL)
+        json_object_set_new(detail, "priority", json_string(mta_priority_name((int)env->priority)));
+    if (env && env->content_identifier.len)
+        json_object_set_new(detail, "content-id", peer_text(env->content_identifier));
+    /* The report on a relayed message may take another way back, so none is awaited. */
+    track_with_recipients(
+        w, submitted ? "submitted" : "transfer-in", describe(w, detail),
+        env && submitted ? list_report_requests(w, env) : NULL,
+        slice_make(excerpt, keeps_subject(w, env) ? ipm_excerpt(beginning, excerpt) : 0));
+    if (w->kind == STORE_REPORT)
+        track_results(w);
+}
+
+static void track_made(struct mta_work *w, bool delivered)
+{
+    const struct ber_list *all = &w->apdu.report.content.recipients;
+    const struct mta_tracked t = {w->mts_id, "report-made", json_array()};
+
+    for (size_t i = 0; i < all->count; i++) {
+        const struct mts_reported_recipient *r = BER_ITEM(*all, struct mts_reported_recipient, i);
+
+        if (delivered == (r->last_trace.report_type.which == MTS_REPORT_DELIVERY))
+            json_array_append_new(t.recipients,
+                                  json_string(print_name(w->arena, &r->actual, r->unread)));
+    }
+    if (json_array_size(t.recipients)) {
+        json_t *detail =
+            json_pack("{s:s, s:s}", "report-type", delivered ? "delivery" : "non-delivery",
+                      "destination", mta_work_recipient(w, 0));
+
+        mta_track_recipients(w->mta, w->txn, &t, describe(w, detail));
+    }
+    json_decref(t.recipients);
+}
+
+void mta_track_report_made(struct mta_work *report)
+{
+    track_made(report, true);
+    track_made(report, false);
+}
+
+void mta_track_delivered(struct mta_work *w, uint32_t recipient, const char *mailbox)
+{
+    mta_work_track(w, "delivered",
+                   json_pack("{s:s, s:I, s:s}", "mailbox", mailbox, "recipient",
+                             (json_int_t)mta_work_recipient_number(w, recipient), "address",
+                             mta_work_recipient(w, recipient)));
+}
+
+void mta_track_members(struct mta_work *w, const char *list, const struct ber_list *recipients,
+                       struct arena *arena)
+{
+    const struct mts_recipient *members = recipients->items;
+    const struct mta_tracked t = {w->mts_id, "distributed", json_array()};
+
+    for (size_t i = 0; i < recipients->count; i++)
+        json_array_append_new(t.recipients,
+                              json_string(print_name(arena, &members[i].name, false)));
+    mta_track_recipients(w->mta, w->txn, &t, json_pack("{s:s}", "list", list));
+    json_decref(t.recipients);
+}
+
+void mta_track_failed(struct mta_work *w, const struct mts_outcome *outcome)
+{
+    const uint32_t recipient = (uint32_t)outcome->recipient;
+
+    mta_work_track(
+        w, "not-delivered",
+        json_pack("{s:s, s:I, s:s*, s:s*, s:s*}", "address", mta_work_recipient(w, recipient),
+                  "recipient", (json_int_t)mta_work_recipient_number(w, recipient), "reason",
+                  mts_reason_text(outcome->reason), "diagnostic",
+                  mts_diagnostic_text(outcome->diagnostic), "detail", outcome->supplementary));
+}
+
+void mta_track_order(struct mta_work *w, const char *action, const char *user)
+{
+    if (user && w->mts_id)
+        track_with_recipients(
+            w, action, json_pack("{s:s, s:s}", "user", user, "connector", w->replaced->queue->dn),
+            NULL, SLICE_NONE);
+}

@@ -1,0 +1,392 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "mta/routing/candidates.h"
+
+#include "base/error.h"
+#include "mta/cluster.h"
+#include "mta/config/restrictions.h"
+#include "p1/p1_out.h"
+
+#include <stdlib.h>
+
+enum { CROWD = 4 }; /* connectors of one address space, from which on a choice is remembered */
+
+bool mta_way_works(const struct mta_way *c)
+{
+    return c->queue && c->activation == MTA_ACTIVE && !c->queue->open_retry;
+}
+
+/* Compares candidates with equally specific address spaces, as Exchange does: first by activation,
+ * then whether the last open failed, then by cost, then 1988 before 1984 (R9.4), then by length of
+ * the queue. But a report rather waits than goes round, where it would be dropped and nobody told
+ * (R4.8d). */
+static bool better(const struct mta_way *a, const struct mta_way *b)
+{
+    if (a->passed != b->passed)
+        return b->passed;
+    if (a->activation != b->activation)
+        return a->activation < b->activation;
+    if (a->queue->open_retry != b->queue->open_retry)
+        return b->queue->open_retry;
+    if (a->row->cost != b->row->cost)
+        return a->row->cost < b->row->cost;
+    if (a->hop->to_1984 != b->hop->to_1984)
+        return !a->hop->to_1984;
+    if (mta_queue_length(a->queue) != mta_queue_length(b->queue))
+        return mta_queue_length(a->queue) < mta_queue_length(b->queue);
+    return a->row->row < b->row->row;
+}
+
+/* Before the connector has started, only the configuration is known. */
+enum mta_activation mta_way_activation(const struct mta_queue *q, const struct mta_next_hop *t)
+{
+    if (t->closed)
+        return MTA_NEVER;
+    return mta_queue_activation(q);
+}
+
+/* The recipient of the query if it has been redirected and restrictions apply, or NULL. The
+ * envelope of a question may have no recipient. */
+static const struct mts_recipient *redirected(const struct mta_route_query *query)
+{
+    const struct mts_recipient *r =
+        query->sent_as && query->recipient < query->sent_as->recipients.count
+            ? BER_ITEM(query->sent_as->recipients, struct mts_recipient, query->recipient)
+            : NULL;
+
+    return r && mts_extension_find(&r->extensions, MTS_EXT_REDIRECTION_HISTORY) ? r : NULL;
+}
+
+/* redirect: the recipient whose redirections count, or NULL. */
+static enum mta_no_route obstacle(struct mta *mta, const struct mta_next_hop *hop,
+                                  const struct mta_route_query *query,
+                                  const struct mts_recipient *redirect)
+{
+    enum mta_permission permission = hop->restricted && query->sent_as
+                                         ? mta_permission(mta, hop->restricted, query->sent_as)
+                                         : MTA_PERMITTED;
+
+    if (hop->restricted && permission == MTA_PERMITTED && redirect)
+        permission = mta_permission_redirected(mta, hop->restricted, redirect);
+    if (hop->restricted && permission == MTA_PERMITTED)
+        permission = mta_permission_handed_on(mta, hop->restricted, query->handed_on);
+    if (conf_dn_equal(hop->dn, query->exclude))
+        return MTA_ROUTE_UNKNOWN;
+    if (conf_dn_equal(hop->dn, query->from))
+        return MTA_ROUTE_BACK;
+    if (permission != MTA_PERMITTED)
+        return permission == MTA_PERMISSION_NOMEM ? MTA_ROUTE_NOMEM : MTA_ROUTE_RESTRICTED;
+    if (hop->size_limit && query->content_len > hop->size_limit)
+        return MTA_ROUTE_TOO_LONG;
+    if (!hop->to_1984 || !query->envelope)
+        return MTA_ROUTE_FOUND;
+    switch (p1_downgrade_check(query->envelope, query->recipient, NULL)) {
+    case P1_DOWN_OK: return MTA_ROUTE_FOUND;
+    case P1_DOWN_NOMEM: return MTA_ROUTE_NOMEM;
+    default: return MTA_ROUTE_1984;
+    }
+}
+
+enum mta_no_route mta_way_obstacle(struct mta *mta, const struct mta_next_hop *hop,
+                                   const struct mta_route_query *query)
+{
+    return obstacle(mta, hop, query, hop->restricted ? redirected(query) : NULL);
+}
+
+static struct mta_queue *queue_for(struct mta *mta, const struct mta_next_hop *hop,
+                                   const struct mta_route_query *query)
+{
+    struct mta_queue *q;
+
+    if (!query->stand_in)
+        return mta_queue_of(mta, hop->dn);
+    q = mta_find_queue(mta, hop->dn);
+    return q && (hop->closed || mta_way_activation(q, hop) != MTA_NEVER) ? q : query->stand_in;
+}
+
+/* ---- where a report has been ----------------------------------------------------------------- */
+
+/* The traces of a report. The internal one is decoded when it is first needed. */
+struct traces {
+    const struct mts_report *report;
+    struct arena *arena;
+    struct ber_list internal;
+    bool is_decoded;
+    struct mts_identity shown; /* the MTA that was found last; many connectors may lead to it */
+};
+
+/* If it cannot be read, it shows nobody. */
+static const struct ber_list *internal_trace(struct traces *t)
+{
+    int error = X4_OK;
+
+    if (!t->is_decoded)
+        t->internal = mts_internal_trace(&t->report->envelope.extensions, t->arena, &error);
+    if (error)
+        t->internal.count = 0;
+    t->is_decoded = true;
+    return &t->internal;
+}
+
+/* A next hop in our domain is known by its name, another one by the domain that the operator has
+ * given. */
+static bool has_passed(const struct mta *mta, struct traces *t, const struct mta_next_hop *hop)
+{
+    const bool elsewhere = hop->trace == MTA_TRACE_EXTERNAL;
+    struct mts_identity next = {.gdi = elsewhere ? hop->domain : mta->settings->identity.gdi};
+    struct mts_loop_limits limits = mts_loop_defaults;
+    enum mts_loop loop;
+
+    if (elsewhere ? !hop->has_domain : !hop->mta_name)
+        return false;
+    next.mta_name = elsewhere ? SLICE_LIT("") : slice_str(hop->mta_name);
+    if (slice_present(t->shown.mta_name) && slice_eq(next.mta_name, t->shown.mta_name) &&
+        mts_gdi_equal(&next.gdi, &t->shown.gdi))
+        return true;
+    limits.reroutes = 0; /* other MTAs need not allow for them */
+    loop = mts_loop_check(&next, &t->report->envelope.trace, elsewhere ? NULL : internal_trace(t),
+                          elsewhere, &limits);
+    if (loop != MTS_LOOP_EXTERNAL && loop != MTS_LOOP_INTERNAL)
+        return false;
+    t->shown = next;
+    return true;
+}
+
+bool mta_report_has_passed(const struct mta *mta, const struct mts_report *report,
+                           const struct mta_next_hop *hop, struct arena *arena)
+{
+    return has_passed(mta, &(struct traces){.report = report, .arena = arena}, hop);
+}
+
+/* ---- one address space ----------------------------------------------------------------------- */
+
+/* The search for one recipient. */
+struct search {
+    struct mta *mta;
+    const struct mta_route_query *query;
+    const struct mts_recipient *redirect; /* see redirected() */
+    struct traces *traces; /* of a report for which more than one connector matches; else NULL */
+};
+
+/* Keeps the better route, or else the weightier reason. False: out of memory, which ends the
+ * search. */
+static bool prefer(struct mta_way *best, const struct mta_way *c)
+{
+    if (c->why == MTA_ROUTE_NOMEM || (c->queue && (!best->queue || better(c, best))))
+        *best = *c;
+    else if (!best->queue && c->why > best->why)
+        best->why = c->why;
+    return c->why != MTA_ROUTE_NOMEM;
+}
+
+static struct mta_way way_of(const struct search *s, const struct route_candidate *row,
+                             const struct mts_recipient *redirect)
+{
+    const struct mta_next_hop *hop = &s->mta->settings->next_hops[row->target];
+    struct mta_way c = {.row = row, .hop = hop, .why = obstacle(s->mta, hop, s->query, redirect)};
+
+    if (c.why == MTA_ROUTE_FOUND) {
+        c.queue = queue_for(s->mta, hop, s->query);
+        c.why = c.queue ? MTA_ROUTE_FOUND : MTA_ROUTE_NOMEM;
+    }
+    if (c.queue) {
+        c.activation = mta_way_activation(c.queue, hop);
+        if (s->query->must_work && !mta_way_works(&c))
+            c.queue->wanted = true;
+    }
+    return c;
+}
+
+static struct mta_way best_in_space(const struct search *s, const struct route_match *space)
+{
+    struct mta_way best = {.why = MTA_ROUTE_UNKNOWN};
+
+    for (size_t i = 0; i < space->count; i++) {
+        struct mta_way c = way_of(s, &space->rows[i], s->redirect);
+
+        /* The traces are not searched for one that loses anyway. */
+        if (s->traces && c.queue && (!best.queue || better(&c, &best)))
+            c.passed = has_passed(s->mta, s->traces, c.hop);
+        if (!prefer(&best, &c))
+            break;
+    }
+    return best;
+}
+
+/* ---- what is remembered for further recipients ----------------------------------------------- */
+
+/* All ways of an address space for a recipient that nobody has redirected, in the order in which
+ * prefer() would take them. */
+struct ranking {
+    struct mta_way *ways;
+    size_t count;
+    size_t sifted; /* the first ones, see sift() */
+};
+
+/* What has come of one address space. obstacle() asks only two things about a recipient: whether it
+ * has a 1984 form, and who has redirected it. */
+struct mta_choice {
+    struct mta_choice *next;
+    const struct route_candidate *rows;
+    const char *exclude;
+    bool must_work, has_sender;
+    bool asks_for_1984, asks_for_redirections; /* one of its connectors does */
+    struct {
+        struct mta_way best; /* if redirections do not count, */
+        bool is_known;
+        struct ranking ranking; /* and if they do */
+    } by_1984[2];               /* by whether the recipient lacks a 1984 form */
+};
+
+/* NULL: out of memory, and then it is only slower. */
+static struct mta_choice *choice_for(const struct search *s, const struct route_match *space)
+{
+    const struct mta_route_query *query = s->query;
+    struct mta_choice **bucket = &query->choices->buckets[space->rows->row % MTA_CHOICE_BUCKETS];
+    struct mta_choice *c;
+
+    for (c = *bucket; c; c = c->next) {
+        if (c->rows == space->rows && c->exclude == query->exclude &&
+            c->must_work == query->must_work && c->has_sender == (query->sent_as != NULL))
+            return c;
+    }
+    c = arena_alloc(query->choices->arena, sizeof(*c));
+    if (!c)
+        return NULL;
+    *c = (struct mta_choice){.next = *bucket,
+                             .rows = space->rows,
+                             .exclude = query->exclude,
+                             .must_work = query->must_work,
+                             .has_sender = query->sent_as != NULL};
+    for (size_t i = 0; i < space->count; i++) {
+        const struct mta_next_hop *hop = &s->mta->settings->next_hops[space->rows[i].target];
+
+        c->asks_for_1984 |= hop->to_1984 && query->envelope;
+        c->asks_for_redirections |= hop->restricted && conf_count(hop->restricted, "reject-from");
+    }
+    return *bucket = c;
+}
+
+static int compare_ways(const void *x, const void *y)
+{
+    const struct mta_way *a = x, *b = y;
+
+    if (a->queue && b->queue)
+        return (int)better(b, a) - (int)better(a, b);
+    if (a->queue || b->queue)
+        return a->queue ? -1 : 1;
+    return (int)b->why - (int)a->why;
+}
+
+/* False: out of memory. */
+static bool rank(const struct search *s, const struct route_match *space, struct ranking *out)
+{
+    struct mta_way *ways = arena_array(s->query->choices->arena, space->count, sizeof(*ways));
+
+    if (!ways)
+        return false;
+    for (size_t i = 0; i < space->count; i++) {
+        ways[i] = way_of(s, &space->rows[i], NULL);
+        if (ways[i].why == MTA_ROUTE_NOMEM)
+            return false;
+    }
+    qsort(ways, space->count, sizeof(*ways), compare_ways);
+    *out = (struct ranking){.ways = ways, .count = space->count};
+    return true;
+}
+
+/* The way at this place has rejected a recipient. Those right behind it that have the same
+ * reject-from can never do better, and are taken out: a site tends to give all of them the same. */
+static void sift(struct ranking *r, size_t at)
+{
+    const struct conf_object *rejecting = r->ways[at].hop->restricted;
+    size_t end = at + 1;
+
+    if (at < r->sifted)
+        return;
+    while (end < r->count && r->ways[end].hop->restricted &&
+           conf_same_parties(rejecting, r->ways[end].hop->restricted, "reject-from"))
+        end++;
+    r->sifted = at + 1;
+    if (end == r->sifted)
+        return;
+    memmove(r->ways + r->sifted, r->ways + end, (r->count - end) * sizeof(*r->ways));
+    r->count -= end - r->sifted;
+}
+
+/* Asks the connectors in their order, so that as a rule only the best is asked. */
+static struct mta_way first_to_permit(const struct search *s, struct ranking *r)
+{
+    for (size_t i = 0; i < r->count; i++) {
+        const struct mta_way *c = &r->ways[i];
+        enum mta_permission permission = MTA_PERMITTED;
+
+        if (!c->queue && c->why <= MTA_ROUTE_RESTRICTED)
+            return (struct mta_way){.why = i ? MTA_ROUTE_RESTRICTED : c->why};
+        if (c->hop->restricted)
+            permission = mta_permission_redirected(s->mta, c->hop->restricted, s->redirect);
+        if (permission == MTA_PERMITTED)
+            return *c;
+        if (permission == MTA_PERMISSION_NOMEM)
+            return (struct mta_way){.why = MTA_ROUTE_NOMEM};
+        sift(r, i);
+    }
+    return (struct mta_way){.why = MTA_ROUTE_RESTRICTED};
+}
+
+/* The same as best_in_space(), but it compares only for the first recipient of a kind. */
+static struct mta_way recall_best(const struct search *s, const struct route_match *space)
+{
+    const struct mta_route_query *query = s->query;
+    struct mta_choice *c = query->choices && space->count >= CROWD ? choice_for(s, space) : NULL;
+    enum p1_downgrade down = P1_DOWN_OK;
+    bool kind;
+
+    if (c && c->asks_for_1984)
+        down = p1_downgrade_check(query->envelope, query->recipient, NULL);
+    if (!c || down == P1_DOWN_NOMEM)
+        return best_in_space(s, space);
+    kind = down != P1_DOWN_OK;
+    if (c->asks_for_redirections && s->redirect) {
+        struct ranking *r = &c->by_1984[kind].ranking;
+
+        return r->ways || rank(s, space, r) ? first_to_permit(s, r) : best_in_space(s, space);
+    }
+    if (!c->by_1984[kind].is_known)
+        c->by_1984[kind].best = best_in_space(s, space);
+    c->by_1984[kind].is_known = c->by_1984[kind].best.why != MTA_ROUTE_NOMEM;
+    return c->by_1984[kind].best;
+}
+
+/* ---- all matching spaces --------------------------------------------------------------------- */
+
+static bool has_several_targets(const struct route_matches *all)
+{
+    for (size_t i = 0; i < all->count; i++) {
+        for (size_t k = 0; k < all->items[i].count; k++) {
+            if (all->items[i].rows[k].target != all->items[0].rows[0].target)
+                return true;
+        }
+    }
+    return false;
+}
+
+struct mta_way mta_best_way(struct mta *mta, const struct route_matches *all,
+                            const struct mta_route_query *query, struct arena *arena)
+{
+    struct traces traces = {.report = query->report, .arena = arena};
+    const struct search s = {mta, query, redirected(query),
+                             query->report && has_several_targets(all) ? &traces : NULL};
+    struct mta_way best = {.why = MTA_ROUTE_UNKNOWN};
+
+    for (size_t i = 0; i < all->count; i++) {
+        struct mta_way c;
+
+        if (best.queue && all->items[i].group != best.group)
+            break; /* less specific */
+        c = recall_best(&s, &all->items[i]);
+        c.group = all->items[i].group;
+        if (!prefer(&best, &c))
+            break;
+    }
+    return best;
+}

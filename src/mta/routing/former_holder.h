@@ -1,0 +1,69 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Reports and receipts come back to the address under which a message has left, perhaps days later.
+ * By then the mailbox or list may have another address, or be gone. So a change of the directory
+ * notes who has had each address that it takes away. These notes are in the store: a result holds
+ * only if it leaves the answers complete. */
+#pragma once
+
+#include "mta/config/lists.h"
+#include "mta/work/lookups.h"
+
+/* How long a former address or name is kept: longer than a message and its report can be under way
+ * with the usual lifetimes. */
+#define MTA_FORMER_MS (INT64_C(60) * 24 * 3600 * 1000)
+
+/* In the transaction of the change, on any thread. after: NULL if the object is removed. */
+void mta_former_holder_note(struct store_txn *txn, const struct directory *directory_before,
+                            const struct conf_object *before, const struct conf_object *after,
+                            int64_t now_ms);
+
+/* Was a mailbox, list or connector of this name removed at that time or later? If there is one now,
+ * it is a namesake. X4_OK, X4_ENOMEM. */
+int mta_was_removed_since(struct mta_answers *answers, const char *dn, int64_t since_ms, bool *out);
+
+/* To rename a connector is to remove it and to add another. So if the one that *dn named at that
+ * time is gone, *dn becomes the directory's DN of one that leads to the same MTA, if there is any.
+ * X4_OK, X4_ENOMEM. */
+int mta_follow_rename(struct mta_answers *answers, const char **dn, int64_t since_ms);
+/* The test for that, where both connectors are at hand. */
+bool mta_leads_to_same_peer(const struct conf_object *a, const struct conf_object *b);
+/* mta_follow_rename() for the connector that the work's object came from; "": none. An error is
+ * the work's. */
+const char *mta_work_way_back(struct mta_work *work);
+
+struct mta_former_holder {
+    bool is_noted;                    /* there was one */
+    const struct conf_object *object; /* the mailbox or list, if it is still there */
+    struct mta_reporting_list list;   /* also of one that is removed; dn NULL: it was no list */
+};
+
+/* Who had the address at that time, and has lost it since. MTS_NO_TIME: who has lost it last. All
+ * zeros: nobody. Texts are in the arena. X4_OK, X4_ENOMEM. */
+int mta_former_holder_at(struct mta_answers *answers, const struct or_address *address,
+                         int64_t time_ms, struct arena *arena, struct mta_former_holder *out);
+/* The same for the destination of a report, at the time when its subject was here. If that tells
+ * nobody, it is the last holder, unless the address is in use: here, or behind a route. An error is
+ * the work's. */
+struct mta_former_holder mta_work_former_holder(struct mta_work *work, bool is_in_use);
+
+/* ---- for fetches ----------------------------------------------------------------------------- */
+
+struct mta_removal_query {
+    const char *dn; /* NULL: nothing is asked */
+    int64_t since_ms;
+    struct slice note; /* absent: no connector of that name has been removed since */
+};
+/* mta_follow_rename() in two halves. The first is for a reading thread, and takes one round trip.
+ * The second yields X4_OK or X4_ENOMEM. */
+int mta_read_removals(struct store *reader, struct mta_removal_query *queries, size_t count,
+                      struct arena *arena);
+int mta_follow_removal(const struct mta *mta, struct slice note, const char **dn);
+
+struct mta_holder_query {
+    const struct or_address *address;
+    int64_t time_ms;
+    const char *dn; /* who had it then and has lost it since, unless that was removed; or NULL */
+};
+/* For a reading thread. It takes at most two round trips. */
+int mta_read_former_holders(struct store *reader, struct mta_holder_query *queries, size_t count,
+                            struct arena *arena);

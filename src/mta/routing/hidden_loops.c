@@ -1,0 +1,327 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Loops that the trace does not show. If one MTA in a loop inside a domain speaks 1984 P1, or gets
+ * no internal trace, the message has the same octets each time round. The next hop would drop it as
+ * a duplicate, and nobody would get a report. So this MTA remembers what it has sent to such a
+ * neighbour, and recognizes it when it comes back. */
+#include "mta/routing/hidden_loops.h"
+
+#include "mta/config/lists.h"
+#include "mta/dedup/claim.h"
+
+#include "base/error.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+/* The message may come back in its 1984 form or in the full one, so both are claimed. */
+enum { FORM_BARE, FORM_FULL, FORMS };
+
+/* The way of one recipient to a next hop. */
+struct passage {
+    uint32_t recipient;
+    const struct mta_queue *queue;
+    const uint8_t *identity; /* of the object, or of its converted copy */
+};
+
+/* A list passes a report on to the sender and to its owner, under one identifier. They may be the
+ * same person, and then only the reporting-DL-name tells the second copy from a loop. */
+static const uint8_t *passing_identity(struct mta_work *w, uint8_t space[MTA_DIGEST])
+{
+    const struct mts_extension *list =
+        w->kind == STORE_REPORT
+            ? mts_extension_find(&w->apdu.report.envelope.extensions, MTS_EXT_REPORTING_DL_NAME)
+            : NULL;
+
+    if (!list)
+        return mta_work_identity(w);
+    const struct slice both[] = {slice_make(mta_work_identity(w), MTA_DIGEST), list->value};
+
+    if (mta_digest_of(both, sizeof(both) / sizeof(both[0]), space))
+        w->error = X4_ENOMEM;
+    return space;
+}
+
+static struct mta_claim passage_of(struct mta_work *w, const struct passage *p, int form)
+{
+    struct mta_claim claim = mta_claim_for(w, p->recipient, MTA_FACT_FORWARDED);
+
+    claim.identity = p->identity;
+    claim.passage = p->queue->dn;
+    claim.bare = form == FORM_BARE;
+    return claim;
+}
+
+static struct mta_claim passage_as_member(struct mta_work *w, const struct passage *p)
+{
+    struct mta_claim claim = passage_of(w, p, FORM_BARE);
+
+    claim.fact = MTA_FACT_LISTED;
+    return claim;
+}
+
+static bool is_stored(struct mta_work *w, const struct passage *p, int form)
+{
+    const struct mta_claim claim = passage_of(w, p, form);
+
+    return mta_claim_is_stored(w, &claim);
+}
+
+static void claim_passage(struct mta_work *w, const struct passage *p)
+{
+    const struct mta_claim member = passage_as_member(w, p);
+
+    if (mta_work_is_expanded(w))
+        mta_claim_add(w, &member);
+    for (int form = 0; form < FORMS; form++) {
+        const struct mta_claim claim = passage_of(w, p, form);
+
+        mta_claim_add(w, &claim); /* may exist: an APDU can name a recipient twice */
+    }
+}
+
+/* A 1984 MTA cannot tell what was redirected, here or elsewhere, from what it got before under that
+ * name. It may drop the copy of a second list. But a member who went there as the recipient of this
+ * number has led to the list himself. */
+static bool was_sent_there(struct mta_work *w, const struct passage *p, bool to_1984)
+{
+    const struct mta_claim member = passage_as_member(w, p);
+    const bool bare = to_1984 && w->kind != STORE_REPORT &&
+                      !(mta_work_is_expanded(w) && mta_claim_is_stored(w, &member));
+
+    return is_stored(w, p, bare ? FORM_BARE : FORM_FULL);
+}
+
+/* An item that is routed anew may find the claim that it has made itself, or that of an earlier
+ * round. A further claim, which includes the number of the stored object, tells them apart. */
+static struct mta_claim own_passage(struct mta_work *w, const struct passage *p,
+                                    uint8_t space[MTA_DIGEST])
+{
+    char number[24];
+    const int len = snprintf(number, sizeof(number), "%" PRId64, w->object_id);
+    const struct slice both[] = {slice_make(p->identity, MTA_DIGEST),
+                                 slice_make(number, (size_t)len)};
+
+    if (mta_digest_of(both, sizeof(both) / sizeof(both[0]), space))
+        w->error = X4_ENOMEM;
+    return passage_of(w, &(struct passage){p->recipient, p->queue, space}, FORM_FULL);
+}
+
+static bool has_claimed_it_itself(struct mta_work *w, const struct passage *p)
+{
+    const int64_t passage = w->recipients.history.passage;
+    uint8_t space[MTA_DIGEST] = {0};
+    struct mta_claim own;
+
+    if (passage == MTA_PASSAGE_OPEN)
+        return false;
+    if (passage == MTA_PASSAGE_CLAIMED && w->replaced && w->replaced->queue == p->queue)
+        return true;
+    own = own_passage(w, p, space);
+    return mta_claim_is_stored(w, &own);
+}
+
+/* Includes the recipient's octets, because a next hop that gets the trace recognizes duplicates by
+ * octets alone. */
+static void make_recent_key(struct mta_work *w, const struct passage *p, uint8_t key[MTA_DIGEST])
+{
+    const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
+    struct buf text;
+
+    buf_init(&text, LIMIT_ENVELOPE);
+    buf_append(&text, p->queue->dn, strlen(p->queue->dn) + 1);
+    buf_append(&text, &w->next_history.resend_count, sizeof(w->next_history.resend_count));
+    buf_append(&text, p->identity, MTA_DIGEST);
+    if (env)
+        buf_slice(&text, BER_ITEM(env->recipients, struct mts_recipient, p->recipient)->raw);
+    else /* lists send one report to and fro, each time to another name */
+        or_address_print(&w->apdu.report.envelope.destination.address, OR_TEXT_B, &text);
+    if (mta_work_is_expanded(w))
+        buf_append(&text, mta_work_lists(w), MTA_DIGEST);
+    mta_work_hash(w, &text, key);
+    buf_free(&text);
+}
+
+static int64_t this_second(const struct mta_work *w)
+{
+    return mta_wall(w->mta) / MTA_SECOND_MS;
+}
+
+/* Notes the passage for a second. True: it was noted already, and in a single node by another
+ * sender. Among several nodes the ring may lead to another one, so memory is not enough. */
+static bool was_just_sent_there(struct mta_work *w, const struct passage *p, int64_t second,
+                                const uint8_t sender[MTA_DIGEST])
+{
+    struct mta_decision *d = w->root->decision;
+    uint8_t key[MTA_DIGEST] = {0};
+    int error;
+
+    make_recent_key(w, p, key);
+    if (w->mta->cluster) {
+        for (size_t i = 0; i < sizeof(second); i++)
+            key[i] ^= (uint8_t)(second >> 8 * i);
+        return !mta_work_claim_briefly(w, key, (second + 2) * MTA_SECOND_MS);
+    }
+    /* What a duplicate finds there is the original's, and stays when this round is given up. */
+    if (!mta_loop_cache_has(&w->mta->loop_cache, second, key) && !d->is_in_loop_cache) {
+        d->is_in_loop_cache = true;
+        memcpy(d->sender, sender, MTA_DIGEST);
+    }
+    error = mta_loop_cache_add(&w->mta->loop_cache, second, key, sender);
+    if (error == X4_ENOMEM)
+        w->error = error;
+    return error == X4_EEXIST;
+}
+
+/* Two mechanisms are needed. A next hop that does not get our trace sees the same octets however
+ * long the loop takes, so that takes a claim on disk. One that gets it sees the same octets only if
+ * another MTA removes the trace and the message is back within the second. Memory is enough for
+ * that; a claim would cost a write for each relayed recipient, and reject later, distinct copies.
+ */
+bool mta_work_is_looping(struct mta_work *w, uint32_t recipient, const struct mta_route *route)
+{
+    struct passage p = {.recipient = recipient, .queue = route->queue};
+    uint8_t space[MTA_DIGEST] = {0};
+
+    if (route->trace == MTA_TRACE_EXTERNAL)
+        return false;
+    p.identity = passing_identity(w, space);
+    if (route->trace == MTA_TRACE_HIDDEN)
+        return !has_claimed_it_itself(w, &p) && was_sent_there(w, &p, route->to_1984);
+    /* The copies of an item that is replaced have a different trace. */
+    return !w->replaced && was_just_sent_there(w, &p, this_second(w), w->digest);
+}
+
+void mta_work_claim_passage(struct mta_work *w, uint32_t recipient, const struct mta_queue *queue)
+{
+    uint8_t space[MTA_DIGEST] = {0}, own_space[MTA_DIGEST] = {0};
+    const struct passage p = {recipient, queue, passing_identity(w, space)};
+    const struct mta_claim own = own_passage(w, &p, own_space);
+
+    claim_passage(w, &p);
+    mta_claim_add(w, &own);
+}
+
+/* ---- converted copies ------------------------------------------------------------------------ */
+
+/* What comes back has the content that was sent, so a converted copy is claimed under its own
+ * checksum too. A further claim, under both checksums, says which content it was made from: an item
+ * that is sent again finds that one, and so does not take the first for a loop. */
+struct converted_passage {
+    struct passage sent, made;
+};
+
+static enum mta_copy_passage pass_hidden(struct mta_work *w, const struct converted_passage *p,
+                                         bool to_1984)
+{
+    if (is_stored(w, &p->made, FORM_FULL))
+        return MTA_COPY_MAY_GO;
+    if (!is_stored(w, &p->made, FORM_BARE) && was_sent_there(w, &p->sent, to_1984))
+        return MTA_COPY_LOOPS;
+    claim_passage(w, &p->sent);
+    claim_passage(w, &p->made);
+    return MTA_COPY_CLAIMED;
+}
+
+/* The trace has the time of arrival, so only what comes back in that second gets the same octets.
+ */
+static enum mta_copy_passage pass_shown(struct mta_work *w, const struct converted_passage *p)
+{
+    const int64_t second = this_second(w);
+
+    if (w->arrival_ms / MTA_SECOND_MS != second ||
+        (w->mta->cluster && was_just_sent_there(w, &p->made, second, p->made.identity)))
+        return MTA_COPY_MAY_GO;
+    if (was_just_sent_there(w, &p->sent, second, p->made.identity))
+        return MTA_COPY_LOOPS;
+    return w->mta->cluster ? MTA_COPY_CLAIMED : MTA_COPY_MAY_GO;
+}
+
+enum mta_copy_passage mta_work_pass_converted(struct mta_work *w, uint32_t recipient,
+                                              const struct mta_route *route, struct slice checksum)
+{
+    const struct slice both[] = {checksum, w->next_history.checksum};
+    uint8_t pair[MTA_DIGEST] = {0}, sent[MTA_DIGEST] = {0}, made[MTA_DIGEST] = {0};
+    const struct converted_passage p = {.sent = {recipient, route->queue, sent},
+                                        .made = {recipient, route->queue, made}};
+
+    if (!slice_present(checksum) || slice_eq(checksum, w->next_history.checksum))
+        return MTA_COPY_MAY_GO;
+    if (mta_digest_of(both, sizeof(both) / sizeof(both[0]), pair))
+        w->error = X4_ENOMEM;
+    mta_work_identity_with(w, checksum, sent);
+    mta_work_identity_with(w, slice_make(pair, sizeof(pair)), made);
+    return route->trace == MTA_TRACE_HIDDEN ? pass_hidden(w, &p, route->to_1984)
+                                            : pass_shown(w, &p);
+}
+
+/* ---- a list whose members may all lead back to it -------------------------------------------- */
+
+/* The connector within our domain behind which all members are, or NULL. */
+static const struct mta_queue *only_way(struct mta_work *w, const struct conf_object *list)
+{
+    const size_t count = conf_count(list, "members");
+    const struct mta_queue *way = NULL;
+    struct arena arena;
+    struct mta_choices choices = {.arena = &arena};
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    for (size_t n = 0; n < count && count <= MTA_MEMBERS_AT_ONCE && (way || n == 0); n++) {
+        struct mta_party member;
+        const struct mta_route_query query = {
+            .to = &member.name.address, .from = "", .exclude = "", .choices = &choices};
+        struct mta_route route = {.queue = NULL};
+
+        if (mta_party_read(mta_directory(w->mta), list, conf_item(list, "members", n), &arena,
+                           &member))
+            w->error = X4_ENOMEM;
+        else if (!member.object)
+            route = mta_find_route(w->mta, &query);
+        way = route.trace != MTA_TRACE_EXTERNAL && (n == 0 || route.queue == way) ? route.queue
+                                                                                  : NULL;
+    }
+    arena_free(&arena);
+    return way;
+}
+
+/* It holds for any form of the content, which 1984 P1 may have changed. */
+static struct mta_claim way_of_list(struct mta_work *w, uint32_t recipient,
+                                    const struct conf_object *list, const char *connector)
+{
+    return (struct mta_claim){.fact = MTA_FACT_BY_LIST,
+                              .party = list->dn,
+                              .passage = connector,
+                              .number = mta_work_recipient_number(w, recipient)};
+}
+
+/* From where the message came, a second copy is a duplicate; that MTA has to find the loop. */
+void mta_list_claim_way(struct mta_work *w, uint32_t recipient, const struct conf_object *list)
+{
+    const struct mta_queue *way = only_way(w, list);
+
+    if (way && strcmp(way->dn, w->root->source) != 0) {
+        const struct mta_claim claim = way_of_list(w, recipient, list, way->dn);
+
+        mta_claim_add(w, &claim);
+    }
+}
+
+bool mta_list_end_hidden_loop(struct mta_work *w, uint32_t recipient,
+                              const struct conf_object *list)
+{
+    const struct mta_claim way = way_of_list(w, recipient, list, w->source);
+    const struct mta_claim looped = mta_claim_for(w, recipient, MTA_FACT_LOOPED);
+
+    if (w->kind != STORE_MESSAGE || !*w->source || mta_work_is_expanded(w) ||
+        !mta_claim_is_stored(w, &way) || !mta_claim_add(w, &looped))
+        return false;
+    w->root->counters->loops++;
+    mta_work_give_up(
+        w,
+        &(struct mts_outcome){
+            .recipient = recipient,
+            .reason = MTS_UNABLE_TO_TRANSFER,
+            .diagnostic = MTS_LOOP_DETECTED,
+            .supplementary = "the list's members lead back to it, perhaps nobody has the message",
+        });
+    return true;
+}

@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Loops of copies whose content is converted. What they are sent as is known only when an
+ * association takes them, long after mta_work_is_looping() was asked. */
+#pragma once
+
+#include "mta/work/work.h"
+
+enum mta_copy_passage {
+    MTA_COPY_MAY_GO,
+    MTA_COPY_CLAIMED, /* it may go once the work is durable */
+    MTA_COPY_LOOPS,   /* another object has gone there with the content that this one would have */
+};
+
+/* For a recipient of an item that is about to be sent within our domain. checksum: that of
+ * mta_content_checksum(). A read that fails is the work's error. */
+enum mta_copy_passage mta_work_pass_converted(struct mta_work *work, uint32_t recipient,
+                                              const struct mta_route *route, struct slice checksum);

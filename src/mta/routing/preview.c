@@ -1,0 +1,107 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "mta/routing/preview.h"
+
+#include "base/error.h"
+#include "mta/work/work.h"
+
+#include <stdlib.h>
+
+bool mta_item_is_routed(const struct mta *mta, const struct mta_item *item)
+{
+    return item->queue != mta->deferred && item->queue != mta->quarantine &&
+           item->place != MTA_PLACE_TAKEN;
+}
+
+/* A DN, or "". Routing and the mailboxes both ask the MTA for its settings, so these stand in for
+ * the time of one decision. */
+static const char *destination(struct mta_work *w, struct mta_settings *settings,
+                               const struct mta_route_query *query)
+{
+    struct mta *mta = w->mta;
+    struct mta_settings *in_force = mta->settings;
+    const void *mailbox;
+    const char *dn;
+
+    mta->settings = settings;
+    mailbox = mta_work_mailbox(w, query->to);
+    dn = mailbox ? mta->local.dn(mta->local.ctx, mailbox) : mta_suppose_route(mta, query);
+    mta->settings = in_force;
+    return dn ? dn : "";
+}
+
+/* supposed: the choices under the new settings; the work has those under the present ones. */
+static bool goes_elsewhere(struct mta_work *w, uint32_t recipient, const struct mta_foresight *f,
+                           struct mta_choices *supposed)
+{
+    const struct mta_route_query query = mta_work_route_query(w, recipient, "");
+    struct mta_route_query then = query;
+    const char *to, *here = w->replaced->queue->dn;
+
+    then.choices = supposed;
+    to = destination(w, f->settings, &then);
+    if (conf_dn_equal(to, here))
+        return false;
+    /* Routing prefers another connector already: that is not due to the change. */
+    if (conf_dn_equal(to, destination(w, w->mta->settings, &query)) &&
+        directory_find(f->settings->directory, here))
+        return false;
+    f->changed(f->ctx,
+               &(struct mta_route_change){w->replaced, w->mts_id, query.to, *to ? to : NULL});
+    return true;
+}
+
+static int foresee(struct mta *mta, struct mta_item *item, struct mta_foresight *foresight)
+{
+    struct mta_choices supposed;
+    struct mta_work *w;
+    int error;
+
+    if (!mta_item_is_routed(mta, item))
+        return X4_OK;
+    error = mta_work_load(mta, item, &w);
+    if (error)
+        return error;
+    supposed = (struct mta_choices){.arena = w->arena};
+    foresight->octets += w->stored.len;
+    if (w->kind == STORE_REPORT)
+        goes_elsewhere(w, 0, foresight, &supposed);
+    for (size_t i = 0; i < w->recipients.count; i++)
+        if (goes_elsewhere(w, w->recipients.index[i], foresight, &supposed))
+            break;
+    error = w->error;
+    mta_work_free(&w);
+    return error;
+}
+
+/* An item of another home is not in memory, so its row stands in for it. */
+static int foresee_stored(struct mta *mta, int64_t id, struct mta_foresight *foresight)
+{
+    struct mta_item item = {.id = id};
+    struct mta_rows *rows;
+    char *dn = NULL;
+    int error = mta_rows_find(mta, id, &rows);
+
+    if (!error)
+        error = rows->error;
+    if (!error && (dn = slice_strdup(rows->row->queue)) == NULL)
+        error = X4_ENOMEM;
+    if (!error) {
+        item.rows = rows;
+        item.object_id = rows->row->object_id;
+        item.queue = mta_find_queue(mta, dn);
+    }
+    if (item.queue)
+        error = foresee(mta, &item, foresight);
+    free(dn);
+    mta_rows_release(&rows);
+    return error == X4_ENOTFOUND ? X4_OK : error;
+}
+
+int mta_foresee(struct mta *mta, int64_t id, struct mta_foresight *foresight)
+{
+    struct mta_item *item = mta_find_item(mta, id);
+
+    if (item)
+        return foresee(mta, item, foresight);
+    return mta->cluster ? foresee_stored(mta, id, foresight) : X4_OK;
+}

@@ -1,0 +1,118 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "mta/routing/resolve.h"
+
+#include "mta/config/lists.h"
+
+#include "base/error.h"
+#include "mts/amend.h"
+
+static bool has_passed(const struct mta_route_followed *f, const char *mailbox)
+{
+    for (size_t i = 0; i < f->count; i++)
+        if (conf_dn_equal(f->redirection[i].mailbox, mailbox))
+            return true;
+    return false;
+}
+
+static int end_at_list(struct mta *mta, const struct mta_route_question *q,
+                       const struct conf_object *list, struct mta_route_followed *out)
+{
+    const int is_empty = out->count ? mta_list_reaches_nobody(mta_directory(mta), list) : 0;
+    const struct mta_list_refusal r = mta_list_refusal(mta, list, q->sent_as, q->content_len, 0);
+
+    out->route = (struct mta_route_explained){
+        .list = list->dn, .chosen = -1, .no_route = is_empty > 0 ? MTA_TO_AN_EMPTY_LIST : r.why};
+    if (out->route.no_route)
+        out->obstacle = is_empty > 0 ? MTA_OBSTACLE_EMPTY_LIST : MTA_OBSTACLE_RESTRICTED;
+    return is_empty < 0 ? is_empty : r.error;
+}
+
+/* X.411 has one diagnostic for a mailbox that is disabled and for one that is full. */
+static enum mta_obstacle obstacle_at(struct mta *mta, const char *dn, const struct mta_verdict *v)
+{
+    const struct conf_object *mailbox = directory_find(mta_directory(mta), dn);
+
+    if (v->deputy)
+        return MTA_OBSTACLE_CIRCLE;
+    if (v->reason == MTS_RESTRICTED_DELIVERY)
+        return MTA_OBSTACLE_RESTRICTED;
+    return mailbox && conf_bool(mailbox, "enabled") ? MTA_OBSTACLE_FULL : MTA_OBSTACLE_DISABLED;
+}
+
+/* Restrictions judge the mailboxes that have redirected, so the envelope of the question gets a
+ * recipient with their history. */
+static int record_redirection(struct mta *mta, struct mta_route_question *q, struct arena *arena)
+{
+    struct mts_envelope *env = arena_alloc(arena, sizeof(*env));
+    struct mts_recipient *r = arena_alloc(arena, sizeof(*r));
+    struct ber_list history = {.count = 0};
+    char now[MTS_UTCTIME_LEN + 1];
+    struct mts_redirection *step;
+
+    if (!env || !r)
+        return X4_ENOMEM;
+    *env = *q->sent_as;
+    if (env->recipients.count &&
+        mts_extension_get(&BER_ITEM(env->recipients, struct mts_recipient, 0)->extensions,
+                          MTS_EXT_REDIRECTION_HISTORY, arena, &history))
+        return X4_ENOMEM;
+    step = mts_list_append(&history, sizeof(*step), arena);
+    if (!step)
+        return X4_ENOMEM;
+    mts_utctime_print(mta_wall(mta), now);
+    *step = (struct mts_redirection){.intended = {.name.address = *q->to, .time = slice_str(now)},
+                                     .reason = MTS_REDIRECT_RECIPIENT_ASSIGNED};
+    env->recipients = (struct ber_list){.items = r, .count = 1};
+    q->sent_as = env;
+    return mts_extension_set(&r->extensions, MTS_EXT_REDIRECTION_HISTORY, &history, arena);
+}
+
+static int follow(struct mta_answers *answers, struct mta_route_question q, struct arena *arena,
+                  struct mta_route_followed *out)
+{
+    struct mta *mta = answers->mta;
+    const struct mta_local *local = &mta->local;
+    struct mta_route_explained *route = &out->route;
+    struct mta_verdict v = {.delivered = true};
+    struct mta_party party;
+    int error =
+        mta_party_of(mta_directory(mta), &(struct or_name){.address = *q.to}, arena, &party);
+
+    if (mta_party_is_list(&party))
+        return end_at_list(mta, &q, party.object, out);
+    if (!error)
+        error = mta_route_explain(mta, &q, arena, route);
+    if (!error && route->is_unknown)
+        return mta_default_recipient(mta, q.to, &out->default_recipient);
+    if (!error && route->no_route)
+        out->obstacle = MTA_OBSTACLE_RESTRICTED;
+    if (!error && route->mailbox)
+        error = local->screen(local->ctx, local->find_dn(local->ctx, route->mailbox), q.sent_as,
+                              answers, &v);
+    if (error || v.delivered)
+        return error;
+    if (!v.deputy || out->count == MTA_REDIRECTIONS || has_passed(out, route->mailbox)) {
+        route->no_route = v.deputy ? MTA_IN_A_CIRCLE : v.text;
+        out->obstacle = obstacle_at(mta, route->mailbox, &v);
+        return X4_OK;
+    }
+    out->redirection[out->count].mailbox = route->mailbox;
+    out->redirection[out->count].why = v.text;
+    error = or_address_parse(slice_str(v.deputy), arena, &out->redirection[out->count].to, NULL);
+    if (!error && q.sent_as)
+        error = record_redirection(mta, &q, arena);
+    q.to = &out->redirection[out->count++].to;
+    if (q.from) /* it may go back now */
+        q.choices = NULL;
+    q.from = NULL;
+    return error ? error : follow(answers, q, arena, out);
+}
+
+int mta_route_follow(struct mta_answers *answers, struct mta_route_question question,
+                     struct arena *arena, struct mta_route_followed *out)
+{
+    out->count = 0;
+    out->default_recipient = NULL;
+    out->obstacle = MTA_NO_OBSTACLE;
+    return follow(answers, question, arena, out);
+}

@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Where a message would go, with the redirections on its way. */
+#pragma once
+
+#include "mta/decide/redirect.h"
+#include "mta/work/lookups.h"
+
+/* Why mail for a known address would be returned. */
+enum mta_obstacle {
+    MTA_NO_OBSTACLE,
+    MTA_OBSTACLE_RESTRICTED, /* a mailbox, list or connector refuses the sender or the size */
+    MTA_OBSTACLE_DISABLED,
+    MTA_OBSTACLE_FULL,
+    MTA_OBSTACLE_CIRCLE,
+    MTA_OBSTACLE_EMPTY_LIST, /* as a deputy */
+};
+
+struct mta_route_followed {
+    struct {
+        struct or_address to;
+        const char *mailbox; /* DN of the one that redirects */
+        const char *why;
+    } redirection[MTA_REDIRECTIONS];
+    size_t count;
+    struct mta_route_explained route; /* of the last address */
+    const char *default_recipient;    /* without a route: if the originator allows it; or NULL */
+    enum mta_obstacle obstacle;
+};
+/* The result is final unless it leaves the answers incomplete: quotas need the store. */
+int mta_route_follow(struct mta_answers *answers, struct mta_route_question question,
+                     struct arena *arena, struct mta_route_followed *out);

@@ -1,0 +1,286 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The counts are marks in the table of digests, one for each round, so they outlast a restart and
+ * hold for all nodes. Two transactions may set the same mark; a circle then lasts a round longer.
+ */
+#include "mta/routing/resubmission_loops.h"
+
+#include "mta/config/lists.h"
+#include "mta/dedup/claim.h"
+#include "mta/retain/track.h"
+
+#include "base/error.h"
+
+enum {
+    MEMORY_MS = 24 * 3600 * 1000,
+    PERIOD_MS = 10 * 60 * 1000,      /* rounds count in their own period and in the next */
+    ROUNDS = 4,                      /* of a content that has another originator than at first */
+    SLOW_MEMORY_MS = 14 * MEMORY_MS, /* of a content that names itself */
+    SLOW_ROUNDS = 6,                 /* of it in that time, over a connector by which it has left */
+    REPETITIONS = 100,               /* of any: its sender may be repeating himself */
+    REPORTS = 8,                     /* on one member, to a list that submits anew */
+    REPORTS_ON_OURS = 2, /* the same, if the message was made of something that we had sent */
+};
+
+struct mark {
+    uint8_t key[MTA_DIGEST];
+    int64_t memory_ms;
+};
+
+/* The words are a stored format. */
+static struct mark mark_of(struct mta_work *w, const char *word, struct slice subject,
+                           const char *first, const char *second)
+{
+    const struct slice parts[] = {slice_str(word), subject, slice_str(first), slice_str(second)};
+    struct mark mark = {.memory_ms = MEMORY_MS};
+
+    if (mta_digest_of(parts, sizeof(parts) / sizeof(parts[0]), mark.key))
+        w->error = X4_ENOMEM;
+    return mark;
+}
+
+static struct mark content_mark(struct mta_work *w, const char *word, const char *first,
+                                const char *second)
+{
+    return mark_of(w, word, w->next_history.checksum, first, second);
+}
+
+static bool is_set(struct mta_work *w, struct mark mark)
+{
+    return mta_answers_has_mark(mta_work_answers(w), mark.key);
+}
+
+static void set(struct mta_work *w, struct mark mark)
+{
+    mta_answers_use(mta_work_answers(w), mark.key, MTA_DIGEST_PUT,
+                    mta_wall(w->mta) + mark.memory_ms);
+}
+
+static struct mark nth(struct mark counter, unsigned n)
+{
+    counter.key[0] = (uint8_t)n;
+    return counter;
+}
+
+/* The marks are set in order, so the first free one is found by halving. Most counters are 0. Of
+ * the others all marks are asked for, or each step would take a round of the decision. */
+static unsigned value_of(struct mta_work *w, struct mark counter, unsigned limit)
+{
+    unsigned low = 0, high = limit;
+
+    for (unsigned n = limit && is_set(w, nth(counter, 0)) ? 1 : limit; n < limit; n++)
+        (void)is_set(w, nth(counter, n));
+    while (low < high) {
+        const unsigned n = low ? (low + high) / 2 : 0;
+
+        if (is_set(w, nth(counter, n)))
+            low = n + 1;
+        else
+            high = n;
+    }
+    return low;
+}
+
+/* Sets the first free mark of a counter. False: there is none below the limit. */
+static bool count(struct mta_work *w, struct mark counter, unsigned limit)
+{
+    const unsigned value = value_of(w, counter, limit);
+
+    if (value < limit)
+        set(w, nth(counter, value));
+    return value < limit;
+}
+
+static struct mark in_period(struct mark counter, int64_t period)
+{
+    for (size_t i = 0; i < sizeof(period); i++)
+        counter.key[1 + i] ^= (uint8_t)(period >> 8 * i);
+    return counter;
+}
+
+/* The same for a counter that forgets: a circle turns as fast as it can, a bulletin does not. */
+static bool count_recent(struct mta_work *w, struct mark counter, unsigned limit)
+{
+    const int64_t period = mta_wall(w->mta) / PERIOD_MS;
+
+    return count(w, in_period(counter, period),
+                 limit - value_of(w, in_period(counter, period - 1), limit));
+}
+
+static bool has_content(const struct mta_work *w)
+{
+    return w->kind == STORE_MESSAGE && slice_present(w->next_history.checksum);
+}
+
+/* ---- lists and deputies ---------------------------------------------------------------------- */
+
+/* Such a content has an identifier of its own, so two people do not write the same by chance. */
+static bool names_itself(struct mta_work *w)
+{
+    const struct mts_content_type *type = &mta_work_envelope(w)->content_type;
+
+    return type->which == MTS_CONTENT_BUILT_IN &&
+           (type->built_in == MTS_CONTENT_P2 || type->built_in == MTS_CONTENT_P22 ||
+            type->built_in == MTS_CONTENT_EDI);
+}
+
+/* A mark that has to outlast all rounds of a slow circle. */
+static struct mark lasting_mark(struct mta_work *w, const char *word, const char *first,
+                                const char *second)
+{
+    struct mark mark = content_mark(w, word, first, second);
+
+    if (names_itself(w))
+        mark.memory_ms = SLOW_MEMORY_MS;
+    return mark;
+}
+
+static void note_bulletin(struct mta_work *w)
+{
+    set(w, lasting_mark(w, "repeated", NULL, NULL));
+}
+
+void mta_circle_note_exit(struct mta_work *w, const struct mta_queue *queue)
+{
+    if (w == w->root || !has_content(w))
+        return;
+    set(w, lasting_mark(w, "left by", queue->dn, NULL));
+    if (!is_set(w, content_mark(w, "left", NULL, NULL))) {
+        set(w, lasting_mark(w, "left", NULL, NULL));
+        set(w, lasting_mark(w, "first from", mta_work_originator(w), NULL));
+        set(w, lasting_mark(w, "first by", w->root->source, NULL));
+    } else if (!*w->root->source && !w->root->replaced &&
+               is_set(w, content_mark(w, "first from", mta_work_originator(w), NULL))) {
+        note_bulletin(w); /* submitted here once more */
+    }
+}
+
+bool mta_circle_is_closed(struct mta_work *w)
+{
+    return *w->source && has_content(w) && is_set(w, content_mark(w, "left by", w->source, NULL));
+}
+
+/* In a circle the first originator has sent it once, and a bulletin he repeats. And a circle dies
+ * of a refusal, so what still comes a day later is a bulletin too. */
+static bool may_be_a_bulletin(struct mta_work *w)
+{
+    return !names_itself(w) || is_set(w, content_mark(w, "repeated", NULL, NULL)) ||
+           (is_set(w, content_mark(w, "ended", NULL, NULL)) &&
+            !is_set(w, content_mark(w, "ended today", NULL, NULL)));
+}
+
+static void note_end(struct mta_work *w)
+{
+    if (is_set(w, content_mark(w, "ended", NULL, NULL)))
+        return;
+    set(w, lasting_mark(w, "ended", NULL, NULL));
+    set(w, content_mark(w, "ended today", NULL, NULL));
+}
+
+/* A neighbour that calls once an hour or once a day makes a circle as slow as a bulletin. */
+static bool count_return(struct mta_work *w, const char *party, const char *originator)
+{
+    const struct mark rounds = content_mark(w, "round", party, originator);
+
+    if (may_be_a_bulletin(w))
+        return count_recent(w, rounds, ROUNDS);
+    if (count(w, rounds, ROUNDS) &&
+        (!mta_circle_is_closed(w) ||
+         count(w, lasting_mark(w, "slow round", party, originator), SLOW_ROUNDS)))
+        return true;
+    note_end(w);
+    return false;
+}
+
+/* A neighbour may keep the originator. The content then does not come the way that he has sent it,
+ * but from where we have sent it, or from outside although he is our own user. */
+static bool has_come_another_way(struct mta_work *w)
+{
+    return !is_set(w, content_mark(w, "first by", w->source, NULL)) && !may_be_a_bulletin(w) &&
+           (mta_circle_is_closed(w) || is_set(w, content_mark(w, "first by", "", NULL)));
+}
+
+/* Rounds are counted for each originator, because several may have sent the same octets. The
+ * connector alone is no sign of a circle, since a sender may be behind the same one as a member. */
+static bool count_round(struct mta_work *w, const char *party)
+{
+    const char *originator = mta_work_originator(w);
+
+    if (is_set(w, content_mark(w, "first from", originator, NULL)) && !has_come_another_way(w))
+        note_bulletin(w);
+    else if (!count_return(w, party, originator))
+        return false;
+    return count_recent(w, content_mark(w, "repetition", party, NULL), REPETITIONS);
+}
+
+/* A content that has never left cannot be in a circle. Copies of one message are one round. */
+bool mta_circle_ends(struct mta_work *w, uint32_t recipient)
+{
+    const struct mts_recipient *r =
+        BER_ITEM(mta_work_envelope(w)->recipients, struct mts_recipient, recipient);
+    struct mark counted;
+    const char *party;
+
+    if (!*w->source || !has_content(w) || !is_set(w, content_mark(w, "left", NULL, NULL)))
+        return false;
+    party = mta_work_party(w, &r->name).key;
+    counted = mark_of(w, "counted", slice_make(mta_work_identity(w), MTA_DIGEST), party, NULL);
+    if (is_set(w, counted))
+        return false;
+    if (count_round(w, party)) {
+        set(w, counted);
+        return false;
+    }
+    w->root->counters->loops++;
+    MTA_WORK_EVENT(w, EVENT_CIRCLE_ENDED, EV_STR("mts-id", w->mts_id),
+                   EV_STR("connector", w->source), EV_STR("originator", mta_work_originator(w)),
+                   EV_STR("to", mta_work_recipient(w, recipient)));
+    return true;
+}
+
+/* ---- reports --------------------------------------------------------------------------------- */
+
+/* A list that expands within the MTS marks the trace, and passes reports back (R4.7c). One that
+ * submits anew is a user of the MTS, and may take our report for a message to its members. */
+static const struct or_name *submitting_list(struct mta_work *root)
+{
+    const struct ber_list *trace = &mta_work_envelope(root)->trace;
+    const struct ber_list lists = mta_work_expansions(root);
+
+    for (size_t i = 0; lists.count > 0 && i < trace->count; i++) {
+        if (ber_bit(&BER_ITEM(*trace, struct mts_trace_element, i)->info.other_actions, 1))
+            return NULL;
+    }
+    return lists.count ? &BER_ITEM(lists, struct mts_dl_expansion, lists.count - 1)->name : NULL;
+}
+
+/* The message that PP makes of a report has a new identifier, and the trace of the report. */
+static bool is_made_of_ours(const struct mta_work *root)
+{
+    const struct mts_envelope *env = mta_work_envelope(root);
+    const struct mts_gdi *own = &root->mta->settings->identity.gdi;
+
+    return mts_trace_begins_with(&env->trace, own) && !mts_gdi_equal(&env->identifier.gdi, own);
+}
+
+/* Each round has a new content, so what is counted is that the same is said to the same people.
+ * Failures in a queue are left alone: after an outage there are many, and they are no circle. */
+bool mta_circle_withholds_report(struct mta_work *w, uint32_t recipient)
+{
+    struct mta_work *root = w->root;
+    const struct or_name *list = root->kind == STORE_MESSAGE && *root->source && !root->replaced
+                                     ? submitting_list(root)
+                                     : NULL;
+    struct mark counter;
+
+    if (!list)
+        return false;
+    counter = mark_of(w, "reported", slice_str(mta_work_party(w, list).key), mta_work_originator(w),
+                      mta_work_recipient(w, recipient));
+    if (count(w, counter, is_made_of_ours(root) ? REPORTS_ON_OURS : REPORTS))
+        return false;
+    MTA_WORK_EVENT(w, EVENT_REPORT_WITHHELD, EV_STR("mts-id", w->mts_id),
+                   EV_STR("connector", root->source), EV_STR("originator", mta_work_originator(w)),
+                   EV_STR("to", mta_work_recipient(w, recipient)));
+    mta_work_dead_letter(w, recipient, "its list has been told of this failure several times");
+    return true;
+}

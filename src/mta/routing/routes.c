@@ -1,0 +1,298 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Finds the route of a recipient (R2.11), and explains it. */
+#include "mta/routing/candidates.h"
+#include "mta/routing/former_holder.h"
+#include "mta/work/work.h"
+
+#include "base/error.h"
+
+enum { LOOKUP_ARENA = 4 * 1024 * 1024 };
+
+/* Does an address belong to our own mailboxes' address space without being a mailbox? Unless that
+ * space is shared with other systems (share-address-space), no connector may take it: one with a
+ * wide address space would cause a loop. */
+static int is_unassigned(struct mta *mta, const struct or_address *to, bool *unassigned)
+{
+    *unassigned = false;
+    if (conf_bool(mta->settings->server, "share-address-space"))
+        return X4_OK;
+    return mta->local.is_near(mta->local.ctx, to, unassigned);
+}
+
+static struct mta_way best_route(struct mta *mta, const struct mta_route_query *query)
+{
+    struct mta_way best = {.why = MTA_ROUTE_UNKNOWN};
+    struct route_matches all = {.count = 0};
+    struct arena arena;
+    bool unassigned;
+    int error = is_unassigned(mta, query->to, &unassigned);
+
+    arena_init(&arena, LOOKUP_ARENA);
+    if (!error && !unassigned)
+        error = route_match(mta->settings->routes, query->to, &arena, &all);
+    if (error == X4_ENOMEM && !arena.full)
+        best.why = MTA_ROUTE_NOMEM;
+    else if (!error)
+        best = unassigned ? (struct mta_way){.why = MTA_ROUTE_NOT_SHARED}
+                          : mta_best_way(mta, &all, query, &arena);
+    arena_free(&arena);
+    return best;
+}
+
+static struct mta_route route_of(const struct mta_way *c)
+{
+    return (struct mta_route){.queue = c->queue,
+                              .why = c->why,
+                              .to_1984 = c->queue && c->hop->to_1984,
+                              .trace = c->queue ? c->hop->trace : MTA_TRACE_EXTERNAL};
+}
+
+struct mta_route mta_find_route(struct mta *mta, const struct mta_route_query *query)
+{
+    const struct mta_way best = best_route(mta, query);
+
+    return route_of(&best);
+}
+
+/* A report that has no other way than to where it has been, such as a second site of a domain, may
+ * use any connector that leads there. */
+static bool waits_to_go_back(const struct mta *mta, const struct mta_route_query *query)
+{
+    struct mta_next_hop hop;
+    struct arena arena;
+    bool back;
+
+    arena_init(&arena, LOOKUP_ARENA);
+    back = mta_describe_next_hop(mta, query->exclude, &hop) &&
+           mta_report_has_passed(mta, query->report, &hop, &arena);
+    arena_free(&arena);
+    return back;
+}
+
+struct mta_route mta_find_working_route(struct mta *mta, const struct mta_route_query *query)
+{
+    struct mta_route_query working = *query;
+    struct mta_way best;
+    struct mta_route route;
+
+    working.must_work = true;
+    best = best_route(mta, &working);
+    route = route_of(&best);
+    if (!mta_way_works(&best) || (best.passed && !waits_to_go_back(mta, query)))
+        route.queue = NULL;
+    return route;
+}
+
+const char *mta_suppose_route(struct mta *mta, const struct mta_route_query *query)
+{
+    static struct mta_queue idle; /* it is only read, and outlasts the choices that name it */
+    struct mta_route_query supposed = *query;
+    struct mta_way best;
+
+    supposed.stand_in = &idle;
+    best = best_route(mta, &supposed);
+    return best.queue ? best.hop->dn : NULL;
+}
+
+struct mta_route_query mta_work_route_query(struct mta_work *w, uint32_t recipient,
+                                            const char *exclude)
+{
+    const struct mts_envelope *env = mts_apdu_envelope(&w->apdu) ? mta_work_abridged(w) : NULL;
+    struct mta_route_query query = {
+        .from = mta_work_way_back(w), .exclude = exclude, .envelope = env};
+
+    if (!env) {
+        query.to = &w->apdu.report.envelope.destination.address;
+        query.report = &w->apdu.report;
+        return query;
+    }
+    query.to = &BER_ITEM(env->recipients, struct mts_recipient, recipient)->name.address;
+    query.content_len = mta_work_length(w);
+    query.recipient = recipient;
+    query.sent_as = env;
+    query.handed_on = w->handed_on;
+    query.choices = &w->choices;
+    w->choices.arena = w->arena;
+    return query;
+}
+
+struct mta_route mta_work_find_route(struct mta_work *w, uint32_t recipient, const char *exclude)
+{
+    const struct mta_route_query query = mta_work_route_query(w, recipient, exclude);
+    const struct mta_route choice = mta_find_route(w->mta, &query);
+
+    if (!choice.queue && choice.why == MTA_ROUTE_NOMEM)
+        w->error = X4_ENOMEM;
+    return choice;
+}
+
+struct mta_route mta_work_usual_route(struct mta_work *w, const struct or_address *to)
+{
+    const struct mta_route_query query = {
+        .to = to, .from = "", .exclude = "", .choices = &w->choices};
+
+    w->choices.arena = w->arena;
+    return mta_find_route(w->mta, &query);
+}
+
+struct mta_route mta_work_route_over(struct mta_work *w, uint32_t recipient, const char *dn)
+{
+    const struct mta_route_query query = mta_work_route_query(w, recipient, "");
+    struct mta_next_hop hop;
+    struct mta_way c = {.hop = &hop, .why = MTA_ROUTE_UNKNOWN};
+
+    if (mta_describe_next_hop(w->mta, dn, &hop))
+        c.why = mta_way_obstacle(w->mta, &hop, &query);
+    if (c.why == MTA_ROUTE_FOUND)
+        c.queue = mta_find_queue(w->mta, dn);
+    return route_of(&c);
+}
+
+const void *mta_work_mailbox(struct mta_work *w, const struct or_address *address)
+{
+    const void *mailbox;
+    int error = w->mta->local.find(w->mta->local.ctx, address, &mailbox);
+
+    if (error)
+        w->error = error;
+    return mailbox;
+}
+
+/* The state of a connector as text. */
+static const char *explain_state(const struct mta_queue *q, const struct mta_next_hop *t)
+{
+    static const char *const states[] = {[MTA_ACTIVE] = "",
+                                         [MTA_PAUSED] = "; paused",
+                                         [MTA_LATER] = "; closed at this time of the week",
+                                         [MTA_WHEN_CALLED] = "; waits until the peer calls",
+                                         [MTA_NEVER] = "; closed by an operator"};
+    const enum mta_activation activation = mta_way_activation(q, t);
+
+    return activation == MTA_ACTIVE && q->open_retry ? "; waits after a failed open"
+                                                     : states[activation];
+}
+
+static const char *explain_obstacle(enum mta_no_route why)
+{
+    switch (why) {
+    case MTA_ROUTE_NOT_SHARED: return "no such mailbox, and share-address-space is false";
+    case MTA_ROUTE_BACK: return "the message would go back to where it came from";
+    case MTA_ROUTE_RESTRICTED: return "the sender is not in accept-from, or is in reject-from";
+    case MTA_ROUTE_TOO_LONG: return "the message is longer than message-size-limit";
+    default: return "no address space matches";
+    }
+}
+
+/* The criterion of mta_best_way() by which it lost. */
+static const char *explain_loss(const struct mta_way *c, const struct mta_way *best)
+{
+    if (c->row->group != best->group)
+        return "less specific";
+    if (c->activation != best->activation || c->queue->open_retry != best->queue->open_retry)
+        return "does not send at present";
+    if (c->row->cost != best->row->cost)
+        return "costs more";
+    if (c->hop->to_1984 != best->hop->to_1984)
+        return "speaks 1984 P1";
+    return "as good: the shorter queue is chosen";
+}
+
+struct explaining {
+    struct mta *mta;
+    struct arena *arena;
+    struct mta_route_query query;
+    struct mta_way best;
+    bool unassigned;
+};
+
+static void explain_row(const struct explaining *e, const struct route_reason *r,
+                        struct mta_route_explained *out)
+{
+    struct mta_way c = {.row = &r->row, .hop = &e->mta->settings->next_hops[r->row.target]};
+    struct mta_candidate *shown = &out->candidate[out->count++];
+
+    c.queue = mta_find_queue(e->mta, c.hop->dn);
+    c.why = e->unassigned ? MTA_ROUTE_NOT_SHARED : mta_way_obstacle(e->mta, c.hop, &e->query);
+    *shown = (struct mta_candidate){
+        .connector = c.hop->dn,
+        .space = arena_str(e->arena, r->row.space),
+        .cost = (int)r->row.cost,
+        .matched = r->verdict != ROUTE_REJECTED,
+        .usable = r->verdict == ROUTE_CANDIDATE && c.why == MTA_ROUTE_FOUND,
+        .attribute = r->attribute,
+        .why = r->text,
+    };
+    if (shown->matched && c.why != MTA_ROUTE_FOUND)
+        shown->why = explain_obstacle(c.why);
+    if (!shown->usable || !c.queue || !e->best.queue)
+        return;
+    c.activation = mta_way_activation(c.queue, c.hop);
+    shown->why = arena_printf(e->arena, "%s%s", r->text, explain_state(c.queue, c.hop));
+    if (out->mailbox)
+        shown->passed_over = "a mailbox has the address";
+    else if (c.queue == e->best.queue)
+        out->chosen = (int)out->count - 1;
+    else
+        shown->passed_over = explain_loss(&c, &e->best);
+}
+
+/* Of more rows than there is room for, the chosen one takes the last place. */
+static int explain_rows(const struct explaining *e, struct mta_route_explained *out)
+{
+    struct route_explanation all;
+    const int error = route_explain(e->mta->settings->routes, e->query.to, e->arena, &all);
+
+    for (size_t i = 0; !error && i < all.count; i++) {
+        if (out->count == MTA_CANDIDATES && e->best.queue && !out->mailbox &&
+            all.items[i].row.row == e->best.row->row)
+            out->count--;
+        if (out->count < MTA_CANDIDATES)
+            explain_row(e, &all.items[i], out);
+    }
+    return error;
+}
+
+int mta_route_explain(struct mta *mta, const struct mta_route_question *q, struct arena *arena,
+                      struct mta_route_explained *out)
+{
+    struct explaining e = {
+        .mta = mta,
+        .arena = arena,
+        .query = {.to = q->to,
+                  .from = q->from ? q->from : "",
+                  .exclude = "",
+                  .sent_as = q->sent_as,
+                  .content_len = q->content_len,
+                  .choices = q->choices},
+    };
+    const void *mailbox;
+    struct route_matches matching;
+    int error = mta->local.find(mta->local.ctx, q->to, &mailbox);
+
+    *out = (struct mta_route_explained){.chosen = -1};
+    if (!error && !mailbox)
+        error = is_unassigned(mta, q->to, &e.unassigned);
+    if (!error)
+        error = route_match(mta->settings->routes, q->to, arena, &matching);
+    if (error)
+        return error;
+    e.best = e.unassigned ? (struct mta_way){.why = MTA_ROUTE_NOT_SHARED}
+                          : mta_best_way(mta, &matching, &e.query, arena);
+    if (mailbox)
+        out->mailbox = mta->local.dn(mta->local.ctx, mailbox);
+    else if (!e.best.queue)
+        out->no_route = explain_obstacle(e.best.why);
+    out->is_unknown = out->no_route && e.best.why <= MTA_ROUTE_BACK;
+    if (e.best.why == MTA_ROUTE_NOMEM)
+        return X4_ENOMEM;
+    if (!q->is_brief)
+        return explain_rows(&e, out);
+    if (e.best.queue && !mailbox) {
+        out->chosen = (int)out->count++;
+        out->candidate[0] = (struct mta_candidate){.connector = e.best.hop->dn,
+                                                   .cost = (int)e.best.row->cost,
+                                                   .matched = true,
+                                                   .usable = true};
+    }
+    return X4_OK;
+}

@@ -1,0 +1,108 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Deletes items that were sent. Nobody waits for this: after a crash the item is sent again, and
+ * the peer drops the duplicate. So a deletion is written with the next flush instead of causing one
+ * (store_set_lazy()). If it fails it is tried again, because the item would otherwise be sent once
+ * more after a later restart, when the peer no longer remembers it. */
+#include "mta/cluster.h"
+
+#include "base/error.h"
+#include "mta/send/silent_discard.h"
+#include "store/database.h"
+
+#include <stdlib.h>
+
+struct gone {
+    struct list link; /* in mta->unfinished_deletes */
+    struct mta *mta;
+    int64_t item_id, object_id;
+    struct mta_item *ghost;
+    size_t label_len;
+    uint8_t unread_label[];
+};
+
+static void gone_free(struct gone *g)
+{
+    mta_ghost_free(g->mta, &g->ghost);
+    free(g);
+}
+
+static void committed(void *ctx, int result)
+{
+    struct gone *g = ctx;
+    struct mta *mta = g->mta;
+
+    if (result == X4_OK || result == X4_EFENCED) {
+        gone_free(g);
+        return;
+    }
+    if (result == X4_ENOTFOUND) /* a commit that seemed to fail has done it */
+        g->label_len = 0;
+    if (list_empty(&mta->unfinished_deletes)) {
+        mta_tell_not_stored(mta, result);
+        /* Soon, if that logs nothing: until then the queue cannot move to another node. */
+        mta->retry_deletes_at =
+            mta_wall(mta) + (store_tells_of(mta->store, result) ? MTA_SECOND_MS : MTA_REPAIR_MS);
+        mta_housekeeping_by(mta, mta->retry_deletes_at);
+    }
+    list_push_back(&mta->unfinished_deletes, &g->link);
+}
+
+void mta_delete_sent(struct mta *mta, const struct mta_item *item, struct slice unread_label,
+                     struct store_txn **txn)
+{
+    struct gone *g = calloc(1, sizeof(*g) + unread_label.len);
+
+    mta_unread_shelve(mta, *txn, item->object_id, unread_label);
+    store_delete_item(*txn, item->id, item->object_id);
+    if (!g) { /* out of memory: this deletion is not tried again */
+        store_commit(txn, NULL, NULL);
+        return;
+    }
+    *g = (struct gone){.mta = mta, .item_id = item->id, .object_id = item->object_id};
+    g->label_len = unread_label.len;
+    if (g->label_len)
+        memcpy(g->unread_label, unread_label.p, g->label_len);
+    list_init(&g->link);
+    g->ghost = mta_ghost_new(mta, item);
+    store_set_lazy(*txn);
+    store_commit(txn, committed, g);
+}
+
+void mta_retry_deletes(struct mta *mta)
+{
+    struct list again;
+
+    if (list_empty(&mta->unfinished_deletes) || mta_wall(mta) < mta->retry_deletes_at)
+        return;
+    list_init(&again);
+    while (!list_empty(&mta->unfinished_deletes)) {
+        struct gone *g = LIST_ITEM(mta->unfinished_deletes.next, struct gone, link);
+        struct store_txn *txn = store_begin(mta->store);
+
+        list_remove(&g->link);
+        if (!txn) {
+            list_push_back(&again, &g->link);
+            continue;
+        }
+        mta_unread_shelve(mta, txn, g->object_id, slice_make(g->unread_label, g->label_len));
+        store_delete_item(txn, g->item_id, g->object_id);
+        store_set_lazy(txn);
+        store_commit(&txn, committed, g);
+    }
+    while (!list_empty(&again)) {
+        struct list *first = again.next;
+
+        list_remove(first);
+        list_push_back(&mta->unfinished_deletes, first);
+    }
+}
+
+void mta_free_deletes(struct mta *mta)
+{
+    while (!list_empty(&mta->unfinished_deletes)) {
+        struct list *first = mta->unfinished_deletes.next;
+
+        list_remove(first);
+        gone_free(LIST_ITEM(first, struct gone, link));
+    }
+}

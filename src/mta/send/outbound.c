@@ -1,0 +1,499 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Makes the copies that connectors send, and handles failed transfers. */
+#include "mta/convert/copy_form.h"
+#include "mta/convert/rules.h"
+#include "mta/dedup/resend.h"
+#include "mta/retain/track.h"
+#include "mta/send/peer_check.h"
+#include "mta/send/silent_discard.h"
+#include "mta/spool/send_intent.h"
+
+#include "base/error.h"
+#include "base/limits.h"
+#include "store/stream.h"
+
+#include <stdlib.h>
+
+struct mta_out {
+    struct mta *mta;
+    struct mta_item *item;
+    struct mta_rows *rows; /* keep it at hand for whatever follows a failure */
+    char *mts_id;
+    char *originator, *to;         /* for the log */
+    json_t *recipients;            /* for tracking */
+    struct buf prefix;             /* the APDU up to the content */
+    struct mta_content *converted; /* NULL: as stored */
+    uint64_t content_len;
+    struct store_stream *stream; /* of a content that is not in memory */
+    void (*fetched)(void *ctx);
+    void *fetched_ctx;
+    int64_t rest_until; /* monotonic: the store has not answered */
+    uint64_t read_to;   /* octets that the connector has read */
+    uint32_t association;
+    struct mta_offer offer;
+    struct buf unread_label; /* empty: the peer will read the copy, or say that it cannot */
+    uint32_t terms;
+    uint8_t form;
+    bool damaged; /* a read has found that */
+    int priority;
+};
+
+/* ---- making the copy ------------------------------------------------------------------------- */
+
+/* Must other recipients be omitted? Either disclosure is prohibited, or one has no 1984 form. */
+static bool drops_others(const struct mts_envelope *env, const struct mta_peer *peer)
+{
+    if (!env || p1_hides_others(env))
+        return env != NULL;
+    for (size_t i = 0; peer->to_1984 && i < env->recipients.count; i++) {
+        if (!BER_ITEM(env->recipients, struct mts_recipient, i)->unread &&
+            p1_downgrade_check(env, i, NULL) != P1_DOWN_OK)
+            return true;
+    }
+    return false;
+}
+
+/* When a deferred object was released; MTS_NO_TIME: it was not deferred. */
+static int64_t released_at(const struct mta_work *w)
+{
+    const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
+
+    if (w->recipients.history.released_ms.present)
+        return w->recipients.history.released_ms.value;
+    return env ? mts_deferred_until(env, mta_work_first_arrival(w)) : MTS_NO_TIME;
+}
+
+static int make_prefix(struct mta_work *w, const struct mta_peer *peer, struct mta_out *o)
+{
+    const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
+    const struct ber_list *trace = env ? &env->trace : &w->apdu.report.envelope.trace;
+    bool made_here = *w->source == '\0';
+    const struct mts_passage passage = {
+        .own = peer->own,
+        .arrival_ms = mta_work_first_arrival(w),
+        .deferred_ms = released_at(w),
+        .attempted_domain = w->recipients.history.domain,
+        .attempted_mta = w->recipients.history.mta,
+        .converted_eits = o->converted ? mta_content_types(o->converted) : SLICE_NONE,
+    };
+    const struct p1_relay relay = {
+        .passage = &passage,
+        .add_external =
+            !made_here && (peer->trace_withheld || !mts_trace_ends_with(trace, &peer->own->gdi)),
+        .add_internal = !made_here,
+        .internal = peer->internal_trace,
+        .first_edition = o->terms && mta_terms_unpack(o->terms).first_edition,
+        .recipients = w->recipients.index,
+        .recipient_count = w->recipients.count,
+        .drop_others = drops_others(env ? mta_work_abridged(w) : NULL, peer),
+        .envelope = env,
+        .strip_bilateral = peer->strip_bilateral,
+        .strip_deferred = passage.deferred_ms != MTS_NO_TIME,
+        .to_1984 = peer->to_1984,
+        .to_p2 = peer->to_p2 && (w->kind != STORE_MESSAGE || o->converted),
+        .to_p22 = o->converted && mta_content_needs_p22(o->converted),
+        .extensions = peer->extensions,
+    };
+
+    return p1_out_prefix(w->stored, o->content_len, &relay, &o->prefix);
+}
+
+static void out_free(struct mta_out **out)
+{
+    if (!*out)
+        return;
+    buf_free(&(*out)->prefix);
+    buf_free(&(*out)->unread_label);
+    store_stream_free(&(*out)->stream);
+    mta_content_free(&(*out)->converted);
+    mta_rows_release(&(*out)->rows);
+    free((*out)->mts_id);
+    free((*out)->originator);
+    free((*out)->to);
+    json_decref((*out)->recipients);
+    free(*out);
+    *out = NULL;
+}
+
+/* Takes ownership of *converted. */
+static struct mta_out *out_new(struct mta_work *w, const struct mta_peer *peer,
+                               struct mta_content **converted)
+{
+    struct mta_out *o = calloc(1, sizeof(*o));
+
+    if (!o)
+        return NULL;
+    o->mta = w->mta;
+    o->item = w->replaced;
+    o->rows = mta_rows_use(w->rows);
+    o->mta->at_hand.sent_at = o->mta->io->ops->now(o->mta->io);
+    o->association = peer->association;
+    o->form = mta_peer_form(peer);
+    o->offer = mta_peer_offer(peer, w);
+    o->terms = mta_terms_of(w);
+    o->mts_id = strdup(w->mts_id);
+    o->originator = strdup(mta_work_originator(w));
+    o->to = strdup(mta_work_recipients(w));
+    o->recipients = mta_work_list_recipients(w);
+    o->converted = *converted;
+    *converted = NULL;
+    o->content_len = o->converted ? mta_content_len(o->converted) : w->content_len;
+    o->priority = mta_work_priority(w);
+    buf_init(&o->prefix, LIMIT_ENVELOPE);
+    buf_init(&o->unread_label, LIMIT_ENVELOPE);
+    if (mta_encoding_may_go_unread(o->item->queue, &o->offer))
+        mta_unread_label(w, &o->unread_label);
+    if (!o->mts_id || !o->originator || !o->to || !o->recipients || o->unread_label.error)
+        out_free(&o);
+    return o;
+}
+
+/* No copy can be made of this item. */
+static void refuse_item(struct mta *mta, struct mta_item *item, int error)
+{
+    const bool full = error == X4_EBOUNDS;
+    const struct mta_failed why = {
+        .reason = MTS_UNABLE_TO_TRANSFER,
+        .diagnostic = full ? MTS_SIZE_CONSTRAINT_VIOLATION : MTS_PROTOCOL_VIOLATION,
+        .text = full ? "the trace is full" : "the envelope cannot be relayed",
+    };
+
+    if (error == X4_ENOMEM)
+        mta_item_retry_later(mta, item);
+    else
+        mta_item_return(mta, item, &why, MTA_NO_CALLBACK);
+}
+
+static void came(void *ctx, int result)
+{
+    struct mta_queue *queue = ctx;
+
+    (void)result;
+    queue->coming--;
+    mta_kick(queue);
+}
+
+/* Commits what happens to the item instead of a transfer. It may be ready again at once. */
+static int commit_instead(struct mta_work **w)
+{
+    struct mta_queue *queue = (*w)->replaced->queue;
+    int error = mta_work_conclude(w, (struct mta_done){.fn = came, .ctx = queue});
+
+    queue->coming += !error;
+    return error;
+}
+
+enum mta_out_outcome mta_out_open(struct mta *mta, struct mta_item *item,
+                                  const struct mta_peer *asked, struct mta_out **out)
+{
+    struct mta_peer peer;
+    struct mta_content *converted = NULL;
+    struct mta_work *w = NULL;
+    bool decided = false;
+    int error = mta_work_load(mta, item, &w);
+
+    *out = NULL;
+    if (error == X4_EDAMAGED) {
+        mta_damage_set_aside(mta, item, error);
+        return MTA_OUT_FAILED;
+    }
+    if (!error) {
+        const bool adapted = mta_peer_adapt(asked, w);
+
+        peer = mta_peer_for(asked, w);
+        error = mta_check_peer(w, &peer, &converted, &decided);
+        if (!error && !decided && adapted) {
+            mta_work_requeue(w);
+            decided = true;
+        }
+    }
+    if (error == X4_EAGAIN) {
+        mta_work_free(&w);
+        mta_queue_move(item, MTA_PLACE_READY);
+        return MTA_OUT_DIVERTED;
+    }
+    if (error || decided) {
+        mta_content_free(&converted);
+        if (!error)
+            return commit_instead(&w) == X4_OK ? MTA_OUT_DIVERTED : MTA_OUT_FAILED;
+        mta_work_free(&w);
+        if (error == X4_EDAMAGED)
+            mta_damage_hold(mta, item);
+        else
+            mta_item_retry_later(mta, item);
+        return MTA_OUT_FAILED;
+    }
+    *out = out_new(w, &peer, &converted);
+    error = *out ? make_prefix(w, &peer, *out) : X4_ENOMEM;
+    mta_content_free(&converted);
+    mta_work_free(&w);
+    if (!error)
+        return MTA_OUT_READY;
+    out_free(out);
+    refuse_item(mta, item, error);
+    return MTA_OUT_FAILED;
+}
+
+uint64_t mta_out_len(const struct mta_out *o)
+{
+    return o->prefix.len + o->content_len;
+}
+
+void mta_out_watch(struct mta_out *o, void (*fetched)(void *ctx), void *ctx)
+{
+    o->fetched = fetched;
+    o->fetched_ctx = ctx;
+}
+
+static void window_came(void *ctx)
+{
+    const struct mta_out *o = ctx;
+
+    if (o->fetched)
+        o->fetched(o->fetched_ctx);
+}
+
+/* A transfer outlasts a store that is away, and so does the octet that it has reached. */
+static int read_stream(struct mta_out *o, uint64_t offset, void *to, size_t len, size_t *got)
+{
+    struct mta *mta = o->mta;
+    const int64_t now = mta->io->ops->now(mta->io);
+    int error;
+
+    if (!o->stream && o->converted && !mta_content_is_as_stored(o->converted))
+        o->stream = mta_content_stream(o->converted, window_came, o);
+    else if (!o->stream)
+        o->stream =
+            store_stream_new(mta->store, o->item->object_id, o->content_len, window_came, o);
+    if (!o->stream)
+        return X4_ENOMEM;
+    if (now < o->rest_until)
+        return X4_EAGAIN;
+    error = store_stream_read(o->stream, offset, to, len, got);
+    if (error != X4_ETIMEOUT && (error != X4_ENOTFOUND || mta_has_lease(mta)))
+        return error;
+    (void)mta_read_result(mta, X4_EAGAIN);
+    o->rest_until = now + MTA_SECOND_MS / 4;
+    return X4_EAGAIN;
+}
+
+static int read_content(struct mta_out *o, uint64_t offset, void *to, size_t len, size_t *got)
+{
+    const struct mta_envelope *e = o->rows->envelope;
+
+    if (o->converted && !mta_content_is_as_stored(o->converted)) {
+        if (mta_content_is_in_memory(o->converted))
+            return mta_content_read(o->converted, offset, to, len, got);
+    } else if (mta_envelope_has_content(e)) {
+        *got = mta_envelope_read_content(e, offset, to, len);
+        return X4_OK;
+    }
+    return read_stream(o, offset, to, len, got);
+}
+
+int mta_out_read(struct mta_out *o, uint64_t offset, void *to, size_t len, size_t *got)
+{
+    size_t head = 0;
+    size_t more = 0;
+    int error = X4_OK;
+
+    *got = 0;
+    if (offset < o->prefix.len) {
+        struct slice part = slice_sub(buf_view(&o->prefix), (size_t)offset, len);
+
+        memcpy(to, part.p, part.len);
+        head = part.len;
+        offset += head;
+    }
+    if (head < len && offset - o->prefix.len < o->content_len)
+        error = read_content(o, offset - o->prefix.len, (uint8_t *)to + head, len - head, &more);
+    o->damaged |= error == X4_EDAMAGED;
+    if (error)
+        return error;
+    *got = head + more;
+    if (offset + more > o->read_to)
+        o->read_to = offset + more;
+    return X4_OK;
+}
+
+struct mta_item *mta_out_item(const struct mta_out *o)
+{
+    return o->item;
+}
+
+enum mta_rank mta_out_urgency(const struct mta_out *o)
+{
+    return mta_rank_of((enum store_kind)o->item->kind, o->priority);
+}
+
+const char *mta_out_mts_id(const struct mta_out *o)
+{
+    return o->mts_id;
+}
+
+uint64_t mta_out_content_len(const struct mta_out *o)
+{
+    return o->content_len;
+}
+
+/* A stored content never changes, and form and terms decide how it is converted. */
+int mta_out_fingerprint(const struct mta_out *o, uint8_t print[MTA_DIGEST])
+{
+    const uint64_t content[] = {(uint64_t)o->item->object_id, o->content_len, o->form, o->terms};
+    const struct slice parts[] = {buf_view(&o->prefix), slice_make(content, sizeof(content))};
+
+    return mta_digest_of(parts, sizeof(parts) / sizeof(parts[0]), print);
+}
+
+/* ---- the result ------------------------------------------------------------------------------ */
+
+static void track_sent(struct mta_out *o, struct store_txn *txn)
+{
+    const struct mta_tracked t = {
+        .mts_id = o->mts_id, .action = "transfer-out", .recipients = o->recipients};
+
+    mta_track_recipients(o->mta, txn, &t,
+                         json_pack("{s:s, s:I, s:s*}", "connector", o->item->queue->dn,
+                                   "content-length", (json_int_t)o->content_len, "converted",
+                                   mta_content_summary(o->converted)));
+}
+
+void mta_out_sent(struct mta_out **out)
+{
+    struct mta_out *o = *out;
+    struct mta *mta = o->mta;
+    struct store_txn *txn = store_begin(mta->store);
+
+    mta_encoding_taken(mta, o->item, &o->offer, o->mts_id);
+    mta_offers_count_sent(mta, o->item->queue);
+    mta_breakers_note_sent(mta, o->item->queue);
+    mta->counters.sent++;
+    mta->counters.octets_out += mta_out_len(o);
+    if (mta_content_summary(o->converted))
+        LOG_EVENT(mta->log, mta_wall(mta), EVENT_CONVERTED, EV_STR("mts-id", o->mts_id),
+                  EV_STR("connector", o->item->queue->dn),
+                  EV_STR("detail", mta_content_summary(o->converted)));
+    LOG_EVENT(mta->log, mta_wall(mta), EVENT_MESSAGE_SENT, EV_STR("mts-id", o->mts_id),
+              EV_STR("kind", mta_kind_name((enum store_kind)o->item->kind)),
+              EV_STR("originator", o->originator), EV_STR("to", o->to),
+              EV_STR("connector", o->item->queue->dn), EV_INT("association", o->association),
+              EV_STR("priority", mta_priority_name(o->priority)),
+              EV_INT("content-length", o->content_len));
+    if (txn) { /* nobody waits for it, see item_delete.c */
+        track_sent(o, txn);
+        if (o->unread_label.len)
+            mta_unread_sent(mta, o->item->queue);
+        mta_delete_sent(mta, o->item, buf_view(&o->unread_label), &txn);
+    }
+    mta_item_drop(mta, &o->item);
+    out_free(out);
+}
+
+static void save_item(struct mta *mta, struct mta_item *item, const char *reason)
+{
+    struct store_txn *txn;
+
+    if (mta_item_rewrite(mta, item, mta_item_stored_state(item), reason, &txn) == X4_OK)
+        store_commit(&txn, NULL, NULL);
+}
+
+/* There were too many attempts over this connector. */
+static void give_up(struct mta *mta, struct mta_item *item, const char *text)
+{
+    const struct mta_failed why = {
+        .reason = MTS_TRANSFER_FAILURE,
+        .diagnostic = MTS_UNABLE_TO_COMPLETE_TRANSFER,
+        .text = text,
+    };
+
+    if (!mta_item_reroute(mta, item, true, &why, true))
+        mta_item_return(mta, item, &why, MTA_NO_CALLBACK);
+}
+
+/* 0: the item has had its early retries, or gets none. */
+static int64_t early_delay_ms(struct mta_item *item, const struct mta_failed *f)
+{
+    static const int64_t delays_ms[] = {5000, 25000};
+
+    if (!f->early || f->uncounted || item->early_retries >= sizeof(delays_ms) / sizeof(*delays_ms))
+        return 0;
+    return delays_ms[item->early_retries++];
+}
+
+static void retry(struct mta *mta, struct mta_item *item, const struct mta_failed *f)
+{
+    const int64_t early_ms = early_delay_ms(item, f);
+    int *count = f->refused || f->dropped ? &item->refusals : &item->attempts;
+    const int tries = f->uncounted || early_ms ? 0 : ++*count;
+    bool patient = item->kind == STORE_REPORT && !f->refused && !f->dropped; /* R4.8c */
+
+    if (f->max_attempts >= 0 && tries > f->max_attempts && !patient) {
+        give_up(mta, item, f->text);
+        return;
+    }
+    if (f->broke)
+        mta_breakers_note_break(mta, item);
+    item->next_ms = mta_wall(mta) + (early_ms ? early_ms : f->delay_ms);
+    mta_queue_move(item, MTA_PLACE_WAITING);
+    save_item(mta, item, f->text);
+    mta_housekeeping_by(mta, item->next_ms);
+}
+
+/* The peer got all of it, so it may have it, unless it refused. But a passing fault can make it
+ * refuse without looking for the copy that it has taken before; so that takes a second refusal. */
+static void review_doubt(struct mta_item *item, bool refused)
+{
+    item->refused_in_doubt = refused && item->in_doubt && !item->refused_in_doubt;
+    item->in_doubt = !refused || item->refused_in_doubt;
+}
+
+static void end_in_failure(struct mta_out **out, const struct mta_failed *f)
+{
+    struct mta_out *o = *out;
+    struct mta_item *item = o->item;
+    struct mta *mta = o->mta;
+    const bool whole = o->read_to >= mta_out_len(o);
+    struct mta_failed again = *f;
+
+    if (o->damaged) { /* we broke it off, which says nothing about the peer */
+        out_free(out);
+        mta_damage_hold(mta, item);
+        return;
+    }
+    if (f->what == MTA_FAIL_RETRY && whole) /* a broken transfer changes nothing */
+        review_doubt(item, f->refused);
+    if (!item->in_doubt) /* it may have been put off for the doubt */
+        mta_ages_put(&mta->ages, item, item->expires_ms);
+    if (f->what == MTA_FAIL_RETRY)
+        mta_peer_failed(item, o->form, f, whole);
+    if (f->refused || f->dropped || f->hung_up)
+        mta_encoding_denied(mta, item, &o->offer, &again);
+    LOG_EVENT(mta->log, mta_wall(mta), EVENT_TRANSFER_FAILED, EV_STR("mts-id", o->mts_id),
+              EV_INT("association", o->association), EV_STR("connector", item->queue->dn),
+              EV_STR("detail", f->text));
+    if (f->uncounted && !item->content) { /* it is resumed soon, perhaps many times */
+        item->content = o->converted;
+        o->converted = NULL;
+    }
+    out_free(out);
+    switch (f->what) {
+    case MTA_FAIL_RETRY: retry(mta, item, &again); break;
+    case MTA_FAIL_ABANDON:
+        mta_queue_move(item, MTA_PLACE_READY);
+        mta_kick(item->queue);
+        break;
+    case MTA_FAIL_RETURN: mta_item_return(mta, item, f, MTA_NO_CALLBACK); break;
+    }
+}
+
+void mta_out_failed(struct mta_out **out, const struct mta_failed *f)
+{
+    struct mta_rows *rows = mta_rows_use((*out)->rows);
+
+    if (f->uncounted || f->what == MTA_FAIL_ABANDON) /* it goes again soon */
+        mta_item_linger((*out)->item);
+    else
+        mta_item_end_lingering((*out)->item);
+    end_in_failure(out, f);
+    mta_rows_release(&rows);
+}

@@ -1,0 +1,110 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Objects on their way out: what a connector that serves a queue does with an item.
+ *
+ *     item = mta_out_take(mta, queue, worst rank);
+ *     mta_out_open(mta, item, &peer, &out);          ... MTA_OUT_READY
+ *     mta_out_read(out, offset, to, len, &got);      ... until mta_out_len(out) octets are sent
+ *     mta_out_sent(&out)  or  mta_out_failed(&out, ...)
+ */
+#pragma once
+
+#include "mta/core/digest.h"
+#include "mta/mta.h"
+#include "mta/send/suspect_items.h"
+#include "p1/p1_out.h"
+
+/* Properties of the peer that decide what its copies look like. */
+struct mta_peer {
+    const struct mts_identity *own; /* our identity toward this peer */
+    bool same_domain;
+    enum p1_internal_trace internal_trace;
+    bool strip_bilateral;
+    enum p1_extensions extensions;
+    /* "auto": replaced by what the peer has shown, see peer.h */
+    bool adapt_extensions; /* extensions */
+    bool adapt_domain;     /* same_domain, and with it internal_trace */
+    bool looks_foreign;    /* none of its address spaces can be in our domain */
+    bool confirms_unread;  /* it may confirm what it cannot decode, as PP does in X.410 mode */
+    /* It gets no internal trace, but may be in our domain. The external trace records this MTA
+     * instead, so that a loop there ends with a report, and not as a duplicate. */
+    bool trace_withheld;
+    bool to_1984;
+    bool to_p2;           /* it only knows contents of 1984: convert type 22 to 2 */
+    uint64_t size_limit;  /* octets of content, 0: none */
+    uint32_t association; /* for the log */
+};
+
+/* Takes the item of mta_out_next(). NULL: there is none, or it has to be fetched,
+ * converted or cleared (see offers.c) first; then the queue is kicked afterwards. */
+struct mta_item *mta_out_take(struct mta *mta, struct mta_queue *queue, enum mta_rank worst);
+/* The same for a ready item that the connector has chosen, of the rank of that one; or NULL. */
+struct mta_item *mta_out_take_chosen(struct mta *mta, struct mta_item *item);
+/* For a connector that takes a cleared item by itself. False: the queue is kicked when it is. */
+bool mta_out_has_at_hand(struct mta *mta, struct mta_item *item);
+/* Does the next item wait to be fetched, converted or cleared? */
+bool mta_out_is_preparing(const struct mta_queue *queue);
+/* Has the store failed to read or clear it? Then nothing goes until the queue is kicked again. */
+bool mta_out_is_blocked(const struct mta *mta, const struct mta_queue *queue, enum mta_rank worst);
+
+struct mta_out;
+
+enum mta_out_outcome {
+    MTA_OUT_READY,
+    MTA_OUT_DIVERTED, /* unfit for this peer, or something has to be done first: the MTA handles it
+                       */
+    MTA_OUT_FAILED,   /* no copy could be made: it is retried later or returned */
+};
+
+/* Makes the copy for this peer. Unless it is ready, the connector goes on to the next item. */
+enum mta_out_outcome mta_out_open(struct mta *mta, struct mta_item *item,
+                                  const struct mta_peer *peer, struct mta_out **out);
+uint64_t mta_out_len(const struct mta_out *out);
+/* Who is told when octets of the content have come. */
+void mta_out_watch(struct mta_out *out, void (*fetched)(void *ctx), void *ctx);
+/* As store_stream_read(), but X4_EAGAIN is for a store that has not answered too: then fetched()
+ * is not called, and a later read asks again. After X4_EDAMAGED, mta_out_failed() holds the item.
+ */
+int mta_out_read(struct mta_out *out, uint64_t offset, void *to, size_t len, size_t *got);
+struct mta_item *mta_out_item(const struct mta_out *out);
+/* By the envelope, whatever place an operator has given the item. */
+enum mta_rank mta_out_urgency(const struct mta_out *out);
+const char *mta_out_mts_id(const struct mta_out *out);
+uint64_t mta_out_content_len(const struct mta_out *out);
+/* Equal for two copies of an item only if they have the same octets. X4_ENOMEM. */
+int mta_out_fingerprint(const struct mta_out *out, uint8_t print[MTA_DIGEST]);
+
+/* The peer has acknowledged it, and is responsible now. */
+void mta_out_sent(struct mta_out **out);
+
+enum mta_failure {
+    MTA_FAIL_RETRY,   /* try again over this connector after delay_ms */
+    MTA_FAIL_ABANDON, /* put it back unchanged: the failure has nothing to do with this message */
+    MTA_FAIL_RETURN,  /* return it with reason and diagnostic */
+};
+struct mta_failed {
+    enum mta_failure what;
+    int64_t delay_ms;
+    int max_attempts; /* RETRY: after so many it is returned (transfer-failure) */
+    int64_t reason, diagnostic;
+    const char *text;
+    bool refused;   /* RETRY: the peer refused this item; not a broken connection */
+    bool dropped;   /* RETRY: the peer ended the association at this item, and may have it */
+    bool hung_up;   /* RETRY: perhaps that, perhaps the line; a hint for the encoding only */
+    bool uncounted; /* RETRY: it is no attempt that counts towards max_attempts */
+    bool broke;     /* RETRY: the association was lost within the transfer */
+    bool early;     /* RETRY: the first ones come sooner than delay_ms, and do not count */
+    bool expired;   /* it has expired */
+    bool ordered;   /* by an operator */
+};
+void mta_out_failed(struct mta_out **out, const struct mta_failed *failed);
+
+/* The connector could not open any association. Reroutes what has another route, and returns items
+ * with more than max_attempts attempts. */
+void mta_queue_open_failed(struct mta *mta, struct mta_queue *queue, int max_attempts,
+                           const char *text);
+/* The same after an extra attempt, which does not count for max_attempts. */
+void mta_queue_open_failed_early(struct mta *mta, struct mta_queue *queue, int max_attempts,
+                                 const char *text);
+/* An association is open, or the wait after a failed open is over: the connector can be chosen
+ * again. */
+void mta_queue_end_open_retry(struct mta_queue *queue);

@@ -1,0 +1,290 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "mta/send/peer_check.h"
+
+#include "base/error.h"
+#include "mta/convert/copy_form.h"
+#include "mta/convert/rules.h"
+#include "mta/routing/hidden_loops.h"
+
+enum { DOUBT_WAITS = 6 }; /* of MTA_DOUBT_MS together */
+
+/* Recipients that cannot use this association, and the error they get if there is no other route.
+ */
+struct unfit {
+    bool *recipient; /* by index in work->recipients */
+    bool any;
+    bool waits; /* see must_wait() */
+    struct mta_failed failed;
+};
+
+/* After a start every item of an older release is in doubt. But one that was above the limit then,
+ * and for which no transfer has failed, was hardly being sent. */
+static bool was_sent(const struct mta_item *item)
+{
+    return item->in_doubt && (!item->too_long_at_start || item->attempts > 0 || item->refusals > 0);
+}
+
+/* The limit may be lower than at the first transfer. An item in doubt is sent again whatever its
+ * size, because a report of failure could be wrong. */
+static void find_too_long(struct mta_work *w, const struct mta_peer *peer, struct unfit *unfit)
+{
+    if (!peer->size_limit || w->kind != STORE_MESSAGE || w->content_len <= peer->size_limit ||
+        was_sent(w->replaced))
+        return;
+    LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_CONTENT_TOO_LONG, EV_STR("mts-id", w->mts_id),
+              EV_INT("content-length", w->content_len), EV_INT("limit", peer->size_limit),
+              EV_STR("connector", w->replaced->queue->dn));
+    unfit->any = true;
+    unfit->failed = (struct mta_failed){
+        .reason = MTS_UNABLE_TO_TRANSFER,
+        .diagnostic = MTS_CONTENT_TOO_LONG,
+        .text = "the content exceeds the size limit of the connector",
+    };
+    for (size_t i = 0; i < w->recipients.count; i++)
+        unfit->recipient[i] = true;
+}
+
+/* Recipients without a 1984 form do not stop the others (R2.12f). */
+static void find_without_1984_form(struct mta_work *w, struct unfit *unfit)
+{
+    const struct mts_envelope *env = mta_work_abridged(w);
+    struct buf why;
+
+    buf_init(&why, LIMIT_EVENT_TEXT);
+    for (size_t i = 0; i < w->recipients.count; i++) {
+        struct buf *first = unfit->any ? NULL : &why;
+
+        enum p1_downgrade down = p1_downgrade_check(env, w->recipients.index[i], first);
+
+        if (down == P1_DOWN_NOMEM)
+            w->error = X4_ENOMEM;
+        unfit->recipient[i] = down != P1_DOWN_OK;
+        unfit->any |= unfit->recipient[i];
+    }
+    unfit->failed = (struct mta_failed){
+        .reason = MTS_UNABLE_TO_TRANSFER,
+        .diagnostic = MTS_UNABLE_TO_DOWNGRADE,
+        .text = "the next hop speaks 1984 P1 and the object has no 1984 form",
+    };
+    if (unfit->any)
+        LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_DOWNGRADE_FAILED,
+                  EV_STR("mts-id", w->mts_id), EV_STR("connector", w->replaced->queue->dn),
+                  EV_SLICE("detail", buf_view(&why)));
+    buf_free(&why);
+}
+
+static void log_unconvertible(struct mta_work *w, const struct mta_failed *why)
+{
+    const struct mta_takes takes = mta_terms_unpack(mta_terms_of(w));
+
+    if (takes.refused_forms || takes.refused_sets)
+        LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_NOT_CONVERTED, EV_STR("mts-id", w->mts_id),
+                  EV_STR("connector", w->replaced->queue->dn), EV_STR("detail", why->text));
+    else
+        LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_DOWNGRADE_FAILED,
+                  EV_STR("mts-id", w->mts_id), EV_STR("connector", w->replaced->queue->dn),
+                  EV_STR("detail", why->text));
+}
+
+/* A copy that the peer may have got in 1988 P1 cannot be offered again in 1984 P1. A report of
+ * failure could be wrong, and another route could double it. */
+static bool must_wait(const struct mta_item *item, const struct mta_peer *peer)
+{
+    return peer->to_1984 && mta_peer_may_have_1988(item) && item->waits < DOUBT_WAITS;
+}
+
+/* The unfit recipients wait in an item of their own, for an association of 1988 or a report. */
+static int wait_in_doubt(struct mta_work *w, const bool *unfit)
+{
+    struct mta_recipients waiting = {.history = w->recipients.history};
+    struct mta_item *item;
+    struct slice octets;
+
+    waiting.history.form = w->replaced->form;
+    waiting.index = arena_array(w->arena, w->recipients.count + 1, sizeof(*waiting.index));
+    if (!waiting.index)
+        return X4_ENOMEM;
+    for (size_t i = 0; i < w->recipients.count; i++) {
+        if (unfit[i])
+            waiting.index[waiting.count++] = w->recipients.index[i];
+        else
+            mta_work_keep(w, w->recipients.index[i]);
+    }
+    mta_work_queue(w);
+    octets = mta_recipients_write(w->arena, &waiting);
+    item = mta_work_item(w, w->replaced->queue, octets);
+    if (!item)
+        return X4_ENOMEM;
+    item->waits = (uint8_t)(w->replaced->waits + 1);
+    item->next_ms = mta_wall(w->mta) + MTA_DOUBT_MS / DOUBT_WAITS;
+    mta_work_put_item(w, item, octets, "it has no 1984 form, and the peer may have it already");
+    MTA_WORK_EVENT(w, EVENT_WAITS_IN_DOUBT, EV_STR("mts-id", w->mts_id),
+                   EV_STR("connector", item->queue->dn));
+    return X4_OK;
+}
+
+static bool decide_unfit(struct mta_work *w, const void *order)
+{
+    const struct unfit *unfit = order;
+
+    if (mta_work_has_arrived(w))
+        return true;
+    if (!unfit->waits)
+        mta_work_reroute_unfit(w, unfit->recipient, &unfit->failed);
+    else if (wait_in_doubt(w, unfit->recipient))
+        w->error = X4_ENOMEM;
+    return true;
+}
+
+/* Finds recipients that this peer cannot take, and decides anew about them: then *decided is true,
+ * and no copy is made. A report can always be sent. */
+static int find_unfit(struct mta_work *w, const struct mta_peer *peer,
+                      struct mta_content **converted, bool *decided)
+{
+    int error = X4_OK;
+    struct unfit unfit = {
+        .recipient = arena_array(w->arena, w->recipients.count + 1, sizeof(*unfit.recipient))};
+
+    if (!unfit.recipient)
+        return X4_ENOMEM;
+    if (w->kind == STORE_REPORT)
+        return X4_OK;
+    find_too_long(w, peer, &unfit);
+    unfit.waits = !unfit.any && must_wait(w->replaced, peer);
+    if (!unfit.any && peer->to_1984)
+        find_without_1984_form(w, &unfit);
+    if (!unfit.any) {
+        error = mta_content_open(w, peer, &unfit.failed, converted);
+        if (error != X4_EUNSUPP)
+            return error;
+        if (mta_terms_are_old(w) &&
+            !(unfit.waits && w->replaced->form)) { /* they never made a copy */
+            mta_terms_renew(w);
+            *decided = true;
+            return X4_OK;
+        }
+        log_unconvertible(w, &unfit.failed);
+        for (size_t i = 0; i < w->recipients.count; i++)
+            unfit.recipient[i] = true;
+    }
+    unfit.failed.text = mta_work_keep_text(w, unfit.failed.text);
+    *decided = mta_work_decide(w, decide_unfit, &unfit, sizeof(unfit));
+    return X4_OK;
+}
+
+/* Does this peer get no trace of our own domain? */
+static bool hides_visits(const struct mta_peer *peer)
+{
+    return peer->same_domain && (peer->to_1984 || peer->internal_trace == P1_INTERNAL_NONE);
+}
+
+struct transfer {
+    struct mta_route here;
+    bool is_unclaimed;     /* the item was routed while the connector sent the trace */
+    struct slice checksum; /* of a converted content */
+    uint32_t tag;          /* of that copy on this route; 0: it is not converted */
+};
+
+static bool decide_passages(struct mta_work *w, const void *order)
+{
+    const struct transfer *t = order;
+    const bool is_report = w->kind == STORE_REPORT;
+    const size_t count = is_report ? 1 : w->recipients.count;
+    bool *loops = arena_array(w->arena, count + 1, sizeof(*loops));
+    bool needed = t->is_unclaimed;
+
+    if (!loops) {
+        w->error = X4_ENOMEM;
+        return true;
+    }
+    for (size_t i = 0; i < count; i++) {
+        const uint32_t recipient = is_report ? 0 : w->recipients.index[i];
+        const enum mta_copy_passage passage =
+            mta_work_is_looping(w, recipient, &t->here)
+                ? MTA_COPY_LOOPS
+                : mta_work_pass_converted(w, recipient, &t->here, t->checksum);
+
+        loops[i] = passage == MTA_COPY_LOOPS;
+        needed |= passage != MTA_COPY_MAY_GO;
+    }
+    if (!needed) {
+        w->replaced->claimed_copy = w->error ? 0 : t->tag;
+        return false;
+    }
+    for (size_t i = 0; i < count; i++) {
+        const uint32_t recipient = is_report ? 0 : w->recipients.index[i];
+
+        if (loops[i])
+            mta_work_fail_loop(w, recipient);
+        else
+            mta_work_route(w, &t->here, recipient);
+    }
+    mta_work_queue(w);
+    LIST_EACH(it, &w->items)
+    {
+        struct mta_item *item = LIST_ITEM(it, struct mta_item, in_place);
+
+        if (item->object_id == w->object_id)
+            item->claimed_copy = t->tag;
+    }
+    return true;
+}
+
+/* A transfer needs a claim now, durable before the first octet is sent, if its content is
+ * converted, or if the item was routed while the connector sent the trace and this association does
+ * not: the peer has opened it in another mode, or the configuration has changed. A loop may be
+ * found then. False: nothing has to be stored.
+ *
+ * Only the store knows that a converted copy has its claims. So the item keeps that answer, or its
+ * next transfer would be put off for the same question. */
+static bool claim_passages(struct mta_work *w, const struct mta_peer *peer, struct slice checksum)
+{
+    const bool hides = hides_visits(peer);
+    struct transfer t = {
+        .here = {.queue = w->replaced->queue,
+                 .trace = hides ? MTA_TRACE_HIDDEN : MTA_TRACE_INTERNAL,
+                 .to_1984 = peer->to_1984},
+        .is_unclaimed = hides && w->recipients.history.passage != MTA_PASSAGE_CLAIMED,
+    };
+
+    if (slice_present(checksum))
+        t.tag = (uint32_t)mta_hash(checksum) << 2 | (hides ? 3u : 1u);
+    if (!t.is_unclaimed && (!t.tag || t.tag == w->replaced->claimed_copy))
+        return false;
+    t.checksum = arena_dup(w->arena, checksum);
+    if (t.tag && !slice_present(t.checksum))
+        w->error = X4_ENOMEM;
+    return mta_work_decide(w, decide_passages, &t, sizeof(t));
+}
+
+/* The item that takes the place of this one need not examine the content again. */
+static void hand_on(struct mta_work *w, struct mta_content **converted)
+{
+    LIST_EACH(it, &w->items)
+    {
+        struct mta_item *item = LIST_ITEM(it, struct mta_item, in_place);
+
+        if (item->object_id == w->object_id && item->queue == w->replaced->queue) {
+            item->content = *converted;
+            *converted = NULL;
+        }
+    }
+}
+
+int mta_check_peer(struct mta_work *w, const struct mta_peer *peer, struct mta_content **converted,
+                   bool *decided)
+{
+    int error;
+
+    *decided = mta_terms_are_old(w) && !mta_terms_are_binding(w->replaced);
+    if (*decided) {
+        mta_terms_renew(w);
+        return X4_OK;
+    }
+    error = find_unfit(w, peer, converted, decided);
+    if (error || *decided)
+        return error;
+    *decided = claim_passages(w, peer, mta_content_checksum(*converted));
+    hand_on(w, converted);
+    return X4_OK;
+}

@@ -1,0 +1,150 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Requests items before they are sent or processed in a batch. A queue asks for about as many as it
+ * sends in two seconds, and asks again long before these are used up: so a distant database costs
+ * a backlog no speed, and a slow queue keeps little in memory. */
+#include "mta/send/prefetch.h"
+
+#include "base/error.h"
+#include "mta/convert/content.h"
+#include "mta/spool/row_fetch.h"
+#include "mta/spool/send_intent.h"
+
+enum {
+    AHEAD_AT_LEAST = 4,
+    TAKES_PER_REQUEST = 16,
+    FOR_A_BATCH = 4 * MTA_BATCH,
+};
+
+/* ---- batches --------------------------------------------------------------------------------- */
+
+/* After a failure, housekeeping runs the batch again. */
+static void came_for_batch(void *ctx, int result, size_t count)
+{
+    struct mta *mta = ctx;
+
+    mta_request_let_linger(mta, count);
+    if (!result)
+        mta->io->ops->timer_set(mta->batch, 0);
+}
+
+static struct mta_item *next_due(const struct mta *mta, const struct mta_item *item)
+{
+    return item->by_age.next == &mta->ages.due
+               ? NULL
+               : LIST_ITEM(item->by_age.next, struct mta_item, by_age);
+}
+
+bool mta_batch_must_wait(struct mta *mta, struct mta_item *item, bool expired)
+{
+    const size_t most = mta_at_hand_is_full(mta) ? 1 : FOR_A_BATCH;
+    int64_t ids[FOR_A_BATCH];
+    struct mta_wanted wanted = {.ids = ids, .done = came_for_batch, .ctx = mta};
+
+    if (mta_item_is_at_hand(item))
+        return false;
+    if (mta->batch_request)
+        return true;
+    for (; item && wanted.count < most;
+         item = expired ? next_due(mta, item) : mta_queue_after(item))
+        ids[wanted.count++] = item->id;
+    if (mta_request_items(mta, &wanted, &mta->batch_request))
+        mta->batch_octets = SIZE_MAX / 2; /* out of memory: this batch ends */
+    return true;
+}
+
+/* ---- sending --------------------------------------------------------------------------------- */
+
+static void fail(struct mta_queue *q)
+{
+    q->supply.has_failed = true;
+    mta_housekeeping_by(q->supply.mta, mta_wall(q->supply.mta) + MTA_SECOND_MS);
+}
+
+static void came_for_sending(void *ctx, int result, size_t count)
+{
+    struct mta_queue *q = ctx;
+
+    q->coming--;
+    mta_request_let_linger(q->supply.mta, count);
+    if (!result)
+        mta_kick(q);
+    else if (result != X4_ESTATE && !mta_is_stalled(q->supply.mta)) /* whose end kicks it */
+        fail(q);
+}
+
+void mta_supply_review(struct mta_queue *q)
+{
+    if (!q->supply.has_failed)
+        return;
+    q->supply.has_failed = false;
+    mta_kick(q);
+}
+
+/* Requests what is missing of this ready item and those behind it. */
+static void supply(struct mta *mta, struct mta_item *item)
+{
+    struct mta_queue *q = item->queue;
+    const size_t ahead =
+        mta_at_hand_is_full(mta) ? 1 : AHEAD_AT_LEAST + 2 * (size_t)mta_offers_pace(mta, q);
+    int64_t ids[MTA_REQUEST_MAX];
+    struct mta_wanted wanted = {ids, 0, .with_content = true, .done = came_for_sending, .ctx = q};
+
+    if (q->supply.request || q->supply.has_failed)
+        return;
+    for (size_t n = 0; item && n < ahead && n < MTA_REQUEST_MAX;
+         n++, item = mta_queue_after(item)) {
+        if (!mta_item_is_at_hand(item))
+            ids[wanted.count++] = item->id;
+    }
+    if (!wanted.count)
+        return;
+    q->supply.mta = mta;
+    if (mta_request_items(mta, &wanted, &q->supply.request))
+        fail(q);
+    else
+        q->coming++;
+}
+
+bool mta_out_has_at_hand(struct mta *mta, struct mta_item *item)
+{
+    if (!mta_item_is_at_hand(item)) {
+        supply(mta, item);
+        return false;
+    }
+    mta_item_linger(item); /* its present user may be gone before the item is taken */
+    if (++item->queue->supply.takes % TAKES_PER_REQUEST == 0)
+        supply(mta, item);
+    return true;
+}
+
+struct mta_item *mta_out_take(struct mta *mta, struct mta_queue *queue, enum mta_rank worst)
+{
+    return mta_out_take_chosen(mta, mta_out_next(mta, queue, worst));
+}
+
+struct mta_item *mta_out_take_chosen(struct mta *mta, struct mta_item *item)
+{
+    if (!item || mta_is_stalled(mta) || mta_content_is_busy(item->content) ||
+        !mta_out_has_at_hand(mta, item) || !mta_offer_is_cleared(mta, item))
+        return NULL;
+    mta_breakers_step_aside(mta, item);
+    mta_queue_move(item, MTA_PLACE_TAKEN);
+    return item;
+}
+
+bool mta_out_is_blocked(const struct mta *mta, const struct mta_queue *queue, enum mta_rank worst)
+{
+    const bool has_trouble = queue->offers.cannot_clear || queue->supply.has_failed;
+    const struct mta_item *item = has_trouble ? mta_out_next(mta, queue, worst) : NULL;
+
+    return item && ((queue->offers.cannot_clear && item->unoffered) ||
+                    (queue->supply.has_failed && !mta_item_is_at_hand(item)));
+}
+
+bool mta_out_is_preparing(const struct mta_queue *queue)
+{
+    const struct mta_item *item = mta_queue_first(queue, MTA_RANK_NON_URGENT);
+
+    return queue->offers.clearing || queue->supply.request ||
+           (item && mta_content_is_busy(item->content));
+}

@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* In X.410 mode PP confirms an object whose extensions it cannot decode, and discards it. Until a
+ * peer has sent an extension itself, nothing tells it from one that keeps to X.411. So what it has
+ * confirmed stays on a shelf, and is sent again if it turns out to be PP. */
+#pragma once
+
+#include "mta/retain/sweep.h"
+#include "mta/work/work.h"
+
+#define MTA_PERHAPS_UNREAD "(perhaps unread)"
+
+/* Appends what the shelf has to know of the copy that is made of the work's item. */
+void mta_unread_label(struct mta_work *work, struct buf *out);
+/* The peer has confirmed a copy that has a label. */
+void mta_unread_sent(struct mta *mta, const struct mta_queue *queue);
+/* In the transaction that deletes the item. With an empty label it does nothing. */
+void mta_unread_shelve(struct mta *mta, struct store_txn *txn, int64_t object_id,
+                       struct slice label);
+
+/* Another node has learned something of a peer, and may have put a copy on the shelf. */
+void mta_unread_review_soon(struct mta *mta);
+/* For housekeeping. */
+void mta_unread_review_if_due(struct mta *mta);
+
+extern const struct mta_sweep_ops mta_unread_review;

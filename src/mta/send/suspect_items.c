@@ -1,0 +1,94 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* When transfers break, the cause is either a message or the peer. A *breaker* is an item that has
+ * had breaks of its own. All others go before it, whatever their rank, until they have had some
+ * seconds of a working line.
+ *
+ * If the breaks go on, the peer is in trouble and should be left in peace. Or all these items were
+ * too long for it: so one that is much shorter is still worth a try. */
+#include "mta/send/suspect_items.h"
+
+#include "mta/internal.h"
+
+enum {
+    WAIT_MS = 10 * 1000, /* of breakers, after another item has got through */
+    BLAME_THE_PEER = 6,  /* breaks in a row */
+    ASIDE_MS = 2000,     /* until an item that was passed is looked at again */
+    TOGETHER_MS = 500,   /* associations that break within this time count as one */
+    LOOKS = 1024,        /* ready items, in the search for one that may pass */
+};
+
+static int64_t now_of(const struct mta *mta)
+{
+    return mta->io->ops->now(mta->io);
+}
+
+static bool breakers_wait(const struct mta *mta, const struct mta_queue *q)
+{
+    return q->breakers.count && now_of(mta) < q->breakers.wait_until;
+}
+
+void mta_breakers_note_break(const struct mta *mta, struct mta_item *item)
+{
+    struct mta_breakers *b = &item->queue->breakers;
+
+    if (!mta_item_breaks_lines(item))
+        item->breaks++;
+    if (!breakers_wait(mta, item->queue))
+        *b = (struct mta_breakers){.shortest = UINT64_MAX};
+    b->count += !b->count || now_of(mta) - b->broke_at >= TOGETHER_MS;
+    b->broke_at = now_of(mta);
+    b->wait_until = INT64_MAX;
+    if (item->content_len < b->shortest)
+        b->shortest = item->content_len;
+}
+
+void mta_breakers_note_sent(const struct mta *mta, struct mta_queue *q)
+{
+    if (q->breakers.wait_until == INT64_MAX)
+        q->breakers.wait_until = now_of(mta) + WAIT_MS;
+}
+
+/* The first ready item that is no breaker and has less content than that; NULL: none. */
+static struct mta_item *first_other(const struct mta_queue *q, enum mta_rank worst, uint64_t below)
+{
+    struct mta_item *item = mta_queue_first(q, worst);
+
+    for (unsigned n = 0; item && item->rank <= worst && n < LOOKS; n++) {
+        if (!mta_item_breaks_lines(item) && item->content_len < below)
+            return item;
+        item = mta_queue_after(item);
+    }
+    return NULL;
+}
+
+static struct mta_item *first_hopeful(const struct mta_queue *q, enum mta_rank worst)
+{
+    return first_other(q, worst,
+                       q->breakers.count < BLAME_THE_PEER ? UINT64_MAX : q->breakers.shortest / 2);
+}
+
+struct mta_item *mta_out_next(const struct mta *mta, const struct mta_queue *q, enum mta_rank worst)
+{
+    struct mta_item *item = NULL;
+
+    if (breakers_wait(mta, q) && (item = first_hopeful(q, worst)) == NULL)
+        item = first_other(q, worst, UINT64_MAX);
+    return item ? item : mta_queue_first(q, worst);
+}
+
+void mta_breakers_step_aside(struct mta *mta, const struct mta_item *item)
+{
+    struct mta_item *first;
+
+    while ((first = mta_queue_first(item->queue, MTA_RANK_NON_URGENT))->rank < item->rank) {
+        first->next_ms = mta_wall(mta) + ASIDE_MS;
+        mta_queue_move(first, MTA_PLACE_WAITING);
+        mta_housekeeping_by(mta, first->next_ms);
+    }
+}
+
+bool mta_out_is_worth_a_call(const struct mta *mta, const struct mta_queue *q)
+{
+    return breakers_wait(mta, q) ? first_hopeful(q, MTA_RANK_NON_URGENT) != NULL
+                                 : first_other(q, MTA_RANK_NON_URGENT, UINT64_MAX) != NULL;
+}

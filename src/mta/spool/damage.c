@@ -1,0 +1,221 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "mta/spool/damage.h"
+
+#include "base/error.h"
+#include "mta/work/work.h"
+#include "store/fetch.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+/* False: it was known. */
+static bool remember(struct mta_damage *d, int64_t object_id)
+{
+    for (size_t i = 0; i < STORE_CUT_NAMED; i++) {
+        if (d->object_ids[i] == object_id)
+            return false;
+    }
+    d->object_ids[d->next++ % STORE_CUT_NAMED] = object_id;
+    return true;
+}
+
+static void tell(struct mta *mta, struct slice mts_id, const char *what)
+{
+    LOG_EVENT(mta->log, mta_wall(mta), EVENT_CONTENT_DAMAGED,
+              EV_SLICE("mts-id", mts_id.len ? mts_id : SLICE_LIT("-")), EV_STR("detail", what));
+}
+
+/* An event that waits for the identifier of its message. */
+struct finding {
+    struct store_fetch fetch;
+    struct mta *mta;
+    int64_t object_id;
+    char *mts_id;
+    char what[];
+};
+
+static int read_identifier(struct store *reader, void *ctx)
+{
+    struct finding *f = ctx;
+    struct store_object object;
+    struct arena arena;
+    int error;
+
+    arena_init(&arena, MTA_ARENA);
+    error = store_get_object(reader, f->object_id, &arena, &object);
+    if (!error || error == X4_EDAMAGED)
+        f->mts_id = slice_strdup(object.mts_id);
+    arena_free(&arena);
+    return error;
+}
+
+static void tell_finding(void *ctx, int result)
+{
+    struct finding *f = ctx;
+
+    (void)result;
+    tell(f->mta, slice_str(f->mts_id ? f->mts_id : ""), f->what);
+    free(f->mts_id);
+    free(f);
+}
+
+/* NULL: there is nothing more to tell. */
+static struct finding *finding_new(struct mta *mta, int64_t object_id, const char *what)
+{
+    const size_t size = strlen(what) + 1;
+    struct finding *f;
+
+    if (!remember(&mta->damage, object_id))
+        return NULL;
+    f = malloc(sizeof(*f) + size);
+    if (!f) {
+        tell(mta, SLICE_NONE, what);
+        return NULL;
+    }
+    *f = (struct finding){{STORE_FETCH_MAIL, read_identifier, tell_finding, f}, mta, object_id};
+    memcpy(f->what, what, size);
+    return f;
+}
+
+void mta_damage_found(struct mta *mta, int64_t object_id, const char *what)
+{
+    struct finding *f = finding_new(mta, object_id, what);
+
+    if (f)
+        store_fetch(mta->store, &f->fetch);
+}
+
+void mta_damage_load(struct mta *mta)
+{
+    const struct store_cut *cut = store_cut(mta->store);
+
+    if (cut->count)
+        LOG_EVENT(mta->log, mta_wall(mta), EVENT_CONTENTS_CUT, EV_STR("store", mta->store_name),
+                  EV_INT("count", (int64_t)cut->count));
+    for (size_t i = 0; i < cut->count && i < STORE_CUT_NAMED; i++) {
+        struct finding *f =
+            finding_new(mta, cut->object_ids[i], "the file of contents is too short");
+
+        if (f) /* the event loop is not running yet */
+            tell_finding(f, read_identifier(mta->store, f));
+    }
+}
+
+/* If the hold cannot be stored, as for an item without its object, the next start finds the damage
+ * again. An item in quarantine keeps its reason for being there. */
+static void hold(struct mta *mta, struct mta_item *item, const char *part)
+{
+    struct store_txn *txn;
+    struct mta_rows *rows;
+    const struct mta_envelope *e = mta_rows_get(mta, item, &rows) ? NULL : rows->envelope;
+    char reason[64], what[64];
+
+    snprintf(reason, sizeof(reason), "its %s is damaged in the store", part);
+    snprintf(what, sizeof(what), "item %lld is held for its %s", (long long)item->id, part);
+    remember(&mta->damage, item->object_id);
+    tell(mta, e ? e->object->mts_id : SLICE_NONE, what);
+    if (e && item->queue != mta->quarantine &&
+        mta_item_rewrite(mta, item, STORE_HELD, reason, &txn) == X4_OK)
+        store_commit(&txn, NULL, NULL);
+    mta_queue_move(item, MTA_PLACE_HELD);
+    mta_item_end_lingering(item);
+    mta_rows_release(&rows);
+}
+
+void mta_damage_hold(struct mta *mta, struct mta_item *item)
+{
+    hold(mta, item, "content");
+}
+
+/* Without an envelope nobody can be told, so the item stays when its time is over. Waiting puts its
+ * expiry off, and leaves a held item held. */
+void mta_damage_set_aside(struct mta *mta, struct mta_item *item, int error)
+{
+    if (error == X4_EDAMAGED && item->taken_from != MTA_PLACE_HELD) {
+        hold(mta, item, "envelope");
+        return;
+    }
+    if (error == X4_EDAMAGED && !item->told_damaged)
+        mta_damage_found(mta, item->object_id, "without its envelope it stays held");
+    item->told_damaged |= error == X4_EDAMAGED;
+    mta_item_end_lingering(item); /* the next try reads it again */
+    mta_item_retry_later(mta, item);
+}
+
+int mta_damage_of_decoding(int error)
+{
+    return error && error != X4_ENOMEM ? X4_EDAMAGED : error;
+}
+
+/* ---- how long it lasts ----------------------------------------------------------------------- */
+
+bool mta_damage_remains(const struct mta *mta)
+{
+    for (size_t i = 0; i < STORE_CUT_NAMED; i++) {
+        if (mta->damage.object_ids[i])
+            return true;
+    }
+    return false;
+}
+
+/* One that is still there is enough, which mostly is the first. */
+int mta_damage_read(struct store *reader, struct mta_damage_review *review)
+{
+    for (review->gone = 0; review->gone < STORE_CUT_NAMED; review->gone++) {
+        const int64_t id = review->object_ids[review->gone];
+        size_t got;
+        const int error = id ? store_read_content(reader, id, 0, NULL, 0, &got) : X4_ENOTFOUND;
+
+        if (error != X4_ENOTFOUND)
+            return error == X4_EAGAIN ? error : X4_OK;
+    }
+    return X4_OK;
+}
+
+void mta_damage_begin_review(const struct mta *mta, struct mta_damage_review *out)
+{
+    memcpy(out->object_ids, mta->damage.object_ids, sizeof(out->object_ids));
+    out->gone = 0;
+}
+
+void mta_damage_end_review(struct mta *mta, const struct mta_damage_review *review)
+{
+    for (size_t i = 0; i < review->gone; i++) {
+        if (mta->damage.object_ids[i] == review->object_ids[i])
+            mta->damage.object_ids[i] = 0;
+    }
+}
+
+struct review {
+    struct store_fetch fetch;
+    struct mta *mta;
+    struct mta_damage_review objects;
+};
+
+static int read_for_review(struct store *reader, void *ctx)
+{
+    return mta_damage_read(reader, &((struct review *)ctx)->objects);
+}
+
+static void reviewed(void *ctx, int result)
+{
+    struct review *r = ctx;
+
+    (void)result;
+    mta_damage_end_review(r->mta, &r->objects);
+    r->mta->damage.is_in_review = false;
+    free(r);
+}
+
+void mta_damage_review(struct mta *mta)
+{
+    const bool is_due = mta_damage_remains(mta) && !mta->damage.is_in_review;
+    struct review *r = is_due ? malloc(sizeof(*r)) : NULL;
+
+    if (!r)
+        return;
+    *r = (struct review){{STORE_FETCH_ADMIN, read_for_review, reviewed, r}, mta};
+    mta_damage_begin_review(mta, &r->objects);
+    mta->damage.is_in_review = true;
+    store_fetch(mta->store, &r->fetch);
+}

@@ -1,0 +1,313 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The stored form of an item's recipients: their indices in the envelope, and their history.
+ * Everything that appears in the trace of a copy is stored, because a copy that is sent again must
+ * have the same octets: the peer recognizes duplicates by them. */
+#include "mta/work/work.h"
+
+#include "base/error.h"
+#include "base/limits.h"
+#include "ber/define.h"
+#include "mta/spool/send_intent.h"
+#include "store/record.h"
+
+#include <limits.h>
+
+enum { INDEX_OCTETS = 4, SEAL_OCTETS = 4 };
+/* Separates indices and history; no index is that large. */
+#define END_OF_INDICES UINT32_C(0xffffffff)
+
+static const struct ber_field setbacks_fields[] = {
+    BER_FIELD("refusals", struct mta_setbacks, refusals, &ber_type_integer, BER_CONTEXT(0),
+              BER_DEFAULT, 0),
+    BER_FIELD("early-retries", struct mta_setbacks, early_retries, &ber_type_integer,
+              BER_CONTEXT(1), BER_DEFAULT, 0),
+    BER_FIELD("breaks", struct mta_setbacks, breaks, &ber_type_integer, BER_CONTEXT(2), BER_DEFAULT,
+              0),
+    BER_FIELD("strikes", struct mta_setbacks, strikes, &ber_type_octet_string, BER_CONTEXT(3),
+              BER_OPTIONAL, 0),
+    BER_FIELD("hung-up", struct mta_setbacks, hung_up, &ber_type_boolean, BER_CONTEXT(4),
+              BER_DEFAULT, 0),
+    BER_END,
+};
+static BER_STRUCT_TYPE(setbacks_type, "Setbacks", BER_SEQUENCE, BER_T_SEQUENCE, struct mta_setbacks,
+                       setbacks_fields);
+
+static const struct ber_field history_fields[] = {
+    BER_FIELD("released", struct mta_history, released_ms, &ber_type_integer, BER_CONTEXT(0),
+              BER_OPTIONAL, 0),
+    BER_FIELD("reroutes", struct mta_history, reroutes, &ber_type_integer, BER_CONTEXT(1),
+              BER_DEFAULT, 0),
+    BER_FIELD("passage", struct mta_history, passage, &ber_type_integer, BER_CONTEXT(2),
+              BER_DEFAULT, MTA_PASSAGE_OPEN),
+    BER_FIELD("attempted-domain", struct mta_history, domain, &ber_type_global_domain_identifier,
+              BER_TAG_NONE, BER_OPTIONAL, 0),
+    BER_FIELD("attempted-mta", struct mta_history, mta, &ber_type_ia5_string, BER_TAG_NONE,
+              BER_OPTIONAL, 0),
+    BER_FIELD("checksum", struct mta_history, checksum, &ber_type_octet_string, BER_CONTEXT(3),
+              BER_OPTIONAL, 0),
+    BER_FIELD("life", struct mta_history, resend_count, &ber_type_integer, BER_CONTEXT(4),
+              BER_DEFAULT, 0),
+    BER_FIELD("apdu", struct mta_history, apdu, &ber_type_octet_string, BER_CONTEXT(5),
+              BER_OPTIONAL, 0),
+    BER_FIELD("form", struct mta_history, form, &ber_type_integer, BER_CONTEXT(6), BER_DEFAULT, 0),
+    BER_FIELD("rank", struct mta_history, rank, &ber_type_integer, BER_CONTEXT(7), BER_OPTIONAL, 0),
+    BER_FIELD("composed", struct mta_history, composed, &ber_type_boolean, BER_CONTEXT(20),
+              BER_DEFAULT, 0),
+    BER_FIELD("terms", struct mta_history, terms, &ber_type_integer, BER_CONTEXT(21), BER_DEFAULT,
+              0),
+    BER_FIELD("traits", struct mta_history, traits, &ber_type_integer, BER_CONTEXT(22), BER_DEFAULT,
+              0),
+    BER_FIELD("first-arrival", struct mta_history, first_arrival_ms, &ber_type_integer,
+              BER_CONTEXT(23), BER_DEFAULT, 0),
+    BER_FIELD("setbacks", struct mta_history, setbacks, &setbacks_type, BER_CONTEXT(24),
+              BER_OPTIONAL, 0),
+    BER_FIELD("entered", struct mta_history, entered_ms, &ber_type_integer, BER_CONTEXT(25),
+              BER_DEFAULT, 0),
+    BER_FIELD("recounted", struct mta_history, recounted_ms, &ber_type_integer, BER_CONTEXT(30),
+              BER_DEFAULT, 0),
+    /* the last, because it covers what is before it */
+    BER_FIELD("seal", struct mta_history, seal, &ber_type_octet_string, BER_CONTEXT(29),
+              BER_OPTIONAL, 0),
+    BER_END,
+};
+static BER_STRUCT_TYPE(history_type, "Past", BER_SEQUENCE, BER_T_SEQUENCE, struct mta_history,
+                       history_fields);
+
+static uint32_t index_at(struct slice octets, size_t i)
+{
+    const uint8_t *p = octets.p + i * INDEX_OCTETS;
+
+    return (uint32_t)p[0] << 24 | (uint32_t)p[1] << 16 | (uint32_t)p[2] << 8 | p[3];
+}
+
+static void put_index(struct buf *out, uint32_t index)
+{
+    for (unsigned shift = 32; shift > 0; shift -= 8)
+        buf_u8(out, (uint8_t)(index >> (shift - 8)));
+}
+
+size_t mta_recipients_at(struct slice octets, size_t n)
+{
+    return n < octets.len / INDEX_OCTETS && index_at(octets, n) != END_OF_INDICES
+               ? index_at(octets, n)
+               : SIZE_MAX;
+}
+
+size_t mta_recipients_count(struct slice octets)
+{
+    size_t most = octets.len / INDEX_OCTETS;
+    size_t n = 0;
+
+    while (n < most && index_at(octets, n) != END_OF_INDICES)
+        n++;
+    return n;
+}
+
+/* FNV-1a, in which no change of one octet goes unnoticed. */
+static uint32_t seal_of(struct slice octets)
+{
+    uint32_t hash = UINT32_C(0x811c9dc5);
+
+    for (size_t i = 0; i < octets.len; i++)
+        hash = (hash ^ octets.p[i]) * UINT32_C(0x01000193);
+    return hash;
+}
+
+static bool fits_seal(struct slice octets, struct slice seal)
+{
+    return !slice_present(seal) ||
+           (seal.len == SEAL_OCTETS &&
+            index_at(seal, 0) == seal_of(slice_sub(octets, 0, octets.len - SEAL_OCTETS)));
+}
+
+int mta_recipients_read(struct slice octets, struct arena *arena, struct mta_recipients *out)
+{
+    const size_t count = mta_recipients_count(octets);
+    struct slice rest = slice_from(octets, count * INDEX_OCTETS);
+    int error;
+
+    *out = (struct mta_recipients){.count = count};
+    out->index = arena_array(arena, count + 1, sizeof(*out->index));
+    if (!out->index)
+        return X4_ENOMEM;
+    for (size_t i = 0; i < count; i++) {
+        out->index[i] = index_at(octets, i);
+        if (out->index[i] > LIMIT_ENVELOPE) /* such as the separator, with an octet changed */
+            return X4_EDAMAGED;
+    }
+    if (rest.len == 0)
+        return X4_OK;
+    error =
+        ber_decode(&history_type, slice_from(rest, INDEX_OCTETS), arena, &out->history, NULL, NULL);
+    return error || fits_seal(octets, out->history.seal) ? error : X4_EDAMAGED;
+}
+
+bool mta_damage_in_recipients(struct slice octets)
+{
+    struct mta_recipients r;
+    struct arena arena;
+    int error;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    error = mta_damage_of_decoding(mta_recipients_read(octets, &arena, &r));
+    arena_free(&arena);
+    return error == X4_EDAMAGED;
+}
+
+struct slice mta_recipients_write(struct arena *arena, const struct mta_recipients *r)
+{
+    struct mta_history history = r->history;
+    struct slice octets = SLICE_NONE;
+    struct buf out;
+
+    buf_init(&out, LIMIT_ENVELOPE);
+    for (size_t i = 0; i < r->count; i++)
+        put_index(&out, r->index[i]);
+    put_index(&out, END_OF_INDICES);
+    history.raw = SLICE_NONE;
+    history.seal = SLICE_LIT("room");
+    if (ber_encode(&history_type, &history, &out, NULL))
+        out.error = X4_ENOMEM;
+    if (!out.error) {
+        out.len -= SEAL_OCTETS;
+        put_index(&out, seal_of(buf_view(&out)));
+        octets = arena_dup(arena, buf_view(&out));
+    }
+    buf_free(&out);
+    return octets;
+}
+
+struct mta_setbacks *mta_item_setbacks(const struct mta_item *item, struct arena *arena)
+{
+    static const uint8_t no_strikes[MTA_ENCODINGS];
+    const struct slice strikes = slice_make(item->strikes, sizeof(item->strikes));
+    const bool any = item->refusals || item->early_retries || item->breaks ||
+                     !slice_eq(strikes, slice_make(no_strikes, sizeof(no_strikes)));
+    struct mta_setbacks *setbacks = any ? arena_alloc(arena, sizeof(*setbacks)) : NULL;
+
+    if (setbacks)
+        *setbacks = (struct mta_setbacks){.refusals = item->refusals,
+                                          .early_retries = item->early_retries,
+                                          .breaks = item->breaks,
+                                          .strikes = strikes,
+                                          .hung_up = item->hung_up};
+    return setbacks;
+}
+
+static void restore_setbacks(const struct mta_setbacks *stored, struct mta_item *item)
+{
+    item->refusals = stored->refusals > 0 && stored->refusals < INT_MAX ? (int)stored->refusals : 0;
+    item->early_retries = (uint8_t)stored->early_retries;
+    item->breaks = (uint8_t)stored->breaks;
+    item->hung_up = stored->hung_up;
+    if (stored->strikes.len == sizeof(item->strikes))
+        memcpy(item->strikes, stored->strikes.p, sizeof(item->strikes));
+}
+
+/* Failed opens of its queue count for an item from this time on. */
+static int64_t counted_from(const struct mta_history *history, const struct mta_item *item)
+{
+    const int64_t came_ms = history->entered_ms ? history->entered_ms : item->arrival_ms;
+
+    return history->recounted_ms > came_ms ? history->recounted_ms : came_ms;
+}
+
+int64_t mta_recipients_restore(struct slice octets, struct mta_item *item)
+{
+    int64_t from_ms = INT64_MAX;
+    struct mta_recipients r;
+    struct arena arena;
+
+    if (octets.len == mta_recipients_count(octets) * INDEX_OCTETS)
+        return item->arrival_ms;
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    if (mta_recipients_read(octets, &arena, &r) == X4_OK) {
+        item->unoffered = r.history.form == MTA_FORM_UNOFFERED;
+        item->form = (uint8_t)r.history.form;
+        if (slice_present(r.history.seal)) /* its release has noted whether it was offered */
+            item->too_long_at_start = false;
+        item->ranked = r.history.rank.present && (uint64_t)r.history.rank.value < MTA_RANKS;
+        if (item->ranked)
+            item->rank = (uint8_t)r.history.rank.value;
+        if (r.history.setbacks)
+            restore_setbacks(r.history.setbacks, item);
+        from_ms = counted_from(&r.history, item);
+    }
+    arena_free(&arena);
+    return from_ms;
+}
+
+static int copy_row(const struct mta_rows *rows, const struct mta_item *item, struct arena *arena,
+                    struct store_item *out)
+{
+    if (rows->error)
+        return rows->error;
+    if (rows->row->object_id != item->object_id)
+        return X4_EDAMAGED;
+    return record_copy(&record_item, arena, rows->row, out);
+}
+
+int mta_item_read(struct mta *mta, struct mta_item *item, struct arena *arena,
+                  struct store_item *row, struct mta_recipients *recipients)
+{
+    struct mta_rows *rows;
+    int error = mta_rows_get(mta, item, &rows);
+
+    if (!error)
+        error = copy_row(rows, item, arena, row);
+    mta_rows_release(&rows);
+    if (!error)
+        error = mta_damage_of_decoding(mta_recipients_read(row->recipients, arena, recipients));
+    if (error)
+        return error;
+    recipients->history.rank = (struct ber_optint){.present = item->ranked, .value = item->rank};
+    recipients->history.setbacks = mta_item_setbacks(item, arena);
+    return X4_OK;
+}
+
+static const char *usual_reason(const struct mta *mta, const struct mta_item *item,
+                                enum store_item_state state)
+{
+    if (state == STORE_HELD)
+        return "held by the operator";
+    return state == STORE_DEFERRED && item->queue == mta->deferred ? "deferred delivery" : "";
+}
+
+int mta_item_rewrite(struct mta *mta, struct mta_item *item, enum store_item_state state,
+                     const char *reason, struct store_txn **txn)
+{
+    struct mta_recipients recipients;
+    struct store_item row;
+    struct arena arena;
+    struct mta_rows *rows;
+    int error = mta_rows_get(mta, item, &rows);
+
+    if (error)
+        return error;
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    error = mta_item_read(mta, item, &arena, &row, &recipients);
+    if (!error) {
+        recipients.history.form = mta_offer_form(item);
+        if (item->open_base == item->queue->open_failures && /* as after a release */
+            mta_failed_opens_since(item->queue, counted_from(&recipients.history, item)))
+            recipients.history.recounted_ms = mta_wall(mta);
+        row.recipients = mta_recipients_write(&arena, &recipients);
+        *txn = slice_present(row.recipients) ? store_begin(mta->store) : NULL;
+        error = *txn ? X4_OK : X4_ENOMEM;
+    }
+    if (!error) {
+        if (reason || row.state != state)
+            row.reason = slice_str(reason ? reason : usual_reason(mta, item, state));
+        row.state = state;
+        row.attempts = item->attempts;
+        row.next_ms = item->next_ms;
+        store_set_item(*txn, &row);
+        error = mta_rows_change(rows, &row);
+        if (error)
+            store_abandon(txn);
+        item->rewritten |= !error;
+    }
+    arena_free(&arena);
+    mta_rows_release(&rows);
+    return error;
+}

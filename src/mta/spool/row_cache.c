@@ -1,0 +1,243 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "mta/spool/row_cache.h"
+
+#include "base/error.h"
+#include "mta/internal.h"
+#include "mta/spool/row_fetch.h"
+#include "store/record.h"
+
+#include <stdlib.h>
+
+enum { FULL_OCTETS = 16 * 1024 * 1024 };
+
+void mta_at_hand_init(struct mta_at_hand *all)
+{
+    list_init(&all->requests);
+    list_init(&all->wanted);
+    list_init(&all->lingering);
+    list_init(&all->changing);
+}
+
+bool mta_at_hand_is_full(const struct mta *mta)
+{
+    return mta->at_hand.octets >= FULL_OCTETS;
+}
+
+bool mta_item_is_at_hand(const struct mta_item *item)
+{
+    return item->rows && item->rows->has_come;
+}
+
+/* ---- life ------------------------------------------------------------------------------------ */
+
+struct mta_rows *mta_rows_new(struct mta *mta, int64_t id, struct mta_item *item)
+{
+    struct mta_rows *rows = malloc(sizeof(*rows));
+
+    if (!rows)
+        return NULL;
+    *rows = (struct mta_rows){.mta = mta, .users = 1, .id = id, .part = STORE_PART_OBJECT};
+    list_init(&rows->wanted);
+    list_init(&rows->lingering);
+    list_init(&rows->changing);
+    if (item) {
+        mta_item_forget_rows(item);
+        item->rows = rows;
+        rows->item = item;
+        rows->object_id = item->object_id;
+    }
+    return rows;
+}
+
+/* An envelope that several items share counts for the first. */
+void mta_rows_fill(struct mta_rows *rows, struct store_item *row, struct mta_envelope *envelope)
+{
+    rows->has_come = true;
+    rows->row = row;
+    rows->envelope = mta_envelope_use(envelope);
+    rows->octets = sizeof(*rows) + (row ? sizeof(*row) + row->queue.len + row->recipients.len : 0) +
+                   (envelope ? mta_envelope_count_once(envelope) : 0);
+    rows->mta->at_hand.octets += rows->octets;
+    list_remove(&rows->wanted);
+}
+
+struct mta_rows *mta_rows_use(struct mta_rows *rows)
+{
+    if (rows)
+        rows->users++;
+    return rows;
+}
+
+void mta_rows_release(struct mta_rows **handle)
+{
+    struct mta_rows *rows = *handle;
+
+    *handle = NULL;
+    if (!rows || --rows->users > 0)
+        return;
+    if (rows->item)
+        rows->item->rows = NULL;
+    rows->mta->at_hand.octets -= rows->octets;
+    list_remove(&rows->wanted);
+    mta_envelope_release(&rows->envelope);
+    free(rows->row);
+    free(rows);
+}
+
+/* Being in one of these lists counts as a user. */
+static void enter(struct mta_rows *rows, struct list *link, struct list *list)
+{
+    rows->users += list_empty(link);
+    list_remove(link);
+    list_push_back(list, link);
+}
+
+static void leave(struct mta_rows *rows, struct list *link)
+{
+    if (list_empty(link))
+        return;
+    list_remove(link);
+    mta_rows_release(&rows);
+}
+
+void mta_item_linger(struct mta_item *item)
+{
+    struct mta_rows *rows = item->rows;
+
+    if (!rows || !rows->has_come)
+        return;
+    rows->lingers_since = rows->mta->io->ops->now(rows->mta->io);
+    enter(rows, &rows->lingering, &rows->mta->at_hand.lingering);
+}
+
+void mta_item_end_lingering(struct mta_item *item)
+{
+    if (item->rows)
+        leave(item->rows, &item->rows->lingering);
+}
+
+void mta_item_forget_rows(struct mta_item *item)
+{
+    struct mta_rows *rows = item->rows;
+
+    if (!rows)
+        return;
+    item->rows = NULL;
+    rows->item = NULL;
+    leave(rows, &rows->lingering);
+}
+
+static void end_changes(struct mta *mta, bool of_all)
+{
+    LIST_EACH_SAFE(it, &mta->at_hand.changing)
+    {
+        struct mta_rows *rows = LIST_ITEM(it, struct mta_rows, changing);
+
+        if (!of_all && !store_has_completed(mta->store, rows->commit))
+            return;
+        leave(rows, it);
+    }
+}
+
+static void end_lingering(struct mta *mta, int64_t since_ms)
+{
+    LIST_EACH_SAFE(it, &mta->at_hand.lingering)
+    {
+        struct mta_rows *rows = LIST_ITEM(it, struct mta_rows, lingering);
+
+        if (rows->lingers_since > since_ms)
+            return;
+        leave(rows, it);
+    }
+}
+
+void mta_at_hand_trim(struct mta *mta, int64_t since_ms)
+{
+    end_changes(mta, false);
+    end_lingering(mta, since_ms);
+}
+
+void mta_at_hand_free(struct mta *mta)
+{
+    mta_requests_free(mta);
+    mta_rows_release(&mta->at_hand.read_directly);
+    end_changes(mta, true);
+    end_lingering(mta, INT64_MAX);
+}
+
+/* ---- using them ------------------------------------------------------------------------------ */
+
+static int read_directly(struct mta *mta, int64_t id, struct mta_item *item, struct mta_rows **out)
+{
+    int error;
+
+    *out = mta_rows_new(mta, id, item);
+    if (!*out)
+        return X4_ENOMEM;
+    error = mta_rows_read_directly(*out);
+    if (error)
+        mta_rows_release(out);
+    return mta_read_result(mta, error);
+}
+
+int mta_rows_get(struct mta *mta, struct mta_item *item, struct mta_rows **out)
+{
+    if (!mta_item_is_at_hand(item))
+        return read_directly(mta, item->id, item, out);
+    *out = mta_rows_use(item->rows);
+    return X4_OK;
+}
+
+int mta_rows_find(struct mta *mta, int64_t id, struct mta_rows **out)
+{
+    struct mta_item *item = mta_find_item(mta, id);
+
+    *out =
+        mta_rows_use(item && mta_item_is_at_hand(item) ? item->rows : mta_rows_of_request(mta, id));
+    return *out ? X4_OK : read_directly(mta, id, item, out);
+}
+
+int mta_rows_error(const struct mta_rows *rows)
+{
+    if (rows->error)
+        return rows->error;
+    if (rows->object_error == X4_ENOTFOUND ||
+        (rows->object_id && rows->row->object_id != rows->object_id))
+        return X4_EDAMAGED;
+    return rows->object_error;
+}
+
+int mta_item_rows(struct mta *mta, int64_t id, struct store_queued *out)
+{
+    struct mta_rows *rows;
+    int error = mta_rows_find(mta, id, &rows);
+
+    *out = (struct store_queued){.item.id = id};
+    if (error)
+        return error;
+    if (rows->row)
+        out->item = *rows->row;
+    if (rows->envelope)
+        out->object = *rows->envelope->object;
+    error = mta_rows_error(rows);
+    if (rows->users > 1) {
+        mta_rows_release(&rows);
+    } else {
+        mta_rows_release(&mta->at_hand.read_directly);
+        mta->at_hand.read_directly = rows;
+    }
+    return error;
+}
+
+int mta_rows_change(struct mta_rows *rows, const struct store_item *row)
+{
+    struct store_item *copy = record_clone(&record_item, row);
+
+    if (!copy)
+        return X4_ENOMEM;
+    free(rows->row);
+    rows->row = copy;
+    rows->commit = store_next_commit(rows->mta->store);
+    enter(rows, &rows->changing, &rows->mta->at_hand.changing);
+    return X4_OK;
+}

@@ -1,0 +1,299 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* After a crash, an item that may have been in transfer is in doubt, and stays with its next hop.
+ * All others must be free to take another route. So an item's row either says "unoffered", or the
+ * item is *cleared*, and only an item that is durably cleared is sent.
+ *
+ * A commit before each transfer would cost too much. Instead, what will be sent within about a
+ * second is cleared in advance: a new item by the transaction that makes it, and a backlog in
+ * portions that run ahead of the transfers. If the queue then stands still, that is taken back. */
+#include "mta/spool/send_intent.h"
+
+#include "base/error.h"
+#include "base/limits.h"
+#include "mta/cluster.h"
+#include "mta/spool/row_fetch.h"
+#include "mta/work/work.h"
+#include "store/database.h"
+
+#include <stdlib.h>
+
+enum {
+    AHEAD = 128, /* items behind the next one that are cleared at most */
+    TAKES_PER_PORTION = 32,
+    SLOW_PACE = 64,
+    SHORT_ELSEWHERE = 1000, /* items at another node, whose pace is not known here */
+    WITHDRAW_ROWS = 128,    /* at once, */
+    WITHDRAW_LOOKS = 16384, /* among so many ready items */
+};
+
+static int64_t this_second(const struct mta *mta)
+{
+    return mta->io->ops->now(mta->io) / MTA_SECOND_MS;
+}
+
+static unsigned sent_lately(const struct mta *mta, const struct mta_queue *q)
+{
+    const struct mta_offers *o = &q->offers;
+    const int64_t age = this_second(mta) - o->second;
+
+    if (age > 1)
+        return 0;
+    return age == 0 && o->sent[1] > o->sent[0] ? o->sent[1] : o->sent[0];
+}
+
+/* While commits are slow, a queue sends only as much as was cleared for it. So its past says
+ * nothing, and would keep it at one item for each commit. */
+unsigned mta_offers_pace(const struct mta *mta, const struct mta_queue *q)
+{
+    const unsigned sent = sent_lately(mta, q);
+
+    return sent < SLOW_PACE && store_has_condition(mta->store, DATABASE_SLOW, NULL, 0) ? SLOW_PACE
+                                                                                       : sent;
+}
+
+void mta_offers_count_sent(const struct mta *mta, struct mta_queue *q)
+{
+    struct mta_offers *o = &q->offers;
+    const int64_t second = this_second(mta);
+
+    if (second != o->second) {
+        o->sent[1] = second == o->second + 1 ? o->sent[0] : 0;
+        o->sent[0] = 0;
+        o->second = second;
+    }
+    o->sent[0]++;
+}
+
+int64_t mta_offer_form(const struct mta_item *item)
+{
+    return item->unoffered ? MTA_FORM_UNOFFERED : item->form;
+}
+
+static bool sends_at_once(const struct mta *mta, const struct mta_queue *q)
+{
+    if (q->open_retry || mta_queue_activation(q) != MTA_ACTIVE)
+        return false;
+    if (!mta_is_home(q))
+        return mta_queue_length(q) < SHORT_ELSEWHERE;
+    if (q->ops && q->ops->lines && q->ops->lines(q->ctx) == MTA_NO_LINE)
+        return false;
+    return q->ready_count + !list_empty(&q->taken) <= mta_offers_pace(mta, q);
+}
+
+int64_t mta_offer_first_form(const struct mta *mta, const struct mta_queue *q)
+{
+    return sends_at_once(mta, q) ? 0 : MTA_FORM_UNOFFERED;
+}
+
+/* The row of an item whose wait is over stays as it is, and so keeps the reason of the wait. */
+static int rewrite(struct mta *mta, struct mta_item *item, struct store_txn **txn)
+{
+    return mta_item_rewrite(mta, item, item->next_ms ? STORE_DEFERRED : STORE_READY, NULL, txn);
+}
+
+/* ---- clearing -------------------------------------------------------------------------------- */
+
+struct clearing {
+    struct mta *mta;
+    struct mta_queue *queue;
+    int64_t item;
+};
+
+static void found_unclearable(void *ctx, int result, size_t count)
+{
+    struct clearing *c = ctx;
+    struct mta_item *item = mta_find_item(c->mta, c->item);
+
+    (void)count;
+    c->queue->coming--;
+    if (item && item->uncleared) {
+        item->uncleared = false;
+        if (result) {
+            c->queue->offers.cannot_clear = true;
+        } else if (item->rows->error == X4_ENOTFOUND && item->place != MTA_PLACE_TAKEN) {
+            mta_item_drop(c->mta, &item);
+        } else if (item->place != MTA_PLACE_TAKEN) {
+            mta_queue_move(item, MTA_PLACE_TAKEN);
+            mta_damage_set_aside(c->mta, item, item->rows->error ? item->rows->error : X4_EDAMAGED);
+        }
+    }
+    mta_kick(c->queue);
+    free(c);
+}
+
+/* The store refuses to change an item that is gone (see store_set_item()), and also one whose
+ * object is missing. Only its rows can tell which it is. True: they take c over. */
+static bool examine_unclearable(struct clearing *c, struct mta_item *item)
+{
+    const struct mta_wanted wanted = {&item->id, 1, .done = found_unclearable, .ctx = c};
+
+    mta_item_forget_rows(item);
+    if (mta_request_items(c->mta, &wanted, NULL))
+        return false;
+    item->uncleared = true;
+    c->queue->coming++;
+    return true;
+}
+
+/* A store that is full is emptied only by sending, so then the item goes all the same. */
+static void cleared(void *ctx, int result)
+{
+    struct clearing *c = ctx;
+    struct mta_item *item = mta_find_item(c->mta, c->item);
+
+    c->queue->offers.clearing--;
+    c->queue->offers.cleared_at = c->mta->io->ops->now(c->mta->io);
+    c->queue->coming--;
+    if (item && item->uncleared) {
+        item->uncleared = false;
+        item->unoffered = result != X4_OK && result != X4_EFULL;
+        if (result == X4_ENOTFOUND && item->place != MTA_PLACE_TAKEN &&
+            examine_unclearable(c, item))
+            return;
+        if (item->unoffered && !c->queue->offers.cannot_clear) {
+            c->queue->offers.cannot_clear = true;
+            if (result != X4_EFENCED)
+                mta_tell_not_stored(c->mta, result);
+        }
+    }
+    mta_kick(c->queue);
+    free(c);
+}
+
+/* Each item has a transaction of its own, so that it fails alone. They share a flush. */
+static int clear(struct mta *mta, struct mta_item *item)
+{
+    struct clearing *c = malloc(sizeof(*c));
+    struct store_txn *txn;
+    int error;
+
+    item->unoffered = false;
+    error = c ? rewrite(mta, item, &txn) : X4_ENOMEM;
+    if (error) {
+        item->unoffered = true;
+        free(c);
+        return error;
+    }
+    *c = (struct clearing){.mta = mta, .queue = item->queue, .item = item->id};
+    item->uncleared = true;
+    item->queue->offers.has_cleared = true;
+    item->queue->offers.clearing++;
+    item->queue->coming++;
+    store_commit(&txn, cleared, c);
+    return X4_OK;
+}
+
+static void clear_behind(struct mta *mta, struct mta_item *item)
+{
+    const unsigned most = mta_offers_pace(mta, item->queue);
+
+    for (unsigned n = 0; n < most && n < AHEAD && (item = mta_queue_after(item)) != NULL; n++) {
+        if (item->unoffered && (!mta_item_is_at_hand(item) || clear(mta, item)))
+            return;
+    }
+}
+
+bool mta_offer_is_cleared(struct mta *mta, struct mta_item *item)
+{
+    struct mta_queue *q = item->queue;
+    int error;
+
+    if (item->uncleared || q->offers.cannot_clear)
+        return !item->uncleared && !item->unoffered;
+    if (!item->unoffered) {
+        if (++q->offers.takes % TAKES_PER_PORTION == 0)
+            clear_behind(mta, item);
+        return true;
+    }
+    error = clear(mta, item);
+    if (!error) {
+        clear_behind(mta, item);
+        return false;
+    }
+    mta_queue_move(item, MTA_PLACE_TAKEN);
+    mta_damage_set_aside(mta, item, error);
+    mta_kick(q);
+    return false;
+}
+
+/* ---- taking it back -------------------------------------------------------------------------- */
+
+/* A transfer that is to be resumed binds the terms of its copy, as a doubt does. */
+static bool may_withdraw(const struct mta_item *item)
+{
+    return !item->unoffered && !item->uncleared && !item->in_doubt && !item->interrupted &&
+           !item->form;
+}
+
+/* Nobody waits for this commit: a later one that clears the item again comes after it. */
+static bool withdraw(struct mta *mta, struct mta_item *item)
+{
+    struct store_txn *txn;
+
+    item->unoffered = true;
+    if (rewrite(mta, item, &txn)) {
+        item->unoffered = false;
+        return false;
+    }
+    store_commit(&txn, NULL, NULL);
+    return true;
+}
+
+static void came_for_withdrawal(void *ctx, int result, size_t count);
+
+/* What is not at hand is requested, or else left for the next time. */
+static void withdraw_some(struct mta *mta, struct mta_queue *q, bool may_request)
+{
+    struct mta_item *item = mta_queue_first(q, MTA_RANK_NON_URGENT);
+    int64_t ids[WITHDRAW_ROWS];
+    struct mta_wanted missing = {.ids = ids, .done = came_for_withdrawal, .ctx = q};
+    unsigned rows = 0;
+
+    if (!q->offers.has_cleared || *q->dn != '/' || !mta_may_send(mta, q))
+        return;
+    for (unsigned n = 0; item && n < WITHDRAW_LOOKS; n++, item = mta_queue_after(item)) {
+        if (!may_withdraw(item))
+            continue;
+        if (rows++ == WITHDRAW_ROWS)
+            break;
+        if (!mta_item_is_at_hand(item))
+            ids[missing.count++] = item->id;
+        else if (!withdraw(mta, item))
+            return;
+    }
+    q->offers.has_cleared = q->offers.clearing > 0 || missing.count || rows > WITHDRAW_ROWS;
+    q->supply.mta = mta;
+    if (missing.count && may_request && !q->offers.withdrawal)
+        (void)mta_request_items(mta, &missing, &q->offers.withdrawal);
+}
+
+static void came_for_withdrawal(void *ctx, int result, size_t count)
+{
+    struct mta_queue *q = ctx;
+
+    (void)count;
+    if (!result)
+        withdraw_some(q->supply.mta, q, false);
+}
+
+void mta_offers_withdraw(struct mta *mta, struct mta_queue *q)
+{
+    withdraw_some(mta, q, true);
+}
+
+/* Not if it only waits for slow commits: clearing its items again would take another. */
+static bool stands_still(const struct mta *mta, const struct mta_queue *q)
+{
+    return sent_lately(mta, q) == 0 && !q->coming && mta_has_lease(mta) &&
+           mta->io->ops->now(mta->io) >= q->offers.cleared_at + MTA_SECOND_MS;
+}
+
+void mta_offers_review(struct mta *mta, struct mta_queue *q)
+{
+    if (q->offers.cannot_clear) {
+        q->offers.cannot_clear = false;
+        mta_kick(q);
+    } else if (stands_still(mta, q)) {
+        mta_offers_withdraw(mta, q);
+    }
+}

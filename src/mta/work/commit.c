@@ -1,0 +1,180 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Commits a work, and lets its items enter their queues when it is durable. */
+#include "mta/cluster.h"
+#include "mta/work/work.h"
+
+#include "base/error.h"
+#include "store/bulk.h"
+#include "store/database.h"
+
+#include <stdlib.h>
+
+static void place_item(struct mta *mta, struct mta_item *item)
+{
+    struct mta_queue *queue = item->queue;
+    enum mta_place place = MTA_PLACE_READY;
+
+    if (queue == mta->quarantine)
+        place = MTA_PLACE_HELD;
+    else if (item->next_ms)
+        place = MTA_PLACE_WAITING;
+    mta_item_add(mta, item, queue, place);
+}
+
+static void place_items(struct mta_pending *p)
+{
+    while (!list_empty(&p->items)) {
+        struct mta_item *item = LIST_ITEM(p->items.next, struct mta_item, in_place);
+        struct mta_queue *queue = item->queue;
+
+        list_remove(&item->in_place);
+        place_item(p->mta, item);
+        mta_kick(queue);
+    }
+}
+
+/* Out of memory: they are deleted at the next start. */
+void mta_drop_chunks(struct mta *mta, int64_t object_id)
+{
+    struct store_txn *txn = store_begin_bulk(mta->store);
+
+    if (!txn)
+        return;
+    store_drop_chunks(txn, object_id);
+    store_commit(&txn, NULL, NULL);
+}
+
+void mta_tell_not_stored(struct mta *mta, int error)
+{
+    if (!store_tells_of(mta->store, error))
+        LOG_EVENT(mta->log, mta_wall(mta),
+                  error == X4_EFULL ? EVENT_STORE_FULL : EVENT_STORE_WRITE_FAILED,
+                  EV_STR("store", mta->store_name), EV_STR("detail", x4_strerror(error)));
+}
+
+static void undo(struct mta_pending *p, int result)
+{
+    if (result != X4_EBUSY && result != X4_EFENCED && p->result != X4_EINVAL &&
+        p->result != X4_ESTATE) /* see resume.c */
+        mta_tell_not_stored(p->mta, result);
+    if (p->replaced && result == X4_ENOTFOUND && p->mta->cluster) /* see store_end_item() */
+        mta_item_drop(p->mta, &p->replaced);
+    if (p->replaced)
+        mta_item_retry_later(p->mta, p->replaced);
+    mta_free_items(&p->items);
+}
+
+/* X4_EEXIST is the commit's objection. True: the decision goes on with another round. */
+static bool settle_decision(struct mta_pending *p, int result)
+{
+    struct mta_decision *d = p->decision;
+
+    p->decision = NULL;
+    if (result == X4_EEXIST && mta_decision_revise(d, true)) {
+        mta_free_items(&p->items);
+        return true;
+    }
+    if (result == X4_OK)
+        mta_decision_confirm(d);
+    d->ops->end(d->ctx);
+    return false;
+}
+
+void mta_pending_committed(void *ctx, int result)
+{
+    struct mta_pending *p = ctx;
+    struct mta_in *next;
+
+    if (p->result)
+        result = p->result;
+    if (result == X4_EMISSING && p->kept && p->mta->cluster)
+        result = X4_EBUSY; /* the peer has resumed it at another node */
+    list_remove(&p->link);
+    if (p->mta->cluster)
+        mta_items_committed(p->mta, &p->items);
+    if (p->decision && settle_decision(p, result))
+        return;
+    if (result == X4_EEXIST) /* the peer must send again */
+        result = X4_EBUSY;
+    if (result && p->received)
+        mta_drop_chunks(p->mta, p->received);
+    if (p->kept)
+        mta_kept_ended(p->mta, p->kept, result);
+    if (result) {
+        undo(p, result);
+    } else {
+        if (p->replaced)
+            mta_item_drop(p->mta, &p->replaced);
+        place_items(p);
+    }
+    if (p->done)
+        p->done(p->ctx, result);
+    next = mta_line_leave(&p->ticket);
+    free(p);
+    if (next)
+        mta_in_finish(next);
+}
+
+void mta_pending_fail(struct mta_pending *p, int error)
+{
+    struct store_txn *txn = store_begin(p->mta->store);
+
+    p->result = error;
+    if (txn) { /* an empty transaction calls back in turn, also when the store is closed */
+        store_commit(&txn, mta_pending_committed, p);
+        return;
+    }
+    list_push_back(&p->mta->failed, &p->link);
+    mta_housekeeping_by(p->mta, mta_wall(p->mta));
+}
+
+void mta_item_retry_later(struct mta *mta, struct mta_item *item)
+{
+    const int64_t later = mta_wall(mta) + MTA_REPAIR_MS;
+
+    if (mta->stalled) { /* nothing is taken until the store answers */
+        mta_queue_move(item, (enum mta_place)item->taken_from);
+        return;
+    }
+    if (item->expires_ms < later)
+        item->expires_ms = later; /* in memory only */
+    if (item->taken_from == MTA_PLACE_HELD) {
+        mta_queue_move(item, MTA_PLACE_HELD);
+        return;
+    }
+    item->next_ms = later;
+    mta_queue_move(item, MTA_PLACE_WAITING);
+    mta_housekeeping_by(mta, later);
+}
+
+void mta_work_hand_over(struct mta_work *w, struct mta_pending *p)
+{
+    mta_work_keep_rows(w);
+    p->mta = w->mta;
+    p->replaced = w->replaced;
+    p->decision = w->decision;
+    if (w->decision)
+        mta_answers_write(&w->decision->answers, w->txn);
+    list_init(&p->items);
+    while (!list_empty(&w->items)) {
+        struct list *first = w->items.next;
+
+        list_remove(first);
+        list_push_back(&p->items, first);
+    }
+    list_init(&p->link);
+    if (w->mta->cluster)
+        mta_items_committing(w->mta, w->txn, &p->items);
+    store_commit(&w->txn, mta_pending_committed, p);
+}
+
+void mta_work_commit_as(struct mta_work **work, struct mta_pending *p)
+{
+    mta_work_hand_over(*work, p);
+    mta_work_free(work);
+}
+
+void mta_in_forget(struct mta_pending *pending)
+{
+    pending->done = NULL;
+}

@@ -1,0 +1,209 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "mta/work/decision.h"
+
+#include "base/error.h"
+#include "mta/work/work.h"
+
+#include <stdlib.h>
+
+enum {
+    /* Each round learns something new, and asks at once for all keys that hang together. So it
+     * takes about one for each list and deputy on a recipient's way. Beyond the limit nothing is
+     * lost: the peer sends again, or the item is tried later. */
+    ROUNDS_MAX = 128,
+    FRUITLESS_MAX = 3,
+    HELD_OCTETS_MAX = 128 * 1024 * 1024,
+    EVENTS_AT_ONCE = 2 * MTA_RECIPIENTS_AT_ONCE,
+};
+
+/* ---- events ---------------------------------------------------------------------------------- */
+
+/* The events of a confirmed decision that have not been logged yet. */
+struct backlog {
+    struct list link; /* of mta.confirmed_events */
+    struct mta *mta;
+    struct io_timer *timer;
+    struct mta_held_events events;
+};
+
+static void init_events(struct mta_held_events *events)
+{
+    *events = (struct mta_held_events){.first = NULL};
+    arena_init(&events->arena, HELD_OCTETS_MAX);
+}
+
+static bool hold(struct mta_held_events *events, enum event_number number,
+                 const struct event_field *fields, size_t count)
+{
+    struct mta_held_event *e = arena_alloc(&events->arena, sizeof(*e) + count * sizeof(*fields));
+
+    if (!e)
+        return false;
+    e->number = number;
+    e->count = count;
+    for (size_t i = 0; i < count; i++) {
+        e->fields[i] = fields[i];
+        e->fields[i].text = arena_dup(&events->arena, fields[i].text);
+        if (slice_present(fields[i].text) && !slice_present(e->fields[i].text))
+            return false;
+    }
+    *(events->last ? &events->last->next : &events->first) = e;
+    events->last = e;
+    return true;
+}
+
+/* Without memory, an event that may prove wrong is better than none. */
+void mta_work_event(const struct mta_work *w, enum event_number number,
+                    const struct event_field *fields, size_t count)
+{
+    struct mta_decision *d = w->root->decision;
+    struct log *log = w->mta->log;
+
+    if (!log || !log_wants(log, event_find((int)number)->severity))
+        return;
+    if (!d || !hold(&d->events, number, fields, count))
+        log_event(log, mta_wall(w->mta), number, fields, count);
+}
+
+/* True: none is left. */
+static bool log_some(struct mta *mta, struct mta_held_events *events, size_t most)
+{
+    for (; events->first && most > 0; events->first = events->first->next, most--)
+        log_event(mta->log, mta_wall(mta), events->first->number, events->first->fields,
+                  events->first->count);
+    return !events->first;
+}
+
+static struct backlog *first_backlog(struct mta *mta)
+{
+    return LIST_ITEM(mta->confirmed_events.next, struct backlog, link);
+}
+
+static void free_backlog(struct backlog *b)
+{
+    list_remove(&b->link);
+    b->mta->io->ops->timer_free(&b->timer);
+    arena_free(&b->events.arena);
+    free(b);
+}
+
+static void log_portion(void *backlog)
+{
+    struct backlog *b = backlog;
+
+    if (log_some(b->mta, &b->events, EVENTS_AT_ONCE))
+        free_backlog(b);
+    else
+        b->mta->io->ops->timer_set(b->timer, 0);
+}
+
+/* Takes the events over. False: it cannot. */
+static bool log_later(struct mta *mta, struct mta_held_events *events)
+{
+    struct backlog *b = mta->hurried ? NULL : malloc(sizeof(*b));
+    struct io_timer *timer = b ? mta->io->ops->timer_new(mta->io, log_portion, b) : NULL;
+
+    if (!timer) {
+        free(b);
+        return false;
+    }
+    *b = (struct backlog){.mta = mta, .timer = timer, .events = *events};
+    init_events(events);
+    list_push_back(&mta->confirmed_events, &b->link);
+    mta->io->ops->timer_set(timer, 0);
+    return true;
+}
+
+void mta_log_confirmed_events(struct mta *mta)
+{
+    while (!list_empty(&mta->confirmed_events))
+        log_portion(first_backlog(mta));
+}
+
+void mta_free_confirmed_events(struct mta *mta)
+{
+    while (!list_empty(&mta->confirmed_events))
+        free_backlog(first_backlog(mta));
+}
+
+/* ---- rounds ---------------------------------------------------------------------------------- */
+
+void mta_decision_init(struct mta_decision *d, struct mta *mta, const struct mta_decision_ops *ops,
+                       void *ctx)
+{
+    *d = (struct mta_decision){.ops = ops, .ctx = ctx};
+    mta_answers_init(&d->answers, mta);
+    init_events(&d->events);
+}
+
+static void forget_round(struct mta_decision *d)
+{
+    if (d->is_in_loop_cache)
+        mta_loop_cache_remove(&d->answers.mta->loop_cache, d->sender);
+    d->is_in_loop_cache = false;
+    d->counted = (struct mta_counters){.received = 0};
+    arena_free(&d->events.arena);
+    init_events(&d->events);
+}
+
+void mta_decision_free(struct mta_decision *d)
+{
+    forget_round(d);
+    mta_answers_free(&d->answers);
+}
+
+void mta_decision_begin(struct mta_decision *d, struct mta_work *w)
+{
+    d->rounds++;
+    mta_answers_begin(&d->answers);
+    w->decision = d;
+    w->counters = &d->counted;
+}
+
+/* A transaction may also have claims that the decision knows nothing of, see mta_in_record(). */
+static void fetched(void *decision, int error)
+{
+    struct mta_decision *d = decision;
+
+    if (error == X4_ESTATE) {
+        d->ops->drop(d->ctx);
+        return;
+    }
+    d->fruitless += d->was_objected_to && !d->answers.has_news;
+    d->ops->again(d->ctx, !error && d->fruitless >= FRUITLESS_MAX ? X4_EBUSY : error);
+}
+
+bool mta_decision_revise(struct mta_decision *d, bool was_objected_to)
+{
+    forget_round(d);
+    if (d->rounds >= ROUNDS_MAX)
+        return false;
+    d->was_objected_to = was_objected_to;
+    mta_answers_fetch(&d->answers, fetched, d);
+    return true;
+}
+
+static void add_counted(struct mta_counters *sum, const struct mta_counters *c)
+{
+    sum->received += c->received;
+    sum->submitted += c->submitted;
+    sum->delivered += c->delivered;
+    sum->reports_made += c->reports_made;
+    sum->non_delivered += c->non_delivered;
+    sum->duplicates += c->duplicates;
+    sum->quarantined += c->quarantined;
+    sum->loops += c->loops;
+    sum->expired += c->expired;
+    sum->dead_letters += c->dead_letters;
+}
+
+void mta_decision_confirm(struct mta_decision *d)
+{
+    struct mta *mta = d->answers.mta;
+
+    add_counted(&mta->counters, &d->counted);
+    if (!log_some(mta, &d->events, EVENTS_AT_ONCE) && !log_later(mta, &d->events))
+        log_some(mta, &d->events, SIZE_MAX);
+    d->is_in_loop_cache = false;
+    forget_round(d);
+}

@@ -1,0 +1,67 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A decision says what becomes of a work's recipients. It is made in rounds (answers.h), of which
+ * nearly always the first is stored. A round that is not stored must leave no trace, so its events
+ * and counters wait here for the commit. */
+#pragma once
+
+#include "mta/work/lookups.h"
+
+struct mta_work;
+
+/* Whose decision it is: a reception (inbound.c), or the work on an item (conclude.c). */
+struct mta_decision_ops {
+    /* Begins the next round; or, with an error, lets the work fail. */
+    void (*again)(void *ctx, int error);
+    /* Frees the owner, but not its pending work, whose commit has ended for good. */
+    void (*end)(void *ctx);
+    /* Frees both, because the MTA is being freed. */
+    void (*drop)(void *ctx);
+};
+
+struct mta_held_event {
+    struct mta_held_event *next;
+    enum event_number number;
+    size_t count;
+    struct event_field fields[];
+};
+
+struct mta_held_events {
+    struct arena arena;
+    struct mta_held_event *first, *last;
+};
+
+struct mta_decision {
+    const struct mta_decision_ops *ops;
+    void *ctx;
+    struct mta_answers answers;
+    unsigned rounds;      /* that have begun */
+    unsigned fruitless;   /* objections for which the fetch has found no reason */
+    bool was_objected_to; /* the last round */
+    /* of the round under way: */
+    struct mta_counters counted;
+    struct mta_held_events events;
+    bool is_in_loop_cache;      /* it has added transfers there, */
+    uint8_t sender[MTA_DIGEST]; /* under this digest */
+};
+
+void mta_decision_init(struct mta_decision *decision, struct mta *mta,
+                       const struct mta_decision_ops *ops, void *ctx);
+/* Nothing remains of a round that was not confirmed. */
+void mta_decision_free(struct mta_decision *decision);
+/* Begins a round, which decides upon this work. */
+void mta_decision_begin(struct mta_decision *decision, struct mta_work *work);
+/* Gives the round up, because its answers are incomplete or the commit has objected. Fetches what
+ * it has asked for, and then calls again(). False: there have been too many rounds. */
+bool mta_decision_revise(struct mta_decision *decision, bool was_objected_to);
+/* The round is final: its events are logged and its counters added. */
+void mta_decision_confirm(struct mta_decision *decision);
+
+/* As LOG_EVENT(), for what a work does. While it is being decided upon, the event is held. */
+#define MTA_WORK_EVENT(work, number, ...)                                                          \
+    mta_work_event((work), (number), (const struct event_field[]){__VA_ARGS__},                    \
+                   sizeof((const struct event_field[]){__VA_ARGS__}) / sizeof(struct event_field))
+void mta_work_event(const struct mta_work *work, enum event_number number,
+                    const struct event_field *fields, size_t count);
+/* Thousands of events of one decision are logged in portions. These end that: at once, or never. */
+void mta_log_confirmed_events(struct mta *mta);
+void mta_free_confirmed_events(struct mta *mta);

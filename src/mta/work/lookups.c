@@ -1,0 +1,277 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "mta/work/lookups_private.h"
+
+#include "base/error.h"
+#include "base/limits.h"
+#include "store/txn.h"
+
+#include <search.h>
+#include <stdlib.h>
+
+enum {
+    INDEX_MIN = 16,
+    ASKED_OCTETS_MAX = 192 * 1024 * 1024, /* a transaction could not hold more */
+};
+
+void mta_answers_init(struct mta_answers *a, struct mta *mta)
+{
+    *a = (struct mta_answers){.mta = mta};
+    buf_init(&a->digests, ASKED_OCTETS_MAX);
+    arena_init(&a->arena, ASKED_OCTETS_MAX);
+    list_init(&a->link);
+}
+
+static void leave_to_arena(void *fact)
+{
+    (void)fact;
+}
+
+void mta_answers_free(struct mta_answers *a)
+{
+    tdestroy(a->fact_tree, leave_to_arena);
+    arena_free(&a->arena);
+    buf_free(&a->digests);
+    free(a->index);
+}
+
+void mta_answers_forget_uses(struct mta_answers *a)
+{
+    for (size_t n = 0; n < mta_digests_asked(a); n++)
+        mta_digest_asked(a, n)->use = MTA_DIGEST_UNUSED;
+}
+
+void mta_answers_begin(struct mta_answers *a)
+{
+    mta_answers_forget_uses(a);
+    for (size_t n = 0; n < mta_digests_asked(a); n++)
+        mta_digest_asked(a, n)->is_relied_on = false;
+    for (struct mta_fact_asked *f = a->facts; f; f = f->next) {
+        f->is_guessed = false;
+        if (f->kind == MTA_ASKED_COUNT)
+            f->u.count.added = 0;
+    }
+}
+
+bool mta_answers_are_incomplete(const struct mta_answers *a)
+{
+    for (const struct mta_fact_asked *f = a->facts; f; f = f->next) {
+        if (f->is_guessed)
+            return true;
+    }
+    return mta_content_is_unchecked(a);
+}
+
+/* ---- digests --------------------------------------------------------------------------------- */
+
+/* The slot of a key, used or free. */
+static uint32_t *slot(const struct mta_answers *a, const uint8_t key[MTA_DIGEST])
+{
+    const size_t mask = a->index_room - 1;
+    size_t at;
+
+    memcpy(&at, key, sizeof(at));
+    for (at &= mask; a->index[at]; at = (at + 1) & mask) {
+        if (memcmp(mta_digest_asked(a, a->index[at] - 1)->key, key, MTA_DIGEST) == 0)
+            break;
+    }
+    return &a->index[at];
+}
+
+static bool make_room(struct mta_answers *a)
+{
+    const size_t count = mta_digests_asked(a), room = a->index ? a->index_room * 4 : INDEX_MIN;
+    uint32_t *index;
+
+    if (a->index && count < a->index_room / 2)
+        return true;
+    index = calloc(room, sizeof(*index));
+    if (!index)
+        return false;
+    free(a->index);
+    a->index = index;
+    a->index_room = room;
+    for (size_t n = 0; n < count; n++)
+        *slot(a, mta_digest_asked(a, n)->key) = (uint32_t)n + 1;
+    return true;
+}
+
+/* Valid until the next call. NULL: out of memory. */
+static struct mta_digest_asked *digest_of(struct mta_answers *a, const uint8_t key[MTA_DIGEST])
+{
+    uint32_t *number = make_room(a) ? slot(a, key) : NULL;
+
+    if (number && !*number) {
+        struct mta_digest_asked new = {.presence = MTA_UNFETCHED};
+
+        memcpy(new.key, key, MTA_DIGEST);
+        buf_append(&a->digests, &new, sizeof(new));
+        *number = a->digests.error ? 0 : (uint32_t)mta_digests_asked(a);
+    }
+    if (number && *number)
+        return mta_digest_asked(a, *number - 1);
+    a->error = X4_ENOMEM;
+    return NULL;
+}
+
+static bool has(struct mta_answers *a, const uint8_t key[MTA_DIGEST], bool is_mark)
+{
+    struct mta_digest_asked *d = digest_of(a, key);
+
+    if (!d || d->presence == MTA_STORED)
+        return d != NULL;
+    d->is_wanted = true;
+    d->is_relied_on |= !is_mark || d->presence == MTA_UNFETCHED;
+    return false;
+}
+
+bool mta_answers_has_digest(struct mta_answers *a, const uint8_t digest[MTA_DIGEST])
+{
+    return has(a, digest, false);
+}
+
+bool mta_answers_has_mark(struct mta_answers *a, const uint8_t digest[MTA_DIGEST])
+{
+    return has(a, digest, true);
+}
+
+bool mta_answers_is_used(struct mta_answers *a, const uint8_t digest[MTA_DIGEST])
+{
+    const uint32_t number = a->index ? *slot(a, digest) : 0;
+
+    return number && mta_digest_asked(a, number - 1)->use != MTA_DIGEST_UNUSED;
+}
+
+bool mta_answers_use(struct mta_answers *a, const uint8_t digest[MTA_DIGEST],
+                     enum mta_digest_use use, int64_t until_ms)
+{
+    struct mta_digest_asked *d = digest_of(a, digest);
+
+    if (!d || d->use != MTA_DIGEST_UNUSED)
+        return false;
+    d->use = (uint8_t)use;
+    d->until_ms = until_ms;
+    d->is_wanted |= use == MTA_DIGEST_CLAIMED && d->presence != MTA_STORED;
+    return true;
+}
+
+/* To claim a digest is to put it and to check its absence in one. */
+void mta_answers_write(struct mta_answers *a, struct store_txn *txn)
+{
+    struct buf absent;
+
+    buf_init(&absent, ASKED_OCTETS_MAX);
+    for (size_t n = 0; n < mta_digests_asked(a); n++) {
+        const struct mta_digest_asked *d = mta_digest_asked(a, n);
+        const struct slice key = slice_make(d->key, MTA_DIGEST);
+
+        if (d->use == MTA_DIGEST_CLAIMED || (d->use == MTA_DIGEST_PUT && d->is_relied_on))
+            store_claim_digest(txn, key, d->until_ms);
+        else if (d->use == MTA_DIGEST_PUT)
+            store_put_digest(txn, key, d->until_ms);
+        else if (d->is_relied_on)
+            buf_slice(&absent, key);
+    }
+    if (a->error || absent.error)
+        store_fail(txn, X4_ENOMEM);
+    store_expect_absent(txn, (struct store_digests){buf_view(&absent), MTA_DIGEST});
+    buf_free(&absent);
+}
+
+/* ---- other facts ----------------------------------------------------------------------------- */
+
+static int compare(const void *left, const void *right)
+{
+    const struct mta_fact_asked *a = left, *b = right;
+
+    if (a->kind != b->kind)
+        return a->kind < b->kind ? -1 : 1;
+    if (a->key.len != b->key.len)
+        return a->key.len < b->key.len ? -1 : 1;
+    return memcmp(a->key.p, b->key.p, a->key.len);
+}
+
+/* NULL: out of memory. */
+static struct mta_fact_asked *fact_of(struct mta_answers *a, enum mta_fact_kind kind,
+                                      struct slice key)
+{
+    struct mta_fact_asked **found =
+        tfind(&(struct mta_fact_asked){.key = key, .kind = kind}, &a->fact_tree, compare);
+    struct mta_fact_asked *f = found ? *found : arena_alloc(&a->arena, sizeof(*f));
+
+    if (found)
+        return f;
+    if (f) {
+        f->key = arena_dup(&a->arena, key);
+        f->kind = kind;
+        f->next = a->facts;
+    }
+    if (f && slice_present(f->key) && tsearch(f, &a->fact_tree, compare))
+        return a->facts = f;
+    a->error = X4_ENOMEM;
+    return NULL;
+}
+
+bool mta_answers_is_full(struct mta_answers *a, const char *mailbox, int64_t quota)
+{
+    struct mta_fact_asked *f = fact_of(a, MTA_ASKED_COUNT, slice_str(mailbox));
+
+    if (!f)
+        return false;
+    f->is_fetched &= quota <= f->u.count.quota; /* counting stops there */
+    f->u.count.quota = quota;
+    if (f->u.count.stored + f->u.count.added >= quota)
+        return true;
+    f->is_guessed = !f->is_fetched;
+    return false;
+}
+
+void mta_answers_add_entry(struct mta_answers *a, const char *mailbox, bool is_limited)
+{
+    struct mta_fact_asked *f = fact_of(a, MTA_ASKED_COUNT, slice_str(mailbox));
+
+    if (!f)
+        return;
+    f->u.count.added++;
+    f->is_guessed &= !is_limited;
+}
+
+struct slice mta_answers_note(struct mta_answers *a, const struct store_note_range *range)
+{
+    struct mta_fact_asked *f = NULL;
+    struct buf key;
+
+    buf_init(&key, 4 * LIMIT_ORADDR_TEXT);
+    buf_slice(&key, range->topic);
+    buf_slice(&key, range->first);
+    buf_slice(&key, range->last);
+    buf_printf(&key, " %zu %zu %d", range->topic.len, range->first.len, range->backward);
+    if (key.error)
+        a->error = X4_ENOMEM;
+    else
+        f = fact_of(a, MTA_ASKED_NOTE, buf_view(&key));
+    buf_free(&key);
+    if (!f)
+        return SLICE_NONE;
+    f->u.note.range = (struct store_note_range){
+        slice_sub(f->key, 0, range->topic.len),
+        slice_sub(f->key, range->topic.len, range->first.len),
+        slice_sub(f->key, range->topic.len + range->first.len, range->last.len), range->backward};
+    f->is_guessed = !f->is_fetched;
+    return f->u.note.json;
+}
+
+int64_t mta_answers_first_track(struct mta_answers *a, struct slice mts_id)
+{
+    struct mta_fact_asked *f = fact_of(a, MTA_ASKED_TRACK, mts_id);
+
+    if (f)
+        f->is_guessed = !f->is_fetched;
+    return f && f->is_fetched ? f->u.track_ms : MTS_NO_TIME;
+}
+
+int mta_answers_check_content(struct mta_answers *a, int64_t object_id, uint64_t len)
+{
+    a->content.object_id = object_id;
+    a->content.len = len;
+    return mta_content_is_unchecked(a) ? X4_EAGAIN : a->content.error;
+}

@@ -1,0 +1,401 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Fetches from the store what decisions have asked for (answers.h). One fetch is under way on a
+ * lane at a time, and the next serves all who have come meanwhile: a thousand duplicates must not
+ * cost a thousand round trips in a row. */
+#include "mta/work/lookups_private.h"
+
+#include "base/error.h"
+#include "mta/internal.h"
+#include "store/batch.h"
+#include "store/fetch.h"
+#include "store/inspect.h"
+
+#include <stdlib.h>
+
+enum {
+    ASKERS_AT_ONCE = 256,
+    DIGESTS_AT_ONCE = 64 * 1024, /* no further asker is taken beyond so many */
+    CHECKED_AT_ONCE = 1024 * 1024,
+    QUESTIONS_OCTETS_MAX = 256 * 1024 * 1024,
+    SILENCE_MS = 250, /* until a store that has not answered is asked again */
+    SILENCES_MAX = 120,
+};
+
+/* While it is under way, it outlives an MTA that is freed before its store. */
+struct batch {
+    struct store_fetch fetch;
+    struct lane *lane; /* NULL: the MTA is gone */
+    struct list askers;
+    struct store *reader;
+    int result;
+};
+
+struct lane {
+    struct mta *mta;
+    enum store_fetch_lane which;
+    struct list waiting;
+    struct batch *batch;
+    bool is_busy;           /* that is under way */
+    struct io_timer *timer; /* ends a rest */
+    bool rests;
+};
+
+struct mta_fetches {
+    struct lane mail, content;
+};
+
+static struct mta_answers *asker_at(struct list *link)
+{
+    return LIST_ITEM(link, struct mta_answers, link);
+}
+
+/* ---- on the reading thread ------------------------------------------------------------------- */
+
+static void take_digests(struct mta_answers *a, const bool **stored)
+{
+    for (size_t n = 0; n < mta_digests_asked(a); n++) {
+        struct mta_digest_asked *d = mta_digest_asked(a, n);
+
+        if (!d->is_wanted)
+            continue;
+        d->presence = *(*stored)++ ? MTA_STORED : MTA_ABSENT;
+        d->is_wanted = d->presence == MTA_ABSENT;
+        a->has_news |= d->presence == MTA_STORED;
+    }
+}
+
+static int read_digests(struct batch *b)
+{
+    struct buf keys; /* an array of struct slice */
+    size_t count;
+    bool *stored;
+    const bool *next;
+    int error;
+
+    buf_init(&keys, QUESTIONS_OCTETS_MAX);
+    LIST_EACH(it, &b->askers)
+    {
+        for (size_t n = 0; n < mta_digests_asked(asker_at(it)); n++) {
+            const struct mta_digest_asked *d = mta_digest_asked(asker_at(it), n);
+            const struct slice key = slice_make(d->key, MTA_DIGEST);
+
+            if (d->is_wanted)
+                buf_append(&keys, &key, sizeof(key));
+        }
+    }
+    count = keys.len / sizeof(struct slice);
+    next = stored = keys.error ? NULL : calloc(count + 1, sizeof(*stored));
+    error = stored ? store_find_digests(b->reader, (const void *)keys.p, count, stored) : X4_ENOMEM;
+    for (struct list *it = b->askers.next; !error && it != &b->askers; it = it->next)
+        take_digests(asker_at(it), &next);
+    free(stored);
+    buf_free(&keys);
+    return error;
+}
+
+struct question {
+    struct mta_answers *asker;
+    struct mta_fact_asked *fact;
+};
+
+static void list_questions(struct batch *b, enum mta_fact_kind kind, struct buf *out)
+{
+    LIST_EACH(it, &b->askers)
+    {
+        for (struct mta_fact_asked *f = asker_at(it)->facts; f; f = f->next) {
+            if (f->kind == kind)
+                buf_append(out, &(struct question){asker_at(it), f}, sizeof(struct question));
+        }
+    }
+}
+
+static int read_counts(struct store *reader, struct question *q, size_t count)
+{
+    struct store_count *counts = calloc(count, sizeof(*counts));
+    int error;
+
+    if (!counts)
+        return X4_ENOMEM;
+    for (size_t n = 0; n < count; n++)
+        counts[n] = (struct store_count){q[n].fact->key, q[n].fact->u.count.quota};
+    error = store_count_deliveries(reader, counts, count);
+    for (size_t n = 0; n < count && !error; n++) {
+        q[n].asker->has_news |= q[n].fact->u.count.stored != counts[n].entries;
+        q[n].fact->u.count.stored = counts[n].entries;
+    }
+    free(counts);
+    return error;
+}
+
+static void take_note(void *questions, size_t n, const struct store_note *note)
+{
+    const struct question *q = (struct question *)questions + n;
+
+    q->fact->u.note.json = arena_dup(&q->asker->arena, note->json);
+    if (!slice_present(q->fact->u.note.json))
+        q->asker->error = X4_ENOMEM;
+}
+
+static int read_notes(struct store *reader, struct question *q, size_t count)
+{
+    struct store_note_range *ranges = calloc(count, sizeof(*ranges));
+    int error;
+
+    if (!ranges)
+        return X4_ENOMEM;
+    for (size_t n = 0; n < count; n++)
+        ranges[n] = q[n].fact->u.note.range;
+    error = store_scan_note_ranges(reader, &(struct store_notes_wanted){ranges, count, 1},
+                                   take_note, q);
+    free(ranges);
+    return error;
+}
+
+static bool take_track(void *fact, const struct store_track *record)
+{
+    struct mta_fact_asked *f = fact;
+
+    if (slice_eq(record->mts_id, f->key))
+        f->u.track_ms = record->time_ms;
+    return f->u.track_ms == MTS_NO_TIME;
+}
+
+/* One by one: only a report to an address that has changed hands asks for this. */
+static int read_tracks(struct store *reader, struct question *q, size_t count)
+{
+    for (size_t n = 0; n < count; n++) {
+        int error;
+
+        if (q[n].fact->is_fetched)
+            continue;
+        q[n].fact->u.track_ms = MTS_NO_TIME;
+        error = store_scan_track(reader, q[n].fact->key, take_track, q[n].fact);
+        if (error && error != X4_ENOTFOUND)
+            return error;
+    }
+    return X4_OK;
+}
+
+static int read_facts(struct batch *b, enum mta_fact_kind kind)
+{
+    static int (*const read[])(struct store *, struct question *,
+                               size_t) = {[MTA_ASKED_COUNT] = read_counts,
+                                          [MTA_ASKED_NOTE] = read_notes,
+                                          [MTA_ASKED_TRACK] = read_tracks};
+    struct question *questions;
+    struct buf list;
+    size_t count;
+    int error;
+
+    buf_init(&list, QUESTIONS_OCTETS_MAX);
+    list_questions(b, kind, &list);
+    questions = (void *)list.p;
+    count = list.len / sizeof(*questions);
+    error = list.error ? X4_ENOMEM : count ? read[kind](b->reader, questions, count) : X4_OK;
+    for (size_t n = 0; n < count && !error; n++)
+        questions[n].fact->is_fetched = true;
+    buf_free(&list);
+    return error;
+}
+
+static void read_for_mail(void *batch)
+{
+    struct batch *b = batch;
+
+    b->result = read_digests(b);
+    for (int kind = MTA_ASKED_COUNT; kind <= MTA_ASKED_TRACK && !b->result; kind++)
+        b->result = read_facts(b, (enum mta_fact_kind)kind);
+}
+
+/* A portion at a time, because the lane also serves transfers. */
+static int read_contents(struct batch *b)
+{
+    uint64_t room = CHECKED_AT_ONCE;
+
+    for (struct list *it = b->askers.next; room && it != &b->askers; it = it->next) {
+        struct mta_answers *a = asker_at(it);
+        const uint64_t from = a->content.checked, left = a->content.len - from;
+        const uint64_t len = left < room ? left : room;
+        const int error = store_check_content(b->reader, a->content.object_id, from, from + len);
+
+        if (error == X4_EAGAIN)
+            return error;
+        a->content.error = error;
+        a->content.checked += len;
+        room -= len < LIMIT_CHUNK && room >= LIMIT_CHUNK ? LIMIT_CHUNK : len;
+    }
+    return X4_OK;
+}
+
+static int read_batch(struct store *reader, void *batch)
+{
+    struct batch *b = batch;
+
+    b->reader = reader;
+    if (b->fetch.lane == STORE_FETCH_CONTENT)
+        return read_contents(b);
+    store_read_together(reader, read_for_mail, b);
+    return b->result;
+}
+
+/* ---- on the event loop ----------------------------------------------------------------------- */
+
+static void fetched(void *batch, int result);
+
+static void start(struct lane *lane)
+{
+    struct batch *b = lane->batch;
+    size_t digests = 0;
+
+    if (lane->is_busy || lane->rests || list_empty(&lane->waiting))
+        return;
+    lane->is_busy = true;
+    b->fetch = (struct store_fetch){lane->which, read_batch, fetched, b};
+    b->lane = lane;
+    list_init(&b->askers);
+    for (unsigned n = 0;
+         n < ASKERS_AT_ONCE && digests < DIGESTS_AT_ONCE && !list_empty(&lane->waiting); n++) {
+        struct list *link = lane->waiting.next;
+
+        digests += mta_digests_asked(asker_at(link));
+        if (lane->which == STORE_FETCH_MAIL)
+            asker_at(link)->revision = directory_revision(mta_directory(lane->mta));
+        list_remove(link);
+        list_push_back(&b->askers, link);
+    }
+    store_fetch(lane->mta->store, &b->fetch);
+}
+
+static void end_rest(void *ctx)
+{
+    struct lane *lane = ctx;
+
+    lane->rests = false;
+    start(lane);
+}
+
+/* A change of the directory comes with notes (former_holder.c), which the fetch may have missed. */
+static bool is_outdated(const struct mta_answers *a)
+{
+    return a->facts && a->revision != directory_revision(mta_directory(a->mta));
+}
+
+static void serve(const struct batch *b, struct mta_answers *a, int result)
+{
+    struct mta_fetches *all = a->mta->fetches;
+
+    if (result == X4_EAGAIN && ++a->silences < SILENCES_MAX)
+        list_push_back(&b->lane->waiting, &a->link);
+    else if (!result && mta_content_is_unchecked(a))
+        list_push_back(&all->content.waiting, &a->link);
+    else if (!result && is_outdated(a))
+        list_push_back(&all->mail.waiting, &a->link);
+    else
+        a->done(a->ctx, result == X4_EAGAIN ? X4_EBUSY : result);
+}
+
+static void fetched(void *batch, int result)
+{
+    struct batch *b = batch;
+    struct lane *lane = b->lane;
+    const bool is_stopping = result == X4_ESTATE;
+
+    if (!lane) {
+        free(b);
+        return;
+    }
+    if (is_stopping) /* the event loop has ended, and what it has accepted is still to be decided */
+        result = read_batch(lane->mta->store, b);
+    if (result == X4_EAGAIN && (is_stopping || lane->mta->hurried))
+        result = X4_EBUSY;
+    lane->rests = result == X4_EAGAIN;
+    if (lane->rests)
+        lane->mta->io->ops->timer_set(lane->timer, SILENCE_MS);
+    while (!list_empty(&b->askers)) {
+        struct mta_answers *a = asker_at(b->askers.next);
+
+        list_remove(&a->link);
+        serve(b, a, result);
+    }
+    lane->is_busy = false;
+    start(&lane->mta->fetches->mail);
+    start(&lane->mta->fetches->content);
+}
+
+void mta_answers_fetch(struct mta_answers *a, mta_done_fn *done, void *ctx)
+{
+    struct mta_fetches *all = a->mta->fetches;
+    const bool is_content_only = !a->facts && !a->digests.len && mta_content_is_unchecked(a);
+    struct lane *lane = is_content_only ? &all->content : &all->mail;
+
+    a->done = done;
+    a->ctx = ctx;
+    a->has_news = false;
+    list_push_back(&lane->waiting, &a->link);
+    start(lane);
+}
+
+/* ---- the lanes ------------------------------------------------------------------------------- */
+
+static bool init_lane(struct lane *lane, struct mta *mta, enum store_fetch_lane which)
+{
+    *lane = (struct lane){.mta = mta, .which = which};
+    list_init(&lane->waiting);
+    lane->timer = mta->io->ops->timer_new(mta->io, end_rest, lane);
+    lane->batch = calloc(1, sizeof(*lane->batch));
+    return lane->timer && lane->batch;
+}
+
+struct mta_fetches *mta_fetches_new(struct mta *mta)
+{
+    struct mta_fetches *all = malloc(sizeof(*all));
+    bool is_whole;
+
+    if (!all)
+        return NULL;
+    is_whole = init_lane(&all->mail, mta, STORE_FETCH_MAIL);
+    is_whole &= init_lane(&all->content, mta, STORE_FETCH_CONTENT);
+    if (!is_whole)
+        mta_fetches_free(&all);
+    return all;
+}
+
+void mta_fetches_hurry(struct mta_fetches *all)
+{
+    end_rest(&all->mail);
+    end_rest(&all->content);
+}
+
+static void dismiss(struct list *askers)
+{
+    while (!list_empty(askers)) {
+        struct mta_answers *a = asker_at(askers->next);
+
+        list_remove(&a->link);
+        a->done(a->ctx, X4_ESTATE);
+    }
+}
+
+/* A store with threads is closed before its MTA is freed, so no read is running. */
+static void free_lane(struct lane *lane)
+{
+    if (lane->is_busy) {
+        dismiss(&lane->batch->askers);
+        lane->batch->lane = NULL;
+    } else {
+        free(lane->batch);
+    }
+    dismiss(&lane->waiting);
+    if (lane->timer)
+        lane->mta->io->ops->timer_free(&lane->timer);
+}
+
+void mta_fetches_free(struct mta_fetches **all)
+{
+    if (!*all)
+        return;
+    free_lane(&(*all)->mail);
+    free_lane(&(*all)->content);
+    free(*all);
+    *all = NULL;
+}

@@ -1,0 +1,83 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "mta/work/serialize.h"
+
+#include "mta/internal.h"
+
+void mta_lines_init(struct mta_lines *lines)
+{
+    for (size_t i = 0; i < MTA_LINE_BUCKETS; i++)
+        list_init(&lines->bucket[i]);
+}
+
+/* Two messages with one key only cost a wait. */
+static uint64_t key_of(const struct mts_apdu *apdu)
+{
+    const struct mts_envelope *env = mts_apdu_envelope(apdu);
+
+    return mta_hash(env ? env->identifier.local : apdu->report.content.subject.local);
+}
+
+size_t mta_line_length(const struct mta_lines *lines, const struct mts_apdu *apdu)
+{
+    const uint64_t key = key_of(apdu);
+    size_t length = 0;
+
+    LIST_EACH(it, &lines->bucket[key % MTA_LINE_BUCKETS])
+    {
+        length += LIST_ITEM(it, struct mta_ticket, link)->key == key;
+    }
+    return length;
+}
+
+bool mta_line_join(struct mta_lines *lines, struct mta_ticket *t, const struct mts_apdu *apdu,
+                   struct mta_in *in)
+{
+    const uint64_t key = key_of(apdu);
+    struct list *bucket = &lines->bucket[key % MTA_LINE_BUCKETS];
+    const size_t before = mta_line_length(lines, apdu);
+
+    if (t->bucket || before == MTA_LINE_LENGTH)
+        return false;
+    *t = (struct mta_ticket){.bucket = bucket, .key = key, .waiting = before ? in : NULL};
+    list_push_back(bucket, &t->link);
+    return before > 0;
+}
+
+static void take_out(struct mta_ticket *t)
+{
+    list_remove(&t->link);
+    t->bucket = NULL;
+}
+
+struct mta_in *mta_line_leave(struct mta_ticket *t)
+{
+    struct list *bucket = t->bucket;
+
+    if (!bucket)
+        return NULL;
+    take_out(t);
+    LIST_EACH(it, bucket)
+    {
+        struct mta_ticket *next = LIST_ITEM(it, struct mta_ticket, link);
+        struct mta_in *in = next->waiting;
+
+        if (next->key == t->key) {
+            next->waiting = NULL;
+            return in;
+        }
+    }
+    return NULL;
+}
+
+void mta_lines_clear(struct mta_lines *lines, void (*drop)(struct mta_in *in))
+{
+    for (size_t i = 0; i < MTA_LINE_BUCKETS; i++) {
+        while (!list_empty(&lines->bucket[i])) {
+            struct mta_ticket *t = LIST_ITEM(lines->bucket[i].next, struct mta_ticket, link);
+
+            take_out(t);
+            if (t->waiting)
+                drop(t->waiting);
+        }
+    }
+}
