@@ -9,3 +9,5 @@ lib_store = static_library('store',
   dependencies: [dep_lib_base, dep_sqlite, dep_crypto, dep_threads])
 dep_lib_store = declare_dependency(link_with: lib_store, include_directories: src_inc,
   dependencies: [dep_lib_base, dep_sqlite, dep_crypto, dep_threads])
+# The PostgreSQL module cannot call into the daemon, so it links its own copy of these.
+store_sources_for_module = files('record.c', 'sum.c')

@@ -16,6 +16,6 @@ dep_lib_postgresql = declare_dependency(link_with: lib_postgresql,
   dependencies: [dep_lib_store, dep_pq])
 module_postgresql = shared_module('x400d-postgresql', name_prefix: '',
   objects: [lib_postgresql.extract_all_objects(recursive: false),
-            lib_store.extract_objects('record.c', 'sum.c')],
+            lib_store.extract_objects(store_sources_for_module)],
   dependencies: [dep_lib_base, dep_pq, dep_crypto, dep_threads],
   install: true, install_dir: module_directory)
