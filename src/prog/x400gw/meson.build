@@ -7,10 +7,15 @@ gateway_deps = [dep_lib_conf, dep_lib_confine, dep_lib_io, dep_lib_log, dep_lib_
   dep_curl.partial_dependency(compile_args: true, includes: true)]  # api.c loads it
 # Apart from main(), so that it can be tested.
 lib_gateway = static_library('gateway',
-  ['api.c', 'arrival.c', 'assoc.c', 'attempt.c', 'convert.c', 'converter.c', 'converter_pool.c',
-   'digest.c', 'frame.c', 'gateway.c', 'in_force.c', 'inbound.c', 'mailer.c', 'outbound.c',
-   'p1_pool.c', 'progress.c', 'quarantine.c', 'serve.c', 'serve_lmtp.c', 'serve_p1.c',
-   'serve_policy.c', 'settings.c', 'spool.c', 'state.c', 'wire.c'],
+  ['../../gateway/api.c', '../../gateway/connection.c', '../../gateway/digest.c',
+   '../../gateway/gateway.c', '../../gateway/in_force.c', '../../gateway/p1_association.c',
+   '../../gateway/p1_pool.c', '../../gateway/p1_responder.c', '../../gateway/progress.c',
+   '../../gateway/quarantine.c', '../../gateway/server.c', '../../gateway/settings.c',
+   '../../gateway/spool.c', '../../gateway/state.c',
+   'converter/converter.c', 'converter/frame.c', 'converter/pool.c', 'converter/process.c',
+   'to_internet/smtp_connection.c', 'to_internet/to_internet.c',
+   'to_x400/arrival.c', 'to_x400/attempt.c', 'to_x400/lmtp.c', 'to_x400/postfix_policy.c',
+   'to_x400/to_x400.c'],
   c_args: [gateway_args, seldom_run], dependencies: gateway_deps)
 dep_lib_gateway = declare_dependency(link_with: lib_gateway, dependencies: gateway_deps)
 x400gw = executable('x400gw', 'main.c', c_args: gateway_args,

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The real converters of x400gw: what one has seen before has no effect on what it makes. */
+#include "gateway/settings.h"
+#include "gateway/state.h"
 #include "mts/amend.h"
 #include "p1/p1_in.h"
-#include "prog/x400gw/convert.h"
-#include "prog/x400gw/converter.h"
-#include "prog/x400gw/converter_pool.h"
-#include "prog/x400gw/settings.h"
-#include "prog/x400gw/state.h"
+#include "prog/x400gw/converter/converter.h"
+#include "prog/x400gw/converter/pool.h"
+#include "prog/x400gw/converter/process.h"
 
 #include <glob.h>
 #include <setjmp.h>

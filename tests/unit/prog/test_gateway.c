@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The state of x400gw under a clock of the test, and its front against converters that lie. */
-#include "prog/x400gw/convert.h"
-#include "prog/x400gw/converter_pool.h"
-#include "prog/x400gw/state.h"
+#include "gateway/state.h"
+#include "prog/x400gw/converter/converter.h"
+#include "prog/x400gw/converter/pool.h"
 
 #include <errno.h>
 #include <setjmp.h>

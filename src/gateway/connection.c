@@ -1,0 +1,178 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "gateway/connection.h"
+
+#include "io/io.h"
+
+#include <errno.h>
+#include <limits.h>
+#include <netinet/tcp.h>
+#include <poll.h>
+#include <stdio.h>
+#include <sys/stat.h>
+#include <sys/un.h>
+#include <unistd.h>
+
+struct place {
+    union {
+        struct sockaddr any;
+        struct sockaddr_un path;
+        struct io_addr ip;
+    };
+    socklen_t len;
+    char text[128];
+};
+
+static struct place place_of(const char *address, uint16_t port)
+{
+    struct place p = {.len = sizeof(p.ip)};
+
+    if (io_addr_parse(address, port, &p.ip) == X4_OK) {
+        io_addr_print(&p.ip, true, p.text);
+        return p;
+    }
+    p.len = sizeof(p.path);
+    p.path = (struct sockaddr_un){.sun_family = AF_UNIX};
+    snprintf(p.path.sun_path, sizeof(p.path.sun_path), "%s", address);
+    snprintf(p.text, sizeof(p.text), "%s", address);
+    return p;
+}
+
+/* Accepted sockets inherit the options. */
+static int open_socket(const struct place *p)
+{
+    const int fd = socket(p->any.sa_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+    const int on = 1;
+
+    if (fd >= 0 && p->any.sa_family != AF_UNIX) {
+        setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
+        setsockopt(fd, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof(on));
+        setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
+    }
+    return fd;
+}
+
+static int give_up(int fd, const struct place *p, struct why *why)
+{
+    const int error = why_errno(why, p->text);
+
+    if (fd >= 0)
+        close(fd);
+    return error;
+}
+
+static int wait_for(int fd, short events, int stop, int64_t deadline)
+{
+    for (;;) {
+        struct pollfd fds[] = {{.fd = fd, .events = events}, {.fd = stop, .events = POLLIN}};
+        const int64_t left = deadline - monotonic_ms();
+
+        if (poll(fds, 2, left < 0 ? 0 : left > INT_MAX ? INT_MAX : (int)left) > 0)
+            return fds[1].revents ? X4_ESTATE : X4_OK;
+        if (left <= 0)
+            return X4_ETIMEOUT;
+    }
+}
+
+/* By a gateway that was killed? */
+static bool is_left_behind(const struct place *p)
+{
+    struct stat s;
+    const int fd = lstat(p->text, &s) == 0 && S_ISSOCK(s.st_mode) ? open_socket(p) : -1;
+    const bool refused = fd >= 0 && connect(fd, &p->any, p->len) && errno == ECONNREFUSED;
+
+    if (fd >= 0)
+        close(fd);
+    return refused;
+}
+
+int wire_listen(const struct conf_listener *at, struct why *why)
+{
+    const struct place p = place_of(at->address, at->port);
+    int fd;
+
+    if (p.any.sa_family == AF_UNIX && is_left_behind(&p))
+        unlink(p.text);
+    fd = open_socket(&p);
+    if (fd < 0 || fchmod(fd, 0600) || bind(fd, &p.any, p.len) || listen(fd, SOMAXCONN))
+        return give_up(fd, &p, why);
+    return fd;
+}
+
+int wire_accept(int listener)
+{
+    const int fd = accept4(listener, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
+
+    return fd < 0 ? X4_ENET : fd;
+}
+
+/* False with errno. */
+static bool reach(int fd, const struct place *p, int64_t deadline)
+{
+    int cause = ETIMEDOUT;
+    socklen_t len = sizeof(cause);
+
+    if (connect(fd, &p->any, p->len) && errno != EINPROGRESS)
+        return false;
+    if (wait_for(fd, POLLOUT, WIRE_NO_STOP, deadline) == X4_OK)
+        getsockopt(fd, SOL_SOCKET, SO_ERROR, &cause, &len);
+    errno = cause;
+    return cause == 0;
+}
+
+int wire_connect(const struct conf_listener *to, const char *from, int64_t deadline,
+                 struct why *why)
+{
+    const struct place p = place_of(to->address, to->port);
+    const int fd = open_socket(&p);
+
+    if (fd >= 0 && from) {
+        const struct place own = place_of(from, 0);
+
+        if (own.any.sa_family == p.any.sa_family && bind(fd, &own.any, own.len))
+            return give_up(fd, &own, why);
+    }
+    return fd >= 0 && reach(fd, &p, deadline) ? fd : give_up(fd, &p, why);
+}
+
+int wire_read(int fd, int stop, uint8_t to[PIECE], int64_t deadline)
+{
+    for (;;) {
+        const int error =
+            monotonic_ms() < deadline ? wait_for(fd, POLLIN, stop, deadline) : X4_ETIMEOUT;
+        ssize_t got;
+
+        if (error)
+            return error;
+        got = read(fd, to, PIECE);
+        if (got >= 0 || errno != EAGAIN)
+            return got > 0 ? (int)got : X4_ENET;
+    }
+}
+
+int wire_write(int fd, struct slice octets, int64_t deadline)
+{
+    int error = X4_OK;
+
+    while (!error && octets.len > 0) {
+        const ssize_t sent = send(fd, octets.p, octets.len, MSG_NOSIGNAL);
+
+        if (sent >= 0)
+            octets = slice_from(octets, (size_t)sent);
+        else
+            error = errno == EAGAIN ? wait_for(fd, POLLOUT, WIRE_NO_STOP, deadline) : X4_ENET;
+    }
+    return error;
+}
+
+int wire_flush(int fd, struct buf *output, int64_t deadline)
+{
+    const int error = output->error ? output->error : wire_write(fd, buf_view(output), deadline);
+
+    buf_reset(output);
+    return error;
+}
+
+bool wire_is_quiet(int fd, int64_t deadline)
+{
+    return wait_for(fd, POLLIN, WIRE_NO_STOP, deadline) == X4_ETIMEOUT;
+}

@@ -1,0 +1,76 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "gateway/gateway.h"
+
+#include <errno.h>
+#include <pthread.h>
+#include <stdio.h>
+#include <time.h>
+
+static pthread_mutex_t log_lock = PTHREAD_MUTEX_INITIALIZER;
+
+int why_set(struct why *why, int error, const char *format, ...)
+{
+    struct why made; /* the old text may be an argument */
+    va_list arguments;
+
+    va_start(arguments, format);
+    vsnprintf(made.text, sizeof(made.text), format, arguments);
+    va_end(arguments);
+    *why = made;
+    return error;
+}
+
+int why_errno(struct why *why, const char *subject)
+{
+    const int cause = errno;
+
+    return why_set(why, x4_error_of_errno(cause), "%s: %s", subject, strerror(cause));
+}
+
+int why_no_memory(struct why *why)
+{
+    return why_set(why, X4_ENOMEM, "out of memory");
+}
+
+static int64_t read_clock(clockid_t clock)
+{
+    struct timespec now;
+
+    clock_gettime(clock, &now);
+    return (int64_t)now.tv_sec * SECOND_MS + now.tv_nsec / 1000000;
+}
+
+int64_t monotonic_ms(void)
+{
+    return read_clock(CLOCK_MONOTONIC);
+}
+
+int64_t wall_ms(void)
+{
+    return read_clock(CLOCK_REALTIME);
+}
+
+int64_t gateway_deadline(const struct gateway *g)
+{
+    return monotonic_ms() + conf_int(&g->node.keys, "timeout") * SECOND_MS;
+}
+
+uint64_t gateway_max_size(const struct gateway *g)
+{
+    return (uint64_t)conf_int(&g->node.keys, "max-message-size") * 1024;
+}
+
+void gateway_event(const struct gateway *g, enum event_number number,
+                   const struct event_field *fields, size_t count)
+{
+    pthread_mutex_lock(&log_lock);
+    log_event(g->log, wall_ms(), number, fields, count);
+    pthread_mutex_unlock(&log_lock);
+}
+
+void gateway_reopen_log(const struct gateway *g)
+{
+    pthread_mutex_lock(&log_lock);
+    log_reopen(g->log);
+    pthread_mutex_unlock(&log_lock);
+}

@@ -1,0 +1,148 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "gateway/in_force.h"
+
+#include "gateway/api.h"
+#include "gateway/state.h"
+#include "prog/x400gw/converter/converter.h"
+
+#include "base/json.h"
+
+#include <pthread.h>
+#include <stdlib.h>
+
+struct in_force {
+    pthread_mutex_t lock; /* of settings */
+    struct settings *settings;
+    json_t *version; /* of x400d's directory when it was read last */
+    struct why told; /* the problem of the last event, while it lasts */
+};
+
+struct settings *in_force_get(const struct gateway *g, struct why *why)
+{
+    struct settings *s;
+
+    pthread_mutex_lock(&g->in_force->lock);
+    s = g->in_force->settings;
+    if (s)
+        s->refs++;
+    pthread_mutex_unlock(&g->in_force->lock);
+    if (!s)
+        why_set(why, X4_ECONFIG, "the gateway has no settings from x400d; its log says why");
+    return s;
+}
+
+static void replace(struct in_force *f, struct settings *settings)
+{
+    struct settings *old = f->settings;
+
+    pthread_mutex_lock(&f->lock);
+    f->settings = settings;
+    pthread_mutex_unlock(&f->lock);
+    settings_unref(&old);
+}
+
+static int adopt(const struct gateway *g, json_t *extract, const char *source, struct why *why)
+{
+    char *text = json_dumps(extract, JSON_COMPACT);
+    struct settings *s = NULL;
+    int error = text ? settings_make(extract, &s, why) : why_no_memory(why);
+
+    if (s && (error = convert_configure(g, slice_str(text), why)) != X4_OK)
+        settings_unref(&s);
+    if (s || (error == X4_ENOTFOUND && g->api)) { /* to delete the object is no mistake */
+        replace(g->in_force, s);
+        state_put(g->state, STATE_SETTINGS, SLICE_NONE, slice_str(text));
+    }
+    if (s)
+        GATEWAY_EVENT(g, EVENT_GATEWAY_CONFIGURED, EV_STR("domain", s->mixer->domain),
+                      EV_STR("source", source));
+    conf_json_text_free(text);
+    return error;
+}
+
+static int read_anew(const struct gateway *g, struct why *why)
+{
+    const struct settings *old = g->in_force->settings;
+    json_t *extract;
+    int error = settings_fetch(g, &extract, why);
+
+    if (!error && (!old || *g->in_force->told.text || !json_equal(extract, old->extract)))
+        error = adopt(g, extract, g->api ? "x400d" : conf_str(&g->node.keys, "directory"), why);
+    json_decref(extract);
+    return error;
+}
+
+static void recall(const struct gateway *g)
+{
+    json_t *extract = NULL;
+    struct arena arena;
+    struct slice text;
+    struct why why;
+
+    arena_init(&arena, CONF_FILE_MAX);
+    if (state_get(g->state, STATE_SETTINGS, SLICE_NONE, &arena, &text) == X4_OK)
+        extract = x4_json_parse(text);
+    if (extract && settings_add_node(g, extract) == X4_OK)
+        adopt(g, extract, "the last run", &why);
+    json_decref(extract);
+    arena_free(&arena);
+}
+
+/* The version is read first, so that a change during the reading is noticed the next time. */
+static int look_for_change(const struct gateway *g, bool *changed, struct why *why)
+{
+    struct in_force *f = g->in_force;
+    json_t *status, *version;
+    const int error = api_get(g->api, "/v1/status", &status, why);
+
+    version = json_pack("[O?, O?]", json_object_get(status, "started-ms"),
+                        json_object_get(status, "revision"));
+    *changed = !json_equal(version, f->version);
+    json_decref(f->version);
+    f->version = version;
+    json_decref(status);
+    return error;
+}
+
+void in_force_renew(const struct gateway *g, bool asked)
+{
+    struct in_force *f = g->in_force;
+    struct why why = {""};
+    bool changed = false;
+    int error = g->api ? look_for_change(g, &changed, &why) : X4_OK;
+
+    if (!error && !changed && !asked)
+        return;
+    if (!error)
+        error = read_anew(g, &why);
+    if (error && error != X4_ECONFIG && error != X4_ENOTFOUND)
+        json_array_clear(f->version); /* it may pass: try again */
+    if (error && asked && !f->settings)
+        recall(g);
+    if (error && (asked || strcmp(why.text, f->told.text) != 0))
+        GATEWAY_EVENT(g, EVENT_GATEWAY_NOT_CONFIGURED, EV_STR("detail", why.text),
+                      EV_STR("effect", f->settings ? "the last ones stay in force" : "mail waits"));
+    f->told = why;
+}
+
+int in_force_open(struct gateway *g, struct why *why)
+{
+    g->in_force = malloc(sizeof(*g->in_force));
+    if (!g->in_force)
+        return why_no_memory(why);
+    *g->in_force = (struct in_force){.lock = PTHREAD_MUTEX_INITIALIZER};
+    if (!g->api)
+        return read_anew(g, why);
+    in_force_renew(g, true);
+    return X4_OK;
+}
+
+void in_force_close(struct in_force **in_force)
+{
+    if (!*in_force)
+        return;
+    replace(*in_force, NULL);
+    json_decref((*in_force)->version);
+    free(*in_force);
+    *in_force = NULL;
+}

@@ -1,0 +1,185 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "prog/x400gw/converter/frame.h"
+
+#include "confine/sandbox.h"
+
+#include <stdio.h>
+
+struct header {
+    uint32_t kind, len;
+};
+
+bool frame_write(int fd, enum frame_kind kind, struct slice body)
+{
+    /* The beginning goes with the header, so that a letter wakes its reader once. */
+    struct {
+        struct header header;
+        uint8_t start[16 * 1024];
+    } first;
+    const size_t len = slice_sub(body, 0, sizeof(first.start)).len;
+
+    first.header = (struct header){kind, (uint32_t)body.len};
+    if (len)
+        memcpy(first.start, body.p, len);
+    return sandbox_write(fd, slice_make(&first, sizeof(first.header) + len)) &&
+           sandbox_write(fd, slice_from(body, len));
+}
+
+bool frame_flush(int fd, enum frame_kind kind, struct buf *body)
+{
+    const bool written = !body->error && frame_write(fd, kind, buf_view(body));
+
+    buf_reset(body);
+    return written;
+}
+
+void frame_queue(struct buf *frames, enum frame_kind kind, struct buf *body)
+{
+    const struct header h = {kind, (uint32_t)body->len};
+
+    if (!frames->error)
+        frames->error = body->error;
+    buf_append(frames, &h, sizeof(h));
+    buf_slice(frames, buf_view(body));
+    buf_reset(body);
+}
+
+enum frame_kind frame_read(int fd, struct buf *body)
+{
+    struct header h;
+
+    buf_reset(body);
+    if (!sandbox_read(fd, &h, sizeof(h)) || h.kind > FRAME_ERROR)
+        return FRAME_NONE;
+    if (h.len && !(buf_grow(body, h.len) && sandbox_read(fd, body->p, h.len)))
+        return FRAME_NONE;
+    return (enum frame_kind)h.kind;
+}
+
+/* ---- values ---------------------------------------------------------------------------------- */
+
+void frame_put_number(struct buf *out, int64_t number)
+{
+    buf_be32(out, (uint32_t)((uint64_t)number >> 32));
+    buf_be32(out, (uint32_t)number);
+}
+
+int64_t frame_take_number(struct cursor *in, int64_t min, int64_t max)
+{
+    uint64_t bits = 0;
+
+    for (size_t i = 0; i < sizeof(bits); i++)
+        bits = bits << 8 | cursor_u8(in);
+    if ((int64_t)bits < min || (int64_t)bits > max)
+        cursor_fail(in, X4_EBOUNDS);
+    return in->error ? min : (int64_t)bits;
+}
+
+void frame_put_octets(struct buf *out, struct slice octets)
+{
+    frame_put_number(out, (int64_t)octets.len);
+    buf_slice(out, octets);
+}
+
+struct slice frame_take_octets(struct cursor *in)
+{
+    return cursor_take(in, (size_t)frame_take_number(in, 0, FRAME_MAX));
+}
+
+void frame_put_text(struct buf *out, const char *text)
+{
+    frame_put_octets(out, slice_make(text, text ? strlen(text) + 1 : 0));
+}
+
+const char *frame_take_text(struct cursor *in)
+{
+    const struct slice text = frame_take_octets(in);
+
+    if (text.p && text.len && text.p[text.len - 1] != '\0')
+        cursor_fail(in, X4_ESYNTAX);
+    return text.len && !in->error ? (const char *)text.p : NULL;
+}
+
+static const char *take_needed_text(struct cursor *in)
+{
+    const char *text = frame_take_text(in);
+
+    if (!text)
+        cursor_fail(in, X4_EMISSING);
+    return text ? text : "";
+}
+
+void frame_put_envelope(struct buf *out, const struct smtp_envelope *envelope)
+{
+    frame_put_text(out, envelope->reverse_path);
+    frame_put_text(out, envelope->envid);
+    frame_put_number(out, envelope->ret);
+    frame_put_number(out, envelope->priority);
+    buf_u8(out, envelope->has_priority);
+    buf_u8(out, envelope->smtputf8);
+    buf_u8(out, envelope->eight_bit);
+    frame_put_number(out, (int64_t)envelope->recipient_count);
+    for (size_t i = 0; i < envelope->recipient_count; i++) {
+        frame_put_text(out, envelope->recipients[i].address);
+        frame_put_text(out, envelope->recipients[i].orcpt);
+        buf_u8(out, envelope->recipients[i].notify);
+    }
+}
+
+void frame_take_envelope(struct cursor *in, struct arena *arena, struct smtp_envelope *out)
+{
+    *out = (struct smtp_envelope){.reverse_path = take_needed_text(in)};
+    out->envid = frame_take_text(in);
+    out->ret = (enum smtp_ret)frame_take_number(in, SMTP_RET_NONE, SMTP_RET_HDRS);
+    out->priority = (int)frame_take_number(in, -9, 9);
+    out->has_priority = cursor_u8(in);
+    out->smtputf8 = cursor_u8(in);
+    out->eight_bit = cursor_u8(in);
+    out->recipient_count = (size_t)frame_take_number(in, 1, LIMIT_RECIPIENTS);
+    out->recipients = arena_array(arena, out->recipient_count, sizeof(*out->recipients));
+    if (!out->recipients)
+        cursor_fail(in, X4_ENOMEM);
+    for (size_t i = 0; out->recipients && i < out->recipient_count; i++) {
+        out->recipients[i].address = take_needed_text(in);
+        out->recipients[i].orcpt = frame_take_text(in);
+        out->recipients[i].notify = cursor_u8(in);
+    }
+}
+
+void frame_put_verdict(struct buf *out, const struct smtp_reply *verdict)
+{
+    frame_put_text(out, verdict->text);
+    frame_put_number(out, verdict->code);
+    frame_put_number(out, verdict->status.subject);
+    frame_put_number(out, verdict->status.detail);
+}
+
+struct smtp_reply frame_take_verdict(struct cursor *in)
+{
+    struct smtp_reply verdict = smtp_reply_make(451, "4.0.0", "%s", take_needed_text(in));
+
+    verdict.code = (unsigned)frame_take_number(in, 200, 599);
+    verdict.status.class = verdict.code / 100;
+    verdict.status.subject = (unsigned)frame_take_number(in, 0, 999);
+    verdict.status.detail = (unsigned)frame_take_number(in, 0, 999);
+    return verdict;
+}
+
+void frame_put_outcome(struct buf *out, const struct mixer_outcome *outcome)
+{
+    frame_put_number(out, outcome->fate);
+    frame_put_number(out, outcome->reason);
+    frame_put_number(out, outcome->diagnostic);
+    frame_put_text(out, outcome->text);
+}
+
+struct mixer_outcome frame_take_outcome(struct cursor *in)
+{
+    struct mixer_outcome outcome;
+
+    outcome.fate = (enum mixer_fate)frame_take_number(in, MIXER_NOT_OURS, MIXER_DROPPED);
+    outcome.reason = (int)frame_take_number(in, 0, INT16_MAX);
+    outcome.diagnostic = (int)frame_take_number(in, MTS_NO_DIAGNOSTIC, INT16_MAX);
+    snprintf(outcome.text, sizeof(outcome.text), "%s", take_needed_text(in));
+    return outcome;
+}

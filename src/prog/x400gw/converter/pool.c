@@ -1,0 +1,140 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "prog/x400gw/converter/pool.h"
+
+#include <pthread.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+/* The process that makes converters waits while at_once of them are alive, be they idle or not. So
+ * they are counted here too, where an idle one can be ended to make room. */
+struct converter_pool {
+    pthread_mutex_t lock;
+    pthread_cond_t returned;
+    size_t at_once;
+    int64_t uses_max, patience_ms;
+    uint64_t era;
+    size_t busy_count, idle_count;
+    struct lease idle[]; /* the first has waited longest */
+};
+
+struct converter_pool *converter_pool_new(const struct gateway *g,
+                                          const struct sandbox_params *params)
+{
+    const size_t at_once = (size_t)params->at_once;
+    struct converter_pool *pool = malloc(sizeof(*pool) + at_once * sizeof(pool->idle[0]));
+
+    if (pool)
+        *pool = (struct converter_pool){
+            .lock = PTHREAD_MUTEX_INITIALIZER,
+            .returned = PTHREAD_COND_INITIALIZER,
+            .at_once = at_once,
+            .uses_max = conf_int(&g->node.keys, "messages-per-converter"),
+            .patience_ms = (int64_t)params->silence_s * SECOND_MS,
+        };
+    return pool;
+}
+
+void converter_pool_free(struct converter_pool **pool)
+{
+    if (*pool)
+        converter_pool_retire(*pool);
+    free(*pool);
+    *pool = NULL;
+}
+
+static struct lease remove_idle(struct converter_pool *pool, size_t at)
+{
+    const struct lease lease = pool->idle[at];
+
+    pool->idle_count--;
+    memmove(&pool->idle[at], &pool->idle[at + 1], (pool->idle_count - at) * sizeof(lease));
+    return lease;
+}
+
+static void end_longest_idle(struct converter_pool *pool)
+{
+    close(remove_idle(pool, 0).fd);
+}
+
+/* The one that worked last, so that those which the load does not need grow old. */
+static bool take_idle(struct converter_pool *pool, enum frame_kind direction, struct lease *out)
+{
+    for (size_t i = pool->idle_count; i-- > 0;) {
+        if (pool->idle[i].direction == direction) {
+            *out = remove_idle(pool, i);
+            return true;
+        }
+    }
+    return false;
+}
+
+/* False: all have been at work for too long. Otherwise out is an idle one, or the room for one. */
+static bool take_place(struct converter_pool *pool, struct converter_wish wish, struct lease *out)
+{
+    const struct timespec until = timespec_of(monotonic_ms() + pool->patience_ms);
+    bool late = false;
+
+    while (pool->busy_count == pool->at_once) {
+        if (late)
+            return false;
+        late = pthread_cond_clockwait(&pool->returned, &pool->lock, CLOCK_MONOTONIC, &until) != 0;
+    }
+    pool->busy_count++;
+    if (!wish.fresh && take_idle(pool, wish.direction, out))
+        return true;
+    if (pool->busy_count + pool->idle_count > pool->at_once)
+        end_longest_idle(pool);
+    out->era = pool->era;
+    return true;
+}
+
+int converter_pool_take(struct converter_pool *pool, struct converter_wish wish, struct lease *out)
+{
+    bool placed;
+
+    *out = (struct lease){.direction = wish.direction, .fd = -1};
+    pthread_mutex_lock(&pool->lock);
+    placed = take_place(pool, wish, out);
+    pthread_mutex_unlock(&pool->lock);
+    if (!placed)
+        return X4_EBUSY;
+    if (out->fd < 0)
+        out->fd = sandbox_open(wish.file);
+    if (out->fd >= 0)
+        return X4_OK;
+    converter_pool_give_back(pool, out, false);
+    return out->fd;
+}
+
+void converter_pool_give_back(struct converter_pool *pool, const struct lease *lease, bool fit)
+{
+    struct lease kept = *lease;
+
+    kept.served++;
+    pthread_mutex_lock(&pool->lock);
+    kept.idle_since_ms = monotonic_ms();
+    if (fit && kept.served < pool->uses_max && kept.era == pool->era)
+        pool->idle[pool->idle_count++] = kept;
+    else if (kept.fd >= 0)
+        close(kept.fd);
+    pool->busy_count--;
+    pthread_cond_signal(&pool->returned);
+    pthread_mutex_unlock(&pool->lock);
+}
+
+void converter_pool_release(struct converter_pool *pool, int64_t idle_ms)
+{
+    pthread_mutex_lock(&pool->lock);
+    while (pool->idle_count > 0 && monotonic_ms() - pool->idle[0].idle_since_ms >= idle_ms)
+        end_longest_idle(pool);
+    pthread_mutex_unlock(&pool->lock);
+}
+
+void converter_pool_retire(struct converter_pool *pool)
+{
+    pthread_mutex_lock(&pool->lock);
+    pool->era++;
+    while (pool->idle_count > 0)
+        end_longest_idle(pool);
+    pthread_mutex_unlock(&pool->lock);
+}

@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The converters that are alive. Making one costs more than converting a letter, so one that has
+ * done well waits a moment for the next. */
+#pragma once
+
+#include "confine/sandbox.h"
+#include "gateway/gateway.h"
+#include "prog/x400gw/converter/frame.h"
+
+/* A converter, while a thread has it or while it waits. */
+struct lease {
+    enum frame_kind direction; /* the one kind of request that it gets */
+    int fd;
+    int64_t served; /* messages before this one */
+    uint64_t era;   /* the pool's when it was made */
+    int64_t idle_since_ms;
+};
+
+/* params: those with which the sandboxes were started. */
+struct converter_pool *converter_pool_new(const struct gateway *g,
+                                          const struct sandbox_params *params);
+void converter_pool_free(struct converter_pool **pool);
+
+/* What a message needs. */
+struct converter_wish {
+    enum frame_kind direction;
+    bool fresh; /* none that has seen another message */
+    int file;   /* for sandbox_open(); only a fresh one can get it */
+};
+
+/* Waits while too many are at work. One that has served before may have died meanwhile. X4_EBUSY,
+ * X4_EIO. */
+int converter_pool_take(struct converter_pool *pool, struct converter_wish wish, struct lease *out);
+/* It ends unless it is fit for another message, and may have one. */
+void converter_pool_give_back(struct converter_pool *pool, const struct lease *lease, bool fit);
+
+/* Ends those that have waited so long. */
+void converter_pool_release(struct converter_pool *pool, int64_t idle_ms);
+/* None that is alive now gets another message. */
+void converter_pool_retire(struct converter_pool *pool);

@@ -1,0 +1,356 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* One of these processes converts a long message, or short ones in turn. Nothing of a message may
+ * stay for the next: all that is made for it hangs on struct converter. */
+#include "prog/x400gw/converter/process.h"
+
+#include "base/json.h"
+#include "gateway/settings.h"
+#include "gateway/spool.h"
+#include "mime/read/read.h"
+#include "p1/p1_whole.h"
+#include "prog/x400gw/converter/frame.h"
+
+#include <malloc.h>
+#include <openssl/sha.h>
+#include <time.h>
+
+enum { MEMORY = 256 * 1024 * 1024, HEAP_KEPT = 2 * 1024 * 1024, SCRUB = 0xa5 };
+
+static struct settings *settings; /* inherited from the process that makes the converters */
+
+struct converter {
+    int fd;
+    struct mixer mixer;
+    struct settings *earlier; /* another version than the inherited one, if the mail names it */
+    struct slice held;        /* a short message */
+    struct spool file;        /* a long one */
+    struct ipm_source input;  /* either */
+    struct buf body;          /* of the next frame */
+    struct buf data;          /* of the product, until it is worth a frame */
+    struct buf frames;        /* that have not been written yet */
+};
+
+static int write_frames(struct converter *c)
+{
+    const bool written = !c->frames.error && sandbox_write(c->fd, buf_view(&c->frames));
+
+    buf_reset(&c->frames);
+    return written ? X4_OK : X4_EIO;
+}
+
+/* Each write wakes the front. So what needs no answer waits for more, unless it is long. */
+static int tell(struct converter *c, enum frame_kind kind, struct buf *body)
+{
+    if (!body->error && body->len >= PIECE)
+        return write_frames(c) == X4_OK && frame_flush(c->fd, kind, body) ? X4_OK : X4_EIO;
+    frame_queue(&c->frames, kind, body);
+    return c->frames.error || c->frames.len >= PIECE ? write_frames(c) : X4_OK;
+}
+
+static int say(struct converter *c, enum frame_kind kind)
+{
+    const int error = tell(c, kind, &c->body);
+
+    return error ? error : write_frames(c);
+}
+
+/* From the next frame; or NULL. */
+static struct settings *take_settings(int fd, enum frame_kind kind)
+{
+    struct settings *made = NULL;
+    json_t *extract = NULL;
+    struct buf text;
+    struct why why;
+
+    buf_init(&text, FRAME_MAX);
+    if (frame_read(fd, &text) == kind)
+        extract = x4_json_parse(buf_view(&text));
+    if (extract)
+        settings_make(extract, &made, &why);
+    json_decref(extract);
+    buf_free(&text);
+    return made;
+}
+
+/* If that version is gone or no longer valid, the present one serves. */
+static void use_settings(struct converter *c, struct slice version)
+{
+    if (slice_eq(version, digest_view(&settings->version)))
+        return;
+    frame_put_octets(&c->body, version);
+    if (say(c, FRAME_GET_SETTINGS) == X4_OK)
+        c->earlier = take_settings(c->fd, FRAME_VALUE);
+    if (c->earlier)
+        c->mixer.settings = c->earlier->mixer;
+}
+
+/* ---- the memory ------------------------------------------------------------------------------ */
+
+static int get(void *ctx, enum mixer_table table, struct slice key, struct arena *arena,
+               struct slice *value)
+{
+    struct converter *c = ctx;
+    enum frame_kind answer;
+
+    frame_put_number(&c->body, table);
+    frame_put_octets(&c->body, key);
+    answer = say(c, FRAME_GET) ? FRAME_NONE : frame_read(c->fd, &c->body);
+    if (answer != FRAME_VALUE)
+        return answer == FRAME_NO_VALUE ? X4_ENOTFOUND : X4_EIO;
+    *value = arena_dup(arena, buf_view(&c->body));
+    buf_reset(&c->body);
+    return value->p ? X4_OK : X4_ENOMEM;
+}
+
+static int put(void *ctx, enum mixer_table table, struct slice key, struct slice value)
+{
+    struct converter *c = ctx;
+
+    frame_put_number(&c->body, table);
+    frame_put_octets(&c->body, key);
+    buf_slice(&c->body, value);
+    return tell(c, FRAME_PUT, &c->body);
+}
+
+/* ---- products -------------------------------------------------------------------------------- */
+
+static void put_head(struct converter *c, const char *id, const size_t *covers, size_t count)
+{
+    frame_put_text(&c->body, id);
+    frame_put_number(&c->body, (int64_t)count);
+    for (size_t i = 0; i < count; i++)
+        frame_put_number(&c->body, (int64_t)covers[i]);
+}
+
+static int write_data(void *ctx, struct slice data)
+{
+    struct converter *c = ctx;
+
+    buf_slice(&c->data, data);
+    return c->data.len < PIECE ? X4_OK : tell(c, FRAME_DATA, &c->data);
+}
+
+static int end_product(void *ctx, bool complete)
+{
+    struct converter *c = ctx;
+
+    return tell(c, complete ? FRAME_DATA : FRAME_CANCEL, &c->data);
+}
+
+static int begin_transaction(void *ctx, const struct mixer_transaction *t)
+{
+    struct converter *c = ctx;
+
+    put_head(c, t->message_id, t->covers, t->envelope->recipient_count);
+    frame_put_envelope(&c->body, t->envelope);
+    return tell(c, FRAME_BEGIN, &c->body);
+}
+
+static int begin_apdu(struct converter *c, const struct mixer_apdu *apdu)
+{
+    struct mts_apdu decoded;
+    const int error = mts_apdu_decode(apdu->stored, c->mixer.arena, &decoded, NULL);
+
+    if (error)
+        return error;
+    mts_identifier_print(mts_apdu_identifier(&decoded), &c->data);
+    put_head(c, buf_cstr(&c->data), apdu->covers, apdu->cover_count);
+    buf_reset(&c->data);
+    return tell(c, FRAME_BEGIN, &c->body);
+}
+
+static int take_apdu(void *ctx, const struct mixer_apdu *apdu)
+{
+    struct converter *c = ctx;
+    struct run content = {apdu->content, 0, apdu->content ? apdu->content->len : 0};
+    uint8_t room[PIECE];
+    int error = begin_apdu(c, apdu);
+
+    if (!error)
+        error = p1_whole_prefix(apdu->stored, content.len, &c->data);
+    while (!error && content.len > 0) {
+        const struct slice piece = run_take(&content, room, sizeof(room));
+
+        error = piece.p ? write_data(c, piece) : X4_EIO;
+    }
+    return error ? error : end_product(c, true);
+}
+
+/* ---- the two directions ---------------------------------------------------------------------- */
+
+static int judge_mail(struct converter *c, struct mixer_mail *mail, struct smtp_reply *verdicts)
+{
+    struct mime_entity *message = NULL;
+    int error = mime_read(&c->input, c->mixer.settings->fallback_charset, &message);
+
+    if (error == X4_ELIMIT) {
+        for (size_t i = 0; i < mail->envelope->recipient_count; i++)
+            verdicts[i] = smtp_reply_make(554, "5.6.0", "the message has too many parts or fields");
+        return X4_OK;
+    }
+    mail->message = message;
+    if (!error)
+        error = mixer_to_x400(&c->mixer, mail, &(struct mixer_apdu_sink){take_apdu, c}, verdicts);
+    mime_read_free(&message);
+    return error;
+}
+
+static int to_x400(struct converter *c, struct cursor *request)
+{
+    struct smtp_envelope envelope;
+    struct mixer_mail mail = {.envelope = &envelope};
+    struct smtp_reply *verdicts;
+    int error;
+
+    use_settings(c, frame_take_octets(request));
+    for (size_t i = 0; i < MIXER_DIGEST; i++)
+        mail.digest[i] = (uint8_t)cursor_u8(request);
+    frame_take_envelope(request, c->mixer.arena, &envelope);
+    if (request->error)
+        return request->error;
+    verdicts = arena_array(c->mixer.arena, envelope.recipient_count, sizeof(*verdicts));
+    error = verdicts ? judge_mail(c, &mail, verdicts) : X4_ENOMEM;
+    for (size_t i = 0; !error && i < envelope.recipient_count; i++)
+        frame_put_verdict(&c->body, &verdicts[i]);
+    return error;
+}
+
+static int to_internet(struct converter *c, struct cursor *request)
+{
+    const struct mixer_mail_sink sink = {begin_transaction, write_data, end_product, c};
+    struct mts_apdu apdu;
+    const struct mixer_object object = {&apdu, cursor_u8(request) ? &c->input : NULL};
+    struct mixer_outcome *outcomes;
+    int error = mts_apdu_decode(cursor_rest(request), c->mixer.arena, &apdu, NULL);
+
+    if (error)
+        return error;
+    outcomes = arena_array(c->mixer.arena, mixer_outcome_count(&apdu), sizeof(*outcomes));
+    error = outcomes ? mixer_to_internet(&c->mixer, &object, &sink, outcomes) : X4_ENOMEM;
+    for (size_t i = 0; !error && i < mixer_outcome_count(&apdu); i++)
+        frame_put_outcome(&c->body, &outcomes[i]);
+    return error;
+}
+
+/* Between short messages the heap keeps its pages, since to get them anew costs more than the work.
+ * And malloc overwrites what it takes back and hands out, except the few small blocks that it
+ * caches, so that a fault finds little of earlier messages. For a long one that would only touch
+ * pages. */
+static void tune_heap(void)
+{
+    static bool tuned;
+
+    if (tuned)
+        return;
+    mallopt(M_TRIM_THRESHOLD, HEAP_KEPT);
+    mallopt(M_MMAP_THRESHOLD, HEAP_KEPT);
+    mallopt(M_PERTURB, SCRUB);
+    tuned = true;
+}
+
+static void take_input(struct converter *c, struct cursor *request)
+{
+    if (cursor_u8(request)) {
+        c->held = frame_take_octets(request);
+        c->input = ipm_source_of(&c->held);
+        tune_heap();
+    } else {
+        c->file.fd = SANDBOX_FILE;
+        c->file.len = (uint64_t)frame_take_number(request, 0, INT64_MAX);
+        c->input = spool_source(&c->file);
+    }
+}
+
+static int convert(int fd, enum frame_kind kind, struct cursor request)
+{
+    struct converter c = {.fd = fd};
+    const struct mixer_memory memory = {get, put, &c};
+    struct arena arena;
+    int error;
+
+    arena_init(&arena, MEMORY);
+    buf_init(&c.body, FRAME_MAX);
+    buf_init(&c.data, FRAME_MAX);
+    buf_init(&c.frames, FRAME_MAX);
+    c.mixer =
+        (struct mixer){settings->mixer, &memory, &arena, frame_take_number(&request, 0, INT64_MAX)};
+    take_input(&c, &request);
+    error = kind == FRAME_MAIL ? to_x400(&c, &request) : to_internet(&c, &request);
+    if (error)
+        frame_write(fd, FRAME_ERROR, slice_str(x4_strerror(error)));
+    else
+        error = say(&c, FRAME_RESULT);
+    buf_free(&c.frames);
+    buf_free(&c.data);
+    buf_free(&c.body);
+    settings_unref(&c.earlier);
+    arena_free(&arena);
+    return error;
+}
+
+/* The front decides how many it gets, and then closes the connection. */
+static void serve(int fd)
+{
+    struct buf asked;
+    bool good = true;
+
+    buf_init(&asked, FRAME_MAX);
+    while (good) {
+        const enum frame_kind kind = frame_read(fd, &asked);
+
+        good = kind != FRAME_NONE && convert(fd, kind, cursor_make(buf_view(&asked))) == X4_OK;
+        buf_wipe(&asked);
+    }
+}
+
+/* ---- in the process that makes the converters ------------------------------------------------ */
+
+/* GMime sets up each of its classes when it meets the first object. */
+static void read_sample(void)
+{
+    struct mime_entity *sample = NULL;
+
+    mime_read_octets(SLICE_LIT("From: a@example.org\r\n"
+                               "Content-Type: multipart/mixed; boundary=b\r\n\r\n"
+                               "--b\r\nContent-Transfer-Encoding: quoted-printable\r\n\r\na\r\n"
+                               "--b\r\nContent-Type: application/pdf\r\n"
+                               "Content-Disposition: attachment; filename=a\r\n"
+                               "Content-Transfer-Encoding: base64\r\n\r\nYQ==\r\n--b--\r\n"),
+                     &sample);
+    mime_read_free(&sample);
+}
+
+/* They open files when they are first used, which a converter cannot. */
+static void load_libraries(void)
+{
+    uint8_t digest[SHA256_DIGEST_LENGTH];
+
+    mime_read_prepare();
+    read_sample();
+    SHA256((const uint8_t *)"", 0, digest);
+    tzset();
+}
+
+static void prepare(int fd)
+{
+    struct settings *made;
+
+    if (!settings)
+        load_libraries();
+    made = take_settings(fd, FRAME_SETTINGS);
+    if (!made)
+        return;
+    settings_unref(&settings);
+    settings = made;
+    frame_write(fd, FRAME_RESULT, SLICE_NONE);
+}
+
+const struct sandbox_params converter_sandbox = {
+    .serve = serve,
+    .prepare = prepare,
+    .at_once = 8,
+    .cpu_s = 60,
+    .life_s = 300,
+    .silence_s = 120,
+    .memory = MEMORY,
+};

@@ -1,0 +1,231 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "prog/x400gw/to_x400/arrival.h"
+
+#include "base/json.h"
+#include "gateway/api.h"
+#include "gateway/in_force.h"
+#include "gateway/state.h"
+#include "mixer/identifier.h"
+#include "prog/x400gw/converter/frame.h"
+
+struct search {
+    const struct gateway *gateway;
+    const struct attempt *attempt;
+    struct digest digest;
+    struct mixer mixer;
+    json_t *names; /* the MTS identifiers of messages, by the O/R addresses of their recipients */
+    struct arrival *out;
+    struct why *why;
+};
+
+/* Those that the attempt was converted with; like a converter, else the present ones. */
+static struct settings *settings_of(const struct search *s, struct arena *arena)
+{
+    struct settings *settings = NULL;
+    json_t *extract = NULL;
+    struct slice text;
+
+    if (state_get(s->gateway->state, STATE_VERSIONS, s->attempt->version, arena, &text) == X4_OK)
+        extract = x4_json_parse(text);
+    if (extract)
+        settings_make(extract, &settings, s->why);
+    json_decref(extract);
+    return settings ? settings : in_force_get(s->gateway, s->why);
+}
+
+static const char *id_of(const json_t *record)
+{
+    return json_string_value(json_object_get(record, "mts-id"));
+}
+
+static const json_t *detail_of(const json_t *record, const char *name)
+{
+    return json_object_get(json_object_get(record, "detail"), name);
+}
+
+/* ---- messages -------------------------------------------------------------------------------- */
+
+static int find_copy(struct search *s, unsigned number)
+{
+    struct mts_identifier id;
+    int error = mixer_made_mts_id(&s->mixer, digest_view(&s->digest), number, &id);
+
+    if (error)
+        return why_no_memory(s->why);
+    error = api_find_arrival(s->gateway->api, id.local, s->out->records, s->why);
+    return error == X4_ENOTFOUND ? X4_OK : error;
+}
+
+static int list_names(struct search *s, json_t *record)
+{
+    const json_t *names = detail_of(record, "recipients");
+
+    for (size_t i = 0; i < json_array_size(names); i++) {
+        const char *name = json_string_value(json_array_get(names, i));
+
+        if (name && json_object_set(s->names, name, json_object_get(record, "mts-id")))
+            return why_no_memory(s->why);
+    }
+    return X4_OK;
+}
+
+static int find_recipient(struct search *s, size_t i)
+{
+    const struct smtp_envelope *e = &s->attempt->envelope;
+    struct smtp_reply reply;
+    struct or_name name;
+    struct buf text;
+    int error;
+
+    arena_reset(s->mixer.arena);
+    error =
+        mixer_check_recipient(&s->mixer, e->reverse_path, e->recipients[i].address, &name, &reply);
+    buf_init(&text, LIMIT_ORADDR_TEXT);
+    if (!error && !or_address_absent(&name.address) &&
+        or_address_print(&name.address, OR_TEXT_B, &text) == X4_OK)
+        s->out->served[i] =
+            json_string_value(json_object_getn(s->names, (const char *)text.p, text.len));
+    buf_free(&text);
+    return error ? why_set(s->why, error, "%s", x4_strerror(error)) : X4_OK;
+}
+
+static void serve_all(struct search *s)
+{
+    const json_t *last = json_array_get(s->out->records, json_array_size(s->out->records) - 1);
+
+    for (size_t i = 0; i < s->attempt->envelope.recipient_count; i++)
+        s->out->served[i] = s->out->served[i] ? s->out->served[i] : id_of(last);
+}
+
+/* Who got which blind copy may differ between releases, so recipients are known by their names. If
+ * there are as many as the attempt has, it does not matter how they were mapped. */
+static int find_messages(struct search *s)
+{
+    const size_t count = s->attempt->envelope.recipient_count;
+    int error = X4_OK;
+
+    for (unsigned n = 0; !error && n <= MIXER_BLIND_COPIES && n <= count; n++)
+        error = find_copy(s, n);
+    for (size_t i = 0; !error && i < json_array_size(s->out->records); i++)
+        error = list_names(s, json_array_get(s->out->records, i));
+    for (size_t i = 0; !error && json_object_size(s->names) && i < count; i++)
+        error = find_recipient(s, i);
+    if (!error && json_object_size(s->names) >= count)
+        serve_all(s);
+    return error;
+}
+
+/* ---- reports --------------------------------------------------------------------------------- */
+
+/* Only mail without a sender becomes reports, whose identifiers are digests of what they say. */
+int arrival_prepare(struct conversion *c, const struct smtp_envelope *envelope)
+{
+    struct buf entry;
+    int64_t number;
+
+    if (*envelope->reverse_path || list_empty(&c->products))
+        return X4_OK;
+    buf_init(&entry, FRAME_MAX);
+    LIST_EACH(it, &c->products)
+    {
+        frame_put_text(&entry, LIST_ITEM(it, struct product, link)->id);
+    }
+    frame_put_text(&entry, NULL);
+    number = state_append(c->gateway->state, STATE_OFFERS, digest_view(&c->digest), &entry);
+    buf_free(&entry);
+    return number < 0 ? why_no_state(&c->why) : X4_OK;
+}
+
+/* The mail has arrived if all the APDUs of one of its conversions have. */
+static int find_offers(struct search *s)
+{
+    struct buf stored;
+    struct cursor in;
+    bool whole = true;
+    int error = X4_OK;
+
+    buf_init(&stored, FRAME_MAX);
+    if (state_list(s->gateway->state, STATE_OFFERS, digest_view(&s->digest), &stored))
+        error = why_no_state(s->why);
+    for (in = cursor_make(buf_view(&stored)); !error && cursor_left(&in) > 0;) {
+        const char *id = frame_take_text(&in);
+
+        if (!id && whole && !in.error)
+            serve_all(s);
+        if (id && whole)
+            error = api_find_arrival(s->gateway->api, slice_str(id), s->out->records, s->why);
+        whole = !id || (whole && !error);
+        error = error == X4_ENOTFOUND ? X4_OK : error;
+    }
+    buf_free(&stored);
+    return error;
+}
+
+/* ---- an attempt ------------------------------------------------------------------------------ */
+
+int arrival_find(struct arrival *out, const struct attempts *all, const struct attempt *a,
+                 struct why *why)
+{
+    const struct mixer_memory memory = state_memory(all->gateway->state);
+    struct search s = {all->gateway, a, .out = out, .why = why};
+    struct settings *settings;
+    struct arena arena;
+    int error;
+
+    *out = (struct arrival){.records = NULL};
+    if (!all->gateway->api)
+        return X4_OK;
+    arena_init(&arena, FRAME_MAX);
+    out->records = json_array();
+    s.names = json_object();
+    settings = settings_of(&s, &arena);
+    error = !settings                 ? X4_ECONFIG
+            : out->records && s.names ? attempt_digest(all, a, &s.digest, why)
+                                      : why_no_memory(why);
+    if (settings && !error) {
+        s.mixer = (struct mixer){settings->mixer, &memory, &arena, wall_ms()};
+        error = find_messages(&s);
+    }
+    if (!error && json_array_size(out->records) == 0)
+        error = find_offers(&s);
+    settings_unref(&settings);
+    json_decref(s.names);
+    arena_free(&arena);
+    return error;
+}
+
+void arrival_free(struct arrival *arrival)
+{
+    json_decref(arrival->records);
+    *arrival = (struct arrival){.records = NULL};
+}
+
+void arrival_tell(const struct arrival *arrival, const struct gateway *g, const char *reverse_path)
+{
+    for (size_t i = 0; i < json_array_size(arrival->records); i++) {
+        const json_t *record = json_array_get(arrival->records, i);
+
+        GATEWAY_EVENT(g, EVENT_GATEWAY_TO_X400, EV_STR("mts-id", id_of(record)),
+                      EV_STR("sender", reverse_path),
+                      EV_INT("recipients", json_array_size(detail_of(record, "recipients"))),
+                      EV_INT("size", json_integer_value(detail_of(record, "content-length"))));
+        GATEWAY_EVENT(g, EVENT_GATEWAY_REPEATED, EV_STR("mts-id", id_of(record)),
+                      EV_STR("detail", "the MTA has it, and does not get it again"));
+    }
+}
+
+bool arrival_overlaps(const struct arrival *arrival, const struct product *p)
+{
+    for (size_t i = 0; i < p->cover_count; i++) {
+        if (arrival->served[p->covers[i]])
+            return true;
+    }
+    for (size_t i = 0; i < json_array_size(arrival->records); i++) {
+        const json_t *record = json_array_get(arrival->records, i);
+
+        /* A report with the same identifier says the same, and the MTA knows it. */
+        if (detail_of(record, "originator") && strcmp(p->id, id_of(record)) == 0)
+            return true;
+    }
+    return false;
+}

@@ -1,0 +1,189 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A connection from the mail server. */
+#include "gateway/server.h"
+
+#include "gateway/connection.h"
+#include "gateway/in_force.h"
+#include "mime/guard.h"
+#include "prog/x400gw/to_x400/to_x400.h"
+#include "smtp/server.h"
+
+#include <stdlib.h>
+#include <unistd.h>
+
+enum { SILENCE_MS = 300 * SECOND_MS }; /* RFC 5321 4.5.3.2.7 */
+
+struct session {
+    const struct gateway *gateway;
+    int fd;
+    struct smtp_server *server;
+    struct spool data;
+    struct mime_guard *guard;
+    struct smtp_reply refusal;  /* of the whole transaction; code 0: none */
+    struct smtp_reply *put_off; /* refusals that wait for the data, by recipient; or NULL */
+    enum inbound_stage stage;
+};
+
+static void tell_refused(const struct session *s, bool permanent, const char *recipient,
+                         struct slice reply)
+{
+    GATEWAY_EVENT(s->gateway, permanent ? EVENT_GATEWAY_MAIL_REFUSED : EVENT_GATEWAY_MAIL_DEFERRED,
+                  EV_STR("sender", smtp_server_envelope(s->server)->reverse_path),
+                  EV_STR("recipient", recipient), EV_SLICE("reply", reply));
+}
+
+static void answer(struct session *s, const char *recipient, struct smtp_reply reply)
+{
+    if (!smtp_reply_positive(&reply)) {
+        struct buf text;
+
+        buf_init(&text, LIMIT_SMTP_LINE);
+        smtp_reply_write(&reply, &text);
+        tell_refused(s, smtp_reply_permanent(&reply), recipient, buf_view(&text));
+        buf_free(&text);
+    }
+    smtp_server_answer(s->server, &reply);
+}
+
+static void on_sender(struct session *s)
+{
+    s->refusal.code = 0;
+    free(s->put_off);
+    s->put_off = NULL;
+    answer(s, "anybody",
+           inbound_check_sender(s->gateway, smtp_server_envelope(s->server)->reverse_path));
+}
+
+static struct smtp_reply reply_to_last_recipient(struct session *s, const struct smtp_envelope *e)
+{
+    const size_t last = e->recipient_count - 1;
+    const struct inbound_answer got =
+        inbound_check_recipient(s->gateway, e->reverse_path, e->recipients[last].address, s->stage);
+
+    if (!got.after_data)
+        return got.reply;
+    if (!s->put_off)
+        s->put_off = calloc(LIMIT_SMTP_RECIPIENTS, sizeof(*s->put_off));
+    if (!s->put_off)
+        return smtp_reply_make(451, "4.3.0", "out of memory");
+    s->put_off[last] = got.reply;
+    return smtp_reply_make(250, "2.1.5", "ok");
+}
+
+/* If one has to wait, all do: an MTA that does not answer is not asked a thousand times. */
+static void on_recipient(struct session *s)
+{
+    const struct smtp_envelope *e = smtp_server_envelope(s->server);
+    const char *recipient = e->recipients[e->recipient_count - 1].address;
+    const struct smtp_reply reply = s->refusal.code ? s->refusal : reply_to_last_recipient(s, e);
+
+    if (!smtp_reply_positive(&reply) && !smtp_reply_permanent(&reply))
+        s->refusal = reply;
+    answer(s, recipient, reply);
+}
+
+static void on_begin(struct session *s)
+{
+    spool_open(&s->data, s->gateway);
+    s->guard = mime_guard_new();
+    if (!s->guard)
+        s->refusal = smtp_reply_make(451, "4.3.0", "out of memory");
+}
+
+static void on_data(struct session *s, struct slice piece)
+{
+    const char *fault = s->refusal.code ? NULL : mime_guard_feed(s->guard, piece);
+
+    if (fault)
+        s->refusal = smtp_reply_make(554, "5.6.0", "%s", fault);
+    if (!s->refusal.code)
+        spool_write(&s->data, piece);
+}
+
+static void forget_message(struct session *s)
+{
+    spool_close(&s->data);
+    mime_guard_free(&s->guard);
+}
+
+static void on_end(struct session *s)
+{
+    const struct smtp_envelope *e = smtp_server_envelope(s->server);
+    const size_t count = e->recipient_count;
+    struct smtp_reply *verdicts = s->refusal.code ? NULL : calloc(count, sizeof(*verdicts));
+
+    if (verdicts)
+        inbound_pass(s->gateway, e, &s->data, s->put_off, verdicts);
+    else if (!s->refusal.code)
+        s->refusal = smtp_reply_make(451, "4.3.0", "out of memory");
+    for (size_t i = 0; i < count; i++)
+        answer(s, e->recipients[i].address, verdicts ? verdicts[i] : s->refusal);
+    free(verdicts);
+    s->stage = INBOUND_BACKLOGGED;
+    forget_message(s);
+}
+
+static void on_discard(struct session *s, struct slice reply)
+{
+    tell_refused(s, true, "anybody", reply);
+    forget_message(s);
+}
+
+static bool send_replies(struct session *s)
+{
+    return wire_flush(s->fd, smtp_server_output(s->server), monotonic_ms() + SILENCE_MS) == X4_OK;
+}
+
+static bool await_input(struct session *s)
+{
+    uint8_t room[PIECE];
+    const int got = wire_read(s->fd, s->gateway->stop, room, monotonic_ms() + SILENCE_MS);
+
+    if (got > 0) {
+        smtp_server_feed(s->server, slice_make(room, (size_t)got));
+    } else if (got != X4_ENET) {
+        const struct smtp_reply last =
+            got == X4_ETIMEOUT ? smtp_reply_make(421, "4.4.2", "timeout")
+                               : smtp_reply_make(421, "4.3.2", "the gateway is stopping");
+
+        smtp_server_shut(s->server, &last);
+    }
+    return got != X4_ENET;
+}
+
+/* False: the session is over. */
+static bool step(struct session *s)
+{
+    struct slice data;
+
+    switch (smtp_server_next(s->server, &data)) {
+    case SMTP_SERVER_NOTHING: return send_replies(s) && await_input(s);
+    case SMTP_SERVER_SENDER: on_sender(s); break;
+    case SMTP_SERVER_RECIPIENT: on_recipient(s); break;
+    case SMTP_SERVER_BEGIN: on_begin(s); break;
+    case SMTP_SERVER_DATA: on_data(s, data); break;
+    case SMTP_SERVER_END: on_end(s); return send_replies(s);
+    case SMTP_SERVER_DISCARD: on_discard(s, data); break;
+    case SMTP_SERVER_CLOSE: send_replies(s); return false;
+    }
+    return true;
+}
+
+void serve_lmtp(const struct gateway *g, int fd)
+{
+    struct session s = {.gateway = g, .fd = fd, .stage = INBOUND_QUEUED};
+    struct why why;
+    struct settings *settings = in_force_get(g, &why);
+
+    s.server = smtp_server_new(&(struct smtp_server_settings){
+        .name = settings ? settings->mixer->domain : "localhost",
+        .max_size = gateway_max_size(g),
+    });
+    settings_unref(&settings);
+    while (s.server && step(&s))
+        continue;
+    forget_message(&s);
+    free(s.put_off);
+    smtp_server_free(&s.server);
+    close(fd);
+}

@@ -1,0 +1,125 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A connection over which Postfix asks about a recipient while the sender is still waiting for its
+ * reply (SMTPD_POLICY_README). Whom LMTP refuses later, Postfix can only tell by a bounce, and that
+ * goes to an address which anybody may have claimed.
+ *
+ * A request is lines of name=value and an empty one; the reply is a result of access(5). */
+#include "gateway/server.h"
+
+#include "gateway/connection.h"
+#include "mixer/address/address.h"
+#include "prog/x400gw/to_x400/to_x400.h"
+
+#include <unistd.h>
+
+enum { SILENCE_MS = 100 * SECOND_MS, REQUEST_MAX = 100000 };
+
+/* SLICE_NONE: the request has no such line. name: with its "=". */
+static struct slice value_of(struct slice request, const char *name)
+{
+    const size_t len = strlen(name);
+
+    for (const uint8_t *end; (end = memchr(request.p, '\n', request.len)) != NULL;) {
+        const size_t line = (size_t)(end - request.p);
+
+        if (line >= len && memcmp(request.p, name, len) == 0)
+            return slice_sub(request, len, line - len);
+        request = slice_sub(request, line + 1, request.len - line - 1);
+    }
+    return SLICE_NONE;
+}
+
+/* Postfix shows an address as the client gave it, but without quotes. This writes it as LMTP will
+ * have it. Postfix will complete one without a domain; until then it counts as a stranger's. */
+static bool write_path(struct slice address, struct buf *out)
+{
+    const uint8_t *at = address.len ? memrchr(address.p, '@', address.len) : NULL;
+    const struct slice local = slice_sub(address, 0, at ? (size_t)(at - address.p) : address.len);
+    const struct slice rest = at ? slice_sub(address, local.len, address.len - local.len)
+                                 : SLICE_LIT("@unqualified.invalid");
+    const bool is_quoted = !address_is_dot_atom(local);
+
+    if (address.len == 0)
+        return true;
+    buf_text(out, is_quoted ? "\"" : "");
+    for (size_t i = 0; i < local.len; i++) {
+        if (local.p[i] == '"' || local.p[i] == '\\')
+            buf_u8(out, '\\');
+        buf_u8(out, local.p[i]);
+    }
+    buf_text(out, is_quoted ? "\"" : "");
+    buf_append(out, rest.p, rest.len - (rest.p[rest.len - 1] == '.'));
+    return buf_cstr(out) != NULL;
+}
+
+static struct smtp_reply judge(const struct gateway *g, struct slice request)
+{
+    const struct slice sender = value_of(request, "sender=");
+    const struct slice recipient = value_of(request, "recipient=");
+    struct smtp_reply reply;
+    struct buf from, to;
+
+    if (!slice_present(sender) || recipient.len == 0)
+        return smtp_reply_make(451, "4.3.5", "x400gw must be asked about a sender and a recipient");
+    if (!memchr(recipient.p, '@', recipient.len)) /* such as <postmaster>, which is Postfix's own */
+        return smtp_reply_make(250, "2.1.5", "ok");
+    buf_init(&from, LIMIT_SMTP_LINE);
+    buf_init(&to, LIMIT_SMTP_LINE);
+    if (write_path(sender, &from) && write_path(recipient, &to))
+        reply = inbound_check_recipient(g, sender.len ? buf_cstr(&from) : "", buf_cstr(&to),
+                                        INBOUND_OFFERED)
+                    .reply;
+    else if (from.error == X4_ENOMEM || to.error == X4_ENOMEM)
+        reply = smtp_reply_make(451, "4.3.0", "out of memory");
+    else
+        reply = smtp_reply_make(553, "5.1.3", "the address is too long");
+    buf_free(&from);
+    buf_free(&to);
+    return reply;
+}
+
+/* After DUNNO, Postfix goes on with its other restrictions. */
+static void answer(const struct gateway *g, struct slice request, struct buf *out)
+{
+    const struct smtp_reply reply = judge(g, request);
+
+    buf_text(out, "action=");
+    if (smtp_reply_positive(&reply))
+        buf_text(out, "DUNNO");
+    else
+        smtp_reply_write(&reply, out);
+    buf_text(out, "\n\n");
+}
+
+/* False: the connection is over. */
+static bool step(const struct gateway *g, int fd, struct buf *input, struct buf *output)
+{
+    const uint8_t *end = input->len ? memmem(input->p, input->len, "\n\n", 2) : NULL;
+    uint8_t room[PIECE];
+    int got;
+
+    if (end) {
+        const size_t len = (size_t)(end - input->p) + 2;
+
+        answer(g, slice_make(input->p, len), output);
+        buf_consume(input, len);
+        return wire_flush(fd, output, monotonic_ms() + SILENCE_MS) == X4_OK;
+    }
+    got = wire_read(fd, g->stop, room, monotonic_ms() + SILENCE_MS);
+    if (got > 0)
+        buf_append(input, room, (size_t)got);
+    return got > 0 && !input->error;
+}
+
+void serve_policy(const struct gateway *g, int fd)
+{
+    struct buf input, output;
+
+    buf_init(&input, REQUEST_MAX);
+    buf_init(&output, 2 * LIMIT_SMTP_LINE);
+    while (step(g, fd, &input, &output))
+        continue;
+    buf_free(&input);
+    buf_free(&output);
+    close(fd);
+}
