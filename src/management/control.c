@@ -4,7 +4,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "management/attention/attention.h"
-#include "management/common/roster.h"
+#include "management/common/cluster_view.h"
 #include "management/config/reload.h"
 #include "management/config/revision.h"
 #include "management/events/alerts.h"
@@ -141,8 +141,8 @@ int control_put_entries(struct store_txn *txn, const struct directory *d)
 static bool join(struct control *c)
 {
     c->reload = reload_new(c);
-    c->roster = c->reload ? roster_new(c) : NULL;
-    return c->roster != NULL;
+    c->cluster_view = c->reload ? cluster_view_new(c) : NULL;
+    return c->cluster_view != NULL;
 }
 
 struct control *control_new(const struct control_params *params)
@@ -181,8 +181,8 @@ int control_watch(struct control *c)
     census_refresh(c->census);
     usage_keep_fresh(c->usage);
     dead_letters_recount(c->dead_letters);
-    if (c->roster)
-        roster_publish(c->roster);
+    if (c->cluster_view)
+        cluster_view_publish(c->cluster_view);
     return c->attention && c->series ? x400_load_pauses(c->p.x400) : X4_ENOMEM;
 }
 
@@ -200,7 +200,7 @@ void control_free(struct control **handle)
     if (!c)
         return;
     control_end_orders(c);
-    if (c->roster)
+    if (c->cluster_view)
         control_end_change(c);
     if (c->events)
         store_abandon(&c->events);
@@ -209,7 +209,7 @@ void control_free(struct control **handle)
     mta_io(c->p.mta)->ops->timer_free(&c->event_timer);
     attention_free(&c->attention);
     series_free(&c->series);
-    roster_free(&c->roster);
+    cluster_view_free(&c->cluster_view);
     reload_free(&c->reload);
     census_free(&c->census);
     usage_free(&c->usage);

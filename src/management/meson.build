@@ -2,7 +2,7 @@ lib_control = static_library('control',
   [
     'control.c',
    'attention/attention.c', 'attention/node_rules.c', 'attention/rules.c',
-   'common/fetch.c', 'common/printing.c', 'common/roster.c',
+   'common/cluster_view.c', 'common/fetch.c', 'common/printing.c',
    'config/accounts.c', 'config/change.c', 'config/load.c', 'config/reload.c', 'config/revision.c',
    'config/revision_list.c',
    'events/acknowledge.c', 'events/alerts.c', 'events/audit.c', 'events/event_batch.c',

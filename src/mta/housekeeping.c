@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Periodic work: items whose retry is due, expired items, old records. */
-#include "mta/cluster.h"
+#include "mta/active/active.h"
 #include "mta/work/work.h"
 
 #include "base/error.h"
@@ -61,7 +61,7 @@ static size_t expire_some(struct mta *mta, size_t most)
         if (item->place != MTA_PLACE_TAKEN && mta_batch_must_wait(mta, item, true))
             break;
         mta_ages_put(&mta->ages, item, now + MTA_HOUSEKEEPING_MS); /* in case it stays */
-        if (item->place != MTA_PLACE_TAKEN && !item->queue->tenure.leaving) {
+        if (item->place != MTA_PLACE_TAKEN && !item->queue->ownership.leaving) {
             expire(mta, item);
             returned++;
         }

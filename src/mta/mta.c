@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "mta/cluster.h"
+#include "mta/active/active.h"
 #include "mta/convert/content.h"
 #include "mta/work/work.h"
 
@@ -255,7 +255,7 @@ void mta_item_add(struct mta *mta, struct mta_item *item, struct mta_queue *queu
                   enum mta_place place)
 {
     mta_table_add(&mta->items, item);
-    queue->tenure.ceiling++;
+    queue->ownership.ceiling++;
     mta_ages_put(&mta->ages, item, item->expires_ms);
     mta_queue_put(queue, item, place);
 }

@@ -105,14 +105,14 @@ static int number_events(struct store_copy *copy)
 /* A store on disk is locked. A shared one cannot be, but each node that joins it leaves a row. */
 static int check_left_alone(struct store_copy *copy, struct store *store)
 {
-    struct store_look look = {.node_count = 0};
+    struct store_poll poll = {.node_count = 0};
     struct arena arena;
     int rc = X4_OK;
 
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
     if (store_is_shared(store))
-        rc = fail(copy, store, store_look_now(store, &arena, &look), NULL);
-    if (!rc && look.node_count && look.nodes[look.node_count - 1].epoch != store_epoch(store))
+        rc = fail(copy, store, store_poll_now(store, &arena, &poll), NULL);
+    if (!rc && poll.node_count && poll.nodes[poll.node_count - 1].epoch != store_epoch(store))
         rc = fail(copy, store, X4_EBUSY, NODE_STARTED);
     arena_free(&arena);
     return rc;

@@ -49,23 +49,23 @@ enum op_kind {
     OP_NUMBER_EVENTS, /* nothing */
     OP_RAISE_IDS,     /* number */
     /* Those of shared.h, which only a shared engine gets, and their members of op.u: */
-    OP_TELL,         /* news */
-    OP_SET_ITEM,     /* item */
-    OP_END_ITEM,     /* gone */
-    OP_ADD_DELIVERY, /* addition; other engines get it too, with its id filled in */
-    OP_EXPECT,       /* number */
-    OP_SET_NODE,     /* node.state */
-    OP_TAKE_NODE,    /* node: epoch, session, beat */
-    OP_FORGET_NODE,  /* number */
-    OP_ADD_QUEUE,    /* queue: dn, id */
-    OP_MOVE_QUEUE,   /* queue: dn, id and moves as seen, the new home */
-    OP_SET_QUEUE,    /* queue: dn, state */
-    OP_DROP_QUEUE,   /* queue.dn */
-    OP_TAKE_CALL,    /* call */
-    OP_END_CALL,     /* number */
-    OP_PUT_ORDER,    /* order */
-    OP_ANSWER_ORDER, /* order: id, answer */
-    OP_DELETE_ORDER, /* number */
+    OP_NOTIFY,         /* news */
+    OP_SET_ITEM,       /* item */
+    OP_END_ITEM,       /* gone */
+    OP_ADD_DELIVERY,   /* addition; other engines get it too, with its id filled in */
+    OP_EXPECT,         /* number */
+    OP_SET_NODE,       /* node.state */
+    OP_TAKE_NODE,      /* node: epoch, session, beat */
+    OP_FORGET_NODE,    /* number */
+    OP_ADD_QUEUE,      /* queue: dn, id */
+    OP_MOVE_QUEUE,     /* queue: dn, id and moves as seen, the new home */
+    OP_SET_QUEUE,      /* queue: dn, state */
+    OP_DROP_QUEUE,     /* queue.dn */
+    OP_TAKE_CALL,      /* call */
+    OP_END_CALL,       /* number */
+    OP_PUT_REQUEST,    /* order */
+    OP_ANSWER_REQUEST, /* order: id, answer */
+    OP_DELETE_REQUEST, /* number */
     OP_COUNT
 };
 
@@ -142,18 +142,18 @@ struct op {
         struct store_note note;   /* OP_DELETE_NOTE: topic and key only */
         struct op_expire expire;
         struct store_backup *backup;
-        struct store_news news;
+        struct store_notification notification;
         struct store_node node;
         struct store_queue queue;
         struct op_call call;
-        struct store_order order;
+        struct store_request order;
         int64_t number;
     } u;
 };
 
 /* The two numbers in a node's row by which the others see that it lives. */
 struct heartbeat {
-    int64_t session, beat;
+    int64_t session, heartbeat;
 };
 
 struct store_txn {
@@ -255,11 +255,11 @@ struct engine_shared_ops {
      * has only the functions for writing, and no upkeep(). Its fence leaves the beat alone. */
     struct engine *(*bulk)(struct engine *engine);
     /* Does not wait. Not called again before hear() has given the answer. */
-    void (*ask_look)(struct engine *engine);
+    void (*ask_poll)(struct engine *engine);
     /* Passes what has come to looked() and heard(), which may read, commit and ask for a look. The
      * engine calls params.wake when there is something. */
-    void (*hear)(struct engine *engine, const struct store_listener *to);
-    int (*look_now)(struct engine *engine, struct arena *arena, struct store_look *out);
+    void (*deliver_results)(struct engine *engine, const struct store_listener *to);
+    int (*poll_now)(struct engine *engine, struct arena *arena, struct store_poll *out);
     void (*set_upkeep)(struct engine *engine, bool ours);
     /* May be NULL. From now on no read waits long for a silent server, on any thread. */
     void (*stop_reading)(struct engine *engine);
@@ -268,7 +268,7 @@ struct engine_shared_ops {
     int (*scan_ids)(struct engine *engine, const int64_t *ids, size_t count, store_queued_fn *each,
                     void *ctx);
     int (*scan_lengths)(struct engine *engine, store_length_fn *each, void *ctx);
-    int (*scan_orders)(struct engine *engine, store_order_fn *each, void *ctx);
+    int (*scan_requests)(struct engine *engine, store_request_fn *each, void *ctx);
     int (*directory_version)(struct engine *engine, int64_t *out);
     /* May be NULL. See store_has_condition(). */
     bool (*condition)(struct engine *engine, enum database_condition condition, char *text,

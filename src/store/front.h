@@ -20,8 +20,8 @@ struct sharing {
      * completion has run. */
     struct sighting sightings[2];
     int64_t poll_asked_ms;
-    bool looking;
-    bool beating; /* an empty transaction is in hand */
+    bool polling;
+    bool heartbeat_pending; /* an empty transaction is in hand */
     bool fenced;
 };
 
@@ -53,6 +53,6 @@ struct store {
 void sharing_handed(struct store *store, struct store_txn *txn);
 void sharing_ended(struct store *store, const struct store_txn *txn);
 /* Passes looks and news on to the listeners. */
-void sharing_hear(struct store *store);
+void sharing_deliver_results(struct store *store);
 /* Streams may outlive the store. */
 void streams_close(struct store *store);

@@ -84,9 +84,9 @@ const struct record_shape record_call = {
     .slices = {AT(op_call, queue)},
     .count = 1,
 };
-const struct record_shape record_order = {
-    .size = sizeof(struct store_order),
-    .slices = {AT(store_order, what), AT(store_order, answer)},
+const struct record_shape record_request = {
+    .size = sizeof(struct store_request),
+    .slices = {AT(store_request, what), AT(store_request, answer)},
     .count = 2,
 };
 

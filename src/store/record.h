@@ -28,7 +28,7 @@ extern const struct record_shape record_note;
 extern const struct record_shape record_node;
 extern const struct record_shape record_queue;
 extern const struct record_shape record_call; /* struct op_call */
-extern const struct record_shape record_order;
+extern const struct record_shape record_request;
 
 /* Copies the record at from to to (both of the shape's size), its octets into the arena.
  * X4_ENOMEM. */

@@ -100,57 +100,57 @@ void store_unlisten(struct store *store, struct store_listener *listener)
         *link = listener->next;
 }
 
-void store_ask_look(struct store *store)
+void store_ask_poll(struct store *store)
 {
     struct sharing *s = &store->sharing;
 
-    if (!ops_of(store) || s->looking)
+    if (!ops_of(store) || s->polling)
         return;
-    s->looking = true;
-    s->poll_asked_ms = s->now ? s->now(s->now_ctx) : WRITER_NO_BEAT;
-    ops_of(store)->ask_look(store->engine);
+    s->polling = true;
+    s->poll_asked_ms = s->now ? s->now(s->now_ctx) : WRITER_NO_HEARTBEAT;
+    ops_of(store)->ask_poll(store->engine);
 }
 
 static void note_own_row(struct sharing *s, const struct store_node *row)
 {
     const struct heartbeat *last = &s->sightings[0].heartbeat;
 
-    if (last->session != row->session || last->beat != row->beat)
+    if (last->session != row->session || last->heartbeat != row->heartbeat)
         s->sightings[1] = s->sightings[0];
-    s->sightings[0] = (struct sighting){{row->session, row->beat}, s->poll_asked_ms};
+    s->sightings[0] = (struct sighting){{row->session, row->heartbeat}, s->poll_asked_ms};
 }
 
-static void looked(void *ctx, const struct store_look *look)
+static void polled(void *ctx, const struct store_poll *poll)
 {
     struct store *store = ctx;
     struct sharing *s = &store->sharing;
 
-    s->looking = false;
-    for (size_t i = 0; look && i < look->node_count; i++) {
-        if (look->nodes[i].epoch == store_epoch(store))
-            note_own_row(s, &look->nodes[i]);
+    s->polling = false;
+    for (size_t i = 0; poll && i < poll->node_count; i++) {
+        if (poll->nodes[i].epoch == store_epoch(store))
+            note_own_row(s, &poll->nodes[i]);
     }
     for (const struct store_listener *l = s->listeners; l; l = l->next) {
-        if (l->looked)
-            l->looked(l->ctx, look);
+        if (l->polled)
+            l->polled(l->ctx, poll);
     }
 }
 
-static void heard(void *ctx, const struct store_news *news, size_t count)
+static void notified(void *ctx, const struct store_notification *notification, size_t count)
 {
     const struct store *store = ctx;
 
     for (const struct store_listener *l = store->sharing.listeners; l; l = l->next) {
-        if (l->heard)
-            l->heard(l->ctx, news, count);
+        if (l->notified)
+            l->notified(l->ctx, notification, count);
     }
 }
 
-void sharing_hear(struct store *store)
+void sharing_deliver_results(struct store *store)
 {
-    const struct store_listener all = {.looked = looked, .heard = heard, .ctx = store};
+    const struct store_listener all = {.polled = polled, .notified = notified, .ctx = store};
 
-    ops_of(store)->hear(store->engine, &all);
+    ops_of(store)->deliver_results(store->engine, &all);
 }
 
 /* ---- the lease ------------------------------------------------------------------------------- */
@@ -176,14 +176,14 @@ void sharing_handed(struct store *store, struct store_txn *txn)
 {
     struct sharing *s = &store->sharing;
 
-    txn->handed_ms = s->now && !txn->bulk ? s->now(s->now_ctx) : WRITER_NO_BEAT;
+    txn->handed_ms = s->now && !txn->bulk ? s->now(s->now_ctx) : WRITER_NO_HEARTBEAT;
     if (s->fenced || is_out_of_ids(store))
         txn->result = X4_EFENCED;
 }
 
 static void renew_lease(struct sharing *s, int64_t from_ms)
 {
-    if (from_ms != WRITER_NO_BEAT && !s->fenced && from_ms + STORE_LEASE_MS > s->lease)
+    if (from_ms != WRITER_NO_HEARTBEAT && !s->fenced && from_ms + STORE_LEASE_MS > s->lease)
         s->lease = from_ms + STORE_LEASE_MS;
 }
 
@@ -199,7 +199,7 @@ static int64_t unseen_until(const struct sharing *s, const struct store_txn *txn
         const struct sighting *seen = &s->sightings[i];
 
         if (seen->heartbeat.session == txn->heartbeat.session &&
-            seen->heartbeat.beat == txn->heartbeat.beat && seen->asked_ms > until_ms)
+            seen->heartbeat.heartbeat == txn->heartbeat.heartbeat && seen->asked_ms > until_ms)
             until_ms = seen->asked_ms;
     }
     return until_ms;
@@ -209,7 +209,7 @@ void sharing_ended(struct store *store, const struct store_txn *txn)
 {
     struct sharing *s = &store->sharing;
 
-    if (txn->result == X4_OK && txn->handed_ms != WRITER_NO_BEAT)
+    if (txn->result == X4_OK && txn->handed_ms != WRITER_NO_HEARTBEAT)
         renew_lease(s, unseen_until(s, txn));
     if (txn->result != X4_EFENCED || s->fenced)
         return;
@@ -223,13 +223,13 @@ void sharing_ended(struct store *store, const struct store_txn *txn)
     }
 }
 
-static void beaten(void *ctx, int result)
+static void heartbeat_ended(void *ctx, int result)
 {
     (void)result;
-    ((struct sharing *)ctx)->beating = false;
+    ((struct sharing *)ctx)->heartbeat_pending = false;
 }
 
-void store_beat(struct store *store)
+void store_heartbeat(struct store *store)
 {
     struct sharing *s = &store->sharing;
     struct store_txn *txn;
@@ -238,13 +238,14 @@ void store_beat(struct store *store)
     if (!s->now || s->fenced)
         return;
     now = s->now(s->now_ctx);
-    renew_lease(s, writer_ask_beat(&store->main.writer, s->beating ? now : WRITER_NO_BEAT));
-    if (s->beating || store_lease(store) > now + STORE_LEASE_MS - STORE_BEAT_MS)
+    renew_lease(s, writer_ask_heartbeat(&store->main.writer,
+                                        s->heartbeat_pending ? now : WRITER_NO_HEARTBEAT));
+    if (s->heartbeat_pending || store_lease(store) > now + STORE_LEASE_MS - STORE_HEARTBEAT_MS)
         return;
     txn = store_begin(store);
-    s->beating = txn != NULL;
+    s->heartbeat_pending = txn != NULL;
     if (txn)
-        store_commit(&txn, beaten, s);
+        store_commit(&txn, heartbeat_ended, s);
 }
 
 /* ---- reading --------------------------------------------------------------------------------- */
@@ -257,9 +258,9 @@ struct store_place store_place_of(const struct store_queued *queued)
     return (struct store_place){rank, queued->object.arrival_ms, queued->item.id};
 }
 
-int store_look_now(struct store *store, struct arena *arena, struct store_look *out)
+int store_poll_now(struct store *store, struct arena *arena, struct store_poll *out)
 {
-    return ops_of(store) ? ops_of(store)->look_now(engine_to_read(store), arena, out) : X4_EUNSUPP;
+    return ops_of(store) ? ops_of(store)->poll_now(engine_to_read(store), arena, out) : X4_EUNSUPP;
 }
 
 int store_scan_queue(struct store *store, const struct store_page *page, store_queued_fn *each,
@@ -282,9 +283,9 @@ int store_scan_lengths(struct store *store, store_length_fn *each, void *ctx)
                          : X4_EUNSUPP;
 }
 
-int store_scan_orders(struct store *store, store_order_fn *each, void *ctx)
+int store_scan_requests(struct store *store, store_request_fn *each, void *ctx)
 {
-    return ops_of(store) ? ops_of(store)->scan_orders(engine_to_read(store), each, ctx)
+    return ops_of(store) ? ops_of(store)->scan_requests(engine_to_read(store), each, ctx)
                          : X4_EUNSUPP;
 }
 

@@ -19,8 +19,8 @@
 
 /* By monotonic clocks. */
 enum {
-    STORE_LOOK_MS = 200,
-    STORE_BEAT_MS = 400,
+    STORE_POLL_MS = 200,
+    STORE_HEARTBEAT_MS = 400,
     STORE_LEASE_MS = 1200,       /* from a moment before a successful commit showed to anybody */
     STORE_DEAD_MS = 1600,        /* in which a beat stood still although looks were answered */
     STORE_SLOW_COMMIT_MS = 5000, /* commits that take up to this are slow, but no trouble */
@@ -50,10 +50,10 @@ struct store_node_state {
 struct store_node {
     int64_t epoch;
     struct slice name;
-    int64_t session; /* grows when its line is made anew */
-    int64_t beat;    /* grows with each group */
-    bool dead;       /* for good */
-    int speaks;      /* the highest schema that its program knows */
+    int64_t session;   /* grows when its line is made anew */
+    int64_t heartbeat; /* grows with each group */
+    bool dead;         /* for good */
+    int speaks;        /* the highest schema that its program knows */
     struct store_node_state state;
 };
 
@@ -80,7 +80,7 @@ struct store_call {
 };
 
 /* A request of store_epoch_of(id) to another node. */
-struct store_order {
+struct store_request {
     int64_t id;
     int64_t to;
     struct slice what;   /* JSON */
@@ -89,9 +89,9 @@ struct store_order {
 
 /* ---- looks and news -------------------------------------------------------------------------- */
 
-/* The cluster at one moment between store_ask_look() and the answer. So it may be older than a
+/* The cluster at one moment between store_ask_poll() and the answer. So it may be older than a
  * commit whose completion has run, and newer than one whose completion has not. */
-struct store_look {
+struct store_poll {
     const struct store_node *nodes; /* by epoch, also the dead */
     size_t node_count;
     const struct store_queue *queues; /* by DN */
@@ -101,29 +101,29 @@ struct store_look {
     int64_t directory;  /* its version */
     int64_t clock_ms;   /* the store's wall clock */
     int64_t last_event; /* seq */
-    bool has_orders;    /* store_scan_orders() would find some */
+    bool has_requests;  /* store_scan_requests() would find some */
 };
 
-enum store_news_kind {
-    STORE_NEWS_MISSED,    /* by the store: it listens again, or there was too much to tell */
-    STORE_NEWS_ITEM,      /* there is a new one */
-    STORE_NEWS_DELIVERY,  /* a mailbox has changed */
-    STORE_NEWS_HOMES,     /* a look is worth while */
-    STORE_NEWS_DIRECTORY, /* it has a new version */
-    STORE_NEWS_ORDER,     /* there is a new one, or an answer */
-    STORE_NEWS_NOTE,      /* one has changed */
-    STORE_NEWS_MTA,       /* anything else that MTAs tell each other */
-    STORE_NEWS_WANTED,    /* a peer waits for its queue at this node */
-    STORE_NEWS_CALLED,    /* a peer that its home cannot reach is up */
-    STORE_NEWS_CROWDED,   /* a peer finds no free call */
-    STORE_NEWS_PEER,      /* it has shown what it can read */
-    STORE_NEWS_RECEIPT,   /* one is to be sent */
-    STORE_NEWS_KINDS
+enum store_notification_kind {
+    STORE_NOTIFY_MISSED,    /* by the store: it listens again, or there was too much to tell */
+    STORE_NOTIFY_ITEM,      /* there is a new one */
+    STORE_NOTIFY_DELIVERY,  /* a mailbox has changed */
+    STORE_NOTIFY_HOMES,     /* a look is worth while */
+    STORE_NOTIFY_DIRECTORY, /* it has a new version */
+    STORE_NOTIFY_REQUEST,   /* there is a new one, or an answer */
+    STORE_NOTIFY_NOTE,      /* one has changed */
+    STORE_NOTIFY_MTA,       /* anything else that MTAs tell each other */
+    STORE_NOTIFY_WANTED,    /* a peer waits for its queue at this node */
+    STORE_NOTIFY_CALLED,    /* a peer that its home cannot reach is up */
+    STORE_NOTIFY_CROWDED,   /* a peer finds no free call */
+    STORE_NOTIFY_PEER,      /* it has shown what it can read */
+    STORE_NOTIFY_RECEIPT,   /* one is to be sent */
+    STORE_NOTIFY_KINDS
 };
 
 /* The numbers are opaque to the store. */
-struct store_news {
-    enum store_news_kind kind;
+struct store_notification {
+    enum store_notification_kind kind;
     int64_t id;
     int64_t about; /* lets those whom it does not concern skip it: a queue's id, a hash, an epoch */
 };
@@ -132,8 +132,8 @@ struct store_news {
 struct store_listener {
     struct store_listener *next; /* the store's */
     /* look is NULL if the store did not answer. */
-    void (*looked)(void *ctx, const struct store_look *look);
-    void (*heard)(void *ctx, const struct store_news *news, size_t count);
+    void (*polled)(void *ctx, const struct store_poll *poll);
+    void (*notified)(void *ctx, const struct store_notification *notification, size_t count);
     /* Once, before the first completion with X4_EFENCED. */
     void (*fenced)(void *ctx);
     void *ctx;
@@ -143,12 +143,13 @@ struct store_listener {
 void store_listen(struct store *store, struct store_listener *listener);
 void store_unlisten(struct store *store, struct store_listener *listener);
 /* Leads to one call of looked(). Does nothing while a look is under way. */
-void store_ask_look(struct store *store);
+void store_ask_poll(struct store *store);
 /* A look that the caller waits for, as at the start. Listeners do not get it. */
-int store_look_now(struct store *store, struct arena *arena, struct store_look *out);
+int store_poll_now(struct store *store, struct arena *arena, struct store_poll *out);
 /* Any store. Tells all other nodes after the commit. News may be late or come twice. They are lost
- * only if the teller dies or is fenced, or if STORE_NEWS_MISSED follows. */
-void store_tell(struct store_txn *txn, enum store_news_kind kind, int64_t id, int64_t about);
+ * only if the teller dies or is fenced, or if STORE_NOTIFY_MISSED follows. */
+void store_notify(struct store_txn *txn, enum store_notification_kind kind, int64_t id,
+                  int64_t about);
 
 /* ---- the lease ------------------------------------------------------------------------------- */
 
@@ -157,8 +158,9 @@ void store_set_clock(struct store *store, int64_t (*now)(void *ctx), void *ctx);
 /* Any store: until when no other node takes this one for dead. INT64_MAX: not shared. INT64_MIN:
  * fenced, or nothing was committed since the clock was set. */
 int64_t store_lease(const struct store *store);
-/* Call it each STORE_LOOK_MS: commits an empty transaction if the lease is STORE_BEAT_MS old. */
-void store_beat(struct store *store);
+/* Call it each STORE_POLL_MS: commits an empty transaction if the lease is STORE_HEARTBEAT_MS old.
+ */
+void store_heartbeat(struct store *store);
 
 /* ---- writing --------------------------------------------------------------------------------- */
 
@@ -191,11 +193,11 @@ void store_drop_queue(struct store_txn *txn, struct slice dn);
 void store_take_call(struct store_txn *txn, const struct store_call *call, int limit);
 void store_end_call(struct store_txn *txn, int64_t id);
 
-/* order->id is from store_new_id(). The first two tell STORE_NEWS_ORDER, about the epoch that it is
- * for. Answering or deleting one that is gone does nothing. */
-void store_put_order(struct store_txn *txn, const struct store_order *order);
-void store_answer_order(struct store_txn *txn, int64_t id, struct slice answer);
-void store_delete_order(struct store_txn *txn, int64_t id);
+/* order->id is from store_new_id(). The first two tell STORE_NOTIFY_REQUEST, about the epoch that
+ * it is for. Answering or deleting one that is gone does nothing. */
+void store_put_request(struct store_txn *txn, const struct store_request *order);
+void store_answer_request(struct store_txn *txn, int64_t id, struct slice answer);
+void store_delete_request(struct store_txn *txn, int64_t id);
 
 /* Says whether this node does what only one should: numbering events, reclaiming space, upgrading
  * the schema. It does no harm if two do so for a moment. */
@@ -227,8 +229,8 @@ int store_scan_ids(struct store *store, const int64_t *ids, size_t count, store_
 typedef bool store_length_fn(void *ctx, struct slice queue, int64_t items);
 int store_scan_lengths(struct store *store, store_length_fn *each, void *ctx);
 /* Orders to this node without an answer, and from it with one; by id. */
-typedef bool store_order_fn(void *ctx, const struct store_order *order);
-int store_scan_orders(struct store *store, store_order_fn *each, void *ctx);
+typedef bool store_request_fn(void *ctx, const struct store_request *order);
+int store_scan_requests(struct store *store, store_request_fn *each, void *ctx);
 /* Any store; 0 if it is not shared. Read it before store_scan_entries(), which gives that version
  * or a later one. */
 int store_directory_version(struct store *store, int64_t *out);

@@ -55,7 +55,8 @@ int store_open(const struct store_params *params, struct store **out, char *text
     store->fault = params->fault;
     store->fault_ctx = params->fault_ctx;
     store->sharing.lease = INT64_MIN;
-    store->sharing.sightings[0].asked_ms = store->sharing.sightings[1].asked_ms = WRITER_NO_BEAT;
+    store->sharing.sightings[0].asked_ms = store->sharing.sightings[1].asked_ms =
+        WRITER_NO_HEARTBEAT;
     *out = store;
     return X4_OK;
 }
@@ -202,7 +203,7 @@ unsigned store_complete(struct store *store)
         collect(store, &store->bulk);
     n = complete(store);
     if (store->engine->ops->shared)
-        sharing_hear(store);
+        sharing_deliver_results(store);
     return n + fetcher_complete(store);
 }
 

@@ -366,12 +366,14 @@ static void add_number(struct store_txn *txn, enum op_kind kind, int64_t number)
     add_shared(txn, kind, &(struct record_shape){.size = sizeof(number)}, &number);
 }
 
-void store_tell(struct store_txn *txn, enum store_news_kind kind, int64_t id, int64_t about)
+void store_notify(struct store_txn *txn, enum store_notification_kind kind, int64_t id,
+                  int64_t about)
 {
-    const struct store_news news = {kind, id, about};
+    const struct store_notification notification = {kind, id, about};
 
     if (store_is_shared(txn->store))
-        add_record(txn, OP_TELL, &(struct record_shape){.size = sizeof(news)}, &news);
+        add_record(txn, OP_NOTIFY, &(struct record_shape){.size = sizeof(notification)},
+                   &notification);
 }
 
 void store_set_item(struct store_txn *txn, const struct store_item *item)
@@ -400,7 +402,7 @@ void store_set_node(struct store_txn *txn, const struct store_node_state *state)
 void store_take_node(struct store_txn *txn, const struct store_node *seen)
 {
     const struct store_node node = {
-        .epoch = seen->epoch, .session = seen->session, .beat = seen->beat};
+        .epoch = seen->epoch, .session = seen->session, .heartbeat = seen->heartbeat};
 
     if (seen->epoch == store_epoch(txn->store))
         fail_txn(txn, X4_EINVAL);
@@ -451,24 +453,25 @@ void store_end_call(struct store_txn *txn, int64_t id)
     add_number(txn, OP_END_CALL, id);
 }
 
-void store_put_order(struct store_txn *txn, const struct store_order *order)
+void store_put_request(struct store_txn *txn, const struct store_request *order)
 {
     if (check_id(txn, order->id))
-        add_shared(txn, OP_PUT_ORDER, &record_order, order);
-    store_tell(txn, STORE_NEWS_ORDER, order->id, order->to);
+        add_shared(txn, OP_PUT_REQUEST, &record_request, order);
+    store_notify(txn, STORE_NOTIFY_REQUEST, order->id, order->to);
 }
 
-void store_answer_order(struct store_txn *txn, int64_t id, struct slice answer)
+void store_answer_request(struct store_txn *txn, int64_t id, struct slice answer)
 {
     if (!slice_present(answer))
         fail_txn(txn, X4_EINVAL);
-    add_shared(txn, OP_ANSWER_ORDER, &record_order, &(struct store_order){id, .answer = answer});
-    store_tell(txn, STORE_NEWS_ORDER, id, store_epoch_of(id));
+    add_shared(txn, OP_ANSWER_REQUEST, &record_request,
+               &(struct store_request){id, .answer = answer});
+    store_notify(txn, STORE_NOTIFY_REQUEST, id, store_epoch_of(id));
 }
 
-void store_delete_order(struct store_txn *txn, int64_t id)
+void store_delete_request(struct store_txn *txn, int64_t id)
 {
-    add_number(txn, OP_DELETE_ORDER, id);
+    add_number(txn, OP_DELETE_REQUEST, id);
 }
 
 /* ---- for copy.h ------------------------------------------------------------------------------ */

@@ -266,15 +266,15 @@ static void execute_stride(struct writer *w, struct list *group)
 }
 
 /* Commits that fail do not move the beat, and the transaction that would waits behind them. */
-static void take_beat(struct writer *w)
+static void take_heartbeat(struct writer *w)
 {
     pthread_mutex_lock(&w->lock);
-    w->beating = w->beat_asked;
-    w->beat_asked = WRITER_NO_BEAT;
+    w->heartbeat_pending = w->heartbeat_asked;
+    w->heartbeat_asked = WRITER_NO_HEARTBEAT;
     pthread_mutex_unlock(&w->lock);
 }
 
-static void execute_beat(struct writer *w)
+static void execute_heartbeat(struct writer *w)
 {
     const int rc = commit_once(w, w->rest, w->rest);
 
@@ -284,9 +284,9 @@ static void execute_beat(struct writer *w)
         fail_on_device(w, w->rest, w->rest);
     pthread_mutex_lock(&w->lock);
     if (!rc)
-        w->beat_made = w->beating;
+        w->heartbeat_made = w->heartbeat_pending;
     pthread_mutex_unlock(&w->lock);
-    w->beating = WRITER_NO_BEAT;
+    w->heartbeat_pending = WRITER_NO_HEARTBEAT;
 }
 
 /* Executes the group as one transaction of the engine, with one flush for all. If that fails,
@@ -303,13 +303,13 @@ static void execute_group(struct writer *w, struct list *group)
         w->testing = false;
     }
     do {
-        if (w->beating != WRITER_NO_BEAT) {
-            execute_beat(w);
+        if (w->heartbeat_pending != WRITER_NO_HEARTBEAT) {
+            execute_heartbeat(w);
             continue;
         }
         execute_stride(w, group);
         if (w->rest != group && !w->lost)
-            take_beat(w);
+            take_heartbeat(w);
     } while (w->rest != group && !w->lost);
     if (!w->lost)
         w->rest = NULL;
@@ -395,7 +395,7 @@ static void work_once(struct writer *w)
     first = list_empty(&w->ended) && !list_empty(&w->group);
     w->engine->awaited = !list_empty(&w->queue);
     move_all(&w->group, &w->ended);
-    pthread_cond_signal(&w->news);
+    pthread_cond_signal(&w->progress);
     pthread_mutex_unlock(&w->lock);
     if (first && w->wake)
         w->wake(w->wake_ctx);
@@ -521,7 +521,7 @@ void writer_wait(struct writer *w)
     w->patience_ns = after_ms(LINE_PATIENCE_MS);
     pthread_cond_signal(&w->work);
     while (list_empty(&w->ended))
-        pthread_cond_wait(&w->news, &w->lock);
+        pthread_cond_wait(&w->progress, &w->lock);
     w->hurry = false;
     pthread_mutex_unlock(&w->lock);
 }
@@ -534,13 +534,13 @@ void writer_insist(struct writer *w)
         give_up_line(w);
 }
 
-int64_t writer_ask_beat(struct writer *w, int64_t now_ms)
+int64_t writer_ask_heartbeat(struct writer *w, int64_t now_ms)
 {
     int64_t made;
 
     pthread_mutex_lock(&w->lock);
-    w->beat_asked = now_ms;
-    made = w->beat_made;
+    w->heartbeat_asked = now_ms;
+    made = w->heartbeat_made;
     pthread_mutex_unlock(&w->lock);
     return made;
 }
@@ -571,7 +571,7 @@ int writer_start(struct writer *w, struct engine *engine, const struct store_par
         w->wake = params->wake;
         w->wake_ctx = params->wake_ctx;
     }
-    w->beating = w->beat_asked = w->beat_made = WRITER_NO_BEAT;
+    w->heartbeat_pending = w->heartbeat_asked = w->heartbeat_made = WRITER_NO_HEARTBEAT;
     list_init(&w->group);
     list_init(&w->queue);
     list_init(&w->ended);
@@ -580,7 +580,7 @@ int writer_start(struct writer *w, struct engine *engine, const struct store_par
     pthread_condattr_setclock(&monotonic, CLOCK_MONOTONIC);
     pthread_cond_init(&w->work, &monotonic);
     pthread_condattr_destroy(&monotonic);
-    pthread_cond_init(&w->news, NULL);
+    pthread_cond_init(&w->progress, NULL);
     if (w->threaded && pthread_create(&w->thread, NULL, thread_main, w) != 0)
         return X4_ENOMEM;
     return X4_OK;
@@ -594,7 +594,7 @@ void writer_stop(struct writer *w)
     pthread_mutex_unlock(&w->lock);
     if (w->threaded)
         pthread_join(w->thread, NULL);
-    pthread_cond_destroy(&w->news);
+    pthread_cond_destroy(&w->progress);
     pthread_cond_destroy(&w->work);
     pthread_mutex_destroy(&w->lock);
 }

@@ -19,7 +19,7 @@ enum {
     LINE_PATIENCE_MS = 5000, /* of writer_wait() with one */
 };
 
-#define WRITER_NO_BEAT INT64_MIN
+#define WRITER_NO_HEARTBEAT INT64_MIN
 
 /* The last failure that concerns more than one caller. */
 struct writer_fault {
@@ -40,23 +40,24 @@ struct writer {
     bool testing;      /* one has met a claim: each is tested before it is applied */
     bool lost;         /* the fate of that commit is unknown */
     bool loss_told;
-    int64_t beating; /* the beat_asked that is being committed; it stays while the line is lost */
-    int out;         /* X4_EFENCED or X4_ELOST: all transactions end with it */
-    pthread_mutex_t lock;    /* guards what is below */
-    pthread_cond_t work;     /* the queue is not empty, or stop */
-    pthread_cond_t news;     /* ended is not empty */
-    struct list queue;       /* committed struct store_txn */
-    unsigned queued;         /* in it */
-    unsigned awaited;        /* those that a caller waits for */
-    struct lingering linger; /* shared: the callers that are about to come back */
-    bool hurry;              /* writer_wait() waits for all */
-    int64_t patience_ns;     /* until when it does so for a lost line */
+    int64_t heartbeat_pending; /* the heartbeat_asked that is being committed; it stays while the
+                                  line is lost */
+    int out;                   /* X4_EFENCED or X4_ELOST: all transactions end with it */
+    pthread_mutex_t lock;      /* guards what is below */
+    pthread_cond_t work;       /* the queue is not empty, or stop */
+    pthread_cond_t progress;   /* ended is not empty */
+    struct list queue;         /* committed struct store_txn */
+    unsigned queued;           /* in it */
+    unsigned awaited;          /* those that a caller waits for */
+    struct lingering linger;   /* shared: the callers that are about to come back */
+    bool hurry;                /* writer_wait() waits for all */
+    int64_t patience_ns;       /* until when it does so for a lost line */
     int64_t due_ns;    /* CLOCK_MONOTONIC: when the oldest lazy transaction must be executed */
     struct list ended; /* struct store_txn with results */
     struct writer_fault fault;
     struct writer_fault trouble; /* error of the last commit if the disk caused it; else error 0 */
     int upkeep_error;            /* already reported, so that a full disk is reported once */
-    int64_t beat_asked, beat_made; /* see writer_ask_beat() */
+    int64_t heartbeat_asked, heartbeat_made; /* see writer_ask_heartbeat() */
     bool upkeep_due;
     bool stop;
 };
@@ -72,9 +73,9 @@ void writer_run(struct writer *w);
 void writer_insist(struct writer *w);
 /* Threaded: waits until a transaction has ended, if need be by giving up a lost line. */
 void writer_wait(struct writer *w);
-/* Shared: asks for an empty commit between the parts of a failing group; WRITER_NO_BEAT withdraws
- * that. Returns the last now_ms after which one has succeeded, or WRITER_NO_BEAT. */
-int64_t writer_ask_beat(struct writer *w, int64_t now_ms);
+/* Shared: asks for an empty commit between the parts of a failing group; WRITER_NO_HEARTBEAT
+ * withdraws that. Returns the last now_ms after which one has succeeded, or WRITER_NO_HEARTBEAT. */
+int64_t writer_ask_heartbeat(struct writer *w, int64_t now_ms);
 /* Copies w->trouble. */
 void writer_trouble(struct writer *w, struct writer_fault *out);
 /* Moves all ended transactions to the end of the list, and returns a fault (error 0: none). */

@@ -5,7 +5,7 @@
  * - n epoch: struct store_node
  * - q dn: struct store_queue
  * - c id: struct store_call
- * - o id: struct store_order
+ * - o id: struct store_request
  * - l object: int64_t, the epoch that last put a chunk of it
  * - d 0: int64_t, the last id of a delivery
  * - v 0: int64_t, the directory's version */
@@ -27,7 +27,7 @@ struct memory_database {
     int64_t last_epoch;
 };
 
-enum member_look { LOOK_NONE, LOOK_TAKEN, LOOK_FAILED };
+enum member_poll { POLL_NONE, POLL_TAKEN, POLL_FAILED };
 
 /* They come in pairs; the second is for bulk, and in no list. */
 struct member {
@@ -37,14 +37,14 @@ struct member {
     void (*wake)(void *ctx);
     void *wake_ctx;
     unsigned faults;
-    int64_t beat; /* of the last group that is known to be stored */
+    int64_t heartbeat; /* of the last group that is known to be stored */
     bool in_group;
     struct buf ops;   /* struct op: of the group */
-    struct buf inbox; /* struct store_news */
+    struct buf inbox; /* struct store_notification */
     bool missed;
-    enum member_look looking;
-    struct store_look look;
-    struct arena look_arena;
+    enum member_poll polling;
+    struct store_poll poll;
+    struct arena poll_arena;
     char text[ENGINE_TEXT];
 };
 

@@ -71,7 +71,7 @@ static bool op_at(const struct member *m, size_t i, struct op *out)
     return true;
 }
 
-static void tell(const struct member *from, const struct store_news *news)
+static void tell(const struct member *from, const struct store_notification *notification)
 {
     LIST_EACH(link, &from->db->members)
     {
@@ -79,7 +79,7 @@ static void tell(const struct member *from, const struct store_news *news)
 
         if (m == from || !m->base.epoch || m->faults & UNHEARING)
             continue;
-        buf_append(&m->inbox, news, sizeof(*news));
+        buf_append(&m->inbox, notification, sizeof(*notification));
         m->missed |= m->inbox.error != X4_OK;
         wake(m);
     }
@@ -91,67 +91,68 @@ static void confirm(struct member *m)
     struct op op;
     const struct store_node *row = memory_get(m->db->tables, 'n', m->base.epoch);
 
-    m->base.heartbeat = (struct heartbeat){row ? row->session : 0, m->beat};
-    m->beat++;
+    m->base.heartbeat = (struct heartbeat){row ? row->session : 0, m->heartbeat};
+    m->heartbeat++;
     for (size_t i = 0; op_at(m, i, &op); i++) {
-        if (op.kind == OP_TELL)
-            tell(m, &op.u.news);
+        if (op.kind == OP_NOTIFY)
+            tell(m, &op.u.notification);
     }
 }
 
-static void ask_look(struct engine *engine)
+static void ask_poll(struct engine *engine)
 {
     struct member *m = member_of(engine);
 
     lock(m->db);
-    m->looking = LOOK_FAILED;
+    m->polling = POLL_FAILED;
     if (!(m->faults & UNHEARING) &&
-        m->db->shared.look_now(engine, &m->look_arena, &m->look) == X4_OK)
-        m->looking = LOOK_TAKEN;
+        m->db->shared.poll_now(engine, &m->poll_arena, &m->poll) == X4_OK)
+        m->polling = POLL_TAKEN;
     unlock(m->db, X4_OK);
     wake(m);
 }
 
-static void hear_news(struct member *m, const struct store_listener *to)
+static void deliver_notifications(struct member *m, const struct store_listener *to)
 {
-    struct buf news;
+    struct buf notification;
     bool missed;
 
     lock(m->db);
-    news = m->inbox;
+    notification = m->inbox;
     missed = m->missed;
     buf_init(&m->inbox, MEMBER_OCTETS_MAX);
     m->missed = false;
     unlock(m->db, X4_OK);
     if (missed)
-        to->heard(to->ctx, &(struct store_news){.kind = STORE_NEWS_MISSED}, 1);
-    if (news.len)
-        to->heard(to->ctx, (const void *)news.p, news.len / sizeof(struct store_news));
-    buf_free(&news);
+        to->notified(to->ctx, &(struct store_notification){.kind = STORE_NOTIFY_MISSED}, 1);
+    if (notification.len)
+        to->notified(to->ctx, (const void *)notification.p,
+                     notification.len / sizeof(struct store_notification));
+    buf_free(&notification);
 }
 
 /* The listener may ask for the next look while it has this one. */
-static void hear_look(struct member *m, const struct store_listener *to)
+static void deliver_poll(struct member *m, const struct store_listener *to)
 {
-    const bool answered = m->looking == LOOK_TAKEN;
-    const struct store_look look = m->look;
-    struct arena arena = m->look_arena;
+    const bool answered = m->polling == POLL_TAKEN;
+    const struct store_poll poll = m->poll;
+    struct arena arena = m->poll_arena;
 
-    m->looking = LOOK_NONE;
-    arena_init(&m->look_arena, MEMBER_OCTETS_MAX);
-    to->looked(to->ctx, answered ? &look : NULL);
+    m->polling = POLL_NONE;
+    arena_init(&m->poll_arena, MEMBER_OCTETS_MAX);
+    to->polled(to->ctx, answered ? &poll : NULL);
     arena_free(&arena);
 }
 
-static void hear(struct engine *engine, const struct store_listener *to)
+static void deliver_results(struct engine *engine, const struct store_listener *to)
 {
     struct member *m = member_of(engine);
     const unsigned faults = memory_faults(m->db, engine->epoch);
 
-    if (m->looking != LOOK_NONE && !(faults & MEMORY_LATE_LOOKS))
-        hear_look(m, to);
-    if (!(faults & (UNHEARING | MEMORY_LATE_NEWS)))
-        hear_news(m, to);
+    if (m->polling != POLL_NONE && !(faults & MEMORY_LATE_POLLS))
+        deliver_poll(m, to);
+    if (!(faults & (UNHEARING | MEMORY_LATE_NOTIFICATIONS)))
+        deliver_notifications(m, to);
 }
 
 /* ---- commits --------------------------------------------------------------------------------- */
@@ -176,7 +177,7 @@ static int fence(struct member *m)
     if (!row)
         return refuse(m, X4_EFENCED);
     node = *row;
-    node.beat = m->beat + 1;
+    node.heartbeat = m->heartbeat + 1;
     return member_put_node(m->db->tables, &node);
 }
 
@@ -232,7 +233,7 @@ static int settle_line(struct engine *engine, bool *committed)
     node = *row;
     node.session++;
     rc = change_node(m->db, &node, member_put_node);
-    *committed = !rc && node.beat > m->beat;
+    *committed = !rc && node.heartbeat > m->heartbeat;
     if (*committed)
         confirm(m);
     return unlock(m->db, rc);
@@ -326,7 +327,7 @@ static int join(const struct store_params *params, struct engine **out, char *te
                          .wake_ctx = params->wake_ctx};
     buf_init(&m->ops, MEMBER_OCTETS_MAX);
     buf_init(&m->inbox, MEMBER_OCTETS_MAX);
-    arena_init(&m->look_arena, MEMBER_OCTETS_MAX);
+    arena_init(&m->poll_arena, MEMBER_OCTETS_MAX);
     list_init(&m->link);
     list_push_back(&db->members, &m->link);
     *out = &m->base;
@@ -347,7 +348,7 @@ static void leave(struct engine **engine)
     buf_free(&m->ops);
     buf_free(&m[1].ops);
     buf_free(&m->inbox);
-    arena_free(&m->look_arena);
+    arena_free(&m->poll_arena);
     free(m);
     *engine = NULL;
 }
@@ -368,8 +369,8 @@ struct memory_database *memory_database_new(void)
     db->tables = memory_of(tables);
     db->shared = (struct engine_shared_ops){.settle_line = settle_line,
                                             .bulk = bulk,
-                                            .ask_look = ask_look,
-                                            .hear = hear,
+                                            .ask_poll = ask_poll,
+                                            .deliver_results = deliver_results,
                                             .set_upkeep = set_upkeep};
     db->ops = (struct engine_ops){.shared = &db->shared,
                                   .open = join,

@@ -16,7 +16,7 @@ const struct engine_ops *memory_database_engine(struct memory_database *db);
 
 /* Each may be NULL. */
 struct memory_hooks {
-    int64_t (*clock_ms)(void *ctx); /* for store_look.clock_ms; else the system's */
+    int64_t (*clock_ms)(void *ctx); /* for store_poll.clock_ms; else the system's */
     /* Each operation of a transaction that has been committed. */
     void (*committed)(void *ctx, int64_t epoch, const struct op *op);
     /* store_scan_queue() has filled a page. */
@@ -32,10 +32,10 @@ int64_t memory_database_home(struct memory_database *db, struct slice queue);
 
 /* What is wrong between one store and the database. */
 enum memory_fault {
-    MEMORY_OFFLINE = 1 << 0,    /* all lines are down; a store that is closed so has been killed */
-    MEMORY_DEAF = 1 << 1,       /* the listening line is down: news are lost, looks fail */
-    MEMORY_LATE_NEWS = 1 << 2,  /* they are held back */
-    MEMORY_LATE_LOOKS = 1 << 3, /* they are taken, but their answers held back */
+    MEMORY_OFFLINE = 1 << 0, /* all lines are down; a store that is closed so has been killed */
+    MEMORY_DEAF = 1 << 1,    /* the listening line is down: news are lost, looks fail */
+    MEMORY_LATE_NOTIFICATIONS = 1 << 2, /* they are held back */
+    MEMORY_LATE_POLLS = 1 << 3,         /* they are taken, but their answers held back */
     /* At the next commit with operations these turn into MEMORY_OFFLINE: */
     MEMORY_CUT_BEFORE = 1 << 4, /* it is not stored */
     MEMORY_CUT_AFTER = 1 << 5,  /* it is stored, but neither answer nor news get out */

@@ -248,11 +248,11 @@ static int scan_lengths(struct engine *engine, store_length_fn *each, void *ctx)
 
 /* ---- the cluster ----------------------------------------------------------------------------- */
 
-static int scan_orders(struct engine *engine, store_order_fn *each, void *ctx)
+static int scan_requests(struct engine *engine, store_request_fn *each, void *ctx)
 {
     struct engine_memory *e = reach(engine);
     struct kv_entry at = {.value = NULL};
-    const struct store_order *order;
+    const struct store_request *order;
 
     if (!e)
         return X4_EAGAIN;
@@ -300,7 +300,7 @@ static const void *copy_table(const struct engine_memory *e, char table,
     return rows;
 }
 
-static bool note_order(void *ctx, const struct store_order *order)
+static bool note_order(void *ctx, const struct store_request *order)
 {
     (void)order;
     *(bool *)ctx = true;
@@ -317,19 +317,19 @@ static int64_t clock_ms(const struct memory_hooks *hooks)
     return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
 }
 
-static int look_now(struct engine *engine, struct arena *arena, struct store_look *out)
+static int poll_now(struct engine *engine, struct arena *arena, struct store_poll *out)
 {
     struct engine_memory *e = reach_unless(engine, MEMORY_OFFLINE);
 
     if (!e)
         return X4_EAGAIN;
-    *out = (struct store_look){.directory = member_directory(e),
+    *out = (struct store_poll){.directory = member_directory(e),
                                .clock_ms = clock_ms(&member_of(engine)->db->hooks),
                                .last_event = e->last_event};
     out->nodes = copy_table(e, 'n', &record_node, arena, &out->node_count);
     out->queues = copy_table(e, 'q', &record_queue, arena, &out->queue_count);
     out->calls = copy_table(e, 'c', &member_call, arena, &out->call_count);
-    (void)scan_orders(engine, note_order, &out->has_orders);
+    (void)scan_requests(engine, note_order, &out->has_requests);
     return leave(e, out->nodes && out->queues && out->calls ? X4_OK : X4_ENOMEM);
 }
 
@@ -353,10 +353,10 @@ void member_add_reads(struct engine_ops *ops, struct engine_shared_ops *shared)
     ops->scan_notes = scan_notes;
     ops->scan_entries = scan_entries;
     ops->check = check;
-    shared->look_now = look_now;
+    shared->poll_now = poll_now;
     shared->scan_queue = scan_queue;
     shared->scan_ids = scan_ids;
     shared->scan_lengths = scan_lengths;
-    shared->scan_orders = scan_orders;
+    shared->scan_requests = scan_requests;
     shared->directory_version = directory_version;
 }

@@ -161,7 +161,7 @@ static int take_node(struct engine_memory *e, int64_t self, const struct op *op)
     const struct store_node *row = memory_get(e, 'n', seen->epoch);
 
     (void)self;
-    if (!row || row->dead || row->session != seen->session || row->beat != seen->beat)
+    if (!row || row->dead || row->session != seen->session || row->heartbeat != seen->heartbeat)
         return memory_refuse(e, X4_ESTALE, "not as it was seen: node", seen->epoch);
     return member_bury(e, row);
 }
@@ -245,18 +245,18 @@ static int take_call(struct engine_memory *e, int64_t self, const struct op *op)
 
 static int put_order(struct engine_memory *e, int64_t self, const struct op *op)
 {
-    struct store_order order = op->u.order;
+    struct store_request order = op->u.order;
     const struct memory_key key = memory_key_of('o', order.id);
-    const struct store_order *row = memory_get(e, 'o', order.id);
+    const struct store_request *row = memory_get(e, 'o', order.id);
 
     (void)self;
-    if (op->kind == OP_ANSWER_ORDER) {
+    if (op->kind == OP_ANSWER_REQUEST) {
         if (!row)
             return X4_OK;
         order.to = row->to;
         order.what = row->what;
     }
-    return memory_set(e, &key, &record_order, &order);
+    return memory_set(e, &key, &record_request, &order);
 }
 
 static int delete_row(struct engine_memory *e, int64_t self, const struct op *op)
@@ -283,9 +283,9 @@ static operation *const operations[OP_COUNT] = {
     [OP_DROP_QUEUE] = change_own_queue,
     [OP_TAKE_CALL] = take_call,
     [OP_END_CALL] = delete_row,
-    [OP_PUT_ORDER] = put_order,
-    [OP_ANSWER_ORDER] = put_order,
-    [OP_DELETE_ORDER] = delete_row,
+    [OP_PUT_REQUEST] = put_order,
+    [OP_ANSWER_REQUEST] = put_order,
+    [OP_DELETE_REQUEST] = delete_row,
 };
 
 static int with_text(struct member *m, int rc)
@@ -301,7 +301,7 @@ int member_apply(struct engine *engine, const struct op *op)
     struct engine_memory *e = m->db->tables;
 
     buf_append(&m->ops, op, sizeof(*op));
-    if (m->ops.error || op->kind == OP_TELL)
+    if (m->ops.error || op->kind == OP_NOTIFY)
         return m->ops.error;
     if (op->kind == OP_TAKE_NODE && memory_faults(m->db, op->u.node.epoch) & MEMORY_COMMITTING)
         return with_text(m, memory_refuse(e, X4_EBUSY, "it is committing: node", op->u.node.epoch));

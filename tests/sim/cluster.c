@@ -3,7 +3,7 @@
 
 #include "base/error.h"
 #include "in_doubt.h"
-#include "mta/cluster.h"
+#include "mta/active/active.h"
 #include "store/fetch.h"
 #include "world.h"
 
@@ -28,8 +28,8 @@ static const struct {
     [SIM_OFFLINE] = {"offline", MEMORY_OFFLINE, .silences = true, .is_made_up_for = true},
     [SIM_STORE_DOWN] = {"store-down", .faults = MEMORY_OFFLINE},
     [SIM_DEAF] = {"deaf", MEMORY_DEAF, .blinds = true},
-    [SIM_LATE_NEWS] = {"late-news", .faults = MEMORY_LATE_NEWS},
-    [SIM_LATE_LOOKS] = {"late-looks", MEMORY_LATE_LOOKS, .blinds = true},
+    [SIM_LATE_NOTIFICATIONS] = {"late-news", .faults = MEMORY_LATE_NOTIFICATIONS},
+    [SIM_LATE_POLLS] = {"late-looks", MEMORY_LATE_POLLS, .blinds = true},
     [SIM_SLOW_BULK] = {"slow-bulk", MEMORY_SLOW_BULK, .is_made_up_for = true},
     [SIM_SLOW_COMMITS] = {"slow-commits"},
     [SIM_DRAINED] = {"drain", .is_made_up_for = true},
@@ -154,7 +154,7 @@ void sim_cluster_snap(struct sim_world *w, const struct sim_entry *e)
  * that member looks to them like one that is cut off alone. */
 void sim_cluster_store_down(struct sim_world *w, const struct sim_entry *e)
 {
-    const bool may_go_unnoticed = sim_get(e, "ms") < STORE_LOOK_MS + 2 * w->commit_ms;
+    const bool may_go_unnoticed = sim_get(e, "ms") < STORE_POLL_MS + 2 * w->commit_ms;
 
     for (unsigned i = 0; i < w->cluster.members; i++) {
         struct sim_member *m = &w->cluster.member[i];
@@ -279,7 +279,7 @@ bool sim_member_was_silent(const struct sim_member *m)
 {
     const struct sim_world *w = m->node->world;
 
-    return m->silent_until && sim_now(w) <= m->silent_until + STORE_BEAT_MS + 4 * w->commit_ms;
+    return m->silent_until && sim_now(w) <= m->silent_until + STORE_HEARTBEAT_MS + 4 * w->commit_ms;
 }
 
 /* ---- time ------------------------------------------------------------------------------------ */

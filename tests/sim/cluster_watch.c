@@ -146,7 +146,7 @@ static bool can_be_known(const struct sim_cluster *c, const struct sim_stored *s
 {
     const struct mta_queue *q = home ? mta_find_queue(home->mta, s->queue) : NULL;
 
-    if (q && q->tenure.reading && c->page)
+    if (q && q->ownership.reading && c->page)
         return false;
     for (unsigned i = 0; i < c->members; i++) {
         if (c->member[i].ready)

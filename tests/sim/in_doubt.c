@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "in_doubt.h"
 
-#include "mta/cluster.h"
+#include "mta/active/active.h"
 #include "mta/work/decision.h"
 #include "world.h"
 

@@ -500,7 +500,7 @@ static void idle(struct sim_world *w)
  * of looks and beats that are under way. */
 static void idle_with_cluster(struct sim_world *w)
 {
-    enum { WHILE_MS = 15 * SECOND, UNDER_WAY = WHILE_MS / STORE_LOOK_MS };
+    enum { WHILE_MS = 15 * SECOND, UNDER_WAY = WHILE_MS / STORE_POLL_MS };
     unsigned files_read;
     int64_t blocks;
 

@@ -5,8 +5,8 @@
 #include "api/server/forwarded.h"
 #include "base/error.h"
 #include "base/json.h"
-#include "management/common/roster.h"
-#include "mta/home.h"
+#include "management/common/cluster_view.h"
+#include "mta/node.h"
 #include "store/fetch.h"
 #include "store/record.h"
 #include "store/shared.h"
@@ -38,7 +38,7 @@ struct post {
 
     struct store_fetch fetch; /* of the orders; what follows it is the reading thread's meanwhile */
     struct arena arena;
-    struct buf orders; /* struct store_order */
+    struct buf orders; /* struct store_request */
     bool is_cut_short;
 
     bool fetching;
@@ -82,7 +82,7 @@ static uint32_t checksum(const char *dn)
 
 static uint32_t share_of(const struct post *p, bool all)
 {
-    const struct roster_view *view = roster_view(p->control);
+    const struct cluster_snapshot *view = cluster_snapshot(p->control);
     uint32_t sum = 0;
 
     for (size_t i = 0; i < view->queue_count; i++) {
@@ -144,7 +144,7 @@ static void delete_order(const struct post *p, int64_t id)
     struct store_txn *txn = store_begin(mta_store(p->mta));
 
     if (txn) {
-        store_delete_order(txn, id);
+        store_delete_request(txn, id);
         store_commit(&txn, NULL, NULL);
     }
 }
@@ -183,7 +183,8 @@ static bool put_order(struct errand *e, int64_t to, json_t *request)
     text = json_dumps(request, JSON_COMPACT);
     txn = text ? store_begin(mta_store(mta)) : NULL;
     if (txn)
-        store_put_order(txn, &(struct store_order){.id = e->id, .to = to, .what = slice_str(text)});
+        store_put_request(txn,
+                          &(struct store_request){.id = e->id, .to = to, .what = slice_str(text)});
     conf_json_text_free(text);
     if (!txn)
         return false;
@@ -281,7 +282,7 @@ static void store_slice(struct errand *e)
     txn = e->post->stopped || slice.error ? NULL : store_begin(mta_store(e->post->mta));
     e->busy = txn != NULL;
     if (txn) {
-        store_answer_order(txn, e->id, buf_view(&slice));
+        store_answer_request(txn, e->id, buf_view(&slice));
         store_commit(&txn, slice_stored, e);
     }
     buf_free(&slice);
@@ -334,7 +335,7 @@ static void begin_errand(struct post *p, int64_t id, json_t *request)
 
 /* A rest that is forgotten is refused like any unknown request, which leaves the answer unreadable.
  */
-static void serve(struct post *p, const struct store_order *order)
+static void serve(struct post *p, const struct store_request *order)
 {
     struct errand *e = find_served(p, order->id);
     json_t *request = e ? NULL : x4_json_parse(order->what);
@@ -354,13 +355,13 @@ static void serve(struct post *p, const struct store_order *order)
 
 /* ---- the orders in the store ----------------------------------------------------------------- */
 
-static bool keep_order(void *ctx, const struct store_order *order)
+static bool keep_order(void *ctx, const struct store_request *order)
 {
     struct post *p = ctx;
-    struct store_order copy;
+    struct store_request copy;
 
     p->is_cut_short =
-        p->arena.used > FETCH_OCTETS || record_copy(&record_order, &p->arena, order, &copy);
+        p->arena.used > FETCH_OCTETS || record_copy(&record_request, &p->arena, order, &copy);
     if (!p->is_cut_short)
         buf_append(&p->orders, &copy, sizeof(copy));
     return !p->is_cut_short;
@@ -369,13 +370,13 @@ static bool keep_order(void *ctx, const struct store_order *order)
 static int read_orders(struct store *reader, void *ctx)
 {
     struct post *p = ctx;
-    const int error = store_scan_orders(reader, keep_order, p);
+    const int error = store_scan_requests(reader, keep_order, p);
 
     return error ? error : p->orders.error;
 }
 
 /* An order that we have just answered would be carried out again, so the next fetch decides. */
-static void take_order(struct post *p, const struct store_order *order)
+static void take_order(struct post *p, const struct store_request *order)
 {
     struct letter *l = find_letter(p, order->id);
 
@@ -414,7 +415,7 @@ static void fetch_soon(const struct post *p)
 static void orders_read(void *ctx, int result)
 {
     struct post *p = ctx;
-    const struct store_order *orders = (const void *)p->orders.p;
+    const struct store_request *orders = (const void *)p->orders.p;
     const bool usable = !result && !p->stopped;
 
     for (size_t i = 0; usable && i < p->orders.len / sizeof(*orders); i++)
@@ -442,22 +443,23 @@ static void fetch_orders(void *ctx)
     store_fetch(mta_store(p->mta), &p->fetch);
 }
 
-static void looked(void *ctx, const struct store_look *look)
+static void polled(void *ctx, const struct store_poll *polled_state)
 {
     struct post *p = ctx;
 
-    if (look && look->has_orders)
+    if (polled_state && polled_state->has_requests)
         fetch_soon(p);
-    else if (look)
+    else if (polled_state)
         forget_unwanted(p);
 }
 
-static void heard(void *ctx, const struct store_news *news, size_t count)
+static void notified(void *ctx, const struct store_notification *notification, size_t count)
 {
     const struct post *p = ctx;
 
     for (size_t i = 0; i < count; i++) {
-        if (news[i].kind == STORE_NEWS_ORDER && news[i].about == store_epoch(mta_store(p->mta)))
+        if (notification[i].kind == STORE_NOTIFY_REQUEST &&
+            notification[i].about == store_epoch(mta_store(p->mta)))
             fetch_soon(p);
     }
 }
@@ -474,7 +476,7 @@ struct post *post_new(struct mta *mta, struct control *control, struct admin *ad
                        control,
                        admin,
                        accepts,
-                       {.looked = looked, .heard = heard, .ctx = p},
+                       {.polled = polled, .notified = notified, .ctx = p},
                        .timer = io->ops->timer_new(io, fetch_orders, p)};
     if (!p->timer) {
         free(p);

@@ -8,9 +8,9 @@
 #include "api/server/forwarded.h"
 #include "base/error.h"
 #include "base/json.h"
-#include "management/common/roster.h"
+#include "management/common/cluster_view.h"
 #include "management/queue/queue.h"
-#include "mta/home.h"
+#include "mta/node.h"
 #include "mta/spool/row_fetch.h"
 #include "store/shared.h"
 
@@ -147,13 +147,13 @@ static void letter_ended(void *ctx)
 
 static const char *ask(struct inquiry *q, int64_t epoch)
 {
-    const struct roster_node *node = roster_living(q->cl->control, epoch);
+    const struct cluster_node *node = cluster_living_node(q->cl->control, epoch);
     const bool here = epoch == own_epoch(q->cl);
     struct part *part = &q->round.parts[q->round.count];
 
     if (!here && is_cut_off(q->cl))
         return NO_STORE;
-    if (!here && (!node || roster_is_silent(q->cl->control, node)))
+    if (!here && (!node || cluster_node_is_silent(q->cl->control, node)))
         return "a node does not answer; try again";
     part->letter = (struct letter){.to = epoch, .ended = letter_ended, .ctx = q};
     snprintf(part->node, sizeof(part->node), "%s", here ? q->cl->control->p.node : node->name);
@@ -163,13 +163,13 @@ static const char *ask(struct inquiry *q, int64_t epoch)
 
 static const char *ask_all(struct inquiry *q)
 {
-    const struct roster_view *view = roster_view(q->cl->control);
+    const struct cluster_snapshot *view = cluster_snapshot(q->cl->control);
     const char *trouble = ask(q, own_epoch(q->cl));
 
     if (!view->queue_count && q->round.rule->audience != TO_ALL_AWAKE)
         return NO_STORE;
     for (size_t i = 0; i < view->node_count; i++) {
-        const struct roster_node *n = &view->nodes[i];
+        const struct cluster_node *n = &view->nodes[i];
         const bool other = !n->dead && n->figures.len && n->epoch != own_epoch(q->cl);
         const char *why = other ? ask(q, n->epoch) : NULL;
 
@@ -206,7 +206,7 @@ static const char *ask_home(struct inquiry *q, const char *dn, const char *other
 
 static const char *ask_named(struct inquiry *q, const char *name)
 {
-    const struct roster_view *view = roster_view(q->cl->control);
+    const struct cluster_snapshot *view = cluster_snapshot(q->cl->control);
 
     for (size_t i = view->node_count; i-- > 0;) {
         if (!view->nodes[i].dead && strcmp(view->nodes[i].name, name) == 0)
@@ -236,7 +236,7 @@ static void send_round(struct inquiry *q)
     struct round *r = &q->round;
     const char *why;
 
-    r->parts = calloc(roster_view(cl->control)->node_count + 1, sizeof(*r->parts));
+    r->parts = calloc(cluster_snapshot(cl->control)->node_count + 1, sizeof(*r->parts));
     if (!r->parts) {
         fail(q, X4_ENOMEM, "out of memory");
         return;
@@ -411,12 +411,12 @@ static void conclude(void *ctx)
 
 static bool is_worth_waiting(const struct inquiry *q, int64_t epoch)
 {
-    const struct roster_node *node = roster_living(q->cl->control, epoch);
+    const struct cluster_node *node = cluster_living_node(q->cl->control, epoch);
 
     if (q->round.rule->audience != TO_ALL_AWAKE)
         return (node || epoch == own_epoch(q->cl)) && age_of(q) < LONGEST_MS &&
                age_of(q) < q->online_age + SETTLE_MS;
-    return epoch == own_epoch(q->cl) || (node && !roster_is_silent(q->cl->control, node) &&
+    return epoch == own_epoch(q->cl) || (node && !cluster_node_is_silent(q->cl->control, node) &&
                                          !is_cut_off(q->cl) && age_of(q) < VIEW_MS);
 }
 

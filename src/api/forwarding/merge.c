@@ -3,7 +3,7 @@
 
 #include "base/error.h"
 #include "base/words.h"
-#include "management/common/roster.h"
+#include "management/common/cluster_view.h"
 #include "management/queue/queue.h"
 
 #include <stdlib.h>

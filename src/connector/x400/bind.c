@@ -363,7 +363,7 @@ void x400_answer_bind(struct x400_assoc *a, const struct x400_caller *caller, in
     if (a->two_way)
         mta_want_queue(a->x->mta, c->queue, false);
     else if (!mta_is_home(c->queue) && c->queue->open_retry)
-        mta_tell_about(a->x->mta, c->queue, STORE_NEWS_CALLED, 0);
+        mta_notify_about(a->x->mta, c->queue, STORE_NOTIFY_CALLED, 0);
     if (a->two_way && caller->open.recover)
         x400_send_next(a);
 }

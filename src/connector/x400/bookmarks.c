@@ -191,21 +191,21 @@ int64_t x400_bookmark_look(struct x400_assoc *a)
 
 /* ---- reading --------------------------------------------------------------------------------- */
 
-static int64_t tenure_of(const struct x400_connector *c)
+static int64_t ownership_number(const struct x400_connector *c)
 {
-    return c->queue->tenure.moves + 1;
+    return c->queue->ownership.moves + 1;
 }
 
 static bool needs_bookmarks(const struct x400_connector *c)
 {
-    return c->recovery.bookmarks_read != tenure_of(c) && !c->removed &&
+    return c->recovery.bookmarks_read != ownership_number(c) && !c->removed &&
            mta_may_send(c->x->mta, c->queue);
 }
 
 /* If its queue has moved since the fetch began, another home may have written newer ones. */
 static bool is_served_by_fetch(const struct x400_connector *c)
 {
-    return needs_bookmarks(c) && c->recovery.bookmarks_asked == tenure_of(c);
+    return needs_bookmarks(c) && c->recovery.bookmarks_asked == ownership_number(c);
 }
 
 static void restore(struct x400 *x, const struct store_note *note)
@@ -233,10 +233,10 @@ static void fetched(void *ctx, int result, struct store_notes notes)
     {
         struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
 
-        if (c->recovery.bookmarks_read != tenure_of(c))
+        if (c->recovery.bookmarks_read != ownership_number(c))
             x400_connector_kick(c);
         if (result != X4_EAGAIN && is_served_by_fetch(c))
-            c->recovery.bookmarks_read = tenure_of(c);
+            c->recovery.bookmarks_read = ownership_number(c);
     }
     LIST_EACH(it, &x->associations)
     {
@@ -255,7 +255,7 @@ static void fetch(struct x400 *x)
     {
         struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
 
-        c->recovery.bookmarks_asked = needs_bookmarks(c) ? tenure_of(c) : 0;
+        c->recovery.bookmarks_asked = needs_bookmarks(c) ? ownership_number(c) : 0;
     }
     if (store_fetch_notes(mta_store(x->mta), &all, fetched, x, &x->bookmarks.fetch))
         fetched(x, X4_ENOMEM, (struct store_notes){.count = 0});

@@ -104,7 +104,7 @@ static void follow_queue(struct x400_connector *c)
     if (r->is_home && !mta_is_home(c->queue))
         forget_attempts(c);
     r->is_home = mta_is_home(c->queue);
-    if (!c->queue->tenure.leaving)
+    if (!c->queue->ownership.leaving)
         r->leave_by = 0;
     else if (!r->leave_by)
         r->leave_by = x400_now(c->x) + x400_stop_timeout_ms(c->x);
@@ -146,7 +146,7 @@ static void changed(void *ctx)
 
 static void read_lists(struct x400 *x)
 {
-    x->node.list_news++;
+    x->node.list_changes++;
     x400_renew_certificates(x);
 }
 
@@ -162,62 +162,65 @@ static void ask_for_queues(struct x400 *x)
 }
 
 /* Differs after a node has come or gone, whose news may be lost. */
-static uint64_t membership(const struct store_look *look)
+static uint64_t membership(const struct store_poll *polled_state)
 {
     uint64_t sum = 0;
 
-    for (size_t i = 0; i < look->node_count; i++)
-        sum += 2 * (uint64_t)look->nodes[i].epoch + look->nodes[i].dead;
+    for (size_t i = 0; i < polled_state->node_count; i++)
+        sum += 2 * (uint64_t)polled_state->nodes[i].epoch + polled_state->nodes[i].dead;
     return sum;
 }
 
-static void looked(void *ctx, const struct store_look *look)
+static void polled(void *ctx, const struct store_poll *polled_state)
 {
     struct x400 *x = ctx;
 
-    x400_sources_look(x);
-    if (!look)
+    x400_sources_review(x);
+    if (!polled_state)
         return;
-    if (x->node.membership != membership(look)) {
+    if (x->node.membership != membership(polled_state)) {
         x->node.pauses_stale = x->blocks.stale = true;
         read_lists(x);
     }
     x400_refresh_pauses(x);
     x400_blocks_refresh(x);
-    x->node.membership = membership(look);
+    x->node.membership = membership(polled_state);
     if (x400_now(x) < x->node.round_at || !mta_has_lease(x->mta))
         return;
     x->node.round_at = x400_now(x) + SECOND_MS;
     ask_for_queues(x);
-    x400_slots_look(x, look);
+    x400_slots_review(x, polled_state);
 }
 
-static void hear_of_peer(struct x400 *x, const struct store_news *news)
+static void notified_about_peer(struct x400 *x, const struct store_notification *notification)
 {
     LIST_EACH(it, &x->connectors)
     {
         struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
 
-        if (!mta_news_concern(news, c->queue))
+        if (!mta_notification_concerns(notification, c->queue))
             continue;
-        if (news->kind == STORE_NEWS_CROWDED)
+        if (notification->kind == STORE_NOTIFY_CROWDED)
             x400_make_room(x, c);
         else
             x400_peer_has_called(c);
     }
 }
 
-static void heard(void *ctx, const struct store_news *news, size_t count)
+static void notified(void *ctx, const struct store_notification *notification, size_t count)
 {
     struct x400 *x = ctx;
     bool notes = false, lists = false;
 
     for (size_t i = 0; i < count; i++) {
-        notes |= news[i].kind == STORE_NEWS_NOTE || news[i].kind == STORE_NEWS_MISSED;
-        lists |= (news[i].kind == STORE_NEWS_NOTE && news[i].about == LIST_NOTES_NEWS) ||
-                 news[i].kind == STORE_NEWS_MISSED;
-        if (news[i].kind == STORE_NEWS_CROWDED || news[i].kind == STORE_NEWS_CALLED)
-            hear_of_peer(x, &news[i]);
+        notes |= notification[i].kind == STORE_NOTIFY_NOTE ||
+                 notification[i].kind == STORE_NOTIFY_MISSED;
+        lists |= (notification[i].kind == STORE_NOTIFY_NOTE &&
+                  notification[i].about == LIST_NOTES_NOTIFICATION) ||
+                 notification[i].kind == STORE_NOTIFY_MISSED;
+        if (notification[i].kind == STORE_NOTIFY_CROWDED ||
+            notification[i].kind == STORE_NOTIFY_CALLED)
+            notified_about_peer(x, &notification[i]);
     }
     if (notes) {
         x->node.pauses_stale = true;
@@ -232,7 +235,7 @@ int x400_node_init(struct x400 *x)
     struct x400_node *n = &x->node;
 
     n->shared = store_is_shared(mta_store(x->mta));
-    n->listener = (struct store_listener){.looked = looked, .heard = heard, .ctx = x};
+    n->listener = (struct store_listener){.polled = polled, .notified = notified, .ctx = x};
     n->timer = x->io->ops->timer_new(x->io, follow, x);
     buf_init(&n->addresses, ADDRESSES_MAX);
     if (!n->timer)

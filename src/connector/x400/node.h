@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Connectors on one node of several (mta/home.h), or on a node that drains. */
+/* Connectors on one node of several (mta/node.h), or on a node that drains. */
 #pragma once
 
 #include "io/io.h"
-#include "mta/home.h"
+#include "mta/node.h"
 #include "osi/stack/stack.h"
 #include "p1/p1_bind.h"
 #include "store/note_fetch.h"
@@ -23,7 +23,7 @@ struct x400_node {
     struct buf addresses; /* that we can call from, each followed by a space */
     bool pauses_stale;    /* the store may have newer ones than the last fetch finds */
     struct store_note_fetch *pause_fetch;
-    unsigned list_news; /* counts when notes of revocation lists may have changed */
+    unsigned list_changes; /* counts when notes of revocation lists may have changed */
     uint64_t membership;
 };
 
@@ -49,7 +49,7 @@ int64_t x400_queue_awaited_until(const struct x400_assoc *a);
 /* Does the machine have this address? If the system cannot tell now: as it was before. */
 bool x400_has_address(struct io *io, const struct io_addr *address, bool before);
 /* Finds out which calling addresses this node has now. */
-void x400_sources_look(struct x400 *x);
+void x400_sources_review(struct x400 *x);
 bool x400_can_call_from(void *connector, struct slice addresses);
 /* Begins or ends the wait for a calling address that the home does not have. */
 void x400_follow_address(struct x400_connector *c);
@@ -72,4 +72,4 @@ void x400_slot_ask(struct x400_assoc *a, const struct x400_caller *caller);
 void x400_slot_poll(struct x400_assoc *a);
 void x400_slot_release(struct x400_assoc *a);
 /* Ends calls in the store that no association has. */
-void x400_slots_look(struct x400 *x, const struct store_look *look);
+void x400_slots_review(struct x400 *x, const struct store_poll *polled_state);

@@ -74,7 +74,7 @@ static struct store_txn *write_note(struct x400 *x, const char *dn, const json_t
     else if (txn)
         store_delete_note(txn, TOPIC, key);
     if (txn)
-        store_tell(txn, STORE_NEWS_NOTE, 0, 0);
+        store_notify(txn, STORE_NOTIFY_NOTE, 0, 0);
     if (text)
         conf_json_text_free(text);
     return txn;

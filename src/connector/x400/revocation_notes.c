@@ -91,7 +91,7 @@ static void fetched(void *ctx, int result, struct store_notes notes)
     for (size_t i = 0; i < notes.count; i++)
         recall_one(&r, &notes.note[i]);
     end_recall(&r, result);
-    if (!result && (n->recalled || n->is_due || n->news != n->x->node.list_news))
+    if (!result && (n->recalled || n->is_due || n->list_changes != n->x->node.list_changes))
         n->x->io->ops->timer_set(n->x->files_timer, 0);
 }
 
@@ -104,7 +104,7 @@ static void read_notes(struct list_notes *n, const char *prefix)
 
     snprintf(last, sizeof(last), "%.*sz", HALF, prefix);
     range.last = slice_str(last);
-    n->news = n->x->node.list_news;
+    n->list_changes = n->x->node.list_changes;
     n->is_read = false;
     if (n->x->starting) {
         buf_init(&r.found, KNOWN_MAX);
@@ -116,7 +116,7 @@ static void read_notes(struct list_notes *n, const char *prefix)
 
 bool list_notes_recall(struct x400 *x, struct list_notes *n, const char *path)
 {
-    const bool are_current = n->is_read && n->news == x->node.list_news;
+    const bool are_current = n->is_read && n->list_changes == x->node.list_changes;
     char prefix[LIST_NOTES_KEY];
 
     n->x = x;
@@ -170,7 +170,8 @@ static void committed(void *ctx, int result)
     if (result == X4_OK) {
         buf_reset(&n->known);
         buf_text(&n->known, n->own);
-        if (n->is_due || n->news != x->node.list_news) /* they have had to wait for this */
+        if (n->is_due ||
+            n->list_changes != x->node.list_changes) /* they have had to wait for this */
             x->io->ops->timer_set(x->files_timer, 0);
     } else {
         *n->own = '\0';
@@ -191,7 +192,7 @@ static bool replace_known(struct x400 *x, struct list_notes *n, const struct sto
     *n->commit = (struct list_commit){x, n};
     delete_known(txn, n);
     store_put_note(txn, note);
-    store_tell(txn, STORE_NEWS_NOTE, 0, LIST_NOTES_NEWS);
+    store_notify(txn, STORE_NOTIFY_NOTE, 0, LIST_NOTES_NOTIFICATION);
     store_commit(&txn, committed, n->commit);
     return true;
 }

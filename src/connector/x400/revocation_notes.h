@@ -10,7 +10,7 @@
 struct x400;
 
 enum {
-    LIST_NOTES_NEWS = 2, /* store_news.about of such a STORE_NEWS_NOTE */
+    LIST_NOTES_NOTIFICATION = 2, /* store_notification.about of such a STORE_NOTIFY_NOTE */
     LIST_NOTES_KEY = 65,
 };
 
@@ -20,7 +20,7 @@ struct list_notes {
     struct x400 *x;
     struct store_note_fetch *fetch; /* in hand, or NULL */
     bool is_read;
-    unsigned news;              /* x400_node.list_news when they were read */
+    unsigned list_changes;      /* x400_node.list_changes when they were read */
     struct buf known;           /* the keys of those that were read or written */
     char own[LIST_NOTES_KEY];   /* the key of what is in use, once that is stored */
     bool is_due;                /* what is in use may have changed */

@@ -29,7 +29,7 @@ struct x400_slot {
 static void call_ended(void *ctx, int result)
 {
     (void)ctx;
-    (void)result; /* see x400_slots_look() */
+    (void)result; /* see x400_slots_review() */
 }
 
 static void end_call(struct x400 *x, int64_t id)
@@ -137,7 +137,7 @@ static void ask_again_later(struct x400_slot *s)
     struct x400_connector *c = s->a->connector;
 
     if (s->tries == 1 && !x400_make_room(c->x, c))
-        mta_tell_about(c->x->mta, c->queue, STORE_NEWS_CROWDED, 0);
+        mta_notify_about(c->x->mta, c->queue, STORE_NOTIFY_CROWDED, 0);
     s->step = SLOT_TO_ASK;
     s->ask_at = x400_now(c->x) + AGAIN_MS;
 }
@@ -175,10 +175,10 @@ static bool is_held(const struct x400 *x, int64_t id)
     return false;
 }
 
-void x400_slots_look(struct x400 *x, const struct store_look *look)
+void x400_slots_review(struct x400 *x, const struct store_poll *polled_state)
 {
-    for (size_t i = 0; i < look->call_count; i++) {
-        const int64_t id = look->calls[i].id;
+    for (size_t i = 0; i < polled_state->call_count; i++) {
+        const int64_t id = polled_state->calls[i].id;
 
         if (store_epoch_of(id) == store_epoch(mta_store(x->mta)) && !is_held(x, id))
             end_call(x, id);

@@ -151,7 +151,7 @@ void x400_follow_address(struct x400_connector *c)
     }
 }
 
-void x400_sources_look(struct x400 *x)
+void x400_sources_review(struct x400 *x)
 {
     struct buf *known = &x->node.addresses;
     struct survey s;

@@ -395,7 +395,7 @@ void x400_configure(struct x400 *x)
     if (f.some || f.all)
         x400_trust_configure(x);
     if (x->node.shared) {
-        x400_sources_look(x);
+        x400_sources_review(x);
         x400_doubt_pauses(x);
     }
     x->starting = false;

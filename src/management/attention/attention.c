@@ -10,7 +10,7 @@
 #include "management/common/handlers.h"
 #include "management/mailbox/dead_letters.h"
 #include "management/storage/disk_usage.h"
-#include "mta/home.h"
+#include "mta/node.h"
 #include "store/fetch.h"
 
 #include <stdio.h>
@@ -189,7 +189,7 @@ static void found(void *ctx, const struct finding *f)
 {
     struct attention *a = ctx;
     struct mta *mta = a->c->p.mta;
-    const bool own = a->c->roster && !f->duty;
+    const bool own = a->c->cluster_view && !f->duty;
     char id[ID_MAX];
     struct matter *m;
 
@@ -200,7 +200,7 @@ static void found(void *ctx, const struct finding *f)
         return;
     if (!m->since_ms) {
         m->since_ms = f->since_ms ? f->since_ms : mta_wall(mta);
-        m->unread_since = a->c->roster ? a->looks : 0;
+        m->unread_since = a->c->cluster_view ? a->looks : 0;
         m->untold = !f->event;
     }
     m->finding = *f;
@@ -465,7 +465,7 @@ static void keep_note(struct attention *a, const struct matter *m, struct admin_
     struct store_txn *txn = wait ? store_begin(control_store(a->c)) : NULL;
 
     if (txn) {
-        const int64_t until_ms = a->c->roster ? mta_wall(a->c->p.mta) + NOTE_MS : INT64_MAX;
+        const int64_t until_ms = a->c->cluster_view ? mta_wall(a->c->p.mta) + NOTE_MS : INT64_MAX;
 
         store_put_note(txn,
                        &(struct store_note){TOPIC, slice_str(m->id), until_ms, slice_str(text)});
@@ -534,7 +534,7 @@ struct attention *attention_new(struct control *c)
     a->consoles = json_array();
     arena_init(&a->arenas[0], CONTROL_ARENA);
     arena_init(&a->arenas[1], CONTROL_ARENA);
-    if (!c->roster)
+    if (!c->cluster_view)
         store_scan_notes(control_store(c), &(struct store_note_range){.topic = TOPIC}, load_note,
                          a);
     a->io->ops->timer_set(a->timer, LOOK_MS);

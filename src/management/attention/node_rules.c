@@ -2,16 +2,16 @@
 /* The rules about nodes. */
 #include "management/attention/attention.h"
 
-#include "management/common/roster.h"
+#include "management/common/cluster_view.h"
 #include "management/config/reload.h"
-#include "mta/home.h"
+#include "mta/node.h"
 
 static bool is_any_other_ready(const struct control *c)
 {
-    const struct roster_view *view = roster_view(c);
+    const struct cluster_snapshot *view = cluster_snapshot(c);
 
     for (size_t i = 0; i < view->node_count; i++) {
-        const struct roster_node *n = &view->nodes[i];
+        const struct cluster_node *n = &view->nodes[i];
 
         if (!n->dead && mta_node_state_of(n->flags) == MTA_NODE_READY &&
             strcmp(n->name, c->p.node) != 0)
@@ -28,11 +28,11 @@ static bool is_not_ready(struct control *c, struct finding *f)
 
     *f = (struct finding){.rule = "node-not-ready",
                           .level = mail_flows ? ATTENTION_LOOK : ATTENTION_STOPPED,
-                          .alarm = !drains || (c->roster && !mail_flows),
-                          .headline = state == MTA_NODE_FROZEN   ? "The database does not answer"
-                                      : c->roster && !mail_flows ? "No node is ready"
-                                      : drains                   ? "A node is drained"
-                                                                 : "A node does not work",
+                          .alarm = !drains || (c->cluster_view && !mail_flows),
+                          .headline = state == MTA_NODE_FROZEN ? "The database does not answer"
+                                      : c->cluster_view && !mail_flows ? "No node is ready"
+                                      : drains                         ? "A node is drained"
+                                                                       : "A node does not work",
                           .text = control_why_not_ready(c->p.mta),
                           .count = 1,
                           .offers = {{"cluster"}}};
@@ -76,7 +76,7 @@ static bool is_gone(json_t *node, struct arena *arena, struct finding *f)
 void attention_find_nodes(struct control *c, struct arena *arena, finding_fn *found, void *ctx)
 {
     const struct mta *mta = c->p.mta;
-    json_t *nodes = c->roster && mta_does_upkeep(mta) ? control_all_nodes(c) : NULL;
+    json_t *nodes = c->cluster_view && mta_does_upkeep(mta) ? control_all_nodes(c) : NULL;
     const struct mta_queue *upkeep = mta_find_queue(mta, "(upkeep)");
     struct finding f;
 

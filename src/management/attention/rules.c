@@ -9,7 +9,7 @@
 #include "management/queue/queue.h"
 #include "management/queue/statistics.h"
 #include "management/tracking/overdue_reports.h"
-#include "mta/home.h"
+#include "mta/node.h"
 
 #include <stdio.h>
 

@@ -19,7 +19,7 @@ struct control {
     struct dead_letters *dead_letters;
     struct attention *attention; /* these two from control_watch() on */
     struct series *series;
-    struct roster *roster; /* these three only with a shared store */
+    struct cluster_view *cluster_view; /* these three only with a shared store */
     struct reload *reload;
     int64_t version; /* of the directory in force */
     struct admin *admin;

@@ -5,8 +5,8 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "management/common/cluster_view.h"
 #include "management/common/fetch.h"
-#include "management/common/roster.h"
 #include "management/config/reload.h"
 #include "management/config/revision.h"
 #include "management/mailbox/entry_counts.h"
@@ -14,7 +14,7 @@
 #include "management/storage/name_history.h"
 #include "management/storage/removed_mailboxes.h"
 #include "mta/config/identifiers.h"
-#include "mta/home.h"
+#include "mta/node.h"
 #include "mta/routing/former_holder.h"
 #include "store/deliver.h"
 #include "store/shared.h"
@@ -90,7 +90,7 @@ int control_prepare(void *ctx, struct admin_change *change, char *text, size_t s
         p->txn = store_begin(control_store(c));
         if (p->txn) {
             store_expect(p->txn, c->version);
-            store_tell(p->txn, STORE_NEWS_DIRECTORY, c->version + 1, 0);
+            store_notify(p->txn, STORE_NOTIFY_DIRECTORY, c->version + 1, 0);
             mta_identifiers_note(p->txn, c->p.mta, p->settings, change->time_ms);
             p->order = change;
             directory_diff(change->before, change->after, put_change, p);
@@ -328,11 +328,11 @@ static void tell_applied(const struct change *ch)
 static void wait_for_nodes(struct change *ch)
 {
     const struct control *c = ch->c;
-    const struct roster_view *view = roster_view(c);
+    const struct cluster_snapshot *view = cluster_snapshot(c);
     struct io *io = mta_io(c->p.mta);
 
     for (size_t i = 0; i < view->node_count; i++) {
-        const struct roster_node *n = &view->nodes[i];
+        const struct cluster_node *n = &view->nodes[i];
 
         if (n->dead || n->version >= c->version || n->epoch == store_epoch(control_store(c)))
             continue;
@@ -359,7 +359,7 @@ static void change_done(void *ctx, int result)
     tell_stranded(ch);
     put_in_force(ch);
     tell_applied(ch);
-    if (ch->c->roster)
+    if (ch->c->cluster_view)
         control_set_version(ch->c, ch->c->version + 1);
     ch->wait_until = io->ops->now(io) + NODES_WAIT_MS;
     wait_for_nodes(ch);
@@ -505,7 +505,8 @@ static void look_on(void *ctx)
         ch->committing = !ch->dry_run;
         if (ch->committing)
             store_commit(&ch->prepared->txn, change_done, ch);
-        else if (ch->prepared->needs_survey && (ch->c->roster || mta_item_count(ch->c->p.mta) > 0))
+        else if (ch->prepared->needs_survey &&
+                 (ch->c->cluster_view || mta_item_count(ch->c->p.mta) > 0))
             survey_routes(ch);
         else
             answer(ch);

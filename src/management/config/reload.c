@@ -3,7 +3,7 @@
 
 #include "api/server/forwarded.h"
 #include "base/error.h"
-#include "mta/home.h"
+#include "mta/node.h"
 #include "store/fetch.h"
 #include "store/shared.h"
 

@@ -280,7 +280,7 @@ static void commit(struct act_order *o)
         stored(o, X4_ENOMEM);
         return;
     }
-    store_tell(txn, STORE_NEWS_NOTE, 0, ALERT_NEWS);
+    store_notify(txn, STORE_NOTIFY_NOTE, 0, ALERT_NOTIFICATION);
     store_commit(&txn, stored, o);
 }
 

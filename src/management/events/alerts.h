@@ -38,7 +38,7 @@ struct alert_change {
 };
 void control_alert_changed(struct control *c, const struct alert_change *change);
 /* Another node may have changed some notes. The next review reads them again. */
-enum { ALERT_NEWS = 1 }; /* store_news.about of such a STORE_NEWS_NOTE */
+enum { ALERT_NOTIFICATION = 1 }; /* store_notification.about of such a STORE_NOTIFY_NOTE */
 void control_alerts_doubt(struct control *c);
 void control_alerts_review(struct control *c);
 void control_alerts_free(struct control *c);

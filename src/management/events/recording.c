@@ -76,7 +76,7 @@ void control_event(void *ctx, const struct event_record *record)
     event.json = event_json(record);
     if (!c->events || !slice_present(event.json))
         return;
-    if (c->roster)
+    if (c->cluster_view)
         put_signed(c, event);
     else
         store_put_event(c->events, &event);

@@ -3,9 +3,9 @@
 #include "management/common/handlers.h"
 
 #include "base/error.h"
-#include "management/common/roster.h"
+#include "management/common/cluster_view.h"
 #include "management/queue/statistics.h"
-#include "mta/home.h"
+#include "mta/node.h"
 
 #include <stdlib.h>
 
@@ -19,8 +19,8 @@ static json_t *state_of(struct control *c, const char *dn)
 
     if (state && q->count)
         json_object_set_new(state, "priorities", census_json(&q->census));
-    if (state && c->roster) {
-        const struct roster_node *home = roster_living(c, mta_queue_home(q));
+    if (state && c->cluster_view) {
+        const struct cluster_node *home = cluster_living_node(c, mta_queue_home(q));
 
         json_object_set_new(state, "home", home ? json_string(home->name) : json_null());
         json_object_set_new(state, "queued", json_integer((json_int_t)mta_queue_length(q)));

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Nodes as operators see them, and draining. A node with a store of its own is the only one. */
-#include "management/common/roster.h"
+#include "management/common/cluster_view.h"
 
 #include "base/error.h"
 #include "base/json.h"
 #include "management/config/reload.h"
 #include "management/events/alerts.h"
-#include "mta/home.h"
+#include "mta/node.h"
 #include "store/shared.h"
 
 void control_add_up(json_t *sum, const json_t *more)
@@ -119,7 +119,7 @@ static json_t *queues_of(const struct control *c, int64_t epoch)
     for (struct mta_queue *q = mta_next_queue(c->p.mta, NULL); q; q = mta_next_queue(c->p.mta, q)) {
         const bool exists = *q->dn != '/' || q->ops || mta_queue_length(q);
 
-        if (exists && (!c->roster || mta_queue_home(q) == epoch))
+        if (exists && (!c->cluster_view || mta_queue_home(q) == epoch))
             json_array_append_new(list, json_string(q->dn));
     }
     return list;
@@ -135,16 +135,16 @@ static json_t *this_node(const struct control *c)
 }
 
 /* NULL: as it says itself. A node that was told to stop leaves its row as draining. */
-static const char *seen_state(const struct control *c, const struct roster_node *n)
+static const char *seen_state(const struct control *c, const struct cluster_node *n)
 {
     if (n->dead)
         return mta_node_state_of(n->flags) == MTA_NODE_DRAINING ? "stopped" : "gone";
     if (mta_node_state(c->p.mta) >= MTA_NODE_FROZEN)
         return "unknown";
-    return !n->figures.len ? "starting" : roster_is_silent(c, n) ? "silent" : NULL;
+    return !n->figures.len ? "starting" : cluster_node_is_silent(c, n) ? "silent" : NULL;
 }
 
-static json_t *other_node(const struct control *c, const struct roster_node *n)
+static json_t *other_node(const struct control *c, const struct cluster_node *n)
 {
     json_t *node = json_pack("{s:s, s:s*, s:b, s:o}", "node", n->name, "state", seen_state(c, n),
                              "self", false, "queues", queues_of(c, n->epoch));
@@ -163,7 +163,7 @@ static json_t *other_node(const struct control *c, const struct roster_node *n)
 /* Of each name that the list lacks, adds the last start among the dead, or among the living. */
 static void add_last_starts(const struct control *c, json_t *list, bool dead)
 {
-    const struct roster_view *view = roster_view(c);
+    const struct cluster_snapshot *view = cluster_snapshot(c);
 
     for (size_t i = view->node_count; i-- > 0;) {
         size_t at = 0;
@@ -191,13 +191,13 @@ json_t *control_all_nodes(const struct control *c)
 
 static size_t count_homeless(const struct control *c)
 {
-    const struct roster_view *view = roster_view(c);
+    const struct cluster_snapshot *view = cluster_snapshot(c);
     size_t count = 0;
 
     for (size_t i = 0; i < view->queue_count; i++) {
         const struct mta_queue *q = mta_find_queue(c->p.mta, view->queues[i]);
 
-        count += q && !roster_living(c, mta_queue_home(q));
+        count += q && !cluster_living_node(c, mta_queue_home(q));
     }
     return count;
 }
@@ -228,7 +228,7 @@ void control_node_metrics(const struct control *c, struct admin_metrics *out)
     admin_metric(out, ADMIN_GAUGE, "x400d_node_ready", "Whether a node takes calls and sends");
     json_array_foreach(nodes, i, node) admin_metric_value(
         out, "node", text_of(node, "node"), strcmp(text_of(node, "state"), "ready") == 0);
-    if (c->roster) {
+    if (c->cluster_view) {
         admin_metric(out, ADMIN_GAUGE, "x400d_node_queues", "Queues whose home a node is");
         json_array_foreach(nodes, i, node)
             admin_metric_value(out, "node", text_of(node, "node"),
@@ -298,7 +298,7 @@ void control_resume_node(void *ctx, const struct admin_query *query, struct admi
 /* False after an error reply. */
 static bool has_ended(const struct control *c, const char *name, struct admin_reply *reply)
 {
-    const struct roster_view *view = roster_view(c);
+    const struct cluster_snapshot *view = cluster_snapshot(c);
     bool runs = strcmp(name, c->p.node) == 0, known = false;
 
     for (size_t i = 0; i < view->node_count; i++) {
@@ -317,7 +317,7 @@ static bool has_ended(const struct control *c, const char *name, struct admin_re
 void control_forget_node(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     const struct control *c = ctx;
-    const struct roster_view *view = roster_view(c);
+    const struct cluster_snapshot *view = cluster_snapshot(c);
     const char *name = text_of(query->params, "node");
     struct control_wait *wait;
     struct store_txn *txn;
@@ -337,7 +337,8 @@ void control_forget_node(void *ctx, const struct admin_query *query, struct admi
         if (strcmp(view->nodes[i].name, name) == 0)
             store_forget_node(txn, view->nodes[i].epoch);
     }
-    store_tell(txn, STORE_NEWS_MISSED, 0, 0); /* rule 3, for a node that has never seen the row */
+    store_notify(txn, STORE_NOTIFY_MISSED, 0,
+                 0); /* rule 3, for a node that has never seen the row */
     tell_order(c, name, "leave the list", reply);
     store_commit(&txn, control_wait_done, wait);
 }

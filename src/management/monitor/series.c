@@ -2,10 +2,10 @@
 #include "management/monitor/series.h"
 
 #include "base/ascii.h"
+#include "management/common/cluster_view.h"
 #include "management/common/handlers.h"
-#include "management/common/roster.h"
 #include "management/storage/name_history.h"
-#include "mta/home.h"
+#include "mta/node.h"
 #include "store/fetch.h"
 #include "store/shared.h"
 
@@ -210,7 +210,7 @@ static bool measure(struct series *s, struct subject *subject, struct series_row
     struct series_row now = subject->queue ? read_connector(subject->queue) : read_whole(s->mta);
     bool any = false;
 
-    if (s->c->roster)
+    if (s->c->cluster_view)
         take_own_share(s, subject->queue, &now, row);
     for (size_t i = 0; i < SERIES_KINDS; i++) {
         const enum series_column at = series_kinds[i].column;
@@ -261,7 +261,7 @@ static void record(struct series *s, struct subject *subject, int64_t at_s,
             (*b)->number = number;
             series_key(i, subject->queue ? subject->queue->dn : "", number, mta_wall(s->mta),
                        (*b)->key);
-            if (s->c->roster)
+            if (s->c->cluster_view)
                 snprintf(strchr((*b)->key, '\0'), SERIES_KEY - strlen((*b)->key), "/%" PRId64,
                          store_epoch(mta_store(s->mta)));
         }
@@ -286,7 +286,7 @@ static void sample(struct series *s, struct subject *subject)
     record(s, subject, at_s, measure(s, subject, &row) ? &row : NULL);
     subject->last_s = now_s;
     if (now_s / HOUR_S != at_s / HOUR_S ||
-        (subject->changed && (s->c->roster || now_s / MINUTE_S != at_s / MINUTE_S)))
+        (subject->changed && (s->c->cluster_view || now_s / MINUTE_S != at_s / MINUTE_S)))
         save(s, subject);
 }
 

@@ -201,7 +201,7 @@ static bool read_period(const struct admin_query *query, struct question *q)
     if (q->from_s < 0 || q->from_s >= q->to_s)
         return false;
     q->least_step_s = (q->to_s - q->from_s - 1) / steps + 1;
-    q->in_memory = !q->c->roster &&
+    q->in_memory = !q->c->cluster_view &&
                    scale_fits(SERIES_RECENT, SERIES_MINUTES, q->now_s - q->from_s, q->least_step_s);
     return true;
 }

@@ -3,11 +3,11 @@
 #include "management/common/handlers.h"
 #include "management/events/alerts.h"
 
-#include "management/common/roster.h"
+#include "management/common/cluster_view.h"
 #include "management/mailbox/dead_letters.h"
 #include "management/queue/statistics.h"
 #include "management/storage/disk_usage.h"
-#include "mta/home.h"
+#include "mta/node.h"
 #include "mta/spool/damage.h"
 #include "store/bulk.h"
 #include "store/database.h"
@@ -246,7 +246,7 @@ static void reply_status(struct control *c, struct admin_reply *reply)
     json_object_set_new(body, "dead-letters",
                         json_integer((json_int_t)dead_letters_count(c->dead_letters)));
     json_object_set_new(body, "unacknowledged", control_unacknowledged(c));
-    if (c->roster)
+    if (c->cluster_view)
         control_add_other_nodes(c, body);
     add_machine(c, body);
     admin_reply_json(reply, body);
@@ -280,7 +280,7 @@ static void reply_after_review(void *ctx, int result)
 void control_status(void *ctx, struct admin_reply *reply)
 {
     struct control *c = ctx;
-    const bool waits = mta_damage_remains(c->p.mta) && !c->roster;
+    const bool waits = mta_damage_remains(c->p.mta) && !c->cluster_view;
     struct status_request *r = waits ? malloc(sizeof(*r)) : NULL;
 
     if (!r) {
@@ -307,8 +307,8 @@ void control_cluster(void *ctx, const struct admin_query *query, struct admin_re
                                c->p.node, "mta-name", conf_str(mta_server(c->p.mta), "mta-name"),
                                "version", c->p.version, "store", "path", c->p.store_path, "owner",
                                c->p.node, "since-ms", (json_int_t)c->p.started_ms, "addresses",
-                               x400_addresses(c->p.x400), "shared", c->roster != NULL, "nodes",
-                               control_all_nodes(c)));
+                               x400_addresses(c->p.x400), "shared", c->cluster_view != NULL,
+                               "nodes", control_all_nodes(c)));
 }
 
 static void call_metrics(struct control *c, struct admin_metrics *out)
@@ -337,7 +337,7 @@ static void problem_metrics(const struct control *c, struct admin_metrics *out)
     admin_metric(out, ADMIN_GAUGE, "x400d_problems", "Problems, as in the status");
     admin_metric_value(out, NULL, NULL, (double)json_array_size(list));
     json_decref(list);
-    if (!c->roster)
+    if (!c->cluster_view)
         return;
     admin_metric(out, ADMIN_GAUGE, "x400d_lost_commit_alarms",
                  "Events about commits that the database has lost, not acknowledged yet");

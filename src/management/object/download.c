@@ -122,7 +122,7 @@ static void check_and_send(struct reading *r)
 
     r->from = start > r->head.len ? start - r->head.len : 0;
     r->end = end > r->head.len ? end - r->head.len : 0;
-    if (r->c->roster && r->end - r->from > CHECKED_AT_ONCE)
+    if (r->c->cluster_view && r->end - r->from > CHECKED_AT_ONCE)
         r->end = r->from + CHECKED_AT_ONCE;
     check_or_send(r);
 }

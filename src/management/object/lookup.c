@@ -149,7 +149,8 @@ void control_look_up(const struct lookup *q)
         control_reply_unread(q->reply, X4_ENOMEM);
         return;
     }
-    *l = (struct looking){.q = *q, .now_ms = mta_wall(mta), .is_shared = q->c->roster != NULL};
+    *l =
+        (struct looking){.q = *q, .now_ms = mta_wall(mta), .is_shared = q->c->cluster_view != NULL};
     if (q->dn)
         l->q.dn = memcpy(l->dn, q->dn, dn_size);
     l->q.object_id = item ? item->object_id : 0;

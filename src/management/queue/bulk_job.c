@@ -9,7 +9,7 @@
 #include "base/error.h"
 #include "management/common/fetch.h"
 #include "management/queue/item_search.h"
-#include "mta/home.h"
+#include "mta/node.h"
 #include "mta/requeue/hold.h"
 #include "mta/spool/row_fetch.h"
 
@@ -243,7 +243,7 @@ static bool has_moved(const struct job *job, int64_t id)
 {
     const struct mta_queue *queue;
 
-    return job->c->roster && control_find_queue_of(job->c, id, &queue) &&
+    return job->c->cluster_view && control_find_queue_of(job->c, id, &queue) &&
            !(queue && mta_queue_is_loaded(queue));
 }
 
@@ -365,7 +365,7 @@ static void end_pass(struct job *job)
 static bool is_store_behind(const struct job *job)
 {
     return store_pending(control_store(job->c)) > PENDING_MAX ||
-           (job->c->roster && job->waiting > SHARED_WAITING_MAX) ||
+           (job->c->cluster_view && job->waiting > SHARED_WAITING_MAX) ||
            mta_is_stalled(control_mta(job->c));
 }
 
@@ -402,7 +402,7 @@ void job_run(struct job *job)
 {
     const struct mta *mta = control_mta(job->c);
 
-    if (job->count || !job->c->roster)
+    if (job->count || !job->c->cluster_view)
         LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_ORDER_GIVEN, EV_STR("user", job->user),
                   EV_STR("action", job_action_name(job->order.action)), EV_INT("count", job->count),
                   EV_STR("filter", job->filter),

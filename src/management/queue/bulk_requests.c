@@ -20,7 +20,7 @@ static json_t *job_json(const struct job *job)
 {
     static const char *const states[] = {"selecting", "selected", "holding", "waiting",
                                          "running",   "undoing",  "done",    "stopped"};
-    const bool is_part = job->c->roster && job->state > JOB_SELECTED;
+    const bool is_part = job->c->cluster_view && job->state > JOB_SELECTED;
 
     return json_pack("{s:o, s:s, s:s, s:s, s:I, s:I, s:o, s:o?, s:O*}", "job", control_id(job->id),
                      "action", job_action_name(job->order.action), "user", job->user, "state",
@@ -47,7 +47,7 @@ static bool has_count(const struct job *job, const json_t *request, struct admin
     const json_t *count = json_object_get(request, "count");
 
     if (!count || json_integer_value(count) == (json_int_t)job->count ||
-        (job->c->roster && json_integer_value(count) > (json_int_t)job->count))
+        (job->c->cluster_view && json_integer_value(count) > (json_int_t)job->count))
         return true;
     admin_reply_error(reply, X4_ESTATE, "count: %zu items are selected; nothing was done",
                       job->count);

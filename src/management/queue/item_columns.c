@@ -3,7 +3,7 @@
 #include "management/queue/queue.h"
 
 #include "base/error.h"
-#include "management/common/roster.h"
+#include "management/common/cluster_view.h"
 #include "management/object/lookup.h"
 #include "mta/spool/damage.h"
 #include "mta/spool/row_fetch.h"

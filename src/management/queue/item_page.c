@@ -116,7 +116,7 @@ static void print_described(struct search *s)
         const struct mta_item *item = mta_find_item(control_mta(s->c), d->item.id);
         json_t *row = item ? control_item_json(s->c, item, &d->item, d->envelope) : NULL;
 
-        if (row && s->c->roster) /* the pages of all nodes are merged by it */
+        if (row && s->c->cluster_view) /* the pages of all nodes are merged by it */
             json_object_set_new(row, "cursor", cursor_json(d->rank));
         if (item)
             search_print(s, row);

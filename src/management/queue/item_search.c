@@ -138,7 +138,7 @@ static void copy_item(void *ctx, const struct mta_item *item)
                                   .kind = item->kind,
                                   .rank = item->rank,
                                   .place = item->place,
-                                  .is_rewritten = item->rewritten || q->search.c->roster};
+                                  .is_rewritten = item->rewritten || q->search.c->cluster_view};
 
     buf_append(&q->copies, &row, sizeof(row));
     search_check(&q->search, row.connector ? q->copies.error : X4_ENOMEM);

@@ -81,7 +81,7 @@ void control_backup(void *ctx, struct admin_reply *reply)
 {
     struct control *c = ctx;
 
-    if (c->roster)
+    if (c->cluster_view)
         admin_reply_error(reply, X4_EUNSUPP,
                           "the store is a database: use pg_basebackup or pg_dump");
     else

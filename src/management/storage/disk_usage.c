@@ -3,7 +3,7 @@
 
 #include "base/error.h"
 #include "management/storage/removed_mailboxes.h"
-#include "mta/home.h"
+#include "mta/node.h"
 #include "mta/retain/archive.h"
 #include "mta/send/silent_discard.h"
 #include "store/fetch.h"

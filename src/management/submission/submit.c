@@ -5,7 +5,7 @@
 #include "api/server/idempotency.h"
 #include "base/error.h"
 #include "base/limits.h"
-#include "management/common/roster.h"
+#include "management/common/cluster_view.h"
 #include "management/submission/idempotency.h"
 
 #include <stdio.h>

@@ -3,7 +3,7 @@
  * crash. */
 #include "mta/convert/copy_form.h"
 
-#include "mta/cluster.h"
+#include "mta/active/active.h"
 #include "mta/convert/rules.h"
 #include "mta/send/encoding_probe.h"
 

@@ -8,9 +8,9 @@
 #include "base/buf.h"
 #include "base/list.h"
 #include "mta/config/capabilities.h"
+#include "mta/ownership.h"
 #include "mta/queue/failed_opens.h"
 #include "mta/queue/peer_profile.h"
-#include "mta/tenure.h"
 
 #include <limits.h>
 #include <stdbool.h>
@@ -191,7 +191,7 @@ struct mta_queue {
     bool wanted;            /* items in other queues could take this route if it worked */
     bool open_retry;        /* the last open failed: prefer other routes */
     struct mta_census census, counting; /* the last whole one, and the one in progress */
-    struct mta_tenure tenure;
+    struct mta_ownership ownership;
 };
 
 void mta_queue_init(struct mta_queue *q);

@@ -101,7 +101,7 @@ struct mta_queue *mta_queue_of(struct mta *mta, const char *dn)
         return NULL;
     mta_queue_init(q);
     if (mta->cluster)
-        q->tenure = mta_tenure_unknown(mta);
+        q->ownership = mta_ownership_unknown(mta);
     q->dn = strdup(dn);
     if (!q->dn) {
         free(q);

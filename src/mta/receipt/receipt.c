@@ -440,7 +440,7 @@ int mta_receipt_note(struct mta *mta, struct store_txn *txn, const struct mta_en
     if (entry->recipient < 0 || !mta_receipt_has_rule(mta, entry->mailbox, change))
         return X4_OK;
     mta_sweep_expect(mta->receipts->sweep);
-    store_tell(txn, STORE_NEWS_RECEIPT, 0, 0);
+    store_notify(txn, STORE_NOTIFY_RECEIPT, 0, 0);
     label =
         json_pack("{s:I, s:s, s:I, s:b}", "entry", (json_int_t)entry->id, "mailbox", entry->mailbox,
                   "recipient", (json_int_t)entry->recipient, "discarded", deleted);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds other routes: for items whose connector fails or cannot take them, and for those whose
  * connector was removed. */
-#include "mta/cluster.h"
+#include "mta/active/active.h"
 #include "mta/retain/track.h"
 #include "mta/spool/send_intent.h"
 
@@ -169,7 +169,7 @@ size_t mta_queue_reroute(struct mta *mta, struct mta_queue *q, size_t most)
     struct mta_rerouting *r = &q->rerouting;
     size_t tried = 0;
 
-    if (!q->open_retry || !q->ready_count || q->tenure.leaving)
+    if (!q->open_retry || !q->ready_count || q->ownership.leaving)
         r->left = 0;
     for (; r->left && tried < most && !mta_batch_is_full(mta); tried++) {
         struct mta_item *item = r->next ? r->next : mta_queue_first(q, MTA_RANK_NON_URGENT);
@@ -227,7 +227,7 @@ void mta_queue_open_failed(struct mta *mta, struct mta_queue *q, int max_attempt
 
 void mta_queue_end_open_retry(struct mta_queue *q)
 {
-    if (mta_tenure_holds(&q->tenure))
+    if (mta_ownership_is_ours(&q->ownership))
         q->open_retry = false;
 }
 
@@ -296,7 +296,7 @@ size_t mta_queue_redecide(struct mta *mta, struct mta_queue *q, size_t most)
     struct mta_item *item;
     size_t n = 0;
 
-    while (n < most && !q->tenure.leaving && !mta_batch_is_full(mta) &&
+    while (n < most && !q->ownership.leaving && !mta_batch_is_full(mta) &&
            (item = mta_queue_first(q, MTA_RANK_NON_URGENT)) != NULL &&
            !mta_batch_must_wait(mta, item, false)) {
         mta_item_redecide(mta, item, MTA_NO_CALLBACK);

@@ -3,7 +3,7 @@
  * the peer drops the duplicate. So a deletion is written with the next flush instead of causing one
  * (store_set_lazy()). If it fails it is tried again, because the item would otherwise be sent once
  * more after a later restart, when the peer no longer remembers it. */
-#include "mta/cluster.h"
+#include "mta/active/active.h"
 
 #include "base/error.h"
 #include "mta/send/silent_discard.h"

@@ -10,7 +10,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
-#include "mta/cluster.h"
+#include "mta/active/active.h"
 #include "mta/spool/row_fetch.h"
 #include "mta/work/work.h"
 #include "store/database.h"

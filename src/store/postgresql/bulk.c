@@ -5,10 +5,10 @@
 #include "store/postgresql/postgresql.h"
 
 /* The row's value is the session, and the beat in its low bits. */
-#define BEAT_BITS "40"
-#define BEAT      "(meta.value % (1::BIGINT << " BEAT_BITS "))"
-#define SESSION   "(meta.value >> " BEAT_BITS ")"
-#define LIVING    " FROM nodes WHERE epoch = $1 AND dead = 0"
+#define HEARTBEAT_BITS "40"
+#define HEARTBEAT      "(meta.value % (1::BIGINT << " HEARTBEAT_BITS "))"
+#define SESSION        "(meta.value >> " HEARTBEAT_BITS ")"
+#define LIVING         " FROM nodes WHERE epoch = $1 AND dead = 0"
 
 static struct pg_bulk *bulk_of(struct engine *engine)
 {
@@ -42,9 +42,10 @@ static void clear(struct engine *engine)
     pg_group_clear(&bulk_of(engine)->group);
 }
 
-static int run(struct pg_bulk *b, const struct pg_statement *fence, int64_t *beat)
+static int run(struct pg_bulk *b, const struct pg_statement *fence, int64_t *heartbeat)
 {
-    const int rc = pg_run_durably(&b->line, fence, PG_VALUES({b->base.epoch}, {b->session}), beat);
+    const int rc =
+        pg_run_durably(&b->line, fence, PG_VALUES({b->base.epoch}, {b->session}), heartbeat);
 
     if (rc != X4_ETIMEOUT)
         return rc;
@@ -58,17 +59,17 @@ static int commit(struct engine *engine)
         "ii",
         PG_FENCE("UPDATE meta SET value = value + 1 WHERE ctid = (SELECT ctid FROM meta" PG_NEWEST(
                      "name", PG_BULK_ROW) ") AND " SESSION " = $2 AND " PG_IS_ALIVE("$1"),
-                 BEAT)};
+                 HEARTBEAT)};
     struct pg_bulk *b = bulk_of(engine);
-    int64_t beat;
+    int64_t heartbeat;
     int rc;
 
     if (pg_group_send(&b->group, &b->line))
         return pg_fail(&b->line, X4_ENOMEM, NULL);
-    rc = run(b, &fence, &beat);
+    rc = run(b, &fence, &heartbeat);
     if (rc)
         return pg_unless_fenced(&b->line, engine->epoch, rc);
-    b->beat = beat;
+    b->heartbeat = heartbeat;
     clear(engine);
     return X4_OK;
 }
@@ -77,24 +78,25 @@ static int commit(struct engine *engine)
 static int settle_line(struct engine *engine, bool *committed)
 {
     static const struct pg_statement fence = {
-        "ii", PG_FENCE("INSERT INTO meta SELECT " PG_BULK_ROW ", $2 << " BEAT_BITS LIVING
-                       " FOR SHARE ON CONFLICT (name) DO UPDATE SET value = excluded.value + " BEAT
-                       " WHERE " SESSION " < $2",
-                       BEAT)};
+        "ii",
+        PG_FENCE("INSERT INTO meta SELECT " PG_BULK_ROW ", $2 << " HEARTBEAT_BITS LIVING
+                 " FOR SHARE ON CONFLICT (name) DO UPDATE SET value = excluded.value + " HEARTBEAT
+                 " WHERE " SESSION " < $2",
+                 HEARTBEAT)};
     struct pg_bulk *b = bulk_of(engine);
-    int64_t beat;
+    int64_t heartbeat;
     int rc = pg_connect(&b->line);
 
     if (rc)
         return rc;
     b->session++;
-    rc = run(b, &fence, &beat);
+    rc = run(b, &fence, &heartbeat);
     if (rc)
         return rc;
-    if (beat < b->beat)
+    if (heartbeat < b->heartbeat)
         return pg_end_node(b->owner, &b->line, true);
-    *committed = beat > b->beat;
-    b->beat = beat;
+    *committed = heartbeat > b->heartbeat;
+    b->heartbeat = heartbeat;
     return X4_OK;
 }
 

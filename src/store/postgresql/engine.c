@@ -79,10 +79,10 @@ static void engine_close(struct engine **engine)
     summer_free(&e->writer.group.summer);
     summer_free(&e->bulk.group.summer);
     summer_free(&e->reader.summer);
-    buf_free(&e->writer.news);
-    buf_free(&e->exchange.to_tell);
-    buf_free(&e->exchange.heard);
-    PQclear(e->exchange.look);
+    buf_free(&e->writer.notification);
+    buf_free(&e->exchange.to_send);
+    buf_free(&e->exchange.notified);
+    PQclear(e->exchange.poll_result);
     pthread_mutex_destroy(&e->exchange.lock);
     free(e->address);
     free(e->name);
@@ -138,9 +138,9 @@ static void init(struct engine_pg *e, const struct store_params *params)
     e->writer.group.summer = summer_new();
     e->bulk.group.summer = summer_new();
     e->reader.summer = summer_new();
-    buf_init(&e->writer.news, PG_NEWS_MAX);
-    buf_init(&e->exchange.to_tell, PG_NEWS_MAX);
-    buf_init(&e->exchange.heard, PG_NEWS_MAX);
+    buf_init(&e->writer.notification, PG_NOTIFICATIONS_MAX);
+    buf_init(&e->exchange.to_send, PG_NOTIFICATIONS_MAX);
+    buf_init(&e->exchange.notified, PG_NOTIFICATIONS_MAX);
     pthread_mutex_init(&e->exchange.lock, NULL);
 }
 
@@ -306,15 +306,15 @@ static const struct engine_shared_ops shared_ops = {
     .settle_line = pg_settle_line,
     .blame = pg_blame,
     .bulk = pg_bulk,
-    .ask_look = pg_ask_look,
-    .hear = pg_hear,
-    .look_now = pg_look_now,
+    .ask_poll = pg_ask_poll,
+    .deliver_results = pg_deliver_results,
+    .poll_now = pg_poll_now,
     .set_upkeep = set_upkeep,
     .stop_reading = stop_reading,
     .scan_queue = pg_scan_queue,
     .scan_ids = pg_scan_ids,
     .scan_lengths = pg_scan_lengths,
-    .scan_orders = pg_scan_orders,
+    .scan_requests = pg_scan_requests,
     .directory_version = pg_directory_version,
     .condition = pg_condition,
 };

@@ -11,7 +11,7 @@ enum { TEXTS = 3 };
 /* It hops from key to key, the last first, and so meets no dead versions (see versions.h). */
 #define NEWEST_QUEUE(condition) " FROM queues WHERE " condition " ORDER BY dn DESC LIMIT 1"
 
-const struct pg_statement pg_look = {"i",
+const struct pg_statement pg_poll_cluster = {"i",
     "WITH RECURSIVE n AS ((SELECT *" PG_NEWEST_NODE("TRUE") ")"
     "  UNION ALL SELECT next.* FROM n, LATERAL (SELECT *" PG_NEWEST_NODE("epoch < n.epoch") ") next),"
     " q AS ((SELECT *" NEWEST_QUEUE("TRUE") ")"
@@ -23,7 +23,7 @@ const struct pg_statement pg_look = {"i",
     " UNION ALL (SELECT 2, queue, '', '', id, 0, 0, 0, 0, 0, 0 FROM calls ORDER BY id)"
     " UNION ALL SELECT 3, '', '', '', value,"
     "  (EXTRACT(EPOCH FROM clock_timestamp()) * 1000)::BIGINT, (SELECT MAX(seq) FROM events),"
-    "  (SELECT COUNT(*)" PG_OUR_ORDERS "), 0, 0, 0 FROM meta WHERE name = 'directory'"};
+    "  (SELECT COUNT(*)" PG_OUR_REQUESTS "), 0, 0, 0 FROM meta WHERE name = 'directory'"};
 
 /* clang-format on */
 
@@ -33,7 +33,7 @@ static struct store_node node_of(struct pg_row *row, const struct slice *texts)
 
     node.epoch = pg_int(row);
     node.session = pg_int(row);
-    node.beat = pg_int(row);
+    node.heartbeat = pg_int(row);
     node.dead = pg_int(row);
     node.speaks = (int)pg_int(row);
     node.state.directory = pg_int(row);
@@ -54,7 +54,7 @@ static struct store_queue queue_of(struct pg_row *row, const struct slice *texts
     return queue;
 }
 
-int pg_look_of(const PGresult *rows, struct arena *arena, struct store_look *out)
+int pg_poll_of(const PGresult *rows, struct arena *arena, struct store_poll *out)
 {
     const int count = PQntuples(rows);
     struct store_node *nodes = arena_array(arena, (size_t)count, sizeof(*nodes));
@@ -63,7 +63,7 @@ int pg_look_of(const PGresult *rows, struct arena *arena, struct store_look *out
 
     if (!nodes || !queues || !calls)
         return X4_ENOMEM;
-    *out = (struct store_look){.nodes = nodes, .queues = queues, .calls = calls};
+    *out = (struct store_poll){.nodes = nodes, .queues = queues, .calls = calls};
     for (int i = 0; i < count; i++) {
         struct pg_row row = {rows, i};
         const enum kind kind = (enum kind)pg_int(&row);
@@ -82,20 +82,20 @@ int pg_look_of(const PGresult *rows, struct arena *arena, struct store_look *out
             out->directory = pg_int(&row);
             out->clock_ms = pg_int(&row);
             out->last_event = pg_int(&row);
-            out->has_orders = pg_int(&row);
+            out->has_requests = pg_int(&row);
             break;
         }
     }
     return X4_OK;
 }
 
-int pg_look_now(struct engine *engine, struct arena *arena, struct store_look *out)
+int pg_poll_now(struct engine *engine, struct arena *arena, struct store_poll *out)
 {
     PGresult *rows;
-    int rc = pg_read(engine, &pg_look, PG_VALUES({engine->epoch}), &rows);
+    int rc = pg_read(engine, &pg_poll_cluster, PG_VALUES({engine->epoch}), &rows);
 
     if (!rc)
-        rc = pg_look_of(rows, arena, out);
+        rc = pg_poll_of(rows, arena, out);
     PQclear(rows);
     return rc;
 }

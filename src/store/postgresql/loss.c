@@ -34,8 +34,8 @@ static void thin_out(struct pg_history *h)
     double least = 1;
 
     for (size_t i = 1; i < PG_SAMPLES - 1; i++) {
-        const double age = (double)(s[PG_SAMPLES - 1].beat - s[i - 1].beat);
-        const double share = (double)(s[i + 1].beat - s[i - 1].beat) / age;
+        const double age = (double)(s[PG_SAMPLES - 1].heartbeat - s[i - 1].heartbeat);
+        const double share = (double)(s[i + 1].heartbeat - s[i - 1].heartbeat) / age;
 
         if (share < least) {
             least = share;
@@ -55,8 +55,8 @@ static void take_sample(struct engine_pg *e, struct pg_history *out)
 
     pthread_mutex_lock(&e->exchange.lock);
     now.wall_ms = wall_ms();
-    now.beat = e->writer.beat;
-    is_new = h->count == 0 || now.beat > h->samples[h->count - 1].beat;
+    now.heartbeat = e->writer.heartbeat;
+    is_new = h->count == 0 || now.heartbeat > h->samples[h->count - 1].heartbeat;
     if (is_new && h->count == PG_SAMPLES)
         thin_out(h);
     if (is_new)
@@ -156,15 +156,15 @@ static int find_loss(const struct engine_pg *e, struct pg_line *line, const stru
     PGresult *rows;
     const int rc = pg_run(line, &ask, PG_VALUES({h->epoch}, {h->samples[0].wall_ms}), &rows);
     struct pg_row row = {.rows = rows};
-    const int64_t beat = pg_int(&row);
+    const int64_t heartbeat = pg_int(&row);
     const bool never_joined = pg_int(&row);
     int64_t from_ms = pg_int(&row);
 
     PQclear(rows);
     *text = '\0';
-    if (rc || (beat < 0 ? !never_joined : beat >= h->samples[h->count - 1].beat))
+    if (rc || (heartbeat < 0 ? !never_joined : heartbeat >= h->samples[h->count - 1].heartbeat))
         return rc;
-    for (int64_t i = 0; i < h->count && h->samples[i].beat <= beat; i++)
+    for (int64_t i = 0; i < h->count && h->samples[i].heartbeat <= heartbeat; i++)
         from_ms = h->samples[i].wall_ms;
     describe(e, h, from_ms, text);
     return X4_OK;

@@ -18,7 +18,7 @@ struct pg_history {
     int64_t epoch;
     int64_t count;
     struct pg_sample {
-        int64_t wall_ms, beat;
+        int64_t wall_ms, heartbeat;
     } samples[PG_SAMPLES];
 };
 

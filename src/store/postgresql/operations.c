@@ -180,7 +180,7 @@ static bool only_deletes_item(const struct op *op)
         case OP_PUT_EVENT:
         case OP_PUT_NOTE:
         case OP_DELETE_NOTE:
-        case OP_TELL: break;
+        case OP_NOTIFY: break;
         default: return false;
         }
     }
@@ -244,10 +244,12 @@ static int apply_shared(struct pg_writer *w, int64_t epoch, const struct op *op)
 {
     const struct store_node *n = &op->u.node;
     const struct store_queue *q = &op->u.queue;
-    const struct store_order *order = &op->u.order;
+    const struct store_request *order = &op->u.order;
 
     switch (op->kind) {
-    case OP_TELL: buf_append(&w->news, &op->u.news, sizeof(op->u.news)); break;
+    case OP_NOTIFY:
+        buf_append(&w->notification, &op->u.notification, sizeof(op->u.notification));
+        break;
     case OP_SET_ITEM:
         (void)name_item(w, epoch, op->u.item.id);
         add_item(w, STEP_SET_ITEMS, &op->u.item);
@@ -258,12 +260,12 @@ static int apply_shared(struct pg_writer *w, int64_t epoch, const struct op *op)
     case OP_SET_NODE:
         ADD(w, STEP_SET_NODE, {epoch}, {n->state.directory}, {n->state.flags},
             {.b = n->state.addresses}, {.b = n->state.json},
-            {pg_session_column(w->session, w->beat)});
+            {pg_session_column(w->session, w->heartbeat)});
         break;
     case OP_TAKE_NODE:
         w->takes_node = true;
         ADD(w, STEP_SPARE_NODE, {n->epoch}, {PG_TURN_MS});
-        ADD(w, STEP_TAKE_NODE, {n->epoch}, {n->session}, {n->beat});
+        ADD(w, STEP_TAKE_NODE, {n->epoch}, {n->session}, {n->heartbeat});
         ADD(w, STEP_SHUT_BULK, {n->epoch});
         ADD(w, STEP_BURY_NODE, {n->epoch});
         break;
@@ -282,9 +284,11 @@ static int apply_shared(struct pg_writer *w, int64_t epoch, const struct op *op)
         ADD(w, STEP_TAKE_CALL, {op->u.call.id}, {.b = op->u.call.queue}, {op->u.call.limit});
         break;
     case OP_END_CALL: ADD(w, STEP_END_CALL, {op->u.number}); break;
-    case OP_PUT_ORDER: ADD(w, STEP_PUT_ORDER, {order->id}, {order->to}, {.b = order->what}); break;
-    case OP_ANSWER_ORDER: ADD(w, STEP_ANSWER_ORDER, {order->id}, {.b = order->answer}); break;
-    case OP_DELETE_ORDER: ADD(w, STEP_DELETE_ORDER, {op->u.number}); break;
+    case OP_PUT_REQUEST:
+        ADD(w, STEP_PUT_REQUEST, {order->id}, {order->to}, {.b = order->what});
+        break;
+    case OP_ANSWER_REQUEST: ADD(w, STEP_ANSWER_REQUEST, {order->id}, {.b = order->answer}); break;
+    case OP_DELETE_REQUEST: ADD(w, STEP_DELETE_REQUEST, {op->u.number}); break;
     default: return apply_copy(w, op);
     }
     return X4_OK;

@@ -17,7 +17,8 @@
 extern const struct database_module database_postgresql __attribute__((visibility("default")));
 
 enum {
-    PG_NEWS_MAX = 64 * 1024 * sizeof(struct store_news), /* more become STORE_NEWS_MISSED */
+    PG_NOTIFICATIONS_MAX =
+        64 * 1024 * sizeof(struct store_notification), /* more become STORE_NOTIFY_MISSED */
     /* for which a lock of another node's commit is awaited */
     PG_TURN_MS = STORE_SLOW_COMMIT_MS + 1000,
     PG_NAME_MAX = 63, /* of any name in the server */
@@ -45,7 +46,7 @@ struct pg_failure {
 struct pg_writer {
     struct pg_line line;
     int64_t session;
-    _Atomic int64_t beat; /* of the last group that is known to be stored */
+    _Atomic int64_t heartbeat; /* of the last group that is known to be stored */
     int64_t numbered_ms;
     int64_t locked_ms; /* since when a lock is in the way; 0: none is */
     bool takes_turns;  /* all that time, only commits of other nodes had locks */
@@ -57,7 +58,7 @@ struct pg_writer {
     bool knows_server;    /* its tables have been checked since the connection was made */
     /* of the group under way */
     struct pg_group group;
-    struct buf news;
+    struct buf notification;
     int64_t counter; /* of its latest delivery */
     int64_t made;    /* its latest new object, which needs no lock */
     bool has_events, takes_node, expires;
@@ -73,7 +74,7 @@ struct pg_bulk {
     struct engine base;
     struct engine_pg *owner;
     struct pg_line line;
-    int64_t session, beat;
+    int64_t session, heartbeat;
     struct pg_group group;
 };
 
@@ -112,9 +113,9 @@ struct pg_condition {
 /* What the threads leave for each other. */
 struct pg_exchange {
     pthread_mutex_t lock;
-    struct buf to_tell, heard; /* struct store_news */
-    bool looked;
-    PGresult *look;          /* NULL: no answer */
+    struct buf to_send, notified; /* struct store_notification */
+    bool polled;
+    PGresult *poll_result;   /* NULL: no answer */
     struct pg_server server; /* see pg_lead() */
     struct pg_failure failures[PG_ROLES];
     uint64_t warnings[PG_WARNINGS]; /* hashes of those that were told */
@@ -153,7 +154,7 @@ struct engine_pg {
     atomic_bool stop, stop_reading;
     _Atomic uint32_t contents_drawn; /* by both writers */
     atomic_bool upkeep;              /* is this node's */
-    atomic_bool wants_look;
+    atomic_bool wants_poll;
     _Atomic int64_t size, reusable; /* octets of our files, and free ones in them */
 };
 
@@ -227,9 +228,9 @@ void pg_review_conditions(struct engine_pg *e);
 /* ---- watcher.c ---- */
 int pg_listen(struct engine_pg *e);
 void *pg_watch(void *engine);
-void pg_tell(struct engine_pg *e, const struct buf *news);
-void pg_ask_look(struct engine *engine);
-void pg_hear(struct engine *engine, const struct store_listener *to);
+void pg_notify(struct engine_pg *e, const struct buf *notification);
+void pg_ask_poll(struct engine *engine);
+void pg_deliver_results(struct engine *engine, const struct store_listener *to);
 
 /* ---- keeper.c ---- */
 void *pg_keep(void *engine);
@@ -238,6 +239,6 @@ int pg_end_stalled(struct pg_line *line);
 int64_t pg_free_space(struct engine *engine);
 
 /* ---- look.c ---- */
-extern const struct pg_statement pg_look; /* takes the epoch */
-int pg_look_of(const PGresult *rows, struct arena *arena, struct store_look *out);
-int pg_look_now(struct engine *engine, struct arena *arena, struct store_look *out);
+extern const struct pg_statement pg_poll_cluster; /* takes the epoch */
+int pg_poll_of(const PGresult *rows, struct arena *arena, struct store_poll *out);
+int pg_poll_now(struct engine *engine, struct arena *arena, struct store_poll *out);

@@ -312,14 +312,14 @@ int pg_scan_notes(struct engine *engine, const struct store_note_range *range,
     return pg_end(&c);
 }
 
-int pg_scan_orders(struct engine *engine, store_order_fn *each, void *ctx)
+int pg_scan_requests(struct engine *engine, store_request_fn *each, void *ctx)
 {
     static const struct pg_scan scan = {
-        {"i", "SELECT id, node, what, answer" PG_OUR_ORDERS " ORDER BY id"}};
+        {"i", "SELECT id, node, what, answer" PG_OUR_REQUESTS " ORDER BY id"}};
     struct pg_cursor c = pg_cursor(engine, &scan, PG_VALUES({engine->epoch}));
 
     for (bool go_on = true; go_on && pg_next(&c);) {
-        struct store_order order = {.id = pg_int(&c.row)};
+        struct store_request order = {.id = pg_int(&c.row)};
 
         order.to = pg_int(&c.row);
         order.what = pg_octets(&c.row);

@@ -76,7 +76,7 @@ int pg_scan_entries(struct engine *engine, bool (*each)(void *ctx, const struct 
                     void *ctx);
 int pg_scan_notes(struct engine *engine, const struct store_note_range *range,
                   bool (*each)(void *ctx, const struct store_note *note), void *ctx);
-int pg_scan_orders(struct engine *engine, store_order_fn *each, void *ctx);
+int pg_scan_requests(struct engine *engine, store_request_fn *each, void *ctx);
 int pg_directory_version(struct engine *engine, int64_t *out);
 int pg_scan_mailboxes(struct engine *engine, struct slice after, unsigned limit,
                       store_name_fn *each, void *ctx);

@@ -45,8 +45,9 @@
 #define PG_TRACK    "time_ms, mts_id, action, detail, id"
 /* See store_local_id(). */
 #define PG_LOCAL_ID "substr(mts_id, position(';'::BYTEA IN mts_id) + 1)"
-/* See store_scan_orders(); $1 is the epoch. */
-#define PG_OUR_ORDERS " FROM orders WHERE $1 = CASE WHEN answer IS NULL THEN node ELSE id >> 32 END"
+/* See store_scan_requests(); $1 is the epoch. */
+#define PG_OUR_REQUESTS                                                                            \
+    " FROM orders WHERE $1 = CASE WHEN answer IS NULL THEN node ELSE id >> 32 END"
 
 /* steps[n] leads from version n to n + 1; each ends with NULL. A step only adds, because running
  * programs go on with their statements. */

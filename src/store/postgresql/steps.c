@@ -307,9 +307,9 @@ const struct pg_step pg_steps[STEP_COUNT] = {
         PG_UNLESS("(SELECT COUNT(*) FROM calls WHERE queue = $2) >= $3", PG_EBUSY,
                   "associations are limited to", "$3")}},
     [STEP_END_CALL] = {NULL, {"i", "DELETE FROM calls WHERE id = $1"}},
-    [STEP_PUT_ORDER] = {NULL, {"iib", "INSERT INTO orders VALUES ($1, $2, $3)"}},
-    [STEP_ANSWER_ORDER] = {NULL, {"ib", "UPDATE orders SET answer = $2 WHERE id = $1"}},
-    [STEP_DELETE_ORDER] = {NULL, {"i", "DELETE FROM orders WHERE id = $1"}},
+    [STEP_PUT_REQUEST] = {NULL, {"iib", "INSERT INTO orders VALUES ($1, $2, $3)"}},
+    [STEP_ANSWER_REQUEST] = {NULL, {"ib", "UPDATE orders SET answer = $2 WHERE id = $1"}},
+    [STEP_DELETE_REQUEST] = {NULL, {"i", "DELETE FROM orders WHERE id = $1"}},
 };
 
 /* clang-format on */

@@ -5,8 +5,8 @@
 #include "store/postgresql/line.h"
 
 /* Changes a row of the node whose epoch is $1, or fails. Yields the beat. */
-#define PG_FENCE(change, beat)                                                                     \
-    "WITH f AS (" change " RETURNING " beat " AS beat) SELECT MAX(beat)," PG_UNLESS(               \
+#define PG_FENCE(change, heartbeat)                                                                \
+    "WITH f AS (" change " RETURNING " heartbeat " AS beat) SELECT MAX(beat)," PG_UNLESS(          \
         "COUNT(*) = 0", PG_EFENCED, "taken for dead: node", "$1") "FROM f"
 /* The name in meta of the row that fences its bulk line. */
 #define PG_BULK_ROW "'bulk ' || $1"
@@ -67,9 +67,9 @@ enum pg_step_id {
     STEP_DROP_QUEUE,
     STEP_TAKE_CALL,
     STEP_END_CALL,
-    STEP_PUT_ORDER,
-    STEP_ANSWER_ORDER,
-    STEP_DELETE_ORDER,
+    STEP_PUT_REQUEST,
+    STEP_ANSWER_REQUEST,
+    STEP_DELETE_REQUEST,
     STEP_COUNT
 };
 

@@ -19,9 +19,9 @@
  * changes too: it includes the column "session", whose high half counts laps of 64 beats. Nodes of
  * version 0.2.0 only compare that column with what they have seen before. */
 #define PG_SESSION "(session & 4294967295)"
-static inline int64_t pg_session_column(int64_t session, int64_t beat)
+static inline int64_t pg_session_column(int64_t session, int64_t heartbeat)
 {
-    return (beat / 64) << 32 | session;
+    return (heartbeat / 64) << 32 | session;
 }
 #define PG_NEWEST_NODE(condition) " FROM nodes WHERE " condition " ORDER BY epoch DESC, session DESC LIMIT 1"
 #define PG_IS_ALIVE(epoch)        "(SELECT dead = 0" PG_NEWEST_NODE("epoch = " epoch) ")"

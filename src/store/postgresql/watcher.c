@@ -17,83 +17,85 @@ enum {
     BURST = 16,
     GATHER_MS = 10,
     PAYLOAD_MAX = 7900,
-    ONE_NEWS_MAX = 64, /* of its text */
-    LOOK_OCTETS_MAX = 256 * 1024 * 1024,
+    ONE_NOTIFICATION_MAX = 64, /* of its text */
+    POLL_OCTETS_MAX = 256 * 1024 * 1024,
 };
 
-static const struct store_news missed = {.kind = STORE_NEWS_MISSED};
+static const struct store_notification missed = {.kind = STORE_NOTIFY_MISSED};
 
 /* ---- news ------------------------------------------------------------------------------------ */
 
-/* What does not fit leaves the list's error, which news_of() finds. */
-static void put_news(struct engine_pg *e, struct buf *list, const void *news, size_t octets)
+/* What does not fit leaves the list's error, which notifications_of() finds. */
+static void put_notifications(struct engine_pg *e, struct buf *list, const void *notification,
+                              size_t octets)
 {
     pthread_mutex_lock(&e->exchange.lock);
-    buf_append(list, news, octets);
+    buf_append(list, notification, octets);
     pthread_mutex_unlock(&e->exchange.lock);
 }
 
-static struct buf take_news(struct engine_pg *e, struct buf *list)
+static struct buf take_notifications(struct engine_pg *e, struct buf *list)
 {
     struct buf taken;
 
     pthread_mutex_lock(&e->exchange.lock);
     taken = *list;
-    buf_init(list, PG_NEWS_MAX);
+    buf_init(list, PG_NOTIFICATIONS_MAX);
     pthread_mutex_unlock(&e->exchange.lock);
     return taken;
 }
 
-static const struct store_news *news_of(const struct buf *list, size_t *count)
+static const struct store_notification *notifications_of(const struct buf *list, size_t *count)
 {
-    *count = list->error ? 1 : list->len / sizeof(struct store_news);
+    *count = list->error ? 1 : list->len / sizeof(struct store_notification);
     return list->error ? &missed : (const void *)list->p;
 }
 
-void pg_tell(struct engine_pg *e, const struct buf *news)
+void pg_notify(struct engine_pg *e, const struct buf *notification)
 {
     size_t count;
-    const struct store_news *first = news_of(news, &count);
+    const struct store_notification *first = notifications_of(notification, &count);
 
     if (count == 0)
         return;
-    put_news(e, &e->exchange.to_tell, first, count * sizeof(*first));
+    put_notifications(e, &e->exchange.to_send, first, count * sizeof(*first));
     pg_ring(&e->watcher);
 }
 
 /* A payload is hexadecimal numbers: the teller's epoch, then kind, id and about of each.
  * False: there were none. */
-static bool send_news(struct engine_pg *e)
+static bool send_notifications(struct engine_pg *e)
 {
     static const struct pg_statement notify = {"b", "SELECT pg_notify(" PG_SITE
                                                     ", encode($1, 'escape'))"};
-    struct buf list = take_news(e, &e->exchange.to_tell);
+    struct buf list = take_notifications(e, &e->exchange.to_send);
     size_t count;
-    const struct store_news *news = news_of(&list, &count);
+    const struct store_notification *notification = notifications_of(&list, &count);
 
     for (size_t i = 0; i < count;) {
         char text[PAYLOAD_MAX];
         int len = snprintf(text, sizeof(text), "%" PRIx64, (uint64_t)e->base.epoch);
 
-        for (; i < count && len < PAYLOAD_MAX - ONE_NEWS_MAX; i++)
-            len += snprintf(text + len, ONE_NEWS_MAX, " %x %" PRIx64 " %" PRIx64,
-                            (unsigned)news[i].kind, (uint64_t)news[i].id, (uint64_t)news[i].about);
+        for (; i < count && len < PAYLOAD_MAX - ONE_NOTIFICATION_MAX; i++)
+            len += snprintf(text + len, ONE_NOTIFICATION_MAX, " %x %" PRIx64 " %" PRIx64,
+                            (unsigned)notification[i].kind, (uint64_t)notification[i].id,
+                            (uint64_t)notification[i].about);
         pg_send(&e->watcher.line, &notify, PG_VALUES({.b = slice_str(text)}));
     }
     if (count && pg_commit(&e->watcher.line, NULL))
-        put_news(e, &e->exchange.to_tell, news, count * sizeof(*news));
+        put_notifications(e, &e->exchange.to_send, notification, count * sizeof(*notification));
     buf_free(&list);
     return count > 0;
 }
 
 /* Returns how long the thread may sleep. */
-static int send_news_if_due(struct engine_pg *e, int64_t *next_ms)
+static int send_notifications_if_due(struct engine_pg *e, int64_t *next_ms)
 {
     const int64_t now = pg_now_ms();
 
     if (now < *next_ms)
         return (int)(*next_ms - now);
-    if (send_news(e))
+    if (send_notifications(e))
         *next_ms = throttle_count(*next_ms, now, GATHER_MS, BURST);
     return RETRY_MS;
 }
@@ -107,29 +109,29 @@ static bool take_number(char **text, int64_t *out)
 }
 
 /* Kinds that only a later version knows are skipped. */
-static void hear_payload(struct engine_pg *e, char *text)
+static void parse_payload(struct engine_pg *e, char *text)
 {
-    struct store_news news = {.id = 0};
+    struct store_notification notification = {.id = 0};
     int64_t teller, kind;
 
     if (!take_number(&text, &teller) || teller == e->base.epoch)
         return;
-    while (take_number(&text, &kind) && take_number(&text, &news.id) &&
-           take_number(&text, &news.about)) {
-        if (kind < 0 || kind >= STORE_NEWS_KINDS)
+    while (take_number(&text, &kind) && take_number(&text, &notification.id) &&
+           take_number(&text, &notification.about)) {
+        if (kind < 0 || kind >= STORE_NOTIFY_KINDS)
             continue;
-        news.kind = (enum store_news_kind)kind;
-        put_news(e, &e->exchange.heard, &news, sizeof(news));
+        notification.kind = (enum store_notification_kind)kind;
+        put_notifications(e, &e->exchange.notified, &notification, sizeof(notification));
     }
     pg_wake_caller(e);
 }
 
-static void receive_news(struct engine_pg *e)
+static void receive_notifications(struct engine_pg *e)
 {
     PGnotify *notify;
 
     while ((notify = PQnotifies(e->watcher.line.conn)) != NULL) {
-        hear_payload(e, notify->extra);
+        parse_payload(e, notify->extra);
         PQfreemem(notify);
     }
 }
@@ -155,33 +157,33 @@ static void listen_again(struct engine_pg *e)
 {
     if (pg_listen(e))
         return;
-    put_news(e, &e->exchange.heard, &missed, sizeof(missed));
+    put_notifications(e, &e->exchange.notified, &missed, sizeof(missed));
     pg_wake_caller(e);
 }
 
 /* A node without a row has been taken for dead, which its writer will find. */
-static bool lacks_heartbeat(const struct engine_pg *e, const PGresult *rows, int64_t beat)
+static bool lacks_heartbeat(const struct engine_pg *e, const PGresult *rows, int64_t heartbeat)
 {
-    struct store_look seen;
+    struct store_poll seen;
     struct arena arena;
     bool lacks = false;
 
-    arena_init(&arena, LOOK_OCTETS_MAX);
-    if (pg_look_of(rows, &arena, &seen) == X4_OK) {
+    arena_init(&arena, POLL_OCTETS_MAX);
+    if (pg_poll_of(rows, &arena, &seen) == X4_OK) {
         for (size_t i = 0; i < seen.node_count; i++)
-            lacks |= seen.nodes[i].epoch == e->base.epoch && seen.nodes[i].beat < beat;
+            lacks |= seen.nodes[i].epoch == e->base.epoch && seen.nodes[i].heartbeat < heartbeat;
     }
     arena_free(&arena);
     return lacks;
 }
 
-static void look(struct engine_pg *e)
+static void poll_result(struct engine_pg *e)
 {
-    const int64_t beat = e->writer.beat;
+    const int64_t heartbeat = e->writer.heartbeat;
     PGresult *rows;
 
-    if (pg_run(&e->watcher.line, &pg_look, PG_VALUES({e->base.epoch}), &rows) == X4_OK &&
-        lacks_heartbeat(e, rows, beat)) {
+    if (pg_run(&e->watcher.line, &pg_poll_cluster, PG_VALUES({e->base.epoch}), &rows) == X4_OK &&
+        lacks_heartbeat(e, rows, heartbeat)) {
         pg_set_condition(e, DATABASE_WRONG_SERVER,
                          "the server that answers lacks this node's last heartbeat");
         pg_close(&e->watcher.line);
@@ -189,8 +191,8 @@ static void look(struct engine_pg *e)
         rows = NULL;
     }
     pthread_mutex_lock(&e->exchange.lock);
-    e->exchange.looked = true;
-    e->exchange.look = rows;
+    e->exchange.polled = true;
+    e->exchange.poll_result = rows;
     pthread_mutex_unlock(&e->exchange.lock);
     pg_wake_caller(e);
 }
@@ -217,16 +219,16 @@ void *pg_watch(void *engine)
         int sleep_ms = RETRY_MS;
 
         /* A look that was asked for while the line was lost must not count as answered. */
-        if (atomic_exchange(&e->wants_look, false))
-            look(e);
+        if (atomic_exchange(&e->wants_poll, false))
+            poll_result(e);
         pg_close_if_astray(&e->watcher.line);
         if (!e->watcher.line.conn && is_due(&mended_ms, RETRY_MS))
             listen_again(e);
         if (e->watcher.line.conn)
-            sleep_ms = send_news_if_due(e, &notify_ms);
+            sleep_ms = send_notifications_if_due(e, &notify_ms);
         if (is_due(&checked_ms, HEALTH_MS))
             pg_review_conditions(e);
-        receive_news(e);
+        receive_notifications(e);
         pg_save_history(e);
         pg_sleep(&e->watcher, sleep_ms);
     }
@@ -237,47 +239,47 @@ void *pg_watch(void *engine)
 
 /* Looks begin when the start is over. From then on the caller fetches, and needs no connection of
  * its own until it stops. */
-void pg_ask_look(struct engine *engine)
+void pg_ask_poll(struct engine *engine)
 {
     struct engine_pg *e = pg_of(engine);
 
     if (e->threaded && pg_now_ms() - e->reader.used_ms > IDLE_READER_MS)
         pg_close(&e->reader.line);
-    e->wants_look = true;
+    e->wants_poll = true;
     pg_ring(&e->watcher);
 }
 
-static void pass_look(struct pg_exchange *x, const struct store_listener *to)
+static void pass_poll(struct pg_exchange *x, const struct store_listener *to)
 {
-    struct store_look seen;
+    struct store_poll seen;
     struct arena arena;
     PGresult *rows;
-    bool looked;
+    bool polled;
 
     pthread_mutex_lock(&x->lock);
-    looked = x->looked;
-    rows = x->look;
-    x->looked = false;
-    x->look = NULL;
+    polled = x->polled;
+    rows = x->poll_result;
+    x->polled = false;
+    x->poll_result = NULL;
     pthread_mutex_unlock(&x->lock);
-    if (!looked)
+    if (!polled)
         return;
-    arena_init(&arena, LOOK_OCTETS_MAX);
-    to->looked(to->ctx, rows && pg_look_of(rows, &arena, &seen) == X4_OK ? &seen : NULL);
+    arena_init(&arena, POLL_OCTETS_MAX);
+    to->polled(to->ctx, rows && pg_poll_of(rows, &arena, &seen) == X4_OK ? &seen : NULL);
     arena_free(&arena);
     PQclear(rows);
 }
 
-void pg_hear(struct engine *engine, const struct store_listener *to)
+void pg_deliver_results(struct engine *engine, const struct store_listener *to)
 {
     struct engine_pg *e = pg_of(engine);
-    struct buf list = take_news(e, &e->exchange.heard);
+    struct buf list = take_notifications(e, &e->exchange.notified);
     size_t count;
-    const struct store_news *news = news_of(&list, &count);
+    const struct store_notification *notification = notifications_of(&list, &count);
 
     pg_pass_conditions(e);
-    pass_look(&e->exchange, to);
+    pass_poll(&e->exchange, to);
     if (count)
-        to->heard(to->ctx, news, count);
+        to->notified(to->ctx, notification, count);
     buf_free(&list);
 }

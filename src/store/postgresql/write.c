@@ -23,7 +23,7 @@ int pg_begin(struct engine *engine)
 {
     struct pg_writer *w = &pg_of(engine)->writer;
 
-    buf_reset(&w->news);
+    buf_reset(&w->notification);
     w->made = 0;
     w->txn.begun = w->txn.has_bare_object = false;
     w->has_events = w->takes_node = w->expires = false;
@@ -54,13 +54,13 @@ static int run_group(struct pg_writer *w, int64_t epoch)
     static const struct pg_statement fence = {
         "iiii", FENCE("beat = $3, session = $4", "session = $2 AND beat = $3 - 1")};
     const union pg_value *values =
-        PG_VALUES({epoch}, {pg_session_column(w->session, w->beat)}, {w->beat + 1},
-                  {pg_session_column(w->session, w->beat + 1)});
-    int64_t beat;
+        PG_VALUES({epoch}, {pg_session_column(w->session, w->heartbeat)}, {w->heartbeat + 1},
+                  {pg_session_column(w->session, w->heartbeat + 1)});
+    int64_t heartbeat;
 
     if (pg_group_send(&w->group, &w->line))
         return pg_fail(&w->line, X4_ENOMEM, NULL);
-    return pg_run_durably(&w->line, &fence, values, &beat);
+    return pg_run_durably(&w->line, &fence, values, &heartbeat);
 }
 
 /* Somebody has set a sequence back. The caller must not take that for a duplicate. */
@@ -78,10 +78,10 @@ static int run_group_repaired(struct pg_writer *w, int64_t epoch)
 
 static void note_stored(struct engine_pg *e)
 {
-    e->base.heartbeat = (struct heartbeat){e->writer.session, e->writer.beat};
-    e->writer.beat++;
+    e->base.heartbeat = (struct heartbeat){e->writer.session, e->writer.heartbeat};
+    e->writer.heartbeat++;
     e->writer.expiring |= e->writer.expires;
-    pg_tell(e, &e->writer.news);
+    pg_notify(e, &e->writer.notification);
 }
 
 /* The group has failed before its fence, perhaps because of what a successor has done. */
@@ -160,7 +160,7 @@ static int run_group_in_turn(struct pg_writer *w, int64_t epoch)
     int rc;
 
     pg_send(&w->line, &await, PG_VALUES({PG_TURN_MS}));
-    pg_send(&w->line, &lock, PG_VALUES({epoch}, {pg_session_column(w->session, w->beat)}));
+    pg_send(&w->line, &lock, PG_VALUES({epoch}, {pg_session_column(w->session, w->heartbeat)}));
     w->line.patience_ms = TURNS_PATIENCE_MS;
     rc = run_group(w, epoch);
     w->line.patience_ms = patience_ms;
@@ -236,17 +236,18 @@ int pg_settle_line(struct engine *engine, bool *committed)
         "ii", FENCE("session = session - " PG_SESSION " + $2", PG_SESSION " < $2")};
     struct engine_pg *e = pg_of(engine);
     struct pg_writer *w = &e->writer;
-    int64_t beat = 0;
+    int64_t heartbeat = 0;
     int rc = connect_writer(e);
 
     w->session++;
     if (!rc)
-        rc = pg_run_durably(&w->line, &settle, PG_VALUES({engine->epoch}, {w->session}), &beat);
+        rc =
+            pg_run_durably(&w->line, &settle, PG_VALUES({engine->epoch}, {w->session}), &heartbeat);
     if (rc == X4_ETIMEOUT)
         (void)pg_end_stalled(&w->line);
-    if (rc == X4_EFENCED || (!rc && beat < w->beat))
+    if (rc == X4_EFENCED || (!rc && heartbeat < w->heartbeat))
         rc = pg_end_node(e, &w->line, !rc);
-    *committed = !rc && beat > w->beat;
+    *committed = !rc && heartbeat > w->heartbeat;
     if (*committed)
         note_stored(e);
     return rc;

@@ -3,7 +3,7 @@
 #include "trio.h"
 
 #include "base/error.h"
-#include "mta/cluster.h"
+#include "mta/active/active.h"
 #include "store/front.h"
 
 #include <setjmp.h>
@@ -73,7 +73,7 @@ static void exchange_slowly(int64_t commit_ms, unsigned slow_nodes)
     trio_advance(t, 2 * STORE_SLOW_COMMIT_MS);
     assert_int_equal(trio_events(t, EVENT_NODE_FROZEN) + trio_events(t, EVENT_NODE_GONE), 0);
     trio_kill(t, 0); /* and all is as quick as before */
-    trio_advance(t, STORE_DEAD_MS + STORE_LOOK_MS);
+    trio_advance(t, STORE_DEAD_MS + STORE_POLL_MS);
     assert_int_equal(trio_events(t, EVENT_NODE_GONE), 1);
     trio_free(&t);
 }
@@ -184,7 +184,7 @@ static void a_long_queue_moves_whole_and_nothing_unoffered_comes_into_doubt(void
     trio_free(&t);
 }
 
-static void a_node_dies_between_commit_and_news(void **state)
+static void a_node_dies_between_commit_and_notification(void **state)
 {
     struct trio *t = trio_of("", CALLS(VIRTUAL));
 
@@ -214,12 +214,12 @@ static void the_home_does_not_hear(void **state)
     trio_free(&t);
 }
 
-static void the_audit_finds_what_no_news_has_told(void **state)
+static void the_audit_finds_what_no_notification_has_told(void **state)
 {
     struct trio *t = trio_of("", CALLS(VIRTUAL));
 
     (void)state;
-    trio_fault(t, 0, MEMORY_LATE_NEWS);
+    trio_fault(t, 0, MEMORY_LATE_NOTIFICATIONS);
     site_send(&t->node[1], &letter);
     trio_advance(t, 100 * 1000);
     assert_int_equal(site_messages(&t->paris), 1);
@@ -227,14 +227,14 @@ static void the_audit_finds_what_no_news_has_told(void **state)
     trio_free(&t);
 }
 
-static void an_old_look_does_not_bring_a_queue_back(void **state)
+static void an_old_poll_does_not_bring_a_queue_back(void **state)
 {
     struct trio *t = trio_of(WAITS, CALLS(VIRTUAL));
 
     (void)state;
     site_send(&t->node[0], &letter);
-    trio_fault(t, 0, MEMORY_LATE_LOOKS);
-    trio_fault(t, 1, MEMORY_LATE_NEWS);
+    trio_fault(t, 0, MEMORY_LATE_POLLS);
+    trio_fault(t, 1, MEMORY_LATE_NOTIFICATIONS);
     trio_advance(t, 200);
     trio_give(t, 1);
     trio_advance(t, 200);
@@ -309,7 +309,7 @@ static void a_peer_collects_at_any_node(void **state)
     (void)state;
     site_send(&t->node[1], &letter);
     trio_advance(t, 0);
-    trio_fault(t, 0, MEMORY_LATE_NEWS);
+    trio_fault(t, 0, MEMORY_LATE_NOTIFICATIONS);
     assert_int_equal(x400_collect_now(t->paris.x400, t->paris.connector), X4_OK);
     trio_advance(t, 500);
     trio_fault(t, 0, 0);
@@ -418,7 +418,7 @@ static void a_queue_that_cannot_be_read_is_told_and_holds_up_no_other(void **sta
     assert_int_equal(trio_events(t, EVENT_QUEUE_UNREADABLE), 1);
     memory_database_damage(t->db, NULL);
     trio_advance(t, 5000);
-    assert_false(t->node[1].mta->deferred->tenure.reading);
+    assert_false(t->node[1].mta->deferred->ownership.reading);
     trio_free(&t);
 }
 
@@ -443,7 +443,7 @@ static void run_fetch(struct trio *t, int node)
     store_run_fetches(t->node[node].store);
 }
 
-static void a_queue_is_read_to_its_end_however_often_news_are_lost(void **state)
+static void a_queue_is_read_to_its_end_however_often_notifications_are_lost(void **state)
 {
     struct trio *t = with_first_of_pages(20);
 
@@ -526,7 +526,7 @@ static void an_item_that_another_home_sent_during_a_fetch_stays_gone(void **stat
     struct store_fetch *page;
 
     (void)state;
-    trio_fault(t, 0, MEMORY_LATE_NEWS); /* so the item is never in its memory */
+    trio_fault(t, 0, MEMORY_LATE_NOTIFICATIONS); /* so the item is never in its memory */
     site_send(&t->node[1], &letter);
     trio_advance(t, 0);
     page = hold_page(t, 0);
@@ -555,12 +555,12 @@ static void assert_found_after_fetch(unsigned fault)
     trio_fault(t, 0, 0);
     trio_advance(t, 0);
     release_page(t, 0, page);
-    trio_advance(t, STORE_LOOK_MS);
+    trio_advance(t, STORE_POLL_MS);
     assert_int_equal(site_queued(&t->node[0]), 2);
     trio_free(&t);
 }
 
-static void news_that_come_or_are_lost_during_a_fetch_count(void **state)
+static void notifications_that_come_or_are_lost_during_a_fetch_count(void **state)
 {
     (void)state;
     assert_found_after_fetch(0);
@@ -650,14 +650,14 @@ int64_t __wrap_store_free_space(struct store *store)
     return free_space;
 }
 
-static void lack_of_room_is_heeded_at_the_next_look(void **state)
+static void lack_of_space_is_heeded_at_the_next_poll(void **state)
 {
     struct trio *t = trio_of("", CALLS(VIRTUAL));
 
     (void)state;
     for (int round = 1; round <= 2; round++) { /* one might meet housekeeping */
         free_space = 0;
-        trio_advance(t, STORE_LOOK_MS);
+        trio_advance(t, STORE_POLL_MS);
         free_space = INT64_MAX;
         assert_int_equal(trio_events(t, EVENT_DISK_FULL), round * NODES);
         trio_advance(t, MTA_HOUSEKEEPING_MS);
@@ -676,10 +676,10 @@ int main(void)
         cmocka_unit_test(a_commit_that_does_not_end_freezes_the_node),
         cmocka_unit_test(a_node_stays_ready_until_all_can_have_had_their_turn),
         cmocka_unit_test(a_long_queue_moves_whole_and_nothing_unoffered_comes_into_doubt),
-        cmocka_unit_test(a_node_dies_between_commit_and_news),
+        cmocka_unit_test(a_node_dies_between_commit_and_notification),
         cmocka_unit_test(the_home_does_not_hear),
-        cmocka_unit_test(the_audit_finds_what_no_news_has_told),
-        cmocka_unit_test(an_old_look_does_not_bring_a_queue_back),
+        cmocka_unit_test(the_audit_finds_what_no_notification_has_told),
+        cmocka_unit_test(an_old_poll_does_not_bring_a_queue_back),
         cmocka_unit_test(a_queue_leaves_after_its_transfers_and_associations),
         cmocka_unit_test(a_queue_follows_its_address),
         cmocka_unit_test(an_address_that_stays_away_is_a_failure),
@@ -690,15 +690,15 @@ int main(void)
         cmocka_unit_test(a_home_with_an_old_directory_returns_nothing),
         cmocka_unit_test(a_home_that_can_commit_but_not_read_is_replaced),
         cmocka_unit_test(a_queue_that_cannot_be_read_is_told_and_holds_up_no_other),
-        cmocka_unit_test(a_queue_is_read_to_its_end_however_often_news_are_lost),
+        cmocka_unit_test(a_queue_is_read_to_its_end_however_often_notifications_are_lost),
         cmocka_unit_test(a_queue_that_loses_its_connector_during_a_fetch_is_read_whole),
         cmocka_unit_test(an_item_that_was_sent_during_a_fetch_stays_gone),
         cmocka_unit_test(an_item_that_another_home_sent_during_a_fetch_stays_gone),
-        cmocka_unit_test(news_that_come_or_are_lost_during_a_fetch_count),
+        cmocka_unit_test(notifications_that_come_or_are_lost_during_a_fetch_count),
         cmocka_unit_test(under_load_many_items_share_a_fetch),
         cmocka_unit_test(a_page_that_takes_long_is_cut_short),
         cmocka_unit_test(a_node_without_descriptors_keeps_its_addresses),
-        cmocka_unit_test(lack_of_room_is_heeded_at_the_next_look),
+        cmocka_unit_test(lack_of_space_is_heeded_at_the_next_poll),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

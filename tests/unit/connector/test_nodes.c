@@ -245,7 +245,7 @@ static void a_reception_is_resumed_where_the_address_goes(void **state)
     trio_free(&t);
 }
 
-static void long_contents_hold_up_neither_mail_nor_beats(void **state)
+static void long_contents_hold_up_neither_mail_nor_heartbeats(void **state)
 {
     static const uint8_t octets[256 * 1024];
     const struct mta_in_source source = {.connector = "long"};
@@ -582,7 +582,7 @@ int main(void)
         cmocka_unit_test(a_node_that_wakes_misses_an_item_without_alarm),
         cmocka_unit_test(no_last_octet_without_a_lease),
         cmocka_unit_test(a_reception_is_resumed_where_the_address_goes),
-        cmocka_unit_test(long_contents_hold_up_neither_mail_nor_beats),
+        cmocka_unit_test(long_contents_hold_up_neither_mail_nor_heartbeats),
         cmocka_unit_test(a_node_drains_and_resumes),
         cmocka_unit_test(a_single_node_drains_too),
         cmocka_unit_test(a_wrong_clock_expires_nothing),

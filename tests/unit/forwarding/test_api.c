@@ -3,7 +3,7 @@
 #include "api/forwarding/merge.h"
 #include "api/server/forwarded.h"
 #include "management/tracking/overdue_reports.h"
-#include "mta/home.h"
+#include "mta/node.h"
 #include "network.h"
 #include "trio.h"
 
@@ -134,7 +134,7 @@ static void test_orders_reach_the_home_through_any_node(void **state)
         assert_text(get((n + 1) % NODES, TEXT("queue/%s", id)), "state", "held");
         ask(n, TEXT("POST /v1/queue/%s/release", id), NULL, 200);
     }
-    trio_fault(0, MEMORY_LATE_NEWS); /* looks find orders too */
+    trio_fault(0, MEMORY_LATE_NOTIFICATIONS); /* looks find orders too */
     trio_role = "operator";
     ask(1, TEXT("DELETE /v1/queue/%s", id), NULL, 200);
     ask(2, TEXT("DELETE /v1/queue/%s", id), NULL, 404);
@@ -187,7 +187,7 @@ static void test_a_listing_is_whole_while_a_queue_moves(void **state)
     job = cluster_text(ask(0, ORDERS, "{'action':'release','filter':''}", 202), "job");
     sim_host_address(nodes[1].io, "10.0.0.12");
     trio_advance(1500);
-    trio_fault(1, MEMORY_LATE_LOOKS); /* it does not learn what it is given */
+    trio_fault(1, MEMORY_LATE_POLLS); /* it does not learn what it is given */
     assert_int_equal(mta_give_queue(nodes[2].mta, CONNECTOR "2", store_epoch(nodes[1].store)), 0);
     trio_advance(300);
     listing = trio_begin(0, "GET /v1/queue", NULL);
@@ -314,7 +314,7 @@ static void test_a_change_is_answered_when_all_have_it(void **state)
     const int64_t began = trio_time();
 
     (void)state;
-    trio_fault(2, MEMORY_LATE_NEWS);
+    trio_fault(2, MEMORY_LATE_NOTIFICATIONS);
     assert_number(ask(0, PATCH, "{'window-size':7}", 200), "revision", 2);
     assert_in_range(trio_time() - began, 0, 1000);
     assert_int_equal(conf_int(connector(2, CONNECTOR "0"), "window-size"), 7);
@@ -330,7 +330,7 @@ static void test_a_node_that_lags_is_named_and_cannot_overwrite(void **state)
     const json_t *answer;
 
     (void)state;
-    trio_fault(1, MEMORY_LATE_NEWS | MEMORY_LATE_LOOKS);
+    trio_fault(1, MEMORY_LATE_NOTIFICATIONS | MEMORY_LATE_POLLS);
     answer = ask(0, PATCH, "{'window-size':7}", 200);
     assert_string_equal(json_string_value(json_array_get(json_object_get(answer, "warnings"), 0)),
                         "node ex1: the change is not in force there yet");
@@ -616,7 +616,7 @@ static void test_a_stopped_job_tells_what_stays_held(void **state)
     assert_number(get(0, "queue?filter=reason:deletion"), "total", 0);
 }
 
-static bool fail_at_order(void *ctx, const struct store_order *order)
+static bool fail_at_order(void *ctx, const struct store_request *order)
 {
     fail_msg("left behind: %.*s", SLICE_ARG(order->what));
     return ctx != NULL;
@@ -631,7 +631,7 @@ static void test_a_draft_with_a_password_is_not_kept(void **state)
     ask(0, "POST /v1/ping", draft, 200);
     trio_advance(1000);
     for (int n = 0; n < NODES; n++)
-        assert_int_equal(store_scan_orders(nodes[n].store, fail_at_order, NULL), 0);
+        assert_int_equal(store_scan_requests(nodes[n].store, fail_at_order, NULL), 0);
     events = json_dumps(get(2, "events?limit=1000"), 0);
     assert_null(strstr(events, "sesame"));
     conf_json_text_free(events);

@@ -4,7 +4,7 @@
 
 #include "base/error.h"
 #include "memory_store/shared.h"
-#include "mta/home.h"
+#include "mta/node.h"
 #include "mta/receipt/receipt.h"
 #include "store/fetch.h"
 
@@ -265,15 +265,15 @@ static void one_node_applies_the_rules_for_all(void **state)
 
     (void)state;
     for (int i = 0; i < 4; i++)
-        bench_advance(i % 2 ? a : b, STORE_LOOK_MS);
+        bench_advance(i % 2 ? a : b, STORE_POLL_MS);
     keeper = mta_does_upkeep(a->mta) ? a : b;
     other = keeper == a ? b : a;
     bench_change(other, BOX_ANN, "{\"receipts\": \"on-delivery\"}");
     deliver(other);
-    bench_advance(other, STORE_LOOK_MS);
+    bench_advance(other, STORE_POLL_MS);
     assert_int_equal(bench_entries(b, BOX_JIM), 0);
     bench_settle(keeper);
-    bench_advance(keeper, STORE_LOOK_MS);
+    bench_advance(keeper, STORE_POLL_MS);
     assert_int_equal(bench_entries(b, BOX_JIM), 1);
     bench_free(&a);
     bench_free(&b);

@@ -17,17 +17,17 @@ static struct fixture *const a = &nodes[0], *const b = &nodes[1];
 static struct seen told; /* to b */
 static int64_t now_ms;
 
-static void looked(void *ctx, const struct store_look *look)
+static void polled(void *ctx, const struct store_poll *polled_state)
 {
-    assert_non_null(look);
-    see(ctx, "nodes=%zu ", look->node_count);
+    assert_non_null(polled_state);
+    see(ctx, "nodes=%zu ", polled_state->node_count);
 }
 
-static void heard(void *ctx, const struct store_news *news, size_t count)
+static void notified(void *ctx, const struct store_notification *notification, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
-        if (news[i].kind == STORE_NEWS_ITEM)
-            see(ctx, "%lld/%lld ", (long long)news[i].id, (long long)news[i].about);
+        if (notification[i].kind == STORE_NOTIFY_ITEM)
+            see(ctx, "%lld/%lld ", (long long)notification[i].id, (long long)notification[i].about);
     }
 }
 
@@ -43,7 +43,7 @@ static int64_t read_clock(void *ctx)
 
 static int setup(void **state)
 {
-    static struct store_listener listener = {NULL, looked, heard, fenced, &told};
+    static struct store_listener listener = {NULL, polled, notified, fenced, &told};
     struct store_params params = {.engine = NULL};
 
     (void)state;
@@ -71,11 +71,11 @@ static int teardown(void **state)
     return 0;
 }
 
-static struct store_look look(struct fixture *f)
+static struct store_poll polled_state(struct fixture *f)
 {
-    struct store_look seen;
+    struct store_poll seen;
 
-    assert_int_equal(store_look_now(f->store, &f->arena, &seen), X4_OK);
+    assert_int_equal(store_poll_now(f->store, &f->arena, &seen), X4_OK);
     return seen;
 }
 
@@ -92,12 +92,12 @@ static void each_start_has_a_row(void **state)
 {
     const struct store_node_state said = {7, 1, SLICE_LIT("192.0.2.1"), SLICE_LIT("{}")};
     const int64_t first = store_epoch(b->store);
-    struct store_look seen;
+    struct store_poll seen;
 
     (void)state;
     fixture_reopen(b);
     COMMIT_OK(b, store_set_node(txn, &said));
-    seen = look(a);
+    seen = polled_state(a);
     assert_int_equal(seen.node_count, 3);
     assert_true(!seen.nodes[0].dead && seen.nodes[1].dead && !seen.nodes[2].dead);
     assert_int_equal(seen.nodes[2].epoch, store_epoch_of(store_new_id(b->store)));
@@ -108,17 +108,17 @@ static void each_start_has_a_row(void **state)
     assert_slice(seen.nodes[2].state.json, "{}");
     COMMIT_OK(a, store_forget_node(txn, first));
     COMMIT_OK(a, store_forget_node(txn, store_epoch(b->store)));
-    assert_int_equal(look(a).node_count, 2);
+    assert_int_equal(polled_state(a).node_count, 2);
 }
 
 static void a_node_that_was_taken_stores_nothing(void **state)
 {
-    struct store_node seen = look(a).nodes[1];
+    struct store_node seen = polled_state(a).nodes[1];
 
     (void)state;
     COMMIT_OK(b, (void)txn);
     COMMIT_FAILS(a, X4_ESTALE, store_take_node(txn, &seen));
-    seen = look(a).nodes[1];
+    seen = polled_state(a).nodes[1];
     COMMIT_OK(a, store_take_node(txn, &seen));
     COMMIT_FAILS(a, X4_ESTALE, store_take_node(txn, &seen));
     assert_int_equal(put_message(b, 1, 2, "late"), X4_EFENCED);
@@ -140,7 +140,7 @@ static void a_partial_outlives_its_node(void **state)
     COMMIT_OK(b, store_put_partial(txn, &(struct store_partial){id, .chunks = 1}));
     COMMIT_OK(b, store_put_chunk(txn, id, 1, slice_make(chunk, sizeof(chunk))));
     COMMIT_OK(b, store_put_chunk(txn, id, 2, slice_make(chunk, sizeof(chunk))));
-    COMMIT_OK(a, store_take_node(txn, &look(a).nodes[1]));
+    COMMIT_OK(a, store_take_node(txn, &polled_state(a).nodes[1]));
     COMMIT_OK(a, store_put_chunk(txn, id, 1, SLICE_LIT("end")));
     object.content_len = LIMIT_CHUNK + 3;
     COMMIT_OK(a, {
@@ -188,7 +188,7 @@ static void a_partial_is_taken_from_a_node_that_goes_on_writing(void **state)
     COMMIT_OK(a, store_put_chunk(txn, id, 1, SLICE_LIT("end")));
     COMMIT_OK(b, store_put_chunk(txn, old, 1, SLICE_LIT("wrong")));
     COMMIT_OK(b, store_drop_chunks(txn, old));
-    COMMIT_OK(a, store_take_node(txn, &look(a).nodes[1]));
+    COMMIT_OK(a, store_take_node(txn, &polled_state(a).nodes[1]));
     assert_int_equal(store_get_partial(a->store, id, &a->arena, &ours), X4_OK);
     assert_true(slice_eq(ours.frame, SLICE_LIT("head")));
     object.content_len = LIMIT_CHUNK + 3;
@@ -208,16 +208,16 @@ static void the_lease_counts_from_the_handing_over(void **state)
     (void)state;
     assert_true(store_lease(b->store) == INT64_MIN);
     now_ms = 5000;
-    store_beat(b->store);
-    now_ms += STORE_BEAT_MS - 1;
-    store_beat(b->store);
+    store_heartbeat(b->store);
+    now_ms += STORE_HEARTBEAT_MS - 1;
+    store_heartbeat(b->store);
     store_flush(b->store);
-    store_beat(b->store);
+    store_heartbeat(b->store);
     assert_int_equal(store_in_hand(b->store), 0);
     COMMIT_FAILS(b, X4_ENOTFOUND, store_end_item(txn, 1, 2));
     assert_int_equal(store_lease(b->store), 5000 + STORE_LEASE_MS);
     now_ms++;
-    store_beat(b->store);
+    store_heartbeat(b->store);
     store_flush(b->store);
     assert_int_equal(store_lease(b->store), now_ms + STORE_LEASE_MS);
 }
@@ -226,7 +226,7 @@ static void poll_at(int64_t time_ms)
 {
     now_ms = time_ms;
     told = (struct seen){.count = 0};
-    store_ask_look(b->store);
+    store_ask_poll(b->store);
     await_told(1, "nodes=2 ");
 }
 
@@ -259,15 +259,15 @@ static void the_lease_counts_from_the_last_poll_that_lacked_the_commit(void **st
 static void others_hear_of_what_was_committed(void **state)
 {
     (void)state;
-    store_ask_look(b->store);
-    store_ask_look(b->store);
+    store_ask_poll(b->store);
+    store_ask_poll(b->store);
     await_told(1, "nodes=2 ");
-    COMMIT_OK(b, store_tell(txn, STORE_NEWS_ITEM, 1, 0));
+    COMMIT_OK(b, store_notify(txn, STORE_NOTIFY_ITEM, 1, 0));
     COMMIT_FAILS(a, X4_ESTALE, {
-        store_tell(txn, STORE_NEWS_ITEM, 2, 0);
+        store_notify(txn, STORE_NOTIFY_ITEM, 2, 0);
         store_expect(txn, 9);
     });
-    COMMIT_OK(a, store_tell(txn, STORE_NEWS_ITEM, 3, -4));
+    COMMIT_OK(a, store_notify(txn, STORE_NOTIFY_ITEM, 3, -4));
     await_told(2, "nodes=2 3/-4 ");
 }
 
@@ -277,7 +277,7 @@ static void a_queue_moves_only_as_it_was_seen(void **state)
 
     (void)state;
     COMMIT_OK(a, store_add_queue(txn, OUT));
-    seen = look(a).queues[0];
+    seen = polled_state(a).queues[0];
     COMMIT_OK(a, store_move_queue(txn, &seen, store_epoch(a->store)));
     COMMIT_OK(b, store_add_queue(txn, OUT));
     COMMIT_FAILS(b, X4_ESTALE, store_move_queue(txn, &seen, store_epoch(b->store)));
@@ -286,13 +286,13 @@ static void a_queue_moves_only_as_it_was_seen(void **state)
     COMMIT_OK(b, store_drop_queue(txn, OUT));
     assert_int_equal(put_message(b, 1, 2, "x"), X4_OK);
     COMMIT_OK(a, store_drop_queue(txn, OUT));
-    assert_int_equal(look(b).queue_count, 1);
-    assert_int_equal(look(b).queues[0].home, store_epoch(a->store));
-    assert_int_equal(look(b).queues[0].moves, 1);
-    assert_int_equal(look(b).queues[0].state.length, 5);
+    assert_int_equal(polled_state(b).queue_count, 1);
+    assert_int_equal(polled_state(b).queues[0].home, store_epoch(a->store));
+    assert_int_equal(polled_state(b).queues[0].moves, 1);
+    assert_int_equal(polled_state(b).queues[0].state.length, 5);
     COMMIT_OK(a, store_end_item(txn, 2, 1));
     COMMIT_OK(a, store_drop_queue(txn, OUT));
-    assert_int_equal(look(b).queue_count, 0);
+    assert_int_equal(polled_state(b).queue_count, 0);
     COMMIT_OK(a, store_add_queue(txn, OUT));
     COMMIT_FAILS(b, X4_ESTALE, store_move_queue(txn, &seen, store_epoch(b->store)));
 }
@@ -320,7 +320,7 @@ static void only_the_first_decision_counts(void **state)
     COMMIT_OK(a, store_expect(txn, 0));
     COMMIT_FAILS(b, X4_ESTALE, store_expect(txn, 0));
     assert_true(store_directory_version(b->store, &version) == X4_OK && version == 1);
-    assert_int_equal(look(b).directory, 1);
+    assert_int_equal(polled_state(b).directory, 1);
 }
 
 static const struct store_delivery letter = {0, 1, .mailbox = {(const uint8_t *)"/cn=box", 7}};
@@ -394,14 +394,14 @@ static void calls_are_counted_over_all_nodes(void **state)
     assert_int_equal(call(b, "/cn=1"), X4_OK);
     assert_int_equal(call(b, "/cn=1"), X4_EBUSY);
     assert_int_equal(call(a, "/cn=2"), X4_OK);
-    COMMIT_OK(a, store_end_call(txn, look(a).calls[0].id));
+    COMMIT_OK(a, store_end_call(txn, polled_state(a).calls[0].id));
     assert_int_equal(call(b, "/cn=1"), X4_OK);
-    COMMIT_OK(a, store_take_node(txn, &look(a).nodes[1]));
-    assert_int_equal(look(a).call_count, 1);
-    assert_slice(look(a).calls[0].queue, "/cn=2");
+    COMMIT_OK(a, store_take_node(txn, &polled_state(a).nodes[1]));
+    assert_int_equal(polled_state(a).call_count, 1);
+    assert_slice(polled_state(a).calls[0].queue, "/cn=2");
 }
 
-static bool see_order(void *ctx, const struct store_order *order)
+static bool see_order(void *ctx, const struct store_request *order)
 {
     see(ctx, "%.*s", SLICE_ARG(order->what));
     return !slice_present(order->answer) || see(ctx, "=%.*s", SLICE_ARG(order->answer));
@@ -411,25 +411,25 @@ static void assert_orders(struct fixture *f, const char *text)
 {
     struct seen seen = {.count = 0};
 
-    assert_int_equal(store_scan_orders(f->store, see_order, &seen), X4_OK);
+    assert_int_equal(store_scan_requests(f->store, see_order, &seen), X4_OK);
     assert_string_equal(seen.text, text);
-    assert_int_equal(look(f).has_orders, *text != 0);
+    assert_int_equal(polled_state(f).has_requests, *text != 0);
 }
 
 static void an_order_goes_there_and_back(void **state)
 {
-    const struct store_order order = {store_new_id(a->store), store_epoch(b->store),
-                                      .what = SLICE_LIT("1")};
+    const struct store_request order = {store_new_id(a->store), store_epoch(b->store),
+                                        .what = SLICE_LIT("1")};
 
     (void)state;
-    COMMIT_OK(a, store_put_order(txn, &order));
+    COMMIT_OK(a, store_put_request(txn, &order));
     assert_orders(a, "");
     assert_orders(b, "1");
-    COMMIT_OK(b, store_answer_order(txn, order.id, SLICE_LIT("2")));
+    COMMIT_OK(b, store_answer_request(txn, order.id, SLICE_LIT("2")));
     assert_orders(a, "1=2");
     assert_orders(b, "");
-    COMMIT_OK(a, store_delete_order(txn, order.id));
-    COMMIT_OK(b, store_answer_order(txn, order.id, SLICE_LIT("3")));
+    COMMIT_OK(a, store_delete_request(txn, order.id));
+    COMMIT_OK(b, store_answer_request(txn, order.id, SLICE_LIT("3")));
     assert_orders(a, "");
 }
 
@@ -483,7 +483,7 @@ static int put_bulk(struct fixture *f, int64_t id, uint32_t seq)
 
 static void bulk_is_fenced_but_no_sign_of_life(void **state)
 {
-    const struct store_node seen = look(a).nodes[1];
+    const struct store_node seen = polled_state(a).nodes[1];
     const struct store_partial partial = {.object_id = 1, .chunks = 1};
 
     (void)state;

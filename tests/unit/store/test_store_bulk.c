@@ -201,7 +201,7 @@ static void a_stream_hides_no_error(void **state)
 /* Runs one group, in which spoil() says what each is to end with. Returns the number of commits. */
 static int64_t commits_with(int (*spoil)(struct store_txn *txn, int n))
 {
-    const int64_t before = e->writer.beat;
+    const int64_t before = e->writer.heartbeat;
     int results[MANY], expected[MANY];
     int64_t sum = 0;
 
@@ -217,7 +217,7 @@ static int64_t commits_with(int (*spoil)(struct store_txn *txn, int n))
     store_flush(f->store);
     assert_memory_equal(results, expected, sizeof(results));
     assert_int_equal(server_sql("SELECT SUM(time_ms) FROM track"), sum);
-    return e->writer.beat - before;
+    return e->writer.heartbeat - before;
 }
 
 static int claim(struct store_txn *txn, int n)

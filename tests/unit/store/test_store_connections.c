@@ -163,7 +163,7 @@ static void the_caller_keeps_no_connection_while_it_serves(void **state)
 {
     (void)state;
     assert_true(backend_of("x400d reader a"));
-    AWAIT((store_ask_look(a->store), !backend_of("x400d reader a")));
+    AWAIT((store_ask_poll(a->store), !backend_of("x400d reader a")));
     assert_int_equal(store_find_digest(a->store, SLICE_LIT("d")), X4_ENOTFOUND);
 }
 
@@ -208,25 +208,25 @@ static void stopping_does_not_wait_for_a_silent_server(void **state)
     assert_int_equal(result, X4_EAGAIN); /* with patience, another connection would have answered */
 }
 
-static void count_look(void *ctx, const struct store_look *look)
+static void count_poll(void *ctx, const struct store_poll *polled_state)
 {
-    ((unsigned *)ctx)[look != NULL]++;
+    ((unsigned *)ctx)[polled_state != NULL]++;
 }
 
 static void a_poll_without_our_heartbeat_is_no_answer(void **state)
 {
-    static unsigned looks[2]; /* not answered, answered */
-    static struct store_listener listener = {.looked = count_look, .ctx = looks};
+    static unsigned polls[2]; /* not answered, answered */
+    static struct store_listener listener = {.polled = count_poll, .ctx = polls};
 
     (void)state;
     store_listen(a->store, &listener);
     assert_int_equal(put_message(a, 1, 1, "text"), X4_OK);
     server_sql("UPDATE nodes SET beat = beat - 1");
-    AWAIT((store_ask_look(a->store), begun[DATABASE_WRONG_SERVER]));
+    AWAIT((store_ask_poll(a->store), begun[DATABASE_WRONG_SERVER]));
     assert_has(told[DATABASE_WRONG_SERVER], "heartbeat");
-    assert_int_equal(looks[true], 0);
+    assert_int_equal(polls[true], 0);
     server_sql("UPDATE nodes SET beat = beat + 1");
-    AWAIT((store_ask_look(a->store), looks[true]));
+    AWAIT((store_ask_poll(a->store), polls[true]));
 }
 
 /* ---- the address ----------------------------------------------------------------------------- */
@@ -337,16 +337,17 @@ static void a_role_needs_only_its_schema_and_a_test_knows_that(void **state)
     assert_int_equal(count_items(a), 0);
 }
 
-static void note_news(void *ctx, const struct store_news *news, size_t count)
+static void note_notifications(void *ctx, const struct store_notification *notification,
+                               size_t count)
 {
     for (size_t i = 0; i < count; i++)
-        *(int64_t *)ctx |= news[i].id;
+        *(int64_t *)ctx |= notification[i].id;
 }
 
 static void sites_in_one_database_do_not_meet(void **state)
 {
-    static int64_t heard;
-    static struct store_listener listener = {.heard = note_news, .ctx = &heard};
+    static int64_t notified;
+    static struct store_listener listener = {.notified = note_notifications, .ctx = &notified};
     const struct database_params unused = {.must_be_unused = true};
     PGnotify *notification = NULL;
 
@@ -356,28 +357,29 @@ static void sites_in_one_database_do_not_meet(void **state)
     assert_int_equal(open_b("&schema=second", NULL), X4_OK);
     server_sql("COMMIT");
     run_on(superuser, "LISTEN \"x400d/second\"");
-    COMMIT_OK(b, store_tell(txn, STORE_NEWS_ITEM, 1, 0));
+    COMMIT_OK(b, store_notify(txn, STORE_NOTIFY_ITEM, 1, 0));
     AWAIT(PQconsumeInput(superuser) && (notification = PQnotifies(superuser)) != NULL);
     PQfreemem(notification);
     server_sql("NOTIFY x400d, '7fff 1 2 0'");
-    AWAIT(heard);
-    assert_int_equal(heard, 2);
+    AWAIT(notified);
+    assert_int_equal(notified, 2);
     AWAIT(open_b("&schema=second", &unused) == X4_OK);
     assert_int_equal(open_b("", &unused), X4_EBUSY);
 }
 
-static void count_news(void *ctx, const struct store_news *news, size_t count)
+static void count_notifications(void *ctx, const struct store_notification *notification,
+                                size_t count)
 {
-    (void)news;
+    (void)notification;
     *(size_t *)ctx += count;
 }
 
 /* The bound follows from the time that has passed, so a slow machine cannot break it. */
-static void a_flood_of_news_shares_notifications(void **state)
+static void a_flood_of_notifications_shares_payloads(void **state)
 {
-    enum { NEWS = 400, BURST = 16, GATHER_MS = 10 };
-    static size_t heard;
-    static struct store_listener listener = {.heard = count_news, .ctx = &heard};
+    enum { NOTIFICATIONS = 400, BURST = 16, GATHER_MS = 10 };
+    static size_t notified;
+    static struct store_listener listener = {.notified = count_notifications, .ctx = &notified};
     int64_t began_ms, notifications = 0;
     PGnotify *notification;
 
@@ -386,9 +388,9 @@ static void a_flood_of_news_shares_notifications(void **state)
     assert_int_equal(open_b("", NULL), X4_OK);
     run_on(superuser, "LISTEN x400d");
     began_ms = pg_now_ms();
-    for (int id = 1; id <= NEWS; id++)
-        COMMIT_OK(b, store_tell(txn, STORE_NEWS_ITEM, id, 0));
-    AWAIT(heard == NEWS);
+    for (int id = 1; id <= NOTIFICATIONS; id++)
+        COMMIT_OK(b, store_notify(txn, STORE_NOTIFY_ITEM, id, 0));
+    AWAIT(notified == NOTIFICATIONS);
     run_on(superuser, "UNLISTEN x400d");
     for (; (notification = PQnotifies(superuser)) != NULL; notifications++)
         PQfreemem(notification);
@@ -707,7 +709,7 @@ static void the_next_start_finds_what_was_lost_meanwhile(void **state)
 
 static void the_history_stays_fine_near_its_end(void **state)
 {
-    enum { BEATS = 100000 };
+    enum { HEARTBEATS = 100000 };
     struct engine_pg *e = calloc(1, sizeof(*e));
     const struct pg_sample *s;
 
@@ -715,15 +717,15 @@ static void the_history_stays_fine_near_its_end(void **state)
     assert_non_null(e);
     pthread_mutex_init(&e->exchange.lock, NULL);
     e->history_file.fd = -1;
-    for (int beat = 0; beat <= BEATS; beat++) {
-        e->writer.beat = beat;
+    for (int heartbeat = 0; heartbeat <= HEARTBEATS; heartbeat++) {
+        e->writer.heartbeat = heartbeat;
         e->history_file.saved_ms = 0;
         pg_save_history(e);
     }
     s = e->exchange.history.samples;
-    assert_true(s[0].beat == 0 && s[PG_SAMPLES - 1].beat == BEATS);
+    assert_true(s[0].heartbeat == 0 && s[PG_SAMPLES - 1].heartbeat == HEARTBEATS);
     for (int i = 1; i < PG_SAMPLES; i++) /* a span comes out at most twice as long as it is */
-        assert_in_range(s[i].beat - s[i - 1].beat, 1, 1 + BEATS - s[i].beat);
+        assert_in_range(s[i].heartbeat - s[i - 1].heartbeat, 1, 1 + HEARTBEATS - s[i].heartbeat);
     pthread_mutex_destroy(&e->exchange.lock);
     free(e);
 }
@@ -744,7 +746,7 @@ int main(int argc, char **argv)
         cmocka_unit_test(the_address_may_name_a_schema),
         ON_SERVER(a_role_needs_only_its_schema_and_a_test_knows_that),
         ON_SERVER(sites_in_one_database_do_not_meet),
-        ON_SERVER(a_flood_of_news_shares_notifications),
+        ON_SERVER(a_flood_of_notifications_shares_payloads),
         ON_SERVER(the_limit_is_for_our_tables),
         ON_SERVER(a_warning_is_told_once_and_stops_nothing),
         ON_SERVER(the_last_words_of_a_server_are_no_warning),

@@ -207,7 +207,7 @@ static const char *const parts[PARTS] = {"", "^nodes", "^meta", "^queues", "^eve
 /* Pages for a commit and a poll, after so many other commits. */
 static void measure(int commits, int64_t pages[PARTS])
 {
-    struct store_look look;
+    struct store_poll polled_state;
 
     for (int i = 0; i < commits; i++)
         commit_all_kinds();
@@ -215,10 +215,10 @@ static void measure(int commits, int64_t pages[PARTS])
         pages[p] = -pages_read(parts[p]);
     for (int i = 0; i < SAMPLE; i++) {
         commit_all_kinds();
-        assert_int_equal(store_look_now(f->store, &f->arena, &look), X4_OK);
-        assert_int_equal(look.nodes[0].session, 0);
-        assert_int_equal(look.nodes[0].beat, e->writer.beat);
-        assert_int_equal(look.queues[0].state.length, last_item);
+        assert_int_equal(store_poll_now(f->store, &f->arena, &polled_state), X4_OK);
+        assert_int_equal(polled_state.nodes[0].session, 0);
+        assert_int_equal(polled_state.nodes[0].heartbeat, e->writer.heartbeat);
+        assert_int_equal(polled_state.queues[0].state.length, last_item);
     }
     for (int p = 0; p < PARTS; p++)
         pages[p] = (pages[p] + pages_read(parts[p])) / SAMPLE;
@@ -230,14 +230,14 @@ static void an_open_transaction_does_not_raise_the_cost(void **state)
     const char *given = getenv("MESSAGES");
     const int messages = given ? (int)strtol(given, NULL, 10) : 10000;
     int64_t without[PARTS], with[PARTS];
-    struct store_look look;
+    struct store_poll polled_state;
 
     (void)state;
     store_set_upkeep(f->store, true);
     assert_int_equal(put_message(f, 1, 1, "text"), X4_OK);
     COMMIT_OK(f, store_add_queue(txn, QUEUE));
-    assert_int_equal(store_look_now(f->store, &f->arena, &look), X4_OK);
-    COMMIT_OK(f, store_move_queue(txn, &look.queues[0], store_epoch(f->store)));
+    assert_int_equal(store_poll_now(f->store, &f->arena, &polled_state), X4_OK);
+    COMMIT_OK(f, store_move_queue(txn, &polled_state.queues[0], store_epoch(f->store)));
     measure(SAMPLE, without);
     open_transaction();
     measure(messages / 5, with);

@@ -174,7 +174,7 @@ static void ids_go_on_above_those_in_use(void **state)
 
 /* ---- missing parts --------------------------------------------------------------------------- */
 
-static int look(void)
+static int polled_state(void)
 {
     const struct store_params params = {f->params.engine, f->params.directory, .read_only = true};
     struct store *store = NULL;
@@ -186,7 +186,7 @@ static int look(void)
 
 static void assert_refused(const char *why)
 {
-    assert_int_equal(look(), X4_EUNSUPP);
+    assert_int_equal(polled_state(), X4_EUNSUPP);
     if (!strstr(f->text, why))
         fail_msg("'%s' lacks '%s'", f->text, why);
     assert_int_equal(store_open(&f->params, &f->store, f->text, sizeof(f->text)), X4_EUNSUPP);
@@ -216,7 +216,7 @@ static void a_missing_part_is_named(void **state)
         server_sql(cases[i][0]);
         assert_refused(cases[i][2]);
         server_sql(cases[i][1]);
-        assert_int_equal(look(), X4_OK);
+        assert_int_equal(polled_state(), X4_OK);
     }
 }
 
@@ -255,7 +255,7 @@ static void a_copy_that_lacks_rows_is_refused(void **state)
         assert_refused(cases[i][2]);
         server_sql(
             arena_printf(&f->arena, "INSERT INTO %s TABLE gone; DROP TABLE gone", cases[i][0]));
-        assert_int_equal(look(), X4_OK);
+        assert_int_equal(polled_state(), X4_OK);
     }
 }
 
@@ -273,10 +273,10 @@ static void assert_missed(const char *table)
 {
     server_sql(arena_printf(&f->arena, "CREATE TEMPORARY TABLE gone AS TABLE %s; DELETE FROM %s",
                             table, table));
-    assert_int_equal(look(), X4_EUNSUPP);
+    assert_int_equal(polled_state(), X4_EUNSUPP);
     assert_non_null(strstr(f->text, arena_printf(&f->arena, "x400.%s lacks", table)));
     server_sql(arena_printf(&f->arena, "INSERT INTO %s TABLE gone; DROP TABLE gone", table));
-    assert_int_equal(look(), X4_OK);
+    assert_int_equal(polled_state(), X4_OK);
 }
 
 static void a_copy_of_a_stopped_site_has_rows_where_that_had_some(void **state)
@@ -293,7 +293,7 @@ static void a_copy_of_a_stopped_site_has_rows_where_that_had_some(void **state)
     fixture_reopen(f); /* which makes that evidence void */
     COMMIT_OK(f, store_delete_item(txn, 1, 1));
     server_sql(COPY_MARK);
-    assert_int_equal(look(), X4_OK);
+    assert_int_equal(polled_state(), X4_OK);
 }
 
 static void a_node_that_stops_beside_another_vouches_for_nothing(void **state)
@@ -306,7 +306,7 @@ static void a_node_that_stops_beside_another_vouches_for_nothing(void **state)
     store_close(&other);
     COMMIT_OK(f, store_delete_item(txn, 1, 1));
     server_sql(COPY_MARK);
-    assert_int_equal(look(), X4_OK);
+    assert_int_equal(polled_state(), X4_OK);
 }
 
 #define TRACK(action)                                                                              \
@@ -326,11 +326,11 @@ static void a_copy_of_a_running_site_lacks_only_what_has_ended(void **state)
     assert_missed("entries");
 
     server_sql("DELETE FROM items;" TRACK("transfer-out")); /* the length is not written yet */
-    assert_int_equal(look(), X4_OK);
+    assert_int_equal(polled_state(), X4_OK);
     server_sql("DELETE FROM track WHERE action = 'transfer-out'; UPDATE queues SET length = 0");
-    assert_int_equal(look(), X4_OK);
+    assert_int_equal(polled_state(), X4_OK);
     server_sql("DELETE FROM digests; UPDATE meta SET value = 1 WHERE name = 'digests until'");
-    assert_int_equal(look(), X4_OK); /* they have expired */
+    assert_int_equal(polled_state(), X4_OK); /* they have expired */
 }
 
 static void damage_in_the_original_and_an_accepted_loss_stop_no_start(void **state)
@@ -339,13 +339,13 @@ static void damage_in_the_original_and_an_accepted_loss_stop_no_start(void **sta
     fill_tables();
     store_close(&f->store);
     server_sql("DELETE FROM objects WHERE id = 1");
-    assert_int_equal(look(), X4_OK);
+    assert_int_equal(polled_state(), X4_OK);
     server_sql(COPY_MARK);
     assert_refused("the copy is incomplete");
     server_sql("UPDATE meta SET value = -1 WHERE name = 'original'");
-    assert_int_equal(look(), X4_OK);
+    assert_int_equal(polled_state(), X4_OK);
     server_sql("DELETE FROM meta WHERE name = 'original'"); /* as version 0.2.0 has left it */
-    assert_int_equal(look(), X4_OK);
+    assert_int_equal(polled_state(), X4_OK);
     server_sql("DELETE FROM chunks");
     assert_refused("x400.chunks lacks");
 }

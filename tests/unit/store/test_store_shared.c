@@ -95,8 +95,8 @@ static void a_line_that_was_given_up_stays_so(void **state)
 static struct slow_engine {
     struct store *store;
     const struct engine_ops *real;
-    int64_t now, beat_at;
-    int beats, settlings;
+    int64_t now, heartbeat_at;
+    int heartbeats, settlings;
     bool lapsed, unfounded;
 } slow;
 
@@ -109,10 +109,10 @@ static int64_t slow_clock(void *ctx)
 static void slow_rollback(struct engine *engine)
 {
     slow.real->rollback(engine);
-    slow.now += STORE_LOOK_MS;
-    store_beat(slow.store);
+    slow.now += STORE_POLL_MS;
+    store_heartbeat(slow.store);
     slow.lapsed |= store_lease(slow.store) <= slow.now;
-    slow.unfounded |= store_lease(slow.store) > slow.beat_at + STORE_LEASE_MS;
+    slow.unfounded |= store_lease(slow.store) > slow.heartbeat_at + STORE_LEASE_MS;
 }
 
 static int slow_commit(struct engine *engine)
@@ -120,16 +120,16 @@ static int slow_commit(struct engine *engine)
     const int rc = slow.real->commit(engine);
 
     if (!rc)
-        slow.beat_at = slow.now;
+        slow.heartbeat_at = slow.now;
     return rc;
 }
 
 /* The line breaks at the third beat. The second attempt to settle finds that stored. */
 static int slow_begin(struct engine *engine)
 {
-    const bool is_beat = slow.store->main.writer.beating != WRITER_NO_BEAT;
+    const bool is_heartbeat = slow.store->main.writer.heartbeat_pending != WRITER_NO_HEARTBEAT;
 
-    return is_beat && ++slow.beats == 3 ? X4_ELOST : slow.real->begin(engine);
+    return is_heartbeat && ++slow.heartbeats == 3 ? X4_ELOST : slow.real->begin(engine);
 }
 
 static int slow_settle(struct engine *engine, bool *committed)
@@ -137,7 +137,7 @@ static int slow_settle(struct engine *engine, bool *committed)
     (void)engine;
     *committed = ++slow.settlings == 2;
     if (*committed)
-        slow.beat_at = slow.now;
+        slow.heartbeat_at = slow.now;
     return *committed ? X4_OK : X4_ELOST;
 }
 
@@ -200,12 +200,12 @@ static void a_poll_that_shows_the_commit_does_not_prolong_the_lease(void **state
     txn = store_begin(f.store);
     store_commit(&txn, NULL, NULL);
     slow.now = 3000;
-    store_ask_look(f.store);
-    sharing_hear(f.store);
+    store_ask_poll(f.store);
+    sharing_deliver_results(f.store);
     store_write(f.store);
     slow.now = 9000;
-    store_ask_look(f.store);
-    sharing_hear(f.store);
+    store_ask_poll(f.store);
+    sharing_deliver_results(f.store);
     store_complete(f.store);
     assert_int_equal(store_lease(f.store), 3000 + STORE_LEASE_MS);
     fixture_close(&f);
@@ -222,7 +222,7 @@ static void a_store_of_one_node_needs_no_lease(void **state)
     COMMIT_OK(&f, {
         store_expect(txn, 7);
         store_end_item(txn, 1, 2);
-        store_tell(txn, STORE_NEWS_ITEM, 1, 0);
+        store_notify(txn, STORE_NOTIFY_ITEM, 1, 0);
     });
     COMMIT_FAILS(&f, X4_EUNSUPP, store_add_queue(txn, SLICE_LIT("/cn=out")));
     fixture_close(&f);

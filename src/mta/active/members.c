@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Watches the beats of the other nodes, and takes one for dead when its lease must have ended. */
-#include "mta/cluster.h"
+#include "mta/active/active.h"
 
 #include "base/error.h"
 
@@ -24,11 +24,11 @@ struct mta_member *mta_member(const struct mta *mta, int64_t epoch)
     return NULL;
 }
 
-const struct store_node *mta_own_row(const struct mta *mta, const struct store_look *look)
+const struct store_node *mta_own_row(const struct mta *mta, const struct store_poll *poll)
 {
-    for (size_t i = 0; i < look->node_count; i++) {
-        if (look->nodes[i].epoch == mta->cluster->epoch && !look->nodes[i].dead)
-            return &look->nodes[i];
+    for (size_t i = 0; i < poll->node_count; i++) {
+        if (poll->nodes[i].epoch == mta->cluster->epoch && !poll->nodes[i].dead)
+            return &poll->nodes[i];
     }
     return NULL;
 }
@@ -86,11 +86,11 @@ static void taken(void *ctx, int result)
                   EV_INT("count", t->queues));
     t->mta->cluster->taking = false;
     if (result == X4_OK)
-        mta_look_soon(t->mta);
+        mta_poll_soon(t->mta);
     free(t);
 }
 
-static void take(struct mta *mta, const struct store_look *look, const struct store_node *node)
+static void take(struct mta *mta, const struct store_poll *poll, const struct store_node *node)
 {
     struct taking *t = mta->cluster->taking ? NULL : calloc(1, sizeof(*t));
     struct store_txn *txn = t ? store_begin(mta->store) : NULL;
@@ -102,36 +102,36 @@ static void take(struct mta *mta, const struct store_look *look, const struct st
     t->mta = mta;
     t->epoch = node->epoch;
     snprintf(t->name, sizeof(t->name), "%.*s", (int)node->name.len, (const char *)node->name.p);
-    for (size_t i = 0; i < look->queue_count; i++)
-        t->queues += look->queues[i].home == node->epoch;
+    for (size_t i = 0; i < poll->queue_count; i++)
+        t->queues += poll->queues[i].home == node->epoch;
     mta->cluster->taking = true;
     store_take_node(txn, node);
-    store_tell(txn, STORE_NEWS_HOMES, 0, 0);
+    store_notify(txn, STORE_NOTIFY_HOMES, 0, 0);
     store_commit(&txn, taken, t);
 }
 
-static bool has_started_again(const struct store_look *look, size_t n)
+static bool has_started_again(const struct store_poll *poll, size_t n)
 {
-    for (size_t i = n + 1; i < look->node_count; i++) {
-        if (slice_eq(look->nodes[i].name, look->nodes[n].name))
+    for (size_t i = n + 1; i < poll->node_count; i++) {
+        if (slice_eq(poll->nodes[i].name, poll->nodes[n].name))
             return true;
     }
     return false;
 }
 
 /* The newest row always stays: by it a node learns of one that came and went between two looks. */
-static void forget_one(struct mta *mta, const struct store_look *look)
+static void forget_one(struct mta *mta, const struct store_poll *poll)
 {
-    const bool too_many = look->node_count > mta->cluster->member_count + DEAD_ROWS;
+    const bool too_many = poll->node_count > mta->cluster->member_count + DEAD_ROWS;
 
-    for (size_t i = 0; i + 1 < look->node_count; i++) {
+    for (size_t i = 0; i + 1 < poll->node_count; i++) {
         struct store_txn *txn;
 
-        if (!look->nodes[i].dead || !(too_many || has_started_again(look, i)))
+        if (!poll->nodes[i].dead || !(too_many || has_started_again(poll, i)))
             continue;
         txn = store_begin(mta->store);
         if (txn) {
-            store_forget_node(txn, look->nodes[i].epoch);
+            store_forget_node(txn, poll->nodes[i].epoch);
             store_commit(&txn, NULL, NULL);
         }
         return;
@@ -143,40 +143,40 @@ static void forget_one(struct mta *mta, const struct store_look *look)
 /* While our own commits are slow, so are probably its. We wait until we have made more of them
  * than it takes for every node to have its turn at a lock. */
 static bool may_be_as_slow_as_we(const struct mta *mta, const struct mta_member *m,
-                                 int64_t our_beat)
+                                 int64_t our_heartbeat)
 {
     const bool has_lapsed = mta_now(mta) >= mta_lease_end(mta);
 
-    return has_lapsed && our_beat - m->our_beat <= (int64_t)mta->cluster->member_count;
+    return has_lapsed && our_heartbeat - m->our_heartbeat <= (int64_t)mta->cluster->member_count;
 }
 
 static struct mta_member watch(const struct mta *mta, const struct store_node *node,
-                               int64_t our_beat, bool unbroken)
+                               int64_t our_heartbeat, bool unbroken)
 {
     assert(mta->cluster);
     const struct mta_member *before = mta_member(mta, node->epoch);
     const int64_t now = mta->cluster->answered_at;
     struct mta_member m = {.epoch = node->epoch,
                            .session = node->session,
-                           .beat = node->beat,
+                           .heartbeat = node->heartbeat,
                            .still_since = now,
                            .seen_at = now,
                            .moved_at = now,
-                           .our_beat = our_beat,
+                           .our_heartbeat = our_heartbeat,
                            .addresses = node->state.addresses};
 
-    if (before && before->beat == m.beat && before->session == m.session) {
+    if (before && before->heartbeat == m.heartbeat && before->session == m.session) {
         m.still_since = before->still_since;
         m.lived_at = before->lived_at;
         m.moved_at = before->moved_at;
-        m.our_beat = before->our_beat;
+        m.our_heartbeat = before->our_heartbeat;
         m.is_slow = before->is_slow;
     } else if (before) {
         m.lived_at = before->seen_at;
         m.is_slow = before->is_slow && now - before->moved_at >= STORE_LEASE_MS;
         m.still_since += m.is_slow ? STORE_SLOW_COMMIT_MS : 0;
     }
-    if (!unbroken || may_be_as_slow_as_we(mta, &m, our_beat))
+    if (!unbroken || may_be_as_slow_as_we(mta, &m, our_heartbeat))
         count_silence_from(&m, now + RECONNECT_MS);
     m.takes_queues = mta_node_state_of(node->state.flags) == MTA_NODE_READY &&
                      now - m.still_since < STORE_LEASE_MS;
@@ -187,27 +187,27 @@ static struct mta_member watch(const struct mta *mta, const struct store_node *n
     return m;
 }
 
-int mta_members_look(struct mta *mta, const struct store_look *look, bool unbroken)
+int mta_members_review(struct mta *mta, const struct store_poll *poll, bool unbroken)
 {
     struct mta_cluster *c = mta->cluster;
-    struct mta_member *members = calloc(look->node_count + 1, sizeof(*members));
-    const int64_t newest = look->node_count ? look->nodes[look->node_count - 1].epoch : 0;
-    const struct store_node *own = mta_own_row(mta, look);
-    const int64_t our_beat = own ? own->beat : 0;
+    struct mta_member *members = calloc(poll->node_count + 1, sizeof(*members));
+    const int64_t newest = poll->node_count ? poll->nodes[poll->node_count - 1].epoch : 0;
+    const struct store_node *own = mta_own_row(mta, poll);
+    const int64_t our_heartbeat = own ? own->heartbeat : 0;
     size_t count = 0, survivors = 0;
 
     if (!members)
         return X4_ENOMEM;
-    for (size_t i = 0; i < look->node_count; i++) {
-        const struct store_node *node = &look->nodes[i];
+    for (size_t i = 0; i < poll->node_count; i++) {
+        const struct store_node *node = &poll->nodes[i];
 
         if (node->dead)
             continue;
         survivors += mta_member(mta, node->epoch) != NULL;
-        members[count] = watch(mta, node, our_beat, unbroken);
+        members[count] = watch(mta, node, our_heartbeat, unbroken);
         if (node->epoch != c->epoch && c->answered_at - members[count].still_since >=
                                            (node->state.flags ? STORE_DEAD_MS : STARTING_MS))
-            take(mta, look, node);
+            take(mta, poll, node);
         count++;
     }
     /* Rule 3: it may have died between a commit and its news. */
@@ -220,6 +220,6 @@ int mta_members_look(struct mta *mta, const struct store_look *look, bool unbrok
     if (mta->inquiry && !mta->draining && newest > c->epoch) /* it would never send its share */
         mta_node_drain(mta, true);
     if (unbroken && mta_does_upkeep(mta))
-        forget_one(mta, look);
+        forget_one(mta, poll);
     return X4_OK;
 }

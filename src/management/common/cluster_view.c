@@ -1,37 +1,37 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "management/common/roster.h"
+#include "management/common/cluster_view.h"
 
 #include "base/error.h"
 #include "management/config/reload.h"
 #include "management/events/alerts.h"
 #include "management/queue/statistics.h"
-#include "mta/home.h"
+#include "mta/node.h"
 #include "store/database.h"
 #include "store/shared.h"
 
 #include <stdlib.h>
 
-struct roster {
+struct cluster_view {
     struct control *c;
     struct store_listener listener;
     struct io_timer *timer;
-    struct roster_view view;
+    struct cluster_snapshot view;
     struct arena arenas[2]; /* of the view, and for the next one */
-    unsigned looks;
+    unsigned polls;
     int64_t last_event;
     json_t *published;
 };
 
-const struct roster_view *roster_view(const struct control *c)
+const struct cluster_snapshot *cluster_snapshot(const struct control *c)
 {
-    static const struct roster_view none;
+    static const struct cluster_snapshot none;
 
-    return c->roster ? &c->roster->view : &none;
+    return c->cluster_view ? &c->cluster_view->view : &none;
 }
 
-const struct roster_node *roster_living(const struct control *c, int64_t epoch)
+const struct cluster_node *cluster_living_node(const struct control *c, int64_t epoch)
 {
-    const struct roster_view *view = roster_view(c);
+    const struct cluster_snapshot *view = cluster_snapshot(c);
 
     for (size_t i = 0; i < view->node_count; i++) {
         if (view->nodes[i].epoch == epoch && !view->nodes[i].dead)
@@ -52,14 +52,14 @@ bool control_commits_wait(const struct control *c)
            (lease != INT64_MIN && lease < io->ops->now(io) - PATIENCE_MS);
 }
 
-bool roster_is_silent(const struct control *c, const struct roster_node *node)
+bool cluster_node_is_silent(const struct control *c, const struct cluster_node *node)
 {
     return node->epoch != store_epoch(control_store(c)) &&
            mta_node_silence_ms(c->p.mta, node->epoch) > STORE_LEASE_MS;
 }
 
 /* Otherwise memory has run out. */
-static bool is_whole(const struct roster_view *view)
+static bool is_whole(const struct cluster_snapshot *view)
 {
     bool whole = view->nodes && view->queues;
 
@@ -70,62 +70,63 @@ static bool is_whole(const struct roster_view *view)
     return whole;
 }
 
-static void keep(struct roster *r, const struct store_look *look)
+static void keep(struct cluster_view *r, const struct store_poll *poll)
 {
-    struct arena *arena = &r->arenas[r->looks % 2];
-    struct roster_view view = {.node_count = look->node_count, .queue_count = look->queue_count};
+    struct arena *arena = &r->arenas[r->polls % 2];
+    struct cluster_snapshot view = {.node_count = poll->node_count,
+                                    .queue_count = poll->queue_count};
 
     arena_reset(arena);
     view.nodes = arena_array(arena, view.node_count, sizeof(*view.nodes));
     view.queues = arena_array(arena, view.queue_count, sizeof(*view.queues));
     for (size_t i = 0; view.nodes && i < view.node_count; i++) {
-        const struct store_node *n = &look->nodes[i];
+        const struct store_node *n = &poll->nodes[i];
 
-        view.nodes[i] = (struct roster_node){.epoch = n->epoch,
-                                             .name = arena_str(arena, n->name),
-                                             .dead = n->dead,
-                                             .flags = n->state.flags,
-                                             .version = n->state.directory,
-                                             .figures = arena_dup(arena, n->state.json)};
+        view.nodes[i] = (struct cluster_node){.epoch = n->epoch,
+                                              .name = arena_str(arena, n->name),
+                                              .dead = n->dead,
+                                              .flags = n->state.flags,
+                                              .version = n->state.directory,
+                                              .figures = arena_dup(arena, n->state.json)};
     }
     for (size_t i = 0; view.queues && i < view.queue_count; i++)
-        view.queues[i] = arena_str(arena, look->queues[i].dn);
+        view.queues[i] = arena_str(arena, poll->queues[i].dn);
     if (!is_whole(&view))
         return;
     r->view = view;
-    r->looks++;
+    r->polls++;
 }
 
-static void looked(void *ctx, const struct store_look *look)
+static void polled(void *ctx, const struct store_poll *poll)
 {
-    struct roster *r = ctx;
+    struct cluster_view *r = ctx;
     struct control *c = r->c;
 
-    if (!look)
+    if (!poll)
         return;
-    for (size_t i = 0; i < look->node_count; i++) {
-        if (look->nodes[i].dead && roster_living(c, look->nodes[i].epoch))
+    for (size_t i = 0; i < poll->node_count; i++) {
+        if (poll->nodes[i].dead && cluster_living_node(c, poll->nodes[i].epoch))
             control_alerts_doubt(c); /* its last news may be lost */
     }
-    keep(r, look);
-    reload_follow(c->reload, look->directory);
+    keep(r, poll);
+    reload_follow(c->reload, poll->directory);
     control_alerts_review(c);
-    if (c->admin && look->last_event != r->last_event) {
-        r->last_event = look->last_event;
+    if (c->admin && poll->last_event != r->last_event) {
+        r->last_event = poll->last_event;
         admin_events_changed(c->admin);
         control_alerts_follow(c);
     }
 }
 
-static void heard(void *ctx, const struct store_news *news, size_t count)
+static void notified(void *ctx, const struct store_notification *notification, size_t count)
 {
-    struct control *c = ((struct roster *)ctx)->c;
+    struct control *c = ((struct cluster_view *)ctx)->c;
 
-    for (const struct store_news *n = news; n < news + count; n++) {
-        if (n->kind == STORE_NEWS_DIRECTORY)
+    for (const struct store_notification *n = notification; n < notification + count; n++) {
+        if (n->kind == STORE_NOTIFY_DIRECTORY)
             reload_follow(c->reload, n->id);
-        if (n->kind == STORE_NEWS_MISSED ||
-            (n->kind == STORE_NEWS_NOTE && n->about == ALERT_NEWS)) {
+        if (n->kind == STORE_NOTIFY_MISSED ||
+            (n->kind == STORE_NOTIFY_NOTE && n->about == ALERT_NOTIFICATION)) {
             control_alerts_doubt(c);
             control_alerts_review(c);
         }
@@ -134,7 +135,7 @@ static void heard(void *ctx, const struct store_news *news, size_t count)
 
 static void publish(void *ctx)
 {
-    struct roster *r = ctx;
+    struct cluster_view *r = ctx;
     json_t *node;
     char *text;
 
@@ -147,24 +148,24 @@ static void publish(void *ctx)
     }
     conf_json_text_free(text);
     json_decref(node);
-    mta_io(r->c->p.mta)->ops->timer_set(r->timer, STORE_BEAT_MS);
+    mta_io(r->c->p.mta)->ops->timer_set(r->timer, STORE_HEARTBEAT_MS);
 }
 
-void roster_publish(struct roster *r)
+void cluster_view_publish(struct cluster_view *r)
 {
-    struct store_look look;
+    struct store_poll poll;
     struct arena arena;
 
     arena_init(&arena, CONTROL_ARENA);
-    if (store_look_now(control_store(r->c), &arena, &look) == X4_OK)
-        keep(r, &look);
+    if (store_poll_now(control_store(r->c), &arena, &poll) == X4_OK)
+        keep(r, &poll);
     arena_free(&arena);
     publish(r);
 }
 
-struct roster *roster_new(struct control *c)
+struct cluster_view *cluster_view_new(struct control *c)
 {
-    struct roster *r = calloc(1, sizeof(*r));
+    struct cluster_view *r = calloc(1, sizeof(*r));
     struct io *io = mta_io(c->p.mta);
 
     if (!r)
@@ -175,16 +176,16 @@ struct roster *roster_new(struct control *c)
         return NULL;
     }
     r->c = c;
-    r->listener = (struct store_listener){.looked = looked, .heard = heard, .ctx = r};
+    r->listener = (struct store_listener){.polled = polled, .notified = notified, .ctx = r};
     arena_init(&r->arenas[0], CONTROL_ARENA);
     arena_init(&r->arenas[1], CONTROL_ARENA);
     store_listen(control_store(c), &r->listener);
     return r;
 }
 
-void roster_free(struct roster **handle)
+void cluster_view_free(struct cluster_view **handle)
 {
-    struct roster *r = *handle;
+    struct cluster_view *r = *handle;
 
     *handle = NULL;
     if (!r)

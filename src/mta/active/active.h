@@ -11,10 +11,10 @@ enum { MTA_BLIND_MS = 10 * 1000 };
 
 /* A living node, also this one. */
 struct mta_member {
-    int64_t epoch, session, beat;
+    int64_t epoch, session, heartbeat;
     int64_t seen_at, lived_at, still_since; /* monotonic */
     int64_t moved_at;                       /* when its beat was last seen to move, */
-    int64_t our_beat;                       /* and ours at that time */
+    int64_t our_heartbeat;                  /* and ours at that time */
     bool is_slow; /* a takeover has found it committing, and its beats are far apart since */
     bool takes_queues;
     size_t queues;
@@ -38,9 +38,9 @@ struct mta_cluster {
     int64_t unserved_since; /* while it is frozen */
     bool frozen_told;
     bool in_touch; /* the last poll came in time, and has shown that this node counts as alive */
-    uint64_t looks;
+    uint64_t polls;
     int64_t blind_ms; /* in which commits have worked, but looks or reads have not */
-    bool look_again;  /* the look under way may be too old */
+    bool poll_again;  /* the look under way may be too old */
     bool poll_failed; /* the last one */
     bool probing;
     struct store_fetch probe; /* finds out whether reads are answered again */
@@ -64,7 +64,7 @@ struct mta_cluster {
     struct mta_queue *upkeep;
     struct io_timer *reader;
     unsigned page;                     /* items that it reads at a time; the simulator uses few */
-    struct buf heard;                  /* ids of items still to be read */
+    struct buf notified;               /* ids of items still to be read */
     bool wants_directory;              /* its version is to be read with them */
     int64_t gather_until;              /* before which they are not fetched, unless they are many */
     struct mta_item_fetch *item_fetch; /* NULL: none is under way */
@@ -78,7 +78,7 @@ int mta_cluster_new(struct mta *mta); /* X4_ENOMEM */
 int mta_cluster_start(struct mta *mta);
 void mta_cluster_free(struct mta *mta);
 int64_t mta_now(const struct mta *mta);
-void mta_look_soon(struct mta *mta);
+void mta_poll_soon(struct mta *mta);
 void mta_tell_observer(struct mta *mta);
 /* The store has shown this version of the directory. */
 void mta_note_directory(struct mta *mta, int64_t version);
@@ -86,21 +86,21 @@ void mta_note_directory(struct mta *mta, int64_t version);
 /* ---- home_nodes.c: the others ---------------------------------------------------------------- */
 
 /* unbroken: the store has served us ever since the last look. X4_ENOMEM. */
-int mta_members_look(struct mta *mta, const struct store_look *look, bool unbroken);
+int mta_members_review(struct mta *mta, const struct store_poll *poll, bool unbroken);
 struct mta_member *mta_member(const struct mta *mta, int64_t epoch); /* or NULL */
 /* Before the first commit: as if there had been one at the start. So this measures how long commits
  * take, and gives no right to anything. */
 int64_t mta_lease_end(const struct mta *mta);
 /* NULL: this node has been taken for dead. */
-const struct store_node *mta_own_row(const struct mta *mta, const struct store_look *look);
+const struct store_node *mta_own_row(const struct mta *mta, const struct store_poll *poll);
 bool mta_epoch_is_dead(const struct mta *mta, int64_t epoch);
 
 /* ---- home_rows.c: what nodes tell each other ------------------------------------------------- */
 
 /* Brings the tenures up to date, and adopts what has become ours. */
-void mta_rows_read(struct mta *mta, const struct store_look *look);
+void mta_rows_read(struct mta *mta, const struct store_poll *poll);
 /* Writes those of our rows that differ from the look. */
-void mta_rows_write(struct mta *mta, const struct store_look *look);
+void mta_rows_write(struct mta *mta, const struct store_poll *poll);
 /* Leaves in the row what the next home should know. */
 void mta_rows_bequeath(struct store_txn *txn, const struct mta_queue *queue,
                        int64_t doubt_until_ms);
@@ -109,12 +109,12 @@ void mta_queue_learn_traits(struct mta_queue *queue, int64_t traits);
  * This node may die before it next writes its rows. */
 void mta_queue_tell_traits(struct store_txn *txn, const struct mta_queue *queue);
 enum mta_activation mta_queue_activation(const struct mta_queue *queue);
-int64_t mta_queue_tag(const struct mta_queue *queue); /* for store_news.about */
+int64_t mta_queue_tag(const struct mta_queue *queue); /* for store_notification.about */
 
 /* ---- home_moves.c: who gets which queue ------------------------------------------------------ */
 
-void mta_moves_look(struct mta *mta);
-void mta_moves_wanted(struct mta *mta, struct mta_queue *queue, int64_t by);
+void mta_placement_review(struct mta *mta);
+void mta_placement_wanted(struct mta *mta, struct mta_queue *queue, int64_t by);
 
 /* ---- home_items.c: the items of our queues --------------------------------------------------- */
 
@@ -134,7 +134,7 @@ void mta_ghost_free(struct mta *mta, struct mta_item **ghost);
 void mta_items_read_queue(struct mta *mta, struct mta_queue *queue);
 /* News may have been lost. */
 void mta_items_read_again(struct mta *mta);
-void mta_items_heard(struct mta *mta, const struct mta_queue *queue, int64_t id);
+void mta_items_fetch_by_id(struct mta *mta, const struct mta_queue *queue, int64_t id);
 void mta_items_read(void *mta);
 /* What makes the rows of a fetch out of date: an item or its ghost leaves the memory (on any
  * store); a queue comes or goes. */
@@ -144,4 +144,4 @@ void mta_items_note_move(struct mta *mta);
 /* ---- home_audit.c ---------------------------------------------------------------------------- */
 
 enum { MTA_AUDIT_MS = 60 * 1000 };
-void mta_audit_look(struct mta *mta, bool unbroken);
+void mta_audit_review(struct mta *mta, bool unbroken);

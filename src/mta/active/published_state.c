@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The rows of nodes and queues. A node writes its own when a look shows that they are out of date,
  * so a commit that fails needs no repair. */
-#include "mta/cluster.h"
+#include "mta/active/active.h"
 
 #include "base/error.h"
 #include "base/json.h"
@@ -26,8 +26,8 @@ void mta_node_set_directory(struct mta *mta, int64_t version)
     if (!mta->cluster)
         return;
     mta->cluster->directory = version;
-    if (mta->cluster->looks)
-        mta_look_soon(mta);
+    if (mta->cluster->polls)
+        mta_poll_soon(mta);
 }
 
 static int replace(struct buf *text, struct slice by)
@@ -51,34 +51,35 @@ int mta_node_set_addresses(struct mta *mta, struct slice addresses)
 
 bool mta_is_home(const struct mta_queue *q)
 {
-    return mta_tenure_holds(&q->tenure);
+    return mta_ownership_is_ours(&q->ownership);
 }
 
 bool mta_queue_is_loaded(const struct mta_queue *q)
 {
-    return q->tenure.holding == MTA_OURS;
+    return q->ownership.holding == MTA_OURS;
 }
 
 size_t mta_queue_length(const struct mta_queue *q)
 {
-    return mta_queue_is_loaded(q) || q->count > q->tenure.length ? q->count : q->tenure.length;
+    return mta_queue_is_loaded(q) || q->count > q->ownership.length ? q->count
+                                                                    : q->ownership.length;
 }
 
 int64_t mta_queue_home(const struct mta_queue *q)
 {
-    return q->tenure.home;
+    return q->ownership.home;
 }
 
 enum mta_activation mta_queue_activation(const struct mta_queue *q)
 {
-    if (!mta_tenure_holds(&q->tenure) && q->tenure.activation >= 0)
-        return (enum mta_activation)q->tenure.activation;
+    if (!mta_ownership_is_ours(&q->ownership) && q->ownership.activation >= 0)
+        return (enum mta_activation)q->ownership.activation;
     return q->ops && q->ops->activation ? q->ops->activation(q->ctx) : MTA_ACTIVE;
 }
 
 void mta_queue_spell(struct mta_queue *q, struct slice dn)
 {
-    if (q->tenure.mta && !q->tenure.row && dn.len == strlen(q->dn))
+    if (q->ownership.mta && !q->ownership.row && dn.len == strlen(q->dn))
         memcpy(q->dn, dn.p, dn.len);
 }
 
@@ -87,9 +88,10 @@ int64_t mta_queue_tag(const struct mta_queue *q)
     return (int64_t)(mta_hash(slice_str(q->dn)) & INT32_MAX);
 }
 
-bool mta_news_concern(const struct store_news *news, const struct mta_queue *q)
+bool mta_notification_concerns(const struct store_notification *notification,
+                               const struct mta_queue *q)
 {
-    return news->about == mta_queue_tag(q);
+    return notification->about == mta_queue_tag(q);
 }
 
 static void told(void *ctx, int result)
@@ -98,14 +100,14 @@ static void told(void *ctx, int result)
     (void)result; /* only a hint; but without a completion it would wait for other commits */
 }
 
-void mta_tell_about(struct mta *mta, const struct mta_queue *q, enum store_news_kind kind,
-                    int64_t id)
+void mta_notify_about(struct mta *mta, const struct mta_queue *q, enum store_notification_kind kind,
+                      int64_t id)
 {
     struct store_txn *txn = store_begin(mta->store);
 
     if (!txn)
         return;
-    store_tell(txn, kind, id, mta_queue_tag(q));
+    store_notify(txn, kind, id, mta_queue_tag(q));
     store_commit(&txn, told, NULL);
 }
 
@@ -117,20 +119,20 @@ static int64_t traits_of(const struct mta_queue *q)
 
 void mta_queue_tell_traits(struct store_txn *txn, const struct mta_queue *q)
 {
-    if (q->tenure.mta && q->tenure.known_traits != traits_of(q))
-        store_tell(txn, STORE_NEWS_PEER, traits_of(q), mta_queue_tag(q));
+    if (q->ownership.mta && q->ownership.known_traits != traits_of(q))
+        store_notify(txn, STORE_NOTIFY_PEER, traits_of(q), mta_queue_tag(q));
 }
 
 void mta_queue_learn_traits(struct mta_queue *q, int64_t traits)
 {
     const int64_t before = traits_of(q);
-    const bool had_told = q->tenure.known_traits == before;
+    const bool had_told = q->ownership.known_traits == before;
 
     mta_seen_merge(&q->seen, traits);
     if (had_told)
-        q->tenure.known_traits = traits_of(q);
+        q->ownership.known_traits = traits_of(q);
     if (traits_of(q) != before)
-        mta_unread_review_soon(q->tenure.mta);
+        mta_unread_review_soon(q->ownership.mta);
 }
 
 /* ---- reading --------------------------------------------------------------------------------- */
@@ -157,7 +159,7 @@ static void read_traits(struct mta_queue *q, const struct store_queue *row)
  * it has shown something tells that again until the home has written it there. */
 static void follow_traits(struct mta_queue *q, const struct store_queue *row)
 {
-    struct mta_tenure *t = &q->tenure;
+    struct mta_ownership *t = &q->ownership;
     const uint64_t hash = mta_hash(row->state.json);
 
     if (hash != t->row_hash) {
@@ -178,9 +180,9 @@ static void read_bequest(struct mta *mta, struct mta_queue *q, const struct stor
     const int64_t doubt = number_in(row, "doubt", started_ms - 1);
 
     read_traits(q, row);
-    q->tenure.doubt_until_ms =
-        given == row->moves && q->tenure.held_at != row->moves ? doubt : INT64_MAX;
-    q->tenure.held_at = row->moves;
+    q->ownership.doubt_until_ms =
+        given == row->moves && q->ownership.held_at != row->moves ? doubt : INT64_MAX;
+    q->ownership.held_at = row->moves;
 }
 
 static struct mta_queue *queue_of(struct mta *mta, const struct store_queue *row)
@@ -202,7 +204,7 @@ static int told_activation(const struct store_queue_state *s)
 
 static void read_row(struct mta *mta, struct mta_queue *q, const struct store_queue *row)
 {
-    struct mta_tenure *t = &q->tenure;
+    struct mta_ownership *t = &q->ownership;
 
     if (!t->row) {
         mta_queue_spell(q, row->dn);
@@ -211,7 +213,7 @@ static void read_row(struct mta *mta, struct mta_queue *q, const struct store_qu
     }
     if (t->row != row->id)
         return;
-    t->look = mta->cluster->looks;
+    t->poll = mta->cluster->polls;
     t->needs_row = false;
     follow_traits(q, row);
     if (t->holding != MTA_AWAY)
@@ -229,17 +231,18 @@ static void read_row(struct mta *mta, struct mta_queue *q, const struct store_qu
     }
 }
 
-void mta_rows_read(struct mta *mta, const struct store_look *look)
+void mta_rows_read(struct mta *mta, const struct store_poll *poll)
 {
-    for (size_t i = 0; i < look->queue_count; i++) {
-        struct mta_queue *q = queue_of(mta, &look->queues[i]);
+    for (size_t i = 0; i < poll->queue_count; i++) {
+        struct mta_queue *q = queue_of(mta, &poll->queues[i]);
 
         if (q)
-            read_row(mta, q, &look->queues[i]);
+            read_row(mta, q, &poll->queues[i]);
     }
     for (struct mta_queue *q = NULL; (q = mta_next_queue(mta, q)) != NULL;) {
-        if (q->tenure.row && q->tenure.look != mta->cluster->looks && q->tenure.holding == MTA_AWAY)
-            q->tenure = mta_tenure_unknown(mta);
+        if (q->ownership.row && q->ownership.poll != mta->cluster->polls &&
+            q->ownership.holding == MTA_AWAY)
+            q->ownership = mta_ownership_unknown(mta);
     }
 }
 
@@ -321,7 +324,7 @@ static void write_queue(struct writing *w, const struct store_queue *row)
 
 void mta_rows_bequeath(struct store_txn *txn, const struct mta_queue *q, int64_t doubt_until_ms)
 {
-    const int64_t given = q->tenure.moves + (q->tenure.heir ? 1 : 2);
+    const int64_t given = q->ownership.moves + (q->ownership.heir ? 1 : 2);
     struct store_queue_state state;
     char json[JSON_MAX];
 
@@ -334,15 +337,16 @@ void mta_rows_bequeath(struct store_txn *txn, const struct mta_queue *q, int64_t
 
 static void make_known(struct writing *w, struct mta_queue *q)
 {
-    if (!q->tenure.row && (q->ops || *q->dn != '/' || q->tenure.needs_row) && begin(w)) {
+    if (!q->ownership.row && (q->ops || *q->dn != '/' || q->ownership.needs_row) && begin(w)) {
         store_add_queue(w->txn, slice_str(q->dn));
         w->urgent = true;
     }
-    if ((q->tenure.known_traits != traits_of(q) || (q->tenure.traits_unsaved && w->with_lengths)) &&
+    if ((q->ownership.known_traits != traits_of(q) ||
+         (q->ownership.traits_unsaved && w->with_lengths)) &&
         begin(w)) {
-        q->tenure.known_traits = traits_of(q);
-        q->tenure.traits_unsaved = q->seen.shown;
-        store_tell(w->txn, STORE_NEWS_PEER, traits_of(q), mta_queue_tag(q));
+        q->ownership.known_traits = traits_of(q);
+        q->ownership.traits_unsaved = q->seen.shown;
+        store_notify(w->txn, STORE_NOTIFY_PEER, traits_of(q), mta_queue_tag(q));
     }
 }
 
@@ -356,10 +360,10 @@ static void written_urgently(void *mta, int result)
 {
     written(mta, result);
     if (result == X4_OK)
-        mta_look_soon(mta);
+        mta_poll_soon(mta);
 }
 
-void mta_rows_write(struct mta *mta, const struct store_look *look)
+void mta_rows_write(struct mta *mta, const struct store_poll *poll)
 {
     struct mta_cluster *c = mta->cluster;
     struct writing w = {.mta = mta, .with_lengths = c->answered_at >= c->lengths_at};
@@ -368,20 +372,20 @@ void mta_rows_write(struct mta *mta, const struct store_look *look)
         return;
     if (w.with_lengths)
         c->lengths_at = c->answered_at + LENGTHS_MS;
-    for (size_t i = 0; i < look->node_count; i++) {
-        if (look->nodes[i].epoch == c->epoch)
-            write_node(&w, &look->nodes[i].state);
+    for (size_t i = 0; i < poll->node_count; i++) {
+        if (poll->nodes[i].epoch == c->epoch)
+            write_node(&w, &poll->nodes[i].state);
     }
-    for (size_t i = 0; i < look->queue_count; i++) {
-        if (look->queues[i].home == c->epoch)
-            write_queue(&w, &look->queues[i]);
+    for (size_t i = 0; i < poll->queue_count; i++) {
+        if (poll->queues[i].home == c->epoch)
+            write_queue(&w, &poll->queues[i]);
     }
     for (struct mta_queue *q = NULL; (q = mta_next_queue(mta, q)) != NULL;)
         make_known(&w, q);
     if (!w.txn)
         return;
     if (w.urgent)
-        store_tell(w.txn, STORE_NEWS_HOMES, 0, 0);
+        store_notify(w.txn, STORE_NOTIFY_HOMES, 0, 0);
     c->publishing = true;
     store_commit(&w.txn, w.urgent ? written_urgently : written, mta);
 }

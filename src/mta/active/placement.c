@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Who gets which queue. A living home gives; a queue without one is taken by the node that suits it
  * best, which all nodes find from the same rows. If two disagree, the store lets one move pass. */
-#include "mta/cluster.h"
+#include "mta/active/active.h"
 
 #include "base/error.h"
 
@@ -53,25 +53,25 @@ static void moved(void *ctx, int result)
 {
     struct mta_queue *q = ctx;
 
-    q->tenure.holding = MTA_AWAY;
+    q->ownership.holding = MTA_AWAY;
     if (result)
         return;
-    q->tenure.home = q->tenure.heir;
-    q->tenure.moves++;
-    mta_look_soon(q->tenure.mta);
+    q->ownership.home = q->ownership.heir;
+    q->ownership.moves++;
+    mta_poll_soon(q->ownership.mta);
 }
 
 static void put_move(struct store_txn *txn, struct mta_queue *q, int64_t to)
 {
     const struct store_queue seen = {.dn = slice_str(q->dn),
-                                     .id = q->tenure.row,
-                                     .home = q->tenure.home,
-                                     .moves = q->tenure.moves};
+                                     .id = q->ownership.row,
+                                     .home = q->ownership.home,
+                                     .moves = q->ownership.moves};
 
-    q->tenure.holding = MTA_MOVING;
-    q->tenure.heir = to;
+    q->ownership.holding = MTA_MOVING;
+    q->ownership.heir = to;
     store_move_queue(txn, &seen, to);
-    store_tell(txn, STORE_NEWS_HOMES, 0, 0);
+    store_notify(txn, STORE_NOTIFY_HOMES, 0, 0);
 }
 
 static void take(struct mta *mta, struct mta_queue *q)
@@ -87,7 +87,7 @@ static void take(struct mta *mta, struct mta_queue *q)
 /* Rule 6. What the writer still has in hand is committed before the move. */
 static bool is_in_use(const struct mta_queue *q)
 {
-    return !list_empty(&q->taken) || q->tenure.undeleted || lines_of(q) == MTA_OWN_LINE;
+    return !list_empty(&q->taken) || q->ownership.undeleted || lines_of(q) == MTA_OWN_LINE;
 }
 
 /* A row is dropped with a move to ourselves: if it stays for a new item, it is adopted again. */
@@ -98,8 +98,8 @@ static void give_if_idle(struct mta *mta, struct mta_queue *q)
     if (is_in_use(q) || !(txn = store_begin(mta->store)))
         return;
     mta_rows_bequeath(txn, q, mta_queue_let_go(mta, q));
-    put_move(txn, q, q->tenure.heir);
-    if (q->tenure.heir == mta->cluster->epoch)
+    put_move(txn, q, q->ownership.heir);
+    if (q->ownership.heir == mta->cluster->epoch)
         store_drop_queue(txn, slice_str(q->dn));
     store_commit(&txn, moved, q);
     mta_tell_observer(mta);
@@ -107,8 +107,8 @@ static void give_if_idle(struct mta *mta, struct mta_queue *q)
 
 static void leave(struct mta *mta, struct mta_queue *q, struct mta_member *heir)
 {
-    q->tenure.leaving = true;
-    q->tenure.heir = heir ? heir->epoch : 0;
+    q->ownership.leaving = true;
+    q->ownership.heir = heir ? heir->epoch : 0;
     if (heir)
         heir->queues++;
     give_if_idle(mta, q);
@@ -117,11 +117,11 @@ static void leave(struct mta *mta, struct mta_queue *q, struct mta_member *heir)
 
 static void go_on_leaving(struct mta *mta, struct mta_queue *q)
 {
-    if (!q->tenure.heir || takes_queues(mta, q->tenure.heir)) {
+    if (!q->ownership.heir || takes_queues(mta, q->ownership.heir)) {
         give_if_idle(mta, q);
         return;
     }
-    q->tenure.leaving = false;
+    q->ownership.leaving = false;
     mta_tell_observer(mta);
 }
 
@@ -148,7 +148,7 @@ bool mta_node_has_given_all(const struct mta *mta)
     for (size_t i = 0; c && i < c->member_count; i++)
         has_heir |= c->members[i].takes_queues && c->members[i].epoch != c->epoch;
     for (const struct mta_queue *q = NULL; has_heir && (q = mta_next_queue(mta, q)) != NULL;) {
-        if (q->tenure.holding != MTA_AWAY || q->tenure.home == c->epoch)
+        if (q->ownership.holding != MTA_AWAY || q->ownership.home == c->epoch)
             return false;
     }
     return true;
@@ -163,14 +163,15 @@ static bool reaches_peer(const struct mta_queue *q)
 
 void mta_want_queue(struct mta *mta, const struct mta_queue *q, bool again)
 {
-    if (q->tenure.holding == MTA_AWAY && mta->state == MTA_NODE_READY &&
+    if (q->ownership.holding == MTA_AWAY && mta->state == MTA_NODE_READY &&
         !(again && reaches_peer(q)))
-        mta_tell_about(mta, q, STORE_NEWS_WANTED, mta->cluster->epoch);
+        mta_notify_about(mta, q, STORE_NOTIFY_WANTED, mta->cluster->epoch);
 }
 
-void mta_moves_wanted(struct mta *mta, struct mta_queue *q, int64_t by)
+void mta_placement_wanted(struct mta *mta, struct mta_queue *q, int64_t by)
 {
-    if (mta_is_home(q) && !q->tenure.leaving && !reaches_peer(q) && lines_of(q) != MTA_PEERS_LINE)
+    if (mta_is_home(q) && !q->ownership.leaving && !reaches_peer(q) &&
+        lines_of(q) != MTA_PEERS_LINE)
         (void)mta_give_queue(mta, q->dn, by); /* it asks again */
 }
 
@@ -189,11 +190,11 @@ static void review(struct mta *mta, struct mta_queue *q, struct mta_member *self
     struct mta_member *best = best_home(mta, q);
 
     if (q->ops || *q->dn != '/' || q->count)
-        q->tenure.last_used = c->answered_at;
+        q->ownership.last_used = c->answered_at;
     if (mta->state != MTA_NODE_READY) {
         if (best || mta->state == MTA_NODE_WRONG_CLOCK)
             leave(mta, q, best);
-    } else if (c->answered_at - q->tenure.last_used > UNUSED_MS) {
+    } else if (c->answered_at - q->ownership.last_used > UNUSED_MS) {
         leave(mta, q, self);
     } else if (!best || best == self) {
         return;
@@ -209,7 +210,7 @@ static void review(struct mta *mta, struct mta_queue *q, struct mta_member *self
 
 static struct mta_member *next_home(const struct mta *mta, const struct mta_queue *q)
 {
-    const struct mta_tenure *t = &q->tenure;
+    const struct mta_ownership *t = &q->ownership;
 
     return mta_member(mta, t->leaving || t->holding == MTA_MOVING ? t->heir : t->home);
 }
@@ -226,7 +227,7 @@ static void place(struct mta *mta, struct mta_queue *q, const struct mta_member 
         take(mta, q);
 }
 
-void mta_moves_look(struct mta *mta)
+void mta_placement_review(struct mta *mta)
 {
     struct mta_member *self = mta_member(mta, mta->cluster->epoch);
     struct mta_queue *q = NULL;
@@ -238,12 +239,12 @@ void mta_moves_look(struct mta *mta)
             home->queues++;
     }
     while (self && (q = mta_next_queue(mta, q)) != NULL) {
-        if (q->tenure.leaving)
+        if (q->ownership.leaving)
             go_on_leaving(mta, q);
         else if (mta_is_home(q))
             review(mta, q, self);
-        else if (q->tenure.holding == MTA_AWAY && q->tenure.row &&
-                 mta_epoch_is_dead(mta, q->tenure.home))
+        else if (q->ownership.holding == MTA_AWAY && q->ownership.row &&
+                 mta_epoch_is_dead(mta, q->ownership.home))
             place(mta, q, self);
     }
 }

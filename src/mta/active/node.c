@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The state of this node, and the round in which it beats, looks and listens. */
-#include "mta/cluster.h"
+#include "mta/active/active.h"
 
 #include "base/error.h"
 #include "mta/receipt/receipt.h"
@@ -18,8 +18,8 @@ enum {
     TURNS_MIN = 3, /* so that one or two nodes are as patient with a slow commit as three */
     PAGE = 1000,
     TEXT_MAX = 1024 * 1024,
-    HEARD_MAX = 1024 * 1024,
-    LOOK_MEMORY = 64 * 1024 * 1024,
+    NOTIFIED_IDS_MAX = 1024 * 1024,
+    POLL_MEMORY = 64 * 1024 * 1024,
 };
 
 /* The process may have been stopped in the middle of a turn of the loop. */
@@ -80,7 +80,7 @@ bool mta_is_halted(const struct mta *mta)
 bool mta_may_send(const struct mta *mta, const struct mta_queue *q)
 {
     return mta->state == MTA_NODE_READY && !mta->inquiry && !mta->stalled &&
-           mta_tenure_holds(&q->tenure) && !q->tenure.leaving;
+           mta_ownership_is_ours(&q->ownership) && !q->ownership.leaving;
 }
 
 int mta_read_result(struct mta *mta, int result)
@@ -217,7 +217,7 @@ void mta_node_drain(struct mta *mta, bool drain)
     mta->draining = drain;
     review_state(mta);
     if (mta->cluster)
-        mta_look_soon(mta);
+        mta_poll_soon(mta);
 }
 
 bool mta_does_upkeep(const struct mta *mta)
@@ -262,37 +262,37 @@ static void compare_clocks(struct mta *mta, int64_t theirs, int64_t span_ms)
 
 /* ---- looks and news -------------------------------------------------------------------------- */
 
-void mta_look_soon(struct mta *mta)
+void mta_poll_soon(struct mta *mta)
 {
-    mta->cluster->look_again = true;
-    store_ask_look(mta->store);
+    mta->cluster->poll_again = true;
+    store_ask_poll(mta->store);
 }
 
-static void use_look(struct mta *mta, const struct store_look *look)
+static void use_poll(struct mta *mta, const struct store_poll *poll)
 {
     struct mta_cluster *c = mta->cluster;
     const int64_t gap = mta_now(mta) - c->answered_at;
     bool unbroken;
 
     c->answered_at += gap;
-    c->looks++;
-    mta_note_directory(mta, look->directory);
-    c->in_touch = gap < GAP_MS && mta_own_row(mta, look) != NULL;
+    c->polls++;
+    mta_note_directory(mta, poll->directory);
+    c->in_touch = gap < GAP_MS && mta_own_row(mta, poll) != NULL;
     if (gap < GAP_MS)
-        compare_clocks(mta, look->clock_ms, gap);
+        compare_clocks(mta, poll->clock_ms, gap);
     review_state(mta);
     unbroken = gap < GAP_MS && mta->state != MTA_NODE_FROZEN;
-    if (mta_members_look(mta, look, unbroken))
+    if (mta_members_review(mta, poll, unbroken))
         return;
-    mta_rows_read(mta, look);
-    mta_audit_look(mta, unbroken && mta_has_lease(mta));
+    mta_rows_read(mta, poll);
+    mta_audit_review(mta, unbroken && mta_has_lease(mta));
     if (mta->state == MTA_NODE_FROZEN)
         return;
     /* A database that is quite full cannot even delete, so this does not wait for housekeeping. */
     if (mta->settings && !mta->no_room && store_free_space(mta->store) < mta->settings->min_free)
         mta_check_room(mta);
-    mta_rows_write(mta, look);
-    mta_moves_look(mta);
+    mta_rows_write(mta, poll);
+    mta_placement_review(mta);
 }
 
 /* A lane that mail depends on and whose last fetch had no answer; STORE_FETCH_LANES: none. */
@@ -344,58 +344,58 @@ static void review_reads(struct mta *mta)
     }
 }
 
-static void looked(void *ctx, const struct store_look *look)
+static void polled(void *ctx, const struct store_poll *poll)
 {
     struct mta *mta = ctx;
-    const bool again = mta->cluster->look_again;
+    const bool again = mta->cluster->poll_again;
 
     if (mta->hurried || mta->cluster->fenced)
         return;
-    mta->cluster->look_again = false;
-    mta->cluster->poll_failed = !look;
-    if (!look) {
+    mta->cluster->poll_again = false;
+    mta->cluster->poll_failed = !poll;
+    if (!poll) {
         mta->stalled = true;
         mta->cluster->answered_at = mta_now(mta) - GAP_MS;
         return;
     }
     review_reads(mta);
-    use_look(mta, look);
+    use_poll(mta, poll);
     if (again)
         mta->io->ops->timer_set(mta->cluster->tick, 0);
 }
 
-static void hear_of_queue(struct mta *mta, const struct store_news *news)
+static void notified_about_queue(struct mta *mta, const struct store_notification *notification)
 {
-    struct list *bucket = &mta->queue_by_dn[(size_t)news->about & (mta->queue_buckets - 1)];
+    struct list *bucket = &mta->queue_by_dn[(size_t)notification->about & (mta->queue_buckets - 1)];
 
     LIST_EACH(it, bucket)
     {
         struct mta_queue *q = LIST_ITEM(it, struct mta_queue, by_dn);
 
-        if (!mta_news_concern(news, q))
+        if (!mta_notification_concerns(notification, q))
             continue;
-        if (news->kind == STORE_NEWS_PEER)
-            mta_queue_learn_traits(q, news->id);
-        else if (news->kind == STORE_NEWS_WANTED)
-            mta_moves_wanted(mta, q, news->id);
+        if (notification->kind == STORE_NOTIFY_PEER)
+            mta_queue_learn_traits(q, notification->id);
+        else if (notification->kind == STORE_NOTIFY_WANTED)
+            mta_placement_wanted(mta, q, notification->id);
         else if (mta_is_home(q)) /* rule 5: also while it is being read */
-            mta_items_heard(mta, q, news->id);
+            mta_items_fetch_by_id(mta, q, notification->id);
     }
 }
 
-static void heard(void *ctx, const struct store_news *news, size_t count)
+static void notified(void *ctx, const struct store_notification *notification, size_t count)
 {
     struct mta *mta = ctx;
 
     for (size_t i = 0; i < count && !mta->hurried; i++) {
-        switch (news[i].kind) {
-        case STORE_NEWS_MISSED: mta_items_read_again(mta); break; /* rule 4 */
-        case STORE_NEWS_DIRECTORY: mta_note_directory(mta, news[i].id); break;
-        case STORE_NEWS_HOMES: mta_look_soon(mta); break;
-        case STORE_NEWS_RECEIPT: mta_receipts_expect(mta->receipts); break;
-        case STORE_NEWS_ITEM:
-        case STORE_NEWS_PEER:
-        case STORE_NEWS_WANTED: hear_of_queue(mta, &news[i]); break;
+        switch (notification[i].kind) {
+        case STORE_NOTIFY_MISSED: mta_items_read_again(mta); break; /* rule 4 */
+        case STORE_NOTIFY_DIRECTORY: mta_note_directory(mta, notification[i].id); break;
+        case STORE_NOTIFY_HOMES: mta_poll_soon(mta); break;
+        case STORE_NOTIFY_RECEIPT: mta_receipts_expect(mta->receipts); break;
+        case STORE_NOTIFY_ITEM:
+        case STORE_NOTIFY_PEER:
+        case STORE_NOTIFY_WANTED: notified_about_queue(mta, &notification[i]); break;
         default: break;
         }
     }
@@ -415,12 +415,12 @@ static void tick(void *ctx)
 
     if (mta->cluster->fenced || mta->hurried)
         return;
-    mta->io->ops->timer_set(mta->cluster->tick, STORE_LOOK_MS);
+    mta->io->ops->timer_set(mta->cluster->tick, STORE_POLL_MS);
     if (commits_work(mta))
-        mta->cluster->blind_ms += STORE_LOOK_MS;
+        mta->cluster->blind_ms += STORE_POLL_MS;
     if (!is_blind(mta->cluster))
-        store_beat(mta->store);
-    store_ask_look(mta->store);
+        store_heartbeat(mta->store);
+    store_ask_poll(mta->store);
     review_state(mta);
 }
 
@@ -435,12 +435,12 @@ int mta_cluster_new(struct mta *mta)
     mta->cluster = c;
     c->epoch = store_epoch(mta->store);
     c->page = PAGE;
-    c->listener =
-        (struct store_listener){.looked = looked, .heard = heard, .fenced = fenced, .ctx = mta};
+    c->listener = (struct store_listener){
+        .polled = polled, .notified = notified, .fenced = fenced, .ctx = mta};
     buf_init(&c->addresses, TEXT_MAX);
     buf_init(&c->json, TEXT_MAX);
-    buf_init(&c->heard, HEARD_MAX);
-    buf_init(&c->audit.lengths, LOOK_MEMORY);
+    buf_init(&c->notified, NOTIFIED_IDS_MAX);
+    buf_init(&c->audit.lengths, POLL_MEMORY);
     c->tick = mta->io->ops->timer_new(mta->io, tick, mta);
     c->reader = mta->io->ops->timer_new(mta->io, mta_items_read, mta);
     c->upkeep = mta_queue_of(mta, UPKEEP_QUEUE);
@@ -456,7 +456,7 @@ static int64_t lease_clock(void *mta)
 int mta_cluster_start(struct mta *mta)
 {
     struct mta_cluster *c = mta->cluster;
-    struct store_look look;
+    struct store_poll poll;
     struct arena arena;
     int error;
 
@@ -465,9 +465,9 @@ int mta_cluster_start(struct mta *mta)
     store_set_clock(mta->store, lease_clock, mta);
     store_listen(mta->store, &c->listener);
     (void)mta_seen_load(mta); /* if the database is away, the rows will tell nearly the same */
-    arena_init(&arena, LOOK_MEMORY);
-    error = store_look_now(mta->store, &arena, &look);
-    looked(mta, error ? NULL : &look);
+    arena_init(&arena, POLL_MEMORY);
+    error = store_poll_now(mta->store, &arena, &poll);
+    polled(mta, error ? NULL : &poll);
     arena_free(&arena);
     mta->io->ops->timer_set(c->tick, 0);
     return error == X4_EAGAIN ? X4_OK : error;
@@ -485,7 +485,7 @@ void mta_cluster_free(struct mta *mta)
         mta->io->ops->timer_free(&c->reader);
     buf_free(&c->addresses);
     buf_free(&c->json);
-    buf_free(&c->heard);
+    buf_free(&c->notified);
     buf_free(&c->audit.lengths);
     mta_table_free(&c->unsettled);
     free(c->members);

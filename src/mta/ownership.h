@@ -11,7 +11,7 @@ struct mta;
  *    \---- the commit has ended --/                                    */
 enum mta_holding { MTA_OURS, MTA_LOADING, MTA_MOVING, MTA_AWAY };
 
-struct mta_tenure {
+struct mta_ownership {
     struct mta *mta; /* NULL: the store is not shared */
     enum mta_holding holding;
 
@@ -20,7 +20,7 @@ struct mta_tenure {
     int64_t home, moves;
     int activation; /* negative: not told */
     size_t length;
-    uint64_t look;        /* number of the last look that had the row */
+    uint64_t poll;        /* number of the last look that had the row */
     bool needs_row;       /* it has items */
     int64_t held_at;      /* moves when we had it last */
     int64_t known_traits; /* mta_seen_pack() of what the other nodes know */
@@ -41,12 +41,12 @@ struct mta_tenure {
     int64_t heir; /* 0: nobody */
 };
 
-static inline bool mta_tenure_holds(const struct mta_tenure *t)
+static inline bool mta_ownership_is_ours(const struct mta_ownership *t)
 {
     return t->holding == MTA_OURS || t->holding == MTA_LOADING;
 }
 
-static inline struct mta_tenure mta_tenure_unknown(struct mta *mta)
+static inline struct mta_ownership mta_ownership_unknown(struct mta *mta)
 {
-    return (struct mta_tenure){.mta = mta, .holding = MTA_AWAY, .activation = -1};
+    return (struct mta_ownership){.mta = mta, .holding = MTA_AWAY, .activation = -1};
 }

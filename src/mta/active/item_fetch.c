@@ -6,7 +6,7 @@
  * - if a commit of ours is adding or deleting the item;
  * - if the item has left the memory since the fetch was handed over, perhaps by being sent;
  * - if a queue has come or gone since then, which another home may have served. */
-#include "mta/cluster.h"
+#include "mta/active/active.h"
 
 #include "base/error.h"
 #include "base/throttle.h"
@@ -67,9 +67,9 @@ static void read_soon(struct mta *mta)
 
 void mta_items_read_queue(struct mta *mta, struct mta_queue *q)
 {
-    q->tenure.reading = true;
-    q->tenure.reads_again = false;
-    q->tenure.read_to = (struct store_place){.id = 0};
+    q->ownership.reading = true;
+    q->ownership.reads_again = false;
+    q->ownership.read_to = (struct store_place){.id = 0};
     read_soon(mta);
 }
 
@@ -79,8 +79,8 @@ void mta_items_read_again(struct mta *mta)
     const struct mta_item_fetch *f = mta->cluster->item_fetch;
 
     for (struct mta_queue *q = NULL; (q = mta_next_queue(mta, q)) != NULL;) {
-        if (q->tenure.reading)
-            q->tenure.reads_again = q->tenure.read_to.id != 0 || (f && f->queue == q);
+        if (q->ownership.reading)
+            q->ownership.reads_again = q->ownership.read_to.id != 0 || (f && f->queue == q);
         else if (mta_is_home(q))
             mta_items_read_queue(mta, q);
     }
@@ -95,17 +95,17 @@ static bool lacks_connector(const struct mta_queue *q)
 
 static void want_id(struct mta *mta, int64_t id)
 {
-    struct buf *heard = &mta->cluster->heard;
+    struct buf *notified = &mta->cluster->notified;
 
-    buf_append(heard, &id, sizeof(id));
-    if (heard->error) {
-        buf_reset(heard);
+    buf_append(notified, &id, sizeof(id));
+    if (notified->error) {
+        buf_reset(notified);
         mta_items_read_again(mta);
     }
     read_soon(mta);
 }
 
-void mta_items_heard(struct mta *mta, const struct mta_queue *q, int64_t id)
+void mta_items_fetch_by_id(struct mta *mta, const struct mta_queue *q, int64_t id)
 {
     mta->cluster->wants_directory |= lacks_connector(q);
     want_id(mta, id);
@@ -195,7 +195,7 @@ static bool has_departed(const struct mta_item_fetch *f, int64_t id)
  * a commit of ours was still adding it then. */
 static bool may_have_been_sent(const struct mta *mta, const struct mta_item *item)
 {
-    return item->arrival_ms <= item->queue->tenure.doubt_until_ms &&
+    return item->arrival_ms <= item->queue->ownership.doubt_until_ms &&
            (!mta_queue_is_loaded(item->queue) || store_epoch_of(item->id) == mta->cluster->epoch);
 }
 
@@ -208,7 +208,7 @@ static int admit(const struct mta_item_fetch *f, struct mta_queue *q,
     if (mta_find_item(mta, row->item.id) || mta_table_find(&mta->cluster->unsettled, row->item.id))
         return X4_OK;
     if (has_departed(f, row->item.id) || (lacks_connector(q) && !f->with_directory)) {
-        mta_items_heard(mta, q, row->item.id); /* the next fetch settles it */
+        mta_items_fetch_by_id(mta, q, row->item.id); /* the next fetch settles it */
         return X4_OK;
     }
     item = mta_item_load(mta, q, row);
@@ -250,12 +250,12 @@ static void use_ids(const struct mta_item_fetch *f)
 
 static void end_reading(struct mta *mta, struct mta_queue *q)
 {
-    q->tenure.reading = false;
-    if (q->tenure.reads_again)
+    q->ownership.reading = false;
+    if (q->ownership.reads_again)
         mta_items_read_queue(mta, q);
-    if (q->tenure.holding != MTA_LOADING)
+    if (q->ownership.holding != MTA_LOADING)
         return;
-    q->tenure.holding = MTA_OURS;
+    q->ownership.holding = MTA_OURS;
     LOG_EVENT(mta->log, mta_wall(mta), EVENT_QUEUE_ADOPTED, EV_STR("queue", q->dn),
               EV_INT("count", q->count));
     mta_tell_observer(mta);
@@ -275,16 +275,16 @@ static void use_page(const struct mta_item_fetch *f)
     if (f->failed_opens.len)
         mta_failed_opens_inherit(mta, buf_view(&f->failed_opens));
     while (used < count && (error = admit(f, q, &rows[used])) == X4_OK) {
-        q->tenure.read_to = store_place_of(&rows[used++]);
+        q->ownership.read_to = store_place_of(&rows[used++]);
         if (mta_now(mta) > until)
             break;
     }
     if (used == count)
         error = f->of_page.error;
-    if (error && !q->tenure.read_at)
+    if (error && !q->ownership.read_at)
         LOG_EVENT(mta->log, mta_wall(mta), EVENT_QUEUE_UNREADABLE, EV_STR("queue", q->dn),
                   EV_STR("detail", x4_strerror(error)));
-    q->tenure.read_at = error ? mta_now(mta) + AFTER_ERROR_MS : 0;
+    q->ownership.read_at = error ? mta_now(mta) + AFTER_ERROR_MS : 0;
     if (!error && used == count && !f->of_page.more)
         end_reading(mta, q);
     mta_kick(q);
@@ -345,21 +345,21 @@ static void ask_for_page(struct mta_item_fetch *f, struct mta_queue *q)
 {
     snprintf(f->dn, sizeof(f->dn), "%s", q->dn);
     f->queue = q;
-    f->page = (struct store_page){slice_str(f->dn), q->tenure.read_to, f->mta->cluster->page};
+    f->page = (struct store_page){slice_str(f->dn), q->ownership.read_to, f->mta->cluster->page};
     f->of_page.most = f->page.limit;
     f->with_failed_opens =
-        q->tenure.holding == MTA_LOADING && !q->tenure.read_to.id && *q->dn == '/';
+        q->ownership.holding == MTA_LOADING && !q->ownership.read_to.id && *q->dn == '/';
     f->with_directory |= lacks_connector(q);
 }
 
-static void ask_for_ids(struct mta_item_fetch *f, struct buf *heard)
+static void ask_for_ids(struct mta_item_fetch *f, struct buf *notified)
 {
-    const size_t len = heard->len < sizeof(f->ids) ? heard->len : sizeof(f->ids);
+    const size_t len = notified->len < sizeof(f->ids) ? notified->len : sizeof(f->ids);
 
-    memcpy(f->ids, heard->p, len);
+    memcpy(f->ids, notified->p, len);
     f->id_count = len / sizeof(f->ids[0]);
-    heard->len -= len;
-    memmove(heard->p, heard->p + len, heard->len);
+    notified->len -= len;
+    memmove(notified->p, notified->p + len, notified->len);
 }
 
 /* False: out of memory. */
@@ -379,9 +379,9 @@ static bool fetch_items(struct mta *mta, struct mta_queue *q)
     buf_init(&f->departed, DEPARTED_OCTETS_MAX);
     if (q)
         ask_for_page(f, q);
-    if (c->heard.len)
-        ask_for_ids(f, &c->heard);
-    c->wants_directory = c->wants_directory && c->heard.len;
+    if (c->notified.len)
+        ask_for_ids(f, &c->notified);
+    c->wants_directory = c->wants_directory && c->notified.len;
     c->item_fetch = f;
     store_fetch(mta->store, &f->fetch);
     return true;
@@ -390,8 +390,9 @@ static bool fetch_items(struct mta *mta, struct mta_queue *q)
 /* Fewest items in memory first, so that a long queue does not hold up the others. */
 static bool is_read_before(const struct mta_queue *a, const struct mta_queue *b)
 {
-    return a->tenure.read_at != b->tenure.read_at ? a->tenure.read_at < b->tenure.read_at
-                                                  : a->count < b->count;
+    return a->ownership.read_at != b->ownership.read_at
+               ? a->ownership.read_at < b->ownership.read_at
+               : a->count < b->count;
 }
 
 static struct mta_queue *next_to_read(const struct mta *mta)
@@ -399,7 +400,7 @@ static struct mta_queue *next_to_read(const struct mta *mta)
     struct mta_queue *next = NULL;
 
     for (struct mta_queue *q = NULL; (q = mta_next_queue(mta, q)) != NULL;) {
-        if (q->tenure.reading && (!next || is_read_before(q, next)))
+        if (q->ownership.reading && (!next || is_read_before(q, next)))
             next = q;
     }
     return next;
@@ -408,9 +409,9 @@ static struct mta_queue *next_to_read(const struct mta *mta)
 /* When the ids that were told are to be fetched; INT64_MAX: there are none. */
 static int64_t ids_due_at(const struct mta_cluster *c, int64_t now)
 {
-    if (!c->heard.len)
+    if (!c->notified.len)
         return INT64_MAX;
-    return c->heard.len >= IDS_AT_ONCE * sizeof(int64_t) ? now : c->gather_until;
+    return c->notified.len >= IDS_AT_ONCE * sizeof(int64_t) ? now : c->gather_until;
 }
 
 /* The end of a fetch or of a stall calls it again. */
@@ -425,14 +426,14 @@ void mta_items_read(void *ctx)
     if (c->item_fetch || mta->stalled || mta->hurried || c->fenced)
         return;
     q = next_to_read(mta);
-    page_at = q ? q->tenure.read_at : INT64_MAX;
+    page_at = q ? q->ownership.read_at : INT64_MAX;
     due_at = page_at < ids_due_at(c, now) ? page_at : ids_due_at(c, now);
     if (due_at == INT64_MAX)
         return;
     if (due_at > now)
         mta->io->ops->timer_set(c->reader, due_at - now);
     else if (!fetch_items(mta, page_at <= now ? q : NULL))
-        mta->io->ops->timer_set(c->reader, STORE_LOOK_MS);
+        mta->io->ops->timer_set(c->reader, STORE_POLL_MS);
     else if (page_at > now)
         c->gather_until = throttle_count(c->gather_until, now, GATHER_MS, BURST);
 }

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A net below the news: once a minute the store's items are counted, on another thread. A queue
  * cannot have more than it had in memory before, and has got until a while after. */
-#include "mta/cluster.h"
+#include "mta/active/active.h"
 
 #include "base/error.h"
 
-enum { NEWS_WAIT_MS = 15 * 1000 };
+enum { NOTIFICATION_WAIT_MS = 15 * 1000 };
 
 static bool note_length(void *lengths, struct slice queue, int64_t items)
 {
@@ -31,14 +31,14 @@ static void counted(void *ctx, int result)
     if (result)
         buf_reset(&audit->lengths);
     audit->step = MTA_AUDIT_WAITING;
-    audit->next_at = mta_now(mta) + NEWS_WAIT_MS;
+    audit->next_at = mta_now(mta) + NOTIFICATION_WAIT_MS;
 }
 
 static void begin(struct mta *mta, struct mta_audit *audit)
 {
     mta_in_survey_kept(mta, NULL); /* for mta_kept_trim() */
     for (struct mta_queue *q = NULL; (q = mta_next_queue(mta, q)) != NULL;)
-        q->tenure.ceiling = q->count + q->tenure.undeleted;
+        q->ownership.ceiling = q->count + q->ownership.undeleted;
     buf_reset(&audit->lengths);
     audit->step = MTA_AUDIT_COUNTING;
     audit->fetch = (struct store_fetch){STORE_FETCH_ADMIN, count, counted, mta};
@@ -51,11 +51,11 @@ static void compare(struct mta *mta, const char *dn, size_t items)
 
     if (!q)
         return;
-    q->tenure.needs_row = true;
-    if (!mta_queue_is_loaded(q) || q->tenure.reading || items <= q->tenure.ceiling)
+    q->ownership.needs_row = true;
+    if (!mta_queue_is_loaded(q) || q->ownership.reading || items <= q->ownership.ceiling)
         return;
     LOG_EVENT(mta->log, mta_wall(mta), EVENT_ITEMS_MISSED, EV_STR("queue", q->dn),
-              EV_INT("count", items - q->tenure.ceiling));
+              EV_INT("count", items - q->ownership.ceiling));
     mta_items_read_again(mta);
 }
 
@@ -70,15 +70,15 @@ static void finish(struct mta *mta, struct mta_audit *audit)
         at += sizeof(items) + strlen(dn) + 1;
     }
     audit->step = MTA_AUDIT_IDLE;
-    audit->next_at = mta_now(mta) + MTA_AUDIT_MS - NEWS_WAIT_MS;
+    audit->next_at = mta_now(mta) + MTA_AUDIT_MS - NOTIFICATION_WAIT_MS;
 }
 
-void mta_audit_look(struct mta *mta, bool unbroken)
+void mta_audit_review(struct mta *mta, bool unbroken)
 {
     struct mta_audit *audit = &mta->cluster->audit;
 
     if (!unbroken) /* news and completions are late */
-        audit->next_at = mta->cluster->answered_at + NEWS_WAIT_MS;
+        audit->next_at = mta->cluster->answered_at + NOTIFICATION_WAIT_MS;
     if (audit->step == MTA_AUDIT_COUNTING || mta->cluster->answered_at < audit->next_at)
         return;
     if (audit->step == MTA_AUDIT_IDLE)

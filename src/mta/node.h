@@ -74,6 +74,7 @@ bool mta_is_stalled(const struct mta *mta);
  * home is known not to reach the peer. */
 void mta_want_queue(struct mta *mta, const struct mta_queue *queue, bool again);
 /* News about a queue, in a transaction of their own; and whether some are about this one. */
-void mta_tell_about(struct mta *mta, const struct mta_queue *queue, enum store_news_kind kind,
-                    int64_t id);
-bool mta_news_concern(const struct store_news *news, const struct mta_queue *queue);
+void mta_notify_about(struct mta *mta, const struct mta_queue *queue,
+                      enum store_notification_kind kind, int64_t id);
+bool mta_notification_concerns(const struct store_notification *notification,
+                               const struct mta_queue *queue);

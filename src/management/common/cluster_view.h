@@ -5,7 +5,7 @@
 
 #include "management/control.h"
 
-struct roster_node {
+struct cluster_node {
     int64_t epoch;
     const char *name;
     bool dead;
@@ -15,25 +15,25 @@ struct roster_node {
 };
 
 /* Valid until the loop goes on. */
-struct roster_view {
-    struct roster_node *nodes; /* by epoch */
+struct cluster_snapshot {
+    struct cluster_node *nodes; /* by epoch */
     size_t node_count;
     const char **queues; /* DNs */
     size_t queue_count;
 };
 
-struct roster *roster_new(struct control *c); /* NULL: out of memory */
-void roster_free(struct roster **roster);     /* after the store is closed */
+struct cluster_view *cluster_view_new(struct control *c);   /* NULL: out of memory */
+void cluster_view_free(struct cluster_view **cluster_view); /* after the store is closed */
 /* Begins to tell the others this node's figures. */
-void roster_publish(struct roster *roster);
+void cluster_view_publish(struct cluster_view *cluster_view);
 /* Empty unless the store is shared. */
-const struct roster_view *roster_view(const struct control *c);
+const struct cluster_snapshot *cluster_snapshot(const struct control *c);
 /* A commit would wait for as long as a trouble of the database lasts. Reads may still work. */
 bool control_commits_wait(const struct control *c);
 /* NULL: it is dead or unknown. */
-const struct roster_node *roster_living(const struct control *c, int64_t epoch);
+const struct cluster_node *cluster_living_node(const struct control *c, int64_t epoch);
 /* Is it another node, whose lease has run out? */
-bool roster_is_silent(const struct control *c, const struct roster_node *node);
+bool cluster_node_is_silent(const struct control *c, const struct cluster_node *node);
 
 /* ---- nodes.c --------------------------------------------------------------------------------- */
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Keeps in memory exactly the items of this node's queues, as queues come and go and as our own
  * commits add and delete items. home_fetch.c reads them. */
-#include "mta/cluster.h"
+#include "mta/active/active.h"
 
 #include "mta/convert/content.h"
 #include "mta/receipt/receipt.h"
@@ -12,9 +12,9 @@
 
 void mta_queue_adopt(struct mta *mta, struct mta_queue *q)
 {
-    q->tenure.holding = MTA_LOADING;
-    q->tenure.last_used = mta->cluster->answered_at;
-    q->tenure.ceiling = SIZE_MAX / 2;
+    q->ownership.holding = MTA_LOADING;
+    q->ownership.last_used = mta->cluster->answered_at;
+    q->ownership.ceiling = SIZE_MAX / 2;
     mta_queue_note_limit(mta, q);
     mta_items_note_move(mta);
     mta_items_read_queue(mta, q);
@@ -38,7 +38,7 @@ static void drop_all(struct mta *mta, struct list *items, int64_t *doubt_until_m
 
 int64_t mta_queue_let_go(struct mta *mta, struct mta_queue *q)
 {
-    struct mta_tenure *t = &q->tenure;
+    struct mta_ownership *t = &q->ownership;
     int64_t doubt_until_ms = t->holding == MTA_LOADING ? t->doubt_until_ms : 0;
 
     mta_items_note_move(mta);
@@ -67,7 +67,7 @@ void mta_items_committing(struct mta *mta, struct store_txn *txn, struct list *i
         mta_table_add(&mta->cluster->unsettled, item);
         item->told = !mta_is_home(item->queue);
         if (item->told)
-            store_tell(txn, STORE_NEWS_ITEM, item->id, mta_queue_tag(item->queue));
+            store_notify(txn, STORE_NOTIFY_ITEM, item->id, mta_queue_tag(item->queue));
     }
 }
 
@@ -82,8 +82,8 @@ void mta_items_committed(struct mta *mta, struct list *items)
         if (mta_is_home(item->queue) && !item->told)
             continue;
         if (mta_is_home(item->queue))
-            mta_items_heard(mta, item->queue, item->id);
-        item->queue->tenure.needs_row = true;
+            mta_items_fetch_by_id(mta, item->queue, item->id);
+        item->queue->ownership.needs_row = true;
         list_remove(it);
         mta_item_free(item);
     }
@@ -98,7 +98,7 @@ struct mta_item *mta_ghost_new(struct mta *mta, const struct mta_item *item)
         return NULL;
     ghost->id = item->id;
     ghost->queue = item->queue;
-    ghost->queue->tenure.undeleted++;
+    ghost->queue->ownership.undeleted++;
     mta_table_add(&mta->cluster->unsettled, ghost);
     return ghost;
 }
@@ -107,7 +107,7 @@ void mta_ghost_free(struct mta *mta, struct mta_item **ghost)
 {
     if (!*ghost)
         return;
-    (*ghost)->queue->tenure.undeleted--;
+    (*ghost)->queue->ownership.undeleted--;
     mta_items_note_departure(mta, (*ghost)->id);
     mta_table_remove(&mta->cluster->unsettled, *ghost);
     free(*ghost);
