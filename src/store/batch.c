@@ -2,7 +2,7 @@
 /* Reads of many rows at once: by the engine if it can, and else as a series of single reads. */
 #include "store/batch.h"
 
-#include "store/front.h"
+#include "store/state.h"
 
 #include <stdlib.h>
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "store/front.h"
+#include "store/state.h"
 
 #include <assert.h>
 #include <stdlib.h>

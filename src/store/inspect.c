@@ -2,7 +2,7 @@
 #include "store/inspect.h"
 
 #include "base/limits.h"
-#include "store/front.h"
+#include "store/state.h"
 
 #include <stdlib.h>
 

@@ -3,7 +3,7 @@
 #include "store/shared.h"
 
 #include "store/bulk.h"
-#include "store/front.h"
+#include "store/state.h"
 
 static const struct engine_shared_ops *ops_of(const struct store *store)
 {

@@ -3,7 +3,7 @@
  * engine. */
 #include "store/store.h"
 
-#include "store/front.h"
+#include "store/state.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -34,7 +34,7 @@ struct store_params {
     const char *directory; /* sqlite: created with mode 0700 if missing; a database: its address */
     const char *owner;     /* this node's name, written into the lock for the other node to see */
     const char *vfs;       /* sqlite: name of a registered VFS, NULL = the system's (simulator) */
-    /* sqlite: all other files (store/files.h), NULL = the system's (simulator) */
+    /* sqlite: all other files (store/disk/files.h), NULL = the system's (simulator) */
     const struct store_files *files;
     const struct database_params *database; /* store/database.h; may be NULL */
     bool threaded;

@@ -4,7 +4,7 @@
 #include "store/stream.h"
 
 #include "base/limits.h"
-#include "store/front.h"
+#include "store/state.h"
 
 #include <stdlib.h>
 

@@ -2,8 +2,8 @@
 /* Building a transaction: operations and their octets are copied into its arena. If one is invalid,
  * the error becomes the result of the commit. */
 #include "base/limits.h"
-#include "store/content.h"
-#include "store/copy.h"
+#include "store/content_buffer.h"
+#include "store/copy/copy.h"
 #include "store/deliver.h"
 #include "store/engine.h"
 #include "store/record.h"

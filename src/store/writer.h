@@ -3,8 +3,8 @@
  * or on the caller's thread by writer_run(). */
 #pragma once
 
+#include "store/commit_delay.h"
 #include "store/engine.h"
-#include "store/linger.h"
 
 #include <pthread.h>
 

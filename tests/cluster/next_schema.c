@@ -2,7 +2,7 @@
 /* The schema of a later release: the linker gives it to the engine instead of today's. Its step
  * touches the tables that mail passes through, against the order in which writers lock them. */
 #pragma redefine_extname pg_schema __real_pg_schema
-#include "store/postgresql/schema.h"
+#include "store/postgresql/sql/schema.h"
 
 #include <assert.h>
 

@@ -6,7 +6,7 @@
 
 #include "base/list.h"
 #include "disk.h"
-#include "store/files.h"
+#include "store/disk/files.h"
 
 enum { MEDIUM_BLOCK = 4096, MEDIUM_SECTORS = MEDIUM_BLOCK / SIM_SECTOR };
 

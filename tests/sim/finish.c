@@ -3,7 +3,7 @@
 #include "mta/internal.h"
 #include "mta/send/silent_discard.h"
 #include "operate.h"
-#include "store/wal_audit.h"
+#include "store/sqlite/wal_audit.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -12,7 +12,7 @@
 #include "store/bulk.h"
 #include "store/database.h"
 #include "store/fetch.h"
-#include "store/wal_audit.h"
+#include "store/sqlite/wal_audit.h"
 
 #include <stdio.h>
 #include <stdlib.h>

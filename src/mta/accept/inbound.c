@@ -12,7 +12,7 @@
 #include "base/limits.h"
 #include "p1/p1_in.h"
 #include "store/bulk.h"
-#include "store/content.h"
+#include "store/content_buffer.h"
 
 #include <stdlib.h>
 

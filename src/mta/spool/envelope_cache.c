@@ -2,7 +2,7 @@
 #include "mta/spool/envelope_cache.h"
 
 #include "mta/work/work.h"
-#include "store/content.h"
+#include "store/content_buffer.h"
 #include "store/record.h"
 
 #include <stdlib.h>

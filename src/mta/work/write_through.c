@@ -3,7 +3,7 @@
  * rows are taken from the transaction that writes them, so they are what a read would give. */
 #include "mta/active/active.h"
 #include "mta/work/work.h"
-#include "store/content.h"
+#include "store/content_buffer.h"
 #include "store/record.h"
 
 #include <stdlib.h>

@@ -3,8 +3,8 @@
 
 #include "base/error.h"
 #include "prog/x400d/recovery.h"
-#include "store/copy.h"
-#include "store/wal_audit.h"
+#include "store/copy/copy.h"
+#include "store/sqlite/wal_audit.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -8,8 +8,8 @@
 #include "confine/privileges.h"
 #include "prog/x400d/places.h"
 #include "prog/x400d/site.h"
+#include "store/disk/lock.h"
 #include "store/fetch.h"
-#include "store/lock.h"
 #include "store/shared.h"
 
 #include <errno.h>

@@ -3,7 +3,7 @@
 
 #include "base/error.h"
 #include "io/vacant.h"
-#include "store/lock.h"
+#include "store/disk/lock.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -6,10 +6,10 @@
 #include "confine/confine.h"
 #include "confine/privileges.h"
 #include "management/storage/integrity_check.h"
+#include "store/backup/restore.h"
 #include "store/batch.h"
 #include "store/inspect.h"
-#include "store/restore.h"
-#include "store/wal_audit.h"
+#include "store/sqlite/wal_audit.h"
 
 #include <errno.h>
 #include <stdlib.h>

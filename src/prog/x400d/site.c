@@ -11,7 +11,7 @@
 #include "prog/x400d/places.h"
 #include "store/database.h"
 #include "store/shared.h"
-#include "store/wal_audit.h"
+#include "store/sqlite/wal_audit.h"
 
 #include <fcntl.h>
 #include <limits.h>

@@ -2,7 +2,7 @@
 #include "prog/x400d/daemon.h"
 
 #include "base/error.h"
-#include "store/wal_audit.h"
+#include "store/sqlite/wal_audit.h"
 #include "tls/export.h"
 
 #include <errno.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Opening and closing, what the threads have in common, and the tables of functions. */
-#include "store/postgresql/reader.h"
+#include "store/postgresql/read/read.h"
 
 #include <poll.h>
 #include <stdio.h>

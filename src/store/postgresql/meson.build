@@ -7,10 +7,14 @@ dep_lib_database = declare_dependency(
   dependencies: dependency('dl'))
 
 lib_postgresql = static_library('postgresql',
-  'address.c', 'blame.c', 'bulk.c', 'conditions.c', 'connect.c', 'copied.c', 'engine.c', 'follow.c',
-  'group.c', 'health.c', 'keeper.c', 'line.c', 'look.c', 'loss.c', 'operations.c', 'read.c',
-  'read_batch.c', 'read_content.c', 'read_copy.c', 'reader.c', 'schema.c', 'sequences.c', 'steps.c',
-  'versions.c', 'watcher.c', 'write.c',
+  'engine.c', 'maintenance.c', 'watcher.c',
+   'connection/address.c', 'connection/connect.c', 'connection/connection.c',
+   'node/conditions.c', 'node/failover.c', 'node/health.c', 'node/lost_commits.c',
+   'read/batch.c', 'read/content.c', 'read/cursor.c', 'read/for_copy.c', 'read/poll.c',
+   'read/records.c',
+   'sql/completeness.c', 'sql/dead_rows.c', 'sql/group.c', 'sql/schema.c', 'sql/sequences.c',
+   'sql/statements.c',
+   'write/bulk.c', 'write/commit.c', 'write/culprits.c', 'write/operations.c',
   c_args: version_arg, gnu_symbol_visibility: 'hidden', dependencies: [dep_lib_base, dep_pq])
 dep_lib_postgresql = declare_dependency(link_with: lib_postgresql,
   dependencies: [dep_lib_store, dep_pq])

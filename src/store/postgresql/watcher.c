@@ -2,7 +2,7 @@
 /* The thread that looks, listens, tells the news, and has the health checked. News go in
  * transactions of their own, because the server lets commits with a NOTIFY through one by one. */
 #include "base/throttle.h"
-#include "store/postgresql/reader.h"
+#include "store/postgresql/read/read.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -4,7 +4,7 @@
 
 #include "base/error.h"
 #include "mta/active/active.h"
-#include "store/front.h"
+#include "store/state.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

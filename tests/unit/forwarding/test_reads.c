@@ -3,7 +3,7 @@
  * store of its own and of a cluster; a route that this test does not know fails it. */
 #include "api/forwarding/merge.h"
 #include "api/server/admin_internal.h"
-#include "store/front.h"
+#include "store/state.h"
 #include "trio.h"
 
 #include <setjmp.h>

@@ -8,7 +8,7 @@
 #include "mta/spool/row_fetch.h"
 #include "mta/spool/send_intent.h"
 #include "store/fetch.h"
-#include "store/front.h"
+#include "store/state.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -2,7 +2,7 @@
 /* The database that ./with-postgresql provides. */
 #pragma once
 
-#include "store/postgresql/postgresql.h"
+#include "store/postgresql/node/node.h"
 
 const char *server_address(void); /* NULL: there is none */
 /* Empties the database, and sets engine and directory. */

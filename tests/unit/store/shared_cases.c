@@ -4,7 +4,7 @@
 #include "fixture.h"
 #include "store/bulk.h"
 #include "store/deliver.h"
-#include "store/front.h"
+#include "store/state.h"
 
 #include <poll.h>
 

@@ -2,7 +2,7 @@
 /* When the writer of a shared store waits for further messages, under virtual time. */
 #include "fixture.h"
 
-#include "store/linger.h"
+#include "store/commit_delay.h"
 
 #define MS(n) ((n)*INT64_C(1000000))
 

@@ -3,7 +3,7 @@
  * not there yet. */
 #include "fault_vfs.h"
 #include "fixture.h"
-#include "store/log_vfs.h"
+#include "store/sqlite/log_vfs.h"
 
 #include <limits.h>
 #include <sqlite3.h>

@@ -6,7 +6,7 @@
 #include "store/bulk.h"
 #include "store/deliver.h"
 #include "store/fetch.h"
-#include "store/front.h"
+#include "store/state.h"
 #include "store/stream.h"
 
 #include <signal.h>

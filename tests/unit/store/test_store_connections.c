@@ -4,7 +4,7 @@
  * is in tests/cluster/test_connections.py. */
 #include "fixture.h"
 #include "server.h"
-#include "store/front.h"
+#include "store/state.h"
 
 #include <fcntl.h>
 #include <signal.h>

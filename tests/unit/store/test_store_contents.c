@@ -2,7 +2,7 @@
 /* The file of contents: who gets which block when, and who may still be reading it. */
 #include "base/error.h"
 #include "disk.h"
-#include "store/contents.h"
+#include "store/disk/contents.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -5,7 +5,7 @@
 #include "server.h"
 #include "store/bulk.h"
 #include "store/deliver.h"
-#include "store/front.h"
+#include "store/state.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -4,8 +4,8 @@
  * the simulated disk itself: does it lose, tear and lie as it says? */
 #include "disk.h"
 #include "fixture.h"
-#include "store/files.h"
-#include "store/wal_audit.h"
+#include "store/disk/files.h"
+#include "store/sqlite/wal_audit.h"
 
 #include <errno.h>
 #include <sqlite3.h>

@@ -3,10 +3,10 @@
  * or parts are missing. Runs under ./with-postgresql. */
 #include "fixture.h"
 #include "server.h"
-#include "store/copy.h"
+#include "store/copy/copy.h"
 #include "store/deliver.h"
-#include "store/front.h"
-#include "store/postgresql/copied.h"
+#include "store/postgresql/sql/completeness.h"
+#include "store/state.h"
 
 #include <stdio.h>
 #include <unistd.h>

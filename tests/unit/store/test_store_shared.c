@@ -5,7 +5,7 @@
 #include "memory_store/engine.h"
 #include "memory_store/shared.h"
 #include "shared_cases.h"
-#include "store/front.h"
+#include "store/state.h"
 
 #include <sched.h>
 

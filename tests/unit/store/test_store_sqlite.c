@@ -4,7 +4,7 @@
 #include "fixture.h"
 
 #include "store/inspect.h"
-#include "store/sql.h"
+#include "store/sqlite/sql.h"
 
 #include <sqlite3.h>
 #include <stdio.h>

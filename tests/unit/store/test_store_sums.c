@@ -2,7 +2,7 @@
 /* Rows that have changed behind the store's back: in SQLite, or under ./with-postgresql in that. */
 #include "fixture.h"
 #include "server.h"
-#include "store/front.h"
+#include "store/state.h"
 
 #include <sqlite3.h>
 #include <unistd.h>

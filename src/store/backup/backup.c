@@ -1,0 +1,169 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A backup is read as a tar archive of the store's files, so that tar can restore it. */
+#include "store/backup/backup.h"
+
+#include "base/error.h"
+#include "store/backup/tar.h"
+#include "store/engine.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <time.h>
+#include <unistd.h>
+
+struct store_backup *store_backup_new(void)
+{
+    struct store_backup *b = calloc(1, sizeof(*b));
+
+    if (b) {
+        b->owner = (long)getuid();
+        b->group = (long)getgid();
+        b->time_s = (int64_t)time(NULL);
+    }
+    return b;
+}
+
+void store_backup_end(struct store_backup **backup)
+{
+    struct store_backup *b = *backup;
+
+    *backup = NULL;
+    if (b && b->hold) {
+        if (b->file[1].file >= 0)
+            b->files->close(b->files->ctx, b->file[1].file);
+        atomic_store(b->hold, BACKUP_NONE);
+    }
+    if (b)
+        backup_sums_free(&b->sums);
+    free(b);
+}
+
+/* ---- the archive ----------------------------------------------------------------------------- */
+
+static uint64_t padded(int64_t size)
+{
+    return ((uint64_t)size + TAR_BLOCK - 1) / TAR_BLOCK * TAR_BLOCK;
+}
+
+/* The files, and after them their checksums. */
+static struct backup_file member_of(const struct store_backup *b, int member)
+{
+    struct backup_file sums = {.name = BACKUP_SUMS_NAME, .file = -1};
+
+    if (member < BACKUP_FILES)
+        return b->file[member];
+    for (int i = 0; i < BACKUP_FILES; i++)
+        sums.size += (int64_t)backup_sums_line_len(b->file[i].name);
+    return sums;
+}
+
+uint64_t store_backup_size(const struct store_backup *b)
+{
+    uint64_t size = TAR_END;
+
+    for (int i = 0; i <= BACKUP_FILES; i++)
+        size += TAR_BLOCK + padded(member_of(b, i).size);
+    return size;
+}
+
+/* Octal digits; larger sizes in binary, marked by the first bit, as GNU tar and others do. */
+static void put_size(char to[12], int64_t size)
+{
+    char digits[24];
+
+    if (size >> (3 * SIZE_DIGITS) == 0) {
+        snprintf(digits, sizeof(digits), "%011llo", (unsigned long long)size);
+        memcpy(to, digits, SIZE_DIGITS + 1);
+        return;
+    }
+    to[0] = (char)0x80;
+    for (int i = SIZE_DIGITS; i > 3; i--, size >>= 8)
+        to[i] = (char)(size & 0xff);
+}
+
+static void make_header(const struct store_backup *b, const struct backup_file *f,
+                        struct tar_header *h)
+{
+    *h = (struct tar_header){
+        .mode = "0000600", .type = '0', .magic = "ustar", .version = {'0', '0'}, .mark = TAR_MARK};
+    snprintf(h->name, sizeof(h->name), "%s", f->name);
+    snprintf(h->owner, sizeof(h->owner), "%07lo", (unsigned long)b->owner & 07777777);
+    snprintf(h->group, sizeof(h->group), "%07lo", (unsigned long)b->group & 07777777);
+    put_size(h->size, f->size);
+    put_size(h->time, b->time_s);
+    memset(h->sum, ' ', sizeof(h->sum));
+    snprintf(h->sum, sizeof(h->sum), "%06o", tar_sum(h) & 0777777);
+}
+
+static size_t read_header(const struct store_backup *b, const struct backup_file *f,
+                          struct content_span *span)
+{
+    struct tar_header h;
+    const size_t left = sizeof(h) - (size_t)span->offset;
+    const size_t len = span->len < left ? span->len : left;
+
+    make_header(b, f, &h);
+    memcpy(span->to, (const uint8_t *)&h + span->offset, len);
+    return len;
+}
+
+/* The data is valid only if the files were still held after reading. */
+static int read_file(struct store_backup *b, int member, struct content_span *span)
+{
+    const struct backup_file *f = &b->file[member];
+    const int64_t at = (int64_t)span->offset, left = f->size - at;
+    const size_t len = (int64_t)span->len < left ? span->len : (size_t)left;
+    const int64_t n = b->files->read(b->files->ctx, f->file, span->to, len, at);
+
+    span->got = len;
+    if (n != (int64_t)len || atomic_load(b->hold) != BACKUP_HELD)
+        return X4_EIO;
+    if (at == b->sums.octets[member] &&
+        !backup_sums_add(&b->sums, member, slice_make(span->to, len)))
+        return X4_ENOMEM;
+    return X4_OK;
+}
+
+static int read_sums(struct store_backup *b, struct content_span *span)
+{
+    char text[BACKUP_FILES * BACKUP_SUM_LINE];
+    size_t len = 0;
+
+    for (int i = 0; i < BACKUP_FILES; i++) {
+        if (b->sums.octets[i] != b->file[i].size)
+            return X4_EINVAL;
+        if (!backup_sums_line(&b->sums, i, b->file[i].name, text + len))
+            return X4_ENOMEM;
+        len += strlen(text + len);
+    }
+    len -= (size_t)span->offset;
+    span->got = span->len < len ? span->len : len;
+    memcpy(span->to, text + span->offset, span->got);
+    return X4_OK;
+}
+
+int store_backup_read(struct store_backup *b, uint64_t offset, void *to, size_t len, size_t *got)
+{
+    struct content_span span = {.offset = offset, .to = to, .len = len};
+    struct backup_file f = member_of(b, 0);
+    int rc = X4_OK;
+    int i = 0;
+
+    while (i < BACKUP_FILES && span.offset >= TAR_BLOCK + padded(f.size)) {
+        span.offset -= TAR_BLOCK + padded(f.size);
+        f = member_of(b, ++i);
+    }
+    if (span.offset < TAR_BLOCK) {
+        span.got = read_header(b, &f, &span);
+    } else if (span.offset - TAR_BLOCK < (uint64_t)f.size) {
+        span.offset -= TAR_BLOCK;
+        rc = i < BACKUP_FILES ? read_file(b, i, &span) : read_sums(b, &span);
+    } else {
+        const uint64_t end = TAR_BLOCK + padded(f.size) + (i < BACKUP_FILES ? 0 : TAR_END);
+
+        span.got = end - span.offset < len ? (size_t)(end - span.offset) : len;
+        memset(to, 0, span.got);
+    }
+    *got = rc ? 0 : span.got;
+    return rc;
+}

@@ -1,0 +1,238 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "store/backup/restore.h"
+
+#include "base/error.h"
+#include "base/limits.h"
+#include "store/backup/tar.h"
+#include "store/sqlite/wal_audit.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <time.h>
+#include <unistd.h>
+
+/* The members of a backup, in its order, and what opening them adds. */
+enum { DATABASE, LOG, CONTENTS, MEMBERS, LOG_INDEX = MEMBERS, LOCK, LOG_COPY, NAMES };
+static const char *const names[NAMES] = {
+    "store.db", "store.db-wal", "contents", "store.db-shm", "lock", ("store.db" LOG_AUDIT_COPY)};
+
+enum { PATH_ROOM = PATH_MAX + 32 };
+
+static const struct store_files *const files = &files_system;
+
+static const char *path_of(const char *directory, int name, char path[PATH_ROOM])
+{
+    snprintf(path, PATH_ROOM, "%s/%s", directory, names[name]);
+    return path;
+}
+
+static int told(struct store_restore *r, int rc, const char *path)
+{
+    return rc < 0 ? files_error(rc, path, r->text, sizeof(r->text)) : X4_OK;
+}
+
+static void remove_unpacked(const struct store_restore *r)
+{
+    char path[PATH_ROOM];
+
+    for (int i = 0; i < NAMES; i++)
+        unlink(path_of(r->unpacked, i, path));
+    rmdir(r->unpacked);
+}
+
+int store_restore_begin(struct store_restore *r, const char *directory, const char *owner)
+{
+    const struct lock_owner us = {.name = owner, .now_ms = (int64_t)time(NULL) * 1000};
+    char path[PATH_ROOM];
+    int rc = files->make_directory(NULL, directory);
+
+    *r = (struct store_restore){.directory = directory, .lock = {.files = files, .file = -1}};
+    rc = rc == -EEXIST ? X4_OK : told(r, rc, directory);
+    if (!rc)
+        rc = lock_take(&r->lock, directory, &us, r->text);
+    if (rc)
+        return rc;
+    if (files->exists(NULL, path_of(directory, DATABASE, path)) == 0) {
+        snprintf(r->text, sizeof(r->text), "%s has a store already: move it away first", directory);
+        return X4_EEXIST;
+    }
+    snprintf(r->unpacked, sizeof(r->unpacked), "%s/restoring", directory);
+    remove_unpacked(r); /* of a run that was killed */
+    return told(r, files->make_directory(NULL, r->unpacked), r->unpacked);
+}
+
+void store_restore_end(struct store_restore *r)
+{
+    if (*r->unpacked)
+        remove_unpacked(r);
+    backup_sums_free(&r->sums);
+    lock_release(&r->lock);
+}
+
+/* ---- unpacking ------------------------------------------------------------------------------- */
+
+/* Octal digits, or binary after a first bit. -1: too large. */
+static int64_t number_of(const char *field, size_t len)
+{
+    const bool binary = field[0] & 0x80;
+    int64_t n = 0;
+
+    for (size_t i = binary; i < len && (binary || (field[i] >= '0' && field[i] <= '7')); i++) {
+        if (n > INT64_MAX >> 9)
+            return -1;
+        n = binary ? n << 8 | (uint8_t)field[i] : n << 3 | (field[i] - '0');
+    }
+    return n;
+}
+
+static int lacks(struct store_restore *r, FILE *backup, const char *what)
+{
+    if (ferror(backup))
+        return told(r, -errno, "it cannot be read");
+    snprintf(r->text, sizeof(r->text), "it is incomplete: it ends within %s", what);
+    return X4_EDAMAGED;
+}
+
+static int read_header(struct store_restore *r, FILE *backup, const char *name, int64_t *size)
+{
+    struct tar_header h;
+
+    if (fread(&h, sizeof(h), 1, backup) != 1)
+        return lacks(r, backup, "the header of a file");
+    *size = number_of(h.size, sizeof(h.size));
+    if (*size >= 0 && number_of(h.sum, sizeof(h.sum)) == tar_sum(&h) &&
+        strncmp(h.name, name, sizeof(h.name)) == 0) {
+        r->has_sums |= memcmp(h.mark, TAR_MARK, sizeof(TAR_MARK)) == 0;
+        return X4_OK;
+    }
+    snprintf(r->text, sizeof(r->text),
+             "it is damaged, or not as x400ctl backup writes one: %s is not where it belongs",
+             name);
+    return X4_EDAMAGED;
+}
+
+/* Leaves the backup behind the zeros that fill the member's last block. */
+static int copy_member(struct store_restore *r, FILE *backup, int member, int64_t size)
+{
+    uint8_t octets[LIMIT_CHUNK];
+    char path[PATH_ROOM];
+    const int file = files->open(NULL, path_of(r->unpacked, member, path), true);
+    bool whole = true;
+    int rc = file;
+
+    for (int64_t at = 0; rc >= 0 && whole && at < size; at += LIMIT_CHUNK) {
+        const size_t len = size - at < LIMIT_CHUNK ? (size_t)(size - at) : LIMIT_CHUNK;
+        const size_t padded = (len + TAR_BLOCK - 1) / TAR_BLOCK * TAR_BLOCK;
+        const size_t got = fread(octets, 1, padded, backup);
+
+        whole = got == padded;
+        rc = files->write(NULL, file, slice_make(octets, got < len ? got : len), at);
+        if (whole && !backup_sums_add(&r->sums, member, slice_make(octets, len)))
+            rc = -ENOMEM;
+    }
+    if (rc >= 0)
+        rc = files->sync(NULL, file);
+    if (file >= 0)
+        files->close(NULL, file);
+    return rc < 0 || whole ? told(r, rc, path) : lacks(r, backup, names[member]);
+}
+
+static int read_sums(struct store_restore *r, FILE *backup, bool altered[MEMBERS])
+{
+    char stated[TAR_BLOCK], line[BACKUP_SUM_LINE];
+    int64_t size;
+    size_t at = 0;
+    const int rc = read_header(r, backup, BACKUP_SUMS_NAME, &size);
+
+    if (rc)
+        return rc;
+    if (fread(stated, sizeof(stated), 1, backup) != 1)
+        return lacks(r, backup, BACKUP_SUMS_NAME);
+    for (int i = 0; i < MEMBERS; i++) {
+        if (!backup_sums_line(&r->sums, i, names[i], line))
+            return told(r, -ENOMEM, BACKUP_SUMS_NAME);
+        altered[i] = memcmp(stated + at, line, strlen(line)) != 0;
+        at += strlen(line);
+    }
+    return X4_OK;
+}
+
+static int check_sums(struct store_restore *r, const bool altered[MEMBERS])
+{
+    for (int i = 0; i < MEMBERS; i++) {
+        if (!altered[i])
+            continue;
+        snprintf(r->text, sizeof(r->text), "it is damaged: %s does not fit its checksum", names[i]);
+        r->is_altered = true;
+        return X4_EDAMAGED;
+    }
+    return X4_OK;
+}
+
+/* The log has a checksum in each frame. If these show that the damage is harmless, it is mended. */
+static int check_log(struct store_restore *r, bool *altered)
+{
+    char path[PATH_ROOM];
+    struct log_audit audit = {
+        .files = files, .database = path_of(r->unpacked, DATABASE, path), .is_of_backup = true};
+    const int rc = told(r, log_audit_settle(&audit), r->unpacked);
+
+    *altered = *altered && !audit.damaged;
+    if (rc || !audit.lost)
+        return rc;
+    snprintf(r->text, sizeof(r->text), "%s is damaged in it: the latest changes are lost",
+             names[LOG]);
+    return X4_EDAMAGED;
+}
+
+int store_restore_unpack(struct store_restore *r, FILE *backup)
+{
+    bool altered[MEMBERS] = {false};
+    uint8_t end[TAR_END];
+    int rc;
+
+    for (int i = 0; i < MEMBERS; i++) {
+        int64_t size = 0;
+
+        rc = read_header(r, backup, names[i], &size);
+        if (!rc)
+            rc = copy_member(r, backup, i, size);
+        if (rc)
+            return rc == X4_EDAMAGED && i == DATABASE ? X4_ESYNTAX : rc;
+    }
+    rc = r->has_sums ? read_sums(r, backup, altered) : X4_OK;
+    if (rc)
+        return rc;
+    if (fread(end, sizeof(end), 1, backup) != 1)
+        return lacks(r, backup, "its last blocks");
+    rc = check_log(r, &altered[LOG]);
+    return rc ? rc : check_sums(r, altered);
+}
+
+/* ---- taking ---------------------------------------------------------------------------------- */
+
+/* Also if there is no such file to move, an old one must go: a foreign log destroys a database. */
+static int move(struct store_restore *r, int name)
+{
+    char from[PATH_ROOM], to[PATH_ROOM];
+
+    if (unlink(path_of(r->directory, name, to)) != 0 && errno != ENOENT)
+        return told(r, -errno, to);
+    if (rename(path_of(r->unpacked, name, from), to) != 0 && errno != ENOENT)
+        return told(r, -errno, to);
+    return told(r, files->sync_directory(NULL, r->directory), r->directory);
+}
+
+/* The database is the last, because it makes the directory a store. */
+int store_restore_take(struct store_restore *r)
+{
+    char parent[PATH_ROOM];
+    int rc = X4_OK;
+
+    for (int name = LOG_INDEX; name >= DATABASE && !rc; name--)
+        rc = move(r, name);
+    snprintf(parent, sizeof(parent), "%s/..", r->directory);
+    if (!rc) /* for a new directory; the parent of an old one may be closed to us */
+        (void)files->sync_directory(NULL, parent);
+    return rc;
+}

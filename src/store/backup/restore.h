@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Makes a store of a backup. The files are unpacked beside their place, where they can be examined,
+ * and become the store only when they are taken: so neither a refusal nor a crash leaves half of
+ * one. Functions return an enum x4_error, which text explains. */
+#pragma once
+
+#include "store/backup/sha256sums.h"
+#include "store/disk/lock.h"
+
+#include <limits.h>
+#include <stdio.h>
+
+struct store_restore {
+    const char *directory;
+    char unpacked[PATH_MAX]; /* a directory within that; "": none */
+    struct lock lock;
+    struct backup_sums sums; /* of what is unpacked */
+    bool has_sums;           /* the backup says so */
+    bool is_altered;         /* it is complete, but a file does not fit its checksum */
+    char text[PATH_MAX + LOCK_TEXT];
+};
+
+/* Locks the directory, which is made if need be. X4_EEXIST: it has a store; X4_EBUSY: in use. */
+int store_restore_begin(struct store_restore *r, const char *directory, const char *owner);
+/* X4_ESYNTAX: it is no backup, or nothing of use is left of it. X4_EDAMAGED: it has its database,
+ * but lacks something else or is altered; what it has is unpacked. */
+int store_restore_unpack(struct store_restore *r, FILE *backup);
+/* Makes what is unpacked the store, durably. */
+int store_restore_take(struct store_restore *r);
+/* Removes what was not taken. Also after a failed begin. */
+void store_restore_end(struct store_restore *r);

@@ -1,0 +1,121 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "store/checksum.h"
+
+#include "base/buf.h"
+#include "store/store.h"
+
+#include <openssl/evp.h>
+#include <stdlib.h>
+
+static const uint64_t TRUE_SUM = UINT64_C(1) << 63;
+
+/* The lowest bits of an envelope's sum say how long it was, and whether it lay in quarantine. */
+enum { MARK_BITS = 16 };
+static const uint64_t LENGTH_MARK = 0xfffe;
+static const uint64_t QUARANTINE_MARK = 1;
+
+/* Both are part of the stored format. The cipher takes 16 and 12 of these octets. */
+static const uint8_t KEY[] = "x400d's contents";
+static const uint8_t NONCE[] = "as was put. ";
+
+struct summer {
+    EVP_CIPHER_CTX *gcm;
+};
+
+struct summer *summer_new(void)
+{
+    struct summer *s = malloc(sizeof(*s));
+
+    if (!s)
+        return NULL;
+    s->gcm = EVP_CIPHER_CTX_new();
+    if (!s->gcm || EVP_EncryptInit_ex(s->gcm, EVP_aes_128_gcm(), NULL, KEY, NONCE) != 1)
+        summer_free(&s);
+    return s;
+}
+
+void summer_free(struct summer **summer)
+{
+    if (*summer)
+        EVP_CIPHER_CTX_free((*summer)->gcm);
+    free(*summer);
+    *summer = NULL;
+}
+
+/* A cipher that has its key needs no memory, so the calls have no reason to fail. */
+uint64_t sum_of(struct summer *s, struct slice chunk)
+{
+    uint8_t tag[SUM_OCTETS];
+    int none;
+
+    if (EVP_EncryptInit_ex(s->gcm, NULL, NULL, NULL, NONCE) != 1 ||
+        (chunk.len && EVP_EncryptUpdate(s->gcm, NULL, &none, chunk.p, (int)chunk.len) != 1) ||
+        EVP_EncryptFinal_ex(s->gcm, tag, &none) != 1 ||
+        EVP_CIPHER_CTX_ctrl(s->gcm, EVP_CTRL_AEAD_GET_TAG, sizeof(tag), tag) != 1)
+        return SUM_UNKNOWN;
+    return TRUE_SUM | sum_at(slice_make(tag, sizeof(tag)), 0);
+}
+
+/* What a file lacked reads as zeros once it has grown. Anything else there means that the operator
+ * has put the whole file in its place. */
+static bool has_come_back(struct slice lacked)
+{
+    for (size_t i = 0; i < lacked.len; i++) {
+        if (lacked.p[i])
+            return true;
+    }
+    return false;
+}
+
+bool sum_fits(struct summer *s, struct slice chunk, uint64_t sum)
+{
+    if (sum & TRUE_SUM)
+        return sum_of(s, chunk) == sum;
+    return sum == SUM_UNKNOWN || has_come_back(slice_from(chunk, (size_t)(sum - SUM_CUT)));
+}
+
+static uint64_t marks_of(const struct store_object *object)
+{
+    return ((uint64_t)object->envelope.len << 1 & LENGTH_MARK) |
+           (object->kind == STORE_QUARANTINE ? QUARANTINE_MARK : 0);
+}
+
+uint64_t sum_of_envelope(struct summer *s, const struct store_object *object)
+{
+    const uint64_t sum = sum_of(s, object->envelope) ^ object->content_len << MARK_BITS;
+
+    return TRUE_SUM | (sum & ~(LENGTH_MARK | QUARANTINE_MARK)) | marks_of(object);
+}
+
+/* An envelope changes when it leaves the quarantine, or when a report loses results that are known
+ * already. An older version does that without making a new sum; the marks show it. */
+static bool is_of_former_envelope(const struct store_object *object, uint64_t sum)
+{
+    const uint64_t changed = marks_of(object) ^ sum;
+
+    return (sum & changed & QUARANTINE_MARK) ||
+           (object->kind == STORE_REPORT && (changed & LENGTH_MARK));
+}
+
+bool sum_fits_envelope(struct summer *s, const struct store_object *object, uint64_t sum)
+{
+    return sum == SUM_UNKNOWN || is_of_former_envelope(object, sum) ||
+           sum_of_envelope(s, object) == sum;
+}
+
+void sum_append(struct buf *sums, uint64_t sum)
+{
+    buf_be32(sums, (uint32_t)(sum >> 32));
+    buf_be32(sums, (uint32_t)sum);
+}
+
+uint64_t sum_at(struct slice sums, uint64_t i)
+{
+    uint64_t sum = 0;
+
+    if (i >= sums.len / SUM_OCTETS)
+        return SUM_UNKNOWN;
+    for (size_t k = 0; k < SUM_OCTETS; k++)
+        sum = sum << 8 | sums.p[i * SUM_OCTETS + k];
+    return sum;
+}

@@ -1,0 +1,338 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "store/copy/table.h"
+
+#include "base/limits.h"
+#include "store/batch.h"
+#include "store/state.h"
+
+#include <openssl/evp.h>
+#include <stdlib.h>
+
+enum { COMMIT_OCTETS = 4 * 1024 * 1024, OBJECTS_AT_ONCE = 500 };
+
+struct walker {
+    struct copy_walk *walk;
+    EVP_MD_CTX *row; /* the hash of the row that is being read */
+    struct store_txn *txn;
+    uint8_t chunk[LIMIT_CHUNK];
+    int64_t ids[OBJECTS_AT_ONCE];
+    size_t id_count;
+    int error;
+};
+
+static bool goes_on(struct walker *w, int error)
+{
+    if (!w->error)
+        w->error = error;
+    return !w->error;
+}
+
+/* ---- the fingerprint ------------------------------------------------------------------------- */
+
+static void hash_octets(struct walker *w, const void *octets, size_t len)
+{
+    if (len && EVP_DigestUpdate(w->row, octets, len) != 1)
+        goes_on(w, X4_ENOMEM);
+}
+
+static void hash_fields(struct walker *w, const int64_t *numbers, size_t size,
+                        const struct slice *texts, size_t text_count)
+{
+    hash_octets(w, numbers, size);
+    for (size_t i = 0; i < text_count; i++) {
+        hash_octets(w, &texts[i].len, sizeof(texts[i].len));
+        hash_octets(w, texts[i].p, texts[i].len);
+    }
+}
+
+#define HASH_FIELDS(w, numbers, texts)                                                             \
+    hash_fields(w, numbers, sizeof(numbers), texts, sizeof(texts) / sizeof((texts)[0]))
+
+/* ---- writing --------------------------------------------------------------------------------- */
+
+static void note_result(void *ctx, int result)
+{
+    *(int *)ctx = result;
+}
+
+int copy_commit(struct store *store, struct store_txn **txn)
+{
+    int result = X4_ENOMEM;
+
+    if (*txn) {
+        store_commit(txn, note_result, &result);
+        store_flush(store);
+    }
+    return result;
+}
+
+static bool commit(struct walker *w)
+{
+    if (w->txn && !w->error)
+        w->walk->write_failed = !goes_on(w, copy_commit(w->walk->to, &w->txn));
+    return !w->error;
+}
+
+/* False: nothing is to be put into w->txn. */
+static bool writes(struct walker *w)
+{
+    if (!w->walk->to || (w->txn && w->txn->arena.used >= COMMIT_OCTETS && !commit(w)))
+        return false;
+    if (!w->txn)
+        w->txn = store_begin(w->walk->to);
+    return goes_on(w, w->txn ? X4_OK : X4_ENOMEM);
+}
+
+static bool end_row(struct walker *w)
+{
+    struct copy_fingerprint *f = &w->walk->fingerprint;
+    uint8_t hash[COPY_HASH_OCTETS];
+
+    if (EVP_DigestFinal_ex(w->row, hash, NULL) != 1 || EVP_DigestInit_ex(w->row, NULL, NULL) != 1)
+        return goes_on(w, X4_ENOMEM);
+    for (size_t i = 0; i < sizeof(hash); i++)
+        f->hash[i] ^= hash[i];
+    f->rows++;
+    return !w->error;
+}
+
+/* ---- objects and receptions ------------------------------------------------------------------ */
+
+static void take_chunk(struct walker *w, int64_t object_id, uint32_t seq, size_t len)
+{
+    hash_octets(w, w->chunk, len);
+    if (writes(w))
+        store_put_chunk(w->txn, object_id, seq, slice_make(w->chunk, len));
+}
+
+static void take_long_content(struct walker *w, const struct store_object *o)
+{
+    size_t got = 0;
+
+    for (uint64_t at = 0; at < o->content_len && !w->error; at += LIMIT_CHUNK) {
+        if (goes_on(w, store_read_content(w->walk->from, o->id, at, w->chunk, LIMIT_CHUNK, &got)))
+            take_chunk(w, o->id, (uint32_t)(at / LIMIT_CHUNK), got);
+    }
+}
+
+static bool take_object(void *ctx, const struct store_row *row)
+{
+    struct walker *w = ctx;
+    struct store_object o = row->object;
+    const int64_t numbers[] = {o.id, o.kind, o.priority, o.arrival_ms, (int64_t)o.content_len};
+    const struct slice texts[] = {o.mts_id, o.source, o.envelope};
+
+    w->walk->damaged_object = w->ids[row->index];
+    if (!goes_on(w, row->head_is_damaged ? X4_EDAMAGED : row->error))
+        return false;
+    HASH_FIELDS(w, numbers, texts);
+    if (o.kind != STORE_PROBE && o.content_len > LIMIT_CHUNK) {
+        take_long_content(w, &o);
+    } else if (o.kind != STORE_PROBE) {
+        o.content = o.content_len ? row->head : SLICE_LIT("");
+        hash_octets(w, o.content.p, o.content.len);
+    }
+    if (writes(w))
+        store_put_object(w->txn, &o);
+    return end_row(w);
+}
+
+static bool note_object(void *ctx, const struct store_kept *kept)
+{
+    struct walker *w = ctx;
+
+    w->ids[w->id_count++] = kept->object_id;
+    return w->id_count < OBJECTS_AT_ONCE;
+}
+
+static int walk_objects(struct walker *w)
+{
+    struct store_rows_wanted wanted = {STORE_OF_OBJECTS, w->ids, .part = STORE_PART_HEAD};
+    int rc;
+
+    do {
+        const int64_t after = w->id_count ? w->ids[w->id_count - 1] : 0;
+
+        w->id_count = 0;
+        rc = store_scan_objects(w->walk->from, after, note_object, w);
+        wanted.count = w->id_count;
+        if (!rc)
+            rc = store_get_rows(w->walk->from, &wanted, take_object, w);
+    } while (!rc && !w->error && w->id_count == OBJECTS_AT_ONCE);
+    return rc;
+}
+
+static void take_whole_partial(struct walker *w, struct store_partial *p)
+{
+    const int64_t numbers[] = {p->object_id, p->chunks};
+    const struct slice texts[] = {p->tail, p->frame, p->state};
+    size_t got = 0;
+
+    HASH_FIELDS(w, numbers, texts);
+    for (uint32_t seq = 0; seq < p->chunks && !w->error; seq++) {
+        if (goes_on(w, store_read_partial(w->walk->from, p->object_id, seq, w->chunk, &got)))
+            take_chunk(w, p->object_id, seq, got);
+    }
+    if (writes(w))
+        store_put_partial(w->txn, p);
+}
+
+static int check_partial(struct walker *w, const struct store_partial *p)
+{
+    size_t got;
+    int rc = X4_OK;
+
+    for (uint32_t seq = 0; seq <= p->chunks && !rc; seq++)
+        rc = store_read_partial(w->walk->from, p->object_id, seq, w->chunk, &got);
+    return rc;
+}
+
+/* One that is damaged is left out: its sender still has the message, and begins anew. */
+static bool take_partial(void *ctx, const struct store_partial *listed)
+{
+    struct walker *w = ctx;
+    struct store_partial whole = {.object_id = 0};
+    struct arena arena;
+    int rc = check_partial(w, listed);
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    if (!rc)
+        rc = store_get_partial(w->walk->from, listed->object_id, &arena, &whole);
+    if (!rc)
+        take_whole_partial(w, &whole);
+    arena_free(&arena);
+    return rc == X4_EDAMAGED || (goes_on(w, rc) && end_row(w));
+}
+
+/* ---- the other rows -------------------------------------------------------------------------- */
+
+static bool take_item(void *ctx, const struct store_queued *queued)
+{
+    struct walker *w = ctx;
+    const struct store_item *i = &queued->item;
+    const int64_t numbers[] = {i->id,       i->object_id, i->state,
+                               i->attempts, i->next_ms,   i->expires_ms};
+    const struct slice texts[] = {i->queue, i->recipients, i->reason};
+
+    HASH_FIELDS(w, numbers, texts);
+    if (writes(w))
+        store_put_item(w->txn, i);
+    return end_row(w);
+}
+
+static bool take_delivery(void *ctx, const struct store_delivery *d)
+{
+    struct walker *w = ctx;
+    const int64_t numbers[] = {d->id, d->object_id, d->delivered_ms, d->read};
+    const struct slice texts[] = {d->mailbox, d->envelope};
+
+    HASH_FIELDS(w, numbers, texts);
+    if (writes(w))
+        store_put_delivery(w->txn, d);
+    return end_row(w);
+}
+
+static int walk_deliveries(struct walker *w)
+{
+    return store_scan_all_deliveries(w->walk->from, take_delivery, w);
+}
+
+static bool take_digest(void *ctx, struct slice digest, int64_t until_ms)
+{
+    struct walker *w = ctx;
+
+    hash_fields(w, &until_ms, sizeof(until_ms), &digest, 1);
+    if (writes(w))
+        store_put_digest(w->txn, digest, until_ms);
+    return end_row(w);
+}
+
+static bool take_track(void *ctx, const struct store_track *t)
+{
+    struct walker *w = ctx;
+    const int64_t numbers[] = {t->number, t->time_ms};
+    const struct slice texts[] = {t->mts_id, t->action, t->detail};
+
+    HASH_FIELDS(w, numbers, texts);
+    if (writes(w))
+        store_copy_track(w->txn, t);
+    return end_row(w);
+}
+
+static bool take_event(void *ctx, const struct store_event *e)
+{
+    struct walker *w = ctx;
+    const int64_t numbers[] = {e->seq, e->time_ms, e->number, e->severity};
+
+    hash_fields(w, numbers, sizeof(numbers), &e->json, 1);
+    if (writes(w))
+        store_copy_event(w->txn, e);
+    return end_row(w);
+}
+
+static bool take_note(void *ctx, const struct store_note *n)
+{
+    struct walker *w = ctx;
+    const int64_t numbers[] = {n->until_ms};
+    const struct slice texts[] = {n->topic, n->key, n->json};
+
+    if (slice_eq(n->topic, SLICE_LIT(COPY_MARK_TOPIC)))
+        return true;
+    HASH_FIELDS(w, numbers, texts);
+    if (writes(w))
+        store_put_note(w->txn, n);
+    return end_row(w);
+}
+
+static bool take_entry(void *ctx, const struct store_entry *e)
+{
+    struct walker *w = ctx;
+    const struct slice texts[] = {e->dn, e->class_name, e->json};
+
+    hash_fields(w, NULL, 0, texts, sizeof(texts) / sizeof(texts[0]));
+    if (writes(w))
+        store_put_entry(w->txn, e);
+    return end_row(w);
+}
+
+/* ---- a table --------------------------------------------------------------------------------- */
+
+static int read_table(struct walker *w, enum store_table table)
+{
+    const struct store_event_filter all_events = {.limit = 0};
+    struct store *from = w->walk->from;
+    const struct engine_copy_ops *ops = from->engine->ops->copy;
+
+    switch (table) {
+    case STORE_TABLE_OBJECTS: return walk_objects(w);
+    case STORE_TABLE_ITEMS: return store_scan_items(from, take_item, w);
+    case STORE_TABLE_DELIVERIES: return walk_deliveries(w);
+    case STORE_TABLE_PARTIALS: return store_scan_partials(from, take_partial, w);
+    case STORE_TABLE_DIGESTS: return ops->scan_digests(from->engine, take_digest, w);
+    case STORE_TABLE_TRACK: return store_scan_track_before(from, INT64_MAX, take_track, w);
+    case STORE_TABLE_EVENTS: return store_scan_events_of(from, &all_events, take_event, w);
+    case STORE_TABLE_NOTES: return ops->scan_notes(from->engine, take_note, w);
+    case STORE_TABLE_ENTRIES: return store_scan_entries(from, take_entry, w);
+    case STORE_TABLES: break;
+    }
+    return X4_EINVAL;
+}
+
+int copy_walk_table(struct copy_walk *walk, enum store_table table)
+{
+    struct walker *w = calloc(1, sizeof(*w));
+    int rc;
+
+    if (!w)
+        return X4_ENOMEM;
+    w->walk = walk;
+    w->row = EVP_MD_CTX_new();
+    if (goes_on(w, w->row && EVP_DigestInit_ex(w->row, EVP_sha256(), NULL) == 1 ? 0 : X4_ENOMEM) &&
+        goes_on(w, read_table(w, table)))
+        commit(w);
+    rc = w->error;
+    store_abandon(&w->txn);
+    EVP_MD_CTX_free(w->row);
+    free(w);
+    return rc;
+}

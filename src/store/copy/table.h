@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Goes through one table of a store for store/copy/copy.h. Copying and verifying read with the same
+ * code, and differ only in whether the rows are put into another store. */
+#pragma once
+
+#include "store/copy/copy.h"
+
+enum { COPY_HASH_OCTETS = 32 };
+#define COPY_MARK_TOPIC "unfinished-copy" /* of a note, which no walk sees */
+
+/* Engines may give rows in different orders. So this is the exclusive or of their SHA-256 hashes,
+ * of which no two are equal because each covers a key. */
+struct copy_fingerprint {
+    int64_t rows;
+    uint8_t hash[COPY_HASH_OCTETS];
+};
+
+struct copy_walk {
+    struct store *from;
+    struct store *to; /* NULL: only the fingerprint is wanted */
+    struct copy_fingerprint fingerprint;
+    int64_t damaged_object; /* with X4_EDAMAGED */
+    bool write_failed;
+};
+
+int copy_walk_table(struct copy_walk *walk, enum store_table table);
+/* Commits, and waits for the result. txn may be NULL for lack of memory. */
+int copy_commit(struct store *store, struct store_txn **txn);

@@ -1,0 +1,348 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Opening a connection. libpq can go through a list of hosts itself, but it stops at the first that
+ * answers and refuses, such as a standby without a free connection. So it gets one at a time. */
+#include "store/postgresql/connection/connection.h"
+
+#include <inttypes.h>
+#include <netdb.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/random.h>
+
+enum { REFUSALS_MAX = 8, OLDEST_VERSION = 150000 };
+
+/* A dead host gets less time from TCP than connect_timeout gives to one that is slow. */
+#define CONNECTING_MS 900
+#define QUOTED(text)  #text
+#define TEXT_OF(name) QUOTED(name)
+#define DEFAULT_PORT  "5432"
+
+/* One call of pg_open(). */
+struct opening {
+    struct pg_line *line;
+    struct pg_address address;
+    const char *name;
+    PQconninfoOption *options; /* with what the environment and a service file add */
+    char refusals[REFUSALS_MAX][ENGINE_TEXT];
+    size_t refusal_count;
+};
+
+/* ---- one server ------------------------------------------------------------------------------ */
+
+/* Queues go from empty to long within seconds, so a plan must not depend on statistics: it is made
+ * once, and goes by indexes. Parameters hold mail and passwords, which stay out of the server's
+ * errors. The server notices a dead node as soon as we notice a dead server. Settings that only
+ * later versions have are left out where they are unknown. */
+static const struct pg_statement settings = {
+    "bb",
+    "SELECT set_config(name, value, FALSE) FROM (VALUES ('search_path', encode($1, 'escape')),"
+    " ('" PG_SESSION_SETTING "', encode($2, 'escape')),"
+    " ('plan_cache_mode', 'force_generic_plan'), ('jit', 'off'), ('enable_seqscan', 'off'),"
+    " ('enable_bitmapscan', 'off'), ('enable_hashjoin', 'off'), ('enable_mergejoin', 'off'),"
+    " ('enable_material', 'off'), ('enable_sort', 'off'), ('max_parallel_workers_per_gather', '0'),"
+    " ('default_transaction_isolation', 'read committed'), ('client_min_messages', 'warning'),"
+    " ('log_parameter_max_length_on_error', '0'), ('lock_timeout', '200ms'),"
+    " ('statement_timeout', '0'), ('idle_session_timeout', '0'), ('transaction_timeout', '0'),"
+    " ('idle_in_transaction_session_timeout', '10s'), ('client_connection_check_interval', '1s'),"
+    " ('tcp_keepalives_idle', '2'), ('tcp_keepalives_interval', '1'),"
+    " ('tcp_keepalives_count', '3'),"
+    " ('synchronous_commit', CASE current_setting('synchronous_commit')"
+    "  WHEN 'remote_apply' THEN 'remote_apply' ELSE 'on' END)) AS settings (name, value)"
+    " WHERE name = '" PG_SESSION_SETTING "' OR current_setting(name, TRUE) IS NOT NULL"};
+
+/* The server itself is asked whether it takes writes: a pooler repeats what it once heard. */
+static const struct pg_statement about = {
+    "", "SELECT (EXTRACT(EPOCH FROM pg_postmaster_start_time()) * 1000000)::BIGINT,"
+        " pg_backend_pid(), pg_is_in_recovery(), current_setting('transaction_read_only') = 'on'"};
+
+/* server NULL: libpq completes the options, but does not connect, because one of them is invalid.
+ * It has no other way to tell what a service file says. */
+static PGconn *start(const struct opening *o, const struct pg_server *server)
+{
+    /* The address may override what comes before it. Kerberos asks the kernel's keyring. */
+    const char *const options[][2] = {
+        {"connect_timeout", "2"},
+        {"tcp_user_timeout", TEXT_OF(CONNECTING_MS)},
+        {"keepalives_idle", "1"},
+        {"keepalives_interval", "1"},
+        {"gssencmode", "disable"},
+        {"dbname", o->address.uri},
+        {"target_session_attrs", server ? "any" : "invalid"},
+        {"password", server ? NULL : "not looked up"},
+        {"client_encoding", "SQL_ASCII"}, /* no conversion, so none can be missing */
+        {"application_name", o->name},
+        {"host", server ? server->host : NULL},
+        {"hostaddr", server ? server->address : NULL},
+        {"port", server ? server->port : NULL},
+        {NULL, NULL},
+    };
+    enum { COUNT = sizeof(options) / sizeof(options[0]) };
+    const char *keywords[COUNT];
+    const char *values[COUNT];
+
+    for (size_t i = 0; i < COUNT; i++) {
+        keywords[i] = options[i][0];
+        values[i] = options[i][1];
+    }
+    return PQconnectStartParams(keywords, values, true);
+}
+
+static int lose_with_complaint(struct pg_line *line)
+{
+    if (PQconnectionNeedsPassword(line->conn))
+        return pg_lose(line, "the server wants a password: passfile must have a line for it,"
+                             " belong to the user of x400d, and have mode 0600");
+    return pg_lose(line, NULL);
+}
+
+static int await_connection(const struct opening *o)
+{
+    const long seconds = strtol(pg_option(o->options, "connect_timeout"), NULL, 10);
+    struct pg_line *line = o->line;
+    PostgresPollingStatusType state = PGRES_POLLING_WRITING;
+
+    line->waited_ms = 0;
+    while (state != PGRES_POLLING_OK) {
+        struct pollfd fd = {PQsocket(line->conn), state == PGRES_POLLING_READING ? POLLIN : POLLOUT,
+                            0};
+
+        if (state == PGRES_POLLING_FAILED || PQstatus(line->conn) == CONNECTION_BAD)
+            return lose_with_complaint(line);
+        if ((seconds > 0 && line->waited_ms / 1000 >= seconds) ||
+            pg_is_stopped(line, line->waited_ms))
+            return pg_lose(line, "the server does not answer");
+        if (poll(&fd, 1, PG_POLL_MS) > 0)
+            state = PQconnectPoll(line->conn);
+        else
+            line->waited_ms += PG_POLL_MS;
+    }
+    return X4_OK;
+}
+
+static void relax_timeout(int socket)
+{
+    const int connected_ms = 3000;
+    int ms = 0;
+    socklen_t len = sizeof(ms);
+
+    if (getsockopt(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, &ms, &len) == 0 && ms == CONNECTING_MS)
+        (void)setsockopt(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, &connected_ms,
+                         sizeof(connected_ms));
+}
+
+static void name_session(struct pg_line *line)
+{
+    uint64_t number;
+
+    if (getrandom(&number, sizeof(number), GRND_NONBLOCK) != sizeof(number))
+        number = (uint64_t)pg_now_ms() << 32 ^ (uintptr_t)line;
+    snprintf(line->session, sizeof(line->session), "%016" PRIx64, number);
+}
+
+/* A pooler may give us a session that has listened for somebody else. It shows by the process id
+ * that it makes up. */
+static int set_up(struct pg_line *line, int64_t *identity)
+{
+    struct pg_row row = {.row = 0};
+    PGresult *rows;
+    bool is_standby, is_read_only;
+
+    name_session(line);
+    pg_send_once(line, "UNLISTEN *");
+    pg_send(line, &settings,
+            PG_VALUES({.b = slice_str(line->schema)}, {.b = slice_str(line->session)}));
+    if (pg_run(line, &about, NULL, &rows)) {
+        pg_close(line);
+        return X4_ELOST;
+    }
+    row.rows = rows;
+    *identity = pg_int(&row);
+    line->behind_pooler = pg_int(&row) != PQbackendPID(line->conn);
+    is_standby = pg_int(&row);
+    is_read_only = pg_int(&row);
+    PQclear(rows);
+    if (is_standby || is_read_only)
+        return pg_lose(line, is_standby ? "it is a standby, and read-only" : "it is read-only");
+    return X4_OK;
+}
+
+static int open_at(const struct opening *o, struct pg_server server)
+{
+    struct pg_line *line = o->line;
+
+    line->conn = start(o, &server);
+    PQsetNoticeReceiver(line->conn, pg_take_notice, line);
+    if (await_connection(o))
+        return X4_ELOST;
+    if (PQsetnonblocking(line->conn, true) || !PQenterPipelineMode(line->conn))
+        return pg_lose(line, NULL);
+    if (PQserverVersion(line->conn) < OLDEST_VERSION)
+        return pg_lose(line, "the server is older than PostgreSQL 15");
+    relax_timeout(PQsocket(line->conn));
+    if (set_up(line, &server.identity))
+        return X4_ELOST;
+    line->server = server;
+    return X4_OK;
+}
+
+/* ---- refusals -------------------------------------------------------------------------------- */
+
+static void refuse(struct opening *o, const struct pg_server *server, const char *why)
+{
+    const bool has_both =
+        *server->host && *server->address && strcmp(server->host, server->address) != 0;
+    const bool has_port = strcmp(server->port, DEFAULT_PORT) != 0;
+    char text[4 * ENGINE_TEXT];
+
+    if (o->refusal_count == REFUSALS_MAX)
+        return;
+    snprintf(text, sizeof(text), "%s%s%s%s%s%s%s", server->host, has_both ? " at " : "",
+             has_both || !*server->host ? server->address : "", has_port ? " port " : "",
+             has_port ? server->port : "", *server->host || *server->address ? ": " : "", why);
+    snprintf(o->refusals[o->refusal_count++], ENGINE_TEXT, "%.*s", ENGINE_TEXT - 1, text);
+}
+
+static size_t length_if_cut(const struct opening *o, size_t most)
+{
+    size_t len = 0;
+
+    for (size_t i = 0; i < o->refusal_count; i++)
+        len += strnlen(o->refusals[i], most) + strlen("; ");
+    return len;
+}
+
+/* If they do not all fit, the longest are cut. */
+static void tell_refusals(const struct opening *o)
+{
+    char *text = o->line->text;
+    size_t most = ENGINE_TEXT;
+    size_t len = 0;
+
+    while (length_if_cut(o, most) > ENGINE_TEXT)
+        most--;
+    for (size_t i = 0; i < o->refusal_count; i++)
+        len += (size_t)snprintf(text + len, ENGINE_TEXT - len, "%s%.*s", i ? "; " : "", (int)most,
+                                o->refusals[i]);
+}
+
+/* ---- the list -------------------------------------------------------------------------------- */
+
+static void try_server(struct opening *o, const struct pg_server *server)
+{
+    if (!o->line->conn && open_at(o, *server))
+        refuse(o, server, o->line->text);
+}
+
+static bool is_same_host(const struct pg_server *a, const struct pg_server *b)
+{
+    return strcmp(a->host, b->host) == 0 && strcmp(a->port, b->port) == 0;
+}
+
+/* Of the addresses of a name: either the last good one, or all others. */
+static void try_addresses(struct opening *o, struct pg_server server, const struct addrinfo *found,
+                          bool last_good)
+{
+    for (; found; found = found->ai_next) {
+        if (getnameinfo(found->ai_addr, found->ai_addrlen, server.address, sizeof(server.address),
+                        NULL, 0, NI_NUMERICHOST) == 0 &&
+            (strcmp(server.address, o->line->server.address) == 0) == last_good)
+            try_server(o, &server);
+    }
+}
+
+/* While there is no answer about a name, the address that it had will do. */
+static void try_host(struct opening *o, const struct pg_server *server)
+{
+    const struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
+    struct addrinfo *found;
+    int error;
+
+    if (*server->address || strchr("/@", *server->host)) { /* also the default socket */
+        try_server(o, server);
+        return;
+    }
+    error = getaddrinfo(server->host, NULL, &hints, &found);
+    if (!error) {
+        try_addresses(o, *server, found, true);
+        try_addresses(o, *server, found, false);
+        freeaddrinfo(found);
+    } else if (error == EAI_AGAIN && is_same_host(server, &o->line->server)) {
+        try_server(o, &o->line->server);
+    } else {
+        refuse(o, server, gai_strerror(error));
+    }
+}
+
+/* Takes the first of a list with commas. Its last element stays: one port serves all hosts. */
+static bool take_element(const char **list, char *text, size_t size)
+{
+    const size_t len = strcspn(*list, ",");
+    const bool has_more = (*list)[len];
+
+    snprintf(text, size, "%.*s", (int)len, *list);
+    *list += has_more ? len + 1 : 0;
+    return has_more;
+}
+
+/* Of the hosts of the address: either the last good one, or all others. */
+static void try_hosts(struct opening *o, bool last_good)
+{
+    const char *hosts = pg_option(o->options, "host");
+    const char *addresses = pg_option(o->options, "hostaddr");
+    const char *ports = pg_option(o->options, "port");
+    const struct pg_server *last = &o->line->server;
+
+    for (bool has_more = true; has_more && !o->line->conn;) {
+        struct pg_server server = {.identity = 0};
+        bool is_last_good;
+
+        has_more = take_element(&hosts, server.host, sizeof(server.host));
+        has_more |= take_element(&addresses, server.address, sizeof(server.address));
+        (void)take_element(&ports, server.port, sizeof(server.port));
+        if (!*server.port) /* an empty value would not replace the address's list */
+            snprintf(server.port, sizeof(server.port), DEFAULT_PORT);
+        is_last_good = is_same_host(&server, last) &&
+                       (!*server.address || strcmp(server.address, last->address) == 0);
+        if (is_last_good == last_good)
+            try_host(o, &server);
+    }
+}
+
+static int read_options(struct opening *o, const char *address)
+{
+    PGconn *unconnected;
+
+    if (pg_split_address(address, &o->address))
+        return X4_ENOMEM;
+    unconnected = start(o, NULL);
+    o->options = PQconninfo(unconnected);
+    PQfinish(unconnected);
+    return o->options ? X4_OK : X4_ENOMEM;
+}
+
+int pg_open(struct pg_line *line, const char *address, const char *name,
+            const struct pg_server *only)
+{
+    struct opening o = {.line = line, .name = name};
+
+    pg_close(line);
+    if (read_options(&o, address)) {
+        free(o.address.uri);
+        return pg_lose(line, x4_strerror(X4_ENOMEM));
+    }
+    memcpy(line->schema, o.address.schema, sizeof(line->schema));
+    if (only) {
+        try_server(&o, only);
+    } else {
+        try_hosts(&o, true);
+        try_hosts(&o, false);
+    }
+    if (!line->conn)
+        tell_refusals(&o);
+    PQconninfoFree(o.options);
+    free(o.address.uri);
+    return line->conn ? X4_OK : X4_ELOST;
+}

@@ -1,0 +1,403 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "store/postgresql/connection/connection.h"
+
+#include <assert.h>
+#include <endian.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <time.h>
+
+enum { OID_BYTEA_ARRAY = 1001, OID_BIGINT_ARRAY = 1016, BINARY = 1 };
+
+/* A setting that does not exist. Errors quote its name, in any language. */
+#define OTHER_SESSION PG_SESSION_SETTING "_of_another_connection"
+
+/* By the beginning of the SQLSTATE. Any other is X4_EIO. Without the right tables nothing is
+ * given up: all waits, as for a server that is away. */
+static const struct {
+    const char *state;
+    int error;
+    bool unfit;
+} errors[] = {
+    {"08", X4_ELOST},          /* connection exception */
+    {"23505", X4_EEXIST},      /* unique violation */
+    {"25006", X4_ELOST},       /* read-only: the primary is elsewhere now, or will be */
+    {"25P03", X4_ELOST},       /* idle in a transaction */
+    {"40P01", X4_ETIMEOUT},    /* deadlock */
+    {"42501", X4_ELOST, true}, /* no permission */
+    {"42703", X4_ELOST, true}, /* no such column */
+    {"42804", X4_ELOST, true}, /* of another type */
+    {"42883", X4_ELOST, true}, /* no such function or operator */
+    {"42P01", X4_ELOST, true}, /* no such table */
+    {"53100", X4_EFULL},       /* disk full */
+    {"54000", X4_ELIMIT},      /* a key is too long for an index */
+    {"55P03", X4_ETIMEOUT},    /* lock timeout */
+    {"57", X4_ELOST},          /* operator intervention */
+};
+
+int64_t pg_now_ms(void)
+{
+    struct timespec t;
+
+    clock_gettime(CLOCK_MONOTONIC, &t);
+    return (int64_t)t.tv_sec * 1000 + t.tv_nsec / 1000000;
+}
+
+/* ---- errors ---------------------------------------------------------------------------------- */
+
+/* libpq writes a line for each attempt, often the same, and indented hints. It begins with the
+ * server, which pg_open() names more briefly. */
+static void keep_text(struct pg_line *line, const char *text)
+{
+    static const char opening[] = "connection to ", closing[] = " failed: ";
+    size_t len = 0;
+
+    line->text[0] = 0;
+    while (*text && len < sizeof(line->text)) {
+        size_t n = strcspn(text, "\n");
+        const char *end = memmem(text, n, closing, strlen(closing));
+
+        if (end && strncmp(text, opening, strlen(opening)) == 0)
+            text = end + strlen(closing);
+        n = strcspn(text, "\n");
+        if (*text != '\t' && !memmem(line->text, len, text, n))
+            len += (size_t)snprintf(line->text + len, sizeof(line->text) - len, "%s%.*s",
+                                    len ? "; " : "", (int)n, text);
+        text += n + (text[n] != 0);
+    }
+}
+
+int pg_lose(struct pg_line *line, const char *why)
+{
+    keep_text(line, why ? why : PQerrorMessage(line->conn));
+    pg_close(line);
+    return X4_ELOST;
+}
+
+/* The server does not know a statement that we have prepared, or check_session() has failed. */
+static bool shows_other_session(const char *state, const char *message)
+{
+    return strcmp(state, "26000") == 0 || (message && strstr(message, OTHER_SESSION));
+}
+
+/* Only a plain ERROR says that nothing was committed. Its detail is left out: it quotes rows. */
+static int error_of(struct pg_line *line, const PGresult *result)
+{
+    const char *state = PQresultErrorField(result, PG_DIAG_SQLSTATE);
+    const char *severity = PQresultErrorField(result, PG_DIAG_SEVERITY_NONLOCALIZED);
+    const char *message = PQresultErrorField(result, PG_DIAG_MESSAGE_PRIMARY);
+
+    keep_text(line, message ? message : PQresultErrorMessage(result));
+    if (!state || !severity || strcmp(severity, "ERROR") != 0)
+        return X4_ELOST;
+    if (shows_other_session(state, message)) {
+        line->lost_session = true;
+        keep_text(line, "a pooler in transaction mode shares sessions among connections;"
+                        " set pool_mode = session, or connect to the server itself");
+        return X4_ELOST;
+    }
+    if (strncmp(state, PG_REFUSAL, strlen(PG_REFUSAL)) == 0) {
+        const long number = strtol(state + strlen(PG_REFUSAL), NULL, 10);
+
+        return number > 0 ? (int)-number : X4_EIO;
+    }
+    for (size_t i = 0; i < sizeof(errors) / sizeof(errors[0]); i++) {
+        if (strncmp(state, errors[i].state, strlen(errors[i].state)) == 0) {
+            line->unfit = errors[i].unfit;
+            return errors[i].error;
+        }
+    }
+    return X4_EIO;
+}
+
+static bool has_field(const PGresult *notice, int field, const char *value)
+{
+    const char *found = PQresultErrorField(notice, field);
+
+    return found && strcmp(found, value) == 0;
+}
+
+/* A server that crashes or is stopped at once says so in a warning; the lost connection tells that.
+ */
+static bool is_farewell(const PGresult *notice)
+{
+    return has_field(notice, PG_DIAG_SQLSTATE, "57P01") ||
+           has_field(notice, PG_DIAG_SQLSTATE, "57P02");
+}
+
+/* Most warnings have the same SQLSTATE, and words in the server's language, so they are told apart
+ * by where they come from. One that does not say so may be the dangerous one. Two are our own
+ * doing: VACUUM has skipped a locked table, or a process that was to be ended has gone already. */
+void pg_take_notice(void *ctx, const PGresult *notice)
+{
+    struct pg_line *line = ctx;
+    const char *message = PQresultErrorField(notice, PG_DIAG_MESSAGE_PRIMARY);
+
+    if (has_field(notice, PG_DIAG_SOURCE_FILE, "syncrep.c") ||
+        (has_field(notice, PG_DIAG_SQLSTATE, "01000") &&
+         !PQresultErrorField(notice, PG_DIAG_SOURCE_FILE)))
+        line->warned = true;
+    else if (message && has_field(notice, PG_DIAG_SEVERITY_NONLOCALIZED, "WARNING") &&
+             !has_field(notice, PG_DIAG_SQLSTATE, "55P03") &&
+             !has_field(notice, PG_DIAG_SOURCE_FILE, "signalfuncs.c") && !is_farewell(notice))
+        snprintf(line->warning, sizeof(line->warning), "%s", message);
+}
+
+/* ---- closing --------------------------------------------------------------------------------- */
+
+void pg_close(struct pg_line *line)
+{
+    PQfinish(line->conn);
+    line->conn = NULL;
+    line->sent = line->answered = line->prepared_count = 0;
+    line->server.identity = 0;
+    line->behind_pooler = false;
+}
+
+void pg_close_if_astray(struct pg_line *line)
+{
+    if (line->wanted_identity && line->server.identity &&
+        line->server.identity != *line->wanted_identity)
+        pg_lose(line, "the node has gone to another server");
+}
+
+bool pg_is_stopped(const struct pg_line *line, int silent_ms)
+{
+    return line->stop && *line->stop && silent_ms >= line->stopping_ms;
+}
+
+/* ---- sending --------------------------------------------------------------------------------- */
+
+static void count_command(struct pg_line *line, int accepted)
+{
+    if (accepted)
+        line->sent++;
+    else if (line->conn)
+        pg_lose(line, NULL);
+}
+
+/* Commits are durable, and go to our schema, only by the settings of our own session. Prepared
+ * statements do not prove that it is ours, because some poolers carry them along. */
+static void check_session(struct pg_line *line)
+{
+    char sql[256];
+
+    snprintf(sql, sizeof(sql),
+             "SELECT current_setting(CASE current_setting('" PG_SESSION_SETTING "', TRUE)"
+             " WHEN '%s' THEN '" PG_SESSION_SETTING "' ELSE '" OTHER_SESSION "' END)",
+             line->session);
+    count_command(line, PQsendQueryParams(line->conn, sql, 0, NULL, NULL, NULL, NULL, BINARY));
+}
+
+/* VACUUM has to be alone in its transaction, and does no harm in any session. */
+static void begin_statement(struct pg_line *line, const char *sql)
+{
+    if (line->sent != line->answered)
+        return;
+    pg_close_if_astray(line);
+    if (line->behind_pooler && strncmp(sql, "VACUUM", strlen("VACUUM")) != 0)
+        check_session(line);
+}
+
+static Oid oid_of(char type)
+{
+    switch (type) {
+    case 'i': return PG_OID_BIGINT;
+    case 'I': return OID_BIGINT_ARRAY;
+    case 'B': return OID_BYTEA_ARRAY;
+    default: return PG_OID_BYTEA;
+    }
+}
+
+static void prepare(struct pg_line *line, const struct pg_statement *statement, char *name,
+                    size_t size)
+{
+    Oid types[PG_VALUES_MAX] = {0};
+    unsigned at = 0;
+    int count = 0;
+
+    while (at < line->prepared_count && line->prepared[at].statement != statement)
+        at++;
+    snprintf(name, size, "x%s_%u", line->session, at);
+    if (at < line->prepared_count)
+        return;
+    assert(at < PG_PREPARED_MAX);
+    for (; statement->types[count]; count++)
+        types[count] = oid_of(statement->types[count]);
+    line->prepared[at].statement = statement;
+    line->prepared[at].command = line->sent;
+    line->prepared_count++;
+    count_command(line, PQsendPrepare(line->conn, name, statement->sql, count, types));
+}
+
+void pg_send(struct pg_line *line, const struct pg_statement *statement,
+             const union pg_value *values)
+{
+    uint64_t numbers[PG_VALUES_MAX];
+    const char *octets[PG_VALUES_MAX] = {NULL};
+    int lengths[PG_VALUES_MAX] = {0};
+    int formats[PG_VALUES_MAX] = {0};
+    char name[32];
+    int n = 0;
+
+    begin_statement(line, statement->sql);
+    if (!line->conn)
+        return;
+    for (; values && statement->types[n]; n++) {
+        struct slice s = slice_make(&numbers[n], sizeof(numbers[n]));
+
+        if (statement->types[n] == 'i')
+            numbers[n] = htobe64((uint64_t)values[n].i);
+        else
+            s = values[n].b;
+        octets[n] = s.len ? (const char *)s.p : "";
+        lengths[n] = (int)s.len;
+        formats[n] = BINARY;
+    }
+    prepare(line, statement, name, sizeof(name));
+    count_command(line, PQsendQueryPrepared(line->conn, name, n, octets, lengths, formats, BINARY));
+}
+
+void pg_send_once(struct pg_line *line, const char *sql)
+{
+    begin_statement(line, sql);
+    count_command(line, PQsendQueryParams(line->conn, sql, 0, NULL, NULL, NULL, NULL, BINARY));
+}
+
+/* ---- receiving ------------------------------------------------------------------------------- */
+
+int pg_receive(struct pg_line *line)
+{
+    return PQconsumeInput(line->conn) ? X4_OK : pg_lose(line, NULL);
+}
+
+/* Silence is counted in polls, so that a pause of our own is not blamed on the server. */
+static int await_result(struct pg_line *line)
+{
+    for (int silent_ms = 0;;) {
+        const int unsent = PQflush(line->conn);
+        struct pollfd fd = {PQsocket(line->conn), unsent ? POLLIN | POLLOUT : POLLIN, 0};
+
+        if (unsent < 0 || PQstatus(line->conn) != CONNECTION_OK)
+            return pg_lose(line, NULL);
+        if (!PQisBusy(line->conn))
+            return X4_OK;
+        if (silent_ms >= line->patience_ms || pg_is_stopped(line, silent_ms))
+            return pg_lose(line, "the server does not answer");
+        silent_ms = poll(&fd, 1, PG_POLL_MS) > 0 ? 0 : silent_ms + PG_POLL_MS;
+        line->waited_ms += silent_ms ? PG_POLL_MS : 0;
+        if (silent_ms)
+            pg_close_if_astray(line);
+        if (!line->conn || pg_receive(line))
+            return X4_ELOST;
+    }
+}
+
+/* The server skips all commands after a failed one, also those that prepare. */
+static void forget_skipped(struct pg_line *line)
+{
+    while (line->prepared_count &&
+           line->prepared[line->prepared_count - 1].command >= line->answered)
+        line->prepared_count--;
+}
+
+int pg_commit(struct pg_line *line, PGresult **rows)
+{
+    PGresult *last = NULL;
+    int rc = X4_OK;
+
+    line->warned = line->unfit = line->lost_session = false;
+    line->waited_ms = 0;
+    if (line->conn && !PQpipelineSync(line->conn))
+        pg_lose(line, NULL);
+    while (line->conn && await_result(line) == X4_OK) {
+        PGresult *result = PQgetResult(line->conn);
+
+        if (!result) /* between two commands */
+            continue;
+        if (PQresultStatus(result) == PGRES_PIPELINE_SYNC) {
+            PQclear(result);
+            break;
+        }
+        PQclear(last);
+        last = result;
+        if (PQresultStatus(result) == PGRES_FATAL_ERROR) {
+            rc = error_of(line, result);
+            forget_skipped(line);
+        }
+        line->answered++;
+        if (rc == X4_ELOST)
+            pg_close(line);
+    }
+    line->answered = line->sent; /* a failed commit is an answer to no command */
+    rc = line->conn ? rc : X4_ELOST;
+    if (line->observe)
+        line->observe(line->observer, line, rc);
+    line->warning[0] = '\0';
+    if (rows)
+        *rows = rc ? NULL : last;
+    if (rc || !rows)
+        PQclear(last);
+    return rc;
+}
+
+int pg_run(struct pg_line *line, const struct pg_statement *statement, const union pg_value *values,
+           PGresult **rows)
+{
+    pg_send(line, statement, values);
+    return pg_commit(line, rows);
+}
+
+int pg_run_int(struct pg_line *line, const struct pg_statement *statement,
+               const union pg_value *values, int64_t *out)
+{
+    PGresult *rows;
+    const int rc = pg_run(line, statement, values, &rows);
+
+    *out = PQntuples(rows) ? pg_int(&(struct pg_row){.rows = rows}) : 0;
+    PQclear(rows);
+    return rc;
+}
+
+/* ---- values ---------------------------------------------------------------------------------- */
+
+struct slice pg_octets(struct pg_row *row)
+{
+    const int column = row->column++;
+
+    if (row->row >= PQntuples(row->rows) || column >= PQnfields(row->rows) ||
+        PQgetisnull(row->rows, row->row, column))
+        return SLICE_NONE;
+    return slice_make(PQgetvalue(row->rows, row->row, column),
+                      (size_t)PQgetlength(row->rows, row->row, column));
+}
+
+/* Also for BOOLEAN and INTEGER. */
+int64_t pg_int(struct pg_row *row)
+{
+    const struct slice s = pg_octets(row);
+    uint64_t value = s.len && s.p[0] & 0x80 ? UINT64_MAX : 0;
+
+    for (size_t i = 0; i < s.len; i++)
+        value = value << 8 | s.p[i];
+    return (int64_t)value;
+}
+
+void pg_array_begin(struct buf *array, char type, size_t count)
+{
+    buf_be32(array, 1); /* dimensions */
+    buf_be32(array, 0); /* no NULL */
+    buf_be32(array, type == 'I' ? PG_OID_BIGINT : PG_OID_BYTEA);
+    buf_be32(array, (uint32_t)count);
+    buf_be32(array, 1); /* the first index */
+}
+
+void pg_array_add(struct buf *array, char type, union pg_value value)
+{
+    const uint64_t number = htobe64((uint64_t)value.i);
+    const struct slice s = type == 'I' ? slice_make(&number, sizeof(number)) : value.b;
+
+    buf_be32(array, (uint32_t)s.len);
+    buf_slice(array, s);
+}

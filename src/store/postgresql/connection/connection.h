@@ -1,0 +1,123 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A connection to the database, used by one thread at a time. It is always in pipeline mode: all
+ * statements up to pg_commit() are one transaction and one round trip. Values are binary, and of
+ * two types only, BIGINT and BYTEA, so that neither encoding nor locale of the database matters. */
+#pragma once
+
+#include "store/engine.h"
+#include "store/postgresql/connection/address.h"
+
+#include <libpq-fe.h>
+#include <stdatomic.h>
+
+enum {
+    PG_VALUES_MAX = 20,
+    PG_PREPARED_MAX = 96,
+    PG_PATIENCE_MS = 10 * 1000,
+    PG_POLL_MS = 100,
+    PG_OID_BYTEA = 17,
+    PG_OID_BIGINT = 20,
+};
+
+/* The SQLSTATE by which a statement refuses: this class, and the negated enum x4_error. */
+#define PG_REFUSAL "X4"
+
+/* Holds pg_line.session in the server. */
+#define PG_SESSION_SETTING "x400.session"
+
+struct pg_statement {
+    const char *types; /* of the parameters: i BIGINT, b BYTEA; I, B: arrays of them */
+    const char *sql;
+};
+
+union pg_value {
+    int64_t i;
+    struct slice b; /* absent counts as empty; an array is in its binary form */
+};
+#define PG_VALUES(...) ((const union pg_value[PG_VALUES_MAX]){__VA_ARGS__})
+
+/* The way to one server. */
+struct pg_server {
+    char host[256];
+    char address[64]; /* numeric; empty for a socket in the file system */
+    char port[16];
+    /* When it was started. Names and addresses may lead to several servers, and a standby has the
+     * system identifier of its primary. */
+    int64_t identity;
+};
+
+struct pg_line {
+    PGconn *conn;            /* NULL: closed */
+    int patience_ms;         /* for silence of the server */
+    const atomic_bool *stop; /* may be NULL; once it is set, the patience is stopping_ms */
+    int stopping_ms;
+    /* May be NULL. The connection is closed rather than used while its server has another. */
+    const _Atomic int64_t *wanted_identity;
+    uint64_t sent, answered; /* commands */
+    /* of the last opening that succeeded */
+    struct pg_server server;
+    char schema[PG_SCHEMA_NAME_MAX + 1];
+    char session[17]; /* random */
+    bool behind_pooler;
+    /* of the last pg_commit() */
+    bool warned;               /* that it has given up waiting for the standby */
+    bool unfit;                /* it has not got what a statement needs */
+    bool lost_session;         /* a pooler has given the transaction another session */
+    int waited_ms;             /* at least */
+    char warning[ENGINE_TEXT]; /* any other, or empty; only for observe() */
+    /* May be NULL. Called at the end of each pg_commit(). */
+    void (*observe)(void *observer, const struct pg_line *line, int result);
+    void *observer;
+    int role; /* the observer's own */
+    struct {
+        const struct pg_statement *statement;
+        uint64_t command;
+    } prepared[PG_PREPARED_MAX];
+    unsigned prepared_count;
+    char text[ENGINE_TEXT]; /* of the last error */
+};
+
+int64_t pg_now_ms(void); /* monotonic */
+
+/* Connects to a server that takes writes: the only one, or if that is NULL one of the address, with
+ * line->server first. name: for pg_stat_activity. X4_ELOST: the text has each server's refusal. */
+int pg_open(struct pg_line *line, const char *address, const char *name,
+            const struct pg_server *only);
+void pg_close(struct pg_line *line);
+/* Closes it, and returns X4_ELOST. why NULL: libpq knows. */
+int pg_lose(struct pg_line *line, const char *why);
+/* Closes it if its server is not the wanted one. */
+void pg_close_if_astray(struct pg_line *line);
+/* Is it time to stop waiting for a server that has been silent for so long? */
+bool pg_is_stopped(const struct pg_line *line, int silent_ms);
+void pg_take_notice(void *line, const PGresult *notice); /* for libpq */
+
+/* Failures of these two show in pg_commit(). The statement must be static. */
+void pg_send(struct pg_line *line, const struct pg_statement *statement,
+             const union pg_value *values);
+void pg_send_once(struct pg_line *line, const char *sql);
+/* Waits for the outcome. rows may be NULL; else it gets the result of the last statement,
+ * for PQclear(), or NULL on failure. X4_ELOST: the line is closed, and the outcome unknown.
+ * X4_ETIMEOUT: a lock was in the way. */
+int pg_commit(struct pg_line *line, PGresult **rows);
+/* Sends and commits. */
+int pg_run(struct pg_line *line, const struct pg_statement *statement, const union pg_value *values,
+           PGresult **rows);
+/* The same for a single number, which is 0 if there is no row. */
+int pg_run_int(struct pg_line *line, const struct pg_statement *statement,
+               const union pg_value *values, int64_t *out);
+/* Takes what has come unasked. X4_ELOST. */
+int pg_receive(struct pg_line *line);
+
+/* A place in a result; each call takes a column. NULL is 0, or absent. */
+struct pg_row {
+    const PGresult *rows;
+    int row;
+    int column;
+};
+int64_t pg_int(struct pg_row *row);
+struct slice pg_octets(struct pg_row *row);
+
+/* An array of type I or B in its binary form: the head, then each of count values. */
+void pg_array_begin(struct buf *array, char type, size_t count);
+void pg_array_add(struct buf *array, char type, union pg_value value);

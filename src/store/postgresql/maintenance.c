@@ -1,0 +1,257 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The thread that gets space back and upgrades the schema. None of it needs the fence: it is right
+ * whoever does it. */
+#include "store/postgresql/node/node.h"
+#include "store/postgresql/sql/completeness.h"
+
+#include <stdio.h>
+
+enum {
+    ROUND_MS = 2000,
+    FAILURES_TOLD = 5,   /* in a row; fewer come with any outage or lock */
+    DOOMED_PORTION = 32, /* chunks */
+    SUMS_PORTION = 2000,
+    SUMS_SWEEP_MS = 60 * 60 * 1000,
+    MEASURING_SHARE = 50, /* it takes no more than this part of the time */
+};
+
+/* A living node loses nothing by it: it settles its line and goes on. */
+int pg_end_stalled(struct pg_line *line)
+{
+    static const struct pg_statement end = {
+        "", "SELECT pg_terminate_backend(pid) FROM pg_stat_activity"
+            " WHERE datname = current_database() AND usename = current_user"
+            " AND starts_with(application_name, " PG_SITE " || ' ')"
+            " AND state_change < now() - INTERVAL '200 ms'"
+            " AND (wait_event = 'ClientRead' AND xact_start IS NOT NULL"
+            "  OR wait_event = 'ClientWrite' AND application_name !~ '^[^ ]+ reader ')"};
+
+    return pg_run(line, &end, NULL, NULL);
+}
+
+/* ---- space ----------------------------------------------------------------------------------- */
+
+static bool is_tight(const struct engine_pg *e)
+{
+    return e->params.limit && e->size > e->params.limit / 2;
+}
+
+/* The last tenth is for sending what is there, and for VACUUM, which needs room to make room. */
+int64_t pg_free_space(struct engine *engine)
+{
+    const struct engine_pg *e = pg_of(engine)->node;
+    const int64_t limit = e->params.limit;
+    const int64_t left = limit - limit / 10 - e->size + e->reusable;
+
+    if (limit == 0)
+        return INT64_MAX;
+    return left < 0 || e->size >= limit ? 0 : left;
+}
+
+/* Files shrink only at their ends, so a queue that has drained may leave them as large as they
+ * were. Pages are taken to be two thirds full. */
+static int measure_reusable(struct engine_pg *e, int64_t *next_ms)
+{
+    static const struct pg_statement measure = {
+        "", "SELECT (GREATEST(0, pg_table_size('objects') - 1.5 * (SELECT COALESCE(SUM(200"
+            "  + length(envelope) + COALESCE(length(content), 0)), 0) FROM objects))"
+            " + GREATEST(0, pg_table_size('chunks')"
+            "  - 1.5 * (SELECT COALESCE(SUM(length(data)), 0) FROM chunks)))::BIGINT"};
+    const int64_t began = pg_now_ms();
+    int64_t octets;
+    int rc;
+
+    if (began < *next_ms)
+        return X4_OK;
+    rc = pg_run_int(&e->keeper.line, &measure, NULL, &octets);
+    if (rc)
+        return rc;
+    e->reusable = octets;
+    *next_ms = began + (pg_now_ms() - began) * MEASURING_SHARE;
+    return X4_OK;
+}
+
+/* Commits go on succeeding on a full disk while they fit into free pages, so they prove nothing. */
+static void try_for_room(struct engine_pg *e)
+{
+    struct pg_line *line = &e->keeper.line;
+
+    pg_send_once(
+        line,
+        "CREATE UNLOGGED TABLE room AS SELECT repeat('x', 1024) FROM generate_series(1, 2048)");
+    pg_send_once(line, "DROP TABLE room");
+    if (pg_commit(line, NULL) == X4_OK)
+        pg_set_condition(e, DATABASE_FULL, NULL);
+}
+
+/* A content that no object has cannot get one again. */
+static int remove_doomed(struct engine_pg *e, struct pg_lookback *lookback, int64_t *more)
+{
+    /* clang-format off */
+    static const struct pg_statement remove = {"ii",
+        "WITH d AS (SELECT id, content FROM doomed WHERE id > " PG_LAST_TAKEN("x400.removed") " - $2"
+        "  ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED),"
+        " c AS (DELETE FROM chunks WHERE ctid = ANY (ARRAY(SELECT ctid FROM chunks"
+        "  WHERE content = (SELECT content FROM d) LIMIT $1)) AND NOT EXISTS"
+        "  (SELECT FROM objects WHERE chunked = (SELECT content FROM d)) RETURNING 1),"
+        " s AS (DELETE FROM notes WHERE" PG_ARE_CHUNK_SUMS_OF("(SELECT content FROM d)") "),"
+        " done AS (DELETE FROM doomed WHERE id = (SELECT id FROM d) AND (SELECT COUNT(*) FROM c) < $1)"
+        " SELECT 1, " PG_SET_TAKEN("x400.removed", "id") " FROM d"};
+    /* clang-format on */
+    const int64_t until = pg_now_ms() + ROUND_MS;
+    int rc;
+
+    do
+        rc = pg_run_int(&e->keeper.line, &remove,
+                        PG_VALUES({DOOMED_PORTION}, {pg_lookback(lookback, pg_now_ms())}), more);
+    while (*more && pg_now_ms() < until);
+    return rc;
+}
+
+/* Goes through the sums of all objects, a portion in each round. */
+struct sums_sweep {
+    int64_t after; /* the last id that it has seen, in the order of their names; 0: none */
+    int64_t next_ms;
+};
+
+/* A node of an older version deletes an object without its sums. A name that is no id must not stop
+ * the upkeep. */
+static int sweep_sums(struct engine_pg *e, struct sums_sweep *sweep)
+{
+    /* clang-format off */
+    static const struct pg_statement remove = {"ii",
+        "WITH n AS (SELECT name, encode(name, 'escape') AS id FROM notes WHERE topic = " PG_SUMS_TOPIC
+        "  AND name > " PG_SUMS_NAME("$1") " ORDER BY name LIMIT $2),"
+        " o AS MATERIALIZED (SELECT name, id::BIGINT AS id FROM n WHERE id ~ '^[1-8][0-9]{0,18}$|^9[0-9]{0,17}$'),"
+        " d AS " PG_DELETE_SUMS(" FROM o WHERE NOT EXISTS (SELECT FROM objects WHERE id = o.id OFFSET 0)")
+        " SELECT id FROM o WHERE (SELECT COUNT(*) FROM n) = $2 ORDER BY name DESC LIMIT 1"};
+    /* clang-format on */
+    int64_t last;
+    int rc;
+
+    if (pg_now_ms() < sweep->next_ms)
+        return X4_OK;
+    rc = pg_run_int(&e->keeper.line, &remove, PG_VALUES({sweep->after}, {SUMS_PORTION}), &last);
+    if (!rc)
+        *sweep = (struct sums_sweep){last, last ? 0 : pg_now_ms() + SUMS_SWEEP_MS};
+    return rc;
+}
+
+/* Autovacuum comes once a minute, by when a queue has turned over many times. Rows of long values
+ * count too. Truncating locks a table, so it is done only when space is short. While the oldest
+ * snapshot is the same as at the last run, another would read all dead rows and remove none. */
+static int vacuum(struct engine_pg *e, int64_t *last_horizon)
+{
+    static const struct pg_statement due = {
+        "i", "SELECT string_agg(oid::regclass::TEXT, ', '), (SELECT xid::TEXT::BIGINT FROM"
+             "  (SELECT backend_xmin FROM pg_stat_activity"
+             "   WHERE COALESCE(datname = current_database(), TRUE)"
+             "   UNION ALL SELECT xmin FROM pg_replication_slots) held (xid)"
+             "  WHERE xid IS NOT NULL ORDER BY age(xid) DESC LIMIT 1) FROM pg_class"
+             " WHERE relnamespace = " PG_NAMESPACE " AND relkind = 'r'"
+             " AND pg_stat_get_dead_tuples(oid) + pg_stat_get_dead_tuples(reltoastrelid) > $1"
+             " + (pg_stat_get_live_tuples(oid) + pg_stat_get_live_tuples(reltoastrelid)) / 10"};
+    enum { DEAD_ROWS = 10000, DEAD_ROWS_TIGHT = 200 };
+    struct pg_line *line = &e->keeper.line;
+    const bool tight = is_tight(e) || pg_condition(&e->base, DATABASE_FULL, NULL, 0);
+    PGresult *rows;
+    int rc = pg_run(line, &due, PG_VALUES({tight ? DEAD_ROWS_TIGHT : DEAD_ROWS}), &rows);
+    struct pg_row row = {.rows = rows};
+    const struct slice tables = pg_octets(&row);
+    const int64_t horizon = pg_int(&row);
+    char sql[1024];
+
+    if (tables.len && horizon != *last_horizon) {
+        snprintf(sql, sizeof(sql), "VACUUM (SKIP_LOCKED, TRUNCATE %d) %.*s", tight,
+                 SLICE_ARG(tables));
+        pg_send_once(line, sql);
+        rc = pg_commit(line, NULL);
+        *last_horizon = rc ? 0 : horizon;
+    }
+    PQclear(rows);
+    return rc;
+}
+
+/* ---- the thread ------------------------------------------------------------------------------ */
+
+static int open_line(struct engine_pg *e)
+{
+    struct pg_line *line = &e->keeper.line;
+
+    pg_close_if_astray(line);
+    if (line->conn)
+        return X4_OK;
+    if (pg_connect(line))
+        return X4_ELOST;
+    pg_send_once(line, "SET synchronous_commit = off");
+    return pg_commit(line, NULL);
+}
+
+/* What a round leaves for the next. */
+struct progress {
+    struct pg_lookback doomed;
+    struct sums_sweep sweep;
+    int64_t vacuum_horizon;
+};
+
+static int keep_up(struct engine_pg *e, struct progress *progress, int64_t *more)
+{
+    int rc = remove_doomed(e, &progress->doomed, more);
+
+    if (!rc)
+        rc = pg_repair_sequences(&e->keeper.line, NULL);
+    if (!rc)
+        rc = sweep_sums(e, &progress->sweep);
+    if (!rc)
+        rc = vacuum(e, &progress->vacuum_horizon);
+    if (!rc)
+        rc = pg_widen_key_of_nodes(&e->keeper.line);
+    if (!rc)
+        rc = pg_upgrade(&e->keeper.line, &pg_schema);
+    /* Under an old snapshot, the way to the oldest item leads over all that were sent since. */
+    if (!rc && !pg_condition(&e->base, DATABASE_OLD_SNAPSHOT, NULL, 0))
+        rc = pg_record_evidence(&e->keeper.line);
+    return rc;
+}
+
+static bool has_told_cause(struct engine_pg *e)
+{
+    for (enum database_condition c = 0; c < DATABASE_FIRST_WARNING; c++) {
+        if (pg_condition(&e->base, c, NULL, 0))
+            return true;
+    }
+    return false;
+}
+
+void *pg_keep(void *engine)
+{
+    struct engine_pg *e = engine;
+    struct progress progress = {.vacuum_horizon = 0};
+    int64_t measure_ms = 0;
+    int64_t more = false;
+    unsigned failures = 0;
+
+    for (pg_sleep(&e->keeper, ROUND_MS); !e->stop; pg_sleep(&e->keeper, more ? 0 : ROUND_MS)) {
+        const bool ours = e->upkeep;
+        const bool tight = is_tight(e);
+        const bool full = pg_condition(&e->base, DATABASE_FULL, NULL, 0);
+        const bool has_work = ours || tight || full;
+        int rc = has_work ? open_line(e) : X4_OK;
+
+        more = false;
+        if (!rc && full)
+            try_for_room(e);
+        if (!rc && tight)
+            rc = measure_reusable(e, &measure_ms);
+        if (!tight)
+            e->reusable = 0;
+        if (!rc && ours)
+            rc = keep_up(e, &progress, &more);
+        failures = rc && !has_told_cause(e) ? failures + 1 : 0;
+        if (!rc || failures == FAILURES_TOLD)
+            pg_set_condition(e, DATABASE_UNKEPT, rc ? e->keeper.line.text : NULL);
+        if (!has_work)
+            pg_close(&e->keeper.line);
+    }
+    return NULL;
+}

@@ -1,0 +1,159 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What is wrong with the database. Any thread may find that, however often; the store's caller is
+ * told once when a condition begins, and once when it has ended. */
+#include "store/postgresql/node/node.h"
+
+#include <stdio.h>
+
+/* Two such commits in a row all but use up a lease. */
+enum { SLOW_MS = 500 };
+
+/* These show only now and then, so they last for at least this time after each sign. */
+static const int lingering_ms[DATABASE_CONDITIONS] = {
+    [DATABASE_FULL] = 1000,      [DATABASE_UNFIT] = 1000,           [DATABASE_WRONG_SERVER] = 2000,
+    [DATABASE_POOLED] = 5000,    [DATABASE_WARNS] = 10 * 60 * 1000, [DATABASE_FAILING] = 10 * 1000,
+    [DATABASE_SLOW] = 10 * 1000,
+};
+
+/* Nodes hold locks too, for as long as their commits take. */
+static bool is_mere_effect(const struct pg_exchange *x, enum database_condition condition)
+{
+    return condition == DATABASE_LOCKED &&
+           (x->conditions[DATABASE_SLOW].holds || x->conditions[DATABASE_AWAITS_STANDBY].holds);
+}
+
+void pg_note(struct engine_pg *e, enum database_condition condition, const char *text)
+{
+    struct pg_condition *c = &e->exchange.conditions[condition];
+    const bool held = c->holds;
+
+    if (!held && is_mere_effect(&e->exchange, condition))
+        return;
+    if (text) {
+        snprintf(c->text, sizeof(c->text), "%s", text);
+        c->seen_ms = pg_now_ms();
+    }
+    c->holds = text || (held && pg_now_ms() - c->seen_ms < lingering_ms[condition]);
+    if (c->holds != held)
+        pg_wake_caller(e);
+}
+
+void pg_set_condition(struct engine_pg *e, enum database_condition condition, const char *text)
+{
+    pthread_mutex_lock(&e->exchange.lock);
+    pg_note(e, condition, text);
+    pthread_mutex_unlock(&e->exchange.lock);
+}
+
+bool pg_condition(struct engine *engine, enum database_condition condition, char *text, size_t size)
+{
+    struct pg_exchange *x = &pg_of(engine)->node->exchange;
+    bool holds;
+
+    pthread_mutex_lock(&x->lock);
+    holds = x->conditions[condition].holds;
+    if (holds && text)
+        snprintf(text, size, "%s", x->conditions[condition].text);
+    pthread_mutex_unlock(&x->lock);
+    return holds;
+}
+
+void pg_pass_conditions(struct engine_pg *e)
+{
+    for (enum database_condition c = 0; c < DATABASE_CONDITIONS && e->params.condition; c++) {
+        struct pg_condition *now = &e->exchange.conditions[c];
+        struct pg_condition was;
+
+        pthread_mutex_lock(&e->exchange.lock);
+        was = *now;
+        now->told = now->holds;
+        now->has_news = false;
+        pthread_mutex_unlock(&e->exchange.lock);
+        if (was.holds != was.told || (was.holds && was.has_news))
+            e->params.condition(e->params.ctx, c, was.holds ? was.text : NULL);
+    }
+}
+
+/* ---- what the lines show --------------------------------------------------------------------- */
+
+/* One late answer comes with any outage. */
+static void note_wait(struct engine_pg *e, int64_t *slow_ms, const char *what, int waited_ms)
+{
+    char text[ENGINE_TEXT];
+
+    if (waited_ms < SLOW_MS)
+        return;
+    snprintf(text, sizeof(text), "%s take %d ms or more", what, waited_ms);
+    pthread_mutex_lock(&e->exchange.lock);
+    if (*slow_ms && pg_now_ms() - *slow_ms < lingering_ms[DATABASE_SLOW])
+        pg_note(e, DATABASE_SLOW, text);
+    *slow_ms = pg_now_ms();
+    pthread_mutex_unlock(&e->exchange.lock);
+}
+
+void pg_note_turn(struct engine_pg *e, int waited_ms)
+{
+    note_wait(e, &e->exchange.slow_commit_ms, "commits wait for those of other nodes, and",
+              waited_ms);
+}
+
+/* A warning that comes again often has other numbers. */
+static uint64_t kind_of_warning(const char *text)
+{
+    char words[ENGINE_TEXT];
+    size_t len = 0;
+
+    for (; *text; text++) {
+        if (*text < '0' || *text > '9')
+            words[len++] = *text;
+    }
+    return pg_hash(0, slice_make(words, len));
+}
+
+/* Each kind is told once for as long as the server goes on warning. */
+static void note_warning(struct engine_pg *e, const char *text)
+{
+    struct pg_exchange *x = &e->exchange;
+    struct pg_condition *c = &x->conditions[DATABASE_WARNS];
+    const uint64_t kind = kind_of_warning(text);
+    size_t at = 0;
+
+    pthread_mutex_lock(&x->lock);
+    if (!c->holds)
+        x->warning_count = 0;
+    while (at < x->warning_count && x->warnings[at] != kind)
+        at++;
+    if (!c->has_news || !c->holds) { /* else it would replace one that has not been told yet */
+        if (at == x->warning_count && at < PG_WARNINGS) {
+            x->warnings[x->warning_count++] = kind;
+            c->has_news = true;
+            pg_wake_caller(e);
+        }
+        pg_note(e, DATABASE_WARNS, text);
+    }
+    pthread_mutex_unlock(&x->lock);
+}
+
+void pg_observe(void *engine, const struct pg_line *line, int result)
+{
+    struct engine_pg *e = engine;
+
+    if (*line->warning)
+        note_warning(e, line->warning);
+    if (!e->base.epoch) /* joining expects some errors, and returns the others */
+        return;
+    if (result == X4_EFULL)
+        pg_set_condition(e, DATABASE_FULL, line->text);
+    else if (line->lost_session)
+        pg_set_condition(e, DATABASE_POOLED, line->text);
+    else if (line->role == PG_KEEPER) /* see DATABASE_UNKEPT */
+        return;
+    else if (line->unfit)
+        pg_set_condition(e, DATABASE_UNFIT, line->text);
+    else if (result == X4_EIO)
+        pg_set_condition(e, DATABASE_FAILING, line->text);
+    else if (line->role == PG_WRITER && result == X4_OK)
+        note_wait(e, &e->exchange.slow_commit_ms, "commits", line->waited_ms);
+    else if (line->role == PG_FIRST_LANE + STORE_FETCH_MAIL) /* the others may take their time */
+        note_wait(e, &e->exchange.slow_read_ms, "reads", line->waited_ms);
+}

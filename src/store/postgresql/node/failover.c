@@ -1,0 +1,134 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Keeps the connections of a node at one server. The writer chooses it, because only the writer
+ * finds out whether a server has all our commits. The others follow once it has seen that the
+ * tables there are whole: in half a copy a reader would take good mail for damaged, and the keeper
+ * would remove contents whose owners have not arrived yet. */
+#include "store/postgresql/node/node.h"
+
+#include <stdio.h>
+
+enum {
+    /* After a failover or a restart the others may fail until the writer has noticed it. */
+    FOLLOWING_MS = 2000,
+    /* A reader tries again only when it is needed. */
+    FAILURE_LASTS_MS = 10 * 1000,
+};
+
+/* A tool that only reads has no writer. */
+static bool chooses(const struct engine_pg *e, int role)
+{
+    return role == PG_WRITER || e->read_only;
+}
+
+void pg_assign(struct engine_pg *e, enum pg_role role, struct pg_line *line)
+{
+    line->observe = pg_observe;
+    line->observer = e;
+    line->role = (int)role;
+    line->wanted_identity = chooses(e, line->role) ? NULL : &e->identity;
+}
+
+/* ---- failures -------------------------------------------------------------------------------- */
+
+static bool is_current(const struct pg_failure *f)
+{
+    return f->first_ms && pg_now_ms() - f->last_ms < FAILURE_LASTS_MS;
+}
+
+/* The writer's says most, because it names all servers. Mail goes on without the keeper. */
+static struct pg_failure failure_to_tell(const struct pg_failure *failures)
+{
+    if (failures[PG_WRITER].first_ms)
+        return failures[PG_WRITER];
+    for (int role = 0; role < PG_ROLES; role++) {
+        const struct pg_failure *f = &failures[role];
+
+        if (role != PG_KEEPER && is_current(f) && f->last_ms - f->first_ms >= FOLLOWING_MS)
+            return *f;
+    }
+    return (struct pg_failure){.first_ms = 0};
+}
+
+void pg_review_failures(struct engine_pg *e)
+{
+    struct pg_failure f;
+
+    pthread_mutex_lock(&e->exchange.lock);
+    f = failure_to_tell(e->exchange.failures);
+    pg_note(e, DATABASE_UNREACHABLE, f.first_ms && !f.wrong_server ? f.text : NULL);
+    pg_note(e, DATABASE_WRONG_SERVER, f.wrong_server ? f.text : NULL);
+    pthread_mutex_unlock(&e->exchange.lock);
+}
+
+bool pg_writer_is_away(struct engine_pg *e)
+{
+    bool is_away;
+
+    pthread_mutex_lock(&e->exchange.lock);
+    is_away = e->exchange.failures[PG_WRITER].first_ms;
+    pthread_mutex_unlock(&e->exchange.lock);
+    return is_away;
+}
+
+static void note_outcome(struct engine_pg *e, const struct pg_line *line, bool wrong_server)
+{
+    struct pg_exchange *x = &e->exchange;
+    struct pg_failure *f = &x->failures[line->role];
+
+    pthread_mutex_lock(&x->lock);
+    if (!line->conn) {
+        f->first_ms = is_current(f) ? f->first_ms : pg_now_ms();
+        f->last_ms = pg_now_ms();
+        f->wrong_server = wrong_server;
+        memcpy(f->text, line->text, sizeof(f->text));
+    } else if (chooses(e, line->role)) {
+        memset(x->failures, 0, sizeof(x->failures));
+    } else {
+        f->first_ms = 0;
+    }
+    pthread_mutex_unlock(&x->lock);
+    pg_review_failures(e);
+}
+
+/* ---- opening --------------------------------------------------------------------------------- */
+
+void pg_lead(struct engine_pg *e, const struct pg_server *server)
+{
+    pthread_mutex_lock(&e->exchange.lock);
+    e->exchange.server = server ? *server : (struct pg_server){.identity = 0};
+    e->identity = e->exchange.server.identity;
+    pthread_mutex_unlock(&e->exchange.lock);
+    if (e->watcher.bell >= 0)
+        pg_ring(&e->watcher);
+}
+
+int pg_connect(struct pg_line *line)
+{
+    static const char *const roles[] = {"writer", "reader",      "watcher",        "keeper",
+                                        "bulk",   "reader mail", "reader content", "reader admin"};
+    _Static_assert(sizeof(roles) / sizeof(roles[0]) == PG_ROLES, "each has a name");
+    struct engine_pg *e = line->observer;
+    const bool follows = !chooses(e, line->role);
+    struct pg_server server;
+    char name[128];
+    bool wrong_server;
+
+    pg_close_if_astray(line);
+    if (line->conn)
+        return X4_OK;
+    snprintf(name, sizeof(name), "%s %s %.40s", e->site, roles[line->role], e->name);
+    name[PG_NAME_MAX] = '\0';
+    pthread_mutex_lock(&e->exchange.lock);
+    server = e->exchange.server;
+    pthread_mutex_unlock(&e->exchange.lock);
+    if (follows && !server.identity)
+        return pg_fail(line, X4_ELOST, "the node has found no server with all its tables");
+    wrong_server = pg_open(line, e->address, name, follows ? &server : NULL) == X4_OK && follows &&
+                   line->server.identity != server.identity;
+    if (wrong_server)
+        pg_lose(line, "new connections reach another server than the one that this node writes to");
+    if (line->conn && !follows && line->server.identity != server.identity)
+        pg_lead(e, NULL);
+    note_outcome(e, line, wrong_server);
+    return line->conn ? X4_OK : X4_ELOST;
+}

@@ -1,0 +1,120 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What the watcher asks the server about itself, once a second. Our role has no special rights, so
+ * much of what other roles do is hidden. */
+#include "store/postgresql/node/node.h"
+
+enum {
+    OLD_SNAPSHOT_MS = 60 * 1000,
+    CATALOGS = 8 * 1024 * 1024, /* the octets of an empty database */
+};
+
+/* clang-format off */
+
+/* Those who take the WAL are not all standbys. Logical subscribers are connected to a database.
+ * Backups replay nothing, but mostly we may not see that, and go by their usual names. */
+#define ASYNCHRONOUS_STANDBYS                                                                      \
+    "(SELECT 'none of its standbys is synchronous: ' || string_agg(r.application_name, ', ')"      \
+    " FROM pg_stat_replication r WHERE standbys = ''"                                              \
+    " AND pid IN (SELECT pid FROM a WHERE datid IS NULL) AND CASE WHEN state IS NULL"              \
+    "  THEN application_name !~ '^(pg_basebackup|pg_receive|pg_probackup|barman|wal-g)'"           \
+    "  ELSE replay_lsn IS NOT NULL END)"
+#define IF_OFF(setting) "CASE current_setting('" setting "') WHEN 'off' THEN '" setting " is off' END"
+#define UNSAFE                                                                                     \
+    "NULLIF(concat_ws('; ', " IF_OFF("fsync") ", " IF_OFF("full_page_writes") ", "                 \
+    ASYNCHRONOUS_STANDBYS "), '')"
+
+#define AWAITED_STANDBY                                                                            \
+    "(SELECT 'synchronous_standby_names is ' || standbys FROM a WHERE datname = current_database()"\
+    " AND wait_event = 'SyncRep' AND query_start < now() - INTERVAL '6 s' LIMIT 1)"
+
+/* What keeps dead rows from being removed. A transaction that has written does so from any
+ * database, and is named before the snapshots that it holds back. That of a VACUUM does not count. */
+#define OLDEST_HORIZON                                                                             \
+    "(SELECT xid::TEXT::BIGINT, holder FROM ("                                                     \
+    " SELECT backend_xid, 0, 'server process ' || pid FROM a"                                      \
+    "  WHERE application_name !~ '^x400d[ /]'"                                                     \
+    " UNION ALL SELECT transaction, 0, 'prepared transaction ' || gid FROM pg_prepared_xacts"      \
+    " UNION ALL SELECT xmin, 1, 'replication slot ' || slot_name FROM pg_replication_slots"        \
+    " UNION ALL SELECT backend_xmin, 2, 'server process ' || pid FROM a"                           \
+    "  WHERE application_name !~ '^x400d[ /]' AND COALESCE(datname = current_database(), TRUE)"    \
+    "  AND pid NOT IN (SELECT pid FROM pg_stat_progress_vacuum)"                                   \
+    ") h (xid, rank, holder) WHERE xid IS NOT NULL ORDER BY age(xid) DESC, rank LIMIT 1)"
+
+static const struct pg_statement health = {
+    "", "WITH a AS (SELECT * FROM pg_stat_activity WHERE usesysid IS NOT NULL)"
+        " SELECT " UNSAFE ", " AWAITED_STANDBY ", oldest.*"
+        " FROM current_setting('synchronous_standby_names') standbys"
+        " LEFT JOIN " OLDEST_HORIZON " oldest ON TRUE"};
+
+/* clang-format on */
+
+/* NULL for NULL. libpq ends each value with a NUL. */
+static const char *take_text(struct pg_row *row)
+{
+    return (const char *)pg_octets(row).p;
+}
+
+/* The age of another user's transaction is hidden from us, but not that its horizon stands still.
+ */
+static void watch_snapshot(struct engine_pg *e, struct pg_row *row)
+{
+    const int64_t xmin = pg_int(row);
+    const int64_t now = pg_now_ms();
+
+    if (xmin == 0 || xmin != e->oldest_snapshot.xmin)
+        e->oldest_snapshot.since_ms = now;
+    e->oldest_snapshot.xmin = xmin;
+    pg_set_condition(e, DATABASE_OLD_SNAPSHOT,
+                     now - e->oldest_snapshot.since_ms > OLD_SNAPSHOT_MS ? take_text(row) : NULL);
+}
+
+/* Other schemas are not ours to limit. While a table is locked, the last size stands. */
+static void measure(struct engine_pg *e, struct pg_line *line)
+{
+    static const struct pg_statement size = {
+        "", "SELECT SUM(pg_total_relation_size(oid))::BIGINT FROM pg_class"
+            " WHERE relnamespace = " PG_NAMESPACE " AND relkind = 'r'"};
+    int64_t octets;
+
+    if (e->params.limit && pg_run_int(line, &size, NULL, &octets) == X4_OK)
+        e->size = CATALOGS + octets;
+}
+
+int pg_check_health(struct engine_pg *e, struct pg_line *line)
+{
+    PGresult *rows;
+    const int rc = pg_run(line, &health, NULL, &rows);
+    struct pg_row row = {.rows = rows};
+
+    if (rc)
+        return rc;
+    pg_set_condition(e, DATABASE_UNSAFE, take_text(&row));
+    pg_set_condition(e, DATABASE_AWAITS_STANDBY, take_text(&row));
+    watch_snapshot(e, &row);
+    PQclear(rows);
+    measure(e, line);
+    return X4_OK;
+}
+
+/* Only a server that answers can have got better. */
+void pg_review_conditions(struct engine_pg *e)
+{
+    struct pg_line *line = &e->watcher.line;
+    int64_t version;
+    int rc = pg_check_health(e, line);
+
+    if (rc)
+        return;
+    pg_review_failures(e);
+    pg_set_condition(e, DATABASE_SLOW, NULL);
+    pg_set_condition(e, DATABASE_FAILING, NULL);
+    pg_set_condition(e, DATABASE_POOLED, NULL);
+    pg_set_condition(e, DATABASE_WARNS, NULL);
+    rc = pg_check_schema(line, &pg_schema, &version);
+    if (rc == X4_ENOTFOUND)
+        pg_set_condition(e, DATABASE_UNFIT, "the tables are gone");
+    else if (rc == X4_OK || rc == X4_EUNSUPP)
+        pg_set_condition(e, DATABASE_UNFIT, rc ? line->text : NULL);
+    if (!rc)
+        pg_review_losses(e, line);
+}

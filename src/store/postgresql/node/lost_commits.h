@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Commits that the database has lost, by a failover to a standby that lagged or by a restore.
+ *
+ * A node remembers when its heartbeat had which number, also in a file for its next start. If the
+ * database has a lower one, that gives the span of time that is lost. The node then ends, and can
+ * store no event, so it leaves a note. The home of the upkeep raises the event for each note, and
+ * again if that expires before somebody has acknowledged it. */
+#pragma once
+
+#include "store/postgresql/connection/connection.h"
+
+struct engine_pg;
+
+enum { PG_SAMPLES = 64 };
+
+/* The heartbeat of one start of a node. The older the samples, the further apart they are. */
+struct pg_history {
+    int64_t epoch;
+    int64_t count;
+    struct pg_sample {
+        int64_t wall_ms, heartbeat;
+    } samples[PG_SAMPLES];
+};
+
+/* Before joining: opens the file, and compares the database with what the last start left there. */
+int pg_check_last_start(struct engine_pg *e, struct pg_line *line);
+/* Takes a sample, and writes the file. For one thread at a time. */
+void pg_save_history(struct engine_pg *e);
+void pg_close_history(struct engine_pg *e);
+/* When a connection that writes has found that commits are lost (is_certain), or that the node is
+ * fenced, which may be because its row is lost. X4_EFENCED; X4_ELOST: it is to be tried again. */
+int pg_end_node(struct engine_pg *e, struct pg_line *line, bool is_certain);
+/* After joining: finds out whether DATABASE_LOSS_AT_START holds. */
+int pg_find_unacknowledged_loss(struct engine_pg *e, struct pg_line *line);
+/* Ends that condition, and makes DATABASE_HAS_FORGOTTEN of the first note whose event is not in the
+ * database yet. */
+void pg_review_losses(struct engine_pg *e, struct pg_line *line);

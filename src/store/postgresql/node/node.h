@@ -1,0 +1,244 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The parts of the engine for PostgreSQL (docs/internals/postgresql.md). Each has a connection of
+ * its own, and one thread uses it: the writer and the bulk writer run on the store's two threads,
+ * the reader on the caller's, the watcher and the keeper on threads of the engine. Each reading
+ * thread of the store has a further engine, of which only the reader is used. */
+#pragma once
+
+#include "store/database.h"
+#include "store/fetch.h"
+#include "store/postgresql/node/lost_commits.h"
+#include "store/postgresql/sql/checksums.h"
+#include "store/postgresql/sql/group.h"
+#include "store/postgresql/sql/schema.h"
+
+#include <pthread.h>
+
+extern const struct database_module database_postgresql __attribute__((visibility("default")));
+
+enum {
+    PG_NOTIFICATIONS_MAX =
+        64 * 1024 * sizeof(struct store_notification), /* more become STORE_NOTIFY_MISSED */
+    /* for which a lock of another node's commit is awaited */
+    PG_TURN_MS = STORE_SLOW_COMMIT_MS + 1000,
+    PG_NAME_MAX = 63, /* of any name in the server */
+    PG_WARNINGS = 8,  /* different ones that are told */
+};
+
+/* What a connection is for. */
+enum pg_role {
+    PG_WRITER,
+    PG_READER, /* the caller's own, for the start and the stop */
+    PG_WATCHER,
+    PG_KEEPER,
+    PG_BULK,
+    PG_FIRST_LANE, /* those of store/fetch.h */
+    PG_ROLES = PG_FIRST_LANE + STORE_FETCH_LANES
+};
+
+/* Attempts to open a connection that have failed in a row. */
+struct pg_failure {
+    int64_t first_ms, last_ms; /* 0: none */
+    bool wrong_server;
+    char text[ENGINE_TEXT];
+};
+
+struct pg_writer {
+    struct pg_line line;
+    int64_t session;
+    _Atomic int64_t heartbeat; /* of the last group that is known to be stored */
+    int64_t numbered_ms;
+    int64_t locked_ms; /* since when a lock is in the way; 0: none is */
+    bool takes_turns;  /* all that time, only commits of other nodes had locks */
+    union pg_value expire[PG_VALUES_MAX];
+    bool expiring;
+    struct pg_lookback unnumbered;
+    int64_t highest_item; /* of this epoch, that any operation has named */
+    int64_t least_count;  /* for the counters of deliveries */
+    bool knows_server;    /* its tables have been checked since the connection was made */
+    /* of the group under way */
+    struct pg_group group;
+    struct buf notification;
+    int64_t counter; /* of its latest delivery */
+    int64_t made;    /* its latest new object, which needs no lock */
+    bool has_events, takes_node, expires;
+    struct { /* of the transaction under way */
+        bool begun;
+        bool only_deletes_item; /* and changes no other item, delivery or object */
+        bool has_bare_object;   /* "made" is its own, and has got no item yet */
+        size_t object_at;       /* the values of that one's row */
+    } txn;
+};
+
+struct pg_bulk {
+    struct engine base;
+    struct engine_pg *owner;
+    struct pg_line line;
+    int64_t session, heartbeat;
+    struct pg_group group;
+};
+
+/* A part of a content that was read before it was asked for. */
+struct pg_window {
+    int64_t object_id;
+    uint64_t offset;
+    uint64_t content_len;
+    PGresult *rows; /* a row for each chunk; NULL: it is free */
+    size_t len;     /* of those that are sound */
+};
+
+struct pg_reader {
+    struct pg_line line;
+    struct summer *summer;
+    int64_t used_ms;
+    bool given_up; /* the store is being closed, and the server is silent */
+    struct pg_window window;
+};
+
+struct pg_thread {
+    struct pg_line line;
+    pthread_t id;
+    bool started;
+    int bell; /* an eventfd */
+};
+
+struct pg_condition {
+    bool holds;
+    bool told;
+    bool has_news; /* it is to be told again */
+    int64_t seen_ms;
+    char text[ENGINE_TEXT];
+};
+
+/* What the threads leave for each other. */
+struct pg_exchange {
+    pthread_mutex_t lock;
+    struct buf to_send, notified; /* struct store_notification */
+    bool polled;
+    PGresult *poll_result;   /* NULL: no answer */
+    struct pg_server server; /* see pg_lead() */
+    struct pg_failure failures[PG_ROLES];
+    uint64_t warnings[PG_WARNINGS]; /* hashes of those that were told */
+    size_t warning_count;
+    struct pg_history history;
+    struct pg_condition conditions[DATABASE_CONDITIONS];
+    int64_t slow_commit_ms, slow_read_ms; /* when the last one ended */
+};
+
+struct engine_pg {
+    struct engine base;
+    struct engine_pg *node; /* the engine that this one reads for, or else itself */
+    char *address;
+    char *name;
+    char site[PG_SCHEMA_NAME_MAX + 8]; /* see PG_SITE */
+    bool read_only;
+    bool threaded;
+    struct database_params params;
+    void (*wake)(void *ctx);
+    void *wake_ctx;
+    struct pg_writer writer;
+    struct pg_bulk bulk;
+    struct pg_reader reader;
+    struct pg_thread watcher;
+    struct pg_thread keeper;
+    struct pg_exchange exchange;
+    struct {
+        _Atomic int64_t xmin, since_ms;
+    } oldest_snapshot; /* the watcher's */
+    struct {
+        int fd;
+        int64_t saved_ms;
+        uint64_t seal; /* of what is in it */
+    } history_file;
+    _Atomic int64_t identity; /* of exchange.server */
+    atomic_bool stop, stop_reading;
+    _Atomic uint32_t contents_drawn; /* by both writers */
+    atomic_bool upkeep;              /* is this node's */
+    atomic_bool wants_poll;
+    _Atomic int64_t size, reusable; /* octets of our files, and free ones in them */
+};
+
+static inline struct engine_pg *pg_of(struct engine *engine)
+{
+    return (struct engine_pg *)engine;
+}
+
+/* ---- engine.c ---- */
+void pg_wake_caller(const struct engine_pg *e);
+void pg_ring(const struct pg_thread *thread);
+/* Until its bell rings, its line has something, or that time has passed. */
+void pg_sleep(struct pg_thread *thread, int ms);
+
+/* ---- follow.c ---- */
+/* Gives a line its role, once; from then on its failures become conditions. */
+void pg_assign(struct engine_pg *e, enum pg_role role, struct pg_line *line);
+/* Opens it unless it is open: the writer's at any server, the others at the writer's. X4_ELOST. */
+int pg_connect(struct pg_line *line);
+/* Where the others are to follow the writer. NULL: nowhere, for now. */
+void pg_lead(struct engine_pg *e, const struct pg_server *server);
+bool pg_writer_is_away(struct engine_pg *e);
+/* Makes conditions of the failures of pg_connect(), or ends them. */
+void pg_review_failures(struct engine_pg *e);
+
+/* ---- conditions.c ---- */
+/* text NULL: there is no sign of it. */
+void pg_set_condition(struct engine_pg *e, enum database_condition condition, const char *text);
+/* The same while the lock of the exchange is held. */
+void pg_note(struct engine_pg *e, enum database_condition condition, const char *text);
+bool pg_condition(struct engine *engine, enum database_condition condition, char *text,
+                  size_t size);
+void pg_note_turn(struct engine_pg *e, int waited_ms); /* a commit has waited for other nodes */
+void pg_pass_conditions(struct engine_pg *e);
+void pg_observe(void *engine, const struct pg_line *line, int result); /* see pg_line */
+
+/* ---- operations.c ---- */
+int pg_apply(struct engine *engine, const struct op *op);
+int pg_settle(struct engine *engine, const struct op *op);
+/* For both lines that write. False: it concerns neither a chunk nor a partial. */
+bool pg_add_reception(struct engine_pg *e, struct pg_group *group, const struct op *op);
+void pg_number_events(struct engine_pg *e); /* with the group under way, if that is due */
+
+/* ---- write.c ---- */
+int pg_begin(struct engine *engine);
+int pg_commit_group(struct engine *engine);
+void pg_rollback(struct engine *engine);
+int pg_settle_line(struct engine *engine, bool *committed);
+int pg_expire_more(struct engine *engine, bool *more);
+void pg_leave(struct engine_pg *e);
+int pg_fail(struct pg_line *line, int error, const char *text); /* text may be NULL */
+int pg_run_durably(struct pg_line *line, const struct pg_statement *statement,
+                   const union pg_value *values, int64_t *out);
+int pg_unless_fenced(struct pg_line *line, int64_t epoch, int error);
+
+/* ---- sequences.c ---- */
+/* Raises each sequence that is behind its table. least_count may be NULL; else it gets the highest
+ * value that a counter of deliveries is known to have had. */
+int pg_repair_sequences(struct pg_line *line, int64_t *least_count);
+/* Was the connection's last X4_EEXIST due to a sequence, and not to what the transaction says? */
+bool pg_drew_used_number(const struct pg_line *line);
+
+/* ---- blame.c, bulk.c ---- */
+void pg_blame(struct engine *engine, int error, struct list *from, const struct list *to);
+struct engine *pg_bulk(struct engine *engine);
+
+/* ---- health.c ---- */
+int pg_check_health(struct engine_pg *e, struct pg_line *line);
+void pg_review_conditions(struct engine_pg *e);
+
+/* ---- watcher.c ---- */
+int pg_listen(struct engine_pg *e);
+void *pg_watch(void *engine);
+void pg_notify(struct engine_pg *e, const struct buf *notification);
+void pg_ask_poll(struct engine *engine);
+void pg_deliver_results(struct engine *engine, const struct store_listener *to);
+
+/* ---- keeper.c ---- */
+void *pg_keep(void *engine);
+/* Ends connections of nodes that hold locks and have stopped talking. */
+int pg_end_stalled(struct pg_line *line);
+int64_t pg_free_space(struct engine *engine);
+
+/* ---- look.c ---- */
+extern const struct pg_statement pg_poll_cluster; /* takes the epoch */
+int pg_poll_of(const PGresult *rows, struct arena *arena, struct store_poll *out);
+int pg_poll_now(struct engine *engine, struct arena *arena, struct store_poll *out);

@@ -1,0 +1,338 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The reads of store/batch.h. Each takes its keys as an array, and n is the place of a key in it,
+ * from 1. "OFFSET 0" makes the server look each key up by itself, whatever it thinks of the size of
+ * the table. */
+#include "store/postgresql/read/read.h"
+
+enum { OCTETS_AT_ONCE = 4 * 1024 * 1024, RECORDS_AT_ONCE = 1000, ARRAYS_MAX = 4 };
+
+/* ---- statements with arrays ------------------------------------------------------------------ */
+
+/* The parameters of the types 'I' and 'B' of a statement, which all have one element for each key.
+ */
+struct keys {
+    const struct pg_scan *scan;
+    size_t count; /* of arrays */
+    struct {
+        size_t parameter;
+        struct buf octets;
+    } arrays[ARRAYS_MAX];
+};
+
+static void keys_begin(struct keys *k, const struct pg_scan *scan, size_t elements)
+{
+    const char *types = scan->statement.types;
+
+    *k = (struct keys){.scan = scan};
+    for (size_t i = 0; types[i]; i++) {
+        if (types[i] != 'I' && types[i] != 'B')
+            continue;
+        k->arrays[k->count].parameter = i;
+        buf_init(&k->arrays[k->count].octets, TXN_OCTETS_MAX);
+        pg_array_begin(&k->arrays[k->count++].octets, types[i], elements);
+    }
+}
+
+/* elements: one for each array. */
+static void keys_add(struct keys *k, const union pg_value *elements)
+{
+    for (size_t i = 0; i < k->count; i++)
+        pg_array_add(&k->arrays[i].octets, k->scan->statement.types[k->arrays[i].parameter],
+                     elements[i]);
+}
+
+/* values: as for pg_cursor(); the arrays come last and are added here. */
+static struct pg_cursor keys_cursor(struct engine *engine, const struct keys *k,
+                                    const union pg_value *values)
+{
+    struct pg_cursor c = pg_cursor(engine, k->scan, values);
+
+    for (size_t i = 0; i < k->count; i++) {
+        c.values[k->arrays[i].parameter].b = buf_view(&k->arrays[i].octets);
+        if (k->arrays[i].octets.error)
+            c.error = X4_ENOMEM;
+    }
+    return c;
+}
+
+static int keys_end(struct keys *k, struct pg_cursor *c)
+{
+    for (size_t i = 0; i < k->count; i++)
+        buf_free(&k->arrays[i].octets);
+    return pg_end(c);
+}
+
+/* ---- items or deliveries, with their objects ------------------------------------------------- */
+
+int pg_scan_ids(struct engine *engine, const int64_t *ids, size_t count, store_queued_fn *each,
+                void *ctx)
+{
+    static const struct pg_scan scan = {
+        {"I", "SELECT " PG_QUEUED " FROM items WHERE id = ANY ($1)"}};
+    struct pg_cursor c;
+    struct keys keys;
+
+    keys_begin(&keys, &scan, count);
+    for (size_t n = 0; n < count; n++)
+        keys_add(&keys, PG_VALUES({ids[n]}));
+    c = keys_cursor(engine, &keys, NULL);
+    for (bool go_on = true; go_on && pg_next(&c);) {
+        const struct store_queued queued = pg_queued_of(&c.row);
+
+        go_on = each(ctx, &queued);
+    }
+    return keys_end(&keys, &c);
+}
+
+/* clang-format off */
+/* The answer ends with the row that takes it to $1 octets; taking the length of a value does not
+ * read it. $2 is the length of a chunk, and $4 has numbers of enum store_part. */
+#define ROWS(columns, table, own_octets)                                                           \
+    "SELECT " columns ", oid, kind, priority, arrival_ms, content_len, mts_id, source, stored,"    \
+    " CASE WHEN oid IS NOT NULL THEN" PG_SUMS("oid", "1", "16") " END, CASE WHEN has_head THEN"    \
+    "  COALESCE(inside, (SELECT data FROM chunks WHERE content = chunked AND seq = 0)) END"        \
+    " FROM (SELECT n, r.*, o.*, SUM(COALESCE(" own_octets ", 0) + COALESCE(length(stored), 0)"     \
+    "   + CASE WHEN has_head THEN LEAST(content_len, $2) ELSE 0 END)"                              \
+    "   OVER (ORDER BY n ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING) AS earlier"             \
+    "  FROM unnest($3, $4) WITH ORDINALITY u (wanted, part, n)"                                    \
+    "  LEFT JOIN LATERAL (SELECT " columns " FROM " table " WHERE id = wanted OFFSET 0) r ON TRUE" \
+    "  LEFT JOIN LATERAL (SELECT id AS oid, " PG_REPEATED ", envelope AS stored, chunked,"         \
+    "   content AS inside, kind <> 2 AND (part = 1 OR part = 2 AND content_len <= $2) AS has_head" \
+    "   FROM objects WHERE id = r.object_id AND part <> 3 OFFSET 0) o ON TRUE) found"              \
+    " WHERE COALESCE(earlier, 0) < $1 ORDER BY n"
+/* clang-format on */
+
+static void check_head(struct summer *summer, struct store_row *row, struct slice sums)
+{
+    const uint64_t len = row->object.content_len;
+
+    row->head_is_damaged = row->head.len != (len < LIMIT_CHUNK ? len : LIMIT_CHUNK) ||
+                           (len > 0 && !sum_fits(summer, row->head, sum_at(sums, 1)));
+    if (row->head_is_damaged || len == 0)
+        row->head = SLICE_LIT("");
+}
+
+static struct store_row row_of(struct pg_cursor *c, const struct store_rows_wanted *wanted,
+                               size_t index)
+{
+    const enum store_part part = store_part_of(wanted, index);
+    struct summer *summer = pg_of(c->engine)->reader.summer;
+    struct store_row row = {.index = index};
+    struct slice sums;
+
+    if (wanted->table == STORE_OF_ITEMS)
+        row.item = pg_item_of(&c->row);
+    else if (wanted->table == STORE_OF_DELIVERIES)
+        row.delivery = pg_delivery_of(&c->row);
+    else
+        (void)pg_int(&c->row);
+    row.object = pg_object_of(&c->row, pg_int(&c->row));
+    row.object.envelope = pg_octets(&c->row);
+    sums = pg_octets(&c->row);
+    row.head = pg_octets(&c->row);
+    if (part == STORE_PART_NONE)
+        row.error = row.item.id || row.delivery.id || wanted->table == STORE_OF_OBJECTS
+                        ? X4_OK
+                        : X4_ENOTFOUND;
+    else if (!row.object.id)
+        row.error = row.item.id || row.delivery.id ? X4_EMISSING : X4_ENOTFOUND;
+    else if (!sum_fits_envelope(summer, &row.object, sum_at(sums, 0)))
+        row.error = X4_EDAMAGED;
+    if (row.object.id && store_part_has_head(part, &row.object))
+        check_head(summer, &row, sums);
+    return row;
+}
+
+static int get_rows(struct engine *engine, const struct store_rows_wanted *wanted,
+                    store_row_fn *each, void *ctx)
+{
+    static const struct pg_scan scans[] = {
+        [STORE_OF_ITEMS] = {{"iiII", ROWS(PG_ITEM, "items", "length(recipients)")}},
+        [STORE_OF_DELIVERIES] = {{"iiII", ROWS(PG_DELIVERY, "deliveries", "0")}},
+        [STORE_OF_OBJECTS] = {
+            {"iiII", ROWS("object_id", "(SELECT wanted AS id, wanted AS object_id) s", "0")}}};
+    const int64_t octets = wanted->octets ? (int64_t)wanted->octets : OCTETS_AT_ONCE;
+    bool go_on = true;
+    size_t at = 0;
+    int rc;
+
+    do {
+        struct pg_cursor c;
+        struct keys keys;
+
+        keys_begin(&keys, &scans[wanted->table], wanted->count - at);
+        for (size_t n = at; n < wanted->count; n++)
+            keys_add(&keys, PG_VALUES({wanted->ids[n]}, {store_part_of(wanted, n)}));
+        c = keys_cursor(engine, &keys, PG_VALUES({octets}, {LIMIT_CHUNK}));
+        while (go_on && pg_next(&c)) {
+            const struct store_row row = row_of(&c, wanted, at++);
+
+            go_on = each(ctx, &row);
+        }
+        rc = keys_end(&keys, &c);
+    } while (!rc && go_on && !wanted->octets && at < wanted->count);
+    return rc;
+}
+
+/* ---- digests --------------------------------------------------------------------------------- */
+
+static int find_digests(struct engine *engine, const struct slice *digests, size_t count,
+                        bool *stored)
+{
+    static const struct pg_scan find = {
+        {"B", "SELECT n FROM unnest($1) WITH ORDINALITY u (wanted, n)"
+              " WHERE EXISTS (SELECT FROM digests WHERE digest = wanted OFFSET 0)"}};
+    struct pg_cursor c;
+    struct keys keys;
+
+    keys_begin(&keys, &find, count);
+    for (size_t n = 0; n < count; n++) {
+        keys_add(&keys, PG_VALUES({.b = digests[n]}));
+        stored[n] = false;
+    }
+    for (c = keys_cursor(engine, &keys, NULL); pg_next(&c);)
+        stored[pg_int(&c.row) - 1] = true;
+    return keys_end(&keys, &c);
+}
+
+/* ---- tracking -------------------------------------------------------------------------------- */
+
+static int scan_tracks(struct engine *engine, const struct store_tracks_wanted *wanted,
+                       store_tracks_fn *each, void *ctx)
+{
+    static const struct pg_scan scan = {
+        {"iiiB", "SELECT " PG_TRACK ", n, id FROM unnest($4) WITH ORDINALITY u (wanted, n),"
+                 " LATERAL (SELECT * FROM track WHERE " PG_LOCAL_ID
+                 " = substr(wanted, position(';'::BYTEA IN wanted) + 1)"
+                 " AND id + 0 > CASE n WHEN $2 THEN $3 ELSE 0 END ORDER BY id + 0 LIMIT $1) t"
+                 " WHERE n >= $2 ORDER BY n, id LIMIT $1"},
+        .keys = 2,
+        .page_max = RECORDS_AT_ONCE,
+        .is_long = true};
+    struct pg_cursor c;
+    struct keys keys;
+
+    keys_begin(&keys, &scan, wanted->count);
+    for (size_t n = 0; n < wanted->count; n++)
+        keys_add(&keys, PG_VALUES({.b = wanted->mts_ids[n]}));
+    c = keys_cursor(engine, &keys, PG_VALUES({1}, {wanted->after}));
+    for (bool go_on = true; go_on && pg_next(&c);) {
+        const struct store_track track = pg_track_of(&c.row);
+
+        go_on = each(ctx, (size_t)pg_int(&c.row) - 1, &track);
+    }
+    return keys_end(&keys, &c);
+}
+
+/* The bisection of store_find_track_since(), by the server. */
+static int find_track_since(struct engine *engine, int64_t time_ms, int64_t *number)
+{
+    static const struct pg_scan find = {
+        {"ii", "WITH RECURSIVE b (low, high) AS (SELECT 0::BIGINT, $2 UNION ALL"
+               " SELECT CASE WHEN id IS NULL THEN low + (high - low) / 2 ELSE low END,"
+               "  COALESCE(id, high) FROM b LEFT JOIN LATERAL (SELECT id, time_ms FROM track"
+               "  WHERE id <= low + (high - low) / 2 ORDER BY id DESC LIMIT 1) t"
+               "  ON id > low AND time_ms >= $1 WHERE low + 1 < high)"
+               " SELECT MIN(high) FROM b"}};
+    struct pg_cursor c = pg_cursor(engine, &find, PG_VALUES({time_ms}, {INT64_MAX}));
+
+    if (pg_find(&c))
+        *number = pg_int(&c.row);
+    return pg_end(&c);
+}
+
+/* ---- mailboxes ------------------------------------------------------------------------------- */
+
+static int tally_mailboxes(struct engine *engine, const struct store_tallies_wanted *wanted)
+{
+    static const struct pg_scan tally = {
+        {"iiB", "SELECT n, COUNT(*), COUNT(*) FILTER (WHERE seen = 0), MAX(id) FROM"
+                " (SELECT n, id, seen FROM unnest($3) WITH ORDINALITY u (wanted, n),"
+                "  LATERAL (SELECT id, seen FROM deliveries WHERE mailbox = wanted"
+                "  AND id + 0 > CASE n WHEN 1 THEN $1 ELSE 0 END ORDER BY id + 0 LIMIT $2) d"
+                "  ORDER BY n, id LIMIT $2) portion GROUP BY n ORDER BY n"}};
+    struct pg_cursor c;
+    struct keys keys;
+    int64_t counted = 0;
+    size_t last = 0;
+
+    keys_begin(&keys, &tally, wanted->count);
+    for (size_t n = 0; n < wanted->count; n++)
+        keys_add(&keys, PG_VALUES({.b = wanted->mailboxes[n]}));
+    c = keys_cursor(engine, &keys, PG_VALUES({wanted->tallies[0].last}, {wanted->most}));
+    while (pg_next(&c)) {
+        int64_t entries;
+
+        last = (size_t)pg_int(&c.row) - 1;
+        entries = pg_int(&c.row);
+        counted += entries;
+        wanted->tallies[last].entries += entries;
+        wanted->tallies[last].unread += pg_int(&c.row);
+        wanted->tallies[last].last = pg_int(&c.row);
+    }
+    for (size_t i = 0; !c.error && i < (counted < wanted->most ? wanted->count : last); i++)
+        wanted->tallies[i].complete = true;
+    return keys_end(&keys, &c);
+}
+
+static int count_deliveries(struct engine *engine, struct store_count *counts, size_t count)
+{
+    static const struct pg_scan find = {
+        {"BI", "SELECT n, (SELECT COUNT(*) FROM"
+               " (SELECT FROM deliveries WHERE mailbox = wanted LIMIT enough) d)"
+               " FROM unnest($1, $2) WITH ORDINALITY u (wanted, enough, n)"}};
+    struct pg_cursor c;
+    struct keys keys;
+
+    keys_begin(&keys, &find, count);
+    for (size_t n = 0; n < count; n++)
+        keys_add(&keys, PG_VALUES({.b = counts[n].mailbox}, {counts[n].enough}));
+    for (c = keys_cursor(engine, &keys, NULL); pg_next(&c);) {
+        const int64_t n = pg_int(&c.row);
+
+        counts[n - 1].entries = pg_int(&c.row);
+    }
+    return keys_end(&keys, &c);
+}
+
+/* ---- notes ----------------------------------------------------------------------------------- */
+
+#define NOTES(backward, order)                                                                     \
+    "(SELECT name, until_ms, json FROM notes WHERE backward = " backward " AND topic = wanted"     \
+    " AND name BETWEEN low AND high ORDER BY name " order " LIMIT $1)"
+
+static int scan_note_ranges(struct engine *engine, const struct store_notes_wanted *wanted,
+                            store_notes_fn *each, void *ctx)
+{
+    /* clang-format off */
+    static const struct pg_scan scan = {
+        {"iBBBI", "SELECT n, name, until_ms, json"
+                  " FROM unnest($2, $3, $4, $5) WITH ORDINALITY u (wanted, low, high, backward, n),"
+                  " LATERAL (" NOTES("0", "ASC") " UNION ALL " NOTES("1", "DESC") ") found"
+                  " ORDER BY n, CASE backward WHEN 0 THEN name END, name DESC"}};
+    /* clang-format on */
+    struct pg_cursor c;
+    struct keys keys;
+
+    keys_begin(&keys, &scan, wanted->count);
+    for (const struct store_note_range *r = wanted->ranges; r < wanted->ranges + wanted->count; r++)
+        keys_add(&keys, PG_VALUES({.b = r->topic}, {.b = r->first}, {.b = r->last}, {r->backward}));
+    c = keys_cursor(engine, &keys, PG_VALUES({wanted->most}));
+    while (pg_next(&c)) {
+        const size_t index = (size_t)pg_int(&c.row) - 1;
+        struct store_note note = {.topic = wanted->ranges[index].topic, .key = pg_octets(&c.row)};
+
+        note.until_ms = pg_int(&c.row);
+        note.json = pg_octets(&c.row);
+        each(ctx, index, &note);
+    }
+    return keys_end(&keys, &c);
+}
+
+const struct engine_batch_ops pg_batch_ops = {.get_rows = get_rows,
+                                              .find_digests = find_digests,
+                                              .scan_tracks = scan_tracks,
+                                              .find_track_since = find_track_since,
+                                              .tally_mailboxes = tally_mailboxes,
+                                              .count_deliveries = count_deliveries,
+                                              .scan_note_ranges = scan_note_ranges};

@@ -1,0 +1,101 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "store/postgresql/read/read.h"
+
+enum {
+    /* Many callers want only the first rows. */
+    FIRST_PAGE = 4,
+    PAGE_GROWTH = 8,
+};
+
+/* At the stop, silence ends all reading. */
+static bool gives_up(struct pg_reader *r)
+{
+    r->given_up = r->given_up || pg_is_stopped(&r->line, r->line.waited_ms);
+    return r->given_up;
+}
+
+/* That a connection was closed while it was idle shows only when it is used. While the writer finds
+ * no server, no time is spent on following it. */
+int pg_read(struct engine *engine, const struct pg_statement *statement,
+            const union pg_value *values, PGresult **rows)
+{
+    struct engine_pg *e = pg_of(engine);
+    struct pg_line *line = &e->reader.line;
+    int rc;
+
+    line->waited_ms = 0;
+    rc = line->conn ? pg_run(line, statement, values, rows) : X4_ELOST;
+    if (rc == X4_ELOST && !gives_up(&e->reader) && !pg_writer_is_away(e->node)) {
+        rc = pg_connect(line);
+        if (!rc)
+            rc = pg_run(line, statement, values, rows);
+        if (rc == X4_ELOST)
+            (void)gives_up(&e->reader);
+    }
+    e->reader.used_ms = pg_now_ms();
+    if (rc != X4_ELOST && rc != X4_ETIMEOUT)
+        return rc;
+    if (rows)
+        *rows = NULL;
+    return X4_EAGAIN;
+}
+
+struct pg_cursor pg_cursor(struct engine *engine, const struct pg_scan *scan,
+                           const union pg_value *values)
+{
+    struct pg_cursor c = {.engine = engine, .scan = scan, .values = {{FIRST_PAGE}}};
+
+    if (scan->is_long)
+        c.values[0].i = scan->page_max;
+    if (values)
+        memcpy(&c.values[scan->keys > 0], values, sizeof(c.values) - sizeof(c.values[0]));
+    return c;
+}
+
+/* False: this page is the last. */
+static bool aim_at_next_page(struct pg_cursor *c)
+{
+    const struct pg_scan *scan = c->scan;
+    struct pg_row last = {c->page, PQntuples(c->page) - 1, PQnfields(c->page) - scan->keys};
+    int64_t *size = &c->values[0].i;
+
+    if (scan->keys == 0 || PQntuples(c->page) < *size)
+        return false;
+    *size = *size * PAGE_GROWTH < scan->page_max ? *size * PAGE_GROWTH : scan->page_max;
+    for (int i = 1; i <= scan->keys; i++) {
+        if (scan->statement.types[i] == 'i')
+            c->values[i].i = pg_int(&last);
+        else
+            c->values[i].b = pg_octets(&last);
+    }
+    return true;
+}
+
+bool pg_next(struct pg_cursor *c)
+{
+    PGresult *before = c->page;
+
+    c->row.column = 0;
+    if (++c->row.row < PQntuples(c->page))
+        return true;
+    if (c->error || (before && !aim_at_next_page(c)))
+        return false;
+    c->error = pg_read(c->engine, &c->scan->statement, c->values, &c->page);
+    c->row = (struct pg_row){.rows = c->page};
+    PQclear(before);
+    return PQntuples(c->page) > 0;
+}
+
+int pg_end(struct pg_cursor *c)
+{
+    PQclear(c->page);
+    c->page = NULL;
+    return c->error;
+}
+
+bool pg_find(struct pg_cursor *c)
+{
+    if (!pg_next(c) && !c->error)
+        c->error = X4_ENOTFOUND;
+    return !c->error;
+}

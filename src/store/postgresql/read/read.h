@@ -1,0 +1,85 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Reading, with one connection for each thread. Each statement is a transaction of its own and its
+ * rows come at once: so callbacks may read too, and no snapshot waits for them and keeps VACUUM
+ * from its work. */
+#pragma once
+
+#include "store/postgresql/node/node.h"
+
+/* As pg_run(). X4_EAGAIN: the database does not answer, or not in time. */
+int pg_read(struct engine *engine, const struct pg_statement *statement,
+            const union pg_value *values, PGresult **rows);
+
+/* A statement whose rows are gone through. If it is read in pages, its parameters are the size of
+ * the page, the keys to go on after, and then any others; the keys are also its last columns. */
+struct pg_scan {
+    struct pg_statement statement;
+    int keys;     /* 0: no pages */
+    int page_max; /* rows */
+    bool is_long; /* callers want many rows, so that even the first page is full */
+};
+
+struct pg_cursor {
+    struct engine *engine;
+    const struct pg_scan *scan;
+    union pg_value values[PG_VALUES_MAX];
+    PGresult *page;
+    struct pg_row row;
+    int error;
+};
+
+/* values: from PG_VALUES(), without the size of the page. */
+struct pg_cursor pg_cursor(struct engine *engine, const struct pg_scan *scan,
+                           const union pg_value *values);
+/* False at the end, and after an error, which pg_end() returns. */
+bool pg_next(struct pg_cursor *c);
+int pg_end(struct pg_cursor *c);
+/* For a statement of one row: as pg_next(), but without a row the error is X4_ENOTFOUND. */
+bool pg_find(struct pg_cursor *c);
+
+/* Takes the columns PG_QUEUED. */
+struct store_queued pg_queued_of(struct pg_row *row);
+/* Likewise PG_ITEM, PG_REPEATED, PG_DELIVERY and PG_TRACK. */
+struct store_item pg_item_of(struct pg_row *row);
+struct store_object pg_object_of(struct pg_row *row, int64_t id);
+struct store_delivery pg_delivery_of(struct pg_row *row);
+struct store_track pg_track_of(struct pg_row *row);
+
+extern const struct engine_batch_ops pg_batch_ops; /* read_batch.c */
+
+/* ---- the engine's functions: read.c, read_content.c, read_batch.c ---- */
+int pg_get_object(struct engine *engine, int64_t id, struct arena *arena, struct store_object *out);
+int pg_read_content(struct engine *engine, int64_t object_id, struct content_span *span);
+void pg_close_window(struct pg_window *window);
+int pg_get_partial(struct engine *engine, int64_t object_id, struct arena *arena,
+                   struct store_partial *out);
+int pg_read_partial(struct engine *engine, int64_t object_id, uint32_t seq, void *to, size_t *got);
+int pg_scan_partials(struct engine *engine, store_partial_fn *each, void *ctx);
+int pg_get_item(struct engine *engine, int64_t id, struct arena *arena, struct store_item *out);
+int pg_scan_items(struct engine *engine, store_queued_fn *each, void *ctx);
+int pg_scan_queue(struct engine *engine, const struct store_page *page, store_queued_fn *each,
+                  void *ctx);
+int pg_scan_ids(struct engine *engine, const int64_t *ids, size_t count, store_queued_fn *each,
+                void *ctx);
+int pg_scan_lengths(struct engine *engine, store_length_fn *each, void *ctx);
+int pg_get_delivery(struct engine *engine, int64_t id, struct arena *arena,
+                    struct store_delivery *out);
+int pg_scan_deliveries(struct engine *engine, const struct delivery_range *range,
+                       bool (*each)(void *ctx, const struct store_delivery *delivery), void *ctx);
+int pg_scan_track(struct engine *engine, struct slice local_id, int64_t after,
+                  bool (*each)(void *ctx, const struct store_track *track), void *ctx);
+int pg_scan_track_before(struct engine *engine, int64_t before,
+                         bool (*each)(void *ctx, const struct store_track *track), void *ctx);
+int pg_scan_events(struct engine *engine, const struct store_event_filter *range,
+                   bool (*each)(void *ctx, const struct store_event *event), void *ctx);
+int pg_scan_entries(struct engine *engine, bool (*each)(void *ctx, const struct store_entry *entry),
+                    void *ctx);
+int pg_scan_notes(struct engine *engine, const struct store_note_range *range,
+                  bool (*each)(void *ctx, const struct store_note *note), void *ctx);
+int pg_scan_requests(struct engine *engine, store_request_fn *each, void *ctx);
+int pg_directory_version(struct engine *engine, int64_t *out);
+int pg_scan_mailboxes(struct engine *engine, struct slice after, unsigned limit,
+                      store_name_fn *each, void *ctx);
+int pg_scan_objects(struct engine *engine, int64_t after, store_kept_fn *each, void *ctx);
+extern const struct engine_copy_ops pg_copy_ops;
+int pg_check(struct engine *engine, char *text, size_t size);

@@ -1,0 +1,423 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The statements that read, and their rows as records. "id + 0" names an index, see schema.c. */
+#include "store/postgresql/read/read.h"
+#include "store/record.h"
+#include "store/sqlite/sql.h"
+
+#include <stdio.h>
+
+enum { PAGE = 1000, PAGE_OF_LARGE = 128, CHECK_PATIENCE_MS = 24 * 3600 * 1000 };
+
+/* ---- objects and items ----------------------------------------------------------------------- */
+
+struct store_object pg_object_of(struct pg_row *row, int64_t id)
+{
+    struct store_object o = {.id = id};
+
+    o.kind = (enum store_kind)pg_int(row);
+    o.priority = (int)pg_int(row);
+    o.arrival_ms = pg_int(row);
+    o.content_len = (uint64_t)pg_int(row);
+    o.mts_id = pg_octets(row);
+    o.source = pg_octets(row);
+    return o;
+}
+
+int pg_get_object(struct engine *engine, int64_t id, struct arena *arena, struct store_object *out)
+{
+    static const struct pg_scan get = {{"i", "SELECT " PG_REPEATED ", envelope," PG_SUMS(
+                                                 "$1", "1", "8") " FROM objects WHERE id = $1"}};
+    struct pg_cursor c = pg_cursor(engine, &get, PG_VALUES({id}));
+
+    if (pg_find(&c)) {
+        *out = pg_object_of(&c.row, id);
+        out->envelope = pg_octets(&c.row);
+        c.error = record_copy(&record_object, arena, out, out);
+        if (!c.error &&
+            !sum_fits_envelope(pg_of(engine)->reader.summer, out, sum_at(pg_octets(&c.row), 0)))
+            c.error = X4_EDAMAGED;
+    }
+    return pg_end(&c);
+}
+
+struct store_item pg_item_of(struct pg_row *row)
+{
+    struct store_item item = {.id = pg_int(row)};
+
+    item.object_id = pg_int(row);
+    item.state = (enum store_item_state)pg_int(row);
+    item.attempts = (int)pg_int(row);
+    item.next_ms = pg_int(row);
+    item.expires_ms = pg_int(row);
+    item.queue = pg_octets(row);
+    item.recipients = pg_octets(row);
+    item.reason = pg_octets(row);
+    return item;
+}
+
+int pg_get_item(struct engine *engine, int64_t id, struct arena *arena, struct store_item *out)
+{
+    static const struct pg_scan get = {{"i", "SELECT " PG_ITEM " FROM items WHERE id = $1"}};
+    struct pg_cursor c = pg_cursor(engine, &get, PG_VALUES({id}));
+
+    if (pg_find(&c)) {
+        *out = pg_item_of(&c.row);
+        c.error = record_copy(&record_item, arena, out, out);
+    }
+    return pg_end(&c);
+}
+
+struct store_queued pg_queued_of(struct pg_row *row)
+{
+    struct store_queued queued = {.item = pg_item_of(row)};
+
+    queued.object = pg_object_of(row, queued.item.object_id);
+    return queued;
+}
+
+static int give_queued(struct pg_cursor c, store_queued_fn *each, void *ctx)
+{
+    for (bool go_on = true; go_on && pg_next(&c);) {
+        const struct store_queued queued = pg_queued_of(&c.row);
+
+        go_on = each(ctx, &queued);
+    }
+    return pg_end(&c);
+}
+
+#define PAGE_OF(queue)                                                                             \
+    " FROM items WHERE queue = " queue " AND (rank, arrival_ms, id + 0) > ($2, $3, $4)"            \
+    " ORDER BY rank, arrival_ms, id + 0 LIMIT $1"
+
+/* The index is by queue: so this hops from queue to queue, and merges their next pages. */
+int pg_scan_items(struct engine *engine, store_queued_fn *each, void *ctx)
+{
+    static const struct pg_scan scan = {
+        {"iiii",
+         "WITH RECURSIVE q (dn) AS ((SELECT queue FROM items ORDER BY queue LIMIT 1)"
+         " UNION ALL SELECT (SELECT queue FROM items WHERE queue > dn ORDER BY queue LIMIT 1)"
+         " FROM q WHERE dn IS NOT NULL) SELECT " PG_QUEUED ", rank, arrival_ms, id FROM q,"
+         " LATERAL (SELECT *" PAGE_OF("dn") ") i ORDER BY rank, arrival_ms, id LIMIT $1"},
+        .keys = 3,
+        .page_max = PAGE};
+
+    return give_queued(pg_cursor(engine, &scan, PG_VALUES({-1})), each, ctx);
+}
+
+int pg_scan_queue(struct engine *engine, const struct store_page *page, store_queued_fn *each,
+                  void *ctx)
+{
+    static const struct pg_scan scan = {{"iiiib", "SELECT " PG_QUEUED PAGE_OF("$5")}};
+    const struct store_place *after = &page->after;
+    const union pg_value *values = PG_VALUES({page->limit}, {after->rank}, {after->arrival_ms},
+                                             {after->id}, {.b = page->queue});
+
+    return give_queued(pg_cursor(engine, &scan, values), each, ctx);
+}
+
+int pg_scan_lengths(struct engine *engine, store_length_fn *each, void *ctx)
+{
+    static const struct pg_scan scan = {{"", "SELECT queue, COUNT(*) FROM items GROUP BY queue"}};
+    struct pg_cursor c = pg_cursor(engine, &scan, NULL);
+
+    for (bool go_on = true; go_on && pg_next(&c);) {
+        const struct slice queue = pg_octets(&c.row);
+
+        go_on = each(ctx, queue, pg_int(&c.row));
+    }
+    return pg_end(&c);
+}
+
+/* ---- deliveries ------------------------------------------------------------------------------ */
+
+struct store_delivery pg_delivery_of(struct pg_row *row)
+{
+    struct store_delivery d = {.object_id = pg_int(row)};
+
+    d.mailbox = pg_octets(row);
+    d.delivered_ms = pg_int(row);
+    d.read = pg_int(row);
+    d.envelope = pg_octets(row);
+    d.id = pg_int(row);
+    return d;
+}
+
+int pg_get_delivery(struct engine *engine, int64_t id, struct arena *arena,
+                    struct store_delivery *out)
+{
+    static const struct pg_scan get = {
+        {"i", "SELECT " PG_DELIVERY " FROM deliveries WHERE id = $1"}};
+    struct pg_cursor c = pg_cursor(engine, &get, PG_VALUES({id}));
+
+    if (pg_find(&c)) {
+        *out = pg_delivery_of(&c.row);
+        c.error = record_copy(&record_delivery, arena, out, out);
+    }
+    return pg_end(&c);
+}
+
+#define IN_MAILBOX(beyond, order)                                                                  \
+    " FROM deliveries WHERE mailbox = $3 AND id + 0 " beyond " $2 ORDER BY id + 0 " order          \
+    " LIMIT $1"
+
+int pg_scan_deliveries(struct engine *engine, const struct delivery_range *range,
+                       bool (*each)(void *ctx, const struct store_delivery *delivery), void *ctx)
+{
+    static const struct pg_scan scans[] = {
+        {{"iib", "SELECT " PG_DELIVERY IN_MAILBOX(">", "ASC")}, 1, PAGE_OF_LARGE, true},
+        {{"iib", "SELECT " PG_DELIVERY IN_MAILBOX("<", "DESC")}, 1, PAGE_OF_LARGE, true}};
+    const int64_t from = range->before ? range->before : range->after;
+    struct pg_cursor c =
+        pg_cursor(engine, &scans[range->before != 0], PG_VALUES({from}, {.b = range->mailbox}));
+
+    for (bool go_on = true; go_on && pg_next(&c);) {
+        const struct store_delivery delivery = pg_delivery_of(&c.row);
+
+        go_on = each(ctx, &delivery);
+    }
+    return pg_end(&c);
+}
+
+/* ---- tracking, events ------------------------------------------------------------------------ */
+
+struct store_track pg_track_of(struct pg_row *row)
+{
+    struct store_track track = {.time_ms = pg_int(row)};
+
+    track.mts_id = pg_octets(row);
+    track.action = pg_octets(row);
+    track.detail = pg_octets(row);
+    track.number = pg_int(row);
+    return track;
+}
+
+static int give_track(struct pg_cursor c, bool (*each)(void *ctx, const struct store_track *track),
+                      void *ctx)
+{
+    for (bool go_on = true; go_on && pg_next(&c);) {
+        const struct store_track track = pg_track_of(&c.row);
+
+        go_on = each(ctx, &track);
+    }
+    return pg_end(&c);
+}
+
+int pg_scan_track(struct engine *engine, struct slice local_id, int64_t after,
+                  bool (*each)(void *ctx, const struct store_track *track), void *ctx)
+{
+    static const struct pg_scan scan = {{"iib", "SELECT " PG_TRACK " FROM track WHERE " PG_LOCAL_ID
+                                                " = $3 AND id + 0 > $2 ORDER BY id + 0 LIMIT $1"},
+                                        1,
+                                        PAGE};
+
+    return give_track(pg_cursor(engine, &scan, PG_VALUES({after}, {.b = local_id})), each, ctx);
+}
+
+int pg_scan_track_before(struct engine *engine, int64_t before,
+                         bool (*each)(void *ctx, const struct store_track *track), void *ctx)
+{
+    static const struct pg_scan scan = {
+        {"ii", "SELECT " PG_TRACK " FROM track WHERE id < $2 ORDER BY id DESC LIMIT $1"},
+        1,
+        PAGE,
+        true};
+
+    return give_track(pg_cursor(engine, &scan, PG_VALUES({before})), each, ctx);
+}
+
+#define EVENTS "SELECT time_ms, number, severity, json, seq FROM events WHERE "
+#define GRAVE  "severity >= 2 AND severity >= $3"
+
+int pg_scan_events(struct engine *engine, const struct store_event_filter *range,
+                   bool (*each)(void *ctx, const struct store_event *event), void *ctx)
+{
+    enum { AFTER, BEFORE, LAST, WAYS };
+    static const struct pg_scan scans[2][WAYS] = {
+        {{{"ii", EVENTS "seq > $2 ORDER BY seq LIMIT $1"}, 1, PAGE},
+         {{"ii", EVENTS "seq < $2 ORDER BY seq DESC LIMIT $1"}, 1, PAGE, true},
+         {{"i", "SELECT * FROM (" EVENTS "TRUE ORDER BY seq DESC LIMIT $1) newest ORDER BY seq"}}},
+        {{{"iii", EVENTS GRAVE " AND seq + 0 > $2 ORDER BY seq + 0 LIMIT $1"}, 1, PAGE},
+         {{"iii", EVENTS GRAVE " AND seq + 0 < $2 ORDER BY seq + 0 DESC LIMIT $1"}, 1, PAGE, true},
+         {{"ii", "SELECT * FROM (" EVENTS "severity >= 2 AND severity >= $2"
+                 " ORDER BY seq + 0 DESC LIMIT $1) newest ORDER BY seq"}}}};
+    const int way = range->before ? BEFORE : range->after == 0 && range->limit > 0 ? LAST : AFTER;
+    const int64_t bounds[WAYS] = {range->after, range->before, range->limit};
+    struct pg_cursor c = pg_cursor(engine, &scans[range->least >= SQL_GRAVE][way],
+                                   PG_VALUES({bounds[way]}, {range->least}));
+
+    for (bool go_on = true; go_on && pg_next(&c);) {
+        struct store_event event = {.time_ms = pg_int(&c.row)};
+
+        event.number = (int)pg_int(&c.row);
+        event.severity = (int)pg_int(&c.row);
+        event.json = pg_octets(&c.row);
+        event.seq = pg_int(&c.row);
+        go_on = each(ctx, &event);
+    }
+    return pg_end(&c);
+}
+
+/* ---- directory, notes, orders ---------------------------------------------------------------- */
+
+int pg_directory_version(struct engine *engine, int64_t *out)
+{
+    static const struct pg_scan get = {{"", "SELECT value FROM meta WHERE name = 'directory'"}};
+    struct pg_cursor c = pg_cursor(engine, &get, NULL);
+
+    *out = pg_next(&c) ? pg_int(&c.row) : 0;
+    return pg_end(&c);
+}
+
+/* Not in pages, which might be of different versions. */
+int pg_scan_entries(struct engine *engine, bool (*each)(void *ctx, const struct store_entry *entry),
+                    void *ctx)
+{
+    static const struct pg_scan scan = {
+        {"", "SELECT dn, class_name, json FROM entries ORDER BY dn"}};
+    struct pg_cursor c = pg_cursor(engine, &scan, NULL);
+
+    for (bool go_on = true; go_on && pg_next(&c);) {
+        struct store_entry entry = {.dn = pg_octets(&c.row)};
+
+        entry.class_name = pg_octets(&c.row);
+        entry.json = pg_octets(&c.row);
+        go_on = each(ctx, &entry);
+    }
+    return pg_end(&c);
+}
+
+/* The first page includes its bound; the others, for which $3 is 1, do not. */
+#define NOTES(between, order)                                                                      \
+    "SELECT until_ms, json, name, 1 FROM notes WHERE topic = $5 AND name BETWEEN " between         \
+    " AND ($3 = 0 OR name <> $2) ORDER BY name " order " LIMIT $1"
+
+int pg_scan_notes(struct engine *engine, const struct store_note_range *range,
+                  bool (*each)(void *ctx, const struct store_note *note), void *ctx)
+{
+    static const struct pg_scan scans[] = {
+        {{"ibibb", NOTES("$2 AND $4", "ASC")}, 2, PAGE_OF_LARGE},
+        {{"ibibb", NOTES("$4 AND $2", "DESC")}, 2, PAGE_OF_LARGE}};
+    const struct slice from = range->backward ? range->last : range->first;
+    const struct slice to = range->backward ? range->first : range->last;
+    struct pg_cursor c = pg_cursor(engine, &scans[range->backward],
+                                   PG_VALUES({.b = from}, {0}, {.b = to}, {.b = range->topic}));
+
+    for (bool go_on = true; go_on && pg_next(&c);) {
+        struct store_note note = {.topic = range->topic, .until_ms = pg_int(&c.row)};
+
+        note.json = pg_octets(&c.row);
+        note.key = pg_octets(&c.row);
+        go_on = each(ctx, &note);
+    }
+    return pg_end(&c);
+}
+
+int pg_scan_requests(struct engine *engine, store_request_fn *each, void *ctx)
+{
+    static const struct pg_scan scan = {
+        {"i", "SELECT id, node, what, answer" PG_OUR_REQUESTS " ORDER BY id"}};
+    struct pg_cursor c = pg_cursor(engine, &scan, PG_VALUES({engine->epoch}));
+
+    for (bool go_on = true; go_on && pg_next(&c);) {
+        struct store_request order = {.id = pg_int(&c.row)};
+
+        order.to = pg_int(&c.row);
+        order.what = pg_octets(&c.row);
+        order.answer = pg_octets(&c.row);
+        go_on = each(ctx, &order);
+    }
+    return pg_end(&c);
+}
+
+/* ---- checking -------------------------------------------------------------------------------- */
+
+/* The recursion jumps from name to name in the index, where DISTINCT would read every delivery. */
+int pg_scan_mailboxes(struct engine *engine, struct slice after, unsigned limit,
+                      store_name_fn *each, void *ctx)
+{
+    static const struct pg_scan scan = {
+        {"bi", "WITH RECURSIVE names (name, n) AS (SELECT $1, 0 UNION ALL"
+               " SELECT (SELECT mailbox FROM deliveries WHERE mailbox > name"
+               " ORDER BY mailbox LIMIT 1), n + 1 FROM names WHERE name IS NOT NULL AND n < $2)"
+               " SELECT name FROM names WHERE n > 0 AND name IS NOT NULL ORDER BY n"}};
+    struct pg_cursor c = pg_cursor(engine, &scan, PG_VALUES({.b = after}, {limit}));
+
+    while (pg_next(&c))
+        each(ctx, pg_octets(&c.row));
+    return pg_end(&c);
+}
+
+static struct store_kept kept_of(struct pg_row *row)
+{
+    struct store_kept kept = {.content_len = (uint64_t)pg_int(row)};
+
+    kept.envelope_len = (uint64_t)pg_int(row);
+    kept.mts_id = pg_octets(row);
+    kept.queued = pg_int(row) != 0;
+    kept.first_mailbox = pg_octets(row);
+    kept.last_mailbox = pg_octets(row);
+    kept.object_id = pg_int(row);
+    return kept;
+}
+
+/* "|| ''" keeps the planner from searching the index of mailboxes for the object. */
+#define MAILBOX_OF(order)                                                                          \
+    " (SELECT mailbox FROM deliveries WHERE object_id = o.id ORDER BY mailbox || ''::BYTEA " order \
+    " LIMIT 1),"
+
+int pg_scan_objects(struct engine *engine, int64_t after, store_kept_fn *each, void *ctx)
+{
+    static const struct pg_scan scan = {
+        {"ii", "SELECT CASE kind WHEN 2 THEN 0 ELSE content_len END, length(envelope)::BIGINT,"
+               " mts_id, (SELECT COUNT(*) FROM items WHERE object_id = o.id)," MAILBOX_OF("ASC")
+                   MAILBOX_OF("DESC") " id FROM objects o WHERE id > $2 ORDER BY id LIMIT $1"},
+        .keys = 1,
+        .page_max = PAGE};
+    struct pg_cursor c = pg_cursor(engine, &scan, PG_VALUES({after}));
+
+    for (bool go_on = true; go_on && pg_next(&c);) {
+        const struct store_kept kept = kept_of(&c.row);
+
+        go_on = each(ctx, &kept);
+    }
+    return pg_end(&c);
+}
+
+/* The server is silent while it goes through all tables. TCP notices if it has gone. */
+int pg_check(struct engine *engine, char *text, size_t size)
+{
+    static const struct pg_scan check = {
+        {"",
+         "SELECT 'item without its object', id FROM items"
+         "  WHERE NOT EXISTS (SELECT FROM objects WHERE id = object_id)"
+         " UNION ALL SELECT 'delivery without its object', id FROM deliveries"
+         "  WHERE NOT EXISTS (SELECT FROM objects WHERE id = object_id)"
+         " UNION ALL SELECT 'item that contradicts its object', id FROM items"
+         "  WHERE (" PG_REPEATED ") <> (SELECT " PG_REPEATED " FROM objects WHERE id = object_id)"
+         " UNION ALL SELECT 'content that is incomplete, or there twice', id FROM objects o"
+         "  WHERE kind <> 2 AND content_len <> COALESCE(length(content), 0)"
+         "  + (SELECT COALESCE(SUM(length(data)), 0) FROM chunks WHERE content = chunked)"
+         " UNION ALL SELECT 'frame without its partial', object_id FROM frames"
+         "  WHERE object_id NOT IN (SELECT object_id FROM partials)"
+         " UNION ALL SELECT 'content that nothing owns', content FROM chunks c"
+         "  WHERE NOT EXISTS (SELECT FROM objects WHERE chunked = c.content)"
+         "  AND content NOT IN (SELECT content FROM loose UNION ALL SELECT content FROM doomed)"
+         " UNION ALL SELECT 'object that nothing refers to', id FROM objects o WHERE kind <> 3"
+         "  AND NOT EXISTS (SELECT FROM items WHERE object_id = o.id)"
+         "  AND NOT EXISTS (SELECT FROM deliveries WHERE object_id = o.id) LIMIT 1"}};
+    struct pg_cursor c = pg_cursor(engine, &check, NULL);
+    struct pg_line *line = &pg_of(engine)->reader.line;
+    const int patience_ms = line->patience_ms;
+
+    line->patience_ms = CHECK_PATIENCE_MS;
+    if (pg_next(&c)) {
+        const struct slice what = pg_octets(&c.row);
+
+        snprintf(text, size, "%.*s: %lld", SLICE_ARG(what), (long long)pg_int(&c.row));
+        c.error = X4_EIO;
+    } else if (c.error) {
+        snprintf(text, size, "%s", line->text);
+    }
+    line->patience_ms = patience_ms;
+    return pg_end(&c);
+}

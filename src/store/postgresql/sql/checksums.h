@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Where the checksums of store/checksum.h lie: in notes, which nodes of older versions neither
+ * write nor delete. So whatever such a node does must leave no sum that is wrong, and none for
+ * ever. */
+#pragma once
+
+#include "store/checksum.h"
+#include "store/sqlite/sql.h"
+
+/* clang-format off */
+
+/* An object has one note, as in SQLite. The keeper removes it if an older node has left it. */
+#define PG_SUMS_TOPIC      "'" SQL_OBJECT_SUMS "'"
+#define PG_SUMS_NAME(id)   id "::TEXT::BYTEA"
+#define PG_ARE_SUMS_OF(id) " topic = " PG_SUMS_TOPIC " AND name = " PG_SUMS_NAME(id)
+/* So many octets of its list from that one on, counted from 1; NULL if there is none. */
+#define PG_SUMS(id, from, octets)                                                                  \
+    " (SELECT substr(json, " from ", " octets ") FROM notes WHERE" PG_ARE_SUMS_OF(id) ")"
+/* For the column id of these rows. With "name = ANY" a plan made for an empty table would go
+ * through the whole topic. */
+#define PG_DELETE_SUMS(from)                                                                       \
+    "(DELETE FROM notes WHERE ctid = ANY (ARRAY(SELECT"                                            \
+    " (SELECT ctid FROM notes WHERE" PG_ARE_SUMS_OF("id") ")" from ")))"
+
+/* During a reception each chunk has a note, and so has the tail of a partial; they expire after two
+ * weeks. Such a sum counts only if the transaction that wrote it also wrote the row with the octets
+ * (xmin), because an older node may have taken the reception over and replaced them. */
+#define PG_CHUNK_TOPIC              "'chunk-sums'"
+#define PG_CHUNK_NAME(content, seq) "int8send(" content ") || int8send(" seq ")"
+#define PG_ARE_CHUNK_SUMS_OF(content)                                                              \
+    " topic = " PG_CHUNK_TOPIC " AND name > int8send(" content ") AND name < int8send(" content " + 1)"
+#define PG_TAIL_TOPIC "'" SQL_PARTIAL_SUMS "'"
+#define PG_PUT_RECEIVED_SUM(topic, name, sum, from)                                                \
+    "(INSERT INTO notes SELECT " topic ", " name ","                                               \
+    " EXTRACT(EPOCH FROM now() + INTERVAL '14 days') * 1000, int8send(" sum ")" from               \
+    " ON CONFLICT (topic, name) DO UPDATE SET until_ms = excluded.until_ms, json = excluded.json)"
+#define PG_RECEIVED_SUM(topic, name, row)                                                          \
+    " (SELECT json FROM notes n WHERE topic = " topic " AND name = " name " AND n.xmin = " row ".xmin)"
+/* Of the row of chunks, or of partials, that has this alias. */
+#define PG_CHUNK_SUM(row) PG_RECEIVED_SUM(PG_CHUNK_TOPIC, PG_CHUNK_NAME(row ".content", row ".seq"), row)
+#define PG_TAIL_SUM(row)  PG_RECEIVED_SUM(PG_TAIL_TOPIC, PG_SUMS_NAME(row ".object_id"), row)
+
+/* clang-format on */

@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "store/postgresql/sql/dead_rows.h"
+
+enum { NEAR_IDS = 128, FAR_IDS = 8192, FAR_MS = 1000, WHOLE_MS = 5 * 60 * 1000 };
+
+int64_t pg_lookback(struct pg_lookback *lookback, int64_t now_ms)
+{
+    if (now_ms < lookback->far_ms)
+        return NEAR_IDS;
+    lookback->far_ms = now_ms + FAR_MS;
+    if (now_ms < lookback->whole_ms)
+        return FAR_IDS;
+    lookback->whole_ms = now_ms + WHOLE_MS;
+    return INT64_MAX;
+}

@@ -1,0 +1,177 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "store/postgresql/sql/group.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+
+enum { KEYS_MAX = 2, OCTETS_MAX = 4 * TXN_OCTETS_MAX };
+
+struct row {
+    uint64_t place;
+    size_t order;
+    size_t at; /* its first value */
+};
+
+/* ---- collecting ------------------------------------------------------------------------------ */
+
+static void next_round(struct pg_group *group)
+{
+    group->round++;
+    group->marked = 0;
+}
+
+void pg_group_clear(struct pg_group *group)
+{
+    buf_free(&group->rows);
+    buf_init(&group->rows, OCTETS_MAX);
+    buf_free(&group->values);
+    buf_init(&group->values, OCTETS_MAX);
+    next_round(group);
+}
+
+static uint64_t place_of(const struct pg_group *group, enum pg_step_id step)
+{
+    return group->round * STEP_COUNT + step;
+}
+
+/* FNV-1a */
+uint64_t pg_hash(int kind, struct slice s)
+{
+    uint64_t hash = UINT64_C(0xcbf29ce484222325) * (uint64_t)kind;
+
+    for (size_t i = 0; i < s.len; i++)
+        hash = (hash ^ s.p[i]) * UINT64_C(0x100000001b3);
+    return hash;
+}
+
+/* Two things with one key cost a round, nothing else. */
+static uint64_t key_of(char letter, const union pg_value *value)
+{
+    const int kind = tolower(letter);
+
+    return pg_hash(kind, strchr("oids", kind) ? slice_make(&value->i, sizeof(value->i)) : value->b);
+}
+
+/* The key's mark, or a free one, which is of an earlier round. */
+static struct pg_mark *find_mark(struct pg_group *group, uint64_t key)
+{
+    size_t at = key % PG_MARKS;
+
+    while (group->marks[at].place / STEP_COUNT == group->round && group->marks[at].key != key)
+        at = (at + 1) % PG_MARKS;
+    return &group->marks[at];
+}
+
+static uint64_t find_place(struct pg_group *group, enum pg_step_id step,
+                           const union pg_value *values)
+{
+    const char *letters = pg_steps[step].keys;
+    uint64_t keys[KEYS_MAX];
+    uint64_t place = place_of(group, step);
+    bool fits = letters && group->marked < PG_MARKS / 2;
+    unsigned count = 0;
+
+    if (step <= STEP_LOCK_COUNTERS) /* before all rounds */
+        return step;
+    for (; letters && count < KEYS_MAX && letters[count]; count++) {
+        uint64_t last;
+
+        keys[count] = key_of(letters[count], &values[count]);
+        last = find_mark(group, keys[count])->place;
+        fits = fits && (isupper(letters[count]) ? last < place : last <= place);
+    }
+    if (!fits)
+        next_round(group);
+    place = place_of(group, step);
+    for (unsigned i = 0; i < count; i++)
+        *find_mark(group, keys[i]) = (struct pg_mark){keys[i], place};
+    group->marked += count;
+    if (!letters)
+        next_round(group);
+    return place;
+}
+
+static union pg_value *values_of(const struct pg_group *group)
+{
+    return (void *)group->values.p;
+}
+
+size_t pg_group_add(struct pg_group *group, enum pg_step_id step, const union pg_value *values)
+{
+    const struct row row = {.place = find_place(group, step, values),
+                            .order = group->rows.len,
+                            .at = group->values.len / sizeof(*values)};
+
+    buf_append(&group->rows, &row, sizeof(row));
+    buf_append(&group->values, values, strlen(pg_steps[step].statement.types) * sizeof(*values));
+    return row.at;
+}
+
+void pg_group_amend(struct pg_group *group, size_t at, const union pg_value *values, size_t count)
+{
+    if (!group->values.error)
+        memcpy(values_of(group) + at, values, count * sizeof(*values));
+}
+
+/* ---- sending --------------------------------------------------------------------------------- */
+
+static int by_place(const void *left, const void *right)
+{
+    const struct row *a = left;
+    const struct row *b = right;
+
+    if (a->place != b->place)
+        return a->place < b->place ? -1 : 1;
+    return (a->order > b->order) - (a->order < b->order);
+}
+
+static int send_arrays(struct pg_line *line, const struct pg_statement *statement,
+                       const union pg_value *values, const struct row *rows, size_t count)
+{
+    const size_t columns = strlen(statement->types);
+    union pg_value arrays[PG_VALUES_MAX] = {{0}};
+    size_t ends[PG_VALUES_MAX + 1] = {0};
+    struct buf all;
+    int rc;
+
+    buf_init(&all, OCTETS_MAX);
+    for (size_t c = 0; c < columns; c++) {
+        pg_array_begin(&all, statement->types[c], count);
+        for (size_t r = 0; r < count; r++)
+            pg_array_add(&all, statement->types[c], values[rows[r].at + c]);
+        ends[c + 1] = all.len;
+    }
+    for (size_t c = 0; c < columns; c++)
+        arrays[c].b = slice_sub(buf_view(&all), ends[c], ends[c + 1] - ends[c]);
+    rc = all.error;
+    if (rc)
+        pg_close(line);
+    pg_send(line, statement, arrays);
+    buf_free(&all);
+    return rc;
+}
+
+int pg_group_send(struct pg_group *group, struct pg_line *line)
+{
+    struct row *rows = (void *)group->rows.p;
+    const size_t count = group->rows.len / sizeof(*rows);
+    const union pg_value *values = values_of(group);
+    int rc = group->rows.error ? group->rows.error : group->values.error;
+
+    if (count)
+        qsort(rows, count, sizeof(*rows), by_place);
+    for (size_t first = 0, end = 1; first < count && !rc; first = end++) {
+        const struct pg_step *step = &pg_steps[rows[first].place % STEP_COUNT];
+        const struct pg_statement *statement = &step->statement;
+        const size_t most = step->rows_max ? step->rows_max : count;
+
+        if (!isupper(statement->types[0])) {
+            pg_send(line, statement, &values[rows[first].at]);
+            continue;
+        }
+        while (end < count && end - first < most && rows[end].place == rows[first].place)
+            end++;
+        rc = send_arrays(line, statement, values, &rows[first], end - first);
+    }
+    return rc;
+}

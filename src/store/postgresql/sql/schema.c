@@ -1,0 +1,368 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "store/postgresql/sql/schema.h"
+
+#include "store/postgresql/sql/completeness.h"
+
+#include <stdio.h>
+
+#define INT    " BIGINT NOT NULL"
+#define OCTETS " BYTEA NOT NULL"
+#define ZERO   INT " DEFAULT 0"
+#define EMPTY  OCTETS " DEFAULT ''"
+#define KEY    " BIGINT PRIMARY KEY"
+#define DRAWN  " BIGINT GENERATED ALWAYS AS IDENTITY"
+
+/* As in store/sqlite/sql.c and store/shared.h, and besides:
+ * chunks: longer contents, by a number of their own, which objects.chunked or loose.content has.
+ * loose: contents that are being received, and by which node.
+ * doomed: contents that have lost an owner; the keeper removes them unless they have another.
+ * events_new: events that have no number yet.
+ * Mail is not compressed: most of it is gone within a second. Where an index repeats a key, it has
+ * "id + 0": while a table is empty, the planner would take either index for the other, for good. */
+static const char *const version_1[] = {
+    /* IF NOT EXISTS would need the right to create one, even if it exists. */
+    "DO $$BEGIN IF " PG_NAMESPACE " IS NULL"
+    " THEN EXECUTE format('CREATE SCHEMA %I', " PG_SCHEMA_NAME "); END IF; END$$",
+    "CREATE TABLE meta (name TEXT PRIMARY KEY, value" INT ")",
+    "INSERT INTO meta VALUES ('schema', 0), ('epoch', 0), ('directory', 0)",
+    "CREATE FUNCTION refuse(code INTEGER, why TEXT, id BIGINT) RETURNS BOOLEAN LANGUAGE plpgsql AS"
+    " $$BEGIN RAISE '%', concat_ws(' ', why, id)"
+    " USING ERRCODE = '" PG_REFUSAL "' || lpad((-code)::TEXT, 3, '0'); END$$",
+    "CREATE TABLE objects (id" KEY ", kind" INT ", priority" INT ", arrival_ms" INT
+    ", content_len" INT ", chunked BIGINT, chunked_len BIGINT, mts_id" OCTETS ", source" OCTETS
+    ", envelope" OCTETS ", content BYTEA) WITH (toast_tuple_target = 8160)",
+    "ALTER TABLE objects ALTER envelope SET STORAGE EXTERNAL, ALTER content SET STORAGE EXTERNAL",
+    "CREATE INDEX objects_by_content ON objects (chunked) WHERE chunked IS NOT NULL",
+    "CREATE TABLE chunks (content" INT ", seq" INT ", data" OCTETS ", PRIMARY KEY (content, seq))",
+    "ALTER TABLE chunks ALTER data SET STORAGE EXTERNAL",
+    "CREATE TABLE loose (object_id" KEY ", content" DRAWN ", node" INT ")",
+    "CREATE TABLE doomed (id" DRAWN " PRIMARY KEY, content" INT ")",
+    "CREATE TABLE partials (object_id" KEY ", chunks" INT ", state" OCTETS ", tail" OCTETS ")",
+    "ALTER TABLE partials ALTER tail SET STORAGE EXTERNAL",
+    "CREATE TABLE frames (object_id" INT ", start" INT ", octets" OCTETS
+    ", PRIMARY KEY (object_id, start))",
+    "CREATE TABLE items (id" KEY ", object_id" INT ", state" INT ", attempts" INT ", next_ms" INT
+    ", expires_ms" INT ", queue" OCTETS ", recipients" OCTETS ", reason" OCTETS ", kind" INT
+    ", priority" INT ", arrival_ms" INT ", content_len" INT ", mts_id" OCTETS ", source" OCTETS
+    ", rank" INT ")",
+    "CREATE INDEX items_by_queue ON items (queue, rank, arrival_ms, (id + 0))",
+    "CREATE INDEX items_by_object ON items (object_id)",
+    "CREATE TABLE deliveries (id" KEY ", object_id" INT ", mailbox" OCTETS ", delivered_ms" INT
+    ", seen" INT ", envelope" OCTETS ")",
+    "CREATE INDEX deliveries_by_mailbox ON deliveries (mailbox, (id + 0))",
+    "CREATE INDEX deliveries_by_object ON deliveries (object_id)",
+    "CREATE TABLE digests (digest BYTEA PRIMARY KEY, until_ms" INT ")",
+    "CREATE INDEX digests_by_time ON digests (until_ms)",
+    "CREATE TABLE track (id" DRAWN " PRIMARY KEY, time_ms" INT ", mts_id" OCTETS ", action" OCTETS
+    ", detail" OCTETS ")",
+    "CREATE INDEX track_by_local_id ON track (" PG_LOCAL_ID ", (id + 0))",
+    "CREATE TABLE events_new (id" DRAWN " PRIMARY KEY, time_ms" INT ", number" INT ", severity" INT
+    ", json" OCTETS ")",
+    "CREATE TABLE events (seq" KEY ", time_ms" INT ", number" INT ", severity" INT ", json" OCTETS
+    ")",
+    "CREATE INDEX events_grave ON events ((seq + 0)) WHERE severity >= 2",
+    "CREATE TABLE entries (dn BYTEA PRIMARY KEY, class_name" OCTETS ", json" OCTETS ")",
+    "CREATE TABLE notes (topic" OCTETS ", name" OCTETS ", until_ms" INT ", json" OCTETS
+    ", PRIMARY KEY (topic, name))",
+    "CREATE INDEX notes_by_time ON notes (until_ms)",
+    "CREATE TABLE nodes (epoch" INT ", session" ZERO ", beat" ZERO ", dead" ZERO ", speaks" INT
+    ", directory" ZERO ", flags" ZERO ", name" OCTETS ", addresses" EMPTY ", json" EMPTY
+    ", PRIMARY KEY (epoch, session)) WITH (fillfactor = 20)",
+    "CREATE TABLE queues (dn BYTEA PRIMARY KEY, id" INT ", home" ZERO ", moves" ZERO
+    ", activation" ZERO ", open_retry" ZERO ", length" ZERO ", json" EMPTY
+    ") WITH (fillfactor = 50)",
+    "CREATE TABLE calls (id" KEY ", queue" OCTETS ")",
+    "CREATE TABLE orders (id" KEY ", node" INT ", what" OCTETS ", answer BYTEA)",
+    NULL,
+};
+
+const struct pg_schema pg_schema = {1, (const char *const *const[]){version_1}};
+
+#define VERSION      "(SELECT value FROM meta WHERE name = 'schema')"
+#define NEXT_VERSION "UPDATE meta SET value = value + 1 WHERE name = 'schema'"
+/* How many statements of the next step have been run. */
+#define PROGRESS "COALESCE((SELECT value FROM meta WHERE name = 'step'), 0)"
+#define ALL_KNOW_NEXT                                                                              \
+    "(" VERSION " = $1 AND NOT EXISTS (SELECT FROM nodes WHERE dead = 0 AND speaks <= $1))"
+
+/* Appends the names that follow these words at the beginning of a statement. */
+static void list_created(const struct pg_schema *schema, int64_t version, const char *words,
+                         struct buf *names)
+{
+    for (int i = 0; i < version; i++) {
+        for (const char *const *sql = schema->steps[i]; *sql; sql++) {
+            const char *name = *sql + strlen(words);
+
+            if (strncmp(*sql, words, strlen(words)) == 0)
+                buf_printf(names, "%s%.*s", names->len ? " " : "", (int)strcspn(name, " ("), name);
+        }
+    }
+}
+
+/* A restore may have broken off, or have been made by another user. It makes keys and indexes last,
+ * and without a key a duplicate would not be noticed. */
+static int check_parts(struct pg_line *line, const struct pg_schema *schema, int64_t version)
+{
+    /* clang-format off */
+#define NAMES(list) "string_to_table(encode(" list ", 'escape'), ' ') name"
+    static const struct pg_statement find = {"bbb",
+        "SELECT 'table', name || CASE WHEN found IS NULL THEN ' is missing'"
+        "  ELSE ' denies ' || use || ' to ' || current_user END"
+        " FROM " NAMES("$1") ", to_regclass(name) found, unnest(ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']) use"
+        " WHERE has_table_privilege(found, use) IS NOT TRUE"
+        " UNION ALL SELECT 'table', name || ' has no primary key' FROM " NAMES("$1") " WHERE NOT EXISTS"
+        "  (SELECT FROM pg_index WHERE indrelid = to_regclass(name) AND indisprimary AND indisvalid OFFSET 0)"
+        " UNION ALL SELECT 'table', name || ' has no identity column'"
+        "  FROM unnest(ARRAY['loose', 'doomed', 'track', 'events_new']) name WHERE NOT EXISTS"
+        "  (SELECT FROM pg_attribute WHERE attrelid = to_regclass(name) AND attidentity <> '' OFFSET 0)"
+        " UNION ALL SELECT 'index', name || ' is missing or invalid' FROM " NAMES("$2") " WHERE NOT EXISTS"
+        "  (SELECT FROM pg_index WHERE indexrelid = to_regclass(name) AND indisvalid OFFSET 0)"
+        " UNION ALL SELECT 'function', name || ' is missing, or denied to ' || current_user FROM " NAMES("$3")
+        "  WHERE has_function_privilege(to_regproc(name), 'EXECUTE') IS NOT TRUE LIMIT 1"};
+    /* clang-format on */
+    static const char *const kinds[] = {"CREATE TABLE ", "CREATE INDEX ", "CREATE FUNCTION "};
+    enum { KINDS = sizeof(kinds) / sizeof(kinds[0]), NAMES_MAX = 4096 };
+    union pg_value lists[PG_VALUES_MAX] = {{0}};
+    struct buf names[KINDS];
+    PGresult *rows = NULL;
+    int rc = X4_OK;
+
+    for (int i = 0; i < KINDS; i++) {
+        buf_init(&names[i], NAMES_MAX);
+        list_created(schema, version, kinds[i], &names[i]);
+        lists[i].b = buf_view(&names[i]);
+        rc = rc ? rc : names[i].error;
+    }
+    if (!rc)
+        rc = pg_run(line, &find, lists, &rows);
+    if (PQntuples(rows)) {
+        snprintf(line->text, sizeof(line->text), "%s %s.%s", PQgetvalue(rows, 0, 0), line->schema,
+                 PQgetvalue(rows, 0, 1));
+        rc = X4_EUNSUPP;
+    }
+    PQclear(rows);
+    for (int i = 0; i < KINDS; i++)
+        buf_free(&names[i]);
+    return rc;
+}
+
+/* As pg_check_schema(), once meta is known to exist. */
+static int check_tables(struct pg_line *line, const struct pg_schema *schema, int64_t *version)
+{
+    static const struct pg_statement get = {
+        "", "SELECT " VERSION ", " PG_IS_COPIED ", (SELECT COUNT(*) FROM meta"
+            " WHERE name IN ('schema', 'epoch', 'directory')) = 3"};
+    PGresult *rows;
+    int rc = pg_run(line, &get, NULL, &rows);
+    struct pg_row row = {.rows = rows};
+    bool is_copied, has_rows;
+
+    *version = pg_int(&row);
+    is_copied = pg_int(&row);
+    has_rows = pg_int(&row);
+    PQclear(rows);
+    if (rc)
+        return rc;
+    if (!has_rows) {
+        snprintf(line->text, sizeof(line->text), "the copy is incomplete: table %s.meta lacks rows",
+                 line->schema);
+        return X4_EUNSUPP;
+    }
+    if (*version <= 0 || *version > schema->version) {
+        snprintf(line->text, sizeof(line->text),
+                 "the database has schema %lld, this program knows %d", (long long)*version,
+                 schema->version);
+        return X4_EUNSUPP;
+    }
+    rc = check_parts(line, schema, *version);
+    return rc || !is_copied ? rc : pg_check_copy(line);
+}
+
+int pg_check_schema(struct pg_line *line, const struct pg_schema *schema, int64_t *version)
+{
+    enum { NOTHING, ONLY_OTHERS, META };
+    static const struct pg_statement exists = {
+        "", "SELECT CASE WHEN to_regclass(" PG_SCHEMA_NAME " || '.meta') IS NOT NULL THEN 2"
+            " WHEN to_regclass(" PG_SCHEMA_NAME " || '.events_new') IS NOT NULL THEN 1 ELSE 0 END"};
+    int64_t found;
+    const int rc = pg_run_int(line, &exists, NULL, &found);
+
+    *version = 0;
+    if (rc || found == META)
+        return rc ? rc : check_tables(line, schema, version);
+    if (found == ONLY_OTHERS)
+        return check_parts(line, schema, 1);
+    snprintf(line->text, sizeof(line->text), "no MTA has used this database yet");
+    return X4_ENOTFOUND;
+}
+
+int pg_adopt_copy(struct pg_line *line, const struct pg_schema *schema)
+{
+    static const struct pg_statement ask = {"", "SELECT " PG_IS_COPIED};
+    int64_t is_copied, version;
+    int rc = pg_run_int(line, &ask, NULL, &is_copied);
+
+    if (rc || !is_copied)
+        return rc;
+    rc = pg_check_schema(line, schema, &version);
+    if (rc)
+        return rc;
+    pg_send_mark_of_original(line);
+    return pg_commit(line, NULL);
+}
+
+/* Nobody joins while the schema changes. */
+static void await_turn(struct pg_line *line)
+{
+    pg_send_once(line, "SELECT set_config('lock_timeout', '8s', TRUE)");
+    pg_send_once(line, PG_TURN("'schema'"));
+}
+
+static void send_step(struct pg_line *line, const char *const *step)
+{
+    for (; *step; step++)
+        pg_send_once(line, *step);
+    pg_send_once(line, NEXT_VERSION);
+}
+
+/* What to do if the role can make no schema and has none; else "". It is asked beforehand, because
+ * a refusal ends the connection. */
+static void advise_on_schema(struct pg_line *line, char *advice, size_t size)
+{
+    static const struct pg_statement ask = {
+        "", "SELECT format('; let its owner run CREATE SCHEMA %I AUTHORIZATION %I',"
+            " " PG_SCHEMA_NAME ", current_user) WHERE " PG_NAMESPACE " IS NULL"
+            " AND NOT has_database_privilege(current_database(), 'CREATE')"};
+    PGresult *rows = NULL;
+
+    (void)pg_run(line, &ask, NULL, &rows);
+    snprintf(advice, size, "%s", PQntuples(rows) ? PQgetvalue(rows, 0, 0) : "");
+    PQclear(rows);
+}
+
+/* Of nodes that start together all but one fail, and find the tables then. */
+static int create(struct pg_line *line, const struct pg_schema *schema, bool for_good)
+{
+    char why[ENGINE_TEXT], advice[ENGINE_TEXT / 2];
+    int64_t version;
+    int rc;
+
+    advise_on_schema(line, advice, sizeof(advice));
+    if (!for_good)
+        pg_send_once(line, "BEGIN");
+    await_turn(line);
+    for (int i = 0; i < schema->version; i++)
+        send_step(line, schema->steps[i]);
+    if (!for_good)
+        pg_send_once(line, "ROLLBACK");
+    rc = pg_commit(line, NULL);
+    memcpy(why, line->text, sizeof(why));
+    if (rc && !for_good) {
+        pg_send_once(line, "ROLLBACK");
+        (void)pg_commit(line, NULL);
+    }
+    if (!rc || pg_check_schema(line, schema, &version) == X4_OK)
+        return X4_OK;
+    if (*advice)
+        snprintf(line->text, sizeof(line->text), "the tables cannot be made: %.100s%s", why,
+                 advice);
+    else
+        snprintf(line->text, sizeof(line->text), "the tables cannot be made: %.200s", why);
+    return rc;
+}
+
+int pg_rehearse_tables(struct pg_line *line, const struct pg_schema *schema)
+{
+    return create(line, schema, false);
+}
+
+/* clang-format off */
+#define AFTER_IDS(table, id)                                                                       \
+    "(SELECT (MAX(" id ") >> 32) + 1 FROM " table " WHERE " id " < 2000000000::BIGINT << 32)"
+/* clang-format on */
+
+/* An epoch is at least the seconds since 2020, so that a restored database does not reuse ids; and
+ * above those in use, whatever clock and counter say. */
+int pg_join(struct pg_line *line, const struct pg_schema *schema, const char *name, int64_t *epoch)
+{
+    /* clang-format off */
+    static const struct pg_statement join = {"bi",
+        "WITH e AS (UPDATE meta SET value = GREATEST(value + 1,"
+        "  (EXTRACT(EPOCH FROM now())::BIGINT - 1577836800) % 2000000000,"
+        "  (SELECT MAX(epoch) + 1 FROM nodes), " AFTER_IDS("objects", "id") "," AFTER_IDS("items", "id") ","
+        AFTER_IDS("partials", "object_id") "," AFTER_IDS("chunks", "content") ")"
+        "  WHERE name = 'epoch' RETURNING value)"
+        " INSERT INTO nodes (epoch, name, speaks) SELECT value, $1, $2 FROM e RETURNING epoch,"
+        PG_UNLESS(VERSION " > $2", PG_EUNSUPP, "the database has just got schema", VERSION)};
+    /* clang-format on */
+    int64_t version;
+    int rc = pg_check_schema(line, schema, &version);
+
+    if (rc == X4_ENOTFOUND)
+        rc = create(line, schema, true);
+    if (rc)
+        return rc;
+    await_turn(line);
+    pg_send_mark_of_original(line);
+    return pg_run_int(line, &join, PG_VALUES({.b = slice_str(name)}, {schema->version}), epoch);
+}
+
+/* sql: the statement of that number in the step from that version; NULL ends the step. It gives up
+ * a lock sooner than the writers that wait behind it. */
+static int advance(struct pg_line *line, int64_t version, int64_t number, const char *sql)
+{
+    static const struct pg_statement prove = {
+        "ii", "SELECT" PG_UNLESS("NOT " ALL_KNOW_NEXT " OR " PROGRESS " <> $2", PG_ESTALE,
+                                 "no step from schema", "$1")};
+    static const struct pg_statement note = {
+        "i", "INSERT INTO meta VALUES ('step', $1) ON CONFLICT (name) DO UPDATE SET value = $1"};
+
+    pg_send_once(line, "SELECT set_config('lock_timeout', '100ms', TRUE)");
+    pg_send_once(line, PG_TURN("'schema'"));
+    pg_send(line, &prove, PG_VALUES({version}, {number}));
+    pg_send_once(line, sql ? sql : NEXT_VERSION);
+    return pg_run(line, &note, PG_VALUES({sql ? number + 1 : 0}), NULL);
+}
+
+/* A transaction for each statement: one that held a table while it waited for the next would
+ * deadlock with the writers, and stop all nodes at each attempt. */
+int pg_upgrade(struct pg_line *line, const struct pg_schema *schema)
+{
+    static const struct pg_statement ask = {"i", "SELECT CASE WHEN " ALL_KNOW_NEXT " THEN " PROGRESS
+                                                 " ELSE -1 END"};
+    int64_t version = 0;
+    int64_t done = -1;
+    int rc = pg_check_schema(line, schema, &version);
+
+    if (!rc && version < schema->version)
+        rc = pg_run_int(line, &ask, PG_VALUES({version}), &done);
+    for (int64_t number = 0; !rc && done >= 0; number++) {
+        const char *sql = schema->steps[version][number];
+
+        if (number >= done)
+            rc = advance(line, version, number, sql);
+        if (!sql)
+            break;
+    }
+    return rc == X4_ESTALE ? X4_OK : rc;
+}
+
+/* All versions can use either key, so this is no step, and closes no way back. It hardly waits for
+ * its lock, because the writers would queue behind it. */
+int pg_widen_key_of_nodes(struct pg_line *line)
+{
+    static const struct pg_statement ask = {
+        "", "SELECT EXISTS (SELECT FROM pg_index, pg_class WHERE indrelid = 'nodes'::regclass"
+            " AND indexrelid = to_regclass('nodes_pkey') AND indnkeyatts = 1"
+            " AND pg_class.oid = indrelid AND pg_has_role(relowner, 'USAGE'))"};
+    int64_t is_narrow;
+    int rc = pg_run_int(line, &ask, NULL, &is_narrow);
+
+    if (rc || !is_narrow)
+        return rc;
+    pg_send_once(line, "SELECT set_config('lock_timeout', '20ms', TRUE)");
+    pg_send_once(line,
+                 "ALTER TABLE nodes DROP CONSTRAINT nodes_pkey, ADD PRIMARY KEY (epoch, session)");
+    rc = pg_commit(line, NULL);
+    return rc == X4_ETIMEOUT ? X4_OK : rc;
+}

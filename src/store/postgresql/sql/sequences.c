@@ -1,0 +1,52 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Logical replication copies no sequences, and operators set them by hand. So none is trusted: one
+ * that is behind the numbers in use is raised. */
+#include "store/postgresql/node/node.h"
+
+/* clang-format off */
+
+/* The highest number in use, if it is beyond the sequence's last. */
+#define BEYOND(table, column, more)                                                                \
+    "(SELECT MAX(" column ") FROM " table " WHERE " column " > last" more ")"
+
+/* Only nodes of version 0.2.0 draw from the sequence of "loose", and they overwrite the chunks that
+ * have their number. Ours are from 2^32 on, so that sequence must stay below those too. The leap
+ * clears numbers that other nodes have drawn and not yet committed. */
+static const struct pg_statement repair = {"",
+    "WITH s AS MATERIALIZED (SELECT owner, sequence,"
+    "  CASE WHEN has_sequence_privilege(sequence, 'UPDATE')"
+    "   AND has_sequence_privilege(sequence, 'SELECT, USAGE')"
+    "   THEN COALESCE(pg_sequence_last_value(sequence), 0) END AS last"
+    "  FROM (VALUES ('track', 'id'), ('events_new', 'id'), ('doomed', 'id'), ('loose', 'content'))"
+    "  drawn (owner, number), pg_get_serial_sequence(owner, number) sequence),"
+    " behind AS MATERIALIZED (SELECT sequence, CASE"
+    "  WHEN owner = 'track' THEN " BEYOND("track", "id", "")
+    "  WHEN owner = 'events_new' THEN " BEYOND("events_new", "id", "")
+    "  WHEN owner = 'doomed' THEN " BEYOND("doomed", "id", "")
+    "  WHEN last < 4294967296 THEN " BEYOND("chunks", "content", " AND content < 4294967296")
+    "  ELSE (SELECT COALESCE(MAX(content), 0) FROM chunks WHERE content < 4294967296) END AS used"
+    "  FROM s WHERE last IS NOT NULL)"
+    " SELECT COUNT(setval(sequence, used + 4096)) FROM behind"};
+
+/* clang-format on */
+
+/* The low 12 bits of a delivery's id name its counter. No counter goes beyond that limit. In a copy
+ * of a store on disk, deliveries that have been deleted may have had any id below the epoch. */
+static const struct pg_statement count_of_deliveries = {
+    "", "SELECT GREATEST(MAX(id) >> 12, (SELECT LEAST(value, 2000000000) << 20 FROM meta"
+        " WHERE name = 'epoch')) FROM deliveries WHERE id < 9000000000000000000"};
+
+int pg_repair_sequences(struct pg_line *line, int64_t *least_count)
+{
+    pg_send_once(line, PG_TURN("'sequences'"));
+    pg_send(line, &repair, NULL);
+    return least_count ? pg_run_int(line, &count_of_deliveries, NULL, least_count)
+                       : pg_commit(line, NULL);
+}
+
+/* The server names the index in every language. */
+bool pg_drew_used_number(const struct pg_line *line)
+{
+    return strstr(line->text, "track_pkey") || strstr(line->text, "events_new_pkey") ||
+           strstr(line->text, "doomed_pkey");
+}

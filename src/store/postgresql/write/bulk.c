@@ -1,0 +1,126 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The line for chunks and partials (store/bulk.h). It is fenced and settled like the writer's, but
+ * by a row of its own, because the node's row would stay locked while megabytes are flushed. The
+ * line begins as a lost one: so the first long content opens it, and makes the row. */
+#include "store/postgresql/node/node.h"
+
+/* The row's value is the session, and the beat in its low bits. */
+#define HEARTBEAT_BITS "40"
+#define HEARTBEAT      "(meta.value % (1::BIGINT << " HEARTBEAT_BITS "))"
+#define SESSION        "(meta.value >> " HEARTBEAT_BITS ")"
+#define LIVING         " FROM nodes WHERE epoch = $1 AND dead = 0"
+
+static struct pg_bulk *bulk_of(struct engine *engine)
+{
+    return (struct pg_bulk *)engine;
+}
+
+static int nothing_to_do(struct engine *engine)
+{
+    (void)engine;
+    return X4_OK;
+}
+
+static int apply(struct engine *engine, const struct op *op)
+{
+    struct pg_bulk *b = bulk_of(engine);
+
+    if (!pg_add_reception(b->owner, &b->group, op))
+        return pg_fail(&b->line, X4_EUNSUPP, NULL);
+    return X4_OK;
+}
+
+/* Whether the content is complete shows when its object is put. */
+static int settle(struct engine *engine, const struct op *op)
+{
+    (void)op;
+    return nothing_to_do(engine);
+}
+
+static void clear(struct engine *engine)
+{
+    pg_group_clear(&bulk_of(engine)->group);
+}
+
+static int run(struct pg_bulk *b, const struct pg_statement *fence, int64_t *heartbeat)
+{
+    const int rc =
+        pg_run_durably(&b->line, fence, PG_VALUES({b->base.epoch}, {b->session}), heartbeat);
+
+    if (rc != X4_ETIMEOUT)
+        return rc;
+    (void)pg_end_stalled(&b->line);
+    return pg_fail(&b->line, X4_ELOST, "another session holds a lock");
+}
+
+static int commit(struct engine *engine)
+{
+    static const struct pg_statement fence = {
+        "ii",
+        PG_FENCE("UPDATE meta SET value = value + 1 WHERE ctid = (SELECT ctid FROM meta" PG_NEWEST(
+                     "name", PG_BULK_ROW) ") AND " SESSION " = $2 AND " PG_IS_ALIVE("$1"),
+                 HEARTBEAT)};
+    struct pg_bulk *b = bulk_of(engine);
+    int64_t heartbeat;
+    int rc;
+
+    if (pg_group_send(&b->group, &b->line))
+        return pg_fail(&b->line, X4_ENOMEM, NULL);
+    rc = run(b, &fence, &heartbeat);
+    if (rc)
+        return pg_unless_fenced(&b->line, engine->epoch, rc);
+    b->heartbeat = heartbeat;
+    clear(engine);
+    return X4_OK;
+}
+
+/* As pg_settle_line(). The lock keeps a takeover from missing a row that is just being made. */
+static int settle_line(struct engine *engine, bool *committed)
+{
+    static const struct pg_statement fence = {
+        "ii",
+        PG_FENCE("INSERT INTO meta SELECT " PG_BULK_ROW ", $2 << " HEARTBEAT_BITS LIVING
+                 " FOR SHARE ON CONFLICT (name) DO UPDATE SET value = excluded.value + " HEARTBEAT
+                 " WHERE " SESSION " < $2",
+                 HEARTBEAT)};
+    struct pg_bulk *b = bulk_of(engine);
+    int64_t heartbeat;
+    int rc = pg_connect(&b->line);
+
+    if (rc)
+        return rc;
+    b->session++;
+    rc = run(b, &fence, &heartbeat);
+    if (rc)
+        return rc;
+    if (heartbeat < b->heartbeat)
+        return pg_end_node(b->owner, &b->line, true);
+    *committed = heartbeat > b->heartbeat;
+    b->heartbeat = heartbeat;
+    return X4_OK;
+}
+
+static const char *text(const struct engine *engine)
+{
+    return ((const struct pg_bulk *)engine)->line.text;
+}
+
+struct engine *pg_bulk(struct engine *engine)
+{
+    static const struct engine_shared_ops shared = {.settle_line = settle_line};
+    static const struct engine_ops ops = {.shared = &shared,
+                                          .begin = nothing_to_do,
+                                          .apply = apply,
+                                          .settle = settle,
+                                          .commit = commit,
+                                          .rollback = clear,
+                                          .recover = nothing_to_do,
+                                          .text = text};
+    struct pg_bulk *b = &pg_of(engine)->bulk;
+
+    b->base = (struct engine){.ops = &ops, .epoch = engine->epoch};
+    b->owner = pg_of(engine);
+    b->line.patience_ms = PG_PATIENCE_MS;
+    clear(&b->base);
+    return &b->base;
+}

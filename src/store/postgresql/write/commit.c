@@ -1,0 +1,289 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The commit of a group: its steps and the fence, locks in its way, and a lost connection. */
+#include "store/postgresql/node/node.h"
+#include "store/postgresql/sql/completeness.h"
+
+#include <stdio.h>
+
+enum {
+    LEAVING_MS = 2000,
+    LOCKED_MS = 2000,
+    TURNS_PATIENCE_MS = 8 * PG_TURN_MS, /* all other nodes may be ahead of us */
+    STUCK_MS =
+        PG_TURN_MS + 2000, /* of a node's statement; a missing standby has been told by then */
+};
+
+int pg_fail(struct pg_line *line, int error, const char *text)
+{
+    snprintf(line->text, sizeof(line->text), "%s", text ? text : x4_strerror(error));
+    return error;
+}
+
+int pg_begin(struct engine *engine)
+{
+    struct pg_writer *w = &pg_of(engine)->writer;
+
+    buf_reset(&w->notification);
+    w->made = 0;
+    w->txn.begun = w->txn.has_bare_object = false;
+    w->has_events = w->takes_node = w->expires = false;
+    return pg_of(engine)->read_only ? X4_EDENIED : X4_OK;
+}
+
+void pg_rollback(struct engine *engine)
+{
+    pg_group_clear(&pg_of(engine)->writer.group);
+}
+
+/* If its wait for the standby is cancelled, a commit succeeds with a mere warning. */
+int pg_run_durably(struct pg_line *line, const struct pg_statement *statement,
+                   const union pg_value *values, int64_t *out)
+{
+    const int rc = pg_run_int(line, statement, values, out);
+
+    return !rc && line->warned ? pg_fail(line, X4_ELOST, "the wait for the standby was cancelled")
+                               : rc;
+}
+
+#define FENCE(change, condition)                                                                   \
+    PG_FENCE("UPDATE nodes SET " change " WHERE epoch = $1 AND dead = 0 AND " condition, "beat")
+
+/* The fence compares the beat too, because tables can be restored under an open connection. */
+static int run_group(struct pg_writer *w, int64_t epoch)
+{
+    static const struct pg_statement fence = {
+        "iiii", FENCE("beat = $3, session = $4", "session = $2 AND beat = $3 - 1")};
+    const union pg_value *values =
+        PG_VALUES({epoch}, {pg_session_column(w->session, w->heartbeat)}, {w->heartbeat + 1},
+                  {pg_session_column(w->session, w->heartbeat + 1)});
+    int64_t heartbeat;
+
+    if (pg_group_send(&w->group, &w->line))
+        return pg_fail(&w->line, X4_ENOMEM, NULL);
+    return pg_run_durably(&w->line, &fence, values, &heartbeat);
+}
+
+/* Somebody has set a sequence back. The caller must not take that for a duplicate. */
+static int run_group_repaired(struct pg_writer *w, int64_t epoch)
+{
+    int rc = pg_repair_sequences(&w->line, NULL);
+
+    if (!rc)
+        rc = run_group(w, epoch);
+    if (rc != X4_EEXIST || !pg_drew_used_number(&w->line))
+        return rc;
+    return pg_fail(&w->line, X4_EIO,
+                   "a sequence is behind its table, and this role may not set it");
+}
+
+static void note_stored(struct engine_pg *e)
+{
+    e->base.heartbeat = (struct heartbeat){e->writer.session, e->writer.heartbeat};
+    e->writer.heartbeat++;
+    e->writer.expiring |= e->writer.expires;
+    pg_notify(e, &e->writer.notification);
+}
+
+/* The group has failed before its fence, perhaps because of what a successor has done. */
+int pg_unless_fenced(struct pg_line *line, int64_t epoch, int error)
+{
+    static const struct pg_statement lives = {"i", "SELECT " PG_IS_ALIVE("$1")};
+    int64_t alive;
+
+    if (pg_run_int(line, &lives, PG_VALUES({epoch}), &alive) || alive)
+        return error;
+    return pg_fail(line, X4_EFENCED, NULL);
+}
+
+/* Are all locks that can stop a writer those of nodes that get on, or await their turn? */
+static bool only_nodes_lock(struct pg_line *line)
+{
+    static const struct pg_statement ask = {
+        "i", "SELECT NOT EXISTS (SELECT FROM pg_locks LEFT JOIN pg_stat_activity USING (pid)"
+             " WHERE database = (SELECT oid FROM pg_database WHERE datname = current_database())"
+             " AND (relation IS NULL OR relation IN"
+             "  (SELECT oid FROM pg_class WHERE relnamespace = " PG_NAMESPACE "))"
+             " AND mode NOT IN ('AccessShareLock', 'ShareUpdateExclusiveLock')"
+             " AND (pid IS NULL OR usename IS NOT NULL AND (application_name NOT LIKE 'x400d%'"
+             "  OR query_start < now() - $1 * INTERVAL '1 ms'"
+             "  AND wait_event_type IS DISTINCT FROM 'Lock')))"};
+    int64_t only;
+
+    return !pg_run_int(line, &ask, PG_VALUES({STUCK_MS}), &only) && only;
+}
+
+/* Nodes that take turns at a mailbox are slow: there is no session that an operator should end. */
+static void note_lock(struct engine_pg *e, bool in_the_way, int64_t began_ms)
+{
+    struct pg_writer *w = &e->writer;
+    int64_t waited_ms;
+    bool stays;
+
+    if (in_the_way && !w->locked_ms) {
+        w->locked_ms = began_ms;
+        w->takes_turns = !w->takes_node;
+    }
+    waited_ms = w->locked_ms ? pg_now_ms() - w->locked_ms : 0;
+    stays = in_the_way && waited_ms > LOCKED_MS;
+    if (in_the_way)
+        w->takes_turns = w->takes_turns && only_nodes_lock(&w->line);
+    else
+        w->locked_ms = 0;
+    if (w->takes_turns && (stays || !in_the_way))
+        pg_note_turn(e, (int)waited_ms);
+    pg_set_condition(e, DATABASE_LOCKED,
+                     stays && !w->takes_turns ? "another session holds a lock" : NULL);
+}
+
+/* Is the server at work on a commit of another node? That one ends even if the node has stalled. */
+static bool another_node_commits(struct pg_line *line)
+{
+    static const struct pg_statement ask = {
+        "", "SELECT EXISTS (SELECT FROM pg_stat_activity WHERE" PG_IS_AT_WORK
+            " AND starts_with(application_name, " PG_SITE " || ' ')"
+            " AND split_part(application_name, ' ', 2) IN ('writer', 'bulk')"
+            " AND wait_event_type IS DISTINCT FROM 'Lock')"};
+    int64_t commits;
+
+    return !pg_run_int(line, &ask, NULL, &commits) && commits;
+}
+
+/* Keeps its place in the server's queue for a lock, since a node that came back every 200 ms might
+ * never find it free. It locks its own row first, so that no takeover succeeds meanwhile. */
+static int run_group_in_turn(struct pg_writer *w, int64_t epoch)
+{
+    static const struct pg_statement await = {"i",
+                                              "SELECT set_config('lock_timeout', $1::TEXT, TRUE)"};
+    static const struct pg_statement lock = {
+        "ii", "SELECT FROM nodes WHERE epoch = $1 AND session = $2 FOR NO KEY UPDATE"};
+    const int patience_ms = w->line.patience_ms;
+    int rc;
+
+    pg_send(&w->line, &await, PG_VALUES({PG_TURN_MS}));
+    pg_send(&w->line, &lock, PG_VALUES({epoch}, {pg_session_column(w->session, w->heartbeat)}));
+    w->line.patience_ms = TURNS_PATIENCE_MS;
+    rc = run_group(w, epoch);
+    w->line.patience_ms = patience_ms;
+    return rc;
+}
+
+/* A lock that stays counts as a lost line: the group waits, and settling shows the other nodes that
+ * this one lives. */
+int pg_commit_group(struct engine *engine)
+{
+    struct engine_pg *e = pg_of(engine);
+    struct pg_writer *w = &e->writer;
+    const int64_t began_ms = pg_now_ms();
+    int rc;
+
+    pg_number_events(e);
+    rc = run_group(w, engine->epoch);
+    if (rc == X4_EEXIST && pg_drew_used_number(&w->line))
+        rc = run_group_repaired(w, engine->epoch);
+    if (rc == X4_ETIMEOUT) {
+        (void)pg_end_stalled(&w->line);
+        note_lock(e, true, began_ms);
+        if (w->takes_turns && !w->takes_node && another_node_commits(&w->line))
+            rc = run_group_in_turn(w, engine->epoch);
+        else
+            rc = run_group(w, engine->epoch);
+    }
+    note_lock(e, rc == X4_ETIMEOUT, began_ms);
+    if (rc == X4_ETIMEOUT)
+        return pg_fail(&w->line, w->takes_node ? X4_EBUSY : X4_ELOST,
+                       "another session holds a lock");
+    if (rc == X4_EFULL) /* deletions and beats must not fail for want of room for events */
+        w->numbered_ms = pg_now_ms() + STORE_LEASE_MS;
+    if (rc)
+        rc = pg_unless_fenced(&w->line, engine->epoch, rc);
+    if (rc)
+        return rc == X4_EFENCED ? pg_end_node(e, &w->line, false) : rc;
+    note_stored(e);
+    pg_group_clear(&w->group);
+    return X4_OK;
+}
+
+/* A new connection may lead to a logical replica, which has no sequences of ours and perhaps not
+ * all rows. Nothing is written into one that is incomplete. */
+static int connect_writer(struct engine_pg *e)
+{
+    struct pg_writer *w = &e->writer;
+    int rc;
+
+    pg_close_if_astray(&w->line);
+    if (w->line.conn && w->knows_server)
+        return X4_OK;
+    rc = pg_connect(&w->line);
+    if (!rc)
+        rc = pg_adopt_copy(&w->line, &pg_schema);
+    if (rc == X4_EUNSUPP) {
+        pg_set_condition(e, DATABASE_UNFIT, w->line.text);
+        pg_lead(e, NULL);
+    } else if (!rc) {
+        pg_lead(e, &w->line.server);
+        rc = pg_repair_sequences(&w->line, &w->least_count);
+    }
+    w->knows_server = !rc;
+    return rc;
+}
+
+/* The update waits for a commit that is still going on, one that has not begun fails by its old
+ * session, and its own commit takes all earlier ones to the standby. We choose the session, so that
+ * an attempt that arrives after a later one changes nothing. */
+int pg_settle_line(struct engine *engine, bool *committed)
+{
+    static const struct pg_statement settle = {
+        "ii", FENCE("session = session - " PG_SESSION " + $2", PG_SESSION " < $2")};
+    struct engine_pg *e = pg_of(engine);
+    struct pg_writer *w = &e->writer;
+    int64_t heartbeat = 0;
+    int rc = connect_writer(e);
+
+    w->session++;
+    if (!rc)
+        rc =
+            pg_run_durably(&w->line, &settle, PG_VALUES({engine->epoch}, {w->session}), &heartbeat);
+    if (rc == X4_ETIMEOUT)
+        (void)pg_end_stalled(&w->line);
+    if (rc == X4_EFENCED || (!rc && heartbeat < w->heartbeat))
+        rc = pg_end_node(e, &w->line, !rc);
+    *committed = !rc && heartbeat > w->heartbeat;
+    if (*committed)
+        note_stored(e);
+    return rc;
+}
+
+/* A lost line shows at the next commit. */
+int pg_expire_more(struct engine *engine, bool *more)
+{
+    static const struct pg_statement ask = {
+        "", "SELECT current_setting('x400.expiring', TRUE) = 'true'"};
+    struct pg_writer *w = &pg_of(engine)->writer;
+    int64_t left = false;
+    int rc = X4_OK;
+
+    if (w->expiring)
+        rc = pg_run_int(&w->line, &ask, NULL, &left);
+    if (left)
+        rc = pg_run(&w->line, &pg_steps[STEP_EXPIRE].statement, w->expire, NULL);
+    *more = w->expiring = left && !rc;
+    return rc == X4_ELOST || rc == X4_ETIMEOUT ? X4_OK : rc;
+}
+
+/* If this fails, the others find out by the beat. A tool that had the database to itself leaves no
+ * row, which operators would see as a node that has gone. */
+void pg_leave(struct engine_pg *e)
+{
+    struct pg_line *line = &e->writer.line;
+    const union pg_value *epoch = PG_VALUES({e->base.epoch});
+
+    if (!e->writer.knows_server)
+        return;
+    line->patience_ms = LEAVING_MS;
+    pg_send(line, &pg_steps[STEP_SHUT_BULK].statement, epoch);
+    pg_send(line, &pg_steps[STEP_BURY_NODE].statement, epoch);
+    if (e->params.must_be_unused)
+        pg_send(line, &pg_steps[STEP_FORGET_NODE].statement, epoch);
+    if (pg_commit(line, NULL) == X4_OK)
+        (void)pg_record_evidence_at_stop(line);
+}

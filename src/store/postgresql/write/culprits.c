@@ -1,0 +1,116 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Names the transactions for which a group has failed, so that the others run again as one. */
+#include "store/postgresql/node/node.h"
+
+/* Of a digest, or of a place in a mailbox. */
+struct claim {
+    struct slice key;
+    int64_t quota;
+    struct store_txn *txn;
+};
+
+/* Both yield the indexes of the claims that fail. */
+#define CLAIMS " FROM unnest($1, $2) WITH ORDINALITY c (claimed, quota, n)"
+static const struct pg_statement known_digests = {
+    "BI",
+    "SELECT n - 1" CLAIMS " WHERE EXISTS (SELECT FROM digests WHERE digest = claimed OFFSET 0)"};
+static const struct pg_statement beyond_quotas = {
+    "BI", "WITH box AS MATERIALIZED (SELECT array_agg(n ORDER BY n) AS ns,"
+          " array_agg(quota ORDER BY n) AS quotas,"
+          " (SELECT COUNT(*) FROM deliveries WHERE mailbox = claimed) AS entries" CLAIMS
+          " GROUP BY claimed HAVING MAX(quota) > 0)"
+          " SELECT n - 1 FROM box, unnest(ns, quotas) WITH ORDINALITY u (n, quota, nth)"
+          " WHERE quota > 0 AND entries + nth > quota"};
+
+static void add_claim(struct buf *claims, struct claim claim)
+{
+    buf_append(claims, &claim, sizeof(claim));
+}
+
+/* Up to an expiry, after which a digest that is there now may be free. */
+static void list_claims(struct list *from, const struct list *to, struct buf *digests,
+                        struct buf *places)
+{
+    for (struct list *link = from; link != to; link = link->next) {
+        struct store_txn *txn = LIST_ITEM(link, struct store_txn, link);
+
+        for (const struct op *op = txn->first; op; op = op->next) {
+            const struct op_addition *a = &op->u.addition;
+
+            if (op->kind == OP_EXPIRE)
+                return;
+            if (op->kind == OP_PUT_DIGEST && op->u.digest.claim)
+                add_claim(digests, (struct claim){op->u.digest.digest, 0, txn});
+            for (size_t n = 0;
+                 op->kind == OP_EXPECT_ABSENT && n < store_digests_count(op->u.digests); n++)
+                add_claim(digests, (struct claim){store_digests_at(op->u.digests, n), 0, txn});
+            if (op->kind == OP_ADD_DELIVERY && a->how == ADD_DELIVERED)
+                add_claim(places, (struct claim){a->row.mailbox, a->quota, txn});
+        }
+    }
+}
+
+/* False: none fails. A lost line shows at the next commit. */
+static bool blame_claims(struct pg_line *line, const struct pg_statement *find,
+                         const struct buf *list)
+{
+    const struct claim *claims = (const void *)list->p;
+    const size_t count = list->len / sizeof(*claims);
+    PGresult *rows = NULL;
+    struct buf keys, quotas;
+    bool found = false;
+
+    buf_init(&keys, TXN_OCTETS_MAX);
+    buf_init(&quotas, TXN_OCTETS_MAX);
+    pg_array_begin(&keys, 'B', count);
+    pg_array_begin(&quotas, 'I', count);
+    for (size_t i = 0; i < count; i++) {
+        pg_array_add(&keys, 'B', (union pg_value){.b = claims[i].key});
+        pg_array_add(&quotas, 'I', (union pg_value){claims[i].quota});
+    }
+    if (count && !keys.error && !quotas.error)
+        (void)pg_run(line, find, PG_VALUES({.b = buf_view(&keys)}, {.b = buf_view(&quotas)}),
+                     &rows);
+    for (int i = 0; i < PQntuples(rows); i++) {
+        const uint64_t n = (uint64_t)pg_int(&(struct pg_row){rows, i});
+
+        if (n < count)
+            found = claims[n].txn->blamed = true;
+    }
+    PQclear(rows);
+    buf_free(&keys);
+    buf_free(&quotas);
+    return found;
+}
+
+/* Each further attempt would wait for the lock again. And a takeover is mostly stale because
+ * commits are slow, when looking for it by halves takes longest. One that was not is repeated. */
+static void blame_takeovers(struct list *from, const struct list *to)
+{
+    for (struct list *link = from; link != to; link = link->next) {
+        struct store_txn *txn = LIST_ITEM(link, struct store_txn, link);
+
+        for (const struct op *op = txn->first; op; op = op->next)
+            txn->blamed |= op->kind == OP_TAKE_NODE;
+    }
+}
+
+void pg_blame(struct engine *engine, int error, struct list *from, const struct list *to)
+{
+    struct pg_writer *w = &pg_of(engine)->writer;
+    struct buf digests, places;
+
+    if ((error == X4_EBUSY && w->locked_ms) || error == X4_ESTALE)
+        blame_takeovers(from, to);
+    if (error != X4_EEXIST)
+        return;
+    buf_init(&digests, TXN_OCTETS_MAX);
+    buf_init(&places, TXN_OCTETS_MAX);
+    list_claims(from, to, &digests, &places);
+    /* Duplicates go first, as they take no place. Who is denied one that stays free after all is
+     * decided upon again like the others, and finds it. */
+    if (!blame_claims(&w->line, &known_digests, &digests))
+        blame_claims(&w->line, &beyond_quotas, &places);
+    buf_free(&digests);
+    buf_free(&places);
+}

@@ -1,0 +1,379 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The operations of a transaction become rows of steps, which write.c commits. */
+#include "base/limits.h"
+#include "store/postgresql/node/node.h"
+
+enum { NUMBERING_MS = 100 };
+
+#define ADD_TO(group, step, ...) pg_group_add(group, step, PG_VALUES(__VA_ARGS__))
+#define ADD(w, step, ...)        ADD_TO(&(w)->group, step, __VA_ARGS__)
+
+static void lock_object(struct pg_writer *w, int64_t id)
+{
+    if (id != w->made)
+        ADD(w, STEP_LOCK_OBJECTS, {id});
+}
+
+static int64_t sum_value(const struct pg_group *group, struct slice octets)
+{
+    return octets.len ? (int64_t)sum_of(group->summer, octets) : SUM_UNKNOWN;
+}
+
+static void put_object(struct pg_writer *w, const struct store_object *o)
+{
+    const int64_t sum = (int64_t)sum_of_envelope(w->group.summer, o);
+
+    w->txn.has_bare_object = slice_present(o->content);
+    if (w->txn.has_bare_object) {
+        w->made = o->id;
+        lock_object(w, o->id);
+        w->txn.object_at =
+            ADD(w, STEP_NEW_OBJECTS, {o->id}, {o->kind}, {o->priority}, {o->arrival_ms},
+                {(int64_t)o->content_len}, {.b = o->mts_id}, {.b = o->source}, {.b = o->envelope},
+                {.b = o->content}, {sum}, {sum_value(&w->group, o->content)}, {0}, {0}, {0}, {0},
+                {0}, {.b = SLICE_NONE}, {.b = SLICE_NONE}, {.b = SLICE_NONE});
+    } else {
+        lock_object(w, o->id);
+        ADD(w, STEP_PUT_OBJECT, {o->id}, {o->kind}, {o->priority}, {o->arrival_ms},
+            {(int64_t)o->content_len}, {.b = o->mts_id}, {.b = o->source}, {.b = o->envelope},
+            {sum});
+    }
+}
+
+static void move_partial(struct pg_group *group, int64_t epoch, const struct store_partial *p)
+{
+    const int64_t from = p->former_id, to = p->object_id;
+
+    if (from != to)
+        ADD_TO(group, STEP_MOVE_CHUNKS, {from}, {to}, {epoch});
+    ADD_TO(group, STEP_MOVE_PARTIAL, {from}, {to}, {.b = p->former_state});
+    if (from != to)
+        ADD_TO(group, STEP_MOVE_FRAME, {from}, {to});
+}
+
+/* Not the id of its object: a reception that another node takes over gets a new id and keeps its
+ * content, while the first node may still put chunks under the old one. */
+static int64_t unused_content(struct engine_pg *e)
+{
+    return e->base.epoch << 32 | ++e->contents_drawn;
+}
+
+bool pg_add_reception(struct engine_pg *e, struct pg_group *group, const struct op *op)
+{
+    const int64_t epoch = e->base.epoch;
+    const struct op_chunk *c = &op->u.chunk;
+    const struct store_partial *p = &op->u.partial;
+
+    switch (op->kind) {
+    case OP_PUT_CHUNK:
+        ADD_TO(group, STEP_PUT_CHUNKS, {c->object_id}, {c->seq}, {.b = c->data},
+               {unused_content(e)}, {sum_value(group, c->data)});
+        break;
+    case OP_DROP_CHUNKS: ADD_TO(group, STEP_DROP_CHUNKS, {c->object_id}); break;
+    case OP_PUT_PARTIAL:
+        if (p->former_id)
+            move_partial(group, epoch, p);
+        ADD_TO(group, STEP_PUT_PARTIAL, {p->object_id}, {p->chunks}, {.b = p->state},
+               {.b = p->tail}, {p->frame_at}, {LIMIT_CHUNK}, {sum_value(group, p->tail)});
+        if (p->frame.len)
+            ADD_TO(group, STEP_PUT_FRAME, {p->object_id}, {p->frame_at}, {.b = p->frame});
+        break;
+    case OP_DELETE_PARTIAL: ADD_TO(group, STEP_DELETE_PARTIAL, {c->object_id}, {epoch}); break;
+    default: return false;
+    }
+    return true;
+}
+
+static void adopt(struct pg_writer *w, int64_t object_id)
+{
+    ADD(w, STEP_ADOPT, {object_id}, {LIMIT_CHUNK});
+}
+
+static void share_content(struct pg_writer *w, const struct op_share *share)
+{
+    lock_object(w, share->from);
+    adopt(w, share->from); /* it may be new in this transaction */
+    ADD(w, STEP_SHARE, {share->from}, {share->to});
+}
+
+/* Only this node makes ids of its epoch, so one that it has never named cannot be in the table. A
+ * transaction that is run again has named its ids before, and takes the longer way. */
+static bool name_item(struct pg_writer *w, int64_t epoch, int64_t id)
+{
+    const bool is_new = store_epoch_of(id) == epoch && id > w->highest_item;
+
+    if (is_new)
+        w->highest_item = id;
+    return is_new;
+}
+
+static void add_item(struct pg_writer *w, enum pg_step_id step, const struct store_item *i)
+{
+    lock_object(w, i->object_id);
+    ADD(w, step, {i->id}, {i->object_id}, {i->state}, {i->attempts}, {i->next_ms}, {i->expires_ms},
+        {.b = i->queue}, {.b = i->recipients}, {.b = i->reason});
+}
+
+static void put_item(struct pg_writer *w, int64_t epoch, const struct store_item *i)
+{
+    if (!name_item(w, epoch, i->id) || !w->txn.has_bare_object || i->object_id != w->made) {
+        add_item(w, STEP_PUT_ITEMS, i);
+        return;
+    }
+    w->txn.has_bare_object = false;
+    pg_group_amend(&w->group, w->txn.object_at + PG_NEW_ITEM_AT,
+                   PG_VALUES({i->id}, {i->state}, {i->attempts}, {i->next_ms}, {i->expires_ms},
+                             {.b = i->queue}, {.b = i->recipients}, {.b = i->reason}),
+                   PG_NEW_ITEM_VALUES);
+}
+
+static void put_delivery(struct pg_writer *w, const struct store_delivery *d)
+{
+    lock_object(w, d->object_id);
+    ADD(w, STEP_PUT_DELIVERIES, {d->id}, {d->object_id}, {.b = d->mailbox}, {d->delivered_ms},
+        {d->read}, {.b = d->envelope});
+}
+
+/* A counter for ids is locked until the commit. Mailboxes are spread over the first COUNTERS,
+ * and what nodes shelve over as many more. */
+static void add_delivery(struct pg_writer *w, int64_t epoch, const struct op_addition *a)
+{
+    enum { COUNTERS = 1024 };
+    const struct store_delivery *d = &a->row;
+
+    if (a->how == ADD_DELIVERED)
+        w->counter = (int64_t)(pg_hash(1, d->mailbox) % COUNTERS);
+    else if (a->how == ADD_SHELVED)
+        w->counter = COUNTERS + epoch % COUNTERS;
+    lock_object(w, d->object_id);
+    ADD(w, STEP_LOCK_COUNTERS, {w->counter});
+    ADD(w, STEP_ADD_DELIVERIES, {d->object_id}, {.b = d->mailbox}, {d->delivered_ms}, {d->read},
+        {.b = d->envelope}, {w->counter}, {a->how == ADD_ATTACHED}, {a->quota}, {w->least_count});
+}
+
+static void end_reference(struct pg_writer *w, enum pg_step_id step, const struct op_delete *gone)
+{
+    lock_object(w, gone->object_id);
+    ADD(w, step, {gone->id}, {gone->object_id});
+}
+
+static void delete_item(struct pg_writer *w, int64_t epoch, const struct op *op)
+{
+    const enum pg_step_id step = op->kind == OP_END_ITEM    ? STEP_END_ITEMS
+                                 : w->txn.only_deletes_item ? STEP_DELETE_AND_REAP
+                                                            : STEP_DELETE_ITEMS;
+
+    (void)name_item(w, epoch, op->u.gone.id);
+    end_reference(w, step, &op->u.gone);
+}
+
+/* Of a transaction, from its first operation on. */
+static bool only_deletes_item(const struct op *op)
+{
+    unsigned deleted = 0;
+
+    for (; op; op = op->next) {
+        switch (op->kind) {
+        case OP_DELETE_ITEM: deleted++; break;
+        case OP_PUT_DIGEST:
+        case OP_PUT_TRACK:
+        case OP_PUT_EVENT:
+        case OP_PUT_NOTE:
+        case OP_DELETE_NOTE:
+        case OP_NOTIFY: break;
+        default: return false;
+        }
+    }
+    return deleted == 1;
+}
+
+static void put_event(struct pg_writer *w, const struct store_event *event)
+{
+    w->has_events = true;
+    ADD(w, STEP_PUT_EVENTS, {event->time_ms}, {event->number}, {event->severity},
+        {.b = event->json});
+}
+
+/* Numbers without gaps need a lock until the commit, so only one node gives them. */
+void pg_number_events(struct engine_pg *e)
+{
+    struct pg_writer *w = &e->writer;
+    const int64_t now = pg_now_ms();
+
+    if (!e->upkeep || (!w->has_events && now - w->numbered_ms < NUMBERING_MS))
+        return;
+    w->numbered_ms = now;
+    ADD(w, STEP_TURN, {.b = SLICE_LIT("events")});
+    ADD(w, STEP_NUMBER_EVENTS, {pg_lookback(&w->unnumbered, now)});
+}
+
+static void expire(struct engine_pg *e, const struct op_expire *x)
+{
+    struct pg_writer *w = &e->writer;
+    const union pg_value *further = PG_VALUES({x->track_before_ms}, {x->events_before_ms},
+                                              {x->now_ms}, {EXPIRE_PORTION}, {true});
+
+    pg_number_events(e);
+    w->expires = true;
+    memcpy(w->expire, further, sizeof(w->expire));
+    ADD(w, STEP_EXPIRE, further[0], further[1], further[2], further[3], {false});
+}
+
+static int apply_copy(struct pg_writer *w, const struct op *op)
+{
+    const struct store_track *t = &op->u.track;
+    const struct store_event *e = &op->u.event;
+
+    switch (op->kind) {
+    case OP_COPY_TRACK:
+        ADD(w, STEP_COPY_TRACK, {t->number}, {t->time_ms}, {.b = t->mts_id}, {.b = t->action},
+            {.b = t->detail});
+        break;
+    case OP_COPY_EVENT:
+        ADD(w, STEP_COPY_EVENTS, {e->seq}, {e->time_ms}, {e->number}, {e->severity},
+            {.b = e->json});
+        break;
+    case OP_NUMBER_EVENTS: w->has_events = true; break;
+    case OP_RAISE_IDS: ADD(w, STEP_RAISE_EPOCH, {op->u.number}); break;
+    default: return pg_fail(&w->line, X4_EUNSUPP, NULL);
+    }
+    return X4_OK;
+}
+
+static int apply_shared(struct pg_writer *w, int64_t epoch, const struct op *op)
+{
+    const struct store_node *n = &op->u.node;
+    const struct store_queue *q = &op->u.queue;
+    const struct store_request *order = &op->u.order;
+
+    switch (op->kind) {
+    case OP_NOTIFY:
+        buf_append(&w->notification, &op->u.notification, sizeof(op->u.notification));
+        break;
+    case OP_SET_ITEM:
+        (void)name_item(w, epoch, op->u.item.id);
+        add_item(w, STEP_SET_ITEMS, &op->u.item);
+        break;
+    case OP_END_ITEM: delete_item(w, epoch, op); break;
+    case OP_ADD_DELIVERY: add_delivery(w, epoch, &op->u.addition); break;
+    case OP_EXPECT: ADD(w, STEP_EXPECT, {op->u.number}); break;
+    case OP_SET_NODE:
+        ADD(w, STEP_SET_NODE, {epoch}, {n->state.directory}, {n->state.flags},
+            {.b = n->state.addresses}, {.b = n->state.json},
+            {pg_session_column(w->session, w->heartbeat)});
+        break;
+    case OP_TAKE_NODE:
+        w->takes_node = true;
+        ADD(w, STEP_SPARE_NODE, {n->epoch}, {PG_TURN_MS});
+        ADD(w, STEP_TAKE_NODE, {n->epoch}, {n->session}, {n->heartbeat});
+        ADD(w, STEP_SHUT_BULK, {n->epoch});
+        ADD(w, STEP_BURY_NODE, {n->epoch});
+        break;
+    case OP_FORGET_NODE: ADD(w, STEP_FORGET_NODE, {op->u.number}); break;
+    case OP_ADD_QUEUE: ADD(w, STEP_ADD_QUEUE, {.b = q->dn}, {q->id}); break;
+    case OP_MOVE_QUEUE:
+        ADD(w, STEP_MOVE_QUEUE, {.b = q->dn}, {q->id}, {q->moves}, {q->home});
+        break;
+    case OP_SET_QUEUE:
+        ADD(w, STEP_SET_QUEUE, {.b = q->dn}, {epoch}, {q->state.activation}, {q->state.open_retry},
+            {q->state.length}, {.b = q->state.json});
+        break;
+    case OP_DROP_QUEUE: ADD(w, STEP_DROP_QUEUE, {.b = q->dn}, {epoch}); break;
+    case OP_TAKE_CALL:
+        ADD(w, STEP_TURN, {.b = SLICE_LIT("calls")});
+        ADD(w, STEP_TAKE_CALL, {op->u.call.id}, {.b = op->u.call.queue}, {op->u.call.limit});
+        break;
+    case OP_END_CALL: ADD(w, STEP_END_CALL, {op->u.number}); break;
+    case OP_PUT_REQUEST:
+        ADD(w, STEP_PUT_REQUEST, {order->id}, {order->to}, {.b = order->what});
+        break;
+    case OP_ANSWER_REQUEST: ADD(w, STEP_ANSWER_REQUEST, {order->id}, {.b = order->answer}); break;
+    case OP_DELETE_REQUEST: ADD(w, STEP_DELETE_REQUEST, {op->u.number}); break;
+    default: return apply_copy(w, op);
+    }
+    return X4_OK;
+}
+
+int pg_apply(struct engine *engine, const struct op *op)
+{
+    struct pg_writer *w = &pg_of(engine)->writer;
+    const struct store_track *t = &op->u.track;
+    const struct store_entry *entry = &op->u.entry;
+    const struct store_note *n = &op->u.note;
+
+    if (!w->txn.begun)
+        w->txn.only_deletes_item = only_deletes_item(op);
+    w->txn.begun = true;
+    if (pg_add_reception(pg_of(engine), &w->group, op))
+        return X4_OK;
+    switch (op->kind) {
+    case OP_PUT_OBJECT: put_object(w, &op->u.object); break;
+    case OP_SHARE_CONTENT: share_content(w, &op->u.share); break;
+    case OP_PUT_ITEM: put_item(w, engine->epoch, &op->u.item); break;
+    case OP_DELETE_ITEM: delete_item(w, engine->epoch, op); break;
+    case OP_PUT_DELIVERY: put_delivery(w, &op->u.delivery); break;
+    case OP_DELETE_DELIVERY: end_reference(w, STEP_DELETE_DELIVERIES, &op->u.gone); break;
+    case OP_SET_READ: ADD(w, STEP_SET_READ, {op->u.flag.id}, {op->u.flag.read}); break;
+    case OP_MOVE_DELIVERIES:
+        ADD(w, STEP_MOVE_DELIVERIES, {.b = op->u.move.from}, {.b = op->u.move.to});
+        break;
+    case OP_PUT_DIGEST:
+        ADD(w, op->u.digest.claim ? STEP_CLAIM_DIGESTS : STEP_PUT_DIGESTS,
+            {.b = op->u.digest.digest}, {op->u.digest.until_ms});
+        break;
+    case OP_EXPECT_ABSENT:
+        for (size_t i = 0; i < store_digests_count(op->u.digests); i++)
+            ADD(w, STEP_EXPECT_ABSENT, {.b = store_digests_at(op->u.digests, i)});
+        break;
+    case OP_PUT_TRACK:
+        ADD(w, STEP_PUT_TRACK, {t->time_ms}, {.b = t->mts_id}, {.b = t->action}, {.b = t->detail});
+        break;
+    case OP_PUT_EVENT: put_event(w, &op->u.event); break;
+    case OP_PUT_ENTRY:
+        ADD(w, STEP_PUT_ENTRIES, {.b = entry->dn}, {.b = entry->class_name}, {.b = entry->json});
+        break;
+    case OP_DELETE_ENTRY: ADD(w, STEP_DELETE_ENTRY, {.b = entry->dn}); break;
+    case OP_PUT_NOTE:
+        ADD(w, STEP_PUT_NOTE, {.b = n->topic}, {.b = n->key}, {n->until_ms}, {.b = n->json});
+        break;
+    case OP_DELETE_NOTE: ADD(w, STEP_DELETE_NOTE, {.b = n->topic}, {.b = n->key}); break;
+    case OP_EXPIRE: expire(pg_of(engine), &op->u.expire); break;
+    case OP_BACKUP: return pg_fail(&w->line, X4_EUNSUPP, "a database is saved with its own tools");
+    default: return apply_shared(w, engine->epoch, op);
+    }
+    return X4_OK;
+}
+
+/* As at the end of a reception. The object's settling then does for the chunk too. */
+static bool precedes_its_object(const struct op *chunk)
+{
+    const struct op *next = chunk->next;
+
+    return next && next->kind == OP_PUT_OBJECT && next->u.object.id == chunk->u.chunk.object_id &&
+           !slice_present(next->u.object.content);
+}
+
+int pg_settle(struct engine *engine, const struct op *op)
+{
+    struct pg_writer *w = &pg_of(engine)->writer;
+
+    w->txn.begun = w->txn.has_bare_object = false;
+    if (w->txn.only_deletes_item)
+        return X4_OK;
+    switch (op->kind) {
+    case OP_PUT_OBJECT:
+        if (!slice_present(op->u.object.content))
+            adopt(w, op->u.object.id);
+        break;
+    case OP_PUT_CHUNK:
+        if (op_is_last_chunk(op) && !precedes_its_object(op))
+            adopt(w, op->u.chunk.object_id);
+        break;
+    case OP_SHARE_CONTENT: adopt(w, op->u.share.to); break;
+    case OP_DELETE_ITEM:
+    case OP_DELETE_DELIVERY:
+    case OP_END_ITEM: ADD(w, STEP_REAP, {op->u.gone.object_id}); break;
+    default: break;
+    }
+    return X4_OK;
+}

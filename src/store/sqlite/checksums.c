@@ -1,0 +1,218 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Neither SQLite nor most file systems notice when data has changed on the disk, and a hole in a
+ * file reads as zeros. So each envelope and each chunk has a checksum, which every read compares.
+ * Those of an object are a note under its id; objects of older versions have none. */
+#include "store/sqlite/sqlite.h"
+
+static struct query about(struct conn *c, enum sql_id id, const char *topic, int64_t object_id)
+{
+    struct query q = query_begin(c, id);
+
+    query_text(&q, slice_str(topic));
+    query_int(&q, object_id);
+    return q;
+}
+
+/* ---- writing --------------------------------------------------------------------------------- */
+
+static void begin_sums(struct buf *sums, uint64_t of_envelope)
+{
+    buf_init(sums, SUM_OCTETS + CONTENTS_SUMS_OCTETS + SUM_OCTETS);
+    sum_append(sums, of_envelope);
+}
+
+/* Of a note that exists, SQL_PUT_SUMS replaces only the chunks' sums, and SQL_PUT_ENVELOPE_SUM only
+ * the envelope's. Frees the buffer. */
+static int store_sums(struct conn *c, enum sql_id how, const char *topic, int64_t object_id,
+                      struct buf *sums)
+{
+    int rc = sums->error ? conn_refuse(c, X4_ENOMEM, "out of memory: object", object_id) : X4_OK;
+
+    if (!rc) {
+        struct query q = about(c, how, topic, object_id);
+
+        query_blob(&q, buf_view(sums));
+        rc = query_run(&q);
+    }
+    buf_free(sums);
+    return rc;
+}
+
+int sums_put(struct engine_sqlite *e, const char *topic, int64_t object_id, struct slice in_row)
+{
+    struct buf sums;
+
+    begin_sums(&sums, SUM_UNKNOWN);
+    contents_sums(&e->contents, object_id, &sums);
+    if (in_row.len)
+        sum_append(&sums, sum_of(e->contents.summer, in_row));
+    return store_sums(&e->writer, SQL_PUT_SUMS, topic, object_id, &sums);
+}
+
+int sums_put_object(struct engine_sqlite *e, const struct store_object *object)
+{
+    struct buf sums;
+
+    begin_sums(&sums, sum_of_envelope(e->contents.summer, object));
+    if (object->content.len)
+        sum_append(&sums, sum_of(e->contents.summer, object->content));
+    return store_sums(&e->writer, SQL_PUT_ENVELOPE_SUM, SQL_OBJECT_SUMS, object->id, &sums);
+}
+
+int sums_share(struct engine_sqlite *e, const struct op_share *share)
+{
+    struct query q = query_begin(&e->writer, SQL_SHARE_SUMS);
+
+    query_int(&q, share->from);
+    query_int(&q, share->to);
+    return query_run(&q);
+}
+
+int sums_delete(struct engine_sqlite *e, const char *topic, int64_t object_id)
+{
+    struct query q = about(&e->writer, SQL_DELETE_SUMS, topic, object_id);
+
+    return query_run(&q);
+}
+
+/* ---- opening --------------------------------------------------------------------------------- */
+
+struct laid_content {
+    const char *topic;
+    int64_t object_id;
+    uint64_t len;
+    struct slice blocks;
+};
+
+/* Chunks without a sum get SUM_CUT if they do not lie within a file of that size. */
+static int mark_cut(struct conn *c, const struct laid_content *content, int64_t size)
+{
+    struct query q = about(c, SQL_GET_SUMS, content->topic, content->object_id);
+    const struct slice known = query_row(&q) ? query_get(&q, 0) : SLICE_NONE;
+    struct place place;
+    struct buf sums;
+    uint64_t i = 0;
+    int rc;
+
+    begin_sums(&sums, SUM_UNKNOWN);
+    for (; (place = contents_place(content->blocks, content->len, i)).len > 0; i++) {
+        const int64_t there = size - (int64_t)place.block * LIMIT_CHUNK;
+        uint64_t sum = sum_at(known, i);
+
+        if (sum == SUM_UNKNOWN && there < place.len)
+            sum = SUM_CUT + (uint64_t)(there > 0 ? there : 0);
+        sum_append(&sums, sum);
+    }
+    buf_slice(&sums, slice_from(known, i * SUM_OCTETS)); /* that of a partial's tail */
+    rc = query_end(&q);
+    if (!rc)
+        return store_sums(c, SQL_PUT_SUMS, content->topic, content->object_id, &sums);
+    buf_free(&sums);
+    return rc;
+}
+
+static int find_cut_objects(struct engine_sqlite *e, int64_t size)
+{
+    struct query q = query_begin(&e->writer, SQL_SCAN_PLACES);
+    struct store_cut *cut = &e->base.cut;
+    int failed = X4_OK;
+    int rc;
+
+    while (!failed && query_row(&q)) {
+        const struct laid_content content = {SQL_OBJECT_SUMS, query_get_int(&q, 0),
+                                             (uint64_t)query_get_int(&q, 1), query_get(&q, 2)};
+
+        if (contents_is_whole(content.blocks, content.len, size))
+            continue;
+        if (cut->count < STORE_CUT_NAMED)
+            cut->object_ids[cut->count] = content.object_id;
+        cut->count++;
+        failed = mark_cut(&e->writer, &content, size);
+    }
+    rc = query_end(&q);
+    return rc ? rc : failed;
+}
+
+static int restore_sums(struct engine_sqlite *e, int64_t object_id)
+{
+    struct query q = about(&e->writer, SQL_GET_SUMS, SQL_PARTIAL_SUMS, object_id);
+
+    if (query_row(&q))
+        contents_restore_sums(&e->contents, object_id, query_get(&q, 0));
+    return query_end(&q);
+}
+
+static int open_partials(struct engine_sqlite *e, int64_t size)
+{
+    struct query q = query_begin(&e->writer, SQL_SCAN_PARTIALS);
+    int failed = X4_OK;
+    int rc;
+
+    while (!failed && query_row(&q)) {
+        const struct slice blocks = query_get(&q, 2);
+        const struct laid_content content = {SQL_PARTIAL_SUMS, query_get_int(&q, 0),
+                                             blocks.len / CONTENTS_NUMBER * LIMIT_CHUNK, blocks};
+
+        if (!contents_is_whole(blocks, content.len, size))
+            failed = mark_cut(&e->writer, &content, size);
+        if (!failed)
+            failed = restore_sums(e, content.object_id);
+    }
+    rc = query_end(&q);
+    return rc ? rc : failed;
+}
+
+/* The transaction writes nothing if the file is whole. */
+int sums_open(struct engine_sqlite *e)
+{
+    const int64_t size = contents_size(&e->contents);
+    int rc = size < 0 ? files_error((int)size, e->contents.path, e->writer.text, ENGINE_TEXT)
+                      : conn_exec(&e->writer, "BEGIN");
+
+    if (!rc && size < (int64_t)e->contents.end * LIMIT_CHUNK)
+        rc = find_cut_objects(e, size);
+    if (!rc)
+        rc = open_partials(e, size);
+    if (!rc)
+        rc = conn_exec(&e->writer, "COMMIT");
+    conn_rollback(&e->writer);
+    return rc;
+}
+
+/* ---- reading --------------------------------------------------------------------------------- */
+
+int sums_of_partial(struct engine_sqlite *e, int64_t object_id, uint32_t seq, uint64_t *sum)
+{
+    struct query q = about(&e->reader, SQL_GET_SUMS, SQL_PARTIAL_SUMS, object_id);
+
+    *sum = query_row(&q) ? sum_at(query_get(&q, 0), seq) : SUM_UNKNOWN;
+    return query_end(&q);
+}
+
+static int read_chunk(struct engine_sqlite *e, struct place place, void *to)
+{
+    const int rc = contents_read(&e->contents, place, 0, to, place.len);
+
+    return rc || sum_fits(e->summer, slice_make(to, place.len), place.sum) ? rc : X4_EDAMAGED;
+}
+
+/* Who wants a part of a chunk mostly wants the rest next, so it is kept. A block that has been
+ * reused meanwhile has another sum. */
+int sums_read(struct engine_sqlite *e, struct place place, size_t offset, void *to, size_t len)
+{
+    struct place *kept = &e->checked;
+
+    if (place.sum == SUM_UNKNOWN)
+        return contents_read(&e->contents, place, offset, to, len);
+    if (len == place.len)
+        return read_chunk(e, place, to);
+    if (kept->len != place.len || kept->block != place.block || kept->sum != place.sum) {
+        const int rc = read_chunk(e, place, e->chunk);
+
+        *kept = rc ? (struct place){.len = 0} : place;
+        if (rc)
+            return rc;
+    }
+    memcpy(to, e->chunk + offset, len);
+    return X4_OK;
+}

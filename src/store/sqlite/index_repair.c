@@ -1,0 +1,78 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Items and deliveries that their indexes contradict. Reads give such a row the object -id, which
+ * does not exist (sql.c). But SQLite neither changes nor deletes it, because it does not find the
+ * row's entry in the index, and that would fail the same order or retention for ever. */
+#include "store/sqlite/sqlite.h"
+
+int references_note_failure(struct engine_sqlite *e, const struct op *op, int error)
+{
+    if (error != X4_EIO || sqlite3_extended_errcode(e->writer.db) != SQLITE_CORRUPT_INDEX)
+        return error;
+    switch (op->kind) {
+    case OP_PUT_ITEM:
+    case OP_DELETE_ITEM:
+    case OP_PUT_DELIVERY:
+    case OP_ADD_DELIVERY:
+    case OP_DELETE_DELIVERY:
+    case OP_SET_READ:
+    case OP_MOVE_DELIVERIES: e->indexes_wrong = true; return X4_EDAMAGED;
+    default: return error;
+    }
+}
+
+int references_rebuild(struct engine_sqlite *e)
+{
+    int rc;
+
+    e->indexes_wrong = false; /* first, or begin() would call this again */
+    rc = engine_sqlite.begin(&e->base);
+    if (rc)
+        return rc;
+    rc = conn_exec(&e->writer, sql_rebuild_indexes);
+    if (!rc)
+        rc = engine_sqlite.commit(&e->base);
+    if (rc)
+        engine_sqlite.rollback(&e->base);
+    else
+        e->may_have_orphans = true;
+    return rc;
+}
+
+/* Leaves *id as it is if there is no row. */
+static int next_id(struct engine_sqlite *e, enum sql_id statement, int64_t *id)
+{
+    struct query q = query_begin(&e->writer, statement);
+
+    query_int(&q, *id);
+    if (query_row(&q))
+        *id = query_get_int(&q, 0);
+    return query_end(&q);
+}
+
+/* Nobody knows which object a damaged row had, so all of these stay until the last such row has
+ * gone. */
+static int delete_orphans(struct engine_sqlite *e)
+{
+    int64_t id = 0;
+    int rc = next_id(e, SQL_ANY_REFERENCE_BELOW, &id);
+
+    if (rc || id)
+        return rc;
+    e->may_have_orphans = false;
+    for (;;) {
+        const int64_t last = id;
+
+        rc = next_id(e, SQL_NEXT_ORPHAN, &id);
+        if (!rc && id != last)
+            rc = content_settle_delete(e, id);
+        if (rc || id == last)
+            return rc;
+    }
+}
+
+int references_settle_delete(struct engine_sqlite *e, int64_t object_id)
+{
+    const int rc = content_settle_delete(e, object_id);
+
+    return !rc && (object_id < 0 || e->may_have_orphans) ? delete_orphans(e) : rc;
+}

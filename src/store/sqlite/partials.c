@@ -1,0 +1,192 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Partials: rows that keep the blocks of unfinished receptions. The tail is in the row, so that a
+ * block is still written only once. */
+#include "store/record.h"
+#include "store/sqlite/sqlite.h"
+
+enum { COLUMN_ID, COLUMN_STATE, COLUMN_BLOCKS, COLUMN_TAIL };
+enum { TAILS_WORTH_FREEING = 1024 * 1024 };
+
+/* ---- writing --------------------------------------------------------------------------------- */
+
+static int replace_frame(struct conn *c, int64_t object_id, uint32_t start, struct slice octets)
+{
+    struct query q = query_begin(c, SQL_CUT_FRAME);
+    int rc;
+
+    query_int(&q, object_id);
+    query_int(&q, start);
+    rc = query_run(&q);
+    if (rc || octets.len == 0)
+        return rc;
+    q = query_begin(c, SQL_PUT_FRAME);
+    query_int(&q, object_id);
+    query_int(&q, start);
+    query_blob(&q, octets);
+    return query_run(&q);
+}
+
+int partial_put(struct engine_sqlite *e, const struct op *op)
+{
+    const struct store_partial *p = &op->u.partial;
+    struct buf blocks;
+    int rc;
+
+    e->taking = true;
+    e->tails += p->tail.len;
+    e->adopted |= p->chunks > 0;
+    buf_init(&blocks, CONTENTS_BLOCKS_OCTETS);
+    rc = content_told(e, contents_keep(&e->contents, p->object_id, p->chunks, &blocks));
+    if (!rc) {
+        struct query q = query_begin(&e->writer, SQL_PUT_PARTIAL);
+
+        query_int(&q, p->object_id);
+        query_blob(&q, p->state);
+        query_blob(&q, buf_view(&blocks));
+        query_blob(&q, p->tail);
+        rc = query_run(&q);
+    }
+    buf_free(&blocks);
+    if (!rc)
+        rc = p->chunks || p->tail.len ? sums_put(e, SQL_PARTIAL_SUMS, p->object_id, p->tail)
+                                      : sums_delete(e, SQL_PARTIAL_SUMS, p->object_id);
+    return rc ? rc : replace_frame(&e->writer, p->object_id, p->frame_at, p->frame);
+}
+
+int partial_delete(struct engine_sqlite *e, const struct op *op)
+{
+    const int64_t id = op->u.chunk.object_id;
+    int rc = conn_run_id(&e->writer, SQL_DELETE_PARTIAL, id);
+
+    contents_keep_none(&e->contents, id);
+    if (!rc)
+        rc = sums_delete(e, SQL_PARTIAL_SUMS, id);
+    return rc ? rc : replace_frame(&e->writer, id, 0, SLICE_NONE);
+}
+
+void partial_free_cache(struct engine_sqlite *e)
+{
+    if (e->tails < TAILS_WORTH_FREEING || !list_empty(&e->contents.receptions))
+        return;
+    e->tails = 0;
+    sqlite3_db_release_memory(e->writer.db);
+}
+
+int partial_restore_all(struct engine_sqlite *e)
+{
+    struct query q = query_begin(&e->writer, SQL_SCAN_PARTIALS);
+    int failed = X4_OK;
+    int rc;
+
+    while (!failed && query_row(&q))
+        failed = contents_restore(&e->contents, query_get_int(&q, COLUMN_ID),
+                                  query_get(&q, COLUMN_BLOCKS));
+    rc = query_end(&q);
+    return rc ? rc : content_told(e, failed);
+}
+
+/* ---- reading --------------------------------------------------------------------------------- */
+
+static struct store_partial partial_of(const struct query *q)
+{
+    return (struct store_partial){
+        .object_id = query_get_int(q, COLUMN_ID),
+        .state = query_get(q, COLUMN_STATE),
+        .chunks = (uint32_t)(query_get(q, COLUMN_BLOCKS).len / CONTENTS_NUMBER),
+    };
+}
+
+static int check_tail(struct engine_sqlite *e, const struct query *q)
+{
+    const struct store_partial p = partial_of(q);
+    uint64_t sum;
+    const int rc = sums_of_partial(e, p.object_id, p.chunks, &sum);
+
+    return rc || sum_fits(e->summer, query_get(q, COLUMN_TAIL), sum) ? rc : X4_EDAMAGED;
+}
+
+/* X4_EIO also if the pieces do not follow each other. */
+static int join_frame(struct conn *c, int64_t object_id, struct buf *frame)
+{
+    struct query q = query_begin(c, SQL_GET_FRAME);
+    int failed = X4_OK;
+    int rc;
+
+    query_int(&q, object_id);
+    while (!failed && query_row(&q)) {
+        const bool follows = query_get_int(&q, 0) == (int64_t)frame->len;
+
+        buf_slice(frame, query_get(&q, 1));
+        failed = follows ? frame->error : X4_EIO;
+    }
+    rc = query_end(&q);
+    return rc ? rc : failed;
+}
+
+int sqlite_get_partial(struct engine *engine, int64_t object_id, struct arena *arena,
+                       struct store_partial *out)
+{
+    struct query q = query_begin(&sqlite_of(engine)->reader, SQL_GET_PARTIAL);
+    struct buf frame;
+    int failed;
+    int rc;
+
+    buf_init(&frame, arena->max);
+    query_int(&q, object_id);
+    failed = query_row(&q) ? join_frame(q.conn, object_id, &frame) : X4_ENOTFOUND;
+    if (!failed)
+        failed = check_tail(sqlite_of(engine), &q);
+    if (!failed) {
+        *out = partial_of(&q);
+        out->tail = query_get(&q, COLUMN_TAIL);
+        out->frame = buf_view(&frame);
+        failed = record_copy(&record_partial, arena, out, out);
+    }
+    buf_free(&frame);
+    rc = query_end(&q);
+    return rc ? rc : failed;
+}
+
+/* The statement stays open while the block is read, see contents_commit(). */
+int sqlite_read_partial(struct engine *engine, int64_t object_id, uint32_t seq, void *to,
+                        size_t *got)
+{
+    struct engine_sqlite *e = sqlite_of(engine);
+    struct query q = query_begin(&e->reader, SQL_GET_PARTIAL);
+    int failed = X4_OK;
+    int rc;
+
+    query_int(&q, object_id);
+    if (!query_row(&q) || seq > partial_of(&q).chunks) {
+        failed = X4_ENOTFOUND;
+    } else if (seq < partial_of(&q).chunks) {
+        struct place place = contents_place(query_get(&q, COLUMN_BLOCKS), UINT64_MAX, seq);
+
+        failed = sums_of_partial(e, object_id, seq, &place.sum);
+        if (!failed)
+            failed = sums_read(e, place, 0, to, LIMIT_CHUNK);
+        *got = failed ? 0 : LIMIT_CHUNK;
+    } else {
+        const struct slice tail = slice_sub(query_get(&q, COLUMN_TAIL), 0, LIMIT_CHUNK);
+
+        if (tail.len)
+            memcpy(to, tail.p, tail.len);
+        failed = check_tail(e, &q);
+        *got = failed ? 0 : tail.len;
+    }
+    rc = query_end(&q);
+    return rc ? rc : failed;
+}
+
+int sqlite_scan_partials(struct engine *engine, store_partial_fn *each, void *ctx)
+{
+    struct query q = query_begin(&sqlite_of(engine)->reader, SQL_SCAN_PARTIALS);
+    bool go_on = true;
+
+    while (go_on && query_row(&q)) {
+        const struct store_partial partial = partial_of(&q);
+
+        go_on = each(ctx, &partial);
+    }
+    return query_end(&q);
+}

@@ -1,0 +1,93 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Quotas are checked by the commit. To count a large mailbox for each delivery would be slow, so
+ * the writer remembers a number that is never too low: it adds deliveries, and ignores deletions.
+ * A mailbox is counted when it is first met, and again when that number reaches its quota. */
+#include "store/sqlite/sqlite.h"
+
+#include <search.h>
+#include <stdlib.h>
+
+struct fill {
+    struct slice mailbox; /* first: the tree is searched with a slice */
+    int64_t at_most;
+    char name[];
+};
+
+static int compare(const void *a, const void *b)
+{
+    const struct slice *x = a, *y = b;
+
+    return x->len != y->len ? (x->len < y->len ? -1 : 1) : memcmp(x->p, y->p, x->len);
+}
+
+static struct fill *find(struct quotas *quotas, struct slice mailbox)
+{
+    struct fill **found = tfind(&mailbox, &quotas->fills, compare);
+
+    return found ? *found : NULL;
+}
+
+/* NULL: out of memory, which only means that it is counted each time. */
+static struct fill *add(struct quotas *quotas, struct slice mailbox)
+{
+    struct fill *fill = calloc(1, sizeof(*fill) + mailbox.len);
+
+    if (!fill)
+        return NULL;
+    fill->mailbox = slice_make(memcpy(fill->name, mailbox.p, mailbox.len), mailbox.len);
+    if (tsearch(fill, &quotas->fills, compare))
+        return fill;
+    free(fill);
+    return NULL;
+}
+
+static int count(struct conn *c, struct slice mailbox, int64_t enough, int64_t *entries)
+{
+    struct query q = query_begin(c, SQL_COUNT_DELIVERIES);
+
+    query_text(&q, mailbox);
+    query_int(&q, enough);
+    *entries = query_row(&q) ? query_get_int(&q, 0) : 0;
+    return query_end(&q);
+}
+
+int quota_check(struct engine_sqlite *e, const struct op_addition *a)
+{
+    struct fill *fill = a->quota ? find(&e->quotas, a->row.mailbox) : NULL;
+    int64_t entries;
+    int rc;
+
+    if (!a->quota || (fill && fill->at_most < a->quota))
+        return X4_OK;
+    rc = count(&e->writer, a->row.mailbox, a->quota, &entries);
+    if (rc)
+        return rc;
+    if (entries == a->quota)
+        return conn_refuse(&e->writer, X4_EEXIST, "a mailbox has reached its quota of", a->quota);
+    if (fill || (fill = add(&e->quotas, a->row.mailbox)) != NULL)
+        fill->at_most = entries;
+    e->quotas.counted = true;
+    return X4_OK;
+}
+
+void quota_note_delivery(struct quotas *quotas, struct slice mailbox)
+{
+    struct fill *fill = find(quotas, mailbox);
+
+    if (fill)
+        fill->at_most++;
+}
+
+void quota_forget(struct quotas *quotas)
+{
+    tdestroy(quotas->fills, free);
+    quotas->fills = NULL;
+}
+
+/* A count may have lacked entries whose deletion is now undone. */
+void quota_end_transaction(struct quotas *quotas, bool stored)
+{
+    if (!stored && quotas->counted)
+        quota_forget(quotas);
+    quotas->counted = false;
+}

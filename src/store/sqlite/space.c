@@ -1,0 +1,253 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Disk space. What is in the log must fit into the database, and a queue that has filled the disk
+ * must be able to drain, which also takes space: for tracking, events and reports. So blocks are
+ * allocated before they are needed, and new messages are refused while some are still free. */
+#include "store/sqlite/sqlite.h"
+
+#include <errno.h>
+#include <limits.h>
+#include <stdio.h>
+
+enum {
+    AHEAD = 1024 * 1024,       /* of the database, reserved for outgoing mail */
+    LOG_LEAST = 4 * AHEAD,     /* a new log always gets so much */
+    LOG_MOST = 16 * LOG_LEAST, /* and is truncated to this after a burst */
+    TIGHT = 8 * LOG_MOST,      /* if less than this is free, the log is kept short */
+    LOG_STEP = 1024 * 1024,    /* of zeros at the log's end, */
+    LOG_ZEROS = 64 * 1024,     /* written in such pieces */
+    SMALL_COMMIT = 64 * 1024,  /* octets of log; for larger ones zeros cost more than they save */
+    CHECKPOINT_PAGES_LEAST = 256,
+    LOG_SHARE = 8, /* the log may grow by this fraction of the free space before it is moved */
+};
+
+static int64_t free_on_disk(const struct engine_sqlite *e)
+{
+    return e->files->free_space(e->files->ctx, e->path);
+}
+
+static int ask(struct engine_sqlite *e, enum sql_id id, int64_t *value)
+{
+    struct query q = query_begin(&e->writer, id);
+
+    *value = query_row(&q) ? query_get_int(&q, 0) : 0;
+    return query_end(&q);
+}
+
+/* ---- the database ---------------------------------------------------------------------------- */
+
+/* Allocates the file's blocks up to end, if the disk has so many. */
+static bool take(struct engine_sqlite *e, int64_t end)
+{
+    const struct store_files *files = e->files;
+    int rc = files->allocate(files->ctx, e->file, e->allocated, end - e->allocated);
+
+    if (rc >= 0)
+        e->allocated = end;
+    return rc >= 0;
+}
+
+/* Allocates ahead for a database that will have end octets after the next checkpoint. */
+static void take_ahead(struct engine_sqlite *e, int64_t end)
+{
+    const int64_t wanted = end + AHEAD - e->allocated;
+
+    if (wanted <= 0)
+        return;
+    /* a failed request makes some file systems flush everything */
+    if (free_on_disk(e) >= wanted && (take(e, end + 2 * AHEAD) || take(e, end + AHEAD)))
+        return;
+    if (end > e->allocated && free_on_disk(e) >= end - e->allocated)
+        take(e, end);
+}
+
+int room_open(struct engine_sqlite *e)
+{
+    const struct store_files *files = e->files;
+    int64_t pages = 0;
+    int rc = ask(e, SQL_PAGE_SIZE, &e->page_size);
+
+    if (!rc)
+        rc = ask(e, SQL_PAGE_COUNT, &pages);
+    if (rc)
+        return rc;
+    e->allocated = files->size(files->ctx, e->file);
+    /* blocks allocated before a crash are still there, so try even on a full disk */
+    for (int64_t ahead = 2 * AHEAD; ahead >= 0 && !take(e, pages * e->page_size + ahead);)
+        ahead -= AHEAD / 8;
+    /* If there is no space for what is in the log already, all that can be done is to continue. */
+    if (e->allocated < pages * e->page_size)
+        e->allocated = pages * e->page_size;
+    return X4_OK;
+}
+
+int room_reserve(struct engine_sqlite *e)
+{
+    int64_t pages;
+    int64_t unused = 0;
+    int rc = ask(e, SQL_PAGE_COUNT, &pages);
+
+    if (!rc)
+        rc = ask(e, SQL_FREE_PAGES, &unused);
+    if (rc)
+        return rc;
+    take_ahead(e, pages * e->page_size);
+    if (pages * e->page_size > e->allocated ||
+        (e->taking && (pages - unused) * e->page_size + AHEAD > e->allocated)) {
+        snprintf(e->writer.text, sizeof(e->writer.text), "%s: %s", e->path, strerror(ENOSPC));
+        return X4_EFULL;
+    }
+    e->pages = pages;
+    e->unused = unused * e->page_size;
+    return X4_OK;
+}
+
+/* ---- the log --------------------------------------------------------------------------------- */
+
+bool room_is_tight(const struct engine_sqlite *e)
+{
+    return free_on_disk(e) < TIGHT;
+}
+
+bool room_is_gone(const struct engine_sqlite *e)
+{
+    return free_on_disk(e) < AHEAD;
+}
+
+static int open_log_file(const struct engine_sqlite *e)
+{
+    char path[PATH_MAX];
+
+    snprintf(path, sizeof(path), "%s-wal", e->path);
+    return e->files->open(e->files->ctx, path, true);
+}
+
+void room_release_spare(struct engine_sqlite *e)
+{
+    const struct store_files *files = e->files;
+    const int file = open_log_file(e);
+    int64_t size;
+
+    if (file < 0)
+        return;
+    size = files->size(files->ctx, file);
+    if (size >= 0 && files->truncate(files->ctx, file, size) >= 0)
+        (void)files->sync(files->ctx, file);
+    files->close(files->ctx, file);
+}
+
+/* Keeps the log's blocks allocated when it is closed, if possible. */
+static void keep_log_blocks(struct engine_sqlite *e)
+{
+    const struct store_files *files = e->files;
+    const int64_t half = free_on_disk(e) / 2; /* the rest is for the database */
+    const int file = open_log_file(e);
+
+    if (file < 0)
+        return;
+    (void)files->allocate(files->ctx, file, 0, half < LOG_LEAST ? half : LOG_LEAST);
+    files->close(files->ctx, file);
+}
+
+int room_limit_log(struct engine_sqlite *e)
+{
+    const int64_t limit = room_is_tight(e) ? LOG_LEAST : LOG_MOST;
+    char text[60];
+    int rc;
+
+    if (limit == e->log_limit)
+        return X4_OK;
+    snprintf(text, sizeof(text), "PRAGMA journal_size_limit = %lld", (long long)limit);
+    rc = conn_exec(&e->writer, text);
+    if (!rc) {
+        keep_log_blocks(e);
+        e->log_limit = limit;
+        e->log_extended = 0;
+    }
+    return rc;
+}
+
+static void append_zeros(const struct store_files *files, int file, int64_t end)
+{
+    static const uint8_t zeros[LOG_ZEROS];
+    int64_t at = files->size(files->ctx, file);
+
+    while (at >= 0 && at < end &&
+           files->write(files->ctx, file, slice_make(zeros, LOG_ZEROS), at) >= 0)
+        at += LOG_ZEROS;
+}
+
+/* A flush that makes the file longer must also write its inode and its map of blocks, and takes
+ * twice as long. With this, one flush in each step does so for all. Zeros are no valid frame, and a
+ * wiped log has them too. If it fails, commits extend the file themselves. A log that is shorter
+ * than a step is not worth it, and one that is longer than LOG_MOST will be truncated. */
+void room_extend_log(struct engine_sqlite *e)
+{
+    const int64_t end = log_octets(e);
+    int file;
+
+    if (end < LOG_STEP || end > LOG_MOST - 2 * LOG_STEP || end + LOG_STEP / 4 < e->log_extended ||
+        end > e->wal_commits * SMALL_COMMIT)
+        return;
+    e->log_extended = end + LOG_STEP;
+    file = room_is_tight(e) ? -1 : open_log_file(e);
+    if (file < 0)
+        return;
+    append_zeros(e->files, file, e->log_extended);
+    e->files->close(e->files->ctx, file);
+}
+
+bool room_wants_checkpoint(const struct engine_sqlite *e, int grown)
+{
+    return grown >= CHECKPOINT_PAGES_LEAST && grown * e->page_size > free_on_disk(e) / LOG_SHARE;
+}
+
+/* SQLite has truncated the database to its pages. */
+void room_after_checkpoint(struct engine_sqlite *e)
+{
+    const int64_t size = e->files->size(e->files->ctx, e->file);
+
+    if (size < 0)
+        return;
+    e->allocated = size;
+    take_ahead(e, size);
+}
+
+void room_close(struct engine_sqlite *e)
+{
+    int yes = 1;
+
+    e->keeps_room = e->writer.db && !e->distrust && room_is_tight(e);
+    if (!e->keeps_room)
+        return;
+    conn_exec(&e->writer, "PRAGMA journal_size_limit = -1");
+    sqlite3_file_control(e->writer.db, "main", SQLITE_FCNTL_PERSIST_WAL, &yes);
+}
+
+void room_closed(struct engine_sqlite *e)
+{
+    const int64_t size = e->keeps_room ? e->files->size(e->files->ctx, e->file) : -1;
+
+    if (size >= 0)
+        (void)e->files->allocate(e->files->ctx, e->file, size, AHEAD);
+}
+
+/* ---- what is free ---------------------------------------------------------------------------- */
+
+void room_count(struct engine_sqlite *e)
+{
+    e->free_inside = e->unused + contents_free_space(&e->contents);
+    e->used = e->pages * e->page_size - e->unused + (int64_t)e->contents.in_use * LIMIT_CHUNK;
+}
+
+int64_t sqlite_used_space(struct engine *engine)
+{
+    return sqlite_of(engine)->used;
+}
+
+int64_t sqlite_free_space(struct engine *engine)
+{
+    const struct engine_sqlite *e = sqlite_of(engine);
+    const int64_t on_disk = free_on_disk(e);
+
+    return on_disk > INT64_MAX / 2 ? on_disk : on_disk + (int64_t)e->free_inside;
+}

@@ -1,0 +1,600 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The sqlite engine: one database with a write-ahead log, one connection for writing and one for
+ * reading. With synchronous=FULL the log is flushed at every commit, and one commit serves a group
+ * of transactions. */
+#include "store/sqlite/sqlite.h"
+
+#include <errno.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <time.h>
+
+#define DATABASE "store.db"
+
+/* Pages of 4 KiB, because a small message changes about a dozen pages a little, and each is written
+ * to the log as a whole. No mmap: an I/O error would be a signal instead of an error value. Small
+ * page caches, because contents would fill any size: the writer's needs the inner pages of the
+ * tables, the reader's what it is reading. Deleted data is overwritten because of passwords. The
+ * log file is kept, as overwriting is cheaper than appending, and truncated after a burst:
+ * room_limit_log(). engine_upkeep() runs the checkpoints. */
+#define SETUP_BOTH "PRAGMA mmap_size = 0; PRAGMA temp_store = MEMORY;"
+#define SETUP_WRITER                                                                               \
+    "PRAGMA page_size = 4096; PRAGMA cache_size = -6144;" SETUP_BOTH                               \
+    "PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL;"                                        \
+    "PRAGMA secure_delete = ON; PRAGMA cell_size_check = ON;"                                      \
+    "PRAGMA wal_autocheckpoint = 0;"
+#define SETUP_READER SETUP_BOTH "PRAGMA cache_size = -1024; PRAGMA query_only = ON;"
+
+/* So many free blocks at the end of the file of contents are worth truncating it: 64 MiB, or 1 MiB
+ * if the disk is nearly full. */
+enum { TRIM_BLOCKS = 1024, TRIM_BLOCKS_TIGHT = 16 };
+_Static_assert((int)LOCK_TEXT <= (int)ENGINE_TEXT, "a text for opening takes a text for locking");
+
+/* Epochs are seconds since 2020-01-01, so that a restored backup starts above all ids that were
+ * used after it was made. An epoch is always greater than all epochs in the database. */
+static const int64_t EPOCH_START_S = 1577836800;
+static const int64_t EPOCH_MAX = 0x7ffffff0;
+
+/* ---- the directory --------------------------------------------------------------------------- */
+
+static int make_directory(const struct store_files *files, const char *path, char *text)
+{
+    char parent[PATH_MAX];
+    char *slash;
+    int rc = files->make_directory(files->ctx, path);
+
+    if (rc == -EEXIST)
+        return X4_OK;
+    snprintf(parent, sizeof(parent), "%s", path);
+    slash = strrchr(parent, '/');
+    if (slash)
+        slash[slash == parent ? 1 : 0] = 0;
+    if (rc >= 0)
+        rc = files->sync_directory(files->ctx, slash ? parent : ".");
+    return rc < 0 ? files_error(rc, path, text, ENGINE_TEXT) : X4_OK;
+}
+
+/* Creates the database as an empty file with the right mode, which SQLite also uses for its log. */
+static int make_file(struct engine_sqlite *e, const char *directory, char *text)
+{
+    const struct store_files *files = e->files;
+    int rc = files->open(files->ctx, e->path, true);
+
+    if (rc >= 0) {
+        e->file = rc;
+        rc = files->sync_directory(files->ctx, directory);
+    }
+    return rc < 0 ? files_error(rc, e->path, text, ENGINE_TEXT) : X4_OK;
+}
+
+/* ---- schema and epoch ------------------------------------------------------------------------ */
+
+static int get_meta(struct conn *c, const char *name, int64_t *value)
+{
+    struct query q = query_begin(c, SQL_GET_META);
+    bool found;
+    int rc;
+
+    query_text(&q, slice_str(name));
+    found = query_row(&q);
+    if (found)
+        *value = query_get_int(&q, 0);
+    rc = query_end(&q);
+    return rc ? rc : found ? X4_OK : X4_ENOTFOUND;
+}
+
+static int set_meta(struct conn *c, const char *name, int64_t value)
+{
+    struct query q = query_begin(c, SQL_SET_META);
+
+    query_text(&q, slice_str(name));
+    query_int(&q, value);
+    return query_run(&q);
+}
+
+/* 0: the database is empty. */
+static int schema_version(struct conn *c, int64_t *version)
+{
+    *version = 0;
+    if (sqlite3_table_column_metadata(c->db, "main", "meta", "value", NULL, NULL, NULL, NULL,
+                                      NULL) != SQLITE_OK) {
+        /* SQLITE_ERROR means that the table does not exist; other errors are real ones. */
+        return (sqlite3_errcode(c->db) & 0xff) == SQLITE_ERROR ? X4_OK : conn_error(c);
+    }
+    return get_meta(c, "schema", version);
+}
+
+/* Runs a schema statement after replacing the marks by SQLite's words. */
+static int run_schema(struct conn *c, const char *statement)
+{
+    static const struct {
+        const char *mark;
+        const char *spelt;
+    } marks[] = {{SQL_MARK_KEY, "INTEGER PRIMARY KEY"}, {SQL_MARK_CLUSTERED, " WITHOUT ROWID"}};
+    char text[2048];
+    size_t len = 0;
+
+    while (*statement && len < sizeof(text) - 1) {
+        const char *add = NULL;
+
+        for (size_t i = 0; i < sizeof(marks) / sizeof(marks[0]) && !add; i++) {
+            if (strncmp(statement, marks[i].mark, strlen(marks[i].mark)) != 0)
+                continue;
+            add = marks[i].spelt;
+            statement += strlen(marks[i].mark);
+        }
+        if (add)
+            len += (size_t)snprintf(text + len, sizeof(text) - len, "%s", add);
+        else
+            text[len++] = *statement++;
+    }
+    text[len < sizeof(text) ? len : sizeof(text) - 1] = 0;
+    return conn_exec(c, text);
+}
+
+/* X4_ESTATE: only a reader cannot use it, because the writer has not brought it up to date. */
+static int refuse_version(int64_t version, const char *path, char *text)
+{
+    const bool is_known =
+        version <= SQL_SCHEMA_VERSION && (!version || version >= SQL_OLDEST_VERSION);
+    const char *why = is_known ? "start the server once to bring it up to date"
+                      : version > SQL_SCHEMA_VERSION ? "a newer program wrote it"
+                                                     : "no release wrote it";
+
+    snprintf(text, ENGINE_TEXT, "%s has schema version %lld, this program knows %d to %d: %s", path,
+             (long long)version, SQL_OLDEST_VERSION, SQL_SCHEMA_VERSION, why);
+    return is_known ? X4_ESTATE : X4_EUNSUPP;
+}
+
+static int run_schemas(struct conn *c, const char *const *statements)
+{
+    int rc = X4_OK;
+
+    for (; *statements && !rc; statements++)
+        rc = run_schema(c, *statements);
+    return rc;
+}
+
+/* Creates or upgrades the tables, in one transaction. */
+static int upgrade(struct conn *c, int64_t version)
+{
+    int rc = conn_exec(c, "BEGIN IMMEDIATE");
+
+    if (!rc && version == 0)
+        rc = run_schemas(c, sql_schema);
+    for (; version > 0 && version < SQL_SCHEMA_VERSION && !rc; version++)
+        rc = run_schemas(c, sql_steps[version]);
+    if (!rc)
+        rc = set_meta(c, "schema", SQL_SCHEMA_VERSION);
+    if (!rc)
+        rc = conn_exec(c, "COMMIT");
+    conn_rollback(c);
+    return rc;
+}
+
+static int query_one(struct conn *c, enum sql_id id, int64_t *value)
+{
+    struct query q = query_begin(c, id);
+
+    *value = query_row(&q) ? query_get_int(&q, 0) : 0;
+    return query_end(&q);
+}
+
+static int64_t clock_epoch(int64_t now_ms)
+{
+    int64_t epoch = now_ms / 1000 - EPOCH_START_S;
+
+    return epoch < 0 || epoch > EPOCH_MAX ? 0 : epoch;
+}
+
+static int start_epoch(struct engine_sqlite *e, int64_t now_ms)
+{
+    struct conn *c = &e->writer;
+    int64_t stored = 0;
+    int64_t top = 0;
+    int rc = conn_exec(c, "BEGIN IMMEDIATE");
+
+    if (!rc)
+        rc = get_meta(c, "epoch", &stored);
+    if (!rc)
+        rc = query_one(c, SQL_MAX_ID, &top);
+    e->base.epoch = (stored > top >> 32 ? stored : top >> 32) + 1;
+    if (e->base.epoch < clock_epoch(now_ms))
+        e->base.epoch = clock_epoch(now_ms);
+    if (!rc)
+        rc = set_meta(c, "epoch", e->base.epoch);
+    if (!rc)
+        rc = conn_exec(c, "COMMIT");
+    conn_rollback(c);
+    return rc;
+}
+
+/* ---- opening --------------------------------------------------------------------------------- */
+
+static int open_writer(struct engine_sqlite *e)
+{
+    int rc =
+        conn_open(&e->writer, e->path, log_vfs_name(e->log), SQLITE_OPEN_READWRITE, SETUP_WRITER);
+
+    e->log_limit = 0;
+    if (!rc) {
+        log_watch(e);
+        rc = room_limit_log(e);
+    }
+    return rc;
+}
+
+/* Blocks of unfinished receptions are truncated before anything is written: on a full disk they may
+ * be the only free space. */
+static int claim_contents(struct engine_sqlite *e, int64_t version)
+{
+    int rc = content_claim_all(e);
+
+    if (!rc && version >= SQL_PARTIALS_VERSION)
+        rc = partial_restore_all(e);
+    return rc || !room_is_gone(e) ? rc : contents_trim(&e->contents, 1);
+}
+
+static int upgrade_and_start(struct engine_sqlite *e, int64_t now_ms)
+{
+    int64_t version;
+    int rc = schema_version(&e->writer, &version);
+
+    if (!rc && version != SQL_SCHEMA_VERSION)
+        rc = upgrade(&e->writer, version);
+    return rc ? rc : start_epoch(e, now_ms);
+}
+
+/* The last run may have used the log up to its last block. After a checkpoint it starts anew. */
+static int first_commits(struct engine_sqlite *e, int64_t now_ms)
+{
+    int rc = upgrade_and_start(e, now_ms);
+
+    if (rc != X4_EFULL)
+        return rc;
+    rc = log_checkpoint(e);
+    return rc ? rc : upgrade_and_start(e, now_ms);
+}
+
+static int open_for_writing(struct engine_sqlite *e, int64_t now_ms, char *text)
+{
+    int64_t version;
+    int rc = log_vfs_new(e->vfs, &e->log);
+
+    if (rc) {
+        snprintf(text, ENGINE_TEXT, "%s", x4_strerror(rc));
+        return rc;
+    }
+    rc = open_writer(e);
+    if (rc == X4_EFULL) {
+        /* SQLite truncates the log's index, and a full disk may not give its blocks back. */
+        conn_close(&e->writer);
+        room_release_spare(e);
+        rc = open_writer(e);
+    }
+    if (!rc)
+        rc = schema_version(&e->writer, &version);
+    if (!rc)
+        rc = log_move_again(&e->writer);
+    if (!rc && (version > SQL_SCHEMA_VERSION || (version && version < SQL_OLDEST_VERSION)))
+        return refuse_version(version, e->path, text);
+    if (!rc && version)
+        rc = claim_contents(e, version);
+    if (!rc)
+        rc = first_commits(e, now_ms);
+    if (!rc)
+        rc = sums_open(e);
+    if (!rc)
+        rc = room_open(e);
+    if (rc)
+        snprintf(text, ENGINE_TEXT, "%s", e->writer.text);
+    if (rc != X4_EBUSY)
+        return rc;
+    /* not another x400d, because we hold the lock */
+    snprintf(text, ENGINE_TEXT, "%s: some other program is writing to it", e->path);
+    return X4_ETIMEOUT;
+}
+
+/* The reader also keeps the log's index alive while the writer is reopened, see
+ * engine_recover(). */
+static int open_reader(struct engine_sqlite *e, char *text)
+{
+    int64_t version = 0;
+    int rc = conn_open(&e->reader, e->path, e->vfs, SQLITE_OPEN_READONLY, SETUP_READER);
+
+    if (!rc)
+        rc = schema_version(&e->reader, &version);
+    if (rc)
+        snprintf(text, ENGINE_TEXT, "%s", e->reader.text);
+    else if (version != SQL_SCHEMA_VERSION)
+        rc = refuse_version(version, e->path, text);
+    return rc;
+}
+
+static void engine_close(struct engine **engine)
+{
+    struct engine_sqlite *e = sqlite_of(*engine);
+
+    if (e->distrust) { /* the contents of the log must stay there */
+        conn_keep_log(&e->reader);
+        conn_keep_log(&e->writer);
+    }
+    if (e->secret && !e->distrust)
+        (void)log_wipe(e); /* if this fails, the log is removed */
+    room_close(e);
+    conn_close(&e->reader);
+    conn_close(&e->writer); /* last, because it moves the log into the database */
+    if (e->file >= 0) {
+        room_closed(e);
+        e->files->close(e->files->ctx, e->file);
+    }
+    contents_close(&e->contents);
+    log_vfs_free(&e->log);
+    lock_release(&e->lock);
+    quota_forget(&e->quotas);
+    summer_free(&e->summer);
+    free(e->chunk);
+    free(e->path);
+    free(e->vfs);
+    free(e);
+    *engine = NULL;
+}
+
+static int64_t wall_clock_ms(void)
+{
+    struct timespec t;
+
+    clock_gettime(CLOCK_REALTIME, &t);
+    return (int64_t)t.tv_sec * 1000 + t.tv_nsec / 1000000;
+}
+
+static int open_contents(struct engine_sqlite *e, const char *directory, bool make, char *text)
+{
+    int rc = contents_open(&e->contents, e->files, directory, make);
+
+    if (rc)
+        snprintf(text, ENGINE_TEXT, "%s", e->contents.text);
+    return rc;
+}
+
+static int open_locked(struct engine_sqlite *e, const struct store_params *params, char *text)
+{
+    const int64_t now_ms = params->now_ms ? params->now_ms : wall_clock_ms();
+    const struct lock_owner owner = {.name = params->owner, .now_ms = now_ms};
+    int rc = make_directory(e->files, params->directory, text);
+
+    if (!rc)
+        rc = lock_take(&e->lock, params->directory, &owner, text);
+    if (!rc)
+        rc = make_file(e, params->directory, text);
+    if (!rc)
+        rc = open_contents(e, params->directory, true, text);
+    if (!rc)
+        rc = log_examine(e, text);
+    if (!rc)
+        rc = log_rewrite(e, text);
+    return rc ? rc : open_for_writing(e, now_ms, text);
+}
+
+static int engine_open(const struct store_params *params, struct engine **out, char *text)
+{
+    struct engine_sqlite *e = calloc(1, sizeof(*e));
+    int rc = X4_OK;
+
+    if (!e)
+        return X4_ENOMEM;
+    /* SQLite's memory statistics take a lock at each allocation, which both threads would share.
+     * The call fails if a store is already open; then it has been made before. */
+    (void)sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0);
+    *out = &e->base;
+    e->base.ops = &engine_sqlite;
+    e->files = params->files ? params->files : &files_system;
+    e->checkpoint_pages = params->checkpoint_pages;
+    e->file = -1;
+    e->lock = (struct lock){.files = e->files, .file = -1};
+    if (!params->directory || asprintf(&e->path, "%s/" DATABASE, params->directory) < 0)
+        e->path = NULL;
+    e->vfs = params->vfs ? strdup(params->vfs) : NULL;
+    e->summer = summer_new();
+    e->chunk = malloc(LIMIT_CHUNK);
+    if (!e->path || (params->vfs && !e->vfs) || !e->summer || !e->chunk) {
+        snprintf(text, ENGINE_TEXT, "%s", params->directory ? "out of memory" : "no directory");
+        rc = params->directory ? X4_ENOMEM : X4_EINVAL;
+    } else if (!params->read_only) {
+        rc = open_locked(e, params, text);
+    } else {
+        rc = e->files->exists(e->files->ctx, e->path);
+        rc = rc < 0 ? files_error(rc, e->path, text, ENGINE_TEXT)
+                    : open_contents(e, params->directory, false, text);
+    }
+    if (!rc)
+        rc = open_reader(e, text);
+    if (rc)
+        engine_close(out);
+    else if (params->parent || !params->read_only)
+        e->reader.readers = &(params->parent ? sqlite_of(params->parent) : e)->readers;
+    return rc;
+}
+
+/* ---- committing ------------------------------------------------------------------------------ */
+
+/* After a failed flush the system may have dropped the data although reads still return it, and the
+ * frames of the failed commit are in the log, where recovery after a crash would regard them as
+ * valid. SQLite itself ignores them, because their index, kept by the reader's connection, ends
+ * before them. So the writer starts with a new connection and an empty cache and commits something
+ * small. This overwrites the first of these frames, and since the checksums form a chain, the rest
+ * become invalid. Frames that were moved into the database may be lost too, so they are moved
+ * again. */
+static int engine_recover(struct engine *engine)
+{
+    struct engine_sqlite *e = sqlite_of(engine);
+    char why[ENGINE_TEXT];
+    int rc = log_move_again(&e->writer);
+
+    e->distrust = true;
+    e->numbers_known = false;
+    if (rc)
+        return rc;
+    snprintf(why, sizeof(why), "%s", e->writer.text);
+    conn_close(&e->writer);
+    rc = open_writer(e);
+    if (!rc)
+        rc = conn_exec(&e->writer, "UPDATE meta SET value = value + 1 WHERE name = 'fence'");
+    if (!rc) {
+        e->distrust = false;
+        snprintf(e->writer.text, sizeof(e->writer.text), "%s", why); /* not reported yet */
+    }
+    return rc;
+}
+
+static int engine_begin(struct engine *engine)
+{
+    struct engine_sqlite *e = sqlite_of(engine);
+    int rc = X4_OK;
+
+    if (e->lock.file < 0)
+        return X4_EDENIED;
+    if (e->indexes_wrong)
+        rc = references_rebuild(e);
+    e->taking = false;
+    if (!rc && e->distrust)
+        rc = engine_recover(engine);
+    if (!rc && e->full && e->wal_pages > 0)
+        rc = log_checkpoint(e);
+    e->full = false;
+    if (!rc)
+        rc = conn_run(&e->writer, SQL_BEGIN);
+    if (!rc && !e->numbers_known) {
+        rc = query_one(&e->writer, SQL_LAST_EVENT, &e->last_event);
+        if (!rc)
+            rc = query_one(&e->writer, SQL_LAST_TRACK, &e->last_track);
+        e->numbers_known = !rc;
+    }
+    if (rc)
+        conn_rollback(&e->writer);
+    return rc;
+}
+
+/* Contents must be durable before the transaction that assigns them to an object. */
+static int engine_commit(struct engine *engine)
+{
+    struct engine_sqlite *e = sqlite_of(engine);
+    const bool sync = e->adopted || contents_are_due(&e->contents);
+    int rc = sync ? contents_sync(&e->contents) : X4_OK;
+
+    if (rc)
+        snprintf(e->writer.text, sizeof(e->writer.text), "%s", e->contents.text);
+    else
+        rc = room_reserve(e);
+    if (!rc)
+        rc = conn_run(&e->writer, SQL_COMMIT);
+    e->full = rc == X4_EFULL;
+    if (!rc) {
+        if (e->backup)
+            log_hold(e);
+        e->contents.held = atomic_load(&e->hold) == BACKUP_HELD;
+        const uint64_t readers = e->readers.state;
+
+        contents_commit(&e->contents, readers / READERS_IDLE_ONCE, readers % READERS_IDLE_ONCE > 0);
+        e->adopted = false;
+        quota_end_transaction(&e->quotas, true);
+    }
+    return rc;
+}
+
+static void engine_rollback(struct engine *engine)
+{
+    struct engine_sqlite *e = sqlite_of(engine);
+
+    conn_rollback(&e->writer);
+    contents_rollback(&e->contents);
+    quota_end_transaction(&e->quotas, false);
+    e->numbers_known = false;
+    e->adopted = false;
+    e->backup = NULL;
+}
+
+static const char *engine_text(const struct engine *engine)
+{
+    return ((const struct engine_sqlite *)engine)->writer.text;
+}
+
+/* ---- upkeep ---------------------------------------------------------------------------------- */
+
+static int expire_more(struct engine_sqlite *e)
+{
+    int rc = engine_begin(&e->base);
+
+    if (rc)
+        return rc;
+    rc = sqlite_expire_portion(e);
+    if (!rc)
+        rc = engine_commit(&e->base);
+    if (rc)
+        engine_rollback(&e->base);
+    return rc;
+}
+
+static int engine_upkeep(struct engine *engine, bool *more)
+{
+    struct engine_sqlite *e = sqlite_of(engine);
+    int rc = X4_OK;
+
+    *more = false;
+    if (e->lock.file < 0 || e->distrust)
+        return X4_OK;
+    partial_free_cache(e);
+    if (e->expiring)
+        rc = expire_more(e);
+    if (!rc && e->secret && !engine->awaited)
+        rc = log_wipe(e);
+    else if (!rc && log_is_long(e))
+        rc = log_checkpoint(e);
+    if (rc == X4_EIO)
+        engine_recover(engine);
+    if (!rc)
+        room_extend_log(e);
+    if (!rc && contents_free_space(&e->contents) > 0)
+        rc = contents_trim(&e->contents, room_is_tight(e) ? TRIM_BLOCKS_TIGHT : TRIM_BLOCKS);
+    room_count(e);
+    *more = e->expiring || (e->secret && engine->awaited);
+    return rc;
+}
+
+const struct engine_ops engine_sqlite = {
+    .open = engine_open,
+    .close = engine_close,
+    .begin = engine_begin,
+    .apply = sqlite_apply,
+    .test = sqlite_test,
+    .settle = sqlite_settle,
+    .commit = engine_commit,
+    .rollback = engine_rollback,
+    .recover = engine_recover,
+    .upkeep = engine_upkeep,
+    .text = engine_text,
+    .get_object = sqlite_get_object,
+    .read_content = sqlite_read_content,
+    .read_together = sqlite_read_together,
+    .get_partial = sqlite_get_partial,
+    .read_partial = sqlite_read_partial,
+    .scan_partials = sqlite_scan_partials,
+    .get_item = sqlite_get_item,
+    .scan_items = sqlite_scan_items,
+    .has_digest = sqlite_has_digest,
+    .scan_deliveries = sqlite_scan_deliveries,
+    .tally_deliveries = sqlite_tally_deliveries,
+    .get_delivery = sqlite_get_delivery,
+    .scan_track = sqlite_scan_track,
+    .scan_track_before = sqlite_scan_track_before,
+    .scan_events = sqlite_scan_events,
+    .scan_notes = sqlite_scan_notes,
+    .scan_entries = sqlite_scan_entries,
+    .check = sqlite_check,
+    .copy = &sqlite_copy_ops,
+    .next_mailbox = sqlite_next_mailbox,
+    .scan_objects = sqlite_scan_objects,
+    .free_space = sqlite_free_space,
+    .used_space = sqlite_used_space,
+};

@@ -1,0 +1,223 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Internals of the sqlite engine: sqlite.c opens, commits, recovers and does the upkeep;
+ * sqlite_log.c handles the write-ahead log, sqlite_room.c disk space; sqlite_write.c executes
+ * operations, sqlite_content.c those on contents; sqlite_read.c reads; sqlite_sums.c keeps and
+ * compares checksums. */
+#pragma once
+
+#include "store/backup/backup.h"
+#include "store/disk/contents.h"
+#include "store/disk/lock.h"
+#include "store/sqlite/log_vfs.h"
+#include "store/sqlite/sqlite_conn.h"
+#include "store/sqlite/wal_audit.h"
+
+/* See sqlite_quota.c. */
+struct quotas {
+    void *fills;  /* a tree of the mailboxes that have been counted */
+    bool counted; /* one has been in this transaction */
+};
+
+struct engine_sqlite {
+    struct engine base;     /* first */
+    struct conn reader;     /* on the caller's thread */
+    struct readers readers; /* it, and those of the reading threads */
+    char *path;
+    char *vfs;           /* may be NULL */
+    struct log_vfs *log; /* the writer's, in front of that */
+    const struct store_files *files;
+    struct lock lock; /* not held: read-only */
+    struct contents contents;
+    struct log_audit audit; /* of the opening */
+
+    /* the caller's thread only */
+    struct summer *summer;
+    uint8_t *chunk;       /* the last of which only a part was wanted, */
+    struct place checked; /* and its place; len 0: none */
+
+    /* the writer's thread only */
+    struct conn writer;
+    int64_t last_event; /* last numbers used */
+    int64_t last_track;
+    bool numbers_known;
+    bool distrust; /* after X4_EIO, until recovered */
+    bool adopted;  /* the transaction has assigned blocks to objects or partials */
+    bool expiring; /* the last part of the expiry was full: there may be more */
+    struct op_expire expire;
+    struct quotas quotas;
+    bool indexes_wrong;    /* an operation has failed over them: the next begin rebuilds them */
+    bool may_have_orphans; /* since then: objects to which only a damaged row referred */
+    int wal_pages;         /* length of the write-ahead log at the last commit */
+    int wal_checked;       /* its length at the last checkpoint that could not finish */
+    int checkpoint_pages;  /* 0: default */
+    /* room, in octets */
+    int file; /* the database, beside SQLite; closed after it, as locks go with it */
+    int64_t page_size;
+    int64_t allocated;           /* of the database's file */
+    int64_t pages;               /* of the database, at the last commit */
+    int64_t unused;              /* in the database's pages */
+    int64_t wal_commits;         /* that this process has made since the log began anew */
+    int64_t log_extended;        /* room_extend_log() has nothing to do before this offset */
+    int64_t log_limit;           /* as set in SQLite */
+    struct store_backup *backup; /* the backup that the transaction begins */
+    atomic_int hold;             /* enum backup_hold of the backup that is being read */
+    bool secret; /* an entry has changed: its old value, perhaps a password, may still be in the log
+                  */
+    uint64_t tails;                  /* octets of partials that may be in the writer's cache */
+    bool taking;                     /* the transaction brings a message into the store */
+    bool keeps_room;                 /* keep the allocated space when the store closes */
+    bool full;                       /* the last commit found no space: try a shorter log */
+    atomic_int_fast64_t free_inside; /* for the caller's thread, */
+    atomic_int_fast64_t used;        /* like this */
+};
+
+static inline struct engine_sqlite *sqlite_of(struct engine *engine)
+{
+    return (struct engine_sqlite *)engine;
+}
+
+/* ---- sqlite_references.c: rows that their indexes contradict */
+/* Returns the error of an operation, or X4_EDAMAGED if new indexes would let it succeed. */
+int references_note_failure(struct engine_sqlite *e, const struct op *op, int error);
+/* In a transaction of its own. Takes as long as reading all items and deliveries. */
+int references_rebuild(struct engine_sqlite *e);
+/* After an item or delivery of this object has been deleted. */
+int references_settle_delete(struct engine_sqlite *e, int64_t object_id);
+
+/* ---- sqlite_quota.c: how full mailboxes are */
+/* X4_EEXIST: the mailbox has no place for it. */
+int quota_check(struct engine_sqlite *e, const struct op_addition *addition);
+void quota_note_delivery(struct quotas *quotas, struct slice mailbox);
+void quota_forget(struct quotas *quotas);
+void quota_end_transaction(struct quotas *quotas, bool stored);
+
+/* ---- sqlite_log.c: the write-ahead log */
+/* Before SQLite opens the log: deals with damage to what was durable. */
+int log_examine(struct engine_sqlite *e, char *text);
+/* After a failed flush, the log may contain frames that the system shows but never wrote to disk.
+ * Frames appended to them would be lost with them, so the whole log is written again before SQLite
+ * opens it. */
+int log_rewrite(struct engine_sqlite *e, char *text);
+/* Makes the next checkpoint move the whole log into the database, including frames that were moved
+ * before. */
+int log_move_again(struct conn *c);
+/* Keeps e->wal_pages up to date; call it after opening the writer's connection. */
+void log_watch(struct engine_sqlite *e);
+/* Up to the end of the last commit; the file may be longer. */
+int64_t log_octets(const struct engine_sqlite *e);
+/* Is a checkpoint due? */
+bool log_is_long(const struct engine_sqlite *e);
+int log_checkpoint(struct engine_sqlite *e);
+/* Is a backup reading the files? Then the log must not be moved, unless the store itself needs the
+ * space. */
+bool log_is_held(struct engine_sqlite *e);
+/* After a commit: makes the present files the backup. */
+void log_hold(struct engine_sqlite *e);
+/* Moves the log into the database and overwrites it. If a reader uses it, this is done later. */
+int log_wipe(struct engine_sqlite *e);
+
+/* ---- sqlite_room.c: room on the disk */
+/* At opening. */
+int room_open(struct engine_sqlite *e);
+/* Frees the blocks that are allocated behind the end of the log. */
+void room_release_spare(struct engine_sqlite *e);
+/* Before a commit: X4_EFULL if the database has no space for what is in the log, or if a message
+ * would take the last space, which is reserved for outgoing mail. */
+int room_reserve(struct engine_sqlite *e);
+bool room_is_tight(const struct engine_sqlite *e);
+bool room_is_gone(const struct engine_sqlite *e);
+/* Keeps the log short if there is little space. */
+int room_limit_log(struct engine_sqlite *e);
+/* Writes zeros behind the log before commits get there, if there is plenty of space. */
+void room_extend_log(struct engine_sqlite *e);
+/* Is a log that has grown by so many pages too long for the available space? */
+bool room_wants_checkpoint(const struct engine_sqlite *e, int grown);
+void room_after_checkpoint(struct engine_sqlite *e);
+/* Before and after SQLite closes the database. If there is little space, the store keeps its
+ * allocated blocks: otherwise others might take them, and the next start would fail. */
+void room_close(struct engine_sqlite *e);
+void room_closed(struct engine_sqlite *e);
+/* Updates the values for sqlite_free_space() and sqlite_used_space(). */
+void room_count(struct engine_sqlite *e);
+
+/* ---- sqlite_write.c: */
+int sqlite_apply(struct engine *engine, const struct op *op);
+int sqlite_test(struct engine *engine, const struct op *op);
+int sqlite_settle(struct engine *engine, const struct op *op);
+/* Deletes some of the rows that e->expire selects; sets e->expiring if there may be more. */
+int sqlite_expire_portion(struct engine_sqlite *e);
+
+/* ---- sqlite_content.c: the writer's side of contents */
+/* Reports an error of the file of contents like one of the database. */
+int content_told(struct engine_sqlite *e, int rc);
+int content_put_chunk(struct engine_sqlite *e, const struct op *op);
+int content_drop_chunks(struct engine_sqlite *e, const struct op *op);
+int content_share(struct engine_sqlite *e, const struct op *op);
+/* Checks that the content of a changed object is complete at the end of the transaction. */
+int content_settle(struct engine_sqlite *e, int64_t object_id);
+/* Deletes the object and its content if nothing refers to it. */
+int content_settle_delete(struct engine_sqlite *e, int64_t object_id);
+/* At opening: notes which blocks are in use. */
+int content_claim_all(struct engine_sqlite *e);
+
+/* ---- sqlite_sums.c; topic: SQL_OBJECT_SUMS or SQL_PARTIAL_SUMS */
+/* Stores the sums of the chunks of a reception, then that of the octets in its row, if any. */
+int sums_put(struct engine_sqlite *e, const char *topic, int64_t object_id, struct slice in_row);
+/* Stores the sum of its envelope, and that of its content if it has one. */
+int sums_put_object(struct engine_sqlite *e, const struct store_object *object);
+int sums_share(struct engine_sqlite *e, const struct op_share *share);
+int sums_delete(struct engine_sqlite *e, const char *topic, int64_t object_id);
+/* At opening, before the file of contents can grow: notes what it lacks, and gives the chunks of
+ * partials their sums. */
+int sums_open(struct engine_sqlite *e);
+/* The reader's. That of chunk seq of a partial. */
+int sums_of_partial(struct engine_sqlite *e, int64_t object_id, uint32_t seq, uint64_t *sum);
+/* As contents_read(), but X4_EDAMAGED also if the chunk does not fit its sum. */
+int sums_read(struct engine_sqlite *e, struct place place, size_t offset, void *to, size_t len);
+
+/* ---- sqlite_partial.c */
+int partial_put(struct engine_sqlite *e, const struct op *op);
+int partial_delete(struct engine_sqlite *e, const struct op *op);
+/* At opening: their chunks become receptions again. */
+int partial_restore_all(struct engine_sqlite *e);
+/* When the last reception has ended, the pages of their tails are of no more use. */
+void partial_free_cache(struct engine_sqlite *e);
+int sqlite_get_partial(struct engine *engine, int64_t object_id, struct arena *arena,
+                       struct store_partial *out);
+int sqlite_read_partial(struct engine *engine, int64_t object_id, uint32_t seq, void *to,
+                        size_t *got);
+int sqlite_scan_partials(struct engine *engine, store_partial_fn *each, void *ctx);
+
+/* ---- sqlite_read.c: as in store.h */
+int sqlite_get_object(struct engine *engine, int64_t id, struct arena *arena,
+                      struct store_object *out);
+int sqlite_read_content(struct engine *engine, int64_t object_id, struct content_span *span);
+void sqlite_read_together(struct engine *engine, void (*read)(void *ctx), void *ctx);
+int sqlite_get_item(struct engine *engine, int64_t id, struct arena *arena, struct store_item *out);
+int sqlite_scan_items(struct engine *engine,
+                      bool (*each)(void *ctx, const struct store_queued *queued), void *ctx);
+int sqlite_has_digest(struct engine *engine, struct slice digest, bool *out);
+int sqlite_scan_deliveries(struct engine *engine, const struct delivery_range *range,
+                           bool (*each)(void *ctx, const struct store_delivery *delivery),
+                           void *ctx);
+int sqlite_tally_deliveries(struct engine *engine, struct slice mailbox, struct store_tally *out);
+int sqlite_get_delivery(struct engine *engine, int64_t id, struct arena *arena,
+                        struct store_delivery *out);
+int sqlite_scan_track(struct engine *engine, struct slice local_id, int64_t after,
+                      bool (*each)(void *ctx, const struct store_track *track), void *ctx);
+int sqlite_scan_track_before(struct engine *engine, int64_t before,
+                             bool (*each)(void *ctx, const struct store_track *track), void *ctx);
+int sqlite_scan_events(struct engine *engine, const struct store_event_filter *range,
+                       bool (*each)(void *ctx, const struct store_event *event), void *ctx);
+int sqlite_scan_notes(struct engine *engine, const struct store_note_range *range,
+                      bool (*each)(void *ctx, const struct store_note *note), void *ctx);
+int sqlite_scan_entries(struct engine *engine,
+                        bool (*each)(void *ctx, const struct store_entry *entry), void *ctx);
+int sqlite_check(struct engine *engine, char *text, size_t size);
+int sqlite_next_mailbox(struct engine *engine, struct slice after, struct buf *out);
+int sqlite_scan_objects(struct engine *engine, int64_t after, store_kept_fn *each, void *ctx);
+int64_t sqlite_free_space(struct engine *engine);
+int64_t sqlite_used_space(struct engine *engine);
+
+/* ---- sqlite_copy.c ---- */
+extern const struct engine_copy_ops sqlite_copy_ops;

@@ -1,0 +1,266 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "store/sqlite/sqlite_conn.h"
+
+#include <errno.h>
+#include <stdio.h>
+
+static int map_error(int extended)
+{
+    if (extended == SQLITE_IOERR_NOMEM)
+        return X4_ENOMEM;
+    switch (extended & 0xff) {
+    case SQLITE_OK:
+    case SQLITE_ROW:
+    case SQLITE_DONE: return X4_OK;
+    case SQLITE_FULL:
+    case SQLITE_TOOBIG: return X4_EFULL;
+    case SQLITE_NOMEM: return X4_ENOMEM;
+    case SQLITE_BUSY:
+    case SQLITE_LOCKED: return X4_EBUSY;
+    case SQLITE_READONLY: return X4_EREADONLY;
+    case SQLITE_PERM:
+    case SQLITE_AUTH: return X4_EDENIED;
+    case SQLITE_CONSTRAINT: return X4_EEXIST;
+    default: return X4_EIO;
+    }
+}
+
+/* cause: errno, 0: unknown. */
+static void note_text(struct conn *c, const char *what, int cause, int code)
+{
+    const char *name = c->db ? sqlite3_db_filename(c->db, "main") : NULL;
+
+    snprintf(c->text, sizeof(c->text), "%s: %s%s%s (SQLite error %d)", name ? name : "store", what,
+             cause ? ": " : "", cause ? strerror(cause) : "", code);
+}
+
+/* The last system error of this database or its log; 0: none. */
+static int system_error(struct conn *c, int code)
+{
+    static const int files[] = {SQLITE_FCNTL_JOURNAL_POINTER, SQLITE_FCNTL_FILE_POINTER};
+    int cause = 0;
+
+    if ((code & 0xff) == SQLITE_CANTOPEN)
+        return sqlite3_system_errno(c->db);
+    for (size_t i = 0; i < 2 && cause == 0 && (code & 0xff) == SQLITE_IOERR; i++) {
+        sqlite3_file *file = NULL;
+
+        sqlite3_file_control(c->db, "main", files[i], &file);
+        if (file && file->pMethods)
+            file->pMethods->xFileControl(file, SQLITE_FCNTL_LAST_ERRNO, &cause);
+    }
+    return cause;
+}
+
+int conn_error(struct conn *c)
+{
+    const int code = c->db ? sqlite3_extended_errcode(c->db) : SQLITE_NOMEM;
+    const int error = map_error(code);
+
+    note_text(c, c->db ? sqlite3_errmsg(c->db) : "out of memory", c->db ? system_error(c, code) : 0,
+              code);
+    return error ? error : X4_EIO;
+}
+
+int conn_file_error(struct conn *c, int code)
+{
+    note_text(c, sqlite3_errstr(code), errno, code);
+    return map_error(code);
+}
+
+/* SQLite opens a file read-only if it cannot be written, without saying why. */
+static int check_writable(struct conn *c, const char *path)
+{
+    sqlite3_vfs *vfs = NULL;
+    int writable = 0;
+    int cause;
+
+    if (sqlite3_db_readonly(c->db, "main") != 1)
+        return X4_OK;
+    sqlite3_file_control(c->db, "main", SQLITE_FCNTL_VFS_POINTER, &vfs);
+    errno = 0;
+    if (vfs)
+        vfs->xAccess(vfs, path, SQLITE_ACCESS_READWRITE, &writable);
+    cause = errno ? errno : EROFS;
+    note_text(c, "cannot be written", cause, SQLITE_READONLY);
+    return x4_error_of_errno(cause);
+}
+
+void conn_keep_log(struct conn *c)
+{
+    if (c->db)
+        sqlite3_db_config(c->db, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, NULL);
+}
+
+int conn_exec(struct conn *c, const char *sql)
+{
+    return sqlite3_exec(c->db, sql, NULL, NULL, NULL) == SQLITE_OK ? X4_OK : conn_error(c);
+}
+
+void conn_rollback(struct conn *c)
+{
+    /* After some errors SQLite has already rolled back. A rollback cannot fail otherwise: what is
+     * not committed does not exist. */
+    if (c->db && !sqlite3_get_autocommit(c->db))
+        sqlite3_exec(c->db, "ROLLBACK", NULL, NULL, NULL);
+}
+
+int conn_changes(const struct conn *c)
+{
+    return sqlite3_changes(c->db);
+}
+
+int conn_run(struct conn *c, enum sql_id id)
+{
+    struct query q = query_begin(c, id);
+
+    return query_run(&q);
+}
+
+int conn_run_id(struct conn *c, enum sql_id id, int64_t value)
+{
+    struct query q = query_begin(c, id);
+
+    query_int(&q, value);
+    return query_run(&q);
+}
+
+int conn_refuse(struct conn *c, int error, const char *what, int64_t id)
+{
+    snprintf(c->text, sizeof(c->text), "%s %lld", what, (long long)id);
+    return error;
+}
+
+int conn_open(struct conn *c, const char *path, const char *vfs, int flags, const char *setup)
+{
+    int rc;
+
+    *c = (struct conn){.db = NULL};
+    rc = sqlite3_open_v2(path, &c->db, flags | SQLITE_OPEN_NOMUTEX, vfs);
+    if (rc != SQLITE_OK) {
+        rc = conn_error(c);
+    } else {
+        sqlite3_extended_result_codes(c->db, 1);
+        sqlite3_busy_timeout(c->db, CONN_BUSY_MS);
+        rc = flags & SQLITE_OPEN_READWRITE ? check_writable(c, path) : X4_OK;
+        if (!rc)
+            rc = conn_exec(c, setup);
+    }
+    if (rc)
+        conn_close(c);
+    return rc;
+}
+
+void conn_close(struct conn *c)
+{
+    for (int i = 0; i < SQL_COUNT; i++) {
+        sqlite3_finalize(c->cached[i]);
+        c->cached[i] = NULL;
+    }
+    sqlite3_close(c->db);
+    c->db = NULL;
+}
+
+/* ---- executions ------------------------------------------------------------------------------ */
+
+static void end_reading(struct readers *readers)
+{
+    uint_fast64_t seen = readers->state;
+
+    while (!atomic_compare_exchange_weak(
+        &readers->state, &seen, seen - 1 + (seen % READERS_IDLE_ONCE == 1 ? READERS_IDLE_ONCE : 0)))
+        ;
+}
+
+struct query query_begin(struct conn *c, enum sql_id id)
+{
+    struct query q = {.conn = c, .id = id, .stmt = c->cached[id]};
+
+    c->cached[id] = NULL;
+    if (c->running++ == 0 && c->readers)
+        c->readers->state++;
+    if (!q.stmt && sqlite3_prepare_v3(c->db, sql_text[id], -1, SQLITE_PREPARE_PERSISTENT, &q.stmt,
+                                      NULL) != SQLITE_OK)
+        q.error = conn_error(c);
+    return q;
+}
+
+static void note(struct query *q, int rc)
+{
+    if (rc != SQLITE_OK && !q->error)
+        q->error = conn_error(q->conn);
+}
+
+void query_int(struct query *q, int64_t value)
+{
+    if (!q->error)
+        note(q, sqlite3_bind_int64(q->stmt, ++q->bound, value));
+}
+
+void query_text(struct query *q, struct slice value)
+{
+    const char *p = value.p ? (const char *)value.p : "";
+
+    if (!q->error)
+        note(q, sqlite3_bind_text64(q->stmt, ++q->bound, p, value.len, SQLITE_STATIC, SQLITE_UTF8));
+}
+
+void query_blob(struct query *q, struct slice value)
+{
+    const void *p = value.p ? (const void *)value.p : "";
+
+    if (!q->error)
+        note(q, sqlite3_bind_blob64(q->stmt, ++q->bound, p, value.len, SQLITE_STATIC));
+}
+
+void query_null(struct query *q)
+{
+    if (!q->error)
+        note(q, sqlite3_bind_null(q->stmt, ++q->bound));
+}
+
+bool query_row(struct query *q)
+{
+    int rc = q->error ? SQLITE_DONE : sqlite3_step(q->stmt);
+
+    if (rc != SQLITE_ROW && rc != SQLITE_DONE)
+        q->error = conn_error(q->conn);
+    return rc == SQLITE_ROW;
+}
+
+int64_t query_get_int(const struct query *q, int column)
+{
+    return sqlite3_column_int64(q->stmt, column);
+}
+
+struct slice query_get(const struct query *q, int column)
+{
+    const void *p = sqlite3_column_blob(q->stmt, column);
+    const int len = sqlite3_column_bytes(q->stmt, column);
+
+    if (!p && sqlite3_column_type(q->stmt, column) != SQLITE_NULL)
+        p = ""; /* SQLite returns NULL for empty values */
+    return slice_make(p, p ? (size_t)len : 0);
+}
+
+int query_end(struct query *q)
+{
+    struct conn *c = q->conn;
+
+    sqlite3_reset(q->stmt);
+    if (c->cached[q->id])
+        sqlite3_finalize(q->stmt);
+    else
+        c->cached[q->id] = q->stmt;
+    q->stmt = NULL;
+    if (--c->running == 0 && c->readers)
+        end_reading(c->readers);
+    return q->error;
+}
+
+int query_run(struct query *q)
+{
+    while (query_row(q))
+        ;
+    return query_end(q);
+}

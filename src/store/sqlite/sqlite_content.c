@@ -1,0 +1,217 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Writing of contents. Those that come in chunks are in a file, see store/disk/contents.h. */
+#include "base/limits.h"
+#include "store/sqlite/sqlite.h"
+
+#include <stdio.h>
+
+int content_told(struct engine_sqlite *e, int rc)
+{
+    if (rc)
+        snprintf(e->writer.text, sizeof(e->writer.text), "%s", e->contents.text);
+    return rc;
+}
+
+/* ---- coming in ------------------------------------------------------------------------------- */
+
+static int refuse_second(struct engine_sqlite *e, int64_t object_id)
+{
+    return conn_refuse(&e->writer, X4_EEXIST, "content is there already: object", object_id);
+}
+
+int content_put_chunk(struct engine_sqlite *e, const struct op *op)
+{
+    const struct op_chunk *chunk = &op->u.chunk;
+    const struct reception *r = contents_reception(&e->contents, chunk->object_id);
+    bool there = r && chunk->seq < r->kept;
+
+    if (!r) {
+        struct query q = query_begin(&e->writer, SQL_HAS_PLACES);
+        int rc;
+
+        query_int(&q, chunk->object_id);
+        there = query_row(&q);
+        rc = query_end(&q);
+        if (rc)
+            return rc;
+    }
+    return there ? refuse_second(e, chunk->object_id)
+                 : content_told(
+                       e, contents_put(&e->contents, chunk->object_id, chunk->seq, chunk->data));
+}
+
+int content_drop_chunks(struct engine_sqlite *e, const struct op *op)
+{
+    return content_told(e, contents_drop(&e->contents, op->u.chunk.object_id));
+}
+
+/* ---- at the end of a transaction ------------------------------------------------------------- */
+
+/* X4_ENOTFOUND: no such object. */
+static int object_size(struct conn *c, int64_t id, struct content_size *size)
+{
+    struct query q = query_begin(c, SQL_OBJECT_SIZE);
+    bool found;
+    int rc;
+
+    query_int(&q, id);
+    found = query_row(&q);
+    if (found) {
+        size->kind = (enum store_kind)query_get_int(&q, 0);
+        size->stated = (uint64_t)query_get_int(&q, 1);
+        size->is_inside = slice_present(query_get(&q, 2));
+        size->inside = (uint64_t)query_get_int(&q, 2);
+        size->sum = size->end = (uint64_t)query_get_int(&q, 3);
+    }
+    rc = query_end(&q);
+    return rc ? rc : found ? X4_OK : X4_ENOTFOUND;
+}
+
+static int put_places(struct engine_sqlite *e, int64_t object_id, uint64_t len, struct slice blocks)
+{
+    struct query q = query_begin(&e->writer, SQL_PUT_PLACES);
+
+    e->adopted = true;
+    query_int(&q, object_id);
+    query_int(&q, (int64_t)len);
+    query_blob(&q, blocks);
+    return query_run(&q);
+}
+
+/* Assigns the received chunks to the existing object; *len: their octets. */
+static int adopt(struct engine_sqlite *e, int64_t object_id, uint64_t *len)
+{
+    struct buf blocks;
+    int rc;
+
+    if (contents_reception(&e->contents, object_id)->kept)
+        return refuse_second(e, object_id);
+    buf_init(&blocks, CONTENTS_BLOCKS_OCTETS);
+    rc = sums_put(e, SQL_OBJECT_SUMS, object_id, SLICE_NONE);
+    if (!rc)
+        rc = content_told(e, contents_adopt(&e->contents, object_id, &blocks, len));
+    if (!rc)
+        rc = put_places(e, object_id, *len, buf_view(&blocks));
+    buf_free(&blocks);
+    return rc;
+}
+
+int content_settle(struct engine_sqlite *e, int64_t object_id)
+{
+    struct conn *c = &e->writer;
+    struct content_size size = {.sum = 0};
+    int rc = object_size(c, object_id, &size);
+
+    if (rc == X4_ENOTFOUND)
+        return X4_OK; /* not put yet, or deleted again */
+    if (!rc && contents_reception(&e->contents, object_id)) {
+        rc = adopt(e, object_id, &size.sum);
+        size.end = size.sum;
+    }
+    if (!rc && !content_is_complete(&size))
+        rc =
+            conn_refuse(c, X4_EMISSING, "content is incomplete, or there twice: object", object_id);
+    return rc;
+}
+
+/* Frees the blocks unless another object shares them. */
+static int free_blocks(struct engine_sqlite *e, struct slice blocks)
+{
+    struct query q = query_begin(&e->writer, SQL_ANY_OWNER);
+    bool shared;
+    int rc;
+
+    query_blob(&q, slice_sub(blocks, 0, CONTENTS_NUMBER));
+    shared = query_row(&q);
+    rc = query_end(&q);
+    return rc || shared ? rc : content_told(e, contents_free(&e->contents, blocks));
+}
+
+/* Frees the blocks of the object, and chunks received for it. */
+static int free_places(struct engine_sqlite *e, int64_t object_id)
+{
+    struct query q = query_begin(&e->writer, SQL_TAKE_PLACES);
+    int failed = X4_OK;
+    int rc;
+
+    query_int(&q, object_id);
+    while (query_row(&q))
+        failed = free_blocks(e, query_get(&q, 0));
+    rc = query_end(&q);
+    if (!rc)
+        rc = failed;
+    return rc ? rc : content_told(e, contents_drop(&e->contents, object_id));
+}
+
+int content_settle_delete(struct engine_sqlite *e, int64_t object_id)
+{
+    struct conn *c = &e->writer;
+    struct query q = query_begin(c, SQL_UNUSED_OBJECT);
+    bool unused, placed;
+    int rc;
+
+    query_int(&q, object_id);
+    unused = query_row(&q);
+    placed = unused && query_get_int(&q, 0) != 0;
+    rc = query_end(&q);
+    if (rc || !unused)
+        return rc;
+    rc = conn_run_id(c, SQL_DELETE_OBJECT, object_id);
+    if (!rc)
+        rc = sums_delete(e, SQL_OBJECT_SUMS, object_id);
+    return rc || !placed ? rc : free_places(e, object_id);
+}
+
+/* ---- sharing --------------------------------------------------------------------------------- */
+
+static int shared_size(struct engine_sqlite *e, int64_t object_id, struct content_size *size)
+{
+    int rc = object_size(&e->writer, object_id, size);
+
+    return rc != X4_ENOTFOUND
+               ? rc
+               : conn_refuse(&e->writer, rc, "content shared with what is not there: object",
+                             object_id);
+}
+
+/* A content in the object's row is copied, because it is short; otherwise both objects list the
+ * same blocks. */
+int content_share(struct engine_sqlite *e, const struct op *op)
+{
+    const struct op_share *share = &op->u.share;
+    struct content_size from = {.sum = 0};
+    struct content_size to = {.sum = 0};
+    struct query q;
+    int rc = content_settle(e, share->from); /* it may be new in this transaction */
+
+    if (!rc)
+        rc = shared_size(e, share->from, &from);
+    if (!rc)
+        rc = shared_size(e, share->to, &to);
+    if (rc)
+        return rc;
+    if (to.is_inside || to.sum > 0 || contents_reception(&e->contents, share->to))
+        return refuse_second(e, share->to);
+    q = query_begin(&e->writer, from.is_inside ? SQL_SHARE_INSIDE : SQL_SHARE_PLACES);
+    query_int(&q, share->from);
+    query_int(&q, share->to);
+    rc = query_run(&q);
+    return rc ? rc : sums_share(e, share);
+}
+
+/* ---- opening --------------------------------------------------------------------------------- */
+
+int content_claim_all(struct engine_sqlite *e)
+{
+    struct query q = query_begin(&e->writer, SQL_SCAN_PLACES);
+    int failed = X4_OK;
+    int rc;
+
+    while (!failed && query_row(&q)) {
+        failed = contents_claim(&e->contents, query_get(&q, 2));
+        if (failed == X4_EDUP) /* shared, or damage, which sqlite_check() names */
+            failed = X4_OK;
+    }
+    rc = query_end(&q);
+    return rc ? rc : content_told(e, failed);
+}

@@ -1,0 +1,42 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* SQLite takes the first frame of its write-ahead log that does not fit its checksum for the end of
+ * the log, as after a crash, and drops all later commits without a word. An audit tells that from
+ * the torn end that a power failure leaves, before SQLite has overwritten the evidence.
+ *
+ * These functions open the database and its index, and closing them drops the locks of the whole
+ * process: call them only while it has no connection. They return 0 or -errno. */
+#pragma once
+
+#include "store/disk/files.h"
+
+/* A damaged log is kept under the name of the database and this. If there is nothing to keep, or
+ * no room, the file is empty: it still marks the loss. */
+#define LOG_AUDIT_COPY "-wal.damaged"
+
+struct log_audit {
+    const struct store_files *files;
+    const char *database; /* its path */
+    bool is_of_backup;    /* which has only what was durable */
+
+    /* Results. What is damaged without a loss can be repaired. */
+    bool damaged;
+    int64_t damaged_at; /* offset in the log */
+    int64_t lost;       /* commits, at least */
+    bool is_empty;      /* or missing */
+    bool copied;        /* this time */
+    bool has_copy;      /* of this or an earlier time */
+};
+
+/* Only looks, so another process may be writing. */
+int log_audit_look(struct log_audit *audit);
+/* Repairs the log if it can. Otherwise keeps a copy, unless there is an earlier one or no room, and
+ * cuts off what is lost. */
+int log_audit_settle(struct log_audit *audit);
+/* A copy stands for a loss that the operator has not dealt with yet. */
+bool log_audit_has_copy(const struct store_files *files, const char *database);
+/* What to do with the copy then, as the end of a sentence. */
+const char *log_audit_advice(const struct store_files *files, const char *database);
+
+/* What the opening of a store has found; NULL: its engine has no such log. */
+struct store;
+const struct log_audit *store_log_audit(const struct store *store);
