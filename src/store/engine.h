@@ -153,7 +153,7 @@ struct op {
 
 /* The two numbers in a node's row by which the others see that it lives. */
 struct heartbeat {
-    int64_t session, heartbeat;
+    int64_t session, number;
 };
 
 struct store_txn {

@@ -115,7 +115,7 @@ static void note_own_row(struct sharing *s, const struct store_node *row)
 {
     const struct heartbeat *last = &s->sightings[0].heartbeat;
 
-    if (last->session != row->session || last->heartbeat != row->heartbeat)
+    if (last->session != row->session || last->number != row->heartbeat)
         s->sightings[1] = s->sightings[0];
     s->sightings[0] = (struct sighting){{row->session, row->heartbeat}, s->poll_asked_ms};
 }
@@ -199,7 +199,7 @@ static int64_t unseen_until(const struct sharing *s, const struct store_txn *txn
         const struct sighting *seen = &s->sightings[i];
 
         if (seen->heartbeat.session == txn->heartbeat.session &&
-            seen->heartbeat.heartbeat == txn->heartbeat.heartbeat && seen->asked_ms > until_ms)
+            seen->heartbeat.number == txn->heartbeat.number && seen->asked_ms > until_ms)
             until_ms = seen->asked_ms;
     }
     return until_ms;

@@ -177,7 +177,7 @@ static bool lacks_heartbeat(const struct engine_pg *e, const PGresult *rows, int
     return lacks;
 }
 
-static void poll_result(struct engine_pg *e)
+static void run_poll(struct engine_pg *e)
 {
     const int64_t heartbeat = e->writer.heartbeat;
     PGresult *rows;
@@ -220,7 +220,7 @@ void *pg_watch(void *engine)
 
         /* A look that was asked for while the line was lost must not count as answered. */
         if (atomic_exchange(&e->wants_poll, false))
-            poll_result(e);
+            run_poll(e);
         pg_close_if_astray(&e->watcher.line);
         if (!e->watcher.line.conn && is_due(&mended_ms, RETRY_MS))
             listen_again(e);

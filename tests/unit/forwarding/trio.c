@@ -47,9 +47,9 @@ bool trio_incomplete, trio_answers_fail;
 size_t trio_longest_answer;
 
 void real_answer(struct store_txn *txn, int64_t id,
-                 struct slice answer) __asm__("__real_store_answer_order");
+                 struct slice answer) __asm__("__real_store_answer_request");
 void watch_answer(struct store_txn *txn, int64_t id,
-                  struct slice answer) __asm__("__wrap_store_answer_order");
+                  struct slice answer) __asm__("__wrap_store_answer_request");
 
 void watch_answer(struct store_txn *txn, int64_t id, struct slice answer)
 {
