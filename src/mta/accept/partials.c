@@ -167,16 +167,16 @@ void mta_kept_free_all(struct mta *mta)
     }
 }
 
-static int enlist(struct mta *mta, const struct store_partial *partial, struct mta_kept **out)
+static int enlist(struct mta *mta, const struct store_partial *row, struct mta_kept **out)
 {
     struct mta_kept_state state;
     int error;
 
-    *out = mta_kept_new(mta, partial->object_id);
+    *out = mta_kept_new(mta, row->object_id);
     if (!*out)
         return X4_ENOMEM;
-    (*out)->chunks = partial->chunks;
-    error = mta_kept_decode(partial->state, &state);
+    (*out)->chunks = row->chunks;
+    error = mta_kept_decode(row->state, &state);
     if (!error)
         error = mta_kept_set(mta, *out, &state);
     if (error)
@@ -185,12 +185,12 @@ static int enlist(struct mta *mta, const struct store_partial *partial, struct m
 }
 
 /* What cannot be loaded is sent anew. */
-static bool load(void *mta, const struct store_partial *partial)
+static bool load(void *mta, const struct store_partial *row)
 {
     struct mta_kept *k;
 
-    if (enlist(mta, partial, &k))
-        mta_drop_chunks(mta, partial->object_id);
+    if (enlist(mta, row, &k))
+        mta_drop_chunks(mta, row->object_id);
     return true;
 }
 
@@ -445,15 +445,15 @@ struct survey {
 };
 
 /* One of ours that is not listed is being dropped. */
-static void note_partial(struct survey *s, const struct store_partial *partial)
+static void note_partial(struct survey *s, const struct store_partial *row)
 {
-    struct mta_kept *k = find_own(s->mta, partial->object_id);
+    struct mta_kept *k = find_own(s->mta, row->object_id);
 
     if (k)
         k->missing = false;
-    if (k || store_epoch_of(partial->object_id) == s->mta->cluster->epoch)
+    if (k || store_epoch_of(row->object_id) == s->mta->cluster->epoch)
         return;
-    if (enlist(s->mta, partial, &k) == X4_ENOMEM)
+    if (enlist(s->mta, row, &k) == X4_ENOMEM)
         s->error = X4_ENOMEM;
     if (k) {
         list_remove(&k->link);

@@ -25,12 +25,12 @@ struct mta_survey {
 static bool keep_partial(void *ctx, const struct store_partial *partial)
 {
     struct mta_survey *s = ctx;
-    const struct store_partial kept = {.object_id = partial->object_id,
+    const struct store_partial copy = {.object_id = partial->object_id,
                                        .chunks = partial->chunks,
                                        .state = arena_dup(&s->states, partial->state)};
 
-    buf_append(&s->partials, &kept, sizeof(kept));
-    s->lacks_memory = s->partials.error || kept.state.len != partial->state.len;
+    buf_append(&s->partials, &copy, sizeof(copy));
+    s->lacks_memory = s->partials.error || copy.state.len != partial->state.len;
     return !s->lacks_memory;
 }
 
