@@ -113,14 +113,14 @@ static bool reach(int fd, const struct place *p, int64_t deadline)
 
     if (connect(fd, &p->any, p->len) && errno != EINPROGRESS)
         return false;
-    if (wait_for(fd, POLLOUT, WIRE_NO_STOP, deadline) == X4_OK)
+    if (wait_for(fd, POLLOUT, CONNECTION_NO_STOP, deadline) == X4_OK)
         getsockopt(fd, SOL_SOCKET, SO_ERROR, &cause, &len);
     errno = cause;
     return cause == 0;
 }
 
-int wire_connect(const struct conf_listener *to, const char *from, int64_t deadline,
-                 struct why *why)
+int connection_open(const struct conf_listener *to, const char *from, int64_t deadline,
+                    struct why *why)
 {
     const struct place p = place_of(to->address, to->port);
     const int fd = open_socket(&p);
@@ -134,7 +134,7 @@ int wire_connect(const struct conf_listener *to, const char *from, int64_t deadl
     return fd >= 0 && reach(fd, &p, deadline) ? fd : give_up(fd, &p, why);
 }
 
-int wire_read(int fd, int stop, uint8_t to[PIECE], int64_t deadline)
+int connection_read(int fd, int stop, uint8_t to[PIECE], int64_t deadline)
 {
     for (;;) {
         const int error =
@@ -149,7 +149,7 @@ int wire_read(int fd, int stop, uint8_t to[PIECE], int64_t deadline)
     }
 }
 
-int wire_write(int fd, struct slice octets, int64_t deadline)
+int connection_write(int fd, struct slice octets, int64_t deadline)
 {
     int error = X4_OK;
 
@@ -159,20 +159,21 @@ int wire_write(int fd, struct slice octets, int64_t deadline)
         if (sent >= 0)
             octets = slice_from(octets, (size_t)sent);
         else
-            error = errno == EAGAIN ? wait_for(fd, POLLOUT, WIRE_NO_STOP, deadline) : X4_ENET;
+            error = errno == EAGAIN ? wait_for(fd, POLLOUT, CONNECTION_NO_STOP, deadline) : X4_ENET;
     }
     return error;
 }
 
-int wire_flush(int fd, struct buf *output, int64_t deadline)
+int connection_flush(int fd, struct buf *output, int64_t deadline)
 {
-    const int error = output->error ? output->error : wire_write(fd, buf_view(output), deadline);
+    const int error =
+        output->error ? output->error : connection_write(fd, buf_view(output), deadline);
 
     buf_reset(output);
     return error;
 }
 
-bool wire_is_quiet(int fd, int64_t deadline)
+bool connection_is_quiet(int fd, int64_t deadline)
 {
-    return wait_for(fd, POLLIN, WIRE_NO_STOP, deadline) == X4_ETIMEOUT;
+    return wait_for(fd, POLLIN, CONNECTION_NO_STOP, deadline) == X4_ETIMEOUT;
 }

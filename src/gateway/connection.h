@@ -5,19 +5,19 @@
 
 #include "gateway/gateway.h"
 
-enum { WIRE_NO_STOP = -1 };
+enum { CONNECTION_NO_STOP = -1 };
 
 /* Only its owner can use a Unix socket, until its mode is changed. */
 int wire_listen(const struct conf_listener *at, struct why *why);
 int wire_accept(int listener);
 /* from: our host address; may be NULL. */
-int wire_connect(const struct conf_listener *to, const char *from, int64_t deadline,
-                 struct why *why);
+int connection_open(const struct conf_listener *to, const char *from, int64_t deadline,
+                    struct why *why);
 /* The number of octets. X4_ENET: the end; X4_ETIMEOUT; X4_ESTATE: stop is readable. */
-int wire_read(int fd, int stop, uint8_t to[PIECE], int64_t deadline);
+int connection_read(int fd, int stop, uint8_t to[PIECE], int64_t deadline);
 /* All of them. X4_ENET, X4_ETIMEOUT. */
-int wire_write(int fd, struct slice octets, int64_t deadline);
+int connection_write(int fd, struct slice octets, int64_t deadline);
 /* The same, and empties the buffer. */
-int wire_flush(int fd, struct buf *output, int64_t deadline);
+int connection_flush(int fd, struct buf *output, int64_t deadline);
 /* Is there nothing to read, not even the end, until the deadline? 0: just now. */
-bool wire_is_quiet(int fd, int64_t deadline);
+bool connection_is_quiet(int fd, int64_t deadline);

@@ -58,7 +58,7 @@ void assoc_free(struct assoc **a)
         stack_abort(stack, RT_ABORT_TEMPORARY_PROBLEM, monotonic_ms());
     while (stack_next(stack, &event))
         continue;
-    wire_write((*a)->fd, stack_output(stack), 0);
+    connection_write((*a)->fd, stack_output(stack), 0);
     close((*a)->fd);
     stack_free(&stack);
     free(*a);
@@ -106,7 +106,7 @@ int assoc_check_bind(const struct assoc *a, struct slice bind, struct why *why)
 static void send_output(struct assoc *a, int64_t deadline)
 {
     const struct slice output = stack_output(a->stack);
-    const int error = wire_write(a->fd, output, deadline);
+    const int error = connection_write(a->fd, output, deadline);
 
     stack_sent(a->stack, output.len);
     if (error)
@@ -116,8 +116,8 @@ static void send_output(struct assoc *a, int64_t deadline)
 static int await_input(struct assoc *a, int64_t deadline)
 {
     const int64_t timer = stack_deadline(a->stack);
-    const int got = wire_read(a->fd, a->initiator ? WIRE_NO_STOP : a->gateway->stop, a->input,
-                              timer < deadline ? timer : deadline);
+    const int got = connection_read(a->fd, a->initiator ? CONNECTION_NO_STOP : a->gateway->stop,
+                                    a->input, timer < deadline ? timer : deadline);
 
     if (got > 0)
         stack_input(a->stack, slice_make(a->input, (size_t)got), monotonic_ms());

@@ -34,7 +34,7 @@ static int await_accept(struct assoc *a, int64_t deadline, struct why *why)
 
 static struct assoc *call(const struct gateway *g, int64_t deadline, struct why *why)
 {
-    const int fd = wire_connect(&g->node.mta, g->node.p1.address, deadline, why);
+    const int fd = connection_open(&g->node.mta, g->node.p1.address, deadline, why);
     struct assoc *a;
 
     if (fd < 0)
@@ -147,7 +147,8 @@ static struct line *take_open(struct p1_pool *pool, int64_t deadline, struct why
 
     why_set(why, X4_EBUSY, "it is busy with other messages");
     for (bool may_call = true; (line = take(pool, may_call, deadline)); may_call = false) {
-        if (line->assoc && !wire_is_quiet(line->assoc->fd, 0)) /* the MTA has ended it meanwhile */
+        if (line->assoc &&
+            !connection_is_quiet(line->assoc->fd, 0)) /* the MTA has ended it meanwhile */
             assoc_free(&line->assoc);
         if (!line->assoc)
             line->assoc = call(pool->gateway, deadline, why);

@@ -9,14 +9,14 @@
 #include "prog/x400gw/to_internet/to_internet.h"
 
 enum {
-    MAILER_IDLE_MS = 2 * SECOND_MS, /* the connection occupies a process of the mail server */
-    GREETING_MS = 20 * SECOND_MS,   /* less than an MTA waits for the answer to its bind */
+    SMTP_IDLE_MS = 2 * SECOND_MS, /* the connection occupies a process of the mail server */
+    GREETING_MS = 20 * SECOND_MS, /* less than an MTA waits for the answer to its bind */
 };
 
 struct session {
     const struct gateway *gateway;
     struct assoc *assoc;
-    struct mailer mailer;
+    struct smtp_connection smtp_connection;
     bool receiving;
     struct p1_in apdu;
     struct spool content;
@@ -40,9 +40,9 @@ static bool can_pass_mail(struct session *s)
     struct settings *settings = in_force_get(s->gateway, &s->why);
     bool can;
 
-    s->mailer.deadline = monotonic_ms() + GREETING_MS;
-    can =
-        settings && mailer_open(&s->mailer, s->gateway, settings->mixer->domain, &s->why) == X4_OK;
+    s->smtp_connection.deadline = monotonic_ms() + GREETING_MS;
+    can = settings && smtp_connection_open(&s->smtp_connection, s->gateway, settings->mixer->domain,
+                                           &s->why) == X4_OK;
     settings_unref(&settings);
     return can;
 }
@@ -88,7 +88,7 @@ static void on_start(struct session *s)
 
 static int on_end(struct session *s)
 {
-    const int error = outbound_pass(s->gateway, &s->apdu, &s->content, &s->mailer);
+    const int error = to_internet_pass(s->gateway, &s->apdu, &s->content, &s->smtp_connection);
 
     forget_apdu(s);
     if (error) /* never for good: what cannot pass is reported, and acknowledged */
@@ -116,13 +116,13 @@ static int on_event(struct session *s, const struct stack_event *event)
 
 static int step(struct session *s)
 {
-    const int64_t idle_ms = s->mailer.client ? MAILER_IDLE_MS : DAY_MS;
+    const int64_t idle_ms = s->smtp_connection.client ? SMTP_IDLE_MS : DAY_MS;
     const int64_t deadline = s->receiving ? gateway_deadline(s->gateway) : monotonic_ms() + idle_ms;
     struct stack_event event;
     const int error = assoc_next(s->assoc, deadline, &event, &s->why);
 
-    if (error == X4_ETIMEOUT && !s->receiving && s->mailer.client) {
-        mailer_close(&s->mailer);
+    if (error == X4_ETIMEOUT && !s->receiving && s->smtp_connection.client) {
+        smtp_connection_close(&s->smtp_connection);
         return X4_OK;
     }
     return error ? error : on_event(s, &event);
@@ -136,5 +136,5 @@ void serve_p1(const struct gateway *g, int fd)
         continue;
     assoc_free(&s.assoc);
     forget_apdu(&s);
-    mailer_close(&s.mailer);
+    smtp_connection_close(&s.smtp_connection);
 }

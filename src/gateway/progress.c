@@ -18,10 +18,10 @@ int progress_recall(struct progress *p, struct conversion *c, size_t recipients)
     buf_init(&stored, FRAME_MAX);
     error = state_list(c->gateway->state, STATE_DONE, digest_view(&c->digest), &stored);
     for (in = cursor_make(buf_view(&stored)); !in.error && cursor_left(&in) > 0;) {
-        const size_t i = (size_t)frame_take_number(&in, 0, (int64_t)recipients - 1);
+        const size_t i = (size_t)unpack_number(&in, 0, (int64_t)recipients - 1);
 
-        p->since_ms = frame_take_number(&in, 1, INT64_MAX);
-        p->outcomes[i] = frame_take_outcome(&in);
+        p->since_ms = unpack_number(&in, 1, INT64_MAX);
+        p->outcomes[i] = unpack_outcome(&in);
         p->settled[i] = true;
     }
     buf_free(&stored);
@@ -33,9 +33,9 @@ void progress_settle(struct progress *p, size_t recipient)
     if (!p->since_ms)
         p->since_ms = wall_ms();
     p->settled[recipient] = true;
-    frame_put_number(&p->news, (int64_t)recipient);
-    frame_put_number(&p->news, p->since_ms);
-    frame_put_outcome(&p->news, &p->outcomes[recipient]);
+    pack_number(&p->news, (int64_t)recipient);
+    pack_number(&p->news, p->since_ms);
+    pack_outcome(&p->news, &p->outcomes[recipient]);
 }
 
 int progress_flush(struct progress *p)

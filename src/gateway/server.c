@@ -100,7 +100,7 @@ static void *keep_house(void *ctx)
     struct server *s = ctx;
     const struct gateway *g = s->gateway;
 
-    while (wire_is_quiet(g->stop, monotonic_ms() + SECOND_MS)) {
+    while (connection_is_quiet(g->stop, monotonic_ms() + SECOND_MS)) {
         converter_pool_release(g->converters, CONVERTER_IDLE_MS);
         in_force_renew(g, atomic_exchange(&s->reload, false));
         p1_pool_release(g->pool, ASSOCIATION_IDLE_MS);

@@ -215,8 +215,8 @@ static bool finds_what_it_has_put(int fd, struct buf *body)
     for (unsigned i = 0; i <= ROWS; i++) {
         const uint8_t key = (uint8_t)(i < ROWS ? i : ROWS - 1);
 
-        frame_put_number(body, MIXER_SENT);
-        frame_put_octets(body, slice_make(&key, 1));
+        pack_number(body, MIXER_SENT);
+        pack_octets(body, slice_make(&key, 1));
         frame_flush(fd, i < ROWS ? FRAME_PUT : FRAME_GET, body);
     }
     return frame_read(fd, body) == FRAME_VALUE;
@@ -241,26 +241,26 @@ static uint8_t next_lie(int fd, struct buf *body)
     if (frame_read(fd, body) != FRAME_MAIL)
         return LIES;
     request = cursor_make(buf_view(body));
-    frame_take_number(&request, 0, INT64_MAX);
+    unpack_number(&request, 0, INT64_MAX);
     if (!cursor_u8(&request))
         return pread(SANDBOX_FILE, &lie, 1, 0) == 1 ? lie : LIES;
-    return pread(SANDBOX_FILE, &lie, 1, 0) < 0 ? frame_take_octets(&request).p[0] : LIES;
+    return pread(SANDBOX_FILE, &lie, 1, 0) < 0 ? unpack_octets(&request).p[0] : LIES;
 }
 
 static void answer(int fd, uint8_t lie, const struct smtp_reply *verdict, struct buf *body)
 {
-    frame_put_number(body, lie == OTHER_TABLE ? (int)STATE_SETTINGS : (int)MIXER_IDS);
-    frame_put_octets(body, SLICE_LIT("key"));
+    pack_number(body, lie == OTHER_TABLE ? (int)STATE_SETTINGS : (int)MIXER_IDS);
+    pack_octets(body, SLICE_LIT("key"));
     frame_flush(fd, FRAME_PUT, body);
     if (lie == DATA_FIRST)
         frame_write(fd, FRAME_DATA, SLICE_LIT("data"));
-    frame_put_octets(body, slice_make("id", lie == ENDLESS_TEXT ? 2 : 3));
-    frame_put_number(body, 1);
-    frame_put_number(body, lie == OTHER_RECIPIENT);
+    pack_octets(body, slice_make("id", lie == ENDLESS_TEXT ? 2 : 3));
+    pack_number(body, 1);
+    pack_number(body, lie == OTHER_RECIPIENT);
     frame_flush(fd, FRAME_BEGIN, body);
     frame_write(fd, FRAME_DATA, SLICE_LIT("data"));
     if (lie != NO_VERDICT)
-        frame_put_verdict(body, verdict);
+        pack_verdict(body, verdict);
     frame_flush(fd, FRAME_RESULT, body);
 }
 
@@ -368,14 +368,14 @@ static void a_long_message_has_a_converter_to_itself(void **unused)
 
 static void directions_share_no_converter(void **unused)
 {
-    const struct converter_wish other = {FRAME_OBJECT, false, SANDBOX_NO_FILE};
-    struct lease lease;
+    const struct converter_needs other = {FRAME_OBJECT, false, SANDBOX_NO_FILE};
+    struct converter_handle converter_handle;
 
     (void)unused;
     assert_int_equal(turn_of(NO_LIE, 0), 1);
-    assert_int_equal(converter_pool_take(gateway.converters, other, &lease), X4_OK);
-    assert_int_equal(lease.served, 0);
-    converter_pool_give_back(gateway.converters, &lease, true);
+    assert_int_equal(converter_pool_take(gateway.converters, other, &converter_handle), X4_OK);
+    assert_int_equal(converter_handle.served, 0);
+    converter_pool_give_back(gateway.converters, &converter_handle, true);
     assert_int_equal(turn_of(NO_LIE, 0), 1);
 }
 
@@ -391,14 +391,14 @@ static void an_idle_converter_ends(void **unused)
 
 static void one_that_works_while_the_settings_change_is_not_kept(void **unused)
 {
-    const struct converter_wish wish = {FRAME_MAIL, false, SANDBOX_NO_FILE};
-    struct lease lease;
+    const struct converter_needs needs = {FRAME_MAIL, false, SANDBOX_NO_FILE};
+    struct converter_handle converter_handle;
 
     (void)unused;
     assert_int_equal(turn_of(NO_LIE, 0), 1);
-    assert_int_equal(converter_pool_take(gateway.converters, wish, &lease), X4_OK);
+    assert_int_equal(converter_pool_take(gateway.converters, needs, &converter_handle), X4_OK);
     converter_pool_retire(gateway.converters);
-    converter_pool_give_back(gateway.converters, &lease, true);
+    converter_pool_give_back(gateway.converters, &converter_handle, true);
     assert_int_equal(turn_of(NO_LIE, 0), 1);
 }
 

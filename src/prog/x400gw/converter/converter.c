@@ -20,10 +20,10 @@ struct request {
 };
 
 /* With one converter. */
-struct talk {
+struct exchange {
     struct conversion *c;
     const struct request *request;
-    struct lease converter;
+    struct converter_handle converter;
     struct buf body;
     struct cursor in;        /* over body */
     struct product *product; /* that is being written */
@@ -76,18 +76,18 @@ int convert_configure(const struct gateway *g, struct slice extract, struct why 
 
 /* ---- what a converter says ------------------------------------------------------------------- */
 
-static int failed(struct talk *t, const char *how)
+static int failed(struct exchange *t, const char *how)
 {
     return why_set(&t->c->why, FAILED, "the converter %s", how);
 }
 
-static int nonsense(struct talk *t)
+static int malformed(struct exchange *t)
 {
     return failed(t, "has given a malformed answer");
 }
 
 /* Before the converter can ask for them, and before its products go on. */
-static int write_rows(struct talk *t)
+static int write_rows(struct exchange *t)
 {
     const int error =
         t->row_count ? state_put_all(t->c->gateway->state, t->rows, t->row_count) : X4_OK;
@@ -97,7 +97,7 @@ static int write_rows(struct talk *t)
     return error;
 }
 
-static int add_row(struct talk *t, unsigned table, struct slice key, struct slice value)
+static int add_row(struct exchange *t, unsigned table, struct slice key, struct slice value)
 {
     const struct state_row row = {table, arena_dup(&t->row_octets, key),
                                   arena_dup(&t->row_octets, value)};
@@ -109,7 +109,7 @@ static int add_row(struct talk *t, unsigned table, struct slice key, struct slic
 }
 
 /* If the converter has gone, the next frame shows it. */
-static int answer_get(struct talk *t, unsigned table, struct slice key)
+static int answer_get(struct exchange *t, unsigned table, struct slice key)
 {
     struct slice value = SLICE_NONE;
     struct arena arena;
@@ -124,17 +124,17 @@ static int answer_get(struct talk *t, unsigned table, struct slice key)
     return error == X4_ENOTFOUND ? X4_OK : error;
 }
 
-static int on_memory(struct talk *t, enum frame_kind kind)
+static int on_memory(struct exchange *t, enum frame_kind kind)
 {
     const unsigned table = kind == FRAME_GET_SETTINGS
                                ? STATE_VERSIONS
-                               : (unsigned)frame_take_number(&t->in, 0, MIXER_TABLES - 1);
-    const struct slice key = frame_take_octets(&t->in);
+                               : (unsigned)unpack_number(&t->in, 0, MIXER_TABLES - 1);
+    const struct slice key = unpack_octets(&t->in);
     int error;
 
     t->remembered += t->body.len;
     if (t->in.error || t->remembered > REMEMBERED_MAX)
-        return nonsense(t);
+        return malformed(t);
     if (kind != FRAME_PUT)
         error = answer_get(t, table, key);
     else
@@ -142,30 +142,30 @@ static int on_memory(struct talk *t, enum frame_kind kind)
     return error ? why_no_state(&t->c->why) : X4_OK;
 }
 
-static int on_begin(struct talk *t)
+static int on_begin(struct exchange *t)
 {
     struct conversion *c = t->c;
     struct cursor in = cursor_make(arena_dup(&c->product_memory, buf_view(&t->body)));
-    struct product p = {.id = frame_take_text(&in), .octets = {&c->source, c->output.len, 0}};
+    struct product p = {.id = unpack_text(&in), .octets = {&c->source, c->output.len, 0}};
 
-    p.cover_count = (size_t)frame_take_number(&in, 0, (int64_t)c->count);
+    p.cover_count = (size_t)unpack_number(&in, 0, (int64_t)c->count);
     p.covers = arena_array(&c->product_memory, p.cover_count, sizeof(*p.covers));
     t->product = arena_alloc(&c->product_memory, sizeof(p));
     if (!p.covers || !t->product)
         return failed(t, "makes too many copies");
     for (size_t i = 0; i < p.cover_count; i++)
-        p.covers[i] = (size_t)frame_take_number(&in, 0, (int64_t)c->count - 1);
+        p.covers[i] = (size_t)unpack_number(&in, 0, (int64_t)c->count - 1);
     if (t->request->kind == FRAME_OBJECT) {
-        frame_take_envelope(&in, &c->product_memory, &p.envelope);
+        unpack_envelope(&in, &c->product_memory, &p.envelope);
         if (p.envelope.recipient_count != p.cover_count)
-            return nonsense(t);
+            return malformed(t);
     }
     *t->product = p;
     list_push_back(&c->products, &t->product->link);
-    return in.error || !p.id ? nonsense(t) : X4_OK;
+    return in.error || !p.id ? malformed(t) : X4_OK;
 }
 
-static int on_data(struct talk *t)
+static int on_data(struct exchange *t)
 {
     spool_write(&t->c->output, buf_view(&t->body));
     t->product->octets.len += t->body.len;
@@ -174,24 +174,24 @@ static int on_data(struct talk *t)
     return t->c->output.len > OUTPUT_MAX ? failed(t, "makes more than 4 GiB of copies") : X4_OK;
 }
 
-static int on_cancel(struct talk *t)
+static int on_cancel(struct exchange *t)
 {
     list_remove(&t->product->link);
     t->product = NULL;
     return X4_OK;
 }
 
-static int on_result(struct talk *t)
+static int on_result(struct exchange *t)
 {
     t->refused = t->request->take_results(&t->in, t->request->results, t->c->count);
     if (t->in.error)
-        return nonsense(t);
+        return malformed(t);
     if (t->refused && t->converter.served > 0)
         return failed(t, "may have been spoilt by an earlier message");
     return write_rows(t) ? why_no_state(&t->c->why) : spool_end(&t->c->output, &t->c->why);
 }
 
-static int on_frame(struct talk *t, enum frame_kind kind)
+static int on_frame(struct exchange *t, enum frame_kind kind)
 {
     t->in = cursor_make(buf_view(&t->body));
     switch (kind) {
@@ -199,19 +199,19 @@ static int on_frame(struct talk *t, enum frame_kind kind)
     case FRAME_GET:
     case FRAME_PUT: return on_memory(t, kind);
     case FRAME_BEGIN: return on_begin(t);
-    case FRAME_DATA: return t->product ? on_data(t) : nonsense(t);
-    case FRAME_CANCEL: return t->product ? on_cancel(t) : nonsense(t);
+    case FRAME_DATA: return t->product ? on_data(t) : malformed(t);
+    case FRAME_CANCEL: return t->product ? on_cancel(t) : malformed(t);
     case FRAME_RESULT: return on_result(t);
     case FRAME_ERROR:
         return why_set(&t->c->why, FAILED, "the converter has failed: %.*s", SLICE_ARG(t->in.in));
     case FRAME_NONE: return failed(t, "has crashed, or has reached a limit of time or memory");
-    default: return nonsense(t);
+    default: return malformed(t);
     }
 }
 
 /* ---- a conversion ---------------------------------------------------------------------------- */
 
-static int talk_until_result(struct talk *t)
+static int exchange_until_result(struct exchange *t)
 {
     const int fd = t->converter.fd;
     enum frame_kind kind;
@@ -232,20 +232,20 @@ static int ask_converter(struct conversion *c, const struct request *request, bo
 {
     struct converter_pool *pool = c->gateway->converters;
     const bool is_short = c->input->in_memory;
-    const struct converter_wish wish = {request->kind, fresh || !is_short,
-                                        is_short ? SANDBOX_NO_FILE : c->input->fd};
-    struct talk t = {.c = c, .request = request};
+    const struct converter_needs needs = {request->kind, fresh || !is_short,
+                                          is_short ? SANDBOX_NO_FILE : c->input->fd};
+    struct exchange t = {.c = c, .request = request};
     int error = request->body.error;
 
     if (!error)
-        error = converter_pool_take(pool, wish, &t.converter);
+        error = converter_pool_take(pool, needs, &t.converter);
     *was_used = t.converter.served > 0;
     if (error)
         return why_set(&c->why, error, "no converter can be started");
     buf_init(&t.body, FRAME_MAX);
     arena_init(&t.row_octets, REMEMBERED_MAX);
     spool_open(&c->output, c->gateway);
-    error = talk_until_result(&t);
+    error = exchange_until_result(&t);
     converter_pool_give_back(pool, &t.converter,
                              !error && !t.refused && is_short && c->output.in_memory);
     c->source = spool_source(&c->output);
@@ -276,12 +276,12 @@ static int convert(struct conversion *c, struct request *request)
 static void begin_request(const struct spool *input, struct buf *body)
 {
     buf_init(body, FRAME_MAX);
-    frame_put_number(body, wall_ms());
+    pack_number(body, wall_ms());
     buf_u8(body, input->in_memory);
     if (input->in_memory)
-        frame_put_octets(body, buf_view(&input->held));
+        pack_octets(body, buf_view(&input->held));
     else
-        frame_put_number(body, (int64_t)input->len);
+        pack_number(body, (int64_t)input->len);
 }
 
 static bool take_verdicts(struct cursor *in, void *results, size_t count)
@@ -290,7 +290,7 @@ static bool take_verdicts(struct cursor *in, void *results, size_t count)
     bool refused = false;
 
     for (size_t i = 0; i < count; i++) {
-        verdicts[i] = frame_take_verdict(in);
+        verdicts[i] = unpack_verdict(in);
         refused |= !smtp_reply_positive(&verdicts[i]);
     }
     return refused;
@@ -303,9 +303,9 @@ int convert_mail(struct conversion *c, struct slice version, const struct smtp_e
 
     c->count = envelope->recipient_count;
     begin_request(c->input, &request.body);
-    frame_put_octets(&request.body, version);
+    pack_octets(&request.body, version);
     buf_slice(&request.body, digest_view(&c->digest));
-    frame_put_envelope(&request.body, envelope);
+    pack_envelope(&request.body, envelope);
     return convert(c, &request);
 }
 
@@ -315,7 +315,7 @@ static bool take_outcomes(struct cursor *in, void *results, size_t count)
     bool refused = false;
 
     for (size_t i = 0; i < count; i++) {
-        outcomes[i] = frame_take_outcome(in);
+        outcomes[i] = unpack_outcome(in);
         refused |= outcomes[i].fate == MIXER_FAILED || outcomes[i].fate == MIXER_DROPPED;
     }
     return refused;

@@ -58,13 +58,13 @@ enum frame_kind frame_read(int fd, struct buf *body)
 
 /* ---- values ---------------------------------------------------------------------------------- */
 
-void frame_put_number(struct buf *out, int64_t number)
+void pack_number(struct buf *out, int64_t number)
 {
     buf_be32(out, (uint32_t)((uint64_t)number >> 32));
     buf_be32(out, (uint32_t)number);
 }
 
-int64_t frame_take_number(struct cursor *in, int64_t min, int64_t max)
+int64_t unpack_number(struct cursor *in, int64_t min, int64_t max)
 {
     uint64_t bits = 0;
 
@@ -75,111 +75,111 @@ int64_t frame_take_number(struct cursor *in, int64_t min, int64_t max)
     return in->error ? min : (int64_t)bits;
 }
 
-void frame_put_octets(struct buf *out, struct slice octets)
+void pack_octets(struct buf *out, struct slice octets)
 {
-    frame_put_number(out, (int64_t)octets.len);
+    pack_number(out, (int64_t)octets.len);
     buf_slice(out, octets);
 }
 
-struct slice frame_take_octets(struct cursor *in)
+struct slice unpack_octets(struct cursor *in)
 {
-    return cursor_take(in, (size_t)frame_take_number(in, 0, FRAME_MAX));
+    return cursor_take(in, (size_t)unpack_number(in, 0, FRAME_MAX));
 }
 
-void frame_put_text(struct buf *out, const char *text)
+void pack_text(struct buf *out, const char *text)
 {
-    frame_put_octets(out, slice_make(text, text ? strlen(text) + 1 : 0));
+    pack_octets(out, slice_make(text, text ? strlen(text) + 1 : 0));
 }
 
-const char *frame_take_text(struct cursor *in)
+const char *unpack_text(struct cursor *in)
 {
-    const struct slice text = frame_take_octets(in);
+    const struct slice text = unpack_octets(in);
 
     if (text.p && text.len && text.p[text.len - 1] != '\0')
         cursor_fail(in, X4_ESYNTAX);
     return text.len && !in->error ? (const char *)text.p : NULL;
 }
 
-static const char *take_needed_text(struct cursor *in)
+static const char *unpack_required_text(struct cursor *in)
 {
-    const char *text = frame_take_text(in);
+    const char *text = unpack_text(in);
 
     if (!text)
         cursor_fail(in, X4_EMISSING);
     return text ? text : "";
 }
 
-void frame_put_envelope(struct buf *out, const struct smtp_envelope *envelope)
+void pack_envelope(struct buf *out, const struct smtp_envelope *envelope)
 {
-    frame_put_text(out, envelope->reverse_path);
-    frame_put_text(out, envelope->envid);
-    frame_put_number(out, envelope->ret);
-    frame_put_number(out, envelope->priority);
+    pack_text(out, envelope->reverse_path);
+    pack_text(out, envelope->envid);
+    pack_number(out, envelope->ret);
+    pack_number(out, envelope->priority);
     buf_u8(out, envelope->has_priority);
     buf_u8(out, envelope->smtputf8);
     buf_u8(out, envelope->eight_bit);
-    frame_put_number(out, (int64_t)envelope->recipient_count);
+    pack_number(out, (int64_t)envelope->recipient_count);
     for (size_t i = 0; i < envelope->recipient_count; i++) {
-        frame_put_text(out, envelope->recipients[i].address);
-        frame_put_text(out, envelope->recipients[i].orcpt);
+        pack_text(out, envelope->recipients[i].address);
+        pack_text(out, envelope->recipients[i].orcpt);
         buf_u8(out, envelope->recipients[i].notify);
     }
 }
 
-void frame_take_envelope(struct cursor *in, struct arena *arena, struct smtp_envelope *out)
+void unpack_envelope(struct cursor *in, struct arena *arena, struct smtp_envelope *out)
 {
-    *out = (struct smtp_envelope){.reverse_path = take_needed_text(in)};
-    out->envid = frame_take_text(in);
-    out->ret = (enum smtp_ret)frame_take_number(in, SMTP_RET_NONE, SMTP_RET_HDRS);
-    out->priority = (int)frame_take_number(in, -9, 9);
+    *out = (struct smtp_envelope){.reverse_path = unpack_required_text(in)};
+    out->envid = unpack_text(in);
+    out->ret = (enum smtp_ret)unpack_number(in, SMTP_RET_NONE, SMTP_RET_HDRS);
+    out->priority = (int)unpack_number(in, -9, 9);
     out->has_priority = cursor_u8(in);
     out->smtputf8 = cursor_u8(in);
     out->eight_bit = cursor_u8(in);
-    out->recipient_count = (size_t)frame_take_number(in, 1, LIMIT_RECIPIENTS);
+    out->recipient_count = (size_t)unpack_number(in, 1, LIMIT_RECIPIENTS);
     out->recipients = arena_array(arena, out->recipient_count, sizeof(*out->recipients));
     if (!out->recipients)
         cursor_fail(in, X4_ENOMEM);
     for (size_t i = 0; out->recipients && i < out->recipient_count; i++) {
-        out->recipients[i].address = take_needed_text(in);
-        out->recipients[i].orcpt = frame_take_text(in);
+        out->recipients[i].address = unpack_required_text(in);
+        out->recipients[i].orcpt = unpack_text(in);
         out->recipients[i].notify = cursor_u8(in);
     }
 }
 
-void frame_put_verdict(struct buf *out, const struct smtp_reply *verdict)
+void pack_verdict(struct buf *out, const struct smtp_reply *verdict)
 {
-    frame_put_text(out, verdict->text);
-    frame_put_number(out, verdict->code);
-    frame_put_number(out, verdict->status.subject);
-    frame_put_number(out, verdict->status.detail);
+    pack_text(out, verdict->text);
+    pack_number(out, verdict->code);
+    pack_number(out, verdict->status.subject);
+    pack_number(out, verdict->status.detail);
 }
 
-struct smtp_reply frame_take_verdict(struct cursor *in)
+struct smtp_reply unpack_verdict(struct cursor *in)
 {
-    struct smtp_reply verdict = smtp_reply_make(451, "4.0.0", "%s", take_needed_text(in));
+    struct smtp_reply verdict = smtp_reply_make(451, "4.0.0", "%s", unpack_required_text(in));
 
-    verdict.code = (unsigned)frame_take_number(in, 200, 599);
+    verdict.code = (unsigned)unpack_number(in, 200, 599);
     verdict.status.class = verdict.code / 100;
-    verdict.status.subject = (unsigned)frame_take_number(in, 0, 999);
-    verdict.status.detail = (unsigned)frame_take_number(in, 0, 999);
+    verdict.status.subject = (unsigned)unpack_number(in, 0, 999);
+    verdict.status.detail = (unsigned)unpack_number(in, 0, 999);
     return verdict;
 }
 
-void frame_put_outcome(struct buf *out, const struct mixer_outcome *outcome)
+void pack_outcome(struct buf *out, const struct mixer_outcome *outcome)
 {
-    frame_put_number(out, outcome->fate);
-    frame_put_number(out, outcome->reason);
-    frame_put_number(out, outcome->diagnostic);
-    frame_put_text(out, outcome->text);
+    pack_number(out, outcome->fate);
+    pack_number(out, outcome->reason);
+    pack_number(out, outcome->diagnostic);
+    pack_text(out, outcome->text);
 }
 
-struct mixer_outcome frame_take_outcome(struct cursor *in)
+struct mixer_outcome unpack_outcome(struct cursor *in)
 {
     struct mixer_outcome outcome;
 
-    outcome.fate = (enum mixer_fate)frame_take_number(in, MIXER_NOT_OURS, MIXER_DROPPED);
-    outcome.reason = (int)frame_take_number(in, 0, INT16_MAX);
-    outcome.diagnostic = (int)frame_take_number(in, MTS_NO_DIAGNOSTIC, INT16_MAX);
-    snprintf(outcome.text, sizeof(outcome.text), "%s", take_needed_text(in));
+    outcome.fate = (enum mixer_fate)unpack_number(in, MIXER_NOT_OURS, MIXER_DROPPED);
+    outcome.reason = (int)unpack_number(in, 0, INT16_MAX);
+    outcome.diagnostic = (int)unpack_number(in, MTS_NO_DIAGNOSTIC, INT16_MAX);
+    snprintf(outcome.text, sizeof(outcome.text), "%s", unpack_required_text(in));
     return outcome;
 }

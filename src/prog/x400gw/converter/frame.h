@@ -38,18 +38,18 @@ void frame_queue(struct buf *frames, enum frame_kind kind, struct buf *body);
 enum frame_kind frame_read(int fd, struct buf *body);
 
 /* Values within a body. What is taken borrows the body; errors are the cursor's. */
-void frame_put_number(struct buf *out, int64_t number);
-int64_t frame_take_number(struct cursor *in, int64_t min, int64_t max);
-void frame_put_octets(struct buf *out, struct slice octets);
-struct slice frame_take_octets(struct cursor *in);
+void pack_number(struct buf *out, int64_t number);
+int64_t unpack_number(struct cursor *in, int64_t min, int64_t max);
+void pack_octets(struct buf *out, struct slice octets);
+struct slice unpack_octets(struct cursor *in);
 /* NULL stays NULL. */
-void frame_put_text(struct buf *out, const char *text);
-const char *frame_take_text(struct cursor *in);
+void pack_text(struct buf *out, const char *text);
+const char *unpack_text(struct cursor *in);
 /* This form is also stored, in STATE_ATTEMPTS. */
-void frame_put_envelope(struct buf *out, const struct smtp_envelope *envelope);
-void frame_take_envelope(struct cursor *in, struct arena *arena, struct smtp_envelope *out);
-void frame_put_verdict(struct buf *out, const struct smtp_reply *verdict);
-struct smtp_reply frame_take_verdict(struct cursor *in);
+void pack_envelope(struct buf *out, const struct smtp_envelope *envelope);
+void unpack_envelope(struct cursor *in, struct arena *arena, struct smtp_envelope *out);
+void pack_verdict(struct buf *out, const struct smtp_reply *verdict);
+struct smtp_reply unpack_verdict(struct cursor *in);
 /* This form is also stored, in STATE_DONE. */
-void frame_put_outcome(struct buf *out, const struct mixer_outcome *outcome);
-struct mixer_outcome frame_take_outcome(struct cursor *in);
+void pack_outcome(struct buf *out, const struct mixer_outcome *outcome);
+struct mixer_outcome unpack_outcome(struct cursor *in);

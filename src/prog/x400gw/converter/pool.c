@@ -12,9 +12,9 @@ struct converter_pool {
     pthread_cond_t returned;
     size_t at_once;
     int64_t uses_max, patience_ms;
-    uint64_t era;
+    uint64_t generation;
     size_t busy_count, idle_count;
-    struct lease idle[]; /* the first has waited longest */
+    struct converter_handle idle[]; /* the first has waited longest */
 };
 
 struct converter_pool *converter_pool_new(const struct gateway *g,
@@ -42,13 +42,14 @@ void converter_pool_free(struct converter_pool **pool)
     *pool = NULL;
 }
 
-static struct lease remove_idle(struct converter_pool *pool, size_t at)
+static struct converter_handle remove_idle(struct converter_pool *pool, size_t at)
 {
-    const struct lease lease = pool->idle[at];
+    const struct converter_handle converter_handle = pool->idle[at];
 
     pool->idle_count--;
-    memmove(&pool->idle[at], &pool->idle[at + 1], (pool->idle_count - at) * sizeof(lease));
-    return lease;
+    memmove(&pool->idle[at], &pool->idle[at + 1],
+            (pool->idle_count - at) * sizeof(converter_handle));
+    return converter_handle;
 }
 
 static void end_longest_idle(struct converter_pool *pool)
@@ -57,7 +58,8 @@ static void end_longest_idle(struct converter_pool *pool)
 }
 
 /* The one that worked last, so that those which the load does not need grow old. */
-static bool take_idle(struct converter_pool *pool, enum frame_kind direction, struct lease *out)
+static bool take_idle(struct converter_pool *pool, enum frame_kind direction,
+                      struct converter_handle *out)
 {
     for (size_t i = pool->idle_count; i-- > 0;) {
         if (pool->idle[i].direction == direction) {
@@ -69,7 +71,8 @@ static bool take_idle(struct converter_pool *pool, enum frame_kind direction, st
 }
 
 /* False: all have been at work for too long. Otherwise out is an idle one, or the room for one. */
-static bool take_place(struct converter_pool *pool, struct converter_wish wish, struct lease *out)
+static bool take_place(struct converter_pool *pool, struct converter_needs needs,
+                       struct converter_handle *out)
 {
     const struct timespec until = timespec_of(monotonic_ms() + pool->patience_ms);
     bool late = false;
@@ -80,40 +83,42 @@ static bool take_place(struct converter_pool *pool, struct converter_wish wish, 
         late = pthread_cond_clockwait(&pool->returned, &pool->lock, CLOCK_MONOTONIC, &until) != 0;
     }
     pool->busy_count++;
-    if (!wish.fresh && take_idle(pool, wish.direction, out))
+    if (!needs.fresh && take_idle(pool, needs.direction, out))
         return true;
     if (pool->busy_count + pool->idle_count > pool->at_once)
         end_longest_idle(pool);
-    out->era = pool->era;
+    out->generation = pool->generation;
     return true;
 }
 
-int converter_pool_take(struct converter_pool *pool, struct converter_wish wish, struct lease *out)
+int converter_pool_take(struct converter_pool *pool, struct converter_needs needs,
+                        struct converter_handle *out)
 {
     bool placed;
 
-    *out = (struct lease){.direction = wish.direction, .fd = -1};
+    *out = (struct converter_handle){.direction = needs.direction, .fd = -1};
     pthread_mutex_lock(&pool->lock);
-    placed = take_place(pool, wish, out);
+    placed = take_place(pool, needs, out);
     pthread_mutex_unlock(&pool->lock);
     if (!placed)
         return X4_EBUSY;
     if (out->fd < 0)
-        out->fd = sandbox_open(wish.file);
+        out->fd = sandbox_open(needs.file);
     if (out->fd >= 0)
         return X4_OK;
     converter_pool_give_back(pool, out, false);
     return out->fd;
 }
 
-void converter_pool_give_back(struct converter_pool *pool, const struct lease *lease, bool fit)
+void converter_pool_give_back(struct converter_pool *pool,
+                              const struct converter_handle *converter_handle, bool fit)
 {
-    struct lease kept = *lease;
+    struct converter_handle kept = *converter_handle;
 
     kept.served++;
     pthread_mutex_lock(&pool->lock);
     kept.idle_since_ms = monotonic_ms();
-    if (fit && kept.served < pool->uses_max && kept.era == pool->era)
+    if (fit && kept.served < pool->uses_max && kept.generation == pool->generation)
         pool->idle[pool->idle_count++] = kept;
     else if (kept.fd >= 0)
         close(kept.fd);
@@ -133,7 +138,7 @@ void converter_pool_release(struct converter_pool *pool, int64_t idle_ms)
 void converter_pool_retire(struct converter_pool *pool)
 {
     pthread_mutex_lock(&pool->lock);
-    pool->era++;
+    pool->generation++;
     while (pool->idle_count > 0)
         end_longest_idle(pool);
     pthread_mutex_unlock(&pool->lock);

@@ -8,11 +8,11 @@
 #include "prog/x400gw/converter/frame.h"
 
 /* A converter, while a thread has it or while it waits. */
-struct lease {
+struct converter_handle {
     enum frame_kind direction; /* the one kind of request that it gets */
     int fd;
-    int64_t served; /* messages before this one */
-    uint64_t era;   /* the pool's when it was made */
+    int64_t served;      /* messages before this one */
+    uint64_t generation; /* the pool's when it was made */
     int64_t idle_since_ms;
 };
 
@@ -22,7 +22,7 @@ struct converter_pool *converter_pool_new(const struct gateway *g,
 void converter_pool_free(struct converter_pool **pool);
 
 /* What a message needs. */
-struct converter_wish {
+struct converter_needs {
     enum frame_kind direction;
     bool fresh; /* none that has seen another message */
     int file;   /* for sandbox_open(); only a fresh one can get it */
@@ -30,9 +30,11 @@ struct converter_wish {
 
 /* Waits while too many are at work. One that has served before may have died meanwhile. X4_EBUSY,
  * X4_EIO. */
-int converter_pool_take(struct converter_pool *pool, struct converter_wish wish, struct lease *out);
+int converter_pool_take(struct converter_pool *pool, struct converter_needs needs,
+                        struct converter_handle *out);
 /* It ends unless it is fit for another message, and may have one. */
-void converter_pool_give_back(struct converter_pool *pool, const struct lease *lease, bool fit);
+void converter_pool_give_back(struct converter_pool *pool,
+                              const struct converter_handle *converter_handle, bool fit);
 
 /* Ends those that have waited so long. */
 void converter_pool_release(struct converter_pool *pool, int64_t idle_ms);

@@ -77,7 +77,7 @@ static void use_settings(struct converter *c, struct slice version)
 {
     if (slice_eq(version, digest_view(&settings->version)))
         return;
-    frame_put_octets(&c->body, version);
+    pack_octets(&c->body, version);
     if (say(c, FRAME_GET_SETTINGS) == X4_OK)
         c->earlier = take_settings(c->fd, FRAME_VALUE);
     if (c->earlier)
@@ -92,8 +92,8 @@ static int get(void *ctx, enum mixer_table table, struct slice key, struct arena
     struct converter *c = ctx;
     enum frame_kind answer;
 
-    frame_put_number(&c->body, table);
-    frame_put_octets(&c->body, key);
+    pack_number(&c->body, table);
+    pack_octets(&c->body, key);
     answer = say(c, FRAME_GET) ? FRAME_NONE : frame_read(c->fd, &c->body);
     if (answer != FRAME_VALUE)
         return answer == FRAME_NO_VALUE ? X4_ENOTFOUND : X4_EIO;
@@ -106,8 +106,8 @@ static int put(void *ctx, enum mixer_table table, struct slice key, struct slice
 {
     struct converter *c = ctx;
 
-    frame_put_number(&c->body, table);
-    frame_put_octets(&c->body, key);
+    pack_number(&c->body, table);
+    pack_octets(&c->body, key);
     buf_slice(&c->body, value);
     return tell(c, FRAME_PUT, &c->body);
 }
@@ -116,10 +116,10 @@ static int put(void *ctx, enum mixer_table table, struct slice key, struct slice
 
 static void put_head(struct converter *c, const char *id, const size_t *covers, size_t count)
 {
-    frame_put_text(&c->body, id);
-    frame_put_number(&c->body, (int64_t)count);
+    pack_text(&c->body, id);
+    pack_number(&c->body, (int64_t)count);
     for (size_t i = 0; i < count; i++)
-        frame_put_number(&c->body, (int64_t)covers[i]);
+        pack_number(&c->body, (int64_t)covers[i]);
 }
 
 static int write_data(void *ctx, struct slice data)
@@ -142,7 +142,7 @@ static int begin_transaction(void *ctx, const struct mixer_transaction *t)
     struct converter *c = ctx;
 
     put_head(c, t->message_id, t->covers, t->envelope->recipient_count);
-    frame_put_envelope(&c->body, t->envelope);
+    pack_envelope(&c->body, t->envelope);
     return tell(c, FRAME_BEGIN, &c->body);
 }
 
@@ -202,16 +202,16 @@ static int to_x400(struct converter *c, struct cursor *request)
     struct smtp_reply *verdicts;
     int error;
 
-    use_settings(c, frame_take_octets(request));
+    use_settings(c, unpack_octets(request));
     for (size_t i = 0; i < MIXER_DIGEST; i++)
         mail.digest[i] = (uint8_t)cursor_u8(request);
-    frame_take_envelope(request, c->mixer.arena, &envelope);
+    unpack_envelope(request, c->mixer.arena, &envelope);
     if (request->error)
         return request->error;
     verdicts = arena_array(c->mixer.arena, envelope.recipient_count, sizeof(*verdicts));
     error = verdicts ? judge_mail(c, &mail, verdicts) : X4_ENOMEM;
     for (size_t i = 0; !error && i < envelope.recipient_count; i++)
-        frame_put_verdict(&c->body, &verdicts[i]);
+        pack_verdict(&c->body, &verdicts[i]);
     return error;
 }
 
@@ -228,7 +228,7 @@ static int to_internet(struct converter *c, struct cursor *request)
     outcomes = arena_array(c->mixer.arena, mixer_outcome_count(&apdu), sizeof(*outcomes));
     error = outcomes ? mixer_to_internet(&c->mixer, &object, &sink, outcomes) : X4_ENOMEM;
     for (size_t i = 0; !error && i < mixer_outcome_count(&apdu); i++)
-        frame_put_outcome(&c->body, &outcomes[i]);
+        pack_outcome(&c->body, &outcomes[i]);
     return error;
 }
 
@@ -251,12 +251,12 @@ static void tune_heap(void)
 static void take_input(struct converter *c, struct cursor *request)
 {
     if (cursor_u8(request)) {
-        c->held = frame_take_octets(request);
+        c->held = unpack_octets(request);
         c->input = ipm_source_of(&c->held);
         tune_heap();
     } else {
         c->file.fd = SANDBOX_FILE;
-        c->file.len = (uint64_t)frame_take_number(request, 0, INT64_MAX);
+        c->file.len = (uint64_t)unpack_number(request, 0, INT64_MAX);
         c->input = spool_source(&c->file);
     }
 }
@@ -273,7 +273,7 @@ static int convert(int fd, enum frame_kind kind, struct cursor request)
     buf_init(&c.data, FRAME_MAX);
     buf_init(&c.frames, FRAME_MAX);
     c.mixer =
-        (struct mixer){settings->mixer, &memory, &arena, frame_take_number(&request, 0, INT64_MAX)};
+        (struct mixer){settings->mixer, &memory, &arena, unpack_number(&request, 0, INT64_MAX)};
     take_input(&c, &request);
     error = kind == FRAME_MAIL ? to_x400(&c, &request) : to_internet(&c, &request);
     if (error)

@@ -5,24 +5,24 @@
 
 #include <unistd.h>
 
-static void hang_up(struct mailer *m)
+static void hang_up(struct smtp_connection *m)
 {
     if (m->client)
         close(m->fd);
     smtp_client_free(&m->client);
 }
 
-static int lost(struct mailer *m, struct why *why)
+static int lost(struct smtp_connection *m, struct why *why)
 {
     hang_up(m);
     return why_set(why, X4_ENET, "the mail server is not available: %s", why->text);
 }
 
-static int exchange(struct mailer *m)
+static int send_and_receive(struct smtp_connection *m)
 {
     uint8_t room[PIECE];
-    const int error = wire_flush(m->fd, smtp_client_output(m->client), m->deadline);
-    const int got = error ? error : wire_read(m->fd, WIRE_NO_STOP, room, m->deadline);
+    const int error = connection_flush(m->fd, smtp_client_output(m->client), m->deadline);
+    const int got = error ? error : connection_read(m->fd, CONNECTION_NO_STOP, room, m->deadline);
 
     if (got < 0)
         return got;
@@ -30,14 +30,14 @@ static int exchange(struct mailer *m)
     return X4_OK;
 }
 
-static int send_data(struct mailer *m, struct run data)
+static int send_data(struct smtp_connection *m, struct run data)
 {
     uint8_t room[PIECE];
 
     while (data.len > 0) {
         const struct slice piece = run_take(&data, room, sizeof(room));
         const int error =
-            piece.p ? wire_flush(m->fd, smtp_client_output(m->client), m->deadline) : X4_EIO;
+            piece.p ? connection_flush(m->fd, smtp_client_output(m->client), m->deadline) : X4_EIO;
 
         if (error)
             return error;
@@ -47,7 +47,7 @@ static int send_data(struct mailer *m, struct run data)
     return X4_OK;
 }
 
-static int run_until(struct mailer *m, enum smtp_client_event wanted, struct run data,
+static int run_until(struct smtp_connection *m, enum smtp_client_event wanted, struct run data,
                      struct why *why)
 {
     enum smtp_client_event event;
@@ -56,7 +56,7 @@ static int run_until(struct mailer *m, enum smtp_client_event wanted, struct run
     while (!error && (event = smtp_client_next(m->client)) != wanted) {
         if (event == SMTP_CLIENT_CLOSE)
             return why_set(why, X4_ENET, "%s", smtp_client_reason(m->client)->text);
-        error = event == SMTP_CLIENT_SEND ? send_data(m, data) : exchange(m);
+        error = event == SMTP_CLIENT_SEND ? send_data(m, data) : send_and_receive(m);
     }
     if (error == X4_ENET)
         return why_set(why, error, "it has closed the connection");
@@ -64,7 +64,7 @@ static int run_until(struct mailer *m, enum smtp_client_event wanted, struct run
 }
 
 /* Not at the end of a transaction, whose result counts even if the connection ends after it. */
-static int get_ready(struct mailer *m, struct why *why)
+static int get_ready(struct smtp_connection *m, struct why *why)
 {
     const int error = m->ready ? X4_OK : run_until(m, SMTP_CLIENT_READY, (struct run){NULL}, why);
 
@@ -72,13 +72,14 @@ static int get_ready(struct mailer *m, struct why *why)
     return error;
 }
 
-int mailer_open(struct mailer *m, const struct gateway *g, const char *name, struct why *why)
+int smtp_connection_open(struct smtp_connection *m, const struct gateway *g, const char *name,
+                         struct why *why)
 {
-    if (m->client && get_ready(m, why) == X4_OK && wire_is_quiet(m->fd, 0))
+    if (m->client && get_ready(m, why) == X4_OK && connection_is_quiet(m->fd, 0))
         return X4_OK;
     hang_up(m);
     m->ready = false;
-    m->fd = wire_connect(&g->node.smtp, NULL, m->deadline, why);
+    m->fd = connection_open(&g->node.smtp, NULL, m->deadline, why);
     if (m->fd < 0)
         return lost(m, why);
     m->client = smtp_client_new(name);
@@ -89,8 +90,8 @@ int mailer_open(struct mailer *m, const struct gateway *g, const char *name, str
     return get_ready(m, why) ? lost(m, why) : X4_OK;
 }
 
-int mailer_send(struct mailer *m, const struct smtp_envelope *envelope, struct run data,
-                struct why *why)
+int smtp_connection_send(struct smtp_connection *m, const struct smtp_envelope *envelope,
+                         struct run data, struct why *why)
 {
     const int error = smtp_client_begin(m->client, envelope);
 
@@ -100,7 +101,7 @@ int mailer_send(struct mailer *m, const struct smtp_envelope *envelope, struct r
     return error || run_until(m, SMTP_CLIENT_DONE, data, why) ? lost(m, why) : X4_OK;
 }
 
-void mailer_close(struct mailer *m)
+void smtp_connection_close(struct smtp_connection *m)
 {
     struct why why;
 

@@ -5,7 +5,7 @@
 #include "gateway/spool.h"
 #include "smtp/client.h"
 
-struct mailer {
+struct smtp_connection {
     struct smtp_client *client;
     int fd;
     bool ready;       /* for a transaction */
@@ -13,8 +13,9 @@ struct mailer {
 };
 
 /* Unless it is open. name: ours. */
-int mailer_open(struct mailer *m, const struct gateway *g, const char *name, struct why *why);
+int smtp_connection_open(struct smtp_connection *m, const struct gateway *g, const char *name,
+                         struct why *why);
 /* X4_OK: smtp_client_result() has the replies. After an error it is closed. */
-int mailer_send(struct mailer *m, const struct smtp_envelope *envelope, struct run data,
-                struct why *why);
-void mailer_close(struct mailer *m);
+int smtp_connection_send(struct smtp_connection *m, const struct smtp_envelope *envelope,
+                         struct run data, struct why *why);
+void smtp_connection_close(struct smtp_connection *m);

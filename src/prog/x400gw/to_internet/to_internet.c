@@ -22,7 +22,7 @@ struct passage {
     struct list link; /* in under_way */
     const struct gateway *gateway;
     struct settings *settings;
-    struct mailer *mailer;
+    struct smtp_connection *smtp_connection;
     struct conversion c;
     struct p1_in_result received;
     struct mts_apdu apdu;
@@ -109,7 +109,7 @@ static int read_replies(struct passage *p, const struct product *t)
 {
     static const struct mixer_outcome relayed = {.fate = MIXER_DELIVERABLE,
                                                  .text = "relayed, no further report"};
-    const struct smtp_client *client = p->mailer->client;
+    const struct smtp_client *client = p->smtp_connection->client;
     const char *queued = NULL;
     int64_t taken = 0, settled = 0;
     int error = X4_OK;
@@ -148,10 +148,11 @@ static int transact(struct passage *p, const struct product *t)
 {
     int error;
 
-    p->mailer->deadline = gateway_deadline(p->gateway);
-    error = mailer_open(p->mailer, p->gateway, p->settings->mixer->domain, &p->c.why);
+    p->smtp_connection->deadline = gateway_deadline(p->gateway);
+    error =
+        smtp_connection_open(p->smtp_connection, p->gateway, p->settings->mixer->domain, &p->c.why);
     if (!error)
-        error = mailer_send(p->mailer, &t->envelope, t->octets, &p->c.why);
+        error = smtp_connection_send(p->smtp_connection, &t->envelope, t->octets, &p->c.why);
     return error ? error : read_replies(p, t);
 }
 
@@ -222,7 +223,7 @@ static int send_report(void *ctx, const struct mixer_apdu *report)
     return error;
 }
 
-static void tell_outcome(const struct passage *p, size_t index)
+static void log_outcome(const struct passage *p, size_t index)
 {
     const struct mts_envelope *envelope = mts_apdu_envelope(&p->apdu);
     const struct mts_recipient *recipients = envelope ? envelope->recipients.items : NULL;
@@ -253,7 +254,7 @@ static int report(struct passage *p)
         return why_set(&p->c.why, error, "its report cannot be sent: %s",
                        error == X4_EBUSY ? p->c.why.text : x4_strerror(error));
     for (size_t i = 0; i < p->count; i++)
-        tell_outcome(p, i);
+        log_outcome(p, i);
     return X4_OK;
 }
 
@@ -423,10 +424,10 @@ static int pass(struct passage *p, struct p1_in *in)
     return error;
 }
 
-int outbound_pass(const struct gateway *g, struct p1_in *apdu, struct spool *content,
-                  struct mailer *mailer)
+int to_internet_pass(const struct gateway *g, struct p1_in *apdu, struct spool *content,
+                     struct smtp_connection *smtp_connection)
 {
-    struct passage p = {.gateway = g, .mailer = mailer};
+    struct passage p = {.gateway = g, .smtp_connection = smtp_connection};
     int error;
 
     conversion_init(&p.c, g, content);

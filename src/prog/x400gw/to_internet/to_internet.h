@@ -7,5 +7,5 @@
 
 /* Converts an APDU that has been received, gives it to the mail server, and reports to the MTA what
  * is refused. X4_OK: it may be acknowledged. Else the MTA is to repeat it later. */
-int outbound_pass(const struct gateway *g, struct p1_in *apdu, struct spool *content,
-                  struct mailer *mailer);
+int to_internet_pass(const struct gateway *g, struct p1_in *apdu, struct spool *content,
+                     struct smtp_connection *smtp_connection);

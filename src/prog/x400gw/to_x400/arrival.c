@@ -128,9 +128,9 @@ int arrival_prepare(struct conversion *c, const struct smtp_envelope *envelope)
     buf_init(&entry, FRAME_MAX);
     LIST_EACH(it, &c->products)
     {
-        frame_put_text(&entry, LIST_ITEM(it, struct product, link)->id);
+        pack_text(&entry, LIST_ITEM(it, struct product, link)->id);
     }
-    frame_put_text(&entry, NULL);
+    pack_text(&entry, NULL);
     number = state_append(c->gateway->state, STATE_OFFERS, digest_view(&c->digest), &entry);
     buf_free(&entry);
     return number < 0 ? why_no_state(&c->why) : X4_OK;
@@ -148,7 +148,7 @@ static int find_offers(struct search *s)
     if (state_list(s->gateway->state, STATE_OFFERS, digest_view(&s->digest), &stored))
         error = why_no_state(s->why);
     for (in = cursor_make(buf_view(&stored)); !error && cursor_left(&in) > 0;) {
-        const char *id = frame_take_text(&in);
+        const char *id = unpack_text(&in);
 
         if (!id && whole && !in.error)
             serve_all(s);
@@ -200,7 +200,7 @@ void arrival_free(struct arrival *arrival)
     *arrival = (struct arrival){.records = NULL};
 }
 
-void arrival_tell(const struct arrival *arrival, const struct gateway *g, const char *reverse_path)
+void arrival_log(const struct arrival *arrival, const struct gateway *g, const char *reverse_path)
 {
     for (size_t i = 0; i < json_array_size(arrival->records); i++) {
         const json_t *record = json_array_get(arrival->records, i);

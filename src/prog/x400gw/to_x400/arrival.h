@@ -21,7 +21,7 @@ int arrival_find(struct arrival *out, const struct attempts *all, const struct a
 void arrival_free(struct arrival *arrival);
 /* Logs each APDU that was found as transferred, which the earlier attempt may not have lived to do.
  */
-void arrival_tell(const struct arrival *arrival, const struct gateway *g, const char *reverse_path);
+void arrival_log(const struct arrival *arrival, const struct gateway *g, const char *reverse_path);
 /* Would this APDU bring somebody the mail again, or use an identifier again? */
 bool arrival_overlaps(const struct arrival *arrival, const struct product *p);
 /* Before the APDUs of an attempt are sent: writes down the identifiers that cannot be derived. */

@@ -16,7 +16,7 @@ int attempts_open(struct attempts *all, const struct gateway *g,
     arena_init(&all->arena, FRAME_MAX);
     buf_init(&octets, FRAME_MAX);
     sender.recipient_count = 0;
-    frame_put_envelope(&octets, &sender);
+    pack_envelope(&octets, &sender);
     error =
         octets.error ? why_no_memory(why) : digest_make(buf_view(&octets), data, &all->mail, why);
     buf_free(&octets);
@@ -39,7 +39,7 @@ bool attempts_next(struct attempts *all, struct attempt *out)
         return false;
     arena_reset(&all->arena);
     out->version = cursor_take(&in, MIXER_DIGEST);
-    frame_take_envelope(&in, &all->arena, &out->envelope);
+    unpack_envelope(&in, &all->arena, &out->envelope);
     all->read = in.pos;
     return !in.error && out->envelope.recipient_count <= LIMIT_SMTP_RECIPIENTS;
 }
@@ -50,7 +50,7 @@ static struct buf joined(const struct digest *digest, const struct smtp_envelope
 
     buf_init(&octets, FRAME_MAX);
     buf_slice(&octets, digest_view(digest));
-    frame_put_envelope(&octets, envelope);
+    pack_envelope(&octets, envelope);
     return octets;
 }
 

@@ -21,11 +21,11 @@ struct session {
     struct mime_guard *guard;
     struct smtp_reply refusal;  /* of the whole transaction; code 0: none */
     struct smtp_reply *put_off; /* refusals that wait for the data, by recipient; or NULL */
-    enum inbound_stage stage;
+    enum mail_stage stage;
 };
 
-static void tell_refused(const struct session *s, bool permanent, const char *recipient,
-                         struct slice reply)
+static void log_refusal(const struct session *s, bool permanent, const char *recipient,
+                        struct slice reply)
 {
     GATEWAY_EVENT(s->gateway, permanent ? EVENT_GATEWAY_MAIL_REFUSED : EVENT_GATEWAY_MAIL_DEFERRED,
                   EV_STR("sender", smtp_server_envelope(s->server)->reverse_path),
@@ -39,7 +39,7 @@ static void answer(struct session *s, const char *recipient, struct smtp_reply r
 
         buf_init(&text, LIMIT_SMTP_LINE);
         smtp_reply_write(&reply, &text);
-        tell_refused(s, smtp_reply_permanent(&reply), recipient, buf_view(&text));
+        log_refusal(s, smtp_reply_permanent(&reply), recipient, buf_view(&text));
         buf_free(&text);
     }
     smtp_server_answer(s->server, &reply);
@@ -51,14 +51,14 @@ static void on_sender(struct session *s)
     free(s->put_off);
     s->put_off = NULL;
     answer(s, "anybody",
-           inbound_check_sender(s->gateway, smtp_server_envelope(s->server)->reverse_path));
+           to_x400_check_sender(s->gateway, smtp_server_envelope(s->server)->reverse_path));
 }
 
 static struct smtp_reply reply_to_last_recipient(struct session *s, const struct smtp_envelope *e)
 {
     const size_t last = e->recipient_count - 1;
-    const struct inbound_answer got =
-        inbound_check_recipient(s->gateway, e->reverse_path, e->recipients[last].address, s->stage);
+    const struct recipient_answer got =
+        to_x400_check_recipient(s->gateway, e->reverse_path, e->recipients[last].address, s->stage);
 
     if (!got.after_data)
         return got.reply;
@@ -113,31 +113,32 @@ static void on_end(struct session *s)
     struct smtp_reply *verdicts = s->refusal.code ? NULL : calloc(count, sizeof(*verdicts));
 
     if (verdicts)
-        inbound_pass(s->gateway, e, &s->data, s->put_off, verdicts);
+        to_x400_pass(s->gateway, e, &s->data, s->put_off, verdicts);
     else if (!s->refusal.code)
         s->refusal = smtp_reply_make(451, "4.3.0", "out of memory");
     for (size_t i = 0; i < count; i++)
         answer(s, e->recipients[i].address, verdicts ? verdicts[i] : s->refusal);
     free(verdicts);
-    s->stage = INBOUND_BACKLOGGED;
+    s->stage = MAIL_BACKLOGGED;
     forget_message(s);
 }
 
 static void on_discard(struct session *s, struct slice reply)
 {
-    tell_refused(s, true, "anybody", reply);
+    log_refusal(s, true, "anybody", reply);
     forget_message(s);
 }
 
 static bool send_replies(struct session *s)
 {
-    return wire_flush(s->fd, smtp_server_output(s->server), monotonic_ms() + SILENCE_MS) == X4_OK;
+    return connection_flush(s->fd, smtp_server_output(s->server), monotonic_ms() + SILENCE_MS) ==
+           X4_OK;
 }
 
 static bool await_input(struct session *s)
 {
     uint8_t room[PIECE];
-    const int got = wire_read(s->fd, s->gateway->stop, room, monotonic_ms() + SILENCE_MS);
+    const int got = connection_read(s->fd, s->gateway->stop, room, monotonic_ms() + SILENCE_MS);
 
     if (got > 0) {
         smtp_server_feed(s->server, slice_make(room, (size_t)got));
@@ -171,7 +172,7 @@ static bool step(struct session *s)
 
 void serve_lmtp(const struct gateway *g, int fd)
 {
-    struct session s = {.gateway = g, .fd = fd, .stage = INBOUND_QUEUED};
+    struct session s = {.gateway = g, .fd = fd, .stage = MAIL_QUEUED};
     struct why why;
     struct settings *settings = in_force_get(g, &why);
 

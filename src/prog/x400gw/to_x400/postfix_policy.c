@@ -66,8 +66,8 @@ static struct smtp_reply judge(const struct gateway *g, struct slice request)
     buf_init(&from, LIMIT_SMTP_LINE);
     buf_init(&to, LIMIT_SMTP_LINE);
     if (write_path(sender, &from) && write_path(recipient, &to))
-        reply = inbound_check_recipient(g, sender.len ? buf_cstr(&from) : "", buf_cstr(&to),
-                                        INBOUND_OFFERED)
+        reply = to_x400_check_recipient(g, sender.len ? buf_cstr(&from) : "", buf_cstr(&to),
+                                        MAIL_OFFERED)
                     .reply;
     else if (from.error == X4_ENOMEM || to.error == X4_ENOMEM)
         reply = smtp_reply_make(451, "4.3.0", "out of memory");
@@ -103,9 +103,9 @@ static bool step(const struct gateway *g, int fd, struct buf *input, struct buf 
 
         answer(g, slice_make(input->p, len), output);
         buf_consume(input, len);
-        return wire_flush(fd, output, monotonic_ms() + SILENCE_MS) == X4_OK;
+        return connection_flush(fd, output, monotonic_ms() + SILENCE_MS) == X4_OK;
     }
-    got = wire_read(fd, g->stop, room, monotonic_ms() + SILENCE_MS);
+    got = connection_read(fd, g->stop, room, monotonic_ms() + SILENCE_MS);
     if (got > 0)
         buf_append(input, room, (size_t)got);
     return got > 0 && !input->error;

@@ -11,7 +11,7 @@
 
 enum { ADDRESS_MEMORY = 1024 * 1024 };
 
-struct smtp_reply inbound_check_sender(const struct gateway *g, const char *reverse_path)
+struct smtp_reply to_x400_check_sender(const struct gateway *g, const char *reverse_path)
 {
     const struct mixer_memory memory = state_memory(g->state);
     struct smtp_reply reply;
@@ -58,17 +58,17 @@ static struct smtp_reply reply_for(enum api_prospect prospect, const struct or_a
     return reply;
 }
 
-static struct inbound_answer at_once(struct smtp_reply reply)
+static struct recipient_answer at_once(struct smtp_reply reply)
 {
-    return (struct inbound_answer){.reply = reply};
+    return (struct recipient_answer){.reply = reply};
 }
 
 /* The null sender is held neither to restrictions nor to quotas: it gets no bounce, its mail may
  * become a report, which passes both, and a mail server verifies addresses for everybody with it.
  */
-static struct inbound_answer ask_mta(const struct gateway *g, const struct mixer *m,
-                                     const char *reverse_path, struct api_question question,
-                                     enum inbound_stage stage)
+static struct recipient_answer ask_mta(const struct gateway *g, const struct mixer *m,
+                                       const char *reverse_path, struct api_question question,
+                                       enum mail_stage stage)
 {
     struct address_result from;
     struct why why;
@@ -83,26 +83,26 @@ static struct inbound_answer ask_mta(const struct gateway *g, const struct mixer
     }
     /* A busy mail server has often asked just now. It has accepted the mail, so a refusal would
      * be a bounce just as x400d's report is. */
-    question.may_recall = stage == INBOUND_BACKLOGGED;
+    question.may_recall = stage == MAIL_BACKLOGGED;
     prospect = api_foresee(g->api, &question, &why);
     if (prospect < 0)
         return at_once(
             smtp_reply_make(451, "4.4.1", "the X.400 MTA is not available: %s", why.text));
     if (prospect == API_FULL && !*reverse_path)
         prospect = API_GOES_ON;
-    return (struct inbound_answer){reply_for((enum api_prospect)prospect, question.recipient),
-                                   .after_data = stage != INBOUND_OFFERED && *reverse_path &&
-                                                 prospect != API_GOES_ON &&
-                                                 prospect != API_UNKNOWN};
+    return (struct recipient_answer){reply_for((enum api_prospect)prospect, question.recipient),
+                                     .after_data = stage != MAIL_OFFERED && *reverse_path &&
+                                                   prospect != API_GOES_ON &&
+                                                   prospect != API_UNKNOWN};
 }
 
 /* An address that leads nowhere by now still takes notices, but only from the null sender: any
  * other mail would be refused after its data, and bounce. */
-struct inbound_answer inbound_check_recipient(const struct gateway *g, const char *reverse_path,
-                                              const char *recipient, enum inbound_stage stage)
+struct recipient_answer to_x400_check_recipient(const struct gateway *g, const char *reverse_path,
+                                                const char *recipient, enum mail_stage stage)
 {
     const struct mixer_memory memory = state_memory(g->state);
-    struct inbound_answer answer = {.after_data = false};
+    struct recipient_answer answer = {.after_data = false};
     struct or_name name;
     struct arena arena;
     struct mixer m;
@@ -283,7 +283,7 @@ static int recall_attempt(struct passage *p, const struct attempt *a)
         any = true;
     }
     if (any)
-        arrival_tell(&p->arrival, p->gateway, p->envelope->reverse_path);
+        arrival_log(&p->arrival, p->gateway, p->envelope->reverse_path);
     return error;
 }
 
@@ -342,7 +342,7 @@ static int make_new_attempt(struct passage *p)
     return error;
 }
 
-void inbound_pass(const struct gateway *g, const struct smtp_envelope *envelope, struct spool *data,
+void to_x400_pass(const struct gateway *g, const struct smtp_envelope *envelope, struct spool *data,
                   const struct smtp_reply *refusals, struct smtp_reply *verdicts)
 {
     struct passage p = {g, envelope, data, verdicts, gateway_deadline(g)};
