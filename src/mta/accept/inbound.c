@@ -308,7 +308,7 @@ static int salvage(struct mta_in *in, struct mta_work *w, const struct ber_error
         return error;
     w->apdu = apdu;
     w->kind = (enum store_kind)mts_apdu_kind(&w->apdu);
-    w->kept = true;
+    w->is_retained = true;
     mta_track_arrival(w, NULL, SLICE_NONE);
     mta_peer_seen(w, in->queue); /* or it might not be able to read the report */
     report_violation(w);

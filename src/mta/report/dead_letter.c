@@ -20,13 +20,13 @@ void mta_work_dead_letter(struct mta_work *w, uint32_t recipient, const char *de
     };
     struct mta_verdict v = {.delivered = false};
 
-    if (!mailbox || w->kept)
+    if (!mailbox || w->is_retained)
         return;
     local->deliver(local->ctx, mailbox, &d, &v);
     if (!v.delivered)
         return;
     w->deliveries++;
-    w->kept = true;
+    w->is_retained = true;
     w->root->counters->dead_letters++;
     mta_work_track(
         w, "dead-letter",

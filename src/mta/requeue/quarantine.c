@@ -114,7 +114,7 @@ int mta_quarantine_return(struct mta *mta, struct mta_item *item, const struct m
         return X4_ESYNTAX;
     }
     w->kind = (enum store_kind)mts_apdu_kind(&w->apdu);
-    w->kept = w->is_ordered_back = true;
+    w->is_retained = w->is_ordered_back = true;
     if (!whole)
         w->content_len = 0; /* the content is incomplete */
     return carry_out(&w, decide_return, (struct order){.why = *why}, done);

@@ -137,7 +137,7 @@ struct mta_work {
     unsigned deliveries;
     struct mta_history next_history; /* of new items in other queues */
     struct list items;               /* new ones, which enter their queues when durable */
-    bool kept;                       /* in quarantine or as a dead letter, for an operator */
+    bool is_retained;                /* in quarantine or as a dead letter, for an operator */
     int error;                       /* the first one; then the work must not be committed */
 
     /* derived objects (derive.h) */
