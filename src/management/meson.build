@@ -1,9 +1,9 @@
 lib_control = static_library('control',
   [
-    'control.c',
+    'cluster_link.c', 'control.c',
    'attention/attention.c', 'attention/node_rules.c', 'attention/rules.c',
-   'common/cluster_view.c', 'common/fetch.c', 'common/printing.c',
-   'config/accounts.c', 'config/change.c', 'config/load.c', 'config/reload.c', 'config/revision.c',
+   'common/cluster_view.c', 'common/common.c', 'common/fetch.c', 'common/printing.c',
+   'config/accounts.c', 'config/change.c', 'config/config.c', 'config/load.c', 'config/reload.c', 'config/revision.c',
    'config/revision_list.c',
    'events/acknowledge.c', 'events/alerts.c', 'events/audit.c', 'events/event_batch.c',
    'events/event_group.c', 'events/event_row.c', 'events/event_search.c', 'events/recording.c',

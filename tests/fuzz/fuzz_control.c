@@ -12,6 +12,7 @@
 #include "../unit/connector/pair.h"
 #include "base/error.h"
 #include "management/common/handlers.h"
+#include "management/control.h"
 #include "store/fetch.h"
 
 #include <stdio.h>

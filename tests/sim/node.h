@@ -6,6 +6,7 @@
 #include "connector/x400/internal.h"
 #include "disk.h"
 #include "management/common/handlers.h"
+#include "management/control.h"
 #include "network.h"
 #include "pki.h"
 #include "plan.h"

@@ -156,7 +156,8 @@ static const char *ask(struct inquiry *q, int64_t epoch)
     if (!here && (!node || cluster_node_is_silent(q->cl->control, node)))
         return "a node does not answer; try again";
     part->letter = (struct letter){.to = epoch, .ended = letter_ended, .ctx = q};
-    snprintf(part->node, sizeof(part->node), "%s", here ? q->cl->control->p.node : node->name);
+    snprintf(part->node, sizeof(part->node), "%s",
+             here ? control_node_name(q->cl->control) : node->name);
     q->round.count++;
     return NULL;
 }

@@ -2,7 +2,7 @@
 #include "api/forwarding/rounds.h"
 
 #include "api/server/forwarded.h"
-#include "management/common/handlers.h"
+#include "management/common/common.h"
 
 #define ORDERS "/v1/queue/orders"
 #define JOB    "/v1/jobs/{id}"

@@ -7,6 +7,7 @@
 #include "base/error.h"
 #include "base/json.h"
 #include "conf/console.h"
+#include "management/common/fetch.h"
 #include "management/common/handlers.h"
 #include "management/mailbox/dead_letters.h"
 #include "management/storage/disk_usage.h"

@@ -3,7 +3,7 @@
  * since when, and who has taken it. */
 #pragma once
 
-#include "management/control.h"
+#include "management/common/common.h"
 
 enum attention_level {
     ATTENTION_STOPPED,

@@ -3,7 +3,8 @@
 #include "management/attention/attention.h"
 
 #include "management/common/cluster_view.h"
-#include "management/config/reload.h"
+#include "management/common/context.h"
+#include "management/monitor/monitor.h"
 #include "mta/node.h"
 
 static bool is_any_other_ready(const struct control *c)
@@ -41,7 +42,7 @@ static bool is_not_ready(struct control *c, struct finding *f)
 
 static bool is_behind(struct control *c, struct arena *arena, struct finding *f)
 {
-    const char *why = c->reload ? reload_trouble(c->reload) : NULL;
+    const char *why = control_why_outdated(c);
 
     *f = (struct finding){.rule = "node-behind",
                           .level = ATTENTION_LOOK,

@@ -3,9 +3,10 @@
  * they read counters only, never the items. */
 #include "management/attention/attention.h"
 
-#include "management/common/handlers.h"
+#include "management/common/context.h"
 #include "management/events/alerts.h"
 #include "management/mailbox/dead_letters.h"
+#include "management/monitor/monitor.h"
 #include "management/queue/queue.h"
 #include "management/queue/statistics.h"
 #include "management/tracking/overdue_reports.h"

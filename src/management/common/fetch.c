@@ -2,7 +2,6 @@
 #include "management/common/fetch.h"
 
 #include "base/error.h"
-#include "management/common/handlers.h"
 
 #include <stdlib.h>
 
@@ -229,4 +228,43 @@ void control_reply_octets(struct control *c, struct admin_reply *reply,
         admin_reply_range(reply, how->length, &s->end);
     admin_reply_stream(reply, &(struct admin_stream){how->content_type, how->length, give_octets,
                                                      sending_free, s, how->ranges});
+}
+
+/* ---- waiting for the disk -------------------------------------------------------------------- */
+
+struct control_wait {
+    struct admin_reply *reply;
+    json_t *body;
+};
+
+struct control_wait *control_wait_new(struct admin_reply *reply, json_t *body)
+{
+    struct control_wait *w = calloc(1, sizeof(*w));
+
+    if (!w) {
+        json_decref(body);
+        return NULL;
+    }
+    w->reply = reply;
+    w->body = body;
+    return w;
+}
+
+void control_wait_done(void *ctx, int result)
+{
+    struct control_wait *w = ctx;
+
+    if (result) {
+        admin_reply_error(w->reply, result, "%s", x4_strerror(result));
+        json_decref(w->body);
+    } else {
+        admin_reply_json(w->reply, w->body);
+    }
+    free(w);
+}
+
+void control_wait_cancel(struct control_wait *w)
+{
+    json_decref(w->body);
+    free(w);
 }

@@ -8,7 +8,7 @@
 #pragma once
 
 #include "base/error.h"
-#include "management/control.h"
+#include "management/common/common.h"
 #include "store/fetch.h"
 
 /* An answer that needs one read, or several in a row. */
@@ -54,3 +54,9 @@ static inline bool control_is_unanswered(int error)
 {
     return error == X4_EAGAIN || error == X4_ENOMEM;
 }
+
+/* An operation that waits for the disk: finishes reply with body, or an error. */
+struct control_wait;
+struct control_wait *control_wait_new(struct admin_reply *reply, json_t *body);
+void control_wait_done(void *wait, int result);
+void control_wait_cancel(struct control_wait *wait);

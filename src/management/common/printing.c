@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Lists that are generated while the client reads them. */
-#include "management/common/handlers.h"
 
+#include "management/common/printing.h"
 #include "base/error.h"
+#include "management/common/context.h"
 
 #include <stdlib.h>
 

@@ -3,12 +3,15 @@
  * the store: they follow a cluster as the directory does, but make no revisions. */
 #include "base/error.h"
 #include "base/json.h"
+#include "base/limits.h"
 #include "management/common/fetch.h"
 #include "management/common/handlers.h"
+#include "management/common/printing.h"
+#include "management/config/config.h"
 
 #include <stdlib.h>
 
-enum { NOTE_MAX = 1024, ACCOUNTS_AT_ONCE = 64 };
+enum { NOTE_MAX = 1024, ACCOUNTS_AT_ONCE = 64, ACCOUNTS_LOGGED_MAX = 100 };
 
 static bool is_preferences(json_t *object)
 {
@@ -204,4 +207,27 @@ void control_forget_account(struct store_txn *txn, const char *dn)
 {
     for (const struct note_kind *k = kinds; k->name; k++)
         store_delete_note(txn, slice_str(k->name), slice_str(dn));
+}
+
+void control_audit_accounts(const struct mta *mta, const json_t *diff, const char *user)
+{
+    size_t told = 0;
+
+    for (size_t i = 0; i < json_array_size(diff) && told < ACCOUNTS_LOGGED_MAX; i++) {
+        json_t *change = json_array_get(diff, i), *one;
+        struct buf text;
+
+        if (!slice_eq(slice_str(json_string_value(json_object_get(change, "class"))),
+                      SLICE_LIT("account")))
+            continue;
+        one = json_pack("[O]", change);
+        buf_init(&text, LIMIT_EVENT_TEXT);
+        directory_diff_text(one, &text);
+        LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_ACCOUNT_CHANGED, EV_STR("user", user),
+                  EV_STR("account", json_string_value(json_object_get(change, "object"))),
+                  EV_STR("detail", buf_cstr(&text)));
+        buf_free(&text);
+        json_decref(one);
+        told++;
+    }
 }

@@ -1,16 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Changes the directory. A change is prepared on a thread, made durable and put in force. The event
  * loop does its part in portions if that grows with the change. */
-#include "management/common/handlers.h"
 
 #include "base/error.h"
 #include "base/limits.h"
 #include "management/common/cluster_view.h"
 #include "management/common/fetch.h"
+#include "management/common/handlers.h"
+#include "management/common/printing.h"
+#include "management/config/config.h"
 #include "management/config/reload.h"
 #include "management/config/revision.h"
 #include "management/mailbox/entry_counts.h"
-#include "management/routing/reroute_preview.h"
+#include "management/monitor/monitor.h"
+#include "management/routing/routing.h"
 #include "management/storage/name_history.h"
 #include "management/storage/removed_mailboxes.h"
 #include "mta/config/identifiers.h"

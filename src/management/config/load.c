@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "base/json.h"
+#include "management/config/config.h"
 #include "store/shared.h"
 
 #include <stdlib.h>

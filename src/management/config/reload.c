@@ -3,6 +3,8 @@
 
 #include "api/server/forwarded.h"
 #include "base/error.h"
+#include "management/common/context.h"
+#include "management/config/config.h"
 #include "mta/node.h"
 #include "store/fetch.h"
 #include "store/shared.h"
@@ -15,8 +17,6 @@ struct reload {
     struct io_timer *timer; /* because the store also calls back while the MTA is taken apart */
     enum { IDLE, READING, PREPARING } state;
     bool with_api;
-    int64_t refused;               /* a version that this node cannot use, */
-    char trouble[CONF_ERROR_TEXT]; /* and why */
 
     /* The threads', while they work. */
     struct store_fetch fetch;
@@ -121,10 +121,10 @@ static void conclude(void *ctx)
         put_in_force(r);
     if (r->error != X4_ECONFIG && r->error != X4_ESYNTAX)
         return;
-    r->refused = r->stored.version;
-    snprintf(r->trouble, sizeof(r->trouble), "%s", *r->why ? r->why : x4_strerror(r->error));
+    r->c->refused = r->stored.version;
+    snprintf(r->c->refusal, sizeof(r->c->refusal), "%s", *r->why ? r->why : x4_strerror(r->error));
     LOG_EVENT(mta_log(c->p.mta), mta_wall(c->p.mta), EVENT_CONFIG_NOT_FOLLOWED,
-              EV_STR("node", c->p.node), EV_STR("detail", r->trouble));
+              EV_STR("node", c->p.node), EV_STR("detail", r->c->refusal));
 }
 
 static void step(void *ctx)
@@ -142,7 +142,7 @@ static void step(void *ctx)
 
 void reload_follow(struct reload *r, int64_t version)
 {
-    if (r->state != IDLE || version <= r->c->version || version <= r->refused)
+    if (r->state != IDLE || version <= r->c->version || version <= r->c->refused)
         return;
     r->state = READING;
     *r->why = '\0';
@@ -160,11 +160,6 @@ void reload_start(struct reload *r)
         revision_read_head(store, &head) == X4_OK &&
         head.revision == directory_revision(mta_directory(r->c->p.mta)))
         control_set_version(r->c, version);
-}
-
-const char *reload_trouble(const struct reload *r)
-{
-    return r->refused > r->c->version ? r->trouble : NULL;
 }
 
 struct reload *reload_new(struct control *c)

@@ -3,6 +3,7 @@
 
 #include "base/error.h"
 #include "base/json.h"
+#include "management/common/handlers.h"
 #include "store/fetch.h"
 
 #include <stdio.h>

@@ -5,7 +5,7 @@
  */
 #pragma once
 
-#include "management/common/handlers.h"
+#include "management/common/common.h"
 
 /* Where the history goes on. It outlives the revisions, so that no number is used twice. */
 struct revision_head {

@@ -6,6 +6,8 @@
 #include "base/error.h"
 #include "conf/history.h"
 #include "management/common/fetch.h"
+#include "management/common/handlers.h"
+#include "management/common/printing.h"
 
 #include <stdlib.h>
 

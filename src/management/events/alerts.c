@@ -4,7 +4,7 @@
  * others skip what they have seen. So memory never holds anything that the store does not. */
 #include "management/events/alerts.h"
 
-#include "management/common/handlers.h"
+#include "management/common/context.h"
 #include "management/events/event_batch.h"
 #include "management/events/event_row.h"
 #include "store/database.h"

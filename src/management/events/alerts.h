@@ -3,7 +3,7 @@
  * They are kept in memory, so asking is cheap. After a start they are counted in the background. */
 #pragma once
 
-#include "management/control.h"
+#include "management/common/common.h"
 
 struct control_alert {
     const struct event_entry *entry;

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The audit: events that x400-admin hands in, and changes of accounts. */
 #include "base/error.h"
-#include "base/limits.h"
 #include "management/common/handlers.h"
 
 enum { EVENTS_MAX = 100, FIELDS_MAX = 8, LATE_MS = 5000 };
@@ -66,27 +65,4 @@ void control_audit(void *ctx, const struct admin_query *query, struct admin_repl
         LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_AUDIT_LOST,
                   EV_INT("count", integer(query->body, "lost")));
     admin_reply_json(reply, json_pack("{s:I}", "logged", (json_int_t)count));
-}
-
-void control_audit_accounts(const struct mta *mta, const json_t *diff, const char *user)
-{
-    size_t told = 0;
-
-    for (size_t i = 0; i < json_array_size(diff) && told < EVENTS_MAX; i++) {
-        json_t *change = json_array_get(diff, i), *one;
-        struct buf text;
-
-        if (!slice_eq(slice_str(json_string_value(json_object_get(change, "class"))),
-                      SLICE_LIT("account")))
-            continue;
-        one = json_pack("[O]", change);
-        buf_init(&text, LIMIT_EVENT_TEXT);
-        directory_diff_text(one, &text);
-        LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_ACCOUNT_CHANGED, EV_STR("user", user),
-                  EV_STR("account", json_string_value(json_object_get(change, "object"))),
-                  EV_STR("detail", buf_cstr(&text)));
-        buf_free(&text);
-        json_decref(one);
-        told++;
-    }
 }

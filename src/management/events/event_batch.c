@@ -2,7 +2,6 @@
 #include "management/events/event_batch.h"
 
 #include "base/error.h"
-#include "management/common/handlers.h"
 
 #include <assert.h>
 

@@ -3,7 +3,7 @@
  * to one of its events, so an acknowledgement is one note in the store however many it covers. */
 #pragma once
 
-#include "management/control.h"
+#include "management/common/common.h"
 
 /* A group is known by a text: the number in five digits, a blank, and the connector as it is
  * written in the event's JSON. */

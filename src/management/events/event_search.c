@@ -3,6 +3,7 @@
  * has nothing of a content. Its subject is that of the tracked message which it names. */
 #include "base/error.h"
 #include "base/json.h"
+#include "management/common/handlers.h"
 #include "management/events/event_row.h"
 #include "management/search/heading.h"
 #include "management/tracking/tracked_message.h"

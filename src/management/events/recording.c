@@ -1,15 +1,48 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Puts events into the store, and reads them for those who follow. */
-#include "management/common/handlers.h"
 
 #include "base/error.h"
+#include "management/common/handlers.h"
+#include "management/common/printing.h"
 #include "management/events/alerts.h"
+#include "management/events/events.h"
 #include "management/mailbox/dead_letters.h"
 #include "store/fetch.h"
 
 #include <stdlib.h>
 
 enum { EVENT_DELAY_MS = 100 };
+
+struct event_recorder {
+    struct io *io;
+    struct io_timer *timer;
+    struct store_txn *txn; /* collects events until the timer commits it; NULL: there are none */
+};
+
+struct event_recorder *event_recorder_new(struct control *c)
+{
+    struct event_recorder *r = calloc(1, sizeof(*r));
+    struct io *io = mta_io(c->p.mta);
+
+    if (!r || !(r->timer = io->ops->timer_new(io, control_flush_events, c))) {
+        free(r);
+        return NULL;
+    }
+    r->io = io;
+    return r;
+}
+
+void event_recorder_free(struct event_recorder **recorder)
+{
+    struct event_recorder *r = *recorder;
+
+    *recorder = NULL;
+    if (!r)
+        return;
+    store_abandon(&r->txn);
+    r->io->ops->timer_free(&r->timer);
+    free(r);
+}
 
 static void events_kept(void *ctx, int result)
 {
@@ -25,10 +58,10 @@ void control_flush_events(void *ctx)
 {
     struct control *c = ctx;
 
-    if (!c->events)
+    if (!c->recorder->txn)
         return;
-    store_set_lazy(c->events);
-    store_commit(&c->events, events_kept, c);
+    store_set_lazy(c->recorder->txn);
+    store_commit(&c->recorder->txn, events_kept, c);
 }
 
 /* Events about every message are not stored, because tracking has them, too. This saves two rows
@@ -54,7 +87,7 @@ static void put_signed(struct control *c, struct store_event event)
     buf_u8(&json, '}');
     if (!json.error)
         event.json = buf_view(&json);
-    store_put_event(c->events, &event);
+    store_put_event(c->recorder->txn, &event);
     buf_free(&json);
 }
 
@@ -69,17 +102,17 @@ void control_event(void *ctx, const struct event_record *record)
 
     if (is_per_message(record->entry->number) && !mta_keeps_message_events(c->p.mta))
         return;
-    if (!c->events) {
-        c->events = store_begin(control_store(c));
-        mta_io(c->p.mta)->ops->timer_set(c->event_timer, EVENT_DELAY_MS);
+    if (!c->recorder->txn) {
+        c->recorder->txn = store_begin(control_store(c));
+        c->recorder->io->ops->timer_set(c->recorder->timer, EVENT_DELAY_MS);
     }
     event.json = event_json(record);
-    if (!c->events || !slice_present(event.json))
+    if (!c->recorder->txn || !slice_present(event.json))
         return;
     if (c->cluster_view)
         put_signed(c, event);
     else
-        store_put_event(c->events, &event);
+        store_put_event(c->recorder->txn, &event);
 }
 
 /* ---- for followers --------------------------------------------------------------------------- */

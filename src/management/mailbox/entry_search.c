@@ -3,7 +3,9 @@
  * of their contents. */
 #include "base/ascii.h"
 #include "base/error.h"
+#include "management/common/handlers.h"
 #include "management/mailbox/mailbox.h"
+#include "management/object/object.h"
 #include "management/search/heading.h"
 
 #include <stdio.h>

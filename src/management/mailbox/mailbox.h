@@ -1,8 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the files about mailboxes and contents share. */
+/* Mailboxes and their entries: listing and searching both, showing, marking and deleting an entry,
+ * and counting the dead letters.
+ *
+ * Mailboxes are in the directory and their entries in the store, so every request reads on a
+ * reading thread and answers on the event loop. A recipient sees no more of an envelope than its
+ * originator has allowed. An entry whose message is damaged is still listed, so that it can be
+ * deleted. Read mailbox_entry.c first. */
 #pragma once
 
-#include "management/common/handlers.h"
+#include "management/common/common.h"
 
 /* The DN in the path. NULL after an error reply: it is no mailbox. */
 const char *control_mailbox_of(const struct admin_query *query, struct admin_reply *reply);

@@ -3,6 +3,8 @@
 #include "management/mailbox/mailbox.h"
 
 #include "base/error.h"
+#include "management/common/fetch.h"
+#include "management/common/handlers.h"
 #include "management/mailbox/dead_letters.h"
 #include "management/object/lookup.h"
 #include "mta/receipt/receipt.h"

@@ -2,6 +2,7 @@
 /* Lists of mailboxes. Counting the entries of one is what takes time, so it is done only for those
  * that are shown, unless filter or order need a count. */
 #include "base/error.h"
+#include "management/common/handlers.h"
 #include "management/search/ranking.h"
 #include "management/search/search.h"
 

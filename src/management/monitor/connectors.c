@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Connectors: their state, orders of operators, test binds. */
-#include "management/common/handlers.h"
 
 #include "base/error.h"
 #include "management/common/cluster_view.h"
+#include "management/common/handlers.h"
+#include "management/common/printing.h"
 #include "management/queue/statistics.h"
 #include "mta/node.h"
 

@@ -4,31 +4,12 @@
 
 #include "base/error.h"
 #include "base/json.h"
-#include "management/config/reload.h"
+#include "management/common/fetch.h"
+#include "management/common/handlers.h"
 #include "management/events/alerts.h"
+#include "management/monitor/monitor.h"
 #include "mta/node.h"
 #include "store/shared.h"
-
-void control_add_up(json_t *sum, const json_t *more)
-{
-    const char *name;
-    json_t *value;
-
-    json_object_foreach((json_t *)(uintptr_t)more, name, value)
-    {
-        json_t *own = json_object_get(sum, name);
-        const json_int_t a = json_integer_value(own), b = json_integer_value(value);
-        json_int_t both = a < b ? a : b;
-
-        if (!own || json_is_null(own))
-            json_object_set_new(sum, name, json_deep_copy(value));
-        else if (json_is_object(own))
-            control_add_up(own, value);
-        else if (json_is_integer(value) &&
-                 (strcmp(name, "oldest-ms") == 0 || !__builtin_add_overflow(a, b, &both)))
-            json_integer_set(own, both);
-    }
-}
 
 static const char *text_of(const json_t *object, const char *name)
 {
@@ -62,9 +43,9 @@ void control_add_node_problems(const struct control *c, json_t *problems)
 {
     if (control_why_not_ready(c->p.mta))
         add_problem(c, problems, json_string(control_why_not_ready(c->p.mta)));
-    if (c->reload && reload_trouble(c->reload))
+    if (control_why_outdated(c))
         add_problem(c, problems,
-                    json_sprintf("keeps an old configuration: %s", reload_trouble(c->reload)));
+                    json_sprintf("keeps an old configuration: %s", control_why_outdated(c)));
 }
 
 /* What a restart, or another node, may do better. Not a full store: only sending empties it. */

@@ -3,7 +3,8 @@
 
 #include "base/ascii.h"
 #include "management/common/cluster_view.h"
-#include "management/common/handlers.h"
+#include "management/common/context.h"
+#include "management/monitor/monitor.h"
 #include "management/storage/name_history.h"
 #include "mta/node.h"
 #include "store/fetch.h"

@@ -14,7 +14,7 @@
  * The last hour also has rows of 10 s, whose blocks are only in memory. */
 #pragma once
 
-#include "management/control.h"
+#include "management/common/common.h"
 
 /* Each level has these three columns. The area is level times seconds, for the mean. */
 enum { SERIES_MIN, SERIES_MAX, SERIES_AREA, SERIES_LEVEL };

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The status of the MTA: figures and problems. */
-#include "management/common/handlers.h"
 #include "management/events/alerts.h"
 
 #include "management/common/cluster_view.h"
+#include "management/common/handlers.h"
 #include "management/mailbox/dead_letters.h"
+#include "management/monitor/monitor.h"
 #include "management/queue/statistics.h"
 #include "management/storage/disk_usage.h"
 #include "mta/node.h"

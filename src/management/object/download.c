@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "management/common/fetch.h"
+#include "management/common/handlers.h"
 #include "mta/retain/archive.h"
 #include "mta/spool/damage.h"
 #include "p1/p1_whole.h"

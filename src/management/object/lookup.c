@@ -3,7 +3,9 @@
 
 #include "base/error.h"
 #include "connector/mailbox/mailbox.h"
+#include "management/common/context.h"
 #include "management/common/fetch.h"
+#include "management/object/object.h"
 #include "mta/retain/archive.h"
 
 #include <stdlib.h>

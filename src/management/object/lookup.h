@@ -2,7 +2,7 @@
 /* A request about one queued item or one entry of a mailbox: fetches it, then runs. */
 #pragma once
 
-#include "management/common/handlers.h"
+#include "management/common/common.h"
 #include "mta/receipt/receipt_facts.h"
 
 enum lookup_depth { LOOKUP_ROW, LOOKUP_OBJECT, LOOKUP_DESCRIPTION };

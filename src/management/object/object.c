@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* An object's envelope as JSON. */
-#include "management/common/handlers.h"
 
+#include "management/object/object.h"
 #include "base/error.h"
 #include "base/limits.h"
 #include "ipm/convert.h"
+#include "management/common/common.h"
 #include "mta/spool/damage.h"
 #include "mts/content_type.h"
 

@@ -7,7 +7,9 @@
 #include "management/queue/queue.h"
 
 #include "base/error.h"
+#include "management/common/context.h"
 #include "management/common/fetch.h"
+#include "management/queue/bulk_job.h"
 #include "management/queue/item_search.h"
 #include "mta/node.h"
 #include "mta/requeue/hold.h"
@@ -425,7 +427,7 @@ bool job_stop(struct job *job)
 
 struct job *job_find(const struct control *c, int64_t id)
 {
-    LIST_EACH(it, &c->orders)
+    LIST_EACH(it, &c->jobs)
     {
         struct job *job = LIST_ITEM(it, struct job, link);
 
@@ -441,7 +443,7 @@ static bool make_room(struct control *c)
     struct job *oldest = NULL;
     size_t count = 0;
 
-    LIST_EACH(it, &c->orders)
+    LIST_EACH(it, &c->jobs)
     {
         struct job *job = LIST_ITEM(it, struct job, link);
 
@@ -479,7 +481,7 @@ struct job *job_new(struct control *c, const struct admin_queue_order *order,
                         .timer = io->ops->timer_new(io, on_timer, job)};
     buf_init(&job->items, CONTROL_ARENA);
     snprintf(job->user, sizeof(job->user), "%s", admin_reply_user(reply));
-    list_push_back(&c->orders, &job->link);
+    list_push_back(&c->jobs, &job->link);
     if (job->timer)
         return job;
     abandon(job, X4_ENOMEM, "out of memory");
@@ -488,7 +490,7 @@ struct job *job_new(struct control *c, const struct admin_queue_order *order,
 
 void control_end_orders(struct control *c)
 {
-    LIST_EACH_SAFE(it, &c->orders)
+    LIST_EACH_SAFE(it, &c->jobs)
     {
         abandon(LIST_ITEM(it, struct job, link), X4_EBUSY, "the MTA is stopping");
     }

@@ -4,6 +4,8 @@
 
 #include "base/error.h"
 #include "base/words.h"
+#include "management/common/handlers.h"
+#include "management/queue/bulk_job.h"
 
 #include <stdio.h>
 
@@ -213,7 +215,7 @@ void control_jobs(void *ctx, const struct admin_query *query, struct admin_reply
     json_t *list = json_array();
 
     (void)query;
-    LIST_EACH(it, &c->orders)
+    LIST_EACH(it, &c->jobs)
     {
         const struct job *job = LIST_ITEM(it, struct job, link);
 

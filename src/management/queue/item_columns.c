@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "management/common/cluster_view.h"
+#include "management/common/handlers.h"
 #include "management/object/lookup.h"
 #include "mta/spool/damage.h"
 #include "mta/spool/row_fetch.h"

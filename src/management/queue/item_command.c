@@ -5,6 +5,8 @@
 #include "api/spec/refusals.h"
 #include "base/error.h"
 #include "management/common/fetch.h"
+#include "management/common/handlers.h"
+#include "management/queue/bulk_job.h"
 #include "mta/spool/row_fetch.h"
 
 #include <stdio.h>

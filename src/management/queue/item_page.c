@@ -2,6 +2,8 @@
 /* A page of the queue. The reading thread describes the envelopes of its items, and the loop adds
  * what they wait for. A cursor is the sort key and the id of the last row. */
 #include "base/error.h"
+#include "management/common/handlers.h"
+#include "management/object/object.h"
 #include "management/queue/item_search.h"
 #include "management/queue/queue.h"
 #include "management/search/ranking.h"

@@ -5,6 +5,7 @@
 #include "management/queue/item_search.h"
 
 #include "base/error.h"
+#include "management/common/handlers.h"
 #include "management/queue/item_texts.h"
 #include "management/queue/queue.h"
 

@@ -2,6 +2,7 @@
 #include "management/queue/item_texts.h"
 
 #include "base/error.h"
+#include "management/common/context.h"
 #include "mta/spool/damage.h"
 
 #include <stdlib.h>

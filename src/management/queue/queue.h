@@ -1,8 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the files about the queue share: showing and ordering items. */
+/* The queues: listing, searching and counting their items, and the commands of operators about one
+ * item or many.
+ *
+ * The items are in the MTA's memory, which only the event loop may touch, while their envelopes are
+ * in the store. So work that grows with a queue alternates between the loop and a reading thread,
+ * in portions. A command is answered and logged when its result is durable. In a cluster this room
+ * sees only the queues whose home is this node, and api/forwarding/ merges the answers.
+ *
+ * Read item_columns.c for what is shown, and item_command.c for what can be done. */
 #pragma once
 
-#include "management/common/handlers.h"
+#include "management/common/common.h"
 
 /* ---- queue.c --------------------------------------------------------------------------------- */
 
@@ -11,7 +19,7 @@ const char *control_place_name(enum mta_place place);
 #define CONTROL_RANKS "urgent|normal|non-urgent"
 const char *control_rank_name(enum mta_rank rank);
 
-/* ---- queue_item.c ---------------------------------------------------------------------------- */
+/* ---- item_columns.c -------------------------------------------------------------------------- */
 
 /* For an item at hand (mta/spool/row_fetch.h), also of another home. False: it is gone. *out NULL:
  * this node knows no such queue. */
@@ -20,7 +28,7 @@ bool control_find_queue_of(const struct control *c, int64_t item, const struct m
 json_t *control_item_json(struct control *c, const struct mta_item *item,
                           const struct store_item *row, const json_t *envelope);
 
-/* ---- queue_order.c --------------------------------------------------------------------------- */
+/* ---- item_command.c -------------------------------------------------------------------------- */
 
 /* Carries out an order about one item that is at hand (mta/spool/row_fetch.h), in the name of
  * done.user. Calls done later, unless it returns an error. */
@@ -33,55 +41,7 @@ const char *control_order_refusal(const struct admin_queue_order *order, int err
 /* False after an error reply. */
 bool control_order_check_codes(const struct admin_queue_order *order, struct admin_reply *reply);
 
-/* ---- job.c ----------------------------------------------------------------------------------- */
+/* ---- bulk_job.c ------------------------------------------------------------------------------ */
 
-enum job_state {
-    JOB_SELECTING,
-    JOB_SELECTED,
-    JOB_HOLDING,
-    JOB_WAITING,
-    JOB_RUNNING,
-    JOB_UNDOING,
-    JOB_DONE,
-    JOB_STOPPED
-};
-
-/* An order about many items. The set is fixed before the first item is touched. */
-struct job {
-    struct list link; /* in control.orders */
-    struct control *c;
-    int64_t id;
-    enum job_state state;
-    struct admin_queue_order order;
-    json_t *request; /* holds the texts of the order */
-    char user[CONTROL_TEXT];
-    int64_t delay_ms, due_ms; /* items are held for so long first, until then */
-
-    struct admin_reply *reply;         /* not answered yet, or NULL */
-    void (*selected)(struct job *job); /* answers; NULL: it runs at once, and answers at its end */
-    struct search *search;             /* while it selects by a filter */
-    char *filter;                      /* as the event shows it; may be NULL */
-    struct buf items;                  /* struct job_item */
-    size_t count;
-    json_t *by_connector, *by_priority; /* {name: count} of the selection */
-    json_t *skipped, *refused;          /* {why: count} when selected; when carried out */
-    int64_t oldest_ms;
-
-    struct io_timer *timer;
-    size_t at, done, failed;
-    size_t waiting;              /* orders and reads that wait for the disk */
-    struct mta_request *portion; /* the next items, while they are fetched */
-    bool dropped;                /* to be freed when nothing waits */
-};
-
-/* NULL after an error reply. */
-struct job *job_new(struct control *c, const struct admin_queue_order *order,
-                    struct admin_reply *reply);
-/* Selects the items of order.filter, or those with these ids (texts). */
-void job_select(struct job *job, const json_t *ids);
-void job_run(struct job *job);
-/* What has not been carried out stays as it was. False: it has ended already. */
-bool job_stop(struct job *job);
-void job_drop(struct job *job);
-struct job *job_find(const struct control *c, int64_t id);
-const char *job_action_name(enum admin_queue_action action);
+/* The MTA stops: ends all jobs. What they have not carried out stays as it is. */
+void control_end_orders(struct control *c);

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Distribution lists: which there are, and what an address expands to. Members are taken in the
  * order of mta/decide/expand.c, so each shows under the list that would serve it. */
-#include "management/common/handlers.h"
 
 #include "base/error.h"
+#include "management/common/handlers.h"
+#include "management/common/printing.h"
 #include "mta/config/lists.h"
 #include "mta/routing/resolve.h"
 #include "mta/routing/routes.h"

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Where a message to an address would go, and why. */
 #include "management/common/fetch.h"
-#include "management/common/handlers.h"
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "management/common/handlers.h"
 #include "mta/routing/resolve.h"
 
 #include <stdlib.h>

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What a gateway to Internet mail makes of an address. */
-#include "management/common/handlers.h"
 
 #include "base/limits.h"
 #include "conf/gateway.h"
+#include "management/common/handlers.h"
 
 void control_gateway_map(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "management/routing/reroute_preview.h"
+#include "management/routing/routing.h"
 
 #include "base/error.h"
+#include "management/common/context.h"
 #include "management/common/fetch.h"
 #include "mta/node.h"
 #include "mta/routing/preview.h"

@@ -3,6 +3,7 @@
 
 #include "base/error.h"
 #include "management/common/fetch.h"
+#include "management/common/printing.h"
 #include "management/search/parameters.h"
 #include "mta/spool/damage.h"
 #include "store/shared.h"

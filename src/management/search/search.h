@@ -16,7 +16,7 @@
 #pragma once
 
 #include "filter/term.h"
-#include "management/common/handlers.h"
+#include "management/common/common.h"
 #include "store/batch.h"
 
 /* Work is measured in units of about a microsecond. */

@@ -3,6 +3,8 @@
 #include "mta/retain/archive.h"
 
 #include "base/error.h"
+#include "management/common/handlers.h"
+#include "management/object/object.h"
 #include "management/search/heading.h"
 #include "management/storage/name_history.h"
 #include "mta/retain/stored_mail.h"

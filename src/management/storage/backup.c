@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Backup of the running MTA: the state of the store at one moment, sent while it is read. */
-#include "management/common/handlers.h"
 
 #include "base/error.h"
 #include "management/common/fetch.h"
+#include "management/common/handlers.h"
 
 #include <stdlib.h>
 

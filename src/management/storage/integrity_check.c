@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Compares envelopes and contents with their checksums, in portions on the store's reading thread:
  * all of them, or those of an entry of the archive that is to be deleted for its damage. */
-#include "management/storage/integrity_check.h"
+#include "management/storage/storage.h"
 
 #include "base/error.h"
 #include "base/limits.h"
 #include "management/common/fetch.h"
+#include "management/common/handlers.h"
 #include "management/object/lookup.h"
 #include "management/storage/disk_usage.h"
 #include "management/storage/removed_mailboxes.h"

@@ -4,7 +4,7 @@
  * tell whether what was recorded at some time is of the object that has the name today. */
 #pragma once
 
-#include "management/common/handlers.h"
+#include "management/common/common.h"
 
 /* Adds to the transaction of a change what it means for this name. */
 void namesakes_note(struct store_txn *txn, const struct admin_change *change, const char *dn,

@@ -3,6 +3,7 @@
 
 #include "base/error.h"
 #include "management/common/fetch.h"
+#include "management/common/handlers.h"
 #include "management/storage/disk_usage.h"
 #include "management/storage/removed_mailboxes.h"
 #include "mta/retain/archive.h"

@@ -2,7 +2,7 @@
 /* Removes the old rows of a shelf, oldest first, a portion at a time. */
 #pragma once
 
-#include "management/common/handlers.h"
+#include "management/common/common.h"
 
 struct control_pruning {
     const char *shelf;

@@ -4,6 +4,8 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "management/common/fetch.h"
+#include "management/common/handlers.h"
+#include "management/common/printing.h"
 #include "management/mailbox/dead_letters.h"
 #include "management/mailbox/entry_counts.h"
 #include "management/mailbox/mailbox.h"

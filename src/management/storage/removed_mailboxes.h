@@ -4,7 +4,7 @@
  * revert of that revision, or an operator, takes them from there. */
 #pragma once
 
-#include "management/common/handlers.h"
+#include "management/common/common.h"
 
 #define REMAINS_SHELF "(removed "
 

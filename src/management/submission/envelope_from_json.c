@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Converts the envelope of a submission from JSON to the form that the MTA accepts. */
-#include "management/common/handlers.h"
+#include "management/submission/envelope_from_json.h"
 
 #include "base/error.h"
 #include "base/limits.h"

@@ -4,6 +4,7 @@
 #include "api/server/idempotency.h"
 #include "base/error.h"
 #include "base/json.h"
+#include "management/common/context.h"
 #include "store/fetch.h"
 #include "store/shared.h"
 

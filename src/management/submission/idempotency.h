@@ -3,7 +3,7 @@
  * sends nothing, because the key is claimed in the transaction of the message. */
 #pragma once
 
-#include "management/common/handlers.h"
+#include "management/common/common.h"
 #include "mta/accept/inbound.h"
 
 /* Ends a submission that has a key, and replies. If *in is not consumed, the caller drops it. */

@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Messages and probes submitted through the API. */
-#include "management/common/handlers.h"
 
 #include "api/server/idempotency.h"
 #include "base/error.h"
 #include "base/limits.h"
 #include "management/common/cluster_view.h"
+#include "management/common/fetch.h"
+#include "management/common/handlers.h"
+#include "management/submission/envelope_from_json.h"
 #include "management/submission/idempotency.h"
+#include "management/submission/submission.h"
 
 #include <stdio.h>
 #include <stdlib.h>

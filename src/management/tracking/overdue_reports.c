@@ -4,6 +4,7 @@
 #include "management/tracking/overdue_reports.h"
 
 #include "base/error.h"
+#include "management/common/context.h"
 #include "management/tracking/tracking.h"
 
 #include <stdlib.h>

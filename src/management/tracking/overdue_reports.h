@@ -2,7 +2,7 @@
 /* Messages that were submitted here within the last day and whose delivery report is overdue. */
 #pragma once
 
-#include "management/control.h"
+#include "management/common/common.h"
 
 struct control_overdue {
     size_t count;

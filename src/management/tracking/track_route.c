@@ -4,6 +4,7 @@
 #include "base/error.h"
 #include "base/json.h"
 #include "base/limits.h"
+#include "management/common/handlers.h"
 #include "management/tracking/tracking.h"
 #include "oraddr/attr.h"
 #include "oraddr/charset.h"

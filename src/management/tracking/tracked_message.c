@@ -3,7 +3,6 @@
 
 #include "base/error.h"
 #include "base/json.h"
-#include "management/common/handlers.h"
 #include "mta/decide/redirect.h"
 
 enum { SECOND_MS = 1000 };

@@ -3,7 +3,7 @@
  * api/spec/types/events.d.ts. */
 #pragma once
 
-#include "management/control.h"
+#include "management/common/common.h"
 
 struct track_message {
     json_t *json;       /* NULL: not begun */

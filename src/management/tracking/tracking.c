@@ -8,6 +8,7 @@
 #include "base/error.h"
 #include "base/json.h"
 #include "base/limits.h"
+#include "management/common/handlers.h"
 #include "store/batch.h"
 
 enum { RECIPIENTS_MOST = 1000 };

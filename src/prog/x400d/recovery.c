@@ -5,7 +5,7 @@
 #include "base/limits.h"
 #include "confine/confine.h"
 #include "confine/privileges.h"
-#include "management/storage/integrity_check.h"
+#include "management/storage/storage.h"
 #include "store/backup/restore.h"
 #include "store/batch.h"
 #include "store/inspect.h"

@@ -4,7 +4,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "confine/privileges.h"
-#include "management/config/reload.h"
+#include "management/config/config.h"
 #include "prog/x400d/copy.h"
 #include "prog/x400d/database_files.h"
 #include "prog/x400d/occupied.h"

@@ -8,6 +8,7 @@
 #include "base/limits.h"
 #include "ipm/ipm.h"
 #include "lists.h"
+#include "management/control.h"
 #include "mixer/address/message_id.h"
 #include "store/batch.h"
 #include "store/shared.h"

@@ -3,6 +3,7 @@
 #include "management/common/handlers.h"
 
 #include "ask.h"
+#include "management/control.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

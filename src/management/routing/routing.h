@@ -1,8 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* For a dry run: finds the queued messages for which routing would decide otherwise. */
+/* Questions about routing: where a message to an address would go (explain_route.c), whom a
+ * distribution list would reach (expand_list.c), what a gateway makes of an address
+ * (gateway_mapping.c), and which queued messages a change of the configuration would reroute.
+ *
+ * Nothing here sends or changes anything. The answers come from the code that routes real messages,
+ * so they cannot differ from what the MTA does. All of it runs on the event loop, in portions.
+ *
+ * Read explain_route.c first. The functions below are those of reroute_preview.c. */
 #pragma once
 
-#include "management/common/handlers.h"
+#include "management/common/common.h"
 
 struct route_survey;
 

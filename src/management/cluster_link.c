@@ -1,0 +1,118 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "management/cluster_link.h"
+
+#include "base/error.h"
+#include "management/common/cluster_view.h"
+#include "management/common/context.h"
+#include "management/config/reload.h"
+#include "management/events/alerts.h"
+#include "management/monitor/monitor.h"
+#include "management/queue/statistics.h"
+#include "mta/node.h"
+#include "store/shared.h"
+
+#include <stdlib.h>
+
+struct cluster_link {
+    struct control *c;
+    struct store_listener listener;
+    struct io_timer *timer;
+    int64_t last_event;
+    json_t *published;
+};
+
+static void polled(void *ctx, const struct store_poll *poll)
+{
+    struct cluster_link *l = ctx;
+    struct control *c = l->c;
+
+    if (!poll)
+        return;
+    for (size_t i = 0; i < poll->node_count; i++) {
+        if (poll->nodes[i].dead && cluster_living_node(c, poll->nodes[i].epoch))
+            control_alerts_doubt(c); /* its last news may be lost */
+    }
+    cluster_view_update(c->cluster_view, poll);
+    reload_follow(c->reload, poll->directory);
+    control_alerts_review(c);
+    if (c->admin && poll->last_event != l->last_event) {
+        l->last_event = poll->last_event;
+        admin_events_changed(c->admin);
+        control_alerts_follow(c);
+    }
+}
+
+static void notified(void *ctx, const struct store_notification *notification, size_t count)
+{
+    struct control *c = ((struct cluster_link *)ctx)->c;
+
+    for (const struct store_notification *n = notification; n < notification + count; n++) {
+        if (n->kind == STORE_NOTIFY_DIRECTORY)
+            reload_follow(c->reload, n->id);
+        if (n->kind == STORE_NOTIFY_MISSED ||
+            (n->kind == STORE_NOTIFY_NOTE && n->about == ALERT_NOTIFICATION)) {
+            control_alerts_doubt(c);
+            control_alerts_review(c);
+        }
+    }
+}
+
+static void publish(void *ctx)
+{
+    struct cluster_link *l = ctx;
+    json_t *node;
+    char *text;
+
+    census_refresh(l->c->census);
+    node = control_own_node(l->c);
+    text = json_equal(node, l->published) ? NULL : json_dumps(node, JSON_COMPACT);
+    if (text && mta_node_set_json(l->c->p.mta, slice_str(text)) == X4_OK) {
+        json_decref(l->published);
+        l->published = json_incref(node);
+    }
+    conf_json_text_free(text);
+    json_decref(node);
+    mta_io(l->c->p.mta)->ops->timer_set(l->timer, STORE_HEARTBEAT_MS);
+}
+
+void cluster_link_start(struct cluster_link *l)
+{
+    struct store_poll poll;
+    struct arena arena;
+
+    arena_init(&arena, CONTROL_ARENA);
+    if (store_poll_now(control_store(l->c), &arena, &poll) == X4_OK)
+        cluster_view_update(l->c->cluster_view, &poll);
+    arena_free(&arena);
+    publish(l);
+}
+
+struct cluster_link *cluster_link_new(struct control *c)
+{
+    struct cluster_link *l = calloc(1, sizeof(*l));
+    struct io *io = mta_io(c->p.mta);
+
+    if (!l)
+        return NULL;
+    l->timer = io->ops->timer_new(io, publish, l);
+    if (!l->timer) {
+        free(l);
+        return NULL;
+    }
+    l->c = c;
+    l->listener = (struct store_listener){.polled = polled, .notified = notified, .ctx = l};
+    store_listen(control_store(c), &l->listener);
+    return l;
+}
+
+void cluster_link_free(struct cluster_link **handle)
+{
+    struct cluster_link *l = *handle;
+
+    *handle = NULL;
+    if (!l)
+        return;
+    mta_io(l->c->p.mta)->ops->timer_free(&l->timer);
+    json_decref(l->published);
+    free(l);
+}

@@ -1,0 +1,80 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The parts of the context that others may see, and the spelling of addresses, texts and ids that
+ * all answers of the API share. */
+#include "management/common/context.h"
+
+#include "base/limits.h"
+
+#include <stdlib.h>
+
+struct mta *control_mta(const struct control *c)
+{
+    return c->p.mta;
+}
+
+struct store *control_store(const struct control *c)
+{
+    return mta_store(c->p.mta);
+}
+
+const char *control_node_name(const struct control *c)
+{
+    return c->p.node;
+}
+
+json_t *control_text(struct slice s)
+{
+    struct buf escaped;
+    json_t *text;
+
+    buf_init(&escaped, LIMIT_EVENT_TEXT);
+    event_escape(&escaped, s);
+    text = json_string(buf_cstr(&escaped) ? buf_cstr(&escaped) : "");
+    buf_free(&escaped);
+    return text;
+}
+
+json_t *control_id(int64_t id)
+{
+    return json_sprintf("%lld", (long long)id);
+}
+
+int64_t control_read_id(const json_t *text)
+{
+    const char *digits = json_string_value(text);
+
+    return digits && !digits[strspn(digits, "0123456789")] ? strtoll(digits, NULL, 10) : 0;
+}
+
+json_t *control_address(const struct or_address *address)
+{
+    struct buf text;
+    json_t *out;
+
+    buf_init(&text, LIMIT_ORADDR_TEXT);
+    or_address_print(address, OR_TEXT_B, &text);
+    out = json_string(buf_cstr(&text) ? buf_cstr(&text) : "?");
+    buf_free(&text);
+    return out;
+}
+
+void control_add_up(json_t *sum, const json_t *more)
+{
+    const char *name;
+    json_t *value;
+
+    json_object_foreach((json_t *)(uintptr_t)more, name, value)
+    {
+        json_t *own = json_object_get(sum, name);
+        const json_int_t a = json_integer_value(own), b = json_integer_value(value);
+        json_int_t both = a < b ? a : b;
+
+        if (!own || json_is_null(own))
+            json_object_set_new(sum, name, json_deep_copy(value));
+        else if (json_is_object(own))
+            control_add_up(own, value);
+        else if (json_is_integer(value) &&
+                 (strcmp(name, "oldest-ms") == 0 || !__builtin_add_overflow(a, b, &both)))
+            json_integer_set(own, both);
+    }
+}

@@ -1,0 +1,47 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What every room of management/ uses to answer a request of the API.
+ *
+ * A handler gets a reply and finishes it exactly once, at once or later. It runs on the event loop
+ * and never waits there: fetch.h reads the store for it, and printing.h makes a long answer while
+ * the client takes it. cluster_view.h tells it about the other nodes of a cluster.
+ *
+ * The header that has a room's name may be used from outside of management/, where struct control
+ * is opaque. Its members are in context.h, which is for the rooms only. Read that file first. */
+#pragma once
+
+#include "api/server/admin.h"
+#include "connector/mailbox/mailbox.h"
+#include "connector/x400/x400.h"
+#include "mta/mta.h"
+
+enum {
+    CONTROL_ARENA = 128 * 1024 * 1024, /* of one request: a decoded envelope */
+    CONTROL_TEXT = 512,
+    CONTROL_PORTION = 64 * 1024, /* octets of envelopes read in one portion */
+};
+
+struct control;
+
+struct control_params {
+    struct mta *mta;
+    struct x400 *x400;
+    const char *version;
+    const char *node;
+    const char *store_path;
+    int64_t started_ms;
+};
+
+struct mta *control_mta(const struct control *c);
+struct store *control_store(const struct control *c);
+const char *control_node_name(const struct control *c);
+
+/* Values as the API spells them. Each function returns NULL if there is no memory. */
+json_t *control_address(const struct or_address *address);
+json_t *control_text(struct slice s); /* with control characters escaped */
+/* An id is sent as text, because JavaScript would round a number of 64 bits. */
+json_t *control_id(int64_t id);
+/* Returns 0 if the value is not such a text. */
+int64_t control_read_id(const json_t *text);
+/* Adds the figures of one node to those of the same name in sum, at any depth. Of two members
+ * "oldest-ms" the earlier one stays. */
+void control_add_up(json_t *sum, const json_t *more);

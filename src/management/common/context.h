@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The context that every handler of the API is given. It holds what all rooms need, and the state
+ * of each room behind a pointer to a type that only that room knows. control.c makes and frees it.
+ */
+#pragma once
+
+#include "management/common/common.h"
+
+struct control {
+    struct control_params p;
+    struct admin *admin; /* the API's server; NULL before it opens, and once the MTA stops */
+    struct cluster_view *cluster_view; /* NULL unless the store is shared */
+
+    /* Where this node stands in the history of the configuration. Only config/ changes these. */
+    int64_t version;               /* of the directory in force, as a shared store counts them */
+    int64_t refused;               /* the newest version that this node could not put in force */
+    char refusal[CONF_ERROR_TEXT]; /* why it could not */
+
+    struct report_watch *reports;      /* tracking/ */
+    struct dead_letters *dead_letters; /* mailbox/ */
+    struct usage *usage;               /* storage/ */
+    struct event_recorder *recorder;   /* events/ */
+    struct alerts *alerts;
+    struct list jobs; /* queue/ */
+    struct census *census;
+    struct queue_cache *queue_cache;
+    struct list submissions;     /* submission/: the uploads in progress */
+    struct list keyed;           /* the submissions with an Idempotency-Key that are being stored */
+    struct series *series;       /* monitor/; NULL before control_watch() */
+    struct attention *attention; /* attention/; likewise */
+    struct change *changing;     /* config/: the change in progress, or NULL */
+    int64_t revision_part;       /* see struct revision_head */
+    struct reload *reload;       /* NULL unless the store is shared */
+    struct cluster_link *link;   /* cluster_link.c; likewise */
+};
+
+/* Why the newest configuration is not in force on this node. NULL: it is, or soon will be. */
+static inline const char *control_why_outdated(const struct control *c)
+{
+    return c->refused > c->version ? c->refusal : NULL;
+}

@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Answers in JSON that are printed element by element while the client reads them. A list can be as
+ * long as the directory, and to build it as a whole would hold up the event loop. */
+#pragma once
+
+#include "management/common/common.h"
+
+/* Appends an element of a list, and takes its reference. *any says whether one has been printed. */
+void control_print(json_t *element, bool *any, struct buf *out);
+/* Ends the list with which an answer began, and the answer with these further members. */
+void control_print_rest(const json_t *members, struct buf *out);
+/* Replies with a list that has an element for each object of a class; NULL: the object has none. */
+typedef json_t *control_element_fn(struct control *c, const struct conf_object *object);
+void control_list_objects(struct control *c, enum conf_class_id id, control_element_fn *element,
+                          struct admin_reply *reply);

@@ -1,0 +1,71 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Writes the objects of a directory into the store, and tells the parts of the MTA when another
+ * directory has come into force. */
+#include "management/config/config.h"
+
+#include "base/error.h"
+#include "management/common/context.h"
+#include "management/config/reload.h"
+#include "management/mailbox/dead_letters.h"
+#include "management/monitor/series.h"
+
+void control_follow_directory(struct control *c)
+{
+    x400_configure(c->p.x400);
+    if (!c->series) /* nothing is watched yet */
+        return;
+    series_follow_names(c->series);
+    dead_letters_recount(c->dead_letters);
+}
+
+int control_configure(struct control *c, struct directory *directory, char *text, size_t size)
+{
+    int error = mta_configure(c->p.mta, directory, text, size);
+
+    if (!error)
+        control_follow_directory(c);
+    if (!error && c->reload)
+        reload_start(c->reload);
+    return error;
+}
+
+/* As directory_load() takes it. */
+static char *entry_text(const struct conf_object *o)
+{
+    json_t *json = json_object();
+    char *text = NULL;
+
+    if (json_object_update(json, (json_t *)(uintptr_t)o->json) == 0 &&
+        (o->revision == 1 || json_object_set_new(json, "revision", json_integer(o->revision)) == 0))
+        text = json_dumps(json, JSON_COMPACT);
+    json_decref(json);
+    return text;
+}
+
+int control_put_entry(struct store_txn *txn, const struct conf_object *o)
+{
+    char *text = entry_text(o);
+    const struct store_entry entry = {
+        .dn = slice_str(o->dn),
+        .class_name = slice_str(o->class_->name),
+        .json = slice_str(text),
+    };
+
+    if (!text)
+        return X4_ENOMEM;
+    store_put_entry(txn, &entry);
+    conf_json_text_free(text);
+    return X4_OK;
+}
+
+int control_put_entries(struct store_txn *txn, const struct directory *d)
+{
+    int error = X4_OK;
+
+    for (int id = 0; id < CONF_CLASS_COUNT; id++) {
+        for (const struct conf_object *o = directory_next(d, (enum conf_class_id)id, NULL);
+             o && !error; o = directory_next(d, (enum conf_class_id)id, o))
+            error = control_put_entry(txn, o);
+    }
+    return error;
+}

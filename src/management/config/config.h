@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The configuration: loading and changing the directory, its revisions, and the accounts.
+ *
+ * A change is prepared on the API's thread, committed together with its revision, and only then put
+ * in force on the event loop. So a change that has been answered survives a crash, and one that
+ * fails leaves nothing behind. There is one change at a time. With a shared store, reload.c puts in
+ * force what other nodes have changed.
+ *
+ * Read change.c first. docs/internals/revisions.md describes the history. */
+#pragma once
+
+#include "management/common/common.h"
+
+/* Puts all objects of a directory into a transaction. X4_OK, X4_ENOMEM: not all are there. */
+int control_put_entries(struct store_txn *txn, const struct directory *directory);
+/* The directory as the store has it. X4_ENOTFOUND: it has none yet; X4_ECONFIG: errors tells;
+ * X4_ESYNTAX: an entry is damaged; X4_EIO: it cannot be read. */
+int control_load_directory(struct store *store, struct directory **out, struct conf_errors *errors);
+/* Puts a directory in force in all parts. X4_ECONFIG with text: nothing changed. */
+int control_configure(struct control *control, struct directory *directory, char *text,
+                      size_t size);
+/* As control_load_directory(), to succeed the directory in force (NULL: none): connectors go on
+ * pointing into the objects that have not changed. */
+int control_load_directory_after(struct store *store, const struct directory *before,
+                                 struct directory **out, struct conf_errors *errors);
+
+/* Stores one object. X4_OK, X4_ENOMEM. */
+int control_put_entry(struct store_txn *txn, const struct conf_object *object);
+/* Tells the connectors and the other rooms that the MTA has a new directory. */
+void control_follow_directory(struct control *c);
+/* The MTA stops: refuses a change that is not being committed yet. */
+void control_end_change(struct control *c);
+
+/* Deletes an account's notes, so that a later account of that name does not inherit them. */
+void control_forget_account(struct store_txn *txn, const char *dn);
+/* Logs an event for each account in a difference of directories, at most 100. The revision has all.
+ */
+void control_audit_accounts(const struct mta *mta, const json_t *diff, const char *user);

@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The state of the running MTA: its status and metrics, its connectors and nodes with the commands
+ * that pause or drain them, and the series of its traffic over time.
+ *
+ * The status is most needed when something is wrong. So it is answered from memory on the event
+ * loop, and never waits for a database. Figures that take long to count are kept up to date in the
+ * background by the rooms that they are about. Read status.c first. */
+#pragma once
+
+#include "management/common/common.h"
+
+/* In one line: "in order", or the first of its problems and how many there are. */
+void control_describe(const struct control *control, char *text, size_t size);
+
+/* All present problems of the MTA: [{kind, object, text}]. */
+json_t *control_problems(const struct control *c);
+/* The figures of this node that can be added to those of others: Counts of the API. */
+json_t *control_counts(const struct control *c);
+
+/* ---- nodes.c --------------------------------------------------------------------------------- */
+
+const char *control_why_not_ready(const struct mta *mta); /* NULL: it is */
+/* This node as a ClusterNode of the API, without its queues. */
+json_t *control_own_node(const struct control *c);
+/* Each name once, by name. */
+json_t *control_all_nodes(const struct control *c);
+/* Makes the status of this node that of the MTA. */
+void control_add_other_nodes(const struct control *c, json_t *status);
+void control_add_node_problems(const struct control *c, json_t *problems);
+void control_node_metrics(const struct control *c, struct admin_metrics *out);

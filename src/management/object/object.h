@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* One stored message, probe or report as the API shows it, wherever it lies: in a queue, in a
+ * mailbox or in the archive.
+ *
+ * lookup.h finds the item or entry that a request names and reads its object on a reading thread.
+ * object.c describes an envelope as JSON, and download.c sends the stored octets. An object that is
+ * damaged is reported to the MTA (mta/damage.h), and never shown as if it were whole.
+ *
+ * The functions below may run on any thread. Read lookup.h first. */
+#pragma once
+
+#include "management/common/common.h"
+
+/* The whole envelope of a message or probe, or a report. X4_EDAMAGED, X4_ENOMEM. */
+int control_object_describe(const struct store_object *object, int64_t now_ms, json_t **json);
+json_t *control_mts_id(const struct mts_identifier *id);
+/* The type in words; NULL for an interpersonal message. */
+json_t *control_content_type_text(const struct mts_content_type *type);

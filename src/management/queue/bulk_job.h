@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A job carries out one command about many queued items, such as to hold all that match a filter.
+ * bulk_job.c runs it, and bulk_requests.c answers the API about it. */
+#pragma once
+
+#include "management/queue/queue.h"
+
+enum job_state {
+    JOB_SELECTING,
+    JOB_SELECTED,
+    JOB_HOLDING,
+    JOB_WAITING,
+    JOB_RUNNING,
+    JOB_UNDOING,
+    JOB_DONE,
+    JOB_STOPPED
+};
+
+/* An order about many items. The set is fixed before the first item is touched. */
+struct job {
+    struct list link; /* in control.jobs */
+    struct control *c;
+    int64_t id;
+    enum job_state state;
+    struct admin_queue_order order;
+    json_t *request; /* holds the texts of the order */
+    char user[CONTROL_TEXT];
+    int64_t delay_ms, due_ms; /* items are held for so long first, until then */
+
+    struct admin_reply *reply;         /* not answered yet, or NULL */
+    void (*selected)(struct job *job); /* answers; NULL: it runs at once, and answers at its end */
+    struct search *search;             /* while it selects by a filter */
+    char *filter;                      /* as the event shows it; may be NULL */
+    struct buf items;                  /* struct job_item */
+    size_t count;
+    json_t *by_connector, *by_priority; /* {name: count} of the selection */
+    json_t *skipped, *refused;          /* {why: count} when selected; when carried out */
+    int64_t oldest_ms;
+
+    struct io_timer *timer;
+    size_t at, done, failed;
+    size_t waiting;              /* orders and reads that wait for the disk */
+    struct mta_request *portion; /* the next items, while they are fetched */
+    bool dropped;                /* to be freed when nothing waits */
+};
+
+/* NULL after an error reply. */
+struct job *job_new(struct control *c, const struct admin_queue_order *order,
+                    struct admin_reply *reply);
+/* Selects the items of order.filter, or those with these ids (texts). */
+void job_select(struct job *job, const json_t *ids);
+void job_run(struct job *job);
+/* What has not been carried out stays as it was. False: it has ended already. */
+bool job_stop(struct job *job);
+void job_drop(struct job *job);
+struct job *job_find(const struct control *c, int64_t id);
+const char *job_action_name(enum admin_queue_action action);

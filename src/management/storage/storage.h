@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What the store holds beside queues and mailboxes, and its upkeep by operators: the archive, the
+ * mail of removed mailboxes, the use of the disk, checks for damage, and backups.
+ *
+ * Work that grows with the store is done in portions on a reading thread, and a long request
+ * answers with a cursor at which the client goes on. Mail is deleted only at an operator's request,
+ * and each such request leaves an event.
+ *
+ * Each file stands by itself; removed_mailboxes.h and name_history.h explain how the MTA tells an
+ * object from an earlier one of the same name. The functions below serve x400d --check. */
+#pragma once
+
+#include "store/store.h"
+
+#include <stdio.h>
+
+bool control_item_is_damaged(const struct store_item *item);
+/* Prints the command that removes an entry, if there is one. */
+void control_advise_on_entry(const struct store_delivery *entry, FILE *to);

@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Turns the JSON of a submission into an envelope of X.411. There may be thousands of recipients,
+ * so it is read in portions, between which the event loop does other work. */
+#pragma once
+
+#include "management/common/common.h"
+
+enum { CONTROL_NAMES_AT_ONCE = 512 }; /* recipients read in one portion */
+
+struct control_envelope;
+struct control_envelope *control_envelope_new(struct control *c, enum mts_kind kind,
+                                              const json_t *json);
+void control_envelope_free(struct control_envelope **envelope);
+/* Reads the next portion. *stored is absent until the last, and then what mta_submit() takes. */
+int control_envelope_read(struct control_envelope *envelope, struct slice *stored);
+const char *control_envelope_why(const struct control_envelope *envelope); /* the error, or "" */

@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Messages and probes that a client submits through the API.
+ *
+ * The envelope comes as JSON and the content as an upload, which is passed on to the MTA as it
+ * arrives. The answer is sent only when the message is durable. A client that repeats a request
+ * with the same Idempotency-Key gets the first answer, and nothing is sent twice.
+ *
+ * Everything runs on the event loop. Read submit.c first. */
+#pragma once
+
+#include "management/common/common.h"
+
+/* The MTA stops: answers the clients that have sent everything, and refuses the others. */
+void control_end_submissions(struct control *c);
