@@ -8,7 +8,7 @@
 #include "mta/retain/sweep.h"
 #include "mta/send/prefetch.h"
 #include "mta/send/silent_discard.h"
-#include "mta/spool/send_intent.h"
+#include "mta/spool/send_clearance.h"
 
 enum { ORPHANS_REST_MS = 60 * 1000, DOUBT_AFTER_START_MS = 10 * 60 * 1000 };
 
@@ -125,7 +125,7 @@ static size_t leave_what_fails(struct mta *mta, size_t most)
 /* It is then run again by what it waits for. */
 static bool batch_waits(const struct mta *mta)
 {
-    return mta->batch_request || mta_is_concluding(mta) || mta_is_halted(mta);
+    return mta->batch_request || mta_item_decisions_are_busy(mta) || mta_is_halted(mta);
 }
 
 bool mta_batch_is_full(const struct mta *mta)
@@ -161,7 +161,7 @@ static void clean_up(struct mta *mta, int64_t now)
 
     mta->next_expire_ms = now + (grace_ms > 0 ? grace_ms : CLEAN_UP_MS);
     mta_receipts_catch_up(mta->receipts);
-    mta_sweep_start(mta->unread_review);
+    mta_sweep_start(mta->discard_review);
     if (grace_ms > 0)
         return;
     mta_sweep_start(mta->archive_expiry);
@@ -176,13 +176,13 @@ void mta_check_room(struct mta *mta)
 {
     const int64_t free_octets = store_free_space(mta->store);
     const int64_t lacking = mta->settings->min_free - free_octets;
-    const bool no_room = mta_kept_trim(mta, lacking) < lacking;
+    const bool no_room = mta_partials_trim(mta, lacking) < lacking;
 
     if (no_room == mta->no_room)
         return;
     mta->no_room = no_room;
     if (no_room)
-        mta_sweep_start(mta->unread_review);
+        mta_sweep_start(mta->discard_review);
     LOG_EVENT(mta->log, mta_wall(mta), no_room ? EVENT_DISK_FULL : EVENT_STORE_RECOVERED,
               EV_STR("store", mta->store_name), EV_INT("free", free_octets / MIB),
               EV_INT("limit", mta->settings->min_free / MIB));
@@ -233,18 +233,18 @@ void mta_housekeeping(void *ctx)
     tell_failed(mta);
     mta_retry_deletes(mta);
     mta_damage_review(mta);
-    mta_unread_review_if_due(mta);
+    mta_discard_review_if_due(mta);
     if (mta->loop_cache.second != now / MTA_SECOND_MS)
         mta_loop_cache_free(&mta->loop_cache);
-    mta_envelopes_forget(&mta->envelopes, mta->io->ops->now(mta->io) - MTA_HOUSEKEEPING_MS);
-    mta_at_hand_trim(mta, mta->io->ops->now(mta->io) - MTA_HOUSEKEEPING_MS);
+    mta_envelope_cache_forget(&mta->envelopes, mta->io->ops->now(mta->io) - MTA_HOUSEKEEPING_MS);
+    mta_row_cache_trim(mta, mta->io->ops->now(mta->io) - MTA_HOUSEKEEPING_MS);
     mta_check_room(mta);
     LIST_EACH(it, &mta->queues)
     {
         struct mta_queue *q = LIST_ITEM(it, struct mta_queue, link);
 
-        mta_supply_review(q);
-        mta_offers_review(mta, q);
+        mta_prefetch_review(q);
+        mta_clearance_review(mta, q);
         if (mta_queue_wake(q, now))
             mta_kick(q);
         if (mta_queue_next(q) < next)

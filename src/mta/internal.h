@@ -83,27 +83,27 @@ struct mta {
     json_t *former_names;          /* see identifiers.c; NULL: there are none */
     struct mta_local local;
     const struct mta_next_hop_ops *next_hops;
-    struct mta_sweep *archive_expiry, *unread_review;
-    int64_t unread_review_at; /* monotonic: a pass is due then; 0: only the hourly one */
+    struct mta_sweep *archive_expiry, *discard_review;
+    int64_t discard_review_at; /* monotonic: a pass is due then; 0: only the hourly one */
     struct mta_receipts *receipts;
     struct list queues;
     struct list *queue_by_dn; /* hashed, queue_buckets lists */
     size_t queue_buckets;     /* a power of two */
     size_t queue_count;
-    struct mta_queue *deferred;     /* waits for deferred delivery times */
-    struct mta_queue *quarantine;   /* APDUs that could not be decoded */
-    struct list unfinished_deletes; /* of sent items, see item_delete.c */
-    int64_t retry_deletes_at;       /* wall clock */
-    struct list failed;             /* pending works that failed; their callbacks are due */
-    struct list deciding;           /* new objects that are being decided upon in portions */
-    struct list concluding;         /* the same for items, see conclude.c */
-    unsigned awaiting_answers;      /* works on items that wait for a fetch */
-    struct mta_fetches *fetches;    /* see answers.h */
-    struct list confirmed_events;   /* see decision.c */
-    struct list kept;               /* receptions that can be resumed, newest first */
-    struct mta_survey *survey;      /* of those that other nodes keep */
-    bool hurried;                   /* the MTA stops: no more portions */
-    uint32_t route_changes;         /* events that may have given queued items another route */
+    struct mta_queue *deferred;       /* waits for deferred delivery times */
+    struct mta_queue *quarantine;     /* APDUs that could not be decoded */
+    struct list unfinished_deletes;   /* of sent items, see item_delete.c */
+    int64_t retry_deletes_at;         /* wall clock */
+    struct list failed;               /* pending works that failed; their callbacks are due */
+    struct list deciding;             /* new objects that are being decided upon in portions */
+    struct list concluding;           /* the same for items, see conclude.c */
+    unsigned awaiting_lookups;        /* works on items that wait for a fetch */
+    struct mta_lookup_lanes *fetches; /* see answers.h */
+    struct list confirmed_events;     /* see decision.c */
+    struct list partial;              /* receptions that can be resumed, newest first */
+    struct mta_refresh *refresh;      /* of those that other nodes keep */
+    bool is_stopping;                 /* the MTA stops: no more portions */
+    uint32_t route_changes;           /* events that may have given queued items another route */
     struct mta_table items;
     struct mta_ages ages;
     struct io_timer *batch;            /* runs the next batch */
@@ -119,9 +119,9 @@ struct mta {
     struct mta_damage damage;
     struct mta_counters counters;
     struct mta_loop_cache loop_cache; /* recent transfers inside the domain */
-    struct mta_envelopes envelopes;
-    struct mta_at_hand at_hand;
-    struct mta_lines lines;
+    struct mta_envelope_cache envelopes;
+    struct mta_row_cache row_cache;
+    struct mta_serializer lines;
     struct mta_cluster *cluster; /* NULL: the store is not shared */
     enum mta_node_state state;
     bool draining;
@@ -158,16 +158,16 @@ void mta_item_drop(struct mta *mta, struct mta_item **item);
 void mta_in_finish(struct mta_in *in);
 void mta_in_free_deciding(struct mta *mta);
 /* Must batches wait for works on items? They are run again by these. */
-bool mta_is_concluding(const struct mta *mta);
-void mta_conclude_all(struct mta *mta);
-void mta_free_concluding(struct mta *mta);
+bool mta_item_decisions_are_busy(const struct mta *mta);
+void mta_item_decisions_finish(struct mta *mta);
+void mta_item_decisions_free(struct mta *mta);
 /* Tells the queue's connector that there is something to send. */
 void mta_kick(struct mta_queue *queue);
 /* Processing an item failed for a reason that will pass: puts it back to where it was, and lets
  * MTA_REPAIR_MS go by. */
 void mta_item_retry_later(struct mta *mta, struct mta_item *item);
 /* Logs that a commit has failed, unless the store tells that itself. */
-void mta_tell_not_stored(struct mta *mta, int error);
+void mta_log_write_failure(struct mta *mta, int error);
 /* Passes on the result of a read, but one that may pass stalls the MTA and becomes X4_EBUSY. */
 int mta_read_result(struct mta *mta, int result);
 /* Must it leave its items alone for now? */
@@ -219,8 +219,8 @@ void mta_check_queues(struct mta *mta);
 /* ---- item_delete.c --------------------------------------------------------------------------- */
 
 /* Deletes an item that was sent, in this transaction, which it commits. If the disk fails, the
- * deletion is tried again. unread_label: see perhaps_unread.h. */
-void mta_delete_sent(struct mta *mta, const struct mta_item *item, struct slice unread_label,
+ * deletion is tried again. discard_label: see perhaps_unread.h. */
+void mta_delete_sent(struct mta *mta, const struct mta_item *item, struct slice discard_label,
                      struct store_txn **txn);
 void mta_retry_deletes(struct mta *mta);
 void mta_free_deletes(struct mta *mta);

@@ -37,11 +37,11 @@ int mta_new(const struct mta_params *params, struct mta **out)
     mta->started_ms = mta->io->ops->now(mta->io);
     mta->route_changes = 1;
     list_init(&mta->deciding);
-    mta_lines_init(&mta->lines);
+    mta_serializer_init(&mta->lines);
     list_init(&mta->concluding);
-    list_init(&mta->envelopes.kept);
-    mta_at_hand_init(&mta->at_hand);
-    list_init(&mta->kept);
+    list_init(&mta->envelopes.partial);
+    mta_row_cache_init(&mta->row_cache);
+    list_init(&mta->partial);
     list_init(&mta->confirmed_events);
     list_init(&mta->failed);
     list_init(&mta->unfinished_deletes);
@@ -50,10 +50,10 @@ int mta_new(const struct mta_params *params, struct mta **out)
     mta->housekeeping = mta->io->ops->timer_new(mta->io, mta_housekeeping, mta);
     mta->batch = mta->io->ops->timer_new(mta->io, mta_run_batch, mta);
     mta->archive_expiry = mta_sweep_new(mta, &mta_archive_expiry);
-    mta->unread_review = mta_sweep_new(mta, &mta_unread_review);
+    mta->discard_review = mta_sweep_new(mta, &mta_discard_review);
     mta->receipts = mta_receipts_new(mta);
-    mta->survey = mta_survey_new(mta);
-    mta->fetches = mta_fetches_new(mta);
+    mta->refresh = mta_refresh_new(mta);
+    mta->fetches = mta_lookup_lanes_new(mta);
     mta_ages_init(&mta->ages, mta_wall(mta));
     if (mta_queues_init(mta) == X4_OK && mta->store_name && mta->housekeeping && mta->batch &&
         mta_table_init(&mta->items) == X4_OK &&
@@ -61,8 +61,8 @@ int mta_new(const struct mta_params *params, struct mta **out)
         mta->deferred = mta_queue_of(mta, DEFERRED_QUEUE);
         mta->quarantine = mta_queue_of(mta, QUARANTINE_QUEUE);
     }
-    if (!mta->deferred || !mta->quarantine || !mta->archive_expiry || !mta->unread_review ||
-        !mta->receipts || !mta->survey || !mta->fetches) {
+    if (!mta->deferred || !mta->quarantine || !mta->archive_expiry || !mta->discard_review ||
+        !mta->receipts || !mta->refresh || !mta->fetches) {
         mta_free(&mta);
         return X4_ENOMEM;
     }
@@ -79,11 +79,11 @@ void mta_free(struct mta **handle)
     if (!mta)
         return;
     mta_in_free_deciding(mta);
-    mta_free_concluding(mta);
-    mta_fetches_free(&mta->fetches);
+    mta_item_decisions_free(mta);
+    mta_lookup_lanes_free(&mta->fetches);
     mta_free_confirmed_events(mta);
-    mta_kept_free_all(mta);
-    mta_survey_free(&mta->survey);
+    mta_partials_free(mta);
+    mta_refresh_free(&mta->refresh);
     while (!list_empty(&mta->failed)) {
         struct list *first = mta->failed.next;
 
@@ -93,11 +93,11 @@ void mta_free(struct mta **handle)
     mta_free_deletes(mta);
     mta_cluster_free(mta);
     mta_sweep_free(&mta->archive_expiry);
-    mta_sweep_free(&mta->unread_review);
+    mta_sweep_free(&mta->discard_review);
     mta_receipts_free(&mta->receipts);
     mta_loop_cache_free(&mta->loop_cache);
-    mta_at_hand_free(mta);
-    mta_envelopes_forget(&mta->envelopes, INT64_MAX);
+    mta_row_cache_free(mta);
+    mta_envelope_cache_forget(&mta->envelopes, INT64_MAX);
     mta_queues_free(mta);
     mta_table_free(&mta->items);
     if (mta->housekeeping)
@@ -129,7 +129,7 @@ void mta_adopt(struct mta *mta, struct mta_settings **settings)
     *settings = before;
     mta_identifiers_follow(mta, before);
     if (before && !mts_gdi_equal(&before->identity.gdi, &mta->settings->identity.gdi))
-        mta_seen_forget_domains(mta);
+        mta_profile_forget_domains(mta);
     mta->route_changes++;
     mta_check_room(mta);
     mta_run_batch(mta);
@@ -207,12 +207,12 @@ static int load_all(struct mta *mta)
 
     for (struct mta_queue *q = NULL; (q = mta_next_queue(mta, q)) != NULL;)
         mta_queue_note_limit(mta, q);
-    error = mta_seen_load(mta);
+    error = mta_profile_load(mta);
     if (!error)
         error = mta_failed_opens_load(mta);
     if (!error)
         error = store_scan_items(mta->store, load_item, mta);
-    return error && error != X4_ENOTFOUND ? error : mta_kept_load(mta);
+    return error && error != X4_ENOTFOUND ? error : mta_partials_load(mta);
 }
 
 int mta_load(struct mta *mta)

@@ -16,12 +16,12 @@
 #include "store/store.h"
 
 struct mta;
-struct mta_answers;
+struct mta_lookups;
 
 /* The delivery of an object to one local recipient. */
 struct mta_delivery {
     struct store_txn *txn;       /* for what must become durable with it */
-    struct mta_answers *answers; /* of the decision, see answers.h */
+    struct mta_lookups *lookups; /* of the decision, see answers.h */
     int64_t object_id;
     const struct mts_apdu *apdu;
     uint32_t recipient; /* index; of a report: 0 */
@@ -50,7 +50,7 @@ struct mta_local {
     const void *(*find_dn)(void *ctx, const char *dn);
     /* Would it take a message or probe now? envelope NULL: the sender is not looked at. */
     int (*screen)(void *ctx, const void *mailbox, const struct mts_envelope *envelope,
-                  struct mta_answers *answers, struct mta_verdict *verdict);
+                  struct mta_lookups *lookups, struct mta_verdict *verdict);
     void (*deliver)(void *ctx, const void *mailbox, const struct mta_delivery *delivery,
                     struct mta_verdict *verdict);
     /* Does any mailbox have the same domain, organization and units? X4_OK, X4_ENOMEM. */
@@ -140,13 +140,13 @@ struct mta_queue *mta_find_queue(const struct mta *mta, const char *dn);
 struct mta_queue *mta_next_queue(const struct mta *mta, const struct mta_queue *after);
 struct mta_item *mta_find_item(const struct mta *mta, int64_t id);
 /* Visits all items in steps. Items that come or go meanwhile may be seen or not. */
-struct mta_walk {
+struct mta_item_scan {
     void (*each)(void *ctx, const struct mta_item *item);
     void *ctx;
     size_t at, size; /* begin with 0 */
 };
 /* False: it was the last step. */
-bool mta_walk_step(const struct mta *mta, struct mta_walk *walk);
+bool mta_item_scan_step(const struct mta *mta, struct mta_item_scan *walk);
 /* Items in all queues. */
 size_t mta_item_count(const struct mta *mta);
 size_t mta_quarantine_count(const struct mta *mta);
@@ -208,7 +208,7 @@ struct mta_candidate {
 enum { MTA_CANDIDATES = 64 };
 struct mta_route_explained {
     const char *mailbox; /* DN, if the recipient is local */
-    const char *list;    /* DN, if it is a list; set by mta_route_follow() */
+    const char *list;    /* DN, if it is a list; set by mta_route_resolve() */
     struct mta_candidate candidate[MTA_CANDIDATES];
     size_t count;
     int chosen;           /* index, -1: none */

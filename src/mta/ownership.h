@@ -23,7 +23,7 @@ struct mta_ownership {
     uint64_t poll;        /* number of the last look that had the row */
     bool needs_row;       /* it has items */
     int64_t held_at;      /* moves when we had it last */
-    int64_t known_traits; /* mta_seen_pack() of what the other nodes know */
+    int64_t known_traits; /* mta_profile_pack() of what the other nodes know */
     int64_t row_traits;   /* the same of the row, */
     uint64_t row_hash;    /* when its JSON had this hash */
     bool traits_unsaved;  /* the peer has shown us something that the row has yet to have */

@@ -68,7 +68,7 @@ static bool keeps_what_pp_has_discarded(const struct sim_world *w)
         snprintf(d.connector, sizeof(d.connector), "=%s", r->name);
         n = &w->node[sim_get(r->entry, "a")];
         sim_node_allow_reads(n);
-        store_scan_deliveries(n->store, SLICE_LIT(MTA_PERHAPS_UNREAD), find_discarded, &d);
+        store_scan_deliveries(n->store, SLICE_LIT(MTA_DISCARD_COPIES), find_discarded, &d);
         sim_node_forbid_reads(n);
         if (d.found)
             return true;
@@ -84,7 +84,7 @@ bool sim_is_quiet(const struct sim_world *w)
         const struct sim_node *n = &w->node[i];
 
         if (!n->running || store_pending(n->store) || !list_empty(&n->mta->unfinished_deletes) ||
-            !list_empty(&n->mta->at_hand.requests) || n->mta->unread_review_at ||
+            !list_empty(&n->mta->row_cache.requests) || n->mta->discard_review_at ||
             w->place[i].restore_at >= 0)
             return false;
         for (struct mta_queue *q = mta_next_queue(n->mta, NULL); q; q = mta_next_queue(n->mta, q)) {

@@ -22,8 +22,8 @@ static const struct sim_world *world;
 
 void __real_mta_decision_confirm(struct mta_decision *decision);
 void __wrap_mta_decision_confirm(struct mta_decision *decision);
-void __real_mta_answers_write(struct mta_answers *answers, struct store_txn *txn);
-void __wrap_mta_answers_write(struct mta_answers *answers, struct store_txn *txn);
+void __real_mta_answers_write(struct mta_lookups *lookups, struct store_txn *txn);
+void __wrap_mta_answers_write(struct mta_lookups *lookups, struct store_txn *txn);
 bool __real_mta_decision_revise(struct mta_decision *decision, bool was_objected_to);
 bool __wrap_mta_decision_revise(struct mta_decision *decision, bool was_objected_to);
 void __real_mta_decision_free(struct mta_decision *decision);
@@ -51,7 +51,7 @@ const struct sim_moment *sim_decided(void)
 
 static void log_events(struct commit c)
 {
-    const struct mta *mta = c.decision->answers.mta;
+    const struct mta *mta = c.decision->lookups.mta;
 
     being_logged = &c.decided;
     for (const struct mta_held_event *e = c.decision->events.first; e; e = e->next)
@@ -72,13 +72,13 @@ static bool end_commit(const struct mta_decision *decision, struct commit *out)
     return false;
 }
 
-void __wrap_mta_answers_write(struct mta_answers *answers, struct store_txn *txn)
+void __wrap_mta_answers_write(struct mta_lookups *lookups, struct store_txn *txn)
 {
     assert(count < COMMITTING_MAX);
     committing[count++] =
-        (struct commit){LIST_ITEM(&answers->link, struct mta_decision, answers.link),
-                        sim_moment_of(node_of(answers->mta))};
-    __real_mta_answers_write(answers, txn);
+        (struct commit){LIST_ITEM(&lookups->link, struct mta_decision, lookups.link),
+                        sim_moment_of(node_of(lookups->mta))};
+    __real_mta_answers_write(lookups, txn);
 }
 
 bool __wrap_mta_decision_revise(struct mta_decision *decision, bool was_objected_to)
@@ -110,7 +110,7 @@ void __wrap_mta_decision_free(struct mta_decision *decision)
 void sim_log_commits_in_doubt(const struct mta *mta)
 {
     for (size_t i = 0; i < count; i++) {
-        if (committing[i].decision->answers.mta == mta)
+        if (committing[i].decision->lookups.mta == mta)
             log_events(committing[i]);
     }
 }

@@ -280,7 +280,7 @@ static json_int_t count(struct balance *b, json_t *key, int change)
 static bool credit(void *ctx, const struct store_delivery *row)
 {
     struct balance *b = ctx;
-    json_t *label = mta_shelf_label(row);
+    json_t *label = mta_system_mailbox_label(row);
     struct mta_mail mail = {.head_len = 0};
     size_t octets = 0;
 

@@ -49,7 +49,7 @@ static bool has_short_one_ready(const struct mta_item *long_one)
 {
     const struct mta_item *item = mta_queue_first(long_one->queue, MTA_RANK_NON_URGENT);
 
-    while (item && (item->content_len >= long_one->content_len / 2 || mta_item_breaks_lines(item)))
+    while (item && (item->content_len >= long_one->content_len / 2 || mta_item_is_suspect(item)))
         item = mta_queue_after(item);
     return item != NULL;
 }

@@ -267,7 +267,8 @@ static void begin_round(struct inquiry *q)
 {
     struct round *r = &q->round;
     const int64_t item = cluster_number(q->request, "id");
-    const struct mta_wanted wanted = {.ids = &item, .count = 1, .done = item_fetched, .ctx = q};
+    const struct mta_items_wanted wanted = {
+        .ids = &item, .count = 1, .done = item_fetched, .ctx = q};
 
     r->request = q->first ? cluster_second_request(q->request, q->first)
                           : cluster_first_request(q->request, q->job_id);

@@ -72,10 +72,10 @@ static int is_near(void *ctx, const struct or_address *address, bool *near)
 }
 
 static int screen(void *ctx, const void *mailbox, const struct mts_envelope *envelope,
-                  struct mta_answers *answers, struct mta_verdict *verdict)
+                  struct mta_lookups *lookups, struct mta_verdict *verdict)
 {
     (void)ctx;
-    return mailbox_screen(answers, mailbox, envelope, verdict);
+    return mailbox_screen(lookups, mailbox, envelope, verdict);
 }
 
 static const char *dn_of(void *ctx, const void *mailbox)
@@ -103,7 +103,7 @@ static void put_entry(struct mta *mta, const struct mta_delivery *d, const struc
 
     store_deliver(d->txn, row, is_limited ? quota : 0);
     if (quota)
-        mta_answers_add_entry(d->answers, o->dn, is_limited);
+        mta_lookups_add_entry(d->lookups, o->dn, is_limited);
     if (mta_receipt_note(mta, d->txn, &entry, MTA_ENTRY_DELIVERED) ||
         mta_archive_delivery(mta, d, o->dn))
         store_fail(d->txn, X4_ENOMEM);

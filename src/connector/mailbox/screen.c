@@ -15,18 +15,18 @@ static bool is_away(const struct conf_object *o, int64_t now_ms)
 }
 
 /* Sets the verdict if a condition holds; one for which there is a deputy comes first. */
-static void test_conditions(struct mta_answers *answers, const struct conf_object *o,
+static void test_conditions(struct mta_lookups *lookups, const struct conf_object *o,
                             struct mta_verdict *v)
 {
     static const char *const texts[CONDITIONS] = {[AWAY] = "the recipient is away",
                                                   [FULL] = "the mailbox is full",
                                                   [DISABLED] = "the mailbox is disabled"};
-    struct mta *mta = answers->mta;
+    struct mta *mta = lookups->mta;
     const char *deputy = conf_str(o, "deputy");
     const unsigned when = deputy ? conf_flags(o, "deputy-when") : 0;
     const int64_t quota = conf_int(o, "quota");
     const bool holds[CONDITIONS] = {[AWAY] = (when & 1u << AWAY) && is_away(o, mta_wall(mta)),
-                                    [FULL] = quota && mta_answers_is_full(answers, o->dn, quota),
+                                    [FULL] = quota && mta_lookup_is_full(lookups, o->dn, quota),
                                     [DISABLED] = !conf_bool(o, "enabled")};
 
     for (int c = DISABLED; c >= AWAY && !v->deputy; c--) {
@@ -42,16 +42,16 @@ static void test_conditions(struct mta_answers *answers, const struct conf_objec
     }
 }
 
-int mailbox_screen(struct mta_answers *answers, const struct conf_object *o,
+int mailbox_screen(struct mta_lookups *lookups, const struct conf_object *o,
                    const struct mts_envelope *envelope, struct mta_verdict *v)
 {
     const enum mta_permission permission =
-        envelope ? mta_permission(answers->mta, o, envelope) : MTA_PERMITTED;
+        envelope ? mta_permission(lookups->mta, o, envelope) : MTA_PERMITTED;
 
     *v = (struct mta_verdict){.delivered = true};
     if (permission == MTA_PERMITTED) {
-        test_conditions(answers, o, v);
-        return answers->error;
+        test_conditions(lookups, o, v);
+        return lookups->error;
     }
     *v = (struct mta_verdict){.reason = MTS_RESTRICTED_DELIVERY,
                               .diagnostic = MTS_NO_DIAGNOSTIC,

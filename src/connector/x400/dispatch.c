@@ -284,7 +284,7 @@ static bool waits_for_store(const struct x400_connector *c)
 {
     const struct mta_item *next = mta_queue_first(c->queue, MTA_RANK_NON_URGENT);
 
-    return next && (next->uncleared || (c->queue->supply.request && !mta_item_is_at_hand(next)));
+    return next && (next->uncleared || (c->queue->prefetch.request && !mta_item_is_cached(next)));
 }
 
 static void open_more(struct x400_connector *c)

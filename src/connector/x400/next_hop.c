@@ -30,7 +30,7 @@ static void describe(const struct directory *directory, const struct conf_object
         .size_limit = (uint64_t)conf_int(o, "message-size-limit") * KIB,
         .to_1984 = conf_enum(o, "conformance") == CONF_1984,
         .closed = !conf_bool(o, "enabled") || conf_schedule(o, "schedule", &week) == CONF_NEVER,
-        .takes = mta_takes_read(o),
+        .capabilities = mta_takes_read(o),
         .extensions = conf_enum(o, "extensions"),
         .own_name = conf_str(o, "local-mta-name"),
         .mta_name = conf_str(o, "remote-mta-name"),

@@ -65,8 +65,8 @@ static bool short_ones_go_first(const struct x400_connector *c)
 /* What has failed itself was put behind the others on purpose. */
 static bool may_overtake(const struct mta_item *item)
 {
-    return !item->refusals && !item->early_retries && !mta_item_breaks_lines(item) &&
-           !(item->unoffered && item->queue->offers.cannot_clear);
+    return !item->refusals && !item->early_retries && !mta_item_is_suspect(item) &&
+           !(item->unoffered && item->queue->clearance.cannot_clear);
 }
 
 /* Goes through the rank from this item on, and changes to each that is much shorter. So items of

@@ -20,7 +20,7 @@ struct x400_postponed {
     struct answer token, survey;
     uint8_t digest[TLS_DIGEST]; /* of the token that was asked about */
     struct x400_spending spending;
-    struct mta_survey_wait survey_wait;
+    struct mta_refresh_wait survey_wait;
 };
 
 static void answered(void *ctx, int result)
@@ -49,7 +49,7 @@ static struct x400_postponed *postponed_new(struct x400_assoc *a, const struct s
     p->open.recover = open->recover ? stack_origin(a->stack) : NULL;
     p->token.a = p->survey.a = a;
     p->spending = (struct x400_spending){.done = answered, .ctx = &p->token};
-    p->survey_wait = (struct mta_survey_wait){.done = answered, .ctx = &p->survey};
+    p->survey_wait = (struct mta_refresh_wait){.done = answered, .ctx = &p->survey};
     return p;
 }
 
@@ -74,7 +74,7 @@ void x400_postponed_free(struct x400_assoc *a)
         return;
     a->postponed = NULL;
     x400_cancel_spending(&p->spending);
-    mta_survey_cancel(&p->survey_wait);
+    mta_refresh_cancel(&p->survey_wait);
     buf_wipe(&p->bind);
     free(p);
     link_defer_events(&a->line, false);
@@ -115,7 +115,7 @@ bool x400_await_survey(struct x400_assoc *a, const struct stack_open *open, int 
     if (!x400_postpone(a, open))
         return false;
     a->postponed->survey.step = ASKED;
-    mta_in_survey_kept(a->x->mta, &a->postponed->survey_wait);
+    mta_in_refresh_partials(a->x->mta, &a->postponed->survey_wait);
     return true;
 }
 

@@ -11,7 +11,7 @@ struct x400_assoc;
 struct x400_postponed;
 
 /* For x400_accept() and x400_opened(). True: the open is postponed, and they will be called again.
- * False: *result is that of x400_spend_token(), or of mta_in_survey_kept(). */
+ * False: *result is that of x400_spend_token(), or of mta_in_refresh_partials(). */
 bool x400_await_token(struct x400_assoc *a, const struct stack_open *open,
                       const uint8_t digest[TLS_DIGEST], int *result);
 bool x400_await_survey(struct x400_assoc *a, const struct stack_open *open, int *result);

@@ -66,7 +66,7 @@ struct x400_resuming {
     bool resumed;
     bool fetching;       /* what the peer resumes; the association's events wait for that */
     struct rt_point old; /* what it has called that */
-    struct mta_survey_wait survey;
+    struct mta_refresh_wait survey;
     uint64_t bookmark;   /* the offset that the store has been given; 0: none */
     int64_t bookmark_at; /* monotonic: no further one before */
 };

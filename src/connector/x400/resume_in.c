@@ -46,7 +46,7 @@ bool x400_reception_is_kept(const struct x400_connector *c, enum stack_mode mode
                        .note = stamp ? slice_make(stamp, MTA_DIGEST) : SLICE_LIT("")};
     uint8_t space[KEY];
 
-    mta_in_scan_kept(c->x->mta, key_of(mode, id, space), look_at, &s);
+    mta_in_scan_partials(c->x->mta, key_of(mode, id, space), look_at, &s);
     return s.found;
 }
 
@@ -57,7 +57,7 @@ bool x400_reception_has_origin(const struct x400_connector *c, enum stack_mode m
     struct search s = {.connector = c->dn, .note = note_of(stamp, mode, id, space)};
 
     if (s.note.len > MTA_DIGEST + 1) /* an incomplete identifier would be the beginning of any */
-        mta_in_scan_kept(c->x->mta, SLICE_NONE, look_at, &s);
+        mta_in_scan_partials(c->x->mta, SLICE_NONE, look_at, &s);
     return s.found;
 }
 
@@ -113,7 +113,7 @@ static void secured(void *ctx, uint32_t checkpoint, int result)
 static void end_fetching(struct x400_assoc *a)
 {
     a->resuming.fetching = false;
-    mta_survey_cancel(&a->resuming.survey);
+    mta_refresh_cancel(&a->resuming.survey);
     link_defer_events(&a->line, false);
 }
 
@@ -134,15 +134,15 @@ static void resumed(void *ctx, int result)
         x400_reception_refuse(a, result);
 }
 
-/* What struct mta_in_keeping points to. */
+/* What struct mta_in_resumable points to. */
 struct names {
     uint8_t connection[KEY], note[NOTE];
     uint64_t unnamed; /* longer than any activity identifier */
 };
 
-static struct mta_in_keeping keeping(struct x400_assoc *a, struct names *names)
+static struct mta_in_resumable keeping(struct x400_assoc *a, struct names *names)
 {
-    struct mta_in_keeping how = {
+    struct mta_in_resumable how = {
         .key = {key_of(a->mode, stack_connection(a->stack), names->connection),
                 rt_reference_octets(stack_activity(a->stack))},
         .note = note_of(a->resuming.ambiguous ? ambiguous : a->resuming.stamp, a->mode,
@@ -163,7 +163,7 @@ static int resume(struct x400_assoc *a)
 {
     const struct rt_point *old = &a->resuming.old;
     struct names names;
-    const struct mta_in_keeping how = keeping(a, &names);
+    const struct mta_in_resumable how = keeping(a, &names);
     uint8_t space[KEY];
     const struct mta_in_key key = {key_of(a->mode, &old->connection, space),
                                    rt_reference_octets(&old->activity)};
@@ -188,10 +188,10 @@ static void fetch_old(struct x400_assoc *a, const struct rt_point *old)
 {
     a->resuming.old = *old;
     a->resuming.fetching = true;
-    a->resuming.survey = (struct mta_survey_wait){.done = surveyed, .ctx = a};
+    a->resuming.survey = (struct mta_refresh_wait){.done = surveyed, .ctx = a};
     link_defer_events(&a->line, true);
     if (a->x->node.shared)
-        mta_in_survey_kept(a->x->mta, &a->resuming.survey);
+        mta_in_refresh_partials(a->x->mta, &a->resuming.survey);
     else
         surveyed(a, X4_OK);
 }
@@ -207,9 +207,9 @@ void x400_reception_begin(struct x400_assoc *a, const struct rt_point *old)
         fetch_old(a, old);
     } else if (a->resuming.keeps) {
         struct names names;
-        const struct mta_in_keeping how = keeping(a, &names);
+        const struct mta_in_resumable how = keeping(a, &names);
 
-        mta_in_keep(a->in, &how);
+        mta_in_make_resumable(a->in, &how);
     }
 }
 

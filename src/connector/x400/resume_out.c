@@ -50,7 +50,7 @@ static bool is_next(const struct x400_assoc *a, const struct mta_item *item)
 
     return first && first->rank == item->rank &&
            mta_queue_first(item->queue, x400_worst_rank(a))->rank == item->rank &&
-           (!mta_item_breaks_lines(item) || mta_item_breaks_lines(first));
+           (!mta_item_is_suspect(item) || mta_item_is_suspect(first));
 }
 
 struct mta_item *x400_resume_take(struct x400_assoc *a)
@@ -62,7 +62,7 @@ struct mta_item *x400_resume_take(struct x400_assoc *a)
     if (!item || item->place != MTA_PLACE_READY || item->unoffered || item->uncleared ||
         !is_next(a, item) || x400_is_one_too_many(a->connector, item))
         return NULL;
-    if (!mta_out_has_at_hand(a->x->mta, item)) {
+    if (!mta_out_prefetch(a->x->mta, item)) {
         a->resuming.item = item->id; /* nothing else goes first */
         return NULL;
     }

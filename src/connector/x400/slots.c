@@ -23,7 +23,7 @@ struct x400_slot {
     bool last_try;
     struct x400_caller caller;
     uint8_t token[TLS_DIGEST];
-    struct mta_survey_wait survey;
+    struct mta_refresh_wait survey;
 };
 
 static void call_ended(void *ctx, int result)
@@ -86,8 +86,8 @@ static void ask(struct x400_slot *s)
     if (s->caller.token)
         x400_claim_token(txn, c->x->mta, s->token);
     store_commit(&txn, answered, s);
-    if (c->profile.resumes && !mta_survey_is_awaited(&s->survey))
-        mta_in_survey_kept(c->x->mta, &s->survey);
+    if (c->profile.resumes && !mta_refresh_is_awaited(&s->survey))
+        mta_in_refresh_partials(c->x->mta, &s->survey);
 }
 
 void x400_slot_ask(struct x400_assoc *a, const struct x400_caller *caller)
@@ -100,7 +100,7 @@ void x400_slot_ask(struct x400_assoc *a, const struct x400_caller *caller)
     }
     a->slot = s;
     s->a = a;
-    s->survey = (struct mta_survey_wait){.done = surveyed, .ctx = s};
+    s->survey = (struct mta_refresh_wait){.done = surveyed, .ctx = s};
     s->since = x400_now(a->x);
     s->id = store_new_id(mta_store(a->x->mta));
     s->caller.kind = caller->kind;
@@ -123,7 +123,7 @@ void x400_slot_release(struct x400_assoc *a)
     if (!s)
         return;
     a->slot = NULL;
-    mta_survey_cancel(&s->survey);
+    mta_refresh_cancel(&s->survey);
     if (s->result == X4_OK)
         end_call(a->x, s->id);
     if (s->step == SLOT_ASKED)
@@ -154,7 +154,7 @@ void x400_slot_poll(struct x400_assoc *a)
     } else if (s->step == SLOT_ANSWERED && s->result == X4_EBUSY &&
                (s->tries == 1 || !s->last_try)) {
         ask_again_later(s);
-    } else if (s->step == SLOT_ANSWERED && (s->result || !mta_survey_is_awaited(&s->survey))) {
+    } else if (s->step == SLOT_ANSWERED && (s->result || !mta_refresh_is_awaited(&s->survey))) {
         s->step = SLOT_DONE;
         x400_answer_bind(a, &s->caller, s->result);
         link_wake(&a->line);

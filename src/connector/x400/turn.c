@@ -75,9 +75,10 @@ void x400_pass_turn(struct x400_assoc *a)
     if (a->state != X400_OPEN || !a->two_way || a->claim || !stack_has_turn(a->stack) ||
         !stack_is_idle(a->stack) || (a->initiator && !a->peer_wants_turn))
         return;
-    if (!a->initiator && (a->connector->queue->coming || x400_queue_awaited_until(a) != INT64_MAX))
+    if (!a->initiator &&
+        (a->connector->queue->pending_io || x400_queue_awaited_until(a) != INT64_MAX))
         return; /* keep it: messages for the peer are about to enter the queue */
-    if ((a->connector->queue->coming || x400_await_bookmarks(a->connector)) &&
+    if ((a->connector->queue->pending_io || x400_await_bookmarks(a->connector)) &&
         own_priority(a) != INT64_MAX && !x400_peer_comes_first(a))
         return; /* our next message only waits for the store */
     if (stack_turn_give(a->stack, x400_now(a->x)) != X4_OK)

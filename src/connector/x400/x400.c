@@ -227,7 +227,7 @@ static void remove_connector(struct x400_connector *c)
 {
     c->removed = true;
     x400_forget_pause(c);
-    mta_seen_forget(c->x->mta, c->queue);
+    mta_profile_forget(c->x->mta, c->queue);
     x400_names_drop(c);
     if (c->queue->ctx == c)
         mta_serve(c->queue, NULL, NULL);
@@ -339,7 +339,7 @@ static void follow_rename(struct following *f, struct x400_connector *c,
         if (successor)
             x400_inherit_pause(successor, c);
         if (successor && same_value(before, o, "extensions"))
-            mta_seen_inherit(f->x->mta, successor->queue, c->queue);
+            mta_profile_inherit(f->x->mta, successor->queue, c->queue);
     }
 }
 
@@ -364,7 +364,7 @@ static void follow_change(void *ctx, enum directory_change change, const struct 
     c = x400_find(f->x, (before ? before : after)->dn);
     if (c && before && after &&
         (!same_value(before, after, "remote-mta-name") || !same_value(before, after, "extensions")))
-        mta_seen_forget(f->x->mta, c->queue);
+        mta_profile_forget(f->x->mta, c->queue);
     if (c && before && !after)
         follow_rename(f, c, before);
     if (after && is_ours(f->x, after))

@@ -343,7 +343,7 @@ static void portion_fetched(void *ctx, int result, size_t count)
 static void fetch_portion(struct job *job)
 {
     int64_t ids[ITEMS_AT_ONCE] = {0};
-    struct mta_wanted wanted = {.ids = ids, .done = portion_fetched, .ctx = job};
+    struct mta_items_wanted wanted = {.ids = ids, .done = portion_fetched, .ctx = job};
 
     for (; wanted.count < ITEMS_AT_ONCE && job->at + wanted.count < job->count; wanted.count++)
         ids[wanted.count] = items_of(job)[job->at + wanted.count].id;

@@ -217,7 +217,7 @@ static void fetch_and_order(struct control *c, const struct admin_queue_order *o
                             struct admin_reply *reply)
 {
     struct single_order *r = malloc(sizeof(*r));
-    const struct mta_wanted wanted = {
+    const struct mta_items_wanted wanted = {
         .ids = &order->item, .count = 1, .done = item_at_hand, .ctx = r};
 
     if (!r) {

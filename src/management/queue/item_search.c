@@ -155,7 +155,7 @@ static void copy_portion(struct search *s)
     buf_reset(&q->copies);
     q->judged = 0;
     while (!q->is_walked && !s->error && q->copies.len < COPIES * sizeof(struct queue_row))
-        q->is_walked = !mta_walk_step(control_mta(s->c), &q->walk);
+        q->is_walked = !mta_item_scan_step(control_mta(s->c), &q->walk);
 }
 
 static void collect(struct search *s)
@@ -248,7 +248,7 @@ void *queue_search_new(struct control *c, const struct search_source *source,
     q->search.offer_stored = offer_item;
     q->connector = search_copy(&q->search, filter->value[QUEUE_BY_CONNECTOR], &q->search.arena);
     q->state = search_copy(&q->search, filter->value[QUEUE_BY_STATE], &q->search.arena);
-    q->walk = (struct mta_walk){.each = copy_item, .ctx = q};
+    q->walk = (struct mta_item_scan){.each = copy_item, .ctx = q};
     q->connectors = json_object();
     buf_init(&q->copies, CONTROL_ARENA);
     buf_init(&q->unread, SIZE_MAX / 2); /* less than the items themselves take */

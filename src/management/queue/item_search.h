@@ -29,7 +29,7 @@ struct queue_search {
     size_t by_place[MTA_PLACE_TAKEN + 1]; /* matching items, whatever state is wanted */
 
     const char *connector, *state; /* that are wanted; NULL: any */
-    struct mta_walk walk;
+    struct mta_item_scan walk;
     bool is_walked;
     json_t *connectors; /* the DNs that rows point to */
     const char *last_connector;

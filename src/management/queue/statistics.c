@@ -8,7 +8,7 @@
 enum {
     MINUTE_MS = 60 * 1000,
     FEW_ITEMS = 2048,
-    STEPS_AT_ONCE = 32, /* of mta_walk_step(): about as many items, */
+    STEPS_AT_ONCE = 32, /* of mta_item_scan_step(): about as many items, */
     PACE_MS = 80,       /* this often */
     LAST_PART = 10,     /* an item in the last tenth of its lifetime is expiring */
 };
@@ -16,7 +16,7 @@ enum {
 struct census {
     struct mta *mta;
     struct io_timer *timer;
-    struct mta_walk walk;
+    struct mta_item_scan walk;
     bool walking;
     int64_t began_ms, ended_ms;
     int64_t held_ms; /* age from which a held item counts; 0: none */
@@ -124,7 +124,7 @@ static void count_at_once(struct census *c)
 static void begin_walk(struct census *c)
 {
     begin(c);
-    c->walk = (struct mta_walk){.each = count_item, .ctx = c};
+    c->walk = (struct mta_item_scan){.each = count_item, .ctx = c};
     c->walking = true;
     mta_io(c->mta)->ops->timer_set(c->timer, 0);
 }
@@ -135,7 +135,7 @@ static void count_portion(void *ctx)
     bool more = true;
 
     for (int i = 0; i < STEPS_AT_ONCE && more; i++)
-        more = mta_walk_step(c->mta, &c->walk);
+        more = mta_item_scan_step(c->mta, &c->walk);
     if (more)
         mta_io(c->mta)->ops->timer_set(c->timer, PACE_MS);
     else

@@ -36,7 +36,7 @@ struct level {
 struct walk {
     struct mta *mta;
     struct admin_reply *reply;   /* NULL: it has ended while we waited */
-    struct mta_answers answers;  /* for one portion of members */
+    struct mta_lookups lookups;  /* for one portion of members */
     bool is_waiting, has_waited; /* for these */
     struct directory *directory; /* a snapshot of the lists */
     struct arena arena;
@@ -92,14 +92,14 @@ static struct row route(struct walk *w, const struct level *at, const struct or_
                                          .sent_as = sent_as(w, at),
                                          .is_brief = true,
                                          .choices = &w->choices};
-    struct mta_route_followed f;
+    struct mta_route_resolved f;
     const struct mta_route_explained *e = &f.route;
     const char *why;
 
     if (w->chosen_at != at)
         w->choices = (struct mta_choices){.arena = &w->portion};
     w->chosen_at = at;
-    w->error = mta_route_follow(&w->answers, q, arena, &f);
+    w->error = mta_route_resolve(&w->lookups, q, arena, &f);
     if (w->error)
         return (struct row){.outcome = FAILS};
     if (e->no_route)
@@ -152,7 +152,7 @@ static void print_row(struct walk *w, struct level *at, const struct mta_party *
 
 static void walk_free(struct walk *w)
 {
-    mta_answers_free(&w->answers);
+    mta_lookups_free(&w->lookups);
     json_decref(w->served);
     arena_free(&w->arena);
     directory_unref(&w->directory);
@@ -191,10 +191,10 @@ static bool knows_quotas(struct walk *w, struct level *at)
     if (at->next < at->asked)
         return true;
     if (!w->has_waited) {
-        mta_answers_free(&w->answers);
-        mta_answers_init(&w->answers, w->mta);
+        mta_lookups_free(&w->lookups);
+        mta_lookups_init(&w->lookups, w->mta);
     }
-    mta_answers_begin(&w->answers);
+    mta_lookups_begin(&w->lookups);
     for (size_t n = at->next; n < end && !w->error; n++) {
         struct mta_party party = w->asked;
         struct arena arena;
@@ -207,9 +207,9 @@ static bool knows_quotas(struct walk *w, struct level *at)
             ask_about(w, at, &party, &arena);
         arena_free(&arena);
     }
-    w->is_waiting = w->has_waited = !w->error && mta_answers_are_incomplete(&w->answers);
+    w->is_waiting = w->has_waited = !w->error && mta_lookups_are_incomplete(&w->lookups);
     if (w->is_waiting)
-        mta_answers_fetch(&w->answers, fetched, w);
+        mta_lookups_fetch(&w->lookups, fetched, w);
     else
         at->asked = end;
     return !w->is_waiting && !w->error;
@@ -331,7 +331,7 @@ void control_expansion(void *ctx, const struct admin_query *query, struct admin_
                        .rows_left = admin_query_int(query, "limit", INT64_MAX),
                        .only_failing = admin_query_flag(query, "failing"),
                        .served = json_object()};
-    mta_answers_init(&w->answers, w->mta);
+    mta_lookups_init(&w->lookups, w->mta);
     list_init(&w->levels);
     arena_init(&w->arena, CONTROL_ARENA);
     buf_init(&why, LIMIT_EVENT_TEXT);

@@ -27,7 +27,7 @@ static json_t *explained_json(const struct mta_route_explained *e)
 }
 
 /* NULL: none. */
-static json_t *redirections_json(const struct mta_route_followed *f)
+static json_t *redirections_json(const struct mta_route_resolved *f)
 {
     json_t *list = f->count ? json_array() : NULL;
 
@@ -39,7 +39,7 @@ static json_t *redirections_json(const struct mta_route_followed *f)
 }
 
 static json_t *answer_json(const char *address, const struct or_address *parsed,
-                           const struct mta_route_followed *f)
+                           const struct mta_route_resolved *f)
 {
     static const char *const obstacles[] = {[MTA_OBSTACLE_RESTRICTED] = "restricted",
                                             [MTA_OBSTACLE_DISABLED] = "disabled",
@@ -73,12 +73,12 @@ struct inquiry {
     struct or_address parsed;
     struct mts_envelope sent_as;
     struct mta_route_question question;
-    struct mta_answers answers;
+    struct mta_lookups lookups;
 };
 
 static void inquiry_free(struct inquiry *q)
 {
-    mta_answers_free(&q->answers);
+    mta_lookups_free(&q->lookups);
     arena_free(&q->arena);
     free(q);
 }
@@ -86,15 +86,15 @@ static void inquiry_free(struct inquiry *q)
 static void answer(void *inquiry, int error)
 {
     struct inquiry *q = inquiry;
-    struct mta_route_followed followed;
+    struct mta_route_resolved followed;
 
-    mta_answers_begin(&q->answers);
+    mta_lookups_begin(&q->lookups);
     if (error) {
         control_reply_unread(q->reply, error == X4_EBUSY ? X4_EAGAIN : error);
-    } else if (mta_route_follow(&q->answers, q->question, &q->arena, &followed)) {
+    } else if (mta_route_resolve(&q->lookups, q->question, &q->arena, &followed)) {
         admin_reply_error(q->reply, X4_ENOMEM, "out of memory");
-    } else if (mta_answers_are_incomplete(&q->answers)) {
-        mta_answers_fetch(&q->answers, answer, q);
+    } else if (mta_lookups_are_incomplete(&q->lookups)) {
+        mta_lookups_fetch(&q->lookups, answer, q);
         return;
     } else {
         admin_reply_json(q->reply, answer_json(q->address, &q->parsed, &followed));
@@ -118,7 +118,7 @@ static bool read_query(struct inquiry *q, const struct admin_route_query *query,
         admin_reply_error(q->reply, X4_ESYNTAX, "%.*s", SLICE_ARG(buf_view(why)));
     else if (query->originator && or_name_check(originator, &q->arena, &q->sent_as.originator, why))
         admin_reply_error(q->reply, X4_ESYNTAX, "originator: %.*s", SLICE_ARG(buf_view(why)));
-    else if (source && !is_connector(q->answers.mta, source))
+    else if (source && !is_connector(q->lookups.mta, source))
         admin_reply_error(q->reply, X4_ENOTFOUND, "source: there is no connector %s", source);
     else
         return true;
@@ -136,7 +136,7 @@ void control_route(void *ctx, const struct admin_route_query *query, struct admi
     }
     *q = (struct inquiry){.reply = reply, .sent_as.priority = MTS_NORMAL};
     arena_init(&q->arena, CONTROL_ARENA);
-    mta_answers_init(&q->answers, control_mta(ctx));
+    mta_lookups_init(&q->lookups, control_mta(ctx));
     buf_init(&why, LIMIT_EVENT_TEXT);
     if (read_query(q, query, &why))
         answer(q, X4_OK);

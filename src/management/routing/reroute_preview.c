@@ -23,7 +23,7 @@ enum {
 struct route_survey {
     struct control *c;
     struct mta_settings *settings;
-    struct mta_walk walk;
+    struct mta_item_scan walk;
     int64_t *ids;
     size_t count, total; /* of ids; of all routed items */
     bool searching;
@@ -242,14 +242,14 @@ static void note_change(void *ctx, const struct mta_route_change *change)
 static void examine_portion(void *ctx, int result, size_t count)
 {
     struct route_survey *s = ctx;
-    struct mta_foresight foresight = {.settings = s->settings, .changed = note_change, .ctx = s};
+    struct mta_preview foresight = {.settings = s->settings, .changed = note_change, .ctx = s};
 
     if (result) {
         count_up(s->result, "not-examined", s->count - s->at);
         s->at = s->count;
     }
     for (; count > 0 && foresight.octets < CONTROL_PORTION; count--) {
-        if (mta_foresee(control_mta(s->c), s->ids[s->at++], &foresight))
+        if (mta_preview_item(control_mta(s->c), s->ids[s->at++], &foresight))
             count_up(s->result, "not-examined", 1);
     }
     go_on(s);
@@ -258,10 +258,10 @@ static void examine_portion(void *ctx, int result, size_t count)
 static void fetch_portion(struct route_survey *s)
 {
     const size_t left = s->count - s->at;
-    const struct mta_wanted wanted = {.ids = s->ids + s->at,
-                                      .count = left < ITEMS_AT_ONCE ? left : ITEMS_AT_ONCE,
-                                      .done = examine_portion,
-                                      .ctx = s};
+    const struct mta_items_wanted wanted = {.ids = s->ids + s->at,
+                                            .count = left < ITEMS_AT_ONCE ? left : ITEMS_AT_ONCE,
+                                            .done = examine_portion,
+                                            .ctx = s};
 
     s->failed |= mta_request_items(control_mta(s->c), &wanted, &s->portion) != X4_OK;
 }
@@ -271,7 +271,7 @@ int route_survey_step(struct route_survey *s, struct io_timer *timer, json_t **r
     *result = NULL;
     s->timer = timer;
     if (s->searching) {
-        s->searching = mta_walk_step(control_mta(s->c), &s->walk);
+        s->searching = mta_item_scan_step(control_mta(s->c), &s->walk);
     } else if (s->other < json_array_size(s->others)) {
         collect_other(s);
     } else if (s->at < s->count) {

@@ -142,7 +142,7 @@ static int describe(struct archive *a, struct row *row, const struct store_row *
 static json_t *label_of(struct search *s, struct row *row)
 {
     if (!row->json) {
-        row->json = mta_shelf_label(&row->delivery);
+        row->json = mta_system_mailbox_label(&row->delivery);
         search_check(s, row->json ? X4_OK : X4_ENOMEM);
         search_charge(s, row->delivery.envelope.len);
     }

@@ -68,7 +68,7 @@ static bool count_object(void *ctx, const struct store_kept *kept)
     const int64_t octets = (int64_t)(kept->content_len + kept->envelope_len);
 
     n->all_objects += octets;
-    if (kept->queued || slice_eq(kept->first_mailbox, SLICE_LIT(MTA_PERHAPS_UNREAD)))
+    if (kept->queued || slice_eq(kept->first_mailbox, SLICE_LIT(MTA_DISCARD_COPIES)))
         n->octets[QUEUE] += octets;
     if (begins_with(kept->last_mailbox, "/") || begins_with(kept->last_mailbox, REMAINS_SHELF))
         n->octets[MAILBOXES] += octets;

@@ -23,7 +23,7 @@ void mta_resumable_fail(struct mta_in *in, int error)
 {
     if (in->error)
         return;
-    if (is_passing(error) && in->resumable->kept)
+    if (is_passing(error) && in->resumable->partial)
         mta_resumable_leave(in);
     in->error = is_passing(error) ? X4_EBUSY : error;
 }
@@ -43,8 +43,8 @@ static struct slice copy_name(struct mta_resumable *r, struct slice name)
 {
     uint8_t *copy = r->names + r->names_len;
 
-    r->unfit |= name.len > MTA_IN_NAME;
-    if (r->unfit || !name.len)
+    r->is_unsavable |= name.len > MTA_IN_NAME;
+    if (r->is_unsavable || !name.len)
         return slice_make(copy, 0);
     memcpy(copy, name.p, name.len);
     r->names_len += name.len;
@@ -65,7 +65,7 @@ static void patience_over(void *ctx)
 }
 
 /* Without memory no checkpoint is confirmed, and the transfer fails at its end or times out. */
-void mta_in_keep(struct mta_in *in, const struct mta_in_keeping *how)
+void mta_in_make_resumable(struct mta_in *in, const struct mta_in_resumable *how)
 {
     struct mta_resumable *r = calloc(1, sizeof(*r));
 
@@ -78,9 +78,9 @@ void mta_in_keep(struct mta_in *in, const struct mta_in_keeping *how)
     r->on_resumed = how->resumed;
     r->ctx = how->ctx;
     r->window = how->window;
-    buf_init(&r->frame, MTA_KEPT_FRAME);
+    buf_init(&r->frame, MTA_PARTIAL_FRAME);
     buf_init(&r->repeated, SIZE_MAX); /* UNCOMPARED_MAX and one TSDU */
-    r->state.kind = MTA_KEPT_PART;
+    r->state.kind = MTA_PARTIAL_OPEN;
     r->state.connector = slice_make(in->source, strlen(in->source) + 1);
     r->state.keys[MTA_KEY_LAST] = mta_resumable_copy_key(r, &how->key);
     r->state.keys[MTA_KEY_FIRST] = r->state.keys[MTA_KEY_NAMED] = r->state.keys[MTA_KEY_LAST];
@@ -100,10 +100,10 @@ void mta_resumable_leave(struct mta_in *in)
 {
     struct mta_resumable *r = in->resumable;
 
-    r->kept->chunks = in->chunks;
-    r->kept->owner = NULL;
-    r->kept->ending = false;
-    r->kept = in->pending->kept = NULL;
+    r->partial->chunks = in->chunks;
+    r->partial->owner = NULL;
+    r->partial->ending = false;
+    r->partial = in->pending->partial = NULL;
     r->left = true;
     in->error = X4_ESTATE;
 }
@@ -113,7 +113,7 @@ void mta_resumable_drop(struct mta_in *in)
     if (!in->resumable)
         return;
     stop_confirming(in);
-    mta_kept_lose(in->mta, &in->resumable->kept);
+    mta_partial_lose(in->mta, &in->resumable->partial);
 }
 
 void mta_resumable_free(struct mta_in *in)
@@ -130,7 +130,7 @@ bool mta_in_is_in_store(const struct mta_in *in)
 {
     const struct mta_resumable *r = in->resumable;
 
-    return r ? !r->left && (r->kept || in->chunks) : in->chunks > 0;
+    return r ? !r->left && (r->partial || in->chunks) : in->chunks > 0;
 }
 
 size_t mta_resumable_memory(const struct mta_in *in)
@@ -146,9 +146,9 @@ void mta_in_suspend(struct mta_in **handle)
 {
     struct mta_in *in = *handle;
 
-    if (in && in->resumable && in->resumable->kept && !in->error) {
+    if (in && in->resumable && in->resumable->partial && !in->error) {
         mta_resumable_leave(in);
-        mta_kept_trim(in->mta, 0);
+        mta_partials_trim(in->mta, 0);
     }
     mta_in_drop(handle);
 }
@@ -187,8 +187,8 @@ bool mta_resumable_put(struct mta_in *in, struct slice octets)
         p1_in_put(&in->split, run);
         octets = slice_from(octets, run.len);
     }
-    r->unfit |= r->frame.error || in->split.error;
-    if (r->resumed && r->unfit)
+    r->is_unsavable |= r->frame.error || in->split.error;
+    if (r->resumed && r->is_unsavable)
         mta_resumable_refuse(in, "the APDU is malformed, or has too much beside its content");
     return true;
 }
@@ -199,15 +199,15 @@ static int enter_in_list(struct mta_in *in)
 {
     struct mta_resumable *r = in->resumable;
 
-    if (!r->kept)
-        r->kept = mta_kept_new(in->mta, in->object_id);
-    if (!r->kept)
+    if (!r->partial)
+        r->partial = mta_partial_new(in->mta, in->object_id);
+    if (!r->partial)
         return X4_ENOMEM;
-    r->kept->owner = r->kept->ending ? NULL : in;
+    r->partial->owner = r->partial->ending ? NULL : in;
     r->state.time_ms = mta_wall(in->mta);
     r->state.ambiguous |=
-        mta_kept_find(in->mta, in->source, &r->state.keys[MTA_KEY_LAST], r->kept) != NULL;
-    return mta_kept_set(in->mta, r->kept, &r->state);
+        mta_partial_find(in->mta, in->source, &r->state.keys[MTA_KEY_LAST], r->partial) != NULL;
+    return mta_partial_set(in->mta, r->partial, &r->state);
 }
 
 static int put_partial(struct mta_in *in, struct slice former_state, struct store_txn *txn)
@@ -222,7 +222,7 @@ static int put_partial(struct mta_in *in, struct slice former_state, struct stor
                                .tail = buf_view(&in->chunk),
                                .frame = slice_from(buf_view(&r->frame), r->frame_saved),
                                .frame_at = (uint32_t)r->frame_saved,
-                               .state = buf_view(&r->kept->encoded),
+                               .state = buf_view(&r->partial->encoded),
                                .former_id = in->mta->cluster ? r->saved_as : 0,
                                .former_state = former_state,
                            });
@@ -239,7 +239,7 @@ void mta_resumable_save(struct mta_in *in, struct slice former_state, mta_done_f
         mta_resumable_fail(in, X4_ENOMEM);
         return;
     }
-    if (!in->error && !in->resumable->unfit)
+    if (!in->error && !in->resumable->is_unsavable)
         mta_resumable_fail(in, put_partial(in, former_state, txn));
     in->outstanding++;
     store_commit(&txn, done, in);
@@ -250,7 +250,7 @@ static void checkpoint_saved(void *ctx, int result)
     struct mta_in *in = ctx;
     struct mta_resumable *r = in->resumable;
 
-    mta_kept_saved(in->mta, in->object_id);
+    mta_partial_saved(in->mta, in->object_id);
     mta_resumable_fail(in, result);
     if (r->secured)
         r->secured(r->ctx, r->being_saved, in->error);
@@ -297,13 +297,13 @@ void mta_in_trailer(struct mta_in *in, unsigned octets)
 void mta_in_checkpoint(struct mta_in *in, uint32_t checkpoint)
 {
     struct mta_resumable *r = in->resumable;
-    struct mta_kept_state *s;
+    struct mta_partial_state *s;
 
     if (!r)
         return;
     s = &r->state;
     if (!s->mark_count) /* from now on the peer may try to resume it, saved or not */
-        mta_kept_reuse(in->mta, in->source, &s->keys[MTA_KEY_LAST]);
+        mta_partial_reuse(in->mta, in->source, &s->keys[MTA_KEY_LAST]);
     if (s->mark_count == MTA_MARKS)
         memmove(s->marks, s->marks + 1, --s->mark_count * sizeof(s->marks[0]));
     s->marks[s->mark_count++] = (struct mta_mark){checkpoint, mta_in_offset(in)};
@@ -324,28 +324,29 @@ void mta_resumable_end(struct mta_in *in)
     if (r->resumed)
         mta_resumption_end(in);
     /* The last checkpoint is confirmed just before the end, and the line may break in between. */
-    if (!r->kept && r->state.mark_count && !r->unfit && !in->error)
+    if (!r->partial && r->state.mark_count && !r->is_unsavable && !in->error)
         mta_resumable_fail(in, enter_in_list(in));
-    if (!r->kept)
+    if (!r->partial)
         return;
-    r->kept->owner = NULL;
-    r->kept->ending = true;
-    in->pending->kept = r->kept;
+    r->partial->owner = NULL;
+    r->partial->ending = true;
+    in->pending->partial = r->partial;
 }
 
 void mta_resumable_accept(struct mta_in *in, struct store_txn *txn)
 {
-    struct mta_kept *k = in->pending->kept;
+    struct mta_partial *k = in->pending->partial;
 
     if (!k || in->mta->cluster) /* another node would not see that the peer repeats its names */
         return;
-    in->resumable->state.kind = MTA_KEPT_COMPLETE;
-    in->resumable->state.ambiguous |= k->state.ambiguous; /* since it ended, see mta_kept_reuse() */
-    if (mta_kept_set(in->mta, k, &in->resumable->state))
+    in->resumable->state.kind = MTA_PARTIAL_COMPLETE;
+    in->resumable->state.ambiguous |=
+        k->state.ambiguous; /* since it ended, see mta_partial_reuse() */
+    if (mta_partial_set(in->mta, k, &in->resumable->state))
         return; /* the peer would send it again, and the digest tell */
     k->id = store_new_id(in->mta->store);
     k->chunks = 0;
-    mta_kept_drop_previous(in->mta, k);
+    mta_partial_drop_previous(in->mta, k);
     store_put_partial(txn,
                       &(struct store_partial){.object_id = k->id, .state = buf_view(&k->encoded)});
 }

@@ -10,9 +10,9 @@ static uint64_t held_for_resumption(const struct mta *mta)
 {
     uint64_t chunks = 0;
 
-    LIST_EACH(it, &mta->kept)
+    LIST_EACH(it, &mta->partial)
     {
-        const struct mta_kept *k = LIST_ITEM(it, struct mta_kept, link);
+        const struct mta_partial *k = LIST_ITEM(it, struct mta_partial, link);
 
         chunks += k->owner ? 0 : k->chunks;
     }
@@ -37,7 +37,7 @@ uint64_t mta_in_lacking(struct mta_in *in)
         return 0;
     lacking = (uint64_t)((int64_t)rest - spare);
     if (lacking <= held_for_resumption(mta) &&
-        (uint64_t)mta_kept_trim(mta, (int64_t)lacking) >= lacking)
+        (uint64_t)mta_partials_trim(mta, (int64_t)lacking) >= lacking)
         return 0;
     return lacking;
 }

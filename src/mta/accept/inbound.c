@@ -63,8 +63,8 @@ static void put_chunk(struct mta_in *in)
     }
     if (in->chunks == 0)
         mta_track_keep_excerpt(&in->excerpt, buf_view(&in->chunk));
-    mta_give_chunk(in->mta, txn, (struct mta_chunk){in->object_id, in->chunks++, &in->chunk},
-                   &in->in_memory);
+    mta_write_chunk(in->mta, txn, (struct mta_chunk){in->object_id, in->chunks++, &in->chunk},
+                    &in->in_memory);
     buf_reserve(&in->chunk, LIMIT_CHUNK); /* room for the next one */
     in->outstanding++;
     store_commit(&txn, mta_in_step_done, in);
@@ -241,7 +241,7 @@ void mta_in_drop(struct mta_in **handle)
  * written. It is copied, since a further round would need it again. */
 static void put_object(struct mta_in *in, struct mta_work *w)
 {
-    if (in->pending->kept)
+    if (in->pending->partial)
         store_delete_partial(w->txn, in->object_id);
     if (in->chunks) {
         w->chunks = in->in_memory;
@@ -272,10 +272,10 @@ static int quarantine(struct mta_in *in, struct mta_work *w, const char *why, ui
     MTA_WORK_EVENT(w, EVENT_APDU_SYNTAX, EV_STR("mts-id", w->mts_id ? w->mts_id : "-"),
                    EV_STR("connector", w->source), EV_INT("offset", at), EV_STR("detail", why));
     put_object(in, w);
-    item = mta_work_item(w, w->mta->quarantine, recipients);
+    item = mta_enqueue_item(w, w->mta->quarantine, recipients);
     if (!item)
         return X4_ENOMEM;
-    mta_work_put_item(w, item, recipients, why);
+    mta_enqueue_put_item(w, item, recipients, why);
     MTA_WORK_EVENT(w, EVENT_QUARANTINED, EV_STR("mts-id", w->mts_id ? w->mts_id : "-"),
                    EV_STR("connector", w->source), EV_INT("item", item->id), EV_STR("detail", why));
     return X4_OK;
@@ -287,10 +287,10 @@ static void report_violation(struct mta_work *w)
 
     for (uint32_t i = 0; i < env->recipients.count; i++) {
         if (mta_work_is_responsible(w, i))
-            mta_work_fail(w, i, MTS_UNABLE_TO_TRANSFER, MTS_PROTOCOL_VIOLATION,
-                          "the envelope breaks the protocol");
+            mta_fail_recipient(w, i, MTS_UNABLE_TO_TRANSFER, MTS_PROTOCOL_VIOLATION,
+                               "the envelope breaks the protocol");
     }
-    mta_work_report(w);
+    mta_report_all(w);
 }
 
 /* The APDU is complete, but cannot be decoded: keeps it, and reports as far as it is readable. The
@@ -310,7 +310,7 @@ static int salvage(struct mta_in *in, struct mta_work *w, const struct ber_error
     w->kind = (enum store_kind)mts_apdu_kind(&w->apdu);
     w->is_retained = true;
     mta_track_arrival(w, NULL, SLICE_NONE);
-    mta_peer_seen(w, in->queue); /* or it might not be able to read the report */
+    mta_peer_learn(w, in->queue); /* or it might not be able to read the report */
     report_violation(w);
     return X4_OK;
 }
@@ -348,7 +348,7 @@ static void take_over(struct mta_in *in, struct mta_work *w)
     tell(in, w);
     if (!in->submission) {
         tell_mismatch(w);
-        mta_peer_seen(w, in->queue);
+        mta_peer_learn(w, in->queue);
     }
     in->taken = true;
 }
@@ -356,7 +356,7 @@ static void take_over(struct mta_in *in, struct mta_work *w)
 /* Reduces the work to dropping the object. */
 static int drop_duplicate(struct mta_in *in, struct mta_work *w)
 {
-    mta_answers_forget_uses(mta_work_answers(w));
+    mta_lookups_forget_uses(mta_work_lookups(w));
     store_abandon(&w->txn);
     w->txn = store_begin(in->mta->store);
     if (!w->txn)
@@ -380,12 +380,12 @@ static int decide_received(struct mta_in *in, struct mta_work *w)
         return error;
     if (error)
         return quarantine(in, w, x4_strerror(error), in->framed.error_at);
-    if (mta_work_is_repeated(w, in->apdu_digest, !in->decoding.code) &&
-        !mta_work_accept_resend(w, in->apdu_digest))
+    if (mta_apdu_is_repeated(w, in->apdu_digest, !in->decoding.code) &&
+        !mta_resend_accept(w, in->apdu_digest))
         return w->error ? w->error : drop_duplicate(in, w);
     if (w->error)
         return w->error;
-    mta_work_claim_apdu(w, w->digest);
+    mta_apdu_claim(w, w->digest);
     w->root->counters->received++;
     if (in->decoding.code)
         return salvage(in, w, &in->decoding);
@@ -444,12 +444,12 @@ static void commit(struct mta_in *in, int error)
     in->work = NULL;
     if (!error && in->taken && !w->error && !mta_work_is_needed(w))
         store_delete_item(w->txn, w->object_id, w->object_id);
-    if (!error && in->taken && mta_work_resend_had_no_effect(w))
+    if (!error && in->taken && mta_resend_had_no_effect(w))
         error = drop_duplicate(in, w);
     if (!error)
         error = w->error;
     list_remove(&in->link);
-    if (!in->error && mta_answers_are_incomplete(&in->decision.answers)) {
+    if (!in->error && mta_lookups_are_incomplete(&in->decision.lookups)) {
         mta_work_free(&w);
         if (mta_decision_revise(&in->decision, false))
             return;
@@ -474,7 +474,7 @@ static void decide_on(void *ctx)
     while (!mta_decide(in->work)) {
         if (!in->timer)
             in->timer = mta->io->ops->timer_new(mta->io, decide_on, in);
-        if (!in->timer || mta->hurried)
+        if (!in->timer || mta->is_stopping)
             continue;
         if (list_empty(&in->link))
             list_push_back(&mta->deciding, &in->link);
@@ -512,7 +512,7 @@ static int read_envelope(struct mta_in *in)
 static bool must_wait(struct mta_in *in)
 {
     return !in->submission && !in->framing && !in->decoding.code &&
-           mta_line_join(&in->mta->lines, &in->pending->ticket, &in->work->apdu, in);
+           mta_serializer_enter(&in->mta->lines, &in->pending->ticket, &in->work->apdu, in);
 }
 
 void mta_in_finish(struct mta_in *in)
@@ -536,17 +536,17 @@ void mta_in_finish(struct mta_in *in)
 
 void mta_decide_all(struct mta *mta)
 {
-    mta->hurried = true;
-    mta_fetches_hurry(mta->fetches);
+    mta->is_stopping = true;
+    mta_lookup_lanes_hurry(mta->fetches);
     mta_log_confirmed_events(mta);
-    mta_conclude_all(mta);
+    mta_item_decisions_finish(mta);
     while (!list_empty(&mta->deciding))
         decide_on(LIST_ITEM(mta->deciding.next, struct mta_in, link));
 }
 
 void mta_in_free_deciding(struct mta *mta)
 {
-    mta_lines_clear(&mta->lines, in_free);
+    mta_serializer_clear(&mta->lines, in_free);
     while (!list_empty(&mta->deciding))
         in_free(LIST_ITEM(mta->deciding.next, struct mta_in, link));
 }

@@ -54,9 +54,9 @@ struct mta_in_key {
     struct slice connection, activity;
 };
 
-struct mta_in_keeping {
+struct mta_in_resumable {
     struct mta_in_key key;
-    struct slice note; /* for mta_in_scan_kept() */
+    struct slice note; /* for mta_in_scan_partials() */
     unsigned window;   /* checkpoints that the peer may send before it waits */
     /* X4_OK: confirm this checkpoint and those before it. They are durable, unless the reception
      * cannot be kept within the limits. Otherwise drop the reception: X4_EINVAL, the peer has
@@ -69,42 +69,43 @@ struct mta_in_keeping {
 
 /* Before the first octet: makes the reception resumable, unless another one has the same key.
  * Copies *how. Nothing is written for an APDU that ends before the peer needs a confirmation. */
-void mta_in_keep(struct mta_in *in, const struct mta_in_keeping *how);
-/* After mta_in_keep() or mta_in_resume(): a checkpoint with this serial number follows the octets
- * that were put. */
+void mta_in_make_resumable(struct mta_in *in, const struct mta_in_resumable *how);
+/* After mta_in_make_resumable() or mta_in_resume(): a checkpoint with this serial number follows
+ * the octets that were put. */
 void mta_in_checkpoint(struct mta_in *in, uint32_t checkpoint);
-/* After mta_in_keep(), before a checkpoint: so many zeros will follow the APDU, to close what it is
- * wrapped in. */
+/* After mta_in_make_resumable(), before a checkpoint: so many zeros will follow the APDU, to close
+ * what it is wrapped in. */
 void mta_in_trailer(struct mta_in *in, unsigned octets);
 /* Like mta_in_drop(), but what is durable stays for mta_in_resume(). */
 void mta_in_suspend(struct mta_in **in);
-/* Instead of mta_in_keep(): the new reception goes on after a checkpoint of the one called old,
- * which need not have been suspended. Its first key, old and how->key name it. Octets that we
- * have already are compared; mta_in_end() reports X4_EINVAL if the parts do not fit together.
- * X4_OK: what is kept is being fetched. Put nothing until how->resumed() has got the result, which
- * it does not if the reception is dropped before. After an error of either, drop the reception:
- *   X4_EEXIST     the APDU was completed and accepted
- *   X4_EBUSY      it is being stored, or cannot be read now: the peer should ask again later
- *   X4_ENOTFOUND  no such reception; X4_EINVAL: no such checkpoint; X4_EIO, X4_ENOMEM */
+/* Instead of mta_in_make_resumable(): the new reception goes on after a checkpoint of the one
+ * called old, which need not have been suspended. Its first key, old and how->key name it. Octets
+ * that we have already are compared; mta_in_end() reports X4_EINVAL if the parts do not fit
+ * together. X4_OK: what is kept is being fetched. Put nothing until how->resumed() has got the
+ * result, which it does not if the reception is dropped before. After an error of either, drop the
+ * reception: X4_EEXIST     the APDU was completed and accepted X4_EBUSY      it is being stored, or
+ * cannot be read now: the peer should ask again later X4_ENOTFOUND  no such reception; X4_EINVAL:
+ * no such checkpoint; X4_EIO, X4_ENOMEM */
 int mta_in_resume(struct mta_in *in, const struct mta_in_key *old, uint32_t checkpoint,
-                  const struct mta_in_keeping *how);
+                  const struct mta_in_resumable *how);
 /* Octets of the APDU that the peer has sent, including those before it resumed. */
 uint64_t mta_in_offset(const struct mta_in *in);
 
 /* The caller fills the first two members, sets the rest to zeros, and keeps the struct until done()
  * is called or the wait is cancelled. */
-struct mta_survey_wait {
+struct mta_refresh_wait {
     mta_done_fn *done; /* X4_OK; X4_EBUSY: the store cannot be read now; X4_EIO, X4_ENOMEM */
     void *ctx;
     struct list link;
 };
-/* Only on a shared store, before mta_in_resume() and mta_in_scan_kept(): fetches what the other
+/* Only on a shared store, before mta_in_resume() and mta_in_scan_partials(): fetches what the other
  * nodes keep by now. Never calls back from inside. wait may be NULL. */
-void mta_in_survey_kept(struct mta *mta, struct mta_survey_wait *wait);
-bool mta_survey_is_awaited(const struct mta_survey_wait *wait);
-void mta_survey_cancel(struct mta_survey_wait *wait);
+void mta_in_refresh_partials(struct mta *mta, struct mta_refresh_wait *wait);
+bool mta_refresh_is_awaited(const struct mta_refresh_wait *wait);
+void mta_refresh_cancel(struct mta_refresh_wait *wait);
 
 /* Connector (DN) and note of the kept receptions, complete or not, with this connection in a key
  * (absent: all), newest first, until each() returns false. */
-void mta_in_scan_kept(const struct mta *mta, struct slice connection,
-                      bool (*each)(void *ctx, const char *connector, struct slice note), void *ctx);
+void mta_in_scan_partials(const struct mta *mta, struct slice connection,
+                          bool (*each)(void *ctx, const char *connector, struct slice note),
+                          void *ctx);

@@ -34,7 +34,7 @@ static struct slice take_name(struct cursor *c)
     return cursor_take(c, cursor_be16(c));
 }
 
-static void encode(const struct mta_kept_state *s, struct buf *b)
+static void encode(const struct mta_partial_state *s, struct buf *b)
 {
     buf_u8(b, s->kind);
     buf_u8(b, s->trailer << 1 | s->ambiguous);
@@ -51,7 +51,7 @@ static void encode(const struct mta_kept_state *s, struct buf *b)
     }
 }
 
-int mta_kept_decode(struct slice encoded, struct mta_kept_state *out)
+int mta_partial_decode(struct slice encoded, struct mta_partial_state *out)
 {
     struct cursor c = cursor_make(encoded);
     const unsigned kind = cursor_u8(&c);
@@ -70,17 +70,18 @@ int mta_kept_decode(struct slice encoded, struct mta_kept_state *out)
         out->marks[out->mark_count].checkpoint = (uint32_t)take_number(&c);
         out->marks[out->mark_count].offset = take_number(&c);
     }
-    if (c.error || (kind != MTA_KEPT_PART && kind != MTA_KEPT_COMPLETE) || !out->connector.len ||
-        out->connector.p[out->connector.len - 1] != 0)
+    if (c.error || (kind != MTA_PARTIAL_OPEN && kind != MTA_PARTIAL_COMPLETE) ||
+        !out->connector.len || out->connector.p[out->connector.len - 1] != 0)
         return X4_EIO;
-    out->kind = (enum mta_kept_kind)kind;
+    out->kind = (enum mta_partial_kind)kind;
     return X4_OK;
 }
 
 /* A sender that was restarted goes back to the checkpoint that it has stored, which may be older
  * than our marks. Senders cut evenly, so its place can be worked out. If that is wrong, the octets
  * that it repeats differ from ours. */
-static bool reckon_back(const struct mta_kept_state *s, uint32_t checkpoint, struct mta_mark *out)
+static bool reckon_back(const struct mta_partial_state *s, uint32_t checkpoint,
+                        struct mta_mark *out)
 {
     const struct mta_mark *oldest = &s->marks[0];
     uint64_t step, steps;
@@ -96,7 +97,8 @@ static bool reckon_back(const struct mta_kept_state *s, uint32_t checkpoint, str
     return true;
 }
 
-bool mta_kept_mark(const struct mta_kept_state *state, uint32_t checkpoint, struct mta_mark *out)
+bool mta_partial_mark(const struct mta_partial_state *state, uint32_t checkpoint,
+                      struct mta_mark *out)
 {
     for (unsigned i = state->mark_count; i > 0; i--) {
         if (state->marks[i - 1].checkpoint == checkpoint) {
@@ -109,98 +111,99 @@ bool mta_kept_mark(const struct mta_kept_state *state, uint32_t checkpoint, stru
 
 /* ---- the list -------------------------------------------------------------------------------- */
 
-static struct mta_kept *kept_at(struct list *link)
+static struct mta_partial *kept_at(struct list *link)
 {
-    return LIST_ITEM(link, struct mta_kept, link);
+    return LIST_ITEM(link, struct mta_partial, link);
 }
 
-static const char *connector_of(const struct mta_kept *k)
+static const char *connector_of(const struct mta_partial *k)
 {
     return k->state.connector.len ? (const char *)k->state.connector.p : "";
 }
 
-struct mta_kept *mta_kept_new(struct mta *mta, int64_t id)
+struct mta_partial *mta_partial_new(struct mta *mta, int64_t id)
 {
-    struct mta_kept *k = calloc(1, sizeof(*k));
+    struct mta_partial *k = calloc(1, sizeof(*k));
 
     if (!k)
         return NULL;
     k->id = id;
-    list_push_front(&mta->kept, &k->link);
+    list_push_front(&mta->partial, &k->link);
     return k;
 }
 
-int mta_kept_set(struct mta *mta, struct mta_kept *kept, const struct mta_kept_state *state)
+int mta_partial_set(struct mta *mta, struct mta_partial *partial,
+                    const struct mta_partial_state *state)
 {
     struct buf encoded;
 
-    buf_init(&encoded, MTA_KEPT_STATE);
+    buf_init(&encoded, MTA_PARTIAL_STATE);
     encode(state, &encoded);
     if (encoded.error) {
         buf_free(&encoded);
         return X4_ENOMEM;
     }
-    buf_free(&kept->encoded);
-    kept->encoded = encoded;
-    list_remove(&kept->link);
-    list_push_front(&mta->kept, &kept->link);
-    return mta_kept_decode(buf_view(&kept->encoded), &kept->state);
+    buf_free(&partial->encoded);
+    partial->encoded = encoded;
+    list_remove(&partial->link);
+    list_push_front(&mta->partial, &partial->link);
+    return mta_partial_decode(buf_view(&partial->encoded), &partial->state);
 }
 
-void mta_kept_free(struct mta_kept **kept)
+void mta_partial_free(struct mta_partial **partial)
 {
-    if (!*kept)
+    if (!*partial)
         return;
-    list_remove(&(*kept)->link);
-    buf_free(&(*kept)->encoded);
-    free(*kept);
-    *kept = NULL;
+    list_remove(&(*partial)->link);
+    buf_free(&(*partial)->encoded);
+    free(*partial);
+    *partial = NULL;
 }
 
-void mta_kept_free_all(struct mta *mta)
+void mta_partials_free(struct mta *mta)
 {
-    LIST_EACH_SAFE(it, &mta->kept)
+    LIST_EACH_SAFE(it, &mta->partial)
     {
-        struct mta_kept *k = kept_at(it);
+        struct mta_partial *k = kept_at(it);
 
-        mta_kept_free(&k);
+        mta_partial_free(&k);
     }
 }
 
-static int enlist(struct mta *mta, const struct store_partial *row, struct mta_kept **out)
+static int enlist(struct mta *mta, const struct store_partial *row, struct mta_partial **out)
 {
-    struct mta_kept_state state;
+    struct mta_partial_state state;
     int error;
 
-    *out = mta_kept_new(mta, row->object_id);
+    *out = mta_partial_new(mta, row->object_id);
     if (!*out)
         return X4_ENOMEM;
     (*out)->chunks = row->chunks;
-    error = mta_kept_decode(row->state, &state);
+    error = mta_partial_decode(row->state, &state);
     if (!error)
-        error = mta_kept_set(mta, *out, &state);
+        error = mta_partial_set(mta, *out, &state);
     if (error)
-        mta_kept_free(out);
+        mta_partial_free(out);
     return error;
 }
 
 /* What cannot be loaded is sent anew. */
 static bool load(void *mta, const struct store_partial *row)
 {
-    struct mta_kept *k;
+    struct mta_partial *k;
 
     if (enlist(mta, row, &k))
         mta_drop_chunks(mta, row->object_id);
     return true;
 }
 
-int mta_kept_load(struct mta *mta)
+int mta_partials_load(struct mta *mta)
 {
     return store_scan_partials(mta->store, load, mta);
 }
 
 /* activity NULL: any. */
-static bool is_called(const struct mta_kept *k, struct slice connection,
+static bool is_called(const struct mta_partial *k, struct slice connection,
                       const struct slice *activity)
 {
     for (unsigned i = 0; i < MTA_KEYS; i++) {
@@ -212,12 +215,12 @@ static bool is_called(const struct mta_kept *k, struct slice connection,
            slice_eq(k->state.keys[MTA_KEY_LAST].activity, *activity);
 }
 
-struct mta_kept *mta_kept_find(const struct mta *mta, const char *connector,
-                               const struct mta_in_key *key, const struct mta_kept *except)
+struct mta_partial *mta_partial_find(const struct mta *mta, const char *connector,
+                                     const struct mta_in_key *key, const struct mta_partial *except)
 {
-    LIST_EACH(it, &mta->kept)
+    LIST_EACH(it, &mta->partial)
     {
-        struct mta_kept *k = kept_at(it);
+        struct mta_partial *k = kept_at(it);
 
         if (k != except && is_called(k, key->connection, &key->activity) &&
             strcmp(connector_of(k), connector) == 0)
@@ -226,12 +229,13 @@ struct mta_kept *mta_kept_find(const struct mta *mta, const char *connector,
     return NULL;
 }
 
-void mta_in_scan_kept(const struct mta *mta, struct slice connection,
-                      bool (*each)(void *ctx, const char *connector, struct slice note), void *ctx)
+void mta_in_scan_partials(const struct mta *mta, struct slice connection,
+                          bool (*each)(void *ctx, const char *connector, struct slice note),
+                          void *ctx)
 {
-    LIST_EACH(it, &mta->kept)
+    LIST_EACH(it, &mta->partial)
     {
-        const struct mta_kept *k = kept_at(it);
+        const struct mta_partial *k = kept_at(it);
 
         if ((!slice_present(connection) || is_called(k, connection, NULL)) &&
             !each(ctx, connector_of(k), k->state.note))
@@ -239,7 +243,7 @@ void mta_in_scan_kept(const struct mta *mta, struct slice connection,
     }
 }
 
-static bool share_a_connection(const struct mta_kept *a, const struct mta_kept *b)
+static bool share_a_connection(const struct mta_partial *a, const struct mta_partial *b)
 {
     for (unsigned i = 0; i < MTA_KEYS; i++) {
         if (is_called(a, b->state.keys[i].connection, NULL))
@@ -249,20 +253,20 @@ static bool share_a_connection(const struct mta_kept *a, const struct mta_kept *
 }
 
 /* Would a peer that resumes it be told "accepted before", now or once its decision is stored? */
-static bool answers_as_accepted(const struct mta *mta, const struct mta_kept *k)
+static bool answers_as_accepted(const struct mta *mta, const struct mta_partial *k)
 {
     return !k->state.ambiguous &&
-           (k->state.kind == MTA_KEPT_COMPLETE || (k->ending && !mta->cluster));
+           (k->state.kind == MTA_PARTIAL_COMPLETE || (k->ending && !mta->cluster));
 }
 
-/* For one that is ending, the store is told by mta_kept_ended(). */
-static void doubt_completed(struct mta *mta, struct mta_kept *k)
+/* For one that is ending, the store is told by mta_partial_ended(). */
+static void doubt_completed(struct mta *mta, struct mta_partial *k)
 {
     struct store_txn *txn;
     struct buf encoded;
 
     k->state.ambiguous = true;
-    buf_init(&encoded, MTA_KEPT_STATE);
+    buf_init(&encoded, MTA_PARTIAL_STATE);
     encode(&k->state, &encoded);
     txn = encoded.error || k->ending ? NULL : store_begin(mta->store);
     if (txn) {
@@ -275,57 +279,57 @@ static void doubt_completed(struct mta *mta, struct mta_kept *k)
 
 /* If the peer repeats its names, a completed one would now answer "accepted before" for this one,
  * and the peer would delete a message that we do not have. */
-void mta_kept_lose(struct mta *mta, struct mta_kept **kept)
+void mta_partial_lose(struct mta *mta, struct mta_partial **partial)
 {
-    if (!*kept)
+    if (!*partial)
         return;
-    LIST_EACH(it, &mta->kept)
+    LIST_EACH(it, &mta->partial)
     {
-        struct mta_kept *k = kept_at(it);
+        struct mta_partial *k = kept_at(it);
 
-        if (k != *kept && answers_as_accepted(mta, k) && share_a_connection(k, *kept))
+        if (k != *partial && answers_as_accepted(mta, k) && share_a_connection(k, *partial))
             doubt_completed(mta, k);
     }
-    mta_kept_free(kept);
+    mta_partial_free(partial);
 }
 
-void mta_kept_reuse(struct mta *mta, const char *connector, const struct mta_in_key *key)
+void mta_partial_reuse(struct mta *mta, const char *connector, const struct mta_in_key *key)
 {
-    struct mta_kept *k = mta_kept_find(mta, connector, key, NULL);
+    struct mta_partial *k = mta_partial_find(mta, connector, key, NULL);
 
     if (k && answers_as_accepted(mta, k))
         doubt_completed(mta, k);
 }
 
-void mta_kept_ended(struct mta *mta, struct mta_kept *kept, int result)
+void mta_partial_ended(struct mta *mta, struct mta_partial *partial, int result)
 {
-    kept->ending = false;
-    if (result || kept->state.kind != MTA_KEPT_COMPLETE)
-        mta_kept_lose(mta, &kept);
-    else if (kept->state.ambiguous)
-        doubt_completed(mta, kept);
-    mta_kept_trim(mta, 0);
+    partial->ending = false;
+    if (result || partial->state.kind != MTA_PARTIAL_COMPLETE)
+        mta_partial_lose(mta, &partial);
+    else if (partial->state.ambiguous)
+        doubt_completed(mta, partial);
+    mta_partials_trim(mta, 0);
 }
 
 /* ---- limits ---------------------------------------------------------------------------------- */
 
-static bool is_idle(const struct mta_kept *k)
+static bool is_idle(const struct mta_partial *k)
 {
     return !k->owner && !k->ending;
 }
 
-void mta_kept_drop_previous(struct mta *mta, const struct mta_kept *kept)
+void mta_partial_drop_previous(struct mta *mta, const struct mta_partial *partial)
 {
-    const struct slice connection = kept->state.keys[MTA_KEY_LAST].connection;
+    const struct slice connection = partial->state.keys[MTA_KEY_LAST].connection;
 
-    LIST_EACH(it, &mta->kept)
+    LIST_EACH(it, &mta->partial)
     {
-        struct mta_kept *k = kept_at(it);
+        struct mta_partial *k = kept_at(it);
 
-        if (is_idle(k) && k->state.kind == MTA_KEPT_COMPLETE && !k->state.ambiguous &&
+        if (is_idle(k) && k->state.kind == MTA_PARTIAL_COMPLETE && !k->state.ambiguous &&
             slice_eq(k->state.keys[MTA_KEY_LAST].connection, connection) &&
-            slice_eq(k->state.note, kept->state.note) &&
-            slice_eq(k->state.connector, kept->state.connector)) {
+            slice_eq(k->state.note, partial->state.note) &&
+            slice_eq(k->state.connector, partial->state.connector)) {
             /* Not with the reception, whose first transaction may be given up. */
             struct store_txn *txn = store_begin(mta->store);
 
@@ -333,59 +337,59 @@ void mta_kept_drop_previous(struct mta *mta, const struct mta_kept *kept)
                 return;
             store_delete_partial(txn, k->id);
             store_commit(&txn, NULL, NULL);
-            mta_kept_free(&k);
+            mta_partial_free(&k);
             return;
         }
     }
 }
 
-static bool may_give_up(const struct mta *mta, const struct mta_kept *k)
+static bool may_give_up(const struct mta *mta, const struct mta_partial *k)
 {
-    if (mta_kept_is_foreign(mta, k))
+    if (mta_partial_is_foreign(mta, k))
         return mta_does_upkeep(mta) && mta_epoch_is_dead(mta, store_epoch_of(k->id));
     return is_idle(k);
 }
 
-static void give_up(struct mta *mta, struct mta_kept *k, const char *why)
+static void give_up(struct mta *mta, struct mta_partial *k, const char *why)
 {
-    if (k->state.kind == MTA_KEPT_PART)
+    if (k->state.kind == MTA_PARTIAL_OPEN)
         LOG_EVENT(mta->log, mta_wall(mta), EVENT_RECEPTION_GIVEN_UP,
                   EV_STR("connector", connector_of(k)), EV_STR("detail", why));
     mta_drop_chunks(mta, k->id);
-    if (k->state.kind == MTA_KEPT_PART)
-        mta_kept_lose(mta, &k);
+    if (k->state.kind == MTA_PARTIAL_OPEN)
+        mta_partial_lose(mta, &k);
     else
-        mta_kept_free(&k);
+        mta_partial_free(&k);
 }
 
 /* The oldest go first. Complete ones are counted apart, so that a busy peer does not push out what
  * another has left unfinished. */
-int64_t mta_kept_trim(struct mta *mta, int64_t lacking)
+int64_t mta_partials_trim(struct mta *mta, int64_t lacking)
 {
-    const int64_t oldest_ms = mta_is_halted(mta) ? 0 : mta_wall(mta) - MTA_KEPT_MS;
-    unsigned count[MTA_KEPT_COMPLETE + 1] = {0};
+    const int64_t oldest_ms = mta_is_halted(mta) ? 0 : mta_wall(mta) - MTA_PARTIAL_MS;
+    unsigned count[MTA_PARTIAL_COMPLETE + 1] = {0};
     int64_t chunks = 0;
     int64_t freed = 0;
 
-    LIST_EACH(it, &mta->kept)
+    LIST_EACH(it, &mta->partial)
     {
         if (!may_give_up(mta, kept_at(it)))
             continue;
         count[kept_at(it)->state.kind]++;
         chunks += kept_at(it)->chunks;
     }
-    for (struct list *it = mta->kept.prev; it != &mta->kept;) {
-        struct mta_kept *k = kept_at(it);
+    for (struct list *it = mta->partial.prev; it != &mta->partial;) {
+        struct mta_partial *k = kept_at(it);
         const char *why = NULL;
 
         it = it->prev;
         if (k->state.time_ms < oldest_ms)
             why = "it was not resumed within a day";
-        else if (count[k->state.kind] > MTA_KEPT_COUNT)
+        else if (count[k->state.kind] > MTA_PARTIAL_COUNT)
             why = "too many are waiting";
-        else if (k->chunks && chunks > MTA_KEPT_CHUNKS)
+        else if (k->chunks && chunks > MTA_PARTIAL_CHUNKS)
             why = "those that are waiting take too much space";
-        else if (k->state.kind == MTA_KEPT_PART && freed < lacking)
+        else if (k->state.kind == MTA_PARTIAL_OPEN && freed < lacking)
             why = "the disk is nearly full";
         if (!why || !may_give_up(mta, k))
             continue;
@@ -401,24 +405,24 @@ int64_t mta_kept_trim(struct mta *mta, int64_t lacking)
 
 /* Only the node that has made an id writes under it. Who resumes another's reception moves it to an
  * id of its own, so whatever the other still has on its way does no harm. */
-bool mta_kept_is_foreign(const struct mta *mta, const struct mta_kept *k)
+bool mta_partial_is_foreign(const struct mta *mta, const struct mta_partial *k)
 {
     return mta->cluster && store_epoch_of(k->id) != mta->cluster->epoch;
 }
 
-bool mta_kept_awaits_commit(const struct mta *mta, const struct mta_kept *k)
+bool mta_partial_awaits_commit(const struct mta *mta, const struct mta_partial *k)
 {
-    return mta->cluster && !mta_kept_is_foreign(mta, k) && (k->ending || !k->saved);
+    return mta->cluster && !mta_partial_is_foreign(mta, k) && (k->ending || !k->saved);
 }
 
 /* Ours stand first in the list. */
-static struct mta_kept *find_own(const struct mta *mta, int64_t id)
+static struct mta_partial *find_own(const struct mta *mta, int64_t id)
 {
-    LIST_EACH(it, &mta->kept)
+    LIST_EACH(it, &mta->partial)
     {
-        struct mta_kept *k = kept_at(it);
+        struct mta_partial *k = kept_at(it);
 
-        if (mta_kept_is_foreign(mta, k))
+        if (mta_partial_is_foreign(mta, k))
             break;
         if (k->id == id || k->former_id == id)
             return k;
@@ -426,28 +430,28 @@ static struct mta_kept *find_own(const struct mta *mta, int64_t id)
     return NULL;
 }
 
-void mta_kept_saved(struct mta *mta, int64_t id)
+void mta_partial_saved(struct mta *mta, int64_t id)
 {
-    struct mta_kept *k = mta->cluster ? find_own(mta, id) : NULL;
+    struct mta_partial *k = mta->cluster ? find_own(mta, id) : NULL;
 
     if (!k)
         return;
     if (k->former_id)
-        mta_survey_repeat(mta->survey);
+        mta_refresh_repeat(mta->refresh);
     k->saved = true;
     k->former_id = 0;
 }
 
-struct survey {
+struct refresh {
     struct mta *mta;
     struct list *last_own;
     int error;
 };
 
 /* One of ours that is not listed is being dropped. */
-static void note_partial(struct survey *s, const struct store_partial *row)
+static void note_partial(struct refresh *s, const struct store_partial *row)
 {
-    struct mta_kept *k = find_own(s->mta, row->object_id);
+    struct mta_partial *k = find_own(s->mta, row->object_id);
 
     if (k)
         k->missing = false;
@@ -463,42 +467,42 @@ static void note_partial(struct survey *s, const struct store_partial *row)
 
 static void forget_taken(struct mta *mta)
 {
-    LIST_EACH_SAFE(it, &mta->kept)
+    LIST_EACH_SAFE(it, &mta->partial)
     {
-        struct mta_kept *k = kept_at(it);
+        struct mta_partial *k = kept_at(it);
 
         if (!k->missing || k->ending)
             continue;
         if (k->owner)
             mta_resumable_leave(k->owner);
         mta_drop_chunks(mta, k->id); /* that we have put since */
-        mta_kept_free(&k);
+        mta_partial_free(&k);
     }
 }
 
 /* The survey may run before the commits that are under way, so it need not find their partials. */
-void mta_kept_begin_survey(struct mta *mta)
+void mta_partials_begin_refresh(struct mta *mta)
 {
-    LIST_EACH(it, &mta->kept)
+    LIST_EACH(it, &mta->partial)
     {
-        struct mta_kept *k = kept_at(it);
+        struct mta_partial *k = kept_at(it);
 
         k->missing = k->saved && !k->ending;
     }
 }
 
-int mta_kept_end_survey(struct mta *mta, const struct store_partial *partials, size_t count)
+int mta_partials_end_refresh(struct mta *mta, const struct store_partial *partials, size_t count)
 {
-    struct survey s = {.mta = mta};
+    struct refresh s = {.mta = mta};
 
-    LIST_EACH_SAFE(it, &mta->kept)
+    LIST_EACH_SAFE(it, &mta->partial)
     {
-        struct mta_kept *k = kept_at(it);
+        struct mta_partial *k = kept_at(it);
 
-        if (mta_kept_is_foreign(mta, k))
-            mta_kept_free(&k);
+        if (mta_partial_is_foreign(mta, k))
+            mta_partial_free(&k);
     }
-    s.last_own = mta->kept.prev;
+    s.last_own = mta->partial.prev;
     for (size_t i = 0; i < count && !s.error; i++)
         note_partial(&s, &partials[i]);
     if (!s.error)

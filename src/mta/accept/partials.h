@@ -7,19 +7,19 @@
 
 enum {
     /* Limits for those that nobody is sending. */
-    MTA_KEPT_COUNT = 256,
-    MTA_KEPT_CHUNKS = 64 * 1024, /* of all together: 4 GiB */
-    MTA_KEPT_MS = 24 * 3600 * 1000,
+    MTA_PARTIAL_COUNT = 256,
+    MTA_PARTIAL_CHUNKS = 64 * 1024, /* of all together: 4 GiB */
+    MTA_PARTIAL_MS = 24 * 3600 * 1000,
 
-    MTA_KEPT_FRAME = 4 * 1024 * 1024, /* octets of an APDU that are not content */
-    MTA_KEPT_STATE = 16 * 1024,       /* octets of an encoded struct mta_kept_state */
-    MTA_MARKS = LIMIT_WINDOW + 2,     /* the peer has had one of the last so many confirmed */
+    MTA_PARTIAL_FRAME = 4 * 1024 * 1024, /* octets of an APDU that are not content */
+    MTA_PARTIAL_STATE = 16 * 1024,       /* octets of an encoded struct mta_partial_state */
+    MTA_MARKS = LIMIT_WINDOW + 2,        /* the peer has had one of the last so many confirmed */
 };
 
 /* Stored numbers. */
-enum mta_kept_kind {
-    MTA_KEPT_PART = 1,
-    MTA_KEPT_COMPLETE = 2, /* accepted, but the peer may have missed our acknowledgement */
+enum mta_partial_kind {
+    MTA_PARTIAL_OPEN = 1,
+    MTA_PARTIAL_COMPLETE = 2, /* accepted, but the peer may have missed our acknowledgement */
 };
 
 /* A peer may name a reception as it began, as it was last resumed, or as it went on then; or by its
@@ -32,8 +32,8 @@ struct mta_mark {
 };
 
 /* The state of a partial. */
-struct mta_kept_state {
-    enum mta_kept_kind kind;
+struct mta_partial_state {
+    enum mta_partial_kind kind;
     bool ambiguous;   /* the peer has used the key twice, so it names nothing */
     unsigned trailer; /* mta_in_trailer() */
     int64_t time_ms;
@@ -44,62 +44,65 @@ struct mta_kept_state {
     struct mta_mark marks[MTA_MARKS]; /* oldest first */
 };
 
-struct mta_kept {
+struct mta_partial {
     struct list link;
     int64_t id; /* of the partial */
     uint32_t chunks;
     struct mta_in *owner; /* which is receiving it, or NULL */
-    bool ending;          /* until mta_kept_ended() */
+    bool ending;          /* until mta_partial_ended() */
     unsigned resumptions; /* since it was listed */
     /* On a shared store: */
     bool saved;        /* the commit that makes or takes its partial has ended; */
     int64_t former_id; /* until then it may have this id */
     bool missing;      /* the survey in hand has to find it */
-    struct mta_kept_state state;
+    struct mta_partial_state state;
     struct buf encoded; /* the state, whose slices point here */
 };
 
-int mta_kept_decode(struct slice encoded, struct mta_kept_state *out); /* X4_EIO */
+int mta_partial_decode(struct slice encoded, struct mta_partial_state *out); /* X4_EIO */
 /* False: there is no such checkpoint. */
-bool mta_kept_mark(const struct mta_kept_state *state, uint32_t checkpoint, struct mta_mark *out);
+bool mta_partial_mark(const struct mta_partial_state *state, uint32_t checkpoint,
+                      struct mta_mark *out);
 
-int mta_kept_load(struct mta *mta);
-void mta_kept_free_all(struct mta *mta);
+int mta_partials_load(struct mta *mta);
+void mta_partials_free(struct mta *mta);
 /* These change only the memory. NULL, X4_ENOMEM: nothing has changed. */
-struct mta_kept *mta_kept_new(struct mta *mta, int64_t id);
-int mta_kept_set(struct mta *mta, struct mta_kept *kept, const struct mta_kept_state *state);
-void mta_kept_free(struct mta_kept **kept);
-/* Instead of mta_kept_free(), for one that the peer may still ask for. */
-void mta_kept_lose(struct mta *mta, struct mta_kept **kept);
+struct mta_partial *mta_partial_new(struct mta *mta, int64_t id);
+int mta_partial_set(struct mta *mta, struct mta_partial *partial,
+                    const struct mta_partial_state *state);
+void mta_partial_free(struct mta_partial **partial);
+/* Instead of mta_partial_free(), for one that the peer may still ask for. */
+void mta_partial_lose(struct mta *mta, struct mta_partial **partial);
 /* A new transfer has this key: a completed one must not answer for it. */
-void mta_kept_reuse(struct mta *mta, const char *connector, const struct mta_in_key *key);
+void mta_partial_reuse(struct mta *mta, const char *connector, const struct mta_in_key *key);
 
 /* One with this key, other than except; or NULL. */
-struct mta_kept *mta_kept_find(const struct mta *mta, const char *connector,
-                               const struct mta_in_key *key, const struct mta_kept *except);
+struct mta_partial *mta_partial_find(const struct mta *mta, const char *connector,
+                                     const struct mta_in_key *key,
+                                     const struct mta_partial *except);
 /* This one is ending, so the peer has our acknowledgement of the one before on its connection. */
-void mta_kept_drop_previous(struct mta *mta, const struct mta_kept *kept);
+void mta_partial_drop_previous(struct mta *mta, const struct mta_partial *partial);
 /* The transaction that was to accept the APDU has ended. */
-void mta_kept_ended(struct mta *mta, struct mta_kept *kept, int result);
+void mta_partial_ended(struct mta *mta, struct mta_partial *partial, int result);
 /* Gives up what exceeds the limits, and more if the disk lacks octets. Returns how many it frees.
  */
-int64_t mta_kept_trim(struct mta *mta, int64_t lacking);
+int64_t mta_partials_trim(struct mta *mta, int64_t lacking);
 
 /* A transaction that puts the partial with this id has ended. */
-void mta_kept_saved(struct mta *mta, int64_t id);
+void mta_partial_saved(struct mta *mta, int64_t id);
 /* Is it in the hands of another node, living or dead? */
-bool mta_kept_is_foreign(const struct mta *mta, const struct mta_kept *kept);
+bool mta_partial_is_foreign(const struct mta *mta, const struct mta_partial *partial);
 /* Is it ours, in a shared store, and has the commit that takes or ends it not come back yet? */
-bool mta_kept_awaits_commit(const struct mta *mta, const struct mta_kept *kept);
+bool mta_partial_awaits_commit(const struct mta *mta, const struct mta_partial *partial);
 /* A survey of a shared store is handed over, */
-void mta_kept_begin_survey(struct mta *mta);
+void mta_partials_begin_refresh(struct mta *mta);
 /* and has found these partials. X4_OK, X4_ENOMEM. */
-int mta_kept_end_survey(struct mta *mta, const struct store_partial *partials, size_t count);
+int mta_partials_end_refresh(struct mta *mta, const struct store_partial *partials, size_t count);
 
 /* ---- kept_survey.c --------------------------------------------------------------------------- */
 
 /* NULL: out of memory. */
-struct mta_survey *mta_survey_new(struct mta *mta);
-void mta_survey_free(struct mta_survey **survey);
+struct mta_refresh *mta_refresh_new(struct mta *mta);
+void mta_refresh_free(struct mta_refresh **refresh);
 /* A partial has been taken from another node, and the survey in hand may show it under both ids. */
-void mta_survey_repeat(struct mta_survey *survey);
+void mta_refresh_repeat(struct mta_refresh *refresh);

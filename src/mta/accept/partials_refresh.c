@@ -10,7 +10,7 @@
 
 enum { SURVEY_MEMORY = 256 * 1024 * 1024 };
 
-struct mta_survey {
+struct mta_refresh {
     struct mta *mta; /* NULL: it is gone, and the fetch in hand frees this */
     struct store_fetch fetch;
     bool in_hand;
@@ -24,7 +24,7 @@ struct mta_survey {
 
 static bool keep_partial(void *ctx, const struct store_partial *partial)
 {
-    struct mta_survey *s = ctx;
+    struct mta_refresh *s = ctx;
     const struct store_partial copy = {.object_id = partial->object_id,
                                        .chunks = partial->chunks,
                                        .state = arena_dup(&s->states, partial->state)};
@@ -36,20 +36,20 @@ static bool keep_partial(void *ctx, const struct store_partial *partial)
 
 static int read_partials(struct store *reader, void *ctx)
 {
-    struct mta_survey *s = ctx;
+    struct mta_refresh *s = ctx;
     const int error = store_scan_partials(reader, keep_partial, s);
 
     return s->lacks_memory ? X4_ENOMEM : error;
 }
 
-static struct mta_survey_wait *first_of(const struct list *waits)
+static struct mta_refresh_wait *first_of(const struct list *waits)
 {
-    return list_empty(waits) ? NULL : LIST_ITEM(waits->next, struct mta_survey_wait, link);
+    return list_empty(waits) ? NULL : LIST_ITEM(waits->next, struct mta_refresh_wait, link);
 }
 
-static void begin(struct mta_survey *s)
+static void begin(struct mta_refresh *s)
 {
-    struct mta_survey_wait *wait;
+    struct mta_refresh_wait *wait;
 
     while ((wait = first_of(&s->waiting)) != NULL) {
         list_remove(&wait->link);
@@ -59,29 +59,29 @@ static void begin(struct mta_survey *s)
     buf_init(&s->partials, SURVEY_MEMORY);
     s->in_hand = true;
     s->outdated = s->lacks_memory = false;
-    mta_kept_begin_survey(s->mta);
+    mta_partials_begin_refresh(s->mta);
     store_fetch(s->mta->store, &s->fetch);
 }
 
-static void tell_served(struct mta_survey *s, int result)
+static void tell_served(struct mta_refresh *s, int result)
 {
-    struct mta_survey_wait *wait;
+    struct mta_refresh_wait *wait;
 
     result = result == X4_ESTATE ? X4_EBUSY : mta_read_result(s->mta, result);
     while ((wait = first_of(&s->served)) != NULL) {
-        mta_survey_cancel(wait);
+        mta_refresh_cancel(wait);
         wait->done(wait->ctx, result);
     }
 }
 
 static void fetched(void *ctx, int result)
 {
-    struct mta_survey *s = ctx;
+    struct mta_refresh *s = ctx;
     const bool repeats = s->outdated && !result;
 
     if (s->mta && !result && !repeats)
-        result = mta_kept_end_survey(s->mta, (const void *)s->partials.p,
-                                     s->partials.len / sizeof(struct store_partial));
+        result = mta_partials_end_refresh(s->mta, (const void *)s->partials.p,
+                                          s->partials.len / sizeof(struct store_partial));
     arena_free(&s->states);
     buf_free(&s->partials);
     if (!s->mta) {
@@ -95,38 +95,38 @@ static void fetched(void *ctx, int result)
         begin(s);
 }
 
-void mta_in_survey_kept(struct mta *mta, struct mta_survey_wait *wait)
+void mta_in_refresh_partials(struct mta *mta, struct mta_refresh_wait *wait)
 {
     if (wait)
-        list_push_back(&mta->survey->waiting, &wait->link);
-    if (!mta->survey->in_hand)
-        begin(mta->survey);
+        list_push_back(&mta->refresh->waiting, &wait->link);
+    if (!mta->refresh->in_hand)
+        begin(mta->refresh);
 }
 
-bool mta_survey_is_awaited(const struct mta_survey_wait *wait)
+bool mta_refresh_is_awaited(const struct mta_refresh_wait *wait)
 {
     return wait->link.next != NULL;
 }
 
-void mta_survey_cancel(struct mta_survey_wait *wait)
+void mta_refresh_cancel(struct mta_refresh_wait *wait)
 {
-    if (mta_survey_is_awaited(wait))
+    if (mta_refresh_is_awaited(wait))
         list_remove(&wait->link);
     wait->link = (struct list){NULL, NULL};
 }
 
-void mta_survey_repeat(struct mta_survey *survey)
+void mta_refresh_repeat(struct mta_refresh *refresh)
 {
-    survey->outdated = true;
+    refresh->outdated = true;
 }
 
-struct mta_survey *mta_survey_new(struct mta *mta)
+struct mta_refresh *mta_refresh_new(struct mta *mta)
 {
-    struct mta_survey *s = malloc(sizeof(*s));
+    struct mta_refresh *s = malloc(sizeof(*s));
 
     if (!s)
         return NULL;
-    *s = (struct mta_survey){
+    *s = (struct mta_refresh){
         .mta = mta,
         .fetch = {.lane = STORE_FETCH_MAIL, .read = read_partials, .done = fetched, .ctx = s},
     };
@@ -135,11 +135,11 @@ struct mta_survey *mta_survey_new(struct mta *mta)
     return s;
 }
 
-void mta_survey_free(struct mta_survey **survey)
+void mta_refresh_free(struct mta_refresh **refresh)
 {
-    if (*survey && (*survey)->in_hand)
-        (*survey)->mta = NULL;
+    if (*refresh && (*refresh)->in_hand)
+        (*refresh)->mta = NULL;
     else
-        free(*survey);
-    *survey = NULL;
+        free(*refresh);
+    *refresh = NULL;
 }

@@ -28,7 +28,7 @@ struct mta_in {
     uint8_t apdu_digest[MTA_DIGEST], checksum[MTA_CHECKSUM]; /* its results */
     struct mta_decision decision;
     int64_t object_id;
-    struct store_content *in_memory; /* the chunks so far, see mta_give_chunk(); or NULL */
+    struct store_content *in_memory; /* the chunks so far, see mta_write_chunk(); or NULL */
     struct buf chunk;                /* content that the store does not have yet */
     struct buf excerpt;              /* of the first chunk once that has gone, for tracking */
     uint32_t chunks;                 /* given to the store */

@@ -13,8 +13,8 @@ struct mta_resumable {
     void *ctx;
     unsigned window;
     struct io_timer *timer;
-    struct mta_kept *kept; /* NULL: nothing was saved */
-    struct buf frame;      /* the octets that are not content */
+    struct mta_partial *partial; /* NULL: nothing was saved */
+    struct buf frame;            /* the octets that are not content */
     size_t frame_saved;
     int64_t saved_as;          /* the id of its partial; 0: it has none yet */
     struct mta_replay *replay; /* while the peer repeats what we have, and for the digest */
@@ -25,11 +25,11 @@ struct mta_resumable {
     uint32_t checkpoint;       /* the last one, */
     uint32_t being_saved;      /* and the last one when saving began */
     bool saving;
-    bool eager; /* the peer is slow, or waits for us: no more patience */
-    bool unfit; /* it cannot be kept */
+    bool eager;        /* the peer is slow, or waits for us: no more patience */
+    bool is_unsavable; /* it cannot be kept */
     bool resumed;
     bool left; /* what the store has is no longer this reception's */
-    struct mta_kept_state state;
+    struct mta_partial_state state;
     size_t names_len;
     uint8_t names[MTA_RESUMABLE_NAMES]; /* what the state points to */
 };

@@ -101,14 +101,14 @@ static int wind(struct mta_in *in, int64_t id, uint64_t offset)
 static int restore(struct mta_in *in, const struct resumption *f)
 {
     struct mta_resumable *r = in->resumable;
-    struct mta_kept_state stored;
+    struct mta_partial_state stored;
     struct mta_mark mark;
     unsigned before = 0;
-    const int error = mta_kept_decode(f->partial.state, &stored);
+    const int error = mta_partial_decode(f->partial.state, &stored);
 
     if (error)
         return error;
-    if (!mta_kept_mark(&stored, f->checkpoint, &mark))
+    if (!mta_partial_mark(&stored, f->checkpoint, &mark))
         return X4_EINVAL;
     r->state.trailer = stored.trailer;
     for (; before + 1 < stored.mark_count && stored.marks[before].offset < mark.offset; before++)
@@ -127,17 +127,17 @@ static void resumption_saved(void *ctx, int result)
 {
     struct mta_in *in = ctx;
 
-    mta_kept_saved(in->mta, in->object_id);
+    mta_partial_saved(in->mta, in->object_id);
     mta_resumable_fail(in, result);
     mta_in_step_done(in, result);
 }
 
 /* Its commit undoes what a former reception at this node has added since the partial was read, or
  * still has on its way. */
-static void take_up(struct mta_in *in, struct mta_kept *k, struct slice stored_state)
+static void take_up(struct mta_in *in, struct mta_partial *k, struct slice stored_state)
 {
     struct mta_resumable *r = in->resumable;
-    const bool foreign = mta_kept_is_foreign(in->mta, k);
+    const bool foreign = mta_partial_is_foreign(in->mta, k);
 
     if (k->owner)
         mta_resumable_leave(k->owner);
@@ -150,7 +150,7 @@ static void take_up(struct mta_in *in, struct mta_kept *k, struct slice stored_s
     k->owner = in;
     k->resumptions++;
     in->object_id = k->id;
-    r->kept = k;
+    r->partial = k;
     r->state.keys[MTA_KEY_FIRST] = mta_resumable_copy_key(r, &k->state.keys[MTA_KEY_FIRST]);
     r->resumed = r->eager = true;
     mta_resumable_save(in, foreign ? stored_state : SLICE_NONE, resumption_saved);
@@ -162,23 +162,24 @@ static void take_up(struct mta_in *in, struct mta_kept *k, struct slice stored_s
 
 /* The errors are those of mta_in_resume(). */
 static int find(const struct mta_in *in, const struct mta_in_key *old, uint32_t checkpoint,
-                struct mta_kept **out)
+                struct mta_partial **out)
 {
-    struct mta_kept *k = mta_kept_find(in->mta, in->source, old, NULL);
-    const struct mta_kept *namesake = k ? mta_kept_find(in->mta, in->source, old, k) : NULL;
+    struct mta_partial *k = mta_partial_find(in->mta, in->source, old, NULL);
+    const struct mta_partial *namesake = k ? mta_partial_find(in->mta, in->source, old, k) : NULL;
 
     *out = k;
     /* Another node may have taken over the one that is being stored here, which then fails and
      * goes. */
     if (namesake &&
-        (mta_kept_awaits_commit(in->mta, k) || mta_kept_awaits_commit(in->mta, namesake)))
+        (mta_partial_awaits_commit(in->mta, k) || mta_partial_awaits_commit(in->mta, namesake)))
         return X4_EBUSY;
     if (!k || k->state.ambiguous || namesake || (k->owner && k->owner->error == X4_EINVAL))
         return X4_ENOTFOUND;
     if (k->ending)
         return X4_EBUSY;
-    if (k->state.kind == MTA_KEPT_COMPLETE)
-        return mta_kept_mark(&k->state, checkpoint, &(struct mta_mark){0}) ? X4_EEXIST : X4_EINVAL;
+    if (k->state.kind == MTA_PARTIAL_COMPLETE)
+        return mta_partial_mark(&k->state, checkpoint, &(struct mta_mark){0}) ? X4_EEXIST
+                                                                              : X4_EINVAL;
     return X4_OK;
 }
 
@@ -186,7 +187,7 @@ static int find(const struct mta_in *in, const struct mta_in_key *old, uint32_t 
  * association. So it is looked for again. */
 static int go_on(struct mta_in *in, const struct resumption *f, int result)
 {
-    struct mta_kept *k;
+    struct mta_partial *k;
     int error = find(in, &in->resumable->state.keys[MTA_KEY_NAMED], f->checkpoint, &k);
 
     if (error)
@@ -223,18 +224,18 @@ static void partial_fetched(void *ctx, int result)
 }
 
 int mta_in_resume(struct mta_in *in, const struct mta_in_key *old, uint32_t checkpoint,
-                  const struct mta_in_keeping *how)
+                  const struct mta_in_resumable *how)
 {
     struct mta_resumable *r;
     struct resumption *f;
-    struct mta_kept *k;
+    struct mta_partial *k;
     const int error = find(in, old, checkpoint, &k);
 
     if (error)
         return error;
-    mta_in_keep(in, how);
+    mta_in_make_resumable(in, how);
     r = in->resumable;
-    f = r && !r->unfit ? malloc(sizeof(*f)) : NULL;
+    f = r && !r->is_unsavable ? malloc(sizeof(*f)) : NULL;
     if (!f)
         return X4_ENOMEM;
     r->state.keys[MTA_KEY_NAMED] = mta_resumable_copy_key(r, old);
@@ -248,7 +249,7 @@ int mta_in_resume(struct mta_in *in, const struct mta_in_key *old, uint32_t chec
         .id = k->id,
         .resumptions = k->resumptions,
     };
-    arena_init(&f->arena, (size_t)2 * MTA_KEPT_FRAME);
+    arena_init(&f->arena, (size_t)2 * MTA_PARTIAL_FRAME);
     in->outstanding++;
     store_fetch(in->mta->store, &f->fetch);
     return X4_OK;

@@ -36,7 +36,7 @@ static void counted(void *ctx, int result)
 
 static void begin(struct mta *mta, struct mta_audit *audit)
 {
-    mta_in_survey_kept(mta, NULL); /* for mta_kept_trim() */
+    mta_in_refresh_partials(mta, NULL); /* for mta_partials_trim() */
     for (struct mta_queue *q = NULL; (q = mta_next_queue(mta, q)) != NULL;)
         q->ownership.ceiling = q->count + q->ownership.undeleted;
     buf_reset(&audit->lengths);

@@ -311,7 +311,7 @@ static void fetched(void *ctx, int result)
     struct mta *mta = f->mta;
 
     mta->cluster->item_fetch = NULL;
-    if (result || is_outdated(f) || mta->hurried || mta->cluster->fenced) {
+    if (result || is_outdated(f) || mta->is_stopping || mta->cluster->fenced) {
         mta->stalled |= result != X4_OK;
         mta->cluster->wants_directory |= f->with_directory;
         for (size_t i = 0; i < f->id_count; i++)
@@ -423,7 +423,7 @@ void mta_items_read(void *ctx)
     struct mta_queue *q;
     int64_t page_at, due_at;
 
-    if (c->item_fetch || mta->stalled || mta->hurried || c->fenced)
+    if (c->item_fetch || mta->stalled || mta->is_stopping || c->fenced)
         return;
     q = next_to_read(mta);
     page_at = q ? q->ownership.read_at : INT64_MAX;

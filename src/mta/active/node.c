@@ -318,8 +318,8 @@ static void probed(void *ctx, int result)
     const bool was_stalled = mta->stalled;
 
     mta->cluster->probing = false;
-    if (result == X4_EAGAIN || result == X4_ESTATE || mta->hurried || mta->cluster->poll_failed ||
-        silent_lane(mta) != STORE_FETCH_LANES)
+    if (result == X4_EAGAIN || result == X4_ESTATE || mta->is_stopping ||
+        mta->cluster->poll_failed || silent_lane(mta) != STORE_FETCH_LANES)
         return;
     mta->stalled = false;
     mta->cluster->blind_ms = 0;
@@ -349,7 +349,7 @@ static void polled(void *ctx, const struct store_poll *poll)
     struct mta *mta = ctx;
     const bool again = mta->cluster->poll_again;
 
-    if (mta->hurried || mta->cluster->fenced)
+    if (mta->is_stopping || mta->cluster->fenced)
         return;
     mta->cluster->poll_again = false;
     mta->cluster->poll_failed = !poll;
@@ -387,7 +387,7 @@ static void notified(void *ctx, const struct store_notification *notification, s
 {
     struct mta *mta = ctx;
 
-    for (size_t i = 0; i < count && !mta->hurried; i++) {
+    for (size_t i = 0; i < count && !mta->is_stopping; i++) {
         switch (notification[i].kind) {
         case STORE_NOTIFY_MISSED: mta_items_read_again(mta); break; /* rule 4 */
         case STORE_NOTIFY_DIRECTORY: mta_note_directory(mta, notification[i].id); break;
@@ -413,7 +413,7 @@ static void tick(void *ctx)
 {
     struct mta *mta = ctx;
 
-    if (mta->cluster->fenced || mta->hurried)
+    if (mta->cluster->fenced || mta->is_stopping)
         return;
     mta->io->ops->timer_set(mta->cluster->tick, STORE_POLL_MS);
     if (commits_work(mta))
@@ -464,7 +464,7 @@ int mta_cluster_start(struct mta *mta)
     c->audit.next_at = c->started_at + MTA_AUDIT_MS;
     store_set_clock(mta->store, lease_clock, mta);
     store_listen(mta->store, &c->listener);
-    (void)mta_seen_load(mta); /* if the database is away, the rows will tell nearly the same */
+    (void)mta_profile_load(mta); /* if the database is away, the rows will tell nearly the same */
     arena_init(&arena, POLL_MEMORY);
     error = store_poll_now(mta->store, &arena, &poll);
     polled(mta, error ? NULL : &poll);

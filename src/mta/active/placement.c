@@ -63,14 +63,14 @@ static void moved(void *ctx, int result)
 
 static void put_move(struct store_txn *txn, struct mta_queue *q, int64_t to)
 {
-    const struct store_queue seen = {.dn = slice_str(q->dn),
-                                     .id = q->ownership.row,
-                                     .home = q->ownership.home,
-                                     .moves = q->ownership.moves};
+    const struct store_queue profile = {.dn = slice_str(q->dn),
+                                        .id = q->ownership.row,
+                                        .home = q->ownership.home,
+                                        .moves = q->ownership.moves};
 
     q->ownership.holding = MTA_MOVING;
     q->ownership.heir = to;
-    store_move_queue(txn, &seen, to);
+    store_move_queue(txn, &profile, to);
     store_notify(txn, STORE_NOTIFY_HOMES, 0, 0);
 }
 

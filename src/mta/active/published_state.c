@@ -114,7 +114,7 @@ void mta_notify_about(struct mta *mta, const struct mta_queue *q, enum store_not
 /* What a peer has shown at any node decides about the octets of its copies, at every later home. */
 static int64_t traits_of(const struct mta_queue *q)
 {
-    return mta_seen_pack(&q->seen);
+    return mta_profile_pack(&q->profile);
 }
 
 void mta_queue_tell_traits(struct store_txn *txn, const struct mta_queue *q)
@@ -128,11 +128,11 @@ void mta_queue_learn_traits(struct mta_queue *q, int64_t traits)
     const int64_t before = traits_of(q);
     const bool had_told = q->ownership.known_traits == before;
 
-    mta_seen_merge(&q->seen, traits);
+    mta_profile_merge(&q->profile, traits);
     if (had_told)
         q->ownership.known_traits = traits_of(q);
     if (traits_of(q) != before)
-        mta_unread_review_soon(q->ownership.mta);
+        mta_discard_review_soon(q->ownership.mta);
 }
 
 /* ---- reading --------------------------------------------------------------------------------- */
@@ -165,10 +165,11 @@ static void follow_traits(struct mta_queue *q, const struct store_queue *row)
     if (hash != t->row_hash) {
         t->row_hash = hash;
         t->row_traits = number_in(row, "traits", 0);
-        if (t->holding == MTA_AWAY && !q->seen.shown && t->row_traits)
+        if (t->holding == MTA_AWAY && !q->profile.shown && t->row_traits)
             mta_queue_learn_traits(q, t->row_traits);
     }
-    t->traits_unsaved = t->traits_unsaved && q->seen.shown && !mta_seen_is_shown(t->row_traits);
+    t->traits_unsaved =
+        t->traits_unsaved && q->profile.shown && !mta_profile_is_shown(t->row_traits);
 }
 
 /* Cleared items are in doubt, as after a restart, unless the last home has said otherwise. The
@@ -287,13 +288,13 @@ void mta_node_leave(struct mta *mta)
     store_commit(&txn, NULL, NULL);
 }
 
-static void write_node(struct writing *w, const struct store_node_state *seen)
+static void write_node(struct writing *w, const struct store_node_state *profile)
 {
     const struct store_node_state state = node_row(w->mta->cluster, w->mta->state);
 
-    w->urgent = state.directory != seen->directory || state.flags != seen->flags ||
-                !same_text(state.addresses, seen->addresses);
-    if ((w->urgent || !same_text(state.json, seen->json)) && begin(w))
+    w->urgent = state.directory != profile->directory || state.flags != profile->flags ||
+                !same_text(state.addresses, profile->addresses);
+    if ((w->urgent || !same_text(state.json, profile->json)) && begin(w))
         store_set_node(w->txn, &state);
 }
 
@@ -308,7 +309,7 @@ static struct store_queue_state state_of(const struct mta_queue *q, const char *
 static void write_queue(struct writing *w, const struct store_queue *row)
 {
     const struct mta_queue *q = queue_of(w->mta, row);
-    const struct store_queue_state *seen = &row->state;
+    const struct store_queue_state *profile = &row->state;
     struct store_queue_state state;
     char json[JSON_MAX];
 
@@ -316,8 +317,9 @@ static void write_queue(struct writing *w, const struct store_queue *row)
         return;
     snprintf(json, sizeof(json), "{\"traits\":%" PRId64 "}", traits_of(q));
     state = state_of(q, json);
-    if ((state.activation != seen->activation || state.open_retry != seen->open_retry ||
-         (w->with_lengths && state.length != seen->length) || !same_text(state.json, seen->json)) &&
+    if ((state.activation != profile->activation || state.open_retry != profile->open_retry ||
+         (w->with_lengths && state.length != profile->length) ||
+         !same_text(state.json, profile->json)) &&
         begin(w))
         store_set_queue(w->txn, row->dn, &state);
 }
@@ -345,7 +347,7 @@ static void make_known(struct writing *w, struct mta_queue *q)
          (q->ownership.traits_unsaved && w->with_lengths)) &&
         begin(w)) {
         q->ownership.known_traits = traits_of(q);
-        q->ownership.traits_unsaved = q->seen.shown;
+        q->ownership.traits_unsaved = q->profile.shown;
         store_notify(w->txn, STORE_NOTIFY_PEER, traits_of(q), mta_queue_tag(q));
     }
 }

@@ -5,7 +5,7 @@
 #include "ipm/convert.h"
 
 /* The values of body-parts are in the order of enum ipm_form. */
-struct mta_takes mta_takes_read(const struct conf_object *connector)
+struct mta_capabilities mta_takes_read(const struct conf_object *connector)
 {
     static const enum mta_downgrade downgrades[] = {
         [CONF_DOWNGRADE_AUTO] = MTA_DOWNGRADE_WITH_P1,
@@ -18,7 +18,7 @@ struct mta_takes mta_takes_read(const struct conf_object *connector)
                                     1 << CHARSET_8859_10, 1 << CHARSET_8859_15, 1 << CHARSET_UTF8,
                                     IPM_OTHER_SETS};
     const unsigned taken = conf_flags(connector, "character-sets");
-    struct mta_takes takes = {
+    struct mta_capabilities capabilities = {
         .downgrade = downgrades[conf_enum(connector, "downgrade-content")],
         .refused_forms = IPM_AS_ANY & ~conf_flags(connector, "body-parts"),
         .convert_relayed = conf_bool(connector, "convert-relayed"),
@@ -26,7 +26,7 @@ struct mta_takes mta_takes_read(const struct conf_object *connector)
 
     for (size_t i = 0; i < sizeof(sets) / sizeof(sets[0]); i++) {
         if (!(taken & 1u << i))
-            takes.refused_sets |= sets[i];
+            capabilities.refused_sets |= sets[i];
     }
-    return takes;
+    return capabilities;
 }

@@ -7,7 +7,7 @@
 /* When type 22 is sent as type 2. Stores have these numbers. */
 enum mta_downgrade { MTA_DOWNGRADE_WITH_P1, MTA_DOWNGRADE_ALWAYS, MTA_DOWNGRADE_NEVER };
 
-struct mta_takes {
+struct mta_capabilities {
     enum mta_downgrade downgrade;
     unsigned refused_forms, refused_sets; /* as in struct ipm_target */
     bool convert_relayed;                 /* else these two are for what was composed here */
@@ -16,7 +16,7 @@ struct mta_takes {
 
 struct conf_object;
 /* From the attributes of a connector. */
-struct mta_takes mta_takes_read(const struct conf_object *connector);
+struct mta_capabilities mta_takes_read(const struct conf_object *connector);
 
 static inline bool mta_downgrades(enum mta_downgrade downgrade, bool p1_of_1984)
 {

@@ -24,7 +24,7 @@ struct mta_next_hop {
     bool to_1984;                     /* it is called with 1984 P1 */
     bool closed; /* nothing is sent there for now: disabled, or schedule never */
     enum mta_trace_visibility trace;
-    struct mta_takes takes;
+    struct mta_capabilities capabilities;
     int extensions;         /* CONF_EXTENSIONS_... */
     const char *own_name;   /* ours in copies that go there; NULL: the server's */
     const char *mta_name;   /* of the next hop, for the traces of other copies; NULL: not known */

@@ -95,13 +95,13 @@ enum mta_permission mta_permission_redirected(struct mta *mta, const struct conf
     return found < 0 ? MTA_PERMISSION_NOMEM : found ? MTA_REJECTED : MTA_PERMITTED;
 }
 
-enum mta_permission mta_permission_handed_on(struct mta *mta, const struct conf_object *connector,
-                                             const struct mta_handed_on *handed_on)
+enum mta_permission mta_permission_redirectors(struct mta *mta, const struct conf_object *connector,
+                                               const struct mta_redirectors *redirectors)
 {
     enum mta_permission permission = MTA_PERMITTED;
 
-    for (; handed_on && permission == MTA_PERMITTED; handed_on = handed_on->before)
-        permission = mta_permission_redirected(mta, connector, handed_on->recipient);
+    for (; redirectors && permission == MTA_PERMITTED; redirectors = redirectors->before)
+        permission = mta_permission_redirected(mta, connector, redirectors->recipient);
     return permission;
 }
 

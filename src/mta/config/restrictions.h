@@ -18,17 +18,17 @@ enum mta_permission mta_permission(struct mta *mta, const struct conf_object *ob
                                    const struct mts_envelope *envelope);
 /* The recipients that redirections have led to the lists of a member's copy. The copy's own history
  * begins anew, so this is known only within the transaction that expands the lists. */
-struct mta_handed_on {
+struct mta_redirectors {
     const struct mts_recipient *recipient;
-    const struct mta_handed_on *before;
+    const struct mta_redirectors *before;
 };
 
 /* For a connector. Whoever has handed the recipient's mail to a deputy sends it too, and must not
  * be in reject-from either. */
 enum mta_permission mta_permission_redirected(struct mta *mta, const struct conf_object *connector,
                                               const struct mts_recipient *recipient);
-/* The same for those who have handed it to a list; handed_on may be NULL. */
-enum mta_permission mta_permission_handed_on(struct mta *mta, const struct conf_object *connector,
-                                             const struct mta_handed_on *handed_on);
+/* The same for those who have handed it to a list; redirectors may be NULL. */
+enum mta_permission mta_permission_redirectors(struct mta *mta, const struct conf_object *connector,
+                                               const struct mta_redirectors *redirectors);
 /* For operators: "the sender is in reject-from". */
 const char *mta_permission_text(enum mta_permission permission);

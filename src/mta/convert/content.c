@@ -113,7 +113,7 @@ static void ask_for_portion(struct mta_content *c)
 {
     c->users++;
     c->busy = true;
-    c->queue->coming++;
+    c->queue->pending_io++;
     c->fetch = (struct store_fetch){STORE_FETCH_CONTENT, take_steps, portion_done, c};
     store_fetch(c->mta->store, &c->fetch);
 }
@@ -125,7 +125,7 @@ static void portion_done(void *ctx, int result)
 
     c->busy = false;
     if (c->queue) {
-        c->queue->coming--;
+        c->queue->pending_io--;
         result = mta_read_result(c->mta, result);
         if (result)
             c->result = result == X4_EDAMAGED || result == X4_EBUSY ? result : X4_EIO;
@@ -194,7 +194,7 @@ void mta_content_free(struct mta_content **content)
         return;
     mta_content_free(&c->other);
     if (c->busy)
-        c->queue->coming--;
+        c->queue->pending_io--;
     c->queue = NULL;
     release(c);
 }
@@ -329,11 +329,11 @@ static int judge(struct mta_content *c, const struct mts_envelope *env, struct m
 static bool find_target(const struct mta_work *w, bool to_p2, struct ipm_target *out)
 {
     const struct mts_content_type *type = &mta_work_envelope(w)->content_type;
-    const struct mta_takes takes = mta_terms_unpack(mta_terms_of(w));
+    const struct mta_capabilities capabilities = mta_rules_unpack(mta_rules_of(w));
 
-    *out = (struct ipm_target){.refused_forms = takes.refused_forms,
-                               .refused_sets = takes.refused_sets,
-                               .first_edition = takes.first_edition,
+    *out = (struct ipm_target){.refused_forms = capabilities.refused_forms,
+                               .refused_sets = capabilities.refused_sets,
+                               .first_edition = capabilities.first_edition,
                                .basic_only = to_p2,
                                .to_1984 = to_p2 && type->built_in == MTS_CONTENT_P22};
     return type->which == MTS_CONTENT_BUILT_IN &&

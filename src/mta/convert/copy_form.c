@@ -27,17 +27,17 @@ static const struct ber_list *trace_of(const struct mta_work *w)
     return env ? &env->trace : &w->apdu.report.envelope.trace;
 }
 
-void mta_peer_seen(const struct mta_work *w, struct mta_queue *queue)
+void mta_peer_learn(const struct mta_work *w, struct mta_queue *queue)
 {
     if (!queue)
         return;
-    mta_encoding_seen(w, queue);
+    mta_encoding_learn(w, queue);
     /* a neighbour in our domain sends a trace that ends with it (R2.5) */
     if (trace_of(w)->count > 0) {
-        queue->seen.heard = true;
-        queue->seen.elsewhere = !mts_trace_ends_with(trace_of(w), &mta_identity(w->mta)->gdi);
+        queue->profile.heard = true;
+        queue->profile.elsewhere = !mts_trace_ends_with(trace_of(w), &mta_identity(w->mta)->gdi);
     }
-    mta_seen_save(w->mta, queue);
+    mta_profile_save(w->mta, queue);
     mta_queue_tell_traits(w->txn, queue);
 }
 
@@ -95,13 +95,13 @@ static int64_t traits_for(const struct mta_peer *peer, const struct mta_work *w)
                                         [P1_EXTENSIONS_CRITICAL] = MTA_READS_CRITICAL,
                                         [P1_EXTENSIONS_STANDARD] = MTA_TRAIT_STANDARD};
     const struct mta_item *item = w->replaced;
-    const bool binding = mta_terms_are_binding(item);
+    const bool binding = mta_rules_are_binding(item);
     const int64_t stored = w->recipients.history.traits;
-    const int64_t today = mta_seen_traits(&item->queue->seen, mta_wall(w->mta));
+    const int64_t today = mta_profile_traits(&item->queue->profile, mta_wall(w->mta));
     const int64_t domain = (binding ? stored : today) & TRAITS_OF_DOMAIN;
     const struct mta_peer fit = in_its_domain(peer, w, domain);
 
-    if (binding && item->denials < MTA_DENIALS_THAT_TELL &&
+    if (binding && item->denials < MTA_CONCLUSIVE_DENIALS &&
         encoding_in(stored) != P1_EXTENSIONS_ALL)
         return stored;
     return domain | traits_of[mta_encoding_choose(w, &fit)];
@@ -148,7 +148,8 @@ void mta_peer_failed(struct mta_item *item, uint8_t form, const struct mta_faile
         item->form = form;
         item->denials = 0;
     }
-    if (denied && item->denials < MTA_DENIALS_THAT_TELL && ++item->denials == MTA_DENIALS_THAT_TELL)
+    if (denied && item->denials < MTA_CONCLUSIVE_DENIALS &&
+        ++item->denials == MTA_CONCLUSIVE_DENIALS)
         item->form = 0;
 }
 
@@ -161,8 +162,8 @@ struct mta_peer mta_peer_for(const struct mta_peer *peer, const struct mta_work 
     /* 1984 P1 can be sent to 1988 systems, but not the reverse. */
     if (item->form && (!peer->to_1984 || item->form & FORM_1984))
         return in_form(peer, item->form);
-    if (mta_terms_are_old(w))
-        fit.to_p2 = mta_downgrades(mta_terms_unpack(mta_terms_of(w)).downgrade, peer->to_1984);
+    if (mta_rules_are_outdated(w))
+        fit.to_p2 = mta_downgrades(mta_rules_unpack(mta_rules_of(w)).downgrade, peer->to_1984);
     if (peer->adapt_extensions)
         fit.extensions = encoding_in(traits);
     /* An item gets the traits of its queue whatever it carries, and may be bound to them. */
@@ -188,15 +189,15 @@ bool mta_peer_adapt(const struct mta_peer *peer, struct mta_work *w)
     return false;
 }
 
-struct mta_offer mta_peer_offer(const struct mta_peer *peer, const struct mta_work *w)
+struct mta_encoding_offer mta_peer_offer(const struct mta_peer *peer, const struct mta_work *w)
 {
     const bool lost_trace = peer->extensions == P1_EXTENSIONS_CRITICAL && peer->same_domain;
     const enum p1_internal_trace trace = lost_trace ? P1_INTERNAL_ALL : peer->internal_trace;
 
-    return (struct mta_offer){
+    return (struct mta_encoding_offer){
         .encoding = peer->extensions,
         .carries = peer->to_1984 ? 0 : mta_encoding_carries(w, trace),
-        .hang_ups = w->replaced->queue->seen.hang_ups,
+        .hang_ups = w->replaced->queue->profile.hang_ups,
         .adapts = peer->adapt_extensions,
         .confirms_unread = peer->confirms_unread,
     };

@@ -5,7 +5,7 @@
 #include "mta/convert/extension_encoding.h"
 
 /* The peer sent the work's object; queue: of the connector, or NULL. */
-void mta_peer_seen(const struct mta_work *w, struct mta_queue *queue);
+void mta_peer_learn(const struct mta_work *w, struct mta_queue *queue);
 /* Gives the work's item what has been learnt since. True: that changes its copy, so it must be
  * stored before an octet is sent. */
 bool mta_peer_adapt(const struct mta_peer *peer, struct mta_work *w);
@@ -20,4 +20,4 @@ bool mta_peer_may_have_1988(const struct mta_item *item);
 void mta_peer_failed(struct mta_item *item, uint8_t form, const struct mta_failed *failed,
                      bool whole);
 /* Describes the copy for this peer, which is the result of mta_peer_for(). */
-struct mta_offer mta_peer_offer(const struct mta_peer *peer, const struct mta_work *w);
+struct mta_encoding_offer mta_peer_offer(const struct mta_peer *peer, const struct mta_work *w);

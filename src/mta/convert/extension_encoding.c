@@ -107,8 +107,8 @@ static void add_step(struct ladder *ladder, enum p1_extensions encoding, bool if
         ladder->step[ladder->count++] = encoding;
 }
 
-static struct ladder ladder_for(const struct mta_seen *seen, enum mta_reads reads, unsigned carries,
-                                bool confirms_unread)
+static struct ladder ladder_for(const struct mta_peer_profile *profile, enum mta_reads reads,
+                                unsigned carries, bool confirms_unread)
 {
     const bool may_drop = carries & MTA_CARRIES_OPTIONAL && !(carries & MTA_CARRIES_LABEL);
     struct ladder ladder = {.count = 0};
@@ -116,7 +116,7 @@ static struct ladder ladder_for(const struct mta_seen *seen, enum mta_reads read
     if (reads == MTA_READS_EXPLICIT) {
         /* It may only have relayed such types. But PP would confirm the other form, and lose it. */
         add_step(&ladder, P1_EXTENSIONS_EXPLICIT, true);
-        add_step(&ladder, P1_EXTENSIONS_STANDARD, carries && !(confirms_unread && seen->shown));
+        add_step(&ladder, P1_EXTENSIONS_STANDARD, carries && !(confirms_unread && profile->shown));
         return ladder;
     }
     add_step(&ladder, P1_EXTENSIONS_CRITICAL,
@@ -151,7 +151,7 @@ static bool was_denied(const struct mta_item *item)
 /* That the peer could not be reached afterwards explains its hang-ups better. */
 static unsigned evidence(const struct mta_queue *q)
 {
-    return q->seen.open_failures == q->open_failures ? q->seen.evidence : 0;
+    return q->profile.open_failures == q->open_failures ? q->profile.evidence : 0;
 }
 
 /* An object that was denied goes behind the others, and each hang-up lengthens the pause between
@@ -160,19 +160,19 @@ static size_t suspected_step(const struct ladder *ladder, const struct mta_queue
 {
     size_t step = evidence(q) / SUSPICION;
 
-    if (q->seen.hint != MTA_READS_UNKNOWN && evidence(q) >= SUSPICION_AGAIN)
-        step = q->seen.hint == MTA_READS_CRITICAL ? ladder->count
-                                                  : (evidence(q) + SUSPICION_AGAIN) / SUSPICION;
+    if (q->profile.hint != MTA_READS_UNKNOWN && evidence(q) >= SUSPICION_AGAIN)
+        step = q->profile.hint == MTA_READS_CRITICAL ? ladder->count
+                                                     : (evidence(q) + SUSPICION_AGAIN) / SUSPICION;
     return step < ladder->count ? step : ladder->count - 1;
 }
 
 enum p1_extensions mta_encoding_choose(const struct mta_work *w, const struct mta_peer *peer)
 {
     const struct mta_item *item = w->replaced;
-    const struct mta_seen *seen = &item->queue->seen;
-    const enum mta_reads reads = mta_seen_reads(seen, mta_wall(w->mta));
+    const struct mta_peer_profile *profile = &item->queue->profile;
+    const enum mta_reads reads = mta_profile_reads(profile, mta_wall(w->mta));
     const struct ladder ladder = ladder_for(
-        seen, reads, mta_encoding_carries(w, peer->internal_trace), peer->confirms_unread);
+        profile, reads, mta_encoding_carries(w, peer->internal_trace), peer->confirms_unread);
     const size_t step = reads == MTA_READS_UNKNOWN && !was_denied(item)
                             ? suspected_step(&ladder, item->queue)
                             : next_step(&ladder, item);
@@ -182,13 +182,14 @@ enum p1_extensions mta_encoding_choose(const struct mta_work *w, const struct mt
 
 /* ---- from what it refuses -------------------------------------------------------------------- */
 
-static void add_evidence(struct mta_queue *q, const struct mta_offer *offer)
+static void add_evidence(struct mta_queue *q, const struct mta_encoding_offer *offer)
 {
-    if (q->seen.hang_ups != offer->hang_ups) /* one crash ends all transfers that are under way */
+    if (q->profile.hang_ups !=
+        offer->hang_ups) /* one crash ends all transfers that are under way */
         return;
-    q->seen.hang_ups++;
-    q->seen.evidence = evidence(q) + 1;
-    q->seen.open_failures = q->open_failures;
+    q->profile.hang_ups++;
+    q->profile.evidence = evidence(q) + 1;
+    q->profile.open_failures = q->open_failures;
 }
 
 static unsigned weight_of(const struct ladder *ladder, enum p1_extensions encoding, bool hung_up)
@@ -199,19 +200,19 @@ static unsigned weight_of(const struct ladder *ladder, enum p1_extensions encodi
                                                                                      : REFUSAL;
 }
 
-void mta_encoding_denied(struct mta *mta, struct mta_item *item, const struct mta_offer *offer,
-                         struct mta_failed *failed)
+void mta_encoding_denied(struct mta *mta, struct mta_item *item,
+                         const struct mta_encoding_offer *offer, struct mta_failed *failed)
 {
     const bool hung_up = failed->dropped || failed->hung_up;
-    struct mta_seen *seen = &item->queue->seen;
-    const struct ladder ladder = ladder_for(seen, mta_seen_reads(seen, mta_wall(mta)),
+    struct mta_peer_profile *profile = &item->queue->profile;
+    const struct ladder ladder = ladder_for(profile, mta_profile_reads(profile, mta_wall(mta)),
                                             offer->carries, offer->confirms_unread);
     uint8_t *strikes = &item->strikes[offer->encoding];
     const bool first = !was_denied(item);
     size_t next;
 
     if (!offer->carries || offer->encoding == P1_EXTENSIONS_CRITICAL)
-        seen->evidence = 0; /* so extensions are not the reason */
+        profile->evidence = 0; /* so extensions are not the reason */
     else if (first && hung_up)
         add_evidence(item->queue, offer);
     if (!offer->adapts || !offer->carries || *strikes >= ENOUGH ||
@@ -222,7 +223,7 @@ void mta_encoding_denied(struct mta *mta, struct mta_item *item, const struct mt
     next = next_step(&ladder, item);
     if (*strikes >= ENOUGH && offer->encoding != P1_EXTENSIONS_CRITICAL) {
         item->form = 0; /* a peer that had this copy would have recognized it by now */
-        item->denials = MTA_DENIALS_THAT_TELL;
+        item->denials = MTA_CONCLUSIVE_DENIALS;
     }
     if (first || next == ladder.count)
         return;
@@ -237,66 +238,68 @@ void mta_encoding_denied(struct mta *mta, struct mta_item *item, const struct mt
 
 /* ---- from what it takes ---------------------------------------------------------------------- */
 
-static void conclude(struct mta_seen *seen, enum mta_reads reads, bool shown, int64_t until_ms)
+static void conclude(struct mta_peer_profile *profile, enum mta_reads reads, bool shown,
+                     int64_t until_ms)
 {
-    seen->reads = reads;
-    seen->shown = shown;
-    seen->until_ms = until_ms;
-    seen->hint = until_ms ? reads : MTA_READS_UNKNOWN;
+    profile->reads = reads;
+    profile->shown = shown;
+    profile->until_ms = until_ms;
+    profile->hint = until_ms ? reads : MTA_READS_UNKNOWN;
 }
 
-static bool has_standard_types(const struct mta_offer *offer)
+static bool has_standard_types(const struct mta_encoding_offer *offer)
 {
     return offer->encoding == P1_EXTENSIONS_STANDARD
                ? offer->carries != 0
                : offer->encoding == P1_EXTENSIONS_ALL && offer->carries & MTA_CARRIES_STANDARD;
 }
 
-bool mta_encoding_may_go_unread(const struct mta_queue *queue, const struct mta_offer *offer)
+bool mta_encoding_may_go_unread(const struct mta_queue *queue,
+                                const struct mta_encoding_offer *offer)
 {
     return offer->adapts && offer->confirms_unread && has_standard_types(offer) &&
-           !(queue->seen.shown && queue->seen.reads == MTA_READS_ALL);
+           !(queue->profile.shown && queue->profile.reads == MTA_READS_ALL);
 }
 
-static void took_standard(struct mta_seen *seen, const struct mta_offer *offer)
+static void took_standard(struct mta_peer_profile *profile, const struct mta_encoding_offer *offer)
 {
-    if (seen->reads != MTA_READS_ALL && !(offer->confirms_unread && seen->shown))
-        conclude(seen, MTA_READS_ALL, !offer->confirms_unread, 0);
+    if (profile->reads != MTA_READS_ALL && !(offer->confirms_unread && profile->shown))
+        conclude(profile, MTA_READS_ALL, !offer->confirms_unread, 0);
 }
 
 /* The peer may just have recovered. So the next object is offered as usual, unless it has been
  * like this before, or the signs are strong and the conclusion loses nothing. */
 static void took_instead(struct mta *mta, const struct mta_item *item, enum mta_reads reads)
 {
-    struct mta_seen *seen = &item->queue->seen;
+    struct mta_peer_profile *profile = &item->queue->profile;
     const bool suspected = evidence(item->queue) >= SUSPICION_AGAIN;
     const bool lossless = reads == MTA_READS_EXPLICIT;
     const int64_t now = mta_wall(mta);
 
-    if (mta_seen_reads(seen, now) != MTA_READS_UNKNOWN || !(suspected || was_denied(item)))
+    if (mta_profile_reads(profile, now) != MTA_READS_UNKNOWN || !(suspected || was_denied(item)))
         return;
-    if (seen->hint == reads || (lossless && (suspected || item->hung_up)))
-        conclude(seen, reads, false, now + (lossless ? EXPLICIT_HOLDS_MS : CRITICAL_HOLDS_MS));
-    seen->hint = reads;
+    if (profile->hint == reads || (lossless && (suspected || item->hung_up)))
+        conclude(profile, reads, false, now + (lossless ? EXPLICIT_HOLDS_MS : CRITICAL_HOLDS_MS));
+    profile->hint = reads;
 }
 
 /* Each object that has lost something has its event. The internal trace alone is worth one only
  * while the peer is being tried. */
-static void tell_left_out(struct mta *mta, struct mta_queue *queue, const struct mta_offer *offer,
-                          const char *mts_id)
+static void tell_left_out(struct mta *mta, struct mta_queue *queue,
+                          const struct mta_encoding_offer *offer, const char *mts_id)
 {
     const int64_t now = mta_wall(mta);
 
-    queue->seen.left_out++;
-    queue->seen.left_out_ms = now;
+    queue->profile.left_out++;
+    queue->profile.left_out_ms = now;
     if (offer->carries & MTA_CARRIES_MEANING ||
-        mta_seen_reads(&queue->seen, now) != MTA_READS_CRITICAL)
+        mta_profile_reads(&queue->profile, now) != MTA_READS_CRITICAL)
         LOG_EVENT(mta->log, now, EVENT_EXTENSIONS_LEFT_OUT, EV_STR("connector", queue->dn),
                   EV_STR("mts-id", mts_id));
 }
 
-void mta_encoding_taken(struct mta *mta, const struct mta_item *item, const struct mta_offer *offer,
-                        const char *mts_id)
+void mta_encoding_taken(struct mta *mta, const struct mta_item *item,
+                        const struct mta_encoding_offer *offer, const char *mts_id)
 {
     struct mta_queue *queue = item->queue;
 
@@ -310,23 +313,23 @@ void mta_encoding_taken(struct mta *mta, const struct mta_item *item, const stru
         tell_left_out(mta, queue, offer, mts_id);
         took_instead(mta, item, MTA_READS_CRITICAL);
     } else if (has_standard_types(offer)) {
-        took_standard(&queue->seen, offer);
+        took_standard(&queue->profile, offer);
     }
-    queue->seen.evidence = 0;
-    mta_seen_save(mta, queue);
+    queue->profile.evidence = 0;
+    mta_profile_save(mta, queue);
 }
 
 /* ---- from what it sends ---------------------------------------------------------------------- */
 
-void mta_encoding_seen(const struct mta_work *w, struct mta_queue *queue)
+void mta_encoding_learn(const struct mta_work *w, struct mta_queue *queue)
 {
     const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
     const struct ber_list *trace = env ? &env->trace : &w->apdu.report.envelope.trace;
     const struct ber_list *extensions =
         env ? &env->extensions : &w->apdu.report.envelope.extensions;
     const unsigned carries = describe_object(&w->apdu, NULL, true);
-    struct mta_seen *seen = &queue->seen;
-    const bool was_shown = seen->shown, was_trusted = seen->reads == MTA_READS_ALL;
+    struct mta_peer_profile *profile = &queue->profile;
+    const bool was_shown = profile->shown, was_trusted = profile->reads == MTA_READS_ALL;
     /* What has come from another domain may have the encoding of that one. But an internal trace
      * is written anew by whoever passes it on. */
     const bool may_be_foreign =
@@ -334,13 +337,13 @@ void mta_encoding_seen(const struct mta_work *w, struct mta_queue *queue)
         (was_shown || !mts_extension_find(extensions, MTS_EXT_INTERNAL_TRACE_INFORMATION));
 
     if (carries & MTA_CARRIES_STANDARD)
-        conclude(seen, MTA_READS_ALL, true, 0);
+        conclude(profile, MTA_READS_ALL, true, 0);
     else if (carries && !(was_trusted && may_be_foreign))
-        conclude(seen, MTA_READS_EXPLICIT, true, 0);
-    if (was_shown || !seen->shown)
+        conclude(profile, MTA_READS_EXPLICIT, true, 0);
+    if (was_shown || !profile->shown)
         return;
-    mta_sweep_expect(w->mta->unread_review);
-    if (was_trusted && seen->reads == MTA_READS_EXPLICIT)
+    mta_sweep_expect(w->mta->discard_review);
+    if (was_trusted && profile->reads == MTA_READS_EXPLICIT)
         LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_PERHAPS_UNREAD,
                   EV_STR("connector", queue->dn));
 }

@@ -19,7 +19,7 @@ unsigned mta_encoding_carries(const struct mta_work *w, enum p1_internal_trace t
 enum p1_extensions mta_encoding_choose(const struct mta_work *w, const struct mta_peer *peer);
 
 /* A copy that was offered to the peer. */
-struct mta_offer {
+struct mta_encoding_offer {
     enum p1_extensions encoding;
     unsigned carries;     /* enum mta_carries */
     unsigned hang_ups;    /* of the peer, when the copy was made */
@@ -27,13 +27,14 @@ struct mta_offer {
     bool confirms_unread; /* see struct mta_peer */
 };
 /* Might the peer be PP, and confirm it without reading it? See perhaps_unread.h. */
-bool mta_encoding_may_go_unread(const struct mta_queue *queue, const struct mta_offer *offer);
+bool mta_encoding_may_go_unread(const struct mta_queue *queue,
+                                const struct mta_encoding_offer *offer);
 /* The peer has accepted it. */
-void mta_encoding_taken(struct mta *mta, const struct mta_item *item, const struct mta_offer *offer,
-                        const char *mts_id);
+void mta_encoding_taken(struct mta *mta, const struct mta_item *item,
+                        const struct mta_encoding_offer *offer, const char *mts_id);
 /* The peer has refused it, or hung up when all of it was sent. Changes when the next attempt is
  * made, and whether this one counts, if that is part of the search for an encoding. */
-void mta_encoding_denied(struct mta *mta, struct mta_item *item, const struct mta_offer *offer,
-                         struct mta_failed *failed);
+void mta_encoding_denied(struct mta *mta, struct mta_item *item,
+                         const struct mta_encoding_offer *offer, struct mta_failed *failed);
 /* The peer has sent the work's object. */
-void mta_encoding_seen(const struct mta_work *w, struct mta_queue *queue);
+void mta_encoding_learn(const struct mta_work *w, struct mta_queue *queue);

@@ -7,13 +7,13 @@
 #include "mta/work/work.h"
 
 /* For the work's object in this queue, by the configuration in force; packed. */
-uint32_t mta_terms_for(const struct mta_work *w, struct mta_queue *queue);
+uint32_t mta_rules_for(const struct mta_work *w, struct mta_queue *queue);
 /* Those that are stored with the work's item. */
-uint32_t mta_terms_of(const struct mta_work *w);
-struct mta_takes mta_terms_unpack(uint32_t terms);
+uint32_t mta_rules_of(const struct mta_work *w);
+struct mta_capabilities mta_rules_unpack(uint32_t rules);
 /* Has the configuration changed since they were stored? */
-bool mta_terms_are_old(const struct mta_work *w);
+bool mta_rules_are_outdated(const struct mta_work *w);
 /* May the next hop have a copy, or the beginning of one, that was made by them? */
-bool mta_terms_are_binding(const struct mta_item *item);
+bool mta_rules_are_binding(const struct mta_item *item);
 /* Replaces the item by one with the terms of today. */
-void mta_terms_renew(struct mta_work *w);
+void renew_rules(struct mta_work *w);

@@ -205,17 +205,17 @@ static void delivered(struct mta_work *w, uint32_t i, const struct mta_verdict *
         .type_of_user = v->type_of_user,
     };
 
-    mta_work_note_delivered(w, i);
-    mta_work_end_redirections(w, i);
-    mta_work_note_stood_in(w, i);
-    mta_work_outcome(w, &outcome);
+    mta_dedup_note_delivered(w, i);
+    mta_redirect_note_end(w, i);
+    mta_dedup_note_deputy_copy(w, i);
+    mta_report_add_outcome(w, &outcome);
     if (w->kind == STORE_PROBE) {
         MTA_WORK_EVENT(w, EVENT_PROBE_ANSWERED, EV_STR("mts-id", w->mts_id),
                        EV_INT("recipient", mta_work_recipient_number(w, i)), EV_STR("mailbox", dn),
                        EV_STR("to", mta_work_recipient(w, i)));
         return;
     }
-    mta_work_note_copy(w, i, dn, false);
+    mta_dedup_note_copy(w, i, dn, false);
     w->deliveries++;
     w->root->counters->delivered++;
     mta_track_delivered(w, i, dn);
@@ -228,15 +228,15 @@ static void delivered(struct mta_work *w, uint32_t i, const struct mta_verdict *
 /* Lists may lead to one mailbox in several ways. */
 static bool is_served(struct mta_work *w, uint32_t i, const char *dn)
 {
-    if (!mta_work_has_copy(w, i, dn))
+    if (!mta_dedup_has_copy(w, i, dn))
         return false;
-    mta_work_note_delivered(w, i);
-    mta_work_end_redirections(w, i);
-    if (mta_work_spare_copy(w, i, dn))
-        mta_work_outcome(w, &(struct mts_outcome){.recipient = i,
-                                                  .delivered = true,
-                                                  .delivery_ms = mta_wall(w->mta),
-                                                  .type_of_user = MTS_USER_PRIVATE});
+    mta_dedup_note_delivered(w, i);
+    mta_redirect_note_end(w, i);
+    if (mta_dedup_spare_copy(w, i, dn))
+        mta_report_add_outcome(w, &(struct mts_outcome){.recipient = i,
+                                                        .delivered = true,
+                                                        .delivery_ms = mta_wall(w->mta),
+                                                        .type_of_user = MTS_USER_PRIVATE});
     return true;
 }
 
@@ -253,7 +253,7 @@ static void deliver(struct mta_work *w, uint32_t i, const void *mailbox)
     const struct mta_local *local = &w->mta->local;
     const struct mta_delivery d = {
         .txn = w->txn,
-        .answers = mta_work_answers(w),
+        .lookups = mta_work_lookups(w),
         .object_id = w->object_id,
         .apdu = &w->apdu,
         .recipient = i,
@@ -265,22 +265,22 @@ static void deliver(struct mta_work *w, uint32_t i, const void *mailbox)
 
     if (demands_too_much(w, &mta_work_abridged(w)->extensions, MTS_ROLE_DELIVERY) ||
         demands_too_much(w, &recipient(w, i)->extensions, MTS_ROLE_DELIVERY)) {
-        mta_work_fail(w, i, MTS_UNABLE_TO_TRANSFER, MTS_UNSUPPORTED_CRITICAL_FUNCTION,
-                      "an extension critical for delivery is not supported");
+        mta_fail_recipient(w, i, MTS_UNABLE_TO_TRANSFER, MTS_UNSUPPORTED_CRITICAL_FUNCTION,
+                           "an extension critical for delivery is not supported");
         return;
     }
     if (lacks_conversion(w, i)) {
-        mta_work_fail(w, i, MTS_CONVERSION_NOT_PERFORMED, MTS_CONVERSION_IMPRACTICAL,
-                      "a conversion was asked for, and this MTA makes none");
+        mta_fail_recipient(w, i, MTS_CONVERSION_NOT_PERFORMED, MTS_CONVERSION_IMPRACTICAL,
+                           "a conversion was asked for, and this MTA makes none");
         return;
     }
-    if (!mta_work_may_deliver(w, i) || is_served(w, i, local->dn(local->ctx, mailbox)))
+    if (!mta_dedup_may_deliver(w, i) || is_served(w, i, local->dn(local->ctx, mailbox)))
         return;
     local->deliver(local->ctx, mailbox, &d, &v);
     if (v.delivered)
         delivered(w, i, &v, local->dn(local->ctx, mailbox));
     else
-        mta_work_fail(w, i, v.reason, v.diagnostic, v.text);
+        mta_fail_recipient(w, i, v.reason, v.diagnostic, v.text);
 }
 
 /* A deputy comes before the tests of a delivery, which its MTA may pass. */
@@ -290,15 +290,15 @@ static void to_mailbox(struct mta_work *w, uint32_t i, const void *mailbox)
     const char *dn = local->dn(local->ctx, mailbox);
     struct mta_verdict v;
     const int error =
-        local->screen(local->ctx, mailbox, mta_work_abridged(w), mta_work_answers(w), &v);
+        local->screen(local->ctx, mailbox, mta_work_abridged(w), mta_work_lookups(w), &v);
 
     if (error)
         w->error = error;
     else if (v.delivered)
         deliver(w, i, mailbox);
-    else if (!mta_work_has_copy(w, i, dn))
-        mta_work_turn_away(w, i, &v);
-    else if (mta_work_may_deliver(w, i)) /* the first copy may have filled it */
+    else if (!mta_dedup_has_copy(w, i, dn))
+        mta_redirect_or_fail(w, i, &v);
+    else if (mta_dedup_may_deliver(w, i)) /* the first copy may have filled it */
         is_served(w, i, dn);
 }
 
@@ -330,10 +330,10 @@ static void no_way(struct mta_work *w, uint32_t i, enum mta_no_route why)
                    EV_INT("recipient", mta_work_recipient_number(w, i)),
                    EV_STR("to", mta_work_recipient(w, i)),
                    EV_STR("originator", mta_work_originator(w)), EV_STR("detail", detail));
-    mta_work_fail(w, i, r->reason, r->diagnostic, r->text);
+    mta_fail_recipient(w, i, r->reason, r->diagnostic, r->text);
 }
 
-void mta_work_fail_loop(struct mta_work *w, uint32_t recipient)
+void mta_fail_loop(struct mta_work *w, uint32_t recipient)
 {
     static const char why[] =
         "it has come back and would go over the same connector again, without "
@@ -345,7 +345,7 @@ void mta_work_fail_loop(struct mta_work *w, uint32_t recipient)
     if (w->kind == STORE_REPORT)
         mta_report_drop(w, why, true);
     else
-        mta_work_fail(w, recipient, MTS_UNABLE_TO_TRANSFER, MTS_LOOP_DETECTED, why);
+        mta_fail_recipient(w, recipient, MTS_UNABLE_TO_TRANSFER, MTS_LOOP_DETECTED, why);
 }
 
 /* Only this recipient fails; the others get the message (R2.3). */
@@ -358,7 +358,7 @@ static void refuse_malformed(struct mta_work *w, uint32_t i)
                    EV_STR("connector", w->source), EV_INT("recipient", r->number),
                    EV_STR("originator", mta_work_originator(w)),
                    EV_STR("to", mta_work_recipient(w, i)), EV_STR("detail", r->unread));
-    mta_work_fail(w, i, MTS_UNABLE_TO_TRANSFER, MTS_PROTOCOL_VIOLATION, why);
+    mta_fail_recipient(w, i, MTS_UNABLE_TO_TRANSFER, MTS_PROTOCOL_VIOLATION, why);
 }
 
 /* Whoever asks for no report would never learn that the address is gone. Receipts are such mail,
@@ -371,7 +371,7 @@ static const void *mailbox_for_receipt(struct mta_work *w, const struct mts_reci
 
     if (w->kind == STORE_MESSAGE && recipient_count(w) == 1 && !mta_work_expansions(w).count &&
         !mts_report_rule(&r->indicators)->user_failure)
-        error = mta_former_holder_at(mta_work_answers(w), &r->name.address, MTS_NO_TIME, w->arena,
+        error = mta_former_holder_at(mta_work_lookups(w), &r->name.address, MTS_NO_TIME, w->arena,
                                      &holder);
     if (error)
         w->error = error;
@@ -396,18 +396,18 @@ void mta_decide_recipient(struct mta_work *w, uint32_t i)
     if (w->error)
         return;
     if (mailbox) {
-        if (!mta_work_has_stood_in(w, i))
+        if (!mta_dedup_deputy_has_copy(w, i))
             to_mailbox(w, i, mailbox);
         return;
     }
     if (demands_too_much(w, &r->extensions, MTS_ROLE_RELAY)) {
-        mta_work_fail(w, i, MTS_UNABLE_TO_TRANSFER, MTS_UNSUPPORTED_CRITICAL_FUNCTION,
-                      "a recipient's extension critical for transfer is not supported");
+        mta_fail_recipient(w, i, MTS_UNABLE_TO_TRANSFER, MTS_UNSUPPORTED_CRITICAL_FUNCTION,
+                           "a recipient's extension critical for transfer is not supported");
         return;
     }
     if (mta_expand(w, i))
         return;
-    choice = mta_work_find_route(w, i, "");
+    choice = mta_route_recipient(w, i, "");
     if (!w->error && !choice.queue &&
         (choice.why == MTA_ROUTE_UNKNOWN || choice.why == MTA_ROUTE_NOT_SHARED))
         mailbox = mailbox_for_receipt(w, r);
@@ -417,10 +417,10 @@ void mta_decide_recipient(struct mta_work *w, uint32_t i)
         to_mailbox(w, i, mailbox);
     else if (!choice.queue)
         no_way(w, i, choice.why);
-    else if (mta_work_is_looping(w, i, &choice))
-        mta_work_fail_loop(w, i);
+    else if (mta_loop_is_found(w, i, &choice))
+        mta_fail_loop(w, i);
     else
-        mta_work_route(w, &choice, i);
+        mta_enqueue_recipient(w, &choice, i);
 }
 
 /* All recipients of a deferred object wait in one item, and are routed at its time (R2.9). */
@@ -444,13 +444,13 @@ static bool is_deferred(struct mta_work *w)
             all.index[all.count++] = i;
     }
     octets = mta_recipients_write(w->arena, &all);
-    item = all.count ? mta_work_item(w, w->mta->deferred, octets) : NULL;
+    item = all.count ? mta_enqueue_item(w, w->mta->deferred, octets) : NULL;
     if (!item)
         return false;
     item->next_ms = until;
-    mta_work_put_item(w, item, octets, "deferred delivery");
+    mta_enqueue_put_item(w, item, octets, "deferred delivery");
     for (size_t i = 0; w->resent_for && i < all.count; i++)
-        mta_work_log_resend(w, all.index[i]);
+        mta_resend_log(w, all.index[i]);
     mts_time_print_iso(until, text);
     MTA_WORK_EVENT(w, EVENT_DEFERRED_STARTED, EV_STR("mts-id", w->mts_id), EV_STR("until", text));
     return true;
@@ -485,11 +485,11 @@ static void decide_some(struct mta_work *w)
         if (!mta_work_is_responsible(w, w->decided))
             continue;
         if (w->refusal)
-            mta_work_fail(w, w->decided, w->refusal->reason, w->refusal->diagnostic,
-                          w->refusal->text);
+            mta_fail_recipient(w, w->decided, w->refusal->reason, w->refusal->diagnostic,
+                               w->refusal->text);
         else if (w->excused && !w->excused[w->decided])
-            mta_work_fail(w, w->decided, MTS_UNABLE_TO_TRANSFER, MTS_LOOP_DETECTED,
-                          "the trace shows that it has been here before");
+            mta_fail_recipient(w, w->decided, MTS_UNABLE_TO_TRANSFER, MTS_LOOP_DETECTED,
+                               "the trace shows that it has been here before");
         else
             mta_decide_recipient(w, w->decided);
     }
@@ -504,7 +504,7 @@ static void decide_report(struct mta_work *w)
     if (loop == MTS_LOOP_NONE)
         mta_decide_report(w);
     else
-        mta_work_dead_letter(w, 0, mts_loop_text(loop)); /* nothing is said of it: I4 */
+        mta_dead_letter(w, 0, mts_loop_text(loop)); /* nothing is said of it: I4 */
 }
 
 bool mta_decide(struct mta_work *w)
@@ -518,10 +518,10 @@ bool mta_decide(struct mta_work *w)
     if (first && is_settled(w))
         return true;
     if (w->decided == recipient_count(w))
-        return mta_work_report_some(w);
+        return mta_report_some(w);
     decide_some(w);
     if (w->decided < recipient_count(w))
         return false;
-    mta_work_queue(w);
-    return w->outcome_count <= MTA_RECIPIENTS_AT_ONCE && mta_work_report_some(w);
+    mta_enqueue_groups(w);
+    return w->outcome_count <= MTA_RECIPIENTS_AT_ONCE && mta_report_some(w);
 }

@@ -17,7 +17,7 @@ struct expansion {
     struct directory *directory; /* as it was at the start, whatever changes between portions */
     const struct conf_object *list;
     uint32_t recipient;
-    const struct mta_handed_on *handed_on;
+    const struct mta_redirectors *redirectors;
     const char *passed[MTA_LIST_DEPTH]; /* keys of the lists in the history, and of this one */
     size_t passed_count;
     struct mts_envelope envelope; /* of the copies, without recipients */
@@ -42,9 +42,9 @@ static void refuse(struct mta_work *w, uint32_t i, const struct conf_object *lis
     MTA_WORK_EVENT(w, EVENT_LIST_REFUSED, EV_STR("mts-id", w->mts_id),
                    EV_STR("originator", mta_work_originator(w)), EV_STR("list", list->dn),
                    EV_STR("detail", why));
-    mta_work_fail(w, i, MTS_UNABLE_TO_TRANSFER, diagnostic,
-                  diagnostic == MTS_NO_DL_SUBMIT_PERMISSION ? "the sender may not use this list"
-                                                            : why);
+    mta_fail_recipient(
+        w, i, MTS_UNABLE_TO_TRANSFER, diagnostic,
+        diagnostic == MTS_NO_DL_SUBMIT_PERMISSION ? "the sender may not use this list" : why);
 }
 
 /* R4.4b. The work has the history from before the list, which is the way of the report. */
@@ -55,11 +55,11 @@ static void succeed(struct mta_work *w, uint32_t i, bool reported)
                                         .delivery_ms = mta_wall(w->mta),
                                         .type_of_user = MTS_USER_DL};
 
-    if (!mta_work_may_deliver(w, i))
+    if (!mta_dedup_may_deliver(w, i))
         return;
-    mta_work_note_delivered(w, i);
+    mta_dedup_note_delivered(w, i);
     if (reported)
-        mta_work_outcome(w, &outcome);
+        mta_report_add_outcome(w, &outcome);
 }
 
 static void log_loop(struct mta_work *w, const struct conf_object *list, const char *to)
@@ -225,7 +225,7 @@ static int copy_for_some(struct mta_work *w, struct expansion *x, struct arena *
     if (error || envelope.recipients.count == 0)
         return error;
     x->served += envelope.recipients.count;
-    error = mta_derive_message(w, &envelope, MTS_DL_OPERATION, x->handed_on);
+    error = mta_decide_further(w, &envelope, MTS_DL_OPERATION, x->redirectors);
     if (!error)
         mta_track_members(w, x->list->dn, &envelope.recipients, arena);
     return error;
@@ -277,16 +277,16 @@ static void release(struct mta_task *task)
 
 /* If the message is for the list itself too, this expansion may serve the members for both. Then no
  * mailbox whose deputy it is must bar their way. */
-static const struct mta_handed_on *who_has_handed_on(struct mta_work *w, const struct expansion *x)
+static const struct mta_redirectors *redirectors_of(struct mta_work *w, const struct expansion *x)
 {
     const struct mta_claim named = {.fact = MTA_FACT_SERVED, .party = x->list->dn};
-    struct mta_handed_on *last;
+    struct mta_redirectors *last;
 
     if (!is_redirected(w, x->recipient) || mta_claim_exists(w, &named))
-        return w->handed_on;
+        return w->redirectors;
     last = arena_alloc(w->arena, sizeof(*last));
     if (last)
-        *last = (struct mta_handed_on){recipient_of(w, x->recipient), w->handed_on};
+        *last = (struct mta_redirectors){recipient_of(w, x->recipient), w->redirectors};
     else
         w->error = X4_ENOMEM;
     return last;
@@ -305,14 +305,14 @@ static bool begin(struct mta_work *w, const struct expansion *draft, struct ber_
         fail(w, draft, error);
         return false;
     }
-    x->handed_on = who_has_handed_on(w, x);
+    x->redirectors = redirectors_of(w, x);
     read_passed(w, x, w->arena);
     x->passed[x->passed_count++] = x->list->dn;
     x->directory = directory_ref(w->mta->settings->directory);
     mta_work_add_task(w, &x->task);
     mta_list_claim_way(w, x->recipient, x->list);
-    mta_team_note_expansion(w, x->recipient, x->list);
-    mta_work_track(w, "expanded",
+    mta_list_deputy_note_expansion(w, x->recipient, x->list);
+    mta_track_work(w, "expanded",
                    json_pack("{s:s, s:s, s:I}", "list", x->list->dn, "address",
                              mta_work_recipient(w, x->recipient), "members",
                              (json_int_t)conf_count(x->list, "members")));
@@ -332,7 +332,7 @@ static void take(struct mta_work *w, const struct expansion *draft, struct ber_l
     else
         return;
     note_absent(w, draft->recipient);
-    mta_work_note_copy(w, draft->recipient, draft->list->dn, true);
+    mta_dedup_note_copy(w, draft->recipient, draft->list->dn, true);
 }
 
 /* ---- the tests ------------------------------------------------------------------------------- */
@@ -363,15 +363,15 @@ static bool reaches_nobody(struct mta_work *w, const struct conf_object *list)
 static void end_second_visit(struct mta_work *w, uint32_t i, const struct conf_object *list,
                              bool is_loop)
 {
-    if (is_redirected(w, i) && !mta_team_stands_in(w, i, list)) {
-        mta_work_fail(w, i, MTS_UNABLE_TO_TRANSFER, MTS_REDIRECTION_LOOP_DETECTED,
-                      "redirected to a list whose members all lead back to it");
+    if (is_redirected(w, i) && !mta_list_deputy_has_taker(w, i, list)) {
+        mta_fail_recipient(w, i, MTS_UNABLE_TO_TRANSFER, MTS_REDIRECTION_LOOP_DETECTED,
+                           "redirected to a list whose members all lead back to it");
     } else if (is_loop) {
         if (!is_redirected(w, i))
             log_loop(w, list, mta_work_recipient(w, i));
-        mta_work_spare_copy(w, i, list->dn);
+        mta_dedup_spare_copy(w, i, list->dn);
     } else {
-        succeed(w, i, mta_work_spare_copy(w, i, list->dn));
+        succeed(w, i, mta_dedup_spare_copy(w, i, list->dn));
     }
 }
 
@@ -396,15 +396,16 @@ static void decide(struct mta_work *w, uint32_t i, const struct conf_object *lis
     read_passed(w, &x, &scratch);
     is_loop = has_passed(&x, list->dn);
     arena_free(&scratch);
-    if (is_loop || mta_work_has_copy(w, i, list->dn)) {
+    if (is_loop || mta_dedup_has_copy(w, i, list->dn)) {
         end_second_visit(w, i, list, is_loop);
     } else if (is_redirected(w, i) && reaches_nobody(w, list)) {
         refuse(w, i, list, MTS_DL_EXPANSION_FAILURE, MTA_TO_AN_EMPTY_LIST);
     } else if (accepts(w, i, list, history.count)) {
         if (w->kind == STORE_PROBE)
             answer_probe(w, i, list);
-        else if (mta_circle_ends(w, i))
-            mta_work_fail(w, i, MTS_UNABLE_TO_TRANSFER, MTS_LOOP_DETECTED, MTA_KEEPS_COMING_BACK);
+        else if (mta_resubmission_ends_loop(w, i))
+            mta_fail_recipient(w, i, MTS_UNABLE_TO_TRANSFER, MTS_LOOP_DETECTED,
+                               MTA_KEEPS_COMING_BACK);
         else
             take(w, &x, history);
     }
@@ -414,8 +415,8 @@ bool mta_expand(struct mta_work *w, uint32_t i)
 {
     const struct conf_object *list = mta_work_list(w, &recipient_of(w, i)->name);
 
-    if (list && !mta_list_end_hidden_loop(w, i, list) && !mta_team_end_unnamed_return(w, i, list) &&
-        mta_work_may_deliver(w, i))
+    if (list && !mta_list_end_hidden_loop(w, i, list) &&
+        !mta_list_deputy_fail_unnamed(w, i, list) && mta_dedup_may_deliver(w, i))
         decide(w, i, list);
     return list != NULL;
 }

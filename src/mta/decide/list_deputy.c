@@ -20,9 +20,10 @@ struct search {
     size_t returned; /* members whose copies are known to have come back */
 };
 
-static struct mta_claim led_back(const struct conf_object *team, const char *member)
+static struct mta_claim led_back(const struct conf_object *deputy_list, const char *member)
 {
-    return (struct mta_claim){.fact = MTA_FACT_LED_BACK, .party = member, .passage = team->dn};
+    return (struct mta_claim){
+        .fact = MTA_FACT_LED_BACK, .party = member, .passage = deputy_list->dn};
 }
 
 /* What is known of the team as a whole. The words are a stored format. */
@@ -30,10 +31,11 @@ static struct mta_claim led_back(const struct conf_object *team, const char *mem
 #define RELIED_ON "relied on"            /* only members elsewhere may have the message */
 #define UNNAMED   "unnamed has returned" /* a copy without histories, perhaps a member's */
 
-static struct mta_claim of_team(const struct conf_object *team, const char *word, int64_t number)
+static struct mta_claim of_team(const struct conf_object *deputy_list, const char *word,
+                                int64_t number)
 {
     return (struct mta_claim){
-        .fact = MTA_FACT_LED_BACK, .party = team->dn, .passage = word, .number = number};
+        .fact = MTA_FACT_LED_BACK, .party = deputy_list->dn, .passage = word, .number = number};
 }
 
 static void note_exempted(struct mta_work *w)
@@ -61,9 +63,9 @@ static const char *key_of(struct mta_work *w, const struct or_name *name, struct
 
 /* Two nodes may each take the other's member for one who has the message. So returns are numbered,
  * and the node that loses its number decides again. */
-static void number_return(struct mta_work *w, const struct conf_object *team)
+static void number_return(struct mta_work *w, const struct conf_object *deputy_list)
 {
-    struct mta_claim claim = led_back(team, team->dn);
+    struct mta_claim claim = led_back(deputy_list, deputy_list->dn);
 
     claim.number = 1;
     if (!mta_claim_note(w, &claim))
@@ -78,7 +80,7 @@ static void number_return(struct mta_work *w, const struct conf_object *team)
 
 /* The member is the name with which the redirections began. If it is in a list of another MTA,
  * nothing shows that this list has anybody else. */
-static void note_return(struct mta_work *w, uint32_t i, const struct conf_object *team)
+static void note_return(struct mta_work *w, uint32_t i, const struct conf_object *deputy_list)
 {
     const struct mts_recipient *r =
         BER_ITEM(mta_work_envelope(w)->recipients, struct mts_recipient, i);
@@ -89,15 +91,15 @@ static void note_return(struct mta_work *w, uint32_t i, const struct conf_object
     struct mta_claim claim;
 
     if (w->mta->cluster)
-        number_return(w, team);
+        number_return(w, deputy_list);
     if (history.count > 0) {
-        claim = led_back(team, key_of(w, &first->intended.name, &scratch));
+        claim = led_back(deputy_list, key_of(w, &first->intended.name, &scratch));
         mta_claim_add(w, &claim);
     }
     for (size_t n = 0; n < lists.count && n < MTA_LIST_DEPTH; n++) {
-        claim =
-            led_back(team, key_of(w, &BER_ITEM(lists, struct mts_dl_expansion, n)->name, &scratch));
-        if (strcmp(claim.party, team->dn) != 0)
+        claim = led_back(deputy_list,
+                         key_of(w, &BER_ITEM(lists, struct mts_dl_expansion, n)->name, &scratch));
+        if (strcmp(claim.party, deputy_list->dn) != 0)
             mta_claim_add(w, &claim);
     }
     arena_free(&scratch);
@@ -117,7 +119,7 @@ static enum taker visit_later(struct search *s, const struct conf_object *list)
 /* Behind 1984 P1 a member's copy has no history, so its failure would not reach the list. */
 static enum taker judge_elsewhere(struct mta_work *w, const struct or_address *to)
 {
-    return mta_work_usual_route(w, to).to_1984 ? NOBODY : ELSEWHERE;
+    return mta_route_address(w, to).to_1984 ? NOBODY : ELSEWHERE;
 }
 
 static enum taker follow_mailbox(struct search *s, const struct mta_party *member,
@@ -125,13 +127,13 @@ static enum taker follow_mailbox(struct search *s, const struct mta_party *membe
 {
     struct mta_work *w = s->w;
     const struct mta_route_question question = {.to = &member->name.address, .is_brief = true};
-    struct mta_route_followed f;
+    struct mta_route_resolved f;
     int error;
 
     /* The message may have filled it. */
     if (mta_claim_exists(w, &(struct mta_claim){.fact = MTA_FACT_SERVED, .party = member->key}))
         return HERE;
-    error = mta_route_follow(mta_work_answers(w), question, arena, &f);
+    error = mta_route_resolve(mta_work_lookups(w), question, arena, &f);
     if (error) {
         w->error = error;
         return NOBODY;
@@ -171,9 +173,9 @@ static enum taker judge_member(struct search *s, const struct conf_object *list,
 /* Reads one portion of members at most. If all of these lead back, that is reported. Behind the
  * first taker it looks at as many more as have come back, whose answers the next round of the
  * decision may need: else it would take a round for each. */
-static enum taker find_taker(struct mta_work *w, const struct conf_object *team)
+static enum taker find_taker(struct mta_work *w, const struct conf_object *deputy_list)
 {
-    struct search s = {.w = w, .lists = {team}, .count = 1};
+    struct search s = {.w = w, .lists = {deputy_list}, .count = 1};
     enum taker taker = NOBODY;
     size_t read = 0, most = MTA_MEMBERS_AT_ONCE;
 
@@ -199,7 +201,8 @@ static enum taker find_taker(struct mta_work *w, const struct conf_object *team)
 }
 
 /* Thousands of members may be away, so an answer that cannot change is kept for the transaction. */
-bool mta_team_stands_in(struct mta_work *w, uint32_t recipient, const struct conf_object *list)
+bool mta_list_deputy_has_taker(struct mta_work *w, uint32_t recipient,
+                               const struct conf_object *list)
 {
     const struct mta_claim taken = {.fact = MTA_FACT_TAKEN, .party = list->dn};
     const struct mta_claim deserted = led_back(list, list->dn);
@@ -225,7 +228,8 @@ bool mta_team_stands_in(struct mta_work *w, uint32_t recipient, const struct con
 
 /* ---- copies that come back without their histories ------------------------------------------- */
 
-void mta_team_note_expansion(struct mta_work *w, uint32_t recipient, const struct conf_object *list)
+void mta_list_deputy_note_expansion(struct mta_work *w, uint32_t recipient,
+                                    const struct conf_object *list)
 {
     const struct mta_claim expanded =
         of_team(list, EXPANDED, mta_work_recipient_number(w, recipient));
@@ -235,8 +239,8 @@ void mta_team_note_expansion(struct mta_work *w, uint32_t recipient, const struc
 
 /* Members have the number of their list. Nothing shows whose copy this is, so from now on no member
  * elsewhere counts. */
-bool mta_team_end_unnamed_return(struct mta_work *w, uint32_t recipient,
-                                 const struct conf_object *list)
+bool mta_list_deputy_fail_unnamed(struct mta_work *w, uint32_t recipient,
+                                  const struct conf_object *list)
 {
     const struct mta_claim expanded =
         of_team(list, EXPANDED, mta_work_recipient_number(w, recipient));
@@ -250,7 +254,7 @@ bool mta_team_end_unnamed_return(struct mta_work *w, uint32_t recipient,
         number_return(w, list);
     if (!mta_claim_is_stored(w, &relied_on))
         return false;
-    mta_work_give_up(
+    mta_fail_finally(
         w,
         &(struct mts_outcome){
             .recipient = recipient,

@@ -60,7 +60,7 @@ static int derive(struct mta_work *w, const struct mta_redirected *batch, struct
     for (const struct renamed *r = batch->first; r; r = r->next)
         all[disclose ? r->recipient : n++] = (struct mts_recipient){.raw = r->octets};
     env.recipients = (struct ber_list){.items = all, .count = disclose ? env.recipients.count : n};
-    return mta_derive_message(w, &env, MTS_REDIRECTED, w->handed_on);
+    return mta_decide_further(w, &env, MTS_REDIRECTED, w->redirectors);
 }
 
 static bool send_on(struct mta_work *w, struct mta_task *task)
@@ -78,7 +78,7 @@ static bool send_on(struct mta_work *w, struct mta_task *task)
     arena_free(&arena);
     for (const struct renamed *r = batch->first; r && error && !w->error; r = r->next) {
         failure.recipient = r->recipient;
-        mta_work_give_up(w, &failure);
+        mta_fail_finally(w, &failure);
     }
     return true;
 }
@@ -154,13 +154,13 @@ static int prepare(struct mta_work *w, struct redirection *r)
 /* R3.3d */
 static bool is_loop(const struct redirection *r)
 {
-    bool seen = r->history.count > MTA_REDIRECTIONS;
+    bool profile = r->history.count > MTA_REDIRECTIONS;
 
-    for (size_t i = 0; i < r->history.count && !seen; i++)
-        seen = or_address_equal(
+    for (size_t i = 0; i < r->history.count && !profile; i++)
+        profile = or_address_equal(
             &BER_ITEM(r->history, struct mts_redirection, i)->intended.name.address,
             &r->to.address);
-    return seen;
+    return profile;
 }
 
 static void tell(struct mta_work *w, const struct redirection *r, enum result result)
@@ -176,7 +176,7 @@ static void tell(struct mta_work *w, const struct redirection *r, enum result re
                    EV_STR("intended", from), EV_SLICE("to", buf_view(&to)),
                    EV_STR("detail", r->why));
     if (result == REDIRECTED)
-        mta_work_track(w, "redirected",
+        mta_track_work(w, "redirected",
                        json_pack("{s:s, s:I, s:s*, s:s*}", "address", from, "recipient",
                                  (json_int_t)number, "to", buf_cstr(&to), "detail", r->why));
     buf_free(&to);
@@ -232,7 +232,7 @@ static int rename_recipient(struct mta_work *w, struct redirection *r)
         error = add_to_batch(w, r->recipient, &fields);
     if (error)
         return error;
-    mta_work_note_delivered(w, r->recipient);
+    mta_dedup_note_delivered(w, r->recipient);
     if (*w->source) {
         const struct mta_claim start = claim_of_start(w, r->recipient);
 
@@ -256,7 +256,7 @@ static struct mta_claim claim_of_end(struct mta_work *w, uint32_t i, struct aren
     return claim;
 }
 
-void mta_work_end_redirections(struct mta_work *w, uint32_t i)
+void mta_redirect_note_end(struct mta_work *w, uint32_t i)
 {
     struct arena scratch;
     struct mta_claim claim;
@@ -294,7 +294,7 @@ static bool give_up_circle(struct mta_work *w, uint32_t i)
 
     if (!mta_claim_add(w, &looped))
         return false;
-    mta_work_give_up(w, &(struct mts_outcome){.recipient = i,
+    mta_fail_finally(w, &(struct mts_outcome){.recipient = i,
                                               .reason = MTS_UNABLE_TO_TRANSFER,
                                               .diagnostic = MTS_REDIRECTION_LOOP_DETECTED,
                                               .supplementary = MTA_IN_A_CIRCLE});
@@ -315,8 +315,8 @@ static bool is_back_with_new_trace(struct mta_work *w, uint32_t i)
 {
     const struct mts_envelope *env = mta_work_envelope(w);
 
-    return !mts_trace_begins_with(&env->trace, &env->identifier.gdi) && mta_circle_is_closed(w) &&
-           !was_redirected(w, i);
+    return !mts_trace_begins_with(&env->trace, &env->identifier.gdi) &&
+           mta_resubmission_has_returned(w) && !was_redirected(w, i);
 }
 
 /* For a recipient that looks like a duplicate or a loop, and has or leads to this name. */
@@ -324,13 +324,13 @@ static bool end_at_team(struct mta_work *w, uint32_t i, const struct or_name *na
 {
     const struct conf_object *list = mta_work_list(w, name);
 
-    return list && mta_team_end_unnamed_return(w, i, list);
+    return list && mta_list_deputy_fail_unnamed(w, i, list);
 }
 
 /* Has it left for an MTA of this domain, and may it have passed 1984 P1 since? */
 static bool may_be_back(struct mta_work *w, const struct redirection *r)
 {
-    const struct mta_route route = mta_work_usual_route(w, &r->to.address);
+    const struct mta_route route = mta_route_address(w, &r->to.address);
     const struct mta_claim start = claim_of_start(w, r->recipient);
 
     return route.queue && route.trace != MTA_TRACE_EXTERNAL &&
@@ -348,8 +348,8 @@ static enum result redirect(struct mta_work *w, struct redirection r)
     if (!error && is_loop(&r)) {
         result = LOOPS;
         tell(w, &r, result);
-    } else if (!error && mta_work_may_deliver(w, r.recipient)) {
-        if (mta_circle_ends(w, r.recipient))
+    } else if (!error && mta_dedup_may_deliver(w, r.recipient)) {
+        if (mta_resubmission_ends_loop(w, r.recipient))
             result = LOOPS;
         else
             error = rename_recipient(w, &r);
@@ -372,12 +372,13 @@ static void to_deputy(struct mta_work *w, uint32_t i, const struct mta_verdict *
         w, (struct redirection){i, MTS_REDIRECT_RECIPIENT_ASSIGNED, v->deputy, .why = v->text});
 
     if (result == LOOPS)
-        mta_work_fail(w, i, MTS_UNABLE_TO_TRANSFER, MTS_REDIRECTION_LOOP_DETECTED, MTA_IN_A_CIRCLE);
+        mta_fail_recipient(w, i, MTS_UNABLE_TO_TRANSFER, MTS_REDIRECTION_LOOP_DETECTED,
+                           MTA_IN_A_CIRCLE);
     else if (result == NOT_POSSIBLE)
-        mta_work_fail(w, i, v->reason, v->diagnostic, v->text);
+        mta_fail_recipient(w, i, v->reason, v->diagnostic, v->text);
 }
 
-void mta_work_turn_away(struct mta_work *w, uint32_t i, const struct mta_verdict *v)
+void mta_redirect_or_fail(struct mta_work *w, uint32_t i, const struct mta_verdict *v)
 {
     const struct ber_list *extensions = &mta_work_abridged(w)->extensions;
 
@@ -386,10 +387,11 @@ void mta_work_turn_away(struct mta_work *w, uint32_t i, const struct mta_verdict
                        EV_STR("originator", mta_work_originator(w)),
                        EV_STR("to", mta_work_recipient(w, i)), EV_STR("detail", v->detail));
     if (!v->deputy)
-        mta_work_fail(w, i, v->reason, v->diagnostic, v->text);
+        mta_fail_recipient(w, i, v->reason, v->diagnostic, v->text);
     else if (mts_extension_enum(extensions, MTS_EXT_RECIPIENT_REASSIGNMENT_PROHIBITED))
-        mta_work_fail(w, i, MTS_UNABLE_TO_TRANSFER, MTS_RECIPIENT_REASSIGNMENT_NOT_ALLOWED,
-                      "the recipient has a deputy, and the originator has prohibited redirection");
+        mta_fail_recipient(
+            w, i, MTS_UNABLE_TO_TRANSFER, MTS_RECIPIENT_REASSIGNMENT_NOT_ALLOWED,
+            "the recipient has a deputy, and the originator has prohibited redirection");
     else
         to_deputy(w, i, v);
 }
@@ -426,13 +428,13 @@ static bool may_go_elsewhere(struct mta_work *w, const struct mts_outcome *failu
 {
     const int64_t latest = mts_latest_delivery_time(mta_work_abridged(w), w->arrival_ms);
 
-    return !w->refusal && !w->is_ordered_back && w->kind != STORE_QUARANTINE &&
+    return !w->refusal && !w->is_returned_by_operator && w->kind != STORE_QUARANTINE &&
            failure->diagnostic != MTS_PROTOCOL_VIOLATION &&
            (latest == MTS_NO_TIME || latest > mta_wall(w->mta)) &&
            !(w->replaced && w->replaced->in_doubt);
 }
 
-bool mta_work_rescue(struct mta_work *w, struct mts_outcome *failure)
+bool mta_redirect_failed(struct mta_work *w, struct mts_outcome *failure)
 {
     const uint32_t i = (uint32_t)failure->recipient;
     enum result result = NOT_POSSIBLE;

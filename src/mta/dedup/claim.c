@@ -92,7 +92,7 @@ static bool make_identity(struct mta_work *w, struct slice checksum, bool timed,
     return made;
 }
 
-bool mta_work_identity_with(struct mta_work *w, struct slice checksum, uint8_t out[MTA_DIGEST])
+bool mta_claim_identity_with(struct mta_work *w, struct slice checksum, uint8_t out[MTA_DIGEST])
 {
     return make_identity(w, checksum, true, out);
 }
@@ -104,10 +104,10 @@ static const uint8_t *timeless_identity(struct mta_work *w)
     return w->timeless;
 }
 
-const uint8_t *mta_work_identity(struct mta_work *w)
+const uint8_t *mta_claim_identity(struct mta_work *w)
 {
     if (!w->has_identity)
-        w->has_identity = mta_work_identity_with(w, w->next_history.checksum, w->identity);
+        w->has_identity = mta_claim_identity_with(w, w->next_history.checksum, w->identity);
     return w->identity;
 }
 
@@ -156,7 +156,7 @@ static void put_redirections(struct mta_work *w, const struct ber_list *extensio
     arena_free(&scratch);
 }
 
-const uint8_t *mta_work_lists(struct mta_work *w)
+const uint8_t *mta_claim_lists(struct mta_work *w)
 {
     const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
     struct buf text;
@@ -229,7 +229,7 @@ static void put_subject(struct mta_work *w, const struct mta_claim *claim, struc
         mts_identifier_print(&w->apdu.report.envelope.identifier, out);
         put_text(out, claim->result->content_identifier);
     } else {
-        buf_append(out, mta_work_identity(w), MTA_DIGEST);
+        buf_append(out, mta_claim_identity(w), MTA_DIGEST);
     }
 }
 
@@ -247,7 +247,7 @@ static void put_passage(struct mta_work *w, const struct mta_claim *claim, struc
     }
     put_redirections(w, claim->extensions, out);
     if (!claim->reader)
-        buf_append(out, mta_work_lists(w), MTA_DIGEST);
+        buf_append(out, mta_claim_lists(w), MTA_DIGEST);
 }
 
 /* Some peers stamp the trace anew at each attempt, so the end of a recipient is claimed without the
@@ -266,7 +266,7 @@ static void put_recipient(struct mta_work *w, const struct mta_claim *claim, str
     else if (is_timeless(w, claim))
         buf_append(out, timeless_identity(w), MTA_DIGEST);
     else
-        buf_append(out, claim->identity ? claim->identity : mta_work_identity(w), MTA_DIGEST);
+        buf_append(out, claim->identity ? claim->identity : mta_claim_identity(w), MTA_DIGEST);
     put_number(out, claim->resend_count);
     put_number(out, claim->number);
     put_address(w, claim->address, out);
@@ -283,7 +283,7 @@ static void put_party(struct mta_work *w, const struct mta_claim *claim, struct 
         put_text(out, env->content_identifier);
         buf_u8(out, claim->converted);
     } else {
-        buf_append(out, mta_work_identity(w), MTA_DIGEST);
+        buf_append(out, mta_claim_identity(w), MTA_DIGEST);
     }
     put_text(out, slice_str(claim->party));
     if (claim->passage) {
@@ -318,7 +318,7 @@ static bool has_timed_key(struct mta_work *w, struct mta_claim claim)
 
     if (!is_timeless(w, &claim))
         return false;
-    claim.identity = mta_work_identity(w);
+    claim.identity = mta_claim_identity(w);
     make_key(w, &claim, key);
     return mta_work_finds(w, key);
 }
@@ -355,13 +355,13 @@ static bool has_former_key(struct mta_work *w, const struct mta_claim *claim)
 
 bool mta_work_finds(struct mta_work *w, const uint8_t digest[MTA_DIGEST])
 {
-    return mta_answers_has_digest(mta_work_answers(w), digest);
+    return mta_lookup_digest(mta_work_lookups(w), digest);
 }
 
 /* A peer may name a recipient twice in one APDU. */
 static bool is_known(struct mta_work *w, const uint8_t key[MTA_DIGEST])
 {
-    return mta_answers_is_used(mta_work_answers(w), key) || mta_work_finds(w, key);
+    return mta_lookups_is_used(mta_work_lookups(w), key) || mta_work_finds(w, key);
 }
 
 bool mta_claim_exists(struct mta_work *w, const struct mta_claim *claim)
@@ -385,20 +385,20 @@ bool mta_claim_is_noted(struct mta_work *w, const struct mta_claim *claim)
     uint8_t key[MTA_DIGEST] = {0};
 
     make_key(w, claim, key);
-    return mta_answers_is_used(mta_work_answers(w), key);
+    return mta_lookups_is_used(mta_work_lookups(w), key);
 }
 
-bool mta_work_claim_briefly(struct mta_work *w, const uint8_t key[MTA_DIGEST], int64_t until_ms)
+bool mta_claim_briefly(struct mta_work *w, const uint8_t key[MTA_DIGEST], int64_t until_ms)
 {
     if (mta_work_finds(w, key))
         return false;
-    mta_answers_use(mta_work_answers(w), key, MTA_DIGEST_CLAIMED, until_ms);
+    mta_lookups_use(mta_work_lookups(w), key, MTA_DIGEST_CLAIMED, until_ms);
     return true;
 }
 
 static bool use_key(struct mta_work *w, const uint8_t key[MTA_DIGEST], enum mta_digest_use use)
 {
-    return mta_answers_use(mta_work_answers(w), key, use,
+    return mta_lookups_use(mta_work_lookups(w), key, use,
                            mta_wall(w->mta) + w->mta->settings->duplicate_ms);
 }
 

@@ -24,7 +24,7 @@ enum mta_fact {
     MTA_FACT_SERVED,   /* the mailbox or list has the message */
     MTA_FACT_BY_LIST,  /* the same, and a list was on the way; holds for any form of the content */
     MTA_FACT_LED_HERE, /* the redirections that began with this name have ended at this MTA */
-    MTA_FACT_STOOD_IN, /* delivered after a redirection, whatever its history */
+    MTA_FACT_DEPUTY_SERVED, /* delivered after a redirection, whatever its history */
     /* Of a list that stands in for its members, see team.c: */
     MTA_FACT_LED_BACK, /* the member's copy has come back to it, in any form of the content */
     MTA_FACT_EXEMPTED, /* the originator wants no copy for the party */
@@ -68,17 +68,17 @@ bool mta_claim_note(struct mta_work *work, const struct mta_claim *claim);
 void mta_claim_insist(struct mta_work *work, const struct mta_claim *claim);
 
 /* Claims a digest until then. False: another transaction has. */
-bool mta_work_claim_briefly(struct mta_work *work, const uint8_t key[MTA_DIGEST], int64_t until_ms);
+bool mta_claim_briefly(struct mta_work *work, const uint8_t key[MTA_DIGEST], int64_t until_ms);
 /* Is the digest in the store, as far as the decision knows (answers.h)? */
 bool mta_work_finds(struct mta_work *work, const uint8_t digest[MTA_DIGEST]);
 /* SHA-256; a failure is the work's error. */
 bool mta_work_hash(struct mta_work *work, const struct buf *text, uint8_t out[MTA_DIGEST]);
 /* A digest that identifies the object in every copy of one submission time. */
-const uint8_t *mta_work_identity(struct mta_work *work);
+const uint8_t *mta_claim_identity(struct mta_work *work);
 /* The one that a message would have if its content had this checksum. */
-bool mta_work_identity_with(struct mta_work *work, struct slice checksum, uint8_t out[MTA_DIGEST]);
+bool mta_claim_identity_with(struct mta_work *work, struct slice checksum, uint8_t out[MTA_DIGEST]);
 /* A digest of the lists that expanded the object, or that the report has passed. */
-const uint8_t *mta_work_lists(struct mta_work *work);
+const uint8_t *mta_claim_lists(struct mta_work *work);
 /* The list in an extension; empty if it is absent or cannot be decoded. */
 struct ber_list mta_work_history(struct mta_work *work, const struct ber_list *extensions,
                                  int number);

@@ -42,7 +42,7 @@ static bool is_submitted_here(const struct mta_work *w)
     return *w->source == '\0';
 }
 
-bool mta_work_may_deliver(struct mta_work *w, uint32_t recipient)
+bool mta_dedup_may_deliver(struct mta_work *w, uint32_t recipient)
 {
     struct mta_claim claim = mta_claim_for(w, recipient, MTA_FACT_DELIVERED);
 
@@ -52,7 +52,7 @@ bool mta_work_may_deliver(struct mta_work *w, uint32_t recipient)
     return log_duplicate(w);
 }
 
-void mta_work_note_delivered(struct mta_work *w, uint32_t recipient)
+void mta_dedup_note_delivered(struct mta_work *w, uint32_t recipient)
 {
     struct mta_claim claim = mta_claim_for(w, recipient, MTA_FACT_DELIVERED);
 
@@ -61,20 +61,20 @@ void mta_work_note_delivered(struct mta_work *w, uint32_t recipient)
         return;
     mta_claim_insist(w, &claim);
     if (w->resent_for || is_claimed(w, recipient, MTA_FACT_RETURNED))
-        mta_work_log_resend(w, recipient);
+        mta_resend_log(w, recipient);
 }
 
 /* A second copy may have lost the redirection history, and with it the claim of the first. */
 static struct mta_claim as_deputy(struct mta_work *w, uint32_t recipient)
 {
-    struct mta_claim claim = mta_claim_for(w, recipient, MTA_FACT_STOOD_IN);
+    struct mta_claim claim = mta_claim_for(w, recipient, MTA_FACT_DEPUTY_SERVED);
 
     claim.resend_count = 0;
     claim.bare = true;
     return claim;
 }
 
-bool mta_work_has_stood_in(struct mta_work *w, uint32_t recipient)
+bool mta_dedup_deputy_has_copy(struct mta_work *w, uint32_t recipient)
 {
     const struct mta_claim claim = as_deputy(w, recipient);
 
@@ -84,7 +84,7 @@ bool mta_work_has_stood_in(struct mta_work *w, uint32_t recipient)
     return true;
 }
 
-void mta_work_note_stood_in(struct mta_work *w, uint32_t recipient)
+void mta_dedup_note_deputy_copy(struct mta_work *w, uint32_t recipient)
 {
     const struct mta_claim claim = as_deputy(w, recipient);
 
@@ -113,7 +113,7 @@ static struct mta_claim copy_claim(struct mta_work *w, uint32_t recipient, const
 
 /* A later copy needs no history, which 1984 P1 drops. But a mailbox that the originator names twice
  * in one envelope gets two. */
-bool mta_work_has_copy(struct mta_work *w, uint32_t recipient, const char *dn)
+bool mta_dedup_has_copy(struct mta_work *w, uint32_t recipient, const char *dn)
 {
     const struct mta_claim served = copy_claim(w, recipient, dn, MTA_FACT_SERVED);
     struct mta_claim by_list = copy_claim(w, recipient, dn, MTA_FACT_BY_LIST);
@@ -129,7 +129,7 @@ bool mta_work_has_copy(struct mta_work *w, uint32_t recipient, const char *dn)
     return mta_claim_exists(w, &by_list);
 }
 
-void mta_work_note_copy(struct mta_work *w, uint32_t recipient, const char *dn, bool is_list)
+void mta_dedup_note_copy(struct mta_work *w, uint32_t recipient, const char *dn, bool is_list)
 {
     const struct mta_claim served = copy_claim(w, recipient, dn, MTA_FACT_SERVED);
     const struct mta_claim by_list = copy_claim(w, recipient, dn, MTA_FACT_BY_LIST);
@@ -141,11 +141,11 @@ void mta_work_note_copy(struct mta_work *w, uint32_t recipient, const char *dn, 
     mta_claim_insist(w, &served);
 }
 
-bool mta_work_spare_copy(struct mta_work *w, uint32_t recipient, const char *dn)
+bool mta_dedup_spare_copy(struct mta_work *w, uint32_t recipient, const char *dn)
 {
     MTA_WORK_EVENT(w, EVENT_ALREADY_SERVED, EV_STR("mts-id", w->mts_id),
                    EV_STR("to", mta_work_recipient(w, recipient)));
-    mta_work_track(
+    mta_track_work(
         w, "already-served",
         json_pack("{s:s, s:s}", "address", mta_work_recipient(w, recipient), "object", dn));
     return !mta_work_is_expanded(w);
@@ -160,9 +160,9 @@ static bool is_back_from_list(struct mta_work *w, uint32_t recipient)
         env ? BER_ITEM(env->recipients, struct mts_recipient, recipient) : NULL;
     const struct conf_object *own = r && !r->unread ? mta_work_party(w, &r->name).object : NULL;
 
-    if (!own || !mta_work_has_copy(w, recipient, own->dn))
+    if (!own || !mta_dedup_has_copy(w, recipient, own->dn))
         return false;
-    mta_work_spare_copy(w, recipient, own->dn);
+    mta_dedup_spare_copy(w, recipient, own->dn);
     return true;
 }
 
@@ -212,7 +212,7 @@ static bool was_reported(struct mta_work *w, uint32_t recipient)
 
 /* A report on one recipient of an unconfirmed item shows that the next hop has the item. It is then
  * responsible for all recipients. A report on a member may be about the copy of another list. */
-bool mta_work_has_arrived(struct mta_work *w)
+bool mta_dedup_has_arrived(struct mta_work *w)
 {
     const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
 
@@ -224,25 +224,25 @@ bool mta_work_has_arrived(struct mta_work *w)
     if (w->has_arrived)
         MTA_WORK_EVENT(w, EVENT_ARRIVED_UNCONFIRMED, EV_STR("mts-id", w->mts_id),
                        EV_STR("connector", w->replaced->queue->dn));
-    else if (mta_line_length(&w->mta->lines, &w->apdu))
+    else if (mta_serializer_count(&w->mta->lines, &w->apdu))
         w->error = X4_EBUSY;
     return w->has_arrived || w->error;
 }
 
 /* ---- given up -------------------------------------------------------------------------------- */
 
-bool mta_work_may_give_up(struct mta_work *w, uint32_t recipient, bool looped)
+bool mta_dedup_may_give_up(struct mta_work *w, uint32_t recipient, bool looped)
 {
-    if (mta_work_has_arrived(w))
+    if (mta_dedup_has_arrived(w))
         return false;
     if (is_submitted_here(w))
         return true;
-    if (!mta_work_may_deliver(w, recipient) || (looped && is_back_from_list(w, recipient)))
+    if (!mta_dedup_may_deliver(w, recipient) || (looped && is_back_from_list(w, recipient)))
         return false;
     if (is_claimed(w, recipient, looped ? MTA_FACT_RETURNED : MTA_FACT_LOOPED) ||
         !add_claim(w, recipient, looped ? MTA_FACT_LOOPED : MTA_FACT_RETURNED))
         return log_duplicate(w);
-    return !mta_work_was_returned(w, recipient) || log_duplicate(w);
+    return !mta_resend_was_returned(w, recipient) || log_duplicate(w);
 }
 
 /* ---- results for an originator --------------------------------------------------------------- */
@@ -310,7 +310,7 @@ static bool is_news(struct mta_work *w, const struct mts_reported_recipient *r)
     return news;
 }
 
-bool mta_work_filter_report(struct mta_work *w)
+bool mta_dedup_filter_report(struct mta_work *w)
 {
     const struct mts_report_content *content = &w->apdu.report.content;
     const size_t count = content->recipients.count;
@@ -321,7 +321,7 @@ bool mta_work_filter_report(struct mta_work *w)
         w->error = X4_ENOMEM;
         return false;
     }
-    mta_work_identity(w); /* before results are removed */
+    mta_claim_identity(w); /* before results are removed */
     for (size_t i = 0; i < count; i++) {
         const struct mts_reported_recipient *r =
             BER_ITEM(content->recipients, struct mts_reported_recipient, i);

@@ -61,15 +61,15 @@ static bool make_timeless_digest(struct mta_work *w, uint8_t out[MTA_DIGEST])
     return !w->error;
 }
 
-void mta_work_claim_apdu(struct mta_work *w, const uint8_t digest[MTA_DIGEST])
+void mta_apdu_claim(struct mta_work *w, const uint8_t digest[MTA_DIGEST])
 {
-    mta_answers_use(mta_work_answers(w), digest, MTA_DIGEST_CLAIMED,
+    mta_lookups_use(mta_work_lookups(w), digest, MTA_DIGEST_CLAIMED,
                     w->arrival_ms + w->mta->settings->duplicate_ms);
 }
 
 /* 0.2.0 knows an APDU only by its octets, and may be running on another node. So in a cluster these
  * are claimed too. */
-bool mta_work_is_repeated(struct mta_work *w, const uint8_t exact[MTA_DIGEST], bool decoded)
+bool mta_apdu_is_repeated(struct mta_work *w, const uint8_t exact[MTA_DIGEST], bool decoded)
 {
     if (!decoded || !make_timeless_digest(w, w->digest)) {
         memcpy(w->digest, exact, MTA_DIGEST);
@@ -82,6 +82,6 @@ bool mta_work_is_repeated(struct mta_work *w, const uint8_t exact[MTA_DIGEST], b
         return true;
     }
     if (w->mta->cluster)
-        mta_work_claim_apdu(w, exact);
+        mta_apdu_claim(w, exact);
     return false;
 }

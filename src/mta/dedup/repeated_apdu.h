@@ -7,6 +7,6 @@
 
 /* Gives the work its digest, and says whether that APDU is known to have been accepted, durably. If
  * not, the claim finds it. exact: the digest of its octets. */
-bool mta_work_is_repeated(struct mta_work *work, const uint8_t exact[MTA_DIGEST], bool decoded);
+bool mta_apdu_is_repeated(struct mta_work *work, const uint8_t exact[MTA_DIGEST], bool decoded);
 /* For duplicate-memory, in the work's transaction. */
-void mta_work_claim_apdu(struct mta_work *work, const uint8_t digest[MTA_DIGEST]);
+void mta_apdu_claim(struct mta_work *work, const uint8_t digest[MTA_DIGEST]);

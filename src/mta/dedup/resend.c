@@ -111,29 +111,29 @@ static void find_first_arrival(struct mta_work *w)
 {
     const struct slice id = slice_str(w->mts_id);
     const struct slice note =
-        mta_answers_note(mta_work_answers(w),
-                         &(struct store_note_range){.topic = ARRIVALS, .first = id, .last = id});
+        mta_lookup_note(mta_work_lookups(w),
+                        &(struct store_note_range){.topic = ARRIVALS, .first = id, .last = id});
     json_t *ms = note.len ? x4_json_parse(note) : NULL;
 
     w->next_history.first_arrival_ms = json_integer_value(ms);
     json_decref(ms);
 }
 
-int64_t mta_work_first_arrival(const struct mta_work *w)
+int64_t mta_resend_first_arrival(const struct mta_work *w)
 {
     const int64_t first = w->recipients.history.first_arrival_ms;
 
     return first ? first : w->arrival_ms;
 }
 
-void mta_work_keep_arrival(struct mta_work *w)
+void mta_resend_keep_arrival(struct mta_work *w)
 {
     char ms[sizeof("-9223372036854775808")];
 
     if (!*w->source || !w->mts_id ||
         !(w->replaced->in_doubt || w->recipients.history.first_arrival_ms))
         return;
-    snprintf(ms, sizeof(ms), "%lld", (long long)mta_work_first_arrival(w));
+    snprintf(ms, sizeof(ms), "%lld", (long long)mta_resend_first_arrival(w));
     store_put_note(
         w->txn, &(struct store_note){.topic = ARRIVALS,
                                      .key = slice_str(w->mts_id),
@@ -141,7 +141,7 @@ void mta_work_keep_arrival(struct mta_work *w)
                                      .json = slice_str(ms)});
 }
 
-bool mta_work_accept_resend(struct mta_work *w, const uint8_t exact[MTA_DIGEST])
+bool mta_resend_accept(struct mta_work *w, const uint8_t exact[MTA_DIGEST])
 {
     const bool has_twin = w->mta->cluster && memcmp(exact, w->digest, MTA_DIGEST) != 0;
     uint8_t first[MTA_DIGEST], twin[MTA_DIGEST];
@@ -153,7 +153,7 @@ bool mta_work_accept_resend(struct mta_work *w, const uint8_t exact[MTA_DIGEST])
         make_next(w, w->digest, w->digest)) {
         w->next_history.resend_count++;
         if (has_twin)
-            mta_work_claim_apdu(w, twin);
+            mta_apdu_claim(w, twin);
         if (w->mts_id)
             find_first_arrival(w);
         return true;
@@ -163,7 +163,7 @@ bool mta_work_accept_resend(struct mta_work *w, const uint8_t exact[MTA_DIGEST])
     return false;
 }
 
-bool mta_work_was_returned(struct mta_work *w, uint32_t recipient)
+bool mta_resend_was_returned(struct mta_work *w, uint32_t recipient)
 {
     struct mta_claim before = mta_claim_for(w, recipient, MTA_FACT_RETURNED);
 
@@ -171,13 +171,13 @@ bool mta_work_was_returned(struct mta_work *w, uint32_t recipient)
     return w->resent_for && mta_claim_exists(w, &before);
 }
 
-bool mta_work_resend_had_no_effect(const struct mta_work *w)
+bool mta_resend_had_no_effect(const struct mta_work *w)
 {
     return w->resent_for && list_empty(&w->items) && w->deliveries == 0 && w->outcome_count == 0 &&
            w->derived_octets == 0;
 }
 
-void mta_work_log_resend(struct mta_work *w, uint32_t recipient)
+void mta_resend_log(struct mta_work *w, uint32_t recipient)
 {
     const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
 
@@ -193,11 +193,11 @@ static void note_deleted_unread(struct mta_work *w)
 
     if (slice_present(w->recipients.history.apdu) &&
         make_digest(w, "deleted", w->recipients.history.apdu, digest))
-        mta_answers_use(mta_work_answers(w), digest, MTA_DIGEST_PUT,
+        mta_lookups_use(mta_work_lookups(w), digest, MTA_DIGEST_PUT,
                         mta_wall(w->mta) + w->mta->settings->duplicate_ms);
 }
 
-void mta_work_note_deleted(struct mta_work *w)
+void mta_resend_note_deleted(struct mta_work *w)
 {
     const size_t count = w->kind == STORE_REPORT ? 1 : w->recipients.count;
 
@@ -207,7 +207,7 @@ void mta_work_note_deleted(struct mta_work *w)
         note_deleted_unread(w);
         return;
     }
-    mta_work_keep_arrival(w);
+    mta_resend_keep_arrival(w);
     for (size_t i = 0; i < count; i++) {
         const struct mta_claim claim = mta_claim_for(
             w, w->kind == STORE_REPORT ? 0 : w->recipients.index[i], MTA_FACT_DELETED);

@@ -13,7 +13,7 @@ static void ask_for(const struct list *link)
 
 /* The table may double between two steps. The items of a bucket are then spread over those whose
  * numbers have the same low bits, so none is missed and none is seen twice. */
-bool mta_walk_step(const struct mta *mta, struct mta_walk *walk)
+bool mta_item_scan_step(const struct mta *mta, struct mta_item_scan *walk)
 {
     const struct mta_table *t = &mta->items;
 

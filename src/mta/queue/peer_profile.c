@@ -11,46 +11,46 @@
 /* The packed form continues the traits. Its time is in seconds. */
 enum { PACKED_SHOWN = 1 << 5, HINT_SHIFT = 6, UNTIL_SHIFT = 8 };
 
-enum mta_reads mta_seen_reads(const struct mta_seen *seen, int64_t now_ms)
+enum mta_reads mta_profile_reads(const struct mta_peer_profile *profile, int64_t now_ms)
 {
-    return seen->until_ms && now_ms >= seen->until_ms ? MTA_READS_UNKNOWN : seen->reads;
+    return profile->until_ms && now_ms >= profile->until_ms ? MTA_READS_UNKNOWN : profile->reads;
 }
 
-static int64_t domain_of(const struct mta_seen *seen)
+static int64_t domain_of(const struct mta_peer_profile *profile)
 {
-    return (seen->elsewhere ? MTA_TRAIT_ELSEWHERE : 0) | (seen->heard ? MTA_TRAIT_HEARD : 0);
+    return (profile->elsewhere ? MTA_TRAIT_ELSEWHERE : 0) | (profile->heard ? MTA_TRAIT_HEARD : 0);
 }
 
-int64_t mta_seen_traits(const struct mta_seen *seen, int64_t now_ms)
+int64_t mta_profile_traits(const struct mta_peer_profile *profile, int64_t now_ms)
 {
-    return (int64_t)mta_seen_reads(seen, now_ms) | domain_of(seen);
+    return (int64_t)mta_profile_reads(profile, now_ms) | domain_of(profile);
 }
 
-int64_t mta_seen_pack(const struct mta_seen *seen)
+int64_t mta_profile_pack(const struct mta_peer_profile *profile)
 {
-    return (int64_t)seen->reads | domain_of(seen) | (seen->shown ? PACKED_SHOWN : 0) |
-           (int64_t)seen->hint << HINT_SHIFT | seen->until_ms / MTA_SECOND_MS << UNTIL_SHIFT;
+    return (int64_t)profile->reads | domain_of(profile) | (profile->shown ? PACKED_SHOWN : 0) |
+           (int64_t)profile->hint << HINT_SHIFT | profile->until_ms / MTA_SECOND_MS << UNTIL_SHIFT;
 }
 
-bool mta_seen_is_shown(int64_t packed)
+bool mta_profile_is_shown(int64_t packed)
 {
     return packed & PACKED_SHOWN;
 }
 
-void mta_seen_merge(struct mta_seen *seen, int64_t packed)
+void mta_profile_merge(struct mta_peer_profile *profile, int64_t packed)
 {
-    const bool is_outdated = seen->shown && !mta_seen_is_shown(packed);
+    const bool is_outdated = profile->shown && !mta_profile_is_shown(packed);
 
     if (!is_outdated && packed & (MTA_TRAIT_READS | MTA_TRAIT_READS << HINT_SHIFT))
-        seen->hint = (enum mta_reads)(packed >> HINT_SHIFT & MTA_TRAIT_READS);
+        profile->hint = (enum mta_reads)(packed >> HINT_SHIFT & MTA_TRAIT_READS);
     if (!is_outdated && packed & MTA_TRAIT_READS) {
-        seen->reads = (enum mta_reads)(packed & MTA_TRAIT_READS);
-        seen->shown = mta_seen_is_shown(packed);
-        seen->until_ms = (packed >> UNTIL_SHIFT & UINT32_MAX) * MTA_SECOND_MS;
+        profile->reads = (enum mta_reads)(packed & MTA_TRAIT_READS);
+        profile->shown = mta_profile_is_shown(packed);
+        profile->until_ms = (packed >> UNTIL_SHIFT & UINT32_MAX) * MTA_SECOND_MS;
     }
     if (packed & (MTA_TRAIT_HEARD | MTA_TRAIT_ELSEWHERE)) {
-        seen->heard = true;
-        seen->elsewhere = packed & MTA_TRAIT_ELSEWHERE;
+        profile->heard = true;
+        profile->elsewhere = packed & MTA_TRAIT_ELSEWHERE;
     }
 }
 
@@ -62,7 +62,7 @@ static void saved(void *ctx, int result)
     struct mta_queue *queue = ctx;
 
     if (result != X4_OK)
-        queue->seen.stored = -1;
+        queue->profile.stored = -1;
 }
 
 static void put_note(struct store_txn *txn, const struct mta_queue *queue, int64_t packed)
@@ -83,13 +83,14 @@ static void put_note(struct store_txn *txn, const struct mta_queue *queue, int64
 
 /* In a cluster the queue's row has the traits, but only its home writes that, and a little later.
  * What a peer has shown may not be shown again, so that is kept in the note as well. */
-void mta_seen_save(struct mta *mta, struct mta_queue *queue)
+void mta_profile_save(struct mta *mta, struct mta_queue *queue)
 {
-    const int64_t packed = mta->cluster && !queue->seen.shown ? 0 : mta_seen_pack(&queue->seen);
+    const int64_t packed =
+        mta->cluster && !queue->profile.shown ? 0 : mta_profile_pack(&queue->profile);
     char key[CONF_DN_MAX + 1];
     struct store_txn *txn;
 
-    if (packed == queue->seen.stored)
+    if (packed == queue->profile.stored)
         return;
     txn = store_begin(mta->store);
     if (!txn)
@@ -98,7 +99,7 @@ void mta_seen_save(struct mta *mta, struct mta_queue *queue)
         put_note(txn, queue, packed);
     else
         store_delete_note(txn, TOPIC, conf_dn_key(slice_str(queue->dn), key));
-    queue->seen.stored = packed;
+    queue->profile.stored = packed;
     store_set_lazy(txn); /* it shares the flush of the object that has taught us */
     store_commit(&txn, saved, queue);
 }
@@ -110,14 +111,14 @@ static bool load_note(void *mta, const struct store_note *note)
     struct mta_queue *queue = dn ? mta_queue_of(mta, dn) : NULL;
 
     if (queue) {
-        queue->seen.stored = json_integer_value(json_object_get(json, "traits"));
-        mta_seen_merge(&queue->seen, queue->seen.stored);
+        queue->profile.stored = json_integer_value(json_object_get(json, "traits"));
+        mta_profile_merge(&queue->profile, queue->profile.stored);
     }
     json_decref(json);
     return true;
 }
 
-int mta_seen_load(struct mta *mta)
+int mta_profile_load(struct mta *mta)
 {
     const int error =
         store_scan_notes(mta->store, &(struct store_note_range){.topic = TOPIC}, load_note, mta);
@@ -125,43 +126,44 @@ int mta_seen_load(struct mta *mta)
     return error == X4_ENOTFOUND ? X4_OK : error;
 }
 
-void mta_seen_inherit(struct mta *mta, struct mta_queue *successor, const struct mta_queue *queue)
+void mta_profile_inherit(struct mta *mta, struct mta_queue *successor,
+                         const struct mta_queue *queue)
 {
-    mta_seen_merge(&successor->seen, mta_seen_pack(&queue->seen));
-    mta_seen_save(mta, successor);
+    mta_profile_merge(&successor->profile, mta_profile_pack(&queue->profile));
+    mta_profile_save(mta, successor);
 }
 
-void mta_seen_forget(struct mta *mta, struct mta_queue *queue)
+void mta_profile_forget(struct mta *mta, struct mta_queue *queue)
 {
     /* In a cluster another node may have written the note. */
-    queue->seen = (struct mta_seen){.stored = mta->cluster ? -1 : queue->seen.stored};
-    mta_seen_save(mta, queue);
-    mta_sweep_expect(mta->unread_review);
+    queue->profile = (struct mta_peer_profile){.stored = mta->cluster ? -1 : queue->profile.stored};
+    mta_profile_save(mta, queue);
+    mta_sweep_expect(mta->discard_review);
 }
 
-void mta_seen_forget_domains(struct mta *mta)
+void mta_profile_forget_domains(struct mta *mta)
 {
     for (struct mta_queue *q = NULL; (q = mta_next_queue(mta, q)) != NULL;) {
-        q->seen.heard = q->seen.elsewhere = false;
-        mta_seen_save(mta, q);
+        q->profile.heard = q->profile.elsewhere = false;
+        mta_profile_save(mta, q);
     }
 }
 
 /* ---- for the operator ------------------------------------------------------------------------ */
 
-json_t *mta_seen_json(const struct mta_seen *seen, int64_t now_ms)
+json_t *mta_profile_json(const struct mta_peer_profile *profile, int64_t now_ms)
 {
     static const char *const names[] = {[MTA_READS_UNKNOWN] = "unknown",
                                         [MTA_READS_ALL] = "all",
                                         [MTA_READS_EXPLICIT] = "explicit",
                                         [MTA_READS_CRITICAL] = "critical"};
-    const enum mta_reads reads = mta_seen_reads(seen, now_ms);
-    const char *domain = seen->elsewhere ? "other" : "own";
+    const enum mta_reads reads = mta_profile_reads(profile, now_ms);
+    const char *domain = profile->elsewhere ? "other" : "own";
 
     return json_pack(
-        "{s:s, s:s, s:b, s:o*, s:I, s:o*}", "domain", seen->heard ? domain : "unknown",
-        "extensions", names[reads], "guessed", reads != MTA_READS_UNKNOWN && !seen->shown,
-        "tried-again-ms", seen->until_ms > now_ms ? json_integer(seen->until_ms) : NULL,
-        "sent-without-extensions", (json_int_t)seen->left_out, "last-without-extensions-ms",
-        seen->left_out ? json_integer(seen->left_out_ms) : NULL);
+        "{s:s, s:s, s:b, s:o*, s:I, s:o*}", "domain", profile->heard ? domain : "unknown",
+        "extensions", names[reads], "guessed", reads != MTA_READS_UNKNOWN && !profile->shown,
+        "tried-again-ms", profile->until_ms > now_ms ? json_integer(profile->until_ms) : NULL,
+        "sent-without-extensions", (json_int_t)profile->left_out, "last-without-extensions-ms",
+        profile->left_out ? json_integer(profile->left_out_ms) : NULL);
 }

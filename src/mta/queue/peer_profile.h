@@ -18,8 +18,8 @@ enum mta_reads {
     MTA_READS_CRITICAL, /* only critical ones: it refused others in every encoding */
 };
 
-struct mta_seen {
-    enum mta_reads reads; /* see mta_seen_reads() */
+struct mta_peer_profile {
+    enum mta_reads reads; /* see mta_profile_reads() */
     bool shown;           /* the peer has proved that; otherwise it is our guess */
     int64_t until_ms;     /* when the guess is tried again; 0: never */
     enum mta_reads hint;  /* what it took the last time that it had refused something else */
@@ -27,12 +27,12 @@ struct mta_seen {
     bool elsewhere;       /* and is another one */
 
     /* The rest is in memory only. */
-    int64_t stored;             /* mta_seen_pack() of the note; negative: its commit has failed */
-    unsigned hang_ups;          /* that were counted */
-    unsigned evidence;          /* how many of them in a row, each over another object */
-    unsigned open_failures;     /* of the queue, at the last one */
-    uint64_t left_out;          /* copies that went without extensions */
-    int64_t left_out_ms;        /* the last one */
+    int64_t stored;         /* mta_profile_pack() of the note; negative: its commit has failed */
+    unsigned hang_ups;      /* that were counted */
+    unsigned evidence;      /* how many of them in a row, each over another object */
+    unsigned open_failures; /* of the queue, at the last one */
+    uint64_t left_out;      /* copies that went without extensions */
+    int64_t left_out_ms;    /* the last one */
     unsigned unanswered_probes; /* see encoding_probe.h */
     int64_t next_probe_at;      /* monotonic */
 };
@@ -44,27 +44,28 @@ enum {
     MTA_TRAIT_HEARD = 1 << 3,
     MTA_TRAIT_STANDARD = 1 << 4, /* of items only: explicit types are encoded anew */
 };
-int64_t mta_seen_traits(const struct mta_seen *seen, int64_t now_ms);
+int64_t mta_profile_traits(const struct mta_peer_profile *profile, int64_t now_ms);
 /* Unknown again when a guess has had its time. */
-enum mta_reads mta_seen_reads(const struct mta_seen *seen, int64_t now_ms);
+enum mta_reads mta_profile_reads(const struct mta_peer_profile *profile, int64_t now_ms);
 
 /* All that is kept, as one number; 0: nothing is known. */
-int64_t mta_seen_pack(const struct mta_seen *seen);
+int64_t mta_profile_pack(const struct mta_peer_profile *profile);
 /* Adds what such a number knows. A guess in it does not replace what the peer has shown. */
-void mta_seen_merge(struct mta_seen *seen, int64_t packed);
+void mta_profile_merge(struct mta_peer_profile *profile, int64_t packed);
 
 /* Has the peer shown what it reads, according to such a number? */
-bool mta_seen_is_shown(int64_t packed);
+bool mta_profile_is_shown(int64_t packed);
 
 /* Stores the queue's knowledge, if that has changed. */
-void mta_seen_save(struct mta *mta, struct mta_queue *queue);
+void mta_profile_save(struct mta *mta, struct mta_queue *queue);
 /* At the start, for all queues. */
-int mta_seen_load(struct mta *mta);
+int mta_profile_load(struct mta *mta);
 /* The connector has been renamed. */
-void mta_seen_inherit(struct mta *mta, struct mta_queue *successor, const struct mta_queue *queue);
+void mta_profile_inherit(struct mta *mta, struct mta_queue *successor,
+                         const struct mta_queue *queue);
 /* The connector is gone, or may lead to another MTA from now on. */
-void mta_seen_forget(struct mta *mta, struct mta_queue *queue);
+void mta_profile_forget(struct mta *mta, struct mta_queue *queue);
 /* Our own domain has changed, and with it the answer to whether a peer is in another one. */
-void mta_seen_forget_domains(struct mta *mta);
+void mta_profile_forget_domains(struct mta *mta);
 /* As the API shows it. */
-json_t *mta_seen_json(const struct mta_seen *seen, int64_t now_ms);
+json_t *mta_profile_json(const struct mta_peer_profile *profile, int64_t now_ms);

@@ -54,7 +54,7 @@ static void place(struct mta_queue *q, struct mta_item *item, enum mta_place whe
 {
     if (count_of(q, where))
         ++*count_of(q, where);
-    q->offers.has_cleared |= where == MTA_PLACE_READY && !item->unoffered;
+    q->clearance.has_cleared |= where == MTA_PLACE_READY && !item->unoffered;
     switch (where) {
     case MTA_PLACE_READY: mta_ready_add(item); break;
     case MTA_PLACE_WAITING: put_waiting(q, item); break;

@@ -77,14 +77,14 @@ struct mta_item {
 };
 
 /* A peer that had the copy would have recognized it by then. */
-enum { MTA_DENIALS_THAT_TELL = 2 };
+enum { MTA_CONCLUSIVE_DENIALS = 2 };
 
 /* One break is mostly the line's fault. After so many the item is suspected of causing them. */
-enum { MTA_BREAKS_THAT_TELL = 2 };
+enum { MTA_BREAKS_TO_SUSPECT = 2 };
 
-static inline bool mta_item_breaks_lines(const struct mta_item *item)
+static inline bool mta_item_is_suspect(const struct mta_item *item)
 {
-    return item->breaks >= MTA_BREAKS_THAT_TELL;
+    return item->breaks >= MTA_BREAKS_TO_SUSPECT;
 }
 
 enum mta_rank mta_rank_of(enum store_kind kind, int priority);
@@ -119,7 +119,7 @@ struct mta_rerouting {
 };
 
 /* See breakers.c. */
-struct mta_breakers {
+struct mta_suspects {
     int64_t wait_until; /* monotonic: so long other items go first */
     int64_t broke_at;   /* monotonic: the last break */
     unsigned count;     /* of breaks in that time, */
@@ -127,7 +127,7 @@ struct mta_breakers {
 };
 
 /* See offers.c. */
-struct mta_offers {
+struct mta_clearance {
     int64_t second;                 /* monotonic */
     unsigned sent[2];               /* items in that second, and in the one before */
     unsigned takes;                 /* of items for sending */
@@ -139,7 +139,7 @@ struct mta_offers {
 };
 
 /* See supply.c. */
-struct mta_supply {
+struct mta_prefetch {
     struct mta *mta;
     struct mta_request *request; /* for the next items */
     unsigned takes;
@@ -173,10 +173,10 @@ struct mta_queue {
     struct list taken;
     size_t count; /* all items */
     size_t ready_count;
-    struct mta_breakers breakers;
-    struct mta_offers offers;
-    unsigned coming; /* commits and reads after which more items can be sent */
-    struct mta_supply supply;
+    struct mta_suspects suspects;
+    struct mta_clearance clearance;
+    unsigned pending_io; /* commits and reads after which more items can be sent */
+    struct mta_prefetch prefetch;
     size_t waiting_count;
     size_t held_count;
     uint64_t octets;        /* contents of all items */
@@ -185,11 +185,11 @@ struct mta_queue {
     struct mta_rerouting rerouting;
     int64_t orphans_rest_until; /* monotonic; its connector is gone, see housekeeping.c */
     bool backlog;               /* a long queue was reported, and has not shrunk yet */
-    struct mta_seen seen;
-    struct mta_takes takes; /* see terms.c */
-    uint32_t takes_read;    /* mta.route_changes then */
-    bool wanted;            /* items in other queues could take this route if it worked */
-    bool open_retry;        /* the last open failed: prefer other routes */
+    struct mta_peer_profile profile;
+    struct mta_capabilities takes; /* see terms.c */
+    uint32_t capabilities_read;    /* mta.route_changes then */
+    bool wanted;                   /* items in other queues could take this route if it worked */
+    bool open_retry;               /* the last open failed: prefer other routes */
     struct mta_census census, counting; /* the last whole one, and the one in progress */
     struct mta_ownership ownership;
 };

@@ -72,7 +72,7 @@ void mta_ready_add(struct mta_item *item)
         const struct mta_item *mark = mark_at(marks, find_mark(marks, item));
 
         /* It goes last, because it may fail again while the others wait. */
-        if (item->refusals || item->early_retries || mta_item_breaks_lines(item))
+        if (item->refusals || item->early_retries || mta_item_is_suspect(item))
             item->turn_ms = item_at(before)->turn_ms + 1;
         else if (mark)
             before = mark->in_place.prev;

@@ -28,8 +28,8 @@ struct sending {
     struct list link;
     struct mta *mta;
     int64_t entry, object_id;
-    int64_t shelved; /* as in struct order */
-    char *subject;   /* MTS identifier */
+    int64_t rule_row; /* as in struct order */
+    char *subject;    /* MTS identifier */
     json_t *note;
     bool is_committed;
     bool lasting; /* its note has no end, because the entry was there */
@@ -49,11 +49,11 @@ struct check {
     bool is_gone[CHECKED_AT_ONCE];
 };
 
-struct order {
+struct notification {
     struct mta *mta;
     const struct mta_receipt_facts *facts;
     struct ipm_notice notice;
-    int64_t shelved; /* its row on the shelf; 0: by hand */
+    int64_t rule_row; /* its row on the shelf; 0: by hand */
     struct mta_done done;
     json_t *state; /* gets the members of the note; may be NULL */
 };
@@ -117,7 +117,7 @@ void mta_receipt_forget(struct mta *mta, struct store_txn *txn,
 /* ---- what is requested ----------------------------------------------------------------------- */
 
 /* Is the entry in the mailbox that has the address, or had it then? A dead letter is not. */
-static int has_reached(const struct order *o, bool *reached)
+static int has_reached(const struct notification *o, bool *reached)
 {
     const struct mta_receipt_facts *f = o->facts;
     const struct mta_local *local = &o->mta->local;
@@ -131,7 +131,7 @@ static int has_reached(const struct order *o, bool *reached)
 }
 
 /* Fills in the notice; it has no specifier if the message asks nothing of this mailbox. */
-static int find_request(struct order *o)
+static int find_request(struct notification *o)
 {
     const struct mta_receipt_facts *f = o->facts;
     bool reached = false;
@@ -150,14 +150,14 @@ static int find_request(struct order *o)
     return X4_OK;
 }
 
-static bool is_requested(const struct order *o, unsigned request)
+static bool is_requested(const struct notification *o, unsigned request)
 {
     return ipm_requests_of(o->notice.specifier) & request;
 }
 
 int mta_receipt_state(struct mta *mta, const struct mta_receipt_facts *facts, json_t **out)
 {
-    struct order o = {.mta = mta, .facts = facts};
+    struct notification o = {.mta = mta, .facts = facts};
     int error;
 
     if (slice_present(facts->note)) {
@@ -171,7 +171,7 @@ int mta_receipt_state(struct mta *mta, const struct mta_receipt_facts *facts, js
 
 /* ---- sending --------------------------------------------------------------------------------- */
 
-static int write_content(const struct order *o, struct buf *out)
+static int write_content(const struct notification *o, struct buf *out)
 {
     const struct mta_receipt_facts *f = o->facts;
     struct ipm_notice notice = o->notice;
@@ -189,7 +189,7 @@ static int write_content(const struct order *o, struct buf *out)
 }
 
 /* It has the priority and content type of its subject, and wants neither report nor conversion. */
-static int write_envelope(const struct order *o, struct buf *out)
+static int write_envelope(const struct notification *o, struct buf *out)
 {
     const struct mts_envelope *env = &o->facts->mail->apdu.message.envelope;
     struct mts_submission s = {
@@ -319,18 +319,18 @@ static int record(void *sending, struct store_txn *txn)
     if (s->mta->cluster)
         store_claim_digest(txn, mta_receipt_key(s->entry, key), until_ms);
     mta_track(s->mta, txn, s->subject, "notified", json_incref(s->told));
-    if (s->shelved)
-        store_delete_delivery(txn, s->shelved, s->object_id);
+    if (s->rule_row)
+        store_delete_delivery(txn, s->rule_row, s->object_id);
     return put_note_of(txn, s, s->lasting ? INT64_MAX : until_ms);
 }
 
 /* False: out of memory. */
-static bool describe(struct sending *s, const struct order *o, const char *mts_id)
+static bool describe(struct sending *s, const struct notification *o, const char *mts_id)
 {
     const char *subject = arena_str(&o->facts->mail->arena, o->facts->mail->object.mts_id);
 
     s->object_id = o->facts->entry.object_id;
-    s->shelved = o->shelved;
+    s->rule_row = o->rule_row;
     s->lasting = !o->facts->is_gone;
     s->subject = subject ? strdup(subject) : NULL;
     s->note =
@@ -344,7 +344,7 @@ static bool describe(struct sending *s, const struct order *o, const char *mts_i
     return s->subject && s->note && s->told;
 }
 
-static int submit(const struct order *o, struct slice envelope, struct slice content)
+static int submit(const struct notification *o, struct slice envelope, struct slice content)
 {
     struct sending *s = malloc(sizeof(*s));
     struct mta_in *in;
@@ -367,7 +367,7 @@ static int submit(const struct order *o, struct slice envelope, struct slice con
     return X4_OK;
 }
 
-static int notify(struct order *o)
+static int notify(struct notification *o)
 {
     struct buf envelope, content;
     int error = check_unsent(o->mta, o->facts);
@@ -408,11 +408,12 @@ const char *mta_receipt_why(int error)
 int mta_receipt_confirm(struct mta *mta, const struct mta_receipt_facts *facts,
                         struct mta_done done, json_t *out)
 {
-    return notify(&(struct order){.mta = mta,
-                                  .facts = facts,
-                                  .notice = {.kind = IPM_NOTIFY_RECEIPT, .time_ms = mta_wall(mta)},
-                                  .done = done,
-                                  .state = out});
+    return notify(
+        &(struct notification){.mta = mta,
+                               .facts = facts,
+                               .notice = {.kind = IPM_NOTIFY_RECEIPT, .time_ms = mta_wall(mta)},
+                               .done = done,
+                               .state = out});
 }
 
 /* ---- rules ----------------------------------------------------------------------------------- */
@@ -444,11 +445,11 @@ int mta_receipt_note(struct mta *mta, struct store_txn *txn, const struct mta_en
     label =
         json_pack("{s:I, s:s, s:I, s:b}", "entry", (json_int_t)entry->id, "mailbox", entry->mailbox,
                   "recipient", (json_int_t)entry->recipient, "discarded", deleted);
-    return entry->id ? mta_shelve(mta, txn, MTA_RECEIPTS, entry->object_id, label)
+    return entry->id ? mta_system_mailbox_put(mta, txn, MTA_RECEIPTS, entry->object_id, label)
                      : mta_shelve_attached(mta, txn, MTA_RECEIPTS, entry->object_id, label);
 }
 
-static enum mta_swept judge(const struct order *o, int error)
+static enum mta_swept judge(const struct notification *o, int error)
 {
     switch (mta_read_result(o->mta, error)) {
     case X4_OK: return MTA_SWEPT_BUSY;
@@ -469,16 +470,16 @@ static enum mta_swept judge(const struct order *o, int error)
     }
 }
 
-static enum mta_swept apply_rule(struct mta *mta, const struct mta_portion *portion, size_t n)
+static enum mta_swept apply_rule(struct mta *mta, const struct mta_sweep_portion *portion, size_t n)
 {
     const struct mta_receipt_facts *facts = portion->facts;
-    struct order o = {
+    struct notification o = {
         .mta = mta,
         .facts = &facts[n],
         .notice = {.kind = facts[n].for_non_receipt ? IPM_NOTIFY_NON_RECEIPT : IPM_NOTIFY_RECEIPT,
                    .time_ms = portion->rows[n].delivered_ms,
                    .automatic = true},
-        .shelved = portion->rows[n].id,
+        .rule_row = portion->rows[n].id,
         .done = {.fn = mta_sweep_done, .ctx = mta->receipts->sweep},
     };
 
@@ -487,11 +488,11 @@ static enum mta_swept apply_rule(struct mta *mta, const struct mta_portion *port
 
 struct mta_receipts *mta_receipts_new(struct mta *mta)
 {
-    static const struct mta_sweep_ops rules = {.shelf = MTA_RECEIPTS,
+    static const struct mta_sweep_ops rules = {.mailbox = MTA_RECEIPTS,
                                                .portion = MTA_RECEIPT_PORTION,
-                                               .read = mta_receipt_read_shelf,
+                                               .read = mta_receipt_read_portion,
                                                .each = apply_rule,
-                                               .free_kept = mta_receipt_free_kept,
+                                               .free_carried = mta_receipt_free_carried,
                                                .always_reads = true};
     struct mta_receipts *r = calloc(1, sizeof(*r));
 

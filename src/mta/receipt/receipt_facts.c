@@ -281,10 +281,10 @@ static void clear_mails(struct mails *mails)
     }
 }
 
-void mta_receipt_free_kept(void *kept)
+void mta_receipt_free_carried(void *carried)
 {
-    clear_mails(kept);
-    free(kept);
+    clear_mails(carried);
+    free(carried);
 }
 
 /* Adds the message: taken from the portion before, or else still to be read. NULL: out of memory.
@@ -329,7 +329,7 @@ static int share_mails(struct mails *mails, struct mta_receipt_facts *facts, siz
 
 static struct mta_receipt_facts facts_of(const struct store_delivery *row, struct arena *arena)
 {
-    json_t *label = mta_shelf_label(row);
+    json_t *label = mta_system_mailbox_label(row);
     const int64_t entry = json_integer_value(json_object_get(label, "entry"));
     const char *mailbox = json_string_value(json_object_get(label, "mailbox"));
     const struct mta_receipt_facts facts = {
@@ -344,13 +344,13 @@ static struct mta_receipt_facts facts_of(const struct store_delivery *row, struc
     return facts;
 }
 
-int mta_receipt_read_shelf(struct store *reader, struct mta_portion *p)
+int mta_receipt_read_portion(struct store *reader, struct mta_sweep_portion *p)
 {
     struct mta_receipt_facts *facts = arena_array(&p->arena, p->count, sizeof(*facts));
-    struct mails *mails = p->kept ? p->kept : calloc(1, sizeof(*mails));
+    struct mails *mails = p->carried ? p->carried : calloc(1, sizeof(*mails));
     int error;
 
-    p->kept = mails;
+    p->carried = mails;
     if (!facts || !mails)
         return X4_ENOMEM;
     for (size_t n = 0; n < p->count; n++)

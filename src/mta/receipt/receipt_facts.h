@@ -55,5 +55,5 @@ int mta_find_gone_entries(struct store *reader, const int64_t *entries, size_t c
 
 /* For the sweep of the shelf. The facts are an array; a mailbox is NULL if its label is unreadable.
  */
-int mta_receipt_read_shelf(struct store *reader, struct mta_portion *portion);
-void mta_receipt_free_kept(void *kept);
+int mta_receipt_read_portion(struct store *reader, struct mta_sweep_portion *portion);
+void mta_receipt_free_carried(void *carried);

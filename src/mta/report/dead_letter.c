@@ -3,14 +3,14 @@
  * dead-letter mailbox only the events remain. */
 #include "mta/retain/track.h"
 
-void mta_work_dead_letter(struct mta_work *w, uint32_t recipient, const char *detail)
+void mta_dead_letter(struct mta_work *w, uint32_t recipient, const char *detail)
 {
     const struct mta_local *local = &w->mta->local;
     const char *dn = w->mta->settings->dead_letters;
     const void *mailbox = dn ? local->find_dn(local->ctx, dn) : NULL;
     const struct mta_delivery d = {
         .txn = w->txn,
-        .answers = mta_work_answers(w),
+        .lookups = mta_work_lookups(w),
         .object_id = w->object_id,
         .apdu = &w->apdu,
         .recipient = recipient,
@@ -28,7 +28,7 @@ void mta_work_dead_letter(struct mta_work *w, uint32_t recipient, const char *de
     w->deliveries++;
     w->is_retained = true;
     w->root->counters->dead_letters++;
-    mta_work_track(
+    mta_track_work(
         w, "dead-letter",
         json_pack("{s:s, s:s}", "mailbox", local->dn(local->ctx, mailbox), "why", detail));
     MTA_WORK_EVENT(w, EVENT_DEAD_LETTER, EV_STR("mts-id", w->mts_id),

@@ -69,7 +69,7 @@ void mta_report_pass_on(struct mta_work *w, const struct mta_reporting_list *lis
     if (!error) {
         mta_derive_put(w, &next, with_content);
         if (list)
-            mta_work_track(w, "report-passed-on",
+            mta_track_work(w, "report-passed-on",
                            json_pack("{s:s, s:s}", "list", list->dn, "destination",
                                      mta_work_recipient(&next, 0)));
         mta_decide_report(&next);
@@ -150,7 +150,7 @@ static void apply_policy(struct mta_work *w, const struct mta_reporting_list *li
     if (any_failed && policy.owner_failures)
         tell_owner(w, list, failed);
     else if (back.report.content.recipients.count == 0)
-        mta_work_track(w, "report-absorbed", json_pack("{s:s}", "list", list->dn));
+        mta_track_work(w, "report-absorbed", json_pack("{s:s}", "list", list->dn));
 }
 
 /* There is no way back if the list was the originator, or a system of 1984 has dropped the
@@ -168,7 +168,7 @@ bool mta_list_report(struct mta_work *w, const struct mta_reporting_list *list)
                         false);
         return false;
     }
-    if (!mta_work_filter_report(w))
+    if (!mta_dedup_filter_report(w))
         return true;
     if (before)
         apply_policy(w, list, before);

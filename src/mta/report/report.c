@@ -17,7 +17,7 @@ void mta_report_drop(struct mta_work *w, const char *why, bool looped)
     struct buf subject;
     struct buf to;
 
-    if (!mta_work_may_give_up(w, 0, looped))
+    if (!mta_dedup_may_give_up(w, 0, looped))
         return;
     buf_init(&subject, LIMIT_ORADDR_TEXT);
     buf_init(&to, LIMIT_ORADDR_TEXT);
@@ -28,14 +28,14 @@ void mta_report_drop(struct mta_work *w, const char *why, bool looped)
                    EV_SLICE("destination", buf_view(&to)), EV_STR("detail", why));
     buf_free(&subject);
     buf_free(&to);
-    mta_work_track(w, "report-discarded", json_pack("{s:s}", "why", why));
-    mta_work_dead_letter(w, 0, why);
+    mta_track_work(w, "report-discarded", json_pack("{s:s}", "why", why));
+    mta_dead_letter(w, 0, why);
 }
 
 static void absorb(struct mta_work *w, const char *why)
 {
     MTA_WORK_EVENT(w, EVENT_REPORT_DROPPED, EV_STR("mts-id", w->mts_id), EV_STR("detail", why));
-    mta_work_track(w, "report-absorbed", NULL);
+    mta_track_work(w, "report-absorbed", NULL);
 }
 
 /* Delivers the report to a mailbox of ours, unless the originator wants none (R4.2b, R4.2c). False:
@@ -45,7 +45,7 @@ static bool to_originator(struct mta_work *w, const void *mailbox)
     const struct mta_local *local = &w->mta->local;
     const struct mta_delivery d = {
         .txn = w->txn,
-        .answers = mta_work_answers(w),
+        .lookups = mta_work_lookups(w),
         .object_id = w->object_id,
         .apdu = &w->apdu,
         .content_len = w->content_len,
@@ -58,7 +58,7 @@ static bool to_originator(struct mta_work *w, const void *mailbox)
         absorb(w, "the originator asked for none");
         return true;
     }
-    if (!mta_work_filter_report(w))
+    if (!mta_dedup_filter_report(w))
         return true;
     local->deliver(local->ctx, mailbox, &d, &v);
     if (!v.delivered) {
@@ -66,7 +66,7 @@ static bool to_originator(struct mta_work *w, const void *mailbox)
         return false;
     }
     w->deliveries++;
-    mta_work_track(w, "report-delivered",
+    mta_track_work(w, "report-delivered",
                    json_pack("{s:s}", "mailbox", local->dn(local->ctx, mailbox)));
     buf_init(&subject, LIMIT_ORADDR_TEXT);
     mts_identifier_print(&w->apdu.report.content.subject, &subject);
@@ -94,11 +94,11 @@ static bool deliver_or_route(struct mta_work *w)
     const void *mailbox = mta_work_mailbox(w, &to->address);
     const struct conf_object *list = mailbox ? NULL : mta_work_list(w, to);
     const struct mta_route choice =
-        mailbox || list ? (struct mta_route){.queue = NULL} : mta_work_find_route(w, 0, "");
+        mailbox || list ? (struct mta_route){.queue = NULL} : mta_route_recipient(w, 0, "");
     struct mta_former_holder holder = {.object = NULL};
 
     if (!w->error && (!choice.queue || may_be_ours(w)))
-        holder = mta_work_former_holder(w, mailbox || list || choice.queue);
+        holder = mta_former_holder_of_report(w, mailbox || list || choice.queue);
     if (w->error)
         return false;
     if (holder.object && !holder.list.dn)
@@ -121,11 +121,11 @@ static bool deliver_or_route(struct mta_work *w)
                             ? "the only way leads back to where it came from"
                             : "no way to the report's destination",
                         false);
-    else if (mta_work_is_looping(w, 0, &choice))
-        mta_work_fail_loop(w, 0);
+    else if (mta_loop_is_found(w, 0, &choice))
+        mta_fail_loop(w, 0);
     else
-        mta_work_route(w, &choice, 0);
-    mta_work_queue(w);
+        mta_enqueue_recipient(w, &choice, 0);
+    mta_enqueue_groups(w);
     return w->group_count > 0 && !w->error;
 }
 
@@ -143,7 +143,7 @@ static void dead_letter_subject(struct mta_work *w)
     for (size_t i = 0; w->kind == STORE_MESSAGE && i < w->outcome_count; i++) {
         if (w->outcomes[i].delivered)
             continue;
-        mta_work_dead_letter(w, (uint32_t)w->outcomes[i].recipient, w->outcomes[i].supplementary);
+        mta_dead_letter(w, (uint32_t)w->outcomes[i].recipient, w->outcomes[i].supplementary);
         return;
     }
 }
@@ -223,7 +223,7 @@ static int begin_report(struct mta_work *subject, struct mts_report_params *p,
 static bool can_return_content(const struct mta_work *w)
 {
     if (!w->object_exists ||
-        mta_answers_check_content(mta_work_answers(w), w->object_id, w->content_len) != X4_EDAMAGED)
+        mta_lookup_check_content(mta_work_lookups(w), w->object_id, w->content_len) != X4_EDAMAGED)
         return true;
     mta_damage_found(w->mta, w->object_id, "the report goes without its content");
     return false;
@@ -294,13 +294,13 @@ static bool report_some(struct mta_work *w)
     return w->reported == w->outcome_count;
 }
 
-bool mta_work_report_some(struct mta_work *w)
+bool mta_report_some(struct mta_work *w)
 {
     return mta_work_step_tasks(w) && report_some(w);
 }
 
-void mta_work_report(struct mta_work *w)
+void mta_report_all(struct mta_work *w)
 {
-    while (!mta_work_report_some(w))
+    while (!mta_report_some(w))
         ;
 }

@@ -13,7 +13,7 @@
  */
 enum { WAITING_MAX = 64 };
 
-struct mta_conclusion {
+struct mta_item_decision {
     struct list link;       /* of mta.concluding, or by itself */
     struct io_timer *timer; /* for the next portion, while it is in that list */
     struct mta_work *work;
@@ -22,15 +22,15 @@ struct mta_conclusion {
     struct mta_decision decision;
     mta_decide_fn *decide;
     bool has_changes; /* its result */
-    bool is_waiting;  /* it counts in mta.awaiting_answers */
+    bool is_waiting;  /* it counts in mta.awaiting_lookups */
     struct mta_pending *pending;
     struct mta_done done;
-    max_align_t order[];
+    max_align_t command[];
 };
 
 /* ---- rounds ---------------------------------------------------------------------------------- */
 
-static void restore_work(struct mta_conclusion *c)
+static void restore_work(struct mta_item_decision *c)
 {
     struct mta_work *w = c->work;
 
@@ -45,18 +45,18 @@ static void restore_work(struct mta_conclusion *c)
         w->error = X4_ENOMEM;
 }
 
-static void begin_round(struct mta_conclusion *c)
+static void begin_round(struct mta_item_decision *c)
 {
     struct mta_work *w = c->work;
 
     w->arena = &c->arena;
     mta_decision_begin(&c->decision, w);
-    c->has_changes = !w->error && c->decide(w, c->order);
+    c->has_changes = !w->error && c->decide(w, c->command);
 }
 
-static bool lacks_answers(const struct mta_conclusion *c)
+static bool lacks_results(const struct mta_item_decision *c)
 {
-    return mta_answers_are_incomplete(&c->decision.answers);
+    return mta_lookups_are_incomplete(&c->decision.lookups);
 }
 
 static void put_back(struct mta *mta, struct mta_item *item)
@@ -86,22 +86,22 @@ static void commit(struct mta_work *w, struct mta_pending *p, struct mta_done do
     store_end_item(w->txn, w->replaced->id, w->replaced->object_id);
     p->done = done.fn;
     p->ctx = done.ctx;
-    mta_work_hand_over(w, p);
+    mta_work_commit(w, p);
 }
 
 /* After an error the work is gone, and done has not been called. */
-static int end_round(struct mta_conclusion *c)
+static int end_round(struct mta_item_decision *c)
 {
     struct mta_work *w = c->work;
     struct mta *mta = w->mta;
     struct mta_item *item = w->replaced;
 
-    if (lacks_answers(c)) {
+    if (lacks_results(c)) {
         restore_work(c);
         if (!mta_decision_revise(&c->decision, false))
             return give_up(&w, X4_EBUSY);
         c->is_waiting = true;
-        mta->awaiting_answers++;
+        mta->awaiting_lookups++;
         return X4_OK;
     }
     if (w->error)
@@ -120,9 +120,9 @@ static int end_round(struct mta_conclusion *c)
 
 /* ---- portions -------------------------------------------------------------------------------- */
 
-static struct mta_conclusion *first(struct mta *mta)
+static struct mta_item_decision *first(struct mta *mta)
 {
-    return LIST_ITEM(mta->concluding.next, struct mta_conclusion, link);
+    return LIST_ITEM(mta->concluding.next, struct mta_item_decision, link);
 }
 
 /* Batches wait until all is concluded. */
@@ -133,7 +133,7 @@ static void plan_next(struct mta *mta)
 
 static bool take_step(struct mta_work *w)
 {
-    return w->step ? w->step(w) : mta_work_report_some(w);
+    return w->step ? w->step(w) : mta_report_some(w);
 }
 
 static void tell_failure(struct mta_done done, int error)
@@ -144,7 +144,7 @@ static void tell_failure(struct mta_done done, int error)
 
 static void go_on(void *ctx)
 {
-    struct mta_conclusion *c = ctx;
+    struct mta_item_decision *c = ctx;
     struct mta *mta = c->work->mta;
     const struct mta_done done = c->done;
     const bool is_complete = take_step(c->work);
@@ -159,7 +159,7 @@ static void go_on(void *ctx)
 }
 
 /* What follows the decider: tasks, reports, and the end of the round. */
-static int complete_round(struct mta_conclusion *c)
+static int complete_round(struct mta_item_decision *c)
 {
     struct mta_work *w = c->work;
     struct mta *mta = w->mta;
@@ -167,7 +167,7 @@ static int complete_round(struct mta_conclusion *c)
 
     if (!c->has_changes || w->error || (!is_long && w->outcome_count == 0))
         return end_round(c);
-    if (is_long && !mta->hurried)
+    if (is_long && !mta->is_stopping)
         c->timer = mta->io->ops->timer_new(mta->io, go_on, c);
     if (c->timer) {
         list_push_back(&mta->concluding, &c->link);
@@ -183,12 +183,12 @@ static int complete_round(struct mta_conclusion *c)
 
 static void decide_again(void *ctx, int error)
 {
-    struct mta_conclusion *c = ctx;
+    struct mta_item_decision *c = ctx;
     struct mta_work *w = c->work;
     struct mta *mta = w->mta;
     const struct mta_done done = c->done;
 
-    if (c->is_waiting && mta->awaiting_answers-- == WAITING_MAX)
+    if (c->is_waiting && mta->awaiting_lookups-- == WAITING_MAX)
         mta->io->ops->timer_set(mta->batch, 0);
     c->is_waiting = false;
     if (error) {
@@ -202,24 +202,24 @@ static void decide_again(void *ctx, int error)
 
 static void drop(void *ctx)
 {
-    struct mta_work *w = ((struct mta_conclusion *)ctx)->work;
+    struct mta_work *w = ((struct mta_item_decision *)ctx)->work;
 
     mta_work_free(&w);
 }
 
 static void end(void *ctx)
 {
-    ((struct mta_conclusion *)ctx)->pending = NULL;
+    ((struct mta_item_decision *)ctx)->pending = NULL;
     drop(ctx);
 }
 
-void mta_conclusion_free(struct mta_conclusion **conclusion)
+void mta_item_decision_free(struct mta_item_decision **item_decision)
 {
-    struct mta_conclusion *c = *conclusion;
+    struct mta_item_decision *c = *item_decision;
 
     if (!c)
         return;
-    *conclusion = NULL;
+    *item_decision = NULL;
     list_remove(&c->link);
     if (c->timer)
         c->work->mta->io->ops->timer_free(&c->timer);
@@ -231,7 +231,7 @@ void mta_conclusion_free(struct mta_conclusion **conclusion)
 
 /* ---- for those who work on items ------------------------------------------------------------- */
 
-const char *mta_work_keep_text(struct mta_work *w, const char *text)
+const char *mta_work_copy_text(struct mta_work *w, const char *text)
 {
     const char *kept = text ? arena_str(w->arena, slice_str(text)) : NULL;
 
@@ -240,10 +240,10 @@ const char *mta_work_keep_text(struct mta_work *w, const char *text)
     return kept;
 }
 
-bool mta_work_decide(struct mta_work *w, mta_decide_fn *decide, const void *order, size_t size)
+bool mta_item_decide(struct mta_work *w, mta_decide_fn *decide, const void *command, size_t size)
 {
     static const struct mta_decision_ops ops = {decide_again, end, drop};
-    struct mta_conclusion *c = w->conclusion = calloc(1, sizeof(*c) + size);
+    struct mta_item_decision *c = w->item_decision = calloc(1, sizeof(*c) + size);
 
     if (!c) {
         w->error = X4_ENOMEM;
@@ -252,7 +252,7 @@ bool mta_work_decide(struct mta_work *w, mta_decide_fn *decide, const void *orde
     list_init(&c->link);
     arena_init(&c->arena, MTA_ARENA);
     mta_decision_init(&c->decision, w->mta, &ops, c);
-    memcpy(c->order, order, size);
+    memcpy(c->command, command, size);
     c->decide = decide;
     c->work = w;
     w->names = NULL; /* each round fills these caches for itself */
@@ -260,15 +260,15 @@ bool mta_work_decide(struct mta_work *w, mta_decide_fn *decide, const void *orde
     w->way_back = NULL;
     c->loaded = *w;
     begin_round(c);
-    if (c->has_changes || w->error || lacks_answers(c))
+    if (c->has_changes || w->error || lacks_results(c))
         return true;
     mta_decision_confirm(&c->decision);
     restore_work(c);
-    mta_conclusion_free(&w->conclusion);
+    mta_item_decision_free(&w->item_decision);
     return w->error != X4_OK;
 }
 
-int mta_work_conclude(struct mta_work **work, struct mta_done done)
+int mta_item_commit(struct mta_work **work, struct mta_done done)
 {
     struct mta_work *w = *work;
     struct mta_pending *p;
@@ -276,9 +276,9 @@ int mta_work_conclude(struct mta_work **work, struct mta_done done)
     *work = NULL;
     if (w->replaced->place != MTA_PLACE_TAKEN)
         mta_queue_move(w->replaced, MTA_PLACE_TAKEN);
-    if (w->conclusion) {
-        w->conclusion->done = (struct mta_done){done.fn, done.ctx};
-        return complete_round(w->conclusion);
+    if (w->item_decision) {
+        w->item_decision->done = (struct mta_done){done.fn, done.ctx};
+        return complete_round(w->item_decision);
     }
     p = w->error ? NULL : calloc(1, sizeof(*p));
     if (!p)
@@ -288,30 +288,30 @@ int mta_work_conclude(struct mta_work **work, struct mta_done done)
     return X4_OK;
 }
 
-bool mta_work_check_content(struct mta_work *w)
+bool mta_item_check_content(struct mta_work *w)
 {
     const int error =
         w->kind == STORE_PROBE
             ? X4_OK
-            : mta_answers_check_content(mta_work_answers(w), w->object_id, w->content_len);
+            : mta_lookup_check_content(mta_work_lookups(w), w->object_id, w->content_len);
 
     if (error && error != X4_EAGAIN)
         w->error = error;
     return !error;
 }
 
-bool mta_is_concluding(const struct mta *mta)
+bool mta_item_decisions_are_busy(const struct mta *mta)
 {
-    return !list_empty(&mta->concluding) || mta->awaiting_answers >= WAITING_MAX;
+    return !list_empty(&mta->concluding) || mta->awaiting_lookups >= WAITING_MAX;
 }
 
-void mta_conclude_all(struct mta *mta)
+void mta_item_decisions_finish(struct mta *mta)
 {
     while (!list_empty(&mta->concluding))
         go_on(first(mta));
 }
 
-void mta_free_concluding(struct mta *mta)
+void mta_item_decisions_free(struct mta *mta)
 {
     while (!list_empty(&mta->concluding))
         drop(first(mta));

@@ -84,7 +84,7 @@ static int release_to_wait(struct mta *mta, struct mta_item *item, struct mta_do
 /* A held item stays in the queue of a removed connector. A new connector of that name takes over
  * the queue, but may lead to quite another MTA. An older message may have been rerouted to the new
  * one, so what counts is when the item came to the queue. */
-static int check_outlived(struct mta_answers *answers, struct mta_item *item, bool *has_outlived)
+static int check_outlived(struct mta_lookups *lookups, struct mta_item *item, bool *has_outlived)
 {
     struct mta_recipients recipients;
     struct store_item row;
@@ -93,11 +93,11 @@ static int check_outlived(struct mta_answers *answers, struct mta_item *item, bo
     int error;
 
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    error = mta_item_read(answers->mta, item, &arena, &row, &recipients);
+    error = mta_item_read(lookups->mta, item, &arena, &row, &recipients);
     if (!error && recipients.history.entered_ms)
         since_ms = recipients.history.entered_ms;
     arena_free(&arena);
-    return error ? error : mta_was_removed_since(answers, item->queue->dn, since_ms, has_outlived);
+    return error ? error : mta_was_removed_since(lookups, item->queue->dn, since_ms, has_outlived);
 }
 
 /* What an order does with an item that still belongs in its queue. */
@@ -105,7 +105,7 @@ typedef int release_fn(struct mta *mta, struct mta_item *item, struct mta_done d
 
 /* An order that waits for the notes on its item's connector. */
 struct release {
-    struct mta_answers answers;
+    struct mta_lookups lookups;
     struct mta_rows *rows; /* keep the item at hand */
     release_fn *in_its_queue;
     struct mta_done done;
@@ -115,7 +115,7 @@ struct release {
 static void release_free(struct release *r)
 {
     mta_rows_release(&r->rows);
-    mta_answers_free(&r->answers);
+    mta_lookups_free(&r->lookups);
     free(r);
 }
 
@@ -124,18 +124,18 @@ static void notes_fetched(void *release, int error);
 /* After an error the caller frees it. */
 static int try_release(struct release *r)
 {
-    struct mta *mta = r->answers.mta;
+    struct mta *mta = r->lookups.mta;
     struct mta_item *item;
     bool has_outlived;
     int error = find_movable(mta, r->rows->id, &item);
 
     if (!error && item->rows != r->rows) /* its queue has been at another node meanwhile */
         error = X4_EBUSY;
-    mta_answers_begin(&r->answers);
-    if (error || (error = check_outlived(&r->answers, item, &has_outlived)))
+    mta_lookups_begin(&r->lookups);
+    if (error || (error = check_outlived(&r->lookups, item, &has_outlived)))
         return error;
-    if (mta_answers_are_incomplete(&r->answers)) {
-        mta_answers_fetch(&r->answers, notes_fetched, r);
+    if (mta_lookups_are_incomplete(&r->lookups)) {
+        mta_lookups_fetch(&r->lookups, notes_fetched, r);
         return X4_OK;
     }
     error = (has_outlived ? mta_item_redecide : r->in_its_queue)(mta, item, r->done);
@@ -165,7 +165,7 @@ static int release_held(struct mta *mta, struct mta_item *item, release_fn *in_i
 
     if (!r)
         return X4_ENOMEM;
-    mta_answers_init(&r->answers, mta);
+    mta_lookups_init(&r->lookups, mta);
     r->in_its_queue = in_its_queue;
     r->done = done;
     if (done.user)
@@ -264,12 +264,12 @@ int mta_set_rank(struct mta *mta, int64_t id, enum mta_rank rank, struct mta_don
 static bool move_recipient(struct mta_work *w, uint32_t recipient, const char *to)
 {
     const struct mta_route route =
-        to ? mta_work_route_over(w, recipient, to) : mta_work_find_route(w, recipient, "");
+        to ? mta_route_over(w, recipient, to) : mta_route_recipient(w, recipient, "");
 
     if (!route.queue || route.queue == w->replaced->queue ||
-        mta_work_is_looping(w, recipient, &route))
+        mta_loop_is_found(w, recipient, &route))
         return false;
-    mta_work_route(w, &route, recipient);
+    mta_enqueue_recipient(w, &route, recipient);
     return true;
 }
 
@@ -277,49 +277,49 @@ struct rerouting {
     const char *to, *user;
 };
 
-static bool decide_rerouting(struct mta_work *w, const void *order)
+static bool decide_rerouting(struct mta_work *w, const void *command)
 {
-    const struct rerouting *r = order;
+    const struct rerouting *r = command;
     bool moved = w->kind == STORE_REPORT && move_recipient(w, 0, r->to);
 
     for (size_t i = 0; w->kind != STORE_REPORT && i < w->recipients.count; i++) {
         if (move_recipient(w, w->recipients.index[i], r->to))
             moved = true;
         else
-            mta_work_keep(w, w->recipients.index[i]);
+            mta_enqueue_staying(w, w->recipients.index[i]);
     }
-    if (!r->to && mta_terms_are_old(w)) { /* also for the recipients that stay */
-        w->recipients.history.terms = mta_terms_for(w, w->replaced->queue);
+    if (!r->to && mta_rules_are_outdated(w)) { /* also for the recipients that stay */
+        w->recipients.history.rules = mta_rules_for(w, w->replaced->queue);
         w->replaced->form = 0;
     } else if (!moved) {
         return false;
     }
-    mta_track_order(w, "rerouted", r->user);
-    mta_work_queue(w);
+    mta_track_command(w, "rerouted", r->user);
+    mta_enqueue_groups(w);
     return true;
 }
 
 int mta_reroute(struct mta *mta, int64_t id, const char *to, struct mta_done done)
 {
-    struct rerouting order;
+    struct rerouting command;
     struct mta_item *item;
     struct mta_work *w;
     int error = find_movable(mta, id, &item);
 
     if (error || (error = mta_work_load(mta, item, &w)))
         return error;
-    order = (struct rerouting){mta_work_keep_text(w, to), mta_work_keep_text(w, done.user)};
-    if (mta_work_decide(w, decide_rerouting, &order, sizeof(order)))
-        return mta_work_conclude(&w, done);
+    command = (struct rerouting){mta_work_copy_text(w, to), mta_work_copy_text(w, done.user)};
+    if (mta_item_decide(w, decide_rerouting, &command, sizeof(command)))
+        return mta_item_commit(&w, done);
     mta_work_free(&w);
     return X4_EEXIST;
 }
 
 static bool decide_deletion(struct mta_work *w, const void *user)
 {
-    mta_work_note_deleted(w);
+    mta_resend_note_deleted(w);
     if (w->kind != STORE_QUARANTINE)
-        mta_track_order(w, "deleted", *(const char *const *)user);
+        mta_track_command(w, "deleted", *(const char *const *)user);
     return true;
 }
 
@@ -333,9 +333,9 @@ int mta_delete(struct mta *mta, int64_t id, struct mta_done done)
         return error;
     error = mta_work_load(mta, item, &w);
     if (!error) {
-        const char *user = mta_work_keep_text(w, done.user);
+        const char *user = mta_work_copy_text(w, done.user);
 
-        mta_work_decide(w, decide_deletion, &user, sizeof(user));
+        mta_item_decide(w, decide_deletion, &user, sizeof(user));
     } else if (error == X4_EBUSY) {
         return error;
     } else { /* an unreadable object can be deleted too */
@@ -344,7 +344,7 @@ int mta_delete(struct mta *mta, int64_t id, struct mta_done done)
     if (!w)
         return X4_ENOMEM;
     w->replaced = item;
-    return mta_work_conclude(&w, done);
+    return mta_item_commit(&w, done);
 }
 
 int mta_return(struct mta *mta, int64_t id, int64_t reason, int64_t diagnostic,

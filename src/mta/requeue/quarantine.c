@@ -45,28 +45,28 @@ static int load(struct mta *mta, struct mta_item *item, struct mta_work **out, b
     return error == X4_ENOMEM ? error : X4_OK;
 }
 
-struct order {
+struct command {
     const char *user;
     struct mta_failed why; /* of a return */
 };
 
-static int carry_out(struct mta_work **w, mta_decide_fn *decide, struct order order,
+static int carry_out(struct mta_work **w, mta_decide_fn *decide, struct command command,
                      struct mta_done done)
 {
-    order.user = mta_work_keep_text(*w, done.user);
-    order.why.text = mta_work_keep_text(*w, order.why.text);
-    mta_work_decide(*w, decide, &order, sizeof(order));
-    return mta_work_conclude(w, done);
+    command.user = mta_work_copy_text(*w, done.user);
+    command.why.text = mta_work_copy_text(*w, command.why.text);
+    mta_item_decide(*w, decide, &command, sizeof(command));
+    return mta_item_commit(w, done);
 }
 
-static bool decide_release(struct mta_work *w, const void *order)
+static bool decide_release(struct mta_work *w, const void *command)
 {
-    if (!mta_work_check_content(w))
+    if (!mta_item_check_content(w))
         return true;
     w->from_other_md = false; /* the trace decides, see decide.c */
     w->next_history.released_ms = (struct ber_optint){.present = true, .value = mta_wall(w->mta)};
     mta_work_put_object(w, SLICE_NONE);
-    mta_track_order(w, "released", ((const struct order *)order)->user);
+    mta_track_command(w, "released", ((const struct command *)command)->user);
     w->step = mta_decide;
     return true;
 }
@@ -84,19 +84,19 @@ int mta_quarantine_release(struct mta *mta, struct mta_item *item, struct mta_do
         mta_work_free(&w);
         return error == X4_ENOMEM ? error : X4_ESYNTAX;
     }
-    return carry_out(&w, decide_release, (struct order){.user = NULL}, done);
+    return carry_out(&w, decide_release, (struct command){.user = NULL}, done);
 }
 
-static bool decide_return(struct mta_work *w, const void *order)
+static bool decide_return(struct mta_work *w, const void *command)
 {
-    const struct order *o = order;
+    const struct command *o = command;
 
     for (uint32_t i = 0; i < mta_work_envelope(w)->recipients.count; i++) {
         if (mta_work_is_responsible(w, i))
-            mta_work_fail(w, i, o->why.reason, o->why.diagnostic, o->why.text);
+            mta_fail_recipient(w, i, o->why.reason, o->why.diagnostic, o->why.text);
     }
-    mta_work_report(w);
-    mta_track_order(w, "returned", o->user);
+    mta_report_all(w);
+    mta_track_command(w, "returned", o->user);
     return true;
 }
 
@@ -114,8 +114,8 @@ int mta_quarantine_return(struct mta *mta, struct mta_item *item, const struct m
         return X4_ESYNTAX;
     }
     w->kind = (enum store_kind)mts_apdu_kind(&w->apdu);
-    w->is_retained = w->is_ordered_back = true;
+    w->is_retained = w->is_returned_by_operator = true;
     if (!whole)
         w->content_len = 0; /* the content is incomplete */
-    return carry_out(&w, decide_return, (struct order){.why = *why}, done);
+    return carry_out(&w, decide_return, (struct command){.why = *why}, done);
 }

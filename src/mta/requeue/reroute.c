@@ -3,7 +3,7 @@
  * connector was removed. */
 #include "mta/active/active.h"
 #include "mta/retain/track.h"
-#include "mta/spool/send_intent.h"
+#include "mta/spool/send_clearance.h"
 
 #include "base/error.h"
 
@@ -13,14 +13,14 @@
  * False: there is none. */
 static bool take_working_route(struct mta_work *w, uint32_t recipient)
 {
-    const struct mta_route_query query = mta_work_route_query(w, recipient, w->replaced->queue->dn);
+    const struct mta_route_query query = mta_route_query_for(w, recipient, w->replaced->queue->dn);
     const struct mta_route route = mta_find_working_route(w->mta, &query);
 
     if (!route.queue && route.why == MTA_ROUTE_NOMEM)
         w->error = X4_ENOMEM;
-    if (!route.queue || mta_work_is_looping(w, recipient, &route))
+    if (!route.queue || mta_loop_is_found(w, recipient, &route))
         return false;
-    mta_work_route(w, &route, recipient);
+    mta_enqueue_recipient(w, &route, recipient);
     return true;
 }
 
@@ -51,7 +51,7 @@ static size_t route_elsewhere(struct mta_work *w)
         if (take_working_route(w, w->recipients.index[i]))
             moved++;
         else
-            mta_work_keep(w, w->recipients.index[i]);
+            mta_enqueue_staying(w, w->recipients.index[i]);
     }
     return moved;
 }
@@ -61,7 +61,7 @@ static bool reroute(struct mta_work *w)
     if (w->kind == STORE_REPORT ? !take_working_route(w, 0) : route_elsewhere(w) == 0)
         return false;
     note_attempt(w);
-    mta_work_queue(w);
+    mta_enqueue_groups(w);
     return true;
 }
 
@@ -78,43 +78,43 @@ struct rerouting {
 };
 
 /* In the first round the caller returns what cannot be moved. */
-static bool decide_rerouting(struct mta_work *w, const void *order)
+static bool decide_rerouting(struct mta_work *w, const void *command)
 {
-    const struct rerouting *r = order;
+    const struct rerouting *r = command;
 
-    if (!mta_work_has_arrived(w) && w->recipients.history.reroutes < MTA_REROUTES && reroute(w)) {
+    if (!mta_dedup_has_arrived(w) && w->recipients.history.reroutes < MTA_REROUTES && reroute(w)) {
         MTA_WORK_EVENT(w, EVENT_REROUTED, EV_STR("mts-id", w->mts_id),
                        EV_STR("connector", w->replaced->queue->dn), EV_STR("detail", r->why.text));
         return true;
     }
-    if (!w->error && !mta_answers_are_incomplete(mta_work_answers(w)))
+    if (!w->error && !mta_lookups_are_incomplete(mta_work_lookups(w)))
         w->replaced->no_route = w->mta->route_changes;
     if (!r->or_return || w->decision->rounds == 1)
         return false;
     w->group_count = w->group_room = 0; /* nobody is kept */
-    mta_work_return(w, &r->why, NULL);
+    mta_return_recipients(w, &r->why, NULL);
     return true;
 }
 
 bool mta_item_reroute(struct mta *mta, struct mta_item *item, bool last_resort,
                       const struct mta_failed *why, bool or_return)
 {
-    struct rerouting order = {*why, or_return};
+    struct rerouting command = {*why, or_return};
     struct mta_work *w;
 
     if (!may_reroute(mta, item, last_resort) || mta_work_load(mta, item, &w))
         return false;
-    order.why.text = mta_work_keep_text(w, why->text);
-    if (!mta_work_decide(w, decide_rerouting, &order, sizeof(order)) || w->error) {
+    command.why.text = mta_work_copy_text(w, why->text);
+    if (!mta_item_decide(w, decide_rerouting, &command, sizeof(command)) || w->error) {
         mta_work_free(&w);
         return false;
     }
-    mta_work_conclude(&w, MTA_NO_CALLBACK);
+    mta_item_commit(&w, MTA_NO_CALLBACK);
     return true;
 }
 
 /* This counts as a reroute, so that two such connectors do not pass an item to and fro for ever. */
-void mta_work_reroute_unfit(struct mta_work *w, const bool *cannot, const struct mta_failed *failed)
+void mta_reroute_rejected(struct mta_work *w, const bool *cannot, const struct mta_failed *failed)
 {
     struct mta_queue *here = w->replaced->queue;
     bool again = w->next_history.reroutes++ < MTA_REROUTES;
@@ -124,15 +124,15 @@ void mta_work_reroute_unfit(struct mta_work *w, const bool *cannot, const struct
         struct mta_route route = {.queue = NULL};
 
         if (cannot[i] && again)
-            route = mta_work_find_route(w, recipient, here->dn);
+            route = mta_route_recipient(w, recipient, here->dn);
         if (!cannot[i])
-            mta_work_keep(w, recipient);
-        else if (route.queue && !mta_work_is_looping(w, recipient, &route))
-            mta_work_route(w, &route, recipient);
+            mta_enqueue_staying(w, recipient);
+        else if (route.queue && !mta_loop_is_found(w, recipient, &route))
+            mta_enqueue_recipient(w, &route, recipient);
         else
-            mta_work_fail(w, recipient, failed->reason, failed->diagnostic, failed->text);
+            mta_fail_recipient(w, recipient, failed->reason, failed->diagnostic, failed->text);
     }
-    mta_work_queue(w);
+    mta_enqueue_groups(w);
 }
 
 /* ---- a connector fails ----------------------------------------------------------------------- */
@@ -215,7 +215,7 @@ void mta_queue_open_failed_early(struct mta *mta, struct mta_queue *q, int max_a
     snprintf(q->rerouting.why, sizeof(q->rerouting.why), "%s", text ? text : "");
     look_for_ways(mta);
     mta_run_batch(mta);
-    mta_offers_withdraw(mta, q);
+    mta_clearance_withdraw(mta, q);
 }
 
 void mta_queue_open_failed(struct mta *mta, struct mta_queue *q, int max_attempts, const char *text)
@@ -238,13 +238,13 @@ struct release {
     const char *user;
 };
 
-static bool decide_again(struct mta_work *w, const void *order)
+static bool decide_again(struct mta_work *w, const void *command)
 {
-    const struct release *release = order;
+    const struct release *release = command;
 
-    if (!mta_work_check_content(w))
+    if (!mta_item_check_content(w))
         return true;
-    mta_track_order(w, "released", release->user);
+    mta_track_command(w, "released", release->user);
     if (release->ms.present)
         w->next_history.released_ms = release->ms;
     else if (w->replaced->queue == w->mta->deferred)
@@ -255,7 +255,7 @@ static bool decide_again(struct mta_work *w, const void *order)
     }
     for (size_t i = 0; i < w->recipients.count; i++)
         mta_decide_recipient(w, w->recipients.index[i]);
-    mta_work_queue(w);
+    mta_enqueue_groups(w);
     return true;
 }
 
@@ -270,9 +270,9 @@ static int redecide(struct mta *mta, struct mta_item *item, const struct ber_opt
         mta_damage_set_aside(mta, item, error);
         return error;
     }
-    mta_work_decide(w, decide_again, &(struct release){*released, mta_work_keep_text(w, done.user)},
+    mta_item_decide(w, decide_again, &(struct release){*released, mta_work_copy_text(w, done.user)},
                     sizeof(struct release));
-    return mta_work_conclude(&w, done);
+    return mta_item_commit(&w, done);
 }
 
 int mta_item_release(struct mta *mta, struct mta_item *item, struct mta_done done)

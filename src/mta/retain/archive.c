@@ -15,7 +15,7 @@ void mta_archive_submission(struct mta_work *w, const char *user)
     mailbox = mta_work_mailbox(w, &mta_work_envelope(w)->originator.address);
     label = json_pack("{s:s, s:s*, s:o*}", "direction", "sent", "mailbox",
                       mailbox ? local->dn(local->ctx, mailbox) : NULL, "user", json_string(user));
-    if (mta_shelve(w->mta, w->txn, MTA_ARCHIVE, w->object_id, label))
+    if (mta_system_mailbox_put(w->mta, w->txn, MTA_ARCHIVE, w->object_id, label))
         w->error = X4_ENOMEM;
 }
 
@@ -23,12 +23,12 @@ int mta_archive_delivery(struct mta *mta, const struct mta_delivery *d, const ch
 {
     if (!mta->settings->archive)
         return X4_OK;
-    return mta_shelve(mta, d->txn, MTA_ARCHIVE, d->object_id,
-                      json_pack("{s:s, s:s, s:I}", "direction", "received", "mailbox", mailbox,
-                                "recipient", (json_int_t)d->recipient));
+    return mta_system_mailbox_put(mta, d->txn, MTA_ARCHIVE, d->object_id,
+                                  json_pack("{s:s, s:s, s:I}", "direction", "received", "mailbox",
+                                            mailbox, "recipient", (json_int_t)d->recipient));
 }
 
-static enum mta_swept expire(struct mta *mta, const struct mta_portion *portion, size_t n)
+static enum mta_swept expire(struct mta *mta, const struct mta_sweep_portion *portion, size_t n)
 {
     const int64_t age = mta_wall(mta) - portion->rows[n].delivered_ms;
 
@@ -38,4 +38,4 @@ static enum mta_swept expire(struct mta *mta, const struct mta_portion *portion,
 }
 
 const struct mta_sweep_ops mta_archive_expiry = {
-    .shelf = MTA_ARCHIVE, .portion = 256, .each = expire};
+    .mailbox = MTA_ARCHIVE, .portion = 256, .each = expire};

@@ -23,7 +23,7 @@ struct mta_sweep {
     /* The reading thread's while it is fetching: */
     int64_t after; /* the last row of this pass so far */
     bool with_facts;
-    struct mta_portion portion;
+    struct mta_sweep_portion portion;
     size_t octets; /* of its labels */
     bool is_cut;   /* more rows may follow it */
     bool lacks_memory;
@@ -43,27 +43,27 @@ static int put_row(struct store_txn *txn, struct store_delivery row, json_t *lab
     return X4_OK;
 }
 
-static struct store_delivery row_of(struct mta *mta, const char *shelf, int64_t object_id)
+static struct store_delivery row_of(struct mta *mta, const char *mailbox, int64_t object_id)
 {
     return (struct store_delivery){.object_id = object_id,
-                                   .mailbox = slice_str(shelf),
+                                   .mailbox = slice_str(mailbox),
                                    .delivered_ms = mta_wall(mta),
                                    .read = true}; /* saves an index entry */
 }
 
-int mta_shelve(struct mta *mta, struct store_txn *txn, const char *shelf, int64_t object_id,
-               json_t *label)
+int mta_system_mailbox_put(struct mta *mta, struct store_txn *txn, const char *mailbox,
+                           int64_t object_id, json_t *label)
 {
-    return put_row(txn, row_of(mta, shelf, object_id), label, store_shelve);
+    return put_row(txn, row_of(mta, mailbox, object_id), label, store_shelve);
 }
 
-int mta_shelve_attached(struct mta *mta, struct store_txn *txn, const char *shelf,
+int mta_shelve_attached(struct mta *mta, struct store_txn *txn, const char *mailbox,
                         int64_t object_id, json_t *label)
 {
-    return put_row(txn, row_of(mta, shelf, object_id), label, store_attach);
+    return put_row(txn, row_of(mta, mailbox, object_id), label, store_attach);
 }
 
-json_t *mta_shelf_label(const struct store_delivery *row)
+json_t *mta_system_mailbox_label(const struct store_delivery *row)
 {
     return x4_json_parse(row->envelope);
 }
@@ -73,12 +73,12 @@ json_t *mta_shelf_label(const struct store_delivery *row)
 static bool keep_row(void *sweep, const struct store_delivery *row)
 {
     struct mta_sweep *s = sweep;
-    struct store_delivery *kept = &s->portion.rows[s->portion.count++];
+    struct store_delivery *carried = &s->portion.rows[s->portion.count++];
 
-    *kept = *row;
-    kept->mailbox = slice_str(s->ops->shelf);
-    kept->envelope = arena_dup(&s->portion.arena, row->envelope);
-    s->lacks_memory = kept->envelope.len != row->envelope.len;
+    *carried = *row;
+    carried->mailbox = slice_str(s->ops->mailbox);
+    carried->envelope = arena_dup(&s->portion.arena, row->envelope);
+    s->lacks_memory = carried->envelope.len != row->envelope.len;
     s->octets += row->envelope.len;
     s->is_cut = s->portion.count == s->ops->portion || s->octets >= MTA_BATCH_OCTETS;
     return !s->is_cut && !s->lacks_memory;
@@ -87,14 +87,14 @@ static bool keep_row(void *sweep, const struct store_delivery *row)
 static int read_portion(struct store *reader, void *sweep)
 {
     struct mta_sweep *s = sweep;
-    struct mta_portion *p = &s->portion;
+    struct mta_sweep_portion *p = &s->portion;
     size_t scanned;
     int error;
 
     p->rows = arena_array(&p->arena, s->ops->portion, sizeof(*p->rows));
     if (!p->rows)
         return X4_ENOMEM;
-    error = store_scan_deliveries_after(reader, slice_str(s->ops->shelf), s->after, keep_row, s);
+    error = store_scan_deliveries_after(reader, slice_str(s->ops->mailbox), s->after, keep_row, s);
     if (s->lacks_memory)
         return X4_ENOMEM;
     if (error || !p->count || !(s->with_facts || s->ops->always_reads))
@@ -138,7 +138,7 @@ static bool sweep_row(struct mta_sweep *s, size_t n, struct store_txn **removals
     case MTA_SWEPT_KEEP: break;
     case MTA_SWEPT_BUSY: s->waits++; break;
     case MTA_SWEPT_FAILED: s->failed = true; break;
-    case MTA_SWEPT_UNREAD:
+    case MTA_SWEPT_NEEDS_FACTS:
         s->with_facts = true;
         s->at_end = false;
         return false;
@@ -148,16 +148,16 @@ static bool sweep_row(struct mta_sweep *s, size_t n, struct store_txn **removals
     return true;
 }
 
-static void free_kept(struct mta_sweep *s)
+static void free_carried(struct mta_sweep *s)
 {
-    if (s->portion.kept)
-        s->ops->free_kept(s->portion.kept);
-    s->portion.kept = NULL;
+    if (s->portion.carried)
+        s->ops->free_carried(s->portion.carried);
+    s->portion.carried = NULL;
 }
 
 static void end_pass(struct mta_sweep *s)
 {
-    free_kept(s);
+    free_carried(s);
     s->running = false;
     if (s->failed || s->expects)
         step_in(s, s->failed ? MTA_HOUSEKEEPING_MS : EXPECT_MS);
@@ -168,7 +168,7 @@ static void end_pass(struct mta_sweep *s)
 static bool must_stop(struct mta_sweep *s)
 {
     if (mta_does_upkeep(s->mta) && !mta_is_halted(s->mta))
-        return s->mta->hurried;
+        return s->mta->is_stopping;
     s->expects = mta_does_upkeep(s->mta); /* goes on as soon as the node does */
     s->failed = false;
     return true;
@@ -218,7 +218,7 @@ static void step(void *sweep)
     if (s->after == 0 && !store_pending(store) && list_empty(&s->mta->deciding) &&
         list_empty(&s->mta->concluding))
         s->expects = false;
-    s->portion = (struct mta_portion){.kept = s->portion.kept};
+    s->portion = (struct mta_sweep_portion){.carried = s->portion.carried};
     arena_init(&s->portion.arena, MTA_ARENA);
     s->octets = 0;
     s->is_cut = s->lacks_memory = false;
@@ -267,6 +267,6 @@ void mta_sweep_free(struct mta_sweep **sweep)
     s->mta = NULL;
     if (s->fetching)
         return;
-    free_kept(s);
+    free_carried(s);
     free(s);
 }

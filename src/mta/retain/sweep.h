@@ -7,40 +7,40 @@
 #include "mta/mta.h"
 
 /* Puts an object on a shelf. Takes the reference to label. X4_OK, X4_ENOMEM. */
-int mta_shelve(struct mta *mta, struct store_txn *txn, const char *shelf, int64_t object_id,
-               json_t *label);
+int mta_system_mailbox_put(struct mta *mta, struct store_txn *txn, const char *mailbox,
+                           int64_t object_id, json_t *label);
 /* The same by store_attach(). */
-int mta_shelve_attached(struct mta *mta, struct store_txn *txn, const char *shelf,
+int mta_shelve_attached(struct mta *mta, struct store_txn *txn, const char *mailbox,
                         int64_t object_id, json_t *label);
 /* NULL: out of memory. */
-json_t *mta_shelf_label(const struct store_delivery *row);
+json_t *mta_system_mailbox_label(const struct store_delivery *row);
 
 enum mta_swept {
     MTA_SWEPT_REMOVE, /* the sweep deletes the row */
     MTA_SWEPT_KEEP,
-    MTA_SWEPT_BUSY,   /* mta_sweep_done() will be called for it */
-    MTA_SWEPT_FAILED, /* it needs another pass, later */
-    MTA_SWEPT_UNREAD, /* it needs facts: the next portion begins with it, and has them */
-    MTA_SWEPT_END,    /* of this pass */
+    MTA_SWEPT_BUSY,        /* mta_sweep_done() will be called for it */
+    MTA_SWEPT_FAILED,      /* it needs another pass, later */
+    MTA_SWEPT_NEEDS_FACTS, /* it needs facts: the next portion begins with it, and has them */
+    MTA_SWEPT_END,         /* of this pass */
 };
 
-struct mta_portion {
+struct mta_sweep_portion {
     struct arena arena;
     struct store_delivery *rows;
     size_t count;
-    void *facts; /* what read() has found out; NULL: it has not run */
-    void *kept;  /* by read(), for later portions of the pass */
+    void *facts;   /* what read() has found out; NULL: it has not run */
+    void *carried; /* by read(), for later portions of the pass */
 };
 
 struct mta_sweep_ops {
-    const char *shelf;
+    const char *mailbox;
     unsigned portion; /* rows */
     /* On the reading thread, if each() has asked for it. It lowers the count, but not to 0, when it
      * has read enough for one fetch. */
-    int (*read)(struct store *reader, struct mta_portion *portion);
-    enum mta_swept (*each)(struct mta *mta, const struct mta_portion *portion, size_t n);
-    void (*free_kept)(void *kept); /* at the end of a pass */
-    bool always_reads;             /* every row needs facts, so each() need not ask */
+    int (*read)(struct store *reader, struct mta_sweep_portion *portion);
+    enum mta_swept (*each)(struct mta *mta, const struct mta_sweep_portion *portion, size_t n);
+    void (*free_carried)(void *carried); /* at the end of a pass */
+    bool always_reads;                   /* every row needs facts, so each() need not ask */
 };
 
 struct mta_sweep;

@@ -198,7 +198,7 @@ void mta_track(struct mta *mta, struct store_txn *txn, const char *mts_id, const
     put_record(mta, txn, &(struct mta_tracked){.mts_id = mts_id, .action = action}, detail);
 }
 
-void mta_work_track(struct mta_work *w, const char *action, json_t *detail)
+void mta_track_work(struct mta_work *w, const char *action, json_t *detail)
 {
     mta_track(w->mta, w->txn, w->mts_id, action, detail);
 }
@@ -411,7 +411,7 @@ void mta_track_report_made(struct mta_work *report)
 
 void mta_track_delivered(struct mta_work *w, uint32_t recipient, const char *mailbox)
 {
-    mta_work_track(w, "delivered",
+    mta_track_work(w, "delivered",
                    json_pack("{s:s, s:I, s:s}", "mailbox", mailbox, "recipient",
                              (json_int_t)mta_work_recipient_number(w, recipient), "address",
                              mta_work_recipient(w, recipient)));
@@ -434,7 +434,7 @@ void mta_track_failed(struct mta_work *w, const struct mts_outcome *outcome)
 {
     const uint32_t recipient = (uint32_t)outcome->recipient;
 
-    mta_work_track(
+    mta_track_work(
         w, "not-delivered",
         json_pack("{s:s, s:I, s:s*, s:s*, s:s*}", "address", mta_work_recipient(w, recipient),
                   "recipient", (json_int_t)mta_work_recipient_number(w, recipient), "reason",
@@ -442,7 +442,7 @@ void mta_track_failed(struct mta_work *w, const struct mts_outcome *outcome)
                   mts_diagnostic_text(outcome->diagnostic), "detail", outcome->supplementary));
 }
 
-void mta_track_order(struct mta_work *w, const char *action, const char *user)
+void mta_track_command(struct mta_work *w, const char *action, const char *user)
 {
     if (user && w->mts_id)
         track_with_recipients(

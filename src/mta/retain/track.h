@@ -16,7 +16,7 @@ json_t *mta_work_list_recipients(struct mta_work *work);
 /* Writes a record about an object. Takes ownership of detail, which may be NULL. */
 void mta_track(struct mta *mta, struct store_txn *txn, const char *mts_id, const char *action,
                json_t *detail);
-void mta_work_track(struct mta_work *work, const char *action, json_t *detail);
+void mta_track_work(struct mta_work *work, const char *action, json_t *detail);
 /* The object was received, or submitted by this user of the API. Subject and this-IPM are taken
  * from the beginning of its content, which may be absent. */
 void mta_track_arrival(struct mta_work *work, const char *user, struct slice beginning);
@@ -32,7 +32,7 @@ void mta_track_members(struct mta_work *work, const char *list, const struct ber
                        struct arena *arena);
 void mta_track_failed(struct mta_work *work, const struct mts_outcome *outcome);
 /* An operator's order about the item; user NULL: no order, nothing is written. */
-void mta_track_order(struct mta_work *work, const char *action, const char *user);
+void mta_track_command(struct mta_work *work, const char *action, const char *user);
 struct mta_tracked {
     const char *mts_id, *action;
     json_t *recipients;   /* of strings */

@@ -10,7 +10,7 @@
 
 enum { CROWD = 4 }; /* connectors of one address space, from which on a choice is remembered */
 
-bool mta_way_works(const struct mta_way *c)
+bool mta_candidate_works(const struct mta_hop_candidate *c)
 {
     return c->queue && c->activation == MTA_ACTIVE && !c->queue->open_retry;
 }
@@ -19,7 +19,7 @@ bool mta_way_works(const struct mta_way *c)
  * then whether the last open failed, then by cost, then 1988 before 1984 (R9.4), then by length of
  * the queue. But a report rather waits than goes round, where it would be dropped and nobody told
  * (R4.8d). */
-static bool better(const struct mta_way *a, const struct mta_way *b)
+static bool better(const struct mta_hop_candidate *a, const struct mta_hop_candidate *b)
 {
     if (a->passed != b->passed)
         return b->passed;
@@ -37,7 +37,8 @@ static bool better(const struct mta_way *a, const struct mta_way *b)
 }
 
 /* Before the connector has started, only the configuration is known. */
-enum mta_activation mta_way_activation(const struct mta_queue *q, const struct mta_next_hop *t)
+enum mta_activation mta_candidate_activation(const struct mta_queue *q,
+                                             const struct mta_next_hop *t)
 {
     if (t->closed)
         return MTA_NEVER;
@@ -68,7 +69,7 @@ static enum mta_no_route obstacle(struct mta *mta, const struct mta_next_hop *ho
     if (hop->restricted && permission == MTA_PERMITTED && redirect)
         permission = mta_permission_redirected(mta, hop->restricted, redirect);
     if (hop->restricted && permission == MTA_PERMITTED)
-        permission = mta_permission_handed_on(mta, hop->restricted, query->handed_on);
+        permission = mta_permission_redirectors(mta, hop->restricted, query->redirectors);
     if (conf_dn_equal(hop->dn, query->exclude))
         return MTA_ROUTE_UNKNOWN;
     if (conf_dn_equal(hop->dn, query->from))
@@ -86,8 +87,8 @@ static enum mta_no_route obstacle(struct mta *mta, const struct mta_next_hop *ho
     }
 }
 
-enum mta_no_route mta_way_obstacle(struct mta *mta, const struct mta_next_hop *hop,
-                                   const struct mta_route_query *query)
+enum mta_no_route mta_candidate_obstacle(struct mta *mta, const struct mta_next_hop *hop,
+                                         const struct mta_route_query *query)
 {
     return obstacle(mta, hop, query, hop->restricted ? redirected(query) : NULL);
 }
@@ -100,7 +101,8 @@ static struct mta_queue *queue_for(struct mta *mta, const struct mta_next_hop *h
     if (!query->stand_in)
         return mta_queue_of(mta, hop->dn);
     q = mta_find_queue(mta, hop->dn);
-    return q && (hop->closed || mta_way_activation(q, hop) != MTA_NEVER) ? q : query->stand_in;
+    return q && (hop->closed || mta_candidate_activation(q, hop) != MTA_NEVER) ? q
+                                                                               : query->stand_in;
 }
 
 /* ---- where a report has been ----------------------------------------------------------------- */
@@ -169,7 +171,7 @@ struct search {
 
 /* Keeps the better route, or else the weightier reason. False: out of memory, which ends the
  * search. */
-static bool prefer(struct mta_way *best, const struct mta_way *c)
+static bool prefer(struct mta_hop_candidate *best, const struct mta_hop_candidate *c)
 {
     if (c->why == MTA_ROUTE_NOMEM || (c->queue && (!best->queue || better(c, best))))
         *best = *c;
@@ -178,30 +180,32 @@ static bool prefer(struct mta_way *best, const struct mta_way *c)
     return c->why != MTA_ROUTE_NOMEM;
 }
 
-static struct mta_way way_of(const struct search *s, const struct route_candidate *row,
-                             const struct mts_recipient *redirect)
+static struct mta_hop_candidate way_of(const struct search *s, const struct route_candidate *row,
+                                       const struct mts_recipient *redirect)
 {
     const struct mta_next_hop *hop = &s->mta->settings->next_hops[row->target];
-    struct mta_way c = {.row = row, .hop = hop, .why = obstacle(s->mta, hop, s->query, redirect)};
+    struct mta_hop_candidate c = {
+        .row = row, .hop = hop, .why = obstacle(s->mta, hop, s->query, redirect)};
 
     if (c.why == MTA_ROUTE_FOUND) {
         c.queue = queue_for(s->mta, hop, s->query);
         c.why = c.queue ? MTA_ROUTE_FOUND : MTA_ROUTE_NOMEM;
     }
     if (c.queue) {
-        c.activation = mta_way_activation(c.queue, hop);
-        if (s->query->must_work && !mta_way_works(&c))
+        c.activation = mta_candidate_activation(c.queue, hop);
+        if (s->query->must_work && !mta_candidate_works(&c))
             c.queue->wanted = true;
     }
     return c;
 }
 
-static struct mta_way best_in_space(const struct search *s, const struct route_match *space)
+static struct mta_hop_candidate best_in_space(const struct search *s,
+                                              const struct route_match *space)
 {
-    struct mta_way best = {.why = MTA_ROUTE_UNKNOWN};
+    struct mta_hop_candidate best = {.why = MTA_ROUTE_UNKNOWN};
 
     for (size_t i = 0; i < space->count; i++) {
-        struct mta_way c = way_of(s, &space->rows[i], s->redirect);
+        struct mta_hop_candidate c = way_of(s, &space->rows[i], s->redirect);
 
         /* The traces are not searched for one that loses anyway. */
         if (s->traces && c.queue && (!best.queue || better(&c, &best)))
@@ -217,7 +221,7 @@ static struct mta_way best_in_space(const struct search *s, const struct route_m
 /* All ways of an address space for a recipient that nobody has redirected, in the order in which
  * prefer() would take them. */
 struct ranking {
-    struct mta_way *ways;
+    struct mta_hop_candidate *ways;
     size_t count;
     size_t sifted; /* the first ones, see sift() */
 };
@@ -231,7 +235,7 @@ struct mta_choice {
     bool must_work, has_sender;
     bool asks_for_1984, asks_for_redirections; /* one of its connectors does */
     struct {
-        struct mta_way best; /* if redirections do not count, */
+        struct mta_hop_candidate best; /* if redirections do not count, */
         bool is_known;
         struct ranking ranking; /* and if they do */
     } by_1984[2];               /* by whether the recipient lacks a 1984 form */
@@ -268,7 +272,7 @@ static struct mta_choice *choice_for(const struct search *s, const struct route_
 
 static int compare_ways(const void *x, const void *y)
 {
-    const struct mta_way *a = x, *b = y;
+    const struct mta_hop_candidate *a = x, *b = y;
 
     if (a->queue && b->queue)
         return (int)better(b, a) - (int)better(a, b);
@@ -280,7 +284,8 @@ static int compare_ways(const void *x, const void *y)
 /* False: out of memory. */
 static bool rank(const struct search *s, const struct route_match *space, struct ranking *out)
 {
-    struct mta_way *ways = arena_array(s->query->choices->arena, space->count, sizeof(*ways));
+    struct mta_hop_candidate *ways =
+        arena_array(s->query->choices->arena, space->count, sizeof(*ways));
 
     if (!ways)
         return false;
@@ -314,27 +319,27 @@ static void sift(struct ranking *r, size_t at)
 }
 
 /* Asks the connectors in their order, so that as a rule only the best is asked. */
-static struct mta_way first_to_permit(const struct search *s, struct ranking *r)
+static struct mta_hop_candidate first_to_permit(const struct search *s, struct ranking *r)
 {
     for (size_t i = 0; i < r->count; i++) {
-        const struct mta_way *c = &r->ways[i];
+        const struct mta_hop_candidate *c = &r->ways[i];
         enum mta_permission permission = MTA_PERMITTED;
 
         if (!c->queue && c->why <= MTA_ROUTE_RESTRICTED)
-            return (struct mta_way){.why = i ? MTA_ROUTE_RESTRICTED : c->why};
+            return (struct mta_hop_candidate){.why = i ? MTA_ROUTE_RESTRICTED : c->why};
         if (c->hop->restricted)
             permission = mta_permission_redirected(s->mta, c->hop->restricted, s->redirect);
         if (permission == MTA_PERMITTED)
             return *c;
         if (permission == MTA_PERMISSION_NOMEM)
-            return (struct mta_way){.why = MTA_ROUTE_NOMEM};
+            return (struct mta_hop_candidate){.why = MTA_ROUTE_NOMEM};
         sift(r, i);
     }
-    return (struct mta_way){.why = MTA_ROUTE_RESTRICTED};
+    return (struct mta_hop_candidate){.why = MTA_ROUTE_RESTRICTED};
 }
 
 /* The same as best_in_space(), but it compares only for the first recipient of a kind. */
-static struct mta_way recall_best(const struct search *s, const struct route_match *space)
+static struct mta_hop_candidate recall_best(const struct search *s, const struct route_match *space)
 {
     const struct mta_route_query *query = s->query;
     struct mta_choice *c = query->choices && space->count >= CROWD ? choice_for(s, space) : NULL;
@@ -370,16 +375,17 @@ static bool has_several_targets(const struct route_matches *all)
     return false;
 }
 
-struct mta_way mta_best_way(struct mta *mta, const struct route_matches *all,
-                            const struct mta_route_query *query, struct arena *arena)
+struct mta_hop_candidate mta_best_candidate(struct mta *mta, const struct route_matches *all,
+                                            const struct mta_route_query *query,
+                                            struct arena *arena)
 {
     struct traces traces = {.report = query->report, .arena = arena};
     const struct search s = {mta, query, redirected(query),
                              query->report && has_several_targets(all) ? &traces : NULL};
-    struct mta_way best = {.why = MTA_ROUTE_UNKNOWN};
+    struct mta_hop_candidate best = {.why = MTA_ROUTE_UNKNOWN};
 
     for (size_t i = 0; i < all->count; i++) {
-        struct mta_way c;
+        struct mta_hop_candidate c;
 
         if (best.queue && all->items[i].group != best.group)
             break; /* less specific */

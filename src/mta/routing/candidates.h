@@ -5,7 +5,7 @@
 #include "mta/routing/routes.h"
 
 /* A matching route with the properties that decide. */
-struct mta_way {
+struct mta_hop_candidate {
     struct mta_queue *queue; /* NULL: there is none, */
     enum mta_no_route why;   /* for this reason */
     const struct route_candidate *row;
@@ -15,15 +15,16 @@ struct mta_way {
     bool passed; /* the report has been there */
 };
 
-bool mta_way_works(const struct mta_way *way);
-enum mta_activation mta_way_activation(const struct mta_queue *queue,
-                                       const struct mta_next_hop *hop);
+bool mta_candidate_works(const struct mta_hop_candidate *way);
+enum mta_activation mta_candidate_activation(const struct mta_queue *queue,
+                                             const struct mta_next_hop *hop);
 /* Why this next hop cannot take it; MTA_ROUTE_FOUND: it can. */
-enum mta_no_route mta_way_obstacle(struct mta *mta, const struct mta_next_hop *hop,
-                                   const struct mta_route_query *query);
+enum mta_no_route mta_candidate_obstacle(struct mta *mta, const struct mta_next_hop *hop,
+                                         const struct mta_route_query *query);
 /* Do the traces of a report show this next hop? The arena is for the internal one. */
 bool mta_report_has_passed(const struct mta *mta, const struct mts_report *report,
                            const struct mta_next_hop *hop, struct arena *arena);
 /* The best of the most specific group that has a usable one. */
-struct mta_way mta_best_way(struct mta *mta, const struct route_matches *all,
-                            const struct mta_route_query *query, struct arena *arena);
+struct mta_hop_candidate mta_best_candidate(struct mta *mta, const struct route_matches *all,
+                                            const struct mta_route_query *query,
+                                            struct arena *arena);

@@ -71,14 +71,14 @@ static struct store_note_range range_of(const struct name *name, int64_t time_ms
 }
 
 /* *out: NULL if there is no note. */
-static int get(struct mta_answers *answers, const struct name *name, int64_t time_ms, json_t **out)
+static int get(struct mta_lookups *lookups, const struct name *name, int64_t time_ms, json_t **out)
 {
     char keys[2 * KEY_SIZE];
     const struct store_note_range range = range_of(name, time_ms, keys);
-    const struct slice note = mta_answers_note(answers, &range);
+    const struct slice note = mta_lookup_note(lookups, &range);
 
     *out = slice_present(note) ? x4_json_parse(note) : NULL;
-    return slice_present(note) && !*out ? X4_ENOMEM : answers->error;
+    return slice_present(note) && !*out ? X4_ENOMEM : lookups->error;
 }
 
 /* ---- a change of the directory --------------------------------------------------------------- */
@@ -188,14 +188,14 @@ void mta_former_holder_note(struct store_txn *txn, const struct directory *direc
 
 /* ---- finding it ------------------------------------------------------------------------------ */
 
-int mta_was_removed_since(struct mta_answers *answers, const char *dn, int64_t since_ms, bool *out)
+int mta_was_removed_since(struct mta_lookups *lookups, const char *dn, int64_t since_ms, bool *out)
 {
     json_t *removal = NULL;
     struct name name;
     int error = name_of_dn(dn, &name);
 
     if (!error)
-        error = get(answers, &name, since_ms, &removal);
+        error = get(lookups, &name, since_ms, &removal);
     *out = removal != NULL;
     json_decref(removal);
     return error;
@@ -227,19 +227,19 @@ static const char *connector_to(const struct mta_settings *s, const json_t *peer
     return NULL;
 }
 
-int mta_follow_rename(struct mta_answers *answers, const char **dn, int64_t since_ms)
+int mta_follow_rename(struct mta_lookups *lookups, const char **dn, int64_t since_ms)
 {
     json_t *peer = NULL;
     struct name name;
     const char *successor;
     int error;
 
-    if (directory_find(mta_directory(answers->mta), *dn))
+    if (directory_find(mta_directory(lookups->mta), *dn))
         return X4_OK;
     error = name_of_dn(*dn, &name);
     if (!error)
-        error = get(answers, &name, since_ms, &peer);
-    successor = connector_to(answers->mta->settings, peer);
+        error = get(lookups, &name, since_ms, &peer);
+    successor = connector_to(lookups->mta->settings, peer);
     json_decref(peer);
     if (successor)
         *dn = successor;
@@ -248,14 +248,14 @@ int mta_follow_rename(struct mta_answers *answers, const char **dn, int64_t sinc
 
 /* The DN is copied, because a work may outlast the directory. An object that is just arriving has
  * no past in which its connector was renamed. A mere preview does not ask the store. */
-const char *mta_work_way_back(struct mta_work *w)
+const char *mta_current_source(struct mta_work *w)
 {
     const char *dn = w->source;
     int error;
 
     if (w->way_back || !*dn || !w->object_exists || !w->root->decision)
         return w->way_back ? w->way_back : dn;
-    error = mta_follow_rename(mta_work_answers(w), &dn, w->arrival_ms);
+    error = mta_follow_rename(mta_work_lookups(w), &dn, w->arrival_ms);
     w->way_back = dn == w->source ? dn : arena_str(w->arena, slice_str(dn));
     if (error || !w->way_back)
         w->error = error ? error : X4_ENOMEM;
@@ -263,13 +263,13 @@ const char *mta_work_way_back(struct mta_work *w)
 }
 
 /* The object of today, unless it has been removed since then and this is its namesake. */
-static int find_object(struct mta_answers *answers, const char *dn, int64_t since_ms,
+static int find_object(struct mta_lookups *lookups, const char *dn, int64_t since_ms,
                        const struct conf_object **out)
 {
     bool was_removed;
-    const int error = mta_was_removed_since(answers, dn, since_ms, &was_removed);
+    const int error = mta_was_removed_since(lookups, dn, since_ms, &was_removed);
 
-    *out = error || was_removed ? NULL : directory_find(mta_directory(answers->mta), dn);
+    *out = error || was_removed ? NULL : directory_find(mta_directory(lookups->mta), dn);
     return error;
 }
 
@@ -288,7 +288,7 @@ static int read_list(const json_t *list, const char *dn, struct arena *arena,
     return out->dn && (out->owner || !owner) ? X4_OK : X4_ENOMEM;
 }
 
-int mta_former_holder_at(struct mta_answers *answers, const struct or_address *address,
+int mta_former_holder_at(struct mta_lookups *lookups, const struct or_address *address,
                          int64_t time_ms, struct arena *arena, struct mta_former_holder *out)
 {
     json_t *note = NULL, *list = NULL;
@@ -300,16 +300,16 @@ int mta_former_holder_at(struct mta_answers *answers, const struct or_address *a
     *out = (struct mta_former_holder){.object = NULL};
     if (error) /* nobody has had an address that is too long for a key */
         return error == X4_ENOMEM ? error : X4_OK;
-    error = get(answers, &name, time_ms, &note);
+    error = get(lookups, &name, time_ms, &note);
     if (!note)
         return error;
     out->is_noted = true;
     /* It is our own, so only memory can be lacking. */
     error = json_unpack(note, "{s:s, s:I, s?o}", "dn", &dn, "until-ms", &until_ms, "list", &list)
                 ? X4_ENOMEM
-                : find_object(answers, dn, until_ms, &out->object);
+                : find_object(lookups, dn, until_ms, &out->object);
     if (!error && list && out->object)
-        out->list = mta_reporting_list_of(mta_directory(answers->mta), out->object);
+        out->list = mta_reporting_list_of(mta_directory(lookups->mta), out->object);
     else if (!error && list)
         error = read_list(list, dn, arena, &out->list);
     json_decref(note);
@@ -325,23 +325,23 @@ static int find_arrival(struct mta_work *w, int64_t *time_ms)
     buf_init(&id, LIMIT_ORADDR_TEXT);
     mts_identifier_print(&w->apdu.report.content.subject, &id);
     error = id.error;
-    *time_ms = error ? MTS_NO_TIME : mta_answers_first_track(mta_work_answers(w), buf_view(&id));
+    *time_ms = error ? MTS_NO_TIME : mta_lookup_first_track(mta_work_lookups(w), buf_view(&id));
     buf_free(&id);
     return error == X4_ELIMIT ? X4_OK : error;
 }
 
 /* Nearly always the first look finds no note, and is the only one. */
-struct mta_former_holder mta_work_former_holder(struct mta_work *w, bool is_in_use)
+struct mta_former_holder mta_former_holder_of_report(struct mta_work *w, bool is_in_use)
 {
     const struct or_address *address = &w->apdu.report.envelope.destination.address;
     struct mta_former_holder last, then = {.is_noted = false};
     int64_t time_ms = MTS_NO_TIME;
-    int error = mta_former_holder_at(mta_work_answers(w), address, MTS_NO_TIME, w->arena, &last);
+    int error = mta_former_holder_at(mta_work_lookups(w), address, MTS_NO_TIME, w->arena, &last);
 
     if (!error && last.is_noted)
         error = find_arrival(w, &time_ms);
     if (!error && time_ms != MTS_NO_TIME)
-        error = mta_former_holder_at(mta_work_answers(w), address, time_ms, w->arena, &then);
+        error = mta_former_holder_at(mta_work_lookups(w), address, time_ms, w->arena, &then);
     if (error)
         w->error = error;
     return then.is_noted || is_in_use ? then : last;

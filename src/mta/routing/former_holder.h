@@ -19,17 +19,17 @@ void mta_former_holder_note(struct store_txn *txn, const struct directory *direc
 
 /* Was a mailbox, list or connector of this name removed at that time or later? If there is one now,
  * it is a namesake. X4_OK, X4_ENOMEM. */
-int mta_was_removed_since(struct mta_answers *answers, const char *dn, int64_t since_ms, bool *out);
+int mta_was_removed_since(struct mta_lookups *lookups, const char *dn, int64_t since_ms, bool *out);
 
 /* To rename a connector is to remove it and to add another. So if the one that *dn named at that
  * time is gone, *dn becomes the directory's DN of one that leads to the same MTA, if there is any.
  * X4_OK, X4_ENOMEM. */
-int mta_follow_rename(struct mta_answers *answers, const char **dn, int64_t since_ms);
+int mta_follow_rename(struct mta_lookups *lookups, const char **dn, int64_t since_ms);
 /* The test for that, where both connectors are at hand. */
 bool mta_leads_to_same_peer(const struct conf_object *a, const struct conf_object *b);
 /* mta_follow_rename() for the connector that the work's object came from; "": none. An error is
  * the work's. */
-const char *mta_work_way_back(struct mta_work *work);
+const char *mta_current_source(struct mta_work *work);
 
 struct mta_former_holder {
     bool is_noted;                    /* there was one */
@@ -39,12 +39,12 @@ struct mta_former_holder {
 
 /* Who had the address at that time, and has lost it since. MTS_NO_TIME: who has lost it last. All
  * zeros: nobody. Texts are in the arena. X4_OK, X4_ENOMEM. */
-int mta_former_holder_at(struct mta_answers *answers, const struct or_address *address,
+int mta_former_holder_at(struct mta_lookups *lookups, const struct or_address *address,
                          int64_t time_ms, struct arena *arena, struct mta_former_holder *out);
 /* The same for the destination of a report, at the time when its subject was here. If that tells
  * nobody, it is the last holder, unless the address is in use: here, or behind a route. An error is
  * the work's. */
-struct mta_former_holder mta_work_former_holder(struct mta_work *work, bool is_in_use);
+struct mta_former_holder mta_former_holder_of_report(struct mta_work *work, bool is_in_use);
 
 /* ---- for fetches ----------------------------------------------------------------------------- */
 

@@ -33,8 +33,8 @@ static const uint8_t *passing_identity(struct mta_work *w, uint8_t space[MTA_DIG
             : NULL;
 
     if (!list)
-        return mta_work_identity(w);
-    const struct slice both[] = {slice_make(mta_work_identity(w), MTA_DIGEST), list->value};
+        return mta_claim_identity(w);
+    const struct slice both[] = {slice_make(mta_claim_identity(w), MTA_DIGEST), list->value};
 
     if (mta_digest_of(both, sizeof(both) / sizeof(both[0]), space))
         w->error = X4_ENOMEM;
@@ -136,7 +136,7 @@ static void make_recent_key(struct mta_work *w, const struct passage *p, uint8_t
     else /* lists send one report to and fro, each time to another name */
         or_address_print(&w->apdu.report.envelope.destination.address, OR_TEXT_B, &text);
     if (mta_work_is_expanded(w))
-        buf_append(&text, mta_work_lists(w), MTA_DIGEST);
+        buf_append(&text, mta_claim_lists(w), MTA_DIGEST);
     mta_work_hash(w, &text, key);
     buf_free(&text);
 }
@@ -159,7 +159,7 @@ static bool was_just_sent_there(struct mta_work *w, const struct passage *p, int
     if (w->mta->cluster) {
         for (size_t i = 0; i < sizeof(second); i++)
             key[i] ^= (uint8_t)(second >> 8 * i);
-        return !mta_work_claim_briefly(w, key, (second + 2) * MTA_SECOND_MS);
+        return !mta_claim_briefly(w, key, (second + 2) * MTA_SECOND_MS);
     }
     /* What a duplicate finds there is the original's, and stays when this round is given up. */
     if (!mta_loop_cache_has(&w->mta->loop_cache, second, key) && !d->is_in_loop_cache) {
@@ -177,7 +177,7 @@ static bool was_just_sent_there(struct mta_work *w, const struct passage *p, int
  * another MTA removes the trace and the message is back within the second. Memory is enough for
  * that; a claim would cost a write for each relayed recipient, and reject later, distinct copies.
  */
-bool mta_work_is_looping(struct mta_work *w, uint32_t recipient, const struct mta_route *route)
+bool mta_loop_is_found(struct mta_work *w, uint32_t recipient, const struct mta_route *route)
 {
     struct passage p = {.recipient = recipient, .queue = route->queue};
     uint8_t space[MTA_DIGEST] = {0};
@@ -191,7 +191,7 @@ bool mta_work_is_looping(struct mta_work *w, uint32_t recipient, const struct mt
     return !w->replaced && was_just_sent_there(w, &p, this_second(w), w->digest);
 }
 
-void mta_work_claim_passage(struct mta_work *w, uint32_t recipient, const struct mta_queue *queue)
+void mta_loop_claim_passage(struct mta_work *w, uint32_t recipient, const struct mta_queue *queue)
 {
     uint8_t space[MTA_DIGEST] = {0}, own_space[MTA_DIGEST] = {0};
     const struct passage p = {recipient, queue, passing_identity(w, space)};
@@ -236,7 +236,7 @@ static enum mta_copy_passage pass_shown(struct mta_work *w, const struct convert
     return w->mta->cluster ? MTA_COPY_CLAIMED : MTA_COPY_MAY_GO;
 }
 
-enum mta_copy_passage mta_work_pass_converted(struct mta_work *w, uint32_t recipient,
+enum mta_copy_passage mta_loop_pass_converted(struct mta_work *w, uint32_t recipient,
                                               const struct mta_route *route, struct slice checksum)
 {
     const struct slice both[] = {checksum, w->next_history.checksum};
@@ -248,8 +248,8 @@ enum mta_copy_passage mta_work_pass_converted(struct mta_work *w, uint32_t recip
         return MTA_COPY_MAY_GO;
     if (mta_digest_of(both, sizeof(both) / sizeof(both[0]), pair))
         w->error = X4_ENOMEM;
-    mta_work_identity_with(w, checksum, sent);
-    mta_work_identity_with(w, slice_make(pair, sizeof(pair)), made);
+    mta_claim_identity_with(w, checksum, sent);
+    mta_claim_identity_with(w, slice_make(pair, sizeof(pair)), made);
     return route->trace == MTA_TRACE_HIDDEN ? pass_hidden(w, &p, route->to_1984)
                                             : pass_shown(w, &p);
 }
@@ -315,7 +315,7 @@ bool mta_list_end_hidden_loop(struct mta_work *w, uint32_t recipient,
         !mta_claim_is_stored(w, &way) || !mta_claim_add(w, &looped))
         return false;
     w->root->counters->loops++;
-    mta_work_give_up(
+    mta_fail_finally(
         w,
         &(struct mts_outcome){
             .recipient = recipient,

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Loops of copies whose content is converted. What they are sent as is known only when an
- * association takes them, long after mta_work_is_looping() was asked. */
+ * association takes them, long after mta_loop_is_found() was asked. */
 #pragma once
 
 #include "mta/work/work.h"
@@ -13,5 +13,5 @@ enum mta_copy_passage {
 
 /* For a recipient of an item that is about to be sent within our domain. checksum: that of
  * mta_content_checksum(). A read that fails is the work's error. */
-enum mta_copy_passage mta_work_pass_converted(struct mta_work *work, uint32_t recipient,
+enum mta_copy_passage mta_loop_pass_converted(struct mta_work *work, uint32_t recipient,
                                               const struct mta_route *route, struct slice checksum);

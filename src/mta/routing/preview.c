@@ -30,10 +30,10 @@ static const char *destination(struct mta_work *w, struct mta_settings *settings
 }
 
 /* supposed: the choices under the new settings; the work has those under the present ones. */
-static bool goes_elsewhere(struct mta_work *w, uint32_t recipient, const struct mta_foresight *f,
+static bool goes_elsewhere(struct mta_work *w, uint32_t recipient, const struct mta_preview *f,
                            struct mta_choices *supposed)
 {
-    const struct mta_route_query query = mta_work_route_query(w, recipient, "");
+    const struct mta_route_query query = mta_route_query_for(w, recipient, "");
     struct mta_route_query then = query;
     const char *to, *here = w->replaced->queue->dn;
 
@@ -50,7 +50,7 @@ static bool goes_elsewhere(struct mta_work *w, uint32_t recipient, const struct 
     return true;
 }
 
-static int foresee(struct mta *mta, struct mta_item *item, struct mta_foresight *foresight)
+static int preview_item(struct mta *mta, struct mta_item *item, struct mta_preview *preview)
 {
     struct mta_choices supposed;
     struct mta_work *w;
@@ -62,11 +62,11 @@ static int foresee(struct mta *mta, struct mta_item *item, struct mta_foresight 
     if (error)
         return error;
     supposed = (struct mta_choices){.arena = w->arena};
-    foresight->octets += w->stored.len;
+    preview->octets += w->stored.len;
     if (w->kind == STORE_REPORT)
-        goes_elsewhere(w, 0, foresight, &supposed);
+        goes_elsewhere(w, 0, preview, &supposed);
     for (size_t i = 0; i < w->recipients.count; i++)
-        if (goes_elsewhere(w, w->recipients.index[i], foresight, &supposed))
+        if (goes_elsewhere(w, w->recipients.index[i], preview, &supposed))
             break;
     error = w->error;
     mta_work_free(&w);
@@ -74,7 +74,7 @@ static int foresee(struct mta *mta, struct mta_item *item, struct mta_foresight 
 }
 
 /* An item of another home is not in memory, so its row stands in for it. */
-static int foresee_stored(struct mta *mta, int64_t id, struct mta_foresight *foresight)
+static int preview_stored(struct mta *mta, int64_t id, struct mta_preview *preview)
 {
     struct mta_item item = {.id = id};
     struct mta_rows *rows;
@@ -91,17 +91,17 @@ static int foresee_stored(struct mta *mta, int64_t id, struct mta_foresight *for
         item.queue = mta_find_queue(mta, dn);
     }
     if (item.queue)
-        error = foresee(mta, &item, foresight);
+        error = preview_item(mta, &item, preview);
     free(dn);
     mta_rows_release(&rows);
     return error == X4_ENOTFOUND ? X4_OK : error;
 }
 
-int mta_foresee(struct mta *mta, int64_t id, struct mta_foresight *foresight)
+int mta_preview_item(struct mta *mta, int64_t id, struct mta_preview *preview)
 {
     struct mta_item *item = mta_find_item(mta, id);
 
     if (item)
-        return foresee(mta, item, foresight);
-    return mta->cluster ? foresee_stored(mta, id, foresight) : X4_OK;
+        return preview_item(mta, item, preview);
+    return mta->cluster ? preview_stored(mta, id, preview) : X4_OK;
 }

@@ -12,7 +12,7 @@ struct mta_route_change {
     const char *to;                     /* DN of a connector or mailbox; NULL: no route */
 };
 
-struct mta_foresight {
+struct mta_preview {
     struct mta_settings *settings;
     void (*changed)(void *ctx, const struct mta_route_change *change);
     void *ctx;
@@ -23,4 +23,4 @@ struct mta_foresight {
 bool mta_item_is_routed(const struct mta *mta, const struct mta_item *item);
 /* Calls changed() if the item would go elsewhere; one that has left is no error. No settings may be
  * in preparation meanwhile. */
-int mta_foresee(struct mta *mta, int64_t item, struct mta_foresight *foresight);
+int mta_preview_item(struct mta *mta, int64_t item, struct mta_preview *preview);

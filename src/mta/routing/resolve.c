@@ -6,7 +6,7 @@
 #include "base/error.h"
 #include "mts/amend.h"
 
-static bool has_passed(const struct mta_route_followed *f, const char *mailbox)
+static bool has_passed(const struct mta_route_resolved *f, const char *mailbox)
 {
     for (size_t i = 0; i < f->count; i++)
         if (conf_dn_equal(f->redirection[i].mailbox, mailbox))
@@ -15,7 +15,7 @@ static bool has_passed(const struct mta_route_followed *f, const char *mailbox)
 }
 
 static int end_at_list(struct mta *mta, const struct mta_route_question *q,
-                       const struct conf_object *list, struct mta_route_followed *out)
+                       const struct conf_object *list, struct mta_route_resolved *out)
 {
     const int is_empty = out->count ? mta_list_reaches_nobody(mta_directory(mta), list) : 0;
     const struct mta_list_refusal r = mta_list_refusal(mta, list, q->sent_as, q->content_len, 0);
@@ -67,10 +67,10 @@ static int record_redirection(struct mta *mta, struct mta_route_question *q, str
     return mts_extension_set(&r->extensions, MTS_EXT_REDIRECTION_HISTORY, &history, arena);
 }
 
-static int follow(struct mta_answers *answers, struct mta_route_question q, struct arena *arena,
-                  struct mta_route_followed *out)
+static int follow(struct mta_lookups *lookups, struct mta_route_question q, struct arena *arena,
+                  struct mta_route_resolved *out)
 {
-    struct mta *mta = answers->mta;
+    struct mta *mta = lookups->mta;
     const struct mta_local *local = &mta->local;
     struct mta_route_explained *route = &out->route;
     struct mta_verdict v = {.delivered = true};
@@ -88,7 +88,7 @@ static int follow(struct mta_answers *answers, struct mta_route_question q, stru
         out->obstacle = MTA_OBSTACLE_RESTRICTED;
     if (!error && route->mailbox)
         error = local->screen(local->ctx, local->find_dn(local->ctx, route->mailbox), q.sent_as,
-                              answers, &v);
+                              lookups, &v);
     if (error || v.delivered)
         return error;
     if (!v.deputy || out->count == MTA_REDIRECTIONS || has_passed(out, route->mailbox)) {
@@ -105,14 +105,14 @@ static int follow(struct mta_answers *answers, struct mta_route_question q, stru
     if (q.from) /* it may go back now */
         q.choices = NULL;
     q.from = NULL;
-    return error ? error : follow(answers, q, arena, out);
+    return error ? error : follow(lookups, q, arena, out);
 }
 
-int mta_route_follow(struct mta_answers *answers, struct mta_route_question question,
-                     struct arena *arena, struct mta_route_followed *out)
+int mta_route_resolve(struct mta_lookups *lookups, struct mta_route_question question,
+                      struct arena *arena, struct mta_route_resolved *out)
 {
     out->count = 0;
     out->default_recipient = NULL;
     out->obstacle = MTA_NO_OBSTACLE;
-    return follow(answers, question, arena, out);
+    return follow(lookups, question, arena, out);
 }

@@ -15,7 +15,7 @@ enum mta_obstacle {
     MTA_OBSTACLE_EMPTY_LIST, /* as a deputy */
 };
 
-struct mta_route_followed {
+struct mta_route_resolved {
     struct {
         struct or_address to;
         const char *mailbox; /* DN of the one that redirects */
@@ -27,5 +27,5 @@ struct mta_route_followed {
     enum mta_obstacle obstacle;
 };
 /* The result is final unless it leaves the answers incomplete: quotas need the store. */
-int mta_route_follow(struct mta_answers *answers, struct mta_route_question question,
-                     struct arena *arena, struct mta_route_followed *out);
+int mta_route_resolve(struct mta_lookups *lookups, struct mta_route_question question,
+                      struct arena *arena, struct mta_route_resolved *out);

@@ -46,12 +46,12 @@ static struct mark content_mark(struct mta_work *w, const char *word, const char
 
 static bool is_set(struct mta_work *w, struct mark mark)
 {
-    return mta_answers_has_mark(mta_work_answers(w), mark.key);
+    return mta_lookup_mark(mta_work_lookups(w), mark.key);
 }
 
 static void set(struct mta_work *w, struct mark mark)
 {
-    mta_answers_use(mta_work_answers(w), mark.key, MTA_DIGEST_PUT,
+    mta_lookups_use(mta_work_lookups(w), mark.key, MTA_DIGEST_PUT,
                     mta_wall(w->mta) + mark.memory_ms);
 }
 
@@ -139,7 +139,7 @@ static void note_bulletin(struct mta_work *w)
     set(w, lasting_mark(w, "repeated", NULL, NULL));
 }
 
-void mta_circle_note_exit(struct mta_work *w, const struct mta_queue *queue)
+void mta_resubmission_note_exit(struct mta_work *w, const struct mta_queue *queue)
 {
     if (w == w->root || !has_content(w))
         return;
@@ -154,7 +154,7 @@ void mta_circle_note_exit(struct mta_work *w, const struct mta_queue *queue)
     }
 }
 
-bool mta_circle_is_closed(struct mta_work *w)
+bool mta_resubmission_has_returned(struct mta_work *w)
 {
     return *w->source && has_content(w) && is_set(w, content_mark(w, "left by", w->source, NULL));
 }
@@ -184,7 +184,7 @@ static bool count_return(struct mta_work *w, const char *party, const char *orig
     if (may_be_a_bulletin(w))
         return count_recent(w, rounds, ROUNDS);
     if (count(w, rounds, ROUNDS) &&
-        (!mta_circle_is_closed(w) ||
+        (!mta_resubmission_has_returned(w) ||
          count(w, lasting_mark(w, "slow round", party, originator), SLOW_ROUNDS)))
         return true;
     note_end(w);
@@ -196,7 +196,7 @@ static bool count_return(struct mta_work *w, const char *party, const char *orig
 static bool has_come_another_way(struct mta_work *w)
 {
     return !is_set(w, content_mark(w, "first by", w->source, NULL)) && !may_be_a_bulletin(w) &&
-           (mta_circle_is_closed(w) || is_set(w, content_mark(w, "first by", "", NULL)));
+           (mta_resubmission_has_returned(w) || is_set(w, content_mark(w, "first by", "", NULL)));
 }
 
 /* Rounds are counted for each originator, because several may have sent the same octets. The
@@ -213,7 +213,7 @@ static bool count_round(struct mta_work *w, const char *party)
 }
 
 /* A content that has never left cannot be in a circle. Copies of one message are one round. */
-bool mta_circle_ends(struct mta_work *w, uint32_t recipient)
+bool mta_resubmission_ends_loop(struct mta_work *w, uint32_t recipient)
 {
     const struct mts_recipient *r =
         BER_ITEM(mta_work_envelope(w)->recipients, struct mts_recipient, recipient);
@@ -223,7 +223,7 @@ bool mta_circle_ends(struct mta_work *w, uint32_t recipient)
     if (!*w->source || !has_content(w) || !is_set(w, content_mark(w, "left", NULL, NULL)))
         return false;
     party = mta_work_party(w, &r->name).key;
-    counted = mark_of(w, "counted", slice_make(mta_work_identity(w), MTA_DIGEST), party, NULL);
+    counted = mark_of(w, "counted", slice_make(mta_claim_identity(w), MTA_DIGEST), party, NULL);
     if (is_set(w, counted))
         return false;
     if (count_round(w, party)) {
@@ -264,7 +264,7 @@ static bool is_made_of_ours(const struct mta_work *root)
 
 /* Each round has a new content, so what is counted is that the same is said to the same people.
  * Failures in a queue are left alone: after an outage there are many, and they are no circle. */
-bool mta_circle_withholds_report(struct mta_work *w, uint32_t recipient)
+bool mta_resubmission_withholds_report(struct mta_work *w, uint32_t recipient)
 {
     struct mta_work *root = w->root;
     const struct or_name *list = root->kind == STORE_MESSAGE && *root->source && !root->replaced
@@ -281,6 +281,6 @@ bool mta_circle_withholds_report(struct mta_work *w, uint32_t recipient)
     MTA_WORK_EVENT(w, EVENT_REPORT_WITHHELD, EV_STR("mts-id", w->mts_id),
                    EV_STR("connector", root->source), EV_STR("originator", mta_work_originator(w)),
                    EV_STR("to", mta_work_recipient(w, recipient)));
-    mta_work_dead_letter(w, recipient, "its list has been told of this failure several times");
+    mta_dead_letter(w, recipient, "its list has been told of this failure several times");
     return true;
 }

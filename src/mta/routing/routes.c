@@ -19,9 +19,9 @@ static int is_unassigned(struct mta *mta, const struct or_address *to, bool *una
     return mta->local.is_near(mta->local.ctx, to, unassigned);
 }
 
-static struct mta_way best_route(struct mta *mta, const struct mta_route_query *query)
+static struct mta_hop_candidate best_route(struct mta *mta, const struct mta_route_query *query)
 {
-    struct mta_way best = {.why = MTA_ROUTE_UNKNOWN};
+    struct mta_hop_candidate best = {.why = MTA_ROUTE_UNKNOWN};
     struct route_matches all = {.count = 0};
     struct arena arena;
     bool unassigned;
@@ -33,13 +33,13 @@ static struct mta_way best_route(struct mta *mta, const struct mta_route_query *
     if (error == X4_ENOMEM && !arena.full)
         best.why = MTA_ROUTE_NOMEM;
     else if (!error)
-        best = unassigned ? (struct mta_way){.why = MTA_ROUTE_NOT_SHARED}
-                          : mta_best_way(mta, &all, query, &arena);
+        best = unassigned ? (struct mta_hop_candidate){.why = MTA_ROUTE_NOT_SHARED}
+                          : mta_best_candidate(mta, &all, query, &arena);
     arena_free(&arena);
     return best;
 }
 
-static struct mta_route route_of(const struct mta_way *c)
+static struct mta_route route_of(const struct mta_hop_candidate *c)
 {
     return (struct mta_route){.queue = c->queue,
                               .why = c->why,
@@ -49,7 +49,7 @@ static struct mta_route route_of(const struct mta_way *c)
 
 struct mta_route mta_find_route(struct mta *mta, const struct mta_route_query *query)
 {
-    const struct mta_way best = best_route(mta, query);
+    const struct mta_hop_candidate best = best_route(mta, query);
 
     return route_of(&best);
 }
@@ -72,13 +72,13 @@ static bool waits_to_go_back(const struct mta *mta, const struct mta_route_query
 struct mta_route mta_find_working_route(struct mta *mta, const struct mta_route_query *query)
 {
     struct mta_route_query working = *query;
-    struct mta_way best;
+    struct mta_hop_candidate best;
     struct mta_route route;
 
     working.must_work = true;
     best = best_route(mta, &working);
     route = route_of(&best);
-    if (!mta_way_works(&best) || (best.passed && !waits_to_go_back(mta, query)))
+    if (!mta_candidate_works(&best) || (best.passed && !waits_to_go_back(mta, query)))
         route.queue = NULL;
     return route;
 }
@@ -87,19 +87,19 @@ const char *mta_suppose_route(struct mta *mta, const struct mta_route_query *que
 {
     static struct mta_queue idle; /* it is only read, and outlasts the choices that name it */
     struct mta_route_query supposed = *query;
-    struct mta_way best;
+    struct mta_hop_candidate best;
 
     supposed.stand_in = &idle;
     best = best_route(mta, &supposed);
     return best.queue ? best.hop->dn : NULL;
 }
 
-struct mta_route_query mta_work_route_query(struct mta_work *w, uint32_t recipient,
-                                            const char *exclude)
+struct mta_route_query mta_route_query_for(struct mta_work *w, uint32_t recipient,
+                                           const char *exclude)
 {
     const struct mts_envelope *env = mts_apdu_envelope(&w->apdu) ? mta_work_abridged(w) : NULL;
     struct mta_route_query query = {
-        .from = mta_work_way_back(w), .exclude = exclude, .envelope = env};
+        .from = mta_current_source(w), .exclude = exclude, .envelope = env};
 
     if (!env) {
         query.to = &w->apdu.report.envelope.destination.address;
@@ -110,15 +110,15 @@ struct mta_route_query mta_work_route_query(struct mta_work *w, uint32_t recipie
     query.content_len = mta_work_length(w);
     query.recipient = recipient;
     query.sent_as = env;
-    query.handed_on = w->handed_on;
+    query.redirectors = w->redirectors;
     query.choices = &w->choices;
     w->choices.arena = w->arena;
     return query;
 }
 
-struct mta_route mta_work_find_route(struct mta_work *w, uint32_t recipient, const char *exclude)
+struct mta_route mta_route_recipient(struct mta_work *w, uint32_t recipient, const char *exclude)
 {
-    const struct mta_route_query query = mta_work_route_query(w, recipient, exclude);
+    const struct mta_route_query query = mta_route_query_for(w, recipient, exclude);
     const struct mta_route choice = mta_find_route(w->mta, &query);
 
     if (!choice.queue && choice.why == MTA_ROUTE_NOMEM)
@@ -126,7 +126,7 @@ struct mta_route mta_work_find_route(struct mta_work *w, uint32_t recipient, con
     return choice;
 }
 
-struct mta_route mta_work_usual_route(struct mta_work *w, const struct or_address *to)
+struct mta_route mta_route_address(struct mta_work *w, const struct or_address *to)
 {
     const struct mta_route_query query = {
         .to = to, .from = "", .exclude = "", .choices = &w->choices};
@@ -135,14 +135,14 @@ struct mta_route mta_work_usual_route(struct mta_work *w, const struct or_addres
     return mta_find_route(w->mta, &query);
 }
 
-struct mta_route mta_work_route_over(struct mta_work *w, uint32_t recipient, const char *dn)
+struct mta_route mta_route_over(struct mta_work *w, uint32_t recipient, const char *dn)
 {
-    const struct mta_route_query query = mta_work_route_query(w, recipient, "");
+    const struct mta_route_query query = mta_route_query_for(w, recipient, "");
     struct mta_next_hop hop;
-    struct mta_way c = {.hop = &hop, .why = MTA_ROUTE_UNKNOWN};
+    struct mta_hop_candidate c = {.hop = &hop, .why = MTA_ROUTE_UNKNOWN};
 
     if (mta_describe_next_hop(w->mta, dn, &hop))
-        c.why = mta_way_obstacle(w->mta, &hop, &query);
+        c.why = mta_candidate_obstacle(w->mta, &hop, &query);
     if (c.why == MTA_ROUTE_FOUND)
         c.queue = mta_find_queue(w->mta, dn);
     return route_of(&c);
@@ -166,7 +166,7 @@ static const char *explain_state(const struct mta_queue *q, const struct mta_nex
                                          [MTA_LATER] = "; closed at this time of the week",
                                          [MTA_WHEN_CALLED] = "; waits until the peer calls",
                                          [MTA_NEVER] = "; closed by an operator"};
-    const enum mta_activation activation = mta_way_activation(q, t);
+    const enum mta_activation activation = mta_candidate_activation(q, t);
 
     return activation == MTA_ACTIVE && q->open_retry ? "; waits after a failed open"
                                                      : states[activation];
@@ -183,8 +183,9 @@ static const char *explain_obstacle(enum mta_no_route why)
     }
 }
 
-/* The criterion of mta_best_way() by which it lost. */
-static const char *explain_loss(const struct mta_way *c, const struct mta_way *best)
+/* The criterion of mta_best_candidate() by which it lost. */
+static const char *explain_loss(const struct mta_hop_candidate *c,
+                                const struct mta_hop_candidate *best)
 {
     if (c->row->group != best->group)
         return "less specific";
@@ -201,18 +202,19 @@ struct explaining {
     struct mta *mta;
     struct arena *arena;
     struct mta_route_query query;
-    struct mta_way best;
+    struct mta_hop_candidate best;
     bool unassigned;
 };
 
 static void explain_row(const struct explaining *e, const struct route_reason *r,
                         struct mta_route_explained *out)
 {
-    struct mta_way c = {.row = &r->row, .hop = &e->mta->settings->next_hops[r->row.target]};
+    struct mta_hop_candidate c = {.row = &r->row,
+                                  .hop = &e->mta->settings->next_hops[r->row.target]};
     struct mta_candidate *shown = &out->candidate[out->count++];
 
     c.queue = mta_find_queue(e->mta, c.hop->dn);
-    c.why = e->unassigned ? MTA_ROUTE_NOT_SHARED : mta_way_obstacle(e->mta, c.hop, &e->query);
+    c.why = e->unassigned ? MTA_ROUTE_NOT_SHARED : mta_candidate_obstacle(e->mta, c.hop, &e->query);
     *shown = (struct mta_candidate){
         .connector = c.hop->dn,
         .space = arena_str(e->arena, r->row.space),
@@ -226,7 +228,7 @@ static void explain_row(const struct explaining *e, const struct route_reason *r
         shown->why = explain_obstacle(c.why);
     if (!shown->usable || !c.queue || !e->best.queue)
         return;
-    c.activation = mta_way_activation(c.queue, c.hop);
+    c.activation = mta_candidate_activation(c.queue, c.hop);
     shown->why = arena_printf(e->arena, "%s%s", r->text, explain_state(c.queue, c.hop));
     if (out->mailbox)
         shown->passed_over = "a mailbox has the address";
@@ -276,8 +278,8 @@ int mta_route_explain(struct mta *mta, const struct mta_route_question *q, struc
         error = route_match(mta->settings->routes, q->to, arena, &matching);
     if (error)
         return error;
-    e.best = e.unassigned ? (struct mta_way){.why = MTA_ROUTE_NOT_SHARED}
-                          : mta_best_way(mta, &matching, &e.query, arena);
+    e.best = e.unassigned ? (struct mta_hop_candidate){.why = MTA_ROUTE_NOT_SHARED}
+                          : mta_best_candidate(mta, &matching, &e.query, arena);
     if (mailbox)
         out->mailbox = mta->local.dn(mta->local.ctx, mailbox);
     else if (!e.best.queue)

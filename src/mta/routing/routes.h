@@ -5,7 +5,7 @@
 #include "mta/internal.h"
 
 struct mta_choice;
-struct mta_handed_on;
+struct mta_redirectors;
 struct mta_work;
 
 enum { MTA_CHOICE_BUCKETS = 16 };
@@ -23,14 +23,14 @@ struct mta_route_query {
     const char *from;     /* DN of the connector it came from, which is never chosen; "" none */
     const char *exclude;  /* DN of another connector that cannot take it, "" none */
     uint64_t content_len; /* 0 for reports, which have no size limit (R4.8b) */
-    const struct mts_envelope *envelope;   /* to see whether it has a 1984 form; NULL: a report */
-    const struct mts_envelope *sent_as;    /* for delivery restrictions; NULL: none apply */
-    const struct mta_handed_on *handed_on; /* likewise, or NULL */
-    const struct mts_report *report;       /* to see where it has been; NULL: it is none */
-    uint32_t recipient;                    /* index in the envelope */
-    bool must_work;                        /* only routes that work at present are wanted */
-    struct mta_queue *stand_in;            /* see mta_suppose_route(); else NULL */
-    struct mta_choices *choices;           /* shared with the object's other recipients, or NULL */
+    const struct mts_envelope *envelope; /* to see whether it has a 1984 form; NULL: a report */
+    const struct mts_envelope *sent_as;  /* for delivery restrictions; NULL: none apply */
+    const struct mta_redirectors *redirectors; /* likewise, or NULL */
+    const struct mts_report *report;           /* to see where it has been; NULL: it is none */
+    uint32_t recipient;                        /* index in the envelope */
+    bool must_work;                            /* only routes that work at present are wanted */
+    struct mta_queue *stand_in;                /* see mta_suppose_route(); else NULL */
+    struct mta_choices *choices; /* shared with the object's other recipients, or NULL */
 };
 
 /* Why there is no route. Of several reasons the last one in this list is given. */
@@ -62,15 +62,15 @@ struct mta_route mta_find_working_route(struct mta *mta, const struct mta_route_
 const char *mta_suppose_route(struct mta *mta, const struct mta_route_query *query);
 
 /* The query for one recipient of a work, or for its report. */
-struct mta_route_query mta_work_route_query(struct mta_work *work, uint32_t recipient,
-                                            const char *exclude);
+struct mta_route_query mta_route_query_for(struct mta_work *work, uint32_t recipient,
+                                           const char *exclude);
 /* The best route for one recipient of a work, or for its report. Out of memory is the work's error.
  */
-struct mta_route mta_work_find_route(struct mta_work *work, uint32_t recipient,
+struct mta_route mta_route_recipient(struct mta_work *work, uint32_t recipient,
                                      const char *exclude);
 /* The best route to an address, whatever the object is and whoever has sent it. */
-struct mta_route mta_work_usual_route(struct mta_work *work, const struct or_address *to);
+struct mta_route mta_route_address(struct mta_work *work, const struct or_address *to);
 /* The route over this connector, whatever its address spaces are, if it can take the recipient. */
-struct mta_route mta_work_route_over(struct mta_work *work, uint32_t recipient, const char *dn);
+struct mta_route mta_route_over(struct mta_work *work, uint32_t recipient, const char *dn);
 /* The mailbox of an address, or NULL. Out of memory is the work's error. */
 const void *mta_work_mailbox(struct mta_work *work, const struct or_address *address);

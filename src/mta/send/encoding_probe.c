@@ -91,8 +91,8 @@ void mta_encoding_probe_queue(struct mta_work *copy, struct mta_queue *queue)
         probe.error = mta_work_decode(&probe, NULL);
     if (!probe.error) {
         mta_derive_put(copy, &probe, false);
-        mta_work_route(&probe, &(struct mta_route){.queue = queue}, 0);
-        mta_work_queue(&probe);
+        mta_enqueue_recipient(&probe, &(struct mta_route){.queue = queue}, 0);
+        mta_enqueue_groups(&probe);
     }
     if (!probe.error)
         LOG_EVENT(copy->mta->log, mta_wall(copy->mta), EVENT_ENCODING_PROBE,

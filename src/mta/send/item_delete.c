@@ -17,7 +17,7 @@ struct gone {
     int64_t item_id, object_id;
     struct mta_item *ghost;
     size_t label_len;
-    uint8_t unread_label[];
+    uint8_t discard_label[];
 };
 
 static void gone_free(struct gone *g)
@@ -38,7 +38,7 @@ static void committed(void *ctx, int result)
     if (result == X4_ENOTFOUND) /* a commit that seemed to fail has done it */
         g->label_len = 0;
     if (list_empty(&mta->unfinished_deletes)) {
-        mta_tell_not_stored(mta, result);
+        mta_log_write_failure(mta, result);
         /* Soon, if that logs nothing: until then the queue cannot move to another node. */
         mta->retry_deletes_at =
             mta_wall(mta) + (store_tells_of(mta->store, result) ? MTA_SECOND_MS : MTA_REPAIR_MS);
@@ -47,21 +47,21 @@ static void committed(void *ctx, int result)
     list_push_back(&mta->unfinished_deletes, &g->link);
 }
 
-void mta_delete_sent(struct mta *mta, const struct mta_item *item, struct slice unread_label,
+void mta_delete_sent(struct mta *mta, const struct mta_item *item, struct slice discard_label,
                      struct store_txn **txn)
 {
-    struct gone *g = calloc(1, sizeof(*g) + unread_label.len);
+    struct gone *g = calloc(1, sizeof(*g) + discard_label.len);
 
-    mta_unread_shelve(mta, *txn, item->object_id, unread_label);
+    mta_discard_keep_copy(mta, *txn, item->object_id, discard_label);
     store_delete_item(*txn, item->id, item->object_id);
     if (!g) { /* out of memory: this deletion is not tried again */
         store_commit(txn, NULL, NULL);
         return;
     }
     *g = (struct gone){.mta = mta, .item_id = item->id, .object_id = item->object_id};
-    g->label_len = unread_label.len;
+    g->label_len = discard_label.len;
     if (g->label_len)
-        memcpy(g->unread_label, unread_label.p, g->label_len);
+        memcpy(g->discard_label, discard_label.p, g->label_len);
     list_init(&g->link);
     g->ghost = mta_ghost_new(mta, item);
     store_set_lazy(*txn);
@@ -84,7 +84,7 @@ void mta_retry_deletes(struct mta *mta)
             list_push_back(&again, &g->link);
             continue;
         }
-        mta_unread_shelve(mta, txn, g->object_id, slice_make(g->unread_label, g->label_len));
+        mta_discard_keep_copy(mta, txn, g->object_id, slice_make(g->discard_label, g->label_len));
         store_delete_item(txn, g->item_id, g->object_id);
         store_set_lazy(txn);
         store_commit(&txn, committed, g);

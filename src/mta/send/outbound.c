@@ -6,7 +6,7 @@
 #include "mta/retain/track.h"
 #include "mta/send/peer_check.h"
 #include "mta/send/silent_discard.h"
-#include "mta/spool/send_intent.h"
+#include "mta/spool/send_clearance.h"
 
 #include "base/error.h"
 #include "base/limits.h"
@@ -30,9 +30,9 @@ struct mta_out {
     int64_t rest_until; /* monotonic: the store has not answered */
     uint64_t read_to;   /* octets that the connector has read */
     uint32_t association;
-    struct mta_offer offer;
-    struct buf unread_label; /* empty: the peer will read the copy, or say that it cannot */
-    uint32_t terms;
+    struct mta_encoding_offer offer;
+    struct buf discard_label; /* empty: the peer will read the copy, or say that it cannot */
+    uint32_t rules;
     uint8_t form;
     bool damaged; /* a read has found that */
     int priority;
@@ -60,7 +60,7 @@ static int64_t released_at(const struct mta_work *w)
 
     if (w->recipients.history.released_ms.present)
         return w->recipients.history.released_ms.value;
-    return env ? mts_deferred_until(env, mta_work_first_arrival(w)) : MTS_NO_TIME;
+    return env ? mts_deferred_until(env, mta_resend_first_arrival(w)) : MTS_NO_TIME;
 }
 
 static int make_prefix(struct mta_work *w, const struct mta_peer *peer, struct mta_out *o)
@@ -70,7 +70,7 @@ static int make_prefix(struct mta_work *w, const struct mta_peer *peer, struct m
     bool made_here = *w->source == '\0';
     const struct mts_passage passage = {
         .own = peer->own,
-        .arrival_ms = mta_work_first_arrival(w),
+        .arrival_ms = mta_resend_first_arrival(w),
         .deferred_ms = released_at(w),
         .attempted_domain = w->recipients.history.domain,
         .attempted_mta = w->recipients.history.mta,
@@ -82,7 +82,7 @@ static int make_prefix(struct mta_work *w, const struct mta_peer *peer, struct m
             !made_here && (peer->trace_withheld || !mts_trace_ends_with(trace, &peer->own->gdi)),
         .add_internal = !made_here,
         .internal = peer->internal_trace,
-        .first_edition = o->terms && mta_terms_unpack(o->terms).first_edition,
+        .first_edition = o->rules && mta_rules_unpack(o->rules).first_edition,
         .recipients = w->recipients.index,
         .recipient_count = w->recipients.count,
         .drop_others = drops_others(env ? mta_work_abridged(w) : NULL, peer),
@@ -103,7 +103,7 @@ static void out_free(struct mta_out **out)
     if (!*out)
         return;
     buf_free(&(*out)->prefix);
-    buf_free(&(*out)->unread_label);
+    buf_free(&(*out)->discard_label);
     store_stream_free(&(*out)->stream);
     mta_content_free(&(*out)->converted);
     mta_rows_release(&(*out)->rows);
@@ -126,11 +126,11 @@ static struct mta_out *out_new(struct mta_work *w, const struct mta_peer *peer,
     o->mta = w->mta;
     o->item = w->replaced;
     o->rows = mta_rows_use(w->rows);
-    o->mta->at_hand.sent_at = o->mta->io->ops->now(o->mta->io);
+    o->mta->row_cache.sent_at = o->mta->io->ops->now(o->mta->io);
     o->association = peer->association;
     o->form = mta_peer_form(peer);
     o->offer = mta_peer_offer(peer, w);
-    o->terms = mta_terms_of(w);
+    o->rules = mta_rules_of(w);
     o->mts_id = strdup(w->mts_id);
     o->originator = strdup(mta_work_originator(w));
     o->to = strdup(mta_work_recipients(w));
@@ -140,10 +140,10 @@ static struct mta_out *out_new(struct mta_work *w, const struct mta_peer *peer,
     o->content_len = o->converted ? mta_content_len(o->converted) : w->content_len;
     o->priority = mta_work_priority(w);
     buf_init(&o->prefix, LIMIT_ENVELOPE);
-    buf_init(&o->unread_label, LIMIT_ENVELOPE);
+    buf_init(&o->discard_label, LIMIT_ENVELOPE);
     if (mta_encoding_may_go_unread(o->item->queue, &o->offer))
-        mta_unread_label(w, &o->unread_label);
-    if (!o->mts_id || !o->originator || !o->to || !o->recipients || o->unread_label.error)
+        mta_discard_label(w, &o->discard_label);
+    if (!o->mts_id || !o->originator || !o->to || !o->recipients || o->discard_label.error)
         out_free(&o);
     return o;
 }
@@ -169,7 +169,7 @@ static void came(void *ctx, int result)
     struct mta_queue *queue = ctx;
 
     (void)result;
-    queue->coming--;
+    queue->pending_io--;
     mta_kick(queue);
 }
 
@@ -177,9 +177,9 @@ static void came(void *ctx, int result)
 static int commit_instead(struct mta_work **w)
 {
     struct mta_queue *queue = (*w)->replaced->queue;
-    int error = mta_work_conclude(w, (struct mta_done){.fn = came, .ctx = queue});
+    int error = mta_item_commit(w, (struct mta_done){.fn = came, .ctx = queue});
 
-    queue->coming += !error;
+    queue->pending_io += !error;
     return error;
 }
 
@@ -201,9 +201,9 @@ enum mta_out_outcome mta_out_open(struct mta *mta, struct mta_item *item,
         const bool adapted = mta_peer_adapt(asked, w);
 
         peer = mta_peer_for(asked, w);
-        error = mta_check_peer(w, &peer, &converted, &decided);
+        error = mta_peer_check(w, &peer, &converted, &decided);
         if (!error && !decided && adapted) {
-            mta_work_requeue(w);
+            mta_enqueue_again(w);
             decided = true;
         }
     }
@@ -339,7 +339,7 @@ uint64_t mta_out_content_len(const struct mta_out *o)
 /* A stored content never changes, and form and terms decide how it is converted. */
 int mta_out_fingerprint(const struct mta_out *o, uint8_t print[MTA_DIGEST])
 {
-    const uint64_t content[] = {(uint64_t)o->item->object_id, o->content_len, o->form, o->terms};
+    const uint64_t content[] = {(uint64_t)o->item->object_id, o->content_len, o->form, o->rules};
     const struct slice parts[] = {buf_view(&o->prefix), slice_make(content, sizeof(content))};
 
     return mta_digest_of(parts, sizeof(parts) / sizeof(parts[0]), print);
@@ -365,8 +365,8 @@ void mta_out_sent(struct mta_out **out)
     struct store_txn *txn = store_begin(mta->store);
 
     mta_encoding_taken(mta, o->item, &o->offer, o->mts_id);
-    mta_offers_count_sent(mta, o->item->queue);
-    mta_breakers_note_sent(mta, o->item->queue);
+    mta_clearance_count_sent(mta, o->item->queue);
+    mta_suspects_note_sent(mta, o->item->queue);
     mta->counters.sent++;
     mta->counters.octets_out += mta_out_len(o);
     if (mta_content_summary(o->converted))
@@ -381,9 +381,9 @@ void mta_out_sent(struct mta_out **out)
               EV_INT("content-length", o->content_len));
     if (txn) { /* nobody waits for it, see item_delete.c */
         track_sent(o, txn);
-        if (o->unread_label.len)
-            mta_unread_sent(mta, o->item->queue);
-        mta_delete_sent(mta, o->item, buf_view(&o->unread_label), &txn);
+        if (o->discard_label.len)
+            mta_discard_note_sent(mta, o->item->queue);
+        mta_delete_sent(mta, o->item, buf_view(&o->discard_label), &txn);
     }
     mta_item_drop(mta, &o->item);
     out_free(out);
@@ -432,7 +432,7 @@ static void retry(struct mta *mta, struct mta_item *item, const struct mta_faile
         return;
     }
     if (f->broke)
-        mta_breakers_note_break(mta, item);
+        mta_suspects_note_break(mta, item);
     item->next_ms = mta_wall(mta) + (early_ms ? early_ms : f->delay_ms);
     mta_queue_move(item, MTA_PLACE_WAITING);
     save_item(mta, item, f->text);

@@ -40,7 +40,7 @@ struct mta_item *mta_out_take(struct mta *mta, struct mta_queue *queue, enum mta
 /* The same for a ready item that the connector has chosen, of the rank of that one; or NULL. */
 struct mta_item *mta_out_take_chosen(struct mta *mta, struct mta_item *item);
 /* For a connector that takes a cleared item by itself. False: the queue is kicked when it is. */
-bool mta_out_has_at_hand(struct mta *mta, struct mta_item *item);
+bool mta_out_prefetch(struct mta *mta, struct mta_item *item);
 /* Does the next item wait to be fetched, converted or cleared? */
 bool mta_out_is_preparing(const struct mta_queue *queue);
 /* Has the store failed to read or clear it? Then nothing goes until the queue is kicked again. */

@@ -10,7 +10,7 @@ enum { DOUBT_WAITS = 6 }; /* of MTA_DOUBT_MS together */
 
 /* Recipients that cannot use this association, and the error they get if there is no other route.
  */
-struct unfit {
+struct rejected {
     bool *recipient; /* by index in work->recipients */
     bool any;
     bool waits; /* see must_wait() */
@@ -26,7 +26,8 @@ static bool was_sent(const struct mta_item *item)
 
 /* The limit may be lower than at the first transfer. An item in doubt is sent again whatever its
  * size, because a report of failure could be wrong. */
-static void find_too_long(struct mta_work *w, const struct mta_peer *peer, struct unfit *unfit)
+static void find_too_long(struct mta_work *w, const struct mta_peer *peer,
+                          struct rejected *rejected)
 {
     if (!peer->size_limit || w->kind != STORE_MESSAGE || w->content_len <= peer->size_limit ||
         was_sent(w->replaced))
@@ -34,39 +35,39 @@ static void find_too_long(struct mta_work *w, const struct mta_peer *peer, struc
     LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_CONTENT_TOO_LONG, EV_STR("mts-id", w->mts_id),
               EV_INT("content-length", w->content_len), EV_INT("limit", peer->size_limit),
               EV_STR("connector", w->replaced->queue->dn));
-    unfit->any = true;
-    unfit->failed = (struct mta_failed){
+    rejected->any = true;
+    rejected->failed = (struct mta_failed){
         .reason = MTS_UNABLE_TO_TRANSFER,
         .diagnostic = MTS_CONTENT_TOO_LONG,
         .text = "the content exceeds the size limit of the connector",
     };
     for (size_t i = 0; i < w->recipients.count; i++)
-        unfit->recipient[i] = true;
+        rejected->recipient[i] = true;
 }
 
 /* Recipients without a 1984 form do not stop the others (R2.12f). */
-static void find_without_1984_form(struct mta_work *w, struct unfit *unfit)
+static void find_without_1984_form(struct mta_work *w, struct rejected *rejected)
 {
     const struct mts_envelope *env = mta_work_abridged(w);
     struct buf why;
 
     buf_init(&why, LIMIT_EVENT_TEXT);
     for (size_t i = 0; i < w->recipients.count; i++) {
-        struct buf *first = unfit->any ? NULL : &why;
+        struct buf *first = rejected->any ? NULL : &why;
 
         enum p1_downgrade down = p1_downgrade_check(env, w->recipients.index[i], first);
 
         if (down == P1_DOWN_NOMEM)
             w->error = X4_ENOMEM;
-        unfit->recipient[i] = down != P1_DOWN_OK;
-        unfit->any |= unfit->recipient[i];
+        rejected->recipient[i] = down != P1_DOWN_OK;
+        rejected->any |= rejected->recipient[i];
     }
-    unfit->failed = (struct mta_failed){
+    rejected->failed = (struct mta_failed){
         .reason = MTS_UNABLE_TO_TRANSFER,
         .diagnostic = MTS_UNABLE_TO_DOWNGRADE,
         .text = "the next hop speaks 1984 P1 and the object has no 1984 form",
     };
-    if (unfit->any)
+    if (rejected->any)
         LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_DOWNGRADE_FAILED,
                   EV_STR("mts-id", w->mts_id), EV_STR("connector", w->replaced->queue->dn),
                   EV_SLICE("detail", buf_view(&why)));
@@ -75,9 +76,9 @@ static void find_without_1984_form(struct mta_work *w, struct unfit *unfit)
 
 static void log_unconvertible(struct mta_work *w, const struct mta_failed *why)
 {
-    const struct mta_takes takes = mta_terms_unpack(mta_terms_of(w));
+    const struct mta_capabilities capabilities = mta_rules_unpack(mta_rules_of(w));
 
-    if (takes.refused_forms || takes.refused_sets)
+    if (capabilities.refused_forms || capabilities.refused_sets)
         LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_NOT_CONVERTED, EV_STR("mts-id", w->mts_id),
                   EV_STR("connector", w->replaced->queue->dn), EV_STR("detail", why->text));
     else
@@ -94,7 +95,7 @@ static bool must_wait(const struct mta_item *item, const struct mta_peer *peer)
 }
 
 /* The unfit recipients wait in an item of their own, for an association of 1988 or a report. */
-static int wait_in_doubt(struct mta_work *w, const bool *unfit)
+static int wait_in_doubt(struct mta_work *w, const bool *rejected)
 {
     struct mta_recipients waiting = {.history = w->recipients.history};
     struct mta_item *item;
@@ -105,70 +106,70 @@ static int wait_in_doubt(struct mta_work *w, const bool *unfit)
     if (!waiting.index)
         return X4_ENOMEM;
     for (size_t i = 0; i < w->recipients.count; i++) {
-        if (unfit[i])
+        if (rejected[i])
             waiting.index[waiting.count++] = w->recipients.index[i];
         else
-            mta_work_keep(w, w->recipients.index[i]);
+            mta_enqueue_staying(w, w->recipients.index[i]);
     }
-    mta_work_queue(w);
+    mta_enqueue_groups(w);
     octets = mta_recipients_write(w->arena, &waiting);
-    item = mta_work_item(w, w->replaced->queue, octets);
+    item = mta_enqueue_item(w, w->replaced->queue, octets);
     if (!item)
         return X4_ENOMEM;
     item->waits = (uint8_t)(w->replaced->waits + 1);
     item->next_ms = mta_wall(w->mta) + MTA_DOUBT_MS / DOUBT_WAITS;
-    mta_work_put_item(w, item, octets, "it has no 1984 form, and the peer may have it already");
+    mta_enqueue_put_item(w, item, octets, "it has no 1984 form, and the peer may have it already");
     MTA_WORK_EVENT(w, EVENT_WAITS_IN_DOUBT, EV_STR("mts-id", w->mts_id),
                    EV_STR("connector", item->queue->dn));
     return X4_OK;
 }
 
-static bool decide_unfit(struct mta_work *w, const void *order)
+static bool decide_rejected(struct mta_work *w, const void *command)
 {
-    const struct unfit *unfit = order;
+    const struct rejected *rejected = command;
 
-    if (mta_work_has_arrived(w))
+    if (mta_dedup_has_arrived(w))
         return true;
-    if (!unfit->waits)
-        mta_work_reroute_unfit(w, unfit->recipient, &unfit->failed);
-    else if (wait_in_doubt(w, unfit->recipient))
+    if (!rejected->waits)
+        mta_reroute_rejected(w, rejected->recipient, &rejected->failed);
+    else if (wait_in_doubt(w, rejected->recipient))
         w->error = X4_ENOMEM;
     return true;
 }
 
 /* Finds recipients that this peer cannot take, and decides anew about them: then *decided is true,
  * and no copy is made. A report can always be sent. */
-static int find_unfit(struct mta_work *w, const struct mta_peer *peer,
-                      struct mta_content **converted, bool *decided)
+static int find_rejected(struct mta_work *w, const struct mta_peer *peer,
+                         struct mta_content **converted, bool *decided)
 {
     int error = X4_OK;
-    struct unfit unfit = {
-        .recipient = arena_array(w->arena, w->recipients.count + 1, sizeof(*unfit.recipient))};
+    struct rejected rejected = {
+        .recipient = arena_array(w->arena, w->recipients.count + 1, sizeof(*rejected.recipient))};
 
-    if (!unfit.recipient)
+    if (!rejected.recipient)
         return X4_ENOMEM;
     if (w->kind == STORE_REPORT)
         return X4_OK;
-    find_too_long(w, peer, &unfit);
-    unfit.waits = !unfit.any && must_wait(w->replaced, peer);
-    if (!unfit.any && peer->to_1984)
-        find_without_1984_form(w, &unfit);
-    if (!unfit.any) {
-        error = mta_content_open(w, peer, &unfit.failed, converted);
+    find_too_long(w, peer, &rejected);
+    rejected.waits = !rejected.any && must_wait(w->replaced, peer);
+    if (!rejected.any && peer->to_1984)
+        find_without_1984_form(w, &rejected);
+    if (!rejected.any) {
+        error = mta_content_open(w, peer, &rejected.failed, converted);
         if (error != X4_EUNSUPP)
             return error;
-        if (mta_terms_are_old(w) &&
-            !(unfit.waits && w->replaced->form)) { /* they never made a copy */
-            mta_terms_renew(w);
+        if (mta_rules_are_outdated(w) &&
+            !(rejected.waits && w->replaced->form)) { /* they never made a copy */
+            renew_rules(w);
             *decided = true;
             return X4_OK;
         }
-        log_unconvertible(w, &unfit.failed);
+        log_unconvertible(w, &rejected.failed);
         for (size_t i = 0; i < w->recipients.count; i++)
-            unfit.recipient[i] = true;
+            rejected.recipient[i] = true;
     }
-    unfit.failed.text = mta_work_keep_text(w, unfit.failed.text);
-    *decided = mta_work_decide(w, decide_unfit, &unfit, sizeof(unfit));
+    rejected.failed.text = mta_work_copy_text(w, rejected.failed.text);
+    *decided = mta_item_decide(w, decide_rejected, &rejected, sizeof(rejected));
     return X4_OK;
 }
 
@@ -185,9 +186,9 @@ struct transfer {
     uint32_t tag;          /* of that copy on this route; 0: it is not converted */
 };
 
-static bool decide_passages(struct mta_work *w, const void *order)
+static bool decide_passages(struct mta_work *w, const void *command)
 {
-    const struct transfer *t = order;
+    const struct transfer *t = command;
     const bool is_report = w->kind == STORE_REPORT;
     const size_t count = is_report ? 1 : w->recipients.count;
     bool *loops = arena_array(w->arena, count + 1, sizeof(*loops));
@@ -200,9 +201,9 @@ static bool decide_passages(struct mta_work *w, const void *order)
     for (size_t i = 0; i < count; i++) {
         const uint32_t recipient = is_report ? 0 : w->recipients.index[i];
         const enum mta_copy_passage passage =
-            mta_work_is_looping(w, recipient, &t->here)
+            mta_loop_is_found(w, recipient, &t->here)
                 ? MTA_COPY_LOOPS
-                : mta_work_pass_converted(w, recipient, &t->here, t->checksum);
+                : mta_loop_pass_converted(w, recipient, &t->here, t->checksum);
 
         loops[i] = passage == MTA_COPY_LOOPS;
         needed |= passage != MTA_COPY_MAY_GO;
@@ -215,11 +216,11 @@ static bool decide_passages(struct mta_work *w, const void *order)
         const uint32_t recipient = is_report ? 0 : w->recipients.index[i];
 
         if (loops[i])
-            mta_work_fail_loop(w, recipient);
+            mta_fail_loop(w, recipient);
         else
-            mta_work_route(w, &t->here, recipient);
+            mta_enqueue_recipient(w, &t->here, recipient);
     }
-    mta_work_queue(w);
+    mta_enqueue_groups(w);
     LIST_EACH(it, &w->items)
     {
         struct mta_item *item = LIST_ITEM(it, struct mta_item, in_place);
@@ -254,7 +255,7 @@ static bool claim_passages(struct mta_work *w, const struct mta_peer *peer, stru
     t.checksum = arena_dup(w->arena, checksum);
     if (t.tag && !slice_present(t.checksum))
         w->error = X4_ENOMEM;
-    return mta_work_decide(w, decide_passages, &t, sizeof(t));
+    return mta_item_decide(w, decide_passages, &t, sizeof(t));
 }
 
 /* The item that takes the place of this one need not examine the content again. */
@@ -271,17 +272,17 @@ static void hand_on(struct mta_work *w, struct mta_content **converted)
     }
 }
 
-int mta_check_peer(struct mta_work *w, const struct mta_peer *peer, struct mta_content **converted,
+int mta_peer_check(struct mta_work *w, const struct mta_peer *peer, struct mta_content **converted,
                    bool *decided)
 {
     int error;
 
-    *decided = mta_terms_are_old(w) && !mta_terms_are_binding(w->replaced);
+    *decided = mta_rules_are_outdated(w) && !mta_rules_are_binding(w->replaced);
     if (*decided) {
-        mta_terms_renew(w);
+        renew_rules(w);
         return X4_OK;
     }
-    error = find_unfit(w, peer, converted, decided);
+    error = find_rejected(w, peer, converted, decided);
     if (error || *decided)
         return error;
     *decided = claim_passages(w, peer, mta_content_checksum(*converted));

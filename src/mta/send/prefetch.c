@@ -7,7 +7,7 @@
 #include "base/error.h"
 #include "mta/convert/content.h"
 #include "mta/spool/row_fetch.h"
-#include "mta/spool/send_intent.h"
+#include "mta/spool/send_clearance.h"
 
 enum {
     AHEAD_AT_LEAST = 4,
@@ -36,11 +36,11 @@ static struct mta_item *next_due(const struct mta *mta, const struct mta_item *i
 
 bool mta_batch_must_wait(struct mta *mta, struct mta_item *item, bool expired)
 {
-    const size_t most = mta_at_hand_is_full(mta) ? 1 : FOR_A_BATCH;
+    const size_t most = mta_row_cache_is_full(mta) ? 1 : FOR_A_BATCH;
     int64_t ids[FOR_A_BATCH];
-    struct mta_wanted wanted = {.ids = ids, .done = came_for_batch, .ctx = mta};
+    struct mta_items_wanted wanted = {.ids = ids, .done = came_for_batch, .ctx = mta};
 
-    if (mta_item_is_at_hand(item))
+    if (mta_item_is_cached(item))
         return false;
     if (mta->batch_request)
         return true;
@@ -56,64 +56,65 @@ bool mta_batch_must_wait(struct mta *mta, struct mta_item *item, bool expired)
 
 static void fail(struct mta_queue *q)
 {
-    q->supply.has_failed = true;
-    mta_housekeeping_by(q->supply.mta, mta_wall(q->supply.mta) + MTA_SECOND_MS);
+    q->prefetch.has_failed = true;
+    mta_housekeeping_by(q->prefetch.mta, mta_wall(q->prefetch.mta) + MTA_SECOND_MS);
 }
 
 static void came_for_sending(void *ctx, int result, size_t count)
 {
     struct mta_queue *q = ctx;
 
-    q->coming--;
-    mta_request_let_linger(q->supply.mta, count);
+    q->pending_io--;
+    mta_request_let_linger(q->prefetch.mta, count);
     if (!result)
         mta_kick(q);
-    else if (result != X4_ESTATE && !mta_is_stalled(q->supply.mta)) /* whose end kicks it */
+    else if (result != X4_ESTATE && !mta_is_stalled(q->prefetch.mta)) /* whose end kicks it */
         fail(q);
 }
 
-void mta_supply_review(struct mta_queue *q)
+void mta_prefetch_review(struct mta_queue *q)
 {
-    if (!q->supply.has_failed)
+    if (!q->prefetch.has_failed)
         return;
-    q->supply.has_failed = false;
+    q->prefetch.has_failed = false;
     mta_kick(q);
 }
 
 /* Requests what is missing of this ready item and those behind it. */
-static void supply(struct mta *mta, struct mta_item *item)
+static void prefetch(struct mta *mta, struct mta_item *item)
 {
     struct mta_queue *q = item->queue;
     const size_t ahead =
-        mta_at_hand_is_full(mta) ? 1 : AHEAD_AT_LEAST + 2 * (size_t)mta_offers_pace(mta, q);
+        mta_row_cache_is_full(mta) ? 1 : AHEAD_AT_LEAST + 2 * (size_t)mta_clearance_pace(mta, q);
     int64_t ids[MTA_REQUEST_MAX];
-    struct mta_wanted wanted = {ids, 0, .with_content = true, .done = came_for_sending, .ctx = q};
+    struct mta_items_wanted wanted = {ids, 0, .with_content = true, .done = came_for_sending,
+                                      .ctx = q};
 
-    if (q->supply.request || q->supply.has_failed)
+    if (q->prefetch.request || q->prefetch.has_failed)
         return;
     for (size_t n = 0; item && n < ahead && n < MTA_REQUEST_MAX;
          n++, item = mta_queue_after(item)) {
-        if (!mta_item_is_at_hand(item))
+        if (!mta_item_is_cached(item))
             ids[wanted.count++] = item->id;
     }
     if (!wanted.count)
         return;
-    q->supply.mta = mta;
-    if (mta_request_items(mta, &wanted, &q->supply.request))
+    q->prefetch.mta = mta;
+    if (mta_request_items(mta, &wanted, &q->prefetch.request))
         fail(q);
     else
-        q->coming++;
+        q->pending_io++;
 }
 
-bool mta_out_has_at_hand(struct mta *mta, struct mta_item *item)
+bool mta_out_prefetch(struct mta *mta, struct mta_item *item)
 {
-    if (!mta_item_is_at_hand(item)) {
-        supply(mta, item);
+    if (!mta_item_is_cached(item)) {
+        prefetch(mta, item);
         return false;
     }
     mta_item_linger(item); /* its present user may be gone before the item is taken */
-    if (++item->queue->supply.takes % TAKES_PER_REQUEST == 0)
-        supply(mta, item);
+    if (++item->queue->prefetch.takes % TAKES_PER_REQUEST == 0)
+        prefetch(mta, item);
     return true;
 }
 
@@ -125,26 +126,26 @@ struct mta_item *mta_out_take(struct mta *mta, struct mta_queue *queue, enum mta
 struct mta_item *mta_out_take_chosen(struct mta *mta, struct mta_item *item)
 {
     if (!item || mta_is_stalled(mta) || mta_content_is_busy(item->content) ||
-        !mta_out_has_at_hand(mta, item) || !mta_offer_is_cleared(mta, item))
+        !mta_out_prefetch(mta, item) || !mta_clearance_obtain(mta, item))
         return NULL;
-    mta_breakers_step_aside(mta, item);
+    mta_suspects_step_aside(mta, item);
     mta_queue_move(item, MTA_PLACE_TAKEN);
     return item;
 }
 
 bool mta_out_is_blocked(const struct mta *mta, const struct mta_queue *queue, enum mta_rank worst)
 {
-    const bool has_trouble = queue->offers.cannot_clear || queue->supply.has_failed;
+    const bool has_trouble = queue->clearance.cannot_clear || queue->prefetch.has_failed;
     const struct mta_item *item = has_trouble ? mta_out_next(mta, queue, worst) : NULL;
 
-    return item && ((queue->offers.cannot_clear && item->unoffered) ||
-                    (queue->supply.has_failed && !mta_item_is_at_hand(item)));
+    return item && ((queue->clearance.cannot_clear && item->unoffered) ||
+                    (queue->prefetch.has_failed && !mta_item_is_cached(item)));
 }
 
 bool mta_out_is_preparing(const struct mta_queue *queue)
 {
     const struct mta_item *item = mta_queue_first(queue, MTA_RANK_NON_URGENT);
 
-    return queue->offers.clearing || queue->supply.request ||
+    return queue->clearance.clearing || queue->prefetch.request ||
            (item && mta_content_is_busy(item->content));
 }

@@ -5,4 +5,4 @@
 #include "mta/queue/queue.h"
 
 /* The queue's part of housekeeping. */
-void mta_supply_review(struct mta_queue *queue);
+void mta_prefetch_review(struct mta_queue *queue);

@@ -36,7 +36,7 @@ static const char *name_of_peer(const struct mta_next_hop *hop)
     return hop->mta_name ? hop->mta_name : "";
 }
 
-void mta_unread_label(struct mta_work *w, struct buf *out)
+void mta_discard_label(struct mta_work *w, struct buf *out)
 {
     const char *dn = w->replaced->queue->dn;
     const struct slice recipients = mta_recipients_write(w->arena, &w->recipients);
@@ -71,37 +71,37 @@ static void review_in(struct mta *mta, int64_t delay_ms)
 {
     const int64_t at = mta->io->ops->now(mta->io) + delay_ms;
 
-    if (!mta->unread_review_at || at < mta->unread_review_at)
-        mta->unread_review_at = at;
+    if (!mta->discard_review_at || at < mta->discard_review_at)
+        mta->discard_review_at = at;
 }
 
-void mta_unread_review_soon(struct mta *mta)
+void mta_discard_review_soon(struct mta *mta)
 {
     review_in(mta, SHELVED_WITHIN_MS);
 }
 
-void mta_unread_review_if_due(struct mta *mta)
+void mta_discard_review_if_due(struct mta *mta)
 {
-    if (!mta->unread_review_at || mta->io->ops->now(mta->io) < mta->unread_review_at)
+    if (!mta->discard_review_at || mta->io->ops->now(mta->io) < mta->discard_review_at)
         return;
-    mta->unread_review_at = 0;
-    mta_sweep_expect(mta->unread_review);
+    mta->discard_review_at = 0;
+    mta_sweep_expect(mta->discard_review);
 }
 
-void mta_unread_sent(struct mta *mta, const struct mta_queue *queue)
+void mta_discard_note_sent(struct mta *mta, const struct mta_queue *queue)
 {
-    if (queue->seen.shown) /* while the copy was under way */
-        mta_sweep_expect(mta->unread_review);
-    else if (!queue->seen.heard && mta->io->ops->now(mta->io) >= queue->seen.next_probe_at)
+    if (queue->profile.shown) /* while the copy was under way */
+        mta_sweep_expect(mta->discard_review);
+    else if (!queue->profile.heard && mta->io->ops->now(mta->io) >= queue->profile.next_probe_at)
         review_in(mta, PROBE_AFTER_MS);
 }
 
-void mta_unread_shelve(struct mta *mta, struct store_txn *txn, int64_t object_id,
-                       struct slice label)
+void mta_discard_keep_copy(struct mta *mta, struct store_txn *txn, int64_t object_id,
+                           struct slice label)
 {
     if (label.len && !mta->no_room)
         store_shelve(txn, &(struct store_delivery){.object_id = object_id,
-                                                   .mailbox = SLICE_LIT(MTA_PERHAPS_UNREAD),
+                                                   .mailbox = SLICE_LIT(MTA_DISCARD_COPIES),
                                                    .delivered_ms = mta_wall(mta),
                                                    .read = true,
                                                    .envelope = label});
@@ -142,10 +142,10 @@ static void queue_again(struct mta_work *w, const struct store_delivery *row,
 
     w->next_history = w->recipients.history;
     for (size_t i = 0; i < w->recipients.count; i++)
-        mta_work_route(w, &route, w->recipients.index[i]);
+        mta_enqueue_recipient(w, &route, w->recipients.index[i]);
     if (w->kind == STORE_REPORT)
-        mta_work_route(w, &route, 0);
-    mta_work_queue(w);
+        mta_enqueue_recipient(w, &route, 0);
+    mta_enqueue_groups(w);
     store_delete_delivery(w->txn, row->id, row->object_id);
     if (w->mta->cluster)
         claim_row(w, row->id);
@@ -157,18 +157,18 @@ static void queue_again(struct mta_work *w, const struct store_delivery *row,
 static void queue_probe(struct mta_work *w, const struct store_delivery *row,
                         struct mta_queue *queue)
 {
-    struct mta_seen *seen = &queue->seen;
+    struct mta_peer_profile *profile = &queue->profile;
 
     (void)row;
     mta_encoding_probe_queue(w, queue);
     if (w->error)
         return;
-    if (seen->unanswered_probes)
+    if (profile->unanswered_probes)
         LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_ENCODING_PROBE_UNANSWERED,
                   EV_STR("connector", queue->dn));
-    seen->next_probe_at =
-        w->mta->io->ops->now(w->mta->io) + ((int64_t)PROBE_AGAIN_MS << seen->unanswered_probes);
-    seen->unanswered_probes += seen->unanswered_probes < PROBE_DOUBLINGS;
+    profile->next_probe_at =
+        w->mta->io->ops->now(w->mta->io) + ((int64_t)PROBE_AGAIN_MS << profile->unanswered_probes);
+    profile->unanswered_probes += profile->unanswered_probes < PROBE_DOUBLINGS;
 }
 
 static bool is_old(const struct mta *mta, const struct store_delivery *row)
@@ -207,7 +207,7 @@ static enum mta_swept queue_from(struct mta *mta, const struct store_delivery *r
     int error = w ? load_copy(w, facts, label->recipients) : X4_ENOMEM;
 
     if (!facts)
-        return MTA_SWEPT_UNREAD;
+        return MTA_SWEPT_NEEDS_FACTS;
     if (!error) {
         fill(w, row, queue);
         error = w->error;
@@ -218,7 +218,7 @@ static enum mta_swept queue_from(struct mta *mta, const struct store_delivery *r
         return judge_failure(mta, row, error);
     }
     pending->done = mta_sweep_done;
-    pending->ctx = mta->unread_review;
+    pending->ctx = mta->discard_review;
     mta_work_commit_as(&w, pending);
     return MTA_SWEPT_BUSY;
 }
@@ -230,7 +230,7 @@ static enum mta_reads known_of(const struct mta *mta, const struct mta_next_hop 
 
     if (hop->extensions != CONF_EXTENSIONS_AUTO)
         return hop->extensions == CONF_EXTENSIONS_EXPLICIT ? MTA_READS_EXPLICIT : MTA_READS_ALL;
-    return queue && queue->seen.shown ? queue->seen.reads : MTA_READS_UNKNOWN;
+    return queue && queue->profile.shown ? queue->profile.reads : MTA_READS_UNKNOWN;
 }
 
 /* All that PP sends shows its encoding, so a peer that has sent anything is not probed. */
@@ -240,7 +240,7 @@ static enum mta_swept keep_waiting(struct mta *mta, const struct store_delivery 
     const struct mta_queue *queue = mta_find_queue(mta, label->connector);
     const int64_t age_ms = mta_wall(mta) - row->delivered_ms;
 
-    if (!queue || queue->seen.heard || mta->io->ops->now(mta->io) < queue->seen.next_probe_at)
+    if (!queue || queue->profile.heard || mta->io->ops->now(mta->io) < queue->profile.next_probe_at)
         return MTA_SWEPT_KEEP;
     if (age_ms < 0 || age_ms >= PROBE_AFTER_MS) /* the clock may have been set back */
         return queue_from(mta, row, label, facts, queue_probe);
@@ -249,7 +249,7 @@ static enum mta_swept keep_waiting(struct mta *mta, const struct store_delivery 
 }
 
 /* A copy that most likely has arrived must not keep new mail out, so a full disk ends the wait. */
-static enum mta_swept review(struct mta *mta, const struct mta_portion *portion, size_t n)
+static enum mta_swept review(struct mta *mta, const struct mta_sweep_portion *portion, size_t n)
 {
     const struct store_delivery *row = &portion->rows[n];
     const struct facts *facts = portion->facts ? (const struct facts *)portion->facts + n : NULL;
@@ -260,7 +260,7 @@ static enum mta_swept review(struct mta *mta, const struct mta_portion *portion,
         return MTA_SWEPT_REMOVE;
     if (!directory_find(mta_directory(mta), label.connector)) {
         if (!facts)
-            return MTA_SWEPT_UNREAD;
+            return MTA_SWEPT_NEEDS_FACTS;
         if (mta_follow_removal(mta, facts->removal, &label.connector))
             return MTA_SWEPT_FAILED;
     }
@@ -278,7 +278,7 @@ static enum mta_swept review(struct mta *mta, const struct mta_portion *portion,
 
 static bool keep_object(void *portion, const struct store_row *row)
 {
-    struct mta_portion *p = portion;
+    struct mta_sweep_portion *p = portion;
     struct facts *f = (struct facts *)p->facts + row->index;
 
     *f = (struct facts){.error = row->error};
@@ -288,7 +288,7 @@ static bool keep_object(void *portion, const struct store_row *row)
     return true;
 }
 
-static int read_facts(struct store *reader, struct mta_portion *p)
+static int read_facts(struct store *reader, struct mta_sweep_portion *p)
 {
     struct mta_removal_query *removals = arena_array(&p->arena, p->count, sizeof(*removals));
     struct facts *facts = arena_array(&p->arena, p->count, sizeof(*facts));
@@ -316,5 +316,5 @@ static int read_facts(struct store *reader, struct mta_portion *p)
     return error;
 }
 
-const struct mta_sweep_ops mta_unread_review = {
-    .shelf = MTA_PERHAPS_UNREAD, .portion = MTA_BATCH, .read = read_facts, .each = review};
+const struct mta_sweep_ops mta_discard_review = {
+    .mailbox = MTA_DISCARD_COPIES, .portion = MTA_BATCH, .read = read_facts, .each = review};

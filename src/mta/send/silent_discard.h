@@ -7,19 +7,19 @@
 #include "mta/retain/sweep.h"
 #include "mta/work/work.h"
 
-#define MTA_PERHAPS_UNREAD "(perhaps unread)"
+#define MTA_DISCARD_COPIES "(perhaps unread)"
 
 /* Appends what the shelf has to know of the copy that is made of the work's item. */
-void mta_unread_label(struct mta_work *work, struct buf *out);
+void mta_discard_label(struct mta_work *work, struct buf *out);
 /* The peer has confirmed a copy that has a label. */
-void mta_unread_sent(struct mta *mta, const struct mta_queue *queue);
+void mta_discard_note_sent(struct mta *mta, const struct mta_queue *queue);
 /* In the transaction that deletes the item. With an empty label it does nothing. */
-void mta_unread_shelve(struct mta *mta, struct store_txn *txn, int64_t object_id,
-                       struct slice label);
+void mta_discard_keep_copy(struct mta *mta, struct store_txn *txn, int64_t object_id,
+                           struct slice label);
 
 /* Another node has learned something of a peer, and may have put a copy on the shelf. */
-void mta_unread_review_soon(struct mta *mta);
+void mta_discard_review_soon(struct mta *mta);
 /* For housekeeping. */
-void mta_unread_review_if_due(struct mta *mta);
+void mta_discard_review_if_due(struct mta *mta);
 
-extern const struct mta_sweep_ops mta_unread_review;
+extern const struct mta_sweep_ops mta_discard_review;

@@ -22,19 +22,19 @@ static int64_t now_of(const struct mta *mta)
     return mta->io->ops->now(mta->io);
 }
 
-static bool breakers_wait(const struct mta *mta, const struct mta_queue *q)
+static bool suspects_wait(const struct mta *mta, const struct mta_queue *q)
 {
-    return q->breakers.count && now_of(mta) < q->breakers.wait_until;
+    return q->suspects.count && now_of(mta) < q->suspects.wait_until;
 }
 
-void mta_breakers_note_break(const struct mta *mta, struct mta_item *item)
+void mta_suspects_note_break(const struct mta *mta, struct mta_item *item)
 {
-    struct mta_breakers *b = &item->queue->breakers;
+    struct mta_suspects *b = &item->queue->suspects;
 
-    if (!mta_item_breaks_lines(item))
+    if (!mta_item_is_suspect(item))
         item->breaks++;
-    if (!breakers_wait(mta, item->queue))
-        *b = (struct mta_breakers){.shortest = UINT64_MAX};
+    if (!suspects_wait(mta, item->queue))
+        *b = (struct mta_suspects){.shortest = UINT64_MAX};
     b->count += !b->count || now_of(mta) - b->broke_at >= TOGETHER_MS;
     b->broke_at = now_of(mta);
     b->wait_until = INT64_MAX;
@@ -42,10 +42,10 @@ void mta_breakers_note_break(const struct mta *mta, struct mta_item *item)
         b->shortest = item->content_len;
 }
 
-void mta_breakers_note_sent(const struct mta *mta, struct mta_queue *q)
+void mta_suspects_note_sent(const struct mta *mta, struct mta_queue *q)
 {
-    if (q->breakers.wait_until == INT64_MAX)
-        q->breakers.wait_until = now_of(mta) + WAIT_MS;
+    if (q->suspects.wait_until == INT64_MAX)
+        q->suspects.wait_until = now_of(mta) + WAIT_MS;
 }
 
 /* The first ready item that is no breaker and has less content than that; NULL: none. */
@@ -54,7 +54,7 @@ static struct mta_item *first_other(const struct mta_queue *q, enum mta_rank wor
     struct mta_item *item = mta_queue_first(q, worst);
 
     for (unsigned n = 0; item && item->rank <= worst && n < LOOKS; n++) {
-        if (!mta_item_breaks_lines(item) && item->content_len < below)
+        if (!mta_item_is_suspect(item) && item->content_len < below)
             return item;
         item = mta_queue_after(item);
     }
@@ -64,19 +64,19 @@ static struct mta_item *first_other(const struct mta_queue *q, enum mta_rank wor
 static struct mta_item *first_hopeful(const struct mta_queue *q, enum mta_rank worst)
 {
     return first_other(q, worst,
-                       q->breakers.count < BLAME_THE_PEER ? UINT64_MAX : q->breakers.shortest / 2);
+                       q->suspects.count < BLAME_THE_PEER ? UINT64_MAX : q->suspects.shortest / 2);
 }
 
 struct mta_item *mta_out_next(const struct mta *mta, const struct mta_queue *q, enum mta_rank worst)
 {
     struct mta_item *item = NULL;
 
-    if (breakers_wait(mta, q) && (item = first_hopeful(q, worst)) == NULL)
+    if (suspects_wait(mta, q) && (item = first_hopeful(q, worst)) == NULL)
         item = first_other(q, worst, UINT64_MAX);
     return item ? item : mta_queue_first(q, worst);
 }
 
-void mta_breakers_step_aside(struct mta *mta, const struct mta_item *item)
+void mta_suspects_step_aside(struct mta *mta, const struct mta_item *item)
 {
     struct mta_item *first;
 
@@ -89,6 +89,6 @@ void mta_breakers_step_aside(struct mta *mta, const struct mta_item *item)
 
 bool mta_out_is_worth_a_call(const struct mta *mta, const struct mta_queue *q)
 {
-    return breakers_wait(mta, q) ? first_hopeful(q, MTA_RANK_NON_URGENT) != NULL
+    return suspects_wait(mta, q) ? first_hopeful(q, MTA_RANK_NON_URGENT) != NULL
                                  : first_other(q, MTA_RANK_NON_URGENT, UINT64_MAX) != NULL;
 }

@@ -8,10 +8,10 @@
 struct mta_item *mta_out_next(const struct mta *mta, const struct mta_queue *queue,
                               enum mta_rank worst);
 /* That item is about to be taken: more urgent ones that it passes wait for a moment. */
-void mta_breakers_step_aside(struct mta *mta, const struct mta_item *item);
+void mta_suspects_step_aside(struct mta *mta, const struct mta_item *item);
 /* Is an item ready that may well get through, although the last transfers broke? */
 bool mta_out_is_worth_a_call(const struct mta *mta, const struct mta_queue *queue);
 /* An association was lost within the transfer of this item. */
-void mta_breakers_note_break(const struct mta *mta, struct mta_item *item);
+void mta_suspects_note_break(const struct mta *mta, struct mta_item *item);
 /* The next hop has confirmed an item of the queue. */
-void mta_breakers_note_sent(const struct mta *mta, struct mta_queue *queue);
+void mta_suspects_note_sent(const struct mta *mta, struct mta_queue *queue);

@@ -82,12 +82,12 @@ static size_t size_of(const struct mta_envelope *e)
     return e->arena.used + e->object->envelope.len;
 }
 
-static struct mta_envelope *oldest(const struct mta_envelopes *all)
+static struct mta_envelope *oldest(const struct mta_envelope_cache *all)
 {
     return LIST_ITEM(all->kept.prev, struct mta_envelope, link);
 }
 
-static void forget_oldest(struct mta_envelopes *all)
+static void forget_oldest(struct mta_envelope_cache *all)
 {
     struct mta_envelope *e = oldest(all);
 
@@ -96,13 +96,14 @@ static void forget_oldest(struct mta_envelopes *all)
     mta_envelope_release(&e);
 }
 
-void mta_envelopes_forget(struct mta_envelopes *all, int64_t since_ms)
+void mta_envelope_cache_forget(struct mta_envelope_cache *all, int64_t since_ms)
 {
     while (!list_empty(&all->kept) && oldest(all)->used_ms < since_ms)
         forget_oldest(all);
 }
 
-struct mta_envelope *mta_envelopes_find(const struct mta_envelopes *all, int64_t object_id)
+struct mta_envelope *mta_envelope_cache_find(const struct mta_envelope_cache *all,
+                                             int64_t object_id)
 {
     LIST_EACH(it, &all->kept)
     {
@@ -114,7 +115,7 @@ struct mta_envelope *mta_envelopes_find(const struct mta_envelopes *all, int64_t
     return NULL;
 }
 
-static void put_first(struct mta_envelopes *all, struct mta_envelope *e, const struct mta *mta)
+static void put_first(struct mta_envelope_cache *all, struct mta_envelope *e, const struct mta *mta)
 {
     e->used_ms = mta->io->ops->now(mta->io);
     list_remove(&e->link);
@@ -146,9 +147,10 @@ static void take_decoded(struct mta_envelope *e, struct mta_work *w)
     arena_init(&w->memory, MTA_ARENA); /* what it had is the envelope's now */
 }
 
-bool mta_envelopes_lend(struct mta_envelopes *all, struct mta_envelope *e, struct mta_work *w)
+bool mta_envelope_cache_lend(struct mta_envelope_cache *all, struct mta_envelope *e,
+                             struct mta_work *w)
 {
-    struct mta_envelope *kept = mta_envelopes_find(all, w->object_id);
+    struct mta_envelope *kept = mta_envelope_cache_find(all, w->object_id);
 
     if (kept) {
         put_first(all, kept, w->mta);
@@ -167,7 +169,7 @@ bool mta_envelopes_lend(struct mta_envelopes *all, struct mta_envelope *e, struc
     return is_decoded;
 }
 
-void mta_envelopes_offer(struct mta_envelopes *all, struct mta_work *w)
+void mta_envelope_cache_offer(struct mta_envelope_cache *all, struct mta_work *w)
 {
     const bool has_recipients = w->kind == STORE_MESSAGE || w->kind == STORE_PROBE;
     const size_t count = has_recipients ? mta_work_envelope(w)->recipients.count : 0;

@@ -29,7 +29,7 @@ struct mta_envelope {
     const char **names;
 };
 
-struct mta_envelopes {
+struct mta_envelope_cache {
     struct list kept; /* the one that was used last comes first */
     size_t octets;
 };
@@ -48,15 +48,16 @@ size_t mta_envelope_read_content(const struct mta_envelope *envelope, uint64_t o
                                  size_t len);
 
 /* NULL: it is not kept. */
-struct mta_envelope *mta_envelopes_find(const struct mta_envelopes *all, int64_t object_id);
+struct mta_envelope *mta_envelope_cache_find(const struct mta_envelope_cache *all,
+                                             int64_t object_id);
 /* Gives a new work its object: the one that is kept, or else this one. True: it is decoded. */
-bool mta_envelopes_lend(struct mta_envelopes *all, struct mta_envelope *envelope,
-                        struct mta_work *work);
+bool mta_envelope_cache_lend(struct mta_envelope_cache *all, struct mta_envelope *envelope,
+                             struct mta_work *work);
 /* Keeps the envelope of a work that has just decoded it, if its item has only a part of many
  * recipients. */
-void mta_envelopes_offer(struct mta_envelopes *all, struct mta_work *work);
+void mta_envelope_cache_offer(struct mta_envelope_cache *all, struct mta_work *work);
 /* Gives the new envelope of a message that the work has received what that has decoded and printed,
  * unless it needs much memory. */
 void mta_envelope_inherit(struct mta_envelope *envelope, struct mta_work *work);
 /* Forgets those that nobody has asked for since this time (monotonic). Works keep theirs. */
-void mta_envelopes_forget(struct mta_envelopes *all, int64_t since_ms);
+void mta_envelope_cache_forget(struct mta_envelope_cache *all, int64_t since_ms);

@@ -7,7 +7,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "ber/define.h"
-#include "mta/spool/send_intent.h"
+#include "mta/spool/send_clearance.h"
 #include "store/record.h"
 
 #include <limits.h>
@@ -53,7 +53,7 @@ static const struct ber_field history_fields[] = {
     BER_FIELD("rank", struct mta_history, rank, &ber_type_integer, BER_CONTEXT(7), BER_OPTIONAL, 0),
     BER_FIELD("composed", struct mta_history, composed, &ber_type_boolean, BER_CONTEXT(20),
               BER_DEFAULT, 0),
-    BER_FIELD("terms", struct mta_history, terms, &ber_type_integer, BER_CONTEXT(21), BER_DEFAULT,
+    BER_FIELD("terms", struct mta_history, rules, &ber_type_integer, BER_CONTEXT(21), BER_DEFAULT,
               0),
     BER_FIELD("traits", struct mta_history, traits, &ber_type_integer, BER_CONTEXT(22), BER_DEFAULT,
               0),
@@ -287,7 +287,7 @@ int mta_item_rewrite(struct mta *mta, struct mta_item *item, enum store_item_sta
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
     error = mta_item_read(mta, item, &arena, &row, &recipients);
     if (!error) {
-        recipients.history.form = mta_offer_form(item);
+        recipients.history.form = mta_clearance_form(item);
         if (item->open_base == item->queue->open_failures && /* as after a release */
             mta_failed_opens_since(item->queue, counted_from(&recipients.history, item)))
             recipients.history.recounted_ms = mta_wall(mta);

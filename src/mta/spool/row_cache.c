@@ -10,7 +10,7 @@
 
 enum { FULL_OCTETS = 16 * 1024 * 1024 };
 
-void mta_at_hand_init(struct mta_at_hand *all)
+void mta_row_cache_init(struct mta_row_cache *all)
 {
     list_init(&all->requests);
     list_init(&all->wanted);
@@ -18,14 +18,14 @@ void mta_at_hand_init(struct mta_at_hand *all)
     list_init(&all->changing);
 }
 
-bool mta_at_hand_is_full(const struct mta *mta)
+bool mta_row_cache_is_full(const struct mta *mta)
 {
-    return mta->at_hand.octets >= FULL_OCTETS;
+    return mta->row_cache.octets >= FULL_OCTETS;
 }
 
-bool mta_item_is_at_hand(const struct mta_item *item)
+bool mta_item_is_cached(const struct mta_item *item)
 {
-    return item->rows && item->rows->has_come;
+    return item->rows && item->rows->is_loaded;
 }
 
 /* ---- life ------------------------------------------------------------------------------------ */
@@ -52,12 +52,12 @@ struct mta_rows *mta_rows_new(struct mta *mta, int64_t id, struct mta_item *item
 /* An envelope that several items share counts for the first. */
 void mta_rows_fill(struct mta_rows *rows, struct store_item *row, struct mta_envelope *envelope)
 {
-    rows->has_come = true;
+    rows->is_loaded = true;
     rows->row = row;
     rows->envelope = mta_envelope_use(envelope);
     rows->octets = sizeof(*rows) + (row ? sizeof(*row) + row->queue.len + row->recipients.len : 0) +
                    (envelope ? mta_envelope_count_once(envelope) : 0);
-    rows->mta->at_hand.octets += rows->octets;
+    rows->mta->row_cache.octets += rows->octets;
     list_remove(&rows->wanted);
 }
 
@@ -77,7 +77,7 @@ void mta_rows_release(struct mta_rows **handle)
         return;
     if (rows->item)
         rows->item->rows = NULL;
-    rows->mta->at_hand.octets -= rows->octets;
+    rows->mta->row_cache.octets -= rows->octets;
     list_remove(&rows->wanted);
     mta_envelope_release(&rows->envelope);
     free(rows->row);
@@ -104,10 +104,10 @@ void mta_item_linger(struct mta_item *item)
 {
     struct mta_rows *rows = item->rows;
 
-    if (!rows || !rows->has_come)
+    if (!rows || !rows->is_loaded)
         return;
     rows->lingers_since = rows->mta->io->ops->now(rows->mta->io);
-    enter(rows, &rows->lingering, &rows->mta->at_hand.lingering);
+    enter(rows, &rows->lingering, &rows->mta->row_cache.lingering);
 }
 
 void mta_item_end_lingering(struct mta_item *item)
@@ -129,7 +129,7 @@ void mta_item_forget_rows(struct mta_item *item)
 
 static void end_changes(struct mta *mta, bool of_all)
 {
-    LIST_EACH_SAFE(it, &mta->at_hand.changing)
+    LIST_EACH_SAFE(it, &mta->row_cache.changing)
     {
         struct mta_rows *rows = LIST_ITEM(it, struct mta_rows, changing);
 
@@ -141,7 +141,7 @@ static void end_changes(struct mta *mta, bool of_all)
 
 static void end_lingering(struct mta *mta, int64_t since_ms)
 {
-    LIST_EACH_SAFE(it, &mta->at_hand.lingering)
+    LIST_EACH_SAFE(it, &mta->row_cache.lingering)
     {
         struct mta_rows *rows = LIST_ITEM(it, struct mta_rows, lingering);
 
@@ -151,16 +151,16 @@ static void end_lingering(struct mta *mta, int64_t since_ms)
     }
 }
 
-void mta_at_hand_trim(struct mta *mta, int64_t since_ms)
+void mta_row_cache_trim(struct mta *mta, int64_t since_ms)
 {
     end_changes(mta, false);
     end_lingering(mta, since_ms);
 }
 
-void mta_at_hand_free(struct mta *mta)
+void mta_row_cache_free(struct mta *mta)
 {
     mta_requests_free(mta);
-    mta_rows_release(&mta->at_hand.read_directly);
+    mta_rows_release(&mta->row_cache.read_directly);
     end_changes(mta, true);
     end_lingering(mta, INT64_MAX);
 }
@@ -182,7 +182,7 @@ static int read_directly(struct mta *mta, int64_t id, struct mta_item *item, str
 
 int mta_rows_get(struct mta *mta, struct mta_item *item, struct mta_rows **out)
 {
-    if (!mta_item_is_at_hand(item))
+    if (!mta_item_is_cached(item))
         return read_directly(mta, item->id, item, out);
     *out = mta_rows_use(item->rows);
     return X4_OK;
@@ -193,7 +193,7 @@ int mta_rows_find(struct mta *mta, int64_t id, struct mta_rows **out)
     struct mta_item *item = mta_find_item(mta, id);
 
     *out =
-        mta_rows_use(item && mta_item_is_at_hand(item) ? item->rows : mta_rows_of_request(mta, id));
+        mta_rows_use(item && mta_item_is_cached(item) ? item->rows : mta_rows_of_request(mta, id));
     return *out ? X4_OK : read_directly(mta, id, item, out);
 }
 
@@ -223,8 +223,8 @@ int mta_item_rows(struct mta *mta, int64_t id, struct store_queued *out)
     if (rows->users > 1) {
         mta_rows_release(&rows);
     } else {
-        mta_rows_release(&mta->at_hand.read_directly);
-        mta->at_hand.read_directly = rows;
+        mta_rows_release(&mta->row_cache.read_directly);
+        mta->row_cache.read_directly = rows;
     }
     return error;
 }
@@ -238,6 +238,6 @@ int mta_rows_change(struct mta_rows *rows, const struct store_item *row)
     free(rows->row);
     rows->row = copy;
     rows->commit = store_next_commit(rows->mta->store);
-    enter(rows, &rows->changing, &rows->mta->at_hand.changing);
+    enter(rows, &rows->changing, &rows->mta->row_cache.changing);
     return X4_OK;
 }

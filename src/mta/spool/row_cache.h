@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The rows of items in memory (see at_hand.h). They stay as long as they have users: a request, a
+/* The rows of items in memory (see row_cache.h). They stay as long as they have users: a request, a
  * work, a transfer, a change that is not yet committed, or the list of those that linger.
  *
  * Only the home changes an item, and only when it has the rows. These then stay until the commit
@@ -22,20 +22,20 @@ struct mta_rows {
     int64_t id, object_id; /* the second is 0 for an item of another node */
     struct mta_item *item; /* whose rows they are; NULL: none in memory, or no longer */
     enum store_part part;
-    bool has_come; /* else it is a placeholder, and the following are empty */
-    int error;     /* of reading the item's row */
+    bool is_loaded; /* else it is a placeholder, and the following are empty */
+    int error;      /* of reading the item's row */
     struct store_item *row;
     int object_error;
     struct mta_envelope *envelope; /* also after X4_EDAMAGED */
     size_t octets;                 /* that count as theirs */
-    struct list wanted;            /* of mta_at_hand */
+    struct list wanted;            /* of mta_row_cache */
     struct list lingering;
     int64_t lingers_since; /* monotonic */
     struct list changing;
     uint64_t commit; /* of the last change */
 };
 
-struct mta_at_hand {
+struct mta_row_cache {
     struct list requests;
     struct list wanted;             /* placeholders that wait for the next fetch */
     struct mta_row_fetch *fetch;    /* only one is under way, so the next serves all who wait */
@@ -50,13 +50,13 @@ struct mta_at_hand {
 
 /* ---- rows.c ---------------------------------------------------------------------------------- */
 
-void mta_at_hand_init(struct mta_at_hand *all);
+void mta_row_cache_init(struct mta_row_cache *all);
 /* After all other users have gone. */
-void mta_at_hand_free(struct mta *mta);
+void mta_row_cache_free(struct mta *mta);
 /* Lets go of what was changed and is committed, or has lingered since that time (monotonic). */
-void mta_at_hand_trim(struct mta *mta, int64_t since_ms);
+void mta_row_cache_trim(struct mta *mta, int64_t since_ms);
 /* Then only what is needed at once is fetched, and nothing new is kept. */
-bool mta_at_hand_is_full(const struct mta *mta);
+bool mta_row_cache_is_full(const struct mta *mta);
 
 /* A placeholder with one user. item may be NULL. NULL: out of memory. */
 struct mta_rows *mta_rows_new(struct mta *mta, int64_t id, struct mta_item *item);
@@ -80,7 +80,8 @@ void mta_item_end_lingering(struct mta_item *item);
 /* The item is no longer at hand, whoever uses its rows. */
 void mta_item_forget_rows(struct mta_item *item);
 
-/* ---- at_hand.c ------------------------------------------------------------------------------- */
+/* ---- row_cache.c -------------------------------------------------------------------------------
+ */
 
 /* Fills a placeholder without a fetch, for a caller that has no event loop. */
 int mta_rows_read_directly(struct mta_rows *rows);
@@ -100,8 +101,8 @@ struct mta_chunk {
 
 /* The work is about to be committed. Its items that will be sent soon get their rows from the
  * transaction, so that nothing is read for them. */
-void mta_work_keep_rows(struct mta_work *work);
+void mta_work_cache_rows(struct mta_work *work);
 /* As store_give_chunk(). While mail is being sent, and as far as there is room, the chunks of a
  * content also stay in *kept, which begins as NULL and is the caller's to release. */
-void mta_give_chunk(struct mta *mta, struct store_txn *txn, struct mta_chunk chunk,
-                    struct store_content **kept);
+void mta_write_chunk(struct mta *mta, struct store_txn *txn, struct mta_chunk chunk,
+                     struct store_content **kept);

@@ -18,7 +18,7 @@ enum { OCTETS_AT_ONCE = 1024 * 1024 }; /* of a fetch, and of the answer to a req
 struct mta_request {
     struct list link;
     struct mta_request **handle;
-    struct mta_wanted wanted; /* without ids */
+    struct mta_items_wanted wanted; /* without ids */
     struct mta_rows *rows[];
 };
 
@@ -99,7 +99,7 @@ static struct mta_rows *want(struct mta *mta, int64_t id, bool with_content)
     struct mta_rows *rows = item ? mta_rows_use(item->rows) : NULL;
 
     if (!rows && (rows = mta_rows_new(mta, id, item)) != NULL)
-        list_push_back(&mta->at_hand.wanted, &rows->wanted);
+        list_push_back(&mta->row_cache.wanted, &rows->wanted);
     if (rows && with_content)
         rows->part = STORE_PART_SHORT_HEAD;
     return rows;
@@ -146,7 +146,7 @@ static size_t count_answered(struct mta *mta, struct mta_request *r, int *error)
             mta_rows_release(&r->rows[i]);
             r->rows[i] = present;
         }
-        if (ready == i && r->rows[i]->has_come) {
+        if (ready == i && r->rows[i]->is_loaded) {
             octets += r->rows[i]->octets;
             ready++;
         }
@@ -157,7 +157,7 @@ static size_t count_answered(struct mta *mta, struct mta_request *r, int *error)
 /* A done() may make and cancel requests. New ones wait for the next fetch. */
 static void answer_requests(struct mta *mta, int result)
 {
-    struct mta_at_hand *all = &mta->at_hand;
+    struct mta_row_cache *all = &mta->row_cache;
     struct list due;
 
     list_init(&due);
@@ -187,10 +187,10 @@ static void answer_requests(struct mta *mta, int result)
 
 struct mta_rows *mta_rows_of_request(const struct mta *mta, int64_t id)
 {
-    const struct mta_request *r = mta->at_hand.calling;
+    const struct mta_request *r = mta->row_cache.calling;
 
     for (size_t i = 0; r && i < r->wanted.count; i++) {
-        if (r->rows[i]->id == id && r->rows[i]->has_come)
+        if (r->rows[i]->id == id && r->rows[i]->is_loaded)
             return r->rows[i];
     }
     return NULL;
@@ -199,8 +199,8 @@ struct mta_rows *mta_rows_of_request(const struct mta *mta, int64_t id)
 void mta_request_let_linger(struct mta *mta, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
-        if (mta->at_hand.calling->rows[i]->item)
-            mta_item_linger(mta->at_hand.calling->rows[i]->item);
+        if (mta->row_cache.calling->rows[i]->item)
+            mta_item_linger(mta->row_cache.calling->rows[i]->item);
     }
 }
 
@@ -212,7 +212,7 @@ static void add_place(struct mta_row_fetch *f, struct mta_rows *rows)
     struct place *p = &f->places[f->count];
 
     *p = (struct place){.rows = mta_rows_use(rows)};
-    p->envelope = mta_envelope_use(mta_envelopes_find(&f->mta->envelopes, rows->object_id));
+    p->envelope = mta_envelope_use(mta_envelope_cache_find(&f->mta->envelopes, rows->object_id));
     for (struct place *other = f->places; other < p && rows->object_id && !p->shares_with;
          other++) {
         if (other->rows->object_id == rows->object_id)
@@ -304,17 +304,17 @@ static void fetched(void *ctx, int result)
     fetch_free(f);
     if (!mta)
         return;
-    mta->at_hand.fetch = NULL;
+    mta->row_cache.fetch = NULL;
     (void)mta_read_result(mta, result);
     answer_requests(mta, result);
-    if (!list_empty(&mta->at_hand.requests) && start_fetch(mta))
+    if (!list_empty(&mta->row_cache.requests) && start_fetch(mta))
         answer_requests(mta, X4_ENOMEM);
 }
 
 /* Also if no rows are wanted, since done() is never called from within a request. */
 static int start_fetch(struct mta *mta)
 {
-    struct mta_at_hand *all = &mta->at_hand;
+    struct mta_row_cache *all = &mta->row_cache;
     struct mta_row_fetch *f;
 
     if (all->fetch)
@@ -334,7 +334,8 @@ static int start_fetch(struct mta *mta)
     return X4_OK;
 }
 
-int mta_request_items(struct mta *mta, const struct mta_wanted *wanted, struct mta_request **out)
+int mta_request_items(struct mta *mta, const struct mta_items_wanted *wanted,
+                      struct mta_request **out)
 {
     struct mta_request *r = calloc(1, sizeof(*r) + wanted->count * sizeof(struct mta_rows *));
     int error = X4_OK;
@@ -342,10 +343,10 @@ int mta_request_items(struct mta *mta, const struct mta_wanted *wanted, struct m
     assert(wanted->count > 0 && wanted->count <= MTA_REQUEST_MAX);
     if (!r)
         return X4_ENOMEM;
-    mta_at_hand_trim(mta, INT64_MIN);
+    mta_row_cache_trim(mta, INT64_MIN);
     r->wanted = *wanted;
     r->wanted.ids = NULL;
-    list_push_back(&mta->at_hand.requests, &r->link);
+    list_push_back(&mta->row_cache.requests, &r->link);
     for (size_t i = 0; i < wanted->count && !error; i++) {
         r->rows[i] = want(mta, wanted->ids[i], wanted->with_content);
         error = r->rows[i] ? X4_OK : X4_ENOMEM;
@@ -362,9 +363,9 @@ int mta_request_items(struct mta *mta, const struct mta_wanted *wanted, struct m
 
 void mta_requests_free(struct mta *mta)
 {
-    struct mta_row_fetch *f = mta->at_hand.fetch;
+    struct mta_row_fetch *f = mta->row_cache.fetch;
 
-    LIST_EACH_SAFE(it, &mta->at_hand.requests)
+    LIST_EACH_SAFE(it, &mta->row_cache.requests)
     {
         request_free(LIST_ITEM(it, struct mta_request, link));
     }

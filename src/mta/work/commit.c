@@ -44,7 +44,7 @@ void mta_drop_chunks(struct mta *mta, int64_t object_id)
     store_commit(&txn, NULL, NULL);
 }
 
-void mta_tell_not_stored(struct mta *mta, int error)
+void mta_log_write_failure(struct mta *mta, int error)
 {
     if (!store_tells_of(mta->store, error))
         LOG_EVENT(mta->log, mta_wall(mta),
@@ -56,7 +56,7 @@ static void undo(struct mta_pending *p, int result)
 {
     if (result != X4_EBUSY && result != X4_EFENCED && p->result != X4_EINVAL &&
         p->result != X4_ESTATE) /* see resume.c */
-        mta_tell_not_stored(p->mta, result);
+        mta_log_write_failure(p->mta, result);
     if (p->replaced && result == X4_ENOTFOUND && p->mta->cluster) /* see store_end_item() */
         mta_item_drop(p->mta, &p->replaced);
     if (p->replaced)
@@ -87,7 +87,7 @@ void mta_pending_committed(void *ctx, int result)
 
     if (p->result)
         result = p->result;
-    if (result == X4_EMISSING && p->kept && p->mta->cluster)
+    if (result == X4_EMISSING && p->partial && p->mta->cluster)
         result = X4_EBUSY; /* the peer has resumed it at another node */
     list_remove(&p->link);
     if (p->mta->cluster)
@@ -98,8 +98,8 @@ void mta_pending_committed(void *ctx, int result)
         result = X4_EBUSY;
     if (result && p->received)
         mta_drop_chunks(p->mta, p->received);
-    if (p->kept)
-        mta_kept_ended(p->mta, p->kept, result);
+    if (p->partial)
+        mta_partial_ended(p->mta, p->partial, result);
     if (result) {
         undo(p, result);
     } else {
@@ -109,7 +109,7 @@ void mta_pending_committed(void *ctx, int result)
     }
     if (p->done)
         p->done(p->ctx, result);
-    next = mta_line_leave(&p->ticket);
+    next = mta_serializer_leave(&p->ticket);
     free(p);
     if (next)
         mta_in_finish(next);
@@ -147,14 +147,14 @@ void mta_item_retry_later(struct mta *mta, struct mta_item *item)
     mta_housekeeping_by(mta, later);
 }
 
-void mta_work_hand_over(struct mta_work *w, struct mta_pending *p)
+void mta_work_commit(struct mta_work *w, struct mta_pending *p)
 {
-    mta_work_keep_rows(w);
+    mta_work_cache_rows(w);
     p->mta = w->mta;
     p->replaced = w->replaced;
     p->decision = w->decision;
     if (w->decision)
-        mta_answers_write(&w->decision->answers, w->txn);
+        mta_lookups_write(&w->decision->lookups, w->txn);
     list_init(&p->items);
     while (!list_empty(&w->items)) {
         struct list *first = w->items.next;
@@ -170,7 +170,7 @@ void mta_work_hand_over(struct mta_work *w, struct mta_pending *p)
 
 void mta_work_commit_as(struct mta_work **work, struct mta_pending *p)
 {
-    mta_work_hand_over(*work, p);
+    mta_work_commit(*work, p);
     mta_work_free(work);
 }
 

@@ -100,7 +100,7 @@ static void log_portion(void *backlog)
 /* Takes the events over. False: it cannot. */
 static bool log_later(struct mta *mta, struct mta_held_events *events)
 {
-    struct backlog *b = mta->hurried ? NULL : malloc(sizeof(*b));
+    struct backlog *b = mta->is_stopping ? NULL : malloc(sizeof(*b));
     struct io_timer *timer = b ? mta->io->ops->timer_new(mta->io, log_portion, b) : NULL;
 
     if (!timer) {
@@ -132,14 +132,14 @@ void mta_decision_init(struct mta_decision *d, struct mta *mta, const struct mta
                        void *ctx)
 {
     *d = (struct mta_decision){.ops = ops, .ctx = ctx};
-    mta_answers_init(&d->answers, mta);
+    mta_lookups_init(&d->lookups, mta);
     init_events(&d->events);
 }
 
 static void forget_round(struct mta_decision *d)
 {
     if (d->is_in_loop_cache)
-        mta_loop_cache_remove(&d->answers.mta->loop_cache, d->sender);
+        mta_loop_cache_remove(&d->lookups.mta->loop_cache, d->sender);
     d->is_in_loop_cache = false;
     d->counted = (struct mta_counters){.received = 0};
     arena_free(&d->events.arena);
@@ -149,13 +149,13 @@ static void forget_round(struct mta_decision *d)
 void mta_decision_free(struct mta_decision *d)
 {
     forget_round(d);
-    mta_answers_free(&d->answers);
+    mta_lookups_free(&d->lookups);
 }
 
 void mta_decision_begin(struct mta_decision *d, struct mta_work *w)
 {
     d->rounds++;
-    mta_answers_begin(&d->answers);
+    mta_lookups_begin(&d->lookups);
     w->decision = d;
     w->counters = &d->counted;
 }
@@ -169,7 +169,7 @@ static void fetched(void *decision, int error)
         d->ops->drop(d->ctx);
         return;
     }
-    d->fruitless += d->was_objected_to && !d->answers.has_news;
+    d->fruitless += d->was_objected_to && !d->lookups.found_new;
     d->ops->again(d->ctx, !error && d->fruitless >= FRUITLESS_MAX ? X4_EBUSY : error);
 }
 
@@ -179,7 +179,7 @@ bool mta_decision_revise(struct mta_decision *d, bool was_objected_to)
     if (d->rounds >= ROUNDS_MAX)
         return false;
     d->was_objected_to = was_objected_to;
-    mta_answers_fetch(&d->answers, fetched, d);
+    mta_lookups_fetch(&d->lookups, fetched, d);
     return true;
 }
 
@@ -199,7 +199,7 @@ static void add_counted(struct mta_counters *sum, const struct mta_counters *c)
 
 void mta_decision_confirm(struct mta_decision *d)
 {
-    struct mta *mta = d->answers.mta;
+    struct mta *mta = d->lookups.mta;
 
     add_counted(&mta->counters, &d->counted);
     if (!log_some(mta, &d->events, EVENTS_AT_ONCE) && !log_later(mta, &d->events))

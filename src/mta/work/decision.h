@@ -33,7 +33,7 @@ struct mta_held_events {
 struct mta_decision {
     const struct mta_decision_ops *ops;
     void *ctx;
-    struct mta_answers answers;
+    struct mta_lookups lookups;
     unsigned rounds;      /* that have begun */
     unsigned fruitless;   /* objections for which the fetch has found no reason */
     bool was_objected_to; /* the last round */

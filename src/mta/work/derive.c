@@ -135,7 +135,7 @@ bool mta_work_step_tasks(struct mta_work *w)
 struct further {
     struct mta_task task;
     struct slice stored;
-    const struct mta_handed_on *handed_on;
+    const struct mta_redirectors *redirectors;
     struct mta_work *work; /* from its first portion on: thousands may be waiting */
 };
 
@@ -150,7 +150,7 @@ static int begin_further(struct mta_work *parent, struct further *f)
     arena_init(w->arena, MTA_ARENA);
     memcpy(w->digest, parent->digest, sizeof(w->digest));
     w->stored = f->stored;
-    w->handed_on = f->handed_on;
+    w->redirectors = f->redirectors;
     error = mta_work_decode(w, NULL);
     if (error)
         return error;
@@ -184,7 +184,7 @@ static void release_further(struct mta_task *task)
 }
 
 static int add_further(struct mta_work *parent, struct slice stored,
-                       const struct mta_handed_on *handed_on)
+                       const struct mta_redirectors *redirectors)
 {
     struct further *f = arena_alloc(parent->arena, sizeof(*f));
 
@@ -192,14 +192,14 @@ static int add_further(struct mta_work *parent, struct slice stored,
         return parent->error = X4_ENOMEM;
     *f = (struct further){.task = {.step = decide_further, .release = release_further},
                           .stored = stored,
-                          .handed_on = handed_on};
+                          .redirectors = redirectors};
     parent->root->derived_octets += stored.len;
     mta_work_add_task(parent, &f->task);
     return X4_OK;
 }
 
-int mta_derive_message(struct mta_work *parent, const struct mts_envelope *envelope,
-                       unsigned actions, const struct mta_handed_on *handed_on)
+int mta_decide_further(struct mta_work *parent, const struct mts_envelope *envelope,
+                       unsigned actions, const struct mta_redirectors *redirectors)
 {
     const struct mts_apdu apdu = {
         .which = parent->apdu.which, .message.envelope = *envelope, .probe = *envelope};
@@ -208,5 +208,5 @@ int mta_derive_message(struct mta_work *parent, const struct mts_envelope *envel
 
     if (parent->root->derived_octets < DERIVED_OCTETS_MAX)
         error = mta_derive_encode(parent, apdu, actions, &stored);
-    return error ? error : add_further(parent, stored, handed_on);
+    return error ? error : add_further(parent, stored, redirectors);
 }

@@ -25,7 +25,7 @@ static int read_item(struct mta_work *w)
 
     if (error || (error = mta_rows_error(w->rows)))
         return error;
-    is_decoded = mta_envelopes_lend(&mta->envelopes, w->rows->envelope, w);
+    is_decoded = mta_envelope_cache_lend(&mta->envelopes, w->rows->envelope, w);
     w->source = arena_str(w->arena, w->shared->object->source);
     error = w->source ? mta_item_read(mta, w->replaced, w->arena, &row, &w->recipients) : X4_ENOMEM;
     w->next_history = w->recipients.history;
@@ -35,7 +35,7 @@ static int read_item(struct mta_work *w)
         return mta_work_set_mts_id(w);
     error = mta_damage_of_decoding(mta_work_decode(w, NULL));
     if (!error)
-        mta_envelopes_offer(&mta->envelopes, w);
+        mta_envelope_cache_offer(&mta->envelopes, w);
     return error;
 }
 

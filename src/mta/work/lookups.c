@@ -13,9 +13,9 @@ enum {
     ASKED_OCTETS_MAX = 192 * 1024 * 1024, /* a transaction could not hold more */
 };
 
-void mta_answers_init(struct mta_answers *a, struct mta *mta)
+void mta_lookups_init(struct mta_lookups *a, struct mta *mta)
 {
-    *a = (struct mta_answers){.mta = mta};
+    *a = (struct mta_lookups){.mta = mta};
     buf_init(&a->digests, ASKED_OCTETS_MAX);
     arena_init(&a->arena, ASKED_OCTETS_MAX);
     list_init(&a->link);
@@ -26,7 +26,7 @@ static void leave_to_arena(void *fact)
     (void)fact;
 }
 
-void mta_answers_free(struct mta_answers *a)
+void mta_lookups_free(struct mta_lookups *a)
 {
     tdestroy(a->fact_tree, leave_to_arena);
     arena_free(&a->arena);
@@ -34,27 +34,27 @@ void mta_answers_free(struct mta_answers *a)
     free(a->index);
 }
 
-void mta_answers_forget_uses(struct mta_answers *a)
+void mta_lookups_forget_uses(struct mta_lookups *a)
 {
-    for (size_t n = 0; n < mta_digests_asked(a); n++)
-        mta_digest_asked(a, n)->use = MTA_DIGEST_UNUSED;
+    for (size_t n = 0; n < mta_digest_lookups(a); n++)
+        mta_digest_lookup(a, n)->use = MTA_DIGEST_UNUSED;
 }
 
-void mta_answers_begin(struct mta_answers *a)
+void mta_lookups_begin(struct mta_lookups *a)
 {
-    mta_answers_forget_uses(a);
-    for (size_t n = 0; n < mta_digests_asked(a); n++)
-        mta_digest_asked(a, n)->is_relied_on = false;
-    for (struct mta_fact_asked *f = a->facts; f; f = f->next) {
+    mta_lookups_forget_uses(a);
+    for (size_t n = 0; n < mta_digest_lookups(a); n++)
+        mta_digest_lookup(a, n)->is_relied_on = false;
+    for (struct mta_fact_lookup *f = a->facts; f; f = f->next) {
         f->is_guessed = false;
-        if (f->kind == MTA_ASKED_COUNT)
+        if (f->kind == MTA_LOOKUP_COUNT)
             f->u.count.added = 0;
     }
 }
 
-bool mta_answers_are_incomplete(const struct mta_answers *a)
+bool mta_lookups_are_incomplete(const struct mta_lookups *a)
 {
-    for (const struct mta_fact_asked *f = a->facts; f; f = f->next) {
+    for (const struct mta_fact_lookup *f = a->facts; f; f = f->next) {
         if (f->is_guessed)
             return true;
     }
@@ -64,22 +64,22 @@ bool mta_answers_are_incomplete(const struct mta_answers *a)
 /* ---- digests --------------------------------------------------------------------------------- */
 
 /* The slot of a key, used or free. */
-static uint32_t *slot(const struct mta_answers *a, const uint8_t key[MTA_DIGEST])
+static uint32_t *slot(const struct mta_lookups *a, const uint8_t key[MTA_DIGEST])
 {
     const size_t mask = a->index_room - 1;
     size_t at;
 
     memcpy(&at, key, sizeof(at));
     for (at &= mask; a->index[at]; at = (at + 1) & mask) {
-        if (memcmp(mta_digest_asked(a, a->index[at] - 1)->key, key, MTA_DIGEST) == 0)
+        if (memcmp(mta_digest_lookup(a, a->index[at] - 1)->key, key, MTA_DIGEST) == 0)
             break;
     }
     return &a->index[at];
 }
 
-static bool make_room(struct mta_answers *a)
+static bool make_room(struct mta_lookups *a)
 {
-    const size_t count = mta_digests_asked(a), room = a->index ? a->index_room * 4 : INDEX_MIN;
+    const size_t count = mta_digest_lookups(a), room = a->index ? a->index_room * 4 : INDEX_MIN;
     uint32_t *index;
 
     if (a->index && count < a->index_room / 2)
@@ -91,31 +91,31 @@ static bool make_room(struct mta_answers *a)
     a->index = index;
     a->index_room = room;
     for (size_t n = 0; n < count; n++)
-        *slot(a, mta_digest_asked(a, n)->key) = (uint32_t)n + 1;
+        *slot(a, mta_digest_lookup(a, n)->key) = (uint32_t)n + 1;
     return true;
 }
 
 /* Valid until the next call. NULL: out of memory. */
-static struct mta_digest_asked *digest_of(struct mta_answers *a, const uint8_t key[MTA_DIGEST])
+static struct mta_digest_lookup *digest_of(struct mta_lookups *a, const uint8_t key[MTA_DIGEST])
 {
     uint32_t *number = make_room(a) ? slot(a, key) : NULL;
 
     if (number && !*number) {
-        struct mta_digest_asked new = {.presence = MTA_UNFETCHED};
+        struct mta_digest_lookup new = {.presence = MTA_UNFETCHED};
 
         memcpy(new.key, key, MTA_DIGEST);
         buf_append(&a->digests, &new, sizeof(new));
-        *number = a->digests.error ? 0 : (uint32_t)mta_digests_asked(a);
+        *number = a->digests.error ? 0 : (uint32_t)mta_digest_lookups(a);
     }
     if (number && *number)
-        return mta_digest_asked(a, *number - 1);
+        return mta_digest_lookup(a, *number - 1);
     a->error = X4_ENOMEM;
     return NULL;
 }
 
-static bool has(struct mta_answers *a, const uint8_t key[MTA_DIGEST], bool is_mark)
+static bool has(struct mta_lookups *a, const uint8_t key[MTA_DIGEST], bool is_mark)
 {
-    struct mta_digest_asked *d = digest_of(a, key);
+    struct mta_digest_lookup *d = digest_of(a, key);
 
     if (!d || d->presence == MTA_STORED)
         return d != NULL;
@@ -124,27 +124,27 @@ static bool has(struct mta_answers *a, const uint8_t key[MTA_DIGEST], bool is_ma
     return false;
 }
 
-bool mta_answers_has_digest(struct mta_answers *a, const uint8_t digest[MTA_DIGEST])
+bool mta_lookup_digest(struct mta_lookups *a, const uint8_t digest[MTA_DIGEST])
 {
     return has(a, digest, false);
 }
 
-bool mta_answers_has_mark(struct mta_answers *a, const uint8_t digest[MTA_DIGEST])
+bool mta_lookup_mark(struct mta_lookups *a, const uint8_t digest[MTA_DIGEST])
 {
     return has(a, digest, true);
 }
 
-bool mta_answers_is_used(struct mta_answers *a, const uint8_t digest[MTA_DIGEST])
+bool mta_lookups_is_used(struct mta_lookups *a, const uint8_t digest[MTA_DIGEST])
 {
     const uint32_t number = a->index ? *slot(a, digest) : 0;
 
-    return number && mta_digest_asked(a, number - 1)->use != MTA_DIGEST_UNUSED;
+    return number && mta_digest_lookup(a, number - 1)->use != MTA_DIGEST_UNUSED;
 }
 
-bool mta_answers_use(struct mta_answers *a, const uint8_t digest[MTA_DIGEST],
+bool mta_lookups_use(struct mta_lookups *a, const uint8_t digest[MTA_DIGEST],
                      enum mta_digest_use use, int64_t until_ms)
 {
-    struct mta_digest_asked *d = digest_of(a, digest);
+    struct mta_digest_lookup *d = digest_of(a, digest);
 
     if (!d || d->use != MTA_DIGEST_UNUSED)
         return false;
@@ -155,13 +155,13 @@ bool mta_answers_use(struct mta_answers *a, const uint8_t digest[MTA_DIGEST],
 }
 
 /* To claim a digest is to put it and to check its absence in one. */
-void mta_answers_write(struct mta_answers *a, struct store_txn *txn)
+void mta_lookups_write(struct mta_lookups *a, struct store_txn *txn)
 {
     struct buf absent;
 
     buf_init(&absent, ASKED_OCTETS_MAX);
-    for (size_t n = 0; n < mta_digests_asked(a); n++) {
-        const struct mta_digest_asked *d = mta_digest_asked(a, n);
+    for (size_t n = 0; n < mta_digest_lookups(a); n++) {
+        const struct mta_digest_lookup *d = mta_digest_lookup(a, n);
         const struct slice key = slice_make(d->key, MTA_DIGEST);
 
         if (d->use == MTA_DIGEST_CLAIMED || (d->use == MTA_DIGEST_PUT && d->is_relied_on))
@@ -181,7 +181,7 @@ void mta_answers_write(struct mta_answers *a, struct store_txn *txn)
 
 static int compare(const void *left, const void *right)
 {
-    const struct mta_fact_asked *a = left, *b = right;
+    const struct mta_fact_lookup *a = left, *b = right;
 
     if (a->kind != b->kind)
         return a->kind < b->kind ? -1 : 1;
@@ -191,12 +191,12 @@ static int compare(const void *left, const void *right)
 }
 
 /* NULL: out of memory. */
-static struct mta_fact_asked *fact_of(struct mta_answers *a, enum mta_fact_kind kind,
-                                      struct slice key)
+static struct mta_fact_lookup *fact_of(struct mta_lookups *a, enum mta_fact_kind kind,
+                                       struct slice key)
 {
-    struct mta_fact_asked **found =
-        tfind(&(struct mta_fact_asked){.key = key, .kind = kind}, &a->fact_tree, compare);
-    struct mta_fact_asked *f = found ? *found : arena_alloc(&a->arena, sizeof(*f));
+    struct mta_fact_lookup **found =
+        tfind(&(struct mta_fact_lookup){.key = key, .kind = kind}, &a->fact_tree, compare);
+    struct mta_fact_lookup *f = found ? *found : arena_alloc(&a->arena, sizeof(*f));
 
     if (found)
         return f;
@@ -211,9 +211,9 @@ static struct mta_fact_asked *fact_of(struct mta_answers *a, enum mta_fact_kind 
     return NULL;
 }
 
-bool mta_answers_is_full(struct mta_answers *a, const char *mailbox, int64_t quota)
+bool mta_lookup_is_full(struct mta_lookups *a, const char *mailbox, int64_t quota)
 {
-    struct mta_fact_asked *f = fact_of(a, MTA_ASKED_COUNT, slice_str(mailbox));
+    struct mta_fact_lookup *f = fact_of(a, MTA_LOOKUP_COUNT, slice_str(mailbox));
 
     if (!f)
         return false;
@@ -225,9 +225,9 @@ bool mta_answers_is_full(struct mta_answers *a, const char *mailbox, int64_t quo
     return false;
 }
 
-void mta_answers_add_entry(struct mta_answers *a, const char *mailbox, bool is_limited)
+void mta_lookups_add_entry(struct mta_lookups *a, const char *mailbox, bool is_limited)
 {
-    struct mta_fact_asked *f = fact_of(a, MTA_ASKED_COUNT, slice_str(mailbox));
+    struct mta_fact_lookup *f = fact_of(a, MTA_LOOKUP_COUNT, slice_str(mailbox));
 
     if (!f)
         return;
@@ -235,9 +235,9 @@ void mta_answers_add_entry(struct mta_answers *a, const char *mailbox, bool is_l
     f->is_guessed &= !is_limited;
 }
 
-struct slice mta_answers_note(struct mta_answers *a, const struct store_note_range *range)
+struct slice mta_lookup_note(struct mta_lookups *a, const struct store_note_range *range)
 {
-    struct mta_fact_asked *f = NULL;
+    struct mta_fact_lookup *f = NULL;
     struct buf key;
 
     buf_init(&key, 4 * LIMIT_ORADDR_TEXT);
@@ -248,7 +248,7 @@ struct slice mta_answers_note(struct mta_answers *a, const struct store_note_ran
     if (key.error)
         a->error = X4_ENOMEM;
     else
-        f = fact_of(a, MTA_ASKED_NOTE, buf_view(&key));
+        f = fact_of(a, MTA_LOOKUP_NOTE, buf_view(&key));
     buf_free(&key);
     if (!f)
         return SLICE_NONE;
@@ -260,16 +260,16 @@ struct slice mta_answers_note(struct mta_answers *a, const struct store_note_ran
     return f->u.note.json;
 }
 
-int64_t mta_answers_first_track(struct mta_answers *a, struct slice mts_id)
+int64_t mta_lookup_first_track(struct mta_lookups *a, struct slice mts_id)
 {
-    struct mta_fact_asked *f = fact_of(a, MTA_ASKED_TRACK, mts_id);
+    struct mta_fact_lookup *f = fact_of(a, MTA_LOOKUP_TRACK, mts_id);
 
     if (f)
         f->is_guessed = !f->is_fetched;
     return f && f->is_fetched ? f->u.track_ms : MTS_NO_TIME;
 }
 
-int mta_answers_check_content(struct mta_answers *a, int64_t object_id, uint64_t len)
+int mta_lookup_check_content(struct mta_lookups *a, int64_t object_id, uint64_t len)
 {
     a->content.object_id = object_id;
     a->content.len = len;

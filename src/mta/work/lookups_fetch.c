@@ -40,27 +40,27 @@ struct lane {
     bool rests;
 };
 
-struct mta_fetches {
+struct mta_lookup_lanes {
     struct lane mail, content;
 };
 
-static struct mta_answers *asker_at(struct list *link)
+static struct mta_lookups *asker_at(struct list *link)
 {
-    return LIST_ITEM(link, struct mta_answers, link);
+    return LIST_ITEM(link, struct mta_lookups, link);
 }
 
 /* ---- on the reading thread ------------------------------------------------------------------- */
 
-static void take_digests(struct mta_answers *a, const bool **stored)
+static void take_digests(struct mta_lookups *a, const bool **stored)
 {
-    for (size_t n = 0; n < mta_digests_asked(a); n++) {
-        struct mta_digest_asked *d = mta_digest_asked(a, n);
+    for (size_t n = 0; n < mta_digest_lookups(a); n++) {
+        struct mta_digest_lookup *d = mta_digest_lookup(a, n);
 
         if (!d->is_wanted)
             continue;
         d->presence = *(*stored)++ ? MTA_STORED : MTA_ABSENT;
         d->is_wanted = d->presence == MTA_ABSENT;
-        a->has_news |= d->presence == MTA_STORED;
+        a->found_new |= d->presence == MTA_STORED;
     }
 }
 
@@ -75,8 +75,8 @@ static int read_digests(struct batch *b)
     buf_init(&keys, QUESTIONS_OCTETS_MAX);
     LIST_EACH(it, &b->askers)
     {
-        for (size_t n = 0; n < mta_digests_asked(asker_at(it)); n++) {
-            const struct mta_digest_asked *d = mta_digest_asked(asker_at(it), n);
+        for (size_t n = 0; n < mta_digest_lookups(asker_at(it)); n++) {
+            const struct mta_digest_lookup *d = mta_digest_lookup(asker_at(it), n);
             const struct slice key = slice_make(d->key, MTA_DIGEST);
 
             if (d->is_wanted)
@@ -94,15 +94,15 @@ static int read_digests(struct batch *b)
 }
 
 struct question {
-    struct mta_answers *asker;
-    struct mta_fact_asked *fact;
+    struct mta_lookups *asker;
+    struct mta_fact_lookup *fact;
 };
 
 static void list_questions(struct batch *b, enum mta_fact_kind kind, struct buf *out)
 {
     LIST_EACH(it, &b->askers)
     {
-        for (struct mta_fact_asked *f = asker_at(it)->facts; f; f = f->next) {
+        for (struct mta_fact_lookup *f = asker_at(it)->facts; f; f = f->next) {
             if (f->kind == kind)
                 buf_append(out, &(struct question){asker_at(it), f}, sizeof(struct question));
         }
@@ -120,7 +120,7 @@ static int read_counts(struct store *reader, struct question *q, size_t count)
         counts[n] = (struct store_count){q[n].fact->key, q[n].fact->u.count.quota};
     error = store_count_deliveries(reader, counts, count);
     for (size_t n = 0; n < count && !error; n++) {
-        q[n].asker->has_news |= q[n].fact->u.count.stored != counts[n].entries;
+        q[n].asker->found_new |= q[n].fact->u.count.stored != counts[n].entries;
         q[n].fact->u.count.stored = counts[n].entries;
     }
     free(counts);
@@ -153,7 +153,7 @@ static int read_notes(struct store *reader, struct question *q, size_t count)
 
 static bool take_track(void *fact, const struct store_track *record)
 {
-    struct mta_fact_asked *f = fact;
+    struct mta_fact_lookup *f = fact;
 
     if (slice_eq(record->mts_id, f->key))
         f->u.track_ms = record->time_ms;
@@ -179,9 +179,9 @@ static int read_tracks(struct store *reader, struct question *q, size_t count)
 static int read_facts(struct batch *b, enum mta_fact_kind kind)
 {
     static int (*const read[])(struct store *, struct question *,
-                               size_t) = {[MTA_ASKED_COUNT] = read_counts,
-                                          [MTA_ASKED_NOTE] = read_notes,
-                                          [MTA_ASKED_TRACK] = read_tracks};
+                               size_t) = {[MTA_LOOKUP_COUNT] = read_counts,
+                                          [MTA_LOOKUP_NOTE] = read_notes,
+                                          [MTA_LOOKUP_TRACK] = read_tracks};
     struct question *questions;
     struct buf list;
     size_t count;
@@ -203,7 +203,7 @@ static void read_for_mail(void *batch)
     struct batch *b = batch;
 
     b->result = read_digests(b);
-    for (int kind = MTA_ASKED_COUNT; kind <= MTA_ASKED_TRACK && !b->result; kind++)
+    for (int kind = MTA_LOOKUP_COUNT; kind <= MTA_LOOKUP_TRACK && !b->result; kind++)
         b->result = read_facts(b, (enum mta_fact_kind)kind);
 }
 
@@ -213,7 +213,7 @@ static int read_contents(struct batch *b)
     uint64_t room = CHECKED_AT_ONCE;
 
     for (struct list *it = b->askers.next; room && it != &b->askers; it = it->next) {
-        struct mta_answers *a = asker_at(it);
+        struct mta_lookups *a = asker_at(it);
         const uint64_t from = a->content.checked, left = a->content.len - from;
         const uint64_t len = left < room ? left : room;
         const int error = store_check_content(b->reader, a->content.object_id, from, from + len);
@@ -257,7 +257,7 @@ static void start(struct lane *lane)
          n < ASKERS_AT_ONCE && digests < DIGESTS_AT_ONCE && !list_empty(&lane->waiting); n++) {
         struct list *link = lane->waiting.next;
 
-        digests += mta_digests_asked(asker_at(link));
+        digests += mta_digest_lookups(asker_at(link));
         if (lane->which == STORE_FETCH_MAIL)
             asker_at(link)->revision = directory_revision(mta_directory(lane->mta));
         list_remove(link);
@@ -275,14 +275,14 @@ static void end_rest(void *ctx)
 }
 
 /* A change of the directory comes with notes (former_holder.c), which the fetch may have missed. */
-static bool is_outdated(const struct mta_answers *a)
+static bool is_outdated(const struct mta_lookups *a)
 {
     return a->facts && a->revision != directory_revision(mta_directory(a->mta));
 }
 
-static void serve(const struct batch *b, struct mta_answers *a, int result)
+static void serve(const struct batch *b, struct mta_lookups *a, int result)
 {
-    struct mta_fetches *all = a->mta->fetches;
+    struct mta_lookup_lanes *all = a->mta->fetches;
 
     if (result == X4_EAGAIN && ++a->silences < SILENCES_MAX)
         list_push_back(&b->lane->waiting, &a->link);
@@ -306,13 +306,13 @@ static void fetched(void *batch, int result)
     }
     if (is_stopping) /* the event loop has ended, and what it has accepted is still to be decided */
         result = read_batch(lane->mta->store, b);
-    if (result == X4_EAGAIN && (is_stopping || lane->mta->hurried))
+    if (result == X4_EAGAIN && (is_stopping || lane->mta->is_stopping))
         result = X4_EBUSY;
     lane->rests = result == X4_EAGAIN;
     if (lane->rests)
         lane->mta->io->ops->timer_set(lane->timer, SILENCE_MS);
     while (!list_empty(&b->askers)) {
-        struct mta_answers *a = asker_at(b->askers.next);
+        struct mta_lookups *a = asker_at(b->askers.next);
 
         list_remove(&a->link);
         serve(b, a, result);
@@ -322,15 +322,15 @@ static void fetched(void *batch, int result)
     start(&lane->mta->fetches->content);
 }
 
-void mta_answers_fetch(struct mta_answers *a, mta_done_fn *done, void *ctx)
+void mta_lookups_fetch(struct mta_lookups *a, mta_done_fn *done, void *ctx)
 {
-    struct mta_fetches *all = a->mta->fetches;
+    struct mta_lookup_lanes *all = a->mta->fetches;
     const bool is_content_only = !a->facts && !a->digests.len && mta_content_is_unchecked(a);
     struct lane *lane = is_content_only ? &all->content : &all->mail;
 
     a->done = done;
     a->ctx = ctx;
-    a->has_news = false;
+    a->found_new = false;
     list_push_back(&lane->waiting, &a->link);
     start(lane);
 }
@@ -346,9 +346,9 @@ static bool init_lane(struct lane *lane, struct mta *mta, enum store_fetch_lane 
     return lane->timer && lane->batch;
 }
 
-struct mta_fetches *mta_fetches_new(struct mta *mta)
+struct mta_lookup_lanes *mta_lookup_lanes_new(struct mta *mta)
 {
-    struct mta_fetches *all = malloc(sizeof(*all));
+    struct mta_lookup_lanes *all = malloc(sizeof(*all));
     bool is_whole;
 
     if (!all)
@@ -356,11 +356,11 @@ struct mta_fetches *mta_fetches_new(struct mta *mta)
     is_whole = init_lane(&all->mail, mta, STORE_FETCH_MAIL);
     is_whole &= init_lane(&all->content, mta, STORE_FETCH_CONTENT);
     if (!is_whole)
-        mta_fetches_free(&all);
+        mta_lookup_lanes_free(&all);
     return all;
 }
 
-void mta_fetches_hurry(struct mta_fetches *all)
+void mta_lookup_lanes_hurry(struct mta_lookup_lanes *all)
 {
     end_rest(&all->mail);
     end_rest(&all->content);
@@ -369,7 +369,7 @@ void mta_fetches_hurry(struct mta_fetches *all)
 static void dismiss(struct list *askers)
 {
     while (!list_empty(askers)) {
-        struct mta_answers *a = asker_at(askers->next);
+        struct mta_lookups *a = asker_at(askers->next);
 
         list_remove(&a->link);
         a->done(a->ctx, X4_ESTATE);
@@ -390,7 +390,7 @@ static void free_lane(struct lane *lane)
         lane->mta->io->ops->timer_free(&lane->timer);
 }
 
-void mta_fetches_free(struct mta_fetches **all)
+void mta_lookup_lanes_free(struct mta_lookup_lanes **all)
 {
     if (!*all)
         return;

@@ -7,7 +7,7 @@
 
 enum mta_presence { MTA_UNFETCHED, MTA_ABSENT, MTA_STORED };
 
-struct mta_digest_asked {
+struct mta_digest_lookup {
     uint8_t key[MTA_DIGEST];
     uint8_t presence; /* enum mta_presence */
     bool is_wanted;   /* by the next fetch */
@@ -17,12 +17,12 @@ struct mta_digest_asked {
     int64_t until_ms;
 };
 
-enum mta_fact_kind { MTA_ASKED_COUNT, MTA_ASKED_NOTE, MTA_ASKED_TRACK };
+enum mta_fact_kind { MTA_LOOKUP_COUNT, MTA_LOOKUP_NOTE, MTA_LOOKUP_TRACK };
 
-struct mta_fact_asked {
+struct mta_fact_lookup {
     struct slice key; /* a mailbox, the text of a range of notes, or an MTS identifier */
     enum mta_fact_kind kind;
-    struct mta_fact_asked *next;
+    struct mta_fact_lookup *next;
     bool is_fetched;
     bool is_guessed; /* by the decision under way, and its commit would not check that */
     union {
@@ -38,17 +38,18 @@ struct mta_fact_asked {
     } u;
 };
 
-static inline size_t mta_digests_asked(const struct mta_answers *answers)
+static inline size_t mta_digest_lookups(const struct mta_lookups *lookups)
 {
-    return answers->digests.len / sizeof(struct mta_digest_asked);
+    return lookups->digests.len / sizeof(struct mta_digest_lookup);
 }
 
-static inline struct mta_digest_asked *mta_digest_asked(const struct mta_answers *answers, size_t n)
+static inline struct mta_digest_lookup *mta_digest_lookup(const struct mta_lookups *lookups,
+                                                          size_t n)
 {
-    return (struct mta_digest_asked *)(void *)answers->digests.p + n;
+    return (struct mta_digest_lookup *)(void *)lookups->digests.p + n;
 }
 
-static inline bool mta_content_is_unchecked(const struct mta_answers *answers)
+static inline bool mta_content_is_unchecked(const struct mta_lookups *lookups)
 {
-    return answers->content.checked < answers->content.len && !answers->content.error;
+    return lookups->content.checked < lookups->content.len && !lookups->content.error;
 }

@@ -3,9 +3,9 @@
 
 #include "mta/internal.h"
 
-void mta_lines_init(struct mta_lines *lines)
+void mta_serializer_init(struct mta_serializer *lines)
 {
-    for (size_t i = 0; i < MTA_LINE_BUCKETS; i++)
+    for (size_t i = 0; i < MTA_SERIALIZER_BUCKETS; i++)
         list_init(&lines->bucket[i]);
 }
 
@@ -17,26 +17,26 @@ static uint64_t key_of(const struct mts_apdu *apdu)
     return mta_hash(env ? env->identifier.local : apdu->report.content.subject.local);
 }
 
-size_t mta_line_length(const struct mta_lines *lines, const struct mts_apdu *apdu)
+size_t mta_serializer_count(const struct mta_serializer *lines, const struct mts_apdu *apdu)
 {
     const uint64_t key = key_of(apdu);
     size_t length = 0;
 
-    LIST_EACH(it, &lines->bucket[key % MTA_LINE_BUCKETS])
+    LIST_EACH(it, &lines->bucket[key % MTA_SERIALIZER_BUCKETS])
     {
         length += LIST_ITEM(it, struct mta_ticket, link)->key == key;
     }
     return length;
 }
 
-bool mta_line_join(struct mta_lines *lines, struct mta_ticket *t, const struct mts_apdu *apdu,
-                   struct mta_in *in)
+bool mta_serializer_enter(struct mta_serializer *lines, struct mta_ticket *t,
+                          const struct mts_apdu *apdu, struct mta_in *in)
 {
     const uint64_t key = key_of(apdu);
-    struct list *bucket = &lines->bucket[key % MTA_LINE_BUCKETS];
-    const size_t before = mta_line_length(lines, apdu);
+    struct list *bucket = &lines->bucket[key % MTA_SERIALIZER_BUCKETS];
+    const size_t before = mta_serializer_count(lines, apdu);
 
-    if (t->bucket || before == MTA_LINE_LENGTH)
+    if (t->bucket || before == MTA_SERIALIZER_DEPTH)
         return false;
     *t = (struct mta_ticket){.bucket = bucket, .key = key, .waiting = before ? in : NULL};
     list_push_back(bucket, &t->link);
@@ -49,7 +49,7 @@ static void take_out(struct mta_ticket *t)
     t->bucket = NULL;
 }
 
-struct mta_in *mta_line_leave(struct mta_ticket *t)
+struct mta_in *mta_serializer_leave(struct mta_ticket *t)
 {
     struct list *bucket = t->bucket;
 
@@ -69,9 +69,9 @@ struct mta_in *mta_line_leave(struct mta_ticket *t)
     return NULL;
 }
 
-void mta_lines_clear(struct mta_lines *lines, void (*drop)(struct mta_in *in))
+void mta_serializer_clear(struct mta_serializer *lines, void (*drop)(struct mta_in *in))
 {
-    for (size_t i = 0; i < MTA_LINE_BUCKETS; i++) {
+    for (size_t i = 0; i < MTA_SERIALIZER_BUCKETS; i++) {
         while (!list_empty(&lines->bucket[i])) {
             struct mta_ticket *t = LIST_ITEM(lines->bucket[i].next, struct mta_ticket, link);
 

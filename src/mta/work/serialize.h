@@ -12,12 +12,12 @@ struct mta_in;
 struct mts_apdu;
 
 enum {
-    MTA_LINE_BUCKETS = 256,
-    MTA_LINE_LENGTH = 64, /* limited, since a reception outlives its association */
+    MTA_SERIALIZER_BUCKETS = 256,
+    MTA_SERIALIZER_DEPTH = 64, /* limited, since a reception outlives its association */
 };
 
-struct mta_lines {
-    struct list bucket[MTA_LINE_BUCKETS];
+struct mta_serializer {
+    struct list bucket[MTA_SERIALIZER_BUCKETS];
 };
 
 /* A place in a line; zeroed: none. */
@@ -28,14 +28,14 @@ struct mta_ticket {
     struct mta_in *waiting; /* NULL: it is first */
 };
 
-void mta_lines_init(struct mta_lines *lines);
+void mta_serializer_init(struct mta_serializer *lines);
 /* Copies of this message, and reports on it, that are not durable yet. */
-size_t mta_line_length(const struct mta_lines *lines, const struct mts_apdu *apdu);
+size_t mta_serializer_count(const struct mta_serializer *lines, const struct mts_apdu *apdu);
 /* Puts a reception in line, unless it is already. True: it must wait. If the line is full it goes
  * ahead, and its commit may fail. */
-bool mta_line_join(struct mta_lines *lines, struct mta_ticket *ticket, const struct mts_apdu *apdu,
-                   struct mta_in *in);
+bool mta_serializer_enter(struct mta_serializer *lines, struct mta_ticket *ticket,
+                          const struct mts_apdu *apdu, struct mta_in *in);
 /* The first leaves. Returns whose turn it is now, or NULL. */
-struct mta_in *mta_line_leave(struct mta_ticket *ticket);
+struct mta_in *mta_serializer_leave(struct mta_ticket *ticket);
 /* Empties all lines, and passes on those that wait. */
-void mta_lines_clear(struct mta_lines *lines, void (*drop)(struct mta_in *in));
+void mta_serializer_clear(struct mta_serializer *lines, void (*drop)(struct mta_in *in));

@@ -6,7 +6,7 @@
 #include "mta/dedup/resend.h"
 #include "mta/retain/track.h"
 #include "mta/routing/resubmission_loops.h"
-#include "mta/spool/send_intent.h"
+#include "mta/spool/send_clearance.h"
 #include "mta/work/derive.h"
 
 #include "base/error.h"
@@ -39,10 +39,10 @@ struct mta_work *mta_work_new(struct mta *mta, int64_t object_id)
     return w;
 }
 
-struct mta_answers *mta_work_answers(const struct mta_work *w)
+struct mta_lookups *mta_work_lookups(const struct mta_work *w)
 {
     assert(w->root->decision);
-    return &w->root->decision->answers;
+    return &w->root->decision->lookups;
 }
 
 void mta_item_free(struct mta_item *item)
@@ -75,7 +75,7 @@ void mta_work_free(struct mta_work **work)
     free(w->mts_id);
     mta_envelope_release(&w->shared);
     mta_rows_release(&w->rows);
-    mta_conclusion_free(&w->conclusion);
+    mta_item_decision_free(&w->item_decision);
     arena_free(&w->memory);
     free(w);
     *work = NULL;
@@ -174,7 +174,7 @@ const char *mta_priority_name(int priority)
 
 /* ---- what becomes of recipients -------------------------------------------------------------- */
 
-void mta_work_outcome(struct mta_work *w, const struct mts_outcome *outcome)
+void mta_report_add_outcome(struct mta_work *w, const struct mts_outcome *outcome)
 {
     if (w->outcome_count == w->outcome_room) {
         size_t room = w->outcome_room ? w->outcome_room * 2 : OUTCOMES_MIN;
@@ -192,8 +192,8 @@ void mta_work_outcome(struct mta_work *w, const struct mts_outcome *outcome)
     w->outcomes[w->outcome_count++] = *outcome;
 }
 
-void mta_work_fail(struct mta_work *w, uint32_t recipient, int64_t reason, int64_t diagnostic,
-                   const char *text)
+void mta_fail_recipient(struct mta_work *w, uint32_t recipient, int64_t reason, int64_t diagnostic,
+                        const char *text)
 {
     struct mts_outcome outcome = {
         .recipient = recipient,
@@ -202,18 +202,18 @@ void mta_work_fail(struct mta_work *w, uint32_t recipient, int64_t reason, int64
         .supplementary = text,
     };
 
-    if (!mta_work_rescue(w, &outcome) &&
-        mta_work_may_give_up(w, recipient, diagnostic == MTS_LOOP_DETECTED))
-        mta_work_give_up(w, &outcome);
+    if (!mta_redirect_failed(w, &outcome) &&
+        mta_dedup_may_give_up(w, recipient, diagnostic == MTS_LOOP_DETECTED))
+        mta_fail_finally(w, &outcome);
 }
 
-void mta_work_give_up(struct mta_work *w, const struct mts_outcome *failure)
+void mta_fail_finally(struct mta_work *w, const struct mts_outcome *failure)
 {
     const uint32_t recipient = (uint32_t)failure->recipient;
 
-    if (!mta_circle_withholds_report(w, recipient))
-        mta_work_outcome(w, failure);
-    mta_work_end_redirections(w, recipient);
+    if (!mta_resubmission_withholds_report(w, recipient))
+        mta_report_add_outcome(w, failure);
+    mta_redirect_note_end(w, recipient);
     w->root->counters->non_delivered++;
     mta_track_failed(w, failure);
     MTA_WORK_EVENT(w, EVENT_DELIVERY_FAILED, EV_STR("mts-id", w->mts_id),
@@ -286,7 +286,7 @@ static bool make_room(struct mta_work *w, struct mta_group *g)
     return true;
 }
 
-void mta_work_route(struct mta_work *w, const struct mta_route *route, uint32_t recipient)
+void mta_enqueue_recipient(struct mta_work *w, const struct mta_route *route, uint32_t recipient)
 {
     struct mta_group *g = group_of(w, route->queue);
 
@@ -296,16 +296,16 @@ void mta_work_route(struct mta_work *w, const struct mta_route *route, uint32_t 
     }
     g->recipients[g->count++] = recipient;
     if (w->resent_for)
-        mta_work_log_resend(w, recipient);
+        mta_resend_log(w, recipient);
     if (route->trace == MTA_TRACE_HIDDEN) {
-        mta_work_claim_passage(w, recipient, route->queue);
+        mta_loop_claim_passage(w, recipient, route->queue);
         g->claimed = true;
     }
 }
 
-void mta_work_keep(struct mta_work *w, uint32_t recipient)
+void mta_enqueue_staying(struct mta_work *w, uint32_t recipient)
 {
-    mta_work_route(w, &(struct mta_route){.queue = w->replaced->queue}, recipient);
+    mta_enqueue_recipient(w, &(struct mta_route){.queue = w->replaced->queue}, recipient);
 }
 
 const struct mts_envelope *mta_work_envelope(const struct mta_work *w)
@@ -373,7 +373,8 @@ static bool stays_in(const struct mta_work *w, const struct mta_queue *queue)
     return w->replaced && w->replaced->queue == queue;
 }
 
-struct mta_item *mta_work_item(struct mta_work *w, struct mta_queue *queue, struct slice recipients)
+struct mta_item *mta_enqueue_item(struct mta_work *w, struct mta_queue *queue,
+                                  struct slice recipients)
 {
     struct mta_item *item = slice_present(recipients) ? calloc(1, sizeof(*item)) : NULL;
 
@@ -408,12 +409,12 @@ struct mta_item *mta_work_item(struct mta_work *w, struct mta_queue *queue, stru
     }
     item->expires_ms = w->kind == STORE_QUARANTINE ? INT64_MAX : expiry(w);
     list_push_back(&w->items, &item->in_place);
-    mta_work_put_item(w, item, recipients, "");
+    mta_enqueue_put_item(w, item, recipients, "");
     return item;
 }
 
-void mta_work_put_item(struct mta_work *w, const struct mta_item *item, struct slice recipients,
-                       const char *reason)
+void mta_enqueue_put_item(struct mta_work *w, const struct mta_item *item, struct slice recipients,
+                          const char *reason)
 {
     const struct store_item row = {
         .id = item->id,
@@ -440,8 +441,8 @@ static struct mta_history history_of(const struct mta_work *w, const struct mta_
         history = w->next_history;
         history.setbacks = NULL;
         history.entered_ms = w->replaced ? mta_wall(w->mta) : 0;
-        history.terms = mta_terms_for(w, g->queue);
-        history.traits = mta_seen_traits(&g->queue->seen, mta_wall(w->mta));
+        history.rules = mta_rules_for(w, g->queue);
+        history.traits = mta_profile_traits(&g->queue->profile, mta_wall(w->mta));
         history.passage =
             w->recipients.history.passage == MTA_PASSAGE_OPEN ? MTA_PASSAGE_OPEN : MTA_PASSAGE_ANEW;
     }
@@ -449,12 +450,12 @@ static struct mta_history history_of(const struct mta_work *w, const struct mta_
         stays_in(w, g->queue) && g->queue->failed_opens.count ? mta_wall(w->mta) : 0;
     if (g->claimed)
         history.passage = MTA_PASSAGE_CLAIMED;
-    history.form = stays_in(w, g->queue) ? mta_offer_form(w->replaced)
-                                         : mta_offer_first_form(w->mta, g->queue);
+    history.form = stays_in(w, g->queue) ? mta_clearance_form(w->replaced)
+                                         : mta_clearance_first_form(w->mta, g->queue);
     return history;
 }
 
-void mta_work_queue(struct mta_work *w)
+void mta_enqueue_groups(struct mta_work *w)
 {
     for (size_t i = 0; i < w->group_count; i++) {
         const struct mta_group *g = &w->groups[i];
@@ -464,19 +465,19 @@ void mta_work_queue(struct mta_work *w)
             .history = history_of(w, g),
         };
         struct mta_item *item =
-            mta_work_item(w, g->queue, mta_recipients_write(w->arena, &recipients));
+            mta_enqueue_item(w, g->queue, mta_recipients_write(w->arena, &recipients));
 
-        mta_circle_note_exit(w, g->queue);
+        mta_resubmission_note_exit(w, g->queue);
         if (item)
             item->unoffered = recipients.history.form == MTA_FORM_UNOFFERED;
     }
 }
 
-void mta_work_requeue(struct mta_work *w)
+void mta_enqueue_again(struct mta_work *w)
 {
     for (size_t i = 0; i < w->recipients.count; i++)
-        mta_work_keep(w, w->recipients.index[i]);
+        mta_enqueue_staying(w, w->recipients.index[i]);
     if (w->kind == STORE_REPORT)
-        mta_work_keep(w, 0);
-    mta_work_queue(w);
+        mta_enqueue_staying(w, 0);
+    mta_enqueue_groups(w);
 }

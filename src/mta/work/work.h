@@ -40,12 +40,12 @@ struct mta_history {
     int64_t first_arrival_ms; /* of such an object, if it ended in doubt; else 0 */
     struct slice apdu;        /* in quarantine: digest of the APDU */
     int64_t form;             /* of the copy that the next hop may have, see mta_peer_form() */
-    int64_t terms;            /* by which the content is converted, see terms.h */
-    int64_t traits;           /* of the next hop, by which copies are made; see mta_seen_traits() */
-    bool composed;            /* by a user agent of this MTA */
-    struct ber_optint rank;   /* enum mta_rank that an operator has given it */
-    int64_t entered_ms;   /* when it came to its queue from another; 0: it has been in no other */
-    int64_t recounted_ms; /* failed opens up to then are in its attempts, or void; 0: none */
+    int64_t rules;            /* by which the content is converted, see terms.h */
+    int64_t traits; /* of the next hop, by which copies are made; see mta_profile_traits() */
+    bool composed;  /* by a user agent of this MTA */
+    struct ber_optint rank; /* enum mta_rank that an operator has given it */
+    int64_t entered_ms;     /* when it came to its queue from another; 0: it has been in no other */
+    int64_t recounted_ms;   /* failed opens up to then are in its attempts, or void; 0: none */
     struct mta_setbacks *setbacks; /* NULL: none */
     struct slice seal;             /* checksum of the stored form; older versions write none */
 };
@@ -86,8 +86,8 @@ struct mta_group {
     bool claimed; /* their transfer has a claim */
 };
 
-struct mta_conclusion;
-struct mta_handed_on;
+struct mta_item_decision;
+struct mta_redirectors;
 struct mta_refusal;
 struct mta_redirected;
 
@@ -116,10 +116,10 @@ struct mta_work {
     struct mta_item *replaced;
     struct mta_rows *rows; /* keep it at hand; NULL: it was not loaded */
     struct mta_recipients recipients;
-    bool has_arrived;                    /* at the next hop, which has never confirmed it */
-    bool is_ordered_back;                /* an operator returns it */
-    struct mta_conclusion *conclusion;   /* see mta_work_decide(); or NULL */
-    bool (*step)(struct mta_work *work); /* likewise */
+    bool has_arrived;                        /* at the next hop, which has never confirmed it */
+    bool is_returned_by_operator;            /* an operator returns it */
+    struct mta_item_decision *item_decision; /* see mta_item_decide(); or NULL */
+    bool (*step)(struct mta_work *work);     /* likewise */
 
     /* the results */
     struct mts_outcome *outcomes;
@@ -150,7 +150,7 @@ struct mta_work {
     uint32_t listed;          /* recipients that its lists know of, see expand.c */
     struct ber_list exempted; /* dl-exempted-recipients that they do not know of yet */
 
-    const struct mta_handed_on *handed_on; /* of a further message, see restrict.h; or NULL */
+    const struct mta_redirectors *redirectors; /* of a further message, see restrict.h; or NULL */
 
     /* copies that are accepted again (resend.c) */
     const bool *resent_for; /* by recipient; NULL: for all, or no resend */
@@ -159,29 +159,29 @@ struct mta_work {
     char *mts_id;
     const char *originator;
     const char **names;        /* of recipients */
-    uint8_t lists[MTA_DIGEST]; /* see mta_work_lists() */
+    uint8_t lists[MTA_DIGEST]; /* see mta_claim_lists() */
     bool has_lists;
     struct ber_list expansions; /* see mta_work_expansions() */
     bool has_expansions;
     struct mta_choices choices;    /* of routes, for one portion of recipients */
     struct mts_envelope *abridged; /* see mta_work_abridged() */
-    uint8_t identity[MTA_DIGEST];  /* see mta_work_identity() */
+    uint8_t identity[MTA_DIGEST];  /* see mta_claim_identity() */
     bool has_identity;
     uint8_t timeless[MTA_DIGEST]; /* the same without the submission time */
     bool has_timeless;
     const char *trace_start; /* see redirect.c; NULL: there is none */
     bool has_trace_start;
-    const char *way_back; /* see mta_work_way_back(); NULL: not asked for yet */
+    const char *way_back; /* see mta_current_source(); NULL: not asked for yet */
 };
 
 struct mta_work *mta_work_new(struct mta *mta, int64_t object_id);
 void mta_work_free(struct mta_work **work);
 /* What the decision upon the work knows of the store. */
-struct mta_answers *mta_work_answers(const struct mta_work *work);
+struct mta_lookups *mta_work_lookups(const struct mta_work *work);
 /* Frees items that are in no queue. */
 void mta_item_free(struct mta_item *item);
 void mta_free_items(struct list *items);
-/* Loads the object of an item that is at hand (at_hand.h), to process the item again. */
+/* Loads the object of an item that is at hand (row_cache.h), to process the item again. */
 int mta_work_load(struct mta *mta, struct mta_item *item, struct mta_work **out);
 
 /* Decodes work->stored. X4_OK; X4_ELIMIT: larger than LIMIT_ENVELOPE_ARENA; or the decoder's error,
@@ -208,30 +208,31 @@ int64_t mta_work_recipient_number(const struct mta_work *work, uint32_t recipien
 bool mta_work_is_responsible(const struct mta_work *work, uint32_t recipient);
 
 /* The recipient (of a report: 0) goes to this queue. */
-void mta_work_route(struct mta_work *work, const struct mta_route *route, uint32_t recipient);
+void mta_enqueue_recipient(struct mta_work *work, const struct mta_route *route,
+                           uint32_t recipient);
 /* The recipient stays in the queue of the item being processed. */
-void mta_work_keep(struct mta_work *work, uint32_t recipient);
-void mta_work_outcome(struct mta_work *work, const struct mts_outcome *outcome);
+void mta_enqueue_staying(struct mta_work *work, uint32_t recipient);
+void mta_report_add_outcome(struct mta_work *work, const struct mts_outcome *outcome);
 /* Records a failure that is certain and new. */
-void mta_work_give_up(struct mta_work *work, const struct mts_outcome *failure);
+void mta_fail_finally(struct mta_work *work, const struct mts_outcome *failure);
 /* The recipient fails. That is reported, unless it was before, or it has an alternate. */
-void mta_work_fail(struct mta_work *work, uint32_t recipient, int64_t reason, int64_t diagnostic,
-                   const char *text);
+void mta_fail_recipient(struct mta_work *work, uint32_t recipient, int64_t reason,
+                        int64_t diagnostic, const char *text);
 
 /* Writes the object; before anything refers to it. */
 void mta_work_put_object(struct mta_work *work, struct slice inline_content);
 /* Makes one new item; one that stays in its queue keeps its attempts. NULL: out of memory. */
-struct mta_item *mta_work_item(struct mta_work *work, struct mta_queue *queue,
-                               struct slice recipients);
+struct mta_item *mta_enqueue_item(struct mta_work *work, struct mta_queue *queue,
+                                  struct slice recipients);
 /* Writes an item as it is now. */
-void mta_work_put_item(struct mta_work *work, const struct mta_item *item, struct slice recipients,
-                       const char *reason);
+void mta_enqueue_put_item(struct mta_work *work, const struct mta_item *item,
+                          struct slice recipients, const char *reason);
 /* Does an item or a delivery refer to the object? Those of derived objects do not. */
 bool mta_work_is_needed(const struct mta_work *work);
 /* Makes the items of all groups. */
-void mta_work_queue(struct mta_work *work);
+void mta_enqueue_groups(struct mta_work *work);
 /* Replaces the item by one with the same recipients, and the history as it is now. */
-void mta_work_requeue(struct mta_work *w);
+void mta_enqueue_again(struct mta_work *w);
 
 /* ---- commit (pending.c) ---------------------------------------------------------------------- */
 
@@ -242,7 +243,7 @@ struct mta_pending {
     struct list items;
     struct mta_item *replaced;
     int64_t received;              /* object whose content is in the store already; 0: none */
-    struct mta_kept *kept;         /* its reception, if that could have been resumed */
+    struct mta_partial *partial;   /* its reception, if that could have been resumed */
     struct mta_decision *decision; /* is revised if the commit objects; or NULL */
     struct mta_ticket ticket;
     int result; /* X4_OK, or an error found before the commit */
@@ -253,7 +254,7 @@ struct mta_pending {
  * Consumes *work, and pending (calloc), which must have done and ctx. */
 void mta_work_commit_as(struct mta_work **work, struct mta_pending *pending);
 /* The same, but leaves the work, without its transaction and new items. */
-void mta_work_hand_over(struct mta_work *work, struct mta_pending *pending);
+void mta_work_commit(struct mta_work *work, struct mta_pending *pending);
 void mta_pending_committed(void *pending, int result);
 /* Ends a pending work with an error. Its callback comes later, never from inside. */
 void mta_pending_fail(struct mta_pending *pending, int error);
@@ -269,17 +270,17 @@ typedef bool mta_decide_fn(struct mta_work *work, const void *order);
 /* Runs the first round on a work that has changed nothing yet. The order is copied for further
  * rounds, so what it points to must live as long as the work. False: the item stays, and the work
  * is as it was. Otherwise conclude it. */
-bool mta_work_decide(struct mta_work *work, mta_decide_fn *decide, const void *order, size_t size);
+bool mta_item_decide(struct mta_work *work, mta_decide_fn *decide, const void *order, size_t size);
 /* For an order: a copy in the work's arena. text may be NULL. */
-const char *mta_work_keep_text(struct mta_work *work, const char *text);
+const char *mta_work_copy_text(struct mta_work *work, const char *text);
 /* Does the tasks and reports, and commits. The item is deleted with that, or tried again later if
  * it fails. done gets the outcome of the last round; X4_EEXIST: the item has stayed after all. If
  * an error is returned, done will not be called. */
-int mta_work_conclude(struct mta_work **work, struct mta_done done);
+int mta_item_commit(struct mta_work **work, struct mta_done done);
 /* A delivery does not read the content, and yet reports success. So an item is checked before it is
  * decided upon again. False: this round is over. What is damaged will be held. */
-bool mta_work_check_content(struct mta_work *work);
-void mta_conclusion_free(struct mta_conclusion **conclusion);
+bool mta_item_check_content(struct mta_work *work);
+void mta_item_decision_free(struct mta_item_decision **item_decision);
 
 /* ---- decisions (decide.c) -------------------------------------------------------------------- */
 
@@ -292,51 +293,51 @@ void mta_decide_recipient(struct mta_work *work, uint32_t recipient);
 bool mta_decide_report(struct mta_work *work);
 /* Makes a report a dead letter. looped: because of a loop. */
 void mta_report_drop(struct mta_work *work, const char *why, bool looped);
-/* The recipient, or the report, is in a loop that mta_work_is_looping() has found. */
-void mta_work_fail_loop(struct mta_work *work, uint32_t recipient);
+/* The recipient, or the report, is in a loop that mta_loop_is_found() has found. */
+void mta_fail_loop(struct mta_work *work, uint32_t recipient);
 
 /* ---- rerouting (reroute.c) ------------------------------------------------------------------- */
 
 /* All recipients of the item fail. user: the operator who has ordered it, or NULL. */
-void mta_work_return(struct mta_work *work, const struct mta_failed *why, const char *user);
+void mta_return_recipients(struct mta_work *work, const struct mta_failed *why, const char *user);
 /* Recipients with cannot[i] can never use this connector: they get another route, or fail with this
  * error. The others stay. */
-void mta_work_reroute_unfit(struct mta_work *work, const bool *cannot,
-                            const struct mta_failed *failed);
+void mta_reroute_rejected(struct mta_work *work, const bool *cannot,
+                          const struct mta_failed *failed);
 
 /* ---- reports (report.c) and dead letters (dead_letter.c) ------------------------------------- */
 
 /* Does the tasks (derive.h), then makes and routes the reports that the outcomes require. */
-void mta_work_report(struct mta_work *work);
+void mta_report_all(struct mta_work *work);
 /* The next portion only. True: that was the last. */
-bool mta_work_report_some(struct mta_work *work);
+bool mta_report_some(struct mta_work *work);
 /* Delivers the object to the dead-letter mailbox, if the server has one. recipient: whose it was;
  * detail: why it is dead. */
-void mta_work_dead_letter(struct mta_work *work, uint32_t recipient, const char *detail);
+void mta_dead_letter(struct mta_work *work, uint32_t recipient, const char *detail);
 
 /* ---- duplicates (dedup.c) -------------------------------------------------------------------- */
 
 /* May the recipient be delivered to? Not when it was before. */
-bool mta_work_may_deliver(struct mta_work *work, uint32_t recipient);
-void mta_work_note_delivered(struct mta_work *work, uint32_t recipient);
+bool mta_dedup_may_deliver(struct mta_work *work, uint32_t recipient);
+void mta_dedup_note_delivered(struct mta_work *work, uint32_t recipient);
 /* Has the mailbox or list with this DN got the message already, under any number? */
-bool mta_work_has_copy(struct mta_work *work, uint32_t recipient, const char *dn);
-void mta_work_note_copy(struct mta_work *work, uint32_t recipient, const char *dn, bool is_list);
+bool mta_dedup_has_copy(struct mta_work *work, uint32_t recipient, const char *dn);
+void mta_dedup_note_copy(struct mta_work *work, uint32_t recipient, const char *dn, bool is_list);
 /* It gets no second copy. True: the originator has named it, and is owed a result all the same. */
-bool mta_work_spare_copy(struct mta_work *work, uint32_t recipient, const char *dn);
+bool mta_dedup_spare_copy(struct mta_work *work, uint32_t recipient, const char *dn);
 /* May the recipient be reported as failed? Claims it. looped: because of a loop. */
-bool mta_work_may_give_up(struct mta_work *work, uint32_t recipient, bool looped);
+bool mta_dedup_may_give_up(struct mta_work *work, uint32_t recipient, bool looped);
 /* Has a report shown that an item in doubt has arrived at the next hop? Also true while a report is
  * being stored that may show it; the work then fails with X4_EBUSY. */
-bool mta_work_has_arrived(struct mta_work *work);
+bool mta_dedup_has_arrived(struct mta_work *work);
 /* Removes results from a report that its originator has already. False: nothing is left. */
-bool mta_work_filter_report(struct mta_work *work);
+bool mta_dedup_filter_report(struct mta_work *work);
 
 /* ---- loops without a trace (loops.c) --------------------------------------------------------- */
 
 /* Has this recipient of the object, or the report, taken this route before, and nothing in the
  * trace shows it? */
-bool mta_work_is_looping(struct mta_work *work, uint32_t recipient, const struct mta_route *route);
+bool mta_loop_is_found(struct mta_work *work, uint32_t recipient, const struct mta_route *route);
 /* Claims the transfer of a recipient to a next hop that hides the trace. */
-void mta_work_claim_passage(struct mta_work *work, uint32_t recipient,
+void mta_loop_claim_passage(struct mta_work *work, uint32_t recipient,
                             const struct mta_queue *queue);

@@ -17,15 +17,15 @@ enum {
 
 static bool mail_flows(const struct mta *mta)
 {
-    const int64_t sent_at = mta->at_hand.sent_at;
+    const int64_t sent_at = mta->row_cache.sent_at;
 
     return sent_at && mta->io->ops->now(mta->io) - sent_at < MTA_HOUSEKEEPING_MS;
 }
 
-void mta_give_chunk(struct mta *mta, struct store_txn *txn, struct mta_chunk chunk,
-                    struct store_content **kept)
+void mta_write_chunk(struct mta *mta, struct store_txn *txn, struct mta_chunk chunk,
+                     struct store_content **kept)
 {
-    size_t *total = &mta->at_hand.content_octets;
+    size_t *total = &mta->row_cache.content_octets;
 
     if (chunk.seq == 0 && !*kept && mail_flows(mta))
         *kept = store_content_new(total);
@@ -101,7 +101,7 @@ static struct mta_envelope *envelope_for(struct keeping *k, int64_t object_id)
         if (k->envelope || (k->envelope = mta_envelope_new(k->object)) == NULL)
             return k->envelope;
         attach_content(k, k->envelope);
-        if (w->mta->at_hand.octets < DECODED_OCTETS)
+        if (w->mta->row_cache.octets < DECODED_OCTETS)
             mta_envelope_inherit(k->envelope, k->work);
         return k->envelope;
     }
@@ -135,7 +135,7 @@ static void see_item(void *ctx, const struct store_item *row)
         return;
     mta_item_forget_rows(item);
     envelope =
-        goes_soon(item) && !mta_at_hand_is_full(mta) ? envelope_for(k, row->object_id) : NULL;
+        goes_soon(item) && !mta_row_cache_is_full(mta) ? envelope_for(k, row->object_id) : NULL;
     copy = envelope ? record_clone(&record_item, row) : NULL;
     rows = copy ? mta_rows_new(mta, item->id, item) : NULL;
     if (!rows) {
@@ -147,7 +147,7 @@ static void see_item(void *ctx, const struct store_item *row)
     mta_rows_release(&rows);
 }
 
-void mta_work_keep_rows(struct mta_work *w)
+void mta_work_cache_rows(struct mta_work *w)
 {
     static const struct store_put_visitor visitor = {see_object, see_chunk, see_item};
     struct keeping k = {.work = w, .next_item = w->items.next};

@@ -331,7 +331,7 @@ static void a_call_at_another_node_ends_the_wait_of_the_home(void **state)
     site_send(&t->paris, &letter);
     trio_advance(t, 200);
     assert_int_equal(site_messages(&t->paris), 1);
-    assert_true(trio_queue(t, 0)->seen.elsewhere);
+    assert_true(trio_queue(t, 0)->profile.elsewhere);
     trio_free(&t);
 }
 
@@ -341,12 +341,14 @@ static void a_guess_about_the_peer_outlasts_its_home(void **state)
     struct trio *t = trio_of("", CALLS(VIRTUAL));
 
     (void)state;
-    trio_queue(t, 0)->seen = (struct mta_seen){.reads = MTA_READS_EXPLICIT, .until_ms = until_ms};
+    trio_queue(t, 0)->profile =
+        (struct mta_peer_profile){.reads = MTA_READS_EXPLICIT, .until_ms = until_ms};
     trio_advance(t, 2000);
     trio_kill(t, 0);
     trio_advance(t, STORE_LEASE_MS + 1000);
-    assert_int_equal(mta_seen_reads(&trio_queue(t, 1)->seen, until_ms - 1), MTA_READS_EXPLICIT);
-    assert_int_equal(mta_seen_reads(&trio_queue(t, 1)->seen, until_ms), MTA_READS_UNKNOWN);
+    assert_int_equal(mta_profile_reads(&trio_queue(t, 1)->profile, until_ms - 1),
+                     MTA_READS_EXPLICIT);
+    assert_int_equal(mta_profile_reads(&trio_queue(t, 1)->profile, until_ms), MTA_READS_UNKNOWN);
     trio_free(&t);
 }
 

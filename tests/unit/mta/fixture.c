@@ -8,7 +8,7 @@
 #include "memory_store/shared.h"
 #include "mta/spool/row_cache.h"
 #include "mta/spool/row_fetch.h"
-#include "mta/spool/send_intent.h"
+#include "mta/spool/send_clearance.h"
 #include "p1/p1_in.h"
 #include "store/fetch.h"
 
@@ -531,11 +531,11 @@ static void let_linger(void *mta, int result, size_t count)
     mta_request_let_linger(mta, count);
 }
 
-void bench_have_at_hand(struct bench *b, const char *connector)
+void bench_cache_queue(struct bench *b, const char *connector)
 {
     struct mta_item *item = mta_queue_first(mta_find_queue(b->mta, connector), MTA_RANK_NON_URGENT);
     int64_t ids[MTA_REQUEST_MAX];
-    struct mta_wanted wanted = {.ids = ids, .done = let_linger, .ctx = b->mta};
+    struct mta_items_wanted wanted = {.ids = ids, .done = let_linger, .ctx = b->mta};
 
     for (; item && wanted.count < MTA_REQUEST_MAX; item = mta_queue_after(item))
         ids[wanted.count++] = item->id;
@@ -550,7 +550,7 @@ struct mta_out *bench_open(struct bench *b, const char *connector, const struct 
     struct mta_item *item = q ? mta_queue_first(q, MTA_RANK_NON_URGENT) : NULL;
     struct mta_out *out = NULL;
 
-    if (item && !mta_offer_is_cleared(b->mta, item))
+    if (item && !mta_clearance_obtain(b->mta, item))
         store_flush(b->store);
     item = q ? mta_queue_take(q, MTA_RANK_NON_URGENT) : NULL;
     if (!whole.own)

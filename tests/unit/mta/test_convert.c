@@ -140,7 +140,7 @@ static void a_copy_in_doubt_keeps_its_octets(void **state)
 static void only_terms_of_the_last_release_spell_as_it_did(void **state)
 {
     enum { IA5_ONLY_IN_RELEASE_0_2 = 0xf1 };
-    const struct mta_takes old = mta_terms_unpack(IA5_ONLY_IN_RELEASE_0_2);
+    const struct mta_capabilities old = mta_rules_unpack(IA5_ONLY_IN_RELEASE_0_2);
     const struct ipm_new_part part = {.kind = IPM_PART_TEXT, .data = SLICE_LIT("10³")};
     struct bench *b = *state;
     struct buf content;
@@ -165,7 +165,7 @@ static void default_terms_have_an_edition_too(void **state)
     struct mta_out *out;
     struct buf content;
 
-    assert_true(mta_terms_unpack(DEFAULTS_IN_RELEASE_0_2).first_edition);
+    assert_true(mta_rules_unpack(DEFAULTS_IN_RELEASE_0_2).first_edition);
     buf_init(&content, LIMIT_ENVELOPE);
     assert_int_equal(ipm_compose(&m, &content), X4_OK);
     bench_submit(b, &to_bob, arena_adopt(&b->arena, &content));
@@ -270,7 +270,7 @@ static void an_item_may_go_while_it_is_examined(void **state)
     item = begin_long(b);
     mta_item_drop(b->mta, &item);
     assert_int_equal(store_dispatch(b->store), 1);
-    assert_int_equal(mta_find_queue(b->mta, TO_PARIS)->coming, 0);
+    assert_int_equal(mta_find_queue(b->mta, TO_PARIS)->pending_io, 0);
 }
 
 /* ---- a converted copy in a ring that its trace does not show --------------------------------- */
@@ -322,12 +322,12 @@ static void assert_loop_is_found(struct bench *b, const struct mta_peer *peer, s
     assert_int_equal(mta_counters(b->mta)->loops, 1);
 }
 
-static void goes_round(struct bench *b, const char *terms, const struct mta_peer *peer,
+static void goes_round(struct bench *b, const char *rules, const struct mta_peer *peer,
                        size_t count)
 {
     struct slice sent;
 
-    bench_change(b, TO_BERLIN, terms);
+    bench_change(b, TO_BERLIN, rules);
     submit(b, &to_eva, count);
     sent = send_to_berlin(b, peer);
     assert_false(slice_eq(bench_decode(b, sent)->message.content, compose(b, count)));

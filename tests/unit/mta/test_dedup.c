@@ -393,14 +393,15 @@ static void more_at_once_than_may_wait(void **state)
     const struct slice apdu =
         bench_foreign(b, &(struct letter){.originator = BOB, .recipients = {JIM}}, CONTENT);
 
-    for (int i = 0; i < MTA_LINE_LENGTH + 2; i++) {
+    for (int i = 0; i < MTA_SERIALIZER_DEPTH + 2; i++) {
         struct mta_in *in = bench_begin(b, i % 2 ? TO_BERLIN : TO_PARIS, apdu);
 
         bench_end(b, &in);
     }
-    assert_int_equal(mta_line_length(&b->mta->lines, bench_decode(b, apdu)), MTA_LINE_LENGTH);
+    assert_int_equal(mta_serializer_count(&b->mta->lines, bench_decode(b, apdu)),
+                     MTA_SERIALIZER_DEPTH);
     bench_settle(b);
-    assert_int_equal(b->completions, MTA_LINE_LENGTH + 2);
+    assert_int_equal(b->completions, MTA_SERIALIZER_DEPTH + 2);
     assert_int_equal(bench_entries(b, BOX_JIM), 1);
 }
 
@@ -523,7 +524,7 @@ static void a_report_passes_again_for_another_list(void **state)
         w->digest[0] = i;
         assert_int_equal(mta_work_decode(w, NULL), X4_OK);
         w->apdu.report.envelope.destination = bench_name(b, to[i]);
-        assert_int_equal(mta_work_is_looping(w, 0, &route), i == 2);
+        assert_int_equal(mta_loop_is_found(w, 0, &route), i == 2);
         mta_decision_confirm(&decision);
         mta_work_free(&w);
         mta_decision_free(&decision);

@@ -52,8 +52,8 @@ static void every_next_hop_has_its_copy(void **state)
     w->arrival_ms = bench_now(b);
     mta_work_put_object(w, SLICE_NONE);
     for (int i = 0; i < HOPS; i++)
-        mta_work_route(w, &(struct mta_route){.queue = hop(b, i)}, 0);
-    mta_work_queue(w);
+        mta_enqueue_recipient(w, &(struct mta_route){.queue = hop(b, i)}, 0);
+    mta_enqueue_groups(w);
     assert_int_equal(w->outcome_count, 0);
     assert_int_equal(w->error, X4_OK);
     mta_work_commit_as(&w, calloc(1, sizeof(struct mta_pending)));
@@ -751,7 +751,7 @@ static void what_has_many_recipients_is_a_portion(void **state)
     assert_int_equal(bench_queued(b, TO_BERLIN), FEW);
     bench_skip(b, MONTH_MS);
     for (uint64_t i = 1; i <= FEW; i++) {
-        bench_have_at_hand(b, TO_BERLIN);
+        bench_cache_queue(b, TO_BERLIN);
         mta_run_batch(b->mta);
         bench_finish_fetches(b); /* it is counted at the commit; no timer begins another batch */
         assert_int_equal(mta_counters(b->mta)->expired, i);

@@ -217,7 +217,7 @@ static void a_passing_fault_tells_nothing_of_the_peer(void **state)
     struct bench *b = *state;
 
     for (size_t i = 0; i < sizeof(faults) / sizeof(faults[0]); i++) {
-        mta_seen_forget(b->mta, mta_queue_of(b->mta, TO_PARIS));
+        mta_profile_forget(b->mta, mta_queue_of(b->mta, TO_PARIS));
         relay(b);
         assert_denied(b, faults[i], &refused);
         assert_taken(b, "SEE-"[i]);
@@ -371,7 +371,7 @@ static void what_may_have_arrived_goes_again_in_the_same_octets(void **state)
     relay(b);
     first = next(b, &before, &out);
     mta_out_failed(&out, &broke_off);
-    paris->seen.reads = MTA_READS_EXPLICIT;
+    paris->profile.reads = MTA_READS_EXPLICIT;
     assert_same_again(b, &before, first, &broke_off);
     assert_same_again(b, &after, first, &broke_off);
     bench_restart(b);
@@ -433,13 +433,13 @@ static void a_crash_changes_no_copy(void **state)
     struct bench *b = *state;
 
     peer.adapt_domain = true;
-    mta_queue_of(b->mta, TO_PARIS)->seen.reads = MTA_READS_EXPLICIT;
+    mta_queue_of(b->mta, TO_PARIS)->profile.reads = MTA_READS_EXPLICIT;
     relay(b);
     assert_true(holds(assert_same_after_crash(b, &peer), explicit));
     relay(b); /* learnt while it waits */
-    mta_queue_of(b->mta, TO_PARIS)->seen.elsewhere = true;
+    mta_queue_of(b->mta, TO_PARIS)->profile.elsewhere = true;
     assert_int_equal(encoding_of(assert_same_after_crash(b, &peer)), '-');
-    mta_seen_forget(b->mta, mta_queue_of(b->mta, TO_PARIS));
+    mta_profile_forget(b->mta, mta_queue_of(b->mta, TO_PARIS));
     relay(b); /* only tried */
     assert_denied(b, "SS", &refused);
     assert_true(holds(assert_same_after_crash(b, &peer), explicit));
@@ -450,7 +450,7 @@ static void known_traits_cost_no_commit(void **state)
     struct bench *b = *state;
     struct mta_out *out;
 
-    mta_queue_of(b->mta, TO_PARIS)->seen.reads = MTA_READS_EXPLICIT;
+    mta_queue_of(b->mta, TO_PARIS)->profile.reads = MTA_READS_EXPLICIT;
     relay(b);
     out = bench_open(b, TO_PARIS, &neighbour);
     assert_non_null(out);
@@ -528,14 +528,14 @@ static void extensions_are_sent_as_the_peer_sends_them(void **state)
     struct mta_out *out;
     struct slice octets;
 
-    paris->seen.reads = MTA_READS_EXPLICIT;
+    paris->profile.reads = MTA_READS_EXPLICIT;
     relay(b);
     octets = next(b, &peer, &out);
     assert_true(holds(octets, SLICE_LIT(INTERNAL_TRACE_TYPE_EXPLICIT)));
     assert_false(holds(octets, SLICE_LIT(INTERNAL_TRACE_TYPE)));
     bench_decode(b, octets);
     mta_out_sent(&out);
-    paris->seen.elsewhere = true; /* no concern of another domain */
+    paris->profile.elsewhere = true; /* no concern of another domain */
     relay(b);
     assert_false(holds(next(b, &peer, &out), SLICE_LIT(INTERNAL_TRACE_TYPE_EXPLICIT)));
     mta_out_sent(&out);
@@ -551,17 +551,17 @@ static void peers_are_known_by_what_they_send(void **state)
     const struct slice apdu = bench_foreign(b, &latest, SLICE_LIT("x"));
     struct mta_in *in = mta_in_new(b->mta, &source);
 
-    assert_int_equal(paris->seen.reads, MTA_READS_UNKNOWN);
-    assert_false(paris->seen.elsewhere);
+    assert_int_equal(paris->profile.reads, MTA_READS_UNKNOWN);
+    assert_false(paris->profile.elsewhere);
     mta_in_put(in, apdu);
     bench_end(b, &in);
     bench_settle(b);
-    assert_int_equal(paris->seen.reads, MTA_READS_ALL);
-    assert_true(paris->seen.elsewhere);
+    assert_int_equal(paris->profile.reads, MTA_READS_ALL);
+    assert_true(paris->profile.elsewhere);
     bench_restart(b);
     paris = mta_queue_of(b->mta, TO_PARIS);
-    assert_int_equal(paris->seen.reads, MTA_READS_ALL);
-    assert_true(paris->seen.elsewhere);
+    assert_int_equal(paris->profile.reads, MTA_READS_ALL);
+    assert_true(paris->profile.elsewhere);
 }
 
 int main(void)

@@ -43,7 +43,7 @@ static void what_is_too_old_goes_back_in_portions(void **state)
 
     submit_many(b, bench_now(b) + MINUTE_MS);
     bench_skip(b, 2 * MINUTE_MS);
-    bench_have_at_hand(b, TO_BERLIN);
+    bench_cache_queue(b, TO_BERLIN);
     mta_housekeeping(b->mta);
     assert_int_equal(expired_so_far(b), MTA_BATCH);
     mta_run_batch(b->mta);
@@ -64,7 +64,7 @@ static void what_is_too_old_goes_back_when_the_disk_is_busy(void **state)
 
     submit_many(b, bench_now(b) + MINUTE_MS);
     bench_skip(b, 2 * MINUTE_MS);
-    bench_have_at_hand(b, TO_BERLIN);
+    bench_cache_queue(b, TO_BERLIN);
     assert_non_null(txn);
     for (uint32_t i = 0; i <= MTA_BATCH_PENDING / LIMIT_CHUNK; i++)
         store_put_chunk(txn, id, i, slice_make(octets, sizeof(octets)));
@@ -118,7 +118,7 @@ static void a_connector_that_goes_leaves_its_queue_in_portions(void **state)
     char text[256];
 
     submit_many(b, 0);
-    bench_have_at_hand(b, TO_BERLIN);
+    bench_cache_queue(b, TO_BERLIN);
     conf_errors_init(&errors, NULL);
     assert_int_equal(directory_delete(b->directory, TO_BERLIN, &after, &errors), X4_OK);
     assert_int_equal(mta_configure(b->mta, after, text, sizeof(text)), X4_OK);
@@ -138,7 +138,7 @@ static void a_backlog_leaves_a_connector_that_fails(void **state)
 
     while (bench_queued(b, TO_BERLIN) < BACKLOG)
         bench_submit(b, &(struct letter){.recipients = {EVA}}, CONTENT);
-    bench_have_at_hand(b, TO_BERLIN);
+    bench_cache_queue(b, TO_BERLIN);
     mta_queue_open_failed(b->mta, mta_find_queue(b->mta, TO_BERLIN), 144, "no answer");
     assert_int_equal(mta_find_queue(b->mta, TO_BERLIN)->ready_count, BACKLOG - MTA_BATCH);
     bench_settle(b);

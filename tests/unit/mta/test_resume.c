@@ -94,28 +94,28 @@ static int await_fetch(struct transfer *t)
 
 static int survey(struct transfer *t)
 {
-    struct mta_survey_wait wait = {.done = note_result, .ctx = t};
+    struct mta_refresh_wait wait = {.done = note_result, .ctx = t};
 
-    mta_in_survey_kept(t->b->mta, &wait);
+    mta_in_refresh_partials(t->b->mta, &wait);
     return await_fetch(t);
 }
 
-static struct mta_in_keeping called(struct transfer *t, const char *name)
+static struct mta_in_resumable called(struct transfer *t, const char *name)
 {
-    return (struct mta_in_keeping){.key = {slice_str(name), SLICE_LIT("1")},
-                                   .window = WINDOW,
-                                   .secured = secured,
-                                   .resumed = note_result,
-                                   .ctx = t};
+    return (struct mta_in_resumable){.key = {slice_str(name), SLICE_LIT("1")},
+                                     .window = WINDOW,
+                                     .secured = secured,
+                                     .resumed = note_result,
+                                     .ctx = t};
 }
 
 static void start(struct transfer *t, const char *name)
 {
-    const struct mta_in_keeping how = called(t, name);
+    const struct mta_in_resumable how = called(t, name);
 
     t->in = bench_begin(t->b, TO_PARIS, SLICE_LIT(""));
     t->sent = t->confirmed = 0;
-    mta_in_keep(t->in, &how);
+    mta_in_make_resumable(t->in, &how);
 }
 
 static int resume_over(struct transfer *t, const char *connector, const char *old,
@@ -123,7 +123,7 @@ static int resume_over(struct transfer *t, const char *connector, const char *ol
 {
     static unsigned count;
     const struct mta_in_key key = called(t, old).key;
-    struct mta_in_keeping how;
+    struct mta_in_resumable how;
     char name[32];
     int error;
 
@@ -221,11 +221,11 @@ static void connection_has_one_note_if_it_had_checkpoints(void **state)
 {
     for (uint8_t activity = 0; activity < 4; activity++) {
         struct transfer t = transfer_of(*state, (size_t)2 * STEP);
-        struct mta_in_keeping how = called(&t, "a");
+        struct mta_in_resumable how = called(&t, "a");
 
         how.key.activity = slice_make(&activity, 1);
         t.in = bench_begin(t.b, TO_PARIS, SLICE_LIT(""));
-        mta_in_keep(t.in, &how);
+        mta_in_make_resumable(t.in, &how);
         send_until(&t, activity > 0);
         assert_int_equal(finish(&t), X4_OK);
         assert_int_equal(partials(t.b), activity > 0);
@@ -526,12 +526,12 @@ static void number_and_time_are_limited(void **state)
 {
     struct transfer t = long_transfer(*state);
 
-    leave_unfinished(&t, MTA_KEPT_COUNT + 1, 1);
-    assert_int_equal(partials(t.b), MTA_KEPT_COUNT);
+    leave_unfinished(&t, MTA_PARTIAL_COUNT + 1, 1);
+    assert_int_equal(partials(t.b), MTA_PARTIAL_COUNT);
     assert_int_equal(resume(&t, "0", 1), X4_ENOTFOUND);
     assert_true(bench_has_event(t.b, EVENT_RECEPTION_GIVEN_UP));
     assert_int_equal(resume(&t, "1", 1), X4_OK);
-    bench_skip(t.b, MTA_KEPT_MS + 1);
+    bench_skip(t.b, MTA_PARTIAL_MS + 1);
     assert_int_equal(partials(t.b), 1);
     assert_int_equal(finish(&t), X4_OK);
 }
@@ -541,7 +541,7 @@ static void space_is_limited(void **state)
     struct transfer t = long_transfer(*state);
 
     leave_unfinished(&t, 3, 5);
-    LIST_ITEM(t.b->mta->kept.next, struct mta_kept, link)->chunks = MTA_KEPT_CHUNKS - 2;
+    LIST_ITEM(t.b->mta->partial.next, struct mta_partial, link)->chunks = MTA_PARTIAL_CHUNKS - 2;
     bench_advance(t.b, MTA_HOUSEKEEPING_MS);
     assert_int_equal(partials(t.b), 2);
     assert_int_equal(resume(&t, "0", 5), X4_ENOTFOUND);
@@ -605,7 +605,7 @@ static void one_that_ends_is_no_namesake_of_its_continuation(void **state)
 static void begin_to_resume(struct transfer *t, const char *name, uint32_t checkpoint)
 {
     const struct mta_in_key key = called(t, "a").key;
-    const struct mta_in_keeping how = called(t, name);
+    const struct mta_in_resumable how = called(t, name);
 
     t->in = bench_begin(t->b, TO_PARIS, SLICE_LIT(""));
     t->sent = checkpoint;

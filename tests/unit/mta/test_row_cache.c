@@ -6,7 +6,7 @@
 #include "base/limits.h"
 #include "mta/internal.h"
 #include "mta/spool/row_fetch.h"
-#include "mta/spool/send_intent.h"
+#include "mta/spool/send_clearance.h"
 #include "store/fetch.h"
 #include "store/state.h"
 
@@ -162,7 +162,7 @@ static void flowing_mail_is_never_read(void **state)
         bench_settle(b);
     }
     assert_int_equal(reads.items + reads.contents, 0);
-    assert_int_equal(b->mta->at_hand.octets + b->mta->at_hand.content_octets, 0);
+    assert_int_equal(b->mta->row_cache.octets + b->mta->row_cache.content_octets, 0);
 }
 
 /* The reception is over by then, and its octets are gone. */
@@ -193,7 +193,7 @@ static void a_content_beyond_the_bound_is_streamed(void **state)
     submit(b, 1, CONTENT);
     send_next(b, CONTENT);
     submit(b, 1, content);
-    assert_int_equal(b->mta->at_hand.content_octets, 0);
+    assert_int_equal(b->mta->row_cache.content_octets, 0);
     send_next(b, content);
     assert_in_range(reads.contents, 1, 20);
     assert_int_equal(reads.direct, 0);
@@ -205,10 +205,10 @@ static void mail_that_waits_leaves_the_memory(void **state)
 
     serve(b);
     submit(b, 3, CONTENT);
-    assert_true(mta_item_is_at_hand(first(b)));
-    assert_false(mta_item_is_at_hand(mta_queue_after(first(b))));
+    assert_true(mta_item_is_cached(first(b)));
+    assert_false(mta_item_is_cached(mta_queue_after(first(b))));
     bench_advance(b, 15 * SECOND_MS);
-    assert_int_equal(b->mta->at_hand.octets, 0);
+    assert_int_equal(b->mta->row_cache.octets, 0);
     assert_true(first(b)->unoffered);
     assert_int_equal(reads.direct, 0);
 }
@@ -364,7 +364,8 @@ static void request(struct bench *b, int64_t id, struct answer *a, struct mta_re
 {
     *a = (struct answer){b->mta, id};
     assert_int_equal(
-        mta_request_items(b->mta, &(struct mta_wanted){&id, 1, .done = answered, .ctx = a}, out),
+        mta_request_items(b->mta, &(struct mta_items_wanted){&id, 1, .done = answered, .ctx = a},
+                          out),
         X4_OK);
     assert_int_equal(a->calls, 0);
 }
@@ -386,7 +387,8 @@ static void a_fetch_brings_no_row_from_before_a_change(void **state)
 
     backlog(b, 1, CONTENT);
     a = (struct answer){b->mta, first(b)->id};
-    mta_request_items(b->mta, &(struct mta_wanted){&a.id, 1, .done = hold_it, .ctx = &a}, NULL);
+    mta_request_items(b->mta, &(struct mta_items_wanted){&a.id, 1, .done = hold_it, .ctx = &a},
+                      NULL);
     bench_settle(b);
     assert_int_equal(a.calls, 1);
     assert_int_equal(a.state, STORE_HELD);
@@ -415,7 +417,8 @@ static void release_it(void *ctx, int result, size_t count)
 static void order_release(struct bench *b, int64_t id, struct answer *a)
 {
     *a = (struct answer){b->mta, id};
-    mta_request_items(b->mta, &(struct mta_wanted){&a->id, 1, .done = release_it, .ctx = a}, NULL);
+    mta_request_items(b->mta, &(struct mta_items_wanted){&a->id, 1, .done = release_it, .ctx = a},
+                      NULL);
     while (!a->calls)
         assert_true(bench_step(b));
 }
@@ -479,7 +482,7 @@ static void requests_share_a_fetch_and_may_be_cancelled(void **state)
         assert_int_equal(a[i].calls, i % 2);
     }
     assert_int_equal(reads.items, 2);
-    assert_int_equal(b->mta->at_hand.octets, 0);
+    assert_int_equal(b->mta->row_cache.octets, 0);
 }
 
 static void what_is_gone_is_not_found_but_silence_is_an_error(void **state)
@@ -516,7 +519,7 @@ static void an_answer_is_bounded_in_octets(void **state)
     for (struct mta_item *item = first(b); item; item = mta_queue_after(item))
         ids[n++] = item->id;
     a = (struct answer){b->mta, ids[0]};
-    mta_request_items(b->mta, &(struct mta_wanted){ids, n, true, answered, &a}, NULL);
+    mta_request_items(b->mta, &(struct mta_items_wanted){ids, n, true, answered, &a}, NULL);
     bench_settle(b);
     assert_in_range(a.count, 8, 17);
     assert_int_equal(reads.items, 1);

@@ -6,7 +6,7 @@
  * A commit before each transfer would cost too much. Instead, what will be sent within about a
  * second is cleared in advance: a new item by the transaction that makes it, and a backlog in
  * portions that run ahead of the transfers. If the queue then stands still, that is taken back. */
-#include "mta/spool/send_intent.h"
+#include "mta/spool/send_clearance.h"
 
 #include "base/error.h"
 #include "base/limits.h"
@@ -33,7 +33,7 @@ static int64_t this_second(const struct mta *mta)
 
 static unsigned sent_lately(const struct mta *mta, const struct mta_queue *q)
 {
-    const struct mta_offers *o = &q->offers;
+    const struct mta_clearance *o = &q->clearance;
     const int64_t age = this_second(mta) - o->second;
 
     if (age > 1)
@@ -43,7 +43,7 @@ static unsigned sent_lately(const struct mta *mta, const struct mta_queue *q)
 
 /* While commits are slow, a queue sends only as much as was cleared for it. So its past says
  * nothing, and would keep it at one item for each commit. */
-unsigned mta_offers_pace(const struct mta *mta, const struct mta_queue *q)
+unsigned mta_clearance_pace(const struct mta *mta, const struct mta_queue *q)
 {
     const unsigned sent = sent_lately(mta, q);
 
@@ -51,9 +51,9 @@ unsigned mta_offers_pace(const struct mta *mta, const struct mta_queue *q)
                                                                                        : sent;
 }
 
-void mta_offers_count_sent(const struct mta *mta, struct mta_queue *q)
+void mta_clearance_count_sent(const struct mta *mta, struct mta_queue *q)
 {
-    struct mta_offers *o = &q->offers;
+    struct mta_clearance *o = &q->clearance;
     const int64_t second = this_second(mta);
 
     if (second != o->second) {
@@ -64,7 +64,7 @@ void mta_offers_count_sent(const struct mta *mta, struct mta_queue *q)
     o->sent[0]++;
 }
 
-int64_t mta_offer_form(const struct mta_item *item)
+int64_t mta_clearance_form(const struct mta_item *item)
 {
     return item->unoffered ? MTA_FORM_UNOFFERED : item->form;
 }
@@ -77,10 +77,10 @@ static bool sends_at_once(const struct mta *mta, const struct mta_queue *q)
         return mta_queue_length(q) < SHORT_ELSEWHERE;
     if (q->ops && q->ops->lines && q->ops->lines(q->ctx) == MTA_NO_LINE)
         return false;
-    return q->ready_count + !list_empty(&q->taken) <= mta_offers_pace(mta, q);
+    return q->ready_count + !list_empty(&q->taken) <= mta_clearance_pace(mta, q);
 }
 
-int64_t mta_offer_first_form(const struct mta *mta, const struct mta_queue *q)
+int64_t mta_clearance_first_form(const struct mta *mta, const struct mta_queue *q)
 {
     return sends_at_once(mta, q) ? 0 : MTA_FORM_UNOFFERED;
 }
@@ -105,11 +105,11 @@ static void found_unclearable(void *ctx, int result, size_t count)
     struct mta_item *item = mta_find_item(c->mta, c->item);
 
     (void)count;
-    c->queue->coming--;
+    c->queue->pending_io--;
     if (item && item->uncleared) {
         item->uncleared = false;
         if (result) {
-            c->queue->offers.cannot_clear = true;
+            c->queue->clearance.cannot_clear = true;
         } else if (item->rows->error == X4_ENOTFOUND && item->place != MTA_PLACE_TAKEN) {
             mta_item_drop(c->mta, &item);
         } else if (item->place != MTA_PLACE_TAKEN) {
@@ -125,13 +125,13 @@ static void found_unclearable(void *ctx, int result, size_t count)
  * object is missing. Only its rows can tell which it is. True: they take c over. */
 static bool examine_unclearable(struct clearing *c, struct mta_item *item)
 {
-    const struct mta_wanted wanted = {&item->id, 1, .done = found_unclearable, .ctx = c};
+    const struct mta_items_wanted wanted = {&item->id, 1, .done = found_unclearable, .ctx = c};
 
     mta_item_forget_rows(item);
     if (mta_request_items(c->mta, &wanted, NULL))
         return false;
     item->uncleared = true;
-    c->queue->coming++;
+    c->queue->pending_io++;
     return true;
 }
 
@@ -141,19 +141,19 @@ static void cleared(void *ctx, int result)
     struct clearing *c = ctx;
     struct mta_item *item = mta_find_item(c->mta, c->item);
 
-    c->queue->offers.clearing--;
-    c->queue->offers.cleared_at = c->mta->io->ops->now(c->mta->io);
-    c->queue->coming--;
+    c->queue->clearance.clearing--;
+    c->queue->clearance.cleared_at = c->mta->io->ops->now(c->mta->io);
+    c->queue->pending_io--;
     if (item && item->uncleared) {
         item->uncleared = false;
         item->unoffered = result != X4_OK && result != X4_EFULL;
         if (result == X4_ENOTFOUND && item->place != MTA_PLACE_TAKEN &&
             examine_unclearable(c, item))
             return;
-        if (item->unoffered && !c->queue->offers.cannot_clear) {
-            c->queue->offers.cannot_clear = true;
+        if (item->unoffered && !c->queue->clearance.cannot_clear) {
+            c->queue->clearance.cannot_clear = true;
             if (result != X4_EFENCED)
-                mta_tell_not_stored(c->mta, result);
+                mta_log_write_failure(c->mta, result);
         }
     }
     mta_kick(c->queue);
@@ -176,32 +176,32 @@ static int clear(struct mta *mta, struct mta_item *item)
     }
     *c = (struct clearing){.mta = mta, .queue = item->queue, .item = item->id};
     item->uncleared = true;
-    item->queue->offers.has_cleared = true;
-    item->queue->offers.clearing++;
-    item->queue->coming++;
+    item->queue->clearance.has_cleared = true;
+    item->queue->clearance.clearing++;
+    item->queue->pending_io++;
     store_commit(&txn, cleared, c);
     return X4_OK;
 }
 
 static void clear_behind(struct mta *mta, struct mta_item *item)
 {
-    const unsigned most = mta_offers_pace(mta, item->queue);
+    const unsigned most = mta_clearance_pace(mta, item->queue);
 
     for (unsigned n = 0; n < most && n < AHEAD && (item = mta_queue_after(item)) != NULL; n++) {
-        if (item->unoffered && (!mta_item_is_at_hand(item) || clear(mta, item)))
+        if (item->unoffered && (!mta_item_is_cached(item) || clear(mta, item)))
             return;
     }
 }
 
-bool mta_offer_is_cleared(struct mta *mta, struct mta_item *item)
+bool mta_clearance_obtain(struct mta *mta, struct mta_item *item)
 {
     struct mta_queue *q = item->queue;
     int error;
 
-    if (item->uncleared || q->offers.cannot_clear)
+    if (item->uncleared || q->clearance.cannot_clear)
         return !item->uncleared && !item->unoffered;
     if (!item->unoffered) {
-        if (++q->offers.takes % TAKES_PER_PORTION == 0)
+        if (++q->clearance.takes % TAKES_PER_PORTION == 0)
             clear_behind(mta, item);
         return true;
     }
@@ -246,25 +246,25 @@ static void withdraw_some(struct mta *mta, struct mta_queue *q, bool may_request
 {
     struct mta_item *item = mta_queue_first(q, MTA_RANK_NON_URGENT);
     int64_t ids[WITHDRAW_ROWS];
-    struct mta_wanted missing = {.ids = ids, .done = came_for_withdrawal, .ctx = q};
+    struct mta_items_wanted missing = {.ids = ids, .done = came_for_withdrawal, .ctx = q};
     unsigned rows = 0;
 
-    if (!q->offers.has_cleared || *q->dn != '/' || !mta_may_send(mta, q))
+    if (!q->clearance.has_cleared || *q->dn != '/' || !mta_may_send(mta, q))
         return;
     for (unsigned n = 0; item && n < WITHDRAW_LOOKS; n++, item = mta_queue_after(item)) {
         if (!may_withdraw(item))
             continue;
         if (rows++ == WITHDRAW_ROWS)
             break;
-        if (!mta_item_is_at_hand(item))
+        if (!mta_item_is_cached(item))
             ids[missing.count++] = item->id;
         else if (!withdraw(mta, item))
             return;
     }
-    q->offers.has_cleared = q->offers.clearing > 0 || missing.count || rows > WITHDRAW_ROWS;
-    q->supply.mta = mta;
-    if (missing.count && may_request && !q->offers.withdrawal)
-        (void)mta_request_items(mta, &missing, &q->offers.withdrawal);
+    q->clearance.has_cleared = q->clearance.clearing > 0 || missing.count || rows > WITHDRAW_ROWS;
+    q->prefetch.mta = mta;
+    if (missing.count && may_request && !q->clearance.withdrawal)
+        (void)mta_request_items(mta, &missing, &q->clearance.withdrawal);
 }
 
 static void came_for_withdrawal(void *ctx, int result, size_t count)
@@ -273,10 +273,10 @@ static void came_for_withdrawal(void *ctx, int result, size_t count)
 
     (void)count;
     if (!result)
-        withdraw_some(q->supply.mta, q, false);
+        withdraw_some(q->prefetch.mta, q, false);
 }
 
-void mta_offers_withdraw(struct mta *mta, struct mta_queue *q)
+void mta_clearance_withdraw(struct mta *mta, struct mta_queue *q)
 {
     withdraw_some(mta, q, true);
 }
@@ -284,16 +284,16 @@ void mta_offers_withdraw(struct mta *mta, struct mta_queue *q)
 /* Not if it only waits for slow commits: clearing its items again would take another. */
 static bool stands_still(const struct mta *mta, const struct mta_queue *q)
 {
-    return sent_lately(mta, q) == 0 && !q->coming && mta_has_lease(mta) &&
-           mta->io->ops->now(mta->io) >= q->offers.cleared_at + MTA_SECOND_MS;
+    return sent_lately(mta, q) == 0 && !q->pending_io && mta_has_lease(mta) &&
+           mta->io->ops->now(mta->io) >= q->clearance.cleared_at + MTA_SECOND_MS;
 }
 
-void mta_offers_review(struct mta *mta, struct mta_queue *q)
+void mta_clearance_review(struct mta *mta, struct mta_queue *q)
 {
-    if (q->offers.cannot_clear) {
-        q->offers.cannot_clear = false;
+    if (q->clearance.cannot_clear) {
+        q->clearance.cannot_clear = false;
         mta_kick(q);
     } else if (stands_still(mta, q)) {
-        mta_offers_withdraw(mta, q);
+        mta_clearance_withdraw(mta, q);
     }
 }
