@@ -39,7 +39,7 @@ int mta_new(const struct mta_params *params, struct mta **out)
     list_init(&mta->deciding);
     mta_serializer_init(&mta->lines);
     list_init(&mta->concluding);
-    list_init(&mta->envelopes.partial);
+    list_init(&mta->envelopes.kept);
     mta_row_cache_init(&mta->row_cache);
     list_init(&mta->partial);
     list_init(&mta->confirmed_events);

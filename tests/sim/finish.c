@@ -196,7 +196,7 @@ static void check_quarantine(struct sim_world *w, struct sim_node *n)
 static void check_drained(struct sim_world *w, struct sim_node *n)
 {
     for (struct mta_queue *q = mta_next_queue(n->mta, NULL); q; q = mta_next_queue(n->mta, q)) {
-        if (q->count > q->seen.unanswered_probes && q != n->mta->quarantine)
+        if (q->count > q->profile.unanswered_probes && q != n->mta->quarantine)
             sim_violated(w, "stays-drained", 0, "%zu items are in queue %s of %s again", q->count,
                          q->dn, n->name);
     }

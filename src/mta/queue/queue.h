@@ -186,10 +186,10 @@ struct mta_queue {
     int64_t orphans_rest_until; /* monotonic; its connector is gone, see housekeeping.c */
     bool backlog;               /* a long queue was reported, and has not shrunk yet */
     struct mta_peer_profile profile;
-    struct mta_capabilities takes; /* see terms.c */
-    uint32_t capabilities_read;    /* mta.route_changes then */
-    bool wanted;                   /* items in other queues could take this route if it worked */
-    bool open_retry;               /* the last open failed: prefer other routes */
+    struct mta_capabilities capabilities; /* see terms.c */
+    uint32_t capabilities_read;           /* mta.route_changes then */
+    bool wanted;     /* items in other queues could take this route if it worked */
+    bool open_retry; /* the last open failed: prefer other routes */
     struct mta_census census, counting; /* the last whole one, and the one in progress */
     struct mta_ownership ownership;
 };

@@ -9,15 +9,15 @@ wrapped = {'resume': '-Wl,--wrap=store_free_space', 'hidden_loops': '-Wl,--wrap=
                      '-Wl,--wrap=mts_loop_check,--wrap=mts_internal_trace',
                      '-Wl,--wrap=mta_track_failed'],
            'expand': '-Wl,--wrap=mta_track_failed',
-           'at_hand': '-Wl,--wrap=store_get_rows',
+           'row_cache': '-Wl,--wrap=store_get_rows',
            'receipt': ['-Wl,--wrap=store_get_rows,--wrap=store_fetch,--wrap=store_commit',
                        '-Wl,--wrap=mta_mail_take'],
            'orphans': '-Wl,--wrap=store_get_item',
            'decision': '-Wl,--wrap=store_find_digests,--wrap=store_fetch,--wrap=store_commit'}
-foreach name : ['at_hand', 'circles', 'compact_json', 'convert', 'dead_letters', 'decision', 'dedup', 'digest', 'expand',
+foreach name : ['circles', 'compact_json', 'convert', 'dead_letters', 'decision', 'dedup', 'digest', 'expand',
                 'hidden_loops', 'large', 'loop_cache', 'loops', 'mta',
                 'order', 'orphans', 'peers', 'portions', 'quarantine', 'races', 'receipt',
-                'recipients', 'reroute', 'resend', 'resume', 'retention', 'track']
+                'recipients', 'reroute', 'resend', 'resume', 'retention', 'row_cache', 'track']
   test(name == 'mta' ? name : 'mta-' + name.replace('_', '-'),
     executable('test_' + name, 'test_' + name + '.c',
       link_args: wrapped.get(name, []), dependencies: dep_mta_test),
