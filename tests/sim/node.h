@@ -3,7 +3,7 @@
  * put together as the daemon does, and can die at any moment. */
 #pragma once
 
-#include "connector/x400/internal.h"
+#include "connector/x400/state/state.h"
 #include "disk.h"
 #include "management/common/handlers.h"
 #include "management/control.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* One association with a peer: handles the events of its connection and its OSI stack. */
-#include "connector/x400/internal.h"
+#include "connector/x400/state/state.h"
 
 #include "base/error.h"
 
@@ -124,31 +124,31 @@ static void disconnected(void *ctx, int error, const char *text)
     }
 }
 
-static struct stack_selectors own_selectors(const struct x400_stack *s)
+static struct stack_selectors own_selectors(const struct connector_stack *s)
 {
-    return (struct stack_selectors){.tsel = x400_selector_slice(&s->profile.called.t),
-                                    .ssel = x400_selector_slice(&s->profile.called.s),
-                                    .psel = x400_selector_slice(&s->profile.called.p)};
+    return (struct stack_selectors){.tsel = connector_selector_slice(&s->profile.called.t),
+                                    .ssel = connector_selector_slice(&s->profile.called.s),
+                                    .psel = connector_selector_slice(&s->profile.called.p)};
 }
 
 /* Selectors of the other stacks that listen at the same address. */
-static size_t find_others(struct x400_stack *s, const struct io_addr *local,
-                          struct stack_selectors others[X400_SHARERS])
+static size_t find_others(struct connector_stack *s, const struct io_addr *local,
+                          struct stack_selectors others[CONNECTOR_STACK_SHARERS])
 {
-    struct x400_stack *at[X400_SHARERS];
-    const unsigned count = x400_stacks_at(s, local, at);
+    struct connector_stack *at[CONNECTOR_STACK_SHARERS];
+    const unsigned count = connector_stacks_at(s, local, at);
 
     for (unsigned i = 1; i < count; i++)
         others[i - 1] = own_selectors(at[i]);
     return count - 1;
 }
 
-void x400_assoc_incoming(struct x400_stack *s, struct io_conn *conn, const struct io_addr *remote,
-                         const struct io_addr *local)
+void x400_assoc_incoming(struct connector_stack *s, struct io_conn *conn,
+                         const struct io_addr *remote, const struct io_addr *local)
 {
     struct x400 *x = s->x;
     const struct conf_object *server = mta_server(x->mta);
-    struct stack_selectors others[X400_SHARERS];
+    struct stack_selectors others[CONNECTOR_STACK_SHARERS];
     struct stack_params params = {
         .initiator = false,
         .called = own_selectors(s),
@@ -356,7 +356,7 @@ static void tell_step(struct x400_assoc *a, enum stack_event_type type)
         [STACK_EV_CLOSED] = "released",
         [STACK_EV_ABORTED] = "aborted",
     };
-    char state[X400_TEXT];
+    char state[CONNECTOR_TEXT];
 
     if (!steps[type] || !log_wants(a->x->log, SEVERITY_DEBUG))
         return;

@@ -2,7 +2,7 @@
 /* Decides when a connector opens associations, and to which address. This depends on its queue,
  * schedule, retry timer and limits. x400_dispatch() runs only from the connector's timer, which
  * x400_connector_kick() sets. */
-#include "connector/x400/internal.h"
+#include "connector/x400/state/state.h"
 
 #include "base/error.h"
 #include "mta/spool/row_fetch.h"
@@ -76,14 +76,14 @@ static unsigned address_count(const struct x400_profile *p)
 bool x400_off_hours(struct x400_connector *c)
 {
     return c->profile.schedule == CONF_TIMES &&
-           !x400_times_are_open(&c->times, &c->profile.week, x400_wall(c->x));
+           !schedule_is_open(&c->times, &c->profile.week, x400_wall(c->x));
 }
 
 int64_t x400_hours_change(struct x400_connector *c)
 {
     if (c->profile.schedule != CONF_TIMES)
         return INT64_MAX;
-    x400_times_are_open(&c->times, &c->profile.week, x400_wall(c->x));
+    schedule_is_open(&c->times, &c->profile.week, x400_wall(c->x));
     return x400_now(c->x) + c->times.until - x400_wall(c->x);
 }
 

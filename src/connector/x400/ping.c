@@ -2,8 +2,8 @@
 /* A test bind: resolves the host, tries its addresses one after the other, opens and releases an
  * association, and returns what both sides sent. The association is not one of the connector's, so
  * limits, retry timers and queues are not affected. */
-#include "connector/x400/internal.h"
-#include "connector/x400/replay.h"
+#include "connector/x400/state/state.h"
+#include "connector/x400/state/used_tokens.h"
 
 #include "base/error.h"
 
@@ -41,7 +41,7 @@ struct x400_ping {
     json_t *steps;
     json_t *refused;
     bool secured, opened, ok, over;
-    x400_answer_fn *done;
+    connector_answer_fn *done;
     void *ctx;
 };
 
@@ -407,7 +407,7 @@ static bool params_are_right(const json_t *params)
 }
 
 static struct x400_ping *ping_new(struct x400 *x, struct directory *directory, const json_t *params,
-                                  x400_answer_fn *done, void *ctx)
+                                  connector_answer_fn *done, void *ctx)
 {
     struct x400_ping *p = calloc(1, sizeof(*p));
 
@@ -432,7 +432,7 @@ static struct x400_ping *ping_new(struct x400 *x, struct directory *directory, c
     return p;
 }
 
-int x400_ping(struct x400 *x, const json_t *params, x400_answer_fn *done, void *ctx)
+int x400_ping(struct x400 *x, const json_t *params, connector_answer_fn *done, void *ctx)
 {
     const struct x400_connector *c = connector_for(x, params);
     struct x400_ping *p;
@@ -455,7 +455,7 @@ int x400_ping(struct x400 *x, const json_t *params, x400_answer_fn *done, void *
 }
 
 int x400_ping_draft(struct x400 *x, struct directory *draft, const json_t *params,
-                    x400_answer_fn *done, void *ctx)
+                    connector_answer_fn *done, void *ctx)
 {
     const char *dn = json_string_value(json_object_get(params, "connector"));
     const struct conf_object *o = directory_find(draft, dn);

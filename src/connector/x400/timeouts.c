@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* How long an association waits for its peer. The timers of the protocol machines are not here, but
  * in their state tables; stack_deadline() returns the next one. */
-#include "connector/x400/internal.h"
+#include "connector/x400/state/state.h"
 
 enum { SECOND_MS = 1000 };
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Connectors and associations, as the API shows them. */
-#include "connector/x400/internal.h"
+#include "connector/x400/state/state.h"
 
 #include "api/spec/columns.h"
 
@@ -84,13 +84,13 @@ json_t *x400_connectors(struct x400 *x, const char *dn)
     return list;
 }
 
-bool x400_figures(const struct mta_queue *queue, struct x400_figures *out)
+bool connector_figures(const struct mta_queue *queue, struct connector_figures *out)
 {
     struct x400_connector *c = x400_serving(queue);
 
     if (!c)
         return false;
-    *out = (struct x400_figures){
+    *out = (struct connector_figures){
         .sent = c->sent,
         .received = c->received,
         .associations = (unsigned)open_count(c),

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Creates, changes and removes stacks and connectors as the directory says, and shuts them down. */
-#include "connector/x400/internal.h"
-#include "connector/x400/next_hop.h"
-#include "connector/x400/replay.h"
+#include "connector/x400/profile/next_hop.h"
+#include "connector/x400/state/state.h"
+#include "connector/x400/state/used_tokens.h"
 
 #include "base/error.h"
 #include "mta/routing/former_holder.h"
@@ -95,11 +95,11 @@ struct x400 *x400_new(struct mta *mta)
 
 /* ---- stacks ---------------------------------------------------------------------------------- */
 
-struct x400_stack *x400_stack_of(const struct x400 *x, const char *dn)
+struct connector_stack *x400_stack_of(const struct x400 *x, const char *dn)
 {
     LIST_EACH(it, &x->stacks)
     {
-        struct x400_stack *s = LIST_ITEM(it, struct x400_stack, link);
+        struct connector_stack *s = LIST_ITEM(it, struct connector_stack, link);
 
         if (conf_dn_equal(s->dn, dn))
             return s;
@@ -108,9 +108,9 @@ struct x400_stack *x400_stack_of(const struct x400 *x, const char *dn)
 }
 
 /* The stack with this name, new if there is none; NULL: out of memory. */
-static struct x400_stack *make_stack(struct x400 *x, const char *dn)
+static struct connector_stack *make_stack(struct x400 *x, const char *dn)
 {
-    struct x400_stack *s = x400_stack_of(x, dn);
+    struct connector_stack *s = x400_stack_of(x, dn);
 
     if (s)
         return s;
@@ -124,7 +124,7 @@ static struct x400_stack *make_stack(struct x400 *x, const char *dn)
     return s;
 }
 
-static void free_stack(struct x400_stack *s)
+static void free_stack(struct connector_stack *s)
 {
     LIST_EACH_SAFE(it, &s->x->associations)
     {
@@ -146,11 +146,11 @@ static void follow_stacks(struct x400 *x)
 
     LIST_EACH(it, &x->stacks)
     {
-        LIST_ITEM(it, struct x400_stack, link)->stale = true;
+        LIST_ITEM(it, struct connector_stack, link)->stale = true;
     }
     for (const struct conf_object *o = directory_next(d, CONF_STACK, NULL); o;
          o = directory_next(d, CONF_STACK, o)) {
-        struct x400_stack *s;
+        struct connector_stack *s;
 
         if (directory_above(d, o, CONF_SERVER) != server)
             continue; /* it belongs to another node */
@@ -160,11 +160,11 @@ static void follow_stacks(struct x400 *x)
         s->stale = false;
         s->changed = s->object != o;
         s->object = o;
-        x400_stack_profile_load(&s->profile, o);
+        connector_stack_profile_load(&s->profile, o);
     }
     LIST_EACH_SAFE(it, &x->stacks)
     {
-        struct x400_stack *s = LIST_ITEM(it, struct x400_stack, link);
+        struct connector_stack *s = LIST_ITEM(it, struct connector_stack, link);
 
         if (s->stale)
             free_stack(s);
@@ -247,7 +247,7 @@ static void remove_connector(struct x400_connector *c)
  * comparing pointers is enough. */
 static bool calls_differ(const struct x400_connector *c, const struct x400_profile *before)
 {
-    const struct x400_stack *s = x400_stack_of(c->x, c->profile.stack_dn);
+    const struct connector_stack *s = x400_stack_of(c->x, c->profile.stack_dn);
 
     return c->profile.object != before->object || (s && s->changed);
 }
@@ -268,7 +268,7 @@ static void follow_connector(struct x400 *x, const struct conf_object *o, bool n
     x400_profile_load(&c->profile, mta_directory(x->mta), o, mta_server(x->mta),
                       mta_identity(x->mta));
     x400_profile_keep_addresses(&c->profile, &known);
-    c->times = (struct x400_times){.open = false};
+    c->times = (struct schedule_cache){.open = false};
     if (named || calls_differ(c, &known)) { /* may have solved the problem: try at once */
         c->monologue_only = false;
         x400_connector_may_call(c);
@@ -494,7 +494,7 @@ void x400_drain(struct x400 *x, void (*done)(void *ctx), void *ctx)
         mta_node_drain(x->mta, true);
     LIST_EACH(it, &x->stacks)
     {
-        x400_listen_no_more(LIST_ITEM(it, struct x400_stack, link));
+        x400_listen_no_more(LIST_ITEM(it, struct connector_stack, link));
     }
     if (!x->drain_timer)
         x->drain_timer = x->io->ops->timer_new(x->io, drain_step, x);
@@ -517,7 +517,7 @@ void x400_free(struct x400 **handle)
     while (!list_empty(&x->connectors))
         connector_free(LIST_ITEM(x->connectors.next, struct x400_connector, link));
     while (!list_empty(&x->stacks))
-        free_stack(LIST_ITEM(x->stacks.next, struct x400_stack, link));
+        free_stack(LIST_ITEM(x->stacks.next, struct connector_stack, link));
     if (x->drain_timer)
         x->io->ops->timer_free(&x->drain_timer);
     if (x->names_timer)

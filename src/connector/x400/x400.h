@@ -5,7 +5,7 @@
  * callers. All of it follows the directory in force: call x400_configure() after each change. */
 #pragma once
 
-#include "connector/x400/guard.h"
+#include "connector/common/guard.h"
 #include "mta/mta.h"
 
 struct x400;
@@ -24,7 +24,8 @@ void x400_renew_certificates(struct x400 *x);
 /* Could an MTA with these connectors start with the directory? Errors as of mta_configure(). */
 int x400_try_directory(struct directory *directory, const char *server_dn, char *text, size_t size);
 /* Sets local and freebind for the nth address on which a stack listens. False: it has fewer. */
-bool x400_listen_address(const struct conf_object *stack, unsigned n, struct io_listen_params *out);
+bool connector_listen_address(const struct conf_object *stack, unsigned n,
+                              struct io_listen_params *out);
 /* Accepts and opens no more associations, and closes idle ones. Transfers may finish within
  * stop-timeout, then they are aborted. Calls done once, when no association is left. */
 void x400_drain(struct x400 *x, void (*done)(void *ctx), void *ctx);
@@ -40,19 +41,18 @@ json_t *x400_certificate_files(const struct x400 *x);
 /* and, on any thread, those that a directory names newly; before NULL: all of them. These also have
  * the "effect" that a problem would have, and may have a "remark". ahead, unless NULL, gets the
  * large ones as they were parsed. */
-struct x400_read_ahead;
-json_t *x400_try_certificate_files(struct io *io, const struct directory *before,
-                                   const struct directory *directory,
-                                   const struct conf_object *server,
-                                   struct x400_read_ahead **ahead);
+struct trust_read_ahead;
+json_t *trust_try_files(struct io *io, const struct directory *before,
+                        const struct directory *directory, const struct conf_object *server,
+                        struct trust_read_ahead **ahead);
 /* Just before x400_configure() with that directory, so that mail does not wait while they are
  * parsed again. ahead may be NULL, and still has to be freed. */
-void x400_take_files(struct x400 *x, struct x400_read_ahead *ahead);
-void x400_read_ahead_free(struct x400_read_ahead **ahead);
+void x400_take_files(struct x400 *x, struct trust_read_ahead *ahead);
+void trust_read_ahead_free(struct trust_read_ahead **ahead);
 /* The member "addresses" of a Cluster. */
 json_t *x400_addresses(const struct x400 *x);
 /* What is looked at every second, without the cost of JSON. */
-struct x400_figures {
+struct connector_figures {
     uint64_t sent, received;
     unsigned associations;
     enum mta_activation activation;
@@ -65,7 +65,7 @@ struct x400_figures {
     int64_t not_collected_since_ms;
 };
 /* False: no connector serves the queue. */
-bool x400_figures(const struct mta_queue *queue, struct x400_figures *out);
+bool connector_figures(const struct mta_queue *queue, struct connector_figures *out);
 unsigned x400_association_count(const struct x400 *x);
 /* One object per connector as in api/server/backend.h; dn NULL: all, as an array. NULL: no such. */
 json_t *x400_connectors(struct x400 *x, const char *dn);
@@ -88,13 +88,13 @@ int x400_pause(struct x400 *x, const char *dn, json_t *pause, struct mta_done do
  */
 int x400_load_pauses(struct x400 *x);
 
-typedef void x400_answer_fn(void *ctx, json_t *result);
+typedef void connector_answer_fn(void *ctx, json_t *result);
 
 /* The names in a connector's remote-hosts, each a HostName of the API. NULL: no such connector. */
 json_t *x400_host_names(const struct x400 *x, const char *dn);
 /* Looks a name up, and finishes with a HostName. X4_EINVAL: it is no host name; X4_EBUSY: too many
  * at once; X4_ENOMEM. Then done is not called. */
-int x400_resolve(struct x400 *x, const char *name, x400_answer_fn *done, void *ctx);
+int x400_resolve(struct x400 *x, const char *name, connector_answer_fn *done, void *ctx);
 /* Is the connector for the MTA of this name, but refuses it at this address? */
 bool x400_lacks_address(const struct x400 *x, const char *dn, const struct io_addr *caller,
                         struct slice mta_name);
@@ -103,10 +103,10 @@ bool x400_lacks_address(const struct x400 *x, const char *dn, const struct io_ad
  * connector lends names and selectors. All addresses are tried in turn. Finishes with {ok, steps,
  * refused}. The connector's limits and retry state are not touched. X4_ENOTFOUND: no connector;
  * X4_EINVAL: no such port, or no host name; X4_ENOMEM. Then done is not called. */
-int x400_ping(struct x400 *x, const json_t *params, x400_answer_fn *done, void *ctx);
+int x400_ping(struct x400 *x, const json_t *params, connector_answer_fn *done, void *ctx);
 /* The same for a connector of a directory that is not in force. X4_ENOTFOUND: it has no such
  * connector on a stack of this server. */
 int x400_ping_draft(struct x400 *x, struct directory *draft, const json_t *params,
-                    x400_answer_fn *done, void *ctx);
+                    connector_answer_fn *done, void *ctx);
 /* The tests that are under way, each a PingProgress of the API. */
 json_t *x400_pings(const struct x400 *x);

@@ -27,7 +27,7 @@ struct subject {
     const struct mta_queue *queue; /* EACH_QUEUE: of a connector, not empty */
     const struct mta_queue *duty;
     const char *name;
-    struct x400_figures connector;
+    struct connector_figures connector;
     const struct control_alert *alert; /* EACH_ALERT */
     const json_t *console;             /* EACH_CONSOLE: what it has observed */
     const json_t *peer;                /* EACH_PEER: of a console */
@@ -257,7 +257,7 @@ static bool standby_missing(const struct subject *s, struct finding *f)
 
 static bool is_stopped(const struct subject *s)
 {
-    const struct x400_figures *c = &s->connector;
+    const struct connector_figures *c = &s->connector;
 
     if (!c->failure)
         return false;
@@ -374,7 +374,7 @@ static bool has_backlog(const struct subject *s, struct finding *f)
 
 static bool is_closed(const struct subject *s, struct finding *f)
 {
-    const struct x400_figures *c = &s->connector;
+    const struct connector_figures *c = &s->connector;
 
     if (!f->count || c->activation == MTA_ACTIVE || c->activation == MTA_WHEN_CALLED)
         return false;
@@ -578,7 +578,7 @@ void attention_find(struct control *c, const json_t *consoles, struct arena *are
             test_rules(&s, EACH_PEER);
     }
     while ((s.queue = mta_next_queue(c->p.mta, s.queue)) != NULL) {
-        if (!x400_figures(s.queue, &s.connector))
+        if (!connector_figures(s.queue, &s.connector))
             continue;
         s.duty = s.queue;
         s.name = conf_dn_leaf(s.queue->dn);

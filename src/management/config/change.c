@@ -40,7 +40,7 @@ struct prepared {
     int64_t revision_part; /* of struct control, once it is committed */
     bool needs_survey;     /* a dry run that may alter routes */
     json_t *files;         /* with certificates, that it names newly */
-    struct x400_read_ahead *large_files;
+    struct trust_read_ahead *large_files;
 };
 
 static void prepared_free(void *ctx)
@@ -50,7 +50,7 @@ static void prepared_free(void *ctx)
     mta_settings_free(&p->settings);
     store_abandon(&p->txn);
     json_decref(p->files);
-    x400_read_ahead_free(&p->large_files);
+    trust_read_ahead_free(&p->large_files);
     free(p);
 }
 
@@ -108,8 +108,8 @@ int control_prepare(void *ctx, struct admin_change *change, char *text, size_t s
     if (error)
         return error;
     p->needs_survey = change->dry_run && route_survey_is_needed(change->diff);
-    p->files = x400_try_certificate_files(mta_io(c->p.mta), change->before, change->after,
-                                          mta_settings_server(p->settings), &p->large_files);
+    p->files = trust_try_files(mta_io(c->p.mta), change->before, change->after,
+                               mta_settings_server(p->settings), &p->large_files);
     change->prepared = p;
     change->drop = prepared_free;
     return X4_OK;

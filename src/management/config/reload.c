@@ -24,7 +24,7 @@ struct reload {
     char why[CONF_ERROR_TEXT];
     struct stored_directory stored;
     struct mta_settings *settings;
-    struct x400_read_ahead *large_files;
+    struct trust_read_ahead *large_files;
 };
 
 void control_set_version(struct control *c, int64_t version)
@@ -64,8 +64,8 @@ static void prepare(void *ctx)
     if (directory)
         r->error = mta_prepare(mta, directory, &r->settings, r->why, sizeof(r->why));
     if (r->settings) /* the node that made the change has warned of them */
-        json_decref(x400_try_certificate_files(mta_io(mta), mta_directory(mta), directory,
-                                               mta_settings_server(r->settings), &r->large_files));
+        json_decref(trust_try_files(mta_io(mta), mta_directory(mta), directory,
+                                    mta_settings_server(r->settings), &r->large_files));
     conf_errors_free(&errors);
     directory_unref(&directory);
     directory_unref(&r->stored.loaded);
@@ -80,9 +80,9 @@ static void free_settings(void *ctx)
 
 static void free_files(void *ctx)
 {
-    struct x400_read_ahead *files = ctx;
+    struct trust_read_ahead *files = ctx;
 
-    x400_read_ahead_free(&files);
+    trust_read_ahead_free(&files);
 }
 
 static void put_in_force(struct reload *r)
@@ -185,6 +185,6 @@ void reload_free(struct reload **handle)
     mta_io(r->c->p.mta)->ops->timer_free(&r->timer);
     directory_unref(&r->stored.loaded);
     mta_settings_free(&r->settings);
-    x400_read_ahead_free(&r->large_files);
+    trust_read_ahead_free(&r->large_files);
     free(r);
 }

@@ -165,18 +165,18 @@ static struct series_row read_whole(struct mta *mta)
         [SERIES_NON_DELIVERED] = (int64_t)n->non_delivered,
         [SERIES_DISK_FREE] = free_mib < INT32_MAX ? free_mib : INT32_MAX,
     }};
-    struct x400_figures f;
+    struct connector_figures f;
 
     for (struct mta_queue *q = mta_next_queue(mta, NULL); q; q = mta_next_queue(mta, q))
-        now.column[SERIES_ASSOCIATIONS] += x400_figures(q, &f) ? f.associations : 0;
+        now.column[SERIES_ASSOCIATIONS] += connector_figures(q, &f) ? f.associations : 0;
     return now;
 }
 
 static struct series_row read_connector(const struct mta_queue *q)
 {
-    struct x400_figures f;
+    struct connector_figures f;
 
-    if (!x400_figures(q, &f))
+    if (!connector_figures(q, &f))
         return (struct series_row){{0}};
     return (struct series_row){{
         [SERIES_RECEIVED] = (int64_t)f.received,

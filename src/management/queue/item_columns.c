@@ -59,10 +59,10 @@ static void wait_for_connector(const struct mta_item *item, const json_t *connec
 static void find_out(const struct mta_item *item, const json_t *connector, struct waiting *w)
 {
     const char *state = json_string_value(json_object_get(connector, "state"));
-    struct x400_figures figures;
+    struct connector_figures figures;
 
     *w = (struct waiting){.why = ""};
-    if (state && strcmp(state, "retrying") == 0 && x400_figures(item->queue, &figures) &&
+    if (state && strcmp(state, "retrying") == 0 && connector_figures(item->queue, &figures) &&
         figures.failure) {
         w->next_open = json_integer_value(json_object_get(connector, "next-open-ms"));
         if (w->next_open && w->next_open < figures.opens_count_from_ms)

@@ -63,7 +63,7 @@ void occupied_test_ports(const struct daemon *d, const struct directory *directo
 
         if (directory_above(directory, o, CONF_SERVER) != server)
             continue;
-        for (unsigned i = 0; x400_listen_address(o, i, &params); i++)
+        for (unsigned i = 0; connector_listen_address(o, i, &params); i++)
             test_port(d, o, &params);
     }
 }

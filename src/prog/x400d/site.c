@@ -330,7 +330,7 @@ static int test_certificates(struct daemon *d, const struct directory *directory
     io = io_uv_new();
     if (!io)
         return X4_ENOMEM;
-    files = x400_try_certificate_files(io, NULL, directory, server, NULL);
+    files = trust_try_files(io, NULL, directory, server, NULL);
     for (size_t i = 0; (file = json_array_get(files, i)) != NULL; i++) {
         const char *path = "", *attribute = "", *object = "", *problem = NULL, *remark = "in order";
 

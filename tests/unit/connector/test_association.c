@@ -3,7 +3,7 @@
 #include "pair.h"
 
 #include "base/error.h"
-#include "connector/x400/internal.h"
+#include "connector/x400/state/state.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

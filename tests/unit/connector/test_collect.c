@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* LONDON fetches the mail of PARIS, which never calls. The clock begins at 11:06:40. */
 #include "base/error.h"
-#include "connector/x400/internal.h"
+#include "connector/x400/state/state.h"
 #include "pair.h"
 #include "robot.h"
 

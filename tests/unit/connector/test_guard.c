@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Calls from strangers, by the numbers. */
-#include "connector/x400/guard.h"
+#include "connector/common/guard.h"
 
 #include "base/error.h"
 #include "base/limits.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Who is calling? Evidence against connectors, and what the operator is told. */
-#include "connector/x400/identify.h"
+#include "connector/x400/profile/identify.h"
 
 #include "base/error.h"
 
@@ -49,7 +49,7 @@ static const char site[] =
 
 struct fixture {
     struct directory *directory;
-    struct x400_stack_profile stack;
+    struct connector_stack_profile stack;
     struct x400_profile profile;
 };
 
@@ -65,7 +65,7 @@ static void load(struct fixture *f, const char *connector)
     assert_non_null(o);
     x400_profile_load(&f->profile, f->directory, o,
                       directory_find(f->directory, CONFIGURATION "cn=Servers/cn=S"), &own);
-    x400_stack_profile_load(&f->stack, directory_find(f->directory, f->profile.stack_dn));
+    connector_stack_profile_load(&f->stack, directory_find(f->directory, f->profile.stack_dn));
 }
 
 static int set_up(void **state)

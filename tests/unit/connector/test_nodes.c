@@ -4,7 +4,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
-#include "connector/x400/internal.h"
+#include "connector/x400/state/state.h"
 #include "mta/accept/inbound.h"
 #include "mta/send/outbound.h"
 #include "mta/spool/row_cache.h"

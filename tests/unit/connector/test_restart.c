@@ -4,7 +4,7 @@
 #include "trio.h"
 
 #include "base/error.h"
-#include "connector/x400/guard.h"
+#include "connector/common/guard.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

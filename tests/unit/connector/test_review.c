@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* After a large revocation list is renewed, associations are reviewed one by one. One whose turn
  * has not come yet must not carry another message of a revoked peer. */
-#include "connector/x400/internal.h"
-#include "connector/x400/trust_source.h"
+#include "connector/common/trust_source.h"
+#include "connector/x400/state/state.h"
 #include "trio.h"
 
 #include <setjmp.h>

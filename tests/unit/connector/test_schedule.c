@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Selected times, in the local time of a zone with daylight saving: what they say, and what the
  * connector does. The zone is given by its rules, so that no zone database is needed. */
-#include "connector/x400/schedule.h"
+#include "connector/common/schedule.h"
 #include "pair.h"
 
 #include "base/error.h"
@@ -39,7 +39,7 @@ static bool brute(const struct conf_week *week, int64_t wall_ms)
 /* Ten days, minute by minute, must be what is said at the few moments at which it is looked. */
 static void check_days(const char *text, int64_t from)
 {
-    struct x400_times times = {.open = false};
+    struct schedule_cache times = {.open = false};
     struct conf_week week;
     char why[CONF_WEEK_WHY];
     unsigned looks = 0;
@@ -47,7 +47,7 @@ static void check_days(const char *text, int64_t from)
 
     assert_true(conf_week_parse(text, &week, why));
     for (int64_t t = from; t < from + 240 * (int64_t)HOUR; t += MINUTE) {
-        if (x400_times_are_open(&times, &week, t) != brute(&week, t))
+        if (schedule_is_open(&times, &week, t) != brute(&week, t))
             fail_msg("%s is wrong at %lld", text, (long long)t);
         assert_true(times.from <= t && t < times.until);
         looks += times.until != until;
@@ -74,7 +74,7 @@ static void test_both_changes_of_the_clock(void **state)
 /* The hour that does not exist is not waited for, the one that comes twice counts twice. */
 static void test_the_odd_hours(void **state)
 {
-    struct x400_times times = {.open = false};
+    struct schedule_cache times = {.open = false};
     struct conf_week week;
     char why[CONF_WEEK_WHY];
     unsigned minutes = 0;
@@ -82,23 +82,23 @@ static void test_the_odd_hours(void **state)
     (void)state;
     assert_true(conf_week_parse("sun 02:00-03:00", &week, why));
     for (int64_t t = spring; t < spring + 48 * HOUR; t += MINUTE)
-        minutes += x400_times_are_open(&times, &week, t);
+        minutes += schedule_is_open(&times, &week, t);
     assert_int_equal(minutes, 0);
     for (int64_t t = autumn; t < autumn + 48 * HOUR; t += MINUTE)
-        minutes += x400_times_are_open(&times, &week, t);
+        minutes += schedule_is_open(&times, &week, t);
     assert_int_equal(minutes, 120);
 }
 
 static void test_clock_set_back(void **state)
 {
-    struct x400_times times = {.open = false};
+    struct schedule_cache times = {.open = false};
     struct conf_week week;
     char why[CONF_WEEK_WHY];
 
     (void)state;
     assert_true(conf_week_parse("sun", &week, why));
-    assert_true(x400_times_are_open(&times, &week, spring + 30 * (int64_t)HOUR));
-    assert_false(x400_times_are_open(&times, &week, spring));
+    assert_true(schedule_is_open(&times, &week, spring + 30 * (int64_t)HOUR));
+    assert_false(schedule_is_open(&times, &week, spring));
 }
 
 /* ---- what the connector does ----------------------------------------------------------------- */

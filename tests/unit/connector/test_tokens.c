@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A bind token counts once, however many there are and however far the disk is behind. */
 #include "base/error.h"
-#include "connector/x400/replay.h"
+#include "connector/x400/state/used_tokens.h"
 #include "pair.h"
 #include "store/fetch.h"
 

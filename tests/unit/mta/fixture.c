@@ -3,7 +3,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
-#include "connector/x400/next_hop.h"
+#include "connector/x400/profile/next_hop.h"
 #include "memory_store/engine.h"
 #include "memory_store/shared.h"
 #include "mta/spool/row_cache.h"

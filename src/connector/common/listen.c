@@ -1,0 +1,486 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The sockets on which stacks listen. An address may appear later, for example when a cluster moves
+ * it here or IPv6 becomes ready after boot, and a port may still be in use. So a socket that cannot
+ * be opened is retried, and the status shows the problem meanwhile.
+ *
+ * Several stacks may share an address and port. Then one of them has the socket, and the called
+ * T-selector decides which stack answers. */
+#include "connector/x400/state/state.h"
+
+#include "base/error.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+enum { AGAIN_MS = 1000 };
+
+static void incoming(void *ctx, struct io_conn *conn, const struct io_addr *remote,
+                     const struct io_addr *local)
+{
+    struct x400_listener *l = ctx;
+
+    x400_assoc_incoming(l->stack, conn, remote, local);
+}
+
+static void accept_failed(void *ctx, const char *text)
+{
+    struct x400_listener *l = ctx;
+    struct x400 *x = l->stack->x;
+
+    if (guard_may_tell(x->guard, x400_now(x)))
+        LOG_EVENT(x->log, x400_wall(x), EVENT_ACCEPT_FAILED, EV_STR("local", l->text),
+                  EV_STR("detail", text));
+}
+
+/* ---- one address ----------------------------------------------------------------------------- */
+
+static void tell_failed(const struct x400_listener *l)
+{
+    const struct x400 *x = l->stack->x;
+
+    LOG_EVENT(x->log, x400_wall(x), EVENT_STACK_LISTEN_FAILED, EV_STR("stack", l->stack->dn),
+              EV_STR("local", l->text), EV_STR("detail", l->why));
+}
+
+/* A stack that listens on all addresses needs no IPv6 socket on a machine without IPv6. */
+static bool is_not_missed(const struct x400_listener *l, int error)
+{
+    return error == X4_EUNSUPP && l->stack->profile.local_count == 0 &&
+           l->wanted.u.any.sa_family == AF_INET6;
+}
+
+/* ---- one socket for several stacks ----------------------------------------------------------- */
+
+static bool is_every_address(const struct io_addr *a)
+{
+    static const uint8_t none[sizeof(a->u.v6.sin6_addr)];
+
+    return a->u.any.sa_family == AF_INET6 ? memcmp(&a->u.v6.sin6_addr, none, sizeof(none)) == 0
+                                          : a->u.v4.sin_addr.s_addr == INADDR_ANY;
+}
+
+/* Does a socket for the address wide also get calls to a? Not with port 0, which gives each socket
+ * a different port. */
+static bool covers(const struct io_addr *wide, const struct io_addr *a)
+{
+    return io_addr_port(wide) && wide->u.any.sa_family == a->u.any.sa_family &&
+           io_addr_port(wide) == io_addr_port(a) &&
+           (is_every_address(wide) || io_addr_same_host(wide, a));
+}
+
+/* Another listener whose socket gets the calls to this address; NULL: none. */
+static struct x400_listener *who_hears(const struct x400_listener *l)
+{
+    LIST_EACH(it, &l->stack->x->stacks)
+    {
+        LIST_EACH(lt, &LIST_ITEM(it, struct connector_stack, link)->listeners)
+        {
+            struct x400_listener *other = LIST_ITEM(lt, struct x400_listener, link);
+
+            if (other != l && other->io && covers(&other->wanted, &l->wanted))
+                return other;
+        }
+    }
+    return NULL;
+}
+
+/* A socket for all addresses can be opened beside those for single addresses only if these permit
+ * it. They do so just while it is opened, so nothing has changed for them if that fails. True:
+ * there are such sockets. */
+static bool let_in(const struct x400_listener *l, bool let)
+{
+    bool any = false;
+
+    LIST_EACH(it, &l->stack->x->stacks)
+    {
+        LIST_EACH(lt, &LIST_ITEM(it, struct connector_stack, link)->listeners)
+        {
+            const struct x400_listener *other = LIST_ITEM(lt, struct x400_listener, link);
+
+            if (other == l || !other->io || !covers(&l->wanted, &other->wanted))
+                continue;
+            l->stack->x->io->ops->listener_share(other->io, let);
+            any = true;
+        }
+    }
+    return any;
+}
+
+/* Closes the sockets for single addresses: the one for all addresses gets their calls, too. */
+static void take_over(const struct x400_listener *l)
+{
+    LIST_EACH(it, &l->stack->x->stacks)
+    {
+        LIST_EACH(lt, &LIST_ITEM(it, struct connector_stack, link)->listeners)
+        {
+            struct x400_listener *other = LIST_ITEM(lt, struct x400_listener, link);
+
+            if (other == l || !other->io || !covers(&l->wanted, &other->wanted))
+                continue;
+            l->stack->x->io->ops->listener_free(&other->io);
+            other->shares = true;
+        }
+    }
+}
+
+static bool wants(const struct connector_stack *s, const struct io_addr *local)
+{
+    LIST_EACH(it, &s->listeners)
+    {
+        if (covers(&LIST_ITEM(it, struct x400_listener, link)->wanted, local))
+            return true;
+    }
+    return false;
+}
+
+static bool same_tsel(const struct connector_stack *a, const struct connector_stack *b)
+{
+    return slice_eq(connector_selector_slice(&a->profile.called.t),
+                    connector_selector_slice(&b->profile.called.t));
+}
+
+/* An earlier stack with the same address and T-selector, which answers all calls; NULL: none. */
+static const struct connector_stack *who_is_in_front(const struct x400_listener *l)
+{
+    LIST_EACH(it, &l->stack->x->stacks)
+    {
+        const struct connector_stack *s = LIST_ITEM(it, struct connector_stack, link);
+
+        if (s == l->stack)
+            return NULL;
+        if (same_tsel(s, l->stack) && wants(s, &l->wanted))
+            return s;
+    }
+    return NULL;
+}
+
+unsigned connector_stacks_at(struct connector_stack *first, const struct io_addr *local,
+                             struct connector_stack *out[CONNECTOR_STACK_SHARERS])
+{
+    unsigned n = 0;
+
+    out[n++] = first;
+    LIST_EACH(it, &first->x->stacks)
+    {
+        struct connector_stack *s = LIST_ITEM(it, struct connector_stack, link);
+
+        if (s != first && n < CONNECTOR_STACK_SHARERS && wants(s, local))
+            out[n++] = s;
+    }
+    return n;
+}
+
+/* Chooses as the OSI stack does: the stack with that T-selector, else one that accepts any. */
+struct connector_stack *connector_stack_called(struct connector_stack *first,
+                                               const struct io_addr *local, struct slice tsel)
+{
+    struct connector_stack *at[CONNECTOR_STACK_SHARERS], *any = NULL;
+    const unsigned count = connector_stacks_at(first, local, at);
+
+    for (unsigned i = 0; i < count; i++) {
+        const struct slice own = connector_selector_slice(&at[i]->profile.called.t);
+
+        if (slice_present(own) && slice_eq(own, tsel))
+            return at[i];
+        if (!any && !slice_present(own))
+            any = at[i];
+    }
+    return any ? any : first;
+}
+
+/* ---- opening --------------------------------------------------------------------------------- */
+
+static void tell_listening(const struct x400_listener *l)
+{
+    LOG_EVENT(l->stack->x->log, x400_wall(l->stack->x), EVENT_STACK_LISTENING,
+              EV_STR("stack", l->stack->dn), EV_STR("local", l->text));
+}
+
+/* Another stack has the socket. */
+static void share(struct x400_listener *l)
+{
+    const struct connector_stack *other = who_is_in_front(l);
+    char why[CONNECTOR_TEXT] = "";
+
+    if (other)
+        snprintf(why, sizeof(why), "%s has the same address, port and T-selector", other->dn);
+    if (strcmp(why, l->why) != 0 || (!other && !l->shares)) {
+        snprintf(l->why, sizeof(l->why), "%s", why);
+        if (other)
+            tell_failed(l);
+        else
+            tell_listening(l);
+    }
+    l->shares = !other;
+}
+
+/* A failure is logged again only if its reason has changed. */
+static void open_listener(struct x400_listener *l)
+{
+    struct x400 *x = l->stack->x;
+    struct io_listen_params params = {
+        .local = l->wanted,
+        .freebind = l->stack->profile.freebind,
+        .on_incoming = incoming,
+        .on_failed = accept_failed,
+        .ctx = l,
+    };
+    char why[CONNECTOR_TEXT] = "";
+    struct io_addr got;
+    bool told;
+    int error;
+
+    if (who_hears(l)) {
+        share(l);
+        return;
+    }
+    params.shared = is_every_address(&l->wanted) && let_in(l, true);
+    error = x->io->ops->listen(x->io, &params, &l->io, why, sizeof(why));
+    if (params.shared)
+        let_in(l, false);
+    told = strcmp(why, l->why) == 0;
+    if (is_not_missed(l, error))
+        return;
+    if (error) {
+        snprintf(l->why, sizeof(l->why), "%s", why);
+        if (!told)
+            tell_failed(l);
+        l->shares = false;
+        return;
+    }
+    if (params.shared)
+        take_over(l);
+    *l->why = '\0';
+    x->io->ops->listener_addr(l->io, &got);
+    io_addr_print(&got, true, l->text);
+    if (!l->shares)
+        tell_listening(l);
+    l->shares = false;
+}
+
+static void close_listener(struct x400_listener *l)
+{
+    struct x400 *x = l->stack->x;
+
+    if (l->io || l->shares)
+        LOG_EVENT(x->log, x400_wall(x), EVENT_STACK_CLOSED, EV_STR("stack", l->stack->dn),
+                  EV_STR("local", l->text));
+    if (l->io)
+        x->io->ops->listener_free(&l->io);
+    list_remove(&l->link);
+    free(l);
+}
+
+/* ---- those of a stack ------------------------------------------------------------------------ */
+
+static unsigned wanted_addresses(const struct connector_stack_profile *p, struct io_addr *out)
+{
+    unsigned n = p->local_count;
+
+    memcpy(out, p->local, sizeof(*out) * n);
+    if (n == 0) { /* all addresses: IPv6 sockets accept IPv6 only */
+        io_addr_parse("0.0.0.0", p->port, &out[n++]);
+        io_addr_parse("::", p->port, &out[n++]);
+    }
+    return n;
+}
+
+bool connector_listen_address(const struct conf_object *stack, unsigned n,
+                              struct io_listen_params *out)
+{
+    struct io_addr wanted[CONNECTOR_STACK_ADDRESSES + 2];
+    struct connector_stack_profile profile;
+
+    connector_stack_profile_load(&profile, stack);
+    if (n >= wanted_addresses(&profile, wanted))
+        return false;
+    *out = (struct io_listen_params){.local = wanted[n], .freebind = profile.freebind};
+    return true;
+}
+
+static bool same_address(const struct io_addr *a, const struct io_addr *b)
+{
+    return io_addr_same_host(a, b) && io_addr_port(a) == io_addr_port(b) &&
+           a->u.any.sa_family == b->u.any.sa_family;
+}
+
+static struct x400_listener *find_listener(const struct connector_stack *s,
+                                           const struct io_addr *wanted)
+{
+    LIST_EACH(it, &s->listeners)
+    {
+        struct x400_listener *l = LIST_ITEM(it, struct x400_listener, link);
+
+        if (same_address(&l->wanted, wanted))
+            return l;
+    }
+    return NULL;
+}
+
+static struct x400_listener *make_listener(struct connector_stack *s, const struct io_addr *wanted)
+{
+    struct x400_listener *l = calloc(1, sizeof(*l));
+
+    if (!l)
+        return NULL;
+    l->stack = s;
+    l->wanted = *wanted;
+    io_addr_print(wanted, true, l->text);
+    list_push_back(&s->listeners, &l->link);
+    return l;
+}
+
+static void close_unwanted(struct connector_stack *s)
+{
+    struct io_addr wanted[CONNECTOR_STACK_ADDRESSES + 2];
+    const unsigned count = wanted_addresses(&s->profile, wanted);
+
+    LIST_EACH_SAFE(it, &s->listeners)
+    {
+        struct x400_listener *l = LIST_ITEM(it, struct x400_listener, link);
+        bool keep = false;
+
+        for (unsigned i = 0; i < count; i++)
+            keep = keep || same_address(&l->wanted, &wanted[i]);
+        if (!keep)
+            close_listener(l);
+    }
+}
+
+/* True: not all of them could be opened. */
+static bool open_missing(struct connector_stack *s)
+{
+    struct io_addr wanted[CONNECTOR_STACK_ADDRESSES + 2];
+    const unsigned count = wanted_addresses(&s->profile, wanted);
+    bool missing = false;
+
+    for (unsigned i = 0; i < count; i++) {
+        struct x400_listener *l = find_listener(s, &wanted[i]);
+
+        if (!l)
+            l = make_listener(s, &wanted[i]);
+        if (l && !l->io)
+            open_listener(l);
+        missing = missing || !l || *l->why;
+    }
+    return missing;
+}
+
+void x400_listen_no_more(struct connector_stack *s)
+{
+    while (!list_empty(&s->listeners))
+        close_listener(LIST_ITEM(s->listeners.next, struct x400_listener, link));
+}
+
+/* ---- all of them ----------------------------------------------------------------------------- */
+
+void x400_listen(struct x400 *x)
+{
+    bool missing = false;
+
+    if (x->draining || mta_is_inquiry(x->mta))
+        return;
+    LIST_EACH(it, &x->stacks) /* first, because another stack may need the address */
+    {
+        close_unwanted(LIST_ITEM(it, struct connector_stack, link));
+    }
+    LIST_EACH(it, &x->stacks)
+    {
+        missing = open_missing(LIST_ITEM(it, struct connector_stack, link)) || missing;
+    }
+    if (missing)
+        x->io->ops->timer_set(x->listen_timer, AGAIN_MS);
+}
+
+static void try_again(void *ctx)
+{
+    x400_listen(ctx);
+}
+
+int x400_listen_init(struct x400 *x)
+{
+    x->listen_timer = x->io->ops->timer_new(x->io, try_again, x);
+    return x->listen_timer ? X4_OK : X4_ENOMEM;
+}
+
+/* ---- for the API ----------------------------------------------------------------------------- */
+
+json_t *x400_listeners(const struct x400 *x)
+{
+    json_t *list = json_array();
+
+    LIST_EACH(it, &x->stacks)
+    {
+        const struct connector_stack *s = LIST_ITEM(it, struct connector_stack, link);
+
+        LIST_EACH(lt, &s->listeners)
+        {
+            const struct x400_listener *l = LIST_ITEM(lt, struct x400_listener, link);
+
+            if (l->io || l->shares)
+                json_array_append_new(list,
+                                      json_pack("{s:s, s:s}", "stack", s->dn, "local", l->text));
+        }
+    }
+    return list;
+}
+
+static void add_problem(json_t *problems, const struct connector_stack *s,
+                        const struct io_addr *wanted)
+{
+    const struct x400_listener *l = find_listener(s, wanted);
+    char address[IO_ADDR_TEXT];
+
+    if (l && (l->io || l->shares || !*l->why))
+        return;
+    io_addr_print(wanted, true, address);
+    json_array_append_new(problems,
+                          json_pack("{s:s, s:s, s:o}", "kind", "listener", "object", s->dn, "text",
+                                    json_sprintf("does not listen on %s: %s; retrying every second",
+                                                 address, l ? l->why : x4_strerror(X4_ENOMEM))));
+}
+
+void x400_add_problems(const struct x400 *x, json_t *problems)
+{
+    LIST_EACH(it, &x->stacks)
+    {
+        const struct connector_stack *s = LIST_ITEM(it, struct connector_stack, link);
+        struct io_addr wanted[CONNECTOR_STACK_ADDRESSES + 2];
+        const unsigned count =
+            x->draining || mta_is_inquiry(x->mta) ? 0 : wanted_addresses(&s->profile, wanted);
+
+        for (unsigned i = 0; i < count; i++)
+            add_problem(problems, s, &wanted[i]);
+    }
+}
+
+static bool is_here(const struct x400_listener *l)
+{
+    return is_every_address(&l->wanted) || connector_has_address(l->stack->x->io, &l->wanted, true);
+}
+
+json_t *x400_addresses(const struct x400 *x)
+{
+    json_t *list = json_array();
+
+    LIST_EACH(it, &x->stacks)
+    {
+        const struct connector_stack *s = LIST_ITEM(it, struct connector_stack, link);
+
+        LIST_EACH(lt, &s->listeners)
+        {
+            const struct x400_listener *l = LIST_ITEM(lt, struct x400_listener, link);
+            const bool listening = l->io || l->shares;
+            char wanted[IO_ADDR_TEXT];
+
+            if (!listening && !*l->why)
+                continue; /* an address family that this machine lacks */
+            io_addr_print(&l->wanted, true, wanted);
+            json_array_append_new(list,
+                                  json_pack("{s:s, s:s, s:b, s:b, s:s*}", "stack", s->dn, "address",
+                                            listening ? l->text : wanted, "listening", listening,
+                                            "here", is_here(l), "why", listening ? NULL : l->why));
+        }
+    }
+    return list;
+}

@@ -1,0 +1,237 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A key is a digest of the file's name and one of the note's text. So nodes whose files differ
+ * never overwrite each other's notes: each replaces only those that it has taken into account. */
+#include "connector/common/revocation_notes.h"
+
+#include "base/error.h"
+#include "base/json.h"
+#include "connector/x400/state/state.h"
+#include "mta/core/digest.h"
+#include "tls/kept_lists.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#define TOPIC  SLICE_LIT("revocation-lists")
+#define FORMAT "{s:s, s:s}"
+
+enum {
+    KEY_LEN = LIST_NOTES_KEY - 1,
+    HALF = KEY_LEN / 2,
+    KNOWN_MAX = 1024 * KEY_LEN,
+    PEM_MAX = 8 * TLS_KEPT_WHOLE,
+};
+
+struct list_commit {
+    struct x400 *x;
+    struct list_notes *notes; /* NULL: they are gone, and perhaps x too */
+};
+
+static bool put_digest(struct slice text, char *half)
+{
+    uint8_t digest[MTA_DIGEST];
+
+    if (mta_digest_of(&text, 1, digest) != X4_OK)
+        return false;
+    for (size_t i = 0; i < HALF / 2; i++)
+        snprintf(half + 2 * i, 3, "%02x", digest[i]);
+    return true;
+}
+
+static bool is_known(const struct list_notes *n, struct slice key)
+{
+    for (size_t at = 0; at < n->known.len; at += KEY_LEN) {
+        if (slice_eq(slice_sub(buf_view(&n->known), at, KEY_LEN), key))
+            return true;
+    }
+    return false;
+}
+
+/* ---- reading --------------------------------------------------------------------------------- */
+
+struct recall {
+    struct list_notes *notes;
+    struct buf found; /* keys */
+};
+
+static bool recall_one(void *ctx, const struct store_note *note)
+{
+    struct recall *r = ctx;
+    const char *whole, *heads;
+    json_t *json;
+
+    if (note->key.len != KEY_LEN)
+        return true;
+    buf_slice(&r->found, note->key);
+    if (is_known(r->notes, note->key))
+        return true;
+    json = x4_json_parse(note->json);
+    if (json && !json_unpack(json, FORMAT, "whole", &whole, "heads", &heads))
+        tls_lists_read(&r->notes->recalled, slice_str(whole), slice_str(heads));
+    json_decref(json);
+    return true;
+}
+
+static void end_recall(struct recall *r, int error)
+{
+    struct list_notes *n = r->notes;
+
+    n->is_read = !error || error == X4_ENOTFOUND;
+    buf_free(n->is_read ? &n->known : &r->found);
+    if (n->is_read)
+        n->known = r->found;
+}
+
+static void fetched(void *ctx, int result, struct store_notes notes)
+{
+    struct list_notes *n = ctx;
+    struct recall r = {.notes = n};
+
+    buf_init(&r.found, KNOWN_MAX);
+    for (size_t i = 0; i < notes.count; i++)
+        recall_one(&r, &notes.note[i]);
+    end_recall(&r, result);
+    if (!result && (n->recalled || n->is_due || n->list_changes != n->x->node.list_changes))
+        n->x->io->ops->timer_set(n->x->files_timer, 0);
+}
+
+static void read_notes(struct list_notes *n, const char *prefix)
+{
+    struct store *store = mta_store(n->x->mta);
+    struct store_note_range range = {.topic = TOPIC, .first = slice_str(prefix)};
+    struct recall r = {.notes = n};
+    char last[LIST_NOTES_KEY];
+
+    snprintf(last, sizeof(last), "%.*sz", HALF, prefix);
+    range.last = slice_str(last);
+    n->list_changes = n->x->node.list_changes;
+    n->is_read = false;
+    if (n->x->starting) {
+        buf_init(&r.found, KNOWN_MAX);
+        end_recall(&r, store_scan_notes(store, &range, recall_one, &r));
+    } else {
+        (void)store_fetch_notes(store, &range, fetched, n, &n->fetch); /* or at the next call */
+    }
+}
+
+bool list_notes_recall(struct x400 *x, struct list_notes *n, const char *path)
+{
+    const bool are_current = n->is_read && n->list_changes == x->node.list_changes;
+    char prefix[LIST_NOTES_KEY];
+
+    n->x = x;
+    if (!are_current && !n->commit && !n->fetch && put_digest(slice_str(path), prefix))
+        read_notes(n, prefix);
+    return n->recalled != NULL;
+}
+
+void list_notes_tried(struct list_notes *n)
+{
+    tls_bundle_free(&n->recalled);
+    n->is_due = true;
+}
+
+/* ---- writing --------------------------------------------------------------------------------- */
+
+/* NULL: out of memory. */
+static char *text_of(const struct tls_bundle *lists)
+{
+    struct buf whole, heads;
+    json_t *json = NULL;
+    char *text;
+
+    buf_init(&whole, PEM_MAX);
+    buf_init(&heads, PEM_MAX);
+    if (tls_lists_write(lists, &whole, &heads))
+        json = json_pack(FORMAT, "whole", buf_cstr(&whole), "heads", buf_cstr(&heads));
+    text = json ? json_dumps(json, JSON_COMPACT) : NULL;
+    json_decref(json);
+    buf_free(&whole);
+    buf_free(&heads);
+    return text;
+}
+
+static void delete_known(struct store_txn *txn, const struct list_notes *n)
+{
+    for (size_t at = 0; at < n->known.len; at += KEY_LEN)
+        store_delete_note(txn, TOPIC, slice_sub(buf_view(&n->known), at, KEY_LEN));
+}
+
+static void committed(void *ctx, int result)
+{
+    struct list_commit *commit = ctx;
+    struct list_notes *n = commit->notes;
+    struct x400 *x = commit->x;
+
+    free(commit);
+    if (!n)
+        return;
+    n->commit = NULL;
+    if (result == X4_OK) {
+        buf_reset(&n->known);
+        buf_text(&n->known, n->own);
+        if (n->is_due ||
+            n->list_changes != x->node.list_changes) /* they have had to wait for this */
+            x->io->ops->timer_set(x->files_timer, 0);
+    } else {
+        *n->own = '\0';
+        n->is_due = true;
+    }
+}
+
+/* False: out of memory. */
+static bool replace_known(struct x400 *x, struct list_notes *n, const struct store_note *note)
+{
+    struct store_txn *txn = store_begin(mta_store(x->mta));
+
+    n->commit = txn ? malloc(sizeof(*n->commit)) : NULL;
+    if (!n->commit) {
+        store_abandon(&txn);
+        return false;
+    }
+    *n->commit = (struct list_commit){x, n};
+    delete_known(txn, n);
+    store_put_note(txn, note);
+    store_notify(txn, STORE_NOTIFY_NOTE, 0, LIST_NOTES_NOTIFICATION);
+    store_commit(&txn, committed, n->commit);
+    return true;
+}
+
+void list_notes_keep(struct x400 *x, struct list_notes *n, const char *path,
+                     const struct tls_bundle *in_use)
+{
+    char key[LIST_NOTES_KEY], *text;
+
+    if (!n->is_due || !in_use || !n->is_read || n->recalled || n->commit)
+        return;
+    text = text_of(in_use);
+    if (text && put_digest(slice_str(path), key) && put_digest(slice_str(text), key + HALF) &&
+        (strcmp(key, n->own) == 0 || is_known(n, slice_str(key)) ||
+         replace_known(x, n,
+                       &(struct store_note){TOPIC, slice_str(key), INT64_MAX, slice_str(text)}))) {
+        memcpy(n->own, key, sizeof(key));
+        n->is_due = false;
+    }
+    conf_json_text_free(text);
+}
+
+void list_notes_delete(struct x400 *x, const struct list_notes *n)
+{
+    struct store_txn *txn = n->known.len || *n->own ? store_begin(mta_store(x->mta)) : NULL;
+
+    if (!txn)
+        return;
+    delete_known(txn, n);
+    if (*n->own)
+        store_delete_note(txn, TOPIC, slice_str(n->own));
+    store_commit(&txn, NULL, NULL);
+}
+
+void list_notes_free(struct list_notes *n)
+{
+    if (n->commit)
+        n->commit->notes = NULL;
+    store_cancel_note_fetch(&n->fetch);
+    tls_bundle_free(&n->recalled);
+    buf_free(&n->known);
+}

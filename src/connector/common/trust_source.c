@@ -1,0 +1,238 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "connector/common/trust_source.h"
+
+#include "connector/x400/x400.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+const struct trust_kind_entry trust_kinds[TRUST_KINDS] = {
+    [TRUST_ANCHORS] = {"trust-anchors", NULL, TLS_CERTIFICATES, TLS_CHECK_CHAIN},
+    [TRUST_PINS] = {"remote-certificates", NULL, TLS_CERTIFICATES, TLS_CHECK_PIN},
+    [TRUST_LISTS] = {"revocation-lists", NULL, TLS_REVOCATIONS, TLS_CHECK_LIST},
+    [TRUST_OWN] = {"certificate", "private-key", TLS_IDENTITY, TLS_CHECK_OWN},
+    [TRUST_CLIENT] = {"client-certificate", "client-private-key", TLS_IDENTITY, TLS_CHECK_OWN},
+};
+
+struct trust_source trust_source_of(const struct conf_object *o, enum trust_kind kind)
+{
+    const struct trust_kind_entry *k = &trust_kinds[kind];
+    const char *path =
+        o && conf_attribute_find(o->class_, k->attribute) ? conf_str(o, k->attribute) : NULL;
+    const char *key = path && k->key_attribute ? conf_str(o, k->key_attribute) : NULL;
+    const char *passphrase = path && k->key_attribute ? conf_str(o, "passphrase-file") : NULL;
+
+    return (struct trust_source){.kind = kind,
+                                 .path = path,
+                                 .key = key ? key : "",
+                                 .passphrase = passphrase ? passphrase : ""};
+}
+
+bool trust_source_is_same(struct trust_source a, struct trust_source b)
+{
+    return a.kind == b.kind && a.path && b.path && strcmp(a.path, b.path) == 0 &&
+           strcmp(a.key, b.key) == 0 && strcmp(a.passphrase, b.passphrase) == 0;
+}
+
+uint64_t trust_source_stamp(struct io *io, const struct trust_source *s)
+{
+    return io->ops->file_stamp(io, s->path) + (*s->key ? io->ops->file_stamp(io, s->key) : 0) +
+           (*s->passphrase ? io->ops->file_stamp(io, s->passphrase) : 0);
+}
+
+static const char *read_file(void *ctx, const char *path, struct buf *out)
+{
+    struct io *io = ctx;
+
+    return io->ops->file_read(io, path, out);
+}
+
+bool trust_source_read(struct io *io, const struct trust_source *s, struct tls_texts *out,
+                       char problem[TRUST_TEXT])
+{
+    const struct tls_source source = {.content = trust_kinds[s->kind].content,
+                                      .path = s->path,
+                                      .key = s->key,
+                                      .passphrase = s->passphrase,
+                                      .read = read_file,
+                                      .ctx = io};
+    const char *failed = NULL, *why = tls_texts_read(&source, out, &failed);
+    const char *further = failed == s->key ? "its private-key" : "its passphrase-file";
+
+    if (why)
+        snprintf(problem, TRUST_TEXT, "%s: %s", failed == s->path ? "not read" : further, why);
+    return !why;
+}
+
+static bool is_called_from(const struct directory *d, const struct conf_object *stack)
+{
+    for (const struct conf_object *o = NULL; (o = directory_next(d, CONF_CONNECTOR, o)) != NULL;) {
+        if (conf_enum(o, "tls") != CONF_TLS_OFF && directory_follow(d, o, "stack") == stack)
+            return true;
+    }
+    return false;
+}
+
+void trust_set_duties(const struct directory *d, const struct conf_object *stack,
+                      enum trust_kind kind, struct tls_trial *trial)
+{
+    trial->only_1_3 = !conf_bool(stack, "allow-tls12");
+    trial->answers = kind == TRUST_OWN && conf_enum(stack, "tls") != CONF_TLS_OFF;
+    trial->calls = kind == TRUST_CLIENT || (!trust_source_of(stack, TRUST_CLIENT).path &&
+                                            (trial->answers || is_called_from(d, stack)));
+}
+
+const char *trust_effect(const struct tls_bundle *in_use, const struct tls_outcome *outcome)
+{
+    if (outcome->lacks_newer)
+        return "peers that only the newer list revokes are admitted";
+    return in_use ? "what was read before stays in use" : "associations that need it fail";
+}
+
+json_t *trust_source_json(const struct conf_object *user, const struct trust_source *s,
+                          const struct tls_bundle *in_use, const char *problem)
+{
+    const int64_t ends = in_use ? tls_bundle_ends(in_use) : INT64_MAX;
+
+    return json_pack("{s:s, s:s, s:s, s:b, s:o*, s:s*}", "object", user->dn, "attribute",
+                     trust_kinds[s->kind].attribute, "file", s->path, "in-use", in_use != NULL,
+                     "ends-ms", ends == INT64_MAX ? NULL : json_integer(ends), "problem",
+                     *problem ? problem : NULL);
+}
+
+/* ---- trying them beforehand, for a change of the configuration and for x400d -t -------------- */
+
+struct survey {
+    struct io *io;
+    const struct directory *directory;
+    const struct conf_object *server;
+    json_t *files;
+    struct trust_read_ahead *large;
+};
+
+/* NULL: problem says why. A large file is parsed once, however many name it. */
+static struct tls_bundle *load(struct survey *v, const struct trust_source *s,
+                               char problem[TRUST_TEXT])
+{
+    struct trust_read_ahead *a = v->large;
+    struct tls_texts texts;
+
+    while (a && !trust_source_is_same(a->source, *s))
+        a = a->next;
+    if (!a) {
+        const uint64_t stamp = trust_source_stamp(v->io, s);
+
+        if (!trust_source_read(v->io, s, &texts, problem))
+            return NULL;
+        a = texts.text.len > TRUST_LARGE ? malloc(sizeof(*a)) : NULL;
+        if (!a)
+            return tls_texts_parse(&texts, problem);
+        *a = (struct trust_read_ahead){.next = v->large, .source = *s, .stamp = stamp};
+        a->bundle = tls_texts_parse(&texts, a->problem);
+        v->large = a;
+    }
+    memcpy(problem, a->problem, TRUST_TEXT);
+    return tls_bundle_ref(a->bundle);
+}
+
+void trust_read_ahead_free(struct trust_read_ahead **ahead)
+{
+    while (*ahead) {
+        struct trust_read_ahead *a = *ahead;
+
+        *ahead = a->next;
+        tls_bundle_free(&a->bundle);
+        free(a);
+    }
+}
+
+static bool is_of_server(const struct survey *v, const struct conf_object *o)
+{
+    if (o->class_->id == CONF_CONNECTOR)
+        o = directory_follow(v->directory, o, "stack");
+    return o->class_->id == CONF_STACK &&
+           directory_above(v->directory, o, CONF_SERVER) == v->server;
+}
+
+/* What is wrong with it is told when its own turn comes. */
+static struct tls_bundle *read_quietly(struct survey *v, const struct conf_object *o,
+                                       enum trust_kind kind)
+{
+    const struct trust_source s = trust_source_of(o, kind);
+    char problem[TRUST_TEXT];
+
+    return s.path ? load(v, &s, problem) : NULL;
+}
+
+static json_t *try_source(struct survey *v, const struct conf_object *o,
+                          const struct trust_source *s)
+{
+    const bool is_identity = trust_kinds[s->kind].content == TLS_IDENTITY;
+    char problem[TRUST_TEXT] = "";
+    struct tls_bundle *offered = load(v, s, problem), *taken = NULL;
+    struct tls_bundle *anchors =
+        is_identity || s->kind == TRUST_LISTS ? read_quietly(v, o, TRUST_ANCHORS) : NULL;
+    struct tls_bundle *lists = is_identity ? read_quietly(v, o, TRUST_LISTS) : NULL;
+    struct tls_trial trial = {.now_ms = v->io->ops->wall(v->io),
+                              .anchors = anchors,
+                              .revocations = lists,
+                              .issuers = anchors};
+    struct tls_outcome outcome = {.finding = TLS_SOUND};
+    json_t *file;
+
+    if (is_identity)
+        trust_set_duties(v->directory, o, s->kind, &trial);
+    if (offered)
+        taken = tls_renew(offered, NULL, &trial, &outcome);
+    file = trust_source_json(o, s, taken, outcome.finding >= TLS_UNFIT ? outcome.text : problem);
+    if (outcome.finding == TLS_REMARKABLE)
+        json_object_set_new(file, "remark", json_string(outcome.text));
+    json_object_set_new(file, "effect",
+                        json_string(is_identity ? "a better one that is in use stays until the "
+                                                  "next start"
+                                                : "associations that need it will fail"));
+    tls_bundle_free(&offered);
+    tls_bundle_free(&taken);
+    tls_bundle_free(&anchors);
+    tls_bundle_free(&lists);
+    return file;
+}
+
+static void try_object(void *ctx, enum directory_change change, const struct conf_object *before,
+                       const struct conf_object *o)
+{
+    struct survey *v = ctx;
+
+    if (change == DIRECTORY_REMOVED || !is_of_server(v, o))
+        return;
+    for (enum trust_kind kind = 0; kind < TRUST_KINDS; kind++) {
+        const struct trust_source s = trust_source_of(o, kind);
+
+        if (s.path && !trust_source_is_same(s, trust_source_of(before, kind)))
+            json_array_append_new(v->files, try_source(v, o, &s));
+    }
+}
+
+static void try_class(struct survey *v, enum conf_class_id id)
+{
+    for (const struct conf_object *o = NULL; (o = directory_next(v->directory, id, o)) != NULL;)
+        try_object(v, DIRECTORY_ADDED, NULL, o);
+}
+
+json_t *trust_try_files(struct io *io, const struct directory *before, const struct directory *d,
+                        const struct conf_object *server, struct trust_read_ahead **ahead)
+{
+    struct survey v = {.io = io, .directory = d, .server = server, .files = json_array()};
+
+    if (before) {
+        directory_diff(before, d, try_object, &v);
+    } else {
+        try_class(&v, CONF_STACK);
+        try_class(&v, CONF_CONNECTOR);
+    }
+    if (ahead)
+        *ahead = v.large;
+    else
+        trust_read_ahead_free(&v.large);
+    return v.files;
+}

@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Where the configuration says that certificates, keys and revocation lists are, and reading them
+ * from there. */
+#pragma once
+
+#include "conf/directory.h"
+#include "io/io.h"
+#include "tls/renewal.h"
+#include "tls/source.h"
+
+enum {
+    TRUST_TEXT = 2 * TLS_TEXT,
+    TRUST_LARGE = 256 * 1024, /* a revocation list of this size takes 10 ms to parse */
+};
+
+enum trust_kind { TRUST_OWN, TRUST_CLIENT, TRUST_ANCHORS, TRUST_PINS, TRUST_LISTS, TRUST_KINDS };
+
+struct trust_kind_entry {
+    const char *attribute;
+    const char *key_attribute; /* NULL: it is no identity */
+    enum tls_content content;
+    enum tls_check needed_for;
+};
+extern const struct trust_kind_entry trust_kinds[TRUST_KINDS];
+
+struct trust_source {
+    enum trust_kind kind;
+    const char *path;             /* NULL: the object names none */
+    const char *key, *passphrase; /* further files of an identity, or "" */
+};
+
+/* A large file that was parsed while a change of the configuration was prepared. */
+struct trust_read_ahead {
+    struct trust_read_ahead *next;
+    struct trust_source source; /* borrows from the new directory */
+    uint64_t stamp;
+    struct tls_bundle *bundle; /* NULL: see problem */
+    char problem[TRUST_TEXT];
+};
+
+/* o may be NULL. */
+struct trust_source trust_source_of(const struct conf_object *o, enum trust_kind kind);
+bool trust_source_is_same(struct trust_source a, struct trust_source b);
+/* Changes whenever one of its files does. */
+uint64_t trust_source_stamp(struct io *io, const struct trust_source *s);
+/* False: problem says why. Otherwise tls_texts_parse() must follow. */
+bool trust_source_read(struct io *io, const struct trust_source *s, struct tls_texts *out,
+                       char problem[TRUST_TEXT]);
+/* Tells the trial what the stack needs an identity of that kind for. */
+void trust_set_duties(const struct directory *d, const struct conf_object *stack,
+                      enum trust_kind kind, struct tls_trial *trial);
+/* What it means that a file is not in use, for event 20364. */
+const char *trust_effect(const struct tls_bundle *in_use, const struct tls_outcome *outcome);
+/* A CertificateFile of the API. */
+json_t *trust_source_json(const struct conf_object *user, const struct trust_source *s,
+                          const struct tls_bundle *in_use, const char *problem);

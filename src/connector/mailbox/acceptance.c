@@ -1,0 +1,61 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "connector/mailbox/acceptance.h"
+
+#include "mta/config/restrictions.h"
+#include "mta/work/lookups.h"
+
+enum condition { AWAY, FULL, DISABLED, CONDITIONS }; /* as the values of deputy-when */
+
+static bool is_away(const struct conf_object *o, int64_t now_ms)
+{
+    int64_t from, until;
+
+    return !(conf_time(o, "away-from", false, &from) && now_ms < from) &&
+           !(conf_time(o, "away-until", true, &until) && now_ms >= until);
+}
+
+/* Sets the verdict if a condition holds; one for which there is a deputy comes first. */
+static void test_conditions(struct mta_lookups *lookups, const struct conf_object *o,
+                            struct mta_verdict *v)
+{
+    static const char *const texts[CONDITIONS] = {[AWAY] = "the recipient is away",
+                                                  [FULL] = "the mailbox is full",
+                                                  [DISABLED] = "the mailbox is disabled"};
+    struct mta *mta = lookups->mta;
+    const char *deputy = conf_str(o, "deputy");
+    const unsigned when = deputy ? conf_flags(o, "deputy-when") : 0;
+    const int64_t quota = conf_int(o, "quota");
+    const bool holds[CONDITIONS] = {[AWAY] = (when & 1u << AWAY) && is_away(o, mta_wall(mta)),
+                                    [FULL] = quota && mta_lookup_is_full(lookups, o->dn, quota),
+                                    [DISABLED] = !conf_bool(o, "enabled")};
+
+    for (int c = DISABLED; c >= AWAY && !v->deputy; c--) {
+        const bool deputizes = when & 1u << c;
+
+        if (holds[c] && (deputizes || v->delivered))
+            *v = (struct mta_verdict){
+                .reason = MTS_UNABLE_TO_TRANSFER,
+                .diagnostic = MTS_RECIPIENT_UNAVAILABLE,
+                .text = texts[c],
+                .deputy = deputizes ? conf_party_address(mta_directory(mta), o, deputy) : NULL,
+            };
+    }
+}
+
+int mailbox_screen(struct mta_lookups *lookups, const struct conf_object *o,
+                   const struct mts_envelope *envelope, struct mta_verdict *v)
+{
+    const enum mta_permission permission =
+        envelope ? mta_permission(lookups->mta, o, envelope) : MTA_PERMITTED;
+
+    *v = (struct mta_verdict){.delivered = true};
+    if (permission == MTA_PERMITTED) {
+        test_conditions(lookups, o, v);
+        return lookups->error;
+    }
+    *v = (struct mta_verdict){.reason = MTS_RESTRICTED_DELIVERY,
+                              .diagnostic = MTS_NO_DIAGNOSTIC,
+                              .text = "the recipient does not accept messages from this sender",
+                              .detail = mta_permission_text(permission)};
+    return permission == MTA_PERMISSION_NOMEM ? X4_ENOMEM : X4_OK;
+}

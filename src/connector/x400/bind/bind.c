@@ -1,0 +1,527 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "connector/common/guard_blocks.h"
+#include "connector/x400/state/state.h"
+
+#include "base/error.h"
+#include "base/limits.h"
+
+#include <stdio.h>
+
+enum {
+    IDLE_MS = 3 * 1000, /* after this, it may be released to make room for another one */
+};
+
+int x400_bind_build(struct x400 *x, const struct x400_profile *p, enum p1_credentials kind,
+                    bool roomy, struct buf *out)
+{
+    struct p1_bind bind = {.credentials = kind, .mta_name = slice_str(p->local_name)};
+    struct buf strong;
+    int error;
+
+    if (!p->strong) {
+        bind.password = p->local_password ? slice_str(p->local_password) : SLICE_LIT("");
+        return p1_bind_build(&bind, out);
+    }
+    buf_init(&strong, LIMIT_CN_USER_DATA);
+    error = x400_strong_sign(x, p, roomy && conf_bool(p->object, "send-certificate"), &strong);
+    bind.credentials = P1_CREDENTIALS_STRONG;
+    bind.strong = buf_view(&strong);
+    if (!error)
+        error = p1_bind_build(&bind, out);
+    buf_free(&strong);
+    return error;
+}
+
+void x400_bound(struct x400_assoc *a, const struct stack_open *open)
+{
+    const struct x400_connector *c = a->connector;
+
+    a->state = X400_OPEN;
+    if (!a->initiator && guard_bound(a->x->guard, &a->ticket))
+        x400_block_delete(a);
+    a->mode = open->mode;
+    a->two_way = open->two_way_alternate;
+    a->checkpoint_kib = stack_checkpoint_kib(a->stack);
+    a->window = stack_window(a->stack);
+    a->opened_ms = x400_wall(a->x);
+    a->bound_at = x400_now(a->x);
+    LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_ASSOCIATION_OPENED,
+              EV_INT("association", a->number), EV_STR("connector", c->dn),
+              EV_STR("direction", a->initiator ? "outgoing" : "incoming"),
+              EV_STR("peer", a->peer_text), EV_STR("local", a->local_text),
+              EV_STR("mode", x400_mode_name(a->mode)),
+              EV_STR("dialogue", a->two_way ? "two-way alternate" : "monologue"),
+              EV_INT("checkpoint", a->checkpoint_kib), EV_INT("window", a->window));
+    x400_tls_tell_open(a);
+    if (a->signer)
+        x400_strong_tell_open(a);
+    x400_recover_opened(a, open->recover != NULL);
+}
+
+/* ---- callers --------------------------------------------------------------------------------- */
+
+struct judgement {
+    struct x400_connector *connector;     /* of the caller, or NULL */
+    unsigned fitness;                     /* of this connector */
+    struct x400_connector *nearest;       /* the one with the fewest mismatches */
+    unsigned mismatches;                  /* of the nearest */
+    struct buf candidates;                /* rejected connectors, with reasons */
+    struct x400_connector *but_for_tls;   /* one that only TLS or the certificate rules out */
+    struct tls_verdict tls;               /* why */
+    struct x400_connector *but_for_proof; /* likewise for strong authentication */
+    struct x400_proof disproof;
+    struct x400_proof proof; /* that connector has accepted, if it is strong */
+};
+
+static unsigned weight(unsigned mismatches)
+{
+    return (unsigned)__builtin_popcount(mismatches);
+}
+
+static unsigned incoming(const struct x400_connector *c)
+{
+    unsigned n = 0;
+
+    LIST_EACH(it, &c->associations)
+    {
+        const struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, in_connector);
+
+        n += !a->initiator && a->state == X400_OPEN;
+    }
+    return n;
+}
+
+unsigned x400_incoming_limit(const struct x400_connector *c)
+{
+    return c->profile.max_associations + c->profile.urgent_associations;
+}
+
+/* A peer may have several connectors, for example one for each protocol or T-selector. Its call
+ * goes to the one that can accept it and fits it best. The most important criterion comes first. */
+static unsigned fitness(const struct x400_connector *c, const struct x400_evidence *e)
+{
+    const struct x400_profile *p = &c->profile;
+    const bool wanted[] = {
+        p->enabled && p->schedule != CONF_NEVER,
+        p->two_way || !e->two_way,
+        incoming(c) < x400_incoming_limit(c),
+        p->mode == e->mode,
+        p->two_way == e->two_way,
+        x400_calls_as_configured(p, e),
+    };
+    unsigned sum = 1;
+
+    for (size_t i = 0; i < sizeof(wanted) / sizeof(wanted[0]); i++)
+        sum = sum * 2 + wanted[i];
+    return sum;
+}
+
+/* Of connectors that fit equally well, the first one is chosen. */
+static void prefer(struct judgement *j, struct x400_connector *c, const struct x400_evidence *e)
+{
+    const unsigned fit = fitness(c, e);
+
+    if (j->connector && fit <= j->fitness)
+        return;
+    j->connector = c;
+    j->fitness = fit;
+}
+
+/* A wrong name or pin may only mean that it is the peer of another connector: any other reason says
+ * more. */
+static bool passes_tls(const struct x400_assoc *a, struct x400_connector *c, struct judgement *j)
+{
+    struct tls_verdict verdict;
+
+    if (x400_tls_admits(a, &c->profile, &verdict))
+        return true;
+    if (!j->but_for_tls || j->tls.failed == TLS_CHECK_NAME || j->tls.failed == TLS_CHECK_PIN) {
+        j->but_for_tls = c;
+        j->tls = verdict;
+    }
+    return false;
+}
+
+static bool is_named(const struct x400_connector *c, const struct p1_bind *bind)
+{
+    return p1_name_equal(bind->mta_name, slice_str(c->profile.remote_name), false);
+}
+
+/* Only for a caller that fits otherwise: strangers cost no signature check. */
+static void prefer_if_proven(struct judgement *j, struct x400_connector *c,
+                             const struct x400_evidence *e)
+{
+    struct x400_proof proof;
+
+    if (!x400_strong_verify(c->x, &c->profile, e->bind, &proof)) {
+        if (!j->but_for_proof || is_named(c, e->bind)) {
+            j->but_for_proof = c;
+            j->disproof = proof;
+        }
+        return;
+    }
+    prefer(j, c, e);
+    tls_bundle_free(j->connector == c ? &j->proof.signer : &proof.signer);
+    if (j->connector == c)
+        j->proof = proof;
+}
+
+static void judge(struct x400_assoc *a, const struct x400_evidence *e, struct judgement *j)
+{
+    LIST_EACH(it, &a->x->connectors)
+    {
+        struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
+        unsigned m;
+
+        if (c->removed)
+            continue;
+        m = x400_mismatches(&c->profile, &a->called->profile, e);
+        if (m & X400_OTHER_STACK)
+            continue;
+        if (m == 0 && !passes_tls(a, c, j))
+            continue;
+        if (m == 0 && c->profile.strong) {
+            prefer_if_proven(j, c, e);
+            continue;
+        }
+        if (m == 0)
+            prefer(j, c, e);
+        if (!j->nearest || weight(m) < weight(j->mismatches)) {
+            j->nearest = c;
+            j->mismatches = m;
+        }
+        if (m) {
+            buf_text(&j->candidates, j->candidates.len ? "; " : "");
+            x400_explain(&c->profile, m, e, &j->candidates);
+        }
+    }
+}
+
+/* The event names what the operator should correct first: the address, then the MTA name, then the
+ * password. */
+static enum event_number event_of(const struct judgement *j)
+{
+    if (!j->nearest || j->mismatches & X400_ADDRESS)
+        return EVENT_NO_CONNECTOR;
+    if (j->mismatches & X400_NAME)
+        return EVENT_UNKNOWN_MTA;
+    if (j->mismatches & X400_PASSWORD)
+        return EVENT_BAD_CREDENTIALS;
+    return EVENT_NO_CONNECTOR;
+}
+
+static void tell_refusal(struct x400_assoc *a, const struct x400_evidence *e,
+                         const struct judgement *j)
+{
+    if (!x400_call_may_tell(a))
+        return;
+    LOG_EVENT(a->x->log, x400_wall(a->x), event_of(j), EV_STR("peer", a->peer_text),
+              EV_STR("local", a->local_text), EV_STR("stack", e->stack_dn),
+              EV_HEX("called-tsel", e->called.tsel), EV_HEX("called-ssel", e->called.ssel),
+              EV_HEX("called-psel", e->called.psel), EV_HEX("calling-tsel", e->calling.tsel),
+              EV_HEX("calling-ssel", e->calling.ssel), EV_HEX("calling-psel", e->calling.psel),
+              EV_SLICE("mta-name", e->bind->mta_name),
+              EV_STR("connector", j->nearest ? j->nearest->dn : NULL),
+              EV_SLICE("candidates", buf_view(&j->candidates)),
+              EV_SLICE("detail", buf_view(&j->candidates)));
+}
+
+/* The reason has been logged already. */
+static void refuse_bind(struct x400_assoc *a, int bind_error)
+{
+    a->refused_here = true;
+    if (bind_error == P1_BIND_AUTHENTICATION_ERROR ||
+        bind_error == P1_BIND_INADEQUATE_CONFIDENTIALITY)
+        x400_call_failed(a);
+    if (a->connector)
+        a->connector->refused++;
+    stack_refuse(a->stack, bind_error, x400_now(a->x));
+}
+
+/* Some MTAs leave idle associations open, by mistake or for later use. When a limit is reached, the
+ * incoming association that has been idle longest is released, and the new one accepted. c: only
+ * associations of this connector; NULL: all. */
+bool x400_make_room(struct x400 *x, const struct x400_connector *c)
+{
+    struct x400_assoc *oldest = NULL;
+
+    LIST_EACH(it, &x->associations)
+    {
+        struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
+        const int64_t idle = x400_now(x) - a->idle_since;
+
+        if (a->initiator || a->state != X400_OPEN || (c && a->connector != c) || a->pending ||
+            !stack_is_idle(a->stack) || stack_is_unfinished(a->stack) || idle < IDLE_MS ||
+            (oldest && oldest->idle_since <= a->idle_since))
+            continue;
+        oldest = a;
+    }
+    if (!oldest)
+        return false;
+    x400_assoc_finish(oldest);
+    x400_slot_release(oldest);
+    return true;
+}
+
+static void tell_limit(const struct x400_connector *c)
+{
+    LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_ASSOCIATION_LIMIT,
+              EV_INT("limit", x400_incoming_limit(c)), EV_STR("connector", c->dn),
+              EV_STR("direction", "incoming"));
+}
+
+/* May the peer of this connector open an association now? -1: yes, else the bind error. */
+static int admission(struct x400_assoc *a, const struct x400_connector *c,
+                     const struct stack_open *open)
+{
+    const struct x400_profile *p = &c->profile;
+
+    if (!p->enabled || p->schedule == CONF_NEVER) {
+        LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_CONNECTOR_SUSPENDED,
+                  EV_STR("peer", a->peer_text), EV_STR("connector", c->dn),
+                  EV_STR("schedule", conf_str(p->object, "schedule")),
+                  EV_BOOL("enabled", p->enabled));
+        return P1_BIND_BUSY;
+    }
+    if (open->two_way_alternate && !p->two_way) {
+        LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_WRONG_DIALOGUE_MODE,
+                  EV_STR("peer", a->peer_text), EV_STR("connector", c->dn),
+                  EV_STR("offered", "two-way alternate"), EV_STR("allowed", "monologue"));
+        return P1_BIND_UNACCEPTABLE_DIALOGUE_MODE;
+    }
+    if (x400_is_full(a->x) && !x400_make_room(a->x, NULL)) {
+        x400_tell_full(c, "incoming");
+        return P1_BIND_BUSY;
+    }
+    if (incoming(c) >= x400_incoming_limit(c) && !x400_make_room(a->x, c)) {
+        tell_limit(c);
+        return P1_BIND_BUSY;
+    }
+    return -1;
+}
+
+static int answer(struct x400_assoc *a, enum p1_credentials kind, bool roomy)
+{
+    struct buf bind;
+    int error;
+
+    buf_init(&bind, X400_BIND_MEMORY);
+    error = x400_bind_build(a->x, &a->connector->profile, kind, roomy, &bind);
+    if (!error)
+        error = stack_accept(a->stack, buf_view(&bind), x400_now(a->x));
+    buf_wipe(&bind);
+    return error;
+}
+
+static void tell_busy(const struct x400_assoc *a, const struct x400_connector *c, int error)
+{
+    if (error == X4_EBUSY)
+        tell_limit(c);
+    else
+        LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_NODE_BUSY, EV_STR("peer", a->peer_text),
+                  EV_STR("connector", c->dn),
+                  EV_STR("detail", error == X4_ESTATE
+                                       ? mta_node_state_name(mta_node_state(a->x->mta))
+                                       : x4_strerror(error)));
+}
+
+static void refuse_proof(struct x400_assoc *a, const struct x400_connector *c,
+                         const struct x400_proof *proof)
+{
+    if (x400_call_may_tell(a))
+        x400_strong_tell(a, c, proof);
+    refuse_bind(a, proof->cause == X400_CAUSE_LOCAL ? P1_BIND_BUSY : P1_BIND_AUTHENTICATION_ERROR);
+}
+
+void x400_answer_bind(struct x400_assoc *a, const struct x400_caller *caller, int error)
+{
+    struct x400_connector *c = a->connector;
+
+    if (error == X4_EEXIST && caller->token) {
+        struct x400_proof proof = {.signer = NULL};
+
+        x400_strong_spent(&proof, error);
+        refuse_proof(a, c, &proof);
+        return;
+    }
+    if (error) {
+        tell_busy(a, c, error);
+        refuse_bind(a, P1_BIND_BUSY);
+        return;
+    }
+    stack_choose_checkpoint(a->stack, c->profile.checkpoint_kib);
+    error = answer(a, caller->kind, caller->open.offers_version_2);
+    if (error) {
+        LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_CANNOT_ANSWER, EV_STR("peer", a->peer_text),
+                  EV_STR("connector", c->dn),
+                  EV_STR("detail", x400_failure_to_bind(&c->profile, error).text));
+        refuse_bind(a, P1_BIND_BUSY);
+        return;
+    }
+    x400_bound(a, &caller->open);
+    x400_connector_opened(c, a);
+    if (a->two_way)
+        mta_want_queue(a->x->mta, c->queue, false);
+    else if (!mta_is_home(c->queue) && c->queue->open_retry)
+        mta_notify_about(a->x->mta, c->queue, STORE_NOTIFY_CALLED, 0);
+    if (a->two_way && caller->open.recover)
+        x400_send_next(a);
+}
+
+static void admit(struct x400_assoc *a, struct x400_connector *c, const struct x400_caller *caller)
+{
+    const int bind_error = admission(a, c, &caller->open);
+
+    x400_assoc_join(a, c);
+    if (bind_error >= 0)
+        refuse_bind(a, bind_error);
+    else if (mta_node_state(a->x->mta) != MTA_NODE_READY)
+        x400_answer_bind(a, caller, X4_ESTATE);
+    else if (a->x->node.shared)
+        x400_slot_ask(a, caller);
+    else
+        x400_answer_bind(a, caller, X4_OK);
+}
+
+/* A connector that goes by the certificate alone nearly fits every caller. It must not hide the
+ * wrong password of another peer. */
+static bool is_meant(const struct x400_connector *c, const struct judgement *j,
+                     const struct p1_bind *bind)
+{
+    return c && (!j->nearest || j->mismatches & X400_NAME || is_named(c, bind));
+}
+
+/* X.228 lets peers try to recover their old associations: from them it is no failed bind. */
+static void recover(struct x400_assoc *a, const struct stack_open *open,
+                    const struct x400_evidence *e)
+{
+    const struct x400_connector *barred;
+    struct tls_verdict verdict;
+    struct x400_connector *c;
+    const int error = x400_recover_identify(a, e, open, &c);
+
+    if (error == X4_EBUSY)
+        return;
+    if (error == X4_EAGAIN) { /* after any other refusal the peer would send all anew */
+        if (x400_call_may_tell(a))
+            tell_busy(a, c, error);
+        refuse_bind(a, P1_BIND_BUSY);
+        return;
+    }
+    if (!error) {
+        admit(a, c, &(struct x400_caller){.open = *open, .kind = P1_CREDENTIALS_NONE});
+        return;
+    }
+    barred = x400_recover_barred(a, e, &verdict);
+    if (barred)
+        x400_tls_tell_refusal(a, barred->dn, &verdict);
+    else if (x400_call_may_tell(a))
+        LOG_EVENT(
+            a->x->log, x400_wall(a->x), EVENT_REMOTE_OPEN_REFUSED, EV_INT("association", a->number),
+            EV_STR("connector", "-"), EV_STR("peer", a->peer_text), EV_STR("local", a->local_text),
+            EV_STR("layer", x400_layer_name(STACK_LAYER_LOCAL)),
+            EV_STR(
+                "detail",
+                "the peer wants to recover an old association that is not kept for this caller"));
+    if (!a->ticket.known)
+        x400_call_failed(a);
+    a->refused_here = true;
+    stack_refuse(a->stack, P1_BIND_AUTHENTICATION_ERROR, x400_now(a->x));
+}
+
+static void identify(struct x400_assoc *a, const struct stack_open *open,
+                     const struct p1_bind *bind)
+{
+    const struct x400_evidence e = {
+        .stack_dn = a->called->dn,
+        .peer = &a->peer,
+        .calling = open->calling,
+        .called = open->called,
+        .bind = bind,
+        .mode = open->mode,
+        .two_way = open->two_way_alternate,
+    };
+    struct judgement j = {.connector = NULL};
+    int spent = X4_OK;
+
+    if (open->recover) {
+        recover(a, open, &e);
+        return;
+    }
+    buf_init(&j.candidates, LIMIT_EVENT_TEXT);
+    judge(a, &e, &j);
+    if (j.proof.signer && x400_await_token(a, open, j.proof.digest, &spent)) {
+        tls_bundle_free(&j.proof.signer);
+    } else if (j.proof.signer && !x400_strong_spent(&j.proof, spent)) {
+        refuse_proof(a, j.connector, &j.proof);
+    } else if (j.connector) {
+        const struct x400_caller caller = {
+            .open = *open,
+            .kind = bind->credentials == P1_CREDENTIALS_OCTETS ? P1_CREDENTIALS_OCTETS
+                                                               : P1_CREDENTIALS_IA5,
+            .token = j.proof.signer ? j.proof.digest : NULL,
+        };
+
+        a->signer = j.proof.signer;
+        admit(a, j.connector, &caller);
+    } else if (is_meant(j.but_for_proof, &j, bind)) {
+        refuse_proof(a, j.but_for_proof, &j.disproof);
+    } else if (is_meant(j.but_for_tls, &j, bind)) {
+        x400_tls_tell_refusal(a, j.but_for_tls->dn, &j.tls);
+        refuse_bind(a, j.tls.failed == TLS_CHECK_REQUIRED && open->mode == STACK_NORMAL
+                           ? P1_BIND_INADEQUATE_CONFIDENTIALITY
+                           : P1_BIND_AUTHENTICATION_ERROR);
+    } else {
+        if (!j.nearest)
+            buf_text(&j.candidates, "none: no connector uses this stack");
+        tell_refusal(a, &e, &j);
+        refuse_bind(a, P1_BIND_AUTHENTICATION_ERROR);
+    }
+    buf_free(&j.candidates);
+}
+
+/* Why this bind is refused whoever the caller is; NULL: it is acceptable. */
+static const char *bind_problem(int error, const struct p1_bind *bind)
+{
+    if (error)
+        return "the bind argument cannot be decoded";
+    if (bind->security_context)
+        return "a security context was offered; none is supported";
+    if (bind->credentials == P1_CREDENTIALS_PROTECTED)
+        return "a protected password is not allowed between MTAs";
+    return NULL;
+}
+
+/* If several stacks listen at the address, the called T-selector decides. */
+static void settle_stack(struct x400_assoc *a, struct slice tsel)
+{
+    struct io_addr local;
+
+    if (link_local_addr(&a->line, &local))
+        a->called = connector_stack_called(a->called, &local, tsel);
+}
+
+void x400_accept(struct x400_assoc *a, const struct stack_open *open)
+{
+    struct p1_bind bind = {.credentials = P1_CREDENTIALS_NONE};
+    const char *problem;
+    struct arena arena;
+    int error = X4_OK;
+
+    settle_stack(a, open->called.tsel);
+    arena_init(&arena, X400_BIND_MEMORY);
+    if (slice_present(open->bind))
+        error = p1_bind_parse(open->bind, &arena, &bind);
+    problem = bind_problem(error, &bind);
+    if (problem) {
+        if (x400_call_may_tell(a))
+            LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_BAD_CREDENTIALS,
+                      EV_SLICE("mta-name", bind.mta_name), EV_STR("peer", a->peer_text),
+                      EV_STR("connector", "-"), EV_STR("detail", problem));
+        refuse_bind(a, !error && bind.security_context ? P1_BIND_UNACCEPTABLE_SECURITY_CONTEXT
+                                                       : P1_BIND_AUTHENTICATION_ERROR);
+    } else {
+        identify(a, open, &bind);
+    }
+    arena_wipe(&arena);
+}

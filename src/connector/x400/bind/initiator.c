@@ -1,0 +1,231 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* MTABind as initiator: the request, and the check of its result. */
+#include "connector/x400/state/state.h"
+
+#include "base/error.h"
+#include "connector/x400/state/used_tokens.h"
+
+#include <stdlib.h>
+
+static uint32_t seconds(int64_t ms)
+{
+    return ms > UINT32_MAX ? UINT32_MAX : (uint32_t)ms;
+}
+
+/* The X.410 modes have no session and presentation selectors. */
+static struct stack_selectors called_selectors(const struct x400_profile *p)
+{
+    struct stack_selectors s = {.tsel = connector_selector_slice(&p->outgoing.t)};
+
+    if (p->mode == STACK_NORMAL) {
+        s.ssel = connector_selector_slice(&p->outgoing.s);
+        s.psel = connector_selector_slice(&p->outgoing.p);
+    }
+    return s;
+}
+
+/* own: the connector's stack, or NULL. */
+static struct stack_selectors calling_selectors(const struct connector_stack *own,
+                                                enum stack_mode mode)
+{
+    struct stack_selectors s = {.tsel = SLICE_NONE};
+
+    if (!own)
+        return s;
+    s.tsel = connector_selector_slice(&own->profile.called.t);
+    if (mode == STACK_NORMAL) {
+        s.ssel = connector_selector_slice(&own->profile.called.s);
+        s.psel = connector_selector_slice(&own->profile.called.p);
+    }
+    return s;
+}
+
+int x400_start_open(struct x400 *x, struct link *line, const struct x400_profile *p,
+                    const struct x400_opening *opening)
+{
+    const struct conf_object *server = mta_server(x->mta);
+    const struct connector_stack *own = x400_stack_of(x, p->stack_dn);
+    char reference[LIMIT_SESSION_REF];
+    char utctime[MTS_UTCTIME_LEN + 1];
+    const struct stack_params params = {
+        .initiator = true,
+        .mode = p->mode,
+        .calling = calling_selectors(own, p->mode),
+        .called = called_selectors(p),
+        .max_tpdu = own ? own->profile.max_tpdu : LIMIT_TPDU_DEFAULT,
+        .checkpoint_kib = p->checkpoint_kib,
+        .window = opening->window ? opening->window : p->window,
+        .two_way_alternate = opening->two_way,
+        .open_timeout_ms = seconds(conf_int(server, "open-timeout") * 1000),
+        .answer_timeout_ms = seconds(conf_int(server, "answer-timeout") * 1000),
+        .connection_number = opening->number,
+        .user_reference = reference,
+        .resumes = true,
+        .recover = opening->recovers ? &opening->lost : NULL,
+        .turn_there = opening->turn_there,
+        .utctime = utctime,
+    };
+    struct buf bind;
+    int error;
+
+    x400_user_reference(p->local_name, reference);
+    mts_utctime_print(x400_wall(x), utctime);
+    buf_init(&bind, X400_BIND_MEMORY);
+    error = x400_bind_build(x, p, P1_CREDENTIALS_IA5, true, &bind);
+    if (!error)
+        error = link_open(line, &params, buf_view(&bind));
+    buf_wipe(&bind);
+    return error;
+}
+
+/* ---- the result, as initiator ---------------------------------------------------------------- */
+
+static struct x400_failure wrong_name(struct slice name, struct buf *space)
+{
+    static const char lead[] = "the responding MTA has the name ";
+    struct x400_failure f =
+        x400_failure(X400_CAUSE_THEIR_NAME, "the responding MTA has another name");
+
+    buf_text(space, lead);
+    event_escape(space, name);
+    if (name.len == 0) {
+        f.text = "the responding MTA sent no name; perhaps it does not know this MTA";
+    } else if (buf_cstr(space)) {
+        f.text = buf_cstr(space);
+        f.got = f.text + strlen(lead);
+    }
+    return f;
+}
+
+static struct x400_failure strong_problem(struct x400 *x, const struct x400_profile *p,
+                                          const struct p1_bind *got, struct x400_proof *proof)
+{
+    if (x400_strong_verify(x, p, got, proof))
+        return (struct x400_failure){.text = NULL};
+    return x400_failure_of_proof(proof);
+}
+
+struct x400_failure x400_result_problem(struct x400 *x, const struct x400_profile *p,
+                                        struct slice bind, struct buf *space,
+                                        struct x400_proof *proof)
+{
+    struct arena arena;
+    struct p1_bind got = {.credentials = P1_CREDENTIALS_NONE}; /* RTOAC may have no user data */
+    struct x400_failure problem = x400_failure(X400_CAUSE_THEIR_PASSWORD, NULL);
+
+    arena_init(&arena, X400_BIND_MEMORY);
+    *proof = (struct x400_proof){.check = NULL};
+    if (slice_present(bind) && p1_bind_parse(bind, &arena, &got))
+        problem = x400_failure(X400_CAUSE_RESULT, "the bind result cannot be decoded");
+    else if (got.credentials != P1_CREDENTIALS_NONE &&
+             !p1_name_equal(got.mta_name, slice_str(p->remote_name), false))
+        problem = wrong_name(got.mta_name, space);
+    else if (p->strong)
+        problem = strong_problem(x, p, &got, proof);
+    else if (got.credentials == P1_CREDENTIALS_STRONG && p->remote_password)
+        problem = x400_failure(
+            X400_CAUSE_AUTHENTICATION,
+            "the responding MTA sent strong credentials, but authentication is simple");
+    else if (got.credentials == P1_CREDENTIALS_NONE)
+        problem.text = p->remote_password ? "the bind result carries no credentials" : NULL;
+    else if (p->remote_password && !p1_password_equal(got.password, slice_str(p->remote_password)))
+        problem.text = "the responding MTA sent another password (case matters)";
+    arena_wipe(&arena);
+    problem.permanent = true;
+    return problem;
+}
+
+static void reject(struct x400_assoc *a, const struct x400_proof *proof,
+                   struct x400_failure problem)
+{
+    if (proof->check)
+        x400_strong_tell(a, a->connector, proof);
+    else
+        LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_BAD_CREDENTIALS,
+                  EV_STR("mta-name", a->connector->profile.remote_name),
+                  EV_STR("peer", a->peer_text), EV_STR("connector", a->connector->dn),
+                  EV_STR("detail", problem.text));
+    x400_connector_failed(a->connector, a, problem);
+    a->state = X400_CLOSING; /* so that the failed attempt is not counted twice */
+    a->abort_why = "the responding MTA is not the expected one";
+    stack_abort(a->stack, RT_ABORT_LOCAL_SYSTEM_PROBLEM, x400_now(a->x));
+}
+
+static void begin_work(struct x400_assoc *a)
+{
+    x400_connector_opened(a->connector, a);
+    x400_collect_look(a->connector);
+    x400_send_next(a);
+}
+
+/* A store that is full is emptied only by sending, and the token was not found in it. */
+static void after_claim(struct x400_assoc *a, int result)
+{
+    struct x400_proof proof = {.signer = NULL};
+
+    a->claim = NULL;
+    if (a->state != X400_OPEN || !stack_is_open(a->stack))
+        return;
+    if (result == X4_EFULL || x400_strong_spent(&proof, result))
+        begin_work(a);
+    else
+        reject(a, &proof, x400_failure_of_proof(&proof));
+    link_wake(&a->line);
+}
+
+static void claimed(void *claim, int result)
+{
+    struct x400_assoc *a = *(struct x400_assoc **)claim; /* NULL: it has ended */
+
+    free(claim);
+    if (a)
+        after_claim(a, result);
+}
+
+/* The responder gets neither mail nor the turn until no other node can accept its token. */
+static void claim_token(struct x400_assoc *a, const uint8_t digest[TLS_DIGEST])
+{
+    struct store_txn *txn = store_begin(mta_store(a->x->mta));
+
+    a->claim = txn ? malloc(sizeof(struct x400_assoc *)) : NULL;
+    if (!a->claim) {
+        store_abandon(&txn);
+        after_claim(a, X4_ENOMEM);
+        return;
+    }
+    *a->claim = a;
+    x400_claim_token(txn, a->x->mta, digest);
+    store_commit(&txn, claimed, a->claim);
+}
+
+void x400_opened(struct x400_assoc *a, const struct stack_open *open)
+{
+    struct x400_failure problem = {.text = NULL};
+    struct x400_proof proof = {.check = NULL};
+    struct buf space;
+    int spent = X4_OK;
+
+    buf_init(&space, LIMIT_EVENT_TEXT);
+    if (!open->recover || a->connector->profile.strong) /* it may have become so meanwhile */
+        problem = x400_result_problem(a->x, &a->connector->profile, open->bind, &space, &proof);
+    if (proof.signer && x400_await_token(a, open, proof.digest, &spent)) {
+        tls_bundle_free(&proof.signer);
+        buf_free(&space);
+        return;
+    }
+    if (proof.signer && !x400_strong_spent(&proof, spent)) {
+        problem = x400_failure_of_proof(&proof);
+        problem.permanent = true;
+    }
+    a->signer = proof.signer;
+    if (problem.text) {
+        reject(a, &proof, problem);
+    } else {
+        x400_bound(a, open);
+        if (a->signer && a->x->node.shared)
+            claim_token(a, proof.digest);
+        else
+            begin_work(a);
+    }
+    buf_free(&space);
+}

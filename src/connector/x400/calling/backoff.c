@@ -1,0 +1,83 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* How long a connector waits with its next call, after one that failed and after a break. */
+#include "connector/x400/state/state.h"
+
+enum {
+    SECOND_MS = 1000,
+    PERMANENT_FACTOR = 2,
+    BREAKS_MAX = 20,          /* doublings of the delay after a lost association */
+    BRIEF_MS = 4 * SECOND_MS, /* the longest that it keeps back what has not caused a break */
+};
+
+/* ---- after a failed open --------------------------------------------------------------------- */
+
+int64_t x400_open_interval(const struct x400_connector *c, bool permanent)
+{
+    return c->profile.open_interval_ms * (permanent ? PERMANENT_FACTOR : 1);
+}
+
+/* Each row adds up to the built-in interval, so that the attempts which count come when they would
+ * without these. A peer that refuses for good is asked less often: it may block who keeps trying.
+ */
+int64_t x400_retry_delay(struct x400_connector *c, bool permanent)
+{
+    static const int early_s[][X400_EARLY_OPENS] = {{2, 4, 8, 16, 30, 60, 120, 360},
+                                                    {5, 20, 75, 300, 800}};
+    const int early = c->early_opens < X400_EARLY_OPENS ? early_s[permanent][c->early_opens] : 0;
+
+    if (!c->profile.opens_early || !early)
+        return x400_open_interval(c, permanent);
+    c->early_opens++;
+    return (int64_t)early * SECOND_MS;
+}
+
+/* ---- after a break --------------------------------------------------------------------------- */
+
+/* The delay doubles with each break, up to the one after a failed open. Associations lost during
+ * the delay do not count again. */
+void x400_connector_broke(struct x400_connector *c)
+{
+    const int64_t now = x400_now(c->x), longest = c->profile.open_interval_ms;
+    const int64_t doubled = (int64_t)SECOND_MS << (c->breaks < BREAKS_MAX ? c->breaks : BREAKS_MAX);
+    const int64_t delay = doubled < longest ? doubled : longest;
+
+    if (now >= c->brief_until)
+        c->brief_until = now + (delay < BRIEF_MS ? delay : BRIEF_MS);
+    if (now < c->backoff_until)
+        return;
+    c->breaks++;
+    c->backoff_until = now + delay;
+}
+
+void x400_connector_got_through(struct x400_connector *c)
+{
+    c->breaks = 0;
+    if (c->backoff_until > c->brief_until)
+        c->backoff_until = c->brief_until;
+}
+
+void x400_connector_hung_up(struct x400_connector *c)
+{
+    x400_connector_broke(c);
+    c->brief_until = c->backoff_until;
+}
+
+/* ---- both ------------------------------------------------------------------------------------ */
+
+/* One message may be the cause of the breaks, and must not make the others wait for long. */
+int64_t x400_next_attempt(const struct x400_connector *c)
+{
+    const bool is_brief =
+        c->backoff_until > x400_now(c->x) && mta_out_is_worth_a_call(c->x->mta, c->queue);
+    const int64_t until = is_brief ? c->brief_until : c->backoff_until;
+
+    return c->retry_at > until ? c->retry_at : until;
+}
+
+void x400_connector_may_call(struct x400_connector *c)
+{
+    c->retry_at = 0;
+    c->avoided_until = 0;
+    c->backoff_until = 0;
+    c->brief_until = 0;
+}

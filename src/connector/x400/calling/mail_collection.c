@@ -1,0 +1,288 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "connector/x400/state/state.h"
+
+#include "base/error.h"
+
+enum {
+    SECOND_MS = 1000,
+    QUIET_MS = 10 * SECOND_MS, /* some peers keep the turn until they are asked for it */
+    CLOCK_MS = 60 * SECOND_MS, /* between two looks at the system clock, which may be set */
+    SEARCH_STEPS = 2000,       /* for a time that both schedules allow */
+};
+
+static void forget_failure(struct x400_collect *k)
+{
+    json_decref(k->failure);
+    k->failure = NULL;
+}
+
+void x400_collect_configure(struct x400_connector *c, bool changed)
+{
+    struct x400_collect *k = &c->collect;
+
+    k->when = conf_schedule(c->profile.object, "collect", &k->week);
+    k->interval_ms = conf_int(c->profile.object, "collect-interval") * SECOND_MS;
+    k->times = (struct schedule_cache){.open = false};
+    if (changed && k->failure)
+        k->rests = false;
+    if (changed && k->when == CONF_NEVER)
+        forget_failure(k);
+}
+
+int x400_collect_now(struct x400 *x, const char *dn)
+{
+    struct x400_connector *c = x400_find(x, dn);
+
+    if (!c)
+        return X4_ENOTFOUND;
+    if (!c->profile.two_way)
+        return X4_EINVAL;
+    if (!x400_may_open(c))
+        return X4_ESTATE;
+    c->collect.ordered = true;
+    x400_connector_may_call(c);
+    x400_connector_kick(c);
+    return X4_OK;
+}
+
+/* ---- when ------------------------------------------------------------------------------------ */
+
+static bool is_within_times(struct x400_connector *c)
+{
+    struct x400_collect *k = &c->collect;
+
+    return k->when == CONF_TIMES ? schedule_is_open(&k->times, &k->week, x400_wall(c->x))
+                                 : k->when == CONF_ALWAYS;
+}
+
+static int64_t rest_left(const struct x400_connector *c)
+{
+    const struct x400_collect *k = &c->collect;
+    const int64_t left = k->rests_since + k->interval_ms - x400_now(c->x);
+
+    return k->rests && left > 0 ? left : 0;
+}
+
+bool x400_collect_is_due(struct x400_connector *c)
+{
+    return (c->collect.ordered || (is_within_times(c) && !rest_left(c))) && !c->collect.with &&
+           x400_may_open(c);
+}
+
+/* The next change of the times of collect; INT64_MAX: there are none. Wall. */
+static int64_t times_change(struct x400_connector *c)
+{
+    is_within_times(c);
+    return c->collect.when == CONF_TIMES ? c->collect.times.until : INT64_MAX;
+}
+
+static int64_t earlier(int64_t a, int64_t b)
+{
+    return a < b ? a : b;
+}
+
+int64_t x400_collect_next_look(struct x400_connector *c)
+{
+    int64_t wait;
+
+    if (c->collect.when == CONF_NEVER)
+        return INT64_MAX;
+    wait = earlier(CLOCK_MS, times_change(c) - x400_wall(c->x));
+    if (rest_left(c))
+        wait = earlier(wait, rest_left(c));
+    return earlier(x400_now(c->x) + wait, x400_hours_change(c));
+}
+
+/* The first moment from this one on that both collect and schedule allow; 0: there is none. */
+static int64_t first_allowed(const struct x400_connector *c, int64_t wall)
+{
+    struct schedule_cache own = {.open = false}, calls = {.open = false};
+
+    for (int i = 0; i < SEARCH_STEPS; i++) {
+        if (c->collect.when == CONF_TIMES && !schedule_is_open(&own, &c->collect.week, wall))
+            wall = own.until;
+        else if (c->profile.schedule == CONF_TIMES &&
+                 !schedule_is_open(&calls, &c->profile.week, wall))
+            wall = calls.until;
+        else
+            return wall;
+    }
+    return 0;
+}
+
+int64_t x400_collect_next_ms(struct x400_connector *c)
+{
+    const int64_t wall = x400_wall(c->x);
+    const int64_t retry = wall + x400_next_attempt(c) - x400_now(c->x);
+    const int64_t rested = earlier(wall + rest_left(c), times_change(c));
+
+    if (c->collect.when == CONF_NEVER || c->collect.with || !c->profile.enabled ||
+        c->profile.schedule == CONF_NEVER)
+        return 0;
+    return first_allowed(c, retry > rested ? retry : rested);
+}
+
+/* ---- how it ends ----------------------------------------------------------------------------- */
+
+static void rest(struct x400_connector *c)
+{
+    c->collect.with = NULL;
+    c->collect.ordered = false;
+    c->collect.rests = true;
+    c->collect.rests_since = x400_now(c->x);
+    x400_connector_kick(c);
+}
+
+static void complete(struct x400_connector *c, uint64_t count)
+{
+    struct x400_collect *k = &c->collect;
+
+    if (count || k->ordered || k->failure)
+        LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_COLLECTED, EV_STR("connector", c->dn),
+                  EV_INT("count", count));
+    forget_failure(k);
+    k->last_ms = x400_wall(c->x);
+    k->last_count = count;
+    rest(c);
+}
+
+/* Takes why. The same reason is logged once. An order is for one attempt. */
+static void fail(struct x400_connector *c, json_t *why)
+{
+    struct x400_collect *k = &c->collect;
+
+    if (k->ordered || !json_equal(why, k->failure))
+        LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_NOT_COLLECTED, EV_STR("connector", c->dn),
+                  EV_STR("detail", json_string_value(why)));
+    if (!k->failure)
+        k->failing_since = x400_wall(c->x);
+    json_decref(k->failure);
+    k->failure = why;
+    k->with = NULL;
+    k->ordered = false;
+}
+
+void x400_collect_not_opened(struct x400_connector *c, const struct x400_failure *failure)
+{
+    json_t *refusal;
+
+    if (!x400_collect_is_due(c))
+        return;
+    refusal = x400_failure_json(failure, &c->profile);
+    fail(c, json_incref(json_object_get(refusal, "summary")));
+    json_decref(refusal);
+    if (failure->cause == X400_CAUSE_DIALOGUE)
+        rest(c); /* the retry timer does not run, because we can still send in monologue */
+}
+
+void x400_collect_lost(struct x400_assoc *a, const char *why)
+{
+    struct x400_connector *c = a->connector;
+
+    if (!x400_is_collecting(a))
+        return;
+    if (a->state == X400_CLOSING || !x400_may_open(c)) { /* we wanted it to end */
+        rest(c);
+        return;
+    }
+    if (a->received > c->collect.before)
+        c->breaks = 0;
+    fail(c, json_sprintf("the association broke off: %s", why ? why : "-"));
+    x400_connector_broke(c);
+}
+
+/* ---- the turn -------------------------------------------------------------------------------- */
+
+bool x400_is_collecting(const struct x400_assoc *a)
+{
+    return a->connector && a->connector->collect.with == a;
+}
+
+static void hand_over(struct x400_assoc *a)
+{
+    a->connector->collect.before_turn = a->received;
+    x400_offer_turn(a);
+    link_wake(&a->line);
+}
+
+static void begin(struct x400_assoc *a)
+{
+    struct x400_connector *c = a->connector;
+
+    if (!a->initiator) { /* it has called after all, and has the turn unless we are sending */
+        complete(c, 0);
+        return;
+    }
+    c->collect.with = a;
+    c->collect.before = a->received;
+    hand_over(a);
+}
+
+bool x400_collect_look(struct x400_connector *c)
+{
+    bool opening = false;
+
+    c->collect.ordered = c->collect.ordered && c->profile.two_way && x400_may_open(c);
+    if (!is_within_times(c))
+        c->collect.rests = false; /* each of the times begins with a collection */
+    if (!x400_collect_is_due(c))
+        return false;
+    LIST_EACH(it, &c->associations)
+    {
+        struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, in_connector);
+
+        if (a->state == X400_OPEN && a->two_way && stack_is_open(a->stack)) {
+            begin(a);
+            return false;
+        }
+        opening = opening || (a->initiator && a->state < X400_OPEN);
+    }
+    return !opening;
+}
+
+int64_t x400_collect_quiet_until(const struct x400_assoc *a)
+{
+    if (!x400_is_collecting(a) || a->state != X400_OPEN || a->asked_turn ||
+        !stack_is_idle(a->stack) || stack_has_turn(a->stack))
+        return INT64_MAX;
+    return a->idle_since + QUIET_MS;
+}
+
+void x400_collect_turn_is_back(struct x400_assoc *a)
+{
+    struct x400_connector *c = a->connector;
+
+    if (!x400_is_collecting(a) || a->state != X400_OPEN)
+        return;
+    if (a->asked_turn && a->received > c->collect.before_turn) {
+        hand_over(a); /* we may have interrupted it */
+        return;
+    }
+    if (c->collect.failure)
+        c->breaks = 0;
+    complete(c, a->received - c->collect.before);
+    x400_kick_limited(a->x);
+    /* Or frequent collections would keep it from ever being idle for long enough. */
+    if (!c->collect.last_count && !c->queue->count)
+        x400_assoc_finish(a);
+}
+
+/* ---- for the API ----------------------------------------------------------------------------- */
+
+static json_t *number_if(bool present, int64_t number)
+{
+    return present ? json_integer(number) : NULL;
+}
+
+json_t *x400_collect_json(struct x400_connector *c)
+{
+    const struct x400_collect *k = &c->collect;
+    const int64_t next = x400_collect_next_ms(c);
+
+    if (k->when == CONF_NEVER && !k->ordered && !k->last_ms && !k->failure)
+        return NULL;
+    return json_pack("{s:b, s:o*, s:o*, s:o*, s:O*, s:o*}", "under-way", k->with || k->ordered,
+                     "next-ms", number_if(next, next), "last-ms", number_if(k->last_ms, k->last_ms),
+                     "last-count", number_if(k->last_ms, (int64_t)k->last_count), "failure",
+                     k->failure, "failing-since-ms", number_if(k->failure, k->failing_since));
+}

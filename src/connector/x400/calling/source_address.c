@@ -1,0 +1,179 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The addresses that calls come from. Among several nodes they move from machine to machine, and a
+ * connector's queue follows them. */
+#include "connector/x400/state/state.h"
+
+#include "base/error.h"
+
+enum { MOVE_MS = 15 * 1000 }; /* until an address that is nowhere counts as a failure */
+
+/* Without freebind the system binds only to addresses that the machine has. The socket is closed
+ * before the event loop could accept anything. */
+bool connector_has_address(struct io *io, const struct io_addr *address, bool before)
+{
+    struct io_listen_params params = {.freebind = false};
+    struct io_listener *trial = NULL;
+    char text[CONNECTOR_TEXT];
+    int error;
+
+    io_addr_print(address, false, text);
+    if (io_addr_parse(text, 0, &params.local))
+        return false;
+    error = io->ops->listen(io, &params, &trial, text, sizeof(text));
+    if (error) /* these are a lack of descriptors, memory or ports */
+        return before && (error == X4_ELIMIT || error == X4_ENOMEM || error == X4_EBUSY);
+    io->ops->listener_free(&trial);
+    return true;
+}
+
+static bool is_among(const struct io_addr *address, struct slice list)
+{
+    char text[IO_ADDR_TEXT];
+
+    io_addr_print(address, false, text);
+    for (size_t from = 0, to = 0; to < list.len; to++) {
+        if (list.p[to] != ' ')
+            continue;
+        if (slice_eq(slice_sub(list, from, to - from), slice_str(text)))
+            return true;
+        from = to + 1;
+    }
+    return false;
+}
+
+/* Returns how many; 0: the system chooses. */
+static unsigned sources_of(const struct x400 *x, const struct x400_profile *p,
+                           const struct io_addr **out)
+{
+    const struct connector_stack *s = p->has_local_address ? NULL : x400_stack_of(x, p->stack_dn);
+
+    *out = s ? s->profile.source : &p->local_address;
+    return s ? s->profile.source_count : p->has_local_address;
+}
+
+const struct io_addr *x400_source_address(const struct x400 *x, const struct x400_profile *p,
+                                          const struct io_addr *remote)
+{
+    const struct io_addr *source, *first = NULL;
+    const unsigned count = sources_of(x, p, &source);
+
+    if (p->has_local_address)
+        return source;
+    for (unsigned i = 0; i < count; i++) {
+        if (source[i].u.any.sa_family != remote->u.any.sa_family)
+            continue;
+        if (!x->node.shared || is_among(&source[i], buf_view(&x->node.addresses)))
+            return &source[i];
+        first = first ? first : &source[i];
+    }
+    return first;
+}
+
+bool x400_can_call_from(void *connector, struct slice addresses)
+{
+    const struct x400_connector *c = connector;
+    const struct io_addr *source;
+    const unsigned count = sources_of(c->x, &c->profile, &source);
+
+    for (unsigned i = 0; i < count; i++) {
+        if (is_among(&source[i], addresses))
+            return true;
+    }
+    return count == 0;
+}
+
+/* ---- as they come and go --------------------------------------------------------------------- */
+
+struct survey {
+    struct buf here, elsewhere;
+};
+
+static void try_address(struct x400 *x, struct survey *s, const struct io_addr *address)
+{
+    const bool before = is_among(address, buf_view(&x->node.addresses));
+    char text[IO_ADDR_TEXT];
+
+    if (is_among(address, buf_view(&s->here)) || is_among(address, buf_view(&s->elsewhere)))
+        return;
+    io_addr_print(address, false, text);
+    buf_printf(connector_has_address(x->io, address, before) ? &s->here : &s->elsewhere, "%s ",
+               text);
+}
+
+static void try_all(struct x400 *x, struct survey *s)
+{
+    LIST_EACH(it, &x->stacks)
+    {
+        const struct connector_stack_profile *p =
+            &LIST_ITEM(it, struct connector_stack, link)->profile;
+
+        for (unsigned i = 0; i < p->source_count; i++)
+            try_address(x, s, &p->source[i]);
+    }
+    LIST_EACH(it, &x->connectors)
+    {
+        const struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
+
+        if (!c->removed && c->profile.has_local_address)
+            try_address(x, s, &c->profile.local_address);
+    }
+}
+
+/* TCP would notice only after minutes, while they keep a queue here or count against a limit. */
+static void abort_stranded(struct x400 *x, struct slice elsewhere)
+{
+    LIST_EACH(it, &x->associations)
+    {
+        struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
+        struct io_addr local;
+
+        if (a->state >= X400_OPEN && link_local_addr(&a->line, &local) &&
+            is_among(&local, elsewhere))
+            x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, "its address has left this machine");
+    }
+}
+
+bool x400_awaits_address(const struct x400_connector *c)
+{
+    return c->residence.address_until > x400_now(c->x);
+}
+
+void x400_follow_address(struct x400_connector *c)
+{
+    struct x400_residence *r = &c->residence;
+
+    if (!c->x->node.shared || c->removed || !mta_is_home(c->queue)) {
+        r->address_until = 0;
+    } else if (!x400_can_call_from(c, buf_view(&c->x->node.addresses))) {
+        if (!r->address_until)
+            r->address_until = x400_now(c->x) + MOVE_MS;
+    } else if (r->address_until) {
+        r->address_until = 0;
+        x400_connector_may_call(c);
+    }
+}
+
+void x400_sources_review(struct x400 *x)
+{
+    struct buf *known = &x->node.addresses;
+    struct survey s;
+
+    buf_init(&s.here, known->max);
+    buf_init(&s.elsewhere, known->max);
+    try_all(x, &s);
+    if (!s.here.error && !slice_eq(buf_view(&s.here), buf_view(known)) &&
+        mta_node_set_addresses(x->mta, buf_view(&s.here)) == X4_OK) {
+        buf_reset(known);
+        buf_slice(known, buf_view(&s.here));
+        abort_stranded(x, buf_view(&s.elsewhere));
+    }
+    buf_free(&s.here);
+    buf_free(&s.elsewhere);
+    LIST_EACH(it, &x->connectors)
+    {
+        struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
+
+        if (c->residence.address_until)
+            x400_connector_kick(c);
+    }
+}

@@ -1,0 +1,177 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "connector/x400/profile/open_failure.h"
+
+#include "connector/x400/state/state.h"
+
+enum { FIELDS = 3 };
+
+static const struct cause {
+    const char *layer;
+    const char *side;    /* who said no */
+    const char *summary; /* follows the name of the peer */
+    const char *fields[FIELDS];
+    const char *peer_fields[FIELDS]; /* their counterparts at the other end */
+} causes[] = {
+    /* clang-format off */
+    [X400_CAUSE_LOCAL] = {"this MTA", "here", "cannot be called at present", {NULL}, {NULL}},
+    [X400_CAUSE_NO_ADDRESS] = {"names", "here", "has no known address", {"remote-hosts"}, {NULL}},
+    [X400_CAUSE_TCP] = {"TCP", "network", "cannot be reached",
+        {"remote-hosts", "remote-port", "local-address"}, {"local-addresses", "port"}},
+    [X400_CAUSE_TLS] = {"TLS", "there", "does not complete the TLS handshake",
+        {"tls", "remote-port"}, {"tls", "certificate", "bind-failures"}},
+    [X400_CAUSE_TLS_VERSION] = {"TLS", "there", "has no version of TLS that our stack allows",
+        {"stack"}, {"allow-tls12"}},
+    [X400_CAUSE_TLS_OWN] = {"TLS", "there", "gets no acceptable certificate from our stack",
+        {"stack"}, {"trust-anchors", "remote-certificates"}},
+    [X400_CAUSE_TLS_NAME] = {"TLS", "here", "shows a certificate for another name",
+        {"remote-certificate-name", "remote-mta-name", "remote-hosts"}, {"certificate"}},
+    [X400_CAUSE_TLS_PIN] = {"TLS", "here", "shows a certificate that is not pinned",
+        {"remote-certificates"}, {"certificate"}},
+    [X400_CAUSE_TLS_CHAIN] = {"TLS", "here", "shows a certificate that we do not trust",
+        {"trust-anchors", "remote-certificates"}, {"certificate"}},
+    [X400_CAUSE_TLS_UNFIT] = {"TLS", "here", "shows a certificate that is not valid",
+        {NULL}, {"certificate"}},
+    [X400_CAUSE_TLS_LIST] = {"TLS", "here", "cannot be checked against our stack's revocation-lists",
+        {"stack"}, {NULL}},
+    [X400_CAUSE_TLS_WANTED] = {"MTA", "there", "requires TLS", {"tls"}, {"tls"}},
+    [X400_CAUSE_TLS_CREDENTIALS] = {"MTA", "there", "refuses our name, password or certificate",
+        {"local-mta-password", "local-mta-name", "stack"},
+        {"remote-mta-password", "remote-mta-name", "trust-anchors"}},
+    [X400_CAUSE_NO_ANSWER] = {"association", "there", "gives no usable answer",
+        {"remote-port", "conformance"}, {"port"}},
+    [X400_CAUSE_TRANSPORT] = {"transport", "there", "ends the transport connection",
+        {"outgoing-t-selector", "remote-port", "tls"}, {"t-selector", "bind-failures"}},
+    [X400_CAUSE_SESSION] = {"session", "there", "refuses the session",
+        {"outgoing-s-selector", "conformance"}, {"s-selector"}},
+    [X400_CAUSE_PRESENTATION] = {"presentation", "there", "refuses the presentation connection",
+        {"outgoing-p-selector", "conformance"}, {"p-selector"}},
+    [X400_CAUSE_ACSE] = {"ACSE", "there", "refuses the application context",
+        {"conformance"}, {NULL}},
+    [X400_CAUSE_RTSE] = {"RTSE", "there", "refuses reliable transfer as we propose it",
+        {"conformance", "checkpoint-size", "window-size"}, {NULL}},
+    [X400_CAUSE_BUSY] = {"MTA", "there", "is busy, or has disabled its connector",
+        {"max-associations"}, {"enabled", "schedule", "max-associations"}},
+    [X400_CAUSE_CREDENTIALS] = {"MTA", "there", "refuses our name or password",
+        {"local-mta-password", "local-mta-name"},
+        {"remote-mta-password", "remote-mta-name", "remote-hosts"}},
+    [X400_CAUSE_DIALOGUE] = {"MTA", "there", "refuses the dialogue mode",
+        {"two-way-alternate"}, {"two-way-alternate"}},
+    [X400_CAUSE_BIND] = {"MTA", "there", "refuses the bind", {"conformance"}, {NULL}},
+    [X400_CAUSE_RESULT] = {"MTA", "here", "answers with a bind result that cannot be read",
+        {"conformance"}, {NULL}},
+    [X400_CAUSE_THEIR_NAME] = {"MTA", "here", "is not the MTA that answers",
+        {"remote-mta-name", "remote-hosts"}, {"local-mta-name", "mta-name"}},
+    [X400_CAUSE_THEIR_PASSWORD] = {"MTA", "here", "does not answer with the password that we expect",
+        {"remote-mta-password"}, {"local-mta-password", "mta-password"}},
+    [X400_CAUSE_AUTHENTICATION] = {"MTA", "here", "answers with another kind of credentials",
+        {"authentication"}, {"authentication"}},
+    [X400_CAUSE_STRONG_OWN] = {"this MTA", "here", "cannot be called without a key to sign with",
+        {"stack"}, {NULL}},
+    [X400_CAUSE_STRONG_SIZE] = {"this MTA", "here", "cannot be sent certificates as long as ours",
+        {"send-certificate", "stack"}, {"remote-certificates"}},
+    [X400_CAUSE_STRONG_CREDENTIALS] = {"MTA", "there", "refuses our name or strong credentials",
+        {"authentication", "local-mta-name", "remote-mta-name"},
+        {"authentication", "trust-anchors", "clock-tolerance"}},
+    [X400_CAUSE_STRONG_TOKEN] = {"MTA", "here", "answers with a token that proves nothing",
+        {NULL}, {"certificate", "private-key"}},
+    [X400_CAUSE_STRONG_BARE] = {"MTA", "here", "signs with a certificate that we do not have",
+        {"remote-certificates"}, {"send-certificate"}},
+    [X400_CAUSE_STRONG_RECIPIENT] = {"MTA", "here", "answers with a token for another MTA",
+        {"local-mta-name"}, {"remote-mta-name", "remote-gdi"}},
+    [X400_CAUSE_STRONG_TIME] = {"MTA", "here", "has a clock that differs too much from ours",
+        {"clock-tolerance"}, {NULL}},
+    [X400_CAUSE_STRONG_SESSION] = {"session", "there", "refuses the session, perhaps for its length",
+        {"send-certificate", "outgoing-s-selector", "conformance"}, {"s-selector"}},
+    /* clang-format on */
+};
+
+struct x400_failure x400_failure(enum x400_cause cause, const char *text)
+{
+    return (struct x400_failure){.cause = cause, .text = text};
+}
+
+static struct x400_failure of_layer(enum stack_layer layer, const char *text)
+{
+    static const enum x400_cause by_layer[] = {[STACK_LAYER_TRANSPORT] = X400_CAUSE_TRANSPORT,
+                                               [STACK_LAYER_SESSION] = X400_CAUSE_SESSION,
+                                               [STACK_LAYER_PRESENTATION] = X400_CAUSE_PRESENTATION,
+                                               [STACK_LAYER_ACSE] = X400_CAUSE_ACSE,
+                                               [STACK_LAYER_RTSE] = X400_CAUSE_RTSE,
+                                               [STACK_LAYER_MTA] = X400_CAUSE_BIND,
+                                               [STACK_LAYER_LOCAL] = X400_CAUSE_NO_ANSWER};
+
+    return (struct x400_failure){
+        .cause = by_layer[layer], .text = text, .layer = x400_layer_name(layer)};
+}
+
+struct x400_failure x400_failure_of_refusal(const struct stack_refusal *r, bool with_tls)
+{
+    struct x400_failure f = of_layer(r->layer, r->text);
+
+    f.permanent = !r->transient && r->bind_error != P1_BIND_BUSY;
+    switch (r->bind_error) {
+    case P1_BIND_BUSY: f.cause = X400_CAUSE_BUSY; break;
+    case P1_BIND_AUTHENTICATION_ERROR:
+        f.cause = with_tls ? X400_CAUSE_TLS_CREDENTIALS : X400_CAUSE_CREDENTIALS;
+        break;
+    case P1_BIND_INADEQUATE_CONFIDENTIALITY: f.cause = X400_CAUSE_TLS_WANTED; break;
+    case P1_BIND_UNACCEPTABLE_DIALOGUE_MODE: f.cause = X400_CAUSE_DIALOGUE; break;
+    default: break;
+    }
+    return f;
+}
+
+struct x400_failure x400_failure_of_abort(const struct stack_abort *abort)
+{
+    return of_layer(abort->layer, abort->text);
+}
+
+struct x400_failure x400_failure_of_tls(const struct tls_verdict *verdict)
+{
+    static const enum x400_cause by_check[TLS_CHECKS] = {
+        [TLS_CHECK_HANDSHAKE] = X400_CAUSE_TLS,       [TLS_CHECK_VERSION] = X400_CAUSE_TLS_VERSION,
+        [TLS_CHECK_REQUIRED] = X400_CAUSE_TLS_WANTED, [TLS_CHECK_OWN] = X400_CAUSE_TLS_OWN,
+        [TLS_CHECK_PRESENT] = X400_CAUSE_TLS,         [TLS_CHECK_NAME] = X400_CAUSE_TLS_NAME,
+        [TLS_CHECK_PIN] = X400_CAUSE_TLS_PIN,         [TLS_CHECK_CHAIN] = X400_CAUSE_TLS_CHAIN,
+        [TLS_CHECK_VALIDITY] = X400_CAUSE_TLS_UNFIT,  [TLS_CHECK_USAGE] = X400_CAUSE_TLS_UNFIT,
+        [TLS_CHECK_REVOKED] = X400_CAUSE_TLS_UNFIT,   [TLS_CHECK_LIST] = X400_CAUSE_TLS_LIST,
+    };
+
+    return x400_failure(by_check[verdict->failed], verdict->text);
+}
+
+const char *x400_failure_layer(const struct x400_failure *f)
+{
+    return f->layer ? f->layer : causes[f->cause].layer;
+}
+
+static json_t *names_json(const char *const names[FIELDS])
+{
+    json_t *list = json_array();
+
+    for (size_t i = 0; i < FIELDS && names[i]; i++)
+        json_array_append_new(list, json_string(names[i]));
+    return list;
+}
+
+/* The same refusals have other causes after a strong bind, which needs version 2 of the session. */
+static enum x400_cause when_strong(enum x400_cause cause)
+{
+    switch (cause) {
+    case X400_CAUSE_CREDENTIALS:
+    case X400_CAUSE_TLS_CREDENTIALS: return X400_CAUSE_STRONG_CREDENTIALS;
+    case X400_CAUSE_SESSION: return X400_CAUSE_STRONG_SESSION;
+    default: return cause;
+    }
+}
+
+json_t *x400_failure_json(const struct x400_failure *f, const struct x400_profile *p)
+{
+    const struct cause *cause = &causes[p->strong ? when_strong(f->cause) : f->cause];
+
+    return json_pack("{s:s, s:s, s:s++, s:o, s:o, s:s*, s:s*, s:s}", "layer", x400_failure_layer(f),
+                     "side", cause->side, "summary", p->remote_name, " ", cause->summary, "fields",
+                     names_json(cause->fields), "peer-fields", names_json(cause->peer_fields),
+                     "expected", f->got ? p->remote_name : NULL, "got", f->got, "text",
+                     f->text ? f->text : "-");
+}

@@ -1,0 +1,61 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Why an association could not be opened, and which attributes an operator should check. */
+#pragma once
+
+#include "connector/x400/profile/profile.h"
+#include "tls/certificate.h"
+
+enum x400_cause {
+    X400_CAUSE_LOCAL,
+    X400_CAUSE_NO_ADDRESS,
+    X400_CAUSE_TCP,
+    X400_CAUSE_TLS,
+    X400_CAUSE_TLS_VERSION,
+    X400_CAUSE_TLS_OWN,
+    X400_CAUSE_TLS_NAME,
+    X400_CAUSE_TLS_PIN,
+    X400_CAUSE_TLS_CHAIN,
+    X400_CAUSE_TLS_UNFIT,
+    X400_CAUSE_TLS_LIST,
+    X400_CAUSE_TLS_WANTED,
+    X400_CAUSE_TLS_CREDENTIALS,
+    X400_CAUSE_NO_ANSWER,
+    X400_CAUSE_TRANSPORT,
+    X400_CAUSE_SESSION,
+    X400_CAUSE_PRESENTATION,
+    X400_CAUSE_ACSE,
+    X400_CAUSE_RTSE,
+    X400_CAUSE_BUSY,
+    X400_CAUSE_CREDENTIALS,
+    X400_CAUSE_DIALOGUE,
+    X400_CAUSE_BIND,
+    X400_CAUSE_RESULT,
+    X400_CAUSE_THEIR_NAME,
+    X400_CAUSE_THEIR_PASSWORD,
+    X400_CAUSE_AUTHENTICATION,
+    X400_CAUSE_STRONG_OWN,
+    X400_CAUSE_STRONG_SIZE,
+    X400_CAUSE_STRONG_CREDENTIALS,
+    X400_CAUSE_STRONG_TOKEN,
+    X400_CAUSE_STRONG_BARE,
+    X400_CAUSE_STRONG_RECIPIENT,
+    X400_CAUSE_STRONG_TIME,
+    X400_CAUSE_STRONG_SESSION,
+};
+
+struct x400_failure {
+    enum x400_cause cause;
+    const char *text;
+    bool permanent;    /* the reason will not disappear by itself */
+    const char *layer; /* that reported it; NULL: the usual one of the cause */
+    const char *got;   /* X400_CAUSE_THEIR_NAME: the name */
+};
+
+struct x400_failure x400_failure(enum x400_cause cause, const char *text);
+struct x400_failure x400_failure_of_refusal(const struct stack_refusal *refusal, bool with_tls);
+/* Borrows the text. */
+struct x400_failure x400_failure_of_tls(const struct tls_verdict *verdict);
+struct x400_failure x400_failure_of_abort(const struct stack_abort *abort);
+const char *x400_failure_layer(const struct x400_failure *failure);
+/* An OpenRefusal of the API. */
+json_t *x400_failure_json(const struct x400_failure *failure, const struct x400_profile *profile);

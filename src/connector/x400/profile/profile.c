@@ -1,0 +1,210 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "connector/x400/profile/profile.h"
+
+#include "route/route.h"
+
+#include <stdio.h>
+
+enum {
+    SECOND_MS = 1000,
+    KIB = 1024,
+};
+
+struct slice connector_selector_slice(const struct connector_selector *s)
+{
+    return s->present ? slice_make(s->octets, s->len) : SLICE_NONE;
+}
+
+static void load_selector(struct connector_selector *s, const struct conf_object *o,
+                          const char *name)
+{
+    struct slice found = conf_selector(o, name, s->octets);
+
+    s->present = slice_present(found);
+    s->len = found.len;
+}
+
+static void load_selectors(struct connector_selectors *s, const struct conf_object *o,
+                           const char *const names[3])
+{
+    load_selector(&s->t, o, names[0]);
+    load_selector(&s->s, o, names[1]);
+    load_selector(&s->p, o, names[2]);
+}
+
+static void load_host(struct x400_host *h, const char *text, uint16_t port)
+{
+    memset(h, 0, sizeof(*h));
+    snprintf(h->name, sizeof(h->name), "%s", text);
+    h->is_prefix = io_prefix_parse(text, &h->prefix) == X4_OK;
+    h->callable = !h->is_prefix || strchr(text, '/') == NULL;
+    if (h->is_prefix && h->callable && io_addr_parse(text, port, &h->found[0]) == X4_OK)
+        h->found_count = 1;
+}
+
+static void load_hosts(struct x400_profile *p, const struct conf_object *o)
+{
+    p->host_count = 0;
+    for (size_t i = 0; i < conf_count(o, "remote-hosts") && i < X400_HOSTS; i++)
+        load_host(&p->host[p->host_count++], conf_item(o, "remote-hosts", i), p->remote_port);
+}
+
+static bool has_only_foreign_spaces(const struct conf_object *o, const struct mts_gdi *own)
+{
+    const size_t count = conf_count(o, "address-spaces");
+    const struct route_home home = {own->country.value, own->admd.value, own->prmd.value};
+
+    for (size_t i = 0; i < count; i++) {
+        if (!route_space_is_abroad(slice_str(conf_item(o, "address-spaces", i)), &home))
+            return false;
+    }
+    return count > 0;
+}
+
+/* Properties of the copies for this peer. By default, internal trace information does not leave the
+ * domain (R2.13). */
+static void load_peer(struct x400_profile *p, const struct conf_object *o,
+                      const struct mts_identity *own)
+{
+    static const enum p1_extensions extensions[] = {
+        [CONF_EXTENSIONS_AUTO] = P1_EXTENSIONS_ALL,
+        [CONF_EXTENSIONS_ALL] = P1_EXTENSIONS_ALL,
+        [CONF_EXTENSIONS_EXPLICIT] = P1_EXTENSIONS_EXPLICIT,
+        [CONF_EXTENSIONS_CRITICAL] = P1_EXTENSIONS_CRITICAL,
+    };
+    const int trace = conf_enum(o, "internal-trace");
+    const int sent = conf_enum(o, "extensions");
+    struct conf_gdi gdi;
+
+    p->downgrade_content = mta_takes_read(o).downgrade;
+    p->remote_gdi_known = conf_gdi(o, "remote-gdi", &gdi);
+    p->remote_gdi = p->remote_gdi_known ? mts_gdi_make(gdi.country, gdi.admd, gdi.prmd) : own->gdi;
+    p->peer = (struct mta_peer){
+        .own = &p->own,
+        .same_domain = mts_gdi_equal(&p->remote_gdi, &own->gdi),
+        .strip_bilateral = conf_bool(o, "strip-bilateral"),
+        .to_1984 = p->mode == STACK_X410_1984,
+        .size_limit = (uint64_t)conf_int(o, "message-size-limit") * KIB,
+        .internal_trace = P1_INTERNAL_ALL,
+        .extensions = extensions[sent],
+        .adapt_extensions = sent == CONF_EXTENSIONS_AUTO,
+        .adapt_domain = !p->remote_gdi_known && trace == CONF_TRACE_AUTO,
+        .looks_foreign = has_only_foreign_spaces(o, &own->gdi),
+        .confirms_unread = p->mode == STACK_X410_1988,
+    };
+    if (trace == CONF_TRACE_STRIP)
+        p->peer.internal_trace = P1_INTERNAL_NONE;
+    else if (trace == CONF_TRACE_AUTO && !p->peer.same_domain)
+        p->peer.internal_trace = P1_INTERNAL_FLAGGED;
+}
+
+static void load_times(struct x400_profile *p, const struct conf_object *o)
+{
+    const bool limited = conf_value(o, "max-open-retries") != NULL;
+
+    p->max_open_retries = limited ? (int)conf_int(o, "max-open-retries") : MTA_OPENS_UNLIMITED;
+    p->max_transfer_retries = (int)conf_int(o, "max-transfer-retries");
+    p->open_interval_ms = conf_int(o, "open-interval") * SECOND_MS;
+    p->transfer_interval_ms = conf_int(o, "transfer-interval") * SECOND_MS;
+    p->opens_early = !conf_is_set(o, "open-interval");
+    p->retries_early =
+        !conf_is_set(o, "transfer-interval") && !conf_is_set(o, "max-transfer-retries");
+    p->recovery_ms = conf_int(o, "recovery-timeout") * SECOND_MS;
+    p->lifetime_ms = conf_int(o, "association-lifetime") * SECOND_MS;
+    p->disconnect_ms = conf_int(o, "disconnect-timeout") * SECOND_MS;
+    p->threshold = (unsigned)conf_int(o, "threshold");
+    p->max_associations = (unsigned)conf_int(o, "max-associations");
+    p->urgent_associations = (unsigned)conf_int(o, "urgent-associations");
+    p->timeout_ms_per_kib[MTS_URGENT] = conf_int(o, "transfer-timeout-urgent") * SECOND_MS;
+    p->timeout_ms_per_kib[MTS_NORMAL] = conf_int(o, "transfer-timeout-normal") * SECOND_MS;
+    p->timeout_ms_per_kib[MTS_NON_URGENT] = conf_int(o, "transfer-timeout-non-urgent") * SECOND_MS;
+}
+
+static const char *either(const char *a, const char *b)
+{
+    return a ? a : b;
+}
+
+void x400_profile_load(struct x400_profile *p, const struct directory *directory,
+                       const struct conf_object *o, const struct conf_object *server,
+                       const struct mts_identity *own)
+{
+    static const char *const outgoing[] = {"outgoing-t-selector", "outgoing-s-selector",
+                                           "outgoing-p-selector"};
+    static const char *const incoming[] = {"incoming-t-selector", "incoming-s-selector",
+                                           "incoming-p-selector"};
+    static const enum stack_mode modes[] = {[CONF_1988_NORMAL] = STACK_NORMAL,
+                                            [CONF_1988_X410] = STACK_X410_1988,
+                                            [CONF_1984] = STACK_X410_1984};
+    const struct conf_object *stack = directory_follow(directory, o, "stack");
+    const char *address = conf_str(o, "local-address");
+
+    memset(p, 0, sizeof(*p));
+    p->object = o;
+    p->stack = stack;
+    p->tls = (enum conf_tls)conf_enum(o, "tls");
+    p->stack_dn = stack ? stack->dn : "";
+    p->remote_name = conf_str(o, "remote-mta-name");
+    p->remote_password = conf_str(o, "remote-mta-password");
+    p->local_name = either(conf_str(o, "local-mta-name"), conf_str(server, "mta-name"));
+    p->local_password = either(conf_str(o, "local-mta-password"), conf_str(server, "mta-password"));
+    p->remote_port = (uint16_t)conf_int(o, "remote-port");
+    p->has_local_address = address && io_addr_parse(address, 0, &p->local_address) == X4_OK;
+    load_hosts(p, o);
+    load_selectors(&p->outgoing, o, outgoing);
+    load_selectors(&p->incoming, o, incoming);
+    p->evidence = conf_flags(o, "identify-by");
+    p->mode = modes[conf_enum(o, "conformance")];
+    p->schedule = conf_schedule(o, "schedule", &p->week);
+    p->strong = conf_enum(o, "authentication") == CONF_STRONG;
+    p->enabled = conf_bool(o, "enabled");
+    p->two_way = conf_bool(o, "two-way-alternate");
+    p->checkpoint_kib = (unsigned)conf_int(o, "checkpoint-size");
+    p->window = (unsigned)conf_int(o, "window-size");
+    p->resumes = conf_bool(o, "resume-transfers");
+    load_times(p, o);
+    p->own = (struct mts_identity){.gdi = own->gdi, .mta_name = slice_str(p->local_name)};
+    load_peer(p, o, own);
+}
+
+void x400_profile_keep_addresses(struct x400_profile *p, const struct x400_profile *before)
+{
+    for (unsigned i = 0; i < p->host_count; i++) {
+        struct x400_host *h = &p->host[i];
+
+        for (unsigned k = 0; k < before->host_count && !h->is_prefix; k++) {
+            const struct x400_host *old = &before->host[k];
+
+            if (strcmp(h->name, old->name) != 0 || before->remote_port != p->remote_port)
+                continue;
+            memcpy(h->found, old->found, sizeof(h->found));
+            h->found_count = old->found_count;
+            h->asked = old->asked;
+            h->asked_at = old->asked_at;
+            h->unanswered = old->unanswered;
+            h->error = old->error;
+        }
+    }
+}
+
+void connector_stack_profile_load(struct connector_stack_profile *p,
+                                  const struct conf_object *stack)
+{
+    static const char *const called[] = {"t-selector", "s-selector", "p-selector"};
+
+    memset(p, 0, sizeof(*p));
+    p->port = (uint16_t)conf_int(stack, "port");
+    for (size_t i = 0; i < conf_count(stack, "local-addresses") && i < CONNECTOR_STACK_ADDRESSES;
+         i++) {
+        const char *text = conf_item(stack, "local-addresses", i);
+
+        if (io_addr_parse(text, p->port, &p->local[p->local_count]) == X4_OK)
+            p->local_count++;
+        if (io_addr_parse(text, 0, &p->source[p->source_count]) == X4_OK)
+            p->source_count++;
+    }
+    load_selectors(&p->called, stack, called);
+    p->tls = (enum conf_tls)conf_enum(stack, "tls");
+    p->freebind = conf_bool(stack, "freebind");
+    p->max_tpdu = (unsigned)conf_int(stack, "tpdu-size");
+}

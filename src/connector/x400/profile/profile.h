@@ -1,0 +1,97 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The attributes of a connector and of a stack, parsed once after each change. */
+#pragma once
+
+#include "conf/directory.h"
+#include "io/io.h"
+#include "mta/config/capabilities.h"
+#include "mta/send/outbound.h"
+#include "osi/stack/stack.h"
+
+enum {
+    X400_HOSTS = 64,
+    X400_HOST_ADDRESSES = 8,        /* of one name */
+    CONNECTOR_STACK_ADDRESSES = 32, /* of a stack */
+};
+
+/* Selector octets as configured; absent when len is 0 and present is false. */
+struct connector_selector {
+    uint8_t octets[CONF_SELECTOR_MAX];
+    size_t len;
+    bool present;
+};
+struct slice connector_selector_slice(const struct connector_selector *s);
+
+struct connector_selectors {
+    struct connector_selector t, s, p;
+};
+
+/* One entry of remote-hosts. */
+struct x400_host {
+    char name[256]; /* as configured */
+    bool is_prefix; /* an address or CIDR range */
+    bool callable;  /* a name or one single address */
+    struct io_prefix prefix;
+    struct io_addr found[X400_HOST_ADDRESSES]; /* of a name: its addresses when last looked up */
+    unsigned found_count;
+    bool asked;          /* has been looked up; false: to be looked up at once */
+    int64_t asked_at;    /* monotonic: when that was done */
+    unsigned unanswered; /* consecutive lookups without an answer */
+    int error;           /* of the last lookup */
+};
+
+struct x400_profile {
+    const struct conf_object *object; /* in the directory in force */
+    const struct conf_object *stack;
+    const char *stack_dn;
+    enum conf_tls tls;
+    const char *remote_name, *remote_password; /* password NULL: none is expected */
+    const char *local_name, *local_password;
+    struct x400_host host[X400_HOSTS];
+    unsigned host_count;
+    uint16_t remote_port;
+    bool has_local_address;
+    struct io_addr local_address;
+    struct connector_selectors outgoing, incoming;
+    unsigned evidence; /* bits: enum conf_evidence */
+    enum stack_mode mode;
+    enum conf_schedule schedule;
+    struct conf_week week; /* with CONF_TIMES */
+    bool enabled, two_way;
+    bool opens_early, retries_early; /* before the built-in intervals are over */
+    bool strong;                     /* binds are signed, and have no passwords */
+    unsigned checkpoint_kib, window;
+    bool resumes;
+    int max_open_retries; /* MTA_OPENS_UNLIMITED: all that a message's age allows */
+    int max_transfer_retries;
+    int64_t open_interval_ms, transfer_interval_ms, recovery_ms, lifetime_ms, disconnect_ms;
+    unsigned threshold, max_associations, urgent_associations;
+    int64_t timeout_ms_per_kib[3]; /* index enum mts_priority */
+    struct mts_identity own;       /* toward this peer */
+    bool remote_gdi_known;
+    struct mts_gdi remote_gdi;
+    enum mta_downgrade downgrade_content;
+    struct mta_peer peer;
+};
+
+struct connector_stack_profile {
+    struct io_addr local[CONNECTOR_STACK_ADDRESSES];
+    unsigned local_count;                             /* 0: all addresses */
+    struct io_addr source[CONNECTOR_STACK_ADDRESSES]; /* the same with port 0, to call from */
+    unsigned source_count;
+    uint16_t port;
+    struct connector_selectors called; /* called selectors required from callers; absent: any */
+    bool freebind;
+    enum conf_tls tls;
+    unsigned max_tpdu;
+};
+
+/* The object has been validated against the schema. */
+void x400_profile_load(struct x400_profile *p, const struct directory *directory,
+                       const struct conf_object *connector, const struct conf_object *server,
+                       const struct mts_identity *own);
+/* Keeps the addresses of host names until they are looked up again: they are called, and identify
+ * callers. Reads no strings of before. */
+void x400_profile_keep_addresses(struct x400_profile *p, const struct x400_profile *before);
+void connector_stack_profile_load(struct connector_stack_profile *p,
+                                  const struct conf_object *stack);

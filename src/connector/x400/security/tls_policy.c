@@ -1,0 +1,179 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "connector/x400/state/state.h"
+
+#include "base/error.h"
+
+static bool is_only_1_3(const struct conf_object *stack)
+{
+    return !conf_bool(stack, "allow-tls12");
+}
+
+/* ---- calling --------------------------------------------------------------------------------- */
+
+int x400_secure_call(struct x400 *x, struct link *line, const struct x400_profile *p)
+{
+    if (p->tls == CONF_TLS_OFF)
+        return X4_OK;
+    return link_secure(line, x400_client_identity(x, p->stack), TLS_CLIENT, is_only_1_3(p->stack));
+}
+
+bool x400_tls_check_called(void *ctx, const struct tls_bundle *shown, struct tls_verdict *verdict)
+{
+    const struct x400_assoc *a = ctx;
+
+    if (a->connector->removed)
+        return tls_fail(verdict, TLS_CHECK_HANDSHAKE, "the connector was removed");
+    return x400_check_certificate(a->x, &a->connector->profile, shown, TLS_SERVER, verdict);
+}
+
+/* ---- being called ---------------------------------------------------------------------------- */
+
+void x400_tls_tell_refusal(struct x400_assoc *a, const char *connector,
+                           const struct tls_verdict *verdict)
+{
+    if (x400_call_may_tell(a))
+        LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_TLS_CALLER_REFUSED,
+                  EV_STR("peer", a->peer_text), EV_STR("local", a->local_text),
+                  EV_STR("connector", connector), EV_STR("check", tls_check_name(verdict->failed)),
+                  EV_STR("detail", verdict->text));
+}
+
+/* The T-selector comes only later. So of the stacks at the address, the first one answers that
+ * takes this kind of call. NULL: none does. */
+static const struct connector_stack *who_answers(const struct x400_assoc *a, bool with_tls)
+{
+    const enum conf_tls refusing = with_tls ? CONF_TLS_OFF : CONF_TLS_REQUIRED;
+    struct connector_stack *at[CONNECTOR_STACK_SHARERS];
+    struct io_addr local;
+    unsigned count;
+
+    if (a->called->profile.tls != refusing)
+        return a->called;
+    count = link_local_addr(&a->line, &local) ? connector_stacks_at(a->called, &local, at) : 0;
+    for (unsigned i = 0; i < count; i++) {
+        if (at[i]->profile.tls != refusing)
+            return at[i];
+    }
+    return NULL;
+}
+
+void x400_tls_greeted(void *ctx, bool with_tls)
+{
+    struct x400_assoc *a = ctx;
+    const struct connector_stack *s = who_answers(a, with_tls);
+    struct tls_verdict verdict;
+
+    if (s && (!with_tls || link_secure(&a->line, x400_identity(a->x, s->object), TLS_SERVER,
+                                       is_only_1_3(s->object)) == X4_OK))
+        return;
+    if (s)
+        tls_fail(&verdict, TLS_CHECK_HANDSHAKE, "%s", x4_strerror(X4_ENOMEM));
+    else if (with_tls)
+        tls_fail(&verdict, TLS_CHECK_HANDSHAKE, "the peer uses TLS, but the stack has tls: off");
+    else
+        tls_fail(&verdict, TLS_CHECK_REQUIRED, "it is in the clear, but the stack requires TLS");
+    x400_tls_tell_refusal(a, NULL, &verdict);
+    x400_call_failed(a);
+    link_end(&a->line);
+}
+
+/* ---- both ------------------------------------------------------------------------------------ */
+
+bool x400_tls_admits(const struct x400_assoc *a, const struct x400_profile *p,
+                     struct tls_verdict *verdict)
+{
+    const struct tls_session *tls = a->line.tls;
+
+    if (!tls)
+        return (a->initiator ? p->tls == CONF_TLS_OFF : p->tls != CONF_TLS_REQUIRED) ||
+               tls_fail(verdict, TLS_CHECK_REQUIRED,
+                        "it is in the clear, but the connector requires TLS");
+    if (is_only_1_3(p->stack) && !tls_is_1_3(tls))
+        return tls_fail(verdict, TLS_CHECK_VERSION, "the stack does not allow TLS 1.2");
+    return x400_check_certificate(a->x, p, tls_peer(tls), a->initiator ? TLS_SERVER : TLS_CLIENT,
+                                  verdict);
+}
+
+bool x400_tls_ended(struct x400_assoc *a)
+{
+    struct tls_verdict verdict;
+
+    if (a->abort_why || a->refused_here || !link_tls_failed(&a->line, &verdict))
+        return false;
+    if (a->state != X400_OPENING) {
+        a->abort_why = tls_failure(a->line.tls)->text;
+        return false;
+    }
+    if (a->initiator) {
+        LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_TLS_CALL_FAILED, EV_STR("peer", a->peer_text),
+                  EV_STR("connector", a->connector->dn),
+                  EV_STR("check", tls_check_name(verdict.failed)), EV_STR("detail", verdict.text));
+        x400_connector_failed(a->connector, a, x400_failure_of_tls(&verdict));
+    } else {
+        x400_tls_tell_refusal(a, NULL, &verdict);
+        x400_call_failed(a);
+    }
+    return true;
+}
+
+void x400_tls_review(struct x400_assoc *a)
+{
+    struct tls_verdict verdict;
+
+    if (!a->connector || a->connector->removed || !a->stack || a->abort_why ||
+        link_is_shaking(&a->line) || x400_tls_admits(a, &a->connector->profile, &verdict))
+        return;
+    LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_TLS_WITHDRAWN, EV_INT("association", a->number),
+              EV_STR("connector", a->connector->dn),
+              EV_STR("check", tls_check_name(verdict.failed)), EV_STR("detail", verdict.text));
+    if (a->state == X400_OPENING)
+        a->state = X400_CLOSING; /* so that it does not count as a failed attempt */
+    x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, "it no longer passes the checks of TLS");
+}
+
+void x400_tls_call_again(struct x400 *x)
+{
+    LIST_EACH(it, &x->connectors)
+    {
+        struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
+
+        if (c->removed || !c->failure || !conf_value(c->profile.stack, "certificate"))
+            continue;
+        x400_connector_may_call(c);
+        x400_connector_kick(c);
+    }
+}
+
+/* ---- for events and the API ------------------------------------------------------------------ */
+
+static const char *version_of(const struct tls_session *tls)
+{
+    return tls_is_1_3(tls) ? "1.3" : "1.2";
+}
+
+void x400_tls_tell_open(const struct x400_assoc *a)
+{
+    const struct tls_session *tls = a->line.tls;
+    struct tls_summary peer;
+
+    if (!tls)
+        return;
+    tls_bundle_summary(tls_peer(tls), &peer);
+    LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_TLS_IN_USE, EV_INT("association", a->number),
+              EV_STR("connector", a->connector->dn), EV_STR("version", version_of(tls)),
+              EV_STR("cipher", tls_cipher(tls)), EV_STR("subject", peer.subject),
+              EV_STR("fingerprint", peer.fingerprint));
+}
+
+json_t *x400_tls_json(const struct link *line)
+{
+    struct tls_summary peer;
+
+    if (!line->tls || link_is_shaking(line))
+        return NULL;
+    tls_bundle_summary(tls_peer(line->tls), &peer);
+    return json_pack("{s:s, s:s, s:s, s:s, s:s, s:I}", "version", version_of(line->tls), "cipher",
+                     tls_cipher(line->tls), "subject", peer.subject, "issuer", peer.issuer,
+                     "fingerprint", peer.fingerprint, "ends-ms",
+                     (json_int_t)(peer.ends_ms == INT64_MAX ? 0 : peer.ends_ms));
+}

@@ -1,0 +1,186 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* On a shared store each incoming association has a call there, so that its connector's limit holds
+ * for all nodes together. The bind waits for that commit. */
+#include "connector/x400/state/state.h"
+
+#include "base/error.h"
+#include "connector/x400/state/used_tokens.h"
+
+#include <stdlib.h>
+
+enum {
+    PATIENCE_MS = 2 * STORE_DEAD_MS,
+    AGAIN_MS = 100,
+};
+
+struct x400_slot {
+    struct x400_assoc *a; /* NULL: it has ended before the commit */
+    enum { SLOT_TO_ASK, SLOT_ASKED, SLOT_ANSWERED, SLOT_DONE } step;
+    int64_t id;
+    int result;
+    unsigned tries;
+    int64_t since, ask_at;
+    bool last_try;
+    struct x400_caller caller;
+    uint8_t token[TLS_DIGEST];
+    struct mta_refresh_wait survey;
+};
+
+static void call_ended(void *ctx, int result)
+{
+    (void)ctx;
+    (void)result; /* see x400_slots_review() */
+}
+
+static void end_call(struct x400 *x, int64_t id)
+{
+    struct store_txn *txn = store_begin(mta_store(x->mta));
+
+    if (!txn)
+        return;
+    store_end_call(txn, id);
+    store_commit(&txn, call_ended, NULL);
+}
+
+static void answered(void *ctx, int result)
+{
+    struct x400_slot *s = ctx;
+
+    if (!s->a) {
+        free(s);
+        return;
+    }
+    s->step = SLOT_ANSWERED;
+    s->result = result;
+    link_wake(&s->a->line);
+}
+
+/* Without the survey the bind goes on: a resumption looks for namesakes again. */
+static void surveyed(void *ctx, int result)
+{
+    struct x400_slot *s = ctx;
+
+    (void)result;
+    link_wake(&s->a->line);
+}
+
+/* The survey runs beside the commit. It shows whether the peer has used this connection identifier
+ * at another node (x400_recover_opened()). */
+static void ask(struct x400_slot *s)
+{
+    const struct x400_connector *c = s->a->connector;
+    struct store_txn *txn = store_begin(mta_store(c->x->mta));
+
+    if (!txn) {
+        answered(s, X4_ENOMEM);
+        return;
+    }
+    s->step = SLOT_ASKED;
+    s->result = X4_OK;
+    s->tries++;
+    /* Another node may just be ending an association, or have died with the peer's. */
+    s->last_try =
+        mta_all_nodes_lived_at(c->x->mta, s->since) || x400_now(c->x) > s->since + PATIENCE_MS;
+    store_take_call(txn, &(struct store_call){s->id, slice_str(c->queue->dn)},
+                    (int)x400_incoming_limit(c));
+    if (s->caller.token)
+        x400_claim_token(txn, c->x->mta, s->token);
+    store_commit(&txn, answered, s);
+    if (c->profile.resumes && !mta_refresh_is_awaited(&s->survey))
+        mta_in_refresh_partials(c->x->mta, &s->survey);
+}
+
+void x400_slot_ask(struct x400_assoc *a, const struct x400_caller *caller)
+{
+    struct x400_slot *s = calloc(1, sizeof(*s));
+
+    if (!s) {
+        x400_answer_bind(a, caller, X4_ENOMEM);
+        return;
+    }
+    a->slot = s;
+    s->a = a;
+    s->survey = (struct mta_refresh_wait){.done = surveyed, .ctx = s};
+    s->since = x400_now(a->x);
+    s->id = store_new_id(mta_store(a->x->mta));
+    s->caller.kind = caller->kind;
+    s->caller.open = (struct stack_open){
+        /* without what the event only lends */
+        .mode = caller->open.mode,
+        .two_way_alternate = caller->open.two_way_alternate,
+        .offers_version_2 = caller->open.offers_version_2,
+        .recover = caller->open.recover ? stack_origin(a->stack) : NULL,
+    };
+    if (caller->token)
+        s->caller.token = memcpy(s->token, caller->token, TLS_DIGEST);
+    ask(s);
+}
+
+void x400_slot_release(struct x400_assoc *a)
+{
+    struct x400_slot *s = a->slot;
+
+    if (!s)
+        return;
+    a->slot = NULL;
+    mta_refresh_cancel(&s->survey);
+    if (s->result == X4_OK)
+        end_call(a->x, s->id);
+    if (s->step == SLOT_ASKED)
+        s->a = NULL;
+    else
+        free(s);
+}
+
+static void ask_again_later(struct x400_slot *s)
+{
+    struct x400_connector *c = s->a->connector;
+
+    if (s->tries == 1 && !x400_make_room(c->x, c))
+        mta_notify_about(c->x->mta, c->queue, STORE_NOTIFY_CROWDED, 0);
+    s->step = SLOT_TO_ASK;
+    s->ask_at = x400_now(c->x) + AGAIN_MS;
+}
+
+void x400_slot_poll(struct x400_assoc *a)
+{
+    struct x400_slot *s = a->slot;
+
+    if (s->step == SLOT_DONE || a->abort_why || a->refused_here)
+        return;
+    if (mta_node_state(a->x->mta) != MTA_NODE_READY) {
+        x400_answer_bind(a, &s->caller, X4_ESTATE);
+        link_wake(&a->line);
+    } else if (s->step == SLOT_ANSWERED && s->result == X4_EBUSY &&
+               (s->tries == 1 || !s->last_try)) {
+        ask_again_later(s);
+    } else if (s->step == SLOT_ANSWERED && (s->result || !mta_refresh_is_awaited(&s->survey))) {
+        s->step = SLOT_DONE;
+        x400_answer_bind(a, &s->caller, s->result);
+        link_wake(&a->line);
+    } else if (s->step == SLOT_TO_ASK && x400_now(a->x) >= s->ask_at) {
+        ask(s);
+    }
+}
+
+static bool is_held(const struct x400 *x, int64_t id)
+{
+    LIST_EACH(it, &x->associations)
+    {
+        const struct x400_slot *s = LIST_ITEM(it, struct x400_assoc, link)->slot;
+
+        if (s && s->id == id)
+            return true;
+    }
+    return false;
+}
+
+void x400_slots_review(struct x400 *x, const struct store_poll *polled_state)
+{
+    for (size_t i = 0; i < polled_state->call_count; i++) {
+        const int64_t id = polled_state->calls[i].id;
+
+        if (store_epoch_of(id) == store_epoch(mta_store(x->mta)) && !is_held(x, id))
+            end_call(x, id);
+    }
+}

@@ -1,0 +1,198 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What a connector remembers of broken transfers, and of how its peer takes a resumption. */
+#include "connector/x400/state/state.h"
+
+#include <stdlib.h>
+
+enum {
+    KIB = 1024,
+    BREAKS_MAX = 256,
+    WINDOW_MIN = 3,
+    WINDOWS_PER_BREAK = 10,
+    NARROWING = 3,          /* of the window, with each further break without progress */
+    NARROW_MS = 60 * 1000,  /* it stays so much longer than the next attempt can be away */
+    REFUSALS_THAT_TELL = 2, /* one may only mean that the peer has lost this transfer */
+    NOT_ASKED_S = 3600,
+    SECOND_MS = 1000,
+};
+
+struct mta_item *x400_break_item(const struct x400_connector *c, const struct x400_break *b)
+{
+    struct mta_item *item = mta_find_item(c->x->mta, b->item);
+
+    return item && item->queue == c->queue ? item : NULL;
+}
+
+struct x400_break *x400_break_of(const struct x400_connector *c, int64_t item)
+{
+    LIST_EACH(it, &c->recovery.breaks)
+    {
+        struct x400_break *b = LIST_ITEM(it, struct x400_break, link);
+
+        if (item && b->item == item)
+            return b;
+    }
+    return NULL;
+}
+
+void x400_break_free(struct x400_break *b)
+{
+    if (b)
+        list_remove(&b->link);
+    free(b);
+}
+
+void x400_break_end(struct x400_connector *c, struct x400_break *b)
+{
+    if (b && b->item)
+        x400_bookmark_delete(c, b->item);
+    x400_break_free(b);
+}
+
+void x400_breaks_free(struct x400_connector *c)
+{
+    LIST_EACH_SAFE(it, &c->recovery.breaks)
+    {
+        x400_break_free(LIST_ITEM(it, struct x400_break, link));
+    }
+}
+
+static void make_room(struct x400_connector *c)
+{
+    unsigned count = 0;
+
+    LIST_EACH(it, &c->recovery.breaks)
+    {
+        count++;
+    }
+    if (count >= BREAKS_MAX)
+        x400_break_free(LIST_ITEM(c->recovery.breaks.next, struct x400_break, link));
+}
+
+/* A break costs up to a window of octets, so that should be a small part of what the line carries
+ * between two breaks. */
+static unsigned suitable_window(const struct x400_assoc *a)
+{
+    const uint64_t kib = (a->line.sent + a->line.received) / KIB / WINDOWS_PER_BREAK;
+    const uint64_t window = a->checkpoint_kib ? kib / a->checkpoint_kib : LIMIT_WINDOW;
+
+    return window < WINDOW_MIN     ? WINDOW_MIN
+           : window < LIMIT_WINDOW ? (unsigned)window
+                                   : LIMIT_WINDOW;
+}
+
+/* A fast line can carry all that it will before the receiver's first flush has ended. Only a window
+ * that makes the sender wait for it leaves a confirmed checkpoint. One break may be chance. */
+void x400_window_narrow(const struct x400_assoc *a)
+{
+    struct x400_connector *c = a->connector;
+    const unsigned suitable = suitable_window(a), part = (a->window + NARROWING - 1) / NARROWING;
+
+    if (!a->initiator || !x400_may_ask(c, X400_RESUME))
+        return;
+    if ((a->line.sent + a->line.received) / KIB >= (uint64_t)2 * a->window * a->checkpoint_kib)
+        return; /* the line carries more than a window, or there are no checkpoints */
+    if (x400_now(c->x) >= c->recovery.window_until)
+        c->recovery.window = 0;
+    else
+        c->recovery.window = suitable < part ? suitable : part;
+    c->recovery.window_until = x400_now(c->x) + c->profile.open_interval_ms +
+                               c->profile.recovery_ms + (a->out ? 0 : c->collect.interval_ms) +
+                               NARROW_MS;
+}
+
+unsigned x400_window_for(const struct x400_connector *c, const struct x400_break *b)
+{
+    unsigned window = x400_now(c->x) < c->recovery.window_until ? c->recovery.window : 0;
+
+    if (b && (!window || b->window < window))
+        window = b->window;
+    return window < c->profile.window ? window : 0;
+}
+
+void x400_break_move(struct x400_break *b, const struct x400_assoc *a)
+{
+    b->initiator = a->initiator;
+    b->origin = *stack_origin(a->stack);
+    b->last = *stack_connection(a->stack);
+    memcpy(b->stamp, a->resuming.stamp, sizeof(b->stamp));
+}
+
+struct x400_break x400_break_now(const struct x400_assoc *a, int64_t item)
+{
+    struct x400_break b = {.item = item, .mode = a->mode, .window = suitable_window(a)};
+
+    x400_break_move(&b, a);
+    return b;
+}
+
+/* In place of an earlier one of the item. NULL: no memory. */
+static struct x400_break *add(struct x400_connector *c, const struct x400_break *from)
+{
+    struct x400_break *b = x400_break_of(c, from->item);
+
+    if (b) {
+        list_remove(&b->link);
+    } else {
+        make_room(c);
+        b = malloc(sizeof(*b));
+    }
+    if (!b)
+        return NULL;
+    *b = *from;
+    list_push_back(&c->recovery.breaks, &b->link);
+    return b;
+}
+
+struct x400_break *x400_break_new(struct x400_assoc *a, int64_t item)
+{
+    const struct x400_break b = x400_break_now(a, item);
+
+    return add(a->connector, &b);
+}
+
+void x400_break_restore(struct x400_connector *c, const struct x400_break *stored)
+{
+    struct x400_break *b = add(c, stored);
+
+    if (!b)
+        return;
+    b->restored = true;
+    b->recover = b->initiator;
+}
+
+void x400_break_release(struct x400_connector *c, const struct x400_break *b)
+{
+    struct mta_item *item = x400_break_item(c, b);
+
+    if (!item || item->place != MTA_PLACE_WAITING || item->next_ms != b->held_until)
+        return;
+    mta_queue_move(item, MTA_PLACE_READY);
+    x400_connector_kick(c);
+}
+
+/* ---- the peer -------------------------------------------------------------------------------- */
+
+bool x400_may_ask(const struct x400_connector *c, enum x400_request request)
+{
+    return !c->removed && c->profile.resumes &&
+           x400_now(c->x) >= c->recovery.experience[request].not_before;
+}
+
+void x400_peer_granted(struct x400_connector *c, enum x400_request request)
+{
+    c->recovery.experience[request] = (struct x400_experience){.granted = true};
+}
+
+void x400_peer_refused(struct x400_connector *c, enum x400_request request)
+{
+    struct x400_experience *e = &c->recovery.experience[request];
+
+    e->granted = false;
+    if (++e->refusals < REFUSALS_THAT_TELL || !x400_may_ask(c, request))
+        return;
+    e->not_before = x400_now(c->x) + (int64_t)NOT_ASKED_S * SECOND_MS;
+    LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_PEER_DOES_NOT_RESUME, EV_STR("connector", c->dn),
+              EV_STR("what", request == X400_RECOVER ? "recover associations" : "resume transfers"),
+              EV_INT("seconds", NOT_ASKED_S));
+}

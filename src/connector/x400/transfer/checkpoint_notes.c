@@ -1,0 +1,275 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A bookmark is a note in the store with the last checkpoint of a transfer that we send. After a
+ * restart or a failover it becomes a break, and the transfer is resumed like any other.
+ *
+ * Nobody waits for these commits. A bookmark that is behind only means that more is sent again, and
+ * one that has outlived its transfer is refused by the peer. */
+#include "connector/x400/state/state.h"
+
+#include "base/ascii.h"
+#include "base/error.h"
+#include "base/json.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#define TOPIC SLICE_LIT("bookmark")
+
+enum {
+    EVERY_MS = 100, /* a transfer that is over sooner costs no commit */
+    KEPT_MS = 24 * 3600 * 1000,
+    KEY = 17,
+    AGAIN_MS = 200, /* after a fetch that the store has not answered */
+};
+
+static struct slice key_of(int64_t item, char space[KEY])
+{
+    snprintf(space, KEY, "%016" PRIx64, (uint64_t)item);
+    return slice_str(space);
+}
+
+/* ---- the stored form ------------------------------------------------------------------------- */
+
+static json_t *hex_json(const uint8_t *octets, size_t len)
+{
+    struct buf text;
+    json_t *json;
+
+    buf_init(&text, 2 * len + 1);
+    buf_hex(&text, slice_make(octets, len));
+    json = json_string(buf_cstr(&text));
+    buf_free(&text);
+    return json;
+}
+
+/* The number of octets; negative if the text is no such, or too long. */
+static int read_hex(const json_t *json, uint8_t *to, size_t room)
+{
+    const char *text = json_string_value(json);
+    const size_t len = json_string_length(json) / 2;
+
+    if (!text || len > room)
+        return -1;
+    for (size_t i = 0; i < len; i++) {
+        const int high = ascii_hex_value((uint8_t)text[2 * i]);
+        const int low = ascii_hex_value((uint8_t)text[2 * i + 1]);
+
+        if (high < 0 || low < 0)
+            return -1;
+        to[i] = (uint8_t)(high << 4 | low);
+    }
+    return (int)len;
+}
+
+static json_t *reference_json(const struct rt_reference *r)
+{
+    return r->present ? hex_json(r->octets, r->len) : json_null();
+}
+
+static bool read_reference(const json_t *json, struct rt_reference *r)
+{
+    const int len = json_is_null(json) ? 0 : read_hex(json, r->octets, sizeof(r->octets));
+
+    r->present = !json_is_null(json);
+    r->len = (uint8_t)len;
+    return len >= 0;
+}
+
+static json_t *connection_json(const struct rt_connection *id)
+{
+    return json_pack("[o, o, o, o]", reference_json(&id->calling), reference_json(&id->called),
+                     reference_json(&id->common), reference_json(&id->additional));
+}
+
+static bool read_connection(const json_t *json, struct rt_connection *id)
+{
+    return read_reference(json_array_get(json, 0), &id->calling) &&
+           read_reference(json_array_get(json, 1), &id->called) &&
+           read_reference(json_array_get(json, 2), &id->common) &&
+           read_reference(json_array_get(json, 3), &id->additional);
+}
+
+#define FORMAT "{s:s, s:I, s:o, s:o, s:I, s:I, s:o, s:o, s:o, s:o, s:i, s:b, s:b, s:i}"
+
+static json_t *break_json(const struct x400_connector *c, const struct x400_break *b)
+{
+    const struct rt_point *p = &b->mark.point;
+
+    return json_pack(FORMAT, "connector", c->dn, "item", (json_int_t)b->item, "connection",
+                     connection_json(&p->connection), "activity", reference_json(&p->activity),
+                     "serial", (json_int_t)p->serial, "offset", (json_int_t)b->mark.offset, "copy",
+                     hex_json(b->copy, MTA_DIGEST), "stamp", hex_json(b->stamp, MTA_DIGEST),
+                     "origin", connection_json(&b->origin), "last", connection_json(&b->last),
+                     "mode", (int)b->mode, "initiator", b->initiator, "ended", b->ended, "window",
+                     (int)b->window);
+}
+
+/* False: it is another connector's, or cannot be read. */
+static bool read_break(const struct x400_connector *c, json_t *json, struct x400_break *b)
+{
+    json_t *connection, *activity, *copy, *stamp, *origin, *last;
+    json_int_t item, serial, offset;
+    int mode, initiator, ended, window;
+    const char *dn;
+
+    if (json_unpack(json, FORMAT, "connector", &dn, "item", &item, "connection", &connection,
+                    "activity", &activity, "serial", &serial, "offset", &offset, "copy", &copy,
+                    "stamp", &stamp, "origin", &origin, "last", &last, "mode", &mode, "initiator",
+                    &initiator, "ended", &ended, "window", &window) ||
+        !conf_dn_equal(dn, c->dn) || item <= 0)
+        return false;
+    *b = (struct x400_break){
+        .item = item,
+        .mark = {.point.serial = (uint32_t)serial, .offset = (uint64_t)offset},
+        .mode = (enum stack_mode)mode,
+        .initiator = initiator,
+        .ended = ended,
+        .window = (unsigned)window,
+    };
+    return read_connection(connection, &b->mark.point.connection) &&
+           read_reference(activity, &b->mark.point.activity) &&
+           read_hex(copy, b->copy, MTA_DIGEST) == MTA_DIGEST &&
+           read_hex(stamp, b->stamp, MTA_DIGEST) == MTA_DIGEST &&
+           read_connection(origin, &b->origin) && read_connection(last, &b->last);
+}
+
+/* ---- writing --------------------------------------------------------------------------------- */
+
+void x400_bookmark_put(struct x400_connector *c, const struct x400_break *b)
+{
+    json_t *json = break_json(c, b);
+    char *text = json ? json_dumps(json, JSON_COMPACT) : NULL;
+    struct store_txn *txn = text ? store_begin(mta_store(c->x->mta)) : NULL;
+    char space[KEY];
+
+    if (txn) {
+        store_put_note(txn, &(struct store_note){TOPIC, key_of(b->item, space),
+                                                 x400_wall(c->x) + KEPT_MS, slice_str(text)});
+        store_commit(&txn, NULL, NULL);
+    }
+    if (text)
+        conf_json_text_free(text);
+    json_decref(json);
+}
+
+void x400_bookmark_delete(struct x400_connector *c, int64_t item)
+{
+    struct store_txn *txn = store_begin(mta_store(c->x->mta));
+    char space[KEY];
+
+    if (!txn)
+        return;
+    store_delete_note(txn, TOPIC, key_of(item, space));
+    store_commit(&txn, NULL, NULL);
+}
+
+void x400_bookmark_begin(struct x400_assoc *a)
+{
+    a->resuming.bookmark = a->out_offset;
+    a->resuming.bookmark_at = x400_now(a->x) + EVERY_MS;
+}
+
+int64_t x400_bookmark_look(struct x400_assoc *a)
+{
+    struct stack_mark mark;
+    struct x400_break b;
+
+    if (!a->resuming.sends || a->resuming.ambiguous || !stack_confirmed(a->stack, &mark) ||
+        mark.offset == a->resuming.bookmark || !x400_may_ask(a->connector, X400_RESUME))
+        return INT64_MAX;
+    if (x400_now(a->x) < a->resuming.bookmark_at)
+        return a->resuming.bookmark_at;
+    b = x400_break_now(a, mta_out_item(a->out)->id);
+    b.mark = mark;
+    b.ended = x400_resume_end_has_left(a);
+    if (mta_out_fingerprint(a->out, b.copy) == X4_OK)
+        x400_bookmark_put(a->connector, &b);
+    a->resuming.bookmark = mark.offset;
+    a->resuming.bookmark_at = x400_now(a->x) + EVERY_MS;
+    return INT64_MAX;
+}
+
+/* ---- reading --------------------------------------------------------------------------------- */
+
+static int64_t ownership_number(const struct x400_connector *c)
+{
+    return c->queue->ownership.moves + 1;
+}
+
+static bool needs_bookmarks(const struct x400_connector *c)
+{
+    return c->recovery.bookmarks_read != ownership_number(c) && !c->removed &&
+           mta_may_send(c->x->mta, c->queue);
+}
+
+/* If its queue has moved since the fetch began, another home may have written newer ones. */
+static bool is_served_by_fetch(const struct x400_connector *c)
+{
+    return needs_bookmarks(c) && c->recovery.bookmarks_asked == ownership_number(c);
+}
+
+static void restore(struct x400 *x, const struct store_note *note)
+{
+    json_t *json = x4_json_parse(note->json);
+    const char *dn = json_string_value(json_object_get(json, "connector"));
+    struct x400_connector *c = dn ? x400_find(x, dn) : NULL;
+    struct x400_break b;
+
+    if (c && is_served_by_fetch(c) && read_break(c, json, &b))
+        x400_break_restore(c, &b);
+    json_decref(json);
+}
+
+/* After an error other than silence the transfers start anew. */
+static void fetched(void *ctx, int result, struct store_notes notes)
+{
+    struct x400 *x = ctx;
+
+    for (size_t i = 0; i < notes.count; i++)
+        restore(x, &notes.note[i]);
+    if (result == X4_EAGAIN)
+        x->bookmarks.not_before = x400_now(x) + AGAIN_MS;
+    LIST_EACH(it, &x->connectors)
+    {
+        struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
+
+        if (c->recovery.bookmarks_read != ownership_number(c))
+            x400_connector_kick(c);
+        if (result != X4_EAGAIN && is_served_by_fetch(c))
+            c->recovery.bookmarks_read = ownership_number(c);
+    }
+    LIST_EACH(it, &x->associations)
+    {
+        struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
+
+        if (a->postponed)
+            link_wake(&a->line);
+    }
+}
+
+static void fetch(struct x400 *x)
+{
+    const struct store_note_range all = {.topic = TOPIC};
+
+    LIST_EACH(it, &x->connectors)
+    {
+        struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
+
+        c->recovery.bookmarks_asked = needs_bookmarks(c) ? ownership_number(c) : 0;
+    }
+    if (store_fetch_notes(mta_store(x->mta), &all, fetched, x, &x->bookmarks.fetch))
+        fetched(x, X4_ENOMEM, (struct store_notes){.count = 0});
+}
+
+bool x400_await_bookmarks(struct x400_connector *c)
+{
+    struct x400 *x = c->x;
+
+    if (!needs_bookmarks(c))
+        return false;
+    if (x400_now(x) < x->bookmarks.not_before)
+        x->io->ops->timer_set(c->timer, x->bookmarks.not_before - x400_now(x));
+    else if (!x->bookmarks.fetch)
+        fetch(x);
+    return needs_bookmarks(c);
+}

@@ -1,0 +1,237 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Lets a peer resume what it was sending. The MTA keeps the octets (mta/accept/inbound.h) under the
+ * names that they have in RTSE, and with them a note: stamp and origin of the association. */
+#include "connector/x400/state/state.h"
+
+#include "base/error.h"
+
+enum { KEY = 1 + RT_CONNECTION_KEY, NOTE = MTA_DIGEST + KEY };
+
+/* In place of a stamp. */
+static const uint8_t ambiguous[MTA_DIGEST];
+
+/* With the mode, because that decides what the octets are. */
+static struct slice key_of(enum stack_mode mode, const struct rt_connection *id, uint8_t space[KEY])
+{
+    space[0] = (uint8_t)mode;
+    return slice_make(space, 1 + rt_connection_key(id, space + 1).len);
+}
+
+static struct slice note_of(const uint8_t stamp[MTA_DIGEST], enum stack_mode mode,
+                            const struct rt_connection *origin, uint8_t space[NOTE])
+{
+    memcpy(space, stamp, MTA_DIGEST);
+    return slice_make(space, MTA_DIGEST + key_of(mode, origin, space + MTA_DIGEST).len);
+}
+
+struct search {
+    const char *connector;
+    struct slice note; /* how it begins */
+    bool found;
+};
+
+static bool look_at(void *ctx, const char *connector, struct slice note)
+{
+    struct search *s = ctx;
+
+    s->found = conf_dn_equal(connector, s->connector) &&
+               slice_eq(slice_sub(note, 0, s->note.len), s->note);
+    return !s->found;
+}
+
+bool x400_reception_is_kept(const struct x400_connector *c, enum stack_mode mode,
+                            const struct rt_connection *id, const uint8_t *stamp)
+{
+    struct search s = {.connector = c->dn,
+                       .note = stamp ? slice_make(stamp, MTA_DIGEST) : SLICE_LIT("")};
+    uint8_t space[KEY];
+
+    mta_in_scan_partials(c->x->mta, key_of(mode, id, space), look_at, &s);
+    return s.found;
+}
+
+bool x400_reception_has_origin(const struct x400_connector *c, enum stack_mode mode,
+                               const struct rt_connection *id, const uint8_t stamp[MTA_DIGEST])
+{
+    uint8_t space[NOTE];
+    struct search s = {.connector = c->dn, .note = note_of(stamp, mode, id, space)};
+
+    if (s.note.len > MTA_DIGEST + 1) /* an incomplete identifier would be the beginning of any */
+        mta_in_scan_partials(c->x->mta, SLICE_NONE, look_at, &s);
+    return s.found;
+}
+
+/* NULL: the error is ours, and may pass. */
+static const char *refusal_text(int error)
+{
+    switch (error) {
+    case X4_EEXIST: return "it was completed and accepted before";
+    case X4_ENOTFOUND: return "no such transfer is kept here";
+    case X4_EINVAL: return "the checkpoint or the octets do not fit what is kept";
+    case X4_EDAMAGED: return "what is kept of it is damaged";
+    case X4_ESTATE: return "it has been resumed on another association";
+    case X4_EUNSUPP: return "resume-transfers is off";
+    case X4_EPROTO: return "the peer gave two connections the same identifier";
+    default: return NULL;
+    }
+}
+
+void x400_reception_refuse(struct x400_assoc *a, int error)
+{
+    const char *text = refusal_text(error);
+
+    mta_in_drop(&a->in);
+    if (!text) {
+        if (error != X4_EBUSY)
+            LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_TRANSFER_REFUSED, EV_STR("mts-id", NULL),
+                      EV_STR("connector", a->connector->dn), EV_STR("detail", x4_strerror(error)));
+        x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM,
+                         error == X4_EBUSY ? "the store is busy with what the peer resumes"
+                                           : "the received object cannot be stored");
+        return;
+    }
+    LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_RESUME_REFUSED,
+              EV_STR("connector", a->connector->dn), EV_INT("association", a->number),
+              EV_STR("detail", text));
+    stack_refuse_resume(a->stack, error == X4_EEXIST, x400_now(a->x));
+    x400_ask_again(a, true);
+}
+
+static void secured(void *ctx, uint32_t checkpoint, int result)
+{
+    struct x400_assoc *a = ctx;
+
+    if (result) {
+        x400_reception_refuse(a, result);
+    } else {
+        a->resuming.advanced = true;
+        stack_checkpoint_secured(a->stack, checkpoint, x400_now(a->x));
+    }
+    link_wake(&a->line);
+}
+
+static void end_fetching(struct x400_assoc *a)
+{
+    a->resuming.fetching = false;
+    mta_refresh_cancel(&a->resuming.survey);
+    link_defer_events(&a->line, false);
+}
+
+void x400_reception_stop_fetching(struct x400_assoc *a)
+{
+    if (!a->resuming.fetching)
+        return;
+    end_fetching(a);
+    mta_in_drop(&a->in);
+}
+
+static void resumed(void *ctx, int result)
+{
+    struct x400_assoc *a = ctx;
+
+    end_fetching(a);
+    if (result)
+        x400_reception_refuse(a, result);
+}
+
+/* What struct mta_in_resumable points to. */
+struct names {
+    uint8_t connection[KEY], note[NOTE];
+    uint64_t unnamed; /* longer than any activity identifier */
+};
+
+static struct mta_in_resumable keeping(struct x400_assoc *a, struct names *names)
+{
+    struct mta_in_resumable how = {
+        .key = {key_of(a->mode, stack_connection(a->stack), names->connection),
+                rt_reference_octets(stack_activity(a->stack))},
+        .note = note_of(a->resuming.ambiguous ? ambiguous : a->resuming.stamp, a->mode,
+                        stack_origin(a->stack), names->note),
+        .window = a->window,
+        .secured = secured,
+        .resumed = resumed,
+        .ctx = a,
+    };
+
+    names->unnamed = a->number;
+    if (a->resuming.ambiguous) /* kept only to bar its namesake, also after a restart */
+        how.key.activity = slice_make(&names->unnamed, sizeof(names->unnamed));
+    return how;
+}
+
+static int resume(struct x400_assoc *a)
+{
+    const struct rt_point *old = &a->resuming.old;
+    struct names names;
+    const struct mta_in_resumable how = keeping(a, &names);
+    uint8_t space[KEY];
+    const struct mta_in_key key = {key_of(a->mode, &old->connection, space),
+                                   rt_reference_octets(&old->activity)};
+
+    if ((a->resuming.ambiguous &&
+         rt_connection_equal(&old->connection, stack_connection(a->stack))) ||
+        x400_reception_is_kept(a->connector, a->mode, &old->connection, ambiguous))
+        return X4_EPROTO;
+    return mta_in_resume(a->in, &key, old->serial, &how);
+}
+
+static void surveyed(void *a, int result)
+{
+    const int error = result ? result : resume(a);
+
+    if (error)
+        resumed(a, error);
+}
+
+/* The peer sends on without waiting for an answer, so its octets are held back. */
+static void fetch_old(struct x400_assoc *a, const struct rt_point *old)
+{
+    a->resuming.old = *old;
+    a->resuming.fetching = true;
+    a->resuming.survey = (struct mta_refresh_wait){.done = surveyed, .ctx = a};
+    link_defer_events(&a->line, true);
+    if (a->x->node.shared)
+        mta_in_refresh_partials(a->x->mta, &a->resuming.survey);
+    else
+        surveyed(a, X4_OK);
+}
+
+void x400_reception_begin(struct x400_assoc *a, const struct rt_point *old)
+{
+    a->resuming.keeps = a->connector->profile.resumes;
+    a->resuming.resumed = old != NULL;
+    a->resuming.advanced = false;
+    if (old && !a->resuming.keeps) {
+        x400_reception_refuse(a, X4_EUNSUPP);
+    } else if (old) {
+        fetch_old(a, old);
+    } else if (a->resuming.keeps) {
+        struct names names;
+        const struct mta_in_resumable how = keeping(a, &names);
+
+        mta_in_make_resumable(a->in, &how);
+    }
+}
+
+/* Only the initiator can recover, also when the responder was sending. */
+void x400_reception_lost(struct x400_assoc *a)
+{
+    struct x400_connector *c = a->connector;
+    const bool worth_a_call =
+        a->in && a->initiator && (a->resuming.advanced || a->resuming.resumed);
+    struct x400_break *b = worth_a_call ? x400_break_new(a, 0) : NULL;
+
+    if (a->in && a->checkpoint && !a->abort_why && !(a->resuming.resumed && a->resuming.advanced))
+        x400_window_narrow(a);
+    x400_reception_stop_fetching(a);
+    if (a->in)
+        mta_in_suspend(&a->in);
+    if (!b)
+        return;
+    b->recover = true;
+    c->recovery.calls_due++;
+    if (a->resuming.resumed && a->resuming.advanced)
+        c->breaks = 0;
+    else
+        x400_connector_broke(c);
+}

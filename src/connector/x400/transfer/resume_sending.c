@@ -1,0 +1,283 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Resumes what we were sending, or falls back to sending it anew.
+ *
+ * A break after progress is no attempt, nor is a refused resumption. It ends all the same: progress
+ * is bounded by the length, and only an item's first start from octet 0 is free. */
+#include "connector/x400/state/state.h"
+
+#include "base/error.h"
+
+enum {
+    KIB = 1024,
+    HOLD_MS = 5 * 1000, /* other associations leave the item to the one that is being recovered */
+    FRUITLESS_MAX = 2,  /* breaks without progress: some peers refuse by hanging up */
+    FRUITLESS_MAX_GRANTED = 10, /* with a peer that has resumed before, it is rather the line */
+    SEQUENCE_ERROR = 3,         /* reason of an exception report */
+};
+
+static struct x400_break *own_break(const struct x400_assoc *a)
+{
+    return x400_break_of(a->connector, mta_out_item(a->out)->id);
+}
+
+/* The transfer is over, and will not be resumed. */
+static void forget(struct x400_assoc *a)
+{
+    struct x400_break *b = own_break(a);
+
+    if (b)
+        x400_break_end(a->connector, b);
+    else if (a->resuming.bookmark)
+        x400_bookmark_delete(a->connector, mta_out_item(a->out)->id);
+    a->resuming.bookmark = 0;
+}
+
+static void start_again(struct x400_assoc *a, const char *why)
+{
+    LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_TRANSFER_ANEW,
+              EV_STR("mts-id", mta_out_mts_id(a->out)), EV_STR("connector", a->connector->dn),
+              EV_STR("detail", why));
+    forget(a);
+}
+
+/* ---- beginning ------------------------------------------------------------------------------- */
+
+/* What is more urgent goes first, even at the risk that the peer then forgets its part. So
+ * does all else, if this item keeps breaking associations. */
+static bool is_next(const struct x400_assoc *a, const struct mta_item *item)
+{
+    const struct mta_item *first = mta_out_next(a->x->mta, item->queue, x400_worst_rank(a));
+
+    return first && first->rank == item->rank &&
+           mta_queue_first(item->queue, x400_worst_rank(a))->rank == item->rank &&
+           (!mta_item_is_suspect(item) || mta_item_is_suspect(first));
+}
+
+struct mta_item *x400_resume_take(struct x400_assoc *a)
+{
+    const struct x400_break *b = x400_break_of(a->connector, a->resuming.item);
+    struct mta_item *item = b ? x400_break_item(a->connector, b) : NULL;
+
+    a->resuming.item = 0;
+    if (!item || item->place != MTA_PLACE_READY || item->unoffered || item->uncleared ||
+        !is_next(a, item) || x400_is_one_too_many(a->connector, item))
+        return NULL;
+    if (!mta_out_prefetch(a->x->mta, item)) {
+        a->resuming.item = item->id; /* nothing else goes first */
+        return NULL;
+    }
+    mta_queue_move(item, MTA_PLACE_TAKEN);
+    return item;
+}
+
+/* NULL: nothing speaks against resuming. */
+static const char *obstacle(const struct x400_assoc *a, const struct x400_break *b)
+{
+    uint8_t copy[MTA_DIGEST];
+
+    if (!x400_may_ask(a->connector, X400_RESUME))
+        return "resume-transfers is off, or the peer has refused before";
+    if (b->mode != a->mode)
+        return "the association is in another mode";
+    if (mta_out_fingerprint(a->out, copy) || memcmp(copy, b->copy, sizeof(copy)) != 0)
+        return "the copy for this peer has changed";
+    return NULL;
+}
+
+int x400_resume_or_start(struct x400_assoc *a)
+{
+    const uint64_t len = mta_out_len(a->out);
+    struct x400_break *b;
+    const char *why;
+    int error;
+
+    b = own_break(a);
+    why = b ? obstacle(a, b) : NULL;
+    a->resuming.resumed = b && !why;
+    stack_allow_interrupt(a->stack, x400_may_ask(a->connector, X400_RESUME));
+    if (a->resuming.resumed) {
+        b->recover = false;
+        a->out_offset = b->mark.offset;
+        LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_TRANSFER_RESUMED,
+                  EV_STR("mts-id", mta_out_mts_id(a->out)), EV_STR("connector", a->connector->dn),
+                  EV_INT("association", a->number), EV_INT("offset", a->out_offset),
+                  EV_INT("length", len));
+        error = stack_resume(a->stack, len, &b->mark, x400_now(a->x));
+    } else {
+        if (why)
+            start_again(a, why);
+        error = stack_transfer(a->stack, len, x400_now(a->x));
+    }
+    a->resuming.sends = !error;
+    x400_bookmark_begin(a);
+    return error;
+}
+
+/* ---- ending ---------------------------------------------------------------------------------- */
+
+void x400_resume_sent(struct x400_assoc *a)
+{
+    if (a->resuming.resumed)
+        x400_peer_granted(a->connector, X400_RESUME);
+    forget(a);
+}
+
+/* The peer may drop its part although the line breaks before it has confirmed that. */
+void x400_resume_discarded(struct x400_assoc *a)
+{
+    forget(a);
+    a->resuming.sends = false;
+}
+
+bool x400_resume_end_has_left(const struct x400_assoc *a)
+{
+    const struct x400_break *b = own_break(a);
+
+    return a->out_offset == mta_out_len(a->out) || (b && b->ended);
+}
+
+/* NULL: no checkpoint was confirmed in this activity, or it is not to be resumed. */
+static struct x400_break *note_progress(struct x400_assoc *a)
+{
+    struct x400_break *b;
+    struct stack_mark mark;
+
+    if (!stack_confirmed(a->stack, &mark))
+        return NULL;
+    if (a->resuming.resumed)
+        x400_peer_granted(a->connector, X400_RESUME);
+    b = x400_break_new(a, mta_out_item(a->out)->id);
+    if (!b || a->resuming.ambiguous || !x400_may_ask(a->connector, X400_RESUME) ||
+        mta_out_fingerprint(a->out, b->copy)) {
+        x400_break_end(a->connector, b);
+        return NULL;
+    }
+    b->mark = mark;
+    b->ended = a->out_offset == mta_out_len(a->out);
+    x400_bookmark_put(a->connector, b);
+    return b;
+}
+
+/* Puts the item back without counting an attempt. False: it has begun at octet 0 once too often. */
+static bool hold(struct x400_assoc *a, struct x400_break *b, const char *text)
+{
+    const int64_t longest = a->connector->profile.recovery_ms;
+    const struct mta_failed failed = {.what = MTA_FAIL_RETRY,
+                                      .delay_ms = longest < HOLD_MS ? longest : HOLD_MS,
+                                      .uncounted = true,
+                                      .text = text};
+    struct mta_item *item = mta_out_item(a->out);
+
+    if (item->interrupted && !a->resuming.resumed)
+        return false;
+    item->interrupted = true;
+    mta_out_failed(&a->out, &failed);
+    b->held_until = item->next_ms;
+    return true;
+}
+
+/* The peer refuses the resumption, which says nothing about the message. */
+static void fall_back(struct x400_assoc *a, const char *text)
+{
+    const struct x400_break *b = own_break(a);
+    const bool maybe_outdated = b && b->restored;
+
+    start_again(a, text);
+    if (!maybe_outdated)
+        x400_peer_refused(a->connector, X400_RESUME);
+    mta_out_item(a->out)->interrupted = true;
+    mta_out_failed(&a->out,
+                   &(struct mta_failed){.what = MTA_FAIL_RETRY, .uncounted = true, .text = text});
+}
+
+bool x400_resume_failed(struct x400_assoc *a, const struct stack_failure *f)
+{
+    struct x400_break *b = f->interrupted ? note_progress(a) : own_break(a);
+
+    if (f->interrupted) {
+        if (!b || !hold(a, b, f->text))
+            return false;
+        a->resuming.item = b->item;
+        x400_break_release(a->connector, b);
+        return true;
+    }
+    if (!a->resuming.resumed || f->reason < 0) {
+        forget(a);
+        return false;
+    }
+    /* "Received before" is believed only of a peer that was sent the end before. */
+    if (f->reason == SEQUENCE_ERROR && b && b->ended)
+        x400_send_done(a);
+    else
+        fall_back(a, f->text);
+    return true;
+}
+
+/* The association ended before the peer had confirmed anything of a resumption. Was that its
+ * answer? */
+static bool is_refusal(const struct x400_assoc *a, const struct x400_break *b,
+                       const struct stack_abort *abort)
+{
+    if (!abort || a->abort_why)
+        return false;
+    if (abort->by_peer && abort->layer != STACK_LAYER_TRANSPORT &&
+        abort->reason != RT_ABORT_TEMPORARY_PROBLEM)
+        return true;
+    if (a->connector->recovery.experience[X400_RESUME].granted)
+        return b->fruitless >= FRUITLESS_MAX_GRANTED;
+    return !abort->by_peer || b->fruitless >= FRUITLESS_MAX;
+}
+
+static bool lost_without_progress(struct x400_assoc *a, const struct stack_abort *abort,
+                                  const char *text)
+{
+    struct x400_break *b = own_break(a);
+
+    if (!b)
+        return false;
+    b->fruitless++;
+    b->ended |= a->out_offset == mta_out_len(a->out);
+    x400_break_move(b, a); /* the former association may be alive again */
+    b->recover = a->initiator;
+    if (!is_refusal(a, b, abort))
+        return false;
+    fall_back(a, text);
+    return true;
+}
+
+/* The line broke after checkpoints had left, but before one was confirmed. */
+static bool was_in_vain(const struct x400_assoc *a, const struct stack_abort *abort)
+{
+    const struct x400_break *b = a->resuming.resumed ? own_break(a) : NULL;
+    struct stack_mark mark;
+
+    return abort && abort->layer == STACK_LAYER_TRANSPORT && !stack_confirmed(a->stack, &mark) &&
+           a->out_offset > (b ? b->mark.offset : 0) + (uint64_t)a->checkpoint_kib * KIB;
+}
+
+bool x400_resume_lost(struct x400_assoc *a, const struct stack_abort *abort, const char *text)
+{
+    struct x400_connector *c = a->connector;
+    struct x400_break *b;
+
+    if (!a->resuming.sends || c->removed)
+        return false;
+    if (abort && abort->put_off && !a->resuming.resumed)
+        return false; /* nothing broke */
+    if (was_in_vain(a, abort))
+        x400_window_narrow(a);
+    b = note_progress(a);
+    if (!b)
+        return lost_without_progress(a, abort, text);
+    b->recover = a->initiator;
+    if (abort && abort->unconfirmed && !a->resuming.resumed)
+        return false; /* this is also how some peers refuse a message */
+    if (!hold(a, b, text))
+        return false;
+    if (a->resuming.resumed)
+        c->breaks = 0;
+    else
+        x400_connector_broke(c); /* the peer may need a moment to restart */
+    c->recovery.calls_due += a->initiator;
+    return true;
+}

@@ -1,0 +1,136 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Items of one rank go in their order until long ones hold up the rest. Then much shorter ones
+ * overtake: beside a slow transfer, and for a spell after long or broken ones. Only an item that
+ * was taken in its turn gives cause for that, so the queue's first item never starves.
+ *
+ * A transfer cannot be put aside, so long ones also leave the last association free. */
+#include "connector/x400/state/state.h"
+
+enum {
+    KIB = 1024,
+    SHORT = 4 * KIB, /* less content holds up nothing, */
+    LONG = 64 * KIB, /* and so much may, before its transfer has shown that */
+    MUCH = 8,        /* times shorter */
+    LOOKS = 1024,    /* ready items, in the search for one that may overtake */
+};
+
+static bool is_much_shorter(const struct mta_item *item, uint64_t than)
+{
+    return item->content_len < than / MUCH;
+}
+
+static bool is_slow(const struct x400_assoc *a)
+{
+    return a->out && a->out_long_at == INT64_MAX && mta_out_item(a->out)->content_len >= SHORT;
+}
+
+static bool is_long(const struct x400_assoc *a)
+{
+    return is_slow(a) || (a->out && mta_out_item(a->out)->content_len >= LONG);
+}
+
+/* ---- the choice ------------------------------------------------------------------------------ */
+
+/* Transfers of a lower rank do not count: the item must not wait for their sake. */
+bool x400_is_one_too_many(const struct x400_connector *c, const struct mta_item *item)
+{
+    const unsigned limit = c->profile.max_associations +
+                           (item->rank == MTA_RANK_URGENT ? c->profile.urgent_associations : 0);
+    unsigned alike = 0;
+
+    if (item->content_len < SHORT || limit < 2)
+        return false;
+    LIST_EACH(it, &c->associations)
+    {
+        const struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, in_connector);
+
+        alike += is_long(a) && mta_out_item(a->out)->rank <= item->rank &&
+                 !is_much_shorter(item, mta_out_item(a->out)->content_len);
+    }
+    return alike >= limit - 1;
+}
+
+static bool short_ones_go_first(const struct x400_connector *c)
+{
+    LIST_EACH(it, &c->associations)
+    {
+        const struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, in_connector);
+
+        if (a->out_in_turn && is_slow(a))
+            return true;
+    }
+    return c->overtaking.is_due || x400_now(c->x) < c->overtaking.until;
+}
+
+/* What has failed itself was put behind the others on purpose. */
+static bool may_overtake(const struct mta_item *item)
+{
+    return !item->refusals && !item->early_retries && !mta_item_is_suspect(item) &&
+           !(item->unoffered && item->queue->clearance.cannot_clear);
+}
+
+/* Goes through the rank from this item on, and changes to each that is much shorter. So items of
+ * similar length keep their order. */
+static struct mta_item *shortest_from(struct mta_item *best)
+{
+    struct mta_item *item = best;
+
+    for (unsigned n = 0; n < LOOKS && best->content_len >= SHORT; n++) {
+        item = mta_queue_after(item);
+        if (!item || item->rank != best->rank)
+            break;
+        if (is_much_shorter(item, best->content_len) && may_overtake(item))
+            best = item;
+    }
+    return best;
+}
+
+struct mta_item *x400_next_item(const struct x400_connector *c, enum mta_rank worst)
+{
+    struct mta_item *item = mta_out_next(c->x->mta, c->queue, worst);
+
+    if (!item || item->content_len < SHORT ||
+        (!short_ones_go_first(c) && !x400_is_one_too_many(c, item)))
+        return item;
+    item = shortest_from(item);
+    return x400_is_one_too_many(c, item) ? NULL : item;
+}
+
+bool x400_keeps_one_free(const struct x400_connector *c, enum mta_rank worst)
+{
+    return mta_queue_first(c->queue, worst) && !x400_next_item(c, worst);
+}
+
+/* ---- transfers ------------------------------------------------------------------------------- */
+
+void x400_overtaking_begin(struct x400_assoc *a, bool in_turn)
+{
+    struct x400_overtaking *o = &a->connector->overtaking;
+
+    a->out_in_turn = in_turn;
+    a->out_since = x400_now(a->x);
+    if (o->is_due)
+        o->until = a->out_since + X400_LONG_TRANSFER_MS;
+    o->is_due = false;
+}
+
+/* Times add up, because many transfers of a second hold up as much as a single slow one. */
+void x400_overtaking_end(struct x400_assoc *a, bool broke)
+{
+    struct x400_overtaking *o = &a->connector->overtaking;
+
+    /* A long item may have waited for this end, and this association may be unable to take it. */
+    if (is_long(a) && a->connector->queue->ready_count)
+        x400_connector_kick(a->connector);
+    if (!a->out_in_turn || mta_out_item(a->out)->content_len < SHORT)
+        return;
+    a->out_in_turn = false;
+    if (is_long(a))
+        o->held_up_ms += x400_now(a->x) - a->out_since;
+    if (!a->connector->queue->ready_count)
+        o->held_up_ms = 0;
+    if (!broke && o->held_up_ms < X400_LONG_TRANSFER_MS)
+        return;
+    o->held_up_ms = 0;
+    o->is_due = true;
+}
