@@ -8,7 +8,6 @@
 #include <netinet/tcp.h>
 #include <poll.h>
 #include <stdio.h>
-#include <sys/stat.h>
 #include <sys/un.h>
 #include <unistd.h>
 
@@ -37,13 +36,12 @@ static struct place place_of(const char *address, uint16_t port)
     return p;
 }
 
-/* Accepted sockets inherit the options. */
-static int open_socket(const struct place *p)
+/* The options are for TCP. On a Unix socket they fail or have no effect. */
+static int tune(int fd)
 {
-    const int fd = socket(p->any.sa_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     const int on = 1;
 
-    if (fd >= 0 && p->any.sa_family != AF_UNIX) {
+    if (fd >= 0) {
         setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
         setsockopt(fd, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof(on));
         setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
@@ -73,36 +71,11 @@ static int wait_for(int fd, short events, int stop, int64_t deadline)
     }
 }
 
-/* By a gateway that was killed? */
-static bool is_left_behind(const struct place *p)
-{
-    struct stat s;
-    const int fd = lstat(p->text, &s) == 0 && S_ISSOCK(s.st_mode) ? open_socket(p) : -1;
-    const bool refused = fd >= 0 && connect(fd, &p->any, p->len) && errno == ECONNREFUSED;
-
-    if (fd >= 0)
-        close(fd);
-    return refused;
-}
-
-int wire_listen(const struct conf_listener *at, struct why *why)
-{
-    const struct place p = place_of(at->address, at->port);
-    int fd;
-
-    if (p.any.sa_family == AF_UNIX && is_left_behind(&p))
-        unlink(p.text);
-    fd = open_socket(&p);
-    if (fd < 0 || fchmod(fd, 0600) || bind(fd, &p.any, p.len) || listen(fd, SOMAXCONN))
-        return give_up(fd, &p, why);
-    return fd;
-}
-
 int wire_accept(int listener)
 {
     const int fd = accept4(listener, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
 
-    return fd < 0 ? X4_ENET : fd;
+    return fd < 0 ? X4_ENET : tune(fd);
 }
 
 /* False with errno. */
@@ -123,7 +96,7 @@ int connection_open(const struct conf_listener *to, const char *from, int64_t de
                     struct why *why)
 {
     const struct place p = place_of(to->address, to->port);
-    const int fd = open_socket(&p);
+    const int fd = tune(socket(p.any.sa_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
 
     if (fd >= 0 && from) {
         const struct place own = place_of(from, 0);

@@ -7,8 +7,6 @@
 
 enum { CONNECTION_NO_STOP = -1 };
 
-/* Only its owner can use a Unix socket, until its mode is changed. */
-int wire_listen(const struct conf_listener *at, struct why *why);
 int wire_accept(int listener);
 /* from: our host address; may be NULL. */
 int connection_open(const struct conf_listener *to, const char *from, int64_t deadline,

@@ -1,27 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "gateway/server.h"
 
-#include "confine/confine.h"
-#include "confine/privileges.h"
+#include "daemon/daemon.h"
+#include "daemon/listener.h"
 #include "gateway/connection.h"
 #include "gateway/in_force.h"
 #include "gateway/p1_pool.h"
 #include "gateway/state.h"
 #include "prog/x400gw/converter/pool.h"
 
+#include <errno.h>
 #include <poll.h>
 #include <pthread.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/eventfd.h>
-#include <sys/signalfd.h>
-#include <sys/stat.h>
 #include <unistd.h>
-
-#ifdef HAVE_SYSTEMD
-#include <systemd/sd-daemon.h>
-#endif
 
 enum {
     CONNECTIONS = 100, /* of each listener; further ones wait to be accepted */
@@ -52,37 +47,6 @@ struct server {
     pthread_t keeper;
     atomic_bool reload;
 };
-
-static sigset_t our_signals(void)
-{
-    sigset_t set;
-
-    sigemptyset(&set);
-    sigaddset(&set, SIGTERM);
-    sigaddset(&set, SIGINT);
-    sigaddset(&set, SIGHUP);
-    sigaddset(&set, SIGCHLD);
-    return set;
-}
-
-void serve_block_signals(void)
-{
-    const sigset_t set = our_signals();
-
-    signal(SIGPIPE, SIG_IGN);
-    signal(SIGXFSZ, SIG_IGN);
-    sigaction(SIGCHLD, &(struct sigaction){.sa_handler = SIG_DFL, .sa_flags = SA_NOCLDSTOP}, NULL);
-    pthread_sigmask(SIG_BLOCK, &set, NULL);
-}
-
-static void notify(const char *state)
-{
-#ifdef HAVE_SYSTEMD
-    sd_notify(0, state);
-#else
-    (void)state;
-#endif
-}
 
 /* ---- threads --------------------------------------------------------------------------------- */
 
@@ -131,23 +95,24 @@ static bool take_connection(struct server *s, size_t listener)
 }
 
 /* Returns the signal that ends it. */
-static unsigned accept_connections(struct server *s)
+static int accept_connections(struct server *s)
 {
     bool full[LISTENERS] = {false};
 
     for (;;) {
         struct pollfd fds[LISTENERS + 1] = {[LISTENERS] = {s->signals, POLLIN}};
-        struct signalfd_siginfo got;
+        int signum;
 
         for (size_t i = 0; i < LISTENERS; i++)
             fds[i] = (struct pollfd){full[i] ? -1 : s->listeners[i], POLLIN};
         poll(fds, LISTENERS + 1, full[LMTP] || full[POLICY] || full[P1] ? FULL_MS : -1);
         for (size_t i = 0; i < LISTENERS; i++)
             full[i] = fds[i].revents && !take_connection(s, i);
-        if (!fds[LISTENERS].revents || read(s->signals, &got, sizeof(got)) <= 0)
+        signum = fds[LISTENERS].revents ? daemon_wait_signal(0) : 0;
+        if (!signum)
             continue;
-        if (got.ssi_signo != SIGHUP)
-            return got.ssi_signo;
+        if (signum != SIGHUP)
+            return signum;
         gateway_reopen_log(s->gateway);
         s->reload = true;
     }
@@ -168,23 +133,25 @@ static bool join_all(struct server *s)
 
 /* ---- start and end --------------------------------------------------------------------------- */
 
-static int share_socket(const struct conf_gateway_node *node, const char *path, struct why *why)
-{
-    if (chown(path, (uid_t)-1, privileges_group(conf_str(&node->keys, "socket-group"))))
-        return why_errno(why, "socket-group, of which the gateway's user must be a member");
-    if (chmod(path, (mode_t)strtoul(conf_str(&node->keys, "socket-mode"), NULL, 8)))
-        return why_errno(why, path);
-    return X4_OK;
-}
-
 static int open_listener(struct server *s, size_t i, struct why *why)
 {
-    const struct conf_listener *at = &s->places[i];
+    const struct conf_object *keys = &s->gateway->node.keys;
+    const struct daemon_listener listener = {
+        .at = s->places[i],
+        .tcp_flags = IO_DUAL_STACK,
+        .mode = (mode_t)strtoul(conf_str(keys, "socket-mode"), NULL, 8),
+        .group = conf_str(keys, "socket-group"),
+    };
+    char name[DAEMON_LISTENER_NAME];
+    int error;
 
-    s->listeners[i] = wire_listen(at, why);
-    if (s->listeners[i] < 0)
-        return why_set(why, s->listeners[i], "cannot listen on %s", why->text);
-    return *at->address == '/' ? share_socket(&s->gateway->node, at->address, why) : X4_OK;
+    s->listeners[i] = daemon_listen(&listener, name);
+    if (s->listeners[i] >= 0)
+        return X4_OK;
+    if (errno == EPERM && *name == '/')
+        return why_errno(why, "socket-group, of which the gateway's user must be a member");
+    error = why_errno(why, name);
+    return why_set(why, error, "cannot listen on %s", why->text);
 }
 
 static bool fits(int len)
@@ -236,35 +203,23 @@ static void close_listeners(const struct server *s)
     }
 }
 
-static void confine(const struct gateway *g)
-{
-    struct why why = {"off in the node file"};
-
-    if (geteuid() == 0)
-        GATEWAY_EVENT(g, EVENT_LESS_PROTECTED, EV_STR("measure", "user"),
-                      EV_STR("detail", "runs as root"));
-    if (!conf_bool(&g->node.keys, "seccomp") || confine_calls("x400gw", why.text, sizeof(why.text)))
-        GATEWAY_EVENT(g, EVENT_LESS_PROTECTED, EV_STR("measure", "seccomp"),
-                      EV_STR("detail", why.text));
-}
-
 static int start(struct server *s, struct why *why)
 {
-    const sigset_t signals = our_signals();
     struct gateway *g = s->gateway;
     const int error = open_listeners(s, why);
 
     if (error)
         return error;
-    s->signals = signalfd(-1, &signals, SFD_CLOEXEC);
+    s->signals = daemon_signal_fd();
     g->stop = eventfd(0, EFD_CLOEXEC);
-    confine(g);
+    daemon_confine(&(struct daemon_confinement){
+        .program = "x400gw", .filter_calls = conf_bool(&g->node.keys, "seccomp"), .log = g->log});
     if (s->signals < 0 || g->stop < 0 || pthread_create(&s->keeper, NULL, keep_house, s))
         return why_no_memory(why);
     GATEWAY_EVENT(g, EVENT_GATEWAY_STARTED, EV_STR("version", X400D_VERSION),
                   EV_STR("lmtp", conf_str(&g->node.keys, "lmtp")),
                   EV_STR("local", conf_str(&g->node.keys, "p1-listen")));
-    notify("READY=1");
+    daemon_notify_ready();
     return X4_OK;
 }
 
@@ -280,7 +235,7 @@ int serve(struct gateway *g, struct why *why)
     close_listeners(&s);
     if (!started)
         return error;
-    notify("STOPPING=1");
+    daemon_notify_stopping();
     eventfd_write(g->stop, 1);
     if (!join_all(&s)) {
         fputs("x400gw: stopped with messages under way; their senders will repeat them\n", stderr);

@@ -4,9 +4,8 @@
 
 #include "gateway/gateway.h"
 
-/* Until a signal. Call serve_block_signals() before any thread is started. */
+/* Until a signal. Call daemon_prepare_threads() before any thread is started. */
 int serve(struct gateway *g, struct why *why);
-void serve_block_signals(void);
 
 /* One connection each, which they close. */
 void serve_lmtp(const struct gateway *g, int fd);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Sockets with the options that an MTA needs, and system errors in plain words. */
 #include "base/error.h"
+#include "io/server_socket.h"
 #include "io/uv_internal.h"
 
 #include <errno.h>
@@ -90,46 +91,25 @@ static int fail_socket(int fd, char *text, size_t size)
     return uv_error_of(status);
 }
 
-static int open_bound(const struct io_listen_params *params, int *fd, char *text, size_t size)
+static unsigned flags_of(const struct io_listen_params *params)
 {
-    int s = open_socket(params->local.u.any.sa_family);
-
-    if (s < 0)
-        return fail_socket(s, text, size);
-    set_option(s, SOL_SOCKET, SO_REUSEADDR, 1);
-    if (params->freebind)
-        set_option(s, IPPROTO_IP, IP_FREEBIND, 1);
-    if (params->shared)
-        set_option(s, SOL_SOCKET, SO_REUSEPORT, 1);
-    if (bind(s, &params->local.u.any, addr_len(&params->local)))
-        return fail_socket(s, text, size);
-    *fd = s;
-    return X4_OK;
+    return (params->freebind ? IO_FREEBIND : 0u) | (params->shared ? IO_SHARED : 0u);
 }
 
 int uv_socket_listening(const struct io_listen_params *params, int *fd, char *text, size_t size)
 {
-    int s = -1;
-    const int error = open_bound(params, &s, text, size);
-
-    if (error)
-        return error;
-    if (listen(s, UV_BACKLOG))
-        return fail_socket(s, text, size);
-    if (params->shared) /* later sockets must not share the address */
-        set_option(s, SOL_SOCKET, SO_REUSEPORT, 0);
-    *fd = s;
-    return X4_OK;
+    *fd = io_listen_tcp(&params->local, flags_of(params));
+    return *fd < 0 ? fail_socket(*fd, text, size) : X4_OK;
 }
 
 int io_uv_try_address(const struct io_listen_params *params, char *text, size_t size)
 {
-    int s = -1;
-    const int error = open_bound(params, &s, text, size);
+    const int fd = io_bind_tcp(&params->local, flags_of(params));
 
-    if (!error)
-        close(s);
-    return error;
+    if (fd < 0)
+        return fail_socket(fd, text, size);
+    close(fd);
+    return X4_OK;
 }
 
 void uv_socket_share(const uv_tcp_t *tcp, bool shared)

@@ -4,16 +4,15 @@
 
 #include "api/server/admin_internal.h"
 #include "base/error.h"
+#include "io/server_socket.h"
 
 #include <errno.h>
 #include <libgen.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
-#include <sys/socket.h>
-#include <sys/stat.h>
-#include <sys/un.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -27,91 +26,58 @@ int64_t admin_clock_ms(void)
     return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
 }
 
-/* Is something at the path that is not ours to remove? */
-static int look_at_path(const char *path, char *text, size_t size)
+static int fail_at_path(const char *path, int cause, char *text, size_t size)
 {
-    struct stat there;
-
-    if (stat(path, &there) || S_ISSOCK(there.st_mode))
-        return X4_OK;
-    snprintf(text, size, "%s: exists and is not a socket; remove it, or choose another path", path);
-    return X4_ECONFIG;
+    snprintf(text, size, "%s: %s", path,
+             cause == ENAMETOOLONG ? "the name is too long for a socket" : strerror(cause));
+    return x4_error_of_errno(cause);
 }
 
-/* A socket that nobody listens on is left over from a crash. Whoever listens is not waited for. */
-static int remove_stale(const struct sockaddr_un *address, char *text, size_t size)
+/* Removes a socket that a crash has left behind, and says what else is in the way. */
+static int clear_path(const char *path, char *text, size_t size)
 {
-    int result = look_at_path(address->sun_path, text, size);
-    int fd;
+    const int found = io_remove_stale_unix(path);
 
-    if (result)
-        return result;
-    fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-    if (fd < 0) {
-        snprintf(text, size, "%s: %s", address->sun_path, strerror(errno));
-        return X4_EIO;
+    if (found == 0) {
+        snprintf(text, size, "%s: another process listens there", path);
+        return X4_EBUSY;
     }
-    if (connect(fd, (const struct sockaddr *)address, sizeof(*address)) == 0 || errno == EAGAIN) {
-        snprintf(text, size, "%s: another process listens there", address->sun_path);
-        result = X4_EBUSY;
-    } else if (errno == ECONNREFUSED) {
-        unlink(address->sun_path);
+    if (found == ENOTSOCK) {
+        snprintf(text, size, "%s: exists and is not a socket; remove it, or choose another path",
+                 path);
+        return X4_ECONFIG;
     }
-    close(fd);
-    return result;
-}
-
-/* Makes the address, and room for a socket there. */
-static int clear_path(const char *path, struct sockaddr_un *address, char *text, size_t size)
-{
-    *address = (struct sockaddr_un){.sun_family = AF_UNIX};
-    if (strlen(path) >= sizeof(address->sun_path)) {
-        snprintf(text, size, "%s: the name is too long for a socket", path);
-        return X4_ENOTFOUND;
-    }
-    memcpy(address->sun_path, path, strlen(path) + 1);
-    return remove_stale(address, text, size);
+    return X4_OK;
 }
 
 int admin_check_socket(const char *path, bool directory_exists, char *text, size_t size)
 {
-    struct sockaddr_un address;
-    const int result = clear_path(path, &address, text, size);
+    const int result = clear_path(path, text, size);
     int cause = EADDRINUSE; /* of a socket that we may not remove */
+    char copy[PATH_MAX];
 
     if (result)
         return result;
+    snprintf(copy, sizeof(copy), "%s", path);
     if (access(path, F_OK))
-        cause = access(dirname(address.sun_path), W_OK | X_OK) ? errno : 0;
+        cause = access(dirname(copy), W_OK | X_OK) ? errno : 0;
     if (!cause || (cause == ENOENT && !directory_exists))
         return X4_OK;
-    snprintf(text, size, "%s: %s", path, strerror(cause));
-    return x4_error_of_errno(cause);
+    return fail_at_path(path, cause, text, size);
 }
 
-/* The listening socket with its permissions, -1 after an error. It is made unusable for others
- * until the permissions are set. */
+/* Returns the listening socket, or -1 after an error. */
 static int open_socket(const struct admin_params *params, int *result, char *text, size_t size)
 {
-    struct sockaddr_un address;
     int fd;
 
-    *result = clear_path(params->socket, &address, text, size);
-    if (*result != X4_OK)
+    *result = clear_path(params->socket, text, size);
+    if (*result)
         return -1;
-    fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-    if (fd >= 0 && fchmod(fd, 0600) == 0 &&
-        bind(fd, (const struct sockaddr *)&address, sizeof(address)) == 0 &&
-        (params->group == (gid_t)-1 || chown(params->socket, (uid_t)-1, params->group) == 0) &&
-        chmod(params->socket, params->mode & 0777) == 0 && listen(fd, BACKLOG) == 0) {
-        *result = X4_OK;
-        return fd;
-    }
-    *result = x4_error_of_errno(errno);
-    snprintf(text, size, "%s: %s", params->socket, strerror(errno));
-    if (fd >= 0)
-        close(fd);
-    return -1;
+    fd = io_listen_unix(params->socket, params->mode & 0777, params->group, BACKLOG);
+    if (fd < 0)
+        *result = fail_at_path(params->socket, errno, text, size);
+    return fd;
 }
 
 static struct MHD_Daemon *start_http(struct admin *admin, int fd)

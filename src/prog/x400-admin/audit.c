@@ -2,10 +2,10 @@
 #include "prog/x400-admin/audit.h"
 
 #include "base/error.h"
+#include "daemon/daemon.h"
 #include "prog/x400-admin/call.h"
 #include "text/utf8.h"
 
-#include <errno.h>
 #include <stdlib.h>
 
 enum {
@@ -26,20 +26,15 @@ struct audit {
 int audit_open(struct console *c)
 {
     struct audit *a = malloc(sizeof(*a));
+    char why[CONF_ERROR_TEXT];
+    int error;
 
     c->audit = a;
-    if (a)
-        *a = (struct audit){PTHREAD_MUTEX_INITIALIZER, log_new(), json_array()};
-    if (!a || !a->log)
+    if (!a)
         return console_fail(X4_ENOMEM, "out of memory");
-    for (size_t i = 0; i < conf_count(&c->conf.top, "log"); i++) {
-        int level;
-        const char *to = conf_sink(&c->conf.top, "log", i, &level);
-
-        if (log_add_named(a->log, (enum event_severity)level, to, "x400-admin"))
-            return console_fail(X4_ECONFIG, "log %s: %s", to, strerror(errno));
-    }
-    return log_write_behind(a->log) ? console_fail(X4_ENOMEM, "cannot start a thread") : X4_OK;
+    *a = (struct audit){PTHREAD_MUTEX_INITIALIZER, .waiting = json_array()};
+    error = daemon_open_log("x400-admin", &c->conf.top, &a->log, why, sizeof(why));
+    return error ? console_fail(error == X4_ENOMEM ? error : X4_ECONFIG, "%s", why) : X4_OK;
 }
 
 void audit_free(struct audit **audit)

@@ -1,31 +1,25 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* x400-admin: serves the Administrator's page, and asks x400d on behalf of those who sign in. */
 #include "base/error.h"
-#include "ber/strict.h"
-#include "confine/confine.h"
-#include "confine/sandbox.h"
-#include "io/vacant.h"
+#include "daemon/daemon.h"
+#include "daemon/listener.h"
 #include "prog/x400-admin/audit.h"
 #include "prog/x400-admin/clients.h"
 #include "prog/x400-admin/first_account.h"
-#include "prog/x400-admin/listen.h"
+#include "prog/x400-admin/http.h"
 #include "prog/x400-admin/roster.h"
 #include "prog/x400-admin/state.h"
 #include "prog/x400-admin/task.h"
 #include "prog/x400-admin/tls.h"
 #include "prog/x400-admin/watch.h"
-#include "terminal/terminal.h"
 
 #include <curl/curl.h>
-#include <getopt.h>
-#include <malloc.h>
+#include <errno.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <unistd.h>
 
-enum { EXIT_OK = 0, EXIT_FAILED = 1, EXIT_USAGE = 2, EXIT_CONFIG = 78 /* EX_CONFIG */ };
-enum { SAVE_EVERY_S = 60, OPEN_FILES = 16384 };
+enum { SAVE_EVERY_S = 60, OPEN_FILES = 16384, URL_MAX = 128 };
 
 static const char usage[] =
     "usage: x400-admin [-c FILE] [-t | --first-account NAME | --password NAME]\n"
@@ -54,74 +48,39 @@ static const struct sandbox_params sandboxes = {
     .memory = 160 << 20, /* joining segments and forwarding copy a content several times */
 };
 
+/* The options that mend an account from the shell. Each names that account. */
 struct arguments {
-    const char *config, *first_account, *password, *remove_totp;
-    bool test;
+    const char *first_account, *password, *remove_totp;
 };
 
-/* -1: go on; else the exit status. */
-static int parse(int argc, char **argv, struct arguments *out)
+/* IO_FREEBIND, because the address of a cluster may be on the other node for now. */
+static struct daemon_listener listener_of(const struct console *c, size_t i)
 {
-    static const struct option options[] = {
-        {"config", required_argument, NULL, 'c'},
-        {"test", no_argument, NULL, 't'},
-        {"first-account", required_argument, NULL, 'f'},
-        {"password", required_argument, NULL, 'p'},
-        {"remove-totp", required_argument, NULL, 'r'},
-        {"help", no_argument, NULL, 'h'},
-        {"version", no_argument, NULL, 'V'},
-        {NULL, 0, NULL, 0},
-    };
-    int c;
-
-    while ((c = getopt_long(argc, argv, "c:thV", options, NULL)) != -1) {
-        switch (c) {
-        case 'c': out->config = optarg; break;
-        case 't': out->test = true; break;
-        case 'f': out->first_account = optarg; break;
-        case 'p': out->password = optarg; break;
-        case 'r': out->remove_totp = optarg; break;
-        case 'h': fputs(usage, stdout); return EXIT_OK;
-        case 'V': puts("x400-admin " X400D_VERSION); return EXIT_OK;
-        default: fputs(usage, stderr); return EXIT_USAGE;
-        }
-    }
-    if (optind < argc ||
-        out->test + !!out->first_account + !!out->password + !!out->remove_totp > 1) {
-        fputs(usage, stderr);
-        return EXIT_USAGE;
-    }
-    return -1;
+    return (struct daemon_listener){c->conf.listeners[i], .tcp_flags = IO_FREEBIND, .mode = 0660};
 }
 
-/* Before any thread starts, so that only this one gets them. */
-static void block_signals(sigset_t *signals)
+static int start_server(struct console *c, size_t i, struct MHD_Daemon **server, char url[URL_MAX])
 {
-    sigemptyset(signals);
-    sigaddset(signals, SIGTERM);
-    sigaddset(signals, SIGINT);
-    sigaddset(signals, SIGHUP);
-    pthread_sigmask(SIG_BLOCK, signals, NULL);
+    const struct daemon_listener listener = listener_of(c, i);
+    const bool is_unix = *listener.at.address == '/';
+    const bool tls = !is_unix && conf_bool(&c->conf.top, "tls");
+    char name[DAEMON_LISTENER_NAME];
+    const int fd = daemon_listen(&listener, name), cause = errno;
+
+    snprintf(url, URL_MAX, "%s%s", is_unix ? "unix:" : tls ? "https://" : "http://", name);
+    if (fd < 0)
+        return console_fail(X4_ENET, "cannot listen on %s: %s", url, strerror(cause));
+    *server = http_start(c, fd, tls);
+    return *server ? X4_OK : console_fail(X4_ENET, "libmicrohttpd cannot serve %s", url);
 }
 
-static void confine(const struct console *c)
-{
-    char why[256] = "switched off";
-
-    confine_files(OPEN_FILES);
-    confine_memory(false);
-    if (geteuid() == 0)
-        fputs("warning: x400-admin runs as root; see SECURITY in x400-admin(8)\n", stderr);
-    if (!conf_bool(&c->conf.top, "seccomp") || confine_calls("x400-admin", why, sizeof(why)))
-        fprintf(stderr, "warning: system calls are not filtered: %s\n", why);
-}
-
-static void tend_until_stopped(struct console *c, const sigset_t *signals)
+/* The main thread does the housekeeping, once a second. */
+static void run_until_stopped(struct console *c)
 {
     for (unsigned second = 1;; second++) {
-        const int got = sigtimedwait(signals, NULL, &(struct timespec){.tv_sec = 1});
+        const int got = daemon_wait_signal(1);
 
-        if (got == SIGTERM || got == SIGINT)
+        if (got == SIGTERM)
             return;
         if (got == SIGHUP)
             audit_reopen(c->audit);
@@ -137,32 +96,30 @@ static void tend_until_stopped(struct console *c, const sigset_t *signals)
 static int serve(struct console *c)
 {
     struct MHD_Daemon *servers[CONF_LISTENERS] = {NULL};
-    char urls[CONF_LISTENERS][LISTEN_URL];
-    sigset_t signals;
+    char urls[CONF_LISTENERS][URL_MAX];
     int error;
 
-    if (ber_strict)
-        sandbox_keep_stderr();
-    if (!sandbox_start(&sandboxes))
+    if (!daemon_prepare_threads(OPEN_FILES, &sandboxes))
         return console_fail(X4_ENOMEM, "cannot start a process");
-    block_signals(&signals);
     error = state_check(c); /* after the sandbox has parted, which must not have seen the secrets */
     if (!error)
         error = console_open(c, false);
     if (error)
         return error;
-    confine(c);
+    daemon_confine(&(struct daemon_confinement){
+        .program = "x400-admin", .filter_calls = conf_bool(&c->conf.top, "seccomp")});
     state_load(c);
     if (!watch_start(c))
         error = console_fail(X4_ENOMEM, "cannot start a thread");
-    for (size_t i = 0; !error && i < c->conf.listener_count; i++) {
-        servers[i] = listen_on(c, &c->conf.listeners[i], urls[i]);
-        error = servers[i] ? X4_OK : X4_ENET;
-    }
+    for (size_t i = 0; !error && i < c->conf.listener_count; i++)
+        error = start_server(c, i, &servers[i], urls[i]);
     for (size_t i = 0; !error && i < c->conf.listener_count; i++)
         printf("listening on %s\n", urls[i]);
-    if (!error)
-        tend_until_stopped(c, &signals);
+    if (!error) {
+        daemon_notify_ready();
+        run_until_stopped(c);
+        daemon_notify_stopping();
+    }
     c->stopping = true;
     for (size_t i = 0; i < c->conf.listener_count; i++)
         http_stop(servers[i]);
@@ -172,52 +129,58 @@ static int serve(struct console *c)
     return error;
 }
 
-static int run(struct console *c, const struct arguments *args)
+static int test(struct console *c)
 {
-    int error = console_configure(c, args->config);
+    int error = state_check(c);
 
+    if (!error)
+        error = console_open(c, true);
     if (error)
         return error;
+    puts("the configuration is valid");
+    for (size_t i = 0; i < c->conf.listener_count; i++) {
+        const struct daemon_listener listener = listener_of(c, i);
+
+        daemon_test_listener("x400-admin", &listener);
+    }
+    return X4_OK;
+}
+
+static int act(struct console *c, const struct arguments *args, bool only_test)
+{
     if (args->first_account)
         return first_account_make(c, args->first_account);
     if (args->password)
         return first_account_set_password(c, args->password);
     if (args->remove_totp)
         return first_account_remove_totp(c, args->remove_totp);
-    if (!args->test)
-        return serve(c);
-    error = state_check(c);
-    if (!error)
-        error = console_open(c, true);
-    if (error)
-        return error;
-    puts("the configuration is valid");
-    for (size_t i = 0; i < c->conf.listener_count; i++)
-        io_tell_unless_vacant("x400-admin", c->conf.listeners[i].address, c->conf.listeners[i].port,
-                              true);
-    return X4_OK;
+    return only_test ? test(c) : serve(c);
 }
 
 int main(int argc, char **argv)
 {
-    struct arguments args = {.config = NULL};
+    struct arguments args = {.first_account = NULL};
+    struct daemon_command command = {
+        .program = "x400-admin",
+        .usage = usage,
+        .options = {{"first-account", .argument = &args.first_account},
+                    {"password", .argument = &args.password},
+                    {"remove-totp", .argument = &args.remove_totp}},
+    };
     struct console console = {.config_file = NULL};
-    int status, error;
+    int error;
 
-    terminal_guard();
-    status = parse(argc, argv, &args);
-    if (status >= 0)
-        return status;
-    confine_standard_files();
+    daemon_begin(&command, argc, argv);
+    if (command.test + !!args.first_account + !!args.password + !!args.remove_totp > 1)
+        daemon_refuse_usage(&command);
     setvbuf(stdout, NULL, _IOLBF, 0);
     signal(SIGPIPE, SIG_IGN);
-    mallopt(M_ARENA_MAX, 2); /* the threads are many, and mostly wait */
     if (curl_global_init(CURL_GLOBAL_DEFAULT))
-        return console_fail(EXIT_FAILED, "libcurl cannot start");
-    error = run(&console, &args);
+        return console_fail(EXIT_FAILURE, "libcurl cannot start");
+    error = console_configure(&console, command.config);
+    if (!error)
+        error = act(&console, &args, command.test);
     console_close(&console);
     curl_global_cleanup();
-    if (error == X4_ECONFIG)
-        return EXIT_CONFIG;
-    return error ? EXIT_FAILED : EXIT_OK;
+    return daemon_exit_status(error);
 }

@@ -6,23 +6,18 @@
 #include "base/heap.h"
 #include "confine/confine.h"
 #include "confine/privileges.h"
+#include "daemon/daemon.h"
 #include "prog/x400d/places.h"
 #include "prog/x400d/site.h"
 #include "store/disk/lock.h"
 #include "store/fetch.h"
 #include "store/shared.h"
 
-#include <errno.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
-
-#ifdef HAVE_SYSTEMD
-#include <systemd/sd-daemon.h>
-#endif
 
 enum { OPEN_FILES = 65536, MEMORY_MS = 10 * 1000 };
 
@@ -88,34 +83,6 @@ void daemon_unload(struct daemon *d)
     conf_node_free(&d->node);
 }
 
-/* A path that is not there or not ours is the node file's fault, not one that passes. */
-static int wrong_path(int error)
-{
-    return error == X4_ENOTFOUND || error == X4_EDENIED ? X4_ECONFIG : error;
-}
-
-/* ---- the log --------------------------------------------------------------------------------- */
-
-static int open_log(struct daemon *d)
-{
-    d->log = log_new();
-    if (!d->log)
-        return X4_ENOMEM;
-    for (size_t i = 0; i < conf_count(&d->node, "log"); i++) {
-        int level;
-        const char *to = conf_sink(&d->node, "log", i, &level);
-        int error = log_add_named(d->log, (enum event_severity)level, to, "x400d");
-
-        if (error) {
-            snprintf(d->why, sizeof(d->why), "log %s: %s", to,
-                     error == X4_ENOMEM ? x4_strerror(error) : strerror(errno));
-            log_free(&d->log);
-            return wrong_path(error);
-        }
-    }
-    return log_write_behind(d->log);
-}
-
 /* ---- parts ----------------------------------------------------------------------------------- */
 
 static int make_parts(struct daemon *d)
@@ -179,7 +146,7 @@ static int open_admin(struct daemon *d)
     int error = admin_new(&params, &d->admin, d->why, sizeof(d->why));
 
     if (error)
-        return wrong_path(error);
+        return daemon_blame_configuration(error);
     LOG_EVENT(d->log, wall(d), EVENT_ADMIN_LISTENING, EV_STR("socket", params.socket));
     control_set_admin(d->control, d->admin);
     if (store_is_shared(d->store) &&
@@ -195,17 +162,13 @@ static int open_admin(struct daemon *d)
 
 static void tell_state(struct daemon *d)
 {
-#ifdef HAVE_SYSTEMD
     char text[DAEMON_TEXT];
 
     control_describe(d->control, text, sizeof(text));
     if (strcmp(text, d->state) == 0)
         return;
     snprintf(d->state, sizeof(d->state), "%s", text);
-    sd_notifyf(0, "STATUS=%s", text);
-#else
-    (void)d;
-#endif
+    daemon_notify_status(text);
 }
 
 /* ---- memory ---------------------------------------------------------------------------------- */
@@ -254,21 +217,8 @@ static void on_signal(void *ctx, int signum)
         return;
     }
     d->stopping = true;
-#ifdef HAVE_SYSTEMD
-    sd_notify(0, "STOPPING=1");
-#endif
+    daemon_notify_stopping();
     x400_drain(d->x400, drained, d);
-}
-
-static int watch_signals(struct daemon *d)
-{
-    int error = io_uv_signal(d->io, SIGTERM, on_signal, d);
-
-    if (!error)
-        error = io_uv_signal(d->io, SIGINT, on_signal, d);
-    if (!error)
-        error = io_uv_signal(d->io, SIGHUP, on_signal, d);
-    return error;
 }
 
 static void say_stopped(struct daemon *d)
@@ -350,10 +300,10 @@ static int check_socket(struct daemon *d)
 static int start(struct daemon *d)
 {
     struct directory *directory = NULL;
-    int error = wrong_path(check_socket(d));
+    int error = daemon_blame_configuration(check_socket(d));
 
     if (!error)
-        error = wrong_path(storage_open(d));
+        error = daemon_blame_configuration(storage_open(d));
     if (!error)
         error = site_load(d, &directory);
     if (!error)
@@ -371,7 +321,7 @@ static int start(struct daemon *d)
     if (!error)
         error = control_watch(d->control);
     if (!error)
-        error = watch_signals(d);
+        error = daemon_watch_signals(d->io, on_signal, d);
     if (!error)
         error = watch_memory(d);
     return error;
@@ -391,28 +341,10 @@ static int give_up_rights(struct daemon *d)
     return error;
 }
 
-static void tell_less(const struct daemon *d, const char *measure, const char *detail)
-{
-    LOG_EVENT(d->log, d->io->ops->wall(d->io), EVENT_LESS_PROTECTED, EV_STR("measure", measure),
-              EV_STR("detail", detail));
-}
-
 static void tell_open_key(const struct daemon *d, const char *text)
 {
-    tell_less(d, "private-key", text);
-}
-
-/* Once there is a log that tells where it is not possible. */
-static void confine(struct daemon *d)
-{
-    char text[DAEMON_TEXT] = "off in the node file";
-
-    if (geteuid() == 0)
-        tell_less(d, "user", "runs as root");
-    if (conf_bool(&d->node, "core-dumps"))
-        tell_less(d, "core-dumps", "core files will contain passwords and messages");
-    if (conf_enum(&d->node, "seccomp") == CONF_OFF || confine_calls("x400d", text, sizeof(text)))
-        tell_less(d, "seccomp", text);
+    LOG_EVENT(d->log, d->io->ops->wall(d->io), EVENT_LESS_PROTECTED,
+              EV_STR("measure", "private-key"), EV_STR("detail", text));
 }
 
 static bool logs_to_stderr(const struct daemon *d)
@@ -442,10 +374,18 @@ int daemon_run(struct daemon *d)
 
     if (!error) {
         d->io = io_uv_new();
-        error = d->io ? open_log(d) : X4_ENOMEM;
+        error = d->io ? X4_OK : X4_ENOMEM;
     }
+    if (!error)
+        error = daemon_blame_configuration(
+            daemon_open_log("x400d", &d->node, &d->log, d->why, sizeof(d->why)));
     if (!error) {
-        confine(d);
+        daemon_confine(&(struct daemon_confinement){
+            .program = "x400d",
+            .filter_calls = conf_enum(&d->node, "seccomp") != CONF_OFF,
+            .core_dumps = conf_bool(&d->node, "core-dumps"),
+            .log = d->log,
+        });
         error = start(d);
     }
     if (d->store)
@@ -461,9 +401,7 @@ int daemon_run(struct daemon *d)
         places_find_open_keys(d, mta_directory(d->mta), tell_open_key);
         if (d->inquiry)
             LOG_EVENT(d->log, wall(d), EVENT_INQUIRY, EV_STR("store", d->storage.name));
-#ifdef HAVE_SYSTEMD
-        sd_notify(0, "READY=1");
-#endif
+        daemon_notify_ready();
         tell_state(d);
         admin_ready(d);
         store_set_serving(d->store, true);

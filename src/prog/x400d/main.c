@@ -4,25 +4,11 @@
 
 #include "base/error.h"
 #include "base/heap.h"
-#include "confine/confine.h"
+#include "daemon/daemon.h"
 #include "prog/x400d/copy.h"
 #include "prog/x400d/recovery.h"
-#include "terminal/terminal.h"
 
-#include <getopt.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <unistd.h>
-
-enum {
-    EXIT_OK = 0,
-    EXIT_FAILED = 1,
-    EXIT_USAGE = 2,
-    EXIT_IMPAIRED = 3,
-    EXIT_DAMAGED = 4,
-    EXIT_CONFIG = 78 /* EX_CONFIG */
-};
+enum { EXIT_IMPAIRED = 3, EXIT_DAMAGED = 4 };
 
 static const char usage[] =
     "usage: x400d -c FILE [-t | --check]\n"
@@ -52,7 +38,6 @@ static const char usage[] =
     "with --check, --restore or --copy-from, 4: the store or the backup is damaged.\n";
 
 struct arguments {
-    const char *config;
     const char *restore;
     const char *original;
     bool test, check, force, inquiry;
@@ -62,39 +47,6 @@ static bool go_together(const struct arguments *args)
 {
     return args->test + args->check + !!args->original + (args->restore || args->inquiry) <= 1 &&
            (args->restore || !args->force);
-}
-
-/* -1: go on; else the exit status. */
-static int parse(int argc, char **argv, struct arguments *out)
-{
-    static const struct option options[] = {
-        {"config", required_argument, NULL, 'c'},    {"test", no_argument, NULL, 't'},
-        {"check", no_argument, NULL, 'C'},           {"restore", required_argument, NULL, 'R'},
-        {"force", no_argument, NULL, 'F'},           {"inquiry", no_argument, NULL, 'I'},
-        {"copy-from", required_argument, NULL, 'O'}, {"help", no_argument, NULL, 'h'},
-        {"version", no_argument, NULL, 'V'},         {NULL, 0, NULL, 0},
-    };
-    int c;
-
-    while ((c = getopt_long(argc, argv, "c:thV", options, NULL)) != -1) {
-        switch (c) {
-        case 'c': out->config = optarg; break;
-        case 't': out->test = true; break;
-        case 'C': out->check = true; break;
-        case 'R': out->restore = optarg; break;
-        case 'F': out->force = true; break;
-        case 'I': out->inquiry = true; break;
-        case 'O': out->original = optarg; break;
-        case 'h': fputs(usage, stdout); return EXIT_OK;
-        case 'V': puts("x400d " X400D_VERSION); return EXIT_OK;
-        default: fputs(usage, stderr); return EXIT_USAGE;
-        }
-    }
-    if (!out->config || optind < argc || !go_together(out)) {
-        fputs(usage, stderr);
-        return EXIT_USAGE;
-    }
-    return -1;
 }
 
 static int act(struct daemon *d, const struct arguments *args)
@@ -116,24 +68,29 @@ static int act(struct daemon *d, const struct arguments *args)
 
 int main(int argc, char **argv)
 {
-    struct arguments args = {.config = NULL};
+    struct arguments args = {.restore = NULL};
+    struct daemon_command command = {
+        .program = "x400d",
+        .usage = usage,
+        .options = {{"check", .flag = &args.check},
+                    {"restore", .argument = &args.restore},
+                    {"force", .flag = &args.force},
+                    {"inquiry", .flag = &args.inquiry},
+                    {"copy-from", .argument = &args.original}},
+    };
     struct daemon daemon;
-    int status;
     int error;
 
-    confine_standard_files();
-    terminal_guard();
-    status = parse(argc, argv, &args);
-    if (status >= 0)
-        return status;
+    daemon_begin(&command, argc, argv);
+    args.test = command.test;
+    if (!command.config || !go_together(&args))
+        daemon_refuse_usage(&command);
     heap_keep();
-    error = daemon_load(&daemon, args.config);
+    error = daemon_load(&daemon, command.config);
     if (!error)
         error = act(&daemon, &args);
     daemon_unload(&daemon);
-    if (error == X4_ECONFIG)
-        return EXIT_CONFIG;
-    if (error)
-        return error == X4_EDAMAGED ? EXIT_DAMAGED : EXIT_FAILED;
-    return daemon.impaired ? EXIT_IMPAIRED : EXIT_OK;
+    if (error == X4_EDAMAGED)
+        return EXIT_DAMAGED;
+    return !error && daemon.impaired ? EXIT_IMPAIRED : daemon_exit_status(error);
 }

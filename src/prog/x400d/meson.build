@@ -1,11 +1,7 @@
 x400d_args = ['-DX400D_VERSION="@0@"'.format(meson.project_version())]
-if dep_systemd.found()
-  x400d_args += '-DHAVE_SYSTEMD'
-endif
 x400d = executable('x400d', ['copy.c', 'daemon.c', 'database_files.c', 'main.c', 'occupied.c', 'places.c',
     'recovery.c', 'site.c', 'storage.c'],
   c_args: [x400d_args, seldom_run],
-  dependencies: [dep_lib_confine, dep_lib_cluster, dep_lib_database, dep_lib_io, dep_lib_terminal,
-    dep_systemd],
+  dependencies: [dep_lib_cluster, dep_lib_database, dep_lib_daemon],
   link_depends: module_postgresql,
   install: true, install_dir: get_option('sbindir'))

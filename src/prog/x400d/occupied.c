@@ -2,7 +2,7 @@
 #include "prog/x400d/occupied.h"
 
 #include "base/error.h"
-#include "io/vacant.h"
+#include "io/server_socket.h"
 #include "store/disk/lock.h"
 
 #include <errno.h>
@@ -15,7 +15,7 @@ int occupied_test_files(struct daemon *d)
     const char *path = conf_str(&d->node, "socket");
     char holder[LOCK_TEXT];
     const bool is_locked = has_lock && lock_is_held(d->storage.name, holder);
-    const int cause = io_knock(path);
+    const int cause = io_probe_unix(path);
 
     d->beside_another = is_locked || cause == 0;
     if (is_locked)

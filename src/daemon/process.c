@@ -1,0 +1,98 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Sets up the process of a daemon: its limits, its signals, and its filter of system calls. */
+#include "base/error.h"
+#include "ber/strict.h"
+#include "confine/confine.h"
+#include "daemon/daemon.h"
+#include "io/io_uv.h"
+
+#include <malloc.h>
+#include <signal.h>
+#include <stdio.h>
+#include <sys/signalfd.h>
+#include <time.h>
+#include <unistd.h>
+
+static const int control_signals[] = {SIGTERM, SIGINT, SIGHUP, 0};
+
+static sigset_t awaited_signals(void)
+{
+    sigset_t set;
+
+    sigemptyset(&set);
+    for (const int *signum = control_signals; *signum; signum++)
+        sigaddset(&set, *signum);
+    sigaddset(&set, SIGCHLD);
+    return set;
+}
+
+bool daemon_prepare_threads(unsigned long open_files, const struct sandbox_params *sandboxes)
+{
+    const sigset_t awaited = awaited_signals();
+
+    confine_memory(false);
+    confine_files(open_files);
+    mallopt(M_ARENA_MAX, 2); /* The threads are many and mostly wait, so they can share heaps. */
+    signal(SIGPIPE, SIG_IGN);
+    signal(SIGXFSZ, SIG_IGN);
+    sigaction(SIGCHLD, &(struct sigaction){.sa_handler = SIG_DFL, .sa_flags = SA_NOCLDSTOP}, NULL);
+    pthread_sigmask(SIG_BLOCK, &awaited, NULL); /* All later threads inherit the mask. */
+    if (ber_strict)
+        sandbox_keep_stderr();
+    return !sandboxes || sandbox_start(sandboxes);
+}
+
+int daemon_signal_fd(void)
+{
+    const sigset_t awaited = awaited_signals();
+
+    return signalfd(-1, &awaited, SFD_CLOEXEC);
+}
+
+int daemon_wait_signal(int seconds)
+{
+    const sigset_t awaited = awaited_signals();
+    const int signum = sigtimedwait(&awaited, NULL, &(struct timespec){.tv_sec = seconds});
+
+    if (signum < 0)
+        return 0;
+    return signum == SIGINT ? SIGTERM : signum;
+}
+
+int daemon_watch_signals(struct io *io, void (*on_signal)(void *ctx, int signum), void *ctx)
+{
+    int error = X4_OK;
+
+    for (const int *signum = control_signals; *signum && !error; signum++)
+        error = io_uv_signal(io, *signum, on_signal, ctx);
+    return error;
+}
+
+static void log_weakness(struct log *log, const char *measure, const char *detail)
+{
+    struct timespec now;
+
+    clock_gettime(CLOCK_REALTIME, &now);
+    LOG_EVENT(log, (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000, EVENT_LESS_PROTECTED,
+              EV_STR("measure", measure), EV_STR("detail", detail));
+}
+
+void daemon_confine(const struct daemon_confinement *c)
+{
+    char why[256];
+
+    if (geteuid() == 0 && c->log)
+        log_weakness(c->log, "user", "runs as root");
+    else if (geteuid() == 0)
+        fprintf(stderr, "warning: %s runs as root; see SECURITY in %s(8)\n", c->program,
+                c->program);
+    if (c->core_dumps)
+        log_weakness(c->log, "core-dumps", "core files will contain passwords and messages");
+    if (c->filter_calls && confine_calls(c->program, why, sizeof(why)) == X4_OK)
+        return;
+    if (c->log)
+        log_weakness(c->log, "seccomp", c->filter_calls ? why : "off in the node file");
+    else
+        fprintf(stderr, "warning: system calls are not filtered: %s\n",
+                c->filter_calls ? why : "switched off");
+}

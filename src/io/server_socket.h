@@ -1,0 +1,29 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Opens the sockets on which our programs listen, TCP and Unix. The event loop, the control socket
+ * and the daemons with threads all get theirs here. The sockets do not block. A function that makes
+ * one returns its descriptor, or -1 with errno, because each caller words failures differently. */
+#pragma once
+
+#include "io/io.h"
+
+#include <sys/types.h>
+
+enum io_tcp_flags {
+    IO_FREEBIND = 1, /* The address may be missing for now, like that of a cluster's other node. */
+    IO_SHARED = 2,   /* It may join listeners that permit this; see listener_share() in io.h. */
+    IO_DUAL_STACK = 4, /* An IPv6 socket also takes connections over IPv4. */
+};
+
+int io_listen_tcp(const struct io_addr *address, unsigned flags);
+/* Only binds, so that it takes no connection and is in nobody's way. */
+int io_bind_tcp(const struct io_addr *address, unsigned flags);
+
+/* Replaces a stale socket, and fails with EADDRINUSE if anything else is at the path. Nobody can
+ * connect before the socket has its mode and group. A group of (gid_t)-1 leaves it as it is. */
+int io_listen_unix(const char *path, mode_t mode, gid_t group, int backlog);
+/* Says what is at the path, without waiting and without changing it: 0 if a process listens there,
+ * ECONNREFUSED for a stale socket, on which nobody listens any more, ENOTSOCK for any other kind of
+ * file, ENOENT for nothing, or another value of errno if that cannot be found out. */
+int io_probe_unix(const char *path);
+/* Like io_probe_unix(), but removes a stale socket if it may. */
+int io_remove_stale_unix(const char *path);
