@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ber/strict.h"
 
+#include "base/hash.h"
+
 #include <assert.h>
 #include <stdatomic.h>
 #include <stdlib.h>
@@ -23,23 +25,15 @@ __attribute__((constructor)) static void read_switch(void)
  * collision can only let a value pass. Without the switch these pages are never touched. */
 static atomic_uchar breaches_read[READ_OCTETS];
 
-/* FNV-1a */
-static uint64_t mix(uint64_t hash, struct slice s)
-{
-    for (size_t i = 0; i < s.len; i++)
-        hash = (hash ^ s.p[i]) * UINT64_C(0x100000001b3);
-    return hash;
-}
-
 /* A wrong character or time is the same in whichever type it is quoted. An empty string, a count or
  * a number says too little to be recognised without its type. */
 static size_t bit_of(const struct ber_type *type, struct ber_measure value)
 {
-    uint64_t hash = mix(UINT64_C(0xcbf29ce484222325), value.octets);
+    uint64_t hash = hash_octets(HASH_START, value.octets);
 
     if (value.octets.len == 0)
-        hash =
-            mix(mix(hash, slice_str(type->name)), slice_make(&value.number, sizeof(value.number)));
+        hash = hash_octets(hash_octets(hash, slice_str(type->name)),
+                           slice_make(&value.number, sizeof(value.number)));
     return (size_t)((hash ^ hash >> 32) % (READ_OCTETS * UINT64_C(8)));
 }
 

@@ -2,6 +2,7 @@
 #include "mime/html_style.h"
 
 #include "base/ascii.h"
+#include "base/hash.h"
 #include "mime/entity.h"
 #include "mime/wording.h"
 
@@ -74,10 +75,10 @@ static const struct {
 
 uint64_t html_hash(struct slice name)
 {
-    uint64_t hash = MIME_HASH_START;
+    uint64_t hash = HASH_START;
 
     for (size_t i = 0; i < name.len; i++)
-        hash = mime_hash_add(hash, ascii_lower(name.p[i]));
+        hash = hash_unit(hash, ascii_lower(name.p[i]));
     return hash | 1;
 }
 
@@ -200,7 +201,7 @@ uint64_t html_style_size(const struct html_style *style, uint64_t of_parent)
 {
     if (!style->size)
         return of_parent;
-    return style->is_relative ? mime_hash_add(of_parent, 0) ^ style->size : style->size;
+    return style->is_relative ? hash_unit(of_parent, 0) ^ style->size : style->size;
 }
 
 /* ---- declarations ---------------------------------------------------------------------------- */

@@ -3,6 +3,7 @@
 
 #include "base/ascii.h"
 #include "base/error.h"
+#include "base/hash.h"
 #include "ipm/filter.h"
 #include "text/utf8.h"
 
@@ -104,7 +105,7 @@ static void add_letter(struct splitter *s, uint32_t code)
     l->capitals ^= (unsigned)(small != code) << l->count++ % CASE_BITS;
     l->has_small |= code >= 'a' && code <= 'z';
     l->has_digit |= s->last == DIGIT;
-    s->word = mime_hash_add(s->word ? s->word : MIME_HASH_START, small);
+    s->word = hash_unit(s->word ? s->word : HASH_START, small);
 }
 
 static unsigned case_of_word(const struct splitter *s)
@@ -139,7 +140,7 @@ static bool begin_link(struct splitter *s, struct slice *text)
         if (ascii_lower(text->p[0]) == scheme.p[0] &&
             slice_eq_nocase(slice_sub(*text, 0, scheme.len), scheme)) {
             *text = slice_from(*text, scheme.len);
-            s->link = s->link_end = MIME_HASH_START;
+            s->link = s->link_end = HASH_START;
             return true;
         }
     }
@@ -153,7 +154,7 @@ static bool continue_link(struct splitter *s, uint32_t code)
         end_word(s);
         return false;
     }
-    s->link = mime_hash_add(s->link, code);
+    s->link = hash_unit(s->link, code);
     if (!strchr(".,;:!?)]'*/", (int)code))
         s->link_end = s->link;
     return true;
@@ -247,7 +248,7 @@ static void take_punctuation(struct splitter *s, uint32_t code, struct slice *te
     }
     if (is_sign_like && is_sign(s, sign, *text)) {
         begin_word(s, code, *text);
-        put_word(s, mime_hash_add(mime_hash_add(MIME_HASH_START, code), more ? sign.p[1] : 0));
+        put_word(s, hash_unit(hash_unit(HASH_START, code), more ? sign.p[1] : 0));
     } else if (code == s->closing) {
         s->closing = 0;
     } else if (!s->closing && !more && (code == '[' || code == '<')) {

@@ -36,12 +36,3 @@ int mime_wording_add(struct mime_wording *w, const struct ipm_source *text);
 /* X4_ENOMEM */
 int mime_wording_compare(const struct mime_wording *text, const struct mime_wording *known,
                          struct mime_news *out);
-
-/* FNV-1a. Only the sender of a mail could gain from a collision, and could as well leave the words
- * out. */
-#define MIME_HASH_START UINT64_C(0xcbf29ce484222325)
-
-static inline uint64_t mime_hash_add(uint64_t hash, uint32_t code)
-{
-    return (hash ^ code) * UINT64_C(0x100000001b3);
-}

@@ -13,12 +13,10 @@
  */
 #include "route/internal.h"
 
+#include "base/hash.h"
 #include "base/limits.h"
 
 #include <stdlib.h>
-
-#define FNV_BASIS UINT64_C(0xcbf29ce484222325)
-#define FNV_PRIME UINT64_C(0x100000001b3)
 
 enum {
     CROWD = 8,     /* rows under one key that are not worth a second thought */
@@ -37,15 +35,13 @@ enum key_kind {
 
 static uint64_t hash_start(enum key_kind kind)
 {
-    return (FNV_BASIS ^ kind) * FNV_PRIME;
+    return hash_unit(HASH_START, kind);
 }
 
 /* The length goes in as well, so that "a","bc" and "ab","c" are different. */
 static uint64_t hash_add(uint64_t h, struct slice text)
 {
-    for (size_t i = 0; i < text.len; i++)
-        h = (h ^ text.p[i]) * FNV_PRIME;
-    return (h ^ (0x100 + text.len)) * FNV_PRIME;
+    return hash_unit(hash_octets(h, text), 0x100 + text.len);
 }
 
 /* 0 marks a free slot. */
@@ -193,7 +189,7 @@ struct clue {
 
 static struct clue clue_of(enum or_attr attr, struct slice text, bool is_piece)
 {
-    const uint64_t h = (hash_start(is_piece ? KEY_PIECE : KEY_EXACT) ^ attr) * FNV_PRIME;
+    const uint64_t h = hash_unit(hash_start(is_piece ? KEY_PIECE : KEY_EXACT), attr);
 
     return (struct clue){hash_end(hash_add(h, text)), attr, is_piece ? text.len : 0};
 }

@@ -4,6 +4,7 @@
 #include "api/forwarding/merge.h"
 #include "api/server/forwarded.h"
 #include "base/error.h"
+#include "base/hash.h"
 #include "base/json.h"
 #include "management/common/cluster_view.h"
 #include "mta/node.h"
@@ -71,15 +72,6 @@ static int64_t common_time(const struct post *p)
     return mta_wall(p->mta) - mta_node_skew_ms(p->mta);
 }
 
-static uint32_t checksum(const char *dn)
-{
-    uint32_t hash = UINT32_C(0x811c9dc5); /* FNV-1a */
-
-    for (; *dn; dn++)
-        hash = (hash ^ (uint8_t)*dn) * UINT32_C(0x01000193);
-    return hash;
-}
-
 static uint32_t share_of(const struct post *p, bool all)
 {
     const struct cluster_snapshot *view = cluster_snapshot(p->control);
@@ -89,7 +81,7 @@ static uint32_t share_of(const struct post *p, bool all)
         const struct mta_queue *q = mta_find_queue(p->mta, view->queues[i]);
 
         if (all || (q && mta_queue_is_loaded(q)))
-            sum += checksum(view->queues[i]);
+            sum += hash32(slice_str(view->queues[i]));
     }
     return sum;
 }

@@ -3,6 +3,7 @@
 
 #include "api/server/admin_internal.h"
 #include "base/error.h"
+#include "base/hash.h"
 
 const char *admin_reply_key(const struct admin_reply *reply)
 {
@@ -14,14 +15,12 @@ uint64_t admin_reply_digest(const struct admin_reply *reply)
     return ((const struct request *)(const void *)reply)->digest;
 }
 
-/* FNV-1a: it only has to notice a client's mistake. Digests are stored. */
+/* The digest only has to notice a client's mistake. */
 static int add_to_digest(const char *text, size_t len, void *ctx)
 {
-    uint64_t digest = *(uint64_t *)ctx;
+    uint64_t *digest = ctx;
 
-    for (size_t i = 0; i < len; i++)
-        digest = (digest ^ (uint8_t)text[i]) * UINT64_C(0x100000001b3);
-    *(uint64_t *)ctx = digest;
+    *digest = hash_octets(*digest, slice_make(text, len));
     return 0;
 }
 
@@ -32,7 +31,7 @@ bool admin_key_note_envelope(struct request *request, const json_t *envelope)
     if (!key)
         return true;
     /* A probe is not its message. */
-    request->digest = UINT64_C(0xcbf29ce484222325);
+    request->digest = HASH_START;
     add_to_digest(request->route->path, strlen(request->route->path), &request->digest);
     if (!*key || strlen(key) > ADMIN_KEY_MAX)
         admin_reply_error(&request->reply, X4_EINVAL, "Idempotency-Key: must have 1 to %d octets",

@@ -2,6 +2,7 @@
 #include "management/monitor/series.h"
 
 #include "base/ascii.h"
+#include "base/hash.h"
 #include "management/common/cluster_view.h"
 #include "management/common/context.h"
 #include "management/monitor/monitor.h"
@@ -87,10 +88,8 @@ void series_row_add(struct series_row *to, const struct series_row *row)
 /* The subject is an FNV-1a hash, because a DN would be longer than many a block. */
 void series_key(int scale, const char *dn, int64_t block, int64_t opened_ms, char key[SERIES_KEY])
 {
-    uint64_t hash = UINT64_C(0xcbf29ce484222325);
+    const uint64_t hash = hash_caseless(HASH_START, slice_str(dn));
 
-    for (; *dn; dn++)
-        hash = (hash ^ ascii_lower((uint8_t)*dn)) * UINT64_C(0x100000001b3);
     snprintf(key, SERIES_KEY, "%c/%016" PRIx64 "/%08" PRId64 "/%013" PRId64,
              series_scales[scale].letter, hash, block, opened_ms);
 }

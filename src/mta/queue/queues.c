@@ -5,19 +5,16 @@
 
 #include "base/ascii.h"
 #include "base/error.h"
+#include "base/hash.h"
 
 #include <stdlib.h>
 
 enum { BUCKETS_MIN = 64 };
-#define FNV_BASIS UINT64_C(0xcbf29ce484222325)
-#define FNV_PRIME UINT64_C(0x100000001b3)
 
 uint64_t mta_hash(struct slice text)
 {
-    uint64_t hash = FNV_BASIS;
+    const uint64_t hash = hash_caseless(HASH_START, text);
 
-    for (size_t i = 0; i < text.len; i++)
-        hash = (hash ^ ascii_lower(text.p[i])) * FNV_PRIME;
     return hash ^ hash >> 32;
 }
 

@@ -5,6 +5,7 @@
 #include "mta/work/work.h"
 
 #include "base/error.h"
+#include "base/hash.h"
 #include "base/limits.h"
 #include "ber/define.h"
 #include "mta/spool/send_clearance.h"
@@ -103,21 +104,11 @@ size_t mta_recipients_count(struct slice octets)
     return n;
 }
 
-/* FNV-1a, in which no change of one octet goes unnoticed. */
-static uint32_t seal_of(struct slice octets)
-{
-    uint32_t hash = UINT32_C(0x811c9dc5);
-
-    for (size_t i = 0; i < octets.len; i++)
-        hash = (hash ^ octets.p[i]) * UINT32_C(0x01000193);
-    return hash;
-}
-
 static bool fits_seal(struct slice octets, struct slice seal)
 {
     return !slice_present(seal) ||
            (seal.len == SEAL_OCTETS &&
-            index_at(seal, 0) == seal_of(slice_sub(octets, 0, octets.len - SEAL_OCTETS)));
+            index_at(seal, 0) == hash32(slice_sub(octets, 0, octets.len - SEAL_OCTETS)));
 }
 
 int mta_recipients_read(struct slice octets, struct arena *arena, struct mta_recipients *out)
@@ -170,7 +161,7 @@ struct slice mta_recipients_write(struct arena *arena, const struct mta_recipien
         out.error = X4_ENOMEM;
     if (!out.error) {
         out.len -= SEAL_OCTETS;
-        put_index(&out, seal_of(buf_view(&out)));
+        put_index(&out, hash32(buf_view(&out)));
         octets = arena_dup(arena, buf_view(&out));
     }
     buf_free(&out);

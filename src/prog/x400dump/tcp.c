@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400dump/tcp.h"
 
+#include "base/hash.h"
+
 #include <stdlib.h>
 
 void tcp_init(struct tcp *t, const struct tcp_sink *sink)
@@ -14,13 +16,9 @@ void tcp_init(struct tcp *t, const struct tcp_sink *sink)
 
 /* ---- connections ---------------------------------------------------------------------------- */
 
-static uint32_t hash_endpoint(const struct ip_endpoint *e)
+static uint64_t hash_endpoint(const struct ip_endpoint *e)
 {
-    uint32_t h = 2166136261u;
-
-    for (unsigned i = 0; i < sizeof(e->address); i++)
-        h = (h ^ e->address[i]) * 16777619u;
-    return (h ^ e->port) * 16777619u;
+    return hash_unit(hash_octets(HASH_START, slice_make(e->address, sizeof(e->address))), e->port);
 }
 
 static struct list *bucket(struct tcp *t, const struct ip_endpoint *from,

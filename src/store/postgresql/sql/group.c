@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "store/postgresql/sql/group.h"
 
+#include "base/hash.h"
+
 #include <ctype.h>
 #include <stdlib.h>
 
@@ -34,14 +36,9 @@ static uint64_t place_of(const struct pg_group *group, enum pg_step_id step)
     return group->round * STEP_COUNT + step;
 }
 
-/* FNV-1a */
 uint64_t pg_hash(int kind, struct slice s)
 {
-    uint64_t hash = UINT64_C(0xcbf29ce484222325) * (uint64_t)kind;
-
-    for (size_t i = 0; i < s.len; i++)
-        hash = (hash ^ s.p[i]) * UINT64_C(0x100000001b3);
-    return hash;
+    return hash_octets(HASH_START * (uint64_t)kind, s);
 }
 
 /* Two things with one key cost a round, nothing else. */
