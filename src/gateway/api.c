@@ -3,6 +3,7 @@
 
 #include "base/ascii.h"
 #include "base/json.h"
+#include "base/units.h"
 
 #include <curl/curl.h>
 #include <dlfcn.h>

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "gateway/gateway.h"
 
+#include "base/units.h"
+
 #include <errno.h>
 #include <pthread.h>
 #include <stdio.h>

@@ -5,12 +5,13 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "base/units.h"
 #include "conf/gateway_node.h"
 #include "log/event.h"
 
 #include <time.h>
 
-enum { SECOND_MS = 1000, DAY_MS = 24 * 3600 * SECOND_MS, PIECE = 64 * 1024 };
+enum { PIECE = 64 * 1024 };
 
 /* The members do not change while there are threads; what they point to has its own lock. */
 struct gateway {

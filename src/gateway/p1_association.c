@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "gateway/p1_association.h"
 
+#include "base/units.h"
 #include "gateway/connection.h"
 #include "mts/time.h"
 #include "p1/p1_bind.h"

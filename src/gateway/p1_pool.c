@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "gateway/p1_pool.h"
 
+#include "base/units.h"
 #include "gateway/connection.h"
 #include "gateway/p1_association.h"
 

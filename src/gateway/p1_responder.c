@@ -2,6 +2,7 @@
 /* An association from the MTA. */
 #include "gateway/server.h"
 
+#include "base/units.h"
 #include "gateway/in_force.h"
 #include "gateway/p1_association.h"
 #include "io/io.h"

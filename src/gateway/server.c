@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "gateway/server.h"
 
+#include "base/units.h"
 #include "daemon/daemon.h"
 #include "daemon/listener.h"
 #include "gateway/connection.h"

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "gateway/spool.h"
 
+#include "base/units.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -8,7 +10,7 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
-enum { MIB = 1024 * 1024, HELD_MAX = 64 * 1024 };
+enum { HELD_MAX = 64 * 1024 };
 
 static int open_nameless(const char *directory)
 {

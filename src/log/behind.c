@@ -3,13 +3,14 @@
 
 #include "base/buf.h"
 #include "base/error.h"
+#include "base/units.h"
 
 #include <pthread.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <time.h>
 
-enum { SECOND_MS = 1000, MS_NS = 1000 * 1000, SECOND_NS = 1000 * MS_NS };
+enum { MS_NS = 1000 * 1000, SECOND_NS = 1000 * MS_NS };
 
 struct log_behind {
     log_write_fn *write;

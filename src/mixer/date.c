@@ -4,18 +4,13 @@
 
 #include "base/ascii.h"
 #include "base/cursor.h"
+#include "base/units.h"
 #include "mime/entity.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
-enum {
-    FIRST_YEAR = 1980,
-    LAST_YEAR = 2079,
-    MINUTE_MS = 60000,
-    DAY_MS = 86400000,
-    WEEK_MS = 7 * DAY_MS
-};
+enum { FIRST_YEAR = 1980, LAST_YEAR = 2079, WEEK_MS = 7 * DAY_MS };
 
 static const char months[12][4] = {"Jan", "Feb", "Mar", "Apr", "May", "Jun",
                                    "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"};

@@ -4,6 +4,7 @@
 #include "mta/work/work.h"
 
 #include "base/error.h"
+#include "base/units.h"
 #include "mta/receipt/receipt.h"
 #include "mta/retain/sweep.h"
 #include "mta/send/prefetch.h"
@@ -12,7 +13,7 @@
 
 enum { ORPHANS_REST_MS = 60 * 1000, DOUBT_AFTER_START_MS = 10 * 60 * 1000 };
 
-enum { CLEAN_UP_MS = 3600 * 1000, MIB = 1024 * 1024 };
+enum { CLEAN_UP_MS = 3600 * 1000 };
 
 static void expire(struct mta *mta, struct mta_item *item)
 {
@@ -234,7 +235,7 @@ void mta_housekeeping(void *ctx)
     mta_retry_deletes(mta);
     mta_damage_review(mta);
     mta_discard_review_if_due(mta);
-    if (mta->loop_cache.second != now / MTA_SECOND_MS)
+    if (mta->loop_cache.second != now / SECOND_MS)
         mta_loop_cache_free(&mta->loop_cache);
     mta_envelope_cache_forget(&mta->envelopes, mta->io->ops->now(mta->io) - MTA_HOUSEKEEPING_MS);
     mta_row_cache_trim(mta, mta->io->ops->now(mta->io) - MTA_HOUSEKEEPING_MS);

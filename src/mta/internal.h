@@ -19,7 +19,6 @@
 #include "route/route.h"
 
 enum {
-    MTA_SECOND_MS = 1000,
     MTA_HOUSEKEEPING_MS = 5000, /* interval of housekeeping */
 
     /* Work on many items goes in batches, so that it never holds up the event loop. A batch ends

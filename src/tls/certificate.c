@@ -3,6 +3,7 @@
 #include "tls/internal.h"
 
 #include "base/error.h"
+#include "base/units.h"
 #include "mts/time.h"
 
 #include <stdlib.h>
@@ -124,7 +125,7 @@ int64_t tls_time_ms(const ASN1_TIME *time)
 {
     struct tm tm;
 
-    return time && ASN1_TIME_to_tm(time, &tm) ? (int64_t)timegm(&tm) * TLS_SECOND_MS : INT64_MAX;
+    return time && ASN1_TIME_to_tm(time, &tm) ? (int64_t)timegm(&tm) * SECOND_MS : INT64_MAX;
 }
 
 void tls_time_print(const ASN1_TIME *time, char text[TLS_TIME_TEXT])

@@ -4,6 +4,7 @@
 #include "tls/internal.h"
 
 #include "base/error.h"
+#include "base/units.h"
 
 const char *tls_check_name(enum tls_check check)
 {
@@ -164,7 +165,7 @@ static void set_rules(X509_STORE_CTX *path, const struct tls_expected *e,
 
     X509_STORE_CTX_set0_trusted_stack(path, e->anchors->certificates);
     X509_VERIFY_PARAM_set_flags(rules, X509_V_FLAG_PARTIAL_CHAIN);
-    X509_VERIFY_PARAM_set_time(rules, (time_t)(e->now_ms / TLS_SECOND_MS));
+    X509_VERIFY_PARAM_set_time(rules, (time_t)(e->now_ms / SECOND_MS));
     X509_VERIFY_PARAM_set_depth(rules, TLS_ISSUERS_MAX);
     X509_VERIFY_PARAM_set_auth_level(rules, tls_policy_level(e->role));
     if (e->role != TLS_SIGNER)

@@ -11,7 +11,6 @@
 
 enum {
     TLS_SECURITY_LEVEL = 2, /* of OpenSSL: no SHA-1, and keys as strong as RSA 2048 */
-    TLS_SECOND_MS = 1000,
     TLS_TIME_TEXT = 24,
     TLS_ISSUERS_MAX = 8,  /* above a certificate */
     TLS_LISTS_MAX = 2048, /* in a file */

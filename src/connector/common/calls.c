@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Incoming connections: which ones are accepted, and which events are logged about the others. */
+#include "base/units.h"
 #include "connector/common/guard_blocks.h"
 #include "connector/x400/state/state.h"
 
 #include <stdlib.h>
 #include <sys/random.h>
-
-enum { SECOND_MS = 1000 };
 
 int x400_calls_init(struct x400 *x)
 {

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "connector/common/schedule.h"
 
+#include "base/units.h"
+
 #include <time.h>
 
-enum { SECOND_MS = 1000, MINUTE = 60, DAYS = 7, HOUR_MINUTES = 60 };
+enum { MINUTE = 60, DAYS = 7, HOUR_MINUTES = 60 };
 
 static struct tm local(int64_t seconds)
 {

@@ -3,6 +3,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "base/units.h"
 #include "connector/mailbox/acceptance.h"
 #include "mta/receipt/receipt.h"
 #include "mta/retain/archive.h"
@@ -12,7 +13,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { KIB = 1024, INDEX_OCTETS = 4 };
+enum { INDEX_OCTETS = 4 };
 
 struct mailboxes {
     struct mta *mta; /* has the directory, which finds addresses */

@@ -7,8 +7,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { SECOND_MS = 1000 };
-
 /* ---- life ------------------------------------------------------------------------------------ */
 
 static const struct link_user link_user;

@@ -5,9 +5,9 @@
 #include "connector/x400/state/state.h"
 
 #include "base/error.h"
+#include "base/units.h"
 
 enum {
-    SECOND_MS = 1000,
     LEAVING_POLL_MS = 50,
     FROZEN_MS = 40 * SECOND_MS, /* more than a failover of the database takes */
     QUEUE_WAIT_MS = 2 * SECOND_MS,

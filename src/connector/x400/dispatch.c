@@ -5,13 +5,13 @@
 #include "connector/x400/state/state.h"
 
 #include "base/error.h"
+#include "base/units.h"
 #include "mta/spool/row_fetch.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
 enum {
-    SECOND_MS = 1000,
     NO_WAKE_UP = -1,
     HOURS_LOOK_MS = 60 * SECOND_MS,
     FAR_MS = 20,      /* from this round trip on, the line is slower than the disks, */

@@ -6,12 +6,12 @@
 #include "connector/x400/state/used_tokens.h"
 
 #include "base/error.h"
+#include "base/units.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
 enum {
-    SECOND_MS = 1000,
     PING_TIMEOUT_MS = 30 * 1000, /* for name resolution, and for each address */
     PING_CONNECT_MS = 10 * 1000, /* for the TCP connection */
     PING_TARGETS = 16,

@@ -3,7 +3,7 @@
  * in their state tables; stack_deadline() returns the next one. */
 #include "connector/x400/state/state.h"
 
-enum { SECOND_MS = 1000 };
+#include "base/units.h"
 
 static int64_t after(int64_t since, int64_t ms)
 {

@@ -3,8 +3,7 @@
 #include "connector/x400/state/state.h"
 
 #include "api/spec/columns.h"
-
-enum { SECOND_MS = 1000 };
+#include "base/units.h"
 
 static const char *const state_names[] = {[X400_CONNECTING] = "connecting",
                                           [X400_OPENING] = "opening",

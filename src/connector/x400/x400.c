@@ -5,12 +5,13 @@
 #include "connector/x400/state/used_tokens.h"
 
 #include "base/error.h"
+#include "base/units.h"
 #include "mta/routing/former_holder.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { DRAIN_MS = 100, SECOND_MS = 1000 };
+enum { DRAIN_MS = 100 };
 
 int64_t x400_now(const struct x400 *x)
 {

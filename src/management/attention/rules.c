@@ -3,6 +3,7 @@
  * they read counters only, never the items. */
 #include "management/attention/attention.h"
 
+#include "base/units.h"
 #include "management/common/context.h"
 #include "management/events/alerts.h"
 #include "management/mailbox/dead_letters.h"
@@ -14,8 +15,8 @@
 
 #include <stdio.h>
 
-enum { MINUTE_MS = 60 * 1000, HOUR_MIN = 60, MIB = 1024 * 1024 };
-enum { DAY_MS = 24 * HOUR_MIN * MINUTE_MS, CERTIFICATE_DAYS = 21, CLOCK_TOLERANCE_S = 30 };
+enum { HOUR_MIN = 60 };
+enum { CERTIFICATE_DAYS = 21, CLOCK_TOLERANCE_S = 30 };
 
 /* What a rule looks at. */
 struct subject {

@@ -2,6 +2,7 @@
 /* Operators acknowledge events, or take them. A request names events that were shown; each stands
  * for the similar ones before it, never for those that have come since. */
 #include "base/error.h"
+#include "base/units.h"
 #include "management/common/fetch.h"
 #include "management/common/handlers.h"
 #include "management/events/alerts.h"
@@ -15,7 +16,7 @@
 
 enum { EVENTS_MOST = 100, COMMENT_MOST = 1000, QUIET_MOST_S = 7 * 24 * 3600 };
 /* Notes outlive their events, in case event-retention is raised. */
-enum { SPARE_DAYS = 365, DAY_MS = 24 * 3600 * 1000 };
+enum { SPARE_DAYS = 365 };
 
 enum { SKIPPED_MOST = 64 }; /* events between two that are named; after more, a new scan begins */
 

@@ -3,6 +3,7 @@
 
 #include "base/ascii.h"
 #include "base/hash.h"
+#include "base/units.h"
 #include "management/common/cluster_view.h"
 #include "management/common/context.h"
 #include "management/monitor/monitor.h"
@@ -16,16 +17,11 @@
 #include <stdlib.h>
 
 enum {
-    SECOND_MS = 1000,
-    MINUTE_S = 60,
-    HOUR_S = 3600,
-    DAY_S = 24 * HOUR_S,
     SAMPLE_S = 10,
     SAMPLE_MS = SAMPLE_S * SECOND_MS,
     RECENT_BLOCKS = 8, /* more than an hour, as a client's hour may begin a little earlier */
     SUBJECTS_AT_ONCE = 16,
     BLOCK_TEXT = 64 * 1024,
-    MIB = 1024 * 1024,
 };
 
 const struct series_kind series_kinds[SERIES_KINDS] = {

@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "base/json.h"
+#include "base/units.h"
 #include "management/common/fetch.h"
 #include "management/common/handlers.h"
 #include "management/storage/name_history.h"
@@ -12,14 +13,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum {
-    SECOND_MS = 1000,
-    PERIOD_S = 6 * 3600,
-    POINTS = 300,
-    BLOCKS_AT_ONCE = 100,
-    HOUR_S = 3600,
-    SLACK_S = 2
-};
+enum { PERIOD_S = 6 * 3600, POINTS = 300, BLOCKS_AT_ONCE = 100, SLACK_S = 2 };
 #define VALUE_MAX (INT64_C(1) << 44) /* more can only be damage, and might overflow */
 
 struct period {

@@ -2,6 +2,7 @@
 /* The status of the MTA: figures and problems. */
 #include "management/events/alerts.h"
 
+#include "base/units.h"
 #include "management/common/cluster_view.h"
 #include "management/common/handlers.h"
 #include "management/mailbox/dead_letters.h"
@@ -18,8 +19,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
-
-enum { SECOND_MS = 1000, MIB = 1024 * 1024 };
 
 static void count_places(const struct mta *mta, json_int_t *queued, json_int_t *held,
                          json_int_t *waiting)

@@ -3,20 +3,14 @@
 #include "management/queue/queue.h"
 
 #include "base/error.h"
+#include "base/units.h"
 #include "base/words.h"
 #include "management/common/handlers.h"
 #include "management/queue/bulk_job.h"
 
 #include <stdio.h>
 
-enum {
-    ACCEPTED = 202,
-    IDS_MAX = 10000,
-    DELAY_MAX_S = 3600,
-    COMMENT_MAX = 1000,
-    SECOND_MS = 1000,
-    CODES_MAX = 128
-};
+enum { ACCEPTED = 202, IDS_MAX = 10000, DELAY_MAX_S = 3600, COMMENT_MAX = 1000, CODES_MAX = 128 };
 
 static json_t *job_json(const struct job *job)
 {

@@ -3,6 +3,7 @@
 #include "management/queue/queue.h"
 
 #include "base/error.h"
+#include "base/units.h"
 #include "management/common/cluster_view.h"
 #include "management/common/handlers.h"
 #include "management/object/lookup.h"
@@ -13,7 +14,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { SECOND_MS = 1000, RECIPIENTS_SHOWN = 3 };
+enum { RECIPIENTS_SHOWN = 3 };
 
 /* ---- what it waits for ----------------------------------------------------------------------- */
 

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "management/queue/statistics.h"
 
+#include "base/units.h"
 #include "management/queue/queue.h"
 
 #include <stdlib.h>
 
 enum {
-    MINUTE_MS = 60 * 1000,
     FEW_ITEMS = 2048,
     STEPS_AT_ONCE = 32, /* of mta_item_scan_step(): about as many items, */
     PACE_MS = 80,       /* this often */

@@ -2,6 +2,7 @@
 #include "management/storage/disk_usage.h"
 
 #include "base/error.h"
+#include "base/units.h"
 #include "management/storage/removed_mailboxes.h"
 #include "mta/node.h"
 #include "mta/retain/archive.h"
@@ -18,7 +19,6 @@ enum {
     REST_FEW_MS = 1000,
     REST_MANY_MS = 10 * 1000,
     REST_FACTOR = 100,
-    MIB = 1024 * 1024,
 };
 
 enum holder { QUEUE, MAILBOXES, ARCHIVE, RECORDS, HOLDERS };

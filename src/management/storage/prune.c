@@ -2,6 +2,7 @@
 #include "management/storage/prune.h"
 
 #include "base/error.h"
+#include "base/units.h"
 #include "management/common/fetch.h"
 #include "management/common/handlers.h"
 #include "management/storage/disk_usage.h"
@@ -13,7 +14,7 @@
 #include <stdlib.h>
 #include <time.h>
 
-enum { PORTION = 256, ROWS_OF_A_REQUEST = 32 * PORTION, SECOND_MS = 1000 };
+enum { PORTION = 256, ROWS_OF_A_REQUEST = 32 * PORTION };
 
 struct pruning {
     struct control *c;

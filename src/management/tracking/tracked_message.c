@@ -3,9 +3,8 @@
 
 #include "base/error.h"
 #include "base/json.h"
+#include "base/units.h"
 #include "mta/decide/redirect.h"
-
-enum { SECOND_MS = 1000 };
 
 /* ---- records --------------------------------------------------------------------------------- */
 

@@ -3,6 +3,7 @@
 #include "mta/active/active.h"
 
 #include "base/error.h"
+#include "base/units.h"
 #include "mta/receipt/receipt.h"
 #include "store/database.h"
 
@@ -188,7 +189,7 @@ static void tell_state(struct mta *mta)
         LOG_EVENT(mta->log, mta_wall(mta), EVENT_NODE_FENCED, EV_INT("epoch", c->epoch));
     else if (c->frozen_told)
         LOG_EVENT(mta->log, mta_wall(mta), EVENT_NODE_THAWED,
-                  EV_INT("seconds", (mta_now(mta) - c->unserved_since) / MTA_SECOND_MS));
+                  EV_INT("seconds", (mta_now(mta) - c->unserved_since) / SECOND_MS));
     c->frozen_told = false;
     if (mta->state == MTA_NODE_WRONG_CLOCK)
         LOG_EVENT(mta->log, mta_wall(mta), EVENT_CLOCK_WRONG, EV_INT("ms", c->skew_ms));

@@ -3,12 +3,11 @@
 #include "mta/config/lists.h"
 
 #include "base/error.h"
+#include "base/units.h"
 #include "conf/parties.h"
 #include "mta/config/restrictions.h"
 #include "mta/work/work.h"
 #include "mts/amend.h"
-
-enum { KIB = 1024 };
 
 int mta_party_of(const struct directory *directory, const struct or_name *name, struct arena *arena,
                  struct mta_party *out)

@@ -4,17 +4,15 @@
 
 #include "base/ascii.h"
 #include "base/error.h"
+#include "base/units.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
 enum {
     SETTINGS_ARENA = 256 * 1024 * 1024, /* routes of a large site */
-    KIB = 1024,
-    MINUTE_MS = 60 * 1000,
 };
-#define DAY_MS       (INT64_C(24) * 3600 * 1000)
-#define ABSOLUTE_AGE (60 * DAY_MS) /* R2.10b: since the first trace element */
+#define ABSOLUTE_AGE (INT64_C(60) * DAY_MS) /* R2.10b: since the first trace element */
 
 const struct conf_object *mta_pick_server(const struct directory *directory, const char *dn,
                                           char *text, size_t size)

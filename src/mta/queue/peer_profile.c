@@ -3,6 +3,7 @@
 
 #include "base/error.h"
 #include "base/json.h"
+#include "base/units.h"
 #include "mta/retain/sweep.h"
 #include "mta/work/work.h"
 
@@ -29,7 +30,7 @@ int64_t mta_profile_traits(const struct mta_peer_profile *profile, int64_t now_m
 int64_t mta_profile_pack(const struct mta_peer_profile *profile)
 {
     return (int64_t)profile->reads | domain_of(profile) | (profile->shown ? PACKED_SHOWN : 0) |
-           (int64_t)profile->hint << HINT_SHIFT | profile->until_ms / MTA_SECOND_MS << UNTIL_SHIFT;
+           (int64_t)profile->hint << HINT_SHIFT | profile->until_ms / SECOND_MS << UNTIL_SHIFT;
 }
 
 bool mta_profile_is_shown(int64_t packed)
@@ -46,7 +47,7 @@ void mta_profile_merge(struct mta_peer_profile *profile, int64_t packed)
     if (!is_outdated && packed & MTA_TRAIT_READS) {
         profile->reads = (enum mta_reads)(packed & MTA_TRAIT_READS);
         profile->shown = mta_profile_is_shown(packed);
-        profile->until_ms = (packed >> UNTIL_SHIFT & UINT32_MAX) * MTA_SECOND_MS;
+        profile->until_ms = (packed >> UNTIL_SHIFT & UINT32_MAX) * SECOND_MS;
     }
     if (packed & (MTA_TRAIT_HEARD | MTA_TRAIT_ELSEWHERE)) {
         profile->heard = true;

@@ -9,6 +9,7 @@
 #include "mta/dedup/claim.h"
 
 #include "base/error.h"
+#include "base/units.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -143,7 +144,7 @@ static void make_recent_key(struct mta_work *w, const struct passage *p, uint8_t
 
 static int64_t this_second(const struct mta_work *w)
 {
-    return mta_wall(w->mta) / MTA_SECOND_MS;
+    return mta_wall(w->mta) / SECOND_MS;
 }
 
 /* Notes the passage for a second. True: it was noted already, and in a single node by another
@@ -159,7 +160,7 @@ static bool was_just_sent_there(struct mta_work *w, const struct passage *p, int
     if (w->mta->cluster) {
         for (size_t i = 0; i < sizeof(second); i++)
             key[i] ^= (uint8_t)(second >> 8 * i);
-        return !mta_claim_briefly(w, key, (second + 2) * MTA_SECOND_MS);
+        return !mta_claim_briefly(w, key, (second + 2) * SECOND_MS);
     }
     /* What a duplicate finds there is the original's, and stays when this round is given up. */
     if (!mta_loop_cache_has(&w->mta->loop_cache, second, key) && !d->is_in_loop_cache) {
@@ -228,7 +229,7 @@ static enum mta_copy_passage pass_shown(struct mta_work *w, const struct convert
 {
     const int64_t second = this_second(w);
 
-    if (w->arrival_ms / MTA_SECOND_MS != second ||
+    if (w->arrival_ms / SECOND_MS != second ||
         (w->mta->cluster && was_just_sent_there(w, &p->made, second, p->made.identity)))
         return MTA_COPY_MAY_GO;
     if (was_just_sent_there(w, &p->sent, second, p->made.identity))

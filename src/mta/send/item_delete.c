@@ -6,6 +6,7 @@
 #include "mta/active/active.h"
 
 #include "base/error.h"
+#include "base/units.h"
 #include "mta/send/silent_discard.h"
 #include "store/database.h"
 
@@ -41,7 +42,7 @@ static void committed(void *ctx, int result)
         mta_log_write_failure(mta, result);
         /* Soon, if that logs nothing: until then the queue cannot move to another node. */
         mta->retry_deletes_at =
-            mta_wall(mta) + (store_tells_of(mta->store, result) ? MTA_SECOND_MS : MTA_REPAIR_MS);
+            mta_wall(mta) + (store_tells_of(mta->store, result) ? SECOND_MS : MTA_REPAIR_MS);
         mta_housekeeping_by(mta, mta->retry_deletes_at);
     }
     list_push_back(&mta->unfinished_deletes, &g->link);

@@ -10,6 +10,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "base/units.h"
 #include "store/stream.h"
 
 #include <stdlib.h>
@@ -273,7 +274,7 @@ static int read_stream(struct mta_out *o, uint64_t offset, void *to, size_t len,
     if (error != X4_ETIMEOUT && (error != X4_ENOTFOUND || mta_has_lease(mta)))
         return error;
     (void)mta_read_result(mta, X4_EAGAIN);
-    o->rest_until = now + MTA_SECOND_MS / 4;
+    o->rest_until = now + SECOND_MS / 4;
     return X4_EAGAIN;
 }
 

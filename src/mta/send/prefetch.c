@@ -5,6 +5,7 @@
 #include "mta/send/prefetch.h"
 
 #include "base/error.h"
+#include "base/units.h"
 #include "mta/convert/content.h"
 #include "mta/spool/row_fetch.h"
 #include "mta/spool/send_clearance.h"
@@ -57,7 +58,7 @@ bool mta_batch_must_wait(struct mta *mta, struct mta_item *item, bool expired)
 static void fail(struct mta_queue *q)
 {
     q->prefetch.has_failed = true;
-    mta_housekeeping_by(q->prefetch.mta, mta_wall(q->prefetch.mta) + MTA_SECOND_MS);
+    mta_housekeeping_by(q->prefetch.mta, mta_wall(q->prefetch.mta) + SECOND_MS);
 }
 
 static void came_for_sending(void *ctx, int result, size_t count)

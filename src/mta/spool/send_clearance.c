@@ -10,6 +10,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "base/units.h"
 #include "mta/active/active.h"
 #include "mta/spool/row_fetch.h"
 #include "mta/work/work.h"
@@ -28,7 +29,7 @@ enum {
 
 static int64_t this_second(const struct mta *mta)
 {
-    return mta->io->ops->now(mta->io) / MTA_SECOND_MS;
+    return mta->io->ops->now(mta->io) / SECOND_MS;
 }
 
 static unsigned sent_lately(const struct mta *mta, const struct mta_queue *q)
@@ -285,7 +286,7 @@ void mta_clearance_withdraw(struct mta *mta, struct mta_queue *q)
 static bool stands_still(const struct mta *mta, const struct mta_queue *q)
 {
     return sent_lately(mta, q) == 0 && !q->pending_io && mta_has_lease(mta) &&
-           mta->io->ops->now(mta->io) >= q->clearance.cleared_at + MTA_SECOND_MS;
+           mta->io->ops->now(mta->io) >= q->clearance.cleared_at + SECOND_MS;
 }
 
 void mta_clearance_review(struct mta *mta, struct mta_queue *q)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400-admin/certificate.h"
 
+#include "base/units.h"
 #include "prog/x400-admin/state.h"
 
 #include <arpa/inet.h>
@@ -8,7 +9,7 @@
 #include <gnutls/crypto.h>
 #include <gnutls/x509.h>
 
-enum { DAY_S = 24 * 3600, VALID_DAYS = 3650, COMMON_NAME_MAX = 64 };
+enum { VALID_DAYS = 3650, COMMON_NAME_MAX = 64 };
 
 static bool add_name(gnutls_x509_crt_t crt, const char *name)
 {

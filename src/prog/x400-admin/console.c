@@ -2,6 +2,7 @@
 #include "prog/x400-admin/console.h"
 
 #include "base/error.h"
+#include "base/units.h"
 #include "prog/x400-admin/accounts.h"
 #include "prog/x400-admin/audit.h"
 #include "prog/x400-admin/clients.h"
@@ -17,7 +18,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-enum { MINUTE_MS = 60000, SECRET_MIN = 16 };
+enum { SECRET_MIN = 16 };
 
 /* A hash takes 16 MiB. One for each address, so that the throttle sees every failure in time. */
 static const struct gate_limits hashing = {.places = 2, .share = 1, .wait_ms = 10000};

@@ -2,6 +2,7 @@
 #include "prog/x400-admin/tls.h"
 
 #include "base/error.h"
+#include "base/units.h"
 #include "prog/x400-admin/audit.h"
 #include "prog/x400-admin/certificate.h"
 #include "prog/x400-admin/handshake.h"
@@ -15,7 +16,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-enum { DAY_S = 24 * 3600, WARN_DAYS = 21, PEM_MAX = 16 * 1024 * 1024 };
+enum { WARN_DAYS = 21, PEM_MAX = 16 * 1024 * 1024 };
 
 struct credentials {
     atomic_uint refs;

@@ -3,6 +3,7 @@
 #include "prog/x400ctl/ctl.h"
 
 #include "base/json.h"
+#include "base/units.h"
 #include "terminal/terminal.h"
 
 #include <errno.h>
@@ -18,7 +19,6 @@ enum {
     ANSWER_MAX = 1024 * 1024 * 1024,
     URL_MAX_LEN = PATH_MAX_LEN + 64,
     LINE_MAX_LEN = 1024 * 1024,
-    MIB = 1024 * 1024,
     PROGRESS_FROM = 4 * MIB
 };
 

@@ -2,12 +2,13 @@
 /* top: whether mail flows, what needs attention, and the connectors, anew every second. */
 #include "prog/x400ctl/ctl.h"
 
+#include "base/units.h"
 #include "conf/directory.h"
 #include "prog/x400ctl/screen.h"
 
 #include <stdlib.h>
 
-enum { SECOND_MS = 1000, CELL = 32, HEAD_LINES = 4, OTHER_COLUMNS = 60, NAME_MIN = 9 };
+enum { CELL = 32, HEAD_LINES = 4, OTHER_COLUMNS = 60, NAME_MIN = 9 };
 
 /* A view is {status, attention, connectors}. */
 static int fetch(struct ctl *ctl, json_t **view)

@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "base/units.h"
 #include "oraddr/oraddr.h"
 #include "prog/x400ctl/search.h"
 
@@ -11,7 +12,7 @@
 #include <string.h>
 #include <time.h>
 
-enum { DAY_S = 24 * 60 * 60, LIMIT = 100, SECOND_MS = 1000 };
+enum { LIMIT = 100 };
 
 /* ---- one message ----------------------------------------------------------------------------- */
 

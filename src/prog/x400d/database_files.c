@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400d/database_files.h"
 
+#include "base/units.h"
 #include "io/file.h"
 #include "tls/renewal.h"
 
@@ -12,7 +13,7 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { FILE_MAX = 64 * 1024 * 1024, SECOND_MS = 1000 };
+enum { FILE_MAX = 64 * 1024 * 1024 };
 
 /* False: it has no value. */
 static bool look_up(const struct daemon *d, const char *keyword, char value[PATH_MAX])

@@ -2,6 +2,8 @@
 /* What a run says: lines for people, or one JSON object per line. */
 #include "prog/x400load/load.h"
 
+#include "base/units.h"
+
 #include <jansson.h>
 #include <stdio.h>
 #include <sys/resource.h>

@@ -2,8 +2,9 @@
 /* How long a connector waits with its next call, after one that failed and after a break. */
 #include "connector/x400/state/state.h"
 
+#include "base/units.h"
+
 enum {
-    SECOND_MS = 1000,
     PERMANENT_FACTOR = 2,
     BREAKS_MAX = 20,          /* doublings of the delay after a lost association */
     BRIEF_MS = 4 * SECOND_MS, /* the longest that it keeps back what has not caused a break */

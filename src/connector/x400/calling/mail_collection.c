@@ -2,9 +2,9 @@
 #include "connector/x400/state/state.h"
 
 #include "base/error.h"
+#include "base/units.h"
 
 enum {
-    SECOND_MS = 1000,
     QUIET_MS = 10 * SECOND_MS, /* some peers keep the turn until they are asked for it */
     CLOCK_MS = 60 * SECOND_MS, /* between two looks at the system clock, which may be set */
     SEARCH_STEPS = 2000,       /* for a time that both schedules allow */

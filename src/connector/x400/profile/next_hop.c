@@ -2,10 +2,9 @@
 /* Tells the MTA what it needs to know about X.400 connectors for routing. */
 #include "connector/x400/profile/next_hop.h"
 
+#include "base/units.h"
 #include "connector/x400/x400.h"
 #include "mta/config/next_hop.h"
-
-enum { KIB = 1024 };
 
 /* Applies to associations that we open; those that the peer opens may differ (R2.13). */
 static enum mta_trace_visibility trace_of(const struct conf_object *o,

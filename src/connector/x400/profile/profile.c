@@ -1,14 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "connector/x400/profile/profile.h"
 
+#include "base/units.h"
 #include "route/route.h"
 
 #include <stdio.h>
-
-enum {
-    SECOND_MS = 1000,
-    KIB = 1024,
-};
 
 struct slice connector_selector_slice(const struct connector_selector *s)
 {

@@ -2,6 +2,7 @@
 #include "connector/x400/security/strong_bind.h"
 
 #include "base/error.h"
+#include "base/units.h"
 #include "connector/common/trust.h"
 #include "connector/x400/state/state.h"
 #include "connector/x400/state/used_tokens.h"
@@ -11,7 +12,6 @@
 
 enum {
     ARENA = 256 * 1024,
-    SECOND_MS = 1000,
     RANDOM_OCTETS = 16,
     OID_TEXT = 64,
 };

@@ -2,10 +2,11 @@
 /* What a connector remembers of broken transfers, and of how its peer takes a resumption. */
 #include "connector/x400/state/state.h"
 
+#include "base/units.h"
+
 #include <stdlib.h>
 
 enum {
-    KIB = 1024,
     BREAKS_MAX = 256,
     WINDOW_MIN = 3,
     WINDOWS_PER_BREAK = 10,
@@ -13,7 +14,6 @@ enum {
     NARROW_MS = 60 * 1000,  /* it stays so much longer than the next attempt can be away */
     REFUSALS_THAT_TELL = 2, /* one may only mean that the peer has lost this transfer */
     NOT_ASKED_S = 3600,
-    SECOND_MS = 1000,
 };
 
 struct mta_item *x400_break_item(const struct x400_connector *c, const struct x400_break *b)

@@ -6,8 +6,9 @@
  * aborts associations. */
 #include "connector/x400/state/state.h"
 
+#include "base/units.h"
+
 enum {
-    MIB = 1024 * 1024,
     /* Memory that a transfer may need for data not yet on disk. It is reserved when the transfer
      * begins, because others may begin before it is really in use. */
     RECEPTION = 4 * LIMIT_CHUNK,

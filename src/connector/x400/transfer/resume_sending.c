@@ -6,9 +6,9 @@
 #include "connector/x400/state/state.h"
 
 #include "base/error.h"
+#include "base/units.h"
 
 enum {
-    KIB = 1024,
     HOLD_MS = 5 * 1000, /* other associations leave the item to the one that is being recovered */
     FRUITLESS_MAX = 2,  /* breaks without progress: some peers refuse by hanging up */
     FRUITLESS_MAX_GRANTED = 10, /* with a peer that has resumed before, it is rather the line */

@@ -6,8 +6,9 @@
  * A transfer cannot be put aside, so long ones also leave the last association free. */
 #include "connector/x400/state/state.h"
 
+#include "base/units.h"
+
 enum {
-    KIB = 1024,
     SHORT = 4 * KIB, /* less content holds up nothing, */
     LONG = 64 * KIB, /* and so much may, before its transfer has shown that */
     MUCH = 8,        /* times shorter */

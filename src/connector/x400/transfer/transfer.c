@@ -3,14 +3,12 @@
 #include "connector/x400/state/state.h"
 
 #include "base/error.h"
+#include "base/units.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 
 enum {
-    KIB = 1024,
-    SECOND_MS = 1000,
-    MINUTE_MS = 60 * 1000,
     OTHERS_AT_ONCE = 100,
     AGAIN_TRIES = 10, /* after lost associations, with a delay that quadruples each time */
 };

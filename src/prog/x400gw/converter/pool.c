@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400gw/converter/pool.h"
 
+#include "base/units.h"
+
 #include <pthread.h>
 #include <stdlib.h>
 #include <unistd.h>

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400gw/to_internet/smtp_connection.h"
 
+#include "base/units.h"
 #include "gateway/connection.h"
 
 #include <unistd.h>

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400gw/to_internet/to_internet.h"
 
+#include "base/units.h"
 #include "gateway/in_force.h"
 #include "gateway/p1_pool.h"
 #include "gateway/progress.h"

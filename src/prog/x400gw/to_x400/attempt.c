@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400gw/to_x400/attempt.h"
 
+#include "base/units.h"
 #include "gateway/state.h"
 #include "prog/x400gw/converter/frame.h"
 

@@ -2,6 +2,7 @@
 /* A connection from the mail server. */
 #include "gateway/server.h"
 
+#include "base/units.h"
 #include "gateway/connection.h"
 #include "gateway/in_force.h"
 #include "mime/guard.h"

@@ -6,6 +6,7 @@
  * A request is lines of name=value and an empty one; the reply is a result of access(5). */
 #include "gateway/server.h"
 
+#include "base/units.h"
 #include "gateway/connection.h"
 #include "mixer/address/address.h"
 #include "prog/x400gw/to_x400/to_x400.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "store/postgresql/node/lost_commits.h"
 
+#include "base/units.h"
 #include "store/postgresql/node/node.h"
 
 #include <fcntl.h>
@@ -8,7 +9,7 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { SAMPLE_MS = 100, SECOND_MS = 1000, TIME_TEXT = 32 };
+enum { SAMPLE_MS = 100, TIME_TEXT = 32 };
 
 /* A note's name is the epoch. Its until_ms is UNTOLD at first, and once its event is stored, that
  * less the event's seq: so it does not expire. After the acknowledgement it stays for a while, so
