@@ -4,6 +4,7 @@
 #include "base/ascii.h"
 #include "base/json.h"
 #include "base/units.h"
+#include "clock/clock.h"
 
 #include <curl/curl.h>
 #include <dlfcn.h>
@@ -107,7 +108,7 @@ void api_free(struct api **api)
 
 static int fetch(struct api *api, const char *target, struct buf *body, struct why *why)
 {
-    const struct timespec until = timespec_of(monotonic_ms() + (int64_t)PATIENCE_S * SECOND_MS);
+    const struct timespec until = clock_timespec(clock_ms() + (int64_t)PATIENCE_S * SECOND_MS);
     char url[URL_MAX + sizeof("http://x400d")];
     long status = 0, cause = 0;
     CURLcode result;
@@ -243,7 +244,7 @@ static int foresee(struct api *api, struct route_query q, struct why *why)
 
 static bool has_consent(struct api *api, const char *question)
 {
-    const int64_t now = monotonic_ms();
+    const int64_t now = clock_ms();
     bool found = false;
 
     pthread_mutex_lock(&api->consents_lock);
@@ -266,7 +267,7 @@ static void keep_consent(struct api *api, struct consent consent)
 static int recall_or_foresee(struct api *api, struct route_query q, bool may_recall,
                              struct why *why)
 {
-    struct consent consent = {.until = monotonic_ms() + CONSENT_MS};
+    struct consent consent = {.until = clock_ms() + CONSENT_MS};
     int result = API_GOES_ON;
 
     if (asprintf(&consent.question, "%s\n%s\n%s", q.address, q.originator ? q.originator : "",

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "gateway/connection.h"
 
+#include "clock/clock.h"
 #include "io/io.h"
 
 #include <errno.h>
@@ -62,7 +63,7 @@ static int wait_for(int fd, short events, int stop, int64_t deadline)
 {
     for (;;) {
         struct pollfd fds[] = {{.fd = fd, .events = events}, {.fd = stop, .events = POLLIN}};
-        const int64_t left = deadline - monotonic_ms();
+        const int64_t left = deadline - clock_ms();
 
         if (poll(fds, 2, left < 0 ? 0 : left > INT_MAX ? INT_MAX : (int)left) > 0)
             return fds[1].revents ? X4_ESTATE : X4_OK;
@@ -111,7 +112,7 @@ int connection_read(int fd, int stop, uint8_t to[PIECE], int64_t deadline)
 {
     for (;;) {
         const int error =
-            monotonic_ms() < deadline ? wait_for(fd, POLLIN, stop, deadline) : X4_ETIMEOUT;
+            clock_ms() < deadline ? wait_for(fd, POLLIN, stop, deadline) : X4_ETIMEOUT;
         ssize_t got;
 
         if (error)

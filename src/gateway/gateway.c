@@ -2,6 +2,7 @@
 #include "gateway/gateway.h"
 
 #include "base/units.h"
+#include "clock/clock.h"
 
 #include <errno.h>
 #include <pthread.h>
@@ -34,27 +35,9 @@ int why_no_memory(struct why *why)
     return why_set(why, X4_ENOMEM, "out of memory");
 }
 
-static int64_t read_clock(clockid_t clock)
-{
-    struct timespec now;
-
-    clock_gettime(clock, &now);
-    return (int64_t)now.tv_sec * SECOND_MS + now.tv_nsec / 1000000;
-}
-
-int64_t monotonic_ms(void)
-{
-    return read_clock(CLOCK_MONOTONIC);
-}
-
-int64_t wall_ms(void)
-{
-    return read_clock(CLOCK_REALTIME);
-}
-
 int64_t gateway_deadline(const struct gateway *g)
 {
-    return monotonic_ms() + conf_int(&g->node.keys, "timeout") * SECOND_MS;
+    return clock_ms() + conf_int(&g->node.keys, "timeout") * SECOND_MS;
 }
 
 uint64_t gateway_max_size(const struct gateway *g)
@@ -66,7 +49,7 @@ void gateway_event(const struct gateway *g, enum event_number number,
                    const struct event_field *fields, size_t count)
 {
     pthread_mutex_lock(&log_lock);
-    log_event(g->log, wall_ms(), number, fields, count);
+    log_event(g->log, clock_wall_ms(), number, fields, count);
     pthread_mutex_unlock(&log_lock);
 }
 

@@ -36,12 +36,6 @@ int why_set(struct why *why, int error, const char *format, ...)
 int why_errno(struct why *why, const char *subject);
 int why_no_memory(struct why *why);
 
-int64_t monotonic_ms(void);
-int64_t wall_ms(void);
-static inline struct timespec timespec_of(int64_t ms)
-{
-    return (struct timespec){ms / SECOND_MS, ms % SECOND_MS * 1000000};
-}
 /* For a step that begins now; monotonic, like all deadlines. */
 int64_t gateway_deadline(const struct gateway *g);
 uint64_t gateway_max_size(const struct gateway *g);

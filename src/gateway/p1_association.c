@@ -2,6 +2,7 @@
 #include "gateway/p1_association.h"
 
 #include "base/units.h"
+#include "clock/clock.h"
 #include "gateway/connection.h"
 #include "mts/time.h"
 #include "p1/p1_bind.h"
@@ -18,7 +19,7 @@ static struct stack *make_stack(const struct conf_object *keys, bool initiator)
     uint8_t selector[CONF_SELECTOR_MAX];
     char utctime[MTS_UTCTIME_LEN + 1];
 
-    mts_utctime_print(wall_ms(), utctime);
+    mts_utctime_print(clock_wall_ms(), utctime);
     return stack_new(&(struct stack_params){
         .initiator = initiator,
         .mode = STACK_NORMAL,
@@ -56,7 +57,7 @@ void assoc_free(struct assoc **a)
     if (!stack)
         return;
     if (stack_is_open(stack))
-        stack_abort(stack, RT_ABORT_TEMPORARY_PROBLEM, monotonic_ms());
+        stack_abort(stack, RT_ABORT_TEMPORARY_PROBLEM, clock_ms());
     while (stack_next(stack, &event))
         continue;
     connection_write((*a)->fd, stack_output(stack), 0);
@@ -78,8 +79,7 @@ int assoc_bind(struct assoc *a)
     buf_init(&octets, BUF_MIN);
     error = p1_bind_build(&bind, &octets);
     if (!error)
-        error =
-            (a->initiator ? stack_open : stack_accept)(a->stack, buf_view(&octets), monotonic_ms());
+        error = (a->initiator ? stack_open : stack_accept)(a->stack, buf_view(&octets), clock_ms());
     buf_wipe(&octets);
     return error;
 }
@@ -111,7 +111,7 @@ static void send_output(struct assoc *a, int64_t deadline)
 
     stack_sent(a->stack, output.len);
     if (error)
-        stack_closed(a->stack, monotonic_ms());
+        stack_closed(a->stack, clock_ms());
 }
 
 static int await_input(struct assoc *a, int64_t deadline)
@@ -121,11 +121,11 @@ static int await_input(struct assoc *a, int64_t deadline)
                                     a->input, timer < deadline ? timer : deadline);
 
     if (got > 0)
-        stack_input(a->stack, slice_make(a->input, (size_t)got), monotonic_ms());
+        stack_input(a->stack, slice_make(a->input, (size_t)got), clock_ms());
     else if (got == X4_ENET)
-        stack_closed(a->stack, monotonic_ms());
+        stack_closed(a->stack, clock_ms());
     else if (got == X4_ETIMEOUT && timer < deadline)
-        stack_timeout(a->stack, monotonic_ms());
+        stack_timeout(a->stack, clock_ms());
     else
         return got;
     return X4_OK;

@@ -2,6 +2,7 @@
 #include "gateway/p1_pool.h"
 
 #include "base/units.h"
+#include "clock/clock.h"
 #include "gateway/connection.h"
 #include "gateway/p1_association.h"
 
@@ -54,7 +55,7 @@ static int send_segment(struct assoc *a, struct slice *head, struct run *rest, s
     *head = slice_from(*head, segment.len);
     if (segment.len == 0)
         segment = run_take(rest, room, want < sizeof(room) ? want : sizeof(room));
-    return segment.p ? stack_send_segment(a->stack, segment, monotonic_ms()) : X4_EIO;
+    return segment.p ? stack_send_segment(a->stack, segment, clock_ms()) : X4_EIO;
 }
 
 static bool says_taken(const struct stack_event *e)
@@ -66,7 +67,7 @@ static bool says_taken(const struct stack_event *e)
 static int transfer(struct assoc *a, struct slice head, struct run rest, int64_t deadline,
                     struct why *why)
 {
-    int error = stack_transfer(a->stack, head.len + rest.len, monotonic_ms());
+    int error = stack_transfer(a->stack, head.len + rest.len, clock_ms());
 
     while (!error) {
         struct stack_event event = {.type = STACK_EV_NONE};
@@ -86,7 +87,7 @@ static int transfer(struct assoc *a, struct slice head, struct run rest, int64_t
 
 static void release(struct assoc **a)
 {
-    const int64_t now = monotonic_ms();
+    const int64_t now = clock_ms();
     struct stack_event event;
     struct why why;
     int error = stack_close((*a)->stack, now);
@@ -117,13 +118,12 @@ static struct line *best_free(struct p1_pool *pool, bool may_call, bool *any_tak
 
 static struct line *take(struct p1_pool *pool, bool may_call, int64_t deadline)
 {
-    const struct timespec until = timespec_of(deadline);
+    const struct timespec until = clock_timespec(deadline);
     struct line *line;
     bool any_taken;
 
     pthread_mutex_lock(&pool->lock);
-    while (!(line = best_free(pool, may_call, &any_taken)) && any_taken &&
-           monotonic_ms() < deadline)
+    while (!(line = best_free(pool, may_call, &any_taken)) && any_taken && clock_ms() < deadline)
         pthread_cond_clockwait(&pool->returned, &pool->lock, CLOCK_MONOTONIC, &until);
     if (line)
         line->taken = true;
@@ -134,7 +134,7 @@ static struct line *take(struct p1_pool *pool, bool may_call, int64_t deadline)
 static void give_back(struct p1_pool *pool, struct line *line)
 {
     pthread_mutex_lock(&pool->lock);
-    line->used = monotonic_ms();
+    line->used = clock_ms();
     line->taken = false;
     pthread_cond_broadcast(&pool->returned);
     pthread_mutex_unlock(&pool->lock);
@@ -180,7 +180,7 @@ void p1_pool_release(struct p1_pool *pool, int64_t idle_ms)
         bool idle;
 
         pthread_mutex_lock(&pool->lock);
-        idle = !line->taken && line->assoc && monotonic_ms() - line->used >= idle_ms;
+        idle = !line->taken && line->assoc && clock_ms() - line->used >= idle_ms;
         line->taken |= idle;
         pthread_mutex_unlock(&pool->lock);
         if (idle) {

@@ -3,6 +3,7 @@
 #include "gateway/server.h"
 
 #include "base/units.h"
+#include "clock/clock.h"
 #include "gateway/in_force.h"
 #include "gateway/p1_association.h"
 #include "io/io.h"
@@ -41,7 +42,7 @@ static bool can_pass_mail(struct session *s)
     struct settings *settings = in_force_get(s->gateway, &s->why);
     bool can;
 
-    s->smtp_connection.deadline = monotonic_ms() + GREETING_MS;
+    s->smtp_connection.deadline = clock_ms() + GREETING_MS;
     can = settings && smtp_connection_open(&s->smtp_connection, s->gateway, settings->mixer->domain,
                                            &s->why) == X4_OK;
     settings_unref(&settings);
@@ -53,11 +54,11 @@ static int on_open(struct session *s, struct slice bind)
 {
     if (assoc_check_bind(s->assoc, bind, &s->why)) {
         tell_stranger(s);
-        return stack_refuse(s->assoc->stack, P1_BIND_AUTHENTICATION_ERROR, monotonic_ms());
+        return stack_refuse(s->assoc->stack, P1_BIND_AUTHENTICATION_ERROR, clock_ms());
     }
     if (!can_pass_mail(s)) {
         GATEWAY_EVENT(s->gateway, EVENT_GATEWAY_BUSY, EV_STR("detail", s->why.text));
-        return stack_refuse(s->assoc->stack, P1_BIND_BUSY, monotonic_ms());
+        return stack_refuse(s->assoc->stack, P1_BIND_BUSY, clock_ms());
     }
     return assoc_bind(s->assoc);
 }
@@ -93,8 +94,8 @@ static int on_end(struct session *s)
 
     forget_apdu(s);
     if (error) /* never for good: what cannot pass is reported, and acknowledged */
-        return stack_receive_failed(s->assoc->stack, true, monotonic_ms());
-    return stack_receive_secured(s->assoc->stack, monotonic_ms());
+        return stack_receive_failed(s->assoc->stack, true, clock_ms());
+    return stack_receive_secured(s->assoc->stack, clock_ms());
 }
 
 static int on_event(struct session *s, const struct stack_event *event)
@@ -103,11 +104,11 @@ static int on_event(struct session *s, const struct stack_event *event)
 
     switch (event->type) {
     case STACK_EV_OPEN_IND: return on_open(s, event->u.open.bind);
-    case STACK_EV_TURN_PLEASE: return stack_turn_give(stack, monotonic_ms());
+    case STACK_EV_TURN_PLEASE: return stack_turn_give(stack, clock_ms());
     case STACK_EV_RECEIVE_START: on_start(s); break;
     case STACK_EV_RECEIVE_DATA: p1_in_put(&s->apdu, event->u.data); break;
     case STACK_EV_RECEIVE_CHECKPOINT: /* promises nothing, as no transfer is resumed */
-        return stack_checkpoint_secured(stack, event->u.checkpoint, monotonic_ms());
+        return stack_checkpoint_secured(stack, event->u.checkpoint, clock_ms());
     case STACK_EV_RECEIVE_END: return on_end(s);
     case STACK_EV_RECEIVE_DROPPED: forget_apdu(s); break;
     default: break;
@@ -118,7 +119,7 @@ static int on_event(struct session *s, const struct stack_event *event)
 static int step(struct session *s)
 {
     const int64_t idle_ms = s->smtp_connection.client ? SMTP_IDLE_MS : DAY_MS;
-    const int64_t deadline = s->receiving ? gateway_deadline(s->gateway) : monotonic_ms() + idle_ms;
+    const int64_t deadline = s->receiving ? gateway_deadline(s->gateway) : clock_ms() + idle_ms;
     struct stack_event event;
     const int error = assoc_next(s->assoc, deadline, &event, &s->why);
 

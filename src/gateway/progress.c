@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "gateway/progress.h"
 
+#include "clock/clock.h"
 #include "gateway/state.h"
 #include "prog/x400gw/converter/frame.h"
 
@@ -31,7 +32,7 @@ int progress_recall(struct progress *p, struct conversion *c, size_t recipients)
 void progress_settle(struct progress *p, size_t recipient)
 {
     if (!p->since_ms)
-        p->since_ms = wall_ms();
+        p->since_ms = clock_wall_ms();
     p->settled[recipient] = true;
     pack_number(&p->news, (int64_t)recipient);
     pack_number(&p->news, p->since_ms);

@@ -2,6 +2,7 @@
 #include "gateway/server.h"
 
 #include "base/units.h"
+#include "clock/clock.h"
 #include "daemon/daemon.h"
 #include "daemon/listener.h"
 #include "gateway/connection.h"
@@ -65,7 +66,7 @@ static void *keep_house(void *ctx)
     struct server *s = ctx;
     const struct gateway *g = s->gateway;
 
-    while (connection_is_quiet(g->stop, monotonic_ms() + SECOND_MS)) {
+    while (connection_is_quiet(g->stop, clock_ms() + SECOND_MS)) {
         converter_pool_release(g->converters, CONVERTER_IDLE_MS);
         in_force_renew(g, atomic_exchange(&s->reload, false));
         p1_pool_release(g->pool, ASSOCIATION_IDLE_MS);
@@ -121,7 +122,7 @@ static int accept_connections(struct server *s)
 
 static bool join_all(struct server *s)
 {
-    const struct timespec until = {.tv_sec = wall_ms() / SECOND_MS + STOP_S};
+    const struct timespec until = {.tv_sec = clock_wall_ms() / SECOND_MS + STOP_S};
 
     for (size_t i = 0; i < LISTENERS; i++) {
         for (const struct worker *w = s->workers[i]; w < s->workers[i] + CONNECTIONS; w++) {

@@ -2,6 +2,7 @@
 #include "gateway/state.h"
 
 #include "base/units.h"
+#include "clock/clock.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -205,7 +206,7 @@ static void bind_octets(sqlite3_stmt *q, enum parameter at, struct slice octets)
 static sqlite3_stmt *bound(struct state *s, enum statement which, unsigned table, struct slice key)
 {
     sqlite3_stmt *q = s->statements[which];
-    const int64_t now = wall_ms();
+    const int64_t now = clock_wall_ms();
 
     sqlite3_bind_int64(q, NOW, now);
     sqlite3_bind_text(q, KIND, tables[table].name, -1, SQLITE_STATIC);
@@ -223,10 +224,10 @@ static sqlite3_stmt *begin(struct state *s, enum statement which, unsigned table
 
 static int unlock(struct state *s, int result)
 {
-    if (result && monotonic_ms() >= s->silent_until) {
+    if (result && clock_ms() >= s->silent_until) {
         GATEWAY_EVENT(s->gateway, EVENT_GATEWAY_STATE_FAILED,
                       EV_STR("detail", sqlite3_errstr(result)));
-        s->silent_until = monotonic_ms() + (int64_t)60 * SECOND_MS;
+        s->silent_until = clock_ms() + (int64_t)60 * SECOND_MS;
     }
     pthread_mutex_unlock(&s->lock);
     return result ? X4_EIO : X4_OK;

@@ -2,6 +2,7 @@
 /* The event loop: time, timers, wake-up from other threads, signals, and file descriptors of
  * others. */
 #include "base/error.h"
+#include "clock/clock.h"
 #include "io/aside.h"
 #include "io/uv_internal.h"
 
@@ -64,11 +65,8 @@ static void op_update_now(struct io *io)
 
 static int64_t op_wall(struct io *io)
 {
-    uv_timeval64_t now;
-
     (void)io;
-    uv_gettimeofday(&now);
-    return now.tv_sec * 1000 + now.tv_usec / 1000;
+    return clock_wall_ms();
 }
 
 static void on_timer(uv_timer_t *handle)

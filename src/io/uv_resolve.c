@@ -4,6 +4,7 @@
  * cancelled. So it runs on threads of its own: enough of them that such names do not delay others,
  * and detached, so that they do not delay a stop. libuv's thread pool offers neither. */
 #include "base/error.h"
+#include "clock/clock.h"
 #include "io/uv_internal.h"
 
 #include <locale.h>
@@ -110,15 +111,12 @@ static struct io_lookup *take_waiting(struct uv_names *names)
 /* False: there was no work for IDLE_S. */
 static bool wait_for_work(struct uv_names *names)
 {
-    struct timespec until;
-    int error;
+    bool is_woken;
 
-    clock_gettime(CLOCK_MONOTONIC, &until);
-    until.tv_sec += IDLE_S;
     names->idle++;
-    error = pthread_cond_timedwait(&names->work, &names->lock, &until);
+    is_woken = clock_wait(&names->work, &names->lock, clock_ms() + INT64_C(1000) * IDLE_S);
     names->idle--;
-    return error == 0 || names->waiting_count > 0;
+    return is_woken || names->waiting_count > 0;
 }
 
 static void hand_over(struct uv_names *names, struct io_lookup *l)
@@ -200,7 +198,6 @@ static void on_ready(uv_async_t *handle)
 struct uv_names *uv_names_new(struct io_uv *loop)
 {
     struct uv_names *names = calloc(1, sizeof(*names));
-    pthread_condattr_t monotonic;
 
     if (!names)
         return NULL;
@@ -210,10 +207,7 @@ struct uv_names *uv_names_new(struct io_uv *loop)
     }
     names->ready.data = names;
     pthread_mutex_init(&names->lock, NULL);
-    pthread_condattr_init(&monotonic);
-    pthread_condattr_setclock(&monotonic, CLOCK_MONOTONIC);
-    pthread_cond_init(&names->work, &monotonic);
-    pthread_condattr_destroy(&monotonic);
+    pthread_cond_init(&names->work, NULL);
     list_init(&names->waiting[0]);
     list_init(&names->waiting[1]);
     list_init(&names->answered);

@@ -4,13 +4,12 @@
 #include "base/buf.h"
 #include "base/error.h"
 #include "base/units.h"
+#include "clock/clock.h"
 
 #include <pthread.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <time.h>
-
-enum { MS_NS = 1000 * 1000, SECOND_NS = 1000 * MS_NS };
 
 struct log_behind {
     log_write_fn *write;
@@ -20,8 +19,8 @@ struct log_behind {
     pthread_cond_t more;  /* for the thread: there are lines, or it is to end */
     pthread_cond_t less;  /* for who waits for the end: a block has been written */
     struct buf waiting;
-    double waiting_since; /* when its first line came, see now() */
-    double writing_since; /* the same of the block that is being written */
+    int64_t waiting_since; /* when its first line came, in monotonic nanoseconds */
+    int64_t writing_since; /* the same of the block that is being written */
     uint64_t lost;
     uint64_t blocks; /* written so far */
     bool is_writing;
@@ -31,18 +30,12 @@ struct log_behind {
     void (*left)(void *ctx); /* nobody waits for the end any more: to be told of it */
 };
 
-static double now(void)
-{
-    struct timespec t;
-
-    clock_gettime(CLOCK_MONOTONIC, &t);
-    return (double)t.tv_sec + (double)t.tv_nsec / 1e9;
-}
-
 /* Lines come in groups, and a thread that is woken for each costs more than the line. */
 static void gather(void)
 {
-    nanosleep(&(struct timespec){.tv_nsec = LOG_GATHER_MS * MS_NS}, NULL);
+    const struct timespec pause = clock_timespec(LOG_GATHER_MS);
+
+    nanosleep(&pause, NULL);
 }
 
 /* The lock is held, also after it. */
@@ -121,19 +114,15 @@ static int start(struct log_behind *b)
 struct log_behind *log_behind_new(log_write_fn *write, void *ctx)
 {
     struct log_behind *b = calloc(1, sizeof(*b));
-    pthread_condattr_t monotonic;
 
     if (!b)
         return NULL;
     b->write = write;
     b->ctx = ctx;
     buf_init(&b->waiting, LOG_BEHIND_MAX);
-    pthread_condattr_init(&monotonic);
-    pthread_condattr_setclock(&monotonic, CLOCK_MONOTONIC);
     pthread_mutex_init(&b->lock, NULL);
     pthread_cond_init(&b->more, NULL);
-    pthread_cond_init(&b->less, &monotonic);
-    pthread_condattr_destroy(&monotonic);
+    pthread_cond_init(&b->less, NULL);
     if (start(b)) {
         release(b);
         return NULL;
@@ -141,33 +130,19 @@ struct log_behind *log_behind_new(log_write_fn *write, void *ctx)
     return b;
 }
 
-static struct timespec in_ms(int ms)
-{
-    struct timespec at;
-
-    clock_gettime(CLOCK_MONOTONIC, &at);
-    at.tv_sec += ms / SECOND_MS;
-    at.tv_nsec += (long)(ms % SECOND_MS) * MS_NS;
-    if (at.tv_nsec >= SECOND_NS) {
-        at.tv_sec++;
-        at.tv_nsec -= SECOND_NS;
-    }
-    return at;
-}
-
 /* As long as something is written there is hope. */
 static bool wait_for_end(struct log_behind *b)
 {
     uint64_t blocks = b->blocks;
-    struct timespec until = in_ms(LOG_PATIENCE_MS);
+    int64_t until = clock_ms() + LOG_PATIENCE_MS;
 
     while (!b->ended) {
-        if (pthread_cond_timedwait(&b->less, &b->lock, &until) == 0)
+        if (clock_wait(&b->less, &b->lock, until))
             continue;
         if (b->ended || b->blocks == blocks)
             break;
         blocks = b->blocks;
-        until = in_ms(LOG_PATIENCE_MS);
+        until = clock_ms() + LOG_PATIENCE_MS;
     }
     return b->ended;
 }
@@ -202,7 +177,7 @@ bool log_behind_put(struct log_behind *b, struct slice line)
 
     pthread_mutex_lock(&b->lock);
     if (b->waiting.len == 0)
-        b->waiting_since = now();
+        b->waiting_since = clock_read_ns(CLOCK_MONOTONIC);
     taken = line.len <= LOG_BEHIND_MAX - b->waiting.len && buf_reserve(&b->waiting, line.len);
     if (taken)
         buf_slice(&b->waiting, line);
@@ -228,13 +203,14 @@ bool log_behind_has_caught_up(struct log_behind *b)
 
 double log_behind_delay(struct log_behind *b)
 {
-    double delay = 0;
+    int64_t delay = 0;
 
     pthread_mutex_lock(&b->lock);
     if (b->is_writing || b->waiting.len > 0)
-        delay = now() - (b->is_writing ? b->writing_since : b->waiting_since);
+        delay =
+            clock_read_ns(CLOCK_MONOTONIC) - (b->is_writing ? b->writing_since : b->waiting_since);
     pthread_mutex_unlock(&b->lock);
-    return delay;
+    return (double)delay / 1e9;
 }
 
 uint64_t log_behind_lost(struct log_behind *b)

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "store/writer.h"
 
+#include "clock/clock.h"
+
 #include <stdio.h>
 
 enum { MS_NS = 1000 * 1000, SECOND_NS = 1000 * 1000 * 1000, STRIDE_GROWTH = 8 };
@@ -333,10 +335,7 @@ static void execute_upkeep(struct writer *w)
 
 static int64_t now_ns(void)
 {
-    struct timespec now;
-
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return (int64_t)now.tv_sec * SECOND_NS + now.tv_nsec;
+    return clock_read_ns(CLOCK_MONOTONIC);
 }
 
 /* Does it count for linger.h? With SQLite a commit as such costs too little for that. */
@@ -420,7 +419,7 @@ static void await_work(struct writer *w, int64_t until_ns)
 {
     const struct timespec until = {(time_t)(until_ns / SECOND_NS), (long)(until_ns % SECOND_NS)};
 
-    pthread_cond_timedwait(&w->work, &w->lock, &until);
+    pthread_cond_clockwait(&w->work, &w->lock, CLOCK_MONOTONIC, &until);
 }
 
 static bool is_pressed(const struct writer *w)
@@ -563,7 +562,6 @@ void writer_collect(struct writer *w, struct list *to, struct writer_fault *faul
 
 int writer_start(struct writer *w, struct engine *engine, const struct store_params *params)
 {
-    pthread_condattr_t monotonic;
 
     *w = (struct writer){
         .engine = engine, .threaded = params->threaded && !params->read_only, .upkeep_due = true};
@@ -576,10 +574,7 @@ int writer_start(struct writer *w, struct engine *engine, const struct store_par
     list_init(&w->queue);
     list_init(&w->ended);
     pthread_mutex_init(&w->lock, NULL);
-    pthread_condattr_init(&monotonic);
-    pthread_condattr_setclock(&monotonic, CLOCK_MONOTONIC);
-    pthread_cond_init(&w->work, &monotonic);
-    pthread_condattr_destroy(&monotonic);
+    pthread_cond_init(&w->work, NULL);
     pthread_cond_init(&w->progress, NULL);
     if (w->threaded && pthread_create(&w->thread, NULL, thread_main, w) != 0)
         return X4_ENOMEM;

@@ -5,6 +5,7 @@
 /* needs: dep_lib_console */
 /* slow: 4 */
 /* words: src/prog/x400-admin/admit.c src/prog/x400-admin/relay.c src/api/spec/routes/queue.inc */
+#include "clock/clock.h"
 #include "prog/x400-admin/http.h"
 #include "prog/x400-admin/routes.h"
 #include "prog/x400-admin/secret.h"

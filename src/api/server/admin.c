@@ -4,6 +4,7 @@
 
 #include "api/server/admin_internal.h"
 #include "base/error.h"
+#include "clock/clock.h"
 #include "io/server_socket.h"
 
 #include <errno.h>
@@ -17,14 +18,6 @@
 #include <unistd.h>
 
 enum { BACKLOG = 16, CONNECTION_MEMORY = 64 * 1024 };
-
-int64_t admin_clock_ms(void)
-{
-    struct timespec now;
-
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
-}
 
 static int fail_at_path(const char *path, int cause, char *text, size_t size)
 {
@@ -205,7 +198,7 @@ int admin_poll_fd(const struct admin *admin)
 /* Milliseconds from now until then, at most least. */
 static int64_t sooner(int64_t least, int64_t then)
 {
-    int64_t wait = then - admin_clock_ms();
+    int64_t wait = then - clock_ms();
 
     if (wait < 0)
         wait = 0;

@@ -9,6 +9,7 @@
 #include "api/spec/path.h"
 #include "api/spec/rights.h"
 #include "base/list.h"
+#include "clock/clock.h"
 #include "io/aside.h"
 
 #include <microhttpd.h>
@@ -170,7 +171,7 @@ void *admin_client_names_target(void *ctx, const char *target, struct MHD_Connec
 bool admin_client_target_is_too_long(struct MHD_Connection *connection);
 /* Ends connections on which nothing is asked. */
 void admin_clients_check(struct admin *admin);
-/* When that is next to be done, admin_clock_ms(); INT64_MAX: no connections. */
+/* When that is next to be done, clock_ms(); INT64_MAX: no connections. */
 int64_t admin_clients_next_ms(const struct admin *admin);
 
 /* ---- peer.c ---------------------------------------------------------------------------------- */
@@ -232,7 +233,6 @@ void admin_key_note_content(struct request *request, struct slice octets);
 
 /* Wakes followers for which there is something. */
 void admin_follow_run(struct admin *admin, bool now);
-int64_t admin_clock_ms(void);
 
 /* ---- handlers -------------------------------------------------------------------------------- */
 

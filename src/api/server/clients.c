@@ -3,6 +3,7 @@
  * without asking for something: so root always gets in. */
 #include "api/server/admin_internal.h"
 #include "api/spec/target.h"
+#include "clock/clock.h"
 
 #include <stdlib.h>
 #include <sys/socket.h>
@@ -33,7 +34,7 @@ static void arrived(struct admin *admin, struct MHD_Connection *connection, void
         return;
     client->fd = info->connect_fd;
     client->viewer = admin_peer_is_viewer(admin, connection);
-    client->silent_ms = admin_clock_ms();
+    client->silent_ms = clock_ms();
     list_push_back(&admin->clients, &client->link);
     admin->connected++;
     admin->viewers += client->viewer;
@@ -96,7 +97,7 @@ void admin_client_asks(struct MHD_Connection *connection, bool asks)
     if (!client)
         return;
     client->asks = asks;
-    client->silent_ms = admin_clock_ms();
+    client->silent_ms = clock_ms();
 }
 
 static int64_t patience_ends(const struct client *client)
@@ -106,7 +107,7 @@ static int64_t patience_ends(const struct client *client)
 
 void admin_clients_check(struct admin *admin)
 {
-    int64_t now = admin_clock_ms();
+    int64_t now = clock_ms();
 
     LIST_EACH(it, &admin->clients)
     {

@@ -4,6 +4,7 @@
  * twice. A follower for whom there is nothing is suspended. */
 #include "api/server/admin_internal.h"
 #include "base/error.h"
+#include "clock/clock.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -39,10 +40,10 @@ static void refilled(void *ctx, int error)
     f->reading = false;
     if (f->out.error) /* one event beyond all measure: leave it out */
         buf_reset(&f->out);
-    if (f->out.len == 0 && admin_clock_ms() - f->spoke_ms >= ADMIN_FOLLOW_ALIVE_MS)
+    if (f->out.len == 0 && clock_ms() - f->spoke_ms >= ADMIN_FOLLOW_ALIVE_MS)
         buf_text(&f->out, ": alive\n\n");
     if (f->out.len > 0)
-        f->spoke_ms = admin_clock_ms();
+        f->spoke_ms = clock_ms();
     wake(f);
 }
 
@@ -110,11 +111,11 @@ static void begin_stream(void *ctx, int error)
         free(f);
         return;
     }
-    f->spoke_ms = admin_clock_ms();
+    f->spoke_ms = clock_ms();
     buf_init(&f->out, ADMIN_FOLLOW_BUFFER);
     buf_text(&f->out, "retry: 1000\n\n");
     if (list_empty(&admin->followers))
-        admin->next_poll_ms = admin_clock_ms() + ADMIN_FOLLOW_POLL_MS;
+        admin->next_poll_ms = clock_ms() + ADMIN_FOLLOW_POLL_MS;
     list_push_back(&admin->followers, &f->link);
     admin_reply_response(f->reply, MHD_HTTP_OK, response, "text/event-stream");
 }
@@ -148,7 +149,7 @@ void admin_follow_events(struct request *request)
 
 void admin_follow_run(struct admin *admin, bool now)
 {
-    int64_t clock = list_empty(&admin->followers) ? 0 : admin_clock_ms();
+    int64_t clock = list_empty(&admin->followers) ? 0 : clock_ms();
 
     if (list_empty(&admin->followers) || (!now && clock < admin->next_poll_ms))
         return;

@@ -4,6 +4,7 @@
 #include "api/spec/body.h"
 #include "api/spec/target.h"
 #include "base/error.h"
+#include "clock/clock.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -279,7 +280,7 @@ static void stall(struct request *request)
     struct admin *admin = request->reply.admin;
 
     if (list_empty(&admin->stalled))
-        admin->next_retry_ms = admin_clock_ms() + ADMIN_UPLOAD_RETRY_MS;
+        admin->next_retry_ms = clock_ms() + ADMIN_UPLOAD_RETRY_MS;
     list_push_back(&admin->stalled, &request->link);
     suspend(request);
 }
@@ -330,7 +331,7 @@ void admin_reply_resume(struct admin_reply *reply)
 
 void admin_retry_uploads(struct admin *admin, bool now)
 {
-    if (list_empty(&admin->stalled) || (!now && admin_clock_ms() < admin->next_retry_ms))
+    if (list_empty(&admin->stalled) || (!now && clock_ms() < admin->next_retry_ms))
         return;
     LIST_EACH_SAFE(it, &admin->stalled)
     admin_reply_resume(&LIST_ITEM(it, struct request, link)->reply);

@@ -2,6 +2,7 @@
 #include "prog/x400-admin/audit.h"
 
 #include "base/error.h"
+#include "clock/clock.h"
 #include "daemon/daemon.h"
 #include "prog/x400-admin/call.h"
 #include "text/utf8.h"

@@ -7,6 +7,7 @@
 #include "prog/x400-admin/tls.h"
 
 #include "base/json.h"
+#include "clock/clock.h"
 
 #include <curl/curl.h>
 #include <inttypes.h>

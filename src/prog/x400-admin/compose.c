@@ -3,8 +3,8 @@
  * has to be decoded. */
 #include "prog/x400-admin/mail.h"
 
+#include "clock/clock.h"
 #include "confine/sandbox.h"
-#include "prog/x400-admin/clock.h"
 #include "prog/x400-admin/member.h"
 #include "prog/x400-admin/relay.h"
 #include "prog/x400-admin/secret.h"

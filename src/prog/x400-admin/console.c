@@ -3,6 +3,7 @@
 
 #include "base/error.h"
 #include "base/units.h"
+#include "clock/clock.h"
 #include "prog/x400-admin/accounts.h"
 #include "prog/x400-admin/audit.h"
 #include "prog/x400-admin/clients.h"

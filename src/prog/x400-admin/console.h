@@ -3,9 +3,9 @@
  * does not order the last reads of one thread before the freeing by another. */
 #pragma once
 
+#include "clock/clock.h"
 #include "conf/console.h"
 #include "log/event.h"
-#include "prog/x400-admin/clock.h"
 #include "prog/x400-admin/person.h"
 
 #include <stdatomic.h>

@@ -3,8 +3,8 @@
  * that a slow browser does not occupy one of the few sandboxes. */
 #include "prog/x400-admin/mail.h"
 
+#include "clock/clock.h"
 #include "confine/sandbox.h"
-#include "prog/x400-admin/clock.h"
 #include "prog/x400-admin/console.h"
 #include "prog/x400-admin/gate.h"
 #include "prog/x400-admin/syntax.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400-admin/feed.h"
 
-#include "prog/x400-admin/clock.h"
+#include "clock/clock.h"
 
 #include <inttypes.h>
 #include <stdio.h>

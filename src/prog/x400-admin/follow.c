@@ -6,6 +6,7 @@
 #include "prog/x400-admin/feed.h"
 
 #include "base/json.h"
+#include "clock/clock.h"
 
 #include <stdlib.h>
 #include <unistd.h>

@@ -2,6 +2,7 @@
 #include "prog/x400-admin/http.h"
 
 #include "api/spec/target.h"
+#include "clock/clock.h"
 #include "prog/x400-admin/admit.h"
 #include "prog/x400-admin/call.h"
 #include "prog/x400-admin/clients.h"

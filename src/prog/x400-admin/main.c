@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* x400-admin: serves the Administrator's page, and asks x400d on behalf of those who sign in. */
 #include "base/error.h"
+#include "clock/clock.h"
 #include "daemon/daemon.h"
 #include "daemon/listener.h"
 #include "prog/x400-admin/audit.h"

@@ -7,10 +7,11 @@ console_deps += [dep_lib_ua]
 console_mail = ['compose.c', 'decode.c', 'task.c', 'task_serve.c']
 # Apart from main(), so that it can be tested.
 lib_console = static_library('console',
-  ['accounts.c', 'admit.c', 'audit.c', 'call.c', 'certificate.c', 'clients.c', 'clock.c', 'console.c',
-   'feed.c', 'first_account.c', 'follow.c', 'gate.c', 'handlers.c', 'handshake.c', 'http.c', 'identity.c',
-   'live.c', 'page.c', 'peers.c', 'relay.c', 'request.c', 'roster.c', 'routes.c', 'secret.c', 'sessions.c',
-   'signin.c', 'signin_manage.c', 'state.c', 'syntax.c', 'throttle.c', 'tls.c', 'tls_file.c', 'totp.c', 'watch.c'],
+  ['accounts.c', 'admit.c', 'audit.c', 'call.c', 'certificate.c', 'clients.c', 'console.c',
+   'feed.c', 'first_account.c', 'follow.c', 'gate.c', 'handlers.c', 'handshake.c', 'http.c',
+   'identity.c', 'live.c', 'page.c', 'peers.c', 'relay.c', 'request.c', 'roster.c', 'routes.c',
+   'secret.c', 'sessions.c', 'signin.c', 'signin_manage.c', 'state.c', 'syntax.c', 'throttle.c',
+   'tls.c', 'tls_file.c', 'totp.c', 'watch.c'],
   console_mail,
   c_args: [console_args, seldom_run], dependencies: console_deps)
 dep_lib_console = declare_dependency(link_with: lib_console, dependencies: console_deps)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400-admin/peers.h"
 
+#include "clock/clock.h"
 #include "prog/x400-admin/call.h"
 
 #include <curl/curl.h>

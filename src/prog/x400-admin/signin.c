@@ -2,6 +2,7 @@
 /* Signing in and out. */
 #include "prog/x400-admin/signin.h"
 
+#include "clock/clock.h"
 #include "prog/x400-admin/audit.h"
 #include "prog/x400-admin/feed.h"
 #include "prog/x400-admin/gate.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400-admin/tls_file.h"
 
+#include "clock/clock.h"
 #include "io/file.h"
-#include "prog/x400-admin/clock.h"
 
 #include <stdio.h>
 

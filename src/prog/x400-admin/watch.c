@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400-admin/watch.h"
 
+#include "clock/clock.h"
 #include "prog/x400-admin/audit.h"
 #include "prog/x400-admin/feed.h"
 #include "prog/x400-admin/follow.h"

@@ -2,6 +2,7 @@
 /* node: list, ready, drain, resume, forget. */
 #include "prog/x400ctl/ctl.h"
 
+#include "clock/clock.h"
 #include "conf/directory.h"
 
 #include <string.h>
@@ -138,17 +139,9 @@ int cmd_node_forget(struct ctl *ctl)
     return status;
 }
 
-static int64_t seconds(void)
-{
-    struct timespec now;
-
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return now.tv_sec;
-}
-
 int cmd_node_drain(struct ctl *ctl)
 {
-    const int64_t began = seconds(), patience = args_int(&ctl->args, "timeout", DRAIN_S);
+    const int64_t began = clock_ms() / 1000, patience = args_int(&ctl->args, "timeout", DRAIN_S);
     const bool waits = !args_option(&ctl->args, "no-wait");
     struct answer node;
     int status = on_node(ctl, "POST /v1/node/drain", &node);
@@ -156,7 +149,7 @@ int cmd_node_drain(struct ctl *ctl)
     while (status == EXIT_DONE && waits && !is(&node, "drained")) {
         if (is(&node, "ready") || is(&node, "broken")) {
             status = complain(EXIT_REFUSED, "the node was resumed or restarted meanwhile");
-        } else if (seconds() - began > patience) {
+        } else if (clock_ms() / 1000 - began > patience) {
             status = complain(EXIT_TEMPORARY, "the node is not drained yet; see x400ctl node list");
         } else {
             answer_free(&node);

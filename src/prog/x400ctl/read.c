@@ -3,6 +3,7 @@
 #include "prog/x400ctl/ctl.h"
 
 #include "base/error.h"
+#include "clock/clock.h"
 #include "ipm/mail.h"
 #include "oraddr/oraddr.h"
 
@@ -32,7 +33,7 @@ static void describe(const json_t *entry, const struct answer *content, bool for
 
     if (type) /* Some other types, such as P772, are built like an interpersonal message. */
         buf_printf(out, "%-*s%s\n", LABEL_WIDTH, "Content:", type);
-    result = ipm_show(buf_view(&content->body), what, (int64_t)time(NULL) * 1000, out);
+    result = ipm_show(buf_view(&content->body), what, clock_wall_ms(), out);
     if (result == X4_OK)
         return;
     buf_reset(out);

@@ -2,6 +2,7 @@
 /* Tables for people: whole for programs that read them, fitted to the width of a terminal. */
 #include "prog/x400ctl/ctl.h"
 
+#include "clock/clock.h"
 #include "conf/directory.h"
 #include "oraddr/readable.h"
 
@@ -120,7 +121,7 @@ static void tell_zone(struct table *table, int64_t ms, char text[32])
     char **title = &table->cell[table->count % table->columns];
     char now[ZONE_MAX], then[ZONE_MAX], told[64];
 
-    time_zone((int64_t)time(NULL) * 1000, now);
+    time_zone(clock_wall_ms(), now);
     time_zone(ms, then);
     if (strcmp(now, then) != 0)
         snprintf(text + strlen(text), 32 - strlen(text), " %s", then);
@@ -136,7 +137,7 @@ void table_add_time(struct table *table, const json_t *object, const char *name)
     char text[32], now[32], *from = text;
 
     time_text(int_member(object, name), text);
-    time_text((int64_t)time(NULL) * 1000, now);
+    time_text(clock_wall_ms(), now);
     if (isatty(STDOUT_FILENO) && strlen(text) > DATE) {
         if (strncmp(text, now, DATE) == 0)
             from += DATE;

@@ -5,6 +5,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "base/units.h"
+#include "clock/clock.h"
 #include "oraddr/oraddr.h"
 #include "prog/x400ctl/search.h"
 
@@ -136,7 +137,7 @@ static int64_t midnight(int days_ago)
 /* A time that is over: "today", "yesterday", "2026-11-22", "-2h", or as elsewhere. */
 static bool past_time(const char *option, const char *text, int64_t *ms)
 {
-    const int64_t now = (int64_t)time(NULL) * 1000;
+    const int64_t now = clock_wall_ms();
     char day[32];
 
     if (strcmp(text, "today") == 0 || strcmp(text, "yesterday") == 0) {

@@ -2,6 +2,7 @@
 #include "prog/x400d/database_files.h"
 
 #include "base/units.h"
+#include "clock/clock.h"
 #include "io/file.h"
 #include "tls/renewal.h"
 
@@ -63,7 +64,7 @@ static const char *why_not_pem(const struct buf *text, enum tls_content content)
 static const char *why_unfit(enum tls_content content, const struct tls_files *files,
                              struct tls_outcome *outcome)
 {
-    const struct tls_trial trial = {.now_ms = (int64_t)time(NULL) * SECOND_MS};
+    const struct tls_trial trial = {.now_ms = clock_wall_ms()};
     struct tls_bundle *offered = tls_bundle_parse(content, files, outcome->text), *taken;
 
     if (!offered) /* the reader's advice is for stacks */

@@ -2,6 +2,7 @@
 #include "prog/x400dump/apdu_dump.h"
 
 #include "base/error.h"
+#include "clock/clock.h"
 #include "ipm/open.h"
 #include "mts/content_type.h"
 #include "mts/extension.h"
@@ -31,8 +32,8 @@ static bool is_interpersonal(int64_t content_type, struct slice content)
 
 struct ber_calendar calendar_at(const struct out_where *where)
 {
-    return (struct ber_calendar){mts_utctime_explain, where->time_us ? where->time_us / 1000
-                                                                     : (int64_t)time(NULL) * 1000};
+    return (struct ber_calendar){mts_utctime_explain,
+                                 where->time_us ? where->time_us / 1000 : clock_wall_ms()};
 }
 
 void content_record(struct out *o, const struct out_where *where,

@@ -4,6 +4,7 @@
 #include "prog/x400load/load.h"
 
 #include "base/error.h"
+#include "clock/clock.h"
 #include "p1/p1_bind.h"
 
 #include <signal.h>
@@ -26,10 +27,7 @@ enum {
 
 static int64_t clock_us(clockid_t clock)
 {
-    struct timespec now;
-
-    clock_gettime(clock, &now);
-    return (int64_t)now.tv_sec * SECOND_US + now.tv_nsec / 1000;
+    return clock_read_ns(clock) / 1000;
 }
 
 int64_t run_monotonic_us(void)

@@ -3,6 +3,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "clock/clock.h"
 #include "store/backup/tar.h"
 #include "store/sqlite/wal_audit.h"
 
@@ -42,7 +43,7 @@ static void remove_unpacked(const struct store_restore *r)
 
 int store_restore_begin(struct store_restore *r, const char *directory, const char *owner)
 {
-    const struct lock_owner us = {.name = owner, .now_ms = (int64_t)time(NULL) * 1000};
+    const struct lock_owner us = {.name = owner, .now_ms = clock_wall_ms()};
     char path[PATH_ROOM];
     int rc = files->make_directory(NULL, directory);
 

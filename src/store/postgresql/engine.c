@@ -2,6 +2,8 @@
 /* Opening and closing, what the threads have in common, and the tables of functions. */
 #include "store/postgresql/read/read.h"
 
+#include "clock/clock.h"
+
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -240,7 +242,7 @@ static int open_for_writing(struct engine_pg *e, char *text)
         rc = told(pg_check_health(e, watcher), watcher, text);
     if (!rc)
         rc = told(pg_connect(&e->reader.line), &e->reader.line, text);
-    e->reader.used_ms = pg_now_ms();
+    e->reader.used_ms = clock_ms();
     if (!rc)
         rc = join(e, text);
     if (!rc && e->params.must_be_unused) /* a node that joins from now on gets a later epoch */

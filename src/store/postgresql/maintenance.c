@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The thread that gets space back and upgrades the schema. None of it needs the fence: it is right
  * whoever does it. */
+#include "clock/clock.h"
 #include "store/postgresql/node/node.h"
 #include "store/postgresql/sql/completeness.h"
 
@@ -57,7 +58,7 @@ static int measure_reusable(struct engine_pg *e, int64_t *next_ms)
             "  + length(envelope) + COALESCE(length(content), 0)), 0) FROM objects))"
             " + GREATEST(0, pg_table_size('chunks')"
             "  - 1.5 * (SELECT COALESCE(SUM(length(data)), 0) FROM chunks)))::BIGINT"};
-    const int64_t began = pg_now_ms();
+    const int64_t began = clock_ms();
     int64_t octets;
     int rc;
 
@@ -67,7 +68,7 @@ static int measure_reusable(struct engine_pg *e, int64_t *next_ms)
     if (rc)
         return rc;
     e->reusable = octets;
-    *next_ms = began + (pg_now_ms() - began) * MEASURING_SHARE;
+    *next_ms = began + (clock_ms() - began) * MEASURING_SHARE;
     return X4_OK;
 }
 
@@ -98,13 +99,13 @@ static int remove_doomed(struct engine_pg *e, struct pg_lookback *lookback, int6
         " done AS (DELETE FROM doomed WHERE id = (SELECT id FROM d) AND (SELECT COUNT(*) FROM c) < $1)"
         " SELECT 1, " PG_SET_TAKEN("x400.removed", "id") " FROM d"};
     /* clang-format on */
-    const int64_t until = pg_now_ms() + ROUND_MS;
+    const int64_t until = clock_ms() + ROUND_MS;
     int rc;
 
     do
         rc = pg_run_int(&e->keeper.line, &remove,
-                        PG_VALUES({DOOMED_PORTION}, {pg_lookback(lookback, pg_now_ms())}), more);
-    while (*more && pg_now_ms() < until);
+                        PG_VALUES({DOOMED_PORTION}, {pg_lookback(lookback, clock_ms())}), more);
+    while (*more && clock_ms() < until);
     return rc;
 }
 
@@ -129,11 +130,11 @@ static int sweep_sums(struct engine_pg *e, struct sums_sweep *sweep)
     int64_t last;
     int rc;
 
-    if (pg_now_ms() < sweep->next_ms)
+    if (clock_ms() < sweep->next_ms)
         return X4_OK;
     rc = pg_run_int(&e->keeper.line, &remove, PG_VALUES({sweep->after}, {SUMS_PORTION}), &last);
     if (!rc)
-        *sweep = (struct sums_sweep){last, last ? 0 : pg_now_ms() + SUMS_SWEEP_MS};
+        *sweep = (struct sums_sweep){last, last ? 0 : clock_ms() + SUMS_SWEEP_MS};
     return rc;
 }
 

@@ -2,6 +2,7 @@
 /* The thread that looks, listens, tells the news, and has the health checked. News go in
  * transactions of their own, because the server lets commits with a NOTIFY through one by one. */
 #include "base/throttle.h"
+#include "clock/clock.h"
 #include "store/postgresql/read/read.h"
 
 #include <inttypes.h>
@@ -91,7 +92,7 @@ static bool send_notifications(struct engine_pg *e)
 /* Returns how long the thread may sleep. */
 static int send_notifications_if_due(struct engine_pg *e, int64_t *next_ms)
 {
-    const int64_t now = pg_now_ms();
+    const int64_t now = clock_ms();
 
     if (now < *next_ms)
         return (int)(*next_ms - now);
@@ -200,7 +201,7 @@ static void run_poll(struct engine_pg *e)
 /* True at most once in each period. */
 static bool is_due(int64_t *last_ms, int period_ms)
 {
-    const int64_t now = pg_now_ms();
+    const int64_t now = clock_ms();
 
     if (now - *last_ms < period_ms)
         return false;
@@ -211,7 +212,7 @@ static bool is_due(int64_t *last_ms, int period_ms)
 void *pg_watch(void *engine)
 {
     struct engine_pg *e = engine;
-    int64_t checked_ms = pg_now_ms();
+    int64_t checked_ms = clock_ms();
     int64_t mended_ms = 0;
     int64_t notify_ms = 0;
 
@@ -243,7 +244,7 @@ void pg_ask_poll(struct engine *engine)
 {
     struct engine_pg *e = pg_of(engine);
 
-    if (e->threaded && pg_now_ms() - e->reader.used_ms > IDLE_READER_MS)
+    if (e->threaded && clock_ms() - e->reader.used_ms > IDLE_READER_MS)
         pg_close(&e->reader.line);
     e->wants_poll = true;
     pg_ring(&e->watcher);

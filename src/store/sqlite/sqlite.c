@@ -4,6 +4,8 @@
  * of transactions. */
 #include "store/sqlite/sqlite.h"
 
+#include "clock/clock.h"
+
 #include <errno.h>
 #include <limits.h>
 #include <stdio.h>
@@ -341,14 +343,6 @@ static void engine_close(struct engine **engine)
     *engine = NULL;
 }
 
-static int64_t wall_clock_ms(void)
-{
-    struct timespec t;
-
-    clock_gettime(CLOCK_REALTIME, &t);
-    return (int64_t)t.tv_sec * 1000 + t.tv_nsec / 1000000;
-}
-
 static int open_contents(struct engine_sqlite *e, const char *directory, bool make, char *text)
 {
     int rc = contents_open(&e->contents, e->files, directory, make);
@@ -360,7 +354,7 @@ static int open_contents(struct engine_sqlite *e, const char *directory, bool ma
 
 static int open_locked(struct engine_sqlite *e, const struct store_params *params, char *text)
 {
-    const int64_t now_ms = params->now_ms ? params->now_ms : wall_clock_ms();
+    const int64_t now_ms = params->now_ms ? params->now_ms : clock_wall_ms();
     const struct lock_owner owner = {.name = params->owner, .now_ms = now_ms};
     int rc = make_directory(e->files, params->directory, text);
 

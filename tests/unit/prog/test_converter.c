@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The real converters of x400gw: what one has seen before has no effect on what it makes. */
+#include "clock/clock.h"
 #include "gateway/settings.h"
 #include "gateway/state.h"
 #include "mts/amend.h"
@@ -279,12 +280,12 @@ static struct converters find_converters(void)
 /* One for each direction, once those that were told to end have done so. */
 static struct converters the_two(void)
 {
-    const int64_t deadline = monotonic_ms() + 20 * SECOND_MS;
+    const int64_t deadline = clock_ms() + 20 * SECOND_MS;
     struct converters found;
 
     do
         found = find_converters();
-    while (found.count > 2 && monotonic_ms() < deadline);
+    while (found.count > 2 && clock_ms() < deadline);
     assert_int_equal(found.count, 2);
     return found;
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* On PostgreSQL neither long contents nor failing transactions hold up others. Runs under
  * ./with-postgresql. */
+#include "clock/clock.h"
 #include "fixture.h"
 #include "server.h"
 #include "store/bulk.h"
@@ -23,8 +24,8 @@ static struct engine_pg *e;
 static pid_t stopped;
 
 #define AWAIT(condition)                                                                           \
-    for (const int64_t end = pg_now_ms() + 60 * 1000; !(condition); store_dispatch(f->store)) {    \
-        if (pg_now_ms() > end)                                                                     \
+    for (const int64_t end = clock_ms() + 60 * 1000; !(condition); store_dispatch(f->store)) {     \
+        if (clock_ms() > end)                                                                      \
             fail_msg("never: %s", #condition);                                                     \
         usleep(1000);                                                                              \
     }

@@ -2,6 +2,7 @@
 /* The connections of the engine for PostgreSQL, and what it finds out about the server. Runs under
  * ./with-postgresql; an argument selects cases by a pattern. What takes a second server or a pooler
  * is in tests/cluster/test_connections.py. */
+#include "clock/clock.h"
 #include "fixture.h"
 #include "server.h"
 #include "store/state.h"
@@ -23,8 +24,8 @@ static unsigned begun[DATABASE_CONDITIONS], ended[DATABASE_CONDITIONS];
 static char told[DATABASE_CONDITIONS][ENGINE_TEXT];
 
 #define AWAIT(condition)                                                                           \
-    for (const int64_t end = pg_now_ms() + 60 * 1000; !(condition); store_dispatch(a->store)) {    \
-        if (pg_now_ms() > end)                                                                     \
+    for (const int64_t end = clock_ms() + 60 * 1000; !(condition); store_dispatch(a->store)) {     \
+        if (clock_ms() > end)                                                                      \
             fail_msg("never: %s", #condition);                                                     \
         usleep(10 * 1000);                                                                         \
     }
@@ -387,14 +388,14 @@ static void a_flood_of_notifications_shares_payloads(void **state)
     store_listen(a->store, &listener);
     assert_int_equal(open_b("", NULL), X4_OK);
     run_on(superuser, "LISTEN x400d");
-    began_ms = pg_now_ms();
+    began_ms = clock_ms();
     for (int id = 1; id <= NOTIFICATIONS; id++)
         COMMIT_OK(b, store_notify(txn, STORE_NOTIFY_ITEM, id, 0));
     AWAIT(notified == NOTIFICATIONS);
     run_on(superuser, "UNLISTEN x400d");
     for (; (notification = PQnotifies(superuser)) != NULL; notifications++)
         PQfreemem(notification);
-    assert_in_range(notifications, 1, BURST + 2 + (pg_now_ms() - began_ms) / GATHER_MS);
+    assert_in_range(notifications, 1, BURST + 2 + (clock_ms() - began_ms) / GATHER_MS);
 }
 
 static void the_limit_is_for_our_tables(void **state)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What work costs the PostgreSQL server, in statements and in pages that it reads. Runs under
  * ./with-postgresql. */
+#include "clock/clock.h"
 #include "fixture.h"
 #include "server.h"
 #include "store/bulk.h"
@@ -22,8 +23,8 @@ static PGconn *other;     /* has the open transaction */
 static int64_t last_item; /* of the object before it; 0: none is queued */
 
 #define AWAIT(condition)                                                                           \
-    for (const int64_t end = pg_now_ms() + 60 * 1000; !(condition); usleep(10 * 1000)) {           \
-        if (pg_now_ms() > end)                                                                     \
+    for (const int64_t end = clock_ms() + 60 * 1000; !(condition); usleep(10 * 1000)) {            \
+        if (clock_ms() > end)                                                                      \
             fail_msg("never: %s", #condition);                                                     \
     }
 
@@ -275,8 +276,8 @@ static void an_event_that_is_committed_late_gets_its_number(void **state)
     COMMIT_OK(f, for (int i = 0; i < 1000; i++) store_put_event(txn, &(struct store_event){0}));
     assert_int_equal(server_sql("SELECT COUNT(*) FROM events"), 1000);
     server_sql("INSERT INTO events_new OVERRIDING SYSTEM VALUE VALUES (1, 0, 0, 0, '')");
-    for (const int64_t end = pg_now_ms() + 60 * 1000; count_events(f) == 1000; usleep(10 * 1000)) {
-        assert_true(pg_now_ms() < end);
+    for (const int64_t end = clock_ms() + 60 * 1000; count_events(f) == 1000; usleep(10 * 1000)) {
+        assert_true(clock_ms() < end);
         COMMIT_OK(f, (void)txn);
     }
 }

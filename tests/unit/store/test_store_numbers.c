@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* PostgreSQL after an upgrade, a restore or an operator's repair: sequences and counters are wrong,
  * or parts are missing. Runs under ./with-postgresql. */
+#include "clock/clock.h"
 #include "fixture.h"
 #include "server.h"
 #include "store/copy/copy.h"
@@ -367,8 +368,8 @@ static void meet_incomplete_copy(int *result)
     txn = store_begin(f->store);
     store_put_track(txn, &(struct store_track){.time_ms = 1});
     store_commit(&txn, keep_result, result);
-    for (const int64_t end = pg_now_ms() + 60 * 1000; engine()->identity; usleep(10 * 1000))
-        assert_true(pg_now_ms() < end);
+    for (const int64_t end = clock_ms() + 60 * 1000; engine()->identity; usleep(10 * 1000))
+        assert_true(clock_ms() < end);
     assert_true(store_has_condition(f->store, DATABASE_UNFIT, f->text, sizeof(f->text)));
     assert_non_null(strstr(f->text, "x400.chunks lacks"));
 }
@@ -461,9 +462,8 @@ static void nothing_is_copied_into_a_store_that_a_node_has_joined_meanwhile(void
     (void)state;
     assert_int_equal(open_for_copy("", &copy.to), X4_EBUSY);
     store_close(&f->store);
-    for (const int64_t end = pg_now_ms() + 60 * 1000; open_for_copy("", &copy.to);
-         usleep(10 * 1000))
-        assert_true(pg_now_ms() < end);
+    for (const int64_t end = clock_ms() + 60 * 1000; open_for_copy("", &copy.to); usleep(10 * 1000))
+        assert_true(clock_ms() < end);
     assert_int_equal(open_for_copy("&schema=original", &copy.from), X4_OK);
     fixture_reopen(f);
     assert_int_equal(store_copy(&copy), X4_EBUSY);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What is special about the engine for PostgreSQL. Runs under ./with-postgresql; an argument
  * selects cases by a pattern. */
+#include "clock/clock.h"
 #include "fixture.h"
 #include "server.h"
 #include "shared_cases.h"
@@ -20,8 +21,8 @@ static struct database_params database;
 static unsigned begun[DATABASE_CONDITIONS], ended[DATABASE_CONDITIONS]; /* at a */
 
 #define AWAIT(condition)                                                                           \
-    for (const int64_t end = pg_now_ms() + 60 * 1000; !(condition); store_dispatch(a->store)) {    \
-        if (pg_now_ms() > end)                                                                     \
+    for (const int64_t end = clock_ms() + 60 * 1000; !(condition); store_dispatch(a->store)) {     \
+        if (clock_ms() > end)                                                                      \
             fail_msg("never: %s", #condition);                                                     \
         usleep(10 * 1000);                                                                         \
     }
@@ -249,9 +250,9 @@ static void a_node_that_stalls_in_a_delivery_loses_the_mailbox(void **state)
     pg_send_once(line, "UPDATE meta SET value = value + 1 WHERE name LIKE 'counter %'");
     PQflush(line->conn);
     AWAIT(!server_sql(counter));
-    began = pg_now_ms();
+    began = clock_ms();
     COMMIT_OK(a, store_deliver(txn, &row, 0));
-    print_message("held up for %d ms\n", (int)(pg_now_ms() - began));
+    print_message("held up for %d ms\n", (int)(clock_ms() - began));
     assert_in_range(engine_of(a)->writer.session, 0, 1); /* rounds of waiting in vain */
     COMMIT_OK(b, store_deliver(txn, &row, 0));
     assert_int_equal(server_sql("SELECT COUNT(*) FROM deliveries"), 3);

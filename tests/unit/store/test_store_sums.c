@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Rows that have changed behind the store's back: in SQLite, or under ./with-postgresql in that. */
+#include "clock/clock.h"
 #include "fixture.h"
 #include "server.h"
 #include "store/state.h"
@@ -264,9 +265,9 @@ static void no_sums_are_left_behind(void **state)
     server_sql("INSERT INTO notes SELECT 'sums', id::TEXT::BYTEA, 1, '' FROM generate_series(10, "
                "2500) id");
     store_set_upkeep(f->store, true);
-    for (const int64_t end = pg_now_ms() + 60 * 1000; server_sql("SELECT COUNT(*) FROM notes") > 1;
+    for (const int64_t end = clock_ms() + 60 * 1000; server_sql("SELECT COUNT(*) FROM notes") > 1;
          usleep(10 * 1000)) {
-        assert_true(pg_now_ms() < end);
+        assert_true(clock_ms() < end);
         pg_ring(&pg_of(f->store->engine)->keeper);
     }
     assert_int_equal(server_sql("SELECT COUNT(*) FROM notes WHERE name = '3'"), 1);

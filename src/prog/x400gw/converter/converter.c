@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400gw/converter/converter.h"
 
+#include "clock/clock.h"
 #include "gateway/state.h"
 #include "prog/x400gw/converter/pool.h"
 
@@ -276,7 +277,7 @@ static int convert(struct conversion *c, struct request *request)
 static void begin_request(const struct spool *input, struct buf *body)
 {
     buf_init(body, FRAME_MAX);
-    pack_number(body, wall_ms());
+    pack_number(body, clock_wall_ms());
     buf_u8(body, input->in_memory);
     if (input->in_memory)
         pack_octets(body, buf_view(&input->held));

@@ -2,6 +2,7 @@
 #include "prog/x400gw/converter/pool.h"
 
 #include "base/units.h"
+#include "clock/clock.h"
 
 #include <pthread.h>
 #include <stdlib.h>
@@ -76,7 +77,7 @@ static bool take_idle(struct converter_pool *pool, enum frame_kind direction,
 static bool take_place(struct converter_pool *pool, struct converter_needs needs,
                        struct converter_handle *out)
 {
-    const struct timespec until = timespec_of(monotonic_ms() + pool->patience_ms);
+    const struct timespec until = clock_timespec(clock_ms() + pool->patience_ms);
     bool late = false;
 
     while (pool->busy_count == pool->at_once) {
@@ -119,7 +120,7 @@ void converter_pool_give_back(struct converter_pool *pool,
 
     kept.served++;
     pthread_mutex_lock(&pool->lock);
-    kept.idle_since_ms = monotonic_ms();
+    kept.idle_since_ms = clock_ms();
     if (fit && kept.served < pool->uses_max && kept.generation == pool->generation)
         pool->idle[pool->idle_count++] = kept;
     else if (kept.fd >= 0)
@@ -132,7 +133,7 @@ void converter_pool_give_back(struct converter_pool *pool,
 void converter_pool_release(struct converter_pool *pool, int64_t idle_ms)
 {
     pthread_mutex_lock(&pool->lock);
-    while (pool->idle_count > 0 && monotonic_ms() - pool->idle[0].idle_since_ms >= idle_ms)
+    while (pool->idle_count > 0 && clock_ms() - pool->idle[0].idle_since_ms >= idle_ms)
         end_longest_idle(pool);
     pthread_mutex_unlock(&pool->lock);
 }

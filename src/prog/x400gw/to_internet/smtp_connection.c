@@ -2,6 +2,7 @@
 #include "prog/x400gw/to_internet/smtp_connection.h"
 
 #include "base/units.h"
+#include "clock/clock.h"
 #include "gateway/connection.h"
 
 #include <unistd.h>
@@ -106,7 +107,7 @@ void smtp_connection_close(struct smtp_connection *m)
 {
     struct why why;
 
-    m->deadline = monotonic_ms() + SECOND_MS;
+    m->deadline = clock_ms() + SECOND_MS;
     if (m->client && get_ready(m, &why) == X4_OK) {
         smtp_client_quit(m->client);
         run_until(m, SMTP_CLIENT_CLOSE, (struct run){NULL}, &why);

@@ -2,6 +2,7 @@
 #include "prog/x400gw/to_internet/to_internet.h"
 
 #include "base/units.h"
+#include "clock/clock.h"
 #include "gateway/in_force.h"
 #include "gateway/p1_pool.h"
 #include "gateway/progress.h"
@@ -247,7 +248,7 @@ static void log_outcome(const struct passage *p, size_t index)
 
 static int report(struct passage *p)
 {
-    const struct mixer m = {p->settings->mixer, NULL, &p->c.arena, wall_ms()};
+    const struct mixer m = {p->settings->mixer, NULL, &p->c.arena, clock_wall_ms()};
     const int error = mixer_report(&m, &p->object, p->progress.outcomes,
                                    &(struct mixer_apdu_sink){send_report, p});
 
@@ -291,7 +292,7 @@ static int give_back(struct passage *p, enum mts_reason reason, enum mts_diagnos
  * the right ones. And without a record, each repetition would go to all again. */
 static bool is_last_chance(const struct passage *p)
 {
-    const int64_t now = wall_ms();
+    const int64_t now = clock_wall_ms();
     const int64_t latest = mts_latest_delivery_time(mts_apdu_envelope(&p->apdu), now);
 
     return p->forgetful || (latest != MTS_NO_TIME && latest - now < LAST_CHANCE_MS) ||

@@ -2,6 +2,7 @@
 #include "prog/x400gw/to_x400/arrival.h"
 
 #include "base/json.h"
+#include "clock/clock.h"
 #include "gateway/api.h"
 #include "gateway/in_force.h"
 #include "gateway/state.h"
@@ -183,7 +184,7 @@ int arrival_find(struct arrival *out, const struct attempts *all, const struct a
             : out->records && s.names ? attempt_digest(all, a, &s.digest, why)
                                       : why_no_memory(why);
     if (settings && !error) {
-        s.mixer = (struct mixer){settings->mixer, &memory, &arena, wall_ms()};
+        s.mixer = (struct mixer){settings->mixer, &memory, &arena, clock_wall_ms()};
         error = find_messages(&s);
     }
     if (!error && json_array_size(out->records) == 0)

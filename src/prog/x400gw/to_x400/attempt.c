@@ -2,6 +2,7 @@
 #include "prog/x400gw/to_x400/attempt.h"
 
 #include "base/units.h"
+#include "clock/clock.h"
 #include "gateway/state.h"
 #include "prog/x400gw/converter/frame.h"
 
@@ -57,7 +58,7 @@ static struct buf joined(const struct digest *digest, const struct smtp_envelope
 
 static int keep_version(struct state *state, struct settings *s)
 {
-    const int64_t now = wall_ms();
+    const int64_t now = clock_wall_ms();
     int error;
 
     if (now - s->stored_ms < DAY_MS)

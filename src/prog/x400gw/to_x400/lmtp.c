@@ -3,6 +3,7 @@
 #include "gateway/server.h"
 
 #include "base/units.h"
+#include "clock/clock.h"
 #include "gateway/connection.h"
 #include "gateway/in_force.h"
 #include "mime/guard.h"
@@ -132,14 +133,13 @@ static void on_discard(struct session *s, struct slice reply)
 
 static bool send_replies(struct session *s)
 {
-    return connection_flush(s->fd, smtp_server_output(s->server), monotonic_ms() + SILENCE_MS) ==
-           X4_OK;
+    return connection_flush(s->fd, smtp_server_output(s->server), clock_ms() + SILENCE_MS) == X4_OK;
 }
 
 static bool await_input(struct session *s)
 {
     uint8_t room[PIECE];
-    const int got = connection_read(s->fd, s->gateway->stop, room, monotonic_ms() + SILENCE_MS);
+    const int got = connection_read(s->fd, s->gateway->stop, room, clock_ms() + SILENCE_MS);
 
     if (got > 0) {
         smtp_server_feed(s->server, slice_make(room, (size_t)got));

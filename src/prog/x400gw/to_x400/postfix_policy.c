@@ -7,6 +7,7 @@
 #include "gateway/server.h"
 
 #include "base/units.h"
+#include "clock/clock.h"
 #include "gateway/connection.h"
 #include "mixer/address/address.h"
 #include "prog/x400gw/to_x400/to_x400.h"
@@ -104,9 +105,9 @@ static bool step(const struct gateway *g, int fd, struct buf *input, struct buf 
 
         answer(g, slice_make(input->p, len), output);
         buf_consume(input, len);
-        return connection_flush(fd, output, monotonic_ms() + SILENCE_MS) == X4_OK;
+        return connection_flush(fd, output, clock_ms() + SILENCE_MS) == X4_OK;
     }
-    got = connection_read(fd, g->stop, room, monotonic_ms() + SILENCE_MS);
+    got = connection_read(fd, g->stop, room, clock_ms() + SILENCE_MS);
     if (got > 0)
         buf_append(input, room, (size_t)got);
     return got > 0 && !input->error;

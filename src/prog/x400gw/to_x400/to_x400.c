@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400gw/to_x400/to_x400.h"
 
+#include "clock/clock.h"
 #include "gateway/api.h"
 #include "gateway/in_force.h"
 #include "gateway/p1_pool.h"
@@ -23,8 +24,8 @@ struct smtp_reply to_x400_check_sender(const struct gateway *g, const char *reve
     if (!s)
         return smtp_reply_make(451, "4.3.5", "%s", why.text);
     arena_init(&arena, ADDRESS_MEMORY);
-    error = mixer_check_sender(&(struct mixer){s->mixer, &memory, &arena, wall_ms()}, reverse_path,
-                               &reply);
+    error = mixer_check_sender(&(struct mixer){s->mixer, &memory, &arena, clock_wall_ms()},
+                               reverse_path, &reply);
     if (error)
         reply = smtp_reply_make(451, "4.3.0", "%s", x4_strerror(error));
     arena_free(&arena);
@@ -114,7 +115,7 @@ struct recipient_answer to_x400_check_recipient(const struct gateway *g, const c
     if (!s)
         return at_once(smtp_reply_make(451, "4.3.5", "%s", why.text));
     arena_init(&arena, ADDRESS_MEMORY);
-    m = (struct mixer){s->mixer, &memory, &arena, wall_ms()};
+    m = (struct mixer){s->mixer, &memory, &arena, clock_wall_ms()};
     error = mixer_check_recipient(&m, reverse_path, recipient, &name, &answer.reply);
     if (!error && smtp_reply_positive(&answer.reply) && g->api && !or_address_absent(&name.address))
         answer = ask_mta(

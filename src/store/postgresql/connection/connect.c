@@ -3,6 +3,8 @@
  * answers and refuses, such as a standby without a free connection. So it gets one at a time. */
 #include "store/postgresql/connection/connection.h"
 
+#include "clock/clock.h"
+
 #include <inttypes.h>
 #include <netdb.h>
 #include <netinet/in.h>
@@ -138,7 +140,7 @@ static void name_session(struct pg_line *line)
     uint64_t number;
 
     if (getrandom(&number, sizeof(number), GRND_NONBLOCK) != sizeof(number))
-        number = (uint64_t)pg_now_ms() << 32 ^ (uintptr_t)line;
+        number = (uint64_t)clock_ms() << 32 ^ (uintptr_t)line;
     snprintf(line->session, sizeof(line->session), "%016" PRIx64, number);
 }
 

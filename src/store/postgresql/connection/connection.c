@@ -36,14 +36,6 @@ static const struct {
     {"57", X4_ELOST},          /* operator intervention */
 };
 
-int64_t pg_now_ms(void)
-{
-    struct timespec t;
-
-    clock_gettime(CLOCK_MONOTONIC, &t);
-    return (int64_t)t.tv_sec * 1000 + t.tv_nsec / 1000000;
-}
-
 /* ---- errors ---------------------------------------------------------------------------------- */
 
 /* libpq writes a line for each attempt, often the same, and indented hints. It begins with the

@@ -77,8 +77,6 @@ struct pg_line {
     char text[ENGINE_TEXT]; /* of the last error */
 };
 
-int64_t pg_now_ms(void); /* monotonic */
-
 /* Connects to a server that takes writes: the only one, or if that is NULL one of the address, with
  * line->server first. name: for pg_stat_activity. X4_ELOST: the text has each server's refusal. */
 int pg_open(struct pg_line *line, const char *address, const char *name,

@@ -3,6 +3,8 @@
  * told once when a condition begins, and once when it has ended. */
 #include "store/postgresql/node/node.h"
 
+#include "clock/clock.h"
+
 #include <stdio.h>
 
 /* Two such commits in a row all but use up a lease. */
@@ -31,9 +33,9 @@ void pg_note(struct engine_pg *e, enum database_condition condition, const char 
         return;
     if (text) {
         snprintf(c->text, sizeof(c->text), "%s", text);
-        c->seen_ms = pg_now_ms();
+        c->seen_ms = clock_ms();
     }
-    c->holds = text || (held && pg_now_ms() - c->seen_ms < lingering_ms[condition]);
+    c->holds = text || (held && clock_ms() - c->seen_ms < lingering_ms[condition]);
     if (c->holds != held)
         pg_wake_caller(e);
 }
@@ -85,9 +87,9 @@ static void note_wait(struct engine_pg *e, int64_t *slow_ms, const char *what, i
         return;
     snprintf(text, sizeof(text), "%s take %d ms or more", what, waited_ms);
     pthread_mutex_lock(&e->exchange.lock);
-    if (*slow_ms && pg_now_ms() - *slow_ms < lingering_ms[DATABASE_SLOW])
+    if (*slow_ms && clock_ms() - *slow_ms < lingering_ms[DATABASE_SLOW])
         pg_note(e, DATABASE_SLOW, text);
-    *slow_ms = pg_now_ms();
+    *slow_ms = clock_ms();
     pthread_mutex_unlock(&e->exchange.lock);
 }
 

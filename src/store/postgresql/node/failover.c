@@ -5,6 +5,8 @@
  * would remove contents whose owners have not arrived yet. */
 #include "store/postgresql/node/node.h"
 
+#include "clock/clock.h"
+
 #include <stdio.h>
 
 enum {
@@ -32,7 +34,7 @@ void pg_assign(struct engine_pg *e, enum pg_role role, struct pg_line *line)
 
 static bool is_current(const struct pg_failure *f)
 {
-    return f->first_ms && pg_now_ms() - f->last_ms < FAILURE_LASTS_MS;
+    return f->first_ms && clock_ms() - f->last_ms < FAILURE_LASTS_MS;
 }
 
 /* The writer's says most, because it names all servers. Mail goes on without the keeper. */
@@ -77,8 +79,8 @@ static void note_outcome(struct engine_pg *e, const struct pg_line *line, bool w
 
     pthread_mutex_lock(&x->lock);
     if (!line->conn) {
-        f->first_ms = is_current(f) ? f->first_ms : pg_now_ms();
-        f->last_ms = pg_now_ms();
+        f->first_ms = is_current(f) ? f->first_ms : clock_ms();
+        f->last_ms = clock_ms();
         f->wrong_server = wrong_server;
         memcpy(f->text, line->text, sizeof(f->text));
     } else if (chooses(e, line->role)) {

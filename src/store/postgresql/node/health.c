@@ -3,6 +3,8 @@
  * much of what other roles do is hidden. */
 #include "store/postgresql/node/node.h"
 
+#include "clock/clock.h"
+
 enum {
     OLD_SNAPSHOT_MS = 60 * 1000,
     CATALOGS = 8 * 1024 * 1024, /* the octets of an empty database */
@@ -59,7 +61,7 @@ static const char *take_text(struct pg_row *row)
 static void watch_snapshot(struct engine_pg *e, struct pg_row *row)
 {
     const int64_t xmin = pg_int(row);
-    const int64_t now = pg_now_ms();
+    const int64_t now = clock_ms();
 
     if (xmin == 0 || xmin != e->oldest_snapshot.xmin)
         e->oldest_snapshot.since_ms = now;

@@ -2,6 +2,7 @@
 #include "store/postgresql/node/lost_commits.h"
 
 #include "base/units.h"
+#include "clock/clock.h"
 #include "store/postgresql/node/node.h"
 
 #include <fcntl.h>
@@ -18,14 +19,6 @@ enum { SAMPLE_MS = 100, TIME_TEXT = 32 };
 #define UNTOLD "9223372036854775807"
 
 /* ---- the history ----------------------------------------------------------------------------- */
-
-static int64_t wall_ms(void)
-{
-    struct timespec t;
-
-    clock_gettime(CLOCK_REALTIME, &t);
-    return (int64_t)t.tv_sec * SECOND_MS + t.tv_nsec / 1000000;
-}
 
 /* Drops the sample that leaves the smallest gap for its age. The first and the last stay. */
 static void thin_out(struct pg_history *h)
@@ -55,7 +48,7 @@ static void take_sample(struct engine_pg *e, struct pg_history *out)
     bool is_new;
 
     pthread_mutex_lock(&e->exchange.lock);
-    now.wall_ms = wall_ms();
+    now.wall_ms = clock_wall_ms();
     now.heartbeat = e->writer.heartbeat;
     is_new = h->count == 0 || now.heartbeat > h->samples[h->count - 1].heartbeat;
     if (is_new && h->count == PG_SAMPLES)
@@ -94,9 +87,9 @@ static void write_file(struct engine_pg *e)
 
 void pg_save_history(struct engine_pg *e)
 {
-    if (pg_now_ms() - e->history_file.saved_ms < SAMPLE_MS)
+    if (clock_ms() - e->history_file.saved_ms < SAMPLE_MS)
         return;
-    e->history_file.saved_ms = pg_now_ms();
+    e->history_file.saved_ms = clock_ms();
     write_file(e);
 }
 

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "store/postgresql/read/read.h"
 
+#include "clock/clock.h"
+
 enum {
     /* Many callers want only the first rows. */
     FIRST_PAGE = 4,
@@ -32,7 +34,7 @@ int pg_read(struct engine *engine, const struct pg_statement *statement,
         if (rc == X4_ELOST)
             (void)gives_up(&e->reader);
     }
-    e->reader.used_ms = pg_now_ms();
+    e->reader.used_ms = clock_ms();
     if (rc != X4_ELOST && rc != X4_ETIMEOUT)
         return rc;
     if (rows)

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The commit of a group: its steps and the fence, locks in its way, and a lost connection. */
+#include "clock/clock.h"
 #include "store/postgresql/node/node.h"
 #include "store/postgresql/sql/completeness.h"
 
@@ -123,7 +124,7 @@ static void note_lock(struct engine_pg *e, bool in_the_way, int64_t began_ms)
         w->locked_ms = began_ms;
         w->takes_turns = !w->takes_node;
     }
-    waited_ms = w->locked_ms ? pg_now_ms() - w->locked_ms : 0;
+    waited_ms = w->locked_ms ? clock_ms() - w->locked_ms : 0;
     stays = in_the_way && waited_ms > LOCKED_MS;
     if (in_the_way)
         w->takes_turns = w->takes_turns && only_nodes_lock(&w->line);
@@ -173,7 +174,7 @@ int pg_commit_group(struct engine *engine)
 {
     struct engine_pg *e = pg_of(engine);
     struct pg_writer *w = &e->writer;
-    const int64_t began_ms = pg_now_ms();
+    const int64_t began_ms = clock_ms();
     int rc;
 
     pg_number_events(e);
@@ -193,7 +194,7 @@ int pg_commit_group(struct engine *engine)
         return pg_fail(&w->line, w->takes_node ? X4_EBUSY : X4_ELOST,
                        "another session holds a lock");
     if (rc == X4_EFULL) /* deletions and beats must not fail for want of room for events */
-        w->numbered_ms = pg_now_ms() + STORE_LEASE_MS;
+        w->numbered_ms = clock_ms() + STORE_LEASE_MS;
     if (rc)
         rc = pg_unless_fenced(&w->line, engine->epoch, rc);
     if (rc)

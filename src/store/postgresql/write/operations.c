@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The operations of a transaction become rows of steps, which write.c commits. */
 #include "base/limits.h"
+#include "clock/clock.h"
 #include "store/postgresql/node/node.h"
 
 enum { NUMBERING_MS = 100 };
@@ -198,7 +199,7 @@ static void put_event(struct pg_writer *w, const struct store_event *event)
 void pg_number_events(struct engine_pg *e)
 {
     struct pg_writer *w = &e->writer;
-    const int64_t now = pg_now_ms();
+    const int64_t now = clock_ms();
 
     if (!e->upkeep || (!w->has_events && now - w->numbered_ms < NUMBERING_MS))
         return;
