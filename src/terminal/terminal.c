@@ -40,7 +40,7 @@ static bool write_all(int fd, struct slice octets)
 static bool is_undecided(struct slice text)
 {
     const uint8_t lead = text.p[0];
-    const size_t needed = lead >= 0xf0 ? 4 : lead >= 0xe0 ? 3 : lead >= 0xc0 ? 2 : 1;
+    const size_t needed = utf8_length(lead);
 
     if (lead == '\r')
         return text.len == 1;

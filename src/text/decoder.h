@@ -13,6 +13,7 @@
 #pragma once
 
 #include "text/charset.h"
+#include "text/utf8.h"
 
 /* Why a text was read as it was. */
 enum text_basis {
@@ -46,7 +47,8 @@ struct text_evidence {
     uint32_t likely, unlikely, bad; /* sequences of UTF-8: characters of daily use, others, none */
     uint32_t long_ones;             /* the likely ones of three and four octets */
     uint32_t of_latin1;             /* those of ISO 8859-1 */
-    uint32_t code;                  /* the sequence in progress */
+    uint32_t code;                  /* the last character of UTF-8 */
+    uint8_t sequence[UTF8_MAX];     /* the one in progress */
     uint8_t length, missing;
     uint8_t before[2];
     bool designates, designates_pairs, has_nul, has_crlf;

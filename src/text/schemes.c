@@ -3,6 +3,7 @@
  * first octet takes its second with it, unless that is ASCII, which may be the next character. */
 #include "base/ascii.h"
 #include "text/decoding.h"
+#include "text/transfer.h"
 
 enum { HIGH_SURROGATE = 0xd800, LOW_SURROGATE = 0xdc00, SURROGATES = 0x400, PLANE_1 = 0x10000 };
 
@@ -203,15 +204,6 @@ static size_t take_wide(struct decoding *x, struct slice in, size_t width, bool 
     return width;
 }
 
-/* -1: it is no digit of base64. */
-static int base64_digit(uint8_t c)
-{
-    static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    const char *at = c ? strchr(digits, c) : NULL;
-
-    return at ? (int)(at - digits) : -1;
-}
-
 static void leave_utf7(struct decoding *x)
 {
     struct text_position *at = &x->decoder->at;
@@ -227,7 +219,7 @@ static void leave_utf7(struct decoding *x)
 static size_t take_utf7(struct decoding *x, struct slice in)
 {
     struct text_position *at = &x->decoder->at;
-    const int digit = base64_digit(in.p[0]);
+    const int digit = base64_value(in.p[0]);
 
     if (at->shifted && digit >= 0) {
         at->bits = at->bits << 6 | (uint32_t)digit;
@@ -246,7 +238,7 @@ static size_t take_utf7(struct decoding *x, struct slice in)
     }
     if (in.p[0] >= 0x80)
         return put_taking(x, 0, 1);
-    at->shifted = in.p[0] == '+' && base64_digit(octet_at(in, 1)) >= 0;
+    at->shifted = in.p[0] == '+' && base64_value(octet_at(in, 1)) >= 0;
     if (!at->shifted)
         buf_u8(x->out, in.p[0]);
     return in.p[0] == '+' && octet_at(in, 1) == '-' ? 2 : 1;

@@ -22,9 +22,9 @@ static const uint8_t base64_values[256] = {
     ['4'] = 57, ['5'] = 58, ['6'] = 59, ['7'] = 60, ['8'] = 61, ['9'] = 62, ['+'] = 63, ['/'] = 64,
 };
 
-bool base64_is_digit(uint8_t c)
+int base64_value(uint8_t c)
 {
-    return base64_values[c] != 0;
+    return base64_values[c] - 1;
 }
 
 size_t base64_read(struct base64_reader *reader, struct slice in, uint8_t *to)

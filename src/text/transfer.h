@@ -11,7 +11,8 @@ size_t base64_write(struct slice in, uint8_t *to);
 /* The same for at most BASE64_LINE_IN octets, and CR LF. */
 size_t base64_write_line(struct slice in, uint8_t *to);
 
-bool base64_is_digit(uint8_t c);
+/* The six bits that a digit stands for, or -1 if it is no digit. */
+int base64_value(uint8_t c);
 /* Zeroed at the beginning. */
 struct base64_reader {
     unsigned bits, count;

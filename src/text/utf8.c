@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "text/utf8.h"
 
-static unsigned sequence_length(uint8_t lead)
+unsigned utf8_length(uint8_t lead)
 {
     if (lead < 0x80)
         return 1;
@@ -20,7 +20,7 @@ static bool is_character(uint32_t code)
 bool utf8_take(struct slice *text, uint32_t *code)
 {
     static const uint32_t smallest[] = {0, 0, 0x80, 0x800, 0x10000};
-    unsigned n = text->len ? sequence_length(text->p[0]) : 0;
+    unsigned n = text->len ? utf8_length(text->p[0]) : 0;
     uint32_t c;
 
     if (n == 0 || n > text->len)

@@ -7,6 +7,8 @@
 
 enum { UTF8_MAX = 4, UTF8_REPLACEMENT = 0xfffd };
 
+/* The octets of a character that begins with this one, or 0 if none does. */
+unsigned utf8_length(uint8_t lead);
 /* Takes one character off the front of text; false, and nothing taken, at the end and on malformed
  * UTF-8 (overlong forms and surrogates too). */
 bool utf8_take(struct slice *text, uint32_t *code);

@@ -36,15 +36,13 @@ static bool is_likely(uint32_t code)
 
 static void end_sequence(struct text_evidence *seen)
 {
-    uint8_t again[UTF8_MAX];
-    const uint32_t code = seen->code;
+    struct slice sequence = slice_make(seen->sequence, seen->length);
 
-    if (code > CODE_TABLE_SINGLE_MAX || code >> 11 == 0x1b ||
-        utf8_write(code, again) != seen->length) {
+    if (!utf8_take(&sequence, &seen->code)) {
         seen->bad++;
-    } else if (is_likely(code)) {
+    } else if (is_likely(seen->code)) {
         seen->likely++;
-        seen->of_latin1 += code <= 0xff;
+        seen->of_latin1 += seen->code <= 0xff;
         seen->long_ones += seen->length > 2;
     } else {
         seen->unlikely++;
@@ -54,17 +52,17 @@ static void end_sequence(struct text_evidence *seen)
 static void see_as_utf8(struct text_evidence *seen, uint8_t octet)
 {
     if (seen->missing && (octet & 0xc0) == 0x80) {
-        seen->code = seen->code << 6 | (octet & 0x3fu);
+        seen->sequence[seen->length - seen->missing] = octet;
         if (--seen->missing == 0)
             end_sequence(seen);
         return;
     }
     seen->bad += seen->missing > 0;
     seen->missing = 0;
-    if (octet >= 0xc2 && octet < 0xf5) {
-        seen->length = octet >= 0xf0 ? 4 : octet >= 0xe0 ? 3 : 2;
+    if (utf8_length(octet) > 1) {
+        seen->length = (uint8_t)utf8_length(octet);
         seen->missing = (uint8_t)(seen->length - 1);
-        seen->code = octet & (0x7fu >> seen->length);
+        seen->sequence[0] = octet;
     } else if (octet >= 0x80) {
         seen->bad++;
     }

@@ -5,6 +5,7 @@
 #include "api/server/admin_internal.h"
 #include "api/spec/body.h"
 #include "base/error.h"
+#include "text/transfer.h"
 
 #include <stdlib.h>
 
@@ -91,44 +92,24 @@ void admin_upload_data(struct request *request, const char *data, size_t *size)
         give_content(request, octets, size);
 }
 
-static int base64_value(char c)
-{
-    static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    const char *at = c ? strchr(digits, c) : NULL;
-
-    return at ? (int)(at - digits) : -1;
-}
-
 /* RFC 4648 section 4, line breaks allowed. false: not that. */
 static bool decode_base64(const char *text, struct buf *out)
 {
-    unsigned bits = 0, count = 0, padding = 0;
+    struct base64_reader reader = {0, 0};
+    size_t digits = 0, padding = 0;
 
     for (; *text; text++) {
-        int value = base64_value(*text);
+        uint8_t octet;
 
-        if (*text == '\n' || *text == '\r')
-            continue;
-        if (*text == '=') {
+        if (*text == '=')
             padding++;
-            continue;
-        }
-        if (value < 0 || padding > 0)
+        else if (base64_value((uint8_t)*text) >= 0 && padding == 0)
+            digits++;
+        else if (*text != '\n' && *text != '\r')
             return false;
-        bits = (bits << 6 | (unsigned)value) & 0xFFFFFF;
-        if (++count % 4 == 0) {
-            buf_u8(out, bits >> 16 & 0xFF);
-            buf_u8(out, bits >> 8 & 0xFF);
-            buf_u8(out, bits & 0xFF);
-        }
+        buf_append(out, &octet, base64_read(&reader, slice_make(text, 1), &octet));
     }
-    if (count % 4 == 1 || padding != (4 - count % 4) % 4)
-        return false;
-    if (count % 4 >= 2)
-        buf_u8(out, (count % 4 == 2 ? bits >> 4 : bits >> 10) & 0xFF);
-    if (count % 4 == 3)
-        buf_u8(out, bits >> 2 & 0xFF);
-    return !out->error;
+    return digits % 4 != 1 && padding == (4 - digits % 4) % 4 && !out->error;
 }
 
 static void submit_json(struct request *request)

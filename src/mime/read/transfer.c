@@ -23,7 +23,7 @@ static bool is_words(struct slice line, bool is_whole)
     for (size_t i = 0; i < line.len; i++) {
         const uint8_t c = line.p[i];
 
-        if (base64_is_digit(c) || (c == '=' && run)) {
+        if (base64_value(c) >= 0 || (c == '=' && run)) {
             if (++run == LONG_RUN)
                 return false;
             continue;
@@ -56,7 +56,7 @@ static bool is_clear(const struct mime_base64 *s, struct slice rest)
 
     if (s->has_begun)
         return is_words(line, s->is_padded && s->may_be_clear) &&
-               !(base64_is_digit(rest.p[0]) && decodes_to_text(line));
+               !(base64_value(rest.p[0]) >= 0 && decodes_to_text(line));
     /* No number of octets gives one digit more than whole groups. */
     return s->may_be_clear && !memchr(line.p, '=', line.len) && !decodes_to_text(line) &&
            (is_words(line, false) ||
