@@ -1,5 +1,6 @@
 # One static library per layer; a layer's link dependencies repeat src/LAYERS.
 subdir('base')
+subdir('clock')
 subdir('api/spec')
 subdir('text')
 subdir('filter')

@@ -3,6 +3,6 @@ lib_log = static_library('log',
   ['behind.c', 'catalogue.c', 'log.c', 'render.c', 'system.c',
    dep_systemd.found() ? 'system_journal.c' : 'system_no_journal.c'],
   include_directories: src_inc,
-  dependencies: [dep_lib_text, dep_systemd, dep_threads])
+  dependencies: [dep_lib_clock, dep_lib_text, dep_systemd, dep_threads])
 dep_lib_log = declare_dependency(link_with: lib_log, include_directories: src_inc,
-  dependencies: [dep_lib_text, dep_systemd, dep_threads])
+  dependencies: [dep_lib_clock, dep_lib_text, dep_systemd, dep_threads])

@@ -9,8 +9,8 @@ lib_store = static_library('store',
    'sqlite/sqlite_conn.c', 'sqlite/sqlite_content.c', 'sqlite/sqlite_read.c',
    'sqlite/sqlite_write.c', 'sqlite/wal.c', 'sqlite/wal_audit.c',
   include_directories: src_inc,
-  dependencies: [dep_lib_base, dep_sqlite, dep_crypto, dep_threads])
+  dependencies: [dep_lib_base, dep_lib_clock, dep_sqlite, dep_crypto, dep_threads])
 dep_lib_store = declare_dependency(link_with: lib_store, include_directories: src_inc,
-  dependencies: [dep_lib_base, dep_sqlite, dep_crypto, dep_threads])
+  dependencies: [dep_lib_base, dep_lib_clock, dep_sqlite, dep_crypto, dep_threads])
 # The PostgreSQL module cannot call into the daemon, so it links its own copy of these.
 store_sources_for_module = files('record.c', 'checksum.c')

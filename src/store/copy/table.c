@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "store/copy/table.h"
 
-#include "base/hash.h"
 #include "base/limits.h"
 #include "store/batch.h"
 #include "store/state.h"

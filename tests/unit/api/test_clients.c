@@ -25,12 +25,12 @@ enum { WAIT_MS = 10000, NOBODY = 65534, MANY = ADMIN_VIEWERS + 8 };
 
 static _Atomic int64_t passed;
 
-int64_t __real_admin_clock_ms(void);
-int64_t __wrap_admin_clock_ms(void);
+int64_t __real_clock_ms(void);
+int64_t __wrap_clock_ms(void);
 
-int64_t __wrap_admin_clock_ms(void)
+int64_t __wrap_clock_ms(void)
 {
-    return __real_admin_clock_ms() + passed;
+    return __real_clock_ms() + passed;
 }
 
 static int status_of(const struct fake_scene *s)

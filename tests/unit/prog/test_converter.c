@@ -47,8 +47,8 @@ static struct digest versions[2]; /* the earlier one first */
 static struct digest expected[JOBS];
 static pid_t doomed; /* is killed when a converter asks for a row */
 
-int64_t __wrap_wall_ms(void);
-int64_t __wrap_wall_ms(void)
+int64_t __wrap_clock_wall_ms(void);
+int64_t __wrap_clock_wall_ms(void)
 {
     return 1700000000000;
 }

@@ -19,8 +19,8 @@ static char directory[] = "/tmp/x400gw-XXXXXX";
 static struct gateway gateway;
 static int64_t now = 1;
 
-int64_t __wrap_wall_ms(void);
-int64_t __wrap_wall_ms(void)
+int64_t __wrap_clock_wall_ms(void);
+int64_t __wrap_clock_wall_ms(void)
 {
     return now;
 }
