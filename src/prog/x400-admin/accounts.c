@@ -2,8 +2,8 @@
 #include "prog/x400-admin/accounts.h"
 
 #include "base/ascii.h"
+#include "base/json_member.h"
 #include "conf/directory.h"
-#include "prog/x400-admin/member.h"
 #include "prog/x400-admin/secret.h"
 #include "prog/x400-admin/syntax.h"
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400-admin/call.h"
 
+#include "base/json_member.h"
 #include "prog/x400-admin/gate.h"
-#include "prog/x400-admin/member.h"
 #include "prog/x400-admin/syntax.h"
 #include "prog/x400-admin/tls.h"
 

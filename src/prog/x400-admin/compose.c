@@ -3,9 +3,9 @@
  * has to be decoded. */
 #include "prog/x400-admin/mail.h"
 
+#include "base/json_member.h"
 #include "clock/clock.h"
 #include "confine/sandbox.h"
-#include "prog/x400-admin/member.h"
 #include "prog/x400-admin/relay.h"
 #include "prog/x400-admin/secret.h"
 #include "prog/x400-admin/task.h"

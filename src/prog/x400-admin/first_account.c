@@ -2,9 +2,9 @@
 #include "prog/x400-admin/first_account.h"
 
 #include "base/error.h"
+#include "base/json_member.h"
 #include "conf/directory.h"
 #include "prog/x400-admin/call.h"
-#include "prog/x400-admin/member.h"
 #include "prog/x400-admin/secret.h"
 #include "prog/x400-admin/syntax.h"
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400-admin/identity.h"
 
+#include "base/json_member.h"
 #include "clock/clock.h"
-#include "prog/x400-admin/member.h"
 #include "prog/x400-admin/secret.h"
 #include "prog/x400-admin/sessions.h"
 #include "prog/x400-admin/syntax.h"

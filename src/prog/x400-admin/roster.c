@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400-admin/roster.h"
 
+#include "base/json_member.h"
 #include "clock/clock.h"
 #include "prog/x400-admin/audit.h"
-#include "prog/x400-admin/member.h"
 #include "prog/x400-admin/sessions.h"
 #include "prog/x400-admin/state.h"
 #include "prog/x400-admin/syntax.h"

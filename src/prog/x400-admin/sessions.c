@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400-admin/sessions.h"
 
-#include "prog/x400-admin/member.h"
+#include "base/json_member.h"
 #include "prog/x400-admin/secret.h"
 
 #include <pthread.h>

@@ -2,12 +2,12 @@
 /* Signing in and out. */
 #include "prog/x400-admin/signin.h"
 
+#include "base/json_member.h"
 #include "clock/clock.h"
 #include "prog/x400-admin/audit.h"
 #include "prog/x400-admin/feed.h"
 #include "prog/x400-admin/gate.h"
 #include "prog/x400-admin/identity.h"
-#include "prog/x400-admin/member.h"
 #include "prog/x400-admin/roster.h"
 #include "prog/x400-admin/secret.h"
 #include "prog/x400-admin/sessions.h"

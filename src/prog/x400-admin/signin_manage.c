@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Sessions and passwords: one's own, and for an administrator everybody's. One's own second
  * factor and preferences. */
+#include "base/json_member.h"
 #include "clock/clock.h"
 #include "conf/directory.h"
 #include "prog/x400-admin/gate.h"
-#include "prog/x400-admin/member.h"
 #include "prog/x400-admin/relay.h"
 #include "prog/x400-admin/roster.h"
 #include "prog/x400-admin/secret.h"

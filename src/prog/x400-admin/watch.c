@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400-admin/watch.h"
 
+#include "base/json_member.h"
 #include "clock/clock.h"
 #include "prog/x400-admin/audit.h"
 #include "prog/x400-admin/feed.h"
 #include "prog/x400-admin/follow.h"
-#include "prog/x400-admin/member.h"
 #include "prog/x400-admin/peers.h"
 #include "prog/x400-admin/roster.h"
 #include "prog/x400-admin/state.h"
