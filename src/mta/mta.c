@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "mta/active/active.h"
+#include "mta/active/cluster.h"
 #include "mta/convert/content.h"
 #include "mta/work/work.h"
 

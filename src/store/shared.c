@@ -20,7 +20,7 @@ int64_t store_epoch(const struct store *store)
     return store->engine->epoch;
 }
 
-uint64_t store_in_hand(const struct store *store)
+uint64_t store_commits_in_flight(const struct store *store)
 {
     return store->main.handed - store->main.completed + store->bulk.handed - store->bulk.completed;
 }

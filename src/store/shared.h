@@ -34,7 +34,7 @@ static inline int64_t store_epoch_of(int64_t id)
     return id >> 32;
 }
 /* Any store: transactions whose completions have not run. */
-uint64_t store_in_hand(const struct store *store);
+uint64_t store_commits_in_flight(const struct store *store);
 
 /* ---- what is kept ---------------------------------------------------------------------------- */
 

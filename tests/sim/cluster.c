@@ -3,7 +3,7 @@
 
 #include "base/error.h"
 #include "in_doubt.h"
-#include "mta/active/active.h"
+#include "mta/active/cluster.h"
 #include "store/fetch.h"
 #include "world.h"
 
@@ -76,7 +76,7 @@ static void put_in_effect(struct sim_member *m)
 static bool silences(struct sim_member *m, int ailment, int64_t ms)
 {
     if (ailments[ailment].blinds)
-        return (m->blind_ms += ms + STORE_LEASE_MS) >= MTA_BLIND_MS;
+        return (m->blind_ms += ms + STORE_LEASE_MS) >= MTA_READ_OUTAGE_MS;
     /* a member that was silent cannot make up for it while the store is down */
     return ailments[ailment].silences || (ailment == SIM_STORE_DOWN && sim_member_was_silent(m));
 }
@@ -243,7 +243,8 @@ void sim_member_dies(struct sim_node *n)
 static bool has_commits(const struct sim_member *m)
 {
     const struct store *store = m->node->store;
-    const bool busy = m->until[SIM_SLOW_BULK] ? store_pending(store) > 0 : store_in_hand(store) > 0;
+    const bool busy =
+        m->until[SIM_SLOW_BULK] ? store_pending(store) > 0 : store_commits_in_flight(store) > 0;
 
     return busy && !(faults_of(m) & MEMORY_OFFLINE);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "in_doubt.h"
 
-#include "mta/active/active.h"
+#include "mta/active/cluster.h"
 #include "mta/work/decision.h"
 #include "world.h"
 

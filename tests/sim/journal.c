@@ -2,7 +2,7 @@
 #include "journal.h"
 
 #include "in_doubt.h"
-#include "mta/active/active.h"
+#include "mta/active/cluster.h"
 #include "mts/report.h"
 #include "world.h"
 

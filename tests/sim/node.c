@@ -2,7 +2,7 @@
 #include "node.h"
 
 #include "base/error.h"
-#include "mta/active/active.h"
+#include "mta/active/cluster.h"
 #include "world.h"
 
 #include <stdlib.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "watch.h"
 
-#include "mta/node.h"
+#include "mta/core/node.h"
 #include "world.h"
 #include "zone.h"
 

@@ -7,7 +7,7 @@
 #include "base/hash.h"
 #include "base/json.h"
 #include "management/common/cluster_view.h"
-#include "mta/node.h"
+#include "mta/core/node.h"
 #include "store/fetch.h"
 #include "store/record.h"
 #include "store/shared.h"

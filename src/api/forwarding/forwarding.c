@@ -10,7 +10,7 @@
 #include "base/json.h"
 #include "management/common/cluster_view.h"
 #include "management/queue/queue.h"
-#include "mta/node.h"
+#include "mta/core/node.h"
 #include "mta/spool/row_fetch.h"
 #include "store/shared.h"
 

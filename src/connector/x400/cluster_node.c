@@ -14,19 +14,19 @@ enum {
     ADDRESSES_MAX = 1024 * 1024,
 };
 
-enum mta_lines_out x400_lines(void *connector)
+enum mta_associations x400_open_associations(void *connector)
 {
     const struct x400_connector *c = connector;
-    enum mta_lines_out lines = MTA_NO_LINE;
+    enum mta_associations lines = MTA_NO_ASSOCIATION;
 
     LIST_EACH(it, &c->associations)
     {
         const struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, in_connector);
 
         if (a->initiator)
-            return MTA_OWN_LINE;
+            return MTA_OWN_ASSOCIATION;
         if (a->two_way && a->state == X400_OPEN)
-            lines = MTA_PEERS_LINE;
+            lines = MTA_PEERS_ASSOCIATION;
     }
     return lines;
 }
@@ -156,7 +156,7 @@ static void ask_for_queues(struct x400 *x)
     {
         struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
 
-        if (x400_lines(c) == MTA_PEERS_LINE)
+        if (x400_open_associations(c) == MTA_PEERS_ASSOCIATION)
             mta_want_queue(x->mta, c->queue, true);
     }
 }

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Connectors on one node of several (mta/node.h), or on a node that drains. */
+/* Connectors on one node of several (mta/core/node.h), or on a node that drains. */
 #pragma once
 
 #include "io/io.h"
-#include "mta/node.h"
+#include "mta/core/node.h"
 #include "osi/stack/stack.h"
 #include "p1/p1_bind.h"
 #include "store/note_fetch.h"
@@ -38,7 +38,7 @@ struct x400_residence {
 
 int x400_node_init(struct x400 *x); /* X4_ENOMEM */
 void x400_node_free(struct x400 *x);
-enum mta_lines_out x400_lines(void *connector);
+enum mta_associations x400_open_associations(void *connector);
 /* Is the association to end as soon as it is idle? */
 bool x400_must_go(const struct x400_assoc *a);
 /* Does a responder keep the turn because the queue may be coming? Until when; else INT64_MAX. */

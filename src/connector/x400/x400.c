@@ -58,7 +58,7 @@ static enum mta_activation activation(void *ctx)
 static const struct mta_queue_ops queue_ops = {.kick = kicked,
                                                .activation = activation,
                                                .can_call_from = x400_can_call_from,
-                                               .lines = x400_lines};
+                                               .lines = x400_open_associations};
 
 struct x400_connector *x400_serving(const struct mta_queue *q)
 {
@@ -455,7 +455,7 @@ static void give_up_transfers(struct x400 *x)
 
 static bool has_queues_to_give(const struct x400 *x)
 {
-    return !mta_node_has_given_all(x->mta) && mta_node_state(x->mta) < MTA_NODE_FROZEN &&
+    return !mta_node_has_handed_over(x->mta) && mta_node_state(x->mta) < MTA_NODE_FROZEN &&
            x400_now(x) < x->drain_until;
 }
 

@@ -11,7 +11,7 @@
 #include "management/common/handlers.h"
 #include "management/mailbox/dead_letters.h"
 #include "management/storage/disk_usage.h"
-#include "mta/node.h"
+#include "mta/core/node.h"
 #include "store/fetch.h"
 
 #include <stdio.h>

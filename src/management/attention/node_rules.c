@@ -5,7 +5,7 @@
 #include "management/common/cluster_view.h"
 #include "management/common/context.h"
 #include "management/monitor/monitor.h"
-#include "mta/node.h"
+#include "mta/core/node.h"
 
 static bool is_any_other_ready(const struct control *c)
 {

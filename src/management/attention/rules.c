@@ -11,7 +11,7 @@
 #include "management/queue/queue.h"
 #include "management/queue/statistics.h"
 #include "management/tracking/overdue_reports.h"
-#include "mta/node.h"
+#include "mta/core/node.h"
 
 #include <stdio.h>
 

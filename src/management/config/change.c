@@ -17,7 +17,7 @@
 #include "management/storage/name_history.h"
 #include "management/storage/removed_mailboxes.h"
 #include "mta/config/identifiers.h"
-#include "mta/node.h"
+#include "mta/core/node.h"
 #include "mta/routing/former_holder.h"
 #include "store/deliver.h"
 #include "store/shared.h"

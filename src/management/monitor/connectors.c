@@ -6,7 +6,7 @@
 #include "management/common/handlers.h"
 #include "management/common/printing.h"
 #include "management/queue/statistics.h"
-#include "mta/node.h"
+#include "mta/core/node.h"
 
 #include <stdlib.h>
 

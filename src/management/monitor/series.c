@@ -8,7 +8,7 @@
 #include "management/common/context.h"
 #include "management/monitor/monitor.h"
 #include "management/storage/name_history.h"
-#include "mta/node.h"
+#include "mta/core/node.h"
 #include "store/fetch.h"
 #include "store/shared.h"
 

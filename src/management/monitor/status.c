@@ -9,7 +9,7 @@
 #include "management/monitor/monitor.h"
 #include "management/queue/statistics.h"
 #include "management/storage/disk_usage.h"
-#include "mta/node.h"
+#include "mta/core/node.h"
 #include "mta/spool/damage.h"
 #include "store/bulk.h"
 #include "store/database.h"

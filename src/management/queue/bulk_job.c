@@ -11,7 +11,7 @@
 #include "management/common/fetch.h"
 #include "management/queue/bulk_job.h"
 #include "management/queue/item_search.h"
-#include "mta/node.h"
+#include "mta/core/node.h"
 #include "mta/requeue/hold.h"
 #include "mta/spool/row_fetch.h"
 

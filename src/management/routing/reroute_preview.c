@@ -4,7 +4,7 @@
 #include "base/error.h"
 #include "management/common/context.h"
 #include "management/common/fetch.h"
-#include "mta/node.h"
+#include "mta/core/node.h"
 #include "mta/routing/preview.h"
 #include "mta/spool/row_fetch.h"
 #include "store/shared.h"

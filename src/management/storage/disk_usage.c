@@ -4,7 +4,7 @@
 #include "base/error.h"
 #include "base/units.h"
 #include "management/storage/removed_mailboxes.h"
-#include "mta/node.h"
+#include "mta/core/node.h"
 #include "mta/retain/archive.h"
 #include "mta/send/silent_discard.h"
 #include "store/fetch.h"

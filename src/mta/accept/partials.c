@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mta/accept/reception.h"
-#include "mta/active/active.h"
+#include "mta/active/cluster.h"
 
 #include "base/cursor.h"
 

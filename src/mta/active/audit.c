@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A net below the news: once a minute the store's items are counted, on another thread. A queue
  * cannot have more than it had in memory before, and has got until a while after. */
-#include "mta/active/active.h"
+#include "mta/active/cluster.h"
 
 #include "base/error.h"
 
@@ -31,7 +31,7 @@ static void counted(void *ctx, int result)
     if (result)
         buf_reset(&audit->lengths);
     audit->step = MTA_AUDIT_WAITING;
-    audit->next_at = mta_now(mta) + NOTIFICATION_WAIT_MS;
+    audit->next_at = mta_fresh_now(mta) + NOTIFICATION_WAIT_MS;
 }
 
 static void begin(struct mta *mta, struct mta_audit *audit)
@@ -70,14 +70,14 @@ static void finish(struct mta *mta, struct mta_audit *audit)
         at += sizeof(items) + strlen(dn) + 1;
     }
     audit->step = MTA_AUDIT_IDLE;
-    audit->next_at = mta_now(mta) + MTA_AUDIT_MS - NOTIFICATION_WAIT_MS;
+    audit->next_at = mta_fresh_now(mta) + MTA_AUDIT_MS - NOTIFICATION_WAIT_MS;
 }
 
-void mta_audit_review(struct mta *mta, bool unbroken)
+void mta_audit_review(struct mta *mta, bool is_continuous)
 {
     struct mta_audit *audit = &mta->cluster->audit;
 
-    if (!unbroken) /* news and completions are late */
+    if (!is_continuous) /* news and completions are late */
         audit->next_at = mta->cluster->answered_at + NOTIFICATION_WAIT_MS;
     if (audit->step == MTA_AUDIT_COUNTING || mta->cluster->answered_at < audit->next_at)
         return;

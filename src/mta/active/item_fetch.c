@@ -6,7 +6,7 @@
  * - if a commit of ours is adding or deleting the item;
  * - if the item has left the memory since the fetch was handed over, perhaps by being sent;
  * - if a queue has come or gone since then, which another home may have served. */
-#include "mta/active/active.h"
+#include "mta/active/cluster.h"
 
 #include "base/error.h"
 #include "base/throttle.h"
@@ -258,7 +258,7 @@ static void end_reading(struct mta *mta, struct mta_queue *q)
     q->ownership.holding = MTA_OURS;
     LOG_EVENT(mta->log, mta_wall(mta), EVENT_QUEUE_ADOPTED, EV_STR("queue", q->dn),
               EV_INT("count", q->count));
-    mta_tell_observer(mta);
+    mta_node_notify_observer(mta);
 }
 
 /* Rows before an error count, so that a damaged one holds up only those behind it. */
@@ -268,7 +268,7 @@ static void use_page(const struct mta_item_fetch *f)
     const size_t count = count_of(&f->of_page);
     struct mta *mta = f->mta;
     struct mta_queue *q = f->queue;
-    const int64_t until = mta_now(mta) + PAGE_MS;
+    const int64_t until = mta_fresh_now(mta) + PAGE_MS;
     size_t used = 0;
     int error = X4_OK;
 
@@ -276,7 +276,7 @@ static void use_page(const struct mta_item_fetch *f)
         mta_failed_opens_inherit(mta, buf_view(&f->failed_opens));
     while (used < count && (error = admit(f, q, &rows[used])) == X4_OK) {
         q->ownership.read_to = store_place_of(&rows[used++]);
-        if (mta_now(mta) > until)
+        if (mta_fresh_now(mta) > until)
             break;
     }
     if (used == count)
@@ -284,7 +284,7 @@ static void use_page(const struct mta_item_fetch *f)
     if (error && !q->ownership.read_at)
         LOG_EVENT(mta->log, mta_wall(mta), EVENT_QUEUE_UNREADABLE, EV_STR("queue", q->dn),
                   EV_STR("detail", x4_strerror(error)));
-    q->ownership.read_at = error ? mta_now(mta) + AFTER_ERROR_MS : 0;
+    q->ownership.read_at = error ? mta_fresh_now(mta) + AFTER_ERROR_MS : 0;
     if (!error && used == count && !f->of_page.more)
         end_reading(mta, q);
     mta_kick(q);
@@ -419,7 +419,7 @@ void mta_items_read(void *ctx)
 {
     struct mta *mta = ctx;
     struct mta_cluster *c = mta->cluster;
-    const int64_t now = mta_now(mta);
+    const int64_t now = mta_fresh_now(mta);
     struct mta_queue *q;
     int64_t page_at, due_at;
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Keeps in memory exactly the items of this node's queues, as queues come and go and as our own
  * commits add and delete items. home_fetch.c reads them. */
-#include "mta/active/active.h"
+#include "mta/active/cluster.h"
 
 #include "mta/convert/content.h"
 #include "mta/receipt/receipt.h"
@@ -36,7 +36,7 @@ static void drop_all(struct mta *mta, struct list *items, int64_t *doubt_until_m
     }
 }
 
-int64_t mta_queue_let_go(struct mta *mta, struct mta_queue *q)
+int64_t mta_queue_unload(struct mta *mta, struct mta_queue *q)
 {
     struct mta_ownership *t = &q->ownership;
     int64_t doubt_until_ms = t->holding == MTA_LOADING ? t->doubt_until_ms : 0;
@@ -90,26 +90,26 @@ void mta_items_committed(struct mta *mta, struct list *items)
 }
 
 /* Without memory the item may be read and sent again, as after a crash. */
-struct mta_item *mta_ghost_new(struct mta *mta, const struct mta_item *item)
+struct mta_item *mta_tombstone_new(struct mta *mta, const struct mta_item *item)
 {
-    struct mta_item *ghost = mta->cluster ? calloc(1, sizeof(*ghost)) : NULL;
+    struct mta_item *tombstone = mta->cluster ? calloc(1, sizeof(*tombstone)) : NULL;
 
-    if (!ghost)
+    if (!tombstone)
         return NULL;
-    ghost->id = item->id;
-    ghost->queue = item->queue;
-    ghost->queue->ownership.undeleted++;
-    mta_table_add(&mta->cluster->unsettled, ghost);
-    return ghost;
+    tombstone->id = item->id;
+    tombstone->queue = item->queue;
+    tombstone->queue->ownership.undeleted++;
+    mta_table_add(&mta->cluster->unsettled, tombstone);
+    return tombstone;
 }
 
-void mta_ghost_free(struct mta *mta, struct mta_item **ghost)
+void mta_tombstone_free(struct mta *mta, struct mta_item **tombstone)
 {
-    if (!*ghost)
+    if (!*tombstone)
         return;
-    (*ghost)->queue->ownership.undeleted--;
-    mta_items_note_departure(mta, (*ghost)->id);
-    mta_table_remove(&mta->cluster->unsettled, *ghost);
-    free(*ghost);
-    *ghost = NULL;
+    (*tombstone)->queue->ownership.undeleted--;
+    mta_items_note_departure(mta, (*tombstone)->id);
+    mta_table_remove(&mta->cluster->unsettled, *tombstone);
+    free(*tombstone);
+    *tombstone = NULL;
 }

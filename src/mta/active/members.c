@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Watches the beats of the other nodes, and takes one for dead when its lease must have ended. */
-#include "mta/active/active.h"
+#include "mta/active/cluster.h"
 
 #include "base/error.h"
 
@@ -79,7 +79,7 @@ static void taken(void *ctx, int result)
 
     if (result == X4_EBUSY && m) { /* each further attempt would hold up our own commits */
         m->is_slow = true;
-        count_silence_from(m, mta_now(t->mta));
+        count_silence_from(m, mta_fresh_now(t->mta));
     }
     if (result == X4_OK)
         LOG_EVENT(t->mta->log, mta_wall(t->mta), EVENT_NODE_GONE, EV_STR("name", t->name),
@@ -145,13 +145,13 @@ static void forget_one(struct mta *mta, const struct store_poll *poll)
 static bool may_be_as_slow_as_we(const struct mta *mta, const struct mta_member *m,
                                  int64_t our_heartbeat)
 {
-    const bool has_lapsed = mta_now(mta) >= mta_lease_end(mta);
+    const bool has_lapsed = mta_fresh_now(mta) >= mta_lease_end(mta);
 
     return has_lapsed && our_heartbeat - m->our_heartbeat <= (int64_t)mta->cluster->member_count;
 }
 
 static struct mta_member watch(const struct mta *mta, const struct store_node *node,
-                               int64_t our_heartbeat, bool unbroken)
+                               int64_t our_heartbeat, bool is_continuous)
 {
     assert(mta->cluster);
     const struct mta_member *before = mta_member(mta, node->epoch);
@@ -176,7 +176,7 @@ static struct mta_member watch(const struct mta *mta, const struct store_node *n
         m.is_slow = before->is_slow && now - before->moved_at >= STORE_LEASE_MS;
         m.still_since += m.is_slow ? STORE_SLOW_COMMIT_MS : 0;
     }
-    if (!unbroken || may_be_as_slow_as_we(mta, &m, our_heartbeat))
+    if (!is_continuous || may_be_as_slow_as_we(mta, &m, our_heartbeat))
         count_silence_from(&m, now + RECONNECT_MS);
     m.takes_queues = mta_node_state_of(node->state.flags) == MTA_NODE_READY &&
                      now - m.still_since < STORE_LEASE_MS;
@@ -187,7 +187,7 @@ static struct mta_member watch(const struct mta *mta, const struct store_node *n
     return m;
 }
 
-int mta_members_review(struct mta *mta, const struct store_poll *poll, bool unbroken)
+int mta_members_review(struct mta *mta, const struct store_poll *poll, bool is_continuous)
 {
     struct mta_cluster *c = mta->cluster;
     struct mta_member *members = calloc(poll->node_count + 1, sizeof(*members));
@@ -204,7 +204,7 @@ int mta_members_review(struct mta *mta, const struct store_poll *poll, bool unbr
         if (node->dead)
             continue;
         survivors += mta_member(mta, node->epoch) != NULL;
-        members[count] = watch(mta, node, our_heartbeat, unbroken);
+        members[count] = watch(mta, node, our_heartbeat, is_continuous);
         if (node->epoch != c->epoch && c->answered_at - members[count].still_since >=
                                            (node->state.flags ? STORE_DEAD_MS : STARTING_MS))
             take(mta, poll, node);
@@ -219,7 +219,7 @@ int mta_members_review(struct mta *mta, const struct store_poll *poll, bool unbr
     c->newest_epoch = newest;
     if (mta->inquiry && !mta->draining && newest > c->epoch) /* it would never send its share */
         mta_node_drain(mta, true);
-    if (unbroken && mta_does_upkeep(mta))
+    if (is_continuous && mta_does_upkeep(mta))
         forget_one(mta, poll);
     return X4_OK;
 }

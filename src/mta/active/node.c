@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The state of this node, and the round in which it beats, looks and listens. */
-#include "mta/active/active.h"
+#include "mta/active/cluster.h"
 
 #include "base/error.h"
 #include "base/units.h"
@@ -12,7 +12,7 @@
 #define UPKEEP_QUEUE "(upkeep)"
 
 enum {
-    SKEW_TOLD_MS = 500,
+    SKEW_LOGGED_MS = 500,
     SKEW_WRONG_MS = 5000,
     SKEW_RIGHT_MS = 4000, /* from wrong back to ready */
     GAP_MS = 1000, /* between two answers, after which the store counts as having been away */
@@ -24,7 +24,7 @@ enum {
 };
 
 /* The process may have been stopped in the middle of a turn of the loop. */
-int64_t mta_now(const struct mta *mta)
+int64_t mta_fresh_now(const struct mta *mta)
 {
     if (mta->io->ops->update_now)
         mta->io->ops->update_now(mta->io);
@@ -51,7 +51,7 @@ const char *mta_node_state_name(enum mta_node_state state)
 
 bool mta_has_lease(const struct mta *mta)
 {
-    return !mta->cluster || mta_now(mta) < store_lease(mta->store);
+    return !mta->cluster || mta_fresh_now(mta) < store_lease(mta->store);
 }
 
 int64_t mta_lease_end(const struct mta *mta)
@@ -69,7 +69,7 @@ bool mta_is_stalled(const struct mta *mta)
 /* Nothing may expire by a clock that was set, before it is compared with the store's. */
 static bool clock_has_jumped(const struct mta *mta)
 {
-    return llabs(mta_wall(mta) - mta_now(mta) - mta->cluster->wall_lead_ms) > SKEW_WRONG_MS;
+    return llabs(mta_wall(mta) - mta_fresh_now(mta) - mta->cluster->wall_lead_ms) > SKEW_WRONG_MS;
 }
 
 bool mta_is_halted(const struct mta *mta)
@@ -101,7 +101,7 @@ void mta_node_observe(struct mta *mta, void (*changed)(void *ctx), void *ctx)
     mta->changed_ctx = ctx;
 }
 
-void mta_tell_observer(struct mta *mta)
+void mta_node_notify_observer(struct mta *mta)
 {
     if (mta->changed)
         mta->changed(mta->changed_ctx);
@@ -110,16 +110,16 @@ void mta_tell_observer(struct mta *mta)
 /* Takes up whatever had to wait. */
 static void go_on(struct mta *mta)
 {
-    mta_tell_observer(mta);
+    mta_node_notify_observer(mta);
     if (!mta->cluster)
         return;
     mta->io->ops->timer_set(mta->batch, 0);
     mta->io->ops->timer_set(mta->cluster->reader, 0);
 }
 
-static bool is_blind(const struct mta_cluster *c)
+static bool cannot_read(const struct mta_cluster *c)
 {
-    return c->blind_ms >= MTA_BLIND_MS;
+    return c->read_outage_ms >= MTA_READ_OUTAGE_MS;
 }
 
 /* Nodes take turns at the lock of a mailbox, so a slow commit may wait for one of every node. */
@@ -135,9 +135,9 @@ static int64_t slow_commit_patience_ms(const struct mta_cluster *c)
 static bool awaits_slow_commit(const struct mta *mta)
 {
     const struct mta_cluster *c = mta->cluster;
-    const int64_t now = mta_now(mta);
+    const int64_t now = mta_fresh_now(mta);
 
-    return mta->state < MTA_NODE_FROZEN && c->in_touch && now < c->answered_at + GAP_MS &&
+    return mta->state < MTA_NODE_FROZEN && c->is_shown_alive && now < c->answered_at + GAP_MS &&
            mta_lease_end(mta) > now - slow_commit_patience_ms(c) && !store_has_problem(mta->store);
 }
 
@@ -149,9 +149,9 @@ static bool commits_work(const struct mta *mta)
 /* For how long the store is known not to have served us. */
 static int64_t unserved_ms(const struct mta *mta)
 {
-    if (is_blind(mta->cluster))
-        return MTA_BLIND_MS;
-    return STORE_LEASE_MS + mta_now(mta) - mta_lease_end(mta);
+    if (cannot_read(mta->cluster))
+        return MTA_READ_OUTAGE_MS;
+    return STORE_LEASE_MS + mta_fresh_now(mta) - mta_lease_end(mta);
 }
 
 static enum mta_node_state present_state(const struct mta *mta)
@@ -160,7 +160,8 @@ static enum mta_node_state present_state(const struct mta *mta)
 
     if (c && c->fenced)
         return MTA_NODE_FENCED;
-    if (c && (!commits_work(mta) || is_blind(c)) && mta_now(mta) >= c->started_at + STORE_LEASE_MS)
+    if (c && (!commits_work(mta) || cannot_read(c)) &&
+        mta_fresh_now(mta) >= c->started_at + STORE_LEASE_MS)
         return MTA_NODE_FROZEN;
     if (c &&
         llabs(c->skew_ms) > (mta->state == MTA_NODE_WRONG_CLOCK ? SKEW_RIGHT_MS : SKEW_WRONG_MS))
@@ -169,28 +170,28 @@ static enum mta_node_state present_state(const struct mta *mta)
 }
 
 /* A database that is too slow freezes the node again and again, and has its own event. */
-static void tell_frozen(struct mta *mta)
+static void log_freeze(struct mta *mta)
 {
     struct mta_cluster *c = mta->cluster;
 
-    if (mta->state != MTA_NODE_FROZEN || c->frozen_told)
+    if (mta->state != MTA_NODE_FROZEN || c->is_freeze_logged)
         return;
-    c->frozen_told = store_has_condition(mta->store, DATABASE_UNREACHABLE, NULL, 0) ||
-                     !store_has_condition(mta->store, DATABASE_SLOW, NULL, 0);
-    if (c->frozen_told)
+    c->is_freeze_logged = store_has_condition(mta->store, DATABASE_UNREACHABLE, NULL, 0) ||
+                          !store_has_condition(mta->store, DATABASE_SLOW, NULL, 0);
+    if (c->is_freeze_logged)
         LOG_EVENT(mta->log, mta_wall(mta), EVENT_NODE_FROZEN, EV_INT("ms", unserved_ms(mta)));
 }
 
-static void tell_state(struct mta *mta)
+static void log_state(struct mta *mta)
 {
     struct mta_cluster *c = mta->cluster;
 
     if (mta->state == MTA_NODE_FENCED)
         LOG_EVENT(mta->log, mta_wall(mta), EVENT_NODE_FENCED, EV_INT("epoch", c->epoch));
-    else if (c->frozen_told)
+    else if (c->is_freeze_logged)
         LOG_EVENT(mta->log, mta_wall(mta), EVENT_NODE_THAWED,
-                  EV_INT("seconds", (mta_now(mta) - c->unserved_since) / SECOND_MS));
-    c->frozen_told = false;
+                  EV_INT("seconds", (mta_fresh_now(mta) - c->unserved_since) / SECOND_MS));
+    c->is_freeze_logged = false;
     if (mta->state == MTA_NODE_WRONG_CLOCK)
         LOG_EVENT(mta->log, mta_wall(mta), EVENT_CLOCK_WRONG, EV_INT("ms", c->skew_ms));
 }
@@ -201,11 +202,11 @@ static void review_state(struct mta *mta)
 
     mta->state = present_state(mta);
     if (mta->cluster && mta->state != before) {
-        tell_state(mta);
+        log_state(mta);
         if (mta->state == MTA_NODE_FROZEN)
-            mta->cluster->unserved_since = mta_now(mta) - unserved_ms(mta);
+            mta->cluster->unserved_since = mta_fresh_now(mta) - unserved_ms(mta);
     }
-    tell_frozen(mta);
+    log_freeze(mta);
     if (mta->state != before)
         go_on(mta);
 }
@@ -254,11 +255,12 @@ static void compare_clocks(struct mta *mta, int64_t theirs, int64_t span_ms)
 
     c->wall_lead_ms = mta_wall(mta) - c->answered_at;
     c->skew_ms = ahead < 0 ? ahead : ahead > span_ms ? ahead - span_ms : 0;
-    apart = c->skew_told ? llabs(ahead) > SKEW_TOLD_MS / 2 : llabs(c->skew_ms) > SKEW_TOLD_MS;
-    if (apart != c->skew_told)
+    apart =
+        c->is_skew_logged ? llabs(ahead) > SKEW_LOGGED_MS / 2 : llabs(c->skew_ms) > SKEW_LOGGED_MS;
+    if (apart != c->is_skew_logged)
         LOG_EVENT(mta->log, mta_wall(mta), apart ? EVENT_CLOCKS_APART : EVENT_CLOCKS_AGREE,
                   EV_INT("ms", c->skew_ms));
-    c->skew_told = apart;
+    c->is_skew_logged = apart;
 }
 
 /* ---- looks and news -------------------------------------------------------------------------- */
@@ -272,27 +274,27 @@ void mta_poll_soon(struct mta *mta)
 static void use_poll(struct mta *mta, const struct store_poll *poll)
 {
     struct mta_cluster *c = mta->cluster;
-    const int64_t gap = mta_now(mta) - c->answered_at;
-    bool unbroken;
+    const int64_t gap = mta_fresh_now(mta) - c->answered_at;
+    bool is_continuous;
 
     c->answered_at += gap;
     c->polls++;
     mta_note_directory(mta, poll->directory);
-    c->in_touch = gap < GAP_MS && mta_own_row(mta, poll) != NULL;
+    c->is_shown_alive = gap < GAP_MS && mta_own_row(mta, poll) != NULL;
     if (gap < GAP_MS)
         compare_clocks(mta, poll->clock_ms, gap);
     review_state(mta);
-    unbroken = gap < GAP_MS && mta->state != MTA_NODE_FROZEN;
-    if (mta_members_review(mta, poll, unbroken))
+    is_continuous = gap < GAP_MS && mta->state != MTA_NODE_FROZEN;
+    if (mta_members_review(mta, poll, is_continuous))
         return;
-    mta_rows_read(mta, poll);
-    mta_audit_review(mta, unbroken && mta_has_lease(mta));
+    mta_published_read(mta, poll);
+    mta_audit_review(mta, is_continuous && mta_has_lease(mta));
     if (mta->state == MTA_NODE_FROZEN)
         return;
     /* A database that is quite full cannot even delete, so this does not wait for housekeeping. */
     if (mta->settings && !mta->no_room && store_free_space(mta->store) < mta->settings->min_free)
         mta_check_room(mta);
-    mta_rows_write(mta, poll);
+    mta_published_write(mta, poll);
     mta_placement_review(mta);
 }
 
@@ -323,7 +325,7 @@ static void probed(void *ctx, int result)
         mta->cluster->poll_failed || silent_lane(mta) != STORE_FETCH_LANES)
         return;
     mta->stalled = false;
-    mta->cluster->blind_ms = 0;
+    mta->cluster->read_outage_ms = 0;
     if (was_stalled)
         go_on(mta);
 }
@@ -336,7 +338,7 @@ static void review_reads(struct mta *mta)
     const enum store_fetch_lane lane = silent_lane(mta);
 
     if (!mta->stalled && lane == STORE_FETCH_LANES) {
-        c->blind_ms = 0;
+        c->read_outage_ms = 0;
     } else if (!c->probing) {
         c->probing = true;
         c->probe = (struct store_fetch){lane == STORE_FETCH_LANES ? STORE_FETCH_MAIL : lane,
@@ -356,7 +358,7 @@ static void polled(void *ctx, const struct store_poll *poll)
     mta->cluster->poll_failed = !poll;
     if (!poll) {
         mta->stalled = true;
-        mta->cluster->answered_at = mta_now(mta) - GAP_MS;
+        mta->cluster->answered_at = mta_fresh_now(mta) - GAP_MS;
         return;
     }
     review_reads(mta);
@@ -376,7 +378,7 @@ static void notified_about_queue(struct mta *mta, const struct store_notificatio
         if (!mta_notification_concerns(notification, q))
             continue;
         if (notification->kind == STORE_NOTIFY_PEER)
-            mta_queue_learn_traits(q, notification->id);
+            mta_queue_learn_profile(q, notification->id);
         else if (notification->kind == STORE_NOTIFY_WANTED)
             mta_placement_wanted(mta, q, notification->id);
         else if (mta_is_home(q)) /* rule 5: also while it is being read */
@@ -418,8 +420,8 @@ static void tick(void *ctx)
         return;
     mta->io->ops->timer_set(mta->cluster->tick, STORE_POLL_MS);
     if (commits_work(mta))
-        mta->cluster->blind_ms += STORE_POLL_MS;
-    if (!is_blind(mta->cluster))
+        mta->cluster->read_outage_ms += STORE_POLL_MS;
+    if (!cannot_read(mta->cluster))
         store_heartbeat(mta->store);
     store_ask_poll(mta->store);
     review_state(mta);
@@ -450,7 +452,7 @@ int mta_cluster_new(struct mta *mta)
 
 static int64_t lease_clock(void *mta)
 {
-    return mta_now(mta);
+    return mta_fresh_now(mta);
 }
 
 /* Nothing is routed before the first look. */
@@ -461,7 +463,7 @@ int mta_cluster_start(struct mta *mta)
     struct arena arena;
     int error;
 
-    c->started_at = c->answered_at = mta_now(mta);
+    c->started_at = c->answered_at = mta_fresh_now(mta);
     c->audit.next_at = c->started_at + MTA_AUDIT_MS;
     store_set_clock(mta->store, lease_clock, mta);
     store_listen(mta->store, &c->listener);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Who gets which queue. A living home gives; a queue without one is taken by the node that suits it
  * best, which all nodes find from the same rows. If two disagree, the store lets one move pass. */
-#include "mta/active/active.h"
+#include "mta/active/cluster.h"
 
 #include "base/error.h"
 
@@ -15,9 +15,9 @@ static bool can_call(const struct mta_queue *q, const struct mta_member *m)
     return !q->ops || !q->ops->can_call_from || q->ops->can_call_from(q->ctx, m->addresses);
 }
 
-static enum mta_lines_out lines_of(const struct mta_queue *q)
+static enum mta_associations associations_of(const struct mta_queue *q)
 {
-    return q->ops && q->ops->lines ? q->ops->lines(q->ctx) : MTA_NO_LINE;
+    return q->ops && q->ops->lines ? q->ops->lines(q->ctx) : MTA_NO_ASSOCIATION;
 }
 
 static bool takes_queues(const struct mta *mta, int64_t epoch)
@@ -56,7 +56,7 @@ static void moved(void *ctx, int result)
     q->ownership.holding = MTA_AWAY;
     if (result)
         return;
-    q->ownership.home = q->ownership.heir;
+    q->ownership.home = q->ownership.successor;
     q->ownership.moves++;
     mta_poll_soon(q->ownership.mta);
 }
@@ -69,7 +69,7 @@ static void put_move(struct store_txn *txn, struct mta_queue *q, int64_t to)
                                         .moves = q->ownership.moves};
 
     q->ownership.holding = MTA_MOVING;
-    q->ownership.heir = to;
+    q->ownership.successor = to;
     store_move_queue(txn, &profile, to);
     store_notify(txn, STORE_NOTIFY_HOMES, 0, 0);
 }
@@ -87,7 +87,8 @@ static void take(struct mta *mta, struct mta_queue *q)
 /* Rule 6. What the writer still has in hand is committed before the move. */
 static bool is_in_use(const struct mta_queue *q)
 {
-    return !list_empty(&q->taken) || q->ownership.undeleted || lines_of(q) == MTA_OWN_LINE;
+    return !list_empty(&q->taken) || q->ownership.undeleted ||
+           associations_of(q) == MTA_OWN_ASSOCIATION;
 }
 
 /* A row is dropped with a move to ourselves: if it stays for a new item, it is adopted again. */
@@ -97,32 +98,32 @@ static void give_if_idle(struct mta *mta, struct mta_queue *q)
 
     if (is_in_use(q) || !(txn = store_begin(mta->store)))
         return;
-    mta_rows_bequeath(txn, q, mta_queue_let_go(mta, q));
-    put_move(txn, q, q->ownership.heir);
-    if (q->ownership.heir == mta->cluster->epoch)
+    mta_published_hand_over(txn, q, mta_queue_unload(mta, q));
+    put_move(txn, q, q->ownership.successor);
+    if (q->ownership.successor == mta->cluster->epoch)
         store_drop_queue(txn, slice_str(q->dn));
     store_commit(&txn, moved, q);
-    mta_tell_observer(mta);
+    mta_node_notify_observer(mta);
 }
 
-static void leave(struct mta *mta, struct mta_queue *q, struct mta_member *heir)
+static void leave(struct mta *mta, struct mta_queue *q, struct mta_member *successor)
 {
     q->ownership.leaving = true;
-    q->ownership.heir = heir ? heir->epoch : 0;
-    if (heir)
-        heir->queues++;
+    q->ownership.successor = successor ? successor->epoch : 0;
+    if (successor)
+        successor->queues++;
     give_if_idle(mta, q);
-    mta_tell_observer(mta);
+    mta_node_notify_observer(mta);
 }
 
 static void go_on_leaving(struct mta *mta, struct mta_queue *q)
 {
-    if (!q->ownership.heir || takes_queues(mta, q->ownership.heir)) {
+    if (!q->ownership.successor || takes_queues(mta, q->ownership.successor)) {
         give_if_idle(mta, q);
         return;
     }
     q->ownership.leaving = false;
-    mta_tell_observer(mta);
+    mta_node_notify_observer(mta);
 }
 
 int mta_give_queue(struct mta *mta, const char *dn, int64_t to)
@@ -138,16 +139,16 @@ int mta_give_queue(struct mta *mta, const char *dn, int64_t to)
     return X4_OK;
 }
 
-bool mta_node_has_given_all(const struct mta *mta)
+bool mta_node_has_handed_over(const struct mta *mta)
 {
     const struct mta_cluster *c = mta->cluster;
-    bool has_heir = false;
+    bool has_successor = false;
 
     if (c && c->flags_seen != (int)mta->state + 1)
         return false;
     for (size_t i = 0; c && i < c->member_count; i++)
-        has_heir |= c->members[i].takes_queues && c->members[i].epoch != c->epoch;
-    for (const struct mta_queue *q = NULL; has_heir && (q = mta_next_queue(mta, q)) != NULL;) {
+        has_successor |= c->members[i].takes_queues && c->members[i].epoch != c->epoch;
+    for (const struct mta_queue *q = NULL; has_successor && (q = mta_next_queue(mta, q)) != NULL;) {
         if (q->ownership.holding != MTA_AWAY || q->ownership.home == c->epoch)
             return false;
     }
@@ -171,7 +172,7 @@ void mta_want_queue(struct mta *mta, const struct mta_queue *q, bool again)
 void mta_placement_wanted(struct mta *mta, struct mta_queue *q, int64_t by)
 {
     if (mta_is_home(q) && !q->ownership.leaving && !reaches_peer(q) &&
-        lines_of(q) != MTA_PEERS_LINE)
+        associations_of(q) != MTA_PEERS_ASSOCIATION)
         (void)mta_give_queue(mta, q->dn, by); /* it asks again */
 }
 
@@ -180,8 +181,8 @@ void mta_placement_wanted(struct mta *mta, struct mta_queue *q, int64_t by)
 /* A move would forget the retry timer, or be undone by the peer's next call. */
 static bool is_easy_to_move(const struct mta_queue *q)
 {
-    return mta_queue_is_loaded(q) && lines_of(q) == MTA_NO_LINE && list_empty(&q->taken) &&
-           !q->open_retry && mta_queue_activation(q) != MTA_WHEN_CALLED;
+    return mta_queue_is_loaded(q) && associations_of(q) == MTA_NO_ASSOCIATION &&
+           list_empty(&q->taken) && !q->open_retry && mta_queue_activation(q) != MTA_WHEN_CALLED;
 }
 
 static void review(struct mta *mta, struct mta_queue *q, struct mta_member *self)
@@ -199,7 +200,8 @@ static void review(struct mta *mta, struct mta_queue *q, struct mta_member *self
     } else if (!best || best == self) {
         return;
     } else if (can_call(q, best) && !can_call(q, self)) {
-        if (lines_of(q) != MTA_PEERS_LINE && mta_queue_activation(q) != MTA_WHEN_CALLED)
+        if (associations_of(q) != MTA_PEERS_ASSOCIATION &&
+            mta_queue_activation(q) != MTA_WHEN_CALLED)
             leave(mta, q, best);
     } else if (self->queues > best->queues + 1 && c->answered_at >= c->balance_at &&
                is_easy_to_move(q)) {
@@ -212,7 +214,7 @@ static struct mta_member *next_home(const struct mta *mta, const struct mta_queu
 {
     const struct mta_ownership *t = &q->ownership;
 
-    return mta_member(mta, t->leaving || t->holding == MTA_MOVING ? t->heir : t->home);
+    return mta_member(mta, t->leaving || t->holding == MTA_MOVING ? t->successor : t->home);
 }
 
 /* Nodes list their queues in different orders, so two may each leave one to the other. But who has

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The rows of nodes and queues. A node writes its own when a look shows that they are out of date,
  * so a commit that fails needs no repair. */
-#include "mta/active/active.h"
+#include "mta/active/cluster.h"
 
 #include "base/error.h"
 #include "base/json.h"
@@ -112,26 +112,26 @@ void mta_notify_about(struct mta *mta, const struct mta_queue *q, enum store_not
 }
 
 /* What a peer has shown at any node decides about the octets of its copies, at every later home. */
-static int64_t traits_of(const struct mta_queue *q)
+static int64_t packed_profile(const struct mta_queue *q)
 {
     return mta_profile_pack(&q->profile);
 }
 
-void mta_queue_tell_traits(struct store_txn *txn, const struct mta_queue *q)
+void mta_queue_announce_profile(struct store_txn *txn, const struct mta_queue *q)
 {
-    if (q->ownership.mta && q->ownership.known_traits != traits_of(q))
-        store_notify(txn, STORE_NOTIFY_PEER, traits_of(q), mta_queue_tag(q));
+    if (q->ownership.mta && q->ownership.known_profile != packed_profile(q))
+        store_notify(txn, STORE_NOTIFY_PEER, packed_profile(q), mta_queue_tag(q));
 }
 
-void mta_queue_learn_traits(struct mta_queue *q, int64_t traits)
+void mta_queue_learn_profile(struct mta_queue *q, int64_t traits)
 {
-    const int64_t before = traits_of(q);
-    const bool had_told = q->ownership.known_traits == before;
+    const int64_t before = packed_profile(q);
+    const bool had_told = q->ownership.known_profile == before;
 
     mta_profile_merge(&q->profile, traits);
     if (had_told)
-        q->ownership.known_traits = traits_of(q);
-    if (traits_of(q) != before)
+        q->ownership.known_profile = packed_profile(q);
+    if (packed_profile(q) != before)
         mta_discard_review_soon(q->ownership.mta);
 }
 
@@ -147,40 +147,40 @@ static int64_t number_in(const struct store_queue *row, const char *name, json_i
     return number;
 }
 
-static void read_traits(struct mta_queue *q, const struct store_queue *row)
+static void read_profile(struct mta_queue *q, const struct store_queue *row)
 {
     const int64_t traits = number_in(row, "traits", 0);
 
     if (traits)
-        mta_queue_learn_traits(q, traits);
+        mta_queue_learn_profile(q, traits);
 }
 
 /* News can be missed. So every node takes from the row what the peer has shown, and a node to which
  * it has shown something tells that again until the home has written it there. */
-static void follow_traits(struct mta_queue *q, const struct store_queue *row)
+static void follow_profile(struct mta_queue *q, const struct store_queue *row)
 {
     struct mta_ownership *t = &q->ownership;
     const uint64_t hash = mta_hash(row->state.json);
 
     if (hash != t->row_hash) {
         t->row_hash = hash;
-        t->row_traits = number_in(row, "traits", 0);
-        if (t->holding == MTA_AWAY && !q->profile.shown && t->row_traits)
-            mta_queue_learn_traits(q, t->row_traits);
+        t->row_profile = number_in(row, "traits", 0);
+        if (t->holding == MTA_AWAY && !q->profile.shown && t->row_profile)
+            mta_queue_learn_profile(q, t->row_profile);
     }
-    t->traits_unsaved =
-        t->traits_unsaved && q->profile.shown && !mta_profile_is_shown(t->row_traits);
+    t->is_profile_unsaved =
+        t->is_profile_unsaved && q->profile.shown && !mta_profile_is_shown(t->row_profile);
 }
 
 /* Cleared items are in doubt, as after a restart, unless the last home has said otherwise. The
  * first home doubts only those from before its own start: the store may be the copy of another. */
-static void read_bequest(struct mta *mta, struct mta_queue *q, const struct store_queue *row)
+static void read_handover(struct mta *mta, struct mta_queue *q, const struct store_queue *row)
 {
-    const int64_t started_ms = mta_wall(mta) - (mta_now(mta) - mta->started_ms);
+    const int64_t started_ms = mta_wall(mta) - (mta_fresh_now(mta) - mta->started_ms);
     const int64_t given = number_in(row, "given", 1);
     const int64_t doubt = number_in(row, "doubt", started_ms - 1);
 
-    read_traits(q, row);
+    read_profile(q, row);
     q->ownership.doubt_until_ms =
         given == row->moves && q->ownership.held_at != row->moves ? doubt : INT64_MAX;
     q->ownership.held_at = row->moves;
@@ -198,7 +198,7 @@ static struct mta_queue *queue_of(struct mta *mta, const struct store_queue *row
 }
 
 /* A home may not have heard yet that its connector is enabled again; that it is not, we see too. */
-static int told_activation(const struct store_queue_state *s)
+static int published_activation(const struct store_queue_state *s)
 {
     return s->json.len && s->activation < MTA_NEVER ? s->activation : -1;
 }
@@ -209,30 +209,30 @@ static void read_row(struct mta *mta, struct mta_queue *q, const struct store_qu
 
     if (!t->row) {
         mta_queue_spell(q, row->dn);
-        read_traits(q, row);
+        read_profile(q, row);
         t->row = row->id;
     }
     if (t->row != row->id)
         return;
     t->poll = mta->cluster->polls;
     t->needs_row = false;
-    follow_traits(q, row);
+    follow_profile(q, row);
     if (t->holding != MTA_AWAY)
         return;
     if (row->moves < t->moves) /* rule 7 */
         return;
     t->home = row->home;
     t->moves = row->moves;
-    t->activation = told_activation(&row->state);
+    t->activation = published_activation(&row->state);
     t->length = (size_t)row->state.length;
     q->open_retry = row->state.open_retry;
     if (row->home == mta->cluster->epoch) { /* rule 8 */
-        read_bequest(mta, q, row);
+        read_handover(mta, q, row);
         mta_queue_adopt(mta, q);
     }
 }
 
-void mta_rows_read(struct mta *mta, const struct store_poll *poll)
+void mta_published_read(struct mta *mta, const struct store_poll *poll)
 {
     for (size_t i = 0; i < poll->queue_count; i++) {
         struct mta_queue *q = queue_of(mta, &poll->queues[i]);
@@ -315,7 +315,7 @@ static void write_queue(struct writing *w, const struct store_queue *row)
 
     if (!q || !mta_is_home(q))
         return;
-    snprintf(json, sizeof(json), "{\"traits\":%" PRId64 "}", traits_of(q));
+    snprintf(json, sizeof(json), "{\"traits\":%" PRId64 "}", packed_profile(q));
     state = state_of(q, json);
     if ((state.activation != profile->activation || state.open_retry != profile->open_retry ||
          (w->with_lengths && state.length != profile->length) ||
@@ -324,15 +324,16 @@ static void write_queue(struct writing *w, const struct store_queue *row)
         store_set_queue(w->txn, row->dn, &state);
 }
 
-void mta_rows_bequeath(struct store_txn *txn, const struct mta_queue *q, int64_t doubt_until_ms)
+void mta_published_hand_over(struct store_txn *txn, const struct mta_queue *q,
+                             int64_t doubt_until_ms)
 {
-    const int64_t given = q->ownership.moves + (q->ownership.heir ? 1 : 2);
+    const int64_t given = q->ownership.moves + (q->ownership.successor ? 1 : 2);
     struct store_queue_state state;
     char json[JSON_MAX];
 
     snprintf(json, sizeof(json),
-             "{\"traits\":%" PRId64 ",\"given\":%" PRId64 ",\"doubt\":%" PRId64 "}", traits_of(q),
-             given, doubt_until_ms);
+             "{\"traits\":%" PRId64 ",\"given\":%" PRId64 ",\"doubt\":%" PRId64 "}",
+             packed_profile(q), given, doubt_until_ms);
     state = state_of(q, json);
     store_set_queue(txn, slice_str(q->dn), &state);
 }
@@ -343,12 +344,12 @@ static void make_known(struct writing *w, struct mta_queue *q)
         store_add_queue(w->txn, slice_str(q->dn));
         w->urgent = true;
     }
-    if ((q->ownership.known_traits != traits_of(q) ||
-         (q->ownership.traits_unsaved && w->with_lengths)) &&
+    if ((q->ownership.known_profile != packed_profile(q) ||
+         (q->ownership.is_profile_unsaved && w->with_lengths)) &&
         begin(w)) {
-        q->ownership.known_traits = traits_of(q);
-        q->ownership.traits_unsaved = q->profile.shown;
-        store_notify(w->txn, STORE_NOTIFY_PEER, traits_of(q), mta_queue_tag(q));
+        q->ownership.known_profile = packed_profile(q);
+        q->ownership.is_profile_unsaved = q->profile.shown;
+        store_notify(w->txn, STORE_NOTIFY_PEER, packed_profile(q), mta_queue_tag(q));
     }
 }
 
@@ -365,7 +366,7 @@ static void written_urgently(void *mta, int result)
         mta_poll_soon(mta);
 }
 
-void mta_rows_write(struct mta *mta, const struct store_poll *poll)
+void mta_published_write(struct mta *mta, const struct store_poll *poll)
 {
     struct mta_cluster *c = mta->cluster;
     struct writing w = {.mta = mta, .with_lengths = c->answered_at >= c->lengths_at};

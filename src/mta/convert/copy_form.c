@@ -3,7 +3,7 @@
  * crash. */
 #include "mta/convert/copy_form.h"
 
-#include "mta/active/active.h"
+#include "mta/active/cluster.h"
 #include "mta/convert/rules.h"
 #include "mta/send/encoding_probe.h"
 
@@ -38,7 +38,7 @@ void mta_peer_learn(const struct mta_work *w, struct mta_queue *queue)
         queue->profile.elsewhere = !mts_trace_ends_with(trace_of(w), &mta_identity(w->mta)->gdi);
     }
     mta_profile_save(w->mta, queue);
-    mta_queue_tell_traits(w->txn, queue);
+    mta_queue_announce_profile(w->txn, queue);
 }
 
 /* ---- traits ---------------------------------------------------------------------------------- */

@@ -8,8 +8,8 @@
 #include "base/buf.h"
 #include "base/list.h"
 #include "mta/config/capabilities.h"
-#include "mta/ownership.h"
 #include "mta/queue/failed_opens.h"
+#include "mta/queue/ownership.h"
 #include "mta/queue/peer_profile.h"
 
 #include <limits.h>
@@ -99,7 +99,7 @@ enum mta_activation {
 };
 
 /* The associations that could carry a queue's items. */
-enum mta_lines_out { MTA_NO_LINE, MTA_PEERS_LINE, MTA_OWN_LINE };
+enum mta_associations { MTA_NO_ASSOCIATION, MTA_PEERS_ASSOCIATION, MTA_OWN_ASSOCIATION };
 
 /* Implemented by connectors. */
 struct mta_queue_ops {
@@ -107,7 +107,7 @@ struct mta_queue_ops {
     enum mta_activation (*activation)(void *ctx); /* NULL: no route leads to the queue */
     /* For several nodes; both or neither. addresses: of mta_node_set_addresses() on any node. */
     bool (*can_call_from)(void *ctx, struct slice addresses);
-    enum mta_lines_out (*lines)(void *ctx);
+    enum mta_associations (*lines)(void *ctx);
 };
 
 /* Progress of rerouting after a failed open, which goes in batches. */

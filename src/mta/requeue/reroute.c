@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds other routes: for items whose connector fails or cannot take them, and for those whose
  * connector was removed. */
-#include "mta/active/active.h"
+#include "mta/active/cluster.h"
 #include "mta/retain/track.h"
 #include "mta/spool/send_clearance.h"
 

@@ -2,7 +2,7 @@
 #include "mta/routing/candidates.h"
 
 #include "base/error.h"
-#include "mta/active/active.h"
+#include "mta/active/cluster.h"
 #include "mta/config/restrictions.h"
 #include "p1/p1_out.h"
 

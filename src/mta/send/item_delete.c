@@ -3,7 +3,7 @@
  * the peer drops the duplicate. So a deletion is written with the next flush instead of causing one
  * (store_set_lazy()). If it fails it is tried again, because the item would otherwise be sent once
  * more after a later restart, when the peer no longer remembers it. */
-#include "mta/active/active.h"
+#include "mta/active/cluster.h"
 
 #include "base/error.h"
 #include "base/units.h"
@@ -16,14 +16,14 @@ struct gone {
     struct list link; /* in mta->unfinished_deletes */
     struct mta *mta;
     int64_t item_id, object_id;
-    struct mta_item *ghost;
+    struct mta_item *tombstone;
     size_t label_len;
     uint8_t discard_label[];
 };
 
 static void gone_free(struct gone *g)
 {
-    mta_ghost_free(g->mta, &g->ghost);
+    mta_tombstone_free(g->mta, &g->tombstone);
     free(g);
 }
 
@@ -64,7 +64,7 @@ void mta_delete_sent(struct mta *mta, const struct mta_item *item, struct slice 
     if (g->label_len)
         memcpy(g->discard_label, discard_label.p, g->label_len);
     list_init(&g->link);
-    g->ghost = mta_ghost_new(mta, item);
+    g->tombstone = mta_tombstone_new(mta, item);
     store_set_lazy(*txn);
     store_commit(txn, committed, g);
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Commits a work, and lets its items enter their queues when it is durable. */
-#include "mta/active/active.h"
+#include "mta/active/cluster.h"
 #include "mta/work/work.h"
 
 #include "base/error.h"

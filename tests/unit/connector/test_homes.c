@@ -3,7 +3,7 @@
 #include "trio.h"
 
 #include "base/error.h"
-#include "mta/active/active.h"
+#include "mta/active/cluster.h"
 #include "store/state.h"
 
 #include <setjmp.h>
@@ -391,7 +391,7 @@ static void assert_replaced_with(unsigned fault)
 
     trio_fault(t, 0, fault);
     site_send(&t->node[1], &letter);
-    trio_advance(t, MTA_BLIND_MS - 1000);
+    trio_advance(t, MTA_READ_OUTAGE_MS - 1000);
     assert_int_equal(mta_node_state(t->node[0].mta), MTA_NODE_READY);
     trio_advance(t, 3500);
     assert_int_equal(site_events(&t->node[0], EVENT_NODE_FROZEN), 1);

@@ -71,7 +71,7 @@ static unsigned dispatch(struct trio *t, int node)
 {
     struct store *store = t->node[node].store;
 
-    if (t->commit_ms[node] && !t->commit_ends_at[node] && store_in_hand(store))
+    if (t->commit_ms[node] && !t->commit_ends_at[node] && store_commits_in_flight(store))
         lock_row(t, node, sim_time(t->net) + t->commit_ms[node]);
     if (sim_time(t->net) < t->commit_ends_at[node]) {
         store_run_fetches(store);

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "memory_store/shared.h"
-#include "mta/node.h"
+#include "mta/core/node.h"
 #include "pair.h"
 
 #define VIRTUAL "10.0.1.9"

@@ -3,7 +3,7 @@
 #include "api/forwarding/merge.h"
 #include "api/server/forwarded.h"
 #include "management/tracking/overdue_reports.h"
-#include "mta/node.h"
+#include "mta/core/node.h"
 #include "network.h"
 #include "trio.h"
 

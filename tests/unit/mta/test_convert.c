@@ -8,8 +8,8 @@
 #include "ipm/open.h"
 #include "memory_store/shared.h"
 #include "mta/convert/rules.h"
+#include "mta/core/node.h"
 #include "mta/internal.h"
-#include "mta/node.h"
 
 #include "../mts/ber_text.h"
 

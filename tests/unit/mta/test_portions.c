@@ -71,7 +71,7 @@ static void what_is_too_old_goes_back_when_the_disk_is_busy(void **state)
     store_commit(&txn, NULL, NULL);
     for (int i = 0; i < MTA_BATCH_WAITS; i++)
         mta_run_batch(b->mta);
-    assert_int_equal(store_in_hand(b->store), 1);
+    assert_int_equal(store_commits_in_flight(b->store), 1);
     mta_run_batch(b->mta);
     assert_int_equal(expired_so_far(b), MTA_BATCH);
 }

@@ -4,7 +4,7 @@
 
 #include "base/error.h"
 #include "memory_store/shared.h"
-#include "mta/node.h"
+#include "mta/core/node.h"
 #include "mta/receipt/receipt.h"
 #include "store/fetch.h"
 

@@ -658,7 +658,7 @@ static void what_is_repeated_is_neither_confirmed_nor_piled_up_before_it_is_comp
     t.confirmed = 0;
     send_until(&t, STEPS);
     assert_true(mta_in_congested(t.in));
-    assert_int_equal(store_in_hand(t.b->store), 0);
+    assert_int_equal(store_commits_in_flight(t.b->store), 0);
     bench_settle(t.b);
     assert_int_equal(t.confirmed, STEPS);
     assert_false(mta_in_congested(t.in));

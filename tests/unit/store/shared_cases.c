@@ -213,7 +213,7 @@ static void the_lease_counts_from_the_handing_over(void **state)
     store_heartbeat(b->store);
     store_flush(b->store);
     store_heartbeat(b->store);
-    assert_int_equal(store_in_hand(b->store), 0);
+    assert_int_equal(store_commits_in_flight(b->store), 0);
     COMMIT_FAILS(b, X4_ENOTFOUND, store_end_item(txn, 1, 2));
     assert_int_equal(store_lease(b->store), 5000 + STORE_LEASE_MS);
     now_ms++;

@@ -23,7 +23,7 @@ const char *mta_node_state_name(enum mta_node_state state);
 void mta_node_drain(struct mta *mta, bool drain);
 /* Has it given away all queues that another node can take, and do the others know that it drains?
  * Until then they may give it more. */
-bool mta_node_has_given_all(const struct mta *mta);
+bool mta_node_has_handed_over(const struct mta *mta);
 
 /* Is this node the home of the queue? Otherwise the queue has no items in memory. */
 bool mta_is_home(const struct mta_queue *queue);

@@ -20,13 +20,13 @@ struct mta_ownership {
     int64_t home, moves;
     int activation; /* negative: not told */
     size_t length;
-    uint64_t poll;        /* number of the last look that had the row */
-    bool needs_row;       /* it has items */
-    int64_t held_at;      /* moves when we had it last */
-    int64_t known_traits; /* mta_profile_pack() of what the other nodes know */
-    int64_t row_traits;   /* the same of the row, */
-    uint64_t row_hash;    /* when its JSON had this hash */
-    bool traits_unsaved;  /* the peer has shown us something that the row has yet to have */
+    uint64_t poll;           /* number of the last look that had the row */
+    bool needs_row;          /* it has items */
+    int64_t held_at;         /* moves when we had it last */
+    int64_t known_profile;   /* mta_profile_pack() of what the other nodes know */
+    int64_t row_profile;     /* the same of the row, */
+    uint64_t row_hash;       /* when its JSON had this hash */
+    bool is_profile_unsaved; /* the peer has shown us something that the row has yet to have */
 
     /* at its home */
     bool reading;     /* its items, page by page */
@@ -38,7 +38,7 @@ struct mta_ownership {
     size_t ceiling;         /* items that the audit may find */
     int64_t last_used;      /* monotonic: when it had a connector or items */
     bool leaving;
-    int64_t heir; /* 0: nobody */
+    int64_t successor; /* 0: nobody */
 };
 
 static inline bool mta_ownership_is_ours(const struct mta_ownership *t)

@@ -7,7 +7,7 @@
 #include "store/fetch.h"
 
 /* A node that can commit but not read for so long stops beating, so that others get its queues. */
-enum { MTA_BLIND_MS = 10 * 1000 };
+enum { MTA_READ_OUTAGE_MS = 10 * 1000 };
 
 /* A living node, also this one. */
 struct mta_member {
@@ -36,19 +36,20 @@ struct mta_cluster {
     int64_t epoch;
     int64_t started_at, answered_at;
     int64_t unserved_since; /* while it is frozen */
-    bool frozen_told;
-    bool in_touch; /* the last poll came in time, and has shown that this node counts as alive */
+    bool is_freeze_logged;
+    bool is_shown_alive; /* the last poll came in time, and has shown that this node counts as alive
+                          */
     uint64_t polls;
-    int64_t blind_ms; /* in which commits have worked, but looks or reads have not */
-    bool poll_again;  /* the look under way may be too old */
-    bool poll_failed; /* the last one */
+    int64_t read_outage_ms; /* in which commits have worked, but looks or reads have not */
+    bool poll_again;        /* the look under way may be too old */
+    bool poll_failed;       /* the last one */
     bool probing;
     struct store_fetch probe; /* finds out whether reads are answered again */
     int64_t newest_directory; /* the highest version that the store has shown */
     bool fenced;
     int64_t skew_ms;
     int64_t wall_lead_ms; /* of the wall clock over the monotonic one, when that was measured */
-    bool skew_told;
+    bool is_skew_logged;
 
     struct mta_member *members;
     size_t member_count;
@@ -77,16 +78,16 @@ struct mta_cluster {
 int mta_cluster_new(struct mta *mta); /* X4_ENOMEM */
 int mta_cluster_start(struct mta *mta);
 void mta_cluster_free(struct mta *mta);
-int64_t mta_now(const struct mta *mta);
+int64_t mta_fresh_now(const struct mta *mta);
 void mta_poll_soon(struct mta *mta);
-void mta_tell_observer(struct mta *mta);
+void mta_node_notify_observer(struct mta *mta);
 /* The store has shown this version of the directory. */
 void mta_note_directory(struct mta *mta, int64_t version);
 
 /* ---- home_nodes.c: the others ---------------------------------------------------------------- */
 
 /* unbroken: the store has served us ever since the last look. X4_ENOMEM. */
-int mta_members_review(struct mta *mta, const struct store_poll *poll, bool unbroken);
+int mta_members_review(struct mta *mta, const struct store_poll *poll, bool is_continuous);
 struct mta_member *mta_member(const struct mta *mta, int64_t epoch); /* or NULL */
 /* Before the first commit: as if there had been one at the start. So this measures how long commits
  * take, and gives no right to anything. */
@@ -98,16 +99,16 @@ bool mta_epoch_is_dead(const struct mta *mta, int64_t epoch);
 /* ---- home_rows.c: what nodes tell each other ------------------------------------------------- */
 
 /* Brings the tenures up to date, and adopts what has become ours. */
-void mta_rows_read(struct mta *mta, const struct store_poll *poll);
+void mta_published_read(struct mta *mta, const struct store_poll *poll);
 /* Writes those of our rows that differ from the look. */
-void mta_rows_write(struct mta *mta, const struct store_poll *poll);
+void mta_published_write(struct mta *mta, const struct store_poll *poll);
 /* Leaves in the row what the next home should know. */
-void mta_rows_bequeath(struct store_txn *txn, const struct mta_queue *queue,
-                       int64_t doubt_until_ms);
-void mta_queue_learn_traits(struct mta_queue *queue, int64_t traits);
+void mta_published_hand_over(struct store_txn *txn, const struct mta_queue *queue,
+                             int64_t doubt_until_ms);
+void mta_queue_learn_profile(struct mta_queue *queue, int64_t traits);
 /* Tells the other nodes what a peer has just shown, in the transaction that accepts its object.
  * This node may die before it next writes its rows. */
-void mta_queue_tell_traits(struct store_txn *txn, const struct mta_queue *queue);
+void mta_queue_announce_profile(struct store_txn *txn, const struct mta_queue *queue);
 enum mta_activation mta_queue_activation(const struct mta_queue *queue);
 int64_t mta_queue_tag(const struct mta_queue *queue); /* for store_notification.about */
 
@@ -120,14 +121,14 @@ void mta_placement_wanted(struct mta *mta, struct mta_queue *queue, int64_t by);
 
 void mta_queue_adopt(struct mta *mta, struct mta_queue *queue);
 /* Its items leave the memory. Returns the latest arrival of one in doubt, or 0. */
-int64_t mta_queue_let_go(struct mta *mta, struct mta_queue *queue);
+int64_t mta_queue_unload(struct mta *mta, struct mta_queue *queue);
 /* New items are about to be committed; and that has ended. Those that are not for our memory are
  * then removed from the list. */
 void mta_items_committing(struct mta *mta, struct store_txn *txn, struct list *items);
 void mta_items_committed(struct mta *mta, struct list *items);
 /* Stands for an item that was sent until its deletion is durable. NULL: there is no need. */
-struct mta_item *mta_ghost_new(struct mta *mta, const struct mta_item *item);
-void mta_ghost_free(struct mta *mta, struct mta_item **ghost);
+struct mta_item *mta_tombstone_new(struct mta *mta, const struct mta_item *item);
+void mta_tombstone_free(struct mta *mta, struct mta_item **tombstone);
 
 /* ---- home_fetch.c: reading them -------------------------------------------------------------- */
 
@@ -144,4 +145,4 @@ void mta_items_note_move(struct mta *mta);
 /* ---- home_audit.c ---------------------------------------------------------------------------- */
 
 enum { MTA_AUDIT_MS = 60 * 1000 };
-void mta_audit_review(struct mta *mta, bool unbroken);
+void mta_audit_review(struct mta *mta, bool is_continuous);
