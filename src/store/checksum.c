@@ -18,42 +18,42 @@ static const uint64_t QUARANTINE_MARK = 1;
 static const uint8_t KEY[] = "x400d's contents";
 static const uint8_t NONCE[] = "as was put. ";
 
-struct summer {
+struct checksummer {
     EVP_CIPHER_CTX *gcm;
 };
 
-struct summer *summer_new(void)
+struct checksummer *checksummer_new(void)
 {
-    struct summer *s = malloc(sizeof(*s));
+    struct checksummer *s = malloc(sizeof(*s));
 
     if (!s)
         return NULL;
     s->gcm = EVP_CIPHER_CTX_new();
     if (!s->gcm || EVP_EncryptInit_ex(s->gcm, EVP_aes_128_gcm(), NULL, KEY, NONCE) != 1)
-        summer_free(&s);
+        checksummer_free(&s);
     return s;
 }
 
-void summer_free(struct summer **summer)
+void checksummer_free(struct checksummer **checksummer)
 {
-    if (*summer)
-        EVP_CIPHER_CTX_free((*summer)->gcm);
-    free(*summer);
-    *summer = NULL;
+    if (*checksummer)
+        EVP_CIPHER_CTX_free((*checksummer)->gcm);
+    free(*checksummer);
+    *checksummer = NULL;
 }
 
 /* A cipher that has its key needs no memory, so the calls have no reason to fail. */
-uint64_t sum_of(struct summer *s, struct slice chunk)
+uint64_t checksum_of(struct checksummer *s, struct slice chunk)
 {
-    uint8_t tag[SUM_OCTETS];
+    uint8_t tag[CHECKSUM_OCTETS];
     int none;
 
     if (EVP_EncryptInit_ex(s->gcm, NULL, NULL, NULL, NONCE) != 1 ||
         (chunk.len && EVP_EncryptUpdate(s->gcm, NULL, &none, chunk.p, (int)chunk.len) != 1) ||
         EVP_EncryptFinal_ex(s->gcm, tag, &none) != 1 ||
         EVP_CIPHER_CTX_ctrl(s->gcm, EVP_CTRL_AEAD_GET_TAG, sizeof(tag), tag) != 1)
-        return SUM_UNKNOWN;
-    return TRUE_SUM | sum_at(slice_make(tag, sizeof(tag)), 0);
+        return CHECKSUM_UNKNOWN;
+    return TRUE_SUM | checksum_at(slice_make(tag, sizeof(tag)), 0);
 }
 
 /* What a file lacked reads as zeros once it has grown. Anything else there means that the operator
@@ -67,11 +67,12 @@ static bool has_come_back(struct slice lacked)
     return false;
 }
 
-bool sum_fits(struct summer *s, struct slice chunk, uint64_t sum)
+bool checksum_matches(struct checksummer *s, struct slice chunk, uint64_t sum)
 {
     if (sum & TRUE_SUM)
-        return sum_of(s, chunk) == sum;
-    return sum == SUM_UNKNOWN || has_come_back(slice_from(chunk, (size_t)(sum - SUM_CUT)));
+        return checksum_of(s, chunk) == sum;
+    return sum == CHECKSUM_UNKNOWN ||
+           has_come_back(slice_from(chunk, (size_t)(sum - CHECKSUM_TRUNCATED)));
 }
 
 static uint64_t marks_of(const struct store_object *object)
@@ -80,9 +81,9 @@ static uint64_t marks_of(const struct store_object *object)
            (object->kind == STORE_QUARANTINE ? QUARANTINE_MARK : 0);
 }
 
-uint64_t sum_of_envelope(struct summer *s, const struct store_object *object)
+uint64_t checksum_of_envelope(struct checksummer *s, const struct store_object *object)
 {
-    const uint64_t sum = sum_of(s, object->envelope) ^ object->content_len << MARK_BITS;
+    const uint64_t sum = checksum_of(s, object->envelope) ^ object->content_len << MARK_BITS;
 
     return TRUE_SUM | (sum & ~(LENGTH_MARK | QUARANTINE_MARK)) | marks_of(object);
 }
@@ -97,25 +98,26 @@ static bool is_of_former_envelope(const struct store_object *object, uint64_t su
            (object->kind == STORE_REPORT && (changed & LENGTH_MARK));
 }
 
-bool sum_fits_envelope(struct summer *s, const struct store_object *object, uint64_t sum)
+bool checksum_matches_envelope(struct checksummer *s, const struct store_object *object,
+                               uint64_t sum)
 {
-    return sum == SUM_UNKNOWN || is_of_former_envelope(object, sum) ||
-           sum_of_envelope(s, object) == sum;
+    return sum == CHECKSUM_UNKNOWN || is_of_former_envelope(object, sum) ||
+           checksum_of_envelope(s, object) == sum;
 }
 
-void sum_append(struct buf *sums, uint64_t sum)
+void checksum_append(struct buf *sums, uint64_t sum)
 {
     buf_be32(sums, (uint32_t)(sum >> 32));
     buf_be32(sums, (uint32_t)sum);
 }
 
-uint64_t sum_at(struct slice sums, uint64_t i)
+uint64_t checksum_at(struct slice sums, uint64_t i)
 {
     uint64_t sum = 0;
 
-    if (i >= sums.len / SUM_OCTETS)
-        return SUM_UNKNOWN;
-    for (size_t k = 0; k < SUM_OCTETS; k++)
-        sum = sum << 8 | sums.p[i * SUM_OCTETS + k];
+    if (i >= sums.len / CHECKSUM_OCTETS)
+        return CHECKSUM_UNKNOWN;
+    for (size_t k = 0; k < CHECKSUM_OCTETS; k++)
+        sum = sum << 8 | sums.p[i * CHECKSUM_OCTETS + k];
     return sum;
 }

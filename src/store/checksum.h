@@ -9,26 +9,28 @@
 
 /* A true sum has its first bit set. Contents of older versions have none, and one of these: */
 enum {
-    SUM_UNKNOWN = 0,
-    SUM_CUT = 1, /* plus the number of its octets that the file had when it was found too short */
+    CHECKSUM_UNKNOWN = 0,
+    CHECKSUM_TRUNCATED =
+        1, /* plus the number of its octets that the file had when it was found too short */
 };
-enum { SUM_OCTETS = 8 }; /* in the database */
+enum { CHECKSUM_OCTETS = 8 }; /* in the database */
 
-struct summer; /* for one thread at a time */
+struct checksummer; /* for one thread at a time */
 
-struct summer *summer_new(void); /* NULL: out of memory */
-void summer_free(struct summer **summer);
-uint64_t sum_of(struct summer *summer, struct slice chunk);
+struct checksummer *checksummer_new(void); /* NULL: out of memory */
+void checksummer_free(struct checksummer **checksummer);
+uint64_t checksum_of(struct checksummer *checksummer, struct slice chunk);
 /* Can this be the chunk that was written? */
-bool sum_fits(struct summer *summer, struct slice chunk, uint64_t sum);
+bool checksum_matches(struct checksummer *checksummer, struct slice chunk, uint64_t sum);
 
 /* That of an envelope also covers the length of its content. */
 struct store_object;
-uint64_t sum_of_envelope(struct summer *summer, const struct store_object *object);
-bool sum_fits_envelope(struct summer *summer, const struct store_object *object, uint64_t sum);
+uint64_t checksum_of_envelope(struct checksummer *checksummer, const struct store_object *object);
+bool checksum_matches_envelope(struct checksummer *checksummer, const struct store_object *object,
+                               uint64_t sum);
 
 /* Lists of sums. That of an object begins with the envelope's, and goes on with one for each chunk.
- * After the end of a list, all are SUM_UNKNOWN. */
+ * After the end of a list, all are CHECKSUM_UNKNOWN. */
 struct buf;
-void sum_append(struct buf *sums, uint64_t sum);
-uint64_t sum_at(struct slice sums, uint64_t i);
+void checksum_append(struct buf *sums, uint64_t sum);
+uint64_t checksum_at(struct slice sums, uint64_t i);

@@ -6,24 +6,25 @@
  */
 enum { COMMIT_IN_MESSAGES = 8 };
 
-void linger_begin(struct lingering *linger, unsigned committed, int64_t began_ns, int64_t now_ns)
+void commit_delay_begin(struct commit_delay *delay, unsigned committed, int64_t began_ns,
+                        int64_t now_ns)
 {
     const int64_t took_ns = now_ns - began_ns;
     const int64_t fixed_ns = took_ns * COMMIT_IN_MESSAGES / (COMMIT_IN_MESSAGES + committed);
 
-    linger->expected = committed + linger->queued;
-    linger->wait_ns = fixed_ns < LINGER_MAX_NS ? fixed_ns : LINGER_MAX_NS;
-    linger->until_ns = now_ns + linger->wait_ns;
-    linger->stale_ns = now_ns + 2 * linger->wait_ns;
+    delay->expected = committed + delay->queued;
+    delay->wait_ns = fixed_ns < COMMIT_DELAY_MAX_NS ? fixed_ns : COMMIT_DELAY_MAX_NS;
+    delay->until_ns = now_ns + delay->wait_ns;
+    delay->stale_ns = now_ns + 2 * delay->wait_ns;
 }
 
-void linger_add(struct lingering *linger, int64_t now_ns)
+void commit_delay_add(struct commit_delay *delay, int64_t now_ns)
 {
-    if (linger->queued++ == 0 && now_ns < linger->stale_ns)
-        linger->until_ns = now_ns + linger->wait_ns;
+    if (delay->queued++ == 0 && now_ns < delay->stale_ns)
+        delay->until_ns = now_ns + delay->wait_ns;
 }
 
-bool linger_goes_on(const struct lingering *linger, int64_t now_ns)
+bool commit_delay_goes_on(const struct commit_delay *delay, int64_t now_ns)
 {
-    return linger->queued > 0 && linger->queued < linger->expected && now_ns < linger->until_ns;
+    return delay->queued > 0 && delay->queued < delay->expected && now_ns < delay->until_ns;
 }

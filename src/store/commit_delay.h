@@ -13,9 +13,9 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-enum { LINGER_MAX_NS = 10 * 1000 * 1000 }; /* also after a commit that took seconds */
+enum { COMMIT_DELAY_MAX_NS = 10 * 1000 * 1000 }; /* also after a commit that took seconds */
 
-struct lingering {
+struct commit_delay {
     unsigned queued;   /* messages that wait for the next commit */
     unsigned expected; /* in hand at the end of the last */
     int64_t wait_ns;   /* how long the first of them may wait for the others */
@@ -24,8 +24,9 @@ struct lingering {
 };
 
 /* A commit with so many messages, which have left queued, has just ended. */
-void linger_begin(struct lingering *linger, unsigned committed, int64_t began_ns, int64_t now_ns);
+void commit_delay_begin(struct commit_delay *delay, unsigned committed, int64_t began_ns,
+                        int64_t now_ns);
 /* A message has been queued. */
-void linger_add(struct lingering *linger, int64_t now_ns);
+void commit_delay_add(struct commit_delay *delay, int64_t now_ns);
 /* True: the next commit waits for further messages, at most until until_ns. */
-bool linger_goes_on(const struct lingering *linger, int64_t now_ns);
+bool commit_delay_goes_on(const struct commit_delay *delay, int64_t now_ns);

@@ -5,17 +5,17 @@
 
 #include <stdlib.h>
 
-struct store_content {
+struct content_buffer {
     unsigned users;
     size_t *total;
     size_t len;
     uint32_t count;
-    struct buf chunks[STORE_CONTENT_CHUNKS];
+    struct buf chunks[CONTENT_BUFFER_CHUNKS];
 };
 
-struct store_content *store_content_new(size_t *total)
+struct content_buffer *content_buffer_new(size_t *total)
 {
-    struct store_content *c = calloc(1, sizeof(*c));
+    struct content_buffer *c = calloc(1, sizeof(*c));
 
     if (c) {
         c->users = 1;
@@ -24,15 +24,15 @@ struct store_content *store_content_new(size_t *total)
     return c;
 }
 
-struct store_content *store_content_use(struct store_content *c)
+struct content_buffer *content_buffer_ref(struct content_buffer *c)
 {
     c->users++;
     return c;
 }
 
-void store_content_release(struct store_content **content)
+void content_buffer_unref(struct content_buffer **content)
 {
-    struct store_content *c = *content;
+    struct content_buffer *c = *content;
 
     *content = NULL;
     if (!c || --c->users > 0)
@@ -43,9 +43,9 @@ void store_content_release(struct store_content **content)
     free(c);
 }
 
-bool store_content_add(struct store_content *c, uint32_t seq, struct buf *data)
+bool content_buffer_add(struct content_buffer *c, uint32_t seq, struct buf *data)
 {
-    if (seq != c->count || seq == STORE_CONTENT_CHUNKS || c->len != (size_t)seq * LIMIT_CHUNK ||
+    if (seq != c->count || seq == CONTENT_BUFFER_CHUNKS || c->len != (size_t)seq * LIMIT_CHUNK ||
         data->len == 0 || data->len > LIMIT_CHUNK)
         return false;
     c->chunks[c->count++] = *data;
@@ -55,17 +55,17 @@ bool store_content_add(struct store_content *c, uint32_t seq, struct buf *data)
     return true;
 }
 
-struct slice store_content_chunk(const struct store_content *c, uint32_t seq)
+struct slice content_buffer_chunk(const struct content_buffer *c, uint32_t seq)
 {
     return buf_view(&c->chunks[seq]);
 }
 
-uint64_t store_content_len(const struct store_content *c)
+uint64_t content_buffer_len(const struct content_buffer *c)
 {
     return c->len;
 }
 
-size_t store_content_read(const struct store_content *c, uint64_t offset, void *to, size_t len)
+size_t content_buffer_read(const struct content_buffer *c, uint64_t offset, void *to, size_t len)
 {
     size_t got = 0;
 

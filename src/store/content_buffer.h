@@ -5,24 +5,24 @@
 
 #include "store/store.h"
 
-enum { STORE_CONTENT_CHUNKS = 64 }; /* at most */
+enum { CONTENT_BUFFER_CHUNKS = 64 }; /* at most */
 
-struct store_content;
+struct content_buffer;
 
 /* Has one user. Its octets count in *total, which must outlive it. NULL: out of memory. */
-struct store_content *store_content_new(size_t *total);
-struct store_content *store_content_use(struct store_content *content);
-void store_content_release(struct store_content **content); /* *content may be NULL */
+struct content_buffer *content_buffer_new(size_t *total);
+struct content_buffer *content_buffer_ref(struct content_buffer *content);
+void content_buffer_unref(struct content_buffer **content); /* *content may be NULL */
 
 /* Takes the octets over, and leaves *data empty. False: it is not the next chunk, or too many. */
-bool store_content_add(struct store_content *content, uint32_t seq, struct buf *data);
-struct slice store_content_chunk(const struct store_content *content, uint32_t seq);
-uint64_t store_content_len(const struct store_content *content);
+bool content_buffer_add(struct content_buffer *content, uint32_t seq, struct buf *data);
+struct slice content_buffer_chunk(const struct content_buffer *content, uint32_t seq);
+uint64_t content_buffer_len(const struct content_buffer *content);
 /* The result is less than len only at the end. */
-size_t store_content_read(const struct store_content *content, uint64_t offset, void *to,
-                          size_t len);
+size_t content_buffer_read(const struct content_buffer *content, uint64_t offset, void *to,
+                           size_t len);
 
 /* As store_put_chunk() with a chunk that the content has, without copying. Once in a transaction.
  */
 void store_lend_chunk(struct store_txn *txn, int64_t object_id, uint32_t seq,
-                      struct store_content *content);
+                      struct content_buffer *content);

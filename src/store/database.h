@@ -42,7 +42,7 @@ bool store_has_condition(struct store *store, enum database_condition condition,
 bool store_has_problem(struct store *store);
 /* Any store: whether a commit that fails so is told as a condition, and needs no event of its own.
  */
-bool store_tells_of(const struct store *store, int error);
+bool store_reports_as_condition(const struct store *store, int error);
 
 struct database_params {
     int64_t limit;       /* octets that it may take; 0: any */

@@ -11,7 +11,7 @@ void store_deliver(struct store_txn *txn, const struct store_delivery *delivery,
 /* Right after store_deliver(): its id is that one's plus 1, which is how it can refer to it. */
 void store_attach(struct store_txn *txn, const struct store_delivery *delivery);
 /* Ids follow the time, but nodes do not wait for each other to commit them in order. */
-void store_shelve(struct store_txn *txn, const struct store_delivery *delivery);
+void store_deliver_unordered(struct store_txn *txn, const struct store_delivery *delivery);
 
 /* Gives all deliveries of a mailbox to another. They keep their ids, and no quota applies. */
 void store_move_deliveries(struct store_txn *txn, struct slice from, struct slice to);

@@ -88,7 +88,7 @@ struct op_delete {
 /* See deliver.h. */
 struct op_addition {
     struct store_delivery row; /* first */
-    enum { ADD_DELIVERED, ADD_ATTACHED, ADD_SHELVED } how;
+    enum { ADD_DELIVERED, ADD_ATTACHED, ADD_UNORDERED } how;
     int64_t quota;
 };
 
@@ -163,14 +163,14 @@ struct store_txn {
     struct op *first;
     struct op **last;
     struct op *first_addition;
-    struct store_content *content; /* has the octets of a chunk, see content.h; or NULL */
-    uint64_t number;               /* in the order of store_commit(), within its lane */
-    int64_t handed_ms;             /* shared: when, for the lease */
-    struct heartbeat heartbeat;    /* shared: as its commit has found the node's row */
-    int result;                    /* while it is built: the first error of adding an operation */
-    bool lazy;                     /* no caller waits for it */
-    bool bulk;                     /* see bulk.h */
-    bool blamed;                   /* see blame() */
+    struct content_buffer *content; /* has the octets of a chunk, see content.h; or NULL */
+    uint64_t number;                /* in the order of store_commit(), within its lane */
+    int64_t handed_ms;              /* shared: when, for the lease */
+    struct heartbeat heartbeat;     /* shared: as its commit has found the node's row */
+    int result;                     /* while it is built: the first error of adding an operation */
+    bool lazy;                      /* no caller waits for it */
+    bool bulk;                      /* see bulk.h */
+    bool is_culprit;                /* see blame() */
     void (*done)(void *ctx, int result);
     void *ctx;
 };
@@ -231,7 +231,7 @@ struct engine {
     const struct engine_ops *ops;
     bool awaited;  /* transactions wait during upkeep: postpone what can be postponed */
     int64_t epoch; /* ids of this opening start at epoch << 32; larger than any epoch before */
-    struct store_cut cut;
+    struct store_truncated cut;
     struct heartbeat heartbeat; /* shared: as the last group that is stored has found the row */
 };
 
@@ -245,10 +245,11 @@ struct engine_shared_ops {
     /* After X4_ELOST, and before any other writing: one attempt to make a new line and shut out the
      * old one. *committed: the transaction that got X4_ELOST is stored; then its news are sent now.
      * X4_EFENCED; after any other error it is called again. */
-    int (*settle_line)(struct engine *engine, bool *committed);
+    int (*reconnect)(struct engine *engine, bool *committed);
     /* May be NULL. After the transactions from one link up to another have failed together: sets
      * blamed in those that are known to have that error. */
-    void (*blame)(struct engine *engine, int error, struct list *from, const struct list *to);
+    void (*find_culprits)(struct engine *engine, int error, struct list *from,
+                          const struct list *to);
 
     /* -- on the caller's thread -- */
     /* The part of the engine that takes the transactions of bulk.h, on a thread of their own. It
@@ -342,6 +343,7 @@ struct engine_ops {
                           store_name_fn *each, void *ctx);
     /* Instead of that: appends the first such name. X4_ENOTFOUND. */
     int (*next_mailbox)(struct engine *engine, struct slice after, struct buf *out);
-    int (*scan_objects)(struct engine *engine, int64_t after, store_kept_fn *each, void *ctx);
+    int (*scan_objects)(struct engine *engine, int64_t after, store_object_summary_fn *each,
+                        void *ctx);
     int64_t (*used_space)(struct engine *engine);
 };

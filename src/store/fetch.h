@@ -40,7 +40,7 @@ struct store_fetch {
 /* Never calls done() itself. */
 void store_fetch(struct store *store, struct store_fetch *fetch);
 /* Fetches whose done() has not been called. */
-unsigned store_fetches_in_hand(const struct store *store);
+unsigned store_fetches_pending(const struct store *store);
 /* False from a fetch of that lane that ends with X4_EAGAIN until one ends otherwise. */
 bool store_lane_answers(const struct store *store, enum store_fetch_lane lane);
 /* Not threaded: the part of store_write() that runs read() of the fetches that wait. */

@@ -107,7 +107,7 @@ void store_fetch(struct store *store, struct store_fetch *fetch)
     struct fetcher *f = &store->fetcher;
     struct fetch_thread *t = &f->threads[fetch->lane];
 
-    f->in_hand++;
+    f->pending++;
     if (f->threaded && !f->stopped && !t->started)
         t->started = pthread_create(&t->id, NULL, thread_main, t) == 0;
     if (f->stopped || (f->threaded && !t->started)) {
@@ -120,9 +120,9 @@ void store_fetch(struct store *store, struct store_fetch *fetch)
     pthread_cond_signal(&t->work);
 }
 
-unsigned store_fetches_in_hand(const struct store *store)
+unsigned store_fetches_pending(const struct store *store)
 {
-    return store->fetcher.in_hand;
+    return store->fetcher.pending;
 }
 
 bool store_lane_answers(const struct store *store, enum store_fetch_lane lane)
@@ -157,17 +157,17 @@ static struct store_fetch *take_ended(struct fetcher *f)
 unsigned fetcher_complete(struct store *store)
 {
     struct fetcher *f = &store->fetcher;
-    const unsigned most = f->in_hand;
+    const unsigned most = f->pending;
     struct store_fetch *fetch;
     unsigned n = 0;
 
     while (n < most && (fetch = take_ended(f)) != NULL) {
-        f->in_hand--;
+        f->pending--;
         f->unanswered[fetch->lane] = fetch->result == X4_EAGAIN;
         n++;
         fetch->done(fetch->ctx, fetch->result);
     }
-    if (n && n == most && f->in_hand && f->threaded && f->wake)
+    if (n && n == most && f->pending && f->threaded && f->wake)
         f->wake(f->wake_ctx);
     return n;
 }

@@ -23,7 +23,7 @@ struct fetcher {
     bool threaded; /* false: store_write() does the reading, with the store itself */
     void (*wake)(void *ctx);
     void *wake_ctx;
-    unsigned in_hand;
+    unsigned pending;
     bool unanswered[STORE_FETCH_LANES]; /* was the last fetch whose done() has been called */
     bool serving;                       /* see store_set_serving() */
     bool reading;                       /* not threaded: the read() of a fetch is running */

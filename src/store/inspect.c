@@ -8,7 +8,7 @@
 
 enum { NAMES_AT_ONCE = 256 };
 
-int store_scan_objects(struct store *store, int64_t after, store_kept_fn *each, void *ctx)
+int store_scan_objects(struct store *store, int64_t after, store_object_summary_fn *each, void *ctx)
 {
     const struct engine_ops *ops = store->engine->ops;
 
@@ -123,7 +123,7 @@ int store_check_content(struct store *store, int64_t object_id, uint64_t from, u
     return rc;
 }
 
-const struct store_cut *store_cut(const struct store *store)
+const struct store_truncated *store_truncated(const struct store *store)
 {
     return &store->engine->cut;
 }

@@ -5,7 +5,7 @@
 #include "store/store.h"
 
 /* An object, and what keeps it in the store. */
-struct store_kept {
+struct store_object_summary {
     int64_t object_id;
     uint64_t content_len; /* of a probe: 0 */
     uint64_t envelope_len;
@@ -13,9 +13,10 @@ struct store_kept {
     bool queued;
     struct slice first_mailbox, last_mailbox; /* in the order of their octets; empty: none has it */
 };
-typedef bool store_kept_fn(void *ctx, const struct store_kept *kept);
+typedef bool store_object_summary_fn(void *ctx, const struct store_object_summary *kept);
 /* By id. X4_EUNSUPP: the engine cannot. */
-int store_scan_objects(struct store *store, int64_t after, store_kept_fn *each, void *ctx);
+int store_scan_objects(struct store *store, int64_t after, store_object_summary_fn *each,
+                       void *ctx);
 /* Up to limit names of mailboxes that have deliveries, from the first after that one. X4_EUNSUPP.
  */
 typedef void store_name_fn(void *ctx, struct slice name);
@@ -32,9 +33,9 @@ int64_t store_used_space(struct store *store);
 int store_check_content(struct store *store, int64_t object_id, uint64_t from, uint64_t end);
 
 /* The objects whose contents lay beyond the end of their file when the store was opened. */
-enum { STORE_CUT_NAMED = 32 };
-struct store_cut {
+enum { STORE_TRUNCATED_NAMED = 32 };
+struct store_truncated {
     size_t count;
-    int64_t object_ids[STORE_CUT_NAMED]; /* of the first so many */
+    int64_t object_ids[STORE_TRUNCATED_NAMED]; /* of the first so many */
 };
-const struct store_cut *store_cut(const struct store *store);
+const struct store_truncated *store_truncated(const struct store *store);

@@ -69,7 +69,7 @@ bool store_has_problem(struct store *store)
     return false;
 }
 
-bool store_tells_of(const struct store *store, int error)
+bool store_reports_as_condition(const struct store *store, int error)
 {
     return has_conditions(store) && (error == X4_ELOST || error == X4_EFULL || error == X4_EIO);
 }

@@ -70,7 +70,7 @@ void store_close(struct store **store)
     store_stop_fetching(s);
     store_flush(s);
     s->closing = true;
-    while (store_commits_in_flight(s) || store_fetches_in_hand(s)) {
+    while (store_commits_in_flight(s) || store_fetches_pending(s)) {
         store_stop_fetching(s);
         store_flush(s);
     }

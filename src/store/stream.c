@@ -144,7 +144,7 @@ static struct window *window_with(struct store_stream *s, uint64_t at)
     return NULL;
 }
 
-static bool has_ample_room(const struct store_stream *s)
+static bool has_ample_memory(const struct store_stream *s)
 {
     return s->store->stream_octets < AMPLE_OCTETS;
 }
@@ -163,7 +163,7 @@ static struct window *open_window(struct store_stream *s, uint64_t at, const str
     if (w == s->windows + WINDOWS)
         return NULL;
     close_window(w);
-    most = has_ample_room(s) ? LARGE_WINDOW : LIMIT_CHUNK;
+    most = has_ample_memory(s) ? LARGE_WINDOW : LIMIT_CHUNK;
     w->offset = at - at % LIMIT_CHUNK;
     w->len = s->source.len - w->offset < most ? (size_t)(s->source.len - w->offset) : most;
     w->busy = true;
@@ -213,7 +213,7 @@ int store_stream_read(struct store_stream *s, uint64_t offset, void *to, size_t 
         return X4_EAGAIN;
     end = first->offset + first->len;
     needs_second = end < s->source.len && end - offset < least;
-    if (needs_second || (end < s->source.len && has_ample_room(s)))
+    if (needs_second || (end < s->source.len && has_ample_memory(s)))
         second = open_window(s, end, first);
     for (struct window *w = s->windows; w < s->windows + WINDOWS; w++) {
         if (!w->busy && w->offset < first->offset)

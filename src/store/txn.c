@@ -33,7 +33,7 @@ void store_abandon(struct store_txn **txn)
 {
     if (!*txn)
         return;
-    store_content_release(&(*txn)->content);
+    content_buffer_unref(&(*txn)->content);
     arena_free(&(*txn)->arena);
     free(*txn);
     *txn = NULL;
@@ -143,15 +143,15 @@ void store_give_chunk(struct store_txn *txn, int64_t object_id, uint32_t seq, st
 }
 
 void store_lend_chunk(struct store_txn *txn, int64_t object_id, uint32_t seq,
-                      struct store_content *content)
+                      struct content_buffer *content)
 {
     struct op *op = check_id(txn, object_id) ? new_op(txn, OP_PUT_CHUNK) : NULL;
 
     if (!op)
         return;
     assert(!txn->content);
-    txn->content = store_content_use(content);
-    op->u.chunk = (struct op_chunk){object_id, seq, store_content_chunk(content, seq)};
+    txn->content = content_buffer_ref(content);
+    op->u.chunk = (struct op_chunk){object_id, seq, content_buffer_chunk(content, seq)};
     txn->arena.used += op->u.chunk.data.len; /* they count as pending all the same */
     add(txn, op);
 }
@@ -219,9 +219,9 @@ void store_attach(struct store_txn *txn, const struct store_delivery *delivery)
     add_delivery(txn, &(struct op_addition){*delivery, .how = ADD_ATTACHED});
 }
 
-void store_shelve(struct store_txn *txn, const struct store_delivery *delivery)
+void store_deliver_unordered(struct store_txn *txn, const struct store_delivery *delivery)
 {
-    add_delivery(txn, &(struct op_addition){*delivery, .how = ADD_SHELVED});
+    add_delivery(txn, &(struct op_addition){*delivery, .how = ADD_UNORDERED});
 }
 
 static void add_delete(struct store_txn *txn, enum op_kind kind, int64_t id, int64_t object_id)

@@ -78,8 +78,8 @@ static int commit_range(struct writer *w, struct list *from, const struct list *
         struct store_txn *txn = txn_of(link);
         const int tested = w->testing ? test_txn(engine, txn) : X4_OK;
 
-        txn->blamed = tested == X4_EEXIST;
-        rc = txn->blamed ? X4_OK : tested ? tested : apply_txn(engine, txn);
+        txn->is_culprit = tested == X4_EEXIST;
+        rc = txn->is_culprit ? X4_OK : tested ? tested : apply_txn(engine, txn);
     }
     if (!rc)
         rc = engine->ops->commit(engine);
@@ -90,9 +90,9 @@ static int commit_range(struct writer *w, struct list *from, const struct list *
 }
 
 /* False: there is no line yet. */
-static bool settle_line(struct writer *w, bool *committed)
+static bool reconnect(struct writer *w, bool *committed)
 {
-    const int rc = w->engine->ops->shared->settle_line(w->engine, committed);
+    const int rc = w->engine->ops->shared->reconnect(w->engine, committed);
 
     if (rc == X4_EFENCED)
         w->out = rc;
@@ -135,7 +135,7 @@ static int commit_once(struct writer *w, struct list *from, struct list *to)
         bool committed = false;
 
         if (w->lost) {
-            if (!settle_line(w, &committed))
+            if (!reconnect(w, &committed))
                 break;
             cancel_takeovers(w, committed ? to : from);
         }
@@ -149,7 +149,7 @@ static int commit_once(struct writer *w, struct list *from, struct list *to)
     return rc;
 }
 
-static void give_up_line(struct writer *w)
+static void give_up_connection(struct writer *w)
 {
     w->lost = false;
     w->out = X4_ELOST;
@@ -190,15 +190,15 @@ static void note_unbuilt(struct writer *w, struct list *group)
 }
 
 /* Lets those fail that the engine can name. False: there are none. */
-static bool fail_blamed(struct writer *w, const struct list *to, int error)
+static bool fail_culprits(struct writer *w, const struct list *to, int error)
 {
     const struct engine_shared_ops *shared = w->engine->ops->shared;
     bool found = false;
 
-    if (shared && shared->blame)
-        shared->blame(w->engine, error, w->rest, to);
+    if (shared && shared->find_culprits)
+        shared->find_culprits(w->engine, error, w->rest, to);
     for (struct list *link = w->rest; link != to; link = link->next) {
-        if (!txn_of(link)->blamed || txn_of(link)->result)
+        if (!txn_of(link)->is_culprit || txn_of(link)->result)
             continue;
         fail_range(w, link, link->next, error);
         txn_of(link)->first = NULL;
@@ -217,7 +217,7 @@ static void narrow(struct writer *w, const struct list *to, unsigned count, int 
     } else if (!w->engine->ops->shared) {
         w->testing = false;
         w->stride = 1;
-    } else if (fail_blamed(w, to, error)) {
+    } else if (fail_culprits(w, to, error)) {
         w->suspects = 0;
     } else {
         w->suspects = count;
@@ -260,7 +260,7 @@ static void execute_stride(struct writer *w, struct list *group)
         if (rc)
             fail_range(w, w->rest, to, rc);
         else if (w->testing)
-            fail_blamed(w, to, X4_EEXIST);
+            fail_culprits(w, to, X4_EEXIST);
         for (struct list *link = w->rest; link != to && !rc; link = link->next)
             txn_of(link)->heartbeat = w->engine->heartbeat;
         advance(w, to, count, rc);
@@ -363,7 +363,7 @@ static unsigned take_group(struct writer *w, struct list *group)
         w->awaited -= !txn_of(link)->lazy;
         messages += brings_message(w, txn_of(link));
     }
-    w->linger.queued -= messages;
+    w->delay.queued -= messages;
     return messages;
 }
 
@@ -390,7 +390,7 @@ static void work_once(struct writer *w)
     pthread_mutex_lock(&w->lock);
     if (w->lost)
         return;
-    linger_begin(&w->linger, messages, began_ns, now_ns());
+    commit_delay_begin(&w->delay, messages, began_ns, now_ns());
     first = list_empty(&w->ended) && !list_empty(&w->group);
     w->engine->awaited = !list_empty(&w->queue);
     move_all(&w->group, &w->ended);
@@ -443,14 +443,14 @@ static void upkeep_once(struct writer *w)
 }
 
 /* The lock is held at entry and at return. */
-static void retry_line(struct writer *w)
+static void retry_connection(struct writer *w)
 {
-    const int64_t next_ns = after_ms(LINE_RETRY_MS);
+    const int64_t next_ns = after_ms(RECONNECT_MS);
 
     while (!is_over(next_ns))
         await_work(w, next_ns);
-    if (w->stop || (w->hurry && is_over(w->patience_ns)))
-        give_up_line(w);
+    if (w->stop || (w->hurry && is_over(w->give_up_ns)))
+        give_up_connection(w);
     work_once(w);
 }
 
@@ -463,9 +463,9 @@ static void *thread_main(void *ctx)
         bool idle = list_empty(&w->queue);
 
         if (w->lost)
-            retry_line(w);
-        else if (!idle && !is_pressed(w) && linger_goes_on(&w->linger, now_ns()))
-            await_work(w, w->linger.until_ns);
+            retry_connection(w);
+        else if (!idle && !is_pressed(w) && commit_delay_goes_on(&w->delay, now_ns()))
+            await_work(w, w->delay.until_ns);
         else if (!idle && is_due(w))
             work_once(w);
         else if (w->upkeep_due && !w->stop)
@@ -488,10 +488,10 @@ void writer_submit(struct writer *w, struct store_txn *txn)
     pthread_mutex_lock(&w->lock);
     if (brings_message(w, txn)) {
         const int64_t now = now_ns();
-        const bool lingered = linger_goes_on(&w->linger, now);
+        const bool was_delayed = commit_delay_goes_on(&w->delay, now);
 
-        linger_add(&w->linger, now);
-        wakes = !lingered || !linger_goes_on(&w->linger, now);
+        commit_delay_add(&w->delay, now);
+        wakes = !was_delayed || !commit_delay_goes_on(&w->delay, now);
     }
     if (w->queued == 0)
         w->due_ns = after_ms(LAZY_MS);
@@ -517,7 +517,7 @@ void writer_wait(struct writer *w)
 {
     pthread_mutex_lock(&w->lock);
     w->hurry = true;
-    w->patience_ns = after_ms(LINE_PATIENCE_MS);
+    w->give_up_ns = after_ms(RECONNECT_TIMEOUT_MS);
     pthread_cond_signal(&w->work);
     while (list_empty(&w->ended))
         pthread_cond_wait(&w->progress, &w->lock);
@@ -530,7 +530,7 @@ void writer_insist(struct writer *w)
     if (w->lost)
         writer_run(w);
     if (w->lost)
-        give_up_line(w);
+        give_up_connection(w);
 }
 
 int64_t writer_ask_heartbeat(struct writer *w, int64_t now_ms)

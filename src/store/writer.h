@@ -15,8 +15,8 @@ enum {
      * another one comes: so they share a flush instead of delaying others with their own. */
     LAZY_MS = 20,
     LAZY_TXNS_MAX = GROUP_TXNS_MAX / 2,
-    LINE_RETRY_MS = 100,     /* between attempts to settle a lost line */
-    LINE_PATIENCE_MS = 5000, /* of writer_wait() with one */
+    RECONNECT_MS = 100,          /* between attempts to settle a lost line */
+    RECONNECT_TIMEOUT_MS = 5000, /* of writer_wait() with one */
 };
 
 #define WRITER_NO_HEARTBEAT INT64_MIN
@@ -49,9 +49,9 @@ struct writer {
     struct list queue;         /* committed struct store_txn */
     unsigned queued;           /* in it */
     unsigned awaited;          /* those that a caller waits for */
-    struct lingering linger;   /* shared: the callers that are about to come back */
+    struct commit_delay delay; /* shared: the callers that are about to come back */
     bool hurry;                /* writer_wait() waits for all */
-    int64_t patience_ns;       /* until when it does so for a lost line */
+    int64_t give_up_ns;        /* until when it does so for a lost line */
     int64_t due_ns;    /* CLOCK_MONOTONIC: when the oldest lazy transaction must be executed */
     struct list ended; /* struct store_txn with results */
     struct writer_fault fault;

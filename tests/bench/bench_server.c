@@ -201,7 +201,7 @@ static double wal_octets(struct bench *b)
 }
 
 /* The keeper removes long contents later, which is a part of their cost. */
-static void await_keeper(struct bench *b)
+static void await_maintenance(struct bench *b)
 {
     while (expect(b->plain, PQexec(b->plain, "SELECT COUNT(*) FROM x400.doomed")) > 0)
         expect(b->plain, PQexec(b->plain, "SELECT pg_sleep(0.2)"));
@@ -217,12 +217,12 @@ static double measure(struct bench *b, const struct load *load,
 
     for (int i = 0; i < WARMING_GROUPS; i++)
         commit(b, load);
-    await_keeper(b);
+    await_maintenance(b);
     wal = wal_octets(b);
     cpu = server_seconds();
     for (int i = 0; i < load->groups; i++)
         commit(b, load);
-    await_keeper(b);
+    await_maintenance(b);
     cpu = (server_seconds() - cpu) * 1e6 / messages;
     printf(" %s %6.0f us %7.0f octets of WAL,", commit == commit_plain ? "plain" : "store", cpu,
            (wal_octets(b) - wal) / messages);

@@ -87,7 +87,7 @@ static void settle(struct desk *d)
 
 static void await_answers(struct desk *d)
 {
-    while (store_fetches_in_hand(d->site.store))
+    while (store_fetches_pending(d->site.store))
         store_dispatch(d->site.store);
 }
 

@@ -217,7 +217,7 @@ static void rollback(struct engine *engine)
     m->in_group = false;
 }
 
-static int settle_line(struct engine *engine, bool *committed)
+static int reconnect(struct engine *engine, bool *committed)
 {
     struct member *m = member_of(engine);
     const struct store_node *row;
@@ -289,7 +289,7 @@ static int recover_bulk(struct engine *engine)
 
 static struct engine *bulk(struct engine *engine)
 {
-    static const struct engine_shared_ops shared = {.settle_line = settle_bulk};
+    static const struct engine_shared_ops shared = {.reconnect = settle_bulk};
     static const struct engine_ops ops = {.shared = &shared,
                                           .begin = begin_bulk,
                                           .apply = member_apply,
@@ -367,7 +367,7 @@ struct memory_database *memory_database_new(void)
     }
     db->self = db;
     db->tables = memory_of(tables);
-    db->shared = (struct engine_shared_ops){.settle_line = settle_line,
+    db->shared = (struct engine_shared_ops){.reconnect = reconnect,
                                             .bulk = bulk,
                                             .ask_poll = ask_poll,
                                             .deliver_results = deliver_results,

@@ -84,6 +84,6 @@ static inline void sim_node_forbid_reads(const struct sim_node *node)
 /* For a judge who has asked the API: lets the reads happen that its answer waits for. */
 static inline void sim_node_await_fetches(const struct sim_node *node)
 {
-    while (store_fetches_in_hand(node->store))
+    while (store_fetches_pending(node->store))
         store_dispatch(node->store);
 }

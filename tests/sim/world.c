@@ -192,7 +192,7 @@ void sim_world_crash(struct sim_world *w, int node, bool power, int64_t down_ms)
 static bool has_work(const struct sim_node *n)
 {
     return (n->member ? sim_member_has_work(n->member) : store_pending(n->store) > 0) ||
-           store_fetches_in_hand(n->store) > 0;
+           store_fetches_pending(n->store) > 0;
 }
 
 static void write_store(struct sim_node *n)

@@ -93,7 +93,7 @@ static void add_store_problems(const struct control *c, json_t *list)
 
     usage_name_largest(c->usage, largest, sizeof(largest));
     add_conditions(c, list, 0, DATABASE_FIRST_WARNING);
-    if (trouble && !store_tells_of(store, error))
+    if (trouble && !store_reports_as_condition(store, error))
         add_store_problem(c, list,
                           json_sprintf("cannot be written, %s: %s", x4_strerror(error), trouble));
     if (left < wanted)

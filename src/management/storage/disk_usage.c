@@ -62,7 +62,7 @@ static bool begins_with(struct slice name, const char *text)
 }
 
 /* In the order of names the archive is the first; remains, then mailboxes, are the last. */
-static bool count_object(void *ctx, const struct store_kept *kept)
+static bool count_object(void *ctx, const struct store_object_summary *kept)
 {
     struct count *n = ctx;
     const int64_t octets = (int64_t)(kept->content_len + kept->envelope_len);

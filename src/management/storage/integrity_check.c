@@ -109,7 +109,7 @@ static struct check *check_new(struct control *c, struct admin_reply *reply, int
 
 /* ---- all objects ----------------------------------------------------------------------------- */
 
-static bool take_id(void *portion, const struct store_kept *kept)
+static bool take_id(void *portion, const struct store_object_summary *kept)
 {
     struct portion *p = portion;
 

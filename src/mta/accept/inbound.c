@@ -24,7 +24,7 @@ static void in_free(struct mta_in *in)
     mta_resumable_free(in);
     p1_in_free(&in->split);
     buf_free(&in->chunk);
-    store_content_release(&in->in_memory);
+    content_buffer_unref(&in->in_memory);
     buf_free(&in->excerpt);
     buf_free(&in->envelope);
     mta_digest_free(&in->digest);

@@ -28,11 +28,11 @@ struct mta_in {
     uint8_t apdu_digest[MTA_DIGEST], checksum[MTA_CHECKSUM]; /* its results */
     struct mta_decision decision;
     int64_t object_id;
-    struct store_content *in_memory; /* the chunks so far, see mta_write_chunk(); or NULL */
-    struct buf chunk;                /* content that the store does not have yet */
-    struct buf excerpt;              /* of the first chunk once that has gone, for tracking */
-    uint32_t chunks;                 /* given to the store */
-    unsigned outstanding;            /* transactions and reads that have not ended */
+    struct content_buffer *in_memory; /* the chunks so far, see mta_write_chunk(); or NULL */
+    struct buf chunk;                 /* content that the store does not have yet */
+    struct buf excerpt;               /* of the first chunk once that has gone, for tracking */
+    uint32_t chunks;                  /* given to the store */
+    unsigned outstanding;             /* transactions and reads that have not ended */
     uint64_t content_len;
     uint64_t room_until; /* content_len at which the free space is looked at again */
     int error;           /* first failure of a chunk */

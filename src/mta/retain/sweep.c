@@ -54,7 +54,7 @@ static struct store_delivery row_of(struct mta *mta, const char *mailbox, int64_
 int mta_system_mailbox_put(struct mta *mta, struct store_txn *txn, const char *mailbox,
                            int64_t object_id, json_t *label)
 {
-    return put_row(txn, row_of(mta, mailbox, object_id), label, store_shelve);
+    return put_row(txn, row_of(mta, mailbox, object_id), label, store_deliver_unordered);
 }
 
 int mta_shelve_attached(struct mta *mta, struct store_txn *txn, const char *mailbox,

@@ -42,7 +42,8 @@ static void committed(void *ctx, int result)
         mta_log_write_failure(mta, result);
         /* Soon, if that logs nothing: until then the queue cannot move to another node. */
         mta->retry_deletes_at =
-            mta_wall(mta) + (store_tells_of(mta->store, result) ? SECOND_MS : MTA_REPAIR_MS);
+            mta_wall(mta) +
+            (store_reports_as_condition(mta->store, result) ? SECOND_MS : MTA_REPAIR_MS);
         mta_housekeeping_by(mta, mta->retry_deletes_at);
     }
     list_push_back(&mta->unfinished_deletes, &g->link);

@@ -100,11 +100,12 @@ void mta_discard_keep_copy(struct mta *mta, struct store_txn *txn, int64_t objec
                            struct slice label)
 {
     if (label.len && !mta->no_room)
-        store_shelve(txn, &(struct store_delivery){.object_id = object_id,
-                                                   .mailbox = SLICE_LIT(MTA_DISCARD_COPIES),
-                                                   .delivered_ms = mta_wall(mta),
-                                                   .read = true,
-                                                   .envelope = label});
+        store_deliver_unordered(txn,
+                                &(struct store_delivery){.object_id = object_id,
+                                                         .mailbox = SLICE_LIT(MTA_DISCARD_COPIES),
+                                                         .delivered_ms = mta_wall(mta),
+                                                         .read = true,
+                                                         .envelope = label});
 }
 
 /* Against a node that has had the upkeep a moment ago, and does the same. */

@@ -11,11 +11,11 @@
 /* False: it was known. */
 static bool remember(struct mta_damage *d, int64_t object_id)
 {
-    for (size_t i = 0; i < STORE_CUT_NAMED; i++) {
+    for (size_t i = 0; i < STORE_TRUNCATED_NAMED; i++) {
         if (d->object_ids[i] == object_id)
             return false;
     }
-    d->object_ids[d->next++ % STORE_CUT_NAMED] = object_id;
+    d->object_ids[d->next++ % STORE_TRUNCATED_NAMED] = object_id;
     return true;
 }
 
@@ -87,12 +87,12 @@ void mta_damage_found(struct mta *mta, int64_t object_id, const char *what)
 
 void mta_damage_load(struct mta *mta)
 {
-    const struct store_cut *cut = store_cut(mta->store);
+    const struct store_truncated *cut = store_truncated(mta->store);
 
     if (cut->count)
         LOG_EVENT(mta->log, mta_wall(mta), EVENT_CONTENTS_CUT, EV_STR("store", mta->store_name),
                   EV_INT("count", (int64_t)cut->count));
-    for (size_t i = 0; i < cut->count && i < STORE_CUT_NAMED; i++) {
+    for (size_t i = 0; i < cut->count && i < STORE_TRUNCATED_NAMED; i++) {
         struct finding *f =
             finding_new(mta, cut->object_ids[i], "the file of contents is too short");
 
@@ -151,7 +151,7 @@ int mta_damage_of_decoding(int error)
 
 bool mta_damage_remains(const struct mta *mta)
 {
-    for (size_t i = 0; i < STORE_CUT_NAMED; i++) {
+    for (size_t i = 0; i < STORE_TRUNCATED_NAMED; i++) {
         if (mta->damage.object_ids[i])
             return true;
     }
@@ -161,7 +161,7 @@ bool mta_damage_remains(const struct mta *mta)
 /* One that is still there is enough, which mostly is the first. */
 int mta_damage_read(struct store *reader, struct mta_damage_review *review)
 {
-    for (review->gone = 0; review->gone < STORE_CUT_NAMED; review->gone++) {
+    for (review->gone = 0; review->gone < STORE_TRUNCATED_NAMED; review->gone++) {
         const int64_t id = review->object_ids[review->gone];
         size_t got;
         const int error = id ? store_read_content(reader, id, 0, NULL, 0, &got) : X4_ENOTFOUND;

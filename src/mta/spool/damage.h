@@ -8,7 +8,7 @@
 
 /* The latest objects that were found damaged; 0: a free place. */
 struct mta_damage {
-    int64_t object_ids[STORE_CUT_NAMED];
+    int64_t object_ids[STORE_TRUNCATED_NAMED];
     unsigned next;
     bool is_in_review;
 };
@@ -35,7 +35,7 @@ void mta_damage_review(struct mta *mta);
 
 /* A review in its three steps, for who must know when it has ended. The second is for a fetch. */
 struct mta_damage_review {
-    int64_t object_ids[STORE_CUT_NAMED];
+    int64_t object_ids[STORE_TRUNCATED_NAMED];
     size_t gone; /* the first so many */
 };
 void mta_damage_begin_review(const struct mta *mta, struct mta_damage_review *out);

@@ -42,7 +42,7 @@ void mta_envelope_release(struct mta_envelope **envelope)
     if (!e || --e->users > 0)
         return;
     arena_free(&e->arena);
-    store_content_release(&e->content);
+    content_buffer_unref(&e->content);
     free(e->object);
     free(e);
 }
@@ -68,7 +68,7 @@ size_t mta_envelope_read_content(const struct mta_envelope *e, uint64_t offset, 
     struct slice part;
 
     if (e->content)
-        return store_content_read(e->content, offset, to, len);
+        return content_buffer_read(e->content, offset, to, len);
     part = slice_sub(e->object->content, (size_t)offset, len);
     if (part.len)
         memcpy(to, part.p, part.len);

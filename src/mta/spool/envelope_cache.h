@@ -10,12 +10,12 @@
 #include "store/store.h"
 
 struct mta_work;
-struct store_content;
+struct content_buffer;
 
 struct mta_envelope {
-    unsigned users;                /* rows, works, and the list while it is in it */
-    struct store_object *object;   /* a short content may be present */
-    struct store_content *content; /* a long one that has just been received, or NULL */
+    unsigned users;                 /* rows, works, and the list while it is in it */
+    struct store_object *object;    /* a short content may be present */
+    struct content_buffer *content; /* a long one that has just been received, or NULL */
     bool is_counted;
     /* if it is or was in the list: */
     struct list link;

@@ -14,7 +14,7 @@ struct mta;
 struct mta_envelope;
 struct mta_item;
 struct mta_work;
-struct store_content;
+struct content_buffer;
 
 struct mta_rows {
     struct mta *mta;
@@ -105,4 +105,4 @@ void mta_work_cache_rows(struct mta_work *work);
 /* As store_give_chunk(). While mail is being sent, and as far as there is room, the chunks of a
  * content also stay in *kept, which begins as NULL and is the caller's to release. */
 void mta_write_chunk(struct mta *mta, struct store_txn *txn, struct mta_chunk chunk,
-                     struct store_content **kept);
+                     struct content_buffer **kept);

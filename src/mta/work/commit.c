@@ -46,7 +46,7 @@ void mta_drop_chunks(struct mta *mta, int64_t object_id)
 
 void mta_log_write_failure(struct mta *mta, int error)
 {
-    if (!store_tells_of(mta->store, error))
+    if (!store_reports_as_condition(mta->store, error))
         LOG_EVENT(mta->log, mta_wall(mta),
                   error == X4_EFULL ? EVENT_STORE_FULL : EVENT_STORE_WRITE_FAILED,
                   EV_STR("store", mta->store_name), EV_STR("detail", x4_strerror(error)));

@@ -109,8 +109,8 @@ struct mta_work {
     struct mts_apdu apdu;
     struct mta_envelope *shared; /* of a queued object: owns the octets, and perhaps both */
     uint64_t content_len;
-    struct store_content *chunks; /* borrowed: all but the last of a new content, or NULL */
-    uint8_t digest[MTA_DIGEST];   /* of the APDU and its source */
+    struct content_buffer *chunks; /* borrowed: all but the last of a new content, or NULL */
+    uint8_t digest[MTA_DIGEST];    /* of the APDU and its source */
 
     /* the item that is being processed, if there is one */
     struct mta_item *replaced;

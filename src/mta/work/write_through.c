@@ -23,17 +23,17 @@ static bool mail_flows(const struct mta *mta)
 }
 
 void mta_write_chunk(struct mta *mta, struct store_txn *txn, struct mta_chunk chunk,
-                     struct store_content **kept)
+                     struct content_buffer **kept)
 {
     size_t *total = &mta->row_cache.content_octets;
 
     if (chunk.seq == 0 && !*kept && mail_flows(mta))
-        *kept = store_content_new(total);
-    if (*kept && *total < CONTENTS_OCTETS && store_content_add(*kept, chunk.seq, chunk.data)) {
+        *kept = content_buffer_new(total);
+    if (*kept && *total < CONTENTS_OCTETS && content_buffer_add(*kept, chunk.seq, chunk.data)) {
         store_lend_chunk(txn, chunk.object_id, chunk.seq, *kept);
         return;
     }
-    store_content_release(kept);
+    content_buffer_unref(kept);
     store_give_chunk(txn, chunk.object_id, chunk.seq, chunk.data);
 }
 
@@ -79,7 +79,7 @@ static void see_chunk(void *ctx, int64_t object_id, uint32_t seq, struct slice d
 /* An earlier decision upon the same reception may have added the last chunk. */
 static void attach_content(const struct keeping *k, struct mta_envelope *e)
 {
-    struct store_content *content = k->work->chunks;
+    struct content_buffer *content = k->work->chunks;
     struct buf last;
 
     if (!content || e->object->id != k->work->object_id)
@@ -87,10 +87,10 @@ static void attach_content(const struct keeping *k, struct mta_envelope *e)
     buf_init(&last, LIMIT_CHUNK);
     buf_slice(&last, k->last_chunk);
     if (!last.error)
-        (void)store_content_add(content, k->last_seq, &last);
+        (void)content_buffer_add(content, k->last_seq, &last);
     buf_free(&last);
-    if (store_content_len(content) == e->object->content_len)
-        e->content = store_content_use(content);
+    if (content_buffer_len(content) == e->object->content_len)
+        e->content = content_buffer_ref(content);
 }
 
 static struct mta_envelope *envelope_for(struct keeping *k, int64_t object_id)

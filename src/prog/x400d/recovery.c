@@ -52,7 +52,7 @@ struct portion {
     size_t count;
 };
 
-static bool take_object(void *portion, const struct store_kept *kept)
+static bool take_object(void *portion, const struct store_object_summary *kept)
 {
     struct portion *p = portion;
     struct examined *e = &p->objects[p->count];

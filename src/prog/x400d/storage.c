@@ -74,7 +74,7 @@ static void on_fault(void *ctx, int error, const char *text)
 {
     struct daemon *d = ctx;
 
-    if (d->store && store_tells_of(d->store, error))
+    if (d->store && store_reports_as_condition(d->store, error))
         return;
     LOG_EVENT(d->log, wall(d), error == X4_EFULL ? EVENT_STORE_FULL : EVENT_STORE_WRITE_FAILED,
               EV_STR("store", d->storage.name), EV_STR("detail", text ? text : x4_strerror(error)));

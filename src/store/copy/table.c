@@ -137,7 +137,7 @@ static bool take_object(void *ctx, const struct store_row *row)
     return end_row(w);
 }
 
-static bool note_object(void *ctx, const struct store_kept *kept)
+static bool note_object(void *ctx, const struct store_object_summary *kept)
 {
     struct walker *w = ctx;
 

@@ -54,7 +54,7 @@ int contents_open(struct contents *c, const struct store_files *files, const cha
         c->path = NULL;
         return out_of_memory(c);
     }
-    if (make && !(c->summer = summer_new()))
+    if (make && !(c->checksummer = checksummer_new()))
         return out_of_memory(c);
     rc = files->open(files->ctx, c->path, make);
     if (rc == -ENOENT && !make)
@@ -86,7 +86,7 @@ void contents_close(struct contents *c)
         free_reception(LIST_ITEM(c->receptions.next, struct reception, link));
     if (c->files && c->file >= 0)
         c->files->close(c->files->ctx, c->file);
-    summer_free(&c->summer);
+    checksummer_free(&c->checksummer);
     free(c->path);
     free(c->used);
     free(c->undos);
@@ -325,7 +325,7 @@ int contents_put(struct contents *c, int64_t object_id, uint32_t seq, struct sli
 {
     struct reception *r = seq < CONTENTS_BLOCKS_MAX ? reception_of(c, object_id) : NULL;
     const bool follows = r && seq > 0 && seq <= r->count && r->places[seq - 1].len > 0;
-    struct place place = {.len = (uint32_t)data.len, .sum = sum_of(c->summer, data)};
+    struct place place = {.len = (uint32_t)data.len, .sum = checksum_of(c->checksummer, data)};
     int rc;
 
     if (!r)
@@ -415,7 +415,7 @@ void contents_restore_sums(struct contents *c, int64_t object_id, struct slice s
     struct reception *r = find(c, object_id);
 
     for (uint32_t seq = 0; r && seq < r->count; seq++)
-        r->places[seq].sum = sum_at(sums, seq);
+        r->places[seq].sum = checksum_at(sums, seq);
 }
 
 void contents_sums(const struct contents *c, int64_t object_id, struct buf *sums)
@@ -423,7 +423,7 @@ void contents_sums(const struct contents *c, int64_t object_id, struct buf *sums
     const struct reception *r = find(c, object_id);
 
     for (uint32_t seq = 0; r && seq < r->count && r->places[seq].len > 0; seq++)
-        sum_append(sums, r->places[seq].sum);
+        checksum_append(sums, r->places[seq].sum);
 }
 
 int contents_adopt(struct contents *c, int64_t object_id, struct buf *blocks, uint64_t *len)

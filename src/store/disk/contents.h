@@ -22,7 +22,7 @@ enum {
     CONTENTS_TEXT = 256,
     CONTENTS_NUMBER = 4, /* octets of a block's number in the database */
     CONTENTS_BLOCKS_OCTETS = CONTENTS_BLOCKS_MAX * CONTENTS_NUMBER,
-    CONTENTS_SUMS_OCTETS = CONTENTS_BLOCKS_MAX * SUM_OCTETS,
+    CONTENTS_SUMS_OCTETS = CONTENTS_BLOCKS_MAX * CHECKSUM_OCTETS,
 };
 
 /* A chunk's place; len 0: there is none. */
@@ -56,9 +56,9 @@ struct contents {
     const struct store_files *files;
     int file; /* < 0: none */
     char *path;
-    struct summer *summer;    /* the writer's */
-    char text[CONTENTS_TEXT]; /* of the last error */
-    uint64_t *used;           /* a bit for each block */
+    struct checksummer *checksummer; /* the writer's */
+    char text[CONTENTS_TEXT];        /* of the last error */
+    uint64_t *used;                  /* a bit for each block */
     uint32_t words;
     uint32_t lowest;  /* no word before this has a free block */
     uint32_t in_use;  /* blocks */

@@ -11,8 +11,8 @@
 #include <unistd.h>
 
 enum {
-    WATCHER_PATIENCE_MS = 3000,
-    KEEPER_PATIENCE_MS = 60 * 60 * 1000,
+    WATCHER_TIMEOUT_MS = 3000,
+    MAINTENANCE_TIMEOUT_MS = 60 * 60 * 1000,
     READER_STOPPING_MS = 1000,
     OWN_CONNECTIONS = 2, /* of those that check_unused() counts */
 };
@@ -25,42 +25,42 @@ void pg_wake_caller(const struct engine_pg *e)
         e->wake(e->wake_ctx);
 }
 
-void pg_ring(const struct pg_thread *thread)
+void pg_wake_thread(const struct pg_thread *thread)
 {
-    (void)eventfd_write(thread->bell, 1);
+    (void)eventfd_write(thread->wakeup_fd, 1);
 }
 
 void pg_sleep(struct pg_thread *thread, int ms)
 {
-    struct pollfd fds[] = {{thread->bell, POLLIN, 0}, {PQsocket(thread->line.conn), POLLIN, 0}};
+    struct pollfd fds[] = {{thread->wakeup_fd, POLLIN, 0}, {PQsocket(thread->conn.pq), POLLIN, 0}};
     eventfd_t rings;
 
     if (poll(fds, 2, ms) <= 0)
         return;
     if (fds[0].revents)
-        (void)eventfd_read(thread->bell, &rings);
+        (void)eventfd_read(thread->wakeup_fd, &rings);
     if (fds[1].revents)
-        (void)pg_receive(&thread->line);
+        (void)pg_receive(&thread->conn);
 }
 
 /* ---- opening and closing --------------------------------------------------------------------- */
 
 static bool start_thread(struct engine_pg *e, struct pg_thread *thread, void *(*run)(void *))
 {
-    thread->bell = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-    thread->started = thread->bell >= 0 && pthread_create(&thread->id, NULL, run, e) == 0;
+    thread->wakeup_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+    thread->started = thread->wakeup_fd >= 0 && pthread_create(&thread->id, NULL, run, e) == 0;
     return thread->started;
 }
 
 static void end_thread(struct pg_thread *thread)
 {
     if (thread->started) {
-        pg_ring(thread);
+        pg_wake_thread(thread);
         pthread_join(thread->id, NULL);
     }
-    if (thread->bell >= 0)
-        close(thread->bell);
-    pg_close(&thread->line);
+    if (thread->wakeup_fd >= 0)
+        close(thread->wakeup_fd);
+    pg_close(&thread->conn);
 }
 
 static void engine_close(struct engine **engine)
@@ -71,16 +71,16 @@ static void engine_close(struct engine **engine)
         pg_leave(e);
     e->stop = true;
     end_thread(&e->watcher);
-    end_thread(&e->keeper);
+    end_thread(&e->maintenance);
     pg_close_history(e);
-    pg_close(&e->writer.line);
-    pg_close(&e->bulk.line);
-    pg_close(&e->reader.line);
+    pg_close(&e->writer.conn);
+    pg_close(&e->bulk.conn);
+    pg_close(&e->reader.conn);
     pg_close_window(&e->reader.window);
     pg_group_clear(&e->writer.group);
-    summer_free(&e->writer.group.summer);
-    summer_free(&e->bulk.group.summer);
-    summer_free(&e->reader.summer);
+    checksummer_free(&e->writer.group.checksummer);
+    checksummer_free(&e->bulk.group.checksummer);
+    checksummer_free(&e->reader.checksummer);
     buf_free(&e->writer.notification);
     buf_free(&e->exchange.to_send);
     buf_free(&e->exchange.notified);
@@ -92,20 +92,20 @@ static void engine_close(struct engine **engine)
     *engine = NULL;
 }
 
-static void init_lines(struct engine_pg *e, const struct store_params *params)
+static void init_connections(struct engine_pg *e, const struct store_params *params)
 {
-    pg_assign(e->node, params->parent ? (enum pg_role)(PG_FIRST_LANE + params->lane) : PG_READER,
-              &e->reader.line);
-    pg_assign(e, PG_WRITER, &e->writer.line);
-    pg_assign(e, PG_BULK, &e->bulk.line);
-    pg_assign(e, PG_WATCHER, &e->watcher.line);
-    pg_assign(e, PG_KEEPER, &e->keeper.line);
-    e->writer.line.patience_ms = e->reader.line.patience_ms = PG_PATIENCE_MS;
-    e->watcher.line.patience_ms = WATCHER_PATIENCE_MS;
-    e->keeper.line.patience_ms = KEEPER_PATIENCE_MS;
-    e->watcher.line.stop = e->keeper.line.stop = &e->stop;
-    e->reader.line.stop = &e->node->stop_reading;
-    e->reader.line.stopping_ms = READER_STOPPING_MS;
+    pg_set_role(e->node, params->parent ? (enum pg_role)(PG_FIRST_LANE + params->lane) : PG_READER,
+                &e->reader.conn);
+    pg_set_role(e, PG_WRITER, &e->writer.conn);
+    pg_set_role(e, PG_BULK, &e->bulk.conn);
+    pg_set_role(e, PG_WATCHER, &e->watcher.conn);
+    pg_set_role(e, PG_MAINTENANCE, &e->maintenance.conn);
+    e->writer.conn.timeout_ms = e->reader.conn.timeout_ms = PG_TIMEOUT_MS;
+    e->watcher.conn.timeout_ms = WATCHER_TIMEOUT_MS;
+    e->maintenance.conn.timeout_ms = MAINTENANCE_TIMEOUT_MS;
+    e->watcher.conn.stop = e->maintenance.conn.stop = &e->stop;
+    e->reader.conn.stop = &e->node->stop_reading;
+    e->reader.conn.stopping_ms = READER_STOPPING_MS;
 }
 
 static int name_site(struct engine_pg *e)
@@ -134,40 +134,40 @@ static void init(struct engine_pg *e, const struct store_params *params)
     e->wake_ctx = params->wake_ctx;
     if (params->database)
         e->params = *params->database;
-    init_lines(e, params);
-    e->watcher.bell = e->keeper.bell = e->history_file.fd = -1;
+    init_connections(e, params);
+    e->watcher.wakeup_fd = e->maintenance.wakeup_fd = e->history_file.fd = -1;
     pg_group_clear(&e->writer.group);
-    e->writer.group.summer = summer_new();
-    e->bulk.group.summer = summer_new();
-    e->reader.summer = summer_new();
+    e->writer.group.checksummer = checksummer_new();
+    e->bulk.group.checksummer = checksummer_new();
+    e->reader.checksummer = checksummer_new();
     buf_init(&e->writer.notification, PG_NOTIFICATIONS_MAX);
     buf_init(&e->exchange.to_send, PG_NOTIFICATIONS_MAX);
     buf_init(&e->exchange.notified, PG_NOTIFICATIONS_MAX);
     pthread_mutex_init(&e->exchange.lock, NULL);
 }
 
-static int told(int rc, const struct pg_line *line, char *text)
+static int told(int rc, const struct pg_connection *conn, char *text)
 {
     if (rc)
-        memcpy(text, line->text, ENGINE_TEXT);
+        memcpy(text, conn->text, ENGINE_TEXT);
     return rc;
 }
 
 /* By the connections, because the nodes in a restored dump seem to live. */
-static int check_unused(struct pg_line *line, int64_t own)
+static int check_unused(struct pg_connection *conn, int64_t own)
 {
     static const struct pg_statement count = {
         "", "SELECT COUNT(*) FROM pg_stat_activity WHERE datname = current_database()"
             " AND application_name ~ ('^' || " PG_SITE " || ' (writer|watcher) ')"};
-    int64_t lines;
-    const int rc = pg_run_int(line, &count, NULL, &lines);
+    int64_t connections;
+    const int rc = pg_run_int(conn, &count, NULL, &connections);
 
-    return rc || lines <= own ? rc : pg_fail(line, X4_EBUSY, "a node is using this database");
+    return rc || connections <= own ? rc : pg_fail(conn, X4_EBUSY, "a node is using this database");
 }
 
 /* Tables are made, and rolled back. A pooler that shares sessions shows it when a second
  * connection has used ours. version: of the tables, or 0. */
-static int rehearse_start(struct engine_pg *e, struct pg_line *line, int64_t version)
+static int check_start_is_possible(struct engine_pg *e, struct pg_connection *conn, int64_t version)
 {
     static const struct pg_statement allowed = {
         "", "SELECT LEAST(NULLIF(rolconnlimit, -1), NULLIF(datconnlimit, -1), 1000)"
@@ -175,53 +175,53 @@ static int rehearse_start(struct engine_pg *e, struct pg_line *line, int64_t ver
             " WHERE rolname = session_user AND NOT rolsuper AND datname = current_database()"};
     const int needed = PG_ROLES - 1; /* while it serves */
     int64_t connections;
-    int rc = pg_run_int(line, &allowed, NULL, &connections);
+    int rc = pg_run_int(conn, &allowed, NULL, &connections);
 
     if (!rc && connections && connections < needed) {
-        snprintf(line->text, sizeof(line->text),
+        snprintf(conn->text, sizeof(conn->text),
                  "the CONNECTION LIMIT of the role or the database is %d; each node needs %d",
                  (int)connections, needed);
         return X4_EDENIED;
     }
-    if (!rc && line->behind_pooler && pg_connect(&e->keeper.line))
-        return pg_fail(line, X4_ELOST, e->keeper.line.text);
+    if (!rc && conn->behind_pooler && pg_connect(&e->maintenance.conn))
+        return pg_fail(conn, X4_ELOST, e->maintenance.conn.text);
     if (!rc)
-        rc = pg_check_health(e, line);
-    return rc || version ? rc : pg_rehearse_tables(line, &pg_schema);
+        rc = pg_check_health(e, conn);
+    return rc || version ? rc : pg_try_creating_tables(conn, &pg_schema);
 }
 
 static int open_for_reading(struct engine_pg *e, char *text)
 {
-    struct pg_line *line = &e->reader.line;
+    struct pg_connection *conn = &e->reader.conn;
     int64_t version = 0;
-    int rc = pg_connect(line);
+    int rc = pg_connect(conn);
     int trouble;
 
     if (!rc && e->params.must_be_unused)
-        rc = check_unused(line, 0);
-    rc = told(rc ? rc : pg_check_schema(line, &pg_schema, &version), line, text);
+        rc = check_unused(conn, 0);
+    rc = told(rc ? rc : pg_check_schema(conn, &pg_schema, &version), conn, text);
     if (!e->params.must_allow_start || (rc && rc != X4_ENOTFOUND))
         return rc;
-    trouble = told(rehearse_start(e, line, version), line, text);
+    trouble = told(check_start_is_possible(e, conn, version), conn, text);
     return trouble ? trouble : rc;
 }
 
 /* Silence or a lock may only be the effect of a missing standby, which is then named instead. */
 static int join(struct engine_pg *e, char *text)
 {
-    struct pg_line *line = &e->writer.line;
+    struct pg_connection *conn = &e->writer.conn;
     char cause[ENGINE_TEXT / 2];
-    int rc = pg_check_last_start(e, line);
+    int rc = pg_check_last_start(e, conn);
 
-    rc = told(rc ? rc : pg_join(line, &pg_schema, e->name, &e->base.epoch), line, text);
-    e->writer.knows_server = !rc;
+    rc = told(rc ? rc : pg_join(conn, &pg_schema, e->name, &e->base.epoch), conn, text);
+    e->writer.tables_checked = !rc;
     if (!rc) {
         pg_save_history(e);
-        rc = told(pg_repair_sequences(line, &e->writer.least_count), line, text);
+        rc = told(pg_repair_sequences(conn, &e->writer.counter_floor), conn, text);
     }
     if (!rc)
-        rc = told(pg_find_unacknowledged_loss(e, line), line, text);
-    if ((rc == X4_ELOST || rc == X4_ETIMEOUT) && pg_check_health(e, &e->watcher.line) == X4_OK &&
+        rc = told(pg_find_unacknowledged_loss(e, conn), conn, text);
+    if ((rc == X4_ELOST || rc == X4_ETIMEOUT) && pg_check_health(e, &e->watcher.conn) == X4_OK &&
         pg_condition(&e->base, DATABASE_AWAITS_STANDBY, cause, sizeof(cause)))
         snprintf(text, ENGINE_TEXT, "commits wait for the database's standby: %s", cause);
     return rc;
@@ -230,24 +230,26 @@ static int join(struct engine_pg *e, char *text)
 /* Joins last, because from then on the others expect a beat. */
 static int open_for_writing(struct engine_pg *e, char *text)
 {
-    struct pg_line *watcher = &e->watcher.line;
-    struct pg_line *writer = &e->writer.line;
+    struct pg_connection *watcher = &e->watcher.conn;
+    struct pg_connection *writer = &e->writer.conn;
     int rc = told(pg_connect(writer), writer, text);
 
     if (!rc) {
-        pg_lead(e, &writer->server); /* joining checks the tables before the others use them */
+        pg_publish_server(
+            e, &writer->server); /* joining checks the tables before the others use them */
         rc = told(pg_listen(e), watcher, text);
     }
     if (!rc)
         rc = told(pg_check_health(e, watcher), watcher, text);
     if (!rc)
-        rc = told(pg_connect(&e->reader.line), &e->reader.line, text);
+        rc = told(pg_connect(&e->reader.conn), &e->reader.conn, text);
     e->reader.used_ms = clock_ms();
     if (!rc)
         rc = join(e, text);
     if (!rc && e->params.must_be_unused) /* a node that joins from now on gets a later epoch */
         rc = told(check_unused(writer, OWN_CONNECTIONS), writer, text);
-    if (!rc && !(start_thread(e, &e->watcher, pg_watch) && start_thread(e, &e->keeper, pg_keep)))
+    if (!rc && !(start_thread(e, &e->watcher, pg_watcher_main) &&
+                 start_thread(e, &e->maintenance, pg_maintenance_main)))
         rc = X4_ENOMEM;
     return rc;
 }
@@ -265,8 +267,8 @@ static int engine_open(const struct store_params *params, struct engine **out, c
         return X4_ENOMEM;
     init(e, params);
     *out = &e->base;
-    if (!e->address || !e->name || !e->writer.group.summer || !e->bulk.group.summer ||
-        !e->reader.summer || name_site(e))
+    if (!e->address || !e->name || !e->writer.group.checksummer || !e->bulk.group.checksummer ||
+        !e->reader.checksummer || name_site(e))
         rc = X4_ENOMEM;
     else if (!params->parent) /* a reading thread connects when it reads */
         rc = e->read_only ? open_for_reading(e, text) : open_for_writing(e, text);
@@ -286,7 +288,7 @@ static int engine_recover(struct engine *engine)
 
 static const char *engine_text(const struct engine *engine)
 {
-    return ((const struct engine_pg *)engine)->writer.line.text;
+    return ((const struct engine_pg *)engine)->writer.conn.text;
 }
 
 static int64_t used_space(struct engine *engine)
@@ -305,8 +307,8 @@ static void set_upkeep(struct engine *engine, bool ours)
 }
 
 static const struct engine_shared_ops shared_ops = {
-    .settle_line = pg_settle_line,
-    .blame = pg_blame,
+    .reconnect = pg_reconnect_writer,
+    .find_culprits = pg_find_culprits,
     .bulk = pg_bulk,
     .ask_poll = pg_ask_poll,
     .deliver_results = pg_deliver_results,

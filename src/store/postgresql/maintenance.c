@@ -17,7 +17,7 @@ enum {
 };
 
 /* A living node loses nothing by it: it settles its line and goes on. */
-int pg_end_stalled(struct pg_line *line)
+int pg_end_stalled(struct pg_connection *conn)
 {
     static const struct pg_statement end = {
         "", "SELECT pg_terminate_backend(pid) FROM pg_stat_activity"
@@ -27,7 +27,7 @@ int pg_end_stalled(struct pg_line *line)
             " AND (wait_event = 'ClientRead' AND xact_start IS NOT NULL"
             "  OR wait_event = 'ClientWrite' AND application_name !~ '^[^ ]+ reader ')"};
 
-    return pg_run(line, &end, NULL, NULL);
+    return pg_run(conn, &end, NULL, NULL);
 }
 
 /* ---- space ----------------------------------------------------------------------------------- */
@@ -64,7 +64,7 @@ static int measure_reusable(struct engine_pg *e, int64_t *next_ms)
 
     if (began < *next_ms)
         return X4_OK;
-    rc = pg_run_int(&e->keeper.line, &measure, NULL, &octets);
+    rc = pg_run_int(&e->maintenance.conn, &measure, NULL, &octets);
     if (rc)
         return rc;
     e->reusable = octets;
@@ -73,15 +73,15 @@ static int measure_reusable(struct engine_pg *e, int64_t *next_ms)
 }
 
 /* Commits go on succeeding on a full disk while they fit into free pages, so they prove nothing. */
-static void try_for_room(struct engine_pg *e)
+static void probe_for_space(struct engine_pg *e)
 {
-    struct pg_line *line = &e->keeper.line;
+    struct pg_connection *conn = &e->maintenance.conn;
 
     pg_send_once(
-        line,
+        conn,
         "CREATE UNLOGGED TABLE room AS SELECT repeat('x', 1024) FROM generate_series(1, 2048)");
-    pg_send_once(line, "DROP TABLE room");
-    if (pg_commit(line, NULL) == X4_OK)
+    pg_send_once(conn, "DROP TABLE room");
+    if (pg_commit(conn, NULL) == X4_OK)
         pg_set_condition(e, DATABASE_FULL, NULL);
 }
 
@@ -103,7 +103,7 @@ static int remove_doomed(struct engine_pg *e, struct pg_lookback *lookback, int6
     int rc;
 
     do
-        rc = pg_run_int(&e->keeper.line, &remove,
+        rc = pg_run_int(&e->maintenance.conn, &remove,
                         PG_VALUES({DOOMED_PORTION}, {pg_lookback(lookback, clock_ms())}), more);
     while (*more && clock_ms() < until);
     return rc;
@@ -132,7 +132,8 @@ static int sweep_sums(struct engine_pg *e, struct sums_sweep *sweep)
 
     if (clock_ms() < sweep->next_ms)
         return X4_OK;
-    rc = pg_run_int(&e->keeper.line, &remove, PG_VALUES({sweep->after}, {SUMS_PORTION}), &last);
+    rc =
+        pg_run_int(&e->maintenance.conn, &remove, PG_VALUES({sweep->after}, {SUMS_PORTION}), &last);
     if (!rc)
         *sweep = (struct sums_sweep){last, last ? 0 : clock_ms() + SUMS_SWEEP_MS};
     return rc;
@@ -153,10 +154,10 @@ static int vacuum(struct engine_pg *e, int64_t *last_horizon)
              " AND pg_stat_get_dead_tuples(oid) + pg_stat_get_dead_tuples(reltoastrelid) > $1"
              " + (pg_stat_get_live_tuples(oid) + pg_stat_get_live_tuples(reltoastrelid)) / 10"};
     enum { DEAD_ROWS = 10000, DEAD_ROWS_TIGHT = 200 };
-    struct pg_line *line = &e->keeper.line;
+    struct pg_connection *conn = &e->maintenance.conn;
     const bool tight = is_tight(e) || pg_condition(&e->base, DATABASE_FULL, NULL, 0);
     PGresult *rows;
-    int rc = pg_run(line, &due, PG_VALUES({tight ? DEAD_ROWS_TIGHT : DEAD_ROWS}), &rows);
+    int rc = pg_run(conn, &due, PG_VALUES({tight ? DEAD_ROWS_TIGHT : DEAD_ROWS}), &rows);
     struct pg_row row = {.rows = rows};
     const struct slice tables = pg_octets(&row);
     const int64_t horizon = pg_int(&row);
@@ -165,8 +166,8 @@ static int vacuum(struct engine_pg *e, int64_t *last_horizon)
     if (tables.len && horizon != *last_horizon) {
         snprintf(sql, sizeof(sql), "VACUUM (SKIP_LOCKED, TRUNCATE %d) %.*s", tight,
                  SLICE_ARG(tables));
-        pg_send_once(line, sql);
-        rc = pg_commit(line, NULL);
+        pg_send_once(conn, sql);
+        rc = pg_commit(conn, NULL);
         *last_horizon = rc ? 0 : horizon;
     }
     PQclear(rows);
@@ -175,17 +176,17 @@ static int vacuum(struct engine_pg *e, int64_t *last_horizon)
 
 /* ---- the thread ------------------------------------------------------------------------------ */
 
-static int open_line(struct engine_pg *e)
+static int open_connection(struct engine_pg *e)
 {
-    struct pg_line *line = &e->keeper.line;
+    struct pg_connection *conn = &e->maintenance.conn;
 
-    pg_close_if_astray(line);
-    if (line->conn)
+    pg_close_if_wrong_server(conn);
+    if (conn->pq)
         return X4_OK;
-    if (pg_connect(line))
+    if (pg_connect(conn))
         return X4_ELOST;
-    pg_send_once(line, "SET synchronous_commit = off");
-    return pg_commit(line, NULL);
+    pg_send_once(conn, "SET synchronous_commit = off");
+    return pg_commit(conn, NULL);
 }
 
 /* What a round leaves for the next. */
@@ -195,27 +196,27 @@ struct progress {
     int64_t vacuum_horizon;
 };
 
-static int keep_up(struct engine_pg *e, struct progress *progress, int64_t *more)
+static int run_round(struct engine_pg *e, struct progress *progress, int64_t *more)
 {
     int rc = remove_doomed(e, &progress->doomed, more);
 
     if (!rc)
-        rc = pg_repair_sequences(&e->keeper.line, NULL);
+        rc = pg_repair_sequences(&e->maintenance.conn, NULL);
     if (!rc)
         rc = sweep_sums(e, &progress->sweep);
     if (!rc)
         rc = vacuum(e, &progress->vacuum_horizon);
     if (!rc)
-        rc = pg_widen_key_of_nodes(&e->keeper.line);
+        rc = pg_widen_key_of_nodes(&e->maintenance.conn);
     if (!rc)
-        rc = pg_upgrade(&e->keeper.line, &pg_schema);
+        rc = pg_upgrade(&e->maintenance.conn, &pg_schema);
     /* Under an old snapshot, the way to the oldest item leads over all that were sent since. */
     if (!rc && !pg_condition(&e->base, DATABASE_OLD_SNAPSHOT, NULL, 0))
-        rc = pg_record_evidence(&e->keeper.line);
+        rc = pg_record_evidence(&e->maintenance.conn);
     return rc;
 }
 
-static bool has_told_cause(struct engine_pg *e)
+static bool has_reported_cause(struct engine_pg *e)
 {
     for (enum database_condition c = 0; c < DATABASE_FIRST_WARNING; c++) {
         if (pg_condition(&e->base, c, NULL, 0))
@@ -224,7 +225,7 @@ static bool has_told_cause(struct engine_pg *e)
     return false;
 }
 
-void *pg_keep(void *engine)
+void *pg_maintenance_main(void *engine)
 {
     struct engine_pg *e = engine;
     struct progress progress = {.vacuum_horizon = 0};
@@ -232,27 +233,28 @@ void *pg_keep(void *engine)
     int64_t more = false;
     unsigned failures = 0;
 
-    for (pg_sleep(&e->keeper, ROUND_MS); !e->stop; pg_sleep(&e->keeper, more ? 0 : ROUND_MS)) {
+    for (pg_sleep(&e->maintenance, ROUND_MS); !e->stop;
+         pg_sleep(&e->maintenance, more ? 0 : ROUND_MS)) {
         const bool ours = e->upkeep;
         const bool tight = is_tight(e);
         const bool full = pg_condition(&e->base, DATABASE_FULL, NULL, 0);
         const bool has_work = ours || tight || full;
-        int rc = has_work ? open_line(e) : X4_OK;
+        int rc = has_work ? open_connection(e) : X4_OK;
 
         more = false;
         if (!rc && full)
-            try_for_room(e);
+            probe_for_space(e);
         if (!rc && tight)
             rc = measure_reusable(e, &measure_ms);
         if (!tight)
             e->reusable = 0;
         if (!rc && ours)
-            rc = keep_up(e, &progress, &more);
-        failures = rc && !has_told_cause(e) ? failures + 1 : 0;
+            rc = run_round(e, &progress, &more);
+        failures = rc && !has_reported_cause(e) ? failures + 1 : 0;
         if (!rc || failures == FAILURES_TOLD)
-            pg_set_condition(e, DATABASE_UNKEPT, rc ? e->keeper.line.text : NULL);
+            pg_set_condition(e, DATABASE_UNKEPT, rc ? e->maintenance.conn.text : NULL);
         if (!has_work)
-            pg_close(&e->keeper.line);
+            pg_close(&e->maintenance.conn);
     }
     return NULL;
 }

@@ -60,7 +60,7 @@ void pg_notify(struct engine_pg *e, const struct buf *notification)
     if (count == 0)
         return;
     put_notifications(e, &e->exchange.to_send, first, count * sizeof(*first));
-    pg_ring(&e->watcher);
+    pg_wake_thread(&e->watcher);
 }
 
 /* A payload is hexadecimal numbers: the teller's epoch, then kind, id and about of each.
@@ -81,9 +81,9 @@ static bool send_notifications(struct engine_pg *e)
             len += snprintf(text + len, ONE_NOTIFICATION_MAX, " %x %" PRIx64 " %" PRIx64,
                             (unsigned)notification[i].kind, (uint64_t)notification[i].id,
                             (uint64_t)notification[i].about);
-        pg_send(&e->watcher.line, &notify, PG_VALUES({.b = slice_str(text)}));
+        pg_send(&e->watcher.conn, &notify, PG_VALUES({.b = slice_str(text)}));
     }
-    if (count && pg_commit(&e->watcher.line, NULL))
+    if (count && pg_commit(&e->watcher.conn, NULL))
         put_notifications(e, &e->exchange.to_send, notification, count * sizeof(*notification));
     buf_free(&list);
     return count > 0;
@@ -131,7 +131,7 @@ static void receive_notifications(struct engine_pg *e)
 {
     PGnotify *notify;
 
-    while ((notify = PQnotifies(e->watcher.line.conn)) != NULL) {
+    while ((notify = PQnotifies(e->watcher.conn.pq)) != NULL) {
         parse_payload(e, notify->extra);
         PQfreemem(notify);
     }
@@ -141,17 +141,17 @@ static void receive_notifications(struct engine_pg *e)
 
 int pg_listen(struct engine_pg *e)
 {
-    struct pg_line *line = &e->watcher.line;
+    struct pg_connection *conn = &e->watcher.conn;
     char listen[sizeof(e->site) + 16];
 
-    if (pg_connect(line))
+    if (pg_connect(conn))
         return X4_ELOST;
     snprintf(listen, sizeof(listen), "LISTEN \"%s\"", e->site);
-    pg_send_once(line, "SET synchronous_commit = off");
-    pg_send_once(line, listen);
-    if (pg_commit(line, NULL))
-        pg_close(line);
-    return line->conn ? X4_OK : X4_ELOST;
+    pg_send_once(conn, "SET synchronous_commit = off");
+    pg_send_once(conn, listen);
+    if (pg_commit(conn, NULL))
+        pg_close(conn);
+    return conn->pq ? X4_OK : X4_ELOST;
 }
 
 static void listen_again(struct engine_pg *e)
@@ -183,11 +183,11 @@ static void run_poll(struct engine_pg *e)
     const int64_t heartbeat = e->writer.heartbeat;
     PGresult *rows;
 
-    if (pg_run(&e->watcher.line, &pg_poll_cluster, PG_VALUES({e->base.epoch}), &rows) == X4_OK &&
+    if (pg_run(&e->watcher.conn, &pg_poll_cluster, PG_VALUES({e->base.epoch}), &rows) == X4_OK &&
         lacks_heartbeat(e, rows, heartbeat)) {
         pg_set_condition(e, DATABASE_WRONG_SERVER,
                          "the server that answers lacks this node's last heartbeat");
-        pg_close(&e->watcher.line);
+        pg_close(&e->watcher.conn);
         PQclear(rows);
         rows = NULL;
     }
@@ -209,7 +209,7 @@ static bool is_due(int64_t *last_ms, int period_ms)
     return true;
 }
 
-void *pg_watch(void *engine)
+void *pg_watcher_main(void *engine)
 {
     struct engine_pg *e = engine;
     int64_t checked_ms = clock_ms();
@@ -222,10 +222,10 @@ void *pg_watch(void *engine)
         /* A look that was asked for while the line was lost must not count as answered. */
         if (atomic_exchange(&e->wants_poll, false))
             run_poll(e);
-        pg_close_if_astray(&e->watcher.line);
-        if (!e->watcher.line.conn && is_due(&mended_ms, RETRY_MS))
+        pg_close_if_wrong_server(&e->watcher.conn);
+        if (!e->watcher.conn.pq && is_due(&mended_ms, RETRY_MS))
             listen_again(e);
-        if (e->watcher.line.conn)
+        if (e->watcher.conn.pq)
             sleep_ms = send_notifications_if_due(e, &notify_ms);
         if (is_due(&checked_ms, HEALTH_MS))
             pg_review_conditions(e);
@@ -245,9 +245,9 @@ void pg_ask_poll(struct engine *engine)
     struct engine_pg *e = pg_of(engine);
 
     if (e->threaded && clock_ms() - e->reader.used_ms > IDLE_READER_MS)
-        pg_close(&e->reader.line);
+        pg_close(&e->reader.conn);
     e->wants_poll = true;
-    pg_ring(&e->watcher);
+    pg_wake_thread(&e->watcher);
 }
 
 static void pass_poll(struct pg_exchange *x, const struct store_listener *to)
@@ -278,7 +278,7 @@ void pg_deliver_results(struct engine *engine, const struct store_listener *to)
     size_t count;
     const struct store_notification *notification = notifications_of(&list, &count);
 
-    pg_pass_conditions(e);
+    pg_report_conditions(e);
     pass_poll(&e->exchange, to);
     if (count)
         to->notified(to->ctx, notification, count);

@@ -17,8 +17,8 @@ static struct query about(struct conn *c, enum sql_id id, const char *topic, int
 
 static void begin_sums(struct buf *sums, uint64_t of_envelope)
 {
-    buf_init(sums, SUM_OCTETS + CONTENTS_SUMS_OCTETS + SUM_OCTETS);
-    sum_append(sums, of_envelope);
+    buf_init(sums, CHECKSUM_OCTETS + CONTENTS_SUMS_OCTETS + CHECKSUM_OCTETS);
+    checksum_append(sums, of_envelope);
 }
 
 /* Of a note that exists, SQL_PUT_SUMS replaces only the chunks' sums, and SQL_PUT_ENVELOPE_SUM only
@@ -42,10 +42,10 @@ int sums_put(struct engine_sqlite *e, const char *topic, int64_t object_id, stru
 {
     struct buf sums;
 
-    begin_sums(&sums, SUM_UNKNOWN);
+    begin_sums(&sums, CHECKSUM_UNKNOWN);
     contents_sums(&e->contents, object_id, &sums);
     if (in_row.len)
-        sum_append(&sums, sum_of(e->contents.summer, in_row));
+        checksum_append(&sums, checksum_of(e->contents.checksummer, in_row));
     return store_sums(&e->writer, SQL_PUT_SUMS, topic, object_id, &sums);
 }
 
@@ -53,9 +53,9 @@ int sums_put_object(struct engine_sqlite *e, const struct store_object *object)
 {
     struct buf sums;
 
-    begin_sums(&sums, sum_of_envelope(e->contents.summer, object));
+    begin_sums(&sums, checksum_of_envelope(e->contents.checksummer, object));
     if (object->content.len)
-        sum_append(&sums, sum_of(e->contents.summer, object->content));
+        checksum_append(&sums, checksum_of(e->contents.checksummer, object->content));
     return store_sums(&e->writer, SQL_PUT_ENVELOPE_SUM, SQL_OBJECT_SUMS, object->id, &sums);
 }
 
@@ -77,15 +77,15 @@ int sums_delete(struct engine_sqlite *e, const char *topic, int64_t object_id)
 
 /* ---- opening --------------------------------------------------------------------------------- */
 
-struct laid_content {
+struct placed_content {
     const char *topic;
     int64_t object_id;
     uint64_t len;
     struct slice blocks;
 };
 
-/* Chunks without a sum get SUM_CUT if they do not lie within a file of that size. */
-static int mark_cut(struct conn *c, const struct laid_content *content, int64_t size)
+/* Chunks without a sum get CHECKSUM_TRUNCATED if they do not lie within a file of that size. */
+static int mark_cut(struct conn *c, const struct placed_content *content, int64_t size)
 {
     struct query q = about(c, SQL_GET_SUMS, content->topic, content->object_id);
     const struct slice known = query_row(&q) ? query_get(&q, 0) : SLICE_NONE;
@@ -94,16 +94,16 @@ static int mark_cut(struct conn *c, const struct laid_content *content, int64_t 
     uint64_t i = 0;
     int rc;
 
-    begin_sums(&sums, SUM_UNKNOWN);
+    begin_sums(&sums, CHECKSUM_UNKNOWN);
     for (; (place = contents_place(content->blocks, content->len, i)).len > 0; i++) {
         const int64_t there = size - (int64_t)place.block * LIMIT_CHUNK;
-        uint64_t sum = sum_at(known, i);
+        uint64_t sum = checksum_at(known, i);
 
-        if (sum == SUM_UNKNOWN && there < place.len)
-            sum = SUM_CUT + (uint64_t)(there > 0 ? there : 0);
-        sum_append(&sums, sum);
+        if (sum == CHECKSUM_UNKNOWN && there < place.len)
+            sum = CHECKSUM_TRUNCATED + (uint64_t)(there > 0 ? there : 0);
+        checksum_append(&sums, sum);
     }
-    buf_slice(&sums, slice_from(known, i * SUM_OCTETS)); /* that of a partial's tail */
+    buf_slice(&sums, slice_from(known, i * CHECKSUM_OCTETS)); /* that of a partial's tail */
     rc = query_end(&q);
     if (!rc)
         return store_sums(c, SQL_PUT_SUMS, content->topic, content->object_id, &sums);
@@ -114,17 +114,17 @@ static int mark_cut(struct conn *c, const struct laid_content *content, int64_t 
 static int find_cut_objects(struct engine_sqlite *e, int64_t size)
 {
     struct query q = query_begin(&e->writer, SQL_SCAN_PLACES);
-    struct store_cut *cut = &e->base.cut;
+    struct store_truncated *cut = &e->base.cut;
     int failed = X4_OK;
     int rc;
 
     while (!failed && query_row(&q)) {
-        const struct laid_content content = {SQL_OBJECT_SUMS, query_get_int(&q, 0),
-                                             (uint64_t)query_get_int(&q, 1), query_get(&q, 2)};
+        const struct placed_content content = {SQL_OBJECT_SUMS, query_get_int(&q, 0),
+                                               (uint64_t)query_get_int(&q, 1), query_get(&q, 2)};
 
         if (contents_is_whole(content.blocks, content.len, size))
             continue;
-        if (cut->count < STORE_CUT_NAMED)
+        if (cut->count < STORE_TRUNCATED_NAMED)
             cut->object_ids[cut->count] = content.object_id;
         cut->count++;
         failed = mark_cut(&e->writer, &content, size);
@@ -150,8 +150,8 @@ static int open_partials(struct engine_sqlite *e, int64_t size)
 
     while (!failed && query_row(&q)) {
         const struct slice blocks = query_get(&q, 2);
-        const struct laid_content content = {SQL_PARTIAL_SUMS, query_get_int(&q, 0),
-                                             blocks.len / CONTENTS_NUMBER * LIMIT_CHUNK, blocks};
+        const struct placed_content content = {SQL_PARTIAL_SUMS, query_get_int(&q, 0),
+                                               blocks.len / CONTENTS_NUMBER * LIMIT_CHUNK, blocks};
 
         if (!contents_is_whole(blocks, content.len, size))
             failed = mark_cut(&e->writer, &content, size);
@@ -185,7 +185,7 @@ int sums_of_partial(struct engine_sqlite *e, int64_t object_id, uint32_t seq, ui
 {
     struct query q = about(&e->reader, SQL_GET_SUMS, SQL_PARTIAL_SUMS, object_id);
 
-    *sum = query_row(&q) ? sum_at(query_get(&q, 0), seq) : SUM_UNKNOWN;
+    *sum = query_row(&q) ? checksum_at(query_get(&q, 0), seq) : CHECKSUM_UNKNOWN;
     return query_end(&q);
 }
 
@@ -193,7 +193,9 @@ static int read_chunk(struct engine_sqlite *e, struct place place, void *to)
 {
     const int rc = contents_read(&e->contents, place, 0, to, place.len);
 
-    return rc || sum_fits(e->summer, slice_make(to, place.len), place.sum) ? rc : X4_EDAMAGED;
+    return rc || checksum_matches(e->checksummer, slice_make(to, place.len), place.sum)
+               ? rc
+               : X4_EDAMAGED;
 }
 
 /* Who wants a part of a chunk mostly wants the rest next, so it is kept. A block that has been
@@ -202,7 +204,7 @@ int sums_read(struct engine_sqlite *e, struct place place, size_t offset, void *
 {
     struct place *kept = &e->checked;
 
-    if (place.sum == SUM_UNKNOWN)
+    if (place.sum == CHECKSUM_UNKNOWN)
         return contents_read(&e->contents, place, offset, to, len);
     if (len == place.len)
         return read_chunk(e, place, to);

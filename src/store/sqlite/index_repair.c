@@ -4,7 +4,7 @@
  * row's entry in the index, and that would fail the same order or retention for ever. */
 #include "store/sqlite/sqlite.h"
 
-int references_note_failure(struct engine_sqlite *e, const struct op *op, int error)
+int index_repair_note_failure(struct engine_sqlite *e, const struct op *op, int error)
 {
     if (error != X4_EIO || sqlite3_extended_errcode(e->writer.db) != SQLITE_CORRUPT_INDEX)
         return error;
@@ -20,7 +20,7 @@ int references_note_failure(struct engine_sqlite *e, const struct op *op, int er
     }
 }
 
-int references_rebuild(struct engine_sqlite *e)
+int index_repair_rebuild(struct engine_sqlite *e)
 {
     int rc;
 
@@ -70,7 +70,7 @@ static int delete_orphans(struct engine_sqlite *e)
     }
 }
 
-int references_settle_delete(struct engine_sqlite *e, int64_t object_id)
+int index_repair_settle_delete(struct engine_sqlite *e, int64_t object_id)
 {
     const int rc = content_settle_delete(e, object_id);
 

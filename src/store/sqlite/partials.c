@@ -36,7 +36,7 @@ int partial_put(struct engine_sqlite *e, const struct op *op)
     e->tails += p->tail.len;
     e->adopted |= p->chunks > 0;
     buf_init(&blocks, CONTENTS_BLOCKS_OCTETS);
-    rc = content_told(e, contents_keep(&e->contents, p->object_id, p->chunks, &blocks));
+    rc = content_keep_error(e, contents_keep(&e->contents, p->object_id, p->chunks, &blocks));
     if (!rc) {
         struct query q = query_begin(&e->writer, SQL_PUT_PARTIAL);
 
@@ -82,7 +82,7 @@ int partial_restore_all(struct engine_sqlite *e)
         failed = contents_restore(&e->contents, query_get_int(&q, COLUMN_ID),
                                   query_get(&q, COLUMN_BLOCKS));
     rc = query_end(&q);
-    return rc ? rc : content_told(e, failed);
+    return rc ? rc : content_keep_error(e, failed);
 }
 
 /* ---- reading --------------------------------------------------------------------------------- */
@@ -102,7 +102,8 @@ static int check_tail(struct engine_sqlite *e, const struct query *q)
     uint64_t sum;
     const int rc = sums_of_partial(e, p.object_id, p.chunks, &sum);
 
-    return rc || sum_fits(e->summer, query_get(q, COLUMN_TAIL), sum) ? rc : X4_EDAMAGED;
+    return rc || checksum_matches(e->checksummer, query_get(q, COLUMN_TAIL), sum) ? rc
+                                                                                  : X4_EDAMAGED;
 }
 
 /* X4_EIO also if the pieces do not follow each other. */

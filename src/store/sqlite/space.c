@@ -60,7 +60,7 @@ static void take_ahead(struct engine_sqlite *e, int64_t end)
         take(e, end);
 }
 
-int room_open(struct engine_sqlite *e)
+int space_open(struct engine_sqlite *e)
 {
     const struct store_files *files = e->files;
     int64_t pages = 0;
@@ -80,7 +80,7 @@ int room_open(struct engine_sqlite *e)
     return X4_OK;
 }
 
-int room_reserve(struct engine_sqlite *e)
+int space_reserve(struct engine_sqlite *e)
 {
     int64_t pages;
     int64_t unused = 0;
@@ -103,12 +103,12 @@ int room_reserve(struct engine_sqlite *e)
 
 /* ---- the log --------------------------------------------------------------------------------- */
 
-bool room_is_tight(const struct engine_sqlite *e)
+bool space_is_tight(const struct engine_sqlite *e)
 {
     return free_on_disk(e) < TIGHT;
 }
 
-bool room_is_gone(const struct engine_sqlite *e)
+bool space_is_gone(const struct engine_sqlite *e)
 {
     return free_on_disk(e) < AHEAD;
 }
@@ -121,7 +121,7 @@ static int open_log_file(const struct engine_sqlite *e)
     return e->files->open(e->files->ctx, path, true);
 }
 
-void room_release_spare(struct engine_sqlite *e)
+void space_release_spare(struct engine_sqlite *e)
 {
     const struct store_files *files = e->files;
     const int file = open_log_file(e);
@@ -148,9 +148,9 @@ static void keep_log_blocks(struct engine_sqlite *e)
     files->close(files->ctx, file);
 }
 
-int room_limit_log(struct engine_sqlite *e)
+int space_limit_log(struct engine_sqlite *e)
 {
-    const int64_t limit = room_is_tight(e) ? LOG_LEAST : LOG_MOST;
+    const int64_t limit = space_is_tight(e) ? LOG_LEAST : LOG_MOST;
     char text[60];
     int rc;
 
@@ -180,7 +180,7 @@ static void append_zeros(const struct store_files *files, int file, int64_t end)
  * twice as long. With this, one flush in each step does so for all. Zeros are no valid frame, and a
  * wiped log has them too. If it fails, commits extend the file themselves. A log that is shorter
  * than a step is not worth it, and one that is longer than LOG_MOST will be truncated. */
-void room_extend_log(struct engine_sqlite *e)
+void space_extend_log(struct engine_sqlite *e)
 {
     const int64_t end = log_octets(e);
     int file;
@@ -189,20 +189,20 @@ void room_extend_log(struct engine_sqlite *e)
         end > e->wal_commits * SMALL_COMMIT)
         return;
     e->log_extended = end + LOG_STEP;
-    file = room_is_tight(e) ? -1 : open_log_file(e);
+    file = space_is_tight(e) ? -1 : open_log_file(e);
     if (file < 0)
         return;
     append_zeros(e->files, file, e->log_extended);
     e->files->close(e->files->ctx, file);
 }
 
-bool room_wants_checkpoint(const struct engine_sqlite *e, int grown)
+bool space_wants_checkpoint(const struct engine_sqlite *e, int grown)
 {
     return grown >= CHECKPOINT_PAGES_LEAST && grown * e->page_size > free_on_disk(e) / LOG_SHARE;
 }
 
 /* SQLite has truncated the database to its pages. */
-void room_after_checkpoint(struct engine_sqlite *e)
+void space_after_checkpoint(struct engine_sqlite *e)
 {
     const int64_t size = e->files->size(e->files->ctx, e->file);
 
@@ -212,20 +212,20 @@ void room_after_checkpoint(struct engine_sqlite *e)
     take_ahead(e, size);
 }
 
-void room_close(struct engine_sqlite *e)
+void space_before_close(struct engine_sqlite *e)
 {
     int yes = 1;
 
-    e->keeps_room = e->writer.db && !e->distrust && room_is_tight(e);
-    if (!e->keeps_room)
+    e->keeps_space = e->writer.db && !e->distrust && space_is_tight(e);
+    if (!e->keeps_space)
         return;
     conn_exec(&e->writer, "PRAGMA journal_size_limit = -1");
     sqlite3_file_control(e->writer.db, "main", SQLITE_FCNTL_PERSIST_WAL, &yes);
 }
 
-void room_closed(struct engine_sqlite *e)
+void space_after_close(struct engine_sqlite *e)
 {
-    const int64_t size = e->keeps_room ? e->files->size(e->files->ctx, e->file) : -1;
+    const int64_t size = e->keeps_space ? e->files->size(e->files->ctx, e->file) : -1;
 
     if (size >= 0)
         (void)e->files->allocate(e->files->ctx, e->file, size, AHEAD);
@@ -233,7 +233,7 @@ void room_closed(struct engine_sqlite *e)
 
 /* ---- what is free ---------------------------------------------------------------------------- */
 
-void room_count(struct engine_sqlite *e)
+void space_count(struct engine_sqlite *e)
 {
     e->free_inside = e->unused + contents_free_space(&e->contents);
     e->used = e->pages * e->page_size - e->unused + (int64_t)e->contents.in_use * LIMIT_CHUNK;

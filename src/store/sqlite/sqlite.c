@@ -19,7 +19,7 @@
  * page caches, because contents would fill any size: the writer's needs the inner pages of the
  * tables, the reader's what it is reading. Deleted data is overwritten because of passwords. The
  * log file is kept, as overwriting is cheaper than appending, and truncated after a burst:
- * room_limit_log(). engine_upkeep() runs the checkpoints. */
+ * space_limit_log(). engine_upkeep() runs the checkpoints. */
 #define SETUP_BOTH "PRAGMA mmap_size = 0; PRAGMA temp_store = MEMORY;"
 #define SETUP_WRITER                                                                               \
     "PRAGMA page_size = 4096; PRAGMA cache_size = -6144;" SETUP_BOTH                               \
@@ -222,7 +222,7 @@ static int open_writer(struct engine_sqlite *e)
     e->log_limit = 0;
     if (!rc) {
         log_watch(e);
-        rc = room_limit_log(e);
+        rc = space_limit_log(e);
     }
     return rc;
 }
@@ -235,7 +235,7 @@ static int claim_contents(struct engine_sqlite *e, int64_t version)
 
     if (!rc && version >= SQL_PARTIALS_VERSION)
         rc = partial_restore_all(e);
-    return rc || !room_is_gone(e) ? rc : contents_trim(&e->contents, 1);
+    return rc || !space_is_gone(e) ? rc : contents_trim(&e->contents, 1);
 }
 
 static int upgrade_and_start(struct engine_sqlite *e, int64_t now_ms)
@@ -272,7 +272,7 @@ static int open_for_writing(struct engine_sqlite *e, int64_t now_ms, char *text)
     if (rc == X4_EFULL) {
         /* SQLite truncates the log's index, and a full disk may not give its blocks back. */
         conn_close(&e->writer);
-        room_release_spare(e);
+        space_release_spare(e);
         rc = open_writer(e);
     }
     if (!rc)
@@ -288,7 +288,7 @@ static int open_for_writing(struct engine_sqlite *e, int64_t now_ms, char *text)
     if (!rc)
         rc = sums_open(e);
     if (!rc)
-        rc = room_open(e);
+        rc = space_open(e);
     if (rc)
         snprintf(text, ENGINE_TEXT, "%s", e->writer.text);
     if (rc != X4_EBUSY)
@@ -324,18 +324,18 @@ static void engine_close(struct engine **engine)
     }
     if (e->secret && !e->distrust)
         (void)log_wipe(e); /* if this fails, the log is removed */
-    room_close(e);
+    space_before_close(e);
     conn_close(&e->reader);
     conn_close(&e->writer); /* last, because it moves the log into the database */
     if (e->file >= 0) {
-        room_closed(e);
+        space_after_close(e);
         e->files->close(e->files->ctx, e->file);
     }
     contents_close(&e->contents);
     log_vfs_free(&e->log);
     lock_release(&e->lock);
     quota_forget(&e->quotas);
-    summer_free(&e->summer);
+    checksummer_free(&e->checksummer);
     free(e->chunk);
     free(e->path);
     free(e->vfs);
@@ -390,9 +390,9 @@ static int engine_open(const struct store_params *params, struct engine **out, c
     if (!params->directory || asprintf(&e->path, "%s/" DATABASE, params->directory) < 0)
         e->path = NULL;
     e->vfs = params->vfs ? strdup(params->vfs) : NULL;
-    e->summer = summer_new();
+    e->checksummer = checksummer_new();
     e->chunk = malloc(LIMIT_CHUNK);
-    if (!e->path || (params->vfs && !e->vfs) || !e->summer || !e->chunk) {
+    if (!e->path || (params->vfs && !e->vfs) || !e->checksummer || !e->chunk) {
         snprintf(text, ENGINE_TEXT, "%s", params->directory ? "out of memory" : "no directory");
         rc = params->directory ? X4_ENOMEM : X4_EINVAL;
     } else if (!params->read_only) {
@@ -450,7 +450,7 @@ static int engine_begin(struct engine *engine)
     if (e->lock.file < 0)
         return X4_EDENIED;
     if (e->indexes_wrong)
-        rc = references_rebuild(e);
+        rc = index_repair_rebuild(e);
     e->taking = false;
     if (!rc && e->distrust)
         rc = engine_recover(engine);
@@ -480,7 +480,7 @@ static int engine_commit(struct engine *engine)
     if (rc)
         snprintf(e->writer.text, sizeof(e->writer.text), "%s", e->contents.text);
     else
-        rc = room_reserve(e);
+        rc = space_reserve(e);
     if (!rc)
         rc = conn_run(&e->writer, SQL_COMMIT);
     e->full = rc == X4_EFULL;
@@ -548,10 +548,10 @@ static int engine_upkeep(struct engine *engine, bool *more)
     if (rc == X4_EIO)
         engine_recover(engine);
     if (!rc)
-        room_extend_log(e);
+        space_extend_log(e);
     if (!rc && contents_free_space(&e->contents) > 0)
-        rc = contents_trim(&e->contents, room_is_tight(e) ? TRIM_BLOCKS_TIGHT : TRIM_BLOCKS);
-    room_count(e);
+        rc = contents_trim(&e->contents, space_is_tight(e) ? TRIM_BLOCKS_TIGHT : TRIM_BLOCKS);
+    space_count(e);
     *more = e->expiring || (e->secret && engine->awaited);
     return rc;
 }

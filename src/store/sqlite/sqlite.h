@@ -31,7 +31,7 @@ struct engine_sqlite {
     struct log_audit audit; /* of the opening */
 
     /* the caller's thread only */
-    struct summer *summer;
+    struct checksummer *checksummer;
     uint8_t *chunk;       /* the last of which only a part was wanted, */
     struct place checked; /* and its place; len 0: none */
 
@@ -57,7 +57,7 @@ struct engine_sqlite {
     int64_t pages;               /* of the database, at the last commit */
     int64_t unused;              /* in the database's pages */
     int64_t wal_commits;         /* that this process has made since the log began anew */
-    int64_t log_extended;        /* room_extend_log() has nothing to do before this offset */
+    int64_t log_extended;        /* space_extend_log() has nothing to do before this offset */
     int64_t log_limit;           /* as set in SQLite */
     struct store_backup *backup; /* the backup that the transaction begins */
     atomic_int hold;             /* enum backup_hold of the backup that is being read */
@@ -65,7 +65,7 @@ struct engine_sqlite {
                   */
     uint64_t tails;                  /* octets of partials that may be in the writer's cache */
     bool taking;                     /* the transaction brings a message into the store */
-    bool keeps_room;                 /* keep the allocated space when the store closes */
+    bool keeps_space;                /* keep the allocated space when the store closes */
     bool full;                       /* the last commit found no space: try a shorter log */
     atomic_int_fast64_t free_inside; /* for the caller's thread, */
     atomic_int_fast64_t used;        /* like this */
@@ -78,11 +78,11 @@ static inline struct engine_sqlite *sqlite_of(struct engine *engine)
 
 /* ---- sqlite_references.c: rows that their indexes contradict */
 /* Returns the error of an operation, or X4_EDAMAGED if new indexes would let it succeed. */
-int references_note_failure(struct engine_sqlite *e, const struct op *op, int error);
+int index_repair_note_failure(struct engine_sqlite *e, const struct op *op, int error);
 /* In a transaction of its own. Takes as long as reading all items and deliveries. */
-int references_rebuild(struct engine_sqlite *e);
+int index_repair_rebuild(struct engine_sqlite *e);
 /* After an item or delivery of this object has been deleted. */
-int references_settle_delete(struct engine_sqlite *e, int64_t object_id);
+int index_repair_settle_delete(struct engine_sqlite *e, int64_t object_id);
 
 /* ---- sqlite_quota.c: how full mailboxes are */
 /* X4_EEXIST: the mailbox has no place for it. */
@@ -118,27 +118,27 @@ int log_wipe(struct engine_sqlite *e);
 
 /* ---- sqlite_room.c: room on the disk */
 /* At opening. */
-int room_open(struct engine_sqlite *e);
+int space_open(struct engine_sqlite *e);
 /* Frees the blocks that are allocated behind the end of the log. */
-void room_release_spare(struct engine_sqlite *e);
+void space_release_spare(struct engine_sqlite *e);
 /* Before a commit: X4_EFULL if the database has no space for what is in the log, or if a message
  * would take the last space, which is reserved for outgoing mail. */
-int room_reserve(struct engine_sqlite *e);
-bool room_is_tight(const struct engine_sqlite *e);
-bool room_is_gone(const struct engine_sqlite *e);
+int space_reserve(struct engine_sqlite *e);
+bool space_is_tight(const struct engine_sqlite *e);
+bool space_is_gone(const struct engine_sqlite *e);
 /* Keeps the log short if there is little space. */
-int room_limit_log(struct engine_sqlite *e);
+int space_limit_log(struct engine_sqlite *e);
 /* Writes zeros behind the log before commits get there, if there is plenty of space. */
-void room_extend_log(struct engine_sqlite *e);
+void space_extend_log(struct engine_sqlite *e);
 /* Is a log that has grown by so many pages too long for the available space? */
-bool room_wants_checkpoint(const struct engine_sqlite *e, int grown);
-void room_after_checkpoint(struct engine_sqlite *e);
+bool space_wants_checkpoint(const struct engine_sqlite *e, int grown);
+void space_after_checkpoint(struct engine_sqlite *e);
 /* Before and after SQLite closes the database. If there is little space, the store keeps its
  * allocated blocks: otherwise others might take them, and the next start would fail. */
-void room_close(struct engine_sqlite *e);
-void room_closed(struct engine_sqlite *e);
+void space_before_close(struct engine_sqlite *e);
+void space_after_close(struct engine_sqlite *e);
 /* Updates the values for sqlite_free_space() and sqlite_used_space(). */
-void room_count(struct engine_sqlite *e);
+void space_count(struct engine_sqlite *e);
 
 /* ---- sqlite_write.c: */
 int sqlite_apply(struct engine *engine, const struct op *op);
@@ -149,7 +149,7 @@ int sqlite_expire_portion(struct engine_sqlite *e);
 
 /* ---- sqlite_content.c: the writer's side of contents */
 /* Reports an error of the file of contents like one of the database. */
-int content_told(struct engine_sqlite *e, int rc);
+int content_keep_error(struct engine_sqlite *e, int rc);
 int content_put_chunk(struct engine_sqlite *e, const struct op *op);
 int content_drop_chunks(struct engine_sqlite *e, const struct op *op);
 int content_share(struct engine_sqlite *e, const struct op *op);
@@ -215,7 +215,8 @@ int sqlite_scan_entries(struct engine *engine,
                         bool (*each)(void *ctx, const struct store_entry *entry), void *ctx);
 int sqlite_check(struct engine *engine, char *text, size_t size);
 int sqlite_next_mailbox(struct engine *engine, struct slice after, struct buf *out);
-int sqlite_scan_objects(struct engine *engine, int64_t after, store_kept_fn *each, void *ctx);
+int sqlite_scan_objects(struct engine *engine, int64_t after, store_object_summary_fn *each,
+                        void *ctx);
 int64_t sqlite_free_space(struct engine *engine);
 int64_t sqlite_used_space(struct engine *engine);
 

@@ -5,7 +5,7 @@
 
 #include <stdio.h>
 
-int content_told(struct engine_sqlite *e, int rc)
+int content_keep_error(struct engine_sqlite *e, int rc)
 {
     if (rc)
         snprintf(e->writer.text, sizeof(e->writer.text), "%s", e->contents.text);
@@ -36,13 +36,13 @@ int content_put_chunk(struct engine_sqlite *e, const struct op *op)
             return rc;
     }
     return there ? refuse_second(e, chunk->object_id)
-                 : content_told(
+                 : content_keep_error(
                        e, contents_put(&e->contents, chunk->object_id, chunk->seq, chunk->data));
 }
 
 int content_drop_chunks(struct engine_sqlite *e, const struct op *op)
 {
-    return content_told(e, contents_drop(&e->contents, op->u.chunk.object_id));
+    return content_keep_error(e, contents_drop(&e->contents, op->u.chunk.object_id));
 }
 
 /* ---- at the end of a transaction ------------------------------------------------------------- */
@@ -89,7 +89,7 @@ static int adopt(struct engine_sqlite *e, int64_t object_id, uint64_t *len)
     buf_init(&blocks, CONTENTS_BLOCKS_OCTETS);
     rc = sums_put(e, SQL_OBJECT_SUMS, object_id, SLICE_NONE);
     if (!rc)
-        rc = content_told(e, contents_adopt(&e->contents, object_id, &blocks, len));
+        rc = content_keep_error(e, contents_adopt(&e->contents, object_id, &blocks, len));
     if (!rc)
         rc = put_places(e, object_id, *len, buf_view(&blocks));
     buf_free(&blocks);
@@ -124,7 +124,7 @@ static int free_blocks(struct engine_sqlite *e, struct slice blocks)
     query_blob(&q, slice_sub(blocks, 0, CONTENTS_NUMBER));
     shared = query_row(&q);
     rc = query_end(&q);
-    return rc || shared ? rc : content_told(e, contents_free(&e->contents, blocks));
+    return rc || shared ? rc : content_keep_error(e, contents_free(&e->contents, blocks));
 }
 
 /* Frees the blocks of the object, and chunks received for it. */
@@ -140,7 +140,7 @@ static int free_places(struct engine_sqlite *e, int64_t object_id)
     rc = query_end(&q);
     if (!rc)
         rc = failed;
-    return rc ? rc : content_told(e, contents_drop(&e->contents, object_id));
+    return rc ? rc : content_keep_error(e, contents_drop(&e->contents, object_id));
 }
 
 int content_settle_delete(struct engine_sqlite *e, int64_t object_id)
@@ -213,5 +213,5 @@ int content_claim_all(struct engine_sqlite *e)
             failed = X4_OK;
     }
     rc = query_end(&q);
-    return rc ? rc : content_told(e, failed);
+    return rc ? rc : content_keep_error(e, failed);
 }

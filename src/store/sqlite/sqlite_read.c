@@ -64,7 +64,8 @@ int sqlite_get_object(struct engine *engine, int64_t id, struct arena *arena,
         *out = (struct store_object){.id = id, .envelope = query_get(&q, 1)};
         fill_repeated(&q, 2, out);
         found = record_copy(&record_object, arena, out, out);
-        if (!found && !sum_fits_envelope(e->summer, out, sum_at(query_get(&q, 0), 0)))
+        if (!found &&
+            !checksum_matches_envelope(e->checksummer, out, checksum_at(query_get(&q, 0), 0)))
             found = X4_EDAMAGED;
     }
     rc = query_end(&q);
@@ -80,7 +81,7 @@ static int read_inside(struct engine_sqlite *e, const struct query *q, struct co
     const struct slice part = slice_sub(content, (size_t)span->offset, span->len);
 
     if (content.len != (uint64_t)query_get_int(q, COLUMN_STATED) ||
-        !sum_fits(e->summer, content, sum_at(query_get(q, COLUMN_SUMS), 0)))
+        !checksum_matches(e->checksummer, content, checksum_at(query_get(q, COLUMN_SUMS), 0)))
         return X4_EDAMAGED;
     if (part.len)
         memcpy(span->to, part.p, part.len);
@@ -103,7 +104,7 @@ static int read_blocks(struct engine_sqlite *e, const struct query *q, struct co
             return X4_EDAMAGED;
         if (n > place.len - from)
             n = place.len - from;
-        place.sum = sum_at(query_get(q, COLUMN_SUMS), i);
+        place.sum = checksum_at(query_get(q, COLUMN_SUMS), i);
         rc = sums_read(e, place, from, span->to + span->got, n);
         span->got += n;
     }
@@ -153,20 +154,21 @@ int sqlite_read_content(struct engine *engine, int64_t object_id, struct content
     return rc ? rc : failed;
 }
 
-int sqlite_scan_objects(struct engine *engine, int64_t after, store_kept_fn *each, void *ctx)
+int sqlite_scan_objects(struct engine *engine, int64_t after, store_object_summary_fn *each,
+                        void *ctx)
 {
     struct query q = query_begin(&sqlite_of(engine)->reader, SQL_SCAN_OBJECTS);
     bool go_on = true;
 
     query_int(&q, after);
     while (go_on && query_row(&q)) {
-        const struct store_kept kept = {.object_id = query_get_int(&q, 0),
-                                        .content_len = (uint64_t)query_get_int(&q, 1),
-                                        .envelope_len = (uint64_t)query_get_int(&q, 2),
-                                        .mts_id = query_get(&q, 3),
-                                        .queued = query_get_int(&q, 4) != 0,
-                                        .first_mailbox = query_get(&q, 5),
-                                        .last_mailbox = query_get(&q, 6)};
+        const struct store_object_summary kept = {.object_id = query_get_int(&q, 0),
+                                                  .content_len = (uint64_t)query_get_int(&q, 1),
+                                                  .envelope_len = (uint64_t)query_get_int(&q, 2),
+                                                  .mts_id = query_get(&q, 3),
+                                                  .queued = query_get_int(&q, 4) != 0,
+                                                  .first_mailbox = query_get(&q, 5),
+                                                  .last_mailbox = query_get(&q, 6)};
 
         go_on = each(ctx, &kept);
     }

@@ -330,7 +330,7 @@ int sqlite_apply(struct engine *engine, const struct op *op)
     e->taking |= op->kind == OP_PUT_OBJECT && op->u.object.source.len > 0;
     e->secret |= op->kind == OP_PUT_ENTRY || op->kind == OP_DELETE_ENTRY;
     e->full |= rc == X4_EFULL;
-    return rc ? references_note_failure(e, op, rc) : X4_OK;
+    return rc ? index_repair_note_failure(e, op, rc) : X4_OK;
 }
 
 int sqlite_test(struct engine *engine, const struct op *op)
@@ -356,7 +356,7 @@ int sqlite_settle(struct engine *engine, const struct op *op)
     case OP_SHARE_CONTENT: return content_settle(sqlite_of(engine), op->u.share.to);
     case OP_DELETE_ITEM:
     case OP_DELETE_DELIVERY:
-        return references_settle_delete(sqlite_of(engine), op->u.gone.object_id);
+        return index_repair_settle_delete(sqlite_of(engine), op->u.gone.object_id);
     default: return X4_OK;
     }
 }

@@ -162,7 +162,7 @@ bool log_is_long(const struct engine_sqlite *e)
     const int grown = e->wal_pages - e->wal_checked;
 
     return grown >= (e->checkpoint_pages ? e->checkpoint_pages : CHECKPOINT_PAGES) ||
-           room_wants_checkpoint(e, grown);
+           space_wants_checkpoint(e, grown);
 }
 
 /* ---- backups --------------------------------------------------------------------------------- */
@@ -173,7 +173,7 @@ bool log_is_held(struct engine_sqlite *e)
 
     if (atomic_load(&e->hold) != BACKUP_HELD)
         return false;
-    if (!e->full && !room_wants_checkpoint(e, e->wal_pages))
+    if (!e->full && !space_wants_checkpoint(e, e->wal_pages))
         return true;
     atomic_compare_exchange_strong(&e->hold, &held, BACKUP_LOST);
     return false;
@@ -207,8 +207,8 @@ static int has_begun_anew(struct engine_sqlite *e)
     e->wal_checked = 0;
     e->wal_pages = 0;
     e->wal_commits = 0;
-    room_after_checkpoint(e);
-    return room_limit_log(e);
+    space_after_checkpoint(e);
+    return space_limit_log(e);
 }
 
 /* Moves the log into the database on the writer's own thread, because only then can it reach the

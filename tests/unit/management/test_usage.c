@@ -15,10 +15,11 @@ static int64_t objects;
 
 __typeof__(store_scan_objects) __wrap_store_scan_objects;
 
-int __wrap_store_scan_objects(struct store *store, int64_t after, store_kept_fn *each, void *ctx)
+int __wrap_store_scan_objects(struct store *store, int64_t after, store_object_summary_fn *each,
+                              void *ctx)
 {
     (void)store;
-    while (after < objects && each(ctx, &(struct store_kept){.object_id = ++after}))
+    while (after < objects && each(ctx, &(struct store_object_summary){.object_id = ++after}))
         ;
     return X4_OK;
 }

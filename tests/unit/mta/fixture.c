@@ -128,7 +128,7 @@ unsigned bench_finish_fetches(struct bench *b)
 {
     unsigned ended = store_dispatch(b->store);
 
-    while (store_fetches_in_hand(b->store))
+    while (store_fetches_pending(b->store))
         ended += store_dispatch(b->store);
     return ended;
 }
@@ -320,7 +320,7 @@ void bench_restart(struct bench *b)
 
 void bench_crash(struct bench *b)
 {
-    while (store_pending(b->store) || store_fetches_in_hand(b->store))
+    while (store_pending(b->store) || store_fetches_pending(b->store))
         store_dispatch(b->store);
     store_flush(b->store);
     mailboxes_free(&b->mailboxes);

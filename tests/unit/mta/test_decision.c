@@ -248,7 +248,7 @@ static void a_report_follows_an_address_that_changes_during_the_check(void **sta
                            directory_find(b->directory, BOX_JIM), bench_now(b));
     store_commit(&txn, NULL, NULL);
     store_dispatch(b->store);
-    assert_int_equal(store_fetches_in_hand(b->store), 1);
+    assert_int_equal(store_fetches_pending(b->store), 1);
     bench_change(b, BOX_ANN, "{\"addresses\": [\"" NOBODY "\"]}");
     assert_int_equal(bench_entries(b, BOX_ANN), 1);
 }

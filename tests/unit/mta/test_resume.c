@@ -85,7 +85,7 @@ static void note_result(void *ctx, int result)
 static int await_fetch(struct transfer *t)
 {
     for (t->fetched = false; !t->fetched;) {
-        assert_int_not_equal(store_fetches_in_hand(t->b->store), 0);
+        assert_int_not_equal(store_fetches_pending(t->b->store), 0);
         store_run_fetches(t->b->store);
         store_complete(t->b->store);
     }

@@ -345,9 +345,9 @@ static void deliveries_are_numbered_in_the_order_of_commits(void **state)
     for (int i = 0; i < 1500; i++) { /* more than one statement takes */
         store_deliver(slow, &letter, 0);
         store_attach(slow, &slip);
-        store_shelve(slow, &copy);
+        store_deliver_unordered(slow, &copy);
     }
-    COMMIT_OK(b, store_deliver(txn, &letter, 0); store_shelve(txn, &copy));
+    COMMIT_OK(b, store_deliver(txn, &letter, 0); store_deliver_unordered(txn, &copy));
     seen = tally_of(letter.mailbox).last;
     COMMIT_OK(b, store_delete_delivery(txn, seen, 1));
     store_commit(&slow, NULL, NULL);

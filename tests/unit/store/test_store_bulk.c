@@ -90,10 +90,10 @@ static void mail_overtakes_chunks(void **state)
     int bulk, mail = PENDING;
 
     (void)state;
-    assert_null(e->bulk.line.conn);
+    assert_null(e->bulk.conn.pq);
     commit_checkpoint(0, &bulk);
     store_flush(f->store);
-    stopped = PQbackendPID(e->bulk.line.conn);
+    stopped = PQbackendPID(e->bulk.conn.pq);
     assert_true(stopped > 0 && kill(stopped, SIGSTOP) == 0);
     commit_checkpoint(1, &bulk);
     store_put_object(txn, &object);
@@ -118,20 +118,20 @@ static void chunks_in_doubt_are_stored_once(void **state)
 
     (void)state;
     for (uint32_t seq = 0; seq <= cuts; seq++) {
-        const int line = dup(PQsocket(e->bulk.line.conn));
+        const int conn = dup(PQsocket(e->bulk.conn.pq));
 
         commit_checkpoint(seq, &result);
         usleep((unsigned)rand_r(&seed) % (64U << seq % 8));
-        if (line >= 0) {
-            shutdown(line, SHUT_RDWR);
-            close(line);
+        if (conn >= 0) {
+            shutdown(conn, SHUT_RDWR);
+            close(conn);
         }
         store_flush(f->store);
         assert_int_equal(result, X4_OK);
         assert_int_equal(server_sql("SELECT chunks FROM partials"), seq + 1);
     }
     server_sql("UPDATE meta SET value = value - 1 WHERE name LIKE 'bulk %'");
-    pg_close(&e->bulk.line);
+    pg_close(&e->bulk.conn);
     commit_checkpoint(cuts + 1, &result);
     AWAIT(result == X4_EFENCED); /* the database has lost a commit */
 }
@@ -163,7 +163,7 @@ static void a_stream_spares_the_caller_all_round_trips(void **state)
 {
     int calls = 0;
     struct store_stream *stream = store_stream_new(f->store, 1, LONG, count_call, &calls);
-    const uint64_t commands = e->reader.line.sent;
+    const uint64_t commands = e->reader.conn.sent;
     uint8_t octet;
     size_t got;
 
@@ -174,8 +174,8 @@ static void a_stream_spares_the_caller_all_round_trips(void **state)
     assert_int_equal(calls, 6);
     assert_int_equal(store_stream_read(stream, 5, &octet, 1, &got), X4_EAGAIN);
     read_piece(stream, 5, 100); /* it follows a jump */
-    assert_int_equal(e->reader.line.sent, commands);
-    AWAIT(store_fetches_in_hand(f->store) == 0);
+    assert_int_equal(e->reader.conn.sent, commands);
+    AWAIT(store_fetches_pending(f->store) == 0);
     assert_int_equal(store_stream_read(stream, LONG - 1, &octet, 1, &got), X4_EAGAIN);
     calls = 0;
     store_stream_free(&stream);
@@ -286,9 +286,9 @@ static void a_burst_beyond_a_quota_is_not_run_one_by_one(void **state)
     (void)state;
     open_node(false);
     assert_int_equal(put_message(f, 1, 1, "text"), X4_OK);
-    commands = e->writer.line.sent;
+    commands = e->writer.conn.sent;
     commits = commits_with(overfill);
-    assert_in_range(e->writer.line.sent - commands, 1, 40);
+    assert_in_range(e->writer.conn.sent - commands, 1, 40);
     assert_int_equal(commits, 1);
 }
 

@@ -44,18 +44,18 @@ static void assert_has(const char *text, const char *words)
 
 static PGconn *connect_as_superuser(const char *more)
 {
-    PGconn *conn = PQconnectdb(TEXT("%s&user=postgres%s", server_address(), more));
+    PGconn *pq = PQconnectdb(TEXT("%s&user=postgres%s", server_address(), more));
 
-    assert_int_equal(PQstatus(conn), CONNECTION_OK);
-    return conn;
+    assert_int_equal(PQstatus(pq), CONNECTION_OK);
+    return pq;
 }
 
-static void run_on(PGconn *conn, const char *sql)
+static void run_on(PGconn *pq, const char *sql)
 {
-    PGresult *result = PQexec(conn, sql);
+    PGresult *result = PQexec(pq, sql);
 
     if (PQresultStatus(result) == PGRES_FATAL_ERROR)
-        fail_msg("%s: %s", sql, PQerrorMessage(conn));
+        fail_msg("%s: %s", sql, PQerrorMessage(pq));
     PQclear(result);
 }
 
@@ -134,10 +134,10 @@ static int64_t backend_of(const char *name)
 /* As the watcher does each second, but now. */
 static bool shows(enum database_condition condition, char *text)
 {
-    struct pg_line *line = &engine_of(a)->reader.line;
+    struct pg_connection *conn = &engine_of(a)->reader.conn;
 
-    assert_int_equal(pg_connect(line), X4_OK);
-    assert_int_equal(pg_check_health(engine_of(a), line), X4_OK);
+    assert_int_equal(pg_connect(conn), X4_OK);
+    assert_int_equal(pg_check_health(engine_of(a), conn), X4_OK);
     return store_has_condition(a->store, condition, text, ENGINE_TEXT);
 }
 
@@ -247,7 +247,7 @@ static void each_host_is_tried_and_each_refusal_named(void **state)
 static void hosts_may_come_from_a_service_file(void **state)
 {
     const char *path = TEXT("%s/services", PQhost(superuser));
-    struct pg_line line = {.patience_ms = PG_PATIENCE_MS};
+    struct pg_connection conn = {.timeout_ms = PG_TIMEOUT_MS};
     FILE *file = fopen(path, "w");
 
     (void)state;
@@ -256,10 +256,10 @@ static void hosts_may_come_from_a_service_file(void **state)
     fclose(file);
     store_close(&a->store); /* its threads read the environment */
     setenv("PGSERVICEFILE", path, true);
-    assert_int_equal(pg_open(&line, "postgresql:///postgres?service=mail", "test", NULL), X4_OK);
-    assert_string_equal(line.server.host, PQhost(superuser));
-    assert_int_equal(pg_open(&line, "postgresql:///postgres?service=typo", "test", NULL), X4_ELOST);
-    assert_has(line.text, "typo");
+    assert_int_equal(pg_open(&conn, "postgresql:///postgres?service=mail", "test", NULL), X4_OK);
+    assert_string_equal(conn.server.host, PQhost(superuser));
+    assert_int_equal(pg_open(&conn, "postgresql:///postgres?service=typo", "test", NULL), X4_ELOST);
+    assert_has(conn.text, "typo");
     unsetenv("PGSERVICEFILE");
 }
 
@@ -492,7 +492,7 @@ static void time_limits_of_the_role_do_not_apply(void **state)
                       " EXECUTE format('ALTER USER mta SET %I = 99000', n); END LOOP; END$$");
     fixture_reopen(a);
     run_on(superuser, "ALTER USER mta RESET ALL");
-    assert_int_equal(pg_run_int(&engine_of(a)->reader.line, &limited, NULL, &count), X4_OK);
+    assert_int_equal(pg_run_int(&engine_of(a)->reader.conn, &limited, NULL, &count), X4_OK);
     assert_int_equal(count, 0);
 }
 
@@ -592,10 +592,10 @@ static void acknowledge_losses(const char *seq)
 /* As the watcher does each second, but now. */
 static bool review_finds_untold_loss(void)
 {
-    struct pg_line *line = &engine_of(a)->reader.line;
+    struct pg_connection *conn = &engine_of(a)->reader.conn;
 
-    assert_int_equal(pg_connect(line), X4_OK);
-    pg_review_losses(engine_of(a), line);
+    assert_int_equal(pg_connect(conn), X4_OK);
+    pg_review_losses(engine_of(a), conn);
     return store_has_condition(a->store, DATABASE_HAS_FORGOTTEN, NULL, 0);
 }
 

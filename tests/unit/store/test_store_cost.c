@@ -103,11 +103,11 @@ static uint64_t statements_of(void (*hand_over)(void))
     uint64_t before = 0;
 
     for (int round = 0; round < 3; round++) { /* the first ones also prepare */
-        before = e->writer.line.sent;
+        before = e->writer.conn.sent;
         hand_over();
         store_flush(f->store);
     }
-    return e->writer.line.sent - before;
+    return e->writer.conn.sent - before;
 }
 
 static void an_ordinary_group_is_few_statements(void **state)
@@ -173,10 +173,10 @@ static int64_t pages_read(const char *table)
 {
     static const struct pg_statement flush = {"", "SELECT pg_stat_force_next_flush()"};
 
-    assert_int_equal(pg_run(&e->writer.line, &flush, NULL, NULL), X4_OK);
-    assert_int_equal(pg_run(&e->reader.line, &flush, NULL, NULL), X4_OK);
-    if (e->bulk.line.conn)
-        assert_int_equal(pg_run(&e->bulk.line, &flush, NULL, NULL), X4_OK);
+    assert_int_equal(pg_run(&e->writer.conn, &flush, NULL, NULL), X4_OK);
+    assert_int_equal(pg_run(&e->reader.conn, &flush, NULL, NULL), X4_OK);
+    if (e->bulk.conn.pq)
+        assert_int_equal(pg_run(&e->bulk.conn, &flush, NULL, NULL), X4_OK);
     return server_sql(arena_printf(&f->arena,
                                    "SELECT SUM(pg_stat_get_blocks_fetched(oid)) FROM pg_class WHERE"
                                    " relnamespace = 'x400'::regnamespace AND relname ~ '%s'",
@@ -283,11 +283,11 @@ static void an_event_that_is_committed_late_gets_its_number(void **state)
 }
 
 /* The keeper has had a whole round when it has removed two contents one after the other. */
-static void let_keeper_work(void)
+static void let_maintenance_work(void)
 {
     for (int i = 0; i < 2; i++) {
         server_sql("INSERT INTO doomed (content) VALUES (1)");
-        AWAIT((pg_ring(&e->keeper), server_sql("SELECT COUNT(*) FROM doomed") == 0));
+        AWAIT((pg_wake_thread(&e->maintenance), server_sql("SELECT COUNT(*) FROM doomed") == 0));
         AWAIT(
             server_sql("SELECT 1 FROM pg_stat_activity WHERE application_name LIKE 'x400d keeper%'"
                        " AND state = 'idle' AND state_change < now() - INTERVAL '100 ms'"));
@@ -304,12 +304,12 @@ static void what_cannot_be_removed_is_not_vacuumed_again(void **state)
     server_sql("INSERT INTO digests SELECT int8send(n), n FROM generate_series(1, 20000) n;"
                "DELETE FROM digests; SELECT pg_stat_force_next_flush()");
     store_set_upkeep(f->store, true);
-    AWAIT((pg_ring(&e->keeper), server_sql(vacuums) > before));
+    AWAIT((pg_wake_thread(&e->maintenance), server_sql(vacuums) > before));
     before = server_sql(vacuums);
-    let_keeper_work();
+    let_maintenance_work();
     assert_int_equal(server_sql(vacuums), before);
     end_transaction();
-    AWAIT((pg_ring(&e->keeper), server_sql(vacuums) > before));
+    AWAIT((pg_wake_thread(&e->maintenance), server_sql(vacuums) > before));
 }
 
 static void tables_of_the_last_release_get_the_wider_key(void **state)
@@ -319,9 +319,9 @@ static void tables_of_the_last_release_get_the_wider_key(void **state)
     for (int i = 0; i < 70; i++)
         COMMIT_OK(f, (void)txn);
     store_set_upkeep(f->store, true);
-    AWAIT((pg_ring(&e->keeper),
+    AWAIT((pg_wake_thread(&e->maintenance),
            server_sql("SELECT indnkeyatts FROM pg_index WHERE indrelid = 'nodes'::regclass") == 2));
-    pg_close(&e->writer.line);
+    pg_close(&e->writer.conn);
     COMMIT_OK(f, (void)txn);
     assert_int_equal(server_sql("SELECT beat FROM nodes"), 71);
     assert_int_equal(server_sql("SELECT value FROM meta WHERE name = 'schema'"), 1);

@@ -56,7 +56,7 @@ static void each_lane_hands_over_what_was_committed(void **state)
     for (int lane = 0; lane < STORE_FETCH_LANES; lane++) {
         find(f, &found, (enum store_fetch_lane)lane, 2);
         find(f, &missing, (enum store_fetch_lane)lane, 3);
-        while (store_fetches_in_hand(f->store))
+        while (store_fetches_pending(f->store))
             store_dispatch(f->store);
         assert_int_equal(found.done + missing.done, 2);
         assert_int_equal(found.result, X4_OK);

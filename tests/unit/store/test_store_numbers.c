@@ -320,7 +320,7 @@ static void a_copy_of_a_running_site_lacks_only_what_has_ended(void **state)
     store_set_upkeep(f->store, false);
     queue_and_archive();
     server_sql(TRACK("submitted") "; INSERT INTO queues (dn, id, length) VALUES ('q', 1, 1)");
-    assert_int_equal(pg_record_evidence(&engine()->reader.line), X4_OK);
+    assert_int_equal(pg_record_evidence(&engine()->reader.conn), X4_OK);
     server_sql(COPY_MARK);
     assert_missed("items");
     assert_missed("digests");
@@ -439,7 +439,7 @@ static void checking_may_take_longer_than_other_reads(void **state)
     COMMIT_OK(f, store_put_partial(txn, &(struct store_partial){2, .frame = SLICE_LIT("frame")}));
     server_sql("CREATE POLICY slow ON frames USING (pg_sleep(0.3)::TEXT = '');"
                "ALTER TABLE frames ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY");
-    engine()->reader.line.patience_ms = PG_POLL_MS;
+    engine()->reader.conn.timeout_ms = PG_POLL_MS;
     rc = store_check(f->store, f->text, sizeof(f->text));
     server_sql("ALTER TABLE frames DISABLE ROW LEVEL SECURITY; DROP POLICY slow ON frames");
     assert_int_equal(rc, X4_OK);

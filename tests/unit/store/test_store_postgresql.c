@@ -94,7 +94,7 @@ static void commit_track(int *result)
     store_commit(&txn, keep_result, result);
 }
 
-static void end_all_lines(void)
+static void end_all_connections(void)
 {
     server_sql("SELECT pg_terminate_backend(pid, 30000) FROM pg_stat_activity"
                " WHERE application_name LIKE 'x400d %'");
@@ -106,7 +106,7 @@ static int fates[2]; /* not committed, committed */
 
 static int count_fate(struct engine *engine, bool *committed)
 {
-    const int rc = pg_settle_line(engine, committed);
+    const int rc = pg_reconnect_writer(engine, committed);
 
     fates[*committed] += !rc;
     return rc;
@@ -124,18 +124,18 @@ static void a_commit_in_doubt_is_stored_once(void **state)
     (void)state;
     ops = *database_postgresql.engine;
     shared = *ops.shared;
-    shared.settle_line = count_fate;
+    shared.reconnect = count_fate;
     ops.shared = &shared;
     a->store->engine->ops = &ops;
     for (int commits = 1; fates[false] + fates[true] < cuts || !fates[false] || !fates[true];
          commits++) {
-        const int line = dup(PQsocket(engine_of(a)->writer.line.conn));
+        const int conn = dup(PQsocket(engine_of(a)->writer.conn.pq));
 
         assert_in_range(commits, 1, 100 * cuts);
         commit_track(&result);
         usleep((unsigned)rand_r(&seed) % (64U << commits % 8));
-        shutdown(line, SHUT_RDWR);
-        close(line);
+        shutdown(conn, SHUT_RDWR);
+        close(conn);
         store_flush(a->store);
         assert_int_equal(result, X4_OK);
         assert_int_equal(server_sql("SELECT COUNT(*) FROM track"), commits);
@@ -149,7 +149,7 @@ static void a_read_only_database_is_waited_for(void **state)
 
     (void)state;
     server_sql("ALTER USER mta SET default_transaction_read_only = on");
-    end_all_lines();
+    end_all_connections();
     commit_track(&result);
     AWAIT(begun[DATABASE_UNREACHABLE]);
     assert_int_equal(join_b(), X4_ELOST);
@@ -165,7 +165,7 @@ static void lost_commits_end_the_node(void **state)
     (void)state;
     assert_int_equal(put_message(a, 1, 1, "text"), X4_OK);
     server_sql("UPDATE nodes SET beat = beat - 1");
-    end_all_lines();
+    end_all_connections();
     assert_int_equal(put_message(a, 2, 2, "text"), X4_EFENCED);
     AWAIT(begun[DATABASE_FORGETFUL]);
 }
@@ -211,7 +211,7 @@ static void waiting_for_the_commits_of_others_is_told_as_slow(void **state)
 
 static void a_node_that_stalls_before_its_commit_is_taken(void **state)
 {
-    struct pg_line *line;
+    struct pg_connection *conn;
     struct store_node seen;
     int rc = X4_EBUSY;
 
@@ -221,9 +221,9 @@ static void a_node_that_stalls_before_its_commit_is_taken(void **state)
     server_sql("BEGIN; UPDATE nodes SET beat = 1 WHERE name = 'b'");
     COMMIT_FAILS(a, X4_EBUSY, store_take_node(txn, &seen)); /* a stranger is not thrown out */
     server_sql("ROLLBACK");
-    line = &engine_of(b)->writer.line;
-    pg_send_once(line, "UPDATE nodes SET beat = 1 WHERE name = 'b'");
-    PQflush(line->conn);
+    conn = &engine_of(b)->writer.conn;
+    pg_send_once(conn, "UPDATE nodes SET beat = 1 WHERE name = 'b'");
+    PQflush(conn->pq);
     AWAIT(!server_sql("SELECT 1 FROM nodes WHERE name = 'b' FOR UPDATE SKIP LOCKED"));
     for (int i = 0; i < 20 && rc == X4_EBUSY; i++) {
         struct store_txn *txn = store_begin(a->store);
@@ -239,16 +239,16 @@ static void a_node_that_stalls_in_a_delivery_loses_the_mailbox(void **state)
 {
     const char *counter = "SELECT 1 FROM meta WHERE name LIKE 'counter %' FOR UPDATE SKIP LOCKED";
     const struct store_delivery row = {0, 1, .mailbox = SLICE_LIT("box")};
-    struct pg_line *line;
+    struct pg_connection *conn;
     int64_t began;
 
     (void)state;
     assert_int_equal(join_b(), X4_OK);
     COMMIT_OK(a, put_messages(txn, 1, 1); store_deliver(txn, &row, 0));
     assert_true(server_sql(counter));
-    line = &engine_of(b)->writer.line;
-    pg_send_once(line, "UPDATE meta SET value = value + 1 WHERE name LIKE 'counter %'");
-    PQflush(line->conn);
+    conn = &engine_of(b)->writer.conn;
+    pg_send_once(conn, "UPDATE meta SET value = value + 1 WHERE name LIKE 'counter %'");
+    PQflush(conn->pq);
     AWAIT(!server_sql(counter));
     began = clock_ms();
     COMMIT_OK(a, store_deliver(txn, &row, 0));
@@ -310,8 +310,8 @@ static int64_t rows_read(void)
 {
     static const struct pg_statement flush = {"", "SELECT pg_stat_force_next_flush()"};
 
-    assert_int_equal(pg_run(&engine_of(a)->writer.line, &flush, NULL, NULL), X4_OK);
-    assert_int_equal(pg_run(&engine_of(a)->reader.line, &flush, NULL, NULL), X4_OK);
+    assert_int_equal(pg_run(&engine_of(a)->writer.conn, &flush, NULL, NULL), X4_OK);
+    assert_int_equal(pg_run(&engine_of(a)->reader.conn, &flush, NULL, NULL), X4_OK);
     return server_sql("SELECT SUM(pg_stat_get_tuples_returned(oid)) FROM pg_class"
                       " WHERE relnamespace = 'x400'::regnamespace");
 }
@@ -347,7 +347,7 @@ static void plans_made_for_empty_tables_suit_full_ones(void **state)
     server_sql("VACUUM (FULL, ANALYZE) objects, items, deliveries, chunks, loose, notes");
     use_message(MANY + 10);
     COMMIT_OK(a, put_messages(txn, 1, MANY));
-    assert_in_range(engine_of(a)->writer.line.sent, 1, 200); /* not a statement for each */
+    assert_in_range(engine_of(a)->writer.conn.sent, 1, 200); /* not a statement for each */
     before = rows_read();
     use_message(MANY + 20);
     assert_in_range(rows_read() - before, 1, MANY / 2);
@@ -370,8 +370,8 @@ static void space_comes_back_although_the_files_stay_long(void **state)
     fixture_reopen(a);
     assert_int_equal(store_free_space(a->store), 0);
     COMMIT_OK(a, store_end_item(txn, 1, 1));
-    AWAIT((pg_ring(&engine_of(a)->keeper), store_free_space(a->store) > 4 * MIB));
-    AWAIT((pg_ring(&engine_of(a)->keeper), server_sql(vacuums) > before));
+    AWAIT((pg_wake_thread(&engine_of(a)->maintenance), store_free_space(a->store) > 4 * MIB));
+    AWAIT((pg_wake_thread(&engine_of(a)->maintenance), server_sql(vacuums) > before));
     assert_int_equal(server_sql("SELECT COUNT(*) FROM chunks"), 2);
     assert_int_equal(begun[DATABASE_UNKEPT], 0);
     assert_sound(a);
@@ -408,7 +408,7 @@ static void a_shared_content_stays_for_its_other_object(void **state)
               store_put_item(txn, &item));
     for (int id = 1; id <= 2; id++) {
         COMMIT_OK(a, store_end_item(txn, id, id));
-        pg_ring(&engine_of(a)->keeper);
+        pg_wake_thread(&engine_of(a)->maintenance);
         AWAIT(server_sql("SELECT COUNT(*) FROM doomed") == 0);
         assert_int_equal(server_sql("SELECT COUNT(*) FROM chunks"), id == 1 ? 2 : 0);
     }
@@ -421,7 +421,7 @@ static void the_schema_advances_when_all_nodes_know_it(void **state)
     static const char *const step[] = {"ALTER TABLE items ADD novelty BIGINT", NULL};
     const char *const *steps[16] = {NULL};
     const struct pg_schema next = {pg_schema.version + 1, steps};
-    struct pg_line line = {.patience_ms = PG_PATIENCE_MS};
+    struct pg_connection conn = {.timeout_ms = PG_TIMEOUT_MS};
     int64_t number;
 
     (void)state;
@@ -430,14 +430,14 @@ static void the_schema_advances_when_all_nodes_know_it(void **state)
     store_set_upkeep(a->store, false);
     COMMIT_OK(a, put_messages(txn, 1, 1));
     read_own(1);
-    assert_int_equal(pg_open(&line, server_address(), "next", NULL), X4_OK);
-    assert_int_equal(pg_join(&line, &next, "next", &number), X4_OK);
-    assert_int_equal(pg_upgrade(&line, &next), X4_OK);
+    assert_int_equal(pg_open(&conn, server_address(), "next", NULL), X4_OK);
+    assert_int_equal(pg_join(&conn, &next, "next", &number), X4_OK);
+    assert_int_equal(pg_upgrade(&conn, &next), X4_OK);
     assert_int_equal(join_b(), X4_OK); /* the way back is open */
     store_close(&b->store);
     server_sql("UPDATE nodes SET speaks = speaks + 1 WHERE name = 'a'");
-    AWAIT(pg_upgrade(&line, &next) == X4_OK);
-    pg_close(&line);
+    AWAIT(pg_upgrade(&conn, &next) == X4_OK);
+    pg_close(&conn);
     COMMIT_OK(a, put_messages(txn, 2, 2)); /* with statements that were prepared before */
     read_own(2);
     assert_int_equal(server_sql("SELECT COUNT(*) FROM items WHERE novelty IS NULL"), 2);

@@ -38,7 +38,8 @@ static void claim(struct fixture *f, const char *digest, struct seen *results)
     store_commit(&txn, see_result, results);
 }
 
-static void lose_line(bool with_thread, unsigned fault, const char *second, const char *expected)
+static void lose_connection(bool with_thread, unsigned fault, const char *second,
+                            const char *expected)
 {
     struct seen results = {.count = 0};
     struct fixture f;
@@ -64,18 +65,18 @@ static void lose_line(bool with_thread, unsigned fault, const char *second, cons
     destroy();
 }
 
-static void a_commit_whose_line_breaks_is_stored_once(void **state)
+static void a_commit_whose_connection_breaks_is_stored_once(void **state)
 {
     static const unsigned faults[] = {MEMORY_OFFLINE, MEMORY_CUT_BEFORE, MEMORY_CUT_AFTER};
 
     (void)state;
     for (int i = 0; i < 6; i++) {
-        lose_line(i % 2, faults[i / 2], "2", "success, success, success, ");
-        lose_line(i % 2, faults[i / 2], "1", "success, exists already, success, ");
+        lose_connection(i % 2, faults[i / 2], "2", "success, success, success, ");
+        lose_connection(i % 2, faults[i / 2], "1", "success, exists already, success, ");
     }
 }
 
-static void a_line_that_was_given_up_stays_so(void **state)
+static void a_connection_that_was_given_up_stays_so(void **state)
 {
     struct fixture f;
 
@@ -160,7 +161,7 @@ static void a_run_of_failures_does_not_cost_the_lease(void **state)
     slow = (struct slow_engine){f.store, f.store->engine->ops};
     ops = *slow.real;
     shared = *ops.shared;
-    shared.settle_line = slow_settle;
+    shared.reconnect = slow_settle;
     ops.shared = &shared;
     ops.begin = slow_begin;
     ops.commit = slow_commit;
@@ -231,8 +232,8 @@ static void a_store_of_one_node_needs_no_lease(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(a_commit_whose_line_breaks_is_stored_once),
-        cmocka_unit_test(a_line_that_was_given_up_stays_so),
+        cmocka_unit_test(a_commit_whose_connection_breaks_is_stored_once),
+        cmocka_unit_test(a_connection_that_was_given_up_stays_so),
         cmocka_unit_test(a_run_of_failures_does_not_cost_the_lease),
         cmocka_unit_test(a_poll_that_shows_the_commit_does_not_prolong_the_lease),
         cmocka_unit_test(a_store_of_one_node_needs_no_lease),

@@ -633,7 +633,7 @@ static void hole_in_a_content_without_sums_is_remembered(void **state)
     tamper(f, "DELETE FROM notes");
     assert_int_equal(truncate(fixture_path(f, "contents"), LIMIT_CHUNK + 50), 0);
     assert_int_equal(open_again(f, &f->store), X4_OK);
-    assert_int_equal(store_cut(f->store)->count, 1);
+    assert_int_equal(store_truncated(f->store)->count, 1);
     put_large(f, 3, 4, 2 * LIMIT_CHUNK);
     store_close(&f->store);
     assert_int_equal(open_again(f, &f->store), X4_OK);

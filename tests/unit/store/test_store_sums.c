@@ -210,10 +210,10 @@ static void damage_is_not_read_ahead_as_good(void **state)
     assert_true(!rows[4].error && rows[4].object.envelope.len == 0);
     found.count = 0;
     wanted.octets = 1;
-    before = pg_of(f->store->engine)->reader.line.sent;
+    before = pg_of(f->store->engine)->reader.conn.sent;
     assert_int_equal(store_get_rows(f->store, &wanted, note_row, &found), X4_OK);
     assert_int_equal(found.count, 1);
-    assert_int_equal(pg_of(f->store->engine)->reader.line.sent, before + 1);
+    assert_int_equal(pg_of(f->store->engine)->reader.conn.sent, before + 1);
 }
 
 static void a_reception_has_sums_unless_an_older_node_went_on_with_it(void **state)
@@ -268,7 +268,7 @@ static void no_sums_are_left_behind(void **state)
     for (const int64_t end = clock_ms() + 60 * 1000; server_sql("SELECT COUNT(*) FROM notes") > 1;
          usleep(10 * 1000)) {
         assert_true(clock_ms() < end);
-        pg_ring(&pg_of(f->store->engine)->keeper);
+        pg_wake_thread(&pg_of(f->store->engine)->maintenance);
     }
     assert_int_equal(server_sql("SELECT COUNT(*) FROM notes WHERE name = '3'"), 1);
 }

@@ -24,7 +24,7 @@ enum { REFUSALS_MAX = 8, OLDEST_VERSION = 150000 };
 
 /* One call of pg_open(). */
 struct opening {
-    struct pg_line *line;
+    struct pg_connection *conn;
     struct pg_address address;
     const char *name;
     PQconninfoOption *options; /* with what the environment and a service file add */
@@ -92,34 +92,34 @@ static PGconn *start(const struct opening *o, const struct pg_server *server)
     return PQconnectStartParams(keywords, values, true);
 }
 
-static int lose_with_complaint(struct pg_line *line)
+static int lose_with_complaint(struct pg_connection *conn)
 {
-    if (PQconnectionNeedsPassword(line->conn))
-        return pg_lose(line, "the server wants a password: passfile must have a line for it,"
+    if (PQconnectionNeedsPassword(conn->pq))
+        return pg_drop(conn, "the server wants a password: passfile must have a line for it,"
                              " belong to the user of x400d, and have mode 0600");
-    return pg_lose(line, NULL);
+    return pg_drop(conn, NULL);
 }
 
 static int await_connection(const struct opening *o)
 {
     const long seconds = strtol(pg_option(o->options, "connect_timeout"), NULL, 10);
-    struct pg_line *line = o->line;
+    struct pg_connection *conn = o->conn;
     PostgresPollingStatusType state = PGRES_POLLING_WRITING;
 
-    line->waited_ms = 0;
+    conn->waited_ms = 0;
     while (state != PGRES_POLLING_OK) {
-        struct pollfd fd = {PQsocket(line->conn), state == PGRES_POLLING_READING ? POLLIN : POLLOUT,
+        struct pollfd fd = {PQsocket(conn->pq), state == PGRES_POLLING_READING ? POLLIN : POLLOUT,
                             0};
 
-        if (state == PGRES_POLLING_FAILED || PQstatus(line->conn) == CONNECTION_BAD)
-            return lose_with_complaint(line);
-        if ((seconds > 0 && line->waited_ms / 1000 >= seconds) ||
-            pg_is_stopped(line, line->waited_ms))
-            return pg_lose(line, "the server does not answer");
+        if (state == PGRES_POLLING_FAILED || PQstatus(conn->pq) == CONNECTION_BAD)
+            return lose_with_complaint(conn);
+        if ((seconds > 0 && conn->waited_ms / 1000 >= seconds) ||
+            pg_is_stopped(conn, conn->waited_ms))
+            return pg_drop(conn, "the server does not answer");
         if (poll(&fd, 1, PG_POLL_MS) > 0)
-            state = PQconnectPoll(line->conn);
+            state = PQconnectPoll(conn->pq);
         else
-            line->waited_ms += PG_POLL_MS;
+            conn->waited_ms += PG_POLL_MS;
     }
     return X4_OK;
 }
@@ -135,58 +135,58 @@ static void relax_timeout(int socket)
                          sizeof(connected_ms));
 }
 
-static void name_session(struct pg_line *line)
+static void name_session(struct pg_connection *conn)
 {
     uint64_t number;
 
     if (getrandom(&number, sizeof(number), GRND_NONBLOCK) != sizeof(number))
-        number = (uint64_t)clock_ms() << 32 ^ (uintptr_t)line;
-    snprintf(line->session, sizeof(line->session), "%016" PRIx64, number);
+        number = (uint64_t)clock_ms() << 32 ^ (uintptr_t)conn;
+    snprintf(conn->session, sizeof(conn->session), "%016" PRIx64, number);
 }
 
 /* A pooler may give us a session that has listened for somebody else. It shows by the process id
  * that it makes up. */
-static int set_up(struct pg_line *line, int64_t *identity)
+static int set_up(struct pg_connection *conn, int64_t *identity)
 {
     struct pg_row row = {.row = 0};
     PGresult *rows;
     bool is_standby, is_read_only;
 
-    name_session(line);
-    pg_send_once(line, "UNLISTEN *");
-    pg_send(line, &settings,
-            PG_VALUES({.b = slice_str(line->schema)}, {.b = slice_str(line->session)}));
-    if (pg_run(line, &about, NULL, &rows)) {
-        pg_close(line);
+    name_session(conn);
+    pg_send_once(conn, "UNLISTEN *");
+    pg_send(conn, &settings,
+            PG_VALUES({.b = slice_str(conn->schema)}, {.b = slice_str(conn->session)}));
+    if (pg_run(conn, &about, NULL, &rows)) {
+        pg_close(conn);
         return X4_ELOST;
     }
     row.rows = rows;
     *identity = pg_int(&row);
-    line->behind_pooler = pg_int(&row) != PQbackendPID(line->conn);
+    conn->behind_pooler = pg_int(&row) != PQbackendPID(conn->pq);
     is_standby = pg_int(&row);
     is_read_only = pg_int(&row);
     PQclear(rows);
     if (is_standby || is_read_only)
-        return pg_lose(line, is_standby ? "it is a standby, and read-only" : "it is read-only");
+        return pg_drop(conn, is_standby ? "it is a standby, and read-only" : "it is read-only");
     return X4_OK;
 }
 
 static int open_at(const struct opening *o, struct pg_server server)
 {
-    struct pg_line *line = o->line;
+    struct pg_connection *conn = o->conn;
 
-    line->conn = start(o, &server);
-    PQsetNoticeReceiver(line->conn, pg_take_notice, line);
+    conn->pq = start(o, &server);
+    PQsetNoticeReceiver(conn->pq, pg_take_notice, conn);
     if (await_connection(o))
         return X4_ELOST;
-    if (PQsetnonblocking(line->conn, true) || !PQenterPipelineMode(line->conn))
-        return pg_lose(line, NULL);
-    if (PQserverVersion(line->conn) < OLDEST_VERSION)
-        return pg_lose(line, "the server is older than PostgreSQL 15");
-    relax_timeout(PQsocket(line->conn));
-    if (set_up(line, &server.identity))
+    if (PQsetnonblocking(conn->pq, true) || !PQenterPipelineMode(conn->pq))
+        return pg_drop(conn, NULL);
+    if (PQserverVersion(conn->pq) < OLDEST_VERSION)
+        return pg_drop(conn, "the server is older than PostgreSQL 15");
+    relax_timeout(PQsocket(conn->pq));
+    if (set_up(conn, &server.identity))
         return X4_ELOST;
-    line->server = server;
+    conn->server = server;
     return X4_OK;
 }
 
@@ -217,9 +217,9 @@ static size_t length_if_cut(const struct opening *o, size_t most)
 }
 
 /* If they do not all fit, the longest are cut. */
-static void tell_refusals(const struct opening *o)
+static void join_refusals(const struct opening *o)
 {
-    char *text = o->line->text;
+    char *text = o->conn->text;
     size_t most = ENGINE_TEXT;
     size_t len = 0;
 
@@ -234,8 +234,8 @@ static void tell_refusals(const struct opening *o)
 
 static void try_server(struct opening *o, const struct pg_server *server)
 {
-    if (!o->line->conn && open_at(o, *server))
-        refuse(o, server, o->line->text);
+    if (!o->conn->pq && open_at(o, *server))
+        refuse(o, server, o->conn->text);
 }
 
 static bool is_same_host(const struct pg_server *a, const struct pg_server *b)
@@ -250,7 +250,7 @@ static void try_addresses(struct opening *o, struct pg_server server, const stru
     for (; found; found = found->ai_next) {
         if (getnameinfo(found->ai_addr, found->ai_addrlen, server.address, sizeof(server.address),
                         NULL, 0, NI_NUMERICHOST) == 0 &&
-            (strcmp(server.address, o->line->server.address) == 0) == last_good)
+            (strcmp(server.address, o->conn->server.address) == 0) == last_good)
             try_server(o, &server);
     }
 }
@@ -271,8 +271,8 @@ static void try_host(struct opening *o, const struct pg_server *server)
         try_addresses(o, *server, found, true);
         try_addresses(o, *server, found, false);
         freeaddrinfo(found);
-    } else if (error == EAI_AGAIN && is_same_host(server, &o->line->server)) {
-        try_server(o, &o->line->server);
+    } else if (error == EAI_AGAIN && is_same_host(server, &o->conn->server)) {
+        try_server(o, &o->conn->server);
     } else {
         refuse(o, server, gai_strerror(error));
     }
@@ -295,9 +295,9 @@ static void try_hosts(struct opening *o, bool last_good)
     const char *hosts = pg_option(o->options, "host");
     const char *addresses = pg_option(o->options, "hostaddr");
     const char *ports = pg_option(o->options, "port");
-    const struct pg_server *last = &o->line->server;
+    const struct pg_server *last = &o->conn->server;
 
-    for (bool has_more = true; has_more && !o->line->conn;) {
+    for (bool has_more = true; has_more && !o->conn->pq;) {
         struct pg_server server = {.identity = 0};
         bool is_last_good;
 
@@ -325,26 +325,26 @@ static int read_options(struct opening *o, const char *address)
     return o->options ? X4_OK : X4_ENOMEM;
 }
 
-int pg_open(struct pg_line *line, const char *address, const char *name,
+int pg_open(struct pg_connection *conn, const char *address, const char *name,
             const struct pg_server *only)
 {
-    struct opening o = {.line = line, .name = name};
+    struct opening o = {.conn = conn, .name = name};
 
-    pg_close(line);
+    pg_close(conn);
     if (read_options(&o, address)) {
         free(o.address.uri);
-        return pg_lose(line, x4_strerror(X4_ENOMEM));
+        return pg_drop(conn, x4_strerror(X4_ENOMEM));
     }
-    memcpy(line->schema, o.address.schema, sizeof(line->schema));
+    memcpy(conn->schema, o.address.schema, sizeof(conn->schema));
     if (only) {
         try_server(&o, only);
     } else {
         try_hosts(&o, true);
         try_hosts(&o, false);
     }
-    if (!line->conn)
-        tell_refusals(&o);
+    if (!conn->pq)
+        join_refusals(&o);
     PQconninfoFree(o.options);
     free(o.address.uri);
-    return line->conn ? X4_OK : X4_ELOST;
+    return conn->pq ? X4_OK : X4_ELOST;
 }

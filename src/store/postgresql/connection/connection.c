@@ -40,30 +40,30 @@ static const struct {
 
 /* libpq writes a line for each attempt, often the same, and indented hints. It begins with the
  * server, which pg_open() names more briefly. */
-static void keep_text(struct pg_line *line, const char *text)
+static void keep_text(struct pg_connection *conn, const char *text)
 {
     static const char opening[] = "connection to ", closing[] = " failed: ";
     size_t len = 0;
 
-    line->text[0] = 0;
-    while (*text && len < sizeof(line->text)) {
+    conn->text[0] = 0;
+    while (*text && len < sizeof(conn->text)) {
         size_t n = strcspn(text, "\n");
         const char *end = memmem(text, n, closing, strlen(closing));
 
         if (end && strncmp(text, opening, strlen(opening)) == 0)
             text = end + strlen(closing);
         n = strcspn(text, "\n");
-        if (*text != '\t' && !memmem(line->text, len, text, n))
-            len += (size_t)snprintf(line->text + len, sizeof(line->text) - len, "%s%.*s",
+        if (*text != '\t' && !memmem(conn->text, len, text, n))
+            len += (size_t)snprintf(conn->text + len, sizeof(conn->text) - len, "%s%.*s",
                                     len ? "; " : "", (int)n, text);
         text += n + (text[n] != 0);
     }
 }
 
-int pg_lose(struct pg_line *line, const char *why)
+int pg_drop(struct pg_connection *conn, const char *why)
 {
-    keep_text(line, why ? why : PQerrorMessage(line->conn));
-    pg_close(line);
+    keep_text(conn, why ? why : PQerrorMessage(conn->pq));
+    pg_close(conn);
     return X4_ELOST;
 }
 
@@ -74,18 +74,18 @@ static bool shows_other_session(const char *state, const char *message)
 }
 
 /* Only a plain ERROR says that nothing was committed. Its detail is left out: it quotes rows. */
-static int error_of(struct pg_line *line, const PGresult *result)
+static int error_of(struct pg_connection *conn, const PGresult *result)
 {
     const char *state = PQresultErrorField(result, PG_DIAG_SQLSTATE);
     const char *severity = PQresultErrorField(result, PG_DIAG_SEVERITY_NONLOCALIZED);
     const char *message = PQresultErrorField(result, PG_DIAG_MESSAGE_PRIMARY);
 
-    keep_text(line, message ? message : PQresultErrorMessage(result));
+    keep_text(conn, message ? message : PQresultErrorMessage(result));
     if (!state || !severity || strcmp(severity, "ERROR") != 0)
         return X4_ELOST;
     if (shows_other_session(state, message)) {
-        line->lost_session = true;
-        keep_text(line, "a pooler in transaction mode shares sessions among connections;"
+        conn->lost_session = true;
+        keep_text(conn, "a pooler in transaction mode shares sessions among connections;"
                         " set pool_mode = session, or connect to the server itself");
         return X4_ELOST;
     }
@@ -96,7 +96,7 @@ static int error_of(struct pg_line *line, const PGresult *result)
     }
     for (size_t i = 0; i < sizeof(errors) / sizeof(errors[0]); i++) {
         if (strncmp(state, errors[i].state, strlen(errors[i].state)) == 0) {
-            line->unfit = errors[i].unfit;
+            conn->unfit = errors[i].unfit;
             return errors[i].error;
         }
     }
@@ -112,7 +112,7 @@ static bool has_field(const PGresult *notice, int field, const char *value)
 
 /* A server that crashes or is stopped at once says so in a warning; the lost connection tells that.
  */
-static bool is_farewell(const PGresult *notice)
+static bool announces_shutdown(const PGresult *notice)
 {
     return has_field(notice, PG_DIAG_SQLSTATE, "57P01") ||
            has_field(notice, PG_DIAG_SQLSTATE, "57P02");
@@ -123,73 +123,74 @@ static bool is_farewell(const PGresult *notice)
  * doing: VACUUM has skipped a locked table, or a process that was to be ended has gone already. */
 void pg_take_notice(void *ctx, const PGresult *notice)
 {
-    struct pg_line *line = ctx;
+    struct pg_connection *conn = ctx;
     const char *message = PQresultErrorField(notice, PG_DIAG_MESSAGE_PRIMARY);
 
     if (has_field(notice, PG_DIAG_SOURCE_FILE, "syncrep.c") ||
         (has_field(notice, PG_DIAG_SQLSTATE, "01000") &&
          !PQresultErrorField(notice, PG_DIAG_SOURCE_FILE)))
-        line->warned = true;
+        conn->warned = true;
     else if (message && has_field(notice, PG_DIAG_SEVERITY_NONLOCALIZED, "WARNING") &&
              !has_field(notice, PG_DIAG_SQLSTATE, "55P03") &&
-             !has_field(notice, PG_DIAG_SOURCE_FILE, "signalfuncs.c") && !is_farewell(notice))
-        snprintf(line->warning, sizeof(line->warning), "%s", message);
+             !has_field(notice, PG_DIAG_SOURCE_FILE, "signalfuncs.c") &&
+             !announces_shutdown(notice))
+        snprintf(conn->warning, sizeof(conn->warning), "%s", message);
 }
 
 /* ---- closing --------------------------------------------------------------------------------- */
 
-void pg_close(struct pg_line *line)
+void pg_close(struct pg_connection *conn)
 {
-    PQfinish(line->conn);
-    line->conn = NULL;
-    line->sent = line->answered = line->prepared_count = 0;
-    line->server.identity = 0;
-    line->behind_pooler = false;
+    PQfinish(conn->pq);
+    conn->pq = NULL;
+    conn->sent = conn->answered = conn->prepared_count = 0;
+    conn->server.identity = 0;
+    conn->behind_pooler = false;
 }
 
-void pg_close_if_astray(struct pg_line *line)
+void pg_close_if_wrong_server(struct pg_connection *conn)
 {
-    if (line->wanted_identity && line->server.identity &&
-        line->server.identity != *line->wanted_identity)
-        pg_lose(line, "the node has gone to another server");
+    if (conn->wanted_identity && conn->server.identity &&
+        conn->server.identity != *conn->wanted_identity)
+        pg_drop(conn, "the node has gone to another server");
 }
 
-bool pg_is_stopped(const struct pg_line *line, int silent_ms)
+bool pg_is_stopped(const struct pg_connection *conn, int silent_ms)
 {
-    return line->stop && *line->stop && silent_ms >= line->stopping_ms;
+    return conn->stop && *conn->stop && silent_ms >= conn->stopping_ms;
 }
 
 /* ---- sending --------------------------------------------------------------------------------- */
 
-static void count_command(struct pg_line *line, int accepted)
+static void count_command(struct pg_connection *conn, int accepted)
 {
     if (accepted)
-        line->sent++;
-    else if (line->conn)
-        pg_lose(line, NULL);
+        conn->sent++;
+    else if (conn->pq)
+        pg_drop(conn, NULL);
 }
 
 /* Commits are durable, and go to our schema, only by the settings of our own session. Prepared
  * statements do not prove that it is ours, because some poolers carry them along. */
-static void check_session(struct pg_line *line)
+static void check_session(struct pg_connection *conn)
 {
     char sql[256];
 
     snprintf(sql, sizeof(sql),
              "SELECT current_setting(CASE current_setting('" PG_SESSION_SETTING "', TRUE)"
              " WHEN '%s' THEN '" PG_SESSION_SETTING "' ELSE '" OTHER_SESSION "' END)",
-             line->session);
-    count_command(line, PQsendQueryParams(line->conn, sql, 0, NULL, NULL, NULL, NULL, BINARY));
+             conn->session);
+    count_command(conn, PQsendQueryParams(conn->pq, sql, 0, NULL, NULL, NULL, NULL, BINARY));
 }
 
 /* VACUUM has to be alone in its transaction, and does no harm in any session. */
-static void begin_statement(struct pg_line *line, const char *sql)
+static void begin_statement(struct pg_connection *conn, const char *sql)
 {
-    if (line->sent != line->answered)
+    if (conn->sent != conn->answered)
         return;
-    pg_close_if_astray(line);
-    if (line->behind_pooler && strncmp(sql, "VACUUM", strlen("VACUUM")) != 0)
-        check_session(line);
+    pg_close_if_wrong_server(conn);
+    if (conn->behind_pooler && strncmp(sql, "VACUUM", strlen("VACUUM")) != 0)
+        check_session(conn);
 }
 
 static Oid oid_of(char type)
@@ -202,28 +203,28 @@ static Oid oid_of(char type)
     }
 }
 
-static void prepare(struct pg_line *line, const struct pg_statement *statement, char *name,
+static void prepare(struct pg_connection *conn, const struct pg_statement *statement, char *name,
                     size_t size)
 {
     Oid types[PG_VALUES_MAX] = {0};
     unsigned at = 0;
     int count = 0;
 
-    while (at < line->prepared_count && line->prepared[at].statement != statement)
+    while (at < conn->prepared_count && conn->prepared[at].statement != statement)
         at++;
-    snprintf(name, size, "x%s_%u", line->session, at);
-    if (at < line->prepared_count)
+    snprintf(name, size, "x%s_%u", conn->session, at);
+    if (at < conn->prepared_count)
         return;
     assert(at < PG_PREPARED_MAX);
     for (; statement->types[count]; count++)
         types[count] = oid_of(statement->types[count]);
-    line->prepared[at].statement = statement;
-    line->prepared[at].command = line->sent;
-    line->prepared_count++;
-    count_command(line, PQsendPrepare(line->conn, name, statement->sql, count, types));
+    conn->prepared[at].statement = statement;
+    conn->prepared[at].command = conn->sent;
+    conn->prepared_count++;
+    count_command(conn, PQsendPrepare(conn->pq, name, statement->sql, count, types));
 }
 
-void pg_send(struct pg_line *line, const struct pg_statement *statement,
+void pg_send(struct pg_connection *conn, const struct pg_statement *statement,
              const union pg_value *values)
 {
     uint64_t numbers[PG_VALUES_MAX];
@@ -233,8 +234,8 @@ void pg_send(struct pg_line *line, const struct pg_statement *statement,
     char name[32];
     int n = 0;
 
-    begin_statement(line, statement->sql);
-    if (!line->conn)
+    begin_statement(conn, statement->sql);
+    if (!conn->pq)
         return;
     for (; values && statement->types[n]; n++) {
         struct slice s = slice_make(&numbers[n], sizeof(numbers[n]));
@@ -247,64 +248,64 @@ void pg_send(struct pg_line *line, const struct pg_statement *statement,
         lengths[n] = (int)s.len;
         formats[n] = BINARY;
     }
-    prepare(line, statement, name, sizeof(name));
-    count_command(line, PQsendQueryPrepared(line->conn, name, n, octets, lengths, formats, BINARY));
+    prepare(conn, statement, name, sizeof(name));
+    count_command(conn, PQsendQueryPrepared(conn->pq, name, n, octets, lengths, formats, BINARY));
 }
 
-void pg_send_once(struct pg_line *line, const char *sql)
+void pg_send_once(struct pg_connection *conn, const char *sql)
 {
-    begin_statement(line, sql);
-    count_command(line, PQsendQueryParams(line->conn, sql, 0, NULL, NULL, NULL, NULL, BINARY));
+    begin_statement(conn, sql);
+    count_command(conn, PQsendQueryParams(conn->pq, sql, 0, NULL, NULL, NULL, NULL, BINARY));
 }
 
 /* ---- receiving ------------------------------------------------------------------------------- */
 
-int pg_receive(struct pg_line *line)
+int pg_receive(struct pg_connection *conn)
 {
-    return PQconsumeInput(line->conn) ? X4_OK : pg_lose(line, NULL);
+    return PQconsumeInput(conn->pq) ? X4_OK : pg_drop(conn, NULL);
 }
 
 /* Silence is counted in polls, so that a pause of our own is not blamed on the server. */
-static int await_result(struct pg_line *line)
+static int await_result(struct pg_connection *conn)
 {
     for (int silent_ms = 0;;) {
-        const int unsent = PQflush(line->conn);
-        struct pollfd fd = {PQsocket(line->conn), unsent ? POLLIN | POLLOUT : POLLIN, 0};
+        const int unsent = PQflush(conn->pq);
+        struct pollfd fd = {PQsocket(conn->pq), unsent ? POLLIN | POLLOUT : POLLIN, 0};
 
-        if (unsent < 0 || PQstatus(line->conn) != CONNECTION_OK)
-            return pg_lose(line, NULL);
-        if (!PQisBusy(line->conn))
+        if (unsent < 0 || PQstatus(conn->pq) != CONNECTION_OK)
+            return pg_drop(conn, NULL);
+        if (!PQisBusy(conn->pq))
             return X4_OK;
-        if (silent_ms >= line->patience_ms || pg_is_stopped(line, silent_ms))
-            return pg_lose(line, "the server does not answer");
+        if (silent_ms >= conn->timeout_ms || pg_is_stopped(conn, silent_ms))
+            return pg_drop(conn, "the server does not answer");
         silent_ms = poll(&fd, 1, PG_POLL_MS) > 0 ? 0 : silent_ms + PG_POLL_MS;
-        line->waited_ms += silent_ms ? PG_POLL_MS : 0;
+        conn->waited_ms += silent_ms ? PG_POLL_MS : 0;
         if (silent_ms)
-            pg_close_if_astray(line);
-        if (!line->conn || pg_receive(line))
+            pg_close_if_wrong_server(conn);
+        if (!conn->pq || pg_receive(conn))
             return X4_ELOST;
     }
 }
 
 /* The server skips all commands after a failed one, also those that prepare. */
-static void forget_skipped(struct pg_line *line)
+static void forget_skipped(struct pg_connection *conn)
 {
-    while (line->prepared_count &&
-           line->prepared[line->prepared_count - 1].command >= line->answered)
-        line->prepared_count--;
+    while (conn->prepared_count &&
+           conn->prepared[conn->prepared_count - 1].command >= conn->answered)
+        conn->prepared_count--;
 }
 
-int pg_commit(struct pg_line *line, PGresult **rows)
+int pg_commit(struct pg_connection *conn, PGresult **rows)
 {
     PGresult *last = NULL;
     int rc = X4_OK;
 
-    line->warned = line->unfit = line->lost_session = false;
-    line->waited_ms = 0;
-    if (line->conn && !PQpipelineSync(line->conn))
-        pg_lose(line, NULL);
-    while (line->conn && await_result(line) == X4_OK) {
-        PGresult *result = PQgetResult(line->conn);
+    conn->warned = conn->unfit = conn->lost_session = false;
+    conn->waited_ms = 0;
+    if (conn->pq && !PQpipelineSync(conn->pq))
+        pg_drop(conn, NULL);
+    while (conn->pq && await_result(conn) == X4_OK) {
+        PGresult *result = PQgetResult(conn->pq);
 
         if (!result) /* between two commands */
             continue;
@@ -315,18 +316,18 @@ int pg_commit(struct pg_line *line, PGresult **rows)
         PQclear(last);
         last = result;
         if (PQresultStatus(result) == PGRES_FATAL_ERROR) {
-            rc = error_of(line, result);
-            forget_skipped(line);
+            rc = error_of(conn, result);
+            forget_skipped(conn);
         }
-        line->answered++;
+        conn->answered++;
         if (rc == X4_ELOST)
-            pg_close(line);
+            pg_close(conn);
     }
-    line->answered = line->sent; /* a failed commit is an answer to no command */
-    rc = line->conn ? rc : X4_ELOST;
-    if (line->observe)
-        line->observe(line->observer, line, rc);
-    line->warning[0] = '\0';
+    conn->answered = conn->sent; /* a failed commit is an answer to no command */
+    rc = conn->pq ? rc : X4_ELOST;
+    if (conn->observe)
+        conn->observe(conn->observer, conn, rc);
+    conn->warning[0] = '\0';
     if (rows)
         *rows = rc ? NULL : last;
     if (rc || !rows)
@@ -334,18 +335,18 @@ int pg_commit(struct pg_line *line, PGresult **rows)
     return rc;
 }
 
-int pg_run(struct pg_line *line, const struct pg_statement *statement, const union pg_value *values,
-           PGresult **rows)
+int pg_run(struct pg_connection *conn, const struct pg_statement *statement,
+           const union pg_value *values, PGresult **rows)
 {
-    pg_send(line, statement, values);
-    return pg_commit(line, rows);
+    pg_send(conn, statement, values);
+    return pg_commit(conn, rows);
 }
 
-int pg_run_int(struct pg_line *line, const struct pg_statement *statement,
+int pg_run_int(struct pg_connection *conn, const struct pg_statement *statement,
                const union pg_value *values, int64_t *out)
 {
     PGresult *rows;
-    const int rc = pg_run(line, statement, values, &rows);
+    const int rc = pg_run(conn, statement, values, &rows);
 
     *out = PQntuples(rows) ? pg_int(&(struct pg_row){.rows = rows}) : 0;
     PQclear(rows);

@@ -13,7 +13,7 @@
 enum {
     PG_VALUES_MAX = 20,
     PG_PREPARED_MAX = 96,
-    PG_PATIENCE_MS = 10 * 1000,
+    PG_TIMEOUT_MS = 10 * 1000,
     PG_POLL_MS = 100,
     PG_OID_BYTEA = 17,
     PG_OID_BIGINT = 20,
@@ -22,7 +22,7 @@ enum {
 /* The SQLSTATE by which a statement refuses: this class, and the negated enum x4_error. */
 #define PG_REFUSAL "X4"
 
-/* Holds pg_line.session in the server. */
+/* Holds pg_connection.session in the server. */
 #define PG_SESSION_SETTING "x400.session"
 
 struct pg_statement {
@@ -46,9 +46,9 @@ struct pg_server {
     int64_t identity;
 };
 
-struct pg_line {
-    PGconn *conn;            /* NULL: closed */
-    int patience_ms;         /* for silence of the server */
+struct pg_connection {
+    PGconn *pq;              /* NULL: closed */
+    int timeout_ms;          /* for silence of the server */
     const atomic_bool *stop; /* may be NULL; once it is set, the patience is stopping_ms */
     int stopping_ms;
     /* May be NULL. The connection is closed rather than used while its server has another. */
@@ -66,7 +66,7 @@ struct pg_line {
     int waited_ms;             /* at least */
     char warning[ENGINE_TEXT]; /* any other, or empty; only for observe() */
     /* May be NULL. Called at the end of each pg_commit(). */
-    void (*observe)(void *observer, const struct pg_line *line, int result);
+    void (*observe)(void *observer, const struct pg_connection *conn, int result);
     void *observer;
     int role; /* the observer's own */
     struct {
@@ -79,33 +79,33 @@ struct pg_line {
 
 /* Connects to a server that takes writes: the only one, or if that is NULL one of the address, with
  * line->server first. name: for pg_stat_activity. X4_ELOST: the text has each server's refusal. */
-int pg_open(struct pg_line *line, const char *address, const char *name,
+int pg_open(struct pg_connection *conn, const char *address, const char *name,
             const struct pg_server *only);
-void pg_close(struct pg_line *line);
+void pg_close(struct pg_connection *conn);
 /* Closes it, and returns X4_ELOST. why NULL: libpq knows. */
-int pg_lose(struct pg_line *line, const char *why);
+int pg_drop(struct pg_connection *conn, const char *why);
 /* Closes it if its server is not the wanted one. */
-void pg_close_if_astray(struct pg_line *line);
+void pg_close_if_wrong_server(struct pg_connection *conn);
 /* Is it time to stop waiting for a server that has been silent for so long? */
-bool pg_is_stopped(const struct pg_line *line, int silent_ms);
-void pg_take_notice(void *line, const PGresult *notice); /* for libpq */
+bool pg_is_stopped(const struct pg_connection *conn, int silent_ms);
+void pg_take_notice(void *conn, const PGresult *notice); /* for libpq */
 
 /* Failures of these two show in pg_commit(). The statement must be static. */
-void pg_send(struct pg_line *line, const struct pg_statement *statement,
+void pg_send(struct pg_connection *conn, const struct pg_statement *statement,
              const union pg_value *values);
-void pg_send_once(struct pg_line *line, const char *sql);
+void pg_send_once(struct pg_connection *conn, const char *sql);
 /* Waits for the outcome. rows may be NULL; else it gets the result of the last statement,
  * for PQclear(), or NULL on failure. X4_ELOST: the line is closed, and the outcome unknown.
  * X4_ETIMEOUT: a lock was in the way. */
-int pg_commit(struct pg_line *line, PGresult **rows);
+int pg_commit(struct pg_connection *conn, PGresult **rows);
 /* Sends and commits. */
-int pg_run(struct pg_line *line, const struct pg_statement *statement, const union pg_value *values,
-           PGresult **rows);
+int pg_run(struct pg_connection *conn, const struct pg_statement *statement,
+           const union pg_value *values, PGresult **rows);
 /* The same for a single number, which is 0 if there is no row. */
-int pg_run_int(struct pg_line *line, const struct pg_statement *statement,
+int pg_run_int(struct pg_connection *conn, const struct pg_statement *statement,
                const union pg_value *values, int64_t *out);
 /* Takes what has come unasked. X4_ELOST. */
-int pg_receive(struct pg_line *line);
+int pg_receive(struct pg_connection *conn);
 
 /* A place in a result; each call takes a column. NULL is 0, or absent. */
 struct pg_row {

@@ -11,7 +11,7 @@
 enum { SLOW_MS = 500 };
 
 /* These show only now and then, so they last for at least this time after each sign. */
-static const int lingering_ms[DATABASE_CONDITIONS] = {
+static const int hold_ms[DATABASE_CONDITIONS] = {
     [DATABASE_FULL] = 1000,      [DATABASE_UNFIT] = 1000,           [DATABASE_WRONG_SERVER] = 2000,
     [DATABASE_POOLED] = 5000,    [DATABASE_WARNS] = 10 * 60 * 1000, [DATABASE_FAILING] = 10 * 1000,
     [DATABASE_SLOW] = 10 * 1000,
@@ -24,7 +24,8 @@ static bool is_mere_effect(const struct pg_exchange *x, enum database_condition 
            (x->conditions[DATABASE_SLOW].holds || x->conditions[DATABASE_AWAITS_STANDBY].holds);
 }
 
-void pg_note(struct engine_pg *e, enum database_condition condition, const char *text)
+void pg_set_condition_locked(struct engine_pg *e, enum database_condition condition,
+                             const char *text)
 {
     struct pg_condition *c = &e->exchange.conditions[condition];
     const bool held = c->holds;
@@ -35,7 +36,7 @@ void pg_note(struct engine_pg *e, enum database_condition condition, const char 
         snprintf(c->text, sizeof(c->text), "%s", text);
         c->seen_ms = clock_ms();
     }
-    c->holds = text || (held && clock_ms() - c->seen_ms < lingering_ms[condition]);
+    c->holds = text || (held && clock_ms() - c->seen_ms < hold_ms[condition]);
     if (c->holds != held)
         pg_wake_caller(e);
 }
@@ -43,7 +44,7 @@ void pg_note(struct engine_pg *e, enum database_condition condition, const char 
 void pg_set_condition(struct engine_pg *e, enum database_condition condition, const char *text)
 {
     pthread_mutex_lock(&e->exchange.lock);
-    pg_note(e, condition, text);
+    pg_set_condition_locked(e, condition, text);
     pthread_mutex_unlock(&e->exchange.lock);
 }
 
@@ -60,7 +61,7 @@ bool pg_condition(struct engine *engine, enum database_condition condition, char
     return holds;
 }
 
-void pg_pass_conditions(struct engine_pg *e)
+void pg_report_conditions(struct engine_pg *e)
 {
     for (enum database_condition c = 0; c < DATABASE_CONDITIONS && e->params.condition; c++) {
         struct pg_condition *now = &e->exchange.conditions[c];
@@ -87,13 +88,13 @@ static void note_wait(struct engine_pg *e, int64_t *slow_ms, const char *what, i
         return;
     snprintf(text, sizeof(text), "%s take %d ms or more", what, waited_ms);
     pthread_mutex_lock(&e->exchange.lock);
-    if (*slow_ms && clock_ms() - *slow_ms < lingering_ms[DATABASE_SLOW])
-        pg_note(e, DATABASE_SLOW, text);
+    if (*slow_ms && clock_ms() - *slow_ms < hold_ms[DATABASE_SLOW])
+        pg_set_condition_locked(e, DATABASE_SLOW, text);
     *slow_ms = clock_ms();
     pthread_mutex_unlock(&e->exchange.lock);
 }
 
-void pg_note_turn(struct engine_pg *e, int waited_ms)
+void pg_note_lock_wait(struct engine_pg *e, int waited_ms)
 {
     note_wait(e, &e->exchange.slow_commit_ms, "commits wait for those of other nodes, and",
               waited_ms);
@@ -131,31 +132,31 @@ static void note_warning(struct engine_pg *e, const char *text)
             c->has_news = true;
             pg_wake_caller(e);
         }
-        pg_note(e, DATABASE_WARNS, text);
+        pg_set_condition_locked(e, DATABASE_WARNS, text);
     }
     pthread_mutex_unlock(&x->lock);
 }
 
-void pg_observe(void *engine, const struct pg_line *line, int result)
+void pg_observe(void *engine, const struct pg_connection *conn, int result)
 {
     struct engine_pg *e = engine;
 
-    if (*line->warning)
-        note_warning(e, line->warning);
+    if (*conn->warning)
+        note_warning(e, conn->warning);
     if (!e->base.epoch) /* joining expects some errors, and returns the others */
         return;
     if (result == X4_EFULL)
-        pg_set_condition(e, DATABASE_FULL, line->text);
-    else if (line->lost_session)
-        pg_set_condition(e, DATABASE_POOLED, line->text);
-    else if (line->role == PG_KEEPER) /* see DATABASE_UNKEPT */
+        pg_set_condition(e, DATABASE_FULL, conn->text);
+    else if (conn->lost_session)
+        pg_set_condition(e, DATABASE_POOLED, conn->text);
+    else if (conn->role == PG_MAINTENANCE) /* see DATABASE_UNKEPT */
         return;
-    else if (line->unfit)
-        pg_set_condition(e, DATABASE_UNFIT, line->text);
+    else if (conn->unfit)
+        pg_set_condition(e, DATABASE_UNFIT, conn->text);
     else if (result == X4_EIO)
-        pg_set_condition(e, DATABASE_FAILING, line->text);
-    else if (line->role == PG_WRITER && result == X4_OK)
-        note_wait(e, &e->exchange.slow_commit_ms, "commits", line->waited_ms);
-    else if (line->role == PG_FIRST_LANE + STORE_FETCH_MAIL) /* the others may take their time */
-        note_wait(e, &e->exchange.slow_read_ms, "reads", line->waited_ms);
+        pg_set_condition(e, DATABASE_FAILING, conn->text);
+    else if (conn->role == PG_WRITER && result == X4_OK)
+        note_wait(e, &e->exchange.slow_commit_ms, "commits", conn->waited_ms);
+    else if (conn->role == PG_FIRST_LANE + STORE_FETCH_MAIL) /* the others may take their time */
+        note_wait(e, &e->exchange.slow_read_ms, "reads", conn->waited_ms);
 }

@@ -22,12 +22,12 @@ static bool chooses(const struct engine_pg *e, int role)
     return role == PG_WRITER || e->read_only;
 }
 
-void pg_assign(struct engine_pg *e, enum pg_role role, struct pg_line *line)
+void pg_set_role(struct engine_pg *e, enum pg_role role, struct pg_connection *conn)
 {
-    line->observe = pg_observe;
-    line->observer = e;
-    line->role = (int)role;
-    line->wanted_identity = chooses(e, line->role) ? NULL : &e->identity;
+    conn->observe = pg_observe;
+    conn->observer = e;
+    conn->role = (int)role;
+    conn->wanted_identity = chooses(e, conn->role) ? NULL : &e->identity;
 }
 
 /* ---- failures -------------------------------------------------------------------------------- */
@@ -38,14 +38,14 @@ static bool is_current(const struct pg_failure *f)
 }
 
 /* The writer's says most, because it names all servers. Mail goes on without the keeper. */
-static struct pg_failure failure_to_tell(const struct pg_failure *failures)
+static struct pg_failure failure_to_report(const struct pg_failure *failures)
 {
     if (failures[PG_WRITER].first_ms)
         return failures[PG_WRITER];
     for (int role = 0; role < PG_ROLES; role++) {
         const struct pg_failure *f = &failures[role];
 
-        if (role != PG_KEEPER && is_current(f) && f->last_ms - f->first_ms >= FOLLOWING_MS)
+        if (role != PG_MAINTENANCE && is_current(f) && f->last_ms - f->first_ms >= FOLLOWING_MS)
             return *f;
     }
     return (struct pg_failure){.first_ms = 0};
@@ -56,13 +56,13 @@ void pg_review_failures(struct engine_pg *e)
     struct pg_failure f;
 
     pthread_mutex_lock(&e->exchange.lock);
-    f = failure_to_tell(e->exchange.failures);
-    pg_note(e, DATABASE_UNREACHABLE, f.first_ms && !f.wrong_server ? f.text : NULL);
-    pg_note(e, DATABASE_WRONG_SERVER, f.wrong_server ? f.text : NULL);
+    f = failure_to_report(e->exchange.failures);
+    pg_set_condition_locked(e, DATABASE_UNREACHABLE, f.first_ms && !f.wrong_server ? f.text : NULL);
+    pg_set_condition_locked(e, DATABASE_WRONG_SERVER, f.wrong_server ? f.text : NULL);
     pthread_mutex_unlock(&e->exchange.lock);
 }
 
-bool pg_writer_is_away(struct engine_pg *e)
+bool pg_writer_is_disconnected(struct engine_pg *e)
 {
     bool is_away;
 
@@ -72,18 +72,18 @@ bool pg_writer_is_away(struct engine_pg *e)
     return is_away;
 }
 
-static void note_outcome(struct engine_pg *e, const struct pg_line *line, bool wrong_server)
+static void note_outcome(struct engine_pg *e, const struct pg_connection *conn, bool wrong_server)
 {
     struct pg_exchange *x = &e->exchange;
-    struct pg_failure *f = &x->failures[line->role];
+    struct pg_failure *f = &x->failures[conn->role];
 
     pthread_mutex_lock(&x->lock);
-    if (!line->conn) {
+    if (!conn->pq) {
         f->first_ms = is_current(f) ? f->first_ms : clock_ms();
         f->last_ms = clock_ms();
         f->wrong_server = wrong_server;
-        memcpy(f->text, line->text, sizeof(f->text));
-    } else if (chooses(e, line->role)) {
+        memcpy(f->text, conn->text, sizeof(f->text));
+    } else if (chooses(e, conn->role)) {
         memset(x->failures, 0, sizeof(x->failures));
     } else {
         f->first_ms = 0;
@@ -94,43 +94,43 @@ static void note_outcome(struct engine_pg *e, const struct pg_line *line, bool w
 
 /* ---- opening --------------------------------------------------------------------------------- */
 
-void pg_lead(struct engine_pg *e, const struct pg_server *server)
+void pg_publish_server(struct engine_pg *e, const struct pg_server *server)
 {
     pthread_mutex_lock(&e->exchange.lock);
     e->exchange.server = server ? *server : (struct pg_server){.identity = 0};
     e->identity = e->exchange.server.identity;
     pthread_mutex_unlock(&e->exchange.lock);
-    if (e->watcher.bell >= 0)
-        pg_ring(&e->watcher);
+    if (e->watcher.wakeup_fd >= 0)
+        pg_wake_thread(&e->watcher);
 }
 
-int pg_connect(struct pg_line *line)
+int pg_connect(struct pg_connection *conn)
 {
     static const char *const roles[] = {"writer", "reader",      "watcher",        "keeper",
                                         "bulk",   "reader mail", "reader content", "reader admin"};
     _Static_assert(sizeof(roles) / sizeof(roles[0]) == PG_ROLES, "each has a name");
-    struct engine_pg *e = line->observer;
-    const bool follows = !chooses(e, line->role);
+    struct engine_pg *e = conn->observer;
+    const bool follows = !chooses(e, conn->role);
     struct pg_server server;
     char name[128];
     bool wrong_server;
 
-    pg_close_if_astray(line);
-    if (line->conn)
+    pg_close_if_wrong_server(conn);
+    if (conn->pq)
         return X4_OK;
-    snprintf(name, sizeof(name), "%s %s %.40s", e->site, roles[line->role], e->name);
+    snprintf(name, sizeof(name), "%s %s %.40s", e->site, roles[conn->role], e->name);
     name[PG_NAME_MAX] = '\0';
     pthread_mutex_lock(&e->exchange.lock);
     server = e->exchange.server;
     pthread_mutex_unlock(&e->exchange.lock);
     if (follows && !server.identity)
-        return pg_fail(line, X4_ELOST, "the node has found no server with all its tables");
-    wrong_server = pg_open(line, e->address, name, follows ? &server : NULL) == X4_OK && follows &&
-                   line->server.identity != server.identity;
+        return pg_fail(conn, X4_ELOST, "the node has found no server with all its tables");
+    wrong_server = pg_open(conn, e->address, name, follows ? &server : NULL) == X4_OK && follows &&
+                   conn->server.identity != server.identity;
     if (wrong_server)
-        pg_lose(line, "new connections reach another server than the one that this node writes to");
-    if (line->conn && !follows && line->server.identity != server.identity)
-        pg_lead(e, NULL);
-    note_outcome(e, line, wrong_server);
-    return line->conn ? X4_OK : X4_ELOST;
+        pg_drop(conn, "new connections reach another server than the one that this node writes to");
+    if (conn->pq && !follows && conn->server.identity != server.identity)
+        pg_publish_server(e, NULL);
+    note_outcome(e, conn, wrong_server);
+    return conn->pq ? X4_OK : X4_ELOST;
 }

@@ -71,21 +71,21 @@ static void watch_snapshot(struct engine_pg *e, struct pg_row *row)
 }
 
 /* Other schemas are not ours to limit. While a table is locked, the last size stands. */
-static void measure(struct engine_pg *e, struct pg_line *line)
+static void measure(struct engine_pg *e, struct pg_connection *conn)
 {
     static const struct pg_statement size = {
         "", "SELECT SUM(pg_total_relation_size(oid))::BIGINT FROM pg_class"
             " WHERE relnamespace = " PG_NAMESPACE " AND relkind = 'r'"};
     int64_t octets;
 
-    if (e->params.limit && pg_run_int(line, &size, NULL, &octets) == X4_OK)
+    if (e->params.limit && pg_run_int(conn, &size, NULL, &octets) == X4_OK)
         e->size = CATALOGS + octets;
 }
 
-int pg_check_health(struct engine_pg *e, struct pg_line *line)
+int pg_check_health(struct engine_pg *e, struct pg_connection *conn)
 {
     PGresult *rows;
-    const int rc = pg_run(line, &health, NULL, &rows);
+    const int rc = pg_run(conn, &health, NULL, &rows);
     struct pg_row row = {.rows = rows};
 
     if (rc)
@@ -94,16 +94,16 @@ int pg_check_health(struct engine_pg *e, struct pg_line *line)
     pg_set_condition(e, DATABASE_AWAITS_STANDBY, take_text(&row));
     watch_snapshot(e, &row);
     PQclear(rows);
-    measure(e, line);
+    measure(e, conn);
     return X4_OK;
 }
 
 /* Only a server that answers can have got better. */
 void pg_review_conditions(struct engine_pg *e)
 {
-    struct pg_line *line = &e->watcher.line;
+    struct pg_connection *conn = &e->watcher.conn;
     int64_t version;
-    int rc = pg_check_health(e, line);
+    int rc = pg_check_health(e, conn);
 
     if (rc)
         return;
@@ -112,11 +112,11 @@ void pg_review_conditions(struct engine_pg *e)
     pg_set_condition(e, DATABASE_FAILING, NULL);
     pg_set_condition(e, DATABASE_POOLED, NULL);
     pg_set_condition(e, DATABASE_WARNS, NULL);
-    rc = pg_check_schema(line, &pg_schema, &version);
+    rc = pg_check_schema(conn, &pg_schema, &version);
     if (rc == X4_ENOTFOUND)
         pg_set_condition(e, DATABASE_UNFIT, "the tables are gone");
     else if (rc == X4_OK || rc == X4_EUNSUPP)
-        pg_set_condition(e, DATABASE_UNFIT, rc ? line->text : NULL);
+        pg_set_condition(e, DATABASE_UNFIT, rc ? conn->text : NULL);
     if (!rc)
-        pg_review_losses(e, line);
+        pg_review_losses(e, conn);
 }

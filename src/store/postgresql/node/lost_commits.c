@@ -65,11 +65,11 @@ static void take_sample(struct engine_pg *e, struct pg_history *out)
 /* It is not flushed while the node runs: an old one only knows of fewer commits. */
 struct history_file {
     struct pg_history history;
-    uint64_t seal;
+    uint64_t hash;
 };
 
 /* Fits neither if the file is torn, nor if the node has been given another database. */
-static uint64_t seal_of(const struct engine_pg *e, const struct pg_history *h)
+static uint64_t hash_of(const struct engine_pg *e, const struct pg_history *h)
 {
     return pg_hash(1, slice_str(e->address)) ^ pg_hash(2, slice_make(h, sizeof(*h)));
 }
@@ -79,10 +79,10 @@ static void write_file(struct engine_pg *e)
     struct history_file file;
 
     take_sample(e, &file.history);
-    file.seal = seal_of(e, &file.history);
-    if (e->history_file.fd >= 0 && file.seal != e->history_file.seal &&
+    file.hash = hash_of(e, &file.history);
+    if (e->history_file.fd >= 0 && file.hash != e->history_file.hash &&
         pwrite(e->history_file.fd, &file, sizeof(file), 0) == sizeof(file))
-        e->history_file.seal = file.seal;
+        e->history_file.hash = file.hash;
 }
 
 void pg_save_history(struct engine_pg *e)
@@ -138,8 +138,8 @@ static void describe(const struct engine_pg *e, const struct pg_history *h, int6
 /* The row of a dead node is deleted after a while, so its absence is a loss only if the database
  * has not got as far as that epoch. Then the loss begins after the last thing that it does have.
  * text stays empty if nothing is lost. */
-static int find_loss(const struct engine_pg *e, struct pg_line *line, const struct pg_history *h,
-                     char text[ENGINE_TEXT])
+static int find_loss(const struct engine_pg *e, struct pg_connection *conn,
+                     const struct pg_history *h, char text[ENGINE_TEXT])
 {
     static const struct pg_statement ask = {
         "ii", "SELECT COALESCE((SELECT beat FROM nodes WHERE epoch = $1), -1), value < $1,"
@@ -148,7 +148,7 @@ static int find_loss(const struct engine_pg *e, struct pg_line *line, const stru
               "  (SELECT time_ms FROM events WHERE time_ms < $2 ORDER BY seq DESC LIMIT 1)) END"
               " FROM meta WHERE name = 'epoch'"};
     PGresult *rows;
-    const int rc = pg_run(line, &ask, PG_VALUES({h->epoch}, {h->samples[0].wall_ms}), &rows);
+    const int rc = pg_run(conn, &ask, PG_VALUES({h->epoch}, {h->samples[0].wall_ms}), &rows);
     struct pg_row row = {.rows = rows};
     const int64_t heartbeat = pg_int(&row);
     const bool never_joined = pg_int(&row);
@@ -165,36 +165,36 @@ static int find_loss(const struct engine_pg *e, struct pg_line *line, const stru
 }
 
 /* Without the fence: it is true whether the node lives or not. */
-static int leave_note(struct pg_line *line, int64_t epoch, const char *text)
+static int leave_note(struct pg_connection *conn, int64_t epoch, const char *text)
 {
     static const struct pg_statement put = {"ib", "INSERT INTO notes VALUES (" TOPIC
                                                   ", $1::TEXT::BYTEA, " UNTOLD ", $2)"
                                                   " ON CONFLICT DO NOTHING"};
 
-    return pg_run(line, &put, PG_VALUES({epoch}, {.b = slice_str(text)}), NULL);
+    return pg_run(conn, &put, PG_VALUES({epoch}, {.b = slice_str(text)}), NULL);
 }
 
-int pg_end_node(struct engine_pg *e, struct pg_line *line, bool is_certain)
+int pg_fence_node(struct engine_pg *e, struct pg_connection *conn, bool is_certain)
 {
     struct pg_history h;
     char text[ENGINE_TEXT];
     int rc;
 
     take_sample(e, &h);
-    rc = find_loss(e, line, &h, text);
+    rc = find_loss(e, conn, &h, text);
     if (*text) {
         pg_set_condition(e, DATABASE_FORGETFUL, text);
-        rc = leave_note(line, h.epoch, text);
+        rc = leave_note(conn, h.epoch, text);
     } else if (!rc && is_certain) { /* only the bulk connection's, so this needs no alarm */
         pg_set_condition(e, DATABASE_FORGETFUL, "only parts of messages that were still arriving");
     }
     if (rc == X4_ELOST || rc == X4_ETIMEOUT)
         return X4_ELOST;
-    return pg_fail(line, X4_EFENCED, *text || is_certain ? "the database has lost commits" : NULL);
+    return pg_fail(conn, X4_EFENCED, *text || is_certain ? "the database has lost commits" : NULL);
 }
 
 /* A database without tables is a new beginning. */
-int pg_check_last_start(struct engine_pg *e, struct pg_line *line)
+int pg_check_last_start(struct engine_pg *e, struct pg_connection *conn)
 {
     struct history_file file;
     const struct pg_history *h = &file.history;
@@ -206,13 +206,13 @@ int pg_check_last_start(struct engine_pg *e, struct pg_line *line)
         e->history_file.fd = open(e->params.history, O_RDWR | O_CLOEXEC);
     if (e->history_file.fd < 0 ||
         pread(e->history_file.fd, &file, sizeof(file), 0) != sizeof(file) ||
-        file.seal != seal_of(e, h) || h->count < 1 || h->count > PG_SAMPLES)
+        file.hash != hash_of(e, h) || h->count < 1 || h->count > PG_SAMPLES)
         return X4_OK;
-    rc = pg_check_schema(line, &pg_schema, &version);
+    rc = pg_check_schema(conn, &pg_schema, &version);
     if (rc)
         return rc == X4_ENOTFOUND ? X4_OK : rc;
-    rc = find_loss(e, line, h, text);
-    return *text ? leave_note(line, h->epoch, text) : rc;
+    rc = find_loss(e, conn, h, text);
+    return *text ? leave_note(conn, h->epoch, text) : rc;
 }
 
 /* ---- telling it ------------------------------------------------------------------------------ */
@@ -234,10 +234,10 @@ static const struct pg_statement unacknowledged = {"",
     " ORDER BY name LIMIT 1"};
 /* clang-format on */
 
-int pg_find_unacknowledged_loss(struct engine_pg *e, struct pg_line *line)
+int pg_find_unacknowledged_loss(struct engine_pg *e, struct pg_connection *conn)
 {
     PGresult *rows;
-    const int rc = pg_run(line, &unacknowledged, NULL, &rows);
+    const int rc = pg_run(conn, &unacknowledged, NULL, &rows);
 
     if (!rc)
         pg_set_condition(e, DATABASE_LOSS_AT_START,
@@ -246,7 +246,7 @@ int pg_find_unacknowledged_loss(struct engine_pg *e, struct pg_line *line)
     return rc;
 }
 
-void pg_review_losses(struct engine_pg *e, struct pg_line *line)
+void pg_review_losses(struct engine_pg *e, struct pg_connection *conn)
 {
     /* clang-format off */
     static const struct pg_statement next = {"",
@@ -264,8 +264,8 @@ void pg_review_losses(struct engine_pg *e, struct pg_line *line)
     const char *text;
 
     if (pg_condition(&e->base, DATABASE_LOSS_AT_START, NULL, 0))
-        (void)pg_find_unacknowledged_loss(e, line);
-    if (e->upkeep && pg_run(line, &next, NULL, &rows))
+        (void)pg_find_unacknowledged_loss(e, conn);
+    if (e->upkeep && pg_run(conn, &next, NULL, &rows))
         return;
     text = (const char *)pg_octets(&(struct pg_row){.rows = rows}).p;
     pthread_mutex_lock(&e->exchange.lock);
@@ -273,7 +273,7 @@ void pg_review_losses(struct engine_pg *e, struct pg_line *line)
         c->has_news = true;
         pg_wake_caller(e);
     }
-    pg_note(e, DATABASE_HAS_FORGOTTEN, text);
+    pg_set_condition_locked(e, DATABASE_HAS_FORGOTTEN, text);
     pthread_mutex_unlock(&e->exchange.lock);
     PQclear(rows);
 }

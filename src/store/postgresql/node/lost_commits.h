@@ -23,15 +23,15 @@ struct pg_history {
 };
 
 /* Before joining: opens the file, and compares the database with what the last start left there. */
-int pg_check_last_start(struct engine_pg *e, struct pg_line *line);
+int pg_check_last_start(struct engine_pg *e, struct pg_connection *conn);
 /* Takes a sample, and writes the file. For one thread at a time. */
 void pg_save_history(struct engine_pg *e);
 void pg_close_history(struct engine_pg *e);
 /* When a connection that writes has found that commits are lost (is_certain), or that the node is
  * fenced, which may be because its row is lost. X4_EFENCED; X4_ELOST: it is to be tried again. */
-int pg_end_node(struct engine_pg *e, struct pg_line *line, bool is_certain);
+int pg_fence_node(struct engine_pg *e, struct pg_connection *conn, bool is_certain);
 /* After joining: finds out whether DATABASE_LOSS_AT_START holds. */
-int pg_find_unacknowledged_loss(struct engine_pg *e, struct pg_line *line);
+int pg_find_unacknowledged_loss(struct engine_pg *e, struct pg_connection *conn);
 /* Ends that condition, and makes DATABASE_HAS_FORGOTTEN of the first note whose event is not in the
  * database yet. */
-void pg_review_losses(struct engine_pg *e, struct pg_line *line);
+void pg_review_losses(struct engine_pg *e, struct pg_connection *conn);

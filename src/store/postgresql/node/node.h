@@ -20,7 +20,7 @@ enum {
     PG_NOTIFICATIONS_MAX =
         64 * 1024 * sizeof(struct store_notification), /* more become STORE_NOTIFY_MISSED */
     /* for which a lock of another node's commit is awaited */
-    PG_TURN_MS = STORE_SLOW_COMMIT_MS + 1000,
+    PG_LOCK_WAIT_MS = STORE_SLOW_COMMIT_MS + 1000,
     PG_NAME_MAX = 63, /* of any name in the server */
     PG_WARNINGS = 8,  /* different ones that are told */
 };
@@ -30,7 +30,7 @@ enum pg_role {
     PG_WRITER,
     PG_READER, /* the caller's own, for the start and the stop */
     PG_WATCHER,
-    PG_KEEPER,
+    PG_MAINTENANCE,
     PG_BULK,
     PG_FIRST_LANE, /* those of store/fetch.h */
     PG_ROLES = PG_FIRST_LANE + STORE_FETCH_LANES
@@ -44,18 +44,18 @@ struct pg_failure {
 };
 
 struct pg_writer {
-    struct pg_line line;
+    struct pg_connection conn;
     int64_t session;
     _Atomic int64_t heartbeat; /* of the last group that is known to be stored */
     int64_t numbered_ms;
-    int64_t locked_ms; /* since when a lock is in the way; 0: none is */
-    bool takes_turns;  /* all that time, only commits of other nodes had locks */
+    int64_t locked_ms;    /* since when a lock is in the way; 0: none is */
+    bool waits_for_nodes; /* all that time, only commits of other nodes had locks */
     union pg_value expire[PG_VALUES_MAX];
     bool expiring;
     struct pg_lookback unnumbered;
-    int64_t highest_item; /* of this epoch, that any operation has named */
-    int64_t least_count;  /* for the counters of deliveries */
-    bool knows_server;    /* its tables have been checked since the connection was made */
+    int64_t highest_item;  /* of this epoch, that any operation has named */
+    int64_t counter_floor; /* for the counters of deliveries */
+    bool tables_checked;   /* its tables have been checked since the connection was made */
     /* of the group under way */
     struct pg_group group;
     struct buf notification;
@@ -73,7 +73,7 @@ struct pg_writer {
 struct pg_bulk {
     struct engine base;
     struct engine_pg *owner;
-    struct pg_line line;
+    struct pg_connection conn;
     int64_t session, heartbeat;
     struct pg_group group;
 };
@@ -88,18 +88,18 @@ struct pg_window {
 };
 
 struct pg_reader {
-    struct pg_line line;
-    struct summer *summer;
+    struct pg_connection conn;
+    struct checksummer *checksummer;
     int64_t used_ms;
     bool given_up; /* the store is being closed, and the server is silent */
     struct pg_window window;
 };
 
 struct pg_thread {
-    struct pg_line line;
+    struct pg_connection conn;
     pthread_t id;
     bool started;
-    int bell; /* an eventfd */
+    int wakeup_fd; /* an eventfd */
 };
 
 struct pg_condition {
@@ -116,7 +116,7 @@ struct pg_exchange {
     struct buf to_send, notified; /* struct store_notification */
     bool polled;
     PGresult *poll_result;   /* NULL: no answer */
-    struct pg_server server; /* see pg_lead() */
+    struct pg_server server; /* see pg_publish_server() */
     struct pg_failure failures[PG_ROLES];
     uint64_t warnings[PG_WARNINGS]; /* hashes of those that were told */
     size_t warning_count;
@@ -140,7 +140,7 @@ struct engine_pg {
     struct pg_bulk bulk;
     struct pg_reader reader;
     struct pg_thread watcher;
-    struct pg_thread keeper;
+    struct pg_thread maintenance;
     struct pg_exchange exchange;
     struct {
         _Atomic int64_t xmin, since_ms;
@@ -148,7 +148,7 @@ struct engine_pg {
     struct {
         int fd;
         int64_t saved_ms;
-        uint64_t seal; /* of what is in it */
+        uint64_t hash; /* of what is in it */
     } history_file;
     _Atomic int64_t identity; /* of exchange.server */
     atomic_bool stop, stop_reading;
@@ -165,18 +165,18 @@ static inline struct engine_pg *pg_of(struct engine *engine)
 
 /* ---- engine.c ---- */
 void pg_wake_caller(const struct engine_pg *e);
-void pg_ring(const struct pg_thread *thread);
+void pg_wake_thread(const struct pg_thread *thread);
 /* Until its bell rings, its line has something, or that time has passed. */
 void pg_sleep(struct pg_thread *thread, int ms);
 
 /* ---- follow.c ---- */
 /* Gives a line its role, once; from then on its failures become conditions. */
-void pg_assign(struct engine_pg *e, enum pg_role role, struct pg_line *line);
+void pg_set_role(struct engine_pg *e, enum pg_role role, struct pg_connection *conn);
 /* Opens it unless it is open: the writer's at any server, the others at the writer's. X4_ELOST. */
-int pg_connect(struct pg_line *line);
+int pg_connect(struct pg_connection *conn);
 /* Where the others are to follow the writer. NULL: nowhere, for now. */
-void pg_lead(struct engine_pg *e, const struct pg_server *server);
-bool pg_writer_is_away(struct engine_pg *e);
+void pg_publish_server(struct engine_pg *e, const struct pg_server *server);
+bool pg_writer_is_disconnected(struct engine_pg *e);
 /* Makes conditions of the failures of pg_connect(), or ends them. */
 void pg_review_failures(struct engine_pg *e);
 
@@ -184,12 +184,14 @@ void pg_review_failures(struct engine_pg *e);
 /* text NULL: there is no sign of it. */
 void pg_set_condition(struct engine_pg *e, enum database_condition condition, const char *text);
 /* The same while the lock of the exchange is held. */
-void pg_note(struct engine_pg *e, enum database_condition condition, const char *text);
+void pg_set_condition_locked(struct engine_pg *e, enum database_condition condition,
+                             const char *text);
 bool pg_condition(struct engine *engine, enum database_condition condition, char *text,
                   size_t size);
-void pg_note_turn(struct engine_pg *e, int waited_ms); /* a commit has waited for other nodes */
-void pg_pass_conditions(struct engine_pg *e);
-void pg_observe(void *engine, const struct pg_line *line, int result); /* see pg_line */
+void pg_note_lock_wait(struct engine_pg *e,
+                       int waited_ms); /* a commit has waited for other nodes */
+void pg_report_conditions(struct engine_pg *e);
+void pg_observe(void *engine, const struct pg_connection *conn, int result); /* see pg_connection */
 
 /* ---- operations.c ---- */
 int pg_apply(struct engine *engine, const struct op *op);
@@ -202,40 +204,40 @@ void pg_number_events(struct engine_pg *e); /* with the group under way, if that
 int pg_begin(struct engine *engine);
 int pg_commit_group(struct engine *engine);
 void pg_rollback(struct engine *engine);
-int pg_settle_line(struct engine *engine, bool *committed);
+int pg_reconnect_writer(struct engine *engine, bool *committed);
 int pg_expire_more(struct engine *engine, bool *more);
 void pg_leave(struct engine_pg *e);
-int pg_fail(struct pg_line *line, int error, const char *text); /* text may be NULL */
-int pg_run_durably(struct pg_line *line, const struct pg_statement *statement,
+int pg_fail(struct pg_connection *conn, int error, const char *text); /* text may be NULL */
+int pg_run_durably(struct pg_connection *conn, const struct pg_statement *statement,
                    const union pg_value *values, int64_t *out);
-int pg_unless_fenced(struct pg_line *line, int64_t epoch, int error);
+int pg_unless_fenced(struct pg_connection *conn, int64_t epoch, int error);
 
 /* ---- sequences.c ---- */
-/* Raises each sequence that is behind its table. least_count may be NULL; else it gets the highest
- * value that a counter of deliveries is known to have had. */
-int pg_repair_sequences(struct pg_line *line, int64_t *least_count);
+/* Raises each sequence that is behind its table. counter_floor may be NULL; else it gets the
+ * highest value that a counter of deliveries is known to have had. */
+int pg_repair_sequences(struct pg_connection *conn, int64_t *counter_floor);
 /* Was the connection's last X4_EEXIST due to a sequence, and not to what the transaction says? */
-bool pg_drew_used_number(const struct pg_line *line);
+bool pg_drew_used_number(const struct pg_connection *conn);
 
 /* ---- blame.c, bulk.c ---- */
-void pg_blame(struct engine *engine, int error, struct list *from, const struct list *to);
+void pg_find_culprits(struct engine *engine, int error, struct list *from, const struct list *to);
 struct engine *pg_bulk(struct engine *engine);
 
 /* ---- health.c ---- */
-int pg_check_health(struct engine_pg *e, struct pg_line *line);
+int pg_check_health(struct engine_pg *e, struct pg_connection *conn);
 void pg_review_conditions(struct engine_pg *e);
 
 /* ---- watcher.c ---- */
 int pg_listen(struct engine_pg *e);
-void *pg_watch(void *engine);
+void *pg_watcher_main(void *engine);
 void pg_notify(struct engine_pg *e, const struct buf *notification);
 void pg_ask_poll(struct engine *engine);
 void pg_deliver_results(struct engine *engine, const struct store_listener *to);
 
 /* ---- keeper.c ---- */
-void *pg_keep(void *engine);
+void *pg_maintenance_main(void *engine);
 /* Ends connections of nodes that hold locks and have stopped talking. */
-int pg_end_stalled(struct pg_line *line);
+int pg_end_stalled(struct pg_connection *conn);
 int64_t pg_free_space(struct engine *engine);
 
 /* ---- look.c ---- */

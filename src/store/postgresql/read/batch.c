@@ -102,12 +102,13 @@ int pg_scan_ids(struct engine *engine, const int64_t *ids, size_t count, store_q
     " WHERE COALESCE(earlier, 0) < $1 ORDER BY n"
 /* clang-format on */
 
-static void check_head(struct summer *summer, struct store_row *row, struct slice sums)
+static void check_head(struct checksummer *checksummer, struct store_row *row, struct slice sums)
 {
     const uint64_t len = row->object.content_len;
 
-    row->head_is_damaged = row->head.len != (len < LIMIT_CHUNK ? len : LIMIT_CHUNK) ||
-                           (len > 0 && !sum_fits(summer, row->head, sum_at(sums, 1)));
+    row->head_is_damaged =
+        row->head.len != (len < LIMIT_CHUNK ? len : LIMIT_CHUNK) ||
+        (len > 0 && !checksum_matches(checksummer, row->head, checksum_at(sums, 1)));
     if (row->head_is_damaged || len == 0)
         row->head = SLICE_LIT("");
 }
@@ -116,7 +117,7 @@ static struct store_row row_of(struct pg_cursor *c, const struct store_rows_want
                                size_t index)
 {
     const enum store_part part = store_part_of(wanted, index);
-    struct summer *summer = pg_of(c->engine)->reader.summer;
+    struct checksummer *checksummer = pg_of(c->engine)->reader.checksummer;
     struct store_row row = {.index = index};
     struct slice sums;
 
@@ -136,10 +137,10 @@ static struct store_row row_of(struct pg_cursor *c, const struct store_rows_want
                         : X4_ENOTFOUND;
     else if (!row.object.id)
         row.error = row.item.id || row.delivery.id ? X4_EMISSING : X4_ENOTFOUND;
-    else if (!sum_fits_envelope(summer, &row.object, sum_at(sums, 0)))
+    else if (!checksum_matches_envelope(checksummer, &row.object, checksum_at(sums, 0)))
         row.error = X4_EDAMAGED;
     if (row.object.id && store_part_has_head(part, &row.object))
-        check_head(summer, &row, sums);
+        check_head(checksummer, &row, sums);
     return row;
 }
 

@@ -8,7 +8,8 @@
 
 enum {
     WINDOW_CHUNKS = 4,
-    CHUNKS_MAX = INT32_MAX / SUM_OCTETS - 2 * WINDOW_CHUNKS, /* beyond any content; for substr() */
+    CHUNKS_MAX =
+        INT32_MAX / CHECKSUM_OCTETS - 2 * WINDOW_CHUNKS, /* beyond any content; for substr() */
 };
 
 void pg_close_window(struct pg_window *window)
@@ -31,7 +32,8 @@ static struct slice chunk_of(const struct pg_window *w, size_t nth)
 
 /* The length of the chunks that come before the first one that is damaged. A gap or a wrong length
  * shows without sums too. */
-static size_t sound_part(struct summer *summer, const struct pg_window *w, struct slice sums)
+static size_t sound_part(struct checksummer *checksummer, const struct pg_window *w,
+                         struct slice sums)
 {
     size_t len = 0;
 
@@ -42,7 +44,7 @@ static size_t sound_part(struct summer *summer, const struct pg_window *w, struc
 
         if ((uint64_t)seq != at / LIMIT_CHUNK ||
             chunk.len != (left < LIMIT_CHUNK ? left : LIMIT_CHUNK) ||
-            !sum_fits(summer, chunk, sum_at(sums, (uint64_t)i)))
+            !checksum_matches(checksummer, chunk, checksum_at(sums, (uint64_t)i)))
             break;
         len += chunk.len;
     }
@@ -75,7 +77,7 @@ static int fetch(struct engine *engine, struct pg_window *w, int64_t object_id, 
     w->offset = at - at % LIMIT_CHUNK;
     w->content_len = (uint64_t)pg_int(&row);
     sums = pg_octets(&row);
-    w->len = sound_part(pg_of(engine)->reader.summer, w, sums);
+    w->len = sound_part(pg_of(engine)->reader.checksummer, w, sums);
     return X4_OK;
 }
 
@@ -129,7 +131,8 @@ static struct store_partial partial_of(struct pg_row *row)
 /* Takes a column with their sum. */
 static bool fits_sum(struct pg_cursor *c, struct slice octets)
 {
-    return sum_fits(pg_of(c->engine)->reader.summer, octets, sum_at(pg_octets(&c->row), 0));
+    return checksum_matches(pg_of(c->engine)->reader.checksummer, octets,
+                            checksum_at(pg_octets(&c->row), 0));
 }
 
 /* X4_EIO also if the pieces of the frame do not follow each other. */

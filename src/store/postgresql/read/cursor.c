@@ -12,7 +12,7 @@ enum {
 /* At the stop, silence ends all reading. */
 static bool gives_up(struct pg_reader *r)
 {
-    r->given_up = r->given_up || pg_is_stopped(&r->line, r->line.waited_ms);
+    r->given_up = r->given_up || pg_is_stopped(&r->conn, r->conn.waited_ms);
     return r->given_up;
 }
 
@@ -22,15 +22,15 @@ int pg_read(struct engine *engine, const struct pg_statement *statement,
             const union pg_value *values, PGresult **rows)
 {
     struct engine_pg *e = pg_of(engine);
-    struct pg_line *line = &e->reader.line;
+    struct pg_connection *conn = &e->reader.conn;
     int rc;
 
-    line->waited_ms = 0;
-    rc = line->conn ? pg_run(line, statement, values, rows) : X4_ELOST;
-    if (rc == X4_ELOST && !gives_up(&e->reader) && !pg_writer_is_away(e->node)) {
-        rc = pg_connect(line);
+    conn->waited_ms = 0;
+    rc = conn->pq ? pg_run(conn, statement, values, rows) : X4_ELOST;
+    if (rc == X4_ELOST && !gives_up(&e->reader) && !pg_writer_is_disconnected(e->node)) {
+        rc = pg_connect(conn);
         if (!rc)
-            rc = pg_run(line, statement, values, rows);
+            rc = pg_run(conn, statement, values, rows);
         if (rc == X4_ELOST)
             (void)gives_up(&e->reader);
     }

@@ -80,6 +80,6 @@ int pg_scan_requests(struct engine *engine, store_request_fn *each, void *ctx);
 int pg_directory_version(struct engine *engine, int64_t *out);
 int pg_scan_mailboxes(struct engine *engine, struct slice after, unsigned limit,
                       store_name_fn *each, void *ctx);
-int pg_scan_objects(struct engine *engine, int64_t after, store_kept_fn *each, void *ctx);
+int pg_scan_objects(struct engine *engine, int64_t after, store_object_summary_fn *each, void *ctx);
 extern const struct engine_copy_ops pg_copy_ops;
 int pg_check(struct engine *engine, char *text, size_t size);

@@ -6,7 +6,7 @@
 
 #include <stdio.h>
 
-enum { PAGE = 1000, PAGE_OF_LARGE = 128, CHECK_PATIENCE_MS = 24 * 3600 * 1000 };
+enum { PAGE = 1000, PAGE_OF_LARGE = 128, CHECK_TIMEOUT_MS = 24 * 3600 * 1000 };
 
 /* ---- objects and items ----------------------------------------------------------------------- */
 
@@ -33,8 +33,8 @@ int pg_get_object(struct engine *engine, int64_t id, struct arena *arena, struct
         *out = pg_object_of(&c.row, id);
         out->envelope = pg_octets(&c.row);
         c.error = record_copy(&record_object, arena, out, out);
-        if (!c.error &&
-            !sum_fits_envelope(pg_of(engine)->reader.summer, out, sum_at(pg_octets(&c.row), 0)))
+        if (!c.error && !checksum_matches_envelope(pg_of(engine)->reader.checksummer, out,
+                                                   checksum_at(pg_octets(&c.row), 0)))
             c.error = X4_EDAMAGED;
     }
     return pg_end(&c);
@@ -347,9 +347,9 @@ int pg_scan_mailboxes(struct engine *engine, struct slice after, unsigned limit,
     return pg_end(&c);
 }
 
-static struct store_kept kept_of(struct pg_row *row)
+static struct store_object_summary kept_of(struct pg_row *row)
 {
-    struct store_kept kept = {.content_len = (uint64_t)pg_int(row)};
+    struct store_object_summary kept = {.content_len = (uint64_t)pg_int(row)};
 
     kept.envelope_len = (uint64_t)pg_int(row);
     kept.mts_id = pg_octets(row);
@@ -365,7 +365,7 @@ static struct store_kept kept_of(struct pg_row *row)
     " (SELECT mailbox FROM deliveries WHERE object_id = o.id ORDER BY mailbox || ''::BYTEA " order \
     " LIMIT 1),"
 
-int pg_scan_objects(struct engine *engine, int64_t after, store_kept_fn *each, void *ctx)
+int pg_scan_objects(struct engine *engine, int64_t after, store_object_summary_fn *each, void *ctx)
 {
     static const struct pg_scan scan = {
         {"ii", "SELECT CASE kind WHEN 2 THEN 0 ELSE content_len END, length(envelope)::BIGINT,"
@@ -376,7 +376,7 @@ int pg_scan_objects(struct engine *engine, int64_t after, store_kept_fn *each, v
     struct pg_cursor c = pg_cursor(engine, &scan, PG_VALUES({after}));
 
     for (bool go_on = true; go_on && pg_next(&c);) {
-        const struct store_kept kept = kept_of(&c.row);
+        const struct store_object_summary kept = kept_of(&c.row);
 
         go_on = each(ctx, &kept);
     }
@@ -406,18 +406,18 @@ int pg_check(struct engine *engine, char *text, size_t size)
          "  AND NOT EXISTS (SELECT FROM items WHERE object_id = o.id)"
          "  AND NOT EXISTS (SELECT FROM deliveries WHERE object_id = o.id) LIMIT 1"}};
     struct pg_cursor c = pg_cursor(engine, &check, NULL);
-    struct pg_line *line = &pg_of(engine)->reader.line;
-    const int patience_ms = line->patience_ms;
+    struct pg_connection *conn = &pg_of(engine)->reader.conn;
+    const int timeout_ms = conn->timeout_ms;
 
-    line->patience_ms = CHECK_PATIENCE_MS;
+    conn->timeout_ms = CHECK_TIMEOUT_MS;
     if (pg_next(&c)) {
         const struct slice what = pg_octets(&c.row);
 
         snprintf(text, size, "%.*s: %lld", SLICE_ARG(what), (long long)pg_int(&c.row));
         c.error = X4_EIO;
     } else if (c.error) {
-        snprintf(text, size, "%s", line->text);
+        snprintf(text, size, "%s", conn->text);
     }
-    line->patience_ms = patience_ms;
+    conn->timeout_ms = timeout_ms;
     return pg_end(&c);
 }

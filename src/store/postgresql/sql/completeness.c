@@ -89,35 +89,35 @@ static const struct pg_statement record_at_stop = {"",
 
 /* clang-format on */
 
-int pg_record_evidence(struct pg_line *line)
+int pg_record_evidence(struct pg_connection *conn)
 {
-    return pg_run(line, &record_while_serving, NULL, NULL);
+    return pg_run(conn, &record_while_serving, NULL, NULL);
 }
 
-int pg_record_evidence_at_stop(struct pg_line *line)
+int pg_record_evidence_at_stop(struct pg_connection *conn)
 {
-    return pg_run(line, &record_at_stop, NULL, NULL);
+    return pg_run(conn, &record_at_stop, NULL, NULL);
 }
 
-void pg_send_mark_of_original(struct pg_line *line)
+void pg_send_mark_of_original(struct pg_connection *conn)
 {
-    pg_send(line, &mark_original, NULL);
+    pg_send(conn, &mark_original, NULL);
 }
 
-int pg_check_copy(struct pg_line *line)
+int pg_check_copy(struct pg_connection *conn)
 {
     PGresult *rows;
-    int rc = pg_run(line, &find_gap, PG_VALUES({SAMPLE}, {LIMIT_CHUNK}), &rows);
+    int rc = pg_run(conn, &find_gap, PG_VALUES({SAMPLE}, {LIMIT_CHUNK}), &rows);
 
     if (PQntuples(rows)) {
         struct pg_row row = {.rows = rows};
         const struct slice name = pg_octets(&row);
         const int64_t missing = pg_int(&row);
 
-        snprintf(line->text, sizeof(line->text),
+        snprintf(conn->text, sizeof(conn->text),
                  "the copy is incomplete: table %s.%.*s lacks %" PRId64 " of the %" PRId64
                  " rows that were looked for; copy it again, or see DAMAGE in x400d(8)",
-                 line->schema, SLICE_ARG(name), missing, pg_int(&row));
+                 conn->schema, SLICE_ARG(name), missing, pg_int(&row));
         rc = X4_EUNSUPP;
     }
     PQclear(rows);

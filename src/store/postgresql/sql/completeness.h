@@ -12,11 +12,11 @@
     "NOT EXISTS (SELECT FROM meta WHERE name = 'original' AND value = xmin::TEXT::BIGINT)"
 
 /* Looks at the oldest and the newest mail. X4_EUNSUPP: the text says which table lacks rows. */
-int pg_check_copy(struct pg_line *line);
+int pg_check_copy(struct pg_connection *conn);
 /* No reference shows that all rows of items, deliveries, digests or entries are missing. So these
  * leave evidence of them in meta: the keeper in each round, and a node after it has left, which
  * counts if it was the last. */
-int pg_record_evidence(struct pg_line *line);
-int pg_record_evidence_at_stop(struct pg_line *line);
+int pg_record_evidence(struct pg_connection *conn);
+int pg_record_evidence_at_stop(struct pg_connection *conn);
 /* With the transaction under way, the tables become the original. */
-void pg_send_mark_of_original(struct pg_line *line);
+void pg_send_mark_of_original(struct pg_connection *conn);

@@ -31,9 +31,9 @@ void pg_group_clear(struct pg_group *group)
     next_round(group);
 }
 
-static uint64_t place_of(const struct pg_group *group, enum pg_step_id step)
+static uint64_t place_of(const struct pg_group *group, enum pg_statement_id step)
 {
-    return group->round * STEP_COUNT + step;
+    return group->round * STMT_COUNT + step;
 }
 
 uint64_t pg_hash(int kind, struct slice s)
@@ -54,21 +54,21 @@ static struct pg_mark *find_mark(struct pg_group *group, uint64_t key)
 {
     size_t at = key % PG_MARKS;
 
-    while (group->marks[at].place / STEP_COUNT == group->round && group->marks[at].key != key)
+    while (group->marks[at].place / STMT_COUNT == group->round && group->marks[at].key != key)
         at = (at + 1) % PG_MARKS;
     return &group->marks[at];
 }
 
-static uint64_t find_place(struct pg_group *group, enum pg_step_id step,
+static uint64_t find_place(struct pg_group *group, enum pg_statement_id step,
                            const union pg_value *values)
 {
-    const char *letters = pg_steps[step].keys;
+    const char *letters = pg_write_statements[step].keys;
     uint64_t keys[KEYS_MAX];
     uint64_t place = place_of(group, step);
     bool fits = letters && group->marked < PG_MARKS / 2;
     unsigned count = 0;
 
-    if (step <= STEP_LOCK_COUNTERS) /* before all rounds */
+    if (step <= STMT_LOCK_COUNTERS) /* before all rounds */
         return step;
     for (; letters && count < KEYS_MAX && letters[count]; count++) {
         uint64_t last;
@@ -93,14 +93,15 @@ static union pg_value *values_of(const struct pg_group *group)
     return (void *)group->values.p;
 }
 
-size_t pg_group_add(struct pg_group *group, enum pg_step_id step, const union pg_value *values)
+size_t pg_group_add(struct pg_group *group, enum pg_statement_id step, const union pg_value *values)
 {
     const struct row row = {.place = find_place(group, step, values),
                             .order = group->rows.len,
                             .at = group->values.len / sizeof(*values)};
 
     buf_append(&group->rows, &row, sizeof(row));
-    buf_append(&group->values, values, strlen(pg_steps[step].statement.types) * sizeof(*values));
+    buf_append(&group->values, values,
+               strlen(pg_write_statements[step].statement.types) * sizeof(*values));
     return row.at;
 }
 
@@ -122,7 +123,7 @@ static int by_place(const void *left, const void *right)
     return (a->order > b->order) - (a->order < b->order);
 }
 
-static int send_arrays(struct pg_line *line, const struct pg_statement *statement,
+static int send_arrays(struct pg_connection *conn, const struct pg_statement *statement,
                        const union pg_value *values, const struct row *rows, size_t count)
 {
     const size_t columns = strlen(statement->types);
@@ -142,13 +143,13 @@ static int send_arrays(struct pg_line *line, const struct pg_statement *statemen
         arrays[c].b = slice_sub(buf_view(&all), ends[c], ends[c + 1] - ends[c]);
     rc = all.error;
     if (rc)
-        pg_close(line);
-    pg_send(line, statement, arrays);
+        pg_close(conn);
+    pg_send(conn, statement, arrays);
     buf_free(&all);
     return rc;
 }
 
-int pg_group_send(struct pg_group *group, struct pg_line *line)
+int pg_group_send(struct pg_group *group, struct pg_connection *conn)
 {
     struct row *rows = (void *)group->rows.p;
     const size_t count = group->rows.len / sizeof(*rows);
@@ -158,17 +159,18 @@ int pg_group_send(struct pg_group *group, struct pg_line *line)
     if (count)
         qsort(rows, count, sizeof(*rows), by_place);
     for (size_t first = 0, end = 1; first < count && !rc; first = end++) {
-        const struct pg_step *step = &pg_steps[rows[first].place % STEP_COUNT];
+        const struct pg_write_statement *step =
+            &pg_write_statements[rows[first].place % STMT_COUNT];
         const struct pg_statement *statement = &step->statement;
         const size_t most = step->rows_max ? step->rows_max : count;
 
         if (!isupper(statement->types[0])) {
-            pg_send(line, statement, &values[rows[first].at]);
+            pg_send(conn, statement, &values[rows[first].at]);
             continue;
         }
         while (end < count && end - first < most && rows[end].place == rows[first].place)
             end++;
-        rc = send_arrays(line, statement, values, &rows[first], end - first);
+        rc = send_arrays(conn, statement, values, &rows[first], end - first);
     }
     return rc;
 }

@@ -9,7 +9,7 @@
 enum { PG_MARKS = 8192 };
 
 struct pg_group {
-    struct summer *summer; /* for who adds rows; its engine owns it */
+    struct checksummer *checksummer; /* for who adds rows; its engine owns it */
     struct buf rows;
     struct buf values; /* of all rows */
     uint64_t round;    /* never the same again, so that marks need no clearing */
@@ -24,10 +24,11 @@ struct pg_group {
 void pg_group_clear(struct pg_group *group);
 /* values: from PG_VALUES(); their octets are not copied. Returns the place of the row's first one.
  */
-size_t pg_group_add(struct pg_group *group, enum pg_step_id step, const union pg_value *values);
+size_t pg_group_add(struct pg_group *group, enum pg_statement_id step,
+                    const union pg_value *values);
 /* Replaces so many values of a row, from that place on. */
 void pg_group_amend(struct pg_group *group, size_t at, const union pg_value *values, size_t count);
 /* May be repeated. X4_ENOMEM: the line is closed if a part was sent. */
-int pg_group_send(struct pg_group *group, struct pg_line *line);
+int pg_group_send(struct pg_group *group, struct pg_connection *conn);
 /* Must not change: nodes of all versions find the counter of a mailbox by it. */
 uint64_t pg_hash(int kind, struct slice s);

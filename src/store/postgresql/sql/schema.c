@@ -101,7 +101,7 @@ static void list_created(const struct pg_schema *schema, int64_t version, const 
 
 /* A restore may have broken off, or have been made by another user. It makes keys and indexes last,
  * and without a key a duplicate would not be noticed. */
-static int check_parts(struct pg_line *line, const struct pg_schema *schema, int64_t version)
+static int check_parts(struct pg_connection *conn, const struct pg_schema *schema, int64_t version)
 {
     /* clang-format off */
 #define NAMES(list) "string_to_table(encode(" list ", 'escape'), ' ') name"
@@ -134,9 +134,9 @@ static int check_parts(struct pg_line *line, const struct pg_schema *schema, int
         rc = rc ? rc : names[i].error;
     }
     if (!rc)
-        rc = pg_run(line, &find, lists, &rows);
+        rc = pg_run(conn, &find, lists, &rows);
     if (PQntuples(rows)) {
-        snprintf(line->text, sizeof(line->text), "%s %s.%s", PQgetvalue(rows, 0, 0), line->schema,
+        snprintf(conn->text, sizeof(conn->text), "%s %s.%s", PQgetvalue(rows, 0, 0), conn->schema,
                  PQgetvalue(rows, 0, 1));
         rc = X4_EUNSUPP;
     }
@@ -147,13 +147,14 @@ static int check_parts(struct pg_line *line, const struct pg_schema *schema, int
 }
 
 /* As pg_check_schema(), once meta is known to exist. */
-static int check_tables(struct pg_line *line, const struct pg_schema *schema, int64_t *version)
+static int check_tables(struct pg_connection *conn, const struct pg_schema *schema,
+                        int64_t *version)
 {
     static const struct pg_statement get = {
         "", "SELECT " VERSION ", " PG_IS_COPIED ", (SELECT COUNT(*) FROM meta"
             " WHERE name IN ('schema', 'epoch', 'directory')) = 3"};
     PGresult *rows;
-    int rc = pg_run(line, &get, NULL, &rows);
+    int rc = pg_run(conn, &get, NULL, &rows);
     struct pg_row row = {.rows = rows};
     bool is_copied, has_rows;
 
@@ -164,70 +165,70 @@ static int check_tables(struct pg_line *line, const struct pg_schema *schema, in
     if (rc)
         return rc;
     if (!has_rows) {
-        snprintf(line->text, sizeof(line->text), "the copy is incomplete: table %s.meta lacks rows",
-                 line->schema);
+        snprintf(conn->text, sizeof(conn->text), "the copy is incomplete: table %s.meta lacks rows",
+                 conn->schema);
         return X4_EUNSUPP;
     }
     if (*version <= 0 || *version > schema->version) {
-        snprintf(line->text, sizeof(line->text),
+        snprintf(conn->text, sizeof(conn->text),
                  "the database has schema %lld, this program knows %d", (long long)*version,
                  schema->version);
         return X4_EUNSUPP;
     }
-    rc = check_parts(line, schema, *version);
-    return rc || !is_copied ? rc : pg_check_copy(line);
+    rc = check_parts(conn, schema, *version);
+    return rc || !is_copied ? rc : pg_check_copy(conn);
 }
 
-int pg_check_schema(struct pg_line *line, const struct pg_schema *schema, int64_t *version)
+int pg_check_schema(struct pg_connection *conn, const struct pg_schema *schema, int64_t *version)
 {
     enum { NOTHING, ONLY_OTHERS, META };
     static const struct pg_statement exists = {
         "", "SELECT CASE WHEN to_regclass(" PG_SCHEMA_NAME " || '.meta') IS NOT NULL THEN 2"
             " WHEN to_regclass(" PG_SCHEMA_NAME " || '.events_new') IS NOT NULL THEN 1 ELSE 0 END"};
     int64_t found;
-    const int rc = pg_run_int(line, &exists, NULL, &found);
+    const int rc = pg_run_int(conn, &exists, NULL, &found);
 
     *version = 0;
     if (rc || found == META)
-        return rc ? rc : check_tables(line, schema, version);
+        return rc ? rc : check_tables(conn, schema, version);
     if (found == ONLY_OTHERS)
-        return check_parts(line, schema, 1);
-    snprintf(line->text, sizeof(line->text), "no MTA has used this database yet");
+        return check_parts(conn, schema, 1);
+    snprintf(conn->text, sizeof(conn->text), "no MTA has used this database yet");
     return X4_ENOTFOUND;
 }
 
-int pg_adopt_copy(struct pg_line *line, const struct pg_schema *schema)
+int pg_adopt_copy(struct pg_connection *conn, const struct pg_schema *schema)
 {
     static const struct pg_statement ask = {"", "SELECT " PG_IS_COPIED};
     int64_t is_copied, version;
-    int rc = pg_run_int(line, &ask, NULL, &is_copied);
+    int rc = pg_run_int(conn, &ask, NULL, &is_copied);
 
     if (rc || !is_copied)
         return rc;
-    rc = pg_check_schema(line, schema, &version);
+    rc = pg_check_schema(conn, schema, &version);
     if (rc)
         return rc;
-    pg_send_mark_of_original(line);
-    return pg_commit(line, NULL);
+    pg_send_mark_of_original(conn);
+    return pg_commit(conn, NULL);
 }
 
 /* Nobody joins while the schema changes. */
-static void await_turn(struct pg_line *line)
+static void await_turn(struct pg_connection *conn)
 {
-    pg_send_once(line, "SELECT set_config('lock_timeout', '8s', TRUE)");
-    pg_send_once(line, PG_TURN("'schema'"));
+    pg_send_once(conn, "SELECT set_config('lock_timeout', '8s', TRUE)");
+    pg_send_once(conn, PG_ADVISORY_LOCK("'schema'"));
 }
 
-static void send_step(struct pg_line *line, const char *const *step)
+static void send_step(struct pg_connection *conn, const char *const *step)
 {
     for (; *step; step++)
-        pg_send_once(line, *step);
-    pg_send_once(line, NEXT_VERSION);
+        pg_send_once(conn, *step);
+    pg_send_once(conn, NEXT_VERSION);
 }
 
 /* What to do if the role can make no schema and has none; else "". It is asked beforehand, because
  * a refusal ends the connection. */
-static void advise_on_schema(struct pg_line *line, char *advice, size_t size)
+static void advise_on_schema(struct pg_connection *conn, char *advice, size_t size)
 {
     static const struct pg_statement ask = {
         "", "SELECT format('; let its owner run CREATE SCHEMA %I AUTHORIZATION %I',"
@@ -235,45 +236,45 @@ static void advise_on_schema(struct pg_line *line, char *advice, size_t size)
             " AND NOT has_database_privilege(current_database(), 'CREATE')"};
     PGresult *rows = NULL;
 
-    (void)pg_run(line, &ask, NULL, &rows);
+    (void)pg_run(conn, &ask, NULL, &rows);
     snprintf(advice, size, "%s", PQntuples(rows) ? PQgetvalue(rows, 0, 0) : "");
     PQclear(rows);
 }
 
 /* Of nodes that start together all but one fail, and find the tables then. */
-static int create(struct pg_line *line, const struct pg_schema *schema, bool for_good)
+static int create(struct pg_connection *conn, const struct pg_schema *schema, bool for_good)
 {
     char why[ENGINE_TEXT], advice[ENGINE_TEXT / 2];
     int64_t version;
     int rc;
 
-    advise_on_schema(line, advice, sizeof(advice));
+    advise_on_schema(conn, advice, sizeof(advice));
     if (!for_good)
-        pg_send_once(line, "BEGIN");
-    await_turn(line);
+        pg_send_once(conn, "BEGIN");
+    await_turn(conn);
     for (int i = 0; i < schema->version; i++)
-        send_step(line, schema->steps[i]);
+        send_step(conn, schema->steps[i]);
     if (!for_good)
-        pg_send_once(line, "ROLLBACK");
-    rc = pg_commit(line, NULL);
-    memcpy(why, line->text, sizeof(why));
+        pg_send_once(conn, "ROLLBACK");
+    rc = pg_commit(conn, NULL);
+    memcpy(why, conn->text, sizeof(why));
     if (rc && !for_good) {
-        pg_send_once(line, "ROLLBACK");
-        (void)pg_commit(line, NULL);
+        pg_send_once(conn, "ROLLBACK");
+        (void)pg_commit(conn, NULL);
     }
-    if (!rc || pg_check_schema(line, schema, &version) == X4_OK)
+    if (!rc || pg_check_schema(conn, schema, &version) == X4_OK)
         return X4_OK;
     if (*advice)
-        snprintf(line->text, sizeof(line->text), "the tables cannot be made: %.100s%s", why,
+        snprintf(conn->text, sizeof(conn->text), "the tables cannot be made: %.100s%s", why,
                  advice);
     else
-        snprintf(line->text, sizeof(line->text), "the tables cannot be made: %.200s", why);
+        snprintf(conn->text, sizeof(conn->text), "the tables cannot be made: %.200s", why);
     return rc;
 }
 
-int pg_rehearse_tables(struct pg_line *line, const struct pg_schema *schema)
+int pg_try_creating_tables(struct pg_connection *conn, const struct pg_schema *schema)
 {
-    return create(line, schema, false);
+    return create(conn, schema, false);
 }
 
 /* clang-format off */
@@ -283,7 +284,8 @@ int pg_rehearse_tables(struct pg_line *line, const struct pg_schema *schema)
 
 /* An epoch is at least the seconds since 2020, so that a restored database does not reuse ids; and
  * above those in use, whatever clock and counter say. */
-int pg_join(struct pg_line *line, const struct pg_schema *schema, const char *name, int64_t *epoch)
+int pg_join(struct pg_connection *conn, const struct pg_schema *schema, const char *name,
+            int64_t *epoch)
 {
     /* clang-format off */
     static const struct pg_statement join = {"bi",
@@ -296,20 +298,20 @@ int pg_join(struct pg_line *line, const struct pg_schema *schema, const char *na
         PG_UNLESS(VERSION " > $2", PG_EUNSUPP, "the database has just got schema", VERSION)};
     /* clang-format on */
     int64_t version;
-    int rc = pg_check_schema(line, schema, &version);
+    int rc = pg_check_schema(conn, schema, &version);
 
     if (rc == X4_ENOTFOUND)
-        rc = create(line, schema, true);
+        rc = create(conn, schema, true);
     if (rc)
         return rc;
-    await_turn(line);
-    pg_send_mark_of_original(line);
-    return pg_run_int(line, &join, PG_VALUES({.b = slice_str(name)}, {schema->version}), epoch);
+    await_turn(conn);
+    pg_send_mark_of_original(conn);
+    return pg_run_int(conn, &join, PG_VALUES({.b = slice_str(name)}, {schema->version}), epoch);
 }
 
 /* sql: the statement of that number in the step from that version; NULL ends the step. It gives up
  * a lock sooner than the writers that wait behind it. */
-static int advance(struct pg_line *line, int64_t version, int64_t number, const char *sql)
+static int advance(struct pg_connection *conn, int64_t version, int64_t number, const char *sql)
 {
     static const struct pg_statement prove = {
         "ii", "SELECT" PG_UNLESS("NOT " ALL_KNOW_NEXT " OR " PROGRESS " <> $2", PG_ESTALE,
@@ -317,30 +319,30 @@ static int advance(struct pg_line *line, int64_t version, int64_t number, const 
     static const struct pg_statement note = {
         "i", "INSERT INTO meta VALUES ('step', $1) ON CONFLICT (name) DO UPDATE SET value = $1"};
 
-    pg_send_once(line, "SELECT set_config('lock_timeout', '100ms', TRUE)");
-    pg_send_once(line, PG_TURN("'schema'"));
-    pg_send(line, &prove, PG_VALUES({version}, {number}));
-    pg_send_once(line, sql ? sql : NEXT_VERSION);
-    return pg_run(line, &note, PG_VALUES({sql ? number + 1 : 0}), NULL);
+    pg_send_once(conn, "SELECT set_config('lock_timeout', '100ms', TRUE)");
+    pg_send_once(conn, PG_ADVISORY_LOCK("'schema'"));
+    pg_send(conn, &prove, PG_VALUES({version}, {number}));
+    pg_send_once(conn, sql ? sql : NEXT_VERSION);
+    return pg_run(conn, &note, PG_VALUES({sql ? number + 1 : 0}), NULL);
 }
 
 /* A transaction for each statement: one that held a table while it waited for the next would
  * deadlock with the writers, and stop all nodes at each attempt. */
-int pg_upgrade(struct pg_line *line, const struct pg_schema *schema)
+int pg_upgrade(struct pg_connection *conn, const struct pg_schema *schema)
 {
     static const struct pg_statement ask = {"i", "SELECT CASE WHEN " ALL_KNOW_NEXT " THEN " PROGRESS
                                                  " ELSE -1 END"};
     int64_t version = 0;
     int64_t done = -1;
-    int rc = pg_check_schema(line, schema, &version);
+    int rc = pg_check_schema(conn, schema, &version);
 
     if (!rc && version < schema->version)
-        rc = pg_run_int(line, &ask, PG_VALUES({version}), &done);
+        rc = pg_run_int(conn, &ask, PG_VALUES({version}), &done);
     for (int64_t number = 0; !rc && done >= 0; number++) {
         const char *sql = schema->steps[version][number];
 
         if (number >= done)
-            rc = advance(line, version, number, sql);
+            rc = advance(conn, version, number, sql);
         if (!sql)
             break;
     }
@@ -349,20 +351,20 @@ int pg_upgrade(struct pg_line *line, const struct pg_schema *schema)
 
 /* All versions can use either key, so this is no step, and closes no way back. It hardly waits for
  * its lock, because the writers would queue behind it. */
-int pg_widen_key_of_nodes(struct pg_line *line)
+int pg_widen_key_of_nodes(struct pg_connection *conn)
 {
     static const struct pg_statement ask = {
         "", "SELECT EXISTS (SELECT FROM pg_index, pg_class WHERE indrelid = 'nodes'::regclass"
             " AND indexrelid = to_regclass('nodes_pkey') AND indnkeyatts = 1"
             " AND pg_class.oid = indrelid AND pg_has_role(relowner, 'USAGE'))"};
     int64_t is_narrow;
-    int rc = pg_run_int(line, &ask, NULL, &is_narrow);
+    int rc = pg_run_int(conn, &ask, NULL, &is_narrow);
 
     if (rc || !is_narrow)
         return rc;
-    pg_send_once(line, "SELECT set_config('lock_timeout', '20ms', TRUE)");
-    pg_send_once(line,
+    pg_send_once(conn, "SELECT set_config('lock_timeout', '20ms', TRUE)");
+    pg_send_once(conn,
                  "ALTER TABLE nodes DROP CONSTRAINT nodes_pkey, ADD PRIMARY KEY (epoch, session)");
-    rc = pg_commit(line, NULL);
+    rc = pg_commit(conn, NULL);
     return rc == X4_ETIMEOUT ? X4_OK : rc;
 }

@@ -27,7 +27,7 @@
 
 /* Takes a lock of that name until the end of the transaction. Only later statements see what its
  * last holder has done. For the default schema it is the lock that version 0.2.0 takes. */
-#define PG_TURN(name)                                                                              \
+#define PG_ADVISORY_LOCK(name)                                                                     \
     "SELECT pg_advisory_xact_lock(CASE " PG_SCHEMA_NAME " WHEN '" PG_DEFAULT_SCHEMA "' THEN 400"   \
     " ELSE hashtext(" PG_SCHEMA_NAME ") END, hashtext(" name "))"
 
@@ -58,15 +58,16 @@ struct pg_schema {
 extern const struct pg_schema pg_schema;
 
 /* X4_ENOTFOUND: there are no tables. X4_EUNSUPP: they are of a later version, or incomplete. */
-int pg_check_schema(struct pg_line *line, const struct pg_schema *schema, int64_t *version);
+int pg_check_schema(struct pg_connection *conn, const struct pg_schema *schema, int64_t *version);
 /* Checks tables that have been copied (copied.h), and marks them as the original if they are whole.
  */
-int pg_adopt_copy(struct pg_line *line, const struct pg_schema *schema);
+int pg_adopt_copy(struct pg_connection *conn, const struct pg_schema *schema);
 /* Makes the tables if there are none, and adds a row for this start of the node. */
-int pg_join(struct pg_line *line, const struct pg_schema *schema, const char *name, int64_t *epoch);
+int pg_join(struct pg_connection *conn, const struct pg_schema *schema, const char *name,
+            int64_t *epoch);
 /* Finds out whether the tables could be made, and leaves none. */
-int pg_rehearse_tables(struct pg_line *line, const struct pg_schema *schema);
+int pg_try_creating_tables(struct pg_connection *conn, const struct pg_schema *schema);
 /* Takes the next step, if there is one and all living nodes know it. */
-int pg_upgrade(struct pg_line *line, const struct pg_schema *schema);
+int pg_upgrade(struct pg_connection *conn, const struct pg_schema *schema);
 /* Gives tables that version 0.2.0 has made the key that versions.h describes, if it can. */
-int pg_widen_key_of_nodes(struct pg_line *line);
+int pg_widen_key_of_nodes(struct pg_connection *conn);

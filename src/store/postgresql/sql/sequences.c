@@ -36,17 +36,17 @@ static const struct pg_statement count_of_deliveries = {
     "", "SELECT GREATEST(MAX(id) >> 12, (SELECT LEAST(value, 2000000000) << 20 FROM meta"
         " WHERE name = 'epoch')) FROM deliveries WHERE id < 9000000000000000000"};
 
-int pg_repair_sequences(struct pg_line *line, int64_t *least_count)
+int pg_repair_sequences(struct pg_connection *conn, int64_t *counter_floor)
 {
-    pg_send_once(line, PG_TURN("'sequences'"));
-    pg_send(line, &repair, NULL);
-    return least_count ? pg_run_int(line, &count_of_deliveries, NULL, least_count)
-                       : pg_commit(line, NULL);
+    pg_send_once(conn, PG_ADVISORY_LOCK("'sequences'"));
+    pg_send(conn, &repair, NULL);
+    return counter_floor ? pg_run_int(conn, &count_of_deliveries, NULL, counter_floor)
+                         : pg_commit(conn, NULL);
 }
 
 /* The server names the index in every language. */
-bool pg_drew_used_number(const struct pg_line *line)
+bool pg_drew_used_number(const struct pg_connection *conn)
 {
-    return strstr(line->text, "track_pkey") || strstr(line->text, "events_new_pkey") ||
-           strstr(line->text, "doomed_pkey");
+    return strstr(conn->text, "track_pkey") || strstr(conn->text, "events_new_pkey") ||
+           strstr(conn->text, "doomed_pkey");
 }

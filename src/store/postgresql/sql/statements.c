@@ -49,7 +49,7 @@ enum { CHUNKS_AT_ONCE = 4 };
     "(DELETE FROM " table " WHERE ctid = ANY (ARRAY(SELECT ctid FROM " table                       \
     " WHERE until_ms >= " EXPIRED_TO(n) " AND until_ms < $3 ORDER BY until_ms LIMIT $4"            \
     " FOR UPDATE SKIP LOCKED)) RETURNING until_ms AS key)"
-/* Columns of objects, as STEP_NEW_OBJECTS has them. */
+/* Columns of objects, as STMT_NEW_OBJECTS has them. */
 #define NEW_REPEATED "unnest($2), unnest($3), unnest($4), unnest($5), unnest($6), unnest($7)"
 #define NEW_SUMS(id, envelope, content)                                                            \
     "INSERT INTO notes SELECT " PG_SUMS_TOPIC ", " PG_SUMS_NAME(id) ", 9223372036854775807,"       \
@@ -59,25 +59,25 @@ enum { CHUNKS_AT_ONCE = 4 };
     " AND NOT EXISTS (SELECT FROM items WHERE object_id = o.id" items " OFFSET 0)"                 \
     " AND NOT EXISTS (SELECT FROM deliveries WHERE object_id = o.id OFFSET 0)"
 
-const struct pg_step pg_steps[STEP_COUNT] = {
+const struct pg_write_statement pg_write_statements[STMT_COUNT] = {
     /* Else two nodes that end the last two references at once would each leave the object. */
-    [STEP_LOCK_OBJECTS] = {"", {"I",
+    [STMT_LOCK_OBJECTS] = {"", {"I",
         "SELECT COUNT(*) FROM (SELECT FROM objects WHERE id = ANY ($1) ORDER BY id FOR UPDATE) o"}},
     /* The conflict locks a row that another node has just made. */
-    [STEP_LOCK_COUNTERS] = {"", {"I",
+    [STMT_LOCK_COUNTERS] = {"", {"I",
         "INSERT INTO meta SELECT wanted, 0 FROM"
         " (SELECT DISTINCT " COUNTER " AS wanted FROM unnest($1) counter ORDER BY 1 OFFSET 0) c"
         " WHERE (SELECT 1 FROM meta" PG_NEWEST("name", "wanted") " FOR NO KEY UPDATE) IS NULL"
         " ON CONFLICT (name) DO UPDATE SET value = 0 WHERE FALSE"}},
 
     /* ---- receptions ---- */
-    [STEP_DELETE_PARTIAL] = {"o", {"ii",
+    [STMT_DELETE_PARTIAL] = {"o", {"ii",
         "WITH p AS (DELETE FROM partials WHERE object_id = $1),"
         " f AS (DELETE FROM frames WHERE object_id = $1), s AS " DROP_TAIL_SUM
         " UPDATE loose SET node = $2 WHERE object_id = $1"}},
     /* $4: an unused number, for a content that has none yet. A reception may put its own chunks again,
      * but never touches a content that an object or another reception has. */
-    [STEP_PUT_CHUNKS] = {"oS", {"IIBII",
+    [STMT_PUT_CHUNKS] = {"oS", {"IIBII",
         "WITH n AS (SELECT unnest($1) AS object_id, unnest($2) AS seq, unnest($4) AS unused, unnest($5) AS sum),"
         " l AS (INSERT INTO loose OVERRIDING SYSTEM VALUE"
         "  SELECT object_id, MIN(unused), MIN(unused) >> 32 FROM n GROUP BY object_id HAVING"
@@ -96,13 +96,13 @@ const struct pg_step pg_steps[STEP_COUNT] = {
         " WHERE (SELECT COUNT(*) FROM d) >= 0"}, /* so that the deletion comes first */
         .rows_max = CHUNKS_AT_ONCE},
     /* Apart, so that each sees what was committed while the one before waited for its lock. */
-    [STEP_MOVE_CHUNKS] = {"oo", {"iii", "UPDATE loose SET object_id = $2, node = $3 WHERE object_id = $1"}},
-    [STEP_MOVE_PARTIAL] = {"oo", {"iib",
+    [STMT_MOVE_CHUNKS] = {"oo", {"iii", "UPDATE loose SET object_id = $2, node = $3 WHERE object_id = $1"}},
+    [STMT_MOVE_PARTIAL] = {"oo", {"iib",
         AS_SEEN("UPDATE partials SET object_id = $2 WHERE object_id = $1 AND (length($3) = 0 OR state = $3)",
                 "reception", "$1")}},
-    [STEP_MOVE_FRAME] = {"oo", {"ii",
+    [STMT_MOVE_FRAME] = {"oo", {"ii",
         "WITH s AS " DROP_TAIL_SUM " UPDATE frames SET object_id = $2 WHERE object_id = $1"}},
-    [STEP_PUT_PARTIAL] = {"o", {"iibbiii",
+    [STMT_PUT_PARTIAL] = {"o", {"iibbiii",
         "WITH c AS (DELETE FROM chunks WHERE content = " RECEIVED " AND seq >= $2),"
         " l AS (DELETE FROM loose WHERE object_id = $1 AND $2 = 0),"
         " f AS (DELETE FROM frames WHERE object_id = $1 AND start >= $5),"
@@ -111,14 +111,14 @@ const struct pg_step pg_steps[STEP_COUNT] = {
         COMPLETE_UNLESS("$2 > " KEPT("$1") " + (SELECT COUNT(*) FROM chunks WHERE content = " RECEIVED
                         " AND seq >= " KEPT("$1") " AND seq < $2 AND length(data) = $6)", "$1")
         "ON CONFLICT (object_id) DO UPDATE SET chunks = $2, state = $3, tail = $4"}},
-    [STEP_PUT_FRAME] = {"o", {"iib", "INSERT INTO frames VALUES ($1, $2, $3)"}},
-    [STEP_DROP_CHUNKS] = {"o", {"i",
+    [STMT_PUT_FRAME] = {"o", {"iib", "INSERT INTO frames VALUES ($1, $2, $3)"}},
+    [STMT_DROP_CHUNKS] = {"o", {"i",
         "WITH l AS (DELETE FROM loose WHERE object_id = $1 RETURNING content)"
         " INSERT INTO doomed (content) TABLE l"}},
 
     /* ---- objects ---- */
     /* Those with a short content, each with its sums and its first item. */
-    [STEP_NEW_OBJECTS] = {"O", {"IIIIIBBBB" "II" "IIIIIBBB",
+    [STMT_NEW_OBJECTS] = {"O", {"IIIIIBBBB" "II" "IIIIIBBB",
         "WITH o AS (INSERT INTO objects (id, " PG_REPEATED ", envelope, content)"
         "  SELECT unnest($1), " NEW_REPEATED ", unnest($8), unnest($9)),"
         " s AS (" NEW_SUMS("id", "envelope", "content")
@@ -127,7 +127,7 @@ const struct pg_step pg_steps[STEP_COUNT] = {
         "  unnest($14), unnest($15), unnest($16), unnest($17), unnest($18), unnest($19), " NEW_REPEATED ")"
         "  n (" PG_QUEUED ") WHERE id > 0)"
         " SELECT" COMPLETE_UNLESS("TRUE", "object_id") "FROM loose WHERE object_id = ANY ($1)"}},
-    [STEP_PUT_OBJECT] = {"o", {"iiiiibbbi",
+    [STMT_PUT_OBJECT] = {"o", {"iiiiibbbi",
         "WITH i AS (UPDATE items SET (" PG_REPEATED ", rank) = ($2, $3, $4, $5, $6, $7, " RANK("$3") ")"
         "  WHERE object_id = $1),"
         " s AS (" NEW_SUMS("$1", "$9", "0::BIGINT")
@@ -135,7 +135,7 @@ const struct pg_step pg_steps[STEP_COUNT] = {
         " INSERT INTO objects (id, " PG_REPEATED ", envelope) VALUES ($1, $2, $3, $4, $5, $6, $7, $8)"
         " ON CONFLICT (id) DO UPDATE SET (" PG_REPEATED ", envelope) = ($2, $3, $4, $5, $6, $7, $8)"}},
     /* As content_is_complete(). */
-    [STEP_ADOPT] = {"o", {"ii",
+    [STMT_ADOPT] = {"o", {"ii",
         "WITH o AS (SELECT kind, content_len, length(content) AS inside, chunked_len"
         "  FROM objects WHERE id = $1),"
         " l AS (DELETE FROM loose WHERE object_id = $1 AND EXISTS (TABLE o) RETURNING content),"
@@ -150,7 +150,7 @@ const struct pg_step pg_steps[STEP_COUNT] = {
         COMPLETE_UNLESS("total <> reach OR num_nonnulls(inside, total) > 1 OR content_len <> COALESCE("
                         "inside, total, chunked_len, CASE kind WHEN 2 THEN content_len ELSE 0 END)", "$1")
         "FROM o, c"}},
-    [STEP_SHARE] = {"oo", {"ii",
+    [STMT_SHARE] = {"oo", {"ii",
         "WITH f AS (SELECT content, chunked, chunked_len FROM objects WHERE id = $1),"
         " t AS (SELECT num_nonnulls(content, chunked) FROM objects WHERE id = $2),"
         " u AS (UPDATE objects SET (content, chunked, chunked_len) = (TABLE f) WHERE id = $2),"
@@ -158,7 +158,7 @@ const struct pg_step pg_steps[STEP_COUNT] = {
         " SELECT" PG_UNLESS("NOT (EXISTS (TABLE f) AND EXISTS (TABLE t))", PG_ENOTFOUND,
                             "content shared with what is not there: object", "$2") ","
         NO_SECOND("(TABLE t) > 0 OR EXISTS (SELECT FROM loose WHERE object_id = $2)", "$2")}},
-    [STEP_REAP] = {"o", {"I",
+    [STMT_DELETE_UNUSED] = {"o", {"I",
         "WITH g AS (DELETE FROM objects o WHERE id = ANY ($1)" IS_UNUSED("")
         "  RETURNING id, chunked, content IS NULL AS outside),"
         " s AS " PG_DELETE_SUMS(" FROM g") ","
@@ -166,14 +166,14 @@ const struct pg_step pg_steps[STEP_COUNT] = {
         "  AND " KEPT("loose.object_id") " = 0 RETURNING content)"
         " INSERT INTO doomed (content) SELECT chunked FROM g WHERE chunked IS NOT NULL UNION ALL TABLE l"}},
     /* For a transaction that does nothing else to any object, as when a message has been sent. */
-    [STEP_DELETE_AND_REAP] = {"io", {"II",
+    [STMT_DELETE_SENT] = {"io", {"II",
         "WITH i AS (DELETE FROM items WHERE id = ANY ($1)),"
         " g AS (DELETE FROM objects o WHERE id = ANY ($2)" IS_UNUSED(" AND id <> ALL ($1)") " RETURNING id, chunked),"
         " s AS " PG_DELETE_SUMS(" FROM g")
         " INSERT INTO doomed (content) SELECT chunked FROM g WHERE chunked IS NOT NULL"}},
 
     /* ---- items and deliveries ---- */
-    [STEP_SET_ITEMS] = {"Io", {"IIIIIIBBB", ALL_OF(
+    [STMT_SET_ITEMS] = {"Io", {"IIIIIIBBB", ALL_OF(
         "UPDATE items SET (" PG_QUEUED ", rank) = (SELECT n.id, n.object_id, n.state, n.attempts, n.next_ms,"
         "  n.expires_ms, n.queue, n.recipients, n.reason, " PG_REPEATED ", " RANK("priority")
         "  FROM objects WHERE id = n.object_id)"
@@ -181,9 +181,9 @@ const struct pg_step pg_steps[STEP_COUNT] = {
         "  unnest($8), unnest($9)) n (" PG_ITEM ")"
         " WHERE items.ctid = (SELECT ctid FROM items WHERE id = n.id"
         "  AND EXISTS (SELECT FROM objects WHERE id = n.object_id)) RETURNING 1")}},
-    [STEP_END_ITEMS] = {"Io", {"I", ALL_OF("DELETE FROM items WHERE id = ANY ($1) RETURNING 1")}},
-    [STEP_DELETE_ITEMS] = {"io", {"I", "DELETE FROM items WHERE id = ANY ($1)"}},
-    [STEP_PUT_ITEMS] = {"Io", {"IIIIIIBBB",
+    [STMT_END_ITEMS] = {"Io", {"I", ALL_OF("DELETE FROM items WHERE id = ANY ($1) RETURNING 1")}},
+    [STMT_DELETE_ITEMS] = {"io", {"I", "DELETE FROM items WHERE id = ANY ($1)"}},
+    [STMT_PUT_ITEMS] = {"Io", {"IIIIIIBBB",
         "INSERT INTO items SELECT *, " RANK("priority")
         " FROM unnest($1, $2, $3, $4, $5, $6, $7, $8, $9) n (id, object_id)"
         " LEFT JOIN LATERAL (SELECT " PG_REPEATED " FROM objects WHERE id = object_id OFFSET 0) o ON TRUE"
@@ -194,14 +194,14 @@ const struct pg_step pg_steps[STEP_COUNT] = {
         " kind = excluded.kind, priority = excluded.priority, arrival_ms = excluded.arrival_ms,"
         " content_len = excluded.content_len, mts_id = excluded.mts_id, source = excluded.source,"
         " rank = excluded.rank"}},
-    [STEP_PUT_DELIVERIES] = {"Do", {"IIBIIB",
+    [STMT_PUT_DELIVERIES] = {"Do", {"IIBIIB",
         "INSERT INTO deliveries SELECT * FROM unnest($1, $2, $3, $4, $5, $6) n (id, object_id) WHERE" HAS_OBJECT
         "ON CONFLICT (id) DO UPDATE SET object_id = excluded.object_id, mailbox = excluded.mailbox,"
         " delivered_ms = excluded.delivered_ms, seen = excluded.seen, envelope = excluded.envelope"}},
     /* All parts see mailboxes as they were before. room: how many entries a mailbox may have had, if
      * each new one is to be within its quota. A counter keeps up with the clock, so that a restored
      * database does not reuse ids, and with $9, which is what the stored ids have reached. */
-    [STEP_ADD_DELIVERIES] = {"o", {"IBIIBIIII",
+    [STMT_ADD_DELIVERIES] = {"o", {"IBIIBIIII",
         "WITH n AS (SELECT *, COUNT(NULLIF(attached, 1)) OVER (PARTITION BY counter ORDER BY place) AS nth,"
         "  quota - ROW_NUMBER() OVER (PARTITION BY mailbox ORDER BY place) AS room"
         "  FROM unnest($1, $2, $3, $4, $5, $6, $7, $8) WITH ORDINALITY"
@@ -217,46 +217,46 @@ const struct pg_step pg_steps[STEP_COUNT] = {
         " SELECT" PG_UNLESS("MIN(room) < (SELECT COUNT(*) FROM deliveries WHERE mailbox = n.mailbox)",
                             PG_EEXIST, "a mailbox has reached its quota of", "MIN(quota)")
         "FROM n WHERE quota > 0 GROUP BY mailbox"}},
-    [STEP_SET_READ] = {"d", {"ii", "UPDATE deliveries SET seen = $2 WHERE id = $1"}},
-    [STEP_DELETE_DELIVERIES] = {"do", {"I", "DELETE FROM deliveries WHERE id = ANY ($1)"}},
-    [STEP_MOVE_DELIVERIES] = {"", {"bb", "UPDATE deliveries SET mailbox = $2 WHERE mailbox = $1"}},
+    [STMT_SET_READ] = {"d", {"ii", "UPDATE deliveries SET seen = $2 WHERE id = $1"}},
+    [STMT_DELETE_DELIVERIES] = {"do", {"I", "DELETE FROM deliveries WHERE id = ANY ($1)"}},
+    [STMT_MOVE_DELIVERIES] = {"", {"bb", "UPDATE deliveries SET mailbox = $2 WHERE mailbox = $1"}},
 
     /* ---- tracking, events, directory, digests ---- */
-    [STEP_PUT_TRACK] = {"", {"IBBB",
+    [STMT_PUT_TRACK] = {"", {"IBBB",
         "INSERT INTO track (time_ms, mts_id, action, detail) SELECT unnest($1), unnest($2), unnest($3), unnest($4)"}},
-    [STEP_PUT_EVENTS] = {"", {"IIIB",
+    [STMT_PUT_EVENTS] = {"", {"IIIB",
         "INSERT INTO events_new (time_ms, number, severity, json) SELECT unnest($1), unnest($2), unnest($3), unnest($4)"}},
-    [STEP_COPY_TRACK] = {"", {"IIBBB",
+    [STMT_COPY_TRACK] = {"", {"IIBBB",
         "INSERT INTO track (id, time_ms, mts_id, action, detail) OVERRIDING SYSTEM VALUE"
         " SELECT * FROM unnest($1, $2, $3, $4, $5)"}},
-    [STEP_COPY_EVENTS] = {"", {"IIIIB", "INSERT INTO events SELECT * FROM unnest($1, $2, $3, $4, $5)"}},
-    [STEP_RAISE_EPOCH] = {"", {"i", "UPDATE meta SET value = GREATEST(value, $1) WHERE name = 'epoch'"}},
-    [STEP_PUT_ENTRIES] = {"E", {"BBB",
+    [STMT_COPY_EVENTS] = {"", {"IIIIB", "INSERT INTO events SELECT * FROM unnest($1, $2, $3, $4, $5)"}},
+    [STMT_RAISE_EPOCH] = {"", {"i", "UPDATE meta SET value = GREATEST(value, $1) WHERE name = 'epoch'"}},
+    [STMT_PUT_ENTRIES] = {"E", {"BBB",
         "INSERT INTO entries SELECT * FROM unnest($1, $2, $3)"
         " ON CONFLICT (dn) DO UPDATE SET class_name = excluded.class_name, json = excluded.json"}},
-    [STEP_DELETE_ENTRY] = {"e", {"b", "DELETE FROM entries WHERE dn = $1"}},
-    [STEP_PUT_NOTE] = {"n", {"bbib",
+    [STMT_DELETE_ENTRY] = {"e", {"b", "DELETE FROM entries WHERE dn = $1"}},
+    [STMT_PUT_NOTE] = {"n", {"bbib",
         "INSERT INTO notes VALUES ($1, $2, $3, $4)"
         " ON CONFLICT (topic, name) DO UPDATE SET until_ms = $3, json = $4"}},
-    [STEP_DELETE_NOTE] = {"n", {"bb", "DELETE FROM notes WHERE topic = $1 AND name = $2"}},
-    [STEP_PUT_DIGESTS] = {"G", {"BI",
+    [STMT_DELETE_NOTE] = {"n", {"bb", "DELETE FROM notes WHERE topic = $1 AND name = $2"}},
+    [STMT_PUT_DIGESTS] = {"G", {"BI",
         "INSERT INTO digests SELECT * FROM unnest($1, $2) ORDER BY 1"
         " ON CONFLICT (digest) DO UPDATE SET until_ms = excluded.until_ms"}},
-    [STEP_CLAIM_DIGESTS] = {"g", {"BI", "INSERT INTO digests SELECT unnest($1), unnest($2) ORDER BY 1"}},
+    [STMT_CLAIM_DIGESTS] = {"g", {"BI", "INSERT INTO digests SELECT unnest($1), unnest($2) ORDER BY 1"}},
     /* It also sees what later transactions of its round write, and then fails once for nothing. */
-    [STEP_EXPECT_ABSENT] = {"", {"B",
+    [STMT_EXPECT_ABSENT] = {"", {"B",
         "SELECT" PG_UNLESS("COUNT(*) > 0", PG_EEXIST, "duplicate; digests known:", "COUNT(*)")
         "FROM digests WHERE digest = ANY ($1)"}},
-    [STEP_TURN] = {NULL, {"b", PG_TURN("encode($1, 'hex')")}},
+    [STMT_ADVISORY_LOCK] = {NULL, {"b", PG_ADVISORY_LOCK("encode($1, 'hex')")}},
     /* $1: from pg_lookback(). */
-    [STEP_NUMBER_EVENTS] = {NULL, {"i",
+    [STMT_NUMBER_EVENTS] = {NULL, {"i",
         "WITH n AS (DELETE FROM events_new WHERE id = ANY (ARRAY(SELECT id FROM events_new"
         "  WHERE id > " PG_LAST_TAKEN("x400.numbered") " - $1 ORDER BY id LIMIT 20000)) RETURNING *),"
         " e AS (INSERT INTO events SELECT (SELECT COALESCE(MAX(seq), 0) FROM events)"
         "  + ROW_NUMBER() OVER (ORDER BY id), time_ms, number, severity, json FROM n)"
         " SELECT " PG_SET_TAKEN("x400.numbered", "MAX(id)") " FROM n HAVING COUNT(*) > 0"}},
     /* The session remembers whether there may be more. */
-    [STEP_EXPIRE] = {NULL, {"iiiii",
+    [STMT_EXPIRE] = {NULL, {"iiiii",
         "WITH t AS " EXPIRE_OLDEST("1", "track", "id", "$1") ", e AS " EXPIRE_OLDEST("2", "events", "seq", "$2") ","
         " d AS " EXPIRE_DUE("3", "digests") ", n AS " EXPIRE_DUE("4", "notes")
         " SELECT set_config('x400.expiring', (COUNT(*) >= $4)::TEXT, FALSE), set_config('x400.expired',"
@@ -264,26 +264,26 @@ const struct pg_step pg_steps[STEP_COUNT] = {
         " FROM (TABLE t UNION ALL TABLE e UNION ALL TABLE d UNION ALL TABLE n) gone"}},
 
     /* ---- between the nodes ---- */
-    [STEP_EXPECT] = {NULL, {"i",
+    [STMT_EXPECT] = {NULL, {"i",
         AS_SEEN("UPDATE meta SET value = value + 1 WHERE name = 'directory' AND value = $1",
                 "directory", "$1")}},
-    [STEP_SET_NODE] = {NULL, {"iiibbi",
+    [STMT_SET_NODE] = {NULL, {"iiibbi",
         "UPDATE nodes SET directory = $2, flags = $3, addresses = $4, json = $5 WHERE epoch = $1 AND session = $6"}},
     /* A slow statement ahead of its fence counts like the lock on its row. The connection is known
      * by the node's name, which a later start would have too. */
-    [STEP_SPARE_NODE] = {NULL, {"ii",
+    [STMT_REFUSE_IF_COMMITTING] = {NULL, {"ii",
         "SELECT" PG_UNLESS("TRUE", PG_ETIMEOUT, "it is committing: node", "epoch")
         "FROM nodes n WHERE epoch = $1 AND dead = 0"
         " AND NOT EXISTS (SELECT FROM nodes WHERE epoch > $1 AND name = n.name AND dead = 0)"
         " AND EXISTS (SELECT FROM pg_stat_activity WHERE" PG_IS_AT_WORK
         "  AND application_name = left(" PG_SITE " || ' writer ' || left(encode(n.name, 'escape'), 40), 63)"
         "  AND query_start > now() - $2 * INTERVAL '1 ms')"}},
-    [STEP_TAKE_NODE] = {NULL, {"iii",
+    [STMT_TAKE_NODE] = {NULL, {"iii",
         AS_SEEN("UPDATE nodes SET dead = 1 WHERE epoch = $1 AND " PG_SESSION " = $2 AND beat = $3 AND dead = 0",
                 "node", "$1")}},
     /* Waits for chunks that are being committed, so that the next step sees them. */
-    [STEP_SHUT_BULK] = {NULL, {"i", "DELETE FROM meta WHERE name = " PG_BULK_ROW}},
-    [STEP_BURY_NODE] = {NULL, {"i",
+    [STMT_FENCE_BULK] = {NULL, {"i", "DELETE FROM meta WHERE name = " PG_BULK_ROW}},
+    [STMT_CLEAN_UP_NODE] = {NULL, {"i",
         "WITH n AS (UPDATE nodes SET dead = 1 WHERE epoch = $1),"
         " c AS (DELETE FROM calls WHERE id >> 32 = $1), o AS (DELETE FROM orders WHERE id >> 32 = $1),"
         " k AS (DELETE FROM chunks WHERE ctid = ANY (ARRAY(SELECT k.ctid FROM loose, LATERAL (SELECT ctid"
@@ -291,25 +291,25 @@ const struct pg_step pg_steps[STEP_COUNT] = {
         "  OFFSET 0) k WHERE node = $1))),"
         " l AS (DELETE FROM loose WHERE node = $1 AND " KEPT("loose.object_id") " = 0 RETURNING content)"
         " INSERT INTO doomed (content) TABLE l"}},
-    [STEP_FORGET_NODE] = {NULL, {"i", "DELETE FROM nodes WHERE epoch = $1 AND dead = 1"}},
-    [STEP_ADD_QUEUE] = {NULL, {"bi", "INSERT INTO queues (dn, id) VALUES ($1, $2) ON CONFLICT DO NOTHING"}},
-    [STEP_MOVE_QUEUE] = {NULL, {"biii",
+    [STMT_FORGET_NODE] = {NULL, {"i", "DELETE FROM nodes WHERE epoch = $1 AND dead = 1"}},
+    [STMT_ADD_QUEUE] = {NULL, {"bi", "INSERT INTO queues (dn, id) VALUES ($1, $2) ON CONFLICT DO NOTHING"}},
+    [STMT_MOVE_QUEUE] = {NULL, {"biii",
         AS_SEEN("UPDATE queues SET home = $4, moves = moves + 1 WHERE dn = $1 AND id = $2 AND moves = $3",
                 "queue", "$2")}},
-    [STEP_SET_QUEUE] = {NULL, {"biiiib",
+    [STMT_SET_QUEUE] = {NULL, {"biiiib",
         "UPDATE queues SET activation = $3, open_retry = $4, length = $5, json = $6"
         " WHERE ctid = (SELECT ctid FROM queues" PG_NEWEST("dn", "$1") ") AND home = $2"}},
-    [STEP_DROP_QUEUE] = {NULL, {"bi",
+    [STMT_DROP_QUEUE] = {NULL, {"bi",
         "DELETE FROM queues WHERE dn = $1 AND home = $2"
         " AND NOT EXISTS (SELECT FROM items WHERE queue = $1)"}},
-    [STEP_TAKE_CALL] = {NULL, {"ibi",
+    [STMT_TAKE_CALL] = {NULL, {"ibi",
         "INSERT INTO calls SELECT $1, $2 WHERE"
         PG_UNLESS("(SELECT COUNT(*) FROM calls WHERE queue = $2) >= $3", PG_EBUSY,
                   "associations are limited to", "$3")}},
-    [STEP_END_CALL] = {NULL, {"i", "DELETE FROM calls WHERE id = $1"}},
-    [STEP_PUT_REQUEST] = {NULL, {"iib", "INSERT INTO orders VALUES ($1, $2, $3)"}},
-    [STEP_ANSWER_REQUEST] = {NULL, {"ib", "UPDATE orders SET answer = $2 WHERE id = $1"}},
-    [STEP_DELETE_REQUEST] = {NULL, {"i", "DELETE FROM orders WHERE id = $1"}},
+    [STMT_END_CALL] = {NULL, {"i", "DELETE FROM calls WHERE id = $1"}},
+    [STMT_PUT_REQUEST] = {NULL, {"iib", "INSERT INTO orders VALUES ($1, $2, $3)"}},
+    [STMT_ANSWER_REQUEST] = {NULL, {"ib", "UPDATE orders SET answer = $2 WHERE id = $1"}},
+    [STMT_DELETE_REQUEST] = {NULL, {"i", "DELETE FROM orders WHERE id = $1"}},
 };
 
 /* clang-format on */

@@ -26,7 +26,7 @@ static int apply(struct engine *engine, const struct op *op)
     struct pg_bulk *b = bulk_of(engine);
 
     if (!pg_add_reception(b->owner, &b->group, op))
-        return pg_fail(&b->line, X4_EUNSUPP, NULL);
+        return pg_fail(&b->conn, X4_EUNSUPP, NULL);
     return X4_OK;
 }
 
@@ -45,12 +45,12 @@ static void clear(struct engine *engine)
 static int run(struct pg_bulk *b, const struct pg_statement *fence, int64_t *heartbeat)
 {
     const int rc =
-        pg_run_durably(&b->line, fence, PG_VALUES({b->base.epoch}, {b->session}), heartbeat);
+        pg_run_durably(&b->conn, fence, PG_VALUES({b->base.epoch}, {b->session}), heartbeat);
 
     if (rc != X4_ETIMEOUT)
         return rc;
-    (void)pg_end_stalled(&b->line);
-    return pg_fail(&b->line, X4_ELOST, "another session holds a lock");
+    (void)pg_end_stalled(&b->conn);
+    return pg_fail(&b->conn, X4_ELOST, "another session holds a lock");
 }
 
 static int commit(struct engine *engine)
@@ -64,18 +64,19 @@ static int commit(struct engine *engine)
     int64_t heartbeat;
     int rc;
 
-    if (pg_group_send(&b->group, &b->line))
-        return pg_fail(&b->line, X4_ENOMEM, NULL);
+    if (pg_group_send(&b->group, &b->conn))
+        return pg_fail(&b->conn, X4_ENOMEM, NULL);
     rc = run(b, &fence, &heartbeat);
     if (rc)
-        return pg_unless_fenced(&b->line, engine->epoch, rc);
+        return pg_unless_fenced(&b->conn, engine->epoch, rc);
     b->heartbeat = heartbeat;
     clear(engine);
     return X4_OK;
 }
 
-/* As pg_settle_line(). The lock keeps a takeover from missing a row that is just being made. */
-static int settle_line(struct engine *engine, bool *committed)
+/* As pg_reconnect_writer(). The lock keeps a takeover from missing a row that is just being made.
+ */
+static int reconnect(struct engine *engine, bool *committed)
 {
     static const struct pg_statement fence = {
         "ii",
@@ -85,7 +86,7 @@ static int settle_line(struct engine *engine, bool *committed)
                  HEARTBEAT)};
     struct pg_bulk *b = bulk_of(engine);
     int64_t heartbeat;
-    int rc = pg_connect(&b->line);
+    int rc = pg_connect(&b->conn);
 
     if (rc)
         return rc;
@@ -94,7 +95,7 @@ static int settle_line(struct engine *engine, bool *committed)
     if (rc)
         return rc;
     if (heartbeat < b->heartbeat)
-        return pg_end_node(b->owner, &b->line, true);
+        return pg_fence_node(b->owner, &b->conn, true);
     *committed = heartbeat > b->heartbeat;
     b->heartbeat = heartbeat;
     return X4_OK;
@@ -102,12 +103,12 @@ static int settle_line(struct engine *engine, bool *committed)
 
 static const char *text(const struct engine *engine)
 {
-    return ((const struct pg_bulk *)engine)->line.text;
+    return ((const struct pg_bulk *)engine)->conn.text;
 }
 
 struct engine *pg_bulk(struct engine *engine)
 {
-    static const struct engine_shared_ops shared = {.settle_line = settle_line};
+    static const struct engine_shared_ops shared = {.reconnect = reconnect};
     static const struct engine_ops ops = {.shared = &shared,
                                           .begin = nothing_to_do,
                                           .apply = apply,
@@ -120,7 +121,7 @@ struct engine *pg_bulk(struct engine *engine)
 
     b->base = (struct engine){.ops = &ops, .epoch = engine->epoch};
     b->owner = pg_of(engine);
-    b->line.patience_ms = PG_PATIENCE_MS;
+    b->conn.timeout_ms = PG_TIMEOUT_MS;
     clear(&b->base);
     return &b->base;
 }

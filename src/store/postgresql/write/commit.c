@@ -9,14 +9,14 @@
 enum {
     LEAVING_MS = 2000,
     LOCKED_MS = 2000,
-    TURNS_PATIENCE_MS = 8 * PG_TURN_MS, /* all other nodes may be ahead of us */
+    LOCK_QUEUE_TIMEOUT_MS = 8 * PG_LOCK_WAIT_MS, /* all other nodes may be ahead of us */
     STUCK_MS =
-        PG_TURN_MS + 2000, /* of a node's statement; a missing standby has been told by then */
+        PG_LOCK_WAIT_MS + 2000, /* of a node's statement; a missing standby has been told by then */
 };
 
-int pg_fail(struct pg_line *line, int error, const char *text)
+int pg_fail(struct pg_connection *conn, int error, const char *text)
 {
-    snprintf(line->text, sizeof(line->text), "%s", text ? text : x4_strerror(error));
+    snprintf(conn->text, sizeof(conn->text), "%s", text ? text : x4_strerror(error));
     return error;
 }
 
@@ -37,12 +37,12 @@ void pg_rollback(struct engine *engine)
 }
 
 /* If its wait for the standby is cancelled, a commit succeeds with a mere warning. */
-int pg_run_durably(struct pg_line *line, const struct pg_statement *statement,
+int pg_run_durably(struct pg_connection *conn, const struct pg_statement *statement,
                    const union pg_value *values, int64_t *out)
 {
-    const int rc = pg_run_int(line, statement, values, out);
+    const int rc = pg_run_int(conn, statement, values, out);
 
-    return !rc && line->warned ? pg_fail(line, X4_ELOST, "the wait for the standby was cancelled")
+    return !rc && conn->warned ? pg_fail(conn, X4_ELOST, "the wait for the standby was cancelled")
                                : rc;
 }
 
@@ -59,21 +59,21 @@ static int run_group(struct pg_writer *w, int64_t epoch)
                   {pg_session_column(w->session, w->heartbeat + 1)});
     int64_t heartbeat;
 
-    if (pg_group_send(&w->group, &w->line))
-        return pg_fail(&w->line, X4_ENOMEM, NULL);
-    return pg_run_durably(&w->line, &fence, values, &heartbeat);
+    if (pg_group_send(&w->group, &w->conn))
+        return pg_fail(&w->conn, X4_ENOMEM, NULL);
+    return pg_run_durably(&w->conn, &fence, values, &heartbeat);
 }
 
 /* Somebody has set a sequence back. The caller must not take that for a duplicate. */
 static int run_group_repaired(struct pg_writer *w, int64_t epoch)
 {
-    int rc = pg_repair_sequences(&w->line, NULL);
+    int rc = pg_repair_sequences(&w->conn, NULL);
 
     if (!rc)
         rc = run_group(w, epoch);
-    if (rc != X4_EEXIST || !pg_drew_used_number(&w->line))
+    if (rc != X4_EEXIST || !pg_drew_used_number(&w->conn))
         return rc;
-    return pg_fail(&w->line, X4_EIO,
+    return pg_fail(&w->conn, X4_EIO,
                    "a sequence is behind its table, and this role may not set it");
 }
 
@@ -86,18 +86,18 @@ static void note_stored(struct engine_pg *e)
 }
 
 /* The group has failed before its fence, perhaps because of what a successor has done. */
-int pg_unless_fenced(struct pg_line *line, int64_t epoch, int error)
+int pg_unless_fenced(struct pg_connection *conn, int64_t epoch, int error)
 {
     static const struct pg_statement lives = {"i", "SELECT " PG_IS_ALIVE("$1")};
     int64_t alive;
 
-    if (pg_run_int(line, &lives, PG_VALUES({epoch}), &alive) || alive)
+    if (pg_run_int(conn, &lives, PG_VALUES({epoch}), &alive) || alive)
         return error;
-    return pg_fail(line, X4_EFENCED, NULL);
+    return pg_fail(conn, X4_EFENCED, NULL);
 }
 
 /* Are all locks that can stop a writer those of nodes that get on, or await their turn? */
-static bool only_nodes_lock(struct pg_line *line)
+static bool only_nodes_lock(struct pg_connection *conn)
 {
     static const struct pg_statement ask = {
         "i", "SELECT NOT EXISTS (SELECT FROM pg_locks LEFT JOIN pg_stat_activity USING (pid)"
@@ -110,7 +110,7 @@ static bool only_nodes_lock(struct pg_line *line)
              "  AND wait_event_type IS DISTINCT FROM 'Lock')))"};
     int64_t only;
 
-    return !pg_run_int(line, &ask, PG_VALUES({STUCK_MS}), &only) && only;
+    return !pg_run_int(conn, &ask, PG_VALUES({STUCK_MS}), &only) && only;
 }
 
 /* Nodes that take turns at a mailbox are slow: there is no session that an operator should end. */
@@ -122,22 +122,22 @@ static void note_lock(struct engine_pg *e, bool in_the_way, int64_t began_ms)
 
     if (in_the_way && !w->locked_ms) {
         w->locked_ms = began_ms;
-        w->takes_turns = !w->takes_node;
+        w->waits_for_nodes = !w->takes_node;
     }
     waited_ms = w->locked_ms ? clock_ms() - w->locked_ms : 0;
     stays = in_the_way && waited_ms > LOCKED_MS;
     if (in_the_way)
-        w->takes_turns = w->takes_turns && only_nodes_lock(&w->line);
+        w->waits_for_nodes = w->waits_for_nodes && only_nodes_lock(&w->conn);
     else
         w->locked_ms = 0;
-    if (w->takes_turns && (stays || !in_the_way))
-        pg_note_turn(e, (int)waited_ms);
+    if (w->waits_for_nodes && (stays || !in_the_way))
+        pg_note_lock_wait(e, (int)waited_ms);
     pg_set_condition(e, DATABASE_LOCKED,
-                     stays && !w->takes_turns ? "another session holds a lock" : NULL);
+                     stays && !w->waits_for_nodes ? "another session holds a lock" : NULL);
 }
 
 /* Is the server at work on a commit of another node? That one ends even if the node has stalled. */
-static bool another_node_commits(struct pg_line *line)
+static bool another_node_commits(struct pg_connection *conn)
 {
     static const struct pg_statement ask = {
         "", "SELECT EXISTS (SELECT FROM pg_stat_activity WHERE" PG_IS_AT_WORK
@@ -146,25 +146,25 @@ static bool another_node_commits(struct pg_line *line)
             " AND wait_event_type IS DISTINCT FROM 'Lock')"};
     int64_t commits;
 
-    return !pg_run_int(line, &ask, NULL, &commits) && commits;
+    return !pg_run_int(conn, &ask, NULL, &commits) && commits;
 }
 
 /* Keeps its place in the server's queue for a lock, since a node that came back every 200 ms might
  * never find it free. It locks its own row first, so that no takeover succeeds meanwhile. */
-static int run_group_in_turn(struct pg_writer *w, int64_t epoch)
+static int run_group_waiting_for_locks(struct pg_writer *w, int64_t epoch)
 {
     static const struct pg_statement await = {"i",
                                               "SELECT set_config('lock_timeout', $1::TEXT, TRUE)"};
     static const struct pg_statement lock = {
         "ii", "SELECT FROM nodes WHERE epoch = $1 AND session = $2 FOR NO KEY UPDATE"};
-    const int patience_ms = w->line.patience_ms;
+    const int timeout_ms = w->conn.timeout_ms;
     int rc;
 
-    pg_send(&w->line, &await, PG_VALUES({PG_TURN_MS}));
-    pg_send(&w->line, &lock, PG_VALUES({epoch}, {pg_session_column(w->session, w->heartbeat)}));
-    w->line.patience_ms = TURNS_PATIENCE_MS;
+    pg_send(&w->conn, &await, PG_VALUES({PG_LOCK_WAIT_MS}));
+    pg_send(&w->conn, &lock, PG_VALUES({epoch}, {pg_session_column(w->session, w->heartbeat)}));
+    w->conn.timeout_ms = LOCK_QUEUE_TIMEOUT_MS;
     rc = run_group(w, epoch);
-    w->line.patience_ms = patience_ms;
+    w->conn.timeout_ms = timeout_ms;
     return rc;
 }
 
@@ -179,26 +179,26 @@ int pg_commit_group(struct engine *engine)
 
     pg_number_events(e);
     rc = run_group(w, engine->epoch);
-    if (rc == X4_EEXIST && pg_drew_used_number(&w->line))
+    if (rc == X4_EEXIST && pg_drew_used_number(&w->conn))
         rc = run_group_repaired(w, engine->epoch);
     if (rc == X4_ETIMEOUT) {
-        (void)pg_end_stalled(&w->line);
+        (void)pg_end_stalled(&w->conn);
         note_lock(e, true, began_ms);
-        if (w->takes_turns && !w->takes_node && another_node_commits(&w->line))
-            rc = run_group_in_turn(w, engine->epoch);
+        if (w->waits_for_nodes && !w->takes_node && another_node_commits(&w->conn))
+            rc = run_group_waiting_for_locks(w, engine->epoch);
         else
             rc = run_group(w, engine->epoch);
     }
     note_lock(e, rc == X4_ETIMEOUT, began_ms);
     if (rc == X4_ETIMEOUT)
-        return pg_fail(&w->line, w->takes_node ? X4_EBUSY : X4_ELOST,
+        return pg_fail(&w->conn, w->takes_node ? X4_EBUSY : X4_ELOST,
                        "another session holds a lock");
     if (rc == X4_EFULL) /* deletions and beats must not fail for want of room for events */
         w->numbered_ms = clock_ms() + STORE_LEASE_MS;
     if (rc)
-        rc = pg_unless_fenced(&w->line, engine->epoch, rc);
+        rc = pg_unless_fenced(&w->conn, engine->epoch, rc);
     if (rc)
-        return rc == X4_EFENCED ? pg_end_node(e, &w->line, false) : rc;
+        return rc == X4_EFENCED ? pg_fence_node(e, &w->conn, false) : rc;
     note_stored(e);
     pg_group_clear(&w->group);
     return X4_OK;
@@ -211,27 +211,27 @@ static int connect_writer(struct engine_pg *e)
     struct pg_writer *w = &e->writer;
     int rc;
 
-    pg_close_if_astray(&w->line);
-    if (w->line.conn && w->knows_server)
+    pg_close_if_wrong_server(&w->conn);
+    if (w->conn.pq && w->tables_checked)
         return X4_OK;
-    rc = pg_connect(&w->line);
+    rc = pg_connect(&w->conn);
     if (!rc)
-        rc = pg_adopt_copy(&w->line, &pg_schema);
+        rc = pg_adopt_copy(&w->conn, &pg_schema);
     if (rc == X4_EUNSUPP) {
-        pg_set_condition(e, DATABASE_UNFIT, w->line.text);
-        pg_lead(e, NULL);
+        pg_set_condition(e, DATABASE_UNFIT, w->conn.text);
+        pg_publish_server(e, NULL);
     } else if (!rc) {
-        pg_lead(e, &w->line.server);
-        rc = pg_repair_sequences(&w->line, &w->least_count);
+        pg_publish_server(e, &w->conn.server);
+        rc = pg_repair_sequences(&w->conn, &w->counter_floor);
     }
-    w->knows_server = !rc;
+    w->tables_checked = !rc;
     return rc;
 }
 
 /* The update waits for a commit that is still going on, one that has not begun fails by its old
  * session, and its own commit takes all earlier ones to the standby. We choose the session, so that
  * an attempt that arrives after a later one changes nothing. */
-int pg_settle_line(struct engine *engine, bool *committed)
+int pg_reconnect_writer(struct engine *engine, bool *committed)
 {
     static const struct pg_statement settle = {
         "ii", FENCE("session = session - " PG_SESSION " + $2", PG_SESSION " < $2")};
@@ -243,11 +243,11 @@ int pg_settle_line(struct engine *engine, bool *committed)
     w->session++;
     if (!rc)
         rc =
-            pg_run_durably(&w->line, &settle, PG_VALUES({engine->epoch}, {w->session}), &heartbeat);
+            pg_run_durably(&w->conn, &settle, PG_VALUES({engine->epoch}, {w->session}), &heartbeat);
     if (rc == X4_ETIMEOUT)
-        (void)pg_end_stalled(&w->line);
+        (void)pg_end_stalled(&w->conn);
     if (rc == X4_EFENCED || (!rc && heartbeat < w->heartbeat))
-        rc = pg_end_node(e, &w->line, !rc);
+        rc = pg_fence_node(e, &w->conn, !rc);
     *committed = !rc && heartbeat > w->heartbeat;
     if (*committed)
         note_stored(e);
@@ -264,9 +264,9 @@ int pg_expire_more(struct engine *engine, bool *more)
     int rc = X4_OK;
 
     if (w->expiring)
-        rc = pg_run_int(&w->line, &ask, NULL, &left);
+        rc = pg_run_int(&w->conn, &ask, NULL, &left);
     if (left)
-        rc = pg_run(&w->line, &pg_steps[STEP_EXPIRE].statement, w->expire, NULL);
+        rc = pg_run(&w->conn, &pg_write_statements[STMT_EXPIRE].statement, w->expire, NULL);
     *more = w->expiring = left && !rc;
     return rc == X4_ELOST || rc == X4_ETIMEOUT ? X4_OK : rc;
 }
@@ -275,16 +275,16 @@ int pg_expire_more(struct engine *engine, bool *more)
  * row, which operators would see as a node that has gone. */
 void pg_leave(struct engine_pg *e)
 {
-    struct pg_line *line = &e->writer.line;
+    struct pg_connection *conn = &e->writer.conn;
     const union pg_value *epoch = PG_VALUES({e->base.epoch});
 
-    if (!e->writer.knows_server)
+    if (!e->writer.tables_checked)
         return;
-    line->patience_ms = LEAVING_MS;
-    pg_send(line, &pg_steps[STEP_SHUT_BULK].statement, epoch);
-    pg_send(line, &pg_steps[STEP_BURY_NODE].statement, epoch);
+    conn->timeout_ms = LEAVING_MS;
+    pg_send(conn, &pg_write_statements[STMT_FENCE_BULK].statement, epoch);
+    pg_send(conn, &pg_write_statements[STMT_CLEAN_UP_NODE].statement, epoch);
     if (e->params.must_be_unused)
-        pg_send(line, &pg_steps[STEP_FORGET_NODE].statement, epoch);
-    if (pg_commit(line, NULL) == X4_OK)
-        (void)pg_record_evidence_at_stop(line);
+        pg_send(conn, &pg_write_statements[STMT_FORGET_NODE].statement, epoch);
+    if (pg_commit(conn, NULL) == X4_OK)
+        (void)pg_record_evidence_at_stop(conn);
 }

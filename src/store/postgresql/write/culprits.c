@@ -51,8 +51,8 @@ static void list_claims(struct list *from, const struct list *to, struct buf *di
 }
 
 /* False: none fails. A lost line shows at the next commit. */
-static bool blame_claims(struct pg_line *line, const struct pg_statement *find,
-                         const struct buf *list)
+static bool mark_failed_claims(struct pg_connection *conn, const struct pg_statement *find,
+                               const struct buf *list)
 {
     const struct claim *claims = (const void *)list->p;
     const size_t count = list->len / sizeof(*claims);
@@ -69,13 +69,13 @@ static bool blame_claims(struct pg_line *line, const struct pg_statement *find,
         pg_array_add(&quotas, 'I', (union pg_value){claims[i].quota});
     }
     if (count && !keys.error && !quotas.error)
-        (void)pg_run(line, find, PG_VALUES({.b = buf_view(&keys)}, {.b = buf_view(&quotas)}),
+        (void)pg_run(conn, find, PG_VALUES({.b = buf_view(&keys)}, {.b = buf_view(&quotas)}),
                      &rows);
     for (int i = 0; i < PQntuples(rows); i++) {
         const uint64_t n = (uint64_t)pg_int(&(struct pg_row){rows, i});
 
         if (n < count)
-            found = claims[n].txn->blamed = true;
+            found = claims[n].txn->is_culprit = true;
     }
     PQclear(rows);
     buf_free(&keys);
@@ -85,23 +85,23 @@ static bool blame_claims(struct pg_line *line, const struct pg_statement *find,
 
 /* Each further attempt would wait for the lock again. And a takeover is mostly stale because
  * commits are slow, when looking for it by halves takes longest. One that was not is repeated. */
-static void blame_takeovers(struct list *from, const struct list *to)
+static void mark_takeovers(struct list *from, const struct list *to)
 {
     for (struct list *link = from; link != to; link = link->next) {
         struct store_txn *txn = LIST_ITEM(link, struct store_txn, link);
 
         for (const struct op *op = txn->first; op; op = op->next)
-            txn->blamed |= op->kind == OP_TAKE_NODE;
+            txn->is_culprit |= op->kind == OP_TAKE_NODE;
     }
 }
 
-void pg_blame(struct engine *engine, int error, struct list *from, const struct list *to)
+void pg_find_culprits(struct engine *engine, int error, struct list *from, const struct list *to)
 {
     struct pg_writer *w = &pg_of(engine)->writer;
     struct buf digests, places;
 
     if ((error == X4_EBUSY && w->locked_ms) || error == X4_ESTALE)
-        blame_takeovers(from, to);
+        mark_takeovers(from, to);
     if (error != X4_EEXIST)
         return;
     buf_init(&digests, TXN_OCTETS_MAX);
@@ -109,8 +109,8 @@ void pg_blame(struct engine *engine, int error, struct list *from, const struct 
     list_claims(from, to, &digests, &places);
     /* Duplicates go first, as they take no place. Who is denied one that stays free after all is
      * decided upon again like the others, and finds it. */
-    if (!blame_claims(&w->line, &known_digests, &digests))
-        blame_claims(&w->line, &beyond_quotas, &places);
+    if (!mark_failed_claims(&w->conn, &known_digests, &digests))
+        mark_failed_claims(&w->conn, &beyond_quotas, &places);
     buf_free(&digests);
     buf_free(&places);
 }

@@ -12,30 +12,30 @@ enum { NUMBERING_MS = 100 };
 static void lock_object(struct pg_writer *w, int64_t id)
 {
     if (id != w->made)
-        ADD(w, STEP_LOCK_OBJECTS, {id});
+        ADD(w, STMT_LOCK_OBJECTS, {id});
 }
 
 static int64_t sum_value(const struct pg_group *group, struct slice octets)
 {
-    return octets.len ? (int64_t)sum_of(group->summer, octets) : SUM_UNKNOWN;
+    return octets.len ? (int64_t)checksum_of(group->checksummer, octets) : CHECKSUM_UNKNOWN;
 }
 
 static void put_object(struct pg_writer *w, const struct store_object *o)
 {
-    const int64_t sum = (int64_t)sum_of_envelope(w->group.summer, o);
+    const int64_t sum = (int64_t)checksum_of_envelope(w->group.checksummer, o);
 
     w->txn.has_bare_object = slice_present(o->content);
     if (w->txn.has_bare_object) {
         w->made = o->id;
         lock_object(w, o->id);
         w->txn.object_at =
-            ADD(w, STEP_NEW_OBJECTS, {o->id}, {o->kind}, {o->priority}, {o->arrival_ms},
+            ADD(w, STMT_NEW_OBJECTS, {o->id}, {o->kind}, {o->priority}, {o->arrival_ms},
                 {(int64_t)o->content_len}, {.b = o->mts_id}, {.b = o->source}, {.b = o->envelope},
                 {.b = o->content}, {sum}, {sum_value(&w->group, o->content)}, {0}, {0}, {0}, {0},
                 {0}, {.b = SLICE_NONE}, {.b = SLICE_NONE}, {.b = SLICE_NONE});
     } else {
         lock_object(w, o->id);
-        ADD(w, STEP_PUT_OBJECT, {o->id}, {o->kind}, {o->priority}, {o->arrival_ms},
+        ADD(w, STMT_PUT_OBJECT, {o->id}, {o->kind}, {o->priority}, {o->arrival_ms},
             {(int64_t)o->content_len}, {.b = o->mts_id}, {.b = o->source}, {.b = o->envelope},
             {sum});
     }
@@ -46,10 +46,10 @@ static void move_partial(struct pg_group *group, int64_t epoch, const struct sto
     const int64_t from = p->former_id, to = p->object_id;
 
     if (from != to)
-        ADD_TO(group, STEP_MOVE_CHUNKS, {from}, {to}, {epoch});
-    ADD_TO(group, STEP_MOVE_PARTIAL, {from}, {to}, {.b = p->former_state});
+        ADD_TO(group, STMT_MOVE_CHUNKS, {from}, {to}, {epoch});
+    ADD_TO(group, STMT_MOVE_PARTIAL, {from}, {to}, {.b = p->former_state});
     if (from != to)
-        ADD_TO(group, STEP_MOVE_FRAME, {from}, {to});
+        ADD_TO(group, STMT_MOVE_FRAME, {from}, {to});
 }
 
 /* Not the id of its object: a reception that another node takes over gets a new id and keeps its
@@ -67,19 +67,19 @@ bool pg_add_reception(struct engine_pg *e, struct pg_group *group, const struct 
 
     switch (op->kind) {
     case OP_PUT_CHUNK:
-        ADD_TO(group, STEP_PUT_CHUNKS, {c->object_id}, {c->seq}, {.b = c->data},
+        ADD_TO(group, STMT_PUT_CHUNKS, {c->object_id}, {c->seq}, {.b = c->data},
                {unused_content(e)}, {sum_value(group, c->data)});
         break;
-    case OP_DROP_CHUNKS: ADD_TO(group, STEP_DROP_CHUNKS, {c->object_id}); break;
+    case OP_DROP_CHUNKS: ADD_TO(group, STMT_DROP_CHUNKS, {c->object_id}); break;
     case OP_PUT_PARTIAL:
         if (p->former_id)
             move_partial(group, epoch, p);
-        ADD_TO(group, STEP_PUT_PARTIAL, {p->object_id}, {p->chunks}, {.b = p->state},
+        ADD_TO(group, STMT_PUT_PARTIAL, {p->object_id}, {p->chunks}, {.b = p->state},
                {.b = p->tail}, {p->frame_at}, {LIMIT_CHUNK}, {sum_value(group, p->tail)});
         if (p->frame.len)
-            ADD_TO(group, STEP_PUT_FRAME, {p->object_id}, {p->frame_at}, {.b = p->frame});
+            ADD_TO(group, STMT_PUT_FRAME, {p->object_id}, {p->frame_at}, {.b = p->frame});
         break;
-    case OP_DELETE_PARTIAL: ADD_TO(group, STEP_DELETE_PARTIAL, {c->object_id}, {epoch}); break;
+    case OP_DELETE_PARTIAL: ADD_TO(group, STMT_DELETE_PARTIAL, {c->object_id}, {epoch}); break;
     default: return false;
     }
     return true;
@@ -87,14 +87,14 @@ bool pg_add_reception(struct engine_pg *e, struct pg_group *group, const struct 
 
 static void adopt(struct pg_writer *w, int64_t object_id)
 {
-    ADD(w, STEP_ADOPT, {object_id}, {LIMIT_CHUNK});
+    ADD(w, STMT_ADOPT, {object_id}, {LIMIT_CHUNK});
 }
 
 static void share_content(struct pg_writer *w, const struct op_share *share)
 {
     lock_object(w, share->from);
     adopt(w, share->from); /* it may be new in this transaction */
-    ADD(w, STEP_SHARE, {share->from}, {share->to});
+    ADD(w, STMT_SHARE, {share->from}, {share->to});
 }
 
 /* Only this node makes ids of its epoch, so one that it has never named cannot be in the table. A
@@ -108,7 +108,7 @@ static bool name_item(struct pg_writer *w, int64_t epoch, int64_t id)
     return is_new;
 }
 
-static void add_item(struct pg_writer *w, enum pg_step_id step, const struct store_item *i)
+static void add_item(struct pg_writer *w, enum pg_statement_id step, const struct store_item *i)
 {
     lock_object(w, i->object_id);
     ADD(w, step, {i->id}, {i->object_id}, {i->state}, {i->attempts}, {i->next_ms}, {i->expires_ms},
@@ -118,7 +118,7 @@ static void add_item(struct pg_writer *w, enum pg_step_id step, const struct sto
 static void put_item(struct pg_writer *w, int64_t epoch, const struct store_item *i)
 {
     if (!name_item(w, epoch, i->id) || !w->txn.has_bare_object || i->object_id != w->made) {
-        add_item(w, STEP_PUT_ITEMS, i);
+        add_item(w, STMT_PUT_ITEMS, i);
         return;
     }
     w->txn.has_bare_object = false;
@@ -131,7 +131,7 @@ static void put_item(struct pg_writer *w, int64_t epoch, const struct store_item
 static void put_delivery(struct pg_writer *w, const struct store_delivery *d)
 {
     lock_object(w, d->object_id);
-    ADD(w, STEP_PUT_DELIVERIES, {d->id}, {d->object_id}, {.b = d->mailbox}, {d->delivered_ms},
+    ADD(w, STMT_PUT_DELIVERIES, {d->id}, {d->object_id}, {.b = d->mailbox}, {d->delivered_ms},
         {d->read}, {.b = d->envelope});
 }
 
@@ -144,15 +144,16 @@ static void add_delivery(struct pg_writer *w, int64_t epoch, const struct op_add
 
     if (a->how == ADD_DELIVERED)
         w->counter = (int64_t)(pg_hash(1, d->mailbox) % COUNTERS);
-    else if (a->how == ADD_SHELVED)
+    else if (a->how == ADD_UNORDERED)
         w->counter = COUNTERS + epoch % COUNTERS;
     lock_object(w, d->object_id);
-    ADD(w, STEP_LOCK_COUNTERS, {w->counter});
-    ADD(w, STEP_ADD_DELIVERIES, {d->object_id}, {.b = d->mailbox}, {d->delivered_ms}, {d->read},
-        {.b = d->envelope}, {w->counter}, {a->how == ADD_ATTACHED}, {a->quota}, {w->least_count});
+    ADD(w, STMT_LOCK_COUNTERS, {w->counter});
+    ADD(w, STMT_ADD_DELIVERIES, {d->object_id}, {.b = d->mailbox}, {d->delivered_ms}, {d->read},
+        {.b = d->envelope}, {w->counter}, {a->how == ADD_ATTACHED}, {a->quota}, {w->counter_floor});
 }
 
-static void end_reference(struct pg_writer *w, enum pg_step_id step, const struct op_delete *gone)
+static void end_reference(struct pg_writer *w, enum pg_statement_id step,
+                          const struct op_delete *gone)
 {
     lock_object(w, gone->object_id);
     ADD(w, step, {gone->id}, {gone->object_id});
@@ -160,9 +161,9 @@ static void end_reference(struct pg_writer *w, enum pg_step_id step, const struc
 
 static void delete_item(struct pg_writer *w, int64_t epoch, const struct op *op)
 {
-    const enum pg_step_id step = op->kind == OP_END_ITEM    ? STEP_END_ITEMS
-                                 : w->txn.only_deletes_item ? STEP_DELETE_AND_REAP
-                                                            : STEP_DELETE_ITEMS;
+    const enum pg_statement_id step = op->kind == OP_END_ITEM    ? STMT_END_ITEMS
+                                      : w->txn.only_deletes_item ? STMT_DELETE_SENT
+                                                                 : STMT_DELETE_ITEMS;
 
     (void)name_item(w, epoch, op->u.gone.id);
     end_reference(w, step, &op->u.gone);
@@ -191,7 +192,7 @@ static bool only_deletes_item(const struct op *op)
 static void put_event(struct pg_writer *w, const struct store_event *event)
 {
     w->has_events = true;
-    ADD(w, STEP_PUT_EVENTS, {event->time_ms}, {event->number}, {event->severity},
+    ADD(w, STMT_PUT_EVENTS, {event->time_ms}, {event->number}, {event->severity},
         {.b = event->json});
 }
 
@@ -204,8 +205,8 @@ void pg_number_events(struct engine_pg *e)
     if (!e->upkeep || (!w->has_events && now - w->numbered_ms < NUMBERING_MS))
         return;
     w->numbered_ms = now;
-    ADD(w, STEP_TURN, {.b = SLICE_LIT("events")});
-    ADD(w, STEP_NUMBER_EVENTS, {pg_lookback(&w->unnumbered, now)});
+    ADD(w, STMT_ADVISORY_LOCK, {.b = SLICE_LIT("events")});
+    ADD(w, STMT_NUMBER_EVENTS, {pg_lookback(&w->unnumbered, now)});
 }
 
 static void expire(struct engine_pg *e, const struct op_expire *x)
@@ -217,7 +218,7 @@ static void expire(struct engine_pg *e, const struct op_expire *x)
     pg_number_events(e);
     w->expires = true;
     memcpy(w->expire, further, sizeof(w->expire));
-    ADD(w, STEP_EXPIRE, further[0], further[1], further[2], further[3], {false});
+    ADD(w, STMT_EXPIRE, further[0], further[1], further[2], further[3], {false});
 }
 
 static int apply_copy(struct pg_writer *w, const struct op *op)
@@ -227,16 +228,16 @@ static int apply_copy(struct pg_writer *w, const struct op *op)
 
     switch (op->kind) {
     case OP_COPY_TRACK:
-        ADD(w, STEP_COPY_TRACK, {t->number}, {t->time_ms}, {.b = t->mts_id}, {.b = t->action},
+        ADD(w, STMT_COPY_TRACK, {t->number}, {t->time_ms}, {.b = t->mts_id}, {.b = t->action},
             {.b = t->detail});
         break;
     case OP_COPY_EVENT:
-        ADD(w, STEP_COPY_EVENTS, {e->seq}, {e->time_ms}, {e->number}, {e->severity},
+        ADD(w, STMT_COPY_EVENTS, {e->seq}, {e->time_ms}, {e->number}, {e->severity},
             {.b = e->json});
         break;
     case OP_NUMBER_EVENTS: w->has_events = true; break;
-    case OP_RAISE_IDS: ADD(w, STEP_RAISE_EPOCH, {op->u.number}); break;
-    default: return pg_fail(&w->line, X4_EUNSUPP, NULL);
+    case OP_RAISE_IDS: ADD(w, STMT_RAISE_EPOCH, {op->u.number}); break;
+    default: return pg_fail(&w->conn, X4_EUNSUPP, NULL);
     }
     return X4_OK;
 }
@@ -253,43 +254,43 @@ static int apply_shared(struct pg_writer *w, int64_t epoch, const struct op *op)
         break;
     case OP_SET_ITEM:
         (void)name_item(w, epoch, op->u.item.id);
-        add_item(w, STEP_SET_ITEMS, &op->u.item);
+        add_item(w, STMT_SET_ITEMS, &op->u.item);
         break;
     case OP_END_ITEM: delete_item(w, epoch, op); break;
     case OP_ADD_DELIVERY: add_delivery(w, epoch, &op->u.addition); break;
-    case OP_EXPECT: ADD(w, STEP_EXPECT, {op->u.number}); break;
+    case OP_EXPECT: ADD(w, STMT_EXPECT, {op->u.number}); break;
     case OP_SET_NODE:
-        ADD(w, STEP_SET_NODE, {epoch}, {n->state.directory}, {n->state.flags},
+        ADD(w, STMT_SET_NODE, {epoch}, {n->state.directory}, {n->state.flags},
             {.b = n->state.addresses}, {.b = n->state.json},
             {pg_session_column(w->session, w->heartbeat)});
         break;
     case OP_TAKE_NODE:
         w->takes_node = true;
-        ADD(w, STEP_SPARE_NODE, {n->epoch}, {PG_TURN_MS});
-        ADD(w, STEP_TAKE_NODE, {n->epoch}, {n->session}, {n->heartbeat});
-        ADD(w, STEP_SHUT_BULK, {n->epoch});
-        ADD(w, STEP_BURY_NODE, {n->epoch});
+        ADD(w, STMT_REFUSE_IF_COMMITTING, {n->epoch}, {PG_LOCK_WAIT_MS});
+        ADD(w, STMT_TAKE_NODE, {n->epoch}, {n->session}, {n->heartbeat});
+        ADD(w, STMT_FENCE_BULK, {n->epoch});
+        ADD(w, STMT_CLEAN_UP_NODE, {n->epoch});
         break;
-    case OP_FORGET_NODE: ADD(w, STEP_FORGET_NODE, {op->u.number}); break;
-    case OP_ADD_QUEUE: ADD(w, STEP_ADD_QUEUE, {.b = q->dn}, {q->id}); break;
+    case OP_FORGET_NODE: ADD(w, STMT_FORGET_NODE, {op->u.number}); break;
+    case OP_ADD_QUEUE: ADD(w, STMT_ADD_QUEUE, {.b = q->dn}, {q->id}); break;
     case OP_MOVE_QUEUE:
-        ADD(w, STEP_MOVE_QUEUE, {.b = q->dn}, {q->id}, {q->moves}, {q->home});
+        ADD(w, STMT_MOVE_QUEUE, {.b = q->dn}, {q->id}, {q->moves}, {q->home});
         break;
     case OP_SET_QUEUE:
-        ADD(w, STEP_SET_QUEUE, {.b = q->dn}, {epoch}, {q->state.activation}, {q->state.open_retry},
+        ADD(w, STMT_SET_QUEUE, {.b = q->dn}, {epoch}, {q->state.activation}, {q->state.open_retry},
             {q->state.length}, {.b = q->state.json});
         break;
-    case OP_DROP_QUEUE: ADD(w, STEP_DROP_QUEUE, {.b = q->dn}, {epoch}); break;
+    case OP_DROP_QUEUE: ADD(w, STMT_DROP_QUEUE, {.b = q->dn}, {epoch}); break;
     case OP_TAKE_CALL:
-        ADD(w, STEP_TURN, {.b = SLICE_LIT("calls")});
-        ADD(w, STEP_TAKE_CALL, {op->u.call.id}, {.b = op->u.call.queue}, {op->u.call.limit});
+        ADD(w, STMT_ADVISORY_LOCK, {.b = SLICE_LIT("calls")});
+        ADD(w, STMT_TAKE_CALL, {op->u.call.id}, {.b = op->u.call.queue}, {op->u.call.limit});
         break;
-    case OP_END_CALL: ADD(w, STEP_END_CALL, {op->u.number}); break;
+    case OP_END_CALL: ADD(w, STMT_END_CALL, {op->u.number}); break;
     case OP_PUT_REQUEST:
-        ADD(w, STEP_PUT_REQUEST, {order->id}, {order->to}, {.b = order->what});
+        ADD(w, STMT_PUT_REQUEST, {order->id}, {order->to}, {.b = order->what});
         break;
-    case OP_ANSWER_REQUEST: ADD(w, STEP_ANSWER_REQUEST, {order->id}, {.b = order->answer}); break;
-    case OP_DELETE_REQUEST: ADD(w, STEP_DELETE_REQUEST, {op->u.number}); break;
+    case OP_ANSWER_REQUEST: ADD(w, STMT_ANSWER_REQUEST, {order->id}, {.b = order->answer}); break;
+    case OP_DELETE_REQUEST: ADD(w, STMT_DELETE_REQUEST, {op->u.number}); break;
     default: return apply_copy(w, op);
     }
     return X4_OK;
@@ -313,33 +314,33 @@ int pg_apply(struct engine *engine, const struct op *op)
     case OP_PUT_ITEM: put_item(w, engine->epoch, &op->u.item); break;
     case OP_DELETE_ITEM: delete_item(w, engine->epoch, op); break;
     case OP_PUT_DELIVERY: put_delivery(w, &op->u.delivery); break;
-    case OP_DELETE_DELIVERY: end_reference(w, STEP_DELETE_DELIVERIES, &op->u.gone); break;
-    case OP_SET_READ: ADD(w, STEP_SET_READ, {op->u.flag.id}, {op->u.flag.read}); break;
+    case OP_DELETE_DELIVERY: end_reference(w, STMT_DELETE_DELIVERIES, &op->u.gone); break;
+    case OP_SET_READ: ADD(w, STMT_SET_READ, {op->u.flag.id}, {op->u.flag.read}); break;
     case OP_MOVE_DELIVERIES:
-        ADD(w, STEP_MOVE_DELIVERIES, {.b = op->u.move.from}, {.b = op->u.move.to});
+        ADD(w, STMT_MOVE_DELIVERIES, {.b = op->u.move.from}, {.b = op->u.move.to});
         break;
     case OP_PUT_DIGEST:
-        ADD(w, op->u.digest.claim ? STEP_CLAIM_DIGESTS : STEP_PUT_DIGESTS,
+        ADD(w, op->u.digest.claim ? STMT_CLAIM_DIGESTS : STMT_PUT_DIGESTS,
             {.b = op->u.digest.digest}, {op->u.digest.until_ms});
         break;
     case OP_EXPECT_ABSENT:
         for (size_t i = 0; i < store_digests_count(op->u.digests); i++)
-            ADD(w, STEP_EXPECT_ABSENT, {.b = store_digests_at(op->u.digests, i)});
+            ADD(w, STMT_EXPECT_ABSENT, {.b = store_digests_at(op->u.digests, i)});
         break;
     case OP_PUT_TRACK:
-        ADD(w, STEP_PUT_TRACK, {t->time_ms}, {.b = t->mts_id}, {.b = t->action}, {.b = t->detail});
+        ADD(w, STMT_PUT_TRACK, {t->time_ms}, {.b = t->mts_id}, {.b = t->action}, {.b = t->detail});
         break;
     case OP_PUT_EVENT: put_event(w, &op->u.event); break;
     case OP_PUT_ENTRY:
-        ADD(w, STEP_PUT_ENTRIES, {.b = entry->dn}, {.b = entry->class_name}, {.b = entry->json});
+        ADD(w, STMT_PUT_ENTRIES, {.b = entry->dn}, {.b = entry->class_name}, {.b = entry->json});
         break;
-    case OP_DELETE_ENTRY: ADD(w, STEP_DELETE_ENTRY, {.b = entry->dn}); break;
+    case OP_DELETE_ENTRY: ADD(w, STMT_DELETE_ENTRY, {.b = entry->dn}); break;
     case OP_PUT_NOTE:
-        ADD(w, STEP_PUT_NOTE, {.b = n->topic}, {.b = n->key}, {n->until_ms}, {.b = n->json});
+        ADD(w, STMT_PUT_NOTE, {.b = n->topic}, {.b = n->key}, {n->until_ms}, {.b = n->json});
         break;
-    case OP_DELETE_NOTE: ADD(w, STEP_DELETE_NOTE, {.b = n->topic}, {.b = n->key}); break;
+    case OP_DELETE_NOTE: ADD(w, STMT_DELETE_NOTE, {.b = n->topic}, {.b = n->key}); break;
     case OP_EXPIRE: expire(pg_of(engine), &op->u.expire); break;
-    case OP_BACKUP: return pg_fail(&w->line, X4_EUNSUPP, "a database is saved with its own tools");
+    case OP_BACKUP: return pg_fail(&w->conn, X4_EUNSUPP, "a database is saved with its own tools");
     default: return apply_shared(w, engine->epoch, op);
     }
     return X4_OK;
@@ -373,7 +374,7 @@ int pg_settle(struct engine *engine, const struct op *op)
     case OP_SHARE_CONTENT: adopt(w, op->u.share.to); break;
     case OP_DELETE_ITEM:
     case OP_DELETE_DELIVERY:
-    case OP_END_ITEM: ADD(w, STEP_REAP, {op->u.gone.object_id}); break;
+    case OP_END_ITEM: ADD(w, STMT_DELETE_UNUSED, {op->u.gone.object_id}); break;
     default: break;
     }
     return X4_OK;
