@@ -192,10 +192,9 @@ int sums_of_partial(struct engine_sqlite *e, int64_t object_id, uint32_t seq, ui
 static int read_chunk(struct engine_sqlite *e, struct place place, void *to)
 {
     const int rc = contents_read(&e->contents, place, 0, to, place.len);
+    const struct slice chunk = slice_make(to, place.len);
 
-    return rc || checksum_matches(e->checksummer, slice_make(to, place.len), place.sum)
-               ? rc
-               : X4_EDAMAGED;
+    return rc || checksum_matches(e->checksummer, chunk, place.sum) ? rc : X4_EDAMAGED;
 }
 
 /* Who wants a part of a chunk mostly wants the rest next, so it is kept. A block that has been
