@@ -27,11 +27,11 @@
 #endif
 
 enum { CONNECTION = 0 };
-enum order { SERVE, PREPARE };
+enum purpose { SERVE, PREPARE };
 
 static struct sandbox_params rules;
 static bool keeps_stderr;
-static int maker = -1; /* gets one end of each connection */
+static int fork_server = -1; /* gets one end of each connection */
 
 /* ---- in the other processes ------------------------------------------------------------------ */
 
@@ -131,16 +131,16 @@ static _Noreturn void run_confined(int fd, int file)
 }
 
 /* A message that carries an order, a connection, and perhaps a file. */
-struct parcel {
+struct fd_message {
     struct msghdr message;
     struct iovec data;
     char octet;
     _Alignas(struct cmsghdr) char control[CMSG_SPACE(2 * sizeof(int))];
 };
 
-static struct cmsghdr *parcel_init(struct parcel *p)
+static struct cmsghdr *fd_message_init(struct fd_message *p)
 {
-    *p = (struct parcel){.data = {&p->octet, 1}};
+    *p = (struct fd_message){.data = {&p->octet, 1}};
     p->message = (struct msghdr){.msg_iov = &p->data,
                                  .msg_iovlen = 1,
                                  .msg_control = p->control,
@@ -148,7 +148,7 @@ static struct cmsghdr *parcel_init(struct parcel *p)
     return (struct cmsghdr *)(void *)p->control;
 }
 
-static void make_one(int fd, int file)
+static void fork_sandbox(int fd, int file)
 {
     static int running;
     pid_t child;
@@ -163,7 +163,7 @@ static void make_one(int fd, int file)
 
 /* Ends with the program, whose end of the connection closes then. Signals to the whole group are
  * meant for the program, which may have work to finish. */
-static _Noreturn void run_maker(int from)
+static _Noreturn void run_fork_server(int from)
 {
     keep_only(from, SANDBOX_NO_FILE);
     prctl(PR_SET_NAME, "x400-sandbox");
@@ -172,17 +172,17 @@ static _Noreturn void run_maker(int from)
     signal(SIGTERM, SIG_IGN);
     compile_filter();
     for (;;) {
-        struct parcel parcel;
-        struct cmsghdr *header = parcel_init(&parcel);
+        struct fd_message fd_message;
+        struct cmsghdr *header = fd_message_init(&fd_message);
         int fds[2] = {-1, SANDBOX_NO_FILE};
 
-        if (recvmsg(CONNECTION, &parcel.message, 0) <= 0)
+        if (recvmsg(CONNECTION, &fd_message.message, 0) <= 0)
             _exit(0);
         if (header->cmsg_type != SCM_RIGHTS)
             continue;
         memcpy(fds, CMSG_DATA(header), header->cmsg_len - CMSG_LEN(0));
-        if (parcel.octet == SERVE)
-            make_one(fds[0], fds[1]);
+        if (fd_message.octet == SERVE)
+            fork_sandbox(fds[0], fds[1]);
         else if (rules.prepare && sandbox_write(fds[0], SLICE_LIT("+")))
             rules.prepare(fds[0]);
         close(fds[0]);
@@ -208,28 +208,28 @@ bool sandbox_start(const struct sandbox_params *params)
         return false;
     child = fork();
     if (child == 0)
-        run_maker(pair[1]);
+        run_fork_server(pair[1]);
     close(pair[1]);
-    maker = pair[0];
+    fork_server = pair[0];
     return child > 0;
 }
 
-static bool hand_over(enum order order, int fd, int file)
+static bool hand_over(enum purpose purpose, int fd, int file)
 {
     const int fds[2] = {fd, file};
     const size_t len = file >= 0 ? sizeof(fds) : sizeof(fd);
-    struct parcel parcel;
-    struct cmsghdr *header = parcel_init(&parcel);
+    struct fd_message fd_message;
+    struct cmsghdr *header = fd_message_init(&fd_message);
 
-    parcel.octet = (char)order;
+    fd_message.octet = (char)purpose;
     header->cmsg_len = CMSG_LEN(len);
     header->cmsg_level = SOL_SOCKET;
     header->cmsg_type = SCM_RIGHTS;
     memcpy(CMSG_DATA(header), fds, len);
-    return sendmsg(maker, &parcel.message, MSG_NOSIGNAL | MSG_DONTWAIT) > 0;
+    return sendmsg(fork_server, &fd_message.message, MSG_NOSIGNAL | MSG_DONTWAIT) > 0;
 }
 
-static int connect_for(enum order order, int file)
+static int connect_for(enum purpose purpose, int file)
 {
     const struct timeval patience = {.tv_sec = rules.silence_s};
     int pair[2], error;
@@ -241,7 +241,7 @@ static int connect_for(enum order order, int file)
     setsockopt(pair[0], SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience));
     setsockopt(pair[0], SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof(patience));
     errno = 0;
-    handed = hand_over(order, pair[1], file);
+    handed = hand_over(purpose, pair[1], file);
     close(pair[1]);
     if (handed && sandbox_read(pair[0], &ready, 1))
         return pair[0];

@@ -1,6 +1,6 @@
 lib_io = static_library('io',
-  ['addr.c', 'aside.c', 'server_socket.c', 'uv_conn.c', 'uv_file.c', 'uv_listen.c', 'uv_loop.c',
-   'uv_output.c', 'uv_resolve.c', 'uv_socket.c'],
+  ['addr.c', 'background.c', 'server_socket.c', 'uv_conn.c', 'uv_file.c', 'uv_listen.c',
+   'uv_loop.c', 'uv_output.c', 'uv_resolve.c', 'uv_socket.c'],
   include_directories: src_inc,
   dependencies: [dep_lib_base, dep_lib_clock, dep_uv, dep_threads])
 dep_lib_io = declare_dependency(link_with: lib_io, include_directories: src_inc,

@@ -33,8 +33,8 @@ struct io_uv {
     struct list soon;   /* timers without a delay */
     uint64_t round;     /* of these */
     struct list items;
-    struct uv_names *names; /* lookups */
-    struct aside *aside;    /* for work() */
+    struct uv_names *names;        /* lookups */
+    struct background *background; /* for work() */
     uint8_t *read_buffer;
     int socket_end; /* connections must have file descriptors below this */
 };

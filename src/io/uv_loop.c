@@ -3,7 +3,7 @@
  * others. */
 #include "base/error.h"
 #include "clock/clock.h"
-#include "io/aside.h"
+#include "io/background.h"
 #include "io/uv_internal.h"
 
 #include <signal.h>
@@ -210,7 +210,7 @@ static void on_wake(uv_poll_t *handle, int status, int events)
     (void)status;
     (void)events;
     (void)eventfd_read(loop->wake_fd, &count);
-    aside_dispatch(loop->aside);
+    background_dispatch(loop->background);
     if (loop->io.on_wake)
         loop->io.on_wake(loop->io.wake_ctx);
     flush_dirty(loop);
@@ -230,7 +230,7 @@ static void work_has_ended(void *ctx)
 
 static bool op_work(struct io *io, void (*run)(void *ctx), void (*done)(void *ctx), void *ctx)
 {
-    return aside_try(uv_of(io)->aside, run, done, ctx);
+    return background_try(uv_of(io)->background, run, done, ctx);
 }
 
 /* ---- signals --------------------------------------------------------------------------------- */
@@ -386,9 +386,9 @@ struct io *io_uv_new(void)
     if (!loop)
         return NULL;
     loop->read_buffer = malloc(UV_READ_BUFFER);
-    loop->aside = aside_new(work_has_ended, &loop->io, true);
-    if (!loop->read_buffer || !loop->aside || !open_loop(loop)) {
-        aside_free(&loop->aside);
+    loop->background = background_new(work_has_ended, &loop->io, true);
+    if (!loop->read_buffer || !loop->background || !open_loop(loop)) {
+        background_free(&loop->background);
         free(loop->read_buffer);
         free(loop);
         return NULL;
@@ -429,7 +429,7 @@ void io_uv_free(struct io **io)
 
     if (!loop)
         return;
-    aside_free(&loop->aside);
+    background_free(&loop->background);
     while (!list_empty(&loop->items)) {
         struct uv_item *item = LIST_ITEM(loop->items.next, struct uv_item, link);
 

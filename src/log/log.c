@@ -2,9 +2,9 @@
 /* Sinks. */
 #include "base/decimal.h"
 #include "base/error.h"
-#include "log/behind.h"
 #include "log/event.h"
 #include "log/log_internal.h"
+#include "log/sink_thread.h"
 
 #include <assert.h>
 #include <errno.h>
@@ -24,8 +24,8 @@ struct sink {
     char *path;         /* a file that is ours to open */
     const char *ident;  /* system log */
     log_write_fn *write;
-    struct log_behind *behind; /* NULL: lines are written at once */
-    uint64_t refused;          /* lines that found no room there, since that was last told */
+    struct sink_thread *writer; /* NULL: lines are written at once */
+    uint64_t refused;           /* lines that found no room there, since that was last told */
 };
 
 struct log {
@@ -76,7 +76,7 @@ void log_free(struct log **handle)
         return;
     log->users = log->count + 1;
     for (unsigned i = 0; i < log->count; i++) {
-        if (log_behind_free(&log->sinks[i].behind, sink_ended))
+        if (sink_thread_free(&log->sinks[i].writer, sink_ended))
             sink_ended(&log->sinks[i]);
     }
     let_go(log);
@@ -87,7 +87,7 @@ uint64_t log_lost(const struct log *log)
     uint64_t lost = log->lost;
 
     for (unsigned i = 0; i < log->count; i++)
-        lost += log->sinks[i].behind ? log_behind_lost(log->sinks[i].behind) : 0;
+        lost += log->sinks[i].writer ? sink_thread_lost(log->sinks[i].writer) : 0;
     return lost;
 }
 
@@ -96,7 +96,7 @@ double log_delay(const struct log *log)
     double longest = 0;
 
     for (unsigned i = 0; i < log->count; i++) {
-        const double delay = log->sinks[i].behind ? log_behind_delay(log->sinks[i].behind) : 0;
+        const double delay = log->sinks[i].writer ? sink_thread_delay(log->sinks[i].writer) : 0;
 
         longest = delay > longest ? delay : longest;
     }
@@ -127,7 +127,7 @@ static bool may_go_on(const struct sink *sink)
 {
     struct pollfd poll_fd = {.fd = sink->fd, .events = POLLOUT};
 
-    return errno == EINTR || (errno == EAGAIN && sink->behind && poll(&poll_fd, 1, -1) > 0);
+    return errno == EINTR || (errno == EAGAIN && sink->writer && poll(&poll_fd, 1, -1) > 0);
 }
 
 /* Whole lines in one write, so that those of several writers do not mix. */
@@ -164,9 +164,9 @@ static void hand_over(struct sink *sink, const struct buf *line)
 {
     if (line->error)
         sink->log->lost++;
-    else if (!sink->behind)
+    else if (!sink->writer)
         sink->log->lost += sink->write(sink, buf_view(line));
-    else if (!log_behind_put(sink->behind, buf_view(line)))
+    else if (!sink_thread_put(sink->writer, buf_view(line)))
         sink->refused++;
 }
 
@@ -311,9 +311,9 @@ int log_write_behind(struct log *log)
     for (unsigned i = 0; i < log->count; i++) {
         struct sink *sink = &log->sinks[i];
 
-        if (sink->write && !sink->behind)
-            sink->behind = log_behind_new(sink->write, sink);
-        if (sink->write && !sink->behind)
+        if (sink->write && !sink->writer)
+            sink->writer = sink_thread_new(sink->write, sink);
+        if (sink->write && !sink->writer)
             return X4_ENOMEM;
     }
     return X4_OK;
@@ -346,7 +346,7 @@ static void tell_refused(struct log *log, int64_t wall_ms)
         struct sink *sink = &log->sinks[i];
         uint64_t refused = sink->refused;
 
-        if (!refused || !log_behind_has_caught_up(sink->behind))
+        if (!refused || !sink_thread_has_caught_up(sink->writer))
             continue;
         sink->refused = 0;
         log->telling = true;

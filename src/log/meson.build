@@ -1,6 +1,6 @@
 # The machine's log: the journal where libsystemd is there, else syslog(3).
 lib_log = static_library('log',
-  ['behind.c', 'catalogue.c', 'log.c', 'render.c', 'system.c',
+  ['catalogue.c', 'log.c', 'render.c', 'sink_thread.c', 'system.c',
    dep_systemd.found() ? 'system_journal.c' : 'system_no_journal.c'],
   include_directories: src_inc,
   dependencies: [dep_lib_clock, dep_lib_text, dep_systemd, dep_threads])

@@ -2,11 +2,12 @@
 /* Lines: method, target, Host, Origin, X-Forwarded-For. A path that x400-admin accepts stays below
  * the page's directory, and is the same that x400d will read from the relayed target. */
 /* needs: dep_lib_console */
-/* words: src/prog/x400-admin/handlers.c src/prog/x400-admin/syntax.c src/api/spec/routes/queue.inc
+/* words: src/prog/x400-admin/handlers.c src/prog/x400-admin/common/http_syntax.c
+ * src/api/spec/routes/queue.inc
  */
-#include "prog/x400-admin/request.h"
-#include "prog/x400-admin/routes.h"
-#include "prog/x400-admin/syntax.h"
+#include "prog/x400-admin/common/http_syntax.h"
+#include "prog/x400-admin/http/request.h"
+#include "prog/x400-admin/proxy/api_routes.h"
 
 #include <microhttpd.h>
 #include <stdlib.h>
@@ -29,8 +30,8 @@ static void check_path(const char *method, char *target, const char *path)
     require(*path == '/' && !strstr(path, "/../") && !strpbrk(target, " \r\n"));
     require(!handler || strncmp(path, handler->path, strlen(handler->path)) == 0);
     if (handler && handler->begin) {
-        const struct relay_route *route =
-            relay_route_find(method, path + strlen("/api"), &other_method);
+        const struct proxy_route *route =
+            proxy_route_find(method, path + strlen("/api"), &other_method);
 
         require(!route || strcmp(method, "GET") == 0 || route->rights != API_VIEW);
     }

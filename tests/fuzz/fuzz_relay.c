@@ -4,13 +4,14 @@
  * right and whose cookie was sent, with no header but the known ones. No connection hangs. */
 /* needs: dep_lib_console */
 /* slow: 4 */
-/* words: src/prog/x400-admin/admit.c src/prog/x400-admin/relay.c src/api/spec/routes/queue.inc */
+/* words: src/prog/x400-admin/http/validate.c src/prog/x400-admin/proxy/proxy.c
+ * src/api/spec/routes/queue.inc */
 #include "clock/clock.h"
-#include "prog/x400-admin/http.h"
-#include "prog/x400-admin/routes.h"
-#include "prog/x400-admin/secret.h"
-#include "prog/x400-admin/sessions.h"
-#include "prog/x400-admin/watch.h"
+#include "prog/x400-admin/accounts/secret.h"
+#include "prog/x400-admin/accounts/sessions.h"
+#include "prog/x400-admin/http/http.h"
+#include "prog/x400-admin/proxy/api_routes.h"
+#include "prog/x400-admin/upstream/upstream.h"
 
 #include <curl/curl.h>
 #include <errno.h>
@@ -72,13 +73,13 @@ static const char *check_request(char *text)
 {
     char *line = strsep(&text, "\n"), *method = strsep(&line, " "), *path = strsep(&line, " ");
     const char *as = check_headers(text);
-    const struct relay_route *route;
+    const struct proxy_route *route;
     char expected[TEXT];
 
     require(line && strcmp(line, "HTTP/1.1\r") == 0, "the first line has three words");
     path[strcspn(path, "?")] = '\0';
     MHD_http_unescape(path);
-    route = relay_route_find(method, path, &(bool){false});
+    route = proxy_route_find(method, path, &(bool){false});
     require(route && as, "a request has a route and a person");
     for (size_t i = 0; i < PEOPLE; i++) {
         snprintf(expected, sizeof(expected), " name=%s; role=%s; contents=no;", roles[i], roles[i]);
@@ -207,7 +208,7 @@ static void stop(void)
 {
     console.stopping = true;
     http_stop(front);
-    watch_stop(&console.watch);
+    poller_stop(&console.poller);
     shutdown(mta_socket, SHUT_RDWR);
     pthread_join(mta, NULL);
     console_close(&console);
@@ -230,7 +231,7 @@ static void start(void)
     fclose(file);
     mta_socket = open_socket("mta", true);
     require(!pthread_create(&mta, NULL, serve, NULL) && !console_configure(&console, path) &&
-                !console_open(&console, false) && watch_start(&console),
+                !console_open(&console, false) && poller_start(&console),
             "x400-admin starts");
     front = http_start(&console, open_socket("front", true), false);
     atexit(stop);

@@ -69,7 +69,7 @@ def allowed_by(unit):
 
 def test_unit_lets_the_daemon_do_its_work(unit):
     """Its filter of system calls holds back nothing that x400d's own filter allows."""
-    text = (ROOT / 'src/confine/confine_calls.inc').read_text()
+    text = (ROOT / 'src/confine/syscall_filter.inc').read_text()
     own = set(re.findall(r'ALLOW\((\w+)\)', text))
     fatal = set(re.findall(r'FATAL\((\w+)\)', text))
     allowed = allowed_by(unit)

@@ -106,7 +106,7 @@ static void wake(void *ctx)
 
 static void release(struct admin *admin)
 {
-    aside_free(&admin->aside);
+    background_free(&admin->background);
     if (admin->daemon) {
         MHD_stop_daemon(admin->daemon);
         unlink(admin->socket);
@@ -139,8 +139,8 @@ int admin_new(const struct admin_params *params, struct admin **out, char *text,
     list_init(&admin->clients);
     admin->socket = strdup(params->socket);
     admin->wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-    admin->aside = aside_new(wake, admin, params->threaded);
-    fd = admin->socket && admin->aside ? open_socket(params, &result, text, size) : -1;
+    admin->background = background_new(wake, admin, params->threaded);
+    fd = admin->socket && admin->background ? open_socket(params, &result, text, size) : -1;
     if (fd >= 0) {
         admin->daemon = start_http(admin, fd);
         if (!admin->daemon) {
@@ -183,7 +183,7 @@ void admin_free(struct admin **admin)
     }
     admin_retry_uploads(a, true);
     admin_follow_run(a, true);
-    aside_free(&a->aside);
+    background_free(&a->background);
     while (!list_empty(&a->inner))
         admin_inner_run(a);
     MHD_run(a->daemon);
@@ -239,7 +239,7 @@ void admin_run(struct admin *admin)
     eventfd_t count;
 
     (void)eventfd_read(admin->wake, &count);
-    aside_dispatch(admin->aside);
+    background_dispatch(admin->background);
     admin_clients_check(admin);
     admin_follow_run(admin, false);
     admin_retry_uploads(admin, false);
@@ -250,7 +250,7 @@ void admin_run(struct admin *admin)
 
 void admin_aside(struct admin *admin, void (*run)(void *ctx), void *ctx)
 {
-    aside_do(admin->aside, run, NULL, ctx);
+    background_run(admin->background, run, NULL, ctx);
 }
 
 void admin_events_changed(struct admin *admin)

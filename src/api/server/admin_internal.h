@@ -10,7 +10,7 @@
 #include "api/spec/rights.h"
 #include "base/list.h"
 #include "clock/clock.h"
-#include "io/aside.h"
+#include "io/background.h"
 
 #include <microhttpd.h>
 
@@ -119,7 +119,7 @@ struct admin {
     int wake;            /* eventfd: a connection was resumed, which MHD itself does not signal */
     struct list waiting; /* requests whose change waits for the one that runs */
     struct request *changing; /* NULL: none */
-    struct aside *aside;
+    struct background *background;
     struct list stalled; /* uploads that the backend takes no more of for now */
     int64_t next_retry_ms;
     struct list clients;

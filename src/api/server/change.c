@@ -28,8 +28,8 @@ void admin_change_ended(struct request *request)
     struct admin *admin = request->reply.admin;
 
     admin->changing = NULL;
-    aside_do(admin->aside, drop_directory, NULL, request->before);
-    aside_do(admin->aside, drop_directory, NULL, request->after);
+    background_run(admin->background, drop_directory, NULL, request->before);
+    background_run(admin->background, drop_directory, NULL, request->after);
     request->before = request->after = NULL;
 }
 
@@ -162,7 +162,7 @@ static void hand_over(void *ctx)
         p->change.prepared = NULL;
         admin->params.backend->change(admin->params.backend_ctx, &change, &request->reply);
     }
-    aside_do(admin->aside, proposal_free, NULL, p);
+    background_run(admin->background, proposal_free, NULL, p);
 }
 
 /* False after an error reply. */
@@ -223,7 +223,7 @@ static void start_change(struct request *request, change_fn *fn, json_t *json)
     if (!p)
         return;
     p->json = json_incref(json);
-    aside_do(request->reply.admin->aside, work_out_change, hand_over, p);
+    background_run(request->reply.admin->background, work_out_change, hand_over, p);
 }
 
 void admin_apply(struct request *request)
@@ -263,9 +263,9 @@ static void part_read(void *ctx, int error, const char *why)
     if (error || admin->stopping)
         hand_over(p);
     else if (p->reverted.changes)
-        aside_do(admin->aside, revert_part, read_part, p);
+        background_run(admin->background, revert_part, read_part, p);
     else
-        aside_do(admin->aside, work_out_change, hand_over, p);
+        background_run(admin->background, work_out_change, hand_over, p);
 }
 
 static void read_part(void *ctx)

@@ -201,7 +201,7 @@ bool admin_perform(struct admin *admin, json_t *described, admin_answer_fn *done
 
 void admin_work(struct admin *admin, void (*run)(void *ctx), void (*done)(void *ctx), void *ctx)
 {
-    aside_do(admin->aside, run, done, ctx);
+    background_run(admin->background, run, done, ctx);
 }
 
 static void run_alone(void *ctx)
@@ -222,7 +222,7 @@ static void end_alone(void *ctx)
 static void begin_alone(struct request *request)
 {
     request->reply.admin->changing = request;
-    aside_do(request->reply.admin->aside, run_alone, end_alone, request);
+    background_run(request->reply.admin->background, run_alone, end_alone, request);
 }
 
 bool admin_work_alone(struct admin *admin, void (*run)(void *ctx), void (*done)(void *ctx),

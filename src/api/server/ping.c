@@ -53,7 +53,7 @@ static void hand_over(void *ctx)
         admin_reply_error(reply, d->result, "draft: %s", x4_strerror(d->result));
     else
         admin->params.backend->ping_draft(admin->params.backend_ctx, d->after, d->body, reply);
-    aside_do(admin->aside, draft_free, NULL, d);
+    background_run(admin->background, draft_free, NULL, d);
 }
 
 static void test_draft(struct request *request, json_t *body)
@@ -82,7 +82,7 @@ static void test_draft(struct request *request, json_t *body)
     d->before = directory_ref(admin->params.backend->directory(admin->params.backend_ctx));
     conf_errors_init(&d->errors, NULL);
     admin->changing = request;
-    aside_do(admin->aside, make_directory, hand_over, d);
+    background_run(admin->background, make_directory, hand_over, d);
 }
 
 static void test(struct request *request, json_t *body)

@@ -1,32 +1,32 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* All that x400-admin answers. The first row that fits counts. */
-#include "prog/x400-admin/live.h"
-#include "prog/x400-admin/mail.h"
-#include "prog/x400-admin/page.h"
-#include "prog/x400-admin/relay.h"
-#include "prog/x400-admin/signin.h"
+#include "prog/x400-admin/auth/auth.h"
+#include "prog/x400-admin/http/static_files.h"
+#include "prog/x400-admin/mail/mail.h"
+#include "prog/x400-admin/proxy/live_stream.h"
+#include "prog/x400-admin/proxy/proxy.h"
 
 enum { FORM_MAX = 4096 };
 
 static const struct handler handlers[] = {
-    {"GET", "/session", 0, 0, signin_show},
-    {"POST", "/session", 0, FORM_MAX, signin_enter},
-    {"DELETE", "/session", 0, FORM_MAX, signin_leave},
-    {"POST", "/session/activity", API_VIEW, FORM_MAX, signin_stay},
-    {"GET", "/sessions", API_VIEW, 0, signin_list},
-    {"DELETE", "/sessions/", API_VIEW, FORM_MAX, signin_end_other},
-    {"POST", "/password", API_VIEW, FORM_MAX, signin_set_password},
-    {"POST", "/totp/secret", API_VIEW, FORM_MAX, signin_offer_totp},
-    {"POST", "/totp", API_VIEW, FORM_MAX, signin_set_totp},
-    {"PATCH", "/preferences", API_VIEW, FORM_MAX, signin_set_preferences},
-    {"GET", "/live", API_VIEW, 0, live_follow},
+    {"GET", "/session", 0, 0, auth_show_session},
+    {"POST", "/session", 0, FORM_MAX, auth_sign_in},
+    {"DELETE", "/session", 0, FORM_MAX, auth_sign_out},
+    {"POST", "/session/activity", API_VIEW, FORM_MAX, auth_note_activity},
+    {"GET", "/sessions", API_VIEW, 0, auth_list_sessions},
+    {"DELETE", "/sessions/", API_VIEW, FORM_MAX, auth_end_session},
+    {"POST", "/password", API_VIEW, FORM_MAX, auth_set_password},
+    {"POST", "/totp/secret", API_VIEW, FORM_MAX, auth_offer_totp},
+    {"POST", "/totp", API_VIEW, FORM_MAX, auth_set_totp},
+    {"PATCH", "/preferences", API_VIEW, FORM_MAX, auth_set_preferences},
+    {"GET", "/live", API_VIEW, 0, proxy_live_stream},
     {"GET", "/decode/tree", API_CONTENTS, 0, decode_tree},
     {"GET", "/decode/reading", API_CONTENTS, 0, decode_reading},
     {"GET", "/decode/part", API_CONTENTS, 0, decode_part},
     {"GET", "/decode/subjects", API_CONTENTS, 0, decode_subjects},
     {"POST", "/compose", API_OPERATE, COMPOSE_BODY_MAX, compose_and_submit},
-    {NULL, "/api/", API_VIEW, UINT64_MAX, relay_end, relay_begin, relay_take},
-    {"GET", "/peers/", API_VIEW, 0, relay_to_peer},
+    {NULL, "/api/", API_VIEW, UINT64_MAX, proxy_end, proxy_begin, proxy_take},
+    {"GET", "/peers/", API_VIEW, 0, proxy_to_peer},
     {"GET", "/", 0, 0, page_serve},
     {"HEAD", "/", 0, 0, page_serve},
 };

@@ -4,15 +4,15 @@
 #include "clock/clock.h"
 #include "daemon/daemon.h"
 #include "daemon/listener.h"
-#include "prog/x400-admin/audit.h"
-#include "prog/x400-admin/clients.h"
-#include "prog/x400-admin/first_account.h"
-#include "prog/x400-admin/http.h"
-#include "prog/x400-admin/roster.h"
-#include "prog/x400-admin/state.h"
-#include "prog/x400-admin/task.h"
-#include "prog/x400-admin/tls.h"
-#include "prog/x400-admin/watch.h"
+#include "prog/x400-admin/account_commands.h"
+#include "prog/x400-admin/accounts/state_file.h"
+#include "prog/x400-admin/common/audit.h"
+#include "prog/x400-admin/http/connection_limits.h"
+#include "prog/x400-admin/http/http.h"
+#include "prog/x400-admin/https/https.h"
+#include "prog/x400-admin/mail/sandbox_job.h"
+#include "prog/x400-admin/upstream/account_sync.h"
+#include "prog/x400-admin/upstream/upstream.h"
 
 #include <curl/curl.h>
 #include <errno.h>
@@ -41,7 +41,7 @@ static const char usage[] =
     "Exit status: 0 success, 1 failure, 2 wrong usage, 78 wrong configuration.\n";
 
 static const struct sandbox_params sandboxes = {
-    .serve = task_serve,
+    .serve = job_serve,
     .at_once = 3,
     .cpu_s = 3,
     .life_s = 600, /* it lives while x400d takes the copies of a new message */
@@ -86,9 +86,9 @@ static void run_until_stopped(struct console *c)
         if (got == SIGHUP)
             audit_reopen(c->audit);
         clients_close_slow(c->clients, clock_ms());
-        roster_sweep(c);
+        account_sync_sweep_sessions(c);
         if (c->tls)
-            tls_check(c);
+            https_renew(c);
         if (second % SAVE_EVERY_S == 0)
             state_save(c);
     }
@@ -110,7 +110,7 @@ static int serve(struct console *c)
     daemon_confine(&(struct daemon_confinement){
         .program = "x400-admin", .filter_calls = conf_bool(&c->conf.top, "seccomp")});
     state_load(c);
-    if (!watch_start(c))
+    if (!poller_start(c))
         error = console_fail(X4_ENOMEM, "cannot start a thread");
     for (size_t i = 0; !error && i < c->conf.listener_count; i++)
         error = start_server(c, i, &servers[i], urls[i]);
@@ -124,7 +124,7 @@ static int serve(struct console *c)
     c->stopping = true;
     for (size_t i = 0; i < c->conf.listener_count; i++)
         http_stop(servers[i]);
-    watch_stop(&c->watch);
+    poller_stop(&c->poller);
     if (!error)
         state_save(c);
     return error;
@@ -150,11 +150,11 @@ static int test(struct console *c)
 static int act(struct console *c, const struct arguments *args, bool only_test)
 {
     if (args->first_account)
-        return first_account_make(c, args->first_account);
+        return account_make_first(c, args->first_account);
     if (args->password)
-        return first_account_set_password(c, args->password);
+        return account_set_password(c, args->password);
     if (args->remove_totp)
-        return first_account_remove_totp(c, args->remove_totp);
+        return account_remove_totp(c, args->remove_totp);
     return only_test ? test(c) : serve(c);
 }
 

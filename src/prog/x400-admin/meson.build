@@ -4,14 +4,20 @@ console_args = ['-DX400D_VERSION="@0@"'.format(meson.project_version()),
 console_deps = [dep_lib_api, dep_lib_daemon, dep_lib_tls,
   dep_crypt, dep_curl, dep_gnutls, dep_microhttpd, dep_threads]
 console_deps += [dep_lib_ua]
-console_mail = ['compose.c', 'decode.c', 'task.c', 'task_serve.c']
+console_mail = ['mail/compose.c', 'mail/decode.c', 'mail/sandbox_job.c', 'mail/sandbox_worker.c']
 # Apart from main(), so that it can be tested.
 lib_console = static_library('console',
-  ['accounts.c', 'admit.c', 'audit.c', 'call.c', 'certificate.c', 'clients.c', 'console.c',
-   'feed.c', 'first_account.c', 'follow.c', 'gate.c', 'handlers.c', 'handshake.c', 'http.c',
-   'identity.c', 'live.c', 'page.c', 'peers.c', 'relay.c', 'request.c', 'roster.c', 'routes.c',
-   'secret.c', 'sessions.c', 'signin.c', 'signin_manage.c', 'state.c', 'syntax.c', 'throttle.c',
-   'tls.c', 'tls_file.c', 'totp.c', 'watch.c'],
+  ['account_commands.c', 'handlers.c', 'setup.c',
+   'accounts/accounts.c', 'accounts/secret.c', 'accounts/sessions.c', 'accounts/state_file.c',
+   'auth/manage_account.c', 'auth/sign_in.c', 'auth/throttle.c', 'auth/totp.c',
+   'common/audit.c', 'common/http_syntax.c', 'common/limiter.c',
+   'http/connection_limits.c', 'http/identity.c', 'http/request.c', 'http/server.c',
+   'http/static_files.c', 'http/validate.c',
+   'https/certificate_file.c', 'https/credentials.c', 'https/self_signed.c',
+   'https/trial_handshake.c',
+   'proxy/api_routes.c', 'proxy/live_stream.c', 'proxy/proxy.c',
+   'upstream/account_sync.c', 'upstream/call.c', 'upstream/event_follower.c',
+   'upstream/live_feed.c', 'upstream/peer_monitor.c', 'upstream/status_poller.c'],
   console_mail,
   c_args: [console_args, seldom_run], dependencies: console_deps)
 dep_lib_console = declare_dependency(link_with: lib_console, dependencies: console_deps)

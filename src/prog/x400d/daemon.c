@@ -7,8 +7,8 @@
 #include "confine/confine.h"
 #include "confine/privileges.h"
 #include "daemon/daemon.h"
-#include "prog/x400d/places.h"
-#include "prog/x400d/site.h"
+#include "prog/x400d/preflight_paths.h"
+#include "prog/x400d/start_config.h"
 #include "store/disk/lock.h"
 #include "store/fetch.h"
 #include "store/shared.h"
@@ -56,7 +56,7 @@ static bool find_accounts(struct daemon *d)
            user_exists(d, "gateway-user") && (!group || d->group != (gid_t)-1);
 }
 
-int daemon_load(struct daemon *d, const char *path)
+int x400d_load(struct daemon *d, const char *path)
 {
     struct conf_errors errors;
     const char *name;
@@ -78,7 +78,7 @@ int daemon_load(struct daemon *d, const char *path)
     return X4_OK;
 }
 
-void daemon_unload(struct daemon *d)
+void x400d_unload(struct daemon *d)
 {
     conf_node_free(&d->node);
 }
@@ -272,12 +272,12 @@ static void take_apart(struct daemon *d)
 /* Of nodes that start at once on an empty database, all go on with the seed of the first. */
 static int keep_seed(struct daemon *d, struct directory **directory)
 {
-    int error = site_keep(d, *directory);
+    int error = start_config_save(d, *directory);
 
     if (error == X4_ESTALE) {
         *d->why = '\0';
         directory_unref(directory);
-        error = site_load(d, directory);
+        error = start_config_load(d, directory);
     }
     if (!error && store_is_shared(d->store))
         error = control_configure(d->control, *directory, d->why, sizeof(d->why));
@@ -305,7 +305,7 @@ static int start(struct daemon *d)
     if (!error)
         error = daemon_blame_configuration(storage_open(d));
     if (!error)
-        error = site_load(d, &directory);
+        error = start_config_load(d, &directory);
     if (!error)
         error = make_parts(d);
     if (!error)
@@ -368,7 +368,7 @@ static void tell_not_started(struct daemon *d, int error)
         fprintf(stderr, "x400d: cannot start: %s\n", why);
 }
 
-int daemon_run(struct daemon *d)
+int x400d_run(struct daemon *d)
 {
     int error = give_up_rights(d);
 
@@ -389,7 +389,7 @@ int daemon_run(struct daemon *d)
         error = start(d);
     }
     if (d->store)
-        storage_tell_of_log(d);
+        storage_log_wal_damage(d);
     if (error) {
         tell_not_started(d, error);
     } else {
@@ -398,7 +398,7 @@ int daemon_run(struct daemon *d)
                   EV_STR("mta-name", conf_str(mta_server(d->mta), "mta-name")),
                   EV_STR("version", X400D_VERSION), EV_STR("node", d->name),
                   EV_STR("store", d->storage.name));
-        places_find_open_keys(d, mta_directory(d->mta), tell_open_key);
+        preflight_find_exposed_keys(d, mta_directory(d->mta), tell_open_key);
         if (d->inquiry)
             LOG_EVENT(d->log, wall(d), EVENT_INQUIRY, EV_STR("store", d->storage.name));
         daemon_notify_ready();

@@ -32,8 +32,8 @@ struct daemon {
     struct io_timer *memory_timer;
     bool inquiry;  /* see struct mta_params */
     bool seeded;   /* the configuration comes from the site file, and is not in the store yet */
-    bool impaired; /* daemon_test(): it would start, but a certificate file cannot be used */
-    bool beside_another; /* daemon_test(): a process has the store or the control socket */
+    bool impaired; /* preflight_run(): it would start, but a certificate file cannot be used */
+    bool beside_another; /* preflight_run(): a process has the store or the control socket */
     bool started;
     bool stopping;
     bool hurried;            /* told to stop a second time */
@@ -42,10 +42,10 @@ struct daemon {
 };
 
 /* Reads the node file; errors go to stderr. X4_OK, X4_ECONFIG, X4_ENOMEM. */
-int daemon_load(struct daemon *d, const char *path);
+int x400d_load(struct daemon *d, const char *path);
 /* Says whether it would start: checks what the store is configured with, or, as long as that is
  * nothing, the site file that the node file names. */
-int daemon_test(struct daemon *d);
+int preflight_run(struct daemon *d);
 /* Runs until SIGTERM. */
-int daemon_run(struct daemon *d);
-void daemon_unload(struct daemon *d);
+int x400d_run(struct daemon *d);
+void x400d_unload(struct daemon *d);

@@ -5,8 +5,8 @@
 #include "base/error.h"
 #include "base/heap.h"
 #include "daemon/daemon.h"
-#include "prog/x400d/copy.h"
 #include "prog/x400d/recovery.h"
+#include "prog/x400d/store_copy.h"
 
 enum { EXIT_IMPAIRED = 3, EXIT_DAMAGED = 4 };
 
@@ -54,7 +54,7 @@ static int act(struct daemon *d, const struct arguments *args)
     int error;
 
     if (args->test)
-        return daemon_test(d);
+        return preflight_run(d);
     if (args->check)
         return recovery_check(d);
     if (args->original)
@@ -63,7 +63,7 @@ static int act(struct daemon *d, const struct arguments *args)
     if (error || (args->restore && !args->inquiry))
         return error;
     error = args->inquiry ? recovery_prepare_inquiry(d) : X4_OK;
-    return error ? error : daemon_run(d);
+    return error ? error : x400d_run(d);
 }
 
 int main(int argc, char **argv)
@@ -86,10 +86,10 @@ int main(int argc, char **argv)
     if (!command.config || !go_together(&args))
         daemon_refuse_usage(&command);
     heap_keep();
-    error = daemon_load(&daemon, command.config);
+    error = x400d_load(&daemon, command.config);
     if (!error)
         error = act(&daemon, &args);
-    daemon_unload(&daemon);
+    x400d_unload(&daemon);
     if (error == X4_EDAMAGED)
         return EXIT_DAMAGED;
     return !error && daemon.impaired ? EXIT_IMPAIRED : daemon_exit_status(error);

@@ -145,7 +145,7 @@ static const char *fate_of_log(const struct log_audit *audit)
     return audit->copied ? "it is kept as store.db" LOG_AUDIT_COPY : "no copy of it could be kept";
 }
 
-void storage_tell_of_log(struct daemon *d)
+void storage_log_wal_damage(struct daemon *d)
 {
     const struct log_audit *audit = store_log_audit(d->store);
 

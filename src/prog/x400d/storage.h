@@ -23,4 +23,4 @@ int storage_choose_for(const struct daemon *d, const char *place, const char *se
                        struct storage *s);
 int storage_open(struct daemon *d);
 /* Raises the events for damage that opening has found, once the store can keep them. */
-void storage_tell_of_log(struct daemon *d);
+void storage_log_wal_damage(struct daemon *d);

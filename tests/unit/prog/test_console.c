@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The parts of x400-admin that have no I/O. */
-#include "prog/x400-admin/feed.h"
-#include "prog/x400-admin/gate.h"
-#include "prog/x400-admin/secret.h"
-#include "prog/x400-admin/sessions.h"
-#include "prog/x400-admin/syntax.h"
-#include "prog/x400-admin/throttle.h"
-#include "prog/x400-admin/totp.h"
+#include "prog/x400-admin/accounts/secret.h"
+#include "prog/x400-admin/accounts/sessions.h"
+#include "prog/x400-admin/auth/throttle.h"
+#include "prog/x400-admin/auth/totp.h"
+#include "prog/x400-admin/common/http_syntax.h"
+#include "prog/x400-admin/common/limiter.h"
+#include "prog/x400-admin/upstream/live_feed.h"
 
 #include <setjmp.h>
 #include <stdio.h>
@@ -174,17 +174,17 @@ static void source_waits_despite_successes_and_a_full_table(void **state)
 
 static void gate_keeps_places_for_others(void **state)
 {
-    struct gate *gate = gate_new(&(struct gate_limits){.places = 2, .share = 1});
+    struct limiter *limiter = limiter_new(&(struct limiter_params){.slots = 2, .per_owner = 1});
     const char *ann = "ann";
 
     (void)state;
-    assert_true(gate_enter(gate, ann));
-    assert_false(gate_enter(gate, ann));
-    assert_true(gate_enter(gate, "bob"));
-    assert_false(gate_enter(gate, "eve"));
-    gate_leave(gate, ann);
-    assert_true(gate_enter(gate, "eve"));
-    gate_free(&gate);
+    assert_true(limiter_acquire(limiter, ann));
+    assert_false(limiter_acquire(limiter, ann));
+    assert_true(limiter_acquire(limiter, "bob"));
+    assert_false(limiter_acquire(limiter, "eve"));
+    limiter_release(limiter, ann);
+    assert_true(limiter_acquire(limiter, "eve"));
+    limiter_free(&limiter);
 }
 
 static void expect_news(struct feed *feed, uint64_t after, const char *text)

@@ -1,0 +1,178 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "prog/x400-admin/account_commands.h"
+
+#include "base/error.h"
+#include "base/json_member.h"
+#include "conf/directory.h"
+#include "prog/x400-admin/accounts/secret.h"
+#include "prog/x400-admin/common/http_syntax.h"
+#include "prog/x400-admin/upstream/call.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+enum { LINE_MAX_OCTETS = 1024 };
+
+/* NULL after a line on standard error. */
+static json_t *ask(struct console *c, const char *method, const char *target, json_t *body)
+{
+    static const struct person caller = {.name = ""};
+    const struct call_params params = {.method = method, .target = target, .as = &caller};
+    struct call_result result;
+    json_t *answer = call_json(c, &params, body, &result);
+
+    if (!result.status)
+        console_fail(X4_ENET, "x400d does not answer at %s: %s", conf_str(&c->conf.top, "control"),
+                     result.why);
+    else if (!answer)
+        console_fail(X4_EDENIED, "%s", result.why);
+    return answer;
+}
+
+static void read_line(const char *prompt, char line[LINE_MAX_OCTETS])
+{
+    if (isatty(STDIN_FILENO)) {
+        const char *typed = getpass(prompt);
+
+        snprintf(line, LINE_MAX_OCTETS, "%s", typed ? typed : "");
+    } else if (fgets(line, LINE_MAX_OCTETS, stdin)) {
+        line[strcspn(line, "\r\n")] = '\0';
+    }
+}
+
+static int read_password(char hash[PASSWORD_HASH_TEXT])
+{
+    char password[LINE_MAX_OCTETS] = "", again[LINE_MAX_OCTETS] = "";
+
+    read_line("New password: ", password);
+    if (password_objection(password))
+        return console_fail(X4_EINVAL, "%s", password_objection(password));
+    if (isatty(STDIN_FILENO)) {
+        read_line("Once more: ", again);
+        if (strcmp(password, again) != 0)
+            return console_fail(X4_EINVAL, "the passwords differ");
+    }
+    return password_hash(password, hash) ? X4_OK : console_fail(X4_ENOMEM, "out of memory");
+}
+
+/* Takes the reference of the attributes. */
+static int write_object(struct console *c, const char *method, const char *dn, json_t *attributes)
+{
+    struct buf target;
+    json_t *answer;
+
+    buf_init(&target, TARGET_MAX);
+    buf_text(&target, "/v1/objects");
+    syntax_escape(&target, dn);
+    answer = ask(c, method, buf_cstr(&target), attributes);
+    buf_free(&target);
+    if (!answer)
+        return X4_EINVAL;
+    json_decref(answer);
+    return X4_OK;
+}
+
+/* The same, and adds the password to them. */
+static int write_account(struct console *c, const char *method, const char *dn, json_t *attributes)
+{
+    char hash[PASSWORD_HASH_TEXT];
+    int error = X4_EINVAL;
+
+    if (!read_password(hash) &&
+        !json_object_set_new(attributes, "password-hash", json_string(hash)))
+        error = write_object(c, method, dn, json_incref(attributes));
+    json_decref(attributes);
+    if (!error)
+        printf("%s has the new password\n", dn);
+    return error;
+}
+
+/* The DN of the account with this name, or else, if wanted, of any administrator. */
+static const char *find(json_t *listing, const char *name, bool or_administrator)
+{
+    const char *dn;
+    json_t *account;
+
+    json_object_foreach(json_object_get(listing, "objects"), dn, account)
+    {
+        if (conf_dn_equal(*name == '/' ? dn : conf_dn_leaf(dn), name) ||
+            (or_administrator && member_is(account, "role", "administrator")))
+            return dn;
+    }
+    return NULL;
+}
+
+static int make_administrator(struct console *c, const char *name)
+{
+    json_t *listing = ask(c, "GET", "/v1/objects?class=organization", NULL);
+    const char *organization =
+        json_object_iter_key(json_object_iter(json_object_get(listing, "objects")));
+    char dn[2 * CONF_DN_MAX];
+
+    if (!listing)
+        return X4_ENET;
+    snprintf(dn, sizeof(dn), "%s/cn=Administrators/cn=%s", organization ? organization : "", name);
+    json_decref(listing);
+    return write_account(c, "PUT", dn,
+                         json_pack("{s:s, s:b}", "role", "administrator", "contents", true));
+}
+
+int account_make_first(struct console *c, const char *name)
+{
+    json_t *listing;
+    const char *other;
+    int error = X4_ENET;
+
+    if (!*name || strchr(name, '/'))
+        return console_fail(X4_EINVAL, "a name must not be empty or contain a slash");
+    listing = ask(c, "GET", "/v1/objects?class=account", NULL);
+    other = find(listing, name, true);
+    if (other)
+        error = console_fail(X4_EEXIST,
+                             "there is already the account %s; --password NAME sets a new password",
+                             conf_dn_leaf(other));
+    else if (listing)
+        error = make_administrator(c, name);
+    json_decref(listing);
+    return error;
+}
+
+static int set_password(struct console *c, const char *dn)
+{
+    return write_account(c, "PATCH", dn, json_object());
+}
+
+static int remove_totp(struct console *c, const char *dn)
+{
+    const int error = write_object(c, "PATCH", dn, json_pack("{s:n}", "totp-secret"));
+
+    if (!error)
+        printf("%s signs in without a code\n", dn);
+    return error;
+}
+
+static int change_account(struct console *c, const char *name,
+                          int (*change)(struct console *, const char *dn))
+{
+    json_t *listing = ask(c, "GET", "/v1/objects?class=account", NULL);
+    const char *dn = find(listing, name, false);
+    int error = X4_ENET;
+
+    if (dn)
+        error = change(c, dn);
+    else if (listing)
+        error = console_fail(X4_ENOTFOUND, "there is no account %s", name);
+    json_decref(listing);
+    return error;
+}
+
+int account_set_password(struct console *c, const char *name)
+{
+    return change_account(c, name, set_password);
+}
+
+int account_remove_totp(struct console *c, const char *name)
+{
+    return change_account(c, name, remove_totp);
+}

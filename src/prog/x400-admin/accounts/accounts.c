@@ -1,0 +1,181 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "prog/x400-admin/accounts/accounts.h"
+
+#include "base/ascii.h"
+#include "base/json_member.h"
+#include "conf/directory.h"
+#include "prog/x400-admin/accounts/secret.h"
+#include "prog/x400-admin/common/http_syntax.h"
+
+#include <pthread.h>
+#include <stdatomic.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+struct accounts {
+    pthread_mutex_t lock;
+    json_t *list;
+    uint64_t ticket; /* of the list */
+    _Atomic uint64_t drawn;
+};
+
+struct accounts *accounts_new(void)
+{
+    struct accounts *a = calloc(1, sizeof(*a));
+
+    if (a)
+        pthread_mutex_init(&a->lock, NULL);
+    return a;
+}
+
+void accounts_free(struct accounts **accounts)
+{
+    if (*accounts)
+        json_decref((*accounts)->list);
+    free(*accounts);
+    *accounts = NULL;
+}
+
+uint64_t accounts_ticket(struct accounts *a)
+{
+    return ++a->drawn;
+}
+
+bool accounts_set(struct accounts *a, json_t *list, uint64_t ticket)
+{
+    bool changed = false;
+
+    pthread_mutex_lock(&a->lock);
+    if (json_is_array(list) && ticket > a->ticket) {
+        changed = !json_equal(list, a->list);
+        json_decref(a->list);
+        a->list = json_incref(list);
+        a->ticket = ticket;
+    }
+    json_decref(list);
+    pthread_mutex_unlock(&a->lock);
+    return changed;
+}
+
+json_t *accounts_all(struct accounts *a)
+{
+    json_t *list;
+
+    pthread_mutex_lock(&a->lock);
+    list = json_deep_copy(a->list);
+    pthread_mutex_unlock(&a->lock);
+    return list;
+}
+
+bool accounts_have(struct accounts *a, const char *attribute)
+{
+    bool found = false;
+
+    pthread_mutex_lock(&a->lock);
+    for (size_t i = 0; !found && i < json_array_size(a->list); i++)
+        found = !member_is(json_array_get(a->list, i), attribute, "");
+    pthread_mutex_unlock(&a->lock);
+    return found;
+}
+
+static bool may_sign_in(const json_t *account, int64_t wall_ms)
+{
+    const char *last_day = member_text(account, "expires");
+    const time_t now = (time_t)(wall_ms / 1000);
+    char today[32];
+    struct tm tm;
+
+    strftime(today, sizeof(today), "%F", gmtime_r(&now, &tm));
+    return member_true(account, "enabled") && (!*last_day || strcmp(today, last_day) <= 0);
+}
+
+static json_t *find(struct accounts *a, bool (*fits)(const json_t *, const void *),
+                    const void *wanted, int64_t wall_ms)
+{
+    json_t *found = NULL;
+    size_t count = 0;
+
+    pthread_mutex_lock(&a->lock);
+    for (size_t i = 0; i < json_array_size(a->list); i++) {
+        json_t *account = json_array_get(a->list, i);
+
+        if (fits(account, wanted) && may_sign_in(account, wall_ms)) {
+            found = account;
+            count++;
+        }
+    }
+    found = count == 1 ? json_deep_copy(found) : NULL;
+    pthread_mutex_unlock(&a->lock);
+    return found;
+}
+
+static bool has_name(const json_t *account, const void *wanted)
+{
+    const char *name = wanted;
+
+    return conf_dn_equal(member_text(account, *name == '/' ? "account" : "name"), name);
+}
+
+json_t *accounts_by_name(struct accounts *a, const char *name, int64_t wall_ms)
+{
+    return find(a, has_name, name, wall_ms);
+}
+
+/* Tools print it in either case, with and without colons. */
+static bool is_fingerprint(struct slice text, const char *fingerprint)
+{
+    for (size_t i = 0; i < text.len; i++) {
+        if (text.p[i] != ':' && ascii_lower(text.p[i]) != (uint8_t)*fingerprint++)
+            return false;
+    }
+    return *fingerprint == '\0';
+}
+
+static bool has_certificate(const json_t *account, const void *wanted)
+{
+    const struct client_certificate *certificate = wanted;
+    const char *p = member_text(account, "certificates");
+
+    for (p += strspn(p, "; "); *p; p += strspn(p, "; ")) {
+        struct slice item = slice_make(p, strcspn(p, ";"));
+
+        p += item.len;
+        while (item.p[item.len - 1] == ' ')
+            item.len--;
+        if (is_fingerprint(item, certificate->fingerprint) ||
+            slice_eq(item, slice_str(certificate->subject)))
+            return true;
+    }
+    return false;
+}
+
+json_t *accounts_by_certificate(struct accounts *a, const struct client_certificate *certificate,
+                                int64_t wall_ms)
+{
+    return find(a, has_certificate, certificate, wall_ms);
+}
+
+void account_person(const json_t *account, struct person *out)
+{
+    snprintf(out->account, sizeof(out->account), "%s", member_text(account, "account"));
+    snprintf(out->name, sizeof(out->name), "%s", member_text(account, "name"));
+    snprintf(out->role, sizeof(out->role), "%s", member_text(account, "role"));
+    out->rights = api_role_rights(out->role, member_true(account, "contents"));
+    out->confirmed = member_is(account, "password-hash", "");
+}
+
+void account_stamp(const json_t *account, char stamp[DIGEST_TEXT])
+{
+    char text[2 * PASSWORD_HASH_TEXT];
+
+    secret_digest(slice_str(member_text(account, "certificates")), stamp);
+    snprintf(text, sizeof(text), "%s %s %d %s%s", stamp, member_text(account, "role"),
+             member_true(account, "contents"), member_text(account, "password-hash"),
+             member_text(account, "totp-secret"));
+    secret_digest(slice_str(text), stamp);
+}
+
+bool account_has_wall_screen(const json_t *account, const char *address)
+{
+    return syntax_is_among(address, json_object_get(account, "wall-screens"));
+}

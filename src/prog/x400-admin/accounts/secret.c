@@ -1,0 +1,87 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "prog/x400-admin/accounts/secret.h"
+
+#include "text/utf8.h"
+
+#include <crypt.h>
+#include <gnutls/crypto.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+enum { OCTETS = DIGEST_TEXT / 2 };
+
+static void print_hex(const uint8_t octets[OCTETS], char text[DIGEST_TEXT])
+{
+    for (size_t i = 0; i < OCTETS; i++)
+        snprintf(text + 2 * i, 3, "%02x", octets[i]);
+}
+
+/* Here and below: to go on without the result would let anybody in. */
+void secret_random(uint8_t *octets, size_t count)
+{
+    if (gnutls_rnd(GNUTLS_RND_KEY, octets, count) < 0)
+        abort();
+}
+
+void secret_token(char token[DIGEST_TEXT])
+{
+    uint8_t octets[OCTETS];
+
+    secret_random(octets, sizeof(octets));
+    print_hex(octets, token);
+}
+
+void secret_digest(struct slice octets, char digest[DIGEST_TEXT])
+{
+    uint8_t sum[OCTETS];
+
+    if (gnutls_hash_fast(GNUTLS_DIG_SHA256, octets.p, octets.len, sum) < 0)
+        abort();
+    print_hex(sum, digest);
+}
+
+bool secret_equal(const char *a, const char *b)
+{
+    return strlen(a) == strlen(b) && gnutls_memcmp(a, b, strlen(a)) == 0;
+}
+
+const char *password_objection(const char *password)
+{
+    struct slice rest = slice_str(password);
+    size_t characters = 0;
+    uint32_t code;
+
+    while (utf8_take(&rest, &code))
+        characters++;
+    if (rest.len > 0)
+        return "the password is not UTF-8";
+    return characters < 8 || characters > 120 ? "a password must have 8 to 120 characters" : NULL;
+}
+
+static bool hash_like(const char *password, const char *setting, char hash[PASSWORD_HASH_TEXT])
+{
+    struct crypt_data *data = calloc(1, sizeof(*data));
+    const char *result = data ? crypt_rn(password, setting, data, sizeof(*data)) : NULL;
+
+    snprintf(hash, PASSWORD_HASH_TEXT, "%s", result ? result : "");
+    free(data);
+    return *hash != '\0';
+}
+
+bool password_hash(const char *password, char hash[PASSWORD_HASH_TEXT])
+{
+    char setting[CRYPT_GENSALT_OUTPUT_SIZE];
+
+    return crypt_gensalt_rn("$y$", 0, NULL, 0, setting, sizeof(setting)) &&
+           hash_like(password, setting, hash);
+}
+
+bool password_fits(const char *password, const char *hash)
+{
+    char result[PASSWORD_HASH_TEXT];
+
+    if (*hash == '$' && hash_like(password, hash, result))
+        return secret_equal(result, hash);
+    password_hash(password, result);
+    return false;
+}

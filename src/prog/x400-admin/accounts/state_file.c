@@ -1,0 +1,141 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "prog/x400-admin/accounts/state_file.h"
+
+#include "base/error.h"
+#include "base/json.h"
+#include "prog/x400-admin/accounts/secret.h"
+#include "prog/x400-admin/accounts/sessions.h"
+#include "prog/x400-admin/common/audit.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+/* Of state.json. A file without the member "version" has version 1. */
+enum { STATE_VERSION = 1 };
+enum { WHY_MAX = 200 };
+
+bool state_write_file(const char *path, struct slice content, mode_t mode)
+{
+    char fresh[PATH_MAX + sizeof(".new")];
+    ssize_t written;
+    bool good;
+    int fd;
+
+    snprintf(fresh, sizeof(fresh), "%s.new", path);
+    unlink(fresh);
+    fd = open(fresh, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
+    if (fd < 0)
+        return false;
+    while (content.len > 0 && (written = write(fd, content.p, content.len)) > 0)
+        content = slice_from(content, (size_t)written);
+    good = content.len == 0 && fsync(fd) == 0;
+    return close(fd) == 0 && good && rename(fresh, path) == 0;
+}
+
+static const char *path_of(const struct console *c, char path[PATH_MAX])
+{
+    snprintf(path, PATH_MAX, "%s/state.json", c->state);
+    return path;
+}
+
+/* Must the file be left alone? A missing or damaged one need not. Numbers are read as reals, so
+ * that one which fits no integer does not make the file look damaged. */
+static bool is_foreign(const char *path, char why[WHY_MAX])
+{
+    json_t *all = x4_json_parse_file(path, true);
+    const json_t *member = json_object_get(all, "version");
+    const double number = member ? json_number_value(member) : 1;
+    const int version = number >= 1 && number <= INT_MAX && number == (int)number ? (int)number : 0;
+
+    json_decref(all);
+    if (version > STATE_VERSION)
+        snprintf(why, WHY_MAX,
+                 "it has version %d, and this program knows %d; run the later x400-admin that "
+                 "wrote it, or move the file away, and everybody signs in anew",
+                 version, STATE_VERSION);
+    else if (!version)
+        snprintf(why, WHY_MAX,
+                 "its version is not a whole number from 1 on; move the file away, and everybody "
+                 "signs in anew");
+    return !version || version > STATE_VERSION;
+}
+
+int state_check(const struct console *c)
+{
+    char path[PATH_MAX], why[WHY_MAX];
+
+    return is_foreign(path_of(c, path), why) ? console_fail(X4_EUNSUPP, "%s: %s", path, why)
+                                             : X4_OK;
+}
+
+void state_load(struct console *c)
+{
+    char path[PATH_MAX];
+    json_t *all = x4_json_parse_file(path_of(c, path), false);
+
+    if (!json_is_object(all) && access(path, F_OK) == 0)
+        AUDIT(c, EVENT_CONSOLE_FILE, EV_STR("file", path),
+              EV_STR("detail", "it is unreadable or damaged; everybody signs in anew"));
+    accounts_set(c->accounts, json_incref(json_object_get(all, "accounts")),
+                 accounts_ticket(c->accounts));
+    sessions_import(c->sessions, all);
+    audit_import(c->audit, json_object_get(all, "events"));
+    json_decref(all);
+}
+
+static char *state_text(struct console *c)
+{
+    json_t *all = sessions_export(c->sessions);
+    char *text;
+
+    json_object_set_new(all, "version", json_integer(STATE_VERSION));
+    json_object_set_new(all, "accounts", accounts_all(c->accounts));
+    json_object_set_new(all, "events", audit_export(c->audit));
+    text = json_dumps(all, JSON_COMPACT);
+    json_decref(all);
+    return text;
+}
+
+enum saving { SAVED, FAILED, LEFT_ALONE };
+
+/* Consoles of two releases may share the directory, so the version is read before each writing. An
+ * outcome is told only if it differs from the one before. */
+static enum saving save(struct console *c, const char *text, enum saving before)
+{
+    char path[PATH_MAX], why[WHY_MAX];
+
+    if (is_foreign(path_of(c, path), why)) {
+        if (before != LEFT_ALONE)
+            AUDIT(c, EVENT_CONSOLE_FILE, EV_STR("file", path), EV_STR("detail", why));
+        return LEFT_ALONE;
+    }
+    if (state_write_file(path, slice_str(text), 0600))
+        return SAVED;
+    if (before != FAILED) {
+        AUDIT(c, EVENT_CONSOLE_FILE, EV_STR("file", path), EV_STR("detail", strerror(errno)));
+        unlink(path); /* or a restart would bring ended sessions back */
+    }
+    return FAILED;
+}
+
+void state_save(struct console *c)
+{
+    static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+    static char saved[DIGEST_TEXT];
+    static enum saving last = SAVED;
+    char digest[DIGEST_TEXT], *text;
+
+    pthread_mutex_lock(&lock);
+    text = state_text(c);
+    secret_digest(slice_str(text ? text : ""), digest);
+    if (text && (last != SAVED || strcmp(digest, saved) != 0)) {
+        last = save(c, text, last);
+        memcpy(saved, digest, sizeof(saved));
+    }
+    pthread_mutex_unlock(&lock);
+    free(text);
+}

@@ -1,0 +1,195 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Sessions and passwords: one's own, and for an administrator everybody's. One's own second
+ * factor and preferences. */
+#include "base/json_member.h"
+#include "clock/clock.h"
+#include "conf/directory.h"
+#include "prog/x400-admin/accounts/secret.h"
+#include "prog/x400-admin/accounts/sessions.h"
+#include "prog/x400-admin/accounts/state_file.h"
+#include "prog/x400-admin/auth/auth.h"
+#include "prog/x400-admin/auth/totp.h"
+#include "prog/x400-admin/common/http_syntax.h"
+#include "prog/x400-admin/common/limiter.h"
+#include "prog/x400-admin/proxy/proxy.h"
+#include "prog/x400-admin/upstream/account_sync.h"
+#include "prog/x400-admin/upstream/upstream.h"
+
+#include <microhttpd.h>
+#include <stdio.h>
+
+static bool may_manage(const struct request *r, const char *account)
+{
+    return (r->person.rights & API_CONFIGURE) || conf_dn_equal(account, r->person.account);
+}
+
+/* The key serves as id: the cookie cannot be made from it. */
+void auth_list_sessions(struct request *r)
+{
+    json_t *all = sessions_export(r->console->sessions);
+    json_t *open = json_array(), *last = json_object(), *value;
+    const char *key;
+
+    json_object_foreach(json_object_get(all, "sessions"), key, value)
+    {
+        json_object_del(value, "stamp");
+        json_object_del(value, "confirmed-ms");
+        json_object_set_new(value, "id", json_string(key));
+        json_object_set_new(value, "own", json_boolean(strcmp(key, r->session) == 0));
+        if (may_manage(r, member_text(value, "account")))
+            json_array_append(open, value);
+    }
+    json_object_foreach(json_object_get(all, "last-sign-in"), key, value)
+    {
+        if (may_manage(r, key))
+            json_object_set(last, key, value);
+    }
+    json_decref(all);
+    reply_json(r, MHD_HTTP_OK, json_pack("{s:o, s:o}", "sessions", open, "last-sign-in", last));
+}
+
+void auth_end_session(struct request *r)
+{
+    const char *key = r->path + strlen(r->handler->path);
+    json_t *session = sessions_get(r->console->sessions, key);
+    char why[2 * PERSON_NAME_MAX];
+
+    if (!session) {
+        reply_error(r, MHD_HTTP_NOT_FOUND, "not-found", "there is no such session");
+    } else if (may_manage(r, member_text(session, "account")) || request_may(r, API_CONFIGURE)) {
+        snprintf(why, sizeof(why), "ended by %s", r->person.name);
+        account_sync_end_session(r->console, key, why);
+        state_save(r->console);
+        poller_hurry(r->console->poller);
+        auth_list_sessions(r);
+    }
+    json_decref(session);
+}
+
+/* False after a reply. */
+static bool hash_in_turn(struct request *r, const char *password, char hash[PASSWORD_HASH_TEXT])
+{
+    bool good = limiter_acquire(r->console->hashing, r->person.account);
+
+    if (good) {
+        good = password_hash(password, hash);
+        limiter_release(r->console->hashing, r->person.account);
+    }
+    if (!good)
+        reply_busy(r, "passwords");
+    return good;
+}
+
+/* x400d asks for the old password first, as for every change of an account. The value needs no
+ * escapes in JSON. */
+static void store_secret(struct request *r, const char *account, const char *name,
+                         const char *value)
+{
+    struct call_params params = {.method = "PATCH"};
+    char body[2 * PASSWORD_HASH_TEXT];
+    struct buf target;
+
+    buf_init(&target, TARGET_MAX);
+    buf_text(&target, "/v1/objects");
+    syntax_escape(&target, account);
+    params.target = buf_cstr(&target);
+    params.length = snprintf(body, sizeof(body), "{\"%s\":\"%s\"}", name, value);
+    /* Lent for this one attribute, which the caller has allowed. */
+    snprintf(r->person.role, sizeof(r->person.role), "administrator");
+    if (params.target && proxy_open(r, &params)) {
+        call_write(r->call, slice_str(body));
+        proxy_answer_change(r);
+    }
+    buf_free(&target);
+}
+
+void auth_set_password(struct request *r)
+{
+    json_t *form = request_json(r);
+    const char *account = member_text(form, "account"), *password = member_text(form, "password");
+    const char *objection = password_objection(password);
+    json_t *own = accounts_by_name(r->console->accounts, r->person.account, clock_wall_ms());
+    /* Who is meant to come by certificate or proxy must not open another way in. */
+    const bool allowed = may_manage(r, account) && !member_is(own, "password-hash", "");
+    char hash[PASSWORD_HASH_TEXT];
+    struct route_match match;
+
+    if (!api_path_fits("{dn}", account, &match))
+        reply_error(r, MHD_HTTP_BAD_REQUEST, "invalid", "account must be a distinguished name");
+    else if (objection)
+        reply_error(r, MHD_HTTP_BAD_REQUEST, "invalid", "%s", objection);
+    else if ((allowed || request_may(r, API_CONFIGURE)) && hash_in_turn(r, password, hash))
+        store_secret(r, account, "password-hash", hash);
+    json_decref(own);
+    json_decref(form);
+}
+
+/* False after a reply. Whoever has a session and the password still cannot replace the factor. */
+static bool may_enrol(struct request *r)
+{
+    json_t *own = accounts_by_name(r->console->accounts, r->person.account, clock_wall_ms());
+
+    if (member_is(own, "password-hash", ""))
+        reply_error(r, MHD_HTTP_CONFLICT, "wrong-state",
+                    "codes go with a password, and this account has none");
+    else if (!member_is(own, "totp-secret", ""))
+        reply_error(r, MHD_HTTP_CONFLICT, "wrong-state",
+                    "this account has a second factor; an administrator can remove it");
+    else if (!r->person.confirmed)
+        reply_error(r, MHD_HTTP_FORBIDDEN, "password-again",
+                    "give your password again to add a second factor");
+    json_decref(own);
+    return !r->status;
+}
+
+/* Nothing is kept until a code shows that the secret has reached an authenticator. */
+void auth_offer_totp(struct request *r)
+{
+    char secret[TOTP_SECRET_TEXT];
+
+    if (!may_enrol(r))
+        return;
+    totp_new_secret(secret);
+    reply_json(r, MHD_HTTP_OK, json_pack("{s:s}", "secret", secret));
+}
+
+void auth_set_totp(struct request *r)
+{
+    json_t *form = may_enrol(r) ? request_json(r) : NULL;
+    const char *secret = member_text(form, "secret");
+    const int64_t step = totp_step(secret, member_text(form, "code"), clock_wall_ms());
+
+    if (step) {
+        /* If it is used up already, an attempt to store the secret is being repeated. */
+        (void)account_sync_spend_code(r->console, r->person.account, secret, step);
+        store_secret(r, r->person.account, "totp-secret", secret);
+    } else if (form) {
+        reply_error(r, MHD_HTTP_BAD_REQUEST, "invalid",
+                    "the code does not fit; check the key and the clock of the device");
+    }
+    json_decref(form);
+}
+
+/* The request names no account, so nobody can set another's. */
+void auth_set_preferences(struct request *r)
+{
+    json_t *changes = request_json(r), *own;
+    struct call_result result;
+
+    if (!changes)
+        return;
+    own = accounts_by_name(r->console->accounts, r->person.account, clock_wall_ms());
+    json_object_update_missing(changes, json_object_get(own, "preferences"));
+    json_decref(own);
+    account_sync_put_notes(r->console, r->person.account,
+                           json_pack("{s:o}", "preferences", changes), &result);
+    if (result.status == MHD_HTTP_OK) {
+        account_sync_fetch(r->console, &result);
+        reply_json(r, MHD_HTTP_OK, identity_session_json(r));
+    } else if (result.status == MHD_HTTP_BAD_REQUEST) {
+        reply_error(r, result.status, "invalid", "%s", result.why);
+    } else {
+        reply_error(r, MHD_HTTP_SERVICE_UNAVAILABLE, "mta-down",
+                    "x400d has not stored the preferences: %s", result.why);
+    }
+}

@@ -1,0 +1,259 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Signing in and out. */
+#include "prog/x400-admin/auth/auth.h"
+
+#include "base/json_member.h"
+#include "clock/clock.h"
+#include "prog/x400-admin/accounts/secret.h"
+#include "prog/x400-admin/accounts/sessions.h"
+#include "prog/x400-admin/accounts/state_file.h"
+#include "prog/x400-admin/auth/throttle.h"
+#include "prog/x400-admin/auth/totp.h"
+#include "prog/x400-admin/common/audit.h"
+#include "prog/x400-admin/common/http_syntax.h"
+#include "prog/x400-admin/common/limiter.h"
+#include "prog/x400-admin/http/identity.h"
+#include "prog/x400-admin/upstream/account_sync.h"
+#include "prog/x400-admin/upstream/live_feed.h"
+#include "prog/x400-admin/upstream/upstream.h"
+
+#include <inttypes.h>
+#include <microhttpd.h>
+#include <stdio.h>
+
+static json_t *person_json(struct console *c, const struct person *p)
+{
+    json_t *account = accounts_by_name(c->accounts, p->account, clock_wall_ms());
+    json_t *rights = json_array(), *person;
+
+    for (unsigned right = API_VIEW; right <= API_CONFIGURE; right <<= 1) {
+        if (p->rights & right)
+            json_array_append_new(rights, json_string(api_right_name((enum api_right)right)));
+    }
+    person = json_pack("{s:s, s:s, s:s, s:b, s:o, s:b, s:o*}", "account", p->account, "name",
+                       p->name, "role", p->role, "contents", p->rights & API_CONTENTS, "rights",
+                       rights, "totp", !member_is(account, "totp-secret", ""), "preferences",
+                       json_deep_copy(json_object_get(account, "preferences")));
+    json_decref(account);
+    return person;
+}
+
+static bool mail_flows(struct feed *feed)
+{
+    json_t *link = feed_copy(feed, "link"), *attention = feed_copy(feed, "attention");
+    const bool flows =
+        member_true(link, "up") && !member_is(json_array_get(attention, 0), "level", "stopped");
+
+    json_decref(link);
+    json_decref(attention);
+    return flows;
+}
+
+static json_t *peer_urls(const struct conf_console *conf)
+{
+    json_t *urls = json_object();
+
+    for (const struct conf_object *p = conf->peers; p < conf->peers + conf->peer_count; p++)
+        json_object_set_new(urls, conf_str(p, "name"), json_string(conf_str(p, "url")));
+    return urls;
+}
+
+json_t *identity_session_json(const struct request *r)
+{
+    struct console *c = r->console;
+    const bool in = r->person.rights != 0;
+    const bool may_know = in || conf_bool(&c->conf.top, "public-status");
+    json_t *status = may_know ? feed_copy(c->feed, "status") : NULL;
+    json_t *certified = identity_by_certificate(r), *peers = json_array(), *answer;
+
+    for (size_t i = 0; in && i < c->conf.peer_count; i++)
+        json_array_append_new(peers, json_string(conf_str(&c->conf.peers[i], "name")));
+    answer = json_pack(
+        "{s:o?, s:O?, s:o?, s:o, s:b, s:o?}", "account", in ? person_json(c, &r->person) : NULL,
+        "mta-name", json_object_get(status, "mta-name"), "flows",
+        may_know ? json_boolean(mail_flows(c->feed)) : NULL, "peers", peers, "certificate",
+        certified != NULL, "first-account", account_sync_first_account_hint(c));
+    json_object_set_new(answer, "totp", json_boolean(accounts_have(c->accounts, "totp-secret")));
+    if (in)
+        json_object_set_new(answer, "peer-urls", peer_urls(&c->conf));
+    json_decref(certified);
+    json_decref(status);
+    return answer;
+}
+
+static void begin_session(struct request *r, const json_t *account, const char *method)
+{
+    const struct sign_in sign_in = {account, r->from, method, clock_wall_ms()};
+    struct console *c = r->console;
+    char token[DIGEST_TEXT];
+
+    account_sync_end_session(c, r->session, "the browser signed in anew");
+    secret_token(token);
+    secret_digest(slice_str(token), r->session);
+    if (!sessions_begin(c->sessions, r->session, &sign_in)) {
+        reply_busy(r, "sessions");
+        return;
+    }
+    account_person(account, &r->person);
+    AUDIT(c, EVENT_SIGNED_IN, EV_STR("user", r->person.name), EV_STR("from", r->from),
+          EV_STR("role", r->person.role), EV_STR("method", method));
+    state_save(c);
+    poller_hurry(c->poller);
+    reply_json(r, MHD_HTTP_OK, identity_session_json(r));
+    identity_set_cookie(r, token, account_has_wall_screen(account, r->from));
+}
+
+void auth_show_session(struct request *r)
+{
+    json_t *account = r->person.rights ? NULL : identity_by_proxy(r);
+
+    if (account)
+        begin_session(r, account, "proxy");
+    else
+        reply_json(r, MHD_HTTP_OK, identity_session_json(r));
+    json_decref(account);
+}
+
+/* False after a reply. */
+static bool may_try(struct request *r, const char *source, const char *name)
+{
+    const int64_t wait_ms = throttle_wait_ms(r->console->throttle, source, name, clock_ms());
+    char seconds[24];
+
+    if (wait_ms == 0)
+        return true;
+    snprintf(seconds, sizeof(seconds), "%" PRId64, (wait_ms + 999) / 1000);
+    reply_error(r, MHD_HTTP_TOO_MANY_REQUESTS, "throttled",
+                "too many failed attempts; try again in %s s", seconds);
+    reply_header(r, "Retry-After", seconds);
+    return false;
+}
+
+/* The password is given again within a session, which begins no new one. */
+static bool is_confirmation(const struct request *r, const json_t *account)
+{
+    return *r->session && member_is(account, "account", r->person.account);
+}
+
+/* For the audit; NULL: password and code are right. A wrong password uses up no code. */
+static const char *why_refused(struct request *r, const json_t *account, const json_t *form)
+{
+    const char *secret = member_text(account, "totp-secret");
+    const int64_t step = totp_step(secret, member_text(form, "code"), clock_wall_ms());
+
+    if (!password_fits(member_text(form, "password"), member_text(account, "password-hash")))
+        return "wrong password";
+    if (!*secret || is_confirmation(r, account))
+        return NULL;
+    if (!step)
+        return "right password, but a wrong one-time code or none";
+    if (step <= member_int(account, "totp-step") ||
+        !account_sync_spend_code(r->console, member_text(account, "account"), secret, step))
+        return "right password, but the one-time code is used up";
+    return NULL;
+}
+
+/* It depends neither on the account nor on the cause. */
+static const char *refusal(const struct request *r)
+{
+    return !*r->session && accounts_have(r->console->accounts, "totp-secret")
+               ? "the name, the password or the code is wrong"
+               : "the name or the password is wrong";
+}
+
+/* Returns the account; NULL after a reply. An unknown name is not logged: it is often a password
+ * in the wrong field. */
+static json_t *check(struct request *r, const char *source, const json_t *form)
+{
+    const bool by_certificate = member_true(form, "certificate");
+    const char *name = member_text(form, "name"), *why;
+    struct console *c = r->console;
+    struct call_result ignored;
+    json_t *account;
+
+    if (poller_mta_is_up(c->poller))
+        account_sync_fetch(c, &ignored);
+    account = by_certificate ? identity_by_certificate(r)
+                             : accounts_by_name(c->accounts, name, clock_wall_ms());
+    if (by_certificate && account)
+        return account;
+    why = by_certificate ? "no certificate" : why_refused(r, account, form);
+    if (!why) {
+        throttle_succeeded(c->throttle, source, name);
+        return account;
+    }
+    throttle_failed(c->throttle, source, name, clock_ms());
+    AUDIT(c, EVENT_SIGN_IN_REFUSED,
+          EV_STR("user", account ? member_text(account, "name") : "unknown"),
+          EV_STR("from", r->from),
+          EV_STR("detail", account ? why : "no such account, or it is disabled or expired"));
+    reply_error(r, MHD_HTTP_UNAUTHORIZED, "sign-in", "%s",
+                by_certificate ? "the browser has shown no certificate of an account" : refusal(r));
+    json_decref(account);
+    return NULL;
+}
+
+static json_t *check_in_turn(struct request *r, const json_t *form)
+{
+    char source[IO_ADDR_TEXT];
+    json_t *account = NULL;
+
+    syntax_source(r->from, source);
+    if (!limiter_acquire(r->console->hashing, source)) {
+        reply_busy(r, "attempts to sign in");
+        return NULL;
+    }
+    if (may_try(r, source, member_text(form, "name")))
+        account = check(r, source, form);
+    limiter_release(r->console->hashing, source);
+    return account;
+}
+
+/* False after a reply. */
+static bool knows_accounts(struct request *r)
+{
+    json_t *list = accounts_all(r->console->accounts);
+    const bool known = list != NULL;
+
+    json_decref(list);
+    if (!known)
+        reply_error(
+            r, MHD_HTTP_SERVICE_UNAVAILABLE, "mta-down",
+            "x400d has not answered yet, so no account is known; see the log of x400-admin");
+    return known;
+}
+
+void auth_note_activity(struct request *r)
+{
+    sessions_note(r->console->sessions, r->session, "used-ms", clock_wall_ms());
+    reply_json(r, MHD_HTTP_OK, identity_session_json(r));
+}
+
+void auth_sign_in(struct request *r)
+{
+    json_t *form = request_json(r);
+    json_t *account = form && knows_accounts(r) ? check_in_turn(r, form) : NULL;
+
+    if (account && member_true(form, "certificate")) {
+        begin_session(r, account, "certificate");
+    } else if (account && is_confirmation(r, account)) {
+        sessions_note(r->console->sessions, r->session, "confirmed-ms", clock_wall_ms());
+        auth_note_activity(r);
+    } else if (account) {
+        begin_session(r, account, "password");
+    }
+    json_decref(account);
+    json_decref(form);
+}
+
+void auth_sign_out(struct request *r)
+{
+    if (*r->session) {
+        account_sync_end_session(r->console, r->session, "signed out");
+        state_save(r->console);
+        poller_hurry(r->console->poller);
+    }
+    r->person = (struct person){.rights = 0};
+    reply_json(r, MHD_HTTP_OK, identity_session_json(r));
+    identity_set_cookie(r, "", false);
+}

@@ -1,0 +1,131 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "prog/x400-admin/common/audit.h"
+
+#include "base/error.h"
+#include "clock/clock.h"
+#include "daemon/daemon.h"
+#include "prog/x400-admin/upstream/call.h"
+#include "text/utf8.h"
+
+#include <stdlib.h>
+
+enum {
+    PORTION = 100,
+    WAITING_MAX = 2000,
+    /* Strangers can cause warnings; these must not crowd out who signed in. */
+    WAITING_WARNINGS_MAX = WAITING_MAX / 2,
+    VALUE_MAX = 300,
+};
+
+struct audit {
+    pthread_mutex_t lock;
+    struct log *log;
+    json_t *waiting;
+    size_t lost;
+};
+
+int audit_open(struct console *c)
+{
+    struct audit *a = malloc(sizeof(*a));
+    char why[CONF_ERROR_TEXT];
+    int error;
+
+    c->audit = a;
+    if (!a)
+        return console_fail(X4_ENOMEM, "out of memory");
+    *a = (struct audit){PTHREAD_MUTEX_INITIALIZER, .waiting = json_array()};
+    error = daemon_open_log("x400-admin", &c->conf.top, &a->log, why, sizeof(why));
+    return error ? console_fail(error == X4_ENOMEM ? error : X4_ECONFIG, "%s", why) : X4_OK;
+}
+
+void audit_free(struct audit **audit)
+{
+    if (!*audit)
+        return;
+    log_free(&(*audit)->log);
+    json_decref((*audit)->waiting);
+    free(*audit);
+    *audit = NULL;
+}
+
+void audit_reopen(struct audit *a)
+{
+    pthread_mutex_lock(&a->lock);
+    (void)log_reopen(a->log);
+    pthread_mutex_unlock(&a->lock);
+}
+
+static json_t *value_json(struct slice text)
+{
+    uint8_t valid[VALUE_MAX + UTF8_MAX];
+    size_t len = 0;
+
+    while (text.len > 0 && len < VALUE_MAX)
+        len += utf8_write(utf8_next(&text), valid + len);
+    return json_stringn(len ? (const char *)valid : "", len);
+}
+
+void audit_event(struct audit *a, enum event_number number, const struct event_field *fields,
+                 size_t count)
+{
+    const bool warns = event_find((int)number)->severity == SEVERITY_WARNING;
+    const json_int_t now = clock_wall_ms();
+    json_t *values = json_object(), *event;
+
+    for (size_t i = 0; i < count; i++)
+        json_object_set_new(values, fields[i].name, value_json(fields[i].text));
+    event = json_pack("{s:i, s:I, s:o}", "number", number, "time-ms", now, "fields", values);
+    pthread_mutex_lock(&a->lock);
+    log_event(a->log, now, number, fields, count);
+    if (json_array_size(a->waiting) >= (warns ? WAITING_WARNINGS_MAX : WAITING_MAX) ||
+        json_array_append(a->waiting, event))
+        a->lost++;
+    json_decref(event);
+    pthread_mutex_unlock(&a->lock);
+}
+
+bool audit_deliver(struct console *c)
+{
+    const struct call_params params = {.method = "POST", .target = "/v1/audit", .patience_s = 5};
+    struct call_result result = {.status = 0};
+    struct audit *a = c->audit;
+    json_t *portion = json_array();
+    size_t count, lost;
+
+    pthread_mutex_lock(&a->lock);
+    for (count = 0; count < json_array_size(a->waiting) && count < PORTION; count++)
+        json_array_append(portion, json_array_get(a->waiting, count));
+    lost = a->lost;
+    pthread_mutex_unlock(&a->lock);
+    if (count > 0)
+        json_decref(call_json(c, &params,
+                              json_pack("{s:O, s:I}", "events", portion, "lost", (json_int_t)lost),
+                              &result));
+    json_decref(portion);
+    /* What is refused as malformed would hold up all the rest for ever. */
+    if (result.status != 200 && result.status != 400)
+        return false;
+    pthread_mutex_lock(&a->lock);
+    a->lost = result.status == 200 ? a->lost - lost : a->lost + count;
+    for (size_t i = 0; i < count; i++)
+        json_array_remove(a->waiting, 0);
+    pthread_mutex_unlock(&a->lock);
+    return true;
+}
+
+json_t *audit_export(struct audit *a)
+{
+    json_t *events;
+
+    pthread_mutex_lock(&a->lock);
+    events = json_deep_copy(a->waiting);
+    pthread_mutex_unlock(&a->lock);
+    return events;
+}
+
+void audit_import(struct audit *a, json_t *events)
+{
+    pthread_mutex_lock(&a->lock);
+    json_array_extend(a->waiting, events);
+    pthread_mutex_unlock(&a->lock);
+}

@@ -1,0 +1,149 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "prog/x400-admin/common/http_syntax.h"
+
+#include "api/spec/target.h"
+
+#include "base/ascii.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+static bool is_alnum(char c)
+{
+    return ascii_is_alpha((uint8_t)c) || ascii_is_digit((uint8_t)c);
+}
+
+static bool is_target(const char *target)
+{
+    for (const char *p = target; *p; p++) {
+        if ((uint8_t)*p <= ' ' || (uint8_t)*p > '~' || *p == '#')
+            return false;
+    }
+    return *target == '/' && api_target_fits(target, TARGET_MAX);
+}
+
+static bool unescape(char *text)
+{
+    char *to = text;
+
+    for (const char *p = text; *p; p++) {
+        int c = (uint8_t)*p;
+
+        if (c == '%') {
+            const int high = ascii_hex_value((uint8_t)p[1]);
+            const int low = high < 0 ? -1 : ascii_hex_value((uint8_t)p[2]);
+
+            c = high * 16 + low;
+            if (low < 0 || c < ' ' || c == 0x7f)
+                return false;
+            p += 2;
+        }
+        *to++ = (char)c;
+    }
+    *to = '\0';
+    return true;
+}
+
+static bool climbs(const char *path)
+{
+    for (const char *p = path; (p = strstr(p, "/..")); p++) {
+        if (p[3] == '/' || p[3] == '\0')
+            return true;
+    }
+    return false;
+}
+
+char *syntax_path(const char *target)
+{
+    char *path = is_target(target) ? strndup(target, strcspn(target, "?")) : NULL;
+
+    if (path && unescape(path) && !climbs(path))
+        return path;
+    free(path);
+    return NULL;
+}
+
+void syntax_escape(struct buf *out, const char *text)
+{
+    for (; *text; text++) {
+        if (is_alnum(*text) || strchr("/-._", *text))
+            buf_u8(out, (uint8_t)*text);
+        else
+            buf_printf(out, "%%%02X", (uint8_t)*text);
+    }
+}
+
+bool syntax_host(const char *header, char host[HOST_TEXT])
+{
+    const bool bracket = *header == '[';
+    const char *p = header + bracket;
+    size_t len = 0;
+
+    while (*p && len < HOST_TEXT - 1 && (is_alnum(*p) || strchr(bracket ? ":." : "-._", *p)))
+        host[len++] = *p++;
+    host[len] = '\0';
+    if (bracket && *p++ != ']')
+        return false;
+    if (*p == ':')
+        p += 1 + strspn(p + 1, "0123456789");
+    return len > 0 && *p == '\0';
+}
+
+bool syntax_same_origin(const char *host, const char *origin, const char *site)
+{
+    const char *authority = origin ? strstr(origin, "://") : NULL;
+
+    if (site && strcmp(site, "same-origin") != 0 && strcmp(site, "none") != 0)
+        return false;
+    /* Under Referrer-Policy: no-referrer, browsers may withhold the origin. */
+    if (!origin || (site && strcmp(origin, "null") == 0))
+        return true;
+    return authority && strcasecmp(authority + strlen("://"), host) == 0;
+}
+
+bool syntax_forwarded_for(const char *header, char address[IO_ADDR_TEXT])
+{
+    const char *comma = strrchr(header, ',');
+    const char *last = comma ? comma + 1 : header;
+    struct io_addr addr;
+
+    if (io_addr_parse(last + strspn(last, " \t"), 0, &addr))
+        return false;
+    io_addr_print(&addr, false, address);
+    return true;
+}
+
+bool syntax_is_among(const char *address, const json_t *addresses)
+{
+    struct io_addr wanted, listed;
+
+    if (io_addr_parse(address, 0, &wanted))
+        return false;
+    for (size_t i = 0; i < json_array_size(addresses); i++) {
+        const char *text = json_string_value(json_array_get(addresses, i));
+
+        if (text && !io_addr_parse(text, 0, &listed) && io_addr_same_host(&wanted, &listed))
+            return true;
+    }
+    return false;
+}
+
+void syntax_source(const char *address, char source[IO_ADDR_TEXT])
+{
+    struct io_addr addr, network;
+
+    snprintf(source, IO_ADDR_TEXT, "%s", address);
+    if (io_addr_parse(address, 0, &addr))
+        return;
+    io_addr_network(&addr, &network);
+    io_addr_print(&network, false, source);
+}
+
+bool syntax_is_hashed(const char *path)
+{
+    enum { HASH = 8 };
+    const char *dash = strrchr(path, '-');
+
+    return dash && strspn(dash + 1, "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567") == HASH &&
+           dash[1 + HASH] == '.';
+}

@@ -1,0 +1,158 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "prog/x400-admin/http/identity.h"
+
+#include "base/json_member.h"
+#include "clock/clock.h"
+#include "prog/x400-admin/accounts/secret.h"
+#include "prog/x400-admin/accounts/sessions.h"
+#include "prog/x400-admin/common/http_syntax.h"
+#include "prog/x400-admin/https/https.h"
+
+#include <microhttpd.h>
+#include <stdio.h>
+
+#define SECURE_COOKIE "__Host-x400"
+#define PLAIN_COOKIE  "x400"
+#define UNIX_ADDRESS  "local"
+
+gnutls_session_t identity_tls(const struct request *r)
+{
+    const union MHD_ConnectionInfo *info =
+        MHD_get_connection_info(r->connection, MHD_CONNECTION_INFO_GNUTLS_SESSION);
+
+    return info ? info->tls_session : NULL;
+}
+
+void identity_address(const struct request *r, char address[IO_ADDR_TEXT])
+{
+    const struct sockaddr *peer =
+        MHD_get_connection_info(r->connection, MHD_CONNECTION_INFO_CLIENT_ADDRESS)->client_addr;
+    struct io_addr addr;
+
+    if (!peer || peer->sa_family == AF_UNIX) {
+        snprintf(address, IO_ADDR_TEXT, UNIX_ADDRESS);
+        return;
+    }
+    memcpy(&addr, peer, peer->sa_family == AF_INET ? sizeof(addr.u.v4) : sizeof(addr.u.v6));
+    io_addr_print(&addr, false, address);
+}
+
+static bool is_proxy(const struct request *r)
+{
+    const char *secret = request_header(r, "X-X400-Proxy");
+    char digest[DIGEST_TEXT];
+
+    if (strcmp(r->from, UNIX_ADDRESS) == 0)
+        return true;
+    if (!secret || !syntax_is_among(r->from, conf_value(&r->console->conf.proxy, "from")))
+        return false;
+    secret_digest(slice_str(secret), digest);
+    return secret_equal(digest, r->console->proxy_secret);
+}
+
+/* Of several such headers the last is the proxy's own. */
+static enum MHD_Result take_forwarded(void *ctx, enum MHD_ValueKind kind, const char *name,
+                                      const char *value)
+{
+    struct request *r = ctx;
+
+    (void)kind;
+    if (strcasecmp(name, "X-Forwarded-For") == 0 && !syntax_forwarded_for(value, r->from))
+        identity_address(r, r->from);
+    return MHD_YES;
+}
+
+json_t *identity_by_proxy(const struct request *r)
+{
+    const char *header = conf_str(&r->console->conf.proxy, "header");
+    const char *name = r->by_proxy && header ? request_header(r, header) : NULL;
+
+    return name ? accounts_by_name(r->console->accounts, name, clock_wall_ms()) : NULL;
+}
+
+json_t *identity_by_certificate(const struct request *r)
+{
+    struct client_certificate certificate;
+
+    if (!identity_tls(r) || !https_client_certificate(identity_tls(r), &certificate))
+        return NULL;
+    return accounts_by_certificate(r->console->accounts, &certificate, clock_wall_ms());
+}
+
+/* Only after a password is the cookie enough; other proofs must come with every request. */
+static json_t *account_of(const struct request *r, const json_t *session)
+{
+    if (member_true(session, "wall") && !member_is(session, "from", r->from))
+        return NULL;
+    if (member_is(session, "method", "certificate"))
+        return identity_by_certificate(r);
+    if (member_is(session, "method", "proxy"))
+        return identity_by_proxy(r);
+    return accounts_by_name(r->console->accounts, member_text(session, "account"), clock_wall_ms());
+}
+
+static void find_session(struct request *r, const char *token)
+{
+    struct sessions *sessions = r->console->sessions;
+    const int64_t now = clock_wall_ms();
+    json_t *session, *account;
+    char key[DIGEST_TEXT];
+
+    secret_digest(slice_str(token), key);
+    session = sessions_get(sessions, key);
+    account = session ? account_of(r, session) : NULL;
+    if (!sessions_why_over(sessions, session, account, now) &&
+        member_is(session, "account", member_text(account, "account"))) {
+        memcpy(r->session, key, sizeof(key));
+        account_person(account, &r->person);
+        r->person.confirmed |= member_int(session, "confirmed-ms") > now - SESSION_CONFIRMED_MS;
+        /* Nobody touches a wall screen, but it must not be displaced as the stalest session. */
+        if (member_true(session, "wall"))
+            sessions_note(sessions, key, "used-ms", now);
+    }
+    json_decref(account);
+    json_decref(session);
+}
+
+/* A program with a certificate, such as a peer, needs no session to look. */
+static void find_program(struct request *r)
+{
+    json_t *account = identity_by_certificate(r);
+
+    if (account) {
+        account_person(account, &r->person);
+        snprintf(r->person.role, sizeof(r->person.role), "viewer");
+        r->person.rights = API_VIEW;
+    }
+    json_decref(account);
+}
+
+void identity_find(struct request *r)
+{
+    const char *token = request_cookie(r, SECURE_COOKIE);
+
+    identity_address(r, r->from);
+    r->by_proxy = is_proxy(r);
+    if (r->by_proxy)
+        MHD_get_connection_values(r->connection, MHD_HEADER_KIND, take_forwarded, r);
+    if (!token && !identity_tls(r))
+        token = request_cookie(r, PLAIN_COOKIE);
+    if (token)
+        find_session(r, token);
+    else if (strcmp(r->handler->path, "/api/") == 0 && !request_header(r, "Sec-Fetch-Site"))
+        find_program(r);
+}
+
+void identity_set_cookie(struct request *r, const char *token, bool lasting)
+{
+    const char *origin = request_header(r, "Origin");
+    const bool secure = identity_tls(r) || r->by_proxy || request_cookie(r, SECURE_COOKIE) ||
+                        (origin && strncmp(origin, "https:", strlen("https:")) == 0);
+    const char *age = lasting ? "; Max-Age=34560000" : ""; /* 400 days: browsers allow no more */
+    char cookie[256];
+
+    snprintf(cookie, sizeof(cookie), "%s=%s; Path=/; HttpOnly; SameSite=Strict%s%s",
+             secure ? SECURE_COOKIE : PLAIN_COOKIE, token, secure ? "; Secure" : "",
+             *token ? age : "; Max-Age=0");
+    reply_header(r, "Set-Cookie", cookie);
+}

@@ -1,0 +1,166 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "prog/x400-admin/http/request.h"
+
+#include "api/spec/body.h"
+#include "prog/x400-admin/common/audit.h"
+#include "text/utf8.h"
+
+#include <microhttpd.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+enum { STREAM_BLOCK = 16 * 1024, MESSAGE_MAX = 1024 };
+
+const char *request_header(const struct request *r, const char *name)
+{
+    return MHD_lookup_connection_value(r->connection, MHD_HEADER_KIND, name);
+}
+
+const char *request_parameter(const struct request *r, const char *name)
+{
+    return MHD_lookup_connection_value(r->connection, MHD_GET_ARGUMENT_KIND, name);
+}
+
+const char *request_cookie(const struct request *r, const char *name)
+{
+    return MHD_lookup_connection_value(r->connection, MHD_COOKIE_KIND, name);
+}
+
+int64_t request_length(const struct request *r)
+{
+    const char *length = request_header(r, "Content-Length");
+
+    if (request_header(r, "Transfer-Encoding"))
+        return -1;
+    return length ? strtoll(length, NULL, 10) : 0;
+}
+
+json_t *request_json(struct request *r)
+{
+    json_t *json = api_body_parse(buf_view(&r->body), NULL);
+
+    if (json_is_object(json))
+        return json;
+    json_decref(json);
+    reply_error(r, MHD_HTTP_BAD_REQUEST, "syntax", "the body must be a JSON object");
+    return NULL;
+}
+
+bool request_may(struct request *r, unsigned rights)
+{
+    const unsigned lacking = rights & ~r->person.rights;
+
+    if (lacking && !r->person.rights) {
+        reply_error(r, MHD_HTTP_UNAUTHORIZED, "signed-out", "you are not signed in");
+    } else if (lacking) {
+        AUDIT(r->console, EVENT_ADMIN_DENIED, EV_STR("user", r->person.name),
+              EV_STR("method", r->method), EV_STR("path", r->path), EV_STR("from", r->from));
+        reply_error(r, MHD_HTTP_FORBIDDEN, "denied",
+                    "permission denied: %s may not do this; it takes %s", r->person.name,
+                    api_right_holder(lacking));
+    }
+    return !lacking;
+}
+
+/* Without a response (out of memory) the connection is closed. */
+static void settle(struct request *r, unsigned status, const char *type,
+                   struct MHD_Response *response)
+{
+    if (r->status) {
+        MHD_destroy_response(response);
+        return;
+    }
+    r->status = status;
+    r->response = response;
+    reply_header(r, "Content-Type", type);
+}
+
+void reply_header(struct request *r, const char *name, const char *value)
+{
+    if (r->response && value)
+        MHD_add_response_header(r->response, name, value);
+}
+
+void reply_octets(struct request *r, unsigned status, const char *type, struct slice octets)
+{
+    settle(r, status, type,
+           MHD_create_response_from_buffer(octets.len, (void *)(uintptr_t)octets.p,
+                                           MHD_RESPMEM_MUST_COPY));
+}
+
+void reply_json(struct request *r, unsigned status, json_t *body)
+{
+    char *text = json_dumps(body, JSON_COMPACT);
+
+    json_decref(body);
+    reply_octets(r, text ? status : MHD_HTTP_INTERNAL_SERVER_ERROR, "application/json",
+                 slice_str(text ? text : "{\"error\":\"internal\",\"message\":\"out of memory\"}"));
+    free(text);
+}
+
+void reply_error(struct request *r, unsigned status, const char *error, const char *format, ...)
+{
+    char message[MESSAGE_MAX];
+    va_list args;
+
+    va_start(args, format);
+    vsnprintf(message, sizeof(message), format, args);
+    va_end(args);
+    reply_json(r, status,
+               json_pack("{s:s, s:s}", "error", error, "message",
+                         utf8_valid(slice_str(message)) ? message : error));
+}
+
+void reply_busy(struct request *r, const char *what)
+{
+    reply_error(r, MHD_HTTP_TOO_MANY_REQUESTS, "busy", "too many %s at once; try again", what);
+    reply_header(r, "Retry-After", "1");
+}
+
+void reply_file(struct request *r, const char *type, int fd, uint64_t size)
+{
+    struct MHD_Response *response = MHD_create_response_from_fd64(size, fd);
+
+    if (!response)
+        close(fd);
+    settle(r, MHD_HTTP_OK, type, response);
+}
+
+static ssize_t read_stream(void *ctx, uint64_t position, char *to, size_t max)
+{
+    const struct reply_stream *stream = ctx;
+    const ssize_t got = stream->read(stream->ctx, to, max);
+
+    (void)position;
+    if (got < 0)
+        return MHD_CONTENT_READER_END_WITH_ERROR;
+    return got ? got : MHD_CONTENT_READER_END_OF_STREAM;
+}
+
+static void end_stream(void *ctx)
+{
+    struct reply_stream *stream = ctx;
+
+    stream->end(stream->ctx);
+    free(stream);
+}
+
+void reply_stream(struct request *r, unsigned status, const char *type,
+                  const struct reply_stream *stream)
+{
+    const uint64_t size = stream->length < 0 ? MHD_SIZE_UNKNOWN : (uint64_t)stream->length;
+    struct reply_stream *copy = malloc(sizeof(*copy));
+    struct MHD_Response *response = NULL;
+
+    if (copy) {
+        *copy = *stream;
+        response =
+            MHD_create_response_from_callback(size, STREAM_BLOCK, read_stream, copy, end_stream);
+    }
+    if (!response) {
+        stream->end(stream->ctx);
+        free(copy);
+    }
+    settle(r, status, type, response);
+}

@@ -1,0 +1,242 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "prog/x400-admin/http/http.h"
+
+#include "api/spec/target.h"
+#include "clock/clock.h"
+#include "prog/x400-admin/common/http_syntax.h"
+#include "prog/x400-admin/http/connection_limits.h"
+#include "prog/x400-admin/http/identity.h"
+#include "prog/x400-admin/http/validate.h"
+#include "prog/x400-admin/https/https.h"
+#include "prog/x400-admin/https/trial_handshake.h"
+#include "prog/x400-admin/upstream/call.h"
+
+#include <microhttpd.h>
+#include <stdlib.h>
+
+enum {
+    HEAD_MAX = 48 * 1024,
+    STACK = 1024 * 1024,
+    UNREAD_S = 150,    /* for a browser that takes nothing of an answer */
+    OCTETS_PER_MS = 4, /* the least rate of a body */
+    /* A refused body is read and dropped up to here; closing at once may lose the refusal. */
+    DRAIN_MAX = 1024 * 1024,
+    HELD_MAX = 128 * 1024 * 1024,
+};
+
+static const struct {
+    const char *name, *value;
+} protections[] = {
+    {"Content-Security-Policy",
+     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; "
+     "connect-src 'self'; font-src 'self'; form-action 'self'; base-uri 'none'; "
+     "frame-ancestors 'none'; require-trusted-types-for 'script'"},
+    {"X-Content-Type-Options", "nosniff"},
+    {"Referrer-Policy", "no-referrer"},
+    {"Cross-Origin-Opener-Policy", "same-origin"},
+    {"Cross-Origin-Resource-Policy", "same-origin"},
+    {"Cache-Control", "no-store"},
+};
+
+/* A request belongs to its connection: libmicrohttpd does not tell the end of a malformed one. */
+struct connection {
+    struct client client;
+    struct request request;
+};
+
+static struct connection *ours(struct MHD_Connection *connection)
+{
+    return MHD_get_connection_info(connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT)->socket_context;
+}
+
+static void clear_request(struct request *r)
+{
+    call_close(&r->call);
+    if (r->response)
+        MHD_destroy_response(r->response);
+    r->console->held -= r->held;
+    buf_wipe(&r->body);
+    free(r->target);
+    free(r->path);
+    *r = (struct request){.console = r->console, .connection = r->connection};
+}
+
+static struct connection *arrived(struct console *console, struct MHD_Connection *connection)
+{
+    struct connection *c = calloc(1, sizeof(*c));
+    char address[IO_ADDR_TEXT];
+
+    if (!c)
+        return NULL;
+    c->request = (struct request){.console = console, .connection = connection};
+    c->client.fd =
+        MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd;
+    c->client.awaited_since_ms = clock_ms();
+    identity_address(&c->request, address);
+    syntax_source(address, c->client.source);
+    if (identity_tls(&c->request))
+        c->client.credentials = https_attach(console, identity_tls(&c->request));
+    clients_add(console->clients, &c->client);
+    return c;
+}
+
+static void connection_changed(void *ctx, struct MHD_Connection *connection, void **context,
+                               enum MHD_ConnectionNotificationCode what)
+{
+    struct console *console = ctx;
+    struct connection *c = *context;
+
+    if (what == MHD_CONNECTION_NOTIFY_STARTED) {
+        *context = arrived(console, connection);
+    } else if (c) {
+        clients_remove(console->clients, &c->client);
+        clear_request(&c->request);
+        https_release(c->client.credentials);
+        free(c);
+    }
+}
+
+/* The only place where the target is seen as it was sent. */
+static void *request_began(void *ctx, const char *target, struct MHD_Connection *connection)
+{
+    struct connection *c = ours(connection);
+
+    (void)ctx;
+    if (c) {
+        clear_request(&c->request);
+        c->request.target = strdup(target ? target : "");
+    }
+    if (target && !api_target_fits(target, TARGET_MAX))
+        api_target_drop_query(target);
+    return c;
+}
+
+static void request_ended(void *ctx, struct MHD_Connection *connection, void **context,
+                          enum MHD_RequestTerminationCode why)
+{
+    struct connection *c = *context;
+
+    (void)ctx;
+    (void)connection;
+    (void)why;
+    if (c) {
+        clear_request(&c->request);
+        c->client.awaited_since_ms = clock_ms();
+    }
+}
+
+static enum MHD_Result send_reply(struct request *r)
+{
+    if (!r->response)
+        return MHD_NO;
+    for (size_t i = 0; i < sizeof(protections) / sizeof(protections[0]); i++) {
+        if (!MHD_get_response_header(r->response, protections[i].name))
+            reply_header(r, protections[i].name, protections[i].value);
+    }
+    if (identity_tls(r))
+        reply_header(r, "Strict-Transport-Security", "max-age=31536000");
+    return MHD_queue_response(r->connection, r->status, r->response);
+}
+
+static enum MHD_Result take_head(struct connection *c)
+{
+    struct request *r = &c->request;
+    const int64_t length = request_length(r);
+
+    c->client.awaited_since_ms = INT64_MAX;
+    if (validate_head(r)) {
+        if (r->person.rights)
+            c->client.signed_in = true;
+        if (r->handler->begin)
+            r->handler->begin(r);
+        else
+            buf_init(&r->body, (size_t)r->handler->body_max + 1);
+    }
+    c->client.awaited_since_ms = clock_ms();
+    return r->status && (length < 0 || length > DRAIN_MAX) ? send_reply(r) : MHD_YES;
+}
+
+static void hold(struct request *r, struct slice piece)
+{
+    r->held += piece.len;
+    r->console->held += piece.len;
+    buf_slice(&r->body, piece);
+    if (r->body.error || (r->held > DRAIN_MAX && r->console->held > HELD_MAX))
+        reply_busy(r, "large requests");
+}
+
+static enum MHD_Result take_body(struct connection *c, struct slice piece)
+{
+    struct request *r = &c->request;
+    int64_t late_ms = clock_ms() - c->client.awaited_since_ms;
+
+    r->received += piece.len;
+    if (r->status) /* dropped, for as long as our patience lasts */
+        return MHD_YES;
+    c->client.awaited_since_ms = INT64_MAX;
+    if (validate_length(r, r->handler->body_max) && validate_session(r))
+        (r->handler->take ? r->handler->take : hold)(r, piece);
+    late_ms -= (int64_t)piece.len / OCTETS_PER_MS;
+    c->client.awaited_since_ms = clock_ms() - (late_ms > 0 ? late_ms : 0);
+    return MHD_YES;
+}
+
+static enum MHD_Result handle(void *ctx, struct MHD_Connection *connection, const char *url,
+                              const char *method, const char *version, const char *data,
+                              size_t *size, void **context)
+{
+    const struct slice piece = slice_make(data, *size);
+    struct connection *c = *context;
+
+    (void)ctx;
+    (void)connection;
+    (void)url;
+    (void)version;
+    *size = 0;
+    if (!c || !c->request.target)
+        return MHD_NO;
+    if (!c->request.method) {
+        c->request.method = method;
+        return take_head(c);
+    }
+    if (piece.len > 0)
+        return take_body(c, piece);
+    c->client.awaited_since_ms = INT64_MAX;
+    /* The end of a body in chunks comes apart from its last piece. Any other may have been acted
+     * upon by now, and may itself have ended the session. */
+    if (!c->request.status && (request_length(&c->request) >= 0 || validate_session(&c->request)))
+        c->request.handler->answer(&c->request);
+    return send_reply(&c->request);
+}
+
+/* libmicrohttpd wants credentials at its start, though https_attach() replaces them. */
+struct MHD_Daemon *http_start(struct console *console, int fd, bool tls)
+{
+    const unsigned flags = MHD_USE_THREAD_PER_CONNECTION | MHD_USE_POLL_INTERNAL_THREAD |
+                           MHD_USE_ITC | (tls ? MHD_USE_TLS : 0);
+    const struct https_pem *own = tls ? https_own_pem(console->tls) : NULL;
+    struct MHD_OptionItem options[] = {
+        {MHD_OPTION_LISTEN_SOCKET, fd},
+        {MHD_OPTION_CONNECTION_LIMIT, CLIENTS_MAX},
+        {MHD_OPTION_CONNECTION_MEMORY_LIMIT, HEAD_MAX},
+        {MHD_OPTION_CONNECTION_TIMEOUT, UNREAD_S},
+        {MHD_OPTION_THREAD_STACK_SIZE, STACK},
+        {MHD_OPTION_NOTIFY_CONNECTION, (intptr_t)connection_changed, console},
+        {MHD_OPTION_URI_LOG_CALLBACK, (intptr_t)request_began},
+        {MHD_OPTION_NOTIFY_COMPLETED, (intptr_t)request_ended},
+        {own ? MHD_OPTION_HTTPS_PRIORITIES : MHD_OPTION_END, 0,
+         (void *)(uintptr_t)handshake_priorities()},
+        {MHD_OPTION_HTTPS_MEM_CERT, 0, own ? own->certificates.p : NULL},
+        {MHD_OPTION_HTTPS_MEM_KEY, 0, own ? own->key.p : NULL},
+        {MHD_OPTION_END},
+    };
+
+    return MHD_start_daemon(flags, 0, NULL, NULL, handle, NULL, MHD_OPTION_ARRAY, options,
+                            MHD_OPTION_END);
+}
+
+void http_stop(struct MHD_Daemon *server)
+{
+    if (server)
+        MHD_stop_daemon(server);
+}

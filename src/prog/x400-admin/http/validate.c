@@ -1,0 +1,117 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "prog/x400-admin/http/validate.h"
+
+#include "prog/x400-admin/accounts/sessions.h"
+#include "prog/x400-admin/common/http_syntax.h"
+#include "prog/x400-admin/http/identity.h"
+#include "prog/x400-admin/http/static_files.h"
+#include "prog/x400-admin/https/https.h"
+
+#include <inttypes.h>
+#include <microhttpd.h>
+
+static enum MHD_Result check_header(void *ctx, enum MHD_ValueKind kind, const char *name,
+                                    const char *value)
+{
+    struct request *r = ctx;
+    const char *user_header = conf_str(&r->console->conf.proxy, "header");
+    const char *single[] = {"Host",      "Origin", "Content-Length", "Transfer-Encoding",
+                            user_header, NULL};
+    bool good = !strpbrk(value, "\r\n") && !strpbrk(name, " \t");
+
+    (void)kind;
+    for (const char **s = single; good && *s; s++)
+        good = strcasecmp(name, *s) != 0 || request_header(r, name) == value;
+    if (!good)
+        reply_error(r, MHD_HTTP_BAD_REQUEST, "syntax", "a header is malformed, or there twice");
+    return good ? MHD_YES : MHD_NO;
+}
+
+/* Nothing passes that a proxy in front of us could have read differently (RFC 9112, 6.3). */
+static bool is_well_formed(struct request *r)
+{
+    const char *coding = request_header(r, "Transfer-Encoding");
+
+    MHD_get_connection_values(r->connection, MHD_HEADER_KIND, check_header, r);
+    if (coding && (strcasecmp(coding, "chunked") != 0 || request_header(r, "Content-Length")))
+        reply_error(r, MHD_HTTP_BAD_REQUEST, "syntax", "the length of the body is ambiguous");
+    r->path = syntax_path(r->target);
+    if (!r->path)
+        reply_error(r, MHD_HTTP_BAD_REQUEST, "syntax",
+                    "the URL is malformed, too long, or has too many parameters");
+    reply_header(r, "Connection", "close");
+    return !r->status;
+}
+
+/* A stranger's name that resolves to us would make the stranger's page our own origin. */
+static bool is_our_name(const struct console *c, const char *host)
+{
+    struct io_addr addr;
+
+    for (size_t i = 0; i < conf_count(&c->conf.top, "names"); i++) {
+        if (strcasecmp(host, conf_item(&c->conf.top, "names", i)) == 0)
+            return true;
+    }
+    return !io_addr_parse(host, 0, &addr) || strcasecmp(host, "localhost") == 0 ||
+           strcasecmp(host, c->host_name) == 0 || (c->tls && https_has_name(c->tls, host));
+}
+
+static bool is_not_forged(struct request *r)
+{
+    const char *header = request_header(r, "Host"), *mark = request_header(r, "X-X400");
+    char host[HOST_TEXT];
+
+    if (!header || !syntax_host(header, host))
+        reply_error(r, MHD_HTTP_BAD_REQUEST, "syntax", "the header Host is missing or malformed");
+    else if (!is_our_name(r->console, host))
+        reply_error(r, MHD_HTTP_MISDIRECTED_REQUEST, "forged",
+                    "%s is not a name of this server; see names in x400-admin.conf(5)", host);
+    else if (r->handler->answer == page_serve) /* other sites may link to the page */
+        return true;
+    else if (!syntax_same_origin(header, request_header(r, "Origin"),
+                                 request_header(r, "Sec-Fetch-Site")))
+        reply_error(r, MHD_HTTP_FORBIDDEN, "forged", "the request comes from another site");
+    else if (strcmp(r->method, "GET") != 0 && !(mark && strcmp(mark, "1") == 0))
+        reply_error(r, MHD_HTTP_FORBIDDEN, "forged", "the header X-X400: 1 is missing");
+    return !r->status;
+}
+
+bool validate_length(struct request *r, uint64_t max)
+{
+    const int64_t announced = request_length(r);
+
+    if (r->received <= max && (announced < 0 || (uint64_t)announced <= max))
+        return true;
+    reply_error(r, MHD_HTTP_CONTENT_TOO_LARGE, "too-large",
+                "the body is longer than %" PRIu64 " octets", max);
+    return false;
+}
+
+bool validate_session(struct request *r)
+{
+    json_t *session;
+
+    if (!*r->session || !r->handler->rights)
+        return true;
+    session = sessions_get(r->console->sessions, r->session);
+    if (!session)
+        r->person.rights = 0;
+    json_decref(session);
+    return request_may(r, r->handler->rights);
+}
+
+bool validate_head(struct request *r)
+{
+    if (!is_well_formed(r))
+        return false;
+    r->handler = handler_find(r->method, r->target);
+    if (!r->handler) {
+        reply_error(r, MHD_HTTP_METHOD_NOT_ALLOWED, "method",
+                    "this path does not allow this method");
+        return false;
+    }
+    if (!is_not_forged(r))
+        return false;
+    identity_find(r);
+    return request_may(r, r->handler->rights) && validate_length(r, r->handler->body_max);
+}

@@ -1,0 +1,406 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "prog/x400-admin/https/https.h"
+
+#include "base/error.h"
+#include "base/units.h"
+#include "prog/x400-admin/accounts/secret.h"
+#include "prog/x400-admin/common/audit.h"
+#include "prog/x400-admin/https/certificate_file.h"
+#include "prog/x400-admin/https/self_signed.h"
+#include "prog/x400-admin/https/trial_handshake.h"
+#include "tls/export.h"
+
+#include <gnutls/x509.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+enum { WARN_DAYS = 21, PEM_MAX = 16 * 1024 * 1024 };
+
+struct credentials {
+    atomic_uint refs;
+    struct https_pem pem;
+    gnutls_certificate_credentials_t gnutls;
+    gnutls_x509_crt_t own;
+    char fingerprint[DIGEST_TEXT];
+};
+
+struct tls {
+    pthread_mutex_t lock; /* of present */
+    struct credentials *present;
+    struct tls_trial trial;
+    struct certificate_file own, client_ca; /* only the main thread uses these */
+    pthread_mutex_t peers_lock;
+    struct certificate_file peers[CONF_PEERS];
+    char made_certificate[PATH_MAX], made_key[PATH_MAX]; /* if the configuration names none */
+    time_t warned;
+};
+
+/* ---- credentials of GnuTLS ------------------------------------------------------------------- */
+
+void https_release(struct credentials *c)
+{
+    if (!c || --c->refs > 0)
+        return;
+    if (c->gnutls)
+        gnutls_certificate_free_credentials(c->gnutls);
+    gnutls_x509_crt_deinit(c->own);
+    buf_free(&c->pem.certificates);
+    buf_wipe(&c->pem.key);
+    free(c);
+}
+
+static struct credentials *hold_present(struct tls *tls)
+{
+    struct credentials *c;
+
+    pthread_mutex_lock(&tls->lock);
+    c = tls->present;
+    c->refs++;
+    pthread_mutex_unlock(&tls->lock);
+    return c;
+}
+
+static gnutls_datum_t datum_of(const struct buf *pem)
+{
+    return (gnutls_datum_t){pem->p, (unsigned)pem->len};
+}
+
+/* This and the next return an error of GnuTLS, which is negative. */
+static int set_identity(struct credentials *c, const struct tls_bundle *identity)
+{
+    gnutls_datum_t chain, key, der;
+    int result;
+
+    buf_init(&c->pem.certificates, PEM_MAX);
+    buf_init(&c->pem.key, PEM_MAX);
+    if (gnutls_certificate_allocate_credentials(&c->gnutls) || gnutls_x509_crt_init(&c->own) ||
+        !tls_export_certificates(identity, &c->pem.certificates) ||
+        !tls_export_key(identity, &c->pem.key))
+        return GNUTLS_E_MEMORY_ERROR;
+    chain = datum_of(&c->pem.certificates);
+    key = datum_of(&c->pem.key);
+    result = gnutls_certificate_set_x509_key_mem(c->gnutls, &chain, &key, GNUTLS_X509_FMT_PEM);
+    if (result < 0)
+        return result;
+    if (gnutls_certificate_get_crt_raw(c->gnutls, 0, 0, &der) ||
+        gnutls_x509_crt_import(c->own, &der, GNUTLS_X509_FMT_DER))
+        return GNUTLS_E_CERTIFICATE_ERROR;
+    secret_digest(slice_make(der.data, der.size), c->fingerprint);
+    return 0;
+}
+
+static int set_authorities(struct credentials *c, const struct tls_bundle *authorities)
+{
+    int result = GNUTLS_E_MEMORY_ERROR;
+    struct buf pem;
+
+    buf_init(&pem, PEM_MAX);
+    if (tls_export_certificates(authorities, &pem)) {
+        const gnutls_datum_t text = datum_of(&pem);
+
+        result = gnutls_certificate_set_x509_trust_mem(c->gnutls, &text, GNUTLS_X509_FMT_PEM);
+    }
+    buf_free(&pem);
+    return result ? result : GNUTLS_E_NO_CERTIFICATE_FOUND;
+}
+
+/* New connections get these from now on; authorities may be NULL. Returns why not, or NULL. */
+static const char *install(struct tls *tls, const struct tls_bundle *identity,
+                           const struct tls_bundle *authorities)
+{
+    struct credentials *c = calloc(1, sizeof(*c));
+    int result;
+
+    if (!c)
+        return x4_strerror(X4_ENOMEM);
+    c->refs = 1;
+    result = set_identity(c, identity);
+    if (result >= 0 && authorities)
+        result = set_authorities(c, authorities);
+    if (result >= 0 && tls->trial.answers)
+        result = handshake_try(c->gnutls);
+    if (result < 0) {
+        https_release(c);
+        return gnutls_strerror(result);
+    }
+    pthread_mutex_lock(&tls->lock);
+    https_release(tls->present);
+    tls->present = c;
+    pthread_mutex_unlock(&tls->lock);
+    return NULL;
+}
+
+/* ---- taking files into use ------------------------------------------------------------------- */
+
+/* False: what was in use stays, and f has the problem. */
+static bool take(struct tls *tls, struct certificate_file *f)
+{
+    struct tls_bundle *offered = certificate_file_offer(f, tls->trial);
+    const char *why = NULL;
+
+    if (!offered)
+        return false;
+    if (f == &tls->own)
+        why = install(tls, offered, tls->client_ca.in_use);
+    else if (f == &tls->client_ca && tls->own.in_use)
+        why = install(tls, tls->own.in_use, offered);
+    if (why) {
+        snprintf(f->problem, sizeof(f->problem), "%s", why);
+        tls_bundle_free(&offered);
+        return false;
+    }
+    if (*f->problem)
+        fprintf(stderr, "warning: %s: %s\n", f->blamed, f->problem);
+    certificate_file_use(f, &offered);
+    return true;
+}
+
+static int take_first(struct tls *tls, struct certificate_file *f)
+{
+    if (!f->source.path || take(tls, f))
+        return X4_OK;
+    return console_fail(X4_ECONFIG, "%s: %s", f->blamed, f->problem);
+}
+
+static int take_own_first(struct tls *tls)
+{
+    const int error = take_first(tls, &tls->own);
+
+    if (!error && tls->present)
+        printf("certificate %s, SHA-256 fingerprint %s\n", tls->own.source.path,
+               tls->present->fingerprint);
+    return error;
+}
+
+/* Sets c->tls, with the files that the configuration names, and reads client-ca. */
+static int begin(struct console *c)
+{
+    const struct conf_object *top = &c->conf.top;
+    struct tls *tls = calloc(1, sizeof(*tls));
+
+    if (!tls)
+        return console_fail(X4_ENOMEM, "out of memory");
+    c->tls = tls;
+    pthread_mutex_init(&tls->lock, NULL);
+    pthread_mutex_init(&tls->peers_lock, NULL);
+    tls->trial = (struct tls_trial){.answers = conf_bool(top, "tls"),
+                                    .calls = c->conf.peer_count > 0,
+                                    .only_1_3 = tls_machine_needs_1_3()};
+    certificate_file_init(&tls->own, TLS_IDENTITY, conf_str(top, "certificate"),
+                          conf_str(top, "key"), conf_str(top, "passphrase-file"));
+    certificate_file_init(&tls->client_ca, TLS_CERTIFICATES, conf_str(top, "client-ca"), NULL,
+                          NULL);
+    for (size_t i = 0; i < c->conf.peer_count; i++)
+        certificate_file_init(&tls->peers[i], TLS_CERTIFICATES,
+                              conf_str(&c->conf.peers[i], "certificate"), NULL, NULL);
+    return take_first(tls, &tls->client_ca);
+}
+
+int https_test(struct console *c)
+{
+    int error = begin(c);
+
+    for (size_t i = 0; !error && i < c->conf.peer_count; i++)
+        error = take_first(c->tls, &c->tls->peers[i]);
+    return error ? error : take_own_first(c->tls);
+}
+
+/* The files of peers are left to the first call: a peer may not have made its own yet. */
+int https_open(struct console *c)
+{
+    const int error = begin(c);
+    struct tls *tls = c->tls;
+    const char *why = NULL;
+
+    if (error)
+        return error;
+    if (!tls->own.source.path) {
+        snprintf(tls->made_certificate, PATH_MAX, "%s/certificate.pem", c->state);
+        snprintf(tls->made_key, PATH_MAX, "%s/key.pem", c->state);
+        certificate_file_init(&tls->own, TLS_IDENTITY, tls->made_certificate, tls->made_key, NULL);
+        if (access(tls->made_certificate, F_OK))
+            why = self_signed_make(c, tls->made_certificate, tls->made_key);
+    }
+    if (why)
+        return console_fail(X4_ECONFIG, "%s: %s", tls->made_certificate, why);
+    return take_own_first(tls);
+}
+
+void https_free(struct tls **tls)
+{
+    struct tls *t = *tls;
+
+    if (!t)
+        return;
+    https_release(t->present);
+    certificate_file_free(&t->own);
+    certificate_file_free(&t->client_ca);
+    for (size_t i = 0; i < CONF_PEERS; i++)
+        certificate_file_free(&t->peers[i]);
+    free(t);
+    *tls = NULL;
+}
+
+static void warn_of_end(struct console *c)
+{
+    const time_t now = time(NULL), end = gnutls_x509_crt_get_expiration_time(c->tls->present->own);
+    char day[32];
+    struct tm tm;
+
+    if ((end - now) / DAY_S >= WARN_DAYS || now - c->tls->warned < DAY_S)
+        return;
+    c->tls->warned = now;
+    strftime(day, sizeof(day), "%F", gmtime_r(&end, &tm));
+    AUDIT(c, EVENT_CERTIFICATE_ENDS, EV_STR("file", c->tls->own.source.path), EV_STR("day", day));
+}
+
+static void audit_problem(struct console *c, const struct certificate_file *f)
+{
+    AUDIT(c, EVENT_CONSOLE_FILE, EV_STR("file", f->blamed), EV_STR("detail", f->problem));
+}
+
+/* A file that cannot be read is tried again and again, but its problem is told once. */
+static bool take_or_warn(struct console *c, struct certificate_file *f)
+{
+    const struct certificate_file before = *f;
+
+    if (take(c->tls, f))
+        return true;
+    if (f->read != before.read || strcmp(f->problem, before.problem) != 0)
+        audit_problem(c, f);
+    return false;
+}
+
+static void renew(struct console *c, struct certificate_file *f)
+{
+    struct tls *tls = c->tls;
+
+    if (certificate_file_has_settled(f) && certificate_file_is_due(f) && take_or_warn(c, f))
+        AUDIT(c, EVENT_CERTIFICATE_READ, EV_STR("file", tls->own.source.path),
+              EV_STR("fingerprint", tls->present->fingerprint));
+}
+
+void https_renew(struct console *c)
+{
+    renew(c, &c->tls->client_ca);
+    renew(c, &c->tls->own);
+    warn_of_end(c);
+}
+
+/* ---- calls to peers -------------------------------------------------------------------------- */
+
+static bool find_trusted(struct console *c, struct certificate_file *f, struct https_caller *out)
+{
+    if (certificate_file_is_due(f))
+        take_or_warn(c, f);
+    if (!f->in_use || !tls_export_certificates(f->in_use, &out->trusted)) {
+        snprintf(out->problem, sizeof(out->problem), "%s: %s", f->blamed,
+                 f->in_use ? x4_strerror(X4_ENOMEM) : f->problem);
+        buf_free(&out->trusted);
+        return false;
+    }
+    out->is_pinned = tls_bundle_is_leaf(f->in_use);
+    return true;
+}
+
+bool https_caller_begin(struct console *c, const struct conf_object *peer, struct https_caller *out)
+{
+    struct tls *tls = c->tls;
+    struct certificate_file *f = &tls->peers[peer - c->conf.peers];
+    bool found;
+
+    *out = (struct https_caller){.only_1_3 = tls->trial.only_1_3};
+    buf_init(&out->trusted, PEM_MAX);
+    pthread_mutex_lock(&tls->peers_lock);
+    found = !f->source.path || find_trusted(c, f, out);
+    pthread_mutex_unlock(&tls->peers_lock);
+    if (found) {
+        out->held = hold_present(tls);
+        out->own = &out->held->pem;
+    }
+    return found;
+}
+
+void https_caller_end(struct https_caller *caller)
+{
+    buf_free(&caller->trusted);
+    https_release(caller->held);
+}
+
+/* ---- connections of browsers ----------------------------------------------------------------- */
+
+const char *https_certificate_file(const struct tls *tls)
+{
+    return tls->own.source.path;
+}
+
+const struct https_pem *https_own_pem(const struct tls *tls)
+{
+    return &tls->present->pem;
+}
+
+int64_t https_expiry_ms(struct tls *tls)
+{
+    int64_t end;
+
+    pthread_mutex_lock(&tls->lock);
+    end = gnutls_x509_crt_get_expiration_time(tls->present->own);
+    pthread_mutex_unlock(&tls->lock);
+    return end * 1000;
+}
+
+bool https_has_name(struct tls *tls, const char *host)
+{
+    bool has;
+
+    pthread_mutex_lock(&tls->lock);
+    has = gnutls_x509_crt_check_hostname(tls->present->own, host);
+    pthread_mutex_unlock(&tls->lock);
+    return has;
+}
+
+struct credentials *https_attach(struct console *console, gnutls_session_t session)
+{
+    struct credentials *c = hold_present(console->tls);
+
+    gnutls_credentials_set(session, GNUTLS_CRD_CERTIFICATE, c->gnutls);
+    /* Only if it can be of use: browsers put the question to their user. */
+    if (accounts_have(console->accounts, "certificates"))
+        gnutls_certificate_server_set_request(session, GNUTLS_CERT_REQUEST);
+    return c;
+}
+
+static bool is_vouched_for(gnutls_session_t session)
+{
+    unsigned char client[] = GNUTLS_KP_TLS_WWW_CLIENT;
+    gnutls_typed_vdata_st purpose = {GNUTLS_DT_KEY_PURPOSE_OID, client, 0};
+    unsigned faults;
+
+    return gnutls_certificate_verify_peers(session, &purpose, 1, &faults) == 0 && faults == 0;
+}
+
+bool https_client_certificate(gnutls_session_t session, struct client_certificate *out)
+{
+    unsigned count = 0;
+    const gnutls_datum_t *chain = gnutls_certificate_get_peers(session, &count);
+    gnutls_datum_t subject = {NULL, 0};
+    const time_t now = time(NULL);
+    gnutls_x509_crt_t crt;
+    bool valid;
+
+    *out = (struct client_certificate){.subject = ""};
+    if (!chain || count == 0 || gnutls_x509_crt_init(&crt))
+        return false;
+    secret_digest(slice_make(chain->data, chain->size), out->fingerprint);
+    valid = !gnutls_x509_crt_import(crt, chain, GNUTLS_X509_FMT_DER) &&
+            gnutls_x509_crt_get_activation_time(crt) <= now &&
+            now <= gnutls_x509_crt_get_expiration_time(crt);
+    if (valid && is_vouched_for(session) && !gnutls_x509_crt_get_dn3(crt, &subject, 0) &&
+        subject.size < sizeof(out->subject))
+        memcpy(out->subject, subject.data, subject.size);
+    gnutls_free(subject.data);
+    gnutls_x509_crt_deinit(crt);
+    return valid;
+}

@@ -1,0 +1,10 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The certificate of a console that has been given none. */
+#pragma once
+
+#include "prog/x400-admin/common/common.h"
+
+/* Makes a key and a self-signed certificate for the names and addresses of the console. Returns
+ * why it could not, or NULL. */
+const char *self_signed_make(const struct console *console, const char *certificate_file,
+                             const char *key_file);

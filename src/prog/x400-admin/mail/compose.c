@@ -1,0 +1,213 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* /compose: a form becomes submissions. A sandbox writes them, because a message that is forwarded
+ * has to be decoded. */
+#include "prog/x400-admin/mail/mail.h"
+
+#include "base/json_member.h"
+#include "clock/clock.h"
+#include "confine/sandbox.h"
+#include "prog/x400-admin/accounts/secret.h"
+#include "prog/x400-admin/mail/sandbox_job.h"
+#include "prog/x400-admin/proxy/proxy.h"
+#include "ua/form.h"
+#include "ua/text.h"
+
+#include <unistd.h>
+
+enum { PATH_TEXT = ROUTE_DN_MAX + 64, KEY_TEXT = 512 };
+
+static bool refuse(struct request *request, const char *field, const char *why)
+{
+    reply_json(request, 400,
+               json_pack("{s:s, s:s, s:s}", "error", "invalid", "message", why, "where", field));
+    return false;
+}
+
+/* Nobody sends in the name of an address that is not a mailbox here. */
+static bool find_originator(struct request *request, const json_t *form, struct job *job)
+{
+    const char *address = NULL;
+    struct route_match match;
+    char path[PATH_TEXT];
+    json_t *mailbox;
+
+    if (api_path_fits("{dn}", member_text(form, "from"), &match)) {
+        snprintf(path, sizeof(path), "/v1/objects%s", match.dn);
+        if (!job_fetch(request, path, ""))
+            return false;
+        mailbox = call_read_json(request->call);
+        if (json_unpack(mailbox, "{s:{s:[s]}}", "object", "addresses", &address) == 0)
+            snprintf(job->argument, sizeof(job->argument), "%s", address);
+        json_decref(mailbox);
+    }
+    return *job->argument || refuse(request, "from", "must be a mailbox of this MTA");
+}
+
+/* Leaves the content in request->call. x400d checks the right to read it. */
+static bool fetch_forwarded(struct request *request, const json_t *forward, struct job *job)
+{
+    struct route_match match;
+    char path[PATH_TEXT];
+    json_t *entry;
+
+    snprintf(path, sizeof(path), "/v1/mailboxes%s/%s", member_text(forward, "mailbox"),
+             member_text(forward, "id"));
+    if (!api_path_fits("/v1/mailboxes{dn}/{id}", path, &match))
+        return refuse(request, "forward", "must name a mailbox and the id of an entry");
+    if (!job_fetch(request, path, ""))
+        return false;
+    entry = call_read_json(request->call);
+    job->delivered_ms = member_int(entry, "delivered-ms");
+    json_decref(entry);
+    if (!job_fetch(request, path, "/content"))
+        return false;
+    return job_fetched_length(request) <= COMPOSE_BODY_MAX ||
+           refuse(request, "forward", "it is too long; use x400ctl send --forward-entry");
+}
+
+/* A repeated request must give the same content, or x400d would refuse its key. */
+static void choose_identifier(const struct request *request, char out[UA_IDENTIFIER_MAX + 1])
+{
+    const char *key = request_header(request, "Idempotency-Key");
+    char digest[DIGEST_TEXT], text[DIGEST_TEXT + PATH_TEXT + KEY_TEXT];
+
+    if (!key) {
+        ua_new_identifier(out);
+        return;
+    }
+    secret_digest(buf_view(&request->body), digest);
+    snprintf(text, sizeof(text), "%s\n%s\n%s", digest, request->person.account, key);
+    secret_digest(slice_str(text), digest);
+    snprintf(out, UA_IDENTIFIER_MAX + 1, "%.32s", digest);
+}
+
+static bool give_input(struct request *request, int fd, const json_t *form)
+{
+    const json_t *forward = json_object_get(form, "forward");
+    struct job job;
+
+    memset(&job, 0, sizeof(job)); /* its padding leaves the process too */
+    job.kind = JOB_COMPOSE;
+    job.now_ms = clock_wall_ms();
+    choose_identifier(request, job.identifier);
+    if (!find_originator(request, form, &job) ||
+        (forward && !fetch_forwarded(request, forward, &job)))
+        return false;
+    sandbox_write(fd, slice_make(&job, sizeof(job)));
+    sandbox_write(fd, buf_view(&request->body));
+    return !forward || job_pass_input(request, fd, COMPOSE_BODY_MAX);
+}
+
+/* ---- submissions ----------------------------------------------------------------------------- */
+
+struct sending {
+    struct request *request;
+    int fd;
+    bool probe;
+    struct job_result result;
+    json_t *sent;
+};
+
+static bool pass_octets(struct sending *s)
+{
+    uint8_t piece[JOB_PIECE];
+
+    for (uint64_t left = s->result.length; left > 0;) {
+        const size_t len = left < sizeof(piece) ? (size_t)left : sizeof(piece);
+
+        if (!sandbox_read(s->fd, piece, len))
+            return false;
+        call_write(s->request->call, slice_make(piece, len));
+        left -= len;
+    }
+    return true;
+}
+
+/* The status of x400d's answer, which is in request->call; 0: none. Each copy has a key of its own,
+ * so a repeated request sends only those that are missing. */
+static unsigned submit_copy(struct sending *s)
+{
+    struct request *request = s->request;
+    const char *given = request_header(request, "Idempotency-Key");
+    char key[KEY_TEXT];
+    const struct call_params params = {
+        .method = "POST",
+        .target = s->probe ? "/v1/probes" : "/v1/messages",
+        .headers = {{"Content-Type", s->probe ? "application/json" : UA_SUBMISSION_TYPE},
+                    {"Idempotency-Key", given ? key : NULL}},
+        .length = (int64_t)s->result.length,
+        .as = &request->person,
+    };
+
+    snprintf(key, sizeof(key), "%zu-%s", json_array_size(s->sent), given ? given : "");
+    call_close(&request->call);
+    request->call = call_open(request->console, &params);
+    if (request->call && !pass_octets(s))
+        call_close(&request->call);
+    return request->call ? call_status(request->call) : 0;
+}
+
+static void note_sent(struct sending *s)
+{
+    json_t *answer = call_read_json(s->request->call);
+
+    json_array_append_new(s->sent,
+                          json_pack("{s:s, s:o*}", "mts-id", member_text(answer, "mts-id"), "blind",
+                                    *s->result.text ? ua_text(slice_str(s->result.text)) : NULL));
+    json_decref(answer);
+}
+
+static json_t *why_stopped(struct sending *s, unsigned status)
+{
+    json_t *answer = status ? call_read_json(s->request->call) : NULL;
+    const char *refusal = answer ? member_text(answer, "message") : "x400d does not answer";
+    json_t *why = ua_text(slice_str(s->result.error ? s->result.text : refusal));
+
+    json_decref(answer);
+    return why;
+}
+
+/* Once a copy has left, the answer is no error: the form would be sent again. */
+static void submit_all(struct sending *s)
+{
+    unsigned status;
+
+    do {
+        job_next_result(s->fd, &s->result);
+        status = s->result.error ? 0 : submit_copy(s);
+        if (status == 200)
+            note_sent(s);
+    } while (status == 200 && s->result.more && json_array_size(s->sent) <= UA_RECIPIENTS_MAX);
+    if (json_array_size(s->sent) > 0)
+        reply_json(s->request, 200,
+                   json_pack("{s:O, s:o*}", "sent", s->sent, "stopped",
+                             status == 200 ? NULL : why_stopped(s, status)));
+    else if (s->result.error)
+        job_refuse(s->request, &s->result);
+    else if (s->request->call)
+        proxy_answer(s->request);
+    else
+        reply_busy(s->request, "messages");
+}
+
+void compose_and_submit(struct request *request)
+{
+    struct slice attachments;
+    json_t *form = ua_form_split(buf_view(&request->body), &attachments);
+    struct sending s = {.request = request, .probe = member_true(form, "probe")};
+
+    if (!form) {
+        refuse(
+            request, "text",
+            "the form must be one line of JSON of at most 256 KiB; attach a longer text as a file");
+        return;
+    }
+    s.fd = job_open(request);
+    s.sent = json_array();
+    if (s.fd >= 0 && give_input(request, s.fd, form))
+        submit_all(&s);
+    if (s.fd >= 0)
+        close(s.fd);
+    json_decref(s.sent);
+    json_decref(form);
+}

@@ -1,0 +1,162 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* /decode: octets pass from x400d to a sandbox, piece by piece. Its result waits in memory, so
+ * that a slow browser does not occupy one of the few sandboxes. */
+#include "prog/x400-admin/mail/mail.h"
+
+#include "clock/clock.h"
+#include "confine/sandbox.h"
+#include "prog/x400-admin/common/common.h"
+#include "prog/x400-admin/common/http_syntax.h"
+#include "prog/x400-admin/common/limiter.h"
+#include "prog/x400-admin/mail/sandbox_job.h"
+
+#include <stdlib.h>
+#include <unistd.h>
+
+enum { BEGINNING = 1024 * 1024 /* is decoded of what exceeds JOB_INPUT_MAX */, TEXT_MAX = 4096 };
+enum { SHORT_RESULT = 320 * 1024 }; /* a message with the longest text that is shown */
+
+struct download {
+    struct limiter *limiter; /* in which it has a place; NULL: it is short */
+    char owner[ROUTE_DN_MAX + 1];
+    struct slice unsent;
+    uint8_t octets[];
+};
+
+static bool is_source(const char *path, enum job_kind kind)
+{
+    struct route_match match;
+
+    if (kind == JOB_SUBJECTS)
+        return api_path_fits("/v1/mailboxes{dn}/heads", path, &match);
+    return api_path_fits("/v1/mailboxes{dn}/{id}/content", path, &match) ||
+           api_path_fits("/v1/queue/{id}/content", path, &match) ||
+           api_path_fits("/v1/queue/{id}/envelope", path, &match);
+}
+
+static ssize_t read_download(void *ctx, void *to, size_t max)
+{
+    struct download *d = ctx;
+    const struct slice piece = slice_sub(d->unsent, 0, max);
+
+    memcpy(to, piece.p, piece.len);
+    d->unsent = slice_from(d->unsent, piece.len);
+    return (ssize_t)piece.len;
+}
+
+static void end_download(void *ctx)
+{
+    struct download *d = ctx;
+
+    if (d->limiter)
+        limiter_release(d->limiter, d->owner);
+    free(d);
+}
+
+/* NULL: there is no room for it now. */
+static struct download *new_download(const struct request *request, size_t length)
+{
+    struct download *d = malloc(sizeof(*d) + length);
+
+    if (!d)
+        return NULL;
+    d->limiter = length > SHORT_RESULT ? request->console->downloads : NULL;
+    d->unsent = (struct slice){.p = d->octets, .len = length};
+    snprintf(d->owner, sizeof(d->owner), "%s", request->person.account);
+    if (!d->limiter || limiter_acquire(d->limiter, d->owner))
+        return d;
+    free(d);
+    return NULL;
+}
+
+/* RFC 6266. Escaped here, so that not even a sandbox that was taken over can write a header. */
+static void name_download(struct request *request, const char *name)
+{
+    struct buf value;
+
+    buf_init(&value, TEXT_MAX);
+    buf_text(&value, "attachment; filename*=UTF-8''");
+    syntax_escape(&value, name);
+    reply_header(request, "Content-Disposition",
+                 buf_cstr(&value) ? buf_cstr(&value) : "attachment");
+    buf_free(&value);
+}
+
+static void answer(struct request *request, int fd, bool is_file)
+{
+    struct job_result result;
+    struct download *d;
+
+    job_next_result(fd, &result);
+    if (result.error || result.length > JOB_INPUT_MAX) {
+        job_refuse(request, result.error ? &result : &job_over_limit);
+        return;
+    }
+    d = new_download(request, (size_t)result.length);
+    if (!d) {
+        reply_busy(request, "long downloads");
+    } else if (!sandbox_read(fd, d->octets, d->unsent.len)) {
+        end_download(d);
+        job_refuse(request, &job_over_limit);
+    } else {
+        reply_stream(
+            request, 200, is_file ? "application/octet-stream" : "application/json",
+            &(struct reply_stream){(int64_t)result.length, read_download, end_download, d});
+        if (is_file)
+            name_download(request, result.text);
+    }
+}
+
+static void decode(struct request *request, enum job_kind kind, const char *argument,
+                   const char *query)
+{
+    const char *source = request_parameter(request, "of");
+    struct job job;
+    int fd;
+
+    if (!source || !is_source(source, kind)) {
+        reply_error(request, 400, "invalid", "of: not the path of a content in the API");
+        return;
+    }
+    fd = job_open(request);
+    if (fd < 0)
+        return;
+    memset(&job, 0, sizeof(job)); /* its padding leaves the process too */
+    job.kind = kind;
+    job.now_ms = clock_wall_ms();
+    snprintf(job.argument, sizeof(job.argument), "%s", argument ? argument : "");
+    if (job_fetch(request, source, query)) {
+        job.length = job_fetched_length(request);
+        sandbox_write(fd, slice_make(&job, sizeof(job)));
+        if (job_pass_input(request, fd, job.length > JOB_INPUT_MAX ? BEGINNING : JOB_INPUT_MAX))
+            answer(request, fd, kind == JOB_PART);
+    }
+    close(fd);
+}
+
+void decode_tree(struct request *request)
+{
+    decode(request, JOB_TREE, request_parameter(request, "syntax"), "");
+}
+
+void decode_reading(struct request *request)
+{
+    decode(request, JOB_READING, NULL, "");
+}
+
+void decode_part(struct request *request)
+{
+    decode(request, JOB_PART, request_parameter(request, "path"), "");
+}
+
+void decode_subjects(struct request *request)
+{
+    const char *ids = request_parameter(request, "ids");
+    struct buf query;
+
+    buf_init(&query, TEXT_MAX);
+    buf_text(&query, "?ids=");
+    syntax_escape(&query, ids ? ids : "");
+    decode(request, JOB_SUBJECTS, NULL, buf_cstr(&query) ? buf_cstr(&query) : "");
+    buf_free(&query);
+}

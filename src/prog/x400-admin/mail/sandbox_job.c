@@ -1,0 +1,100 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "prog/x400-admin/mail/sandbox_job.h"
+
+#include "base/error.h"
+#include "confine/sandbox.h"
+#include "prog/x400-admin/common/http_syntax.h"
+#include "prog/x400-admin/proxy/proxy.h"
+#include "ua/text.h"
+
+#include <stdlib.h>
+#include <sys/socket.h>
+
+const struct job_result job_over_limit = {
+    .error = X4_ELIMIT,
+    .text = "this message takes more time or memory than the Administrator allows; use x400ctl or "
+            "x400dump"};
+
+int job_open(struct request *request)
+{
+    const int fd = sandbox_open(SANDBOX_NO_FILE);
+
+    if (fd == X4_EBUSY)
+        reply_busy(request, "messages");
+    else if (fd < 0)
+        reply_error(request, 500, "internal",
+                    "no confined process can be started for this message; restart x400-admin");
+    return fd < 0 ? -1 : fd;
+}
+
+bool job_fetch(struct request *request, const char *path, const char *suffix)
+{
+    struct call_params params = {.method = "GET", .as = &request->person};
+    struct buf target;
+    bool good = false;
+
+    buf_init(&target, TARGET_MAX);
+    syntax_escape(&target, path);
+    buf_text(&target, suffix);
+    params.target = buf_cstr(&target);
+    if (!params.target) {
+        reply_error(request, 400, "invalid", "the name is too long");
+    } else if (proxy_open(request, &params)) {
+        good = call_status(request->call) == 200;
+        if (!good)
+            proxy_answer(request);
+    }
+    buf_free(&target);
+    return good;
+}
+
+uint64_t job_fetched_length(struct request *request)
+{
+    const char *text = call_header(request->call, "Content-Length");
+
+    return text ? strtoull(text, NULL, 10) : 0;
+}
+
+/* A sandbox that takes no more shows in its result. */
+bool job_pass_input(struct request *request, int fd, uint64_t max)
+{
+    uint8_t piece[JOB_PIECE];
+    ssize_t got = 0;
+
+    for (; max > 0; max -= (uint64_t)got) {
+        got = call_read(request->call, piece, max < sizeof(piece) ? (size_t)max : sizeof(piece));
+        if (got <= 0 || !sandbox_write(fd, slice_make(piece, (size_t)got)))
+            break;
+    }
+    call_close(&request->call);
+    if (got < 0)
+        reply_error(request, 502, "network",
+                    "x400d broke off the content; the message may be gone");
+    return got >= 0;
+}
+
+void job_next_result(int fd, struct job_result *result)
+{
+    shutdown(fd, SHUT_WR);
+    if (!sandbox_read(fd, result, sizeof(*result)) || result->length > INT32_MAX ||
+        result->error == X4_ENOMEM)
+        *result = job_over_limit;
+    result->field[sizeof(result->field) - 1] = '\0';
+    result->text[sizeof(result->text) - 1] = '\0';
+}
+
+void job_refuse(struct request *request, const struct job_result *result)
+{
+    const bool missing = result->error == X4_ENOTFOUND, large = result->error == X4_ELIMIT;
+
+    reply_json(request,
+               missing ? 404
+               : large ? 413
+                       : 400,
+               json_pack("{s:s, s:o, s:o}", "error",
+                         missing ? "not-found"
+                         : large ? "too-large"
+                                 : "invalid",
+                         "message", ua_text(slice_str(result->text)), "where",
+                         ua_text(slice_str(result->field))));
+}

@@ -1,0 +1,165 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What runs in a sandbox. */
+#include "prog/x400-admin/mail/sandbox_job.h"
+
+#include "base/ascii.h"
+#include "base/error.h"
+#include "base/json.h"
+#include "confine/sandbox.h"
+#include "ua/form.h"
+#include "ua/reading.h"
+#include "ua/text.h"
+
+#include <unistd.h>
+
+enum { OUTPUT_MAX = 2 * JOB_INPUT_MAX, ARENA_MAX = 4 * JOB_INPUT_MAX };
+
+static bool send_result(int fd, struct job_result result, const char *text, struct slice octets)
+{
+    result.length = result.error ? 0 : octets.len;
+    snprintf(result.text, sizeof(result.text), "%s", text);
+    return sandbox_write(fd, slice_make(&result, sizeof(result))) && !result.error &&
+           sandbox_write(fd, octets);
+}
+
+static void send_json(int fd, json_t *json)
+{
+    struct buf text;
+
+    buf_init(&text, OUTPUT_MAX);
+    ua_put_json(json, &text);
+    send_result(fd, (struct job_result){.error = text.error ? X4_ENOMEM : X4_OK}, "",
+                buf_view(&text));
+    buf_free(&text);
+    json_decref(json);
+}
+
+static json_t *tree_json(const struct job *job, struct slice in)
+{
+    enum ua_syntax syntax = UA_ANY;
+
+    if (strcmp(job->argument, "ipm") == 0)
+        syntax = UA_IPM;
+    else if (strcmp(job->argument, "apdu") == 0)
+        syntax = UA_APDU;
+    return json_pack("{s:o, s:I, s:I}", "nodes", ua_tree(in, job->length, syntax, job->now_ms),
+                     "length", (json_int_t)job->length, "decoded", (json_int_t)in.len);
+}
+
+static json_t *subjects_json(struct slice in)
+{
+    json_t *heads = x4_json_parse(in), *head;
+    struct buf octets;
+    const char *id;
+
+    buf_init(&octets, JOB_INPUT_MAX);
+    json_object_foreach(heads, id, head)
+    {
+        const struct slice hex = slice_str(json_string_value(head));
+
+        buf_reset(&octets);
+        for (size_t i = 0; i + 1 < hex.len; i += 2)
+            buf_u8(&octets,
+                   (uint8_t)(ascii_hex_value(hex.p[i]) * 16 + ascii_hex_value(hex.p[i + 1])));
+        json_object_set_new(heads, id, ua_subject(buf_view(&octets)));
+    }
+    buf_free(&octets);
+    return heads;
+}
+
+/* A piece at a time, since a sandbox has no memory for a second copy of the content. */
+static void send_file(int fd, const char *name, const struct ipm_source *file)
+{
+    struct job_result result = {.length = file->len};
+    uint8_t piece[4 * JOB_PIECE];
+    bool sent;
+
+    snprintf(result.text, sizeof(result.text), "%s", name);
+    sent = sandbox_write(fd, slice_make(&result, sizeof(result)));
+    for (uint64_t at = 0; sent && at < file->len; at += sizeof(piece)) {
+        const size_t len =
+            file->len - at < sizeof(piece) ? (size_t)(file->len - at) : sizeof(piece);
+
+        sent = ipm_source_read(file, at, piece, len) == X4_OK &&
+               sandbox_write(fd, slice_make(piece, len));
+    }
+}
+
+static void send_part(int fd, const struct job *job, struct slice in)
+{
+    struct ipm_source file;
+    const char *name;
+    struct arena arena;
+    int error;
+
+    arena_init(&arena, ARENA_MAX);
+    error = ua_extract(in, job->argument, &arena, &name, &file);
+    if (error)
+        send_result(fd, (struct job_result){.error = error}, "there is no such body part",
+                    SLICE_NONE);
+    else
+        send_file(fd, name, &file);
+    arena_free(&arena);
+}
+
+static void send_copies(int fd, const struct ua_form *form)
+{
+    const size_t count = ua_form_copies(form);
+    struct buf out;
+
+    buf_init(&out, OUTPUT_MAX);
+    for (size_t i = 0; i < count; i++) {
+        const struct ipm_person *blind = ua_form_blind(form, i);
+        const struct job_result result = {.error = ua_form_write(form, i, &out),
+                                          .more = i + 1 < count};
+        const char *recipient = blind ? blind->address : "";
+
+        if (!send_result(fd, result, result.error ? x4_strerror(result.error) : recipient,
+                         buf_view(&out)))
+            break;
+        buf_reset(&out);
+    }
+    buf_free(&out);
+}
+
+static void compose(int fd, const struct job *job, struct slice in)
+{
+    struct ua_form form = {.originator = job->argument,
+                           .identifier = job->identifier,
+                           .now_ms = job->now_ms,
+                           .delivered_ms = job->delivered_ms};
+    struct job_result refusal = {.error = X4_EINVAL};
+
+    form.json = ua_form_split(in, &form.octets);
+    if (ua_form_read(&form)) {
+        send_copies(fd, &form);
+    } else {
+        snprintf(refusal.field, sizeof(refusal.field), "%s", form.field);
+        send_result(fd, refusal, form.why, SLICE_NONE);
+    }
+    json_decref(form.json);
+}
+
+void job_serve(int fd)
+{
+    uint8_t piece[JOB_PIECE];
+    struct job job;
+    struct buf in;
+    ssize_t got;
+
+    if (!sandbox_read(fd, &job, sizeof(job)))
+        return;
+    buf_init(&in, JOB_INPUT_MAX);
+    while ((got = read(fd, piece, sizeof(piece))) > 0 && !in.error)
+        buf_append(&in, piece, (size_t)got);
+    if (got == 0 && !in.error) {
+        switch (job.kind) {
+        case JOB_TREE: send_json(fd, tree_json(&job, buf_view(&in))); break;
+        case JOB_READING: send_json(fd, ua_reading(buf_view(&in), job.now_ms)); break;
+        case JOB_SUBJECTS: send_json(fd, subjects_json(buf_view(&in))); break;
+        case JOB_PART: send_part(fd, &job, buf_view(&in)); break;
+        case JOB_COMPOSE: compose(fd, &job, buf_view(&in)); break;
+        }
+    }
+    buf_free(&in);
+}

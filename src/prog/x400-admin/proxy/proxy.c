@@ -1,0 +1,198 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "prog/x400-admin/proxy/proxy.h"
+
+#include "prog/x400-admin/common/http_syntax.h"
+#include "prog/x400-admin/http/validate.h"
+#include "prog/x400-admin/proxy/api_routes.h"
+#include "prog/x400-admin/upstream/account_sync.h"
+#include "prog/x400-admin/upstream/upstream.h"
+
+#include <microhttpd.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+enum { PEER_PATIENCE_S = 10 };
+
+bool proxy_open(struct request *r, const struct call_params *params)
+{
+    struct call_params as_person = *params;
+
+    as_person.as = &r->person;
+    call_close(&r->call);
+    if (!request_may(r, API_VIEW))
+        return false;
+    r->call = call_open(r->console, &as_person);
+    if (!r->call)
+        reply_busy(r, "requests");
+    return r->call != NULL;
+}
+
+static ssize_t read_call(void *ctx, void *to, size_t max)
+{
+    return call_read(ctx, to, max);
+}
+
+static void end_call(void *ctx)
+{
+    struct call *call = ctx;
+
+    call_close(&call);
+}
+
+/* Whatever a message or a peer says it is, no browser must run or render it. NULL: a download. */
+static const char *harmless_type(const char *type)
+{
+    static const char *const types[] = {"application/json", "text/plain; charset=utf-8", NULL};
+
+    for (const char *const *t = types; type && *t; t++) {
+        if (strncmp(type, *t, strcspn(*t, ";")) == 0)
+            return *t;
+    }
+    return NULL;
+}
+
+static void pass_answer(struct request *r, unsigned status)
+{
+    static const char *const passed[] = {"ETag", "Content-Range", "Accept-Ranges", "Retry-After"};
+    struct call *call = r->call;
+    const char *type = harmless_type(call_header(call, "Content-Type"));
+    const char *length = call_header(call, "Content-Length");
+    const struct reply_stream stream = {length ? strtoll(length, NULL, 10) : -1, read_call,
+                                        end_call, call};
+
+    if (r->status)
+        return;
+    r->call = NULL;
+    reply_stream(r, status, type ? type : "application/octet-stream", &stream);
+    for (size_t i = 0; r->response && i < sizeof(passed) / sizeof(passed[0]); i++)
+        reply_header(r, passed[i], call_header(call, passed[i]));
+    if (!type)
+        reply_header(r, "Content-Disposition", "attachment");
+}
+
+void proxy_answer(struct request *r)
+{
+    const unsigned status = call_status(r->call);
+
+    if (!status || strcmp(r->method, "GET") != 0)
+        poller_hurry(r->console->poller);
+    if (status)
+        pass_answer(r, status);
+    else
+        reply_error(r, MHD_HTTP_SERVICE_UNAVAILABLE, "mta-down", "x400d does not answer: %s",
+                    call_error(r->call));
+}
+
+void proxy_answer_change(struct request *r)
+{
+    struct call_result ignored;
+
+    if (call_status(r->call) / 100 == 2)
+        account_sync_fetch(r->console, &ignored);
+    proxy_answer(r);
+}
+
+/* NULL after a reply. */
+static const struct proxy_route *find_route(struct request *r, const char *target)
+{
+    char *path = syntax_path(target);
+    bool other_method = false;
+    const struct proxy_route *route =
+        path ? proxy_route_find(r->method, path, &other_method) : NULL;
+
+    free(path);
+    if (route && !route->endless)
+        return route;
+    if (route) /* each would keep one of x400d's few connections */
+        reply_error(r, MHD_HTTP_NOT_FOUND, "not-found", "events are streamed at /live");
+    else if (other_method)
+        reply_error(r, MHD_HTTP_METHOD_NOT_ALLOWED, "method",
+                    "this path does not allow this method");
+    else
+        reply_error(r, MHD_HTTP_NOT_FOUND, "not-found",
+                    "there is no such path; see /api/v1/openapi.json");
+    return NULL;
+}
+
+void proxy_begin(struct request *r)
+{
+    static const char *const passed[] = {"Content-Type", "If-Match", "If-None-Match", "Range",
+                                         "Idempotency-Key"};
+    struct call_params params = {
+        .method = r->method, .target = r->target + strlen("/api"), .length = request_length(r)};
+
+    for (size_t i = 0; i < sizeof(passed) / sizeof(passed[0]); i++)
+        params.headers[i] = (struct call_header){passed[i], request_header(r, passed[i])};
+    r->route = find_route(r, params.target);
+    if (r->route && request_may(r, r->route->rights) && validate_length(r, r->route->body_max))
+        proxy_open(r, &params);
+}
+
+void proxy_take(struct request *r, struct slice piece)
+{
+    if (validate_length(r, r->route->body_max))
+        call_write(r->call, piece);
+}
+
+void proxy_end(struct request *r)
+{
+    if (r->route->rights & API_CONFIGURE)
+        proxy_answer_change(r);
+    else
+        proxy_answer(r);
+}
+
+/* step: "/NAME", percent-encoded. */
+static const struct conf_object *find_peer(const struct conf_console *conf, struct slice step)
+{
+    char *encoded = slice_strdup(step), *name = encoded ? syntax_path(encoded) : NULL;
+    const struct conf_object *peer = NULL;
+
+    for (size_t i = 0; name && i < conf->peer_count; i++) {
+        if (strcmp(conf_str(&conf->peers[i], "name"), name + 1) == 0)
+            peer = &conf->peers[i];
+    }
+    free(name);
+    free(encoded);
+    return peer;
+}
+
+static void ask_peer(struct request *r, const struct conf_object *peer, const char *rest)
+{
+    char target[TARGET_MAX + sizeof("/api")];
+    const struct call_params params = {
+        .method = "GET", .target = target, .peer = peer, .patience_s = PEER_PATIENCE_S};
+    const char *name = conf_str(peer, "name");
+    unsigned status;
+
+    snprintf(target, sizeof(target), "/api%s", rest);
+    if (!proxy_open(r, &params))
+        return;
+    status = call_status(r->call);
+    /* The page would take a peer's 401 or 403 for ours, and ask for the password. */
+    if (status == MHD_HTTP_UNAUTHORIZED)
+        reply_error(r, MHD_HTTP_BAD_GATEWAY, "peer-down", "%s has no account with our certificate",
+                    name);
+    else if (status == MHD_HTTP_FORBIDDEN)
+        reply_error(r, status, "denied", "%s does not allow this", name);
+    else if (status)
+        pass_answer(r, status);
+    else
+        reply_error(r, MHD_HTTP_BAD_GATEWAY, "peer-down", "%s does not answer: %s", name,
+                    call_error(r->call));
+}
+
+void proxy_to_peer(struct request *r)
+{
+    const char *step = r->target + strlen("/peers");
+    const size_t len = 1 + strcspn(step + 1, "/?");
+    const struct conf_object *peer = find_peer(&r->console->conf, slice_make(step, len));
+    const struct proxy_route *route = peer ? find_route(r, step + len) : NULL;
+
+    if (!peer)
+        reply_error(r, MHD_HTTP_NOT_FOUND, "not-found", "there is no such peer");
+    else if (route && route->rights != API_VIEW)
+        reply_error(r, MHD_HTTP_FORBIDDEN, "denied", "of a peer, one sees only what a viewer sees");
+    else if (route)
+        ask_peer(r, peer, step + len);
+}

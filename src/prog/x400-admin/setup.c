@@ -1,0 +1,146 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "prog/x400-admin/common/common.h"
+
+#include "base/error.h"
+#include "base/units.h"
+#include "clock/clock.h"
+#include "prog/x400-admin/accounts/accounts.h"
+#include "prog/x400-admin/accounts/secret.h"
+#include "prog/x400-admin/accounts/sessions.h"
+#include "prog/x400-admin/auth/throttle.h"
+#include "prog/x400-admin/common/audit.h"
+#include "prog/x400-admin/common/limiter.h"
+#include "prog/x400-admin/http/connection_limits.h"
+#include "prog/x400-admin/https/https.h"
+#include "prog/x400-admin/upstream/live_feed.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+enum { SECRET_MIN = 16 };
+
+/* A hash takes 16 MiB. One for each address, so that the throttle sees every failure in time. */
+static const struct limiter_params hashing = {.slots = 2, .per_owner = 1, .wait_ms = 10000};
+/* x400d has 64 connections, and x400ctl must always get one. */
+static const struct limiter_params mta_calls = {.slots = 24, .per_owner = 8, .wait_ms = 10000};
+static const struct limiter_params peer_calls = {.slots = 64, .per_owner = 4, .wait_ms = 10000};
+static const struct limiter_params streams = {.slots = 192, .per_owner = SESSIONS_PER_ACCOUNT};
+/* Each holds up to 32 MiB. Nobody waits for a place, because a sandbox would wait with them. */
+static const struct limiter_params downloads = {.slots = 8, .per_owner = 4};
+
+int console_fail(int error, const char *format, ...)
+{
+    va_list args;
+
+    va_start(args, format);
+    fputs("x400-admin: ", stderr);
+    vfprintf(stderr, format, args);
+    fputc('\n', stderr);
+    va_end(args);
+    return error;
+}
+
+static int read_file(struct console *c)
+{
+    struct conf_document document = {.root = NULL};
+    struct conf_errors errors;
+    int error = X4_OK;
+
+    conf_errors_init(&errors, c->config_file ? c->config_file : DEFAULT_CONFIG);
+    if (c->config_file || access(errors.file, F_OK) == 0 || errno != ENOENT)
+        error = conf_document_load(errors.file, &document, &errors);
+    if (!error)
+        error = conf_console_read(&document, &c->conf, &errors);
+    for (size_t i = 0; i < errors.count && i < CONF_ERRORS; i++) {
+        char text[CONF_ERROR_TEXT];
+
+        conf_error_print(&errors, i, text);
+        console_fail(error, "%s", text);
+    }
+    conf_document_free(&document);
+    conf_errors_free(&errors);
+    return error;
+}
+
+int console_configure(struct console *c, const char *file)
+{
+    c->config_file = file;
+    if (read_file(c))
+        return X4_ECONFIG;
+    c->state = conf_str(&c->conf.top, "state");
+    c->page = conf_str(&c->conf.top, "page");
+    if (!c->page)
+        c->page = DEFAULT_PAGE;
+    gethostname(c->host_name, sizeof(c->host_name) - 1);
+    return X4_OK;
+}
+
+static int read_proxy_secret(struct console *c)
+{
+    const char *path = conf_str(&c->conf.proxy, "secret-file");
+    FILE *file = path ? fopen(path, "re") : NULL;
+    char line[1024];
+    size_t len;
+
+    if (!file)
+        return path ? console_fail(X4_ECONFIG, "secret-file %s: %s", path, strerror(errno)) : X4_OK;
+    len = fgets(line, sizeof(line), file) ? strcspn(line, "\r\n") : 0;
+    fclose(file);
+    if (len < SECRET_MIN)
+        return console_fail(X4_ECONFIG, "secret-file %s: must have at least %d characters", path,
+                            SECRET_MIN);
+    secret_digest(slice_make(line, len), c->proxy_secret);
+    return X4_OK;
+}
+
+static int make_parts(struct console *c)
+{
+    c->accounts = accounts_new();
+    c->sessions = sessions_new(conf_int(&c->conf.session, "idle") * MINUTE_MS,
+                               conf_int(&c->conf.session, "longest") * MINUTE_MS);
+    c->throttle = throttle_new();
+    c->clients = clients_new(conf_int(&c->conf.top, "request-timeout") * 1000);
+    c->feed = feed_new((uint64_t)clock_wall_ms() * 1000); /* above the numbers of earlier runs */
+    c->hashing = limiter_new(&hashing);
+    c->mta_calls = limiter_new(&mta_calls);
+    c->peer_calls = limiter_new(&peer_calls);
+    c->streams = limiter_new(&streams);
+    c->downloads = limiter_new(&downloads);
+    if (c->accounts && c->sessions && c->throttle && c->clients && c->feed && c->hashing &&
+        c->mta_calls && c->peer_calls && c->streams && c->downloads)
+        return X4_OK;
+    return console_fail(X4_ENOMEM, "out of memory");
+}
+
+int console_open(struct console *c, bool only_test)
+{
+    int error = read_proxy_secret(c);
+
+    if (error || only_test)
+        return error ? error : https_test(c);
+    if ((mkdir(c->state, 0700) && errno != EEXIST) || access(c->state, W_OK | X_OK))
+        return console_fail(X4_ECONFIG, "state %s: %s", c->state, strerror(errno));
+    error = audit_open(c);
+    if (!error && (conf_bool(&c->conf.top, "tls") || c->conf.peer_count > 0))
+        error = https_open(c);
+    return error ? error : make_parts(c);
+}
+
+void console_close(struct console *c)
+{
+    limiter_free(&c->downloads);
+    limiter_free(&c->streams);
+    limiter_free(&c->peer_calls);
+    limiter_free(&c->mta_calls);
+    limiter_free(&c->hashing);
+    feed_free(&c->feed);
+    clients_free(&c->clients);
+    throttle_free(&c->throttle);
+    sessions_free(&c->sessions);
+    accounts_free(&c->accounts);
+    https_free(&c->tls);
+    audit_free(&c->audit);
+    conf_console_free(&c->conf);
+}

@@ -1,0 +1,95 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "prog/x400-admin/upstream/account_sync.h"
+
+#include "base/json_member.h"
+#include "clock/clock.h"
+#include "prog/x400-admin/accounts/sessions.h"
+#include "prog/x400-admin/accounts/state_file.h"
+#include "prog/x400-admin/common/audit.h"
+#include "prog/x400-admin/common/http_syntax.h"
+#include "prog/x400-admin/upstream/upstream.h"
+
+#include <stdio.h>
+
+void account_sync_end_session(struct console *c, const char *key, const char *why)
+{
+    json_t *session = sessions_get(c->sessions, key);
+
+    if (sessions_end(c->sessions, key))
+        AUDIT(c, EVENT_SIGNED_OUT, EV_STR("user", member_text(session, "name")),
+              EV_STR("from", member_text(session, "from")), EV_STR("detail", why));
+    json_decref(session);
+}
+
+void account_sync_sweep_sessions(struct console *c)
+{
+    json_t *all = sessions_export(c->sessions), *open = json_object_get(all, "sessions"), *session;
+    const int64_t now = clock_wall_ms();
+    const char *key;
+
+    json_object_foreach(open, key, session)
+    {
+        json_t *account = accounts_by_name(c->accounts, member_text(session, "account"), now);
+        const char *why = sessions_why_over(c->sessions, session, account, now);
+
+        if (why)
+            account_sync_end_session(c, key, why);
+        json_decref(account);
+    }
+    json_decref(all);
+}
+
+void account_sync_fetch(struct console *c, struct call_result *result)
+{
+    const struct call_params params = {.method = "GET", .target = "/v1/accounts", .patience_s = 5};
+    const uint64_t ticket = accounts_ticket(c->accounts);
+    json_t *accounts = call_json(c, &params, NULL, result);
+
+    if (accounts_set(c->accounts, json_incref(accounts), ticket)) {
+        sessions_forget_removed(c->sessions, accounts);
+        account_sync_sweep_sessions(c);
+        state_save(c);
+    }
+    json_decref(accounts);
+}
+
+void account_sync_put_notes(struct console *c, const char *dn, json_t *notes,
+                            struct call_result *result)
+{
+    struct call_params params = {.method = "PATCH", .patience_s = 5};
+    struct buf target;
+
+    buf_init(&target, TARGET_MAX);
+    buf_text(&target, "/v1/accounts");
+    syntax_escape(&target, dn);
+    params.target = buf_cstr(&target);
+    *result = (struct call_result){.why = "out of memory"};
+    if (params.target)
+        json_decref(call_json(c, &params, json_incref(notes), result));
+    json_decref(notes);
+    buf_free(&target);
+}
+
+/* One must be able to sign in while x400d is down or its disk is full, so our own record decides.
+ */
+bool account_sync_spend_code(struct console *c, const char *dn, const char *secret, int64_t step)
+{
+    struct call_result ignored;
+
+    if (!sessions_spend_code(c->sessions, secret, step))
+        return false;
+    if (poller_mta_is_up(c->poller))
+        account_sync_put_notes(c, dn, json_pack("{s:I}", "totp-step", (json_int_t)step), &ignored);
+    return true;
+}
+
+json_t *account_sync_first_account_hint(struct console *c)
+{
+    json_t *list = accounts_all(c->accounts);
+    const bool none = list && json_array_size(list) == 0;
+
+    json_decref(list);
+    if (none && c->config_file)
+        return json_sprintf("x400-admin -c %s --first-account NAME", c->config_file);
+    return none ? json_string("sudo x400-admin --first-account NAME") : NULL;
+}

@@ -1,0 +1,93 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "prog/x400-admin/upstream/event_follower.h"
+
+#include "prog/x400-admin/common/common.h"
+#include "prog/x400-admin/upstream/call.h"
+#include "prog/x400-admin/upstream/live_feed.h"
+
+#include "base/json.h"
+#include "clock/clock.h"
+
+#include <stdlib.h>
+#include <unistd.h>
+
+enum {
+    LINE_MAX_OCTETS = 1024 * 1024,
+    RETRY_MS = 250,
+    PER_SECOND = 250, /* more would only flood the browsers; the lists have all */
+};
+
+struct follower {
+    struct console *console;
+    int64_t seq; /* of the last event; 0: none yet */
+    int64_t second;
+    unsigned passed; /* in that second */
+};
+
+static bool may_pass(struct follower *f)
+{
+    const int64_t second = clock_ms() / 1000;
+
+    if (second != f->second)
+        f->passed = 0;
+    f->second = second;
+    return f->passed++ < PER_SECOND;
+}
+
+static void pass_event(struct follower *f, const char *data)
+{
+    json_t *event = x4_json_parse(slice_str(data));
+    char *text;
+
+    json_object_set_new(event, "seq", json_integer(f->seq));
+    text = json_dumps(event, JSON_COMPACT);
+    if (text)
+        feed_add_event(f->console->feed, slice_str(text));
+    json_decref(event);
+    free(text);
+}
+
+static void take_lines(struct follower *f, struct buf *text)
+{
+    uint8_t *end;
+
+    while (text->len > 0 && (end = memchr(text->p, '\n', text->len))) {
+        const char *line = (const char *)text->p;
+
+        *end = '\0';
+        if (strncmp(line, "id:", strlen("id:")) == 0)
+            f->seq = strtoll(line + strlen("id:"), NULL, 10);
+        else if (strncmp(line, "data:", strlen("data:")) == 0 && may_pass(f))
+            pass_event(f, line + strlen("data:"));
+        buf_consume(text, (size_t)(end - text->p) + 1);
+    }
+}
+
+/* Always from now on: x400d may have come back with another store, in which the last number means
+ * nothing. */
+static void follow(struct follower *f)
+{
+    const struct call_params params = {.method = "GET", .target = "/v1/events/stream"};
+    struct call *call = call_open(f->console, &params);
+    char block[4096];
+    struct buf text;
+    ssize_t got;
+
+    buf_init(&text, LINE_MAX_OCTETS);
+    while (call && call_status(call) == 200 && !text.error && !f->console->stopping &&
+           (got = call_read(call, block, sizeof(block))) > 0) {
+        buf_append(&text, block, (size_t)got);
+        take_lines(f, &text);
+    }
+    buf_free(&text);
+    call_close(&call);
+}
+
+void *follow_events(void *console)
+{
+    struct follower f = {.console = console};
+
+    for (follow(&f); !f.console->stopping; follow(&f))
+        usleep(RETRY_MS * 1000);
+    return NULL;
+}

@@ -1,0 +1,220 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "prog/x400-admin/upstream/upstream.h"
+
+#include "base/json_member.h"
+#include "clock/clock.h"
+#include "prog/x400-admin/accounts/state_file.h"
+#include "prog/x400-admin/common/audit.h"
+#include "prog/x400-admin/https/https.h"
+#include "prog/x400-admin/upstream/account_sync.h"
+#include "prog/x400-admin/upstream/event_follower.h"
+#include "prog/x400-admin/upstream/live_feed.h"
+#include "prog/x400-admin/upstream/peer_monitor.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+enum { ROUND_MS = 1000, REST_MS = 100, FRESH_WAIT_MS = 2000, PATIENCE_S = 5 };
+
+struct poller {
+    struct console *console;
+    pthread_mutex_t lock;
+    pthread_cond_t changed;
+    pthread_t threads[2];
+    size_t thread_count;
+    struct peers *peers;
+    uint64_t begun, finished; /* rounds */
+    bool hurry;
+    atomic_uint readers;
+    atomic_bool up;
+    int64_t since_ms; /* of up; 0: before the first round */
+};
+
+static json_t *by_name(json_t *connectors)
+{
+    json_t *map = json_object();
+
+    for (size_t i = 0; i < json_array_size(connectors); i++) {
+        json_t *connector = json_array_get(connectors, i);
+
+        json_object_set(map, member_text(connector, "connector"), connector);
+    }
+    json_decref(connectors);
+    return map;
+}
+
+static const struct part {
+    const char *name, *target;
+    bool for_readers;
+    json_t *(*convert)(json_t *answer);
+} parts[] = {
+    {"status", "/v1/status", false},
+    {"attention", "/v1/attention", false},
+    {"connectors", "/v1/connectors", true, by_name},
+    {"associations", "/v1/associations", true},
+};
+
+/* What is not answered keeps its last known value. False: x400d is gone. */
+static bool ask_parts(struct poller *w, json_t *state, struct call_result *result)
+{
+    for (const struct part *p = parts; p < parts + sizeof(parts) / sizeof(parts[0]); p++) {
+        const struct call_params params = {
+            .method = "GET", .target = p->target, .patience_s = PATIENCE_S};
+        json_t *answer;
+
+        if (p->for_readers && w->readers == 0 && w->up)
+            continue;
+        answer = call_json(w->console, &params, NULL, result);
+        if (!result->status)
+            return false;
+        if (answer)
+            json_object_set_new(state, p->name, p->convert ? p->convert(answer) : answer);
+    }
+    return true;
+}
+
+/* x400d judges these facts, so that its matters have owners and events, and x400ctl shows them.
+ * False: x400d is gone. */
+static bool post_observations(struct console *c, json_t *peers, struct call_result *result)
+{
+    const struct call_params params = {
+        .method = "POST", .target = "/v1/observations", .patience_s = PATIENCE_S};
+
+    if (!c->tls) /* then there are no peers either */
+        return true;
+    json_decref(
+        call_json(c, &params,
+                  json_pack("{s:s, s:I, s:O}", "certificate", https_certificate_file(c->tls),
+                            "ends-ms", (json_int_t)https_expiry_ms(c->tls), "peers", peers),
+                  result));
+    return result->status != 0;
+}
+
+static void print_link_state(struct poller *w, const char *why)
+{
+    const char *control = conf_str(&w->console->conf.top, "control");
+    json_t *command = why ? NULL : account_sync_first_account_hint(w->console);
+
+    if (why)
+        fprintf(stderr, "x400d does not answer at %s: %s\n", control, why);
+    else if (w->since_ms)
+        fprintf(stderr, "x400d answers at %s\n", control);
+    if (command)
+        printf("there is no account yet; make the first with: %s\n", json_string_value(command));
+    json_decref(command);
+}
+
+static void poll_once(struct poller *w)
+{
+    struct console *c = w->console;
+    json_t *old = feed_state(c->feed), *state = json_copy(old);
+    json_t *peers = peers_observed(w->peers);
+    struct call_result result;
+    bool up;
+
+    account_sync_fetch(c, &result);
+    if (result.status == 200 && audit_deliver(c))
+        state_save(c);
+    up = result.status == 200 && post_observations(c, peers, &result) &&
+         ask_parts(w, state, &result);
+    json_object_set_new(state, "peers", peers);
+    if ((up != w->up || !w->since_ms) && !c->stopping) {
+        print_link_state(w, up ? NULL : result.why);
+        w->since_ms = clock_wall_ms();
+        w->up = up;
+    }
+    json_object_set_new(state, "link",
+                        json_pack("{s:b, s:I, s:s*}", "up", (int)w->up, "since-ms",
+                                  (json_int_t)w->since_ms, "why", w->up ? NULL : result.why));
+    if (state)
+        feed_set_state(c->feed, state);
+    json_decref(old);
+}
+
+static void *run(void *ctx)
+{
+    struct poller *w = ctx;
+
+    while (!w->console->stopping) {
+        const int64_t next = clock_ms() + ROUND_MS;
+
+        usleep(REST_MS * 1000); /* however often it is hurried */
+        pthread_mutex_lock(&w->lock);
+        while (!w->hurry && clock_wait(&w->changed, &w->lock, next))
+            continue;
+        w->hurry = false;
+        w->begun++;
+        pthread_mutex_unlock(&w->lock);
+        poll_once(w);
+        pthread_mutex_lock(&w->lock);
+        w->finished++;
+        pthread_cond_broadcast(&w->changed);
+        pthread_mutex_unlock(&w->lock);
+    }
+    return NULL;
+}
+
+bool poller_start(struct console *c)
+{
+    struct poller *w = malloc(sizeof(*w));
+
+    if (!w)
+        return false;
+    *w = (struct poller){c, PTHREAD_MUTEX_INITIALIZER, PTHREAD_COND_INITIALIZER};
+    c->poller = w;
+    w->peers = peers_start(c);
+    if (!w->peers)
+        return false;
+    feed_set_state(c->feed,
+                   json_pack("{s:{}, s:[], s:[]}", "connectors", "associations", "attention"));
+    w->thread_count += pthread_create(&w->threads[w->thread_count], NULL, follow_events, c) == 0;
+    poll_once(w);
+    w->thread_count += pthread_create(&w->threads[w->thread_count], NULL, run, w) == 0;
+    return w->thread_count == 2;
+}
+
+void poller_stop(struct poller **poller)
+{
+    if (!*poller)
+        return;
+    poller_hurry(*poller);
+    for (size_t i = 0; i < (*poller)->thread_count; i++)
+        pthread_join((*poller)->threads[i], NULL);
+    peers_stop(&(*poller)->peers);
+    free(*poller);
+    *poller = NULL;
+}
+
+bool poller_mta_is_up(const struct poller *w)
+{
+    return w->up;
+}
+
+void poller_hurry(struct poller *w)
+{
+    pthread_mutex_lock(&w->lock);
+    w->hurry = true;
+    pthread_cond_broadcast(&w->changed);
+    pthread_mutex_unlock(&w->lock);
+}
+
+void poller_add_reader(struct poller *w)
+{
+    const int64_t until = clock_ms() + FRESH_WAIT_MS;
+    uint64_t stale;
+
+    w->readers++;
+    pthread_mutex_lock(&w->lock);
+    stale = w->begun;
+    w->hurry = true;
+    pthread_cond_broadcast(&w->changed);
+    while (w->finished <= stale && clock_wait(&w->changed, &w->lock, until))
+        continue;
+    pthread_mutex_unlock(&w->lock);
+}
+
+void poller_remove_reader(struct poller *w)
+{
+    w->readers--;
+}

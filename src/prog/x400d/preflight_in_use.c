@@ -1,0 +1,69 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "prog/x400d/preflight_in_use.h"
+
+#include "base/error.h"
+#include "io/server_socket.h"
+#include "store/disk/lock.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+int preflight_files_in_use(struct daemon *d)
+{
+    const bool has_lock = d->storage.engine == &engine_sqlite;
+    const char *path = conf_str(&d->node, "socket");
+    char holder[LOCK_TEXT];
+    const bool is_locked = has_lock && lock_is_held(d->storage.name, holder);
+    const int cause = io_probe_unix(path);
+
+    d->beside_another = is_locked || cause == 0;
+    if (is_locked)
+        printf("%s: in use by %s; x400d starts only after that has ended\n", d->storage.name,
+               holder);
+    if (cause == 0 && !is_locked)
+        printf("%s: another process listens there%s; x400d starts only after that has ended\n",
+               path, has_lock ? ", and not with this store" : "");
+    if (cause != EACCES)
+        return X4_OK;
+    /* The start removes a socket only if it can see that nobody listens. */
+    if (has_lock && !is_locked) {
+        fprintf(stderr, "%s: socket: %s: %s; remove it if it is left over\n", d->config, path,
+                strerror(cause));
+        return X4_ECONFIG;
+    }
+    printf("%s: not checked: %s; x400d starts only after it is gone\n", path, strerror(cause));
+    return X4_OK;
+}
+
+static void test_port(const struct daemon *d, const struct conf_object *stack,
+                      const struct io_listen_params *params)
+{
+    char address[IO_ADDR_TEXT], why[DAEMON_TEXT];
+    const int error = io_uv_try_address(params, why, sizeof(why));
+
+    /* Whoever listens on all addresses does not miss IPv6 on a machine that has none. */
+    if (!error || (error == X4_EUNSUPP && conf_count(stack, "local-addresses") == 0))
+        return;
+    io_addr_print(&params->local, true, address);
+    printf("%s of %s: ", address, conf_dn_leaf(stack->dn));
+    if (error == X4_EBUSY && d->beside_another)
+        puts("not checked: in use, probably by the x400d that runs");
+    else if (error == X4_EDENIED)
+        printf("not checked: %s, which the systemd unit gives\n", why);
+    else
+        printf("%s; x400d would start, but take no calls there until that has changed\n", why);
+}
+
+void preflight_ports_in_use(const struct daemon *d, const struct directory *directory,
+                            const struct conf_object *server)
+{
+    for (const struct conf_object *o = NULL; (o = directory_next(directory, CONF_STACK, o));) {
+        struct io_listen_params params;
+
+        if (directory_above(directory, o, CONF_SERVER) != server)
+            continue;
+        for (unsigned i = 0; connector_listen_address(o, i, &params); i++)
+            test_port(d, o, &params);
+    }
+}

@@ -1,0 +1,184 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "prog/x400d/preflight_paths.h"
+
+#include "base/error.h"
+
+#include <errno.h>
+#include <libgen.h>
+#include <limits.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+static const char *directory_of(const char *path, char copy[PATH_MAX])
+{
+    snprintf(copy, PATH_MAX, "%s", path);
+    return dirname(copy);
+}
+
+/* ---- each of these returns why the start could not use the path, or NULL --------------------- */
+
+static const char *why_no_access(const char *path, int mode)
+{
+    return access(path, mode) ? strerror(errno) : NULL;
+}
+
+static const char *why_not_made(const char *path)
+{
+    char copy[PATH_MAX];
+
+    return why_no_access(directory_of(path, copy), W_OK | X_OK);
+}
+
+static const char *why_no_log(const char *path)
+{
+    struct stat st;
+
+    if (stat(path, &st))
+        return errno == ENOENT ? why_not_made(path) : strerror(errno);
+    return S_ISDIR(st.st_mode) ? strerror(EISDIR) : why_no_access(path, W_OK);
+}
+
+static const char *why_no_store(const char *path)
+{
+    struct stat st;
+
+    if (stat(path, &st))
+        return errno == ENOENT ? why_not_made(path) : strerror(errno);
+    return S_ISDIR(st.st_mode) ? why_no_access(path, R_OK | W_OK | X_OK) : strerror(ENOTDIR);
+}
+
+/* The store follows no links, and sets the modes of its files, which only their owner may do. */
+static const char *why_not_own_file(const char *path)
+{
+    struct stat st;
+
+    if (lstat(path, &st))
+        return errno == ENOENT ? NULL : strerror(errno);
+    if (!S_ISREG(st.st_mode))
+        return "it is not a regular file";
+    if (geteuid() != 0 && st.st_uid != geteuid())
+        return "it belongs to another user";
+    return why_no_access(path, R_OK | W_OK);
+}
+
+/* One that is in use is no fault: the test is also made before a restart. */
+static const char *why_no_socket(const struct daemon *d, const char *path)
+{
+    char copy[PATH_MAX];
+    struct stat st;
+
+    if (d->group != (gid_t)-1 && geteuid() != 0 && d->group != getegid() && !group_member(d->group))
+        return "the user of x400d is not in socket-group";
+    if (lstat(path, &st) == 0) {
+        if (!S_ISSOCK(st.st_mode))
+            return "exists and is not a socket";
+    } else if (errno != ENOENT) {
+        return strerror(errno);
+    }
+    /* The start has made the store's directory by then. */
+    return strcmp(directory_of(path, copy), d->storage.name) == 0 ? NULL : why_not_made(path);
+}
+
+/* ---- the test -------------------------------------------------------------------------------- */
+
+static bool is_below_any(const char *path, const char *const *directories)
+{
+    for (; *directories; directories++) {
+        const size_t len = strlen(*directories);
+
+        if (strncmp(path, *directories, len) == 0 && (!path[len] || path[len] == '/'))
+            return true;
+    }
+    return false;
+}
+
+/* The test does not run within the unit, and cannot know whether that will start x400d. */
+static void tell_of_unit(const char *directory)
+{
+    static const char *const writable[] = {"/var/lib/x400d", "/var/log/x400d", "/run/x400d",
+                                           "/var/run/x400d", "/dev",           NULL};
+    static const char *const hidden[] = {"/home", "/root", "/run/user", "/tmp", "/var/tmp", NULL};
+
+    if (is_below_any(directory, hidden))
+        printf("%s: the systemd unit hides it, so ReadWritePaths is not enough there\n", directory);
+    else if (!is_below_any(directory, writable))
+        printf("%s: under systemd it must exist, and the unit needs ReadWritePaths=%s "
+               "(systemctl edit x400d)\n",
+               directory, directory);
+}
+
+static bool is_usable(const struct daemon *d, const char *attribute, const char *path,
+                      const char *why)
+{
+    if (why)
+        fprintf(stderr, "%s: %s: %s: %s\n", d->config, attribute, path, why);
+    return !why;
+}
+
+static bool test_store(const struct daemon *d, const char *directory)
+{
+    static const char *const names[] = {"lock",         "store.db", "store.db-wal",
+                                        "store.db-shm", "contents", NULL};
+    bool usable = true;
+
+    if (!is_usable(d, "store", directory, why_no_store(directory)))
+        return false;
+    for (const char *const *name = names; *name; name++) {
+        char path[PATH_MAX];
+
+        snprintf(path, sizeof(path), "%s/%s", directory, *name);
+        usable = is_usable(d, "store", path, why_not_own_file(path)) && usable;
+    }
+    tell_of_unit(directory);
+    return usable;
+}
+
+int preflight_paths(const struct daemon *d)
+{
+    const char *socket = conf_str(&d->node, "socket");
+    bool usable = d->storage.engine != &engine_sqlite || test_store(d, d->storage.name);
+    char copy[PATH_MAX];
+
+    usable = is_usable(d, "socket", socket, why_no_socket(d, socket)) && usable;
+    tell_of_unit(directory_of(socket, copy));
+    for (size_t i = 0; i < conf_count(&d->node, "log"); i++) {
+        int level;
+        const char *to = conf_sink(&d->node, "log", i, &level);
+
+        if (*to != '/')
+            continue;
+        usable = is_usable(d, "log", to, why_no_log(to)) && usable;
+        tell_of_unit(directory_of(to, copy));
+    }
+    return usable ? X4_OK : X4_ECONFIG;
+}
+
+/* ---- keys ------------------------------------------------------------------------------------ */
+
+static void look_at_key(const struct daemon *d, const char *path, preflight_warn_fn *tell)
+{
+    char text[DAEMON_TEXT];
+    struct stat st;
+
+    if (!path || stat(path, &st) ||
+        !(st.st_mode & S_IROTH || (st.st_mode & S_IRGRP && st.st_gid == d->group)))
+        return;
+    snprintf(
+        text, sizeof(text),
+        "%s: has a private key, but %s can read it; give it to the user of x400d, with mode 600",
+        path, st.st_mode & S_IROTH ? "everybody" : "the group of the control socket");
+    tell(d, text);
+}
+
+void preflight_find_exposed_keys(const struct daemon *d, const struct directory *directory,
+                                 preflight_warn_fn *tell)
+{
+    for (const struct conf_object *o = NULL; (o = directory_next(directory, CONF_STACK, o));) {
+        const char *key = conf_str(o, "private-key"), *other = conf_str(o, "client-private-key");
+
+        look_at_key(d, key ? key : conf_str(o, "certificate"), tell);
+        look_at_key(d, other ? other : conf_str(o, "client-certificate"), tell);
+    }
+}

@@ -1,0 +1,156 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "prog/x400d/store_copy.h"
+
+#include "base/error.h"
+#include "prog/x400d/recovery.h"
+#include "store/copy/copy.h"
+#include "store/sqlite/wal_audit.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#define OWNER "(copy)" /* what x400d says who has the store, meanwhile */
+
+struct end {
+    struct storage storage;
+    const char *place;
+    struct store *store;
+};
+
+static const char *how_to_remove(const struct storage *s)
+{
+    return s->engine == &engine_sqlite
+               ? "remove that directory"
+               : "drop its schema with all tables (DROP SCHEMA ... CASCADE; if the role owns only "
+                 "that, have it made again: CREATE SCHEMA ... AUTHORIZATION ...)";
+}
+
+int copy_refuse_unfinished(struct daemon *d, struct store *store)
+{
+    const int error = store_check_copy_finished(store);
+
+    if (error == X4_ESTATE)
+        snprintf(d->why, sizeof(d->why),
+                 "the store is a copy that is not finished; if --copy-from no longer runs, %s, and "
+                 "copy again",
+                 how_to_remove(&d->storage));
+    else if (error)
+        snprintf(d->why, sizeof(d->why), "the store cannot be read: %s", x4_strerror(error));
+    return error == X4_ESTATE ? X4_ECONFIG : error;
+}
+
+/* Opening for writing would make a store where there is none, and would join running nodes. */
+static int open_end(struct daemon *d, struct end *end, bool must_exist)
+{
+    struct store_params params = {.engine = end->storage.engine,
+                                  .directory = end->place,
+                                  .owner = OWNER,
+                                  .database = &(struct database_params){.must_be_unused = true},
+                                  .read_only = true};
+    int error;
+
+    if (params.engine == &engine_sqlite) {
+        error = must_exist ? recovery_check_exists(end->place) : X4_OK;
+        if (error)
+            return error;
+    } else {
+        error = store_open(&params, &end->store, d->why, sizeof(d->why));
+        store_close(&end->store);
+        if (error == X4_ENOTFOUND && !must_exist)
+            error = X4_OK;
+    }
+    params.read_only = false;
+    if (!error)
+        error = store_open(&params, &end->store, d->why, sizeof(d->why));
+    if (error)
+        recovery_fail(error, end->storage.name, d->why);
+    if (error == X4_EBUSY)
+        recovery_fail(error, "nothing was copied", "stop x400d on all nodes first");
+    return error == X4_ECONFIG || !error ? error : X4_ESTATE;
+}
+
+static void show_progress(void *ctx, enum store_table table, int64_t rows, bool verified)
+{
+    static const char *const names[STORE_TABLES] = {
+        [STORE_TABLE_OBJECTS] = "messages, reports and probes",
+        [STORE_TABLE_ITEMS] = "items in queues",
+        [STORE_TABLE_DELIVERIES] = "entries of mailboxes and archive",
+        [STORE_TABLE_PARTIALS] = "unfinished receptions",
+        [STORE_TABLE_DIGESTS] = "digests against duplicates",
+        [STORE_TABLE_TRACK] = "tracking records",
+        [STORE_TABLE_EVENTS] = "events",
+        [STORE_TABLE_NOTES] = "revisions, accounts and other notes",
+        [STORE_TABLE_ENTRIES] = "objects of the configuration",
+    };
+
+    (void)ctx;
+    if (!verified)
+        printf("%12" PRId64 "  %s\n", rows, names[table]);
+    if (!verified && table == STORE_TABLES - 1)
+        puts("verifying...");
+    fflush(stdout);
+}
+
+static int copy_between(const struct end *from, const struct end *to)
+{
+    struct store_copy copy = {from->store, to->store, show_progress};
+    const int error = store_copy(&copy);
+
+    if (!error) {
+        printf("%s: copied from %s, and verified\n"
+               "Never start x400d on the original again: it would send its queue a second time.\n",
+               to->storage.name, from->storage.name);
+        return X4_OK;
+    }
+    recovery_fail(error, copy.in_original ? from->storage.name : to->storage.name, copy.text);
+    if (error == X4_EDAMAGED && copy.in_original)
+        recovery_fail(error, from->storage.name,
+                      "run x400d --check on it, which says how to remove what is damaged");
+    if (copy.has_begun)
+        fprintf(stderr, "x400d: %s: the copy is unfinished; %s before you try again\n",
+                to->storage.name, how_to_remove(&to->storage));
+    return error;
+}
+
+/* What the log has lost would be told by an event of the start, which the copy has replaced. */
+static int check_log(const struct end *from)
+{
+    const struct log_audit *audit = store_log_audit(from->store);
+
+    if (!audit || !audit->lost)
+        return X4_OK;
+    return recovery_fail(X4_EDAMAGED, from->storage.name,
+                         "its write-ahead log was damaged, and commits are lost (see DAMAGE in "
+                         "x400d(8)); nothing was copied. The same command now copies what is left");
+}
+
+int copy_from(struct daemon *d, const char *place)
+{
+    struct end from = {.place = place};
+    struct end to = {d->storage, conf_str(&d->node, "store")};
+    int error;
+
+    if (*place != '/' && !strstr(place, "://"))
+        return recovery_fail(
+            X4_ECONFIG, "--copy-from",
+            "give an absolute path, or an address like postgresql://HOST/DATABASE");
+    error = storage_choose_for(d, place, "x400d: --copy-from", &from.storage);
+    if (!error && to.storage.engine == &engine_sqlite)
+        error = recovery_make_directory(d);
+    if (!error)
+        error = recovery_become_user(d);
+    if (!error && strcmp(from.place, to.place) == 0)
+        error = recovery_fail(X4_ECONFIG, d->config,
+                              "its store is the one to copy from; it has to name the new one");
+    if (!error)
+        error = open_end(d, &from, true);
+    if (!error)
+        error = check_log(&from);
+    if (!error)
+        error = open_end(d, &to, false);
+    if (!error)
+        error = copy_between(&from, &to);
+    store_close(&to.store);
+    store_close(&from.store);
+    return error;
+}
