@@ -2,6 +2,7 @@
 subdir('base')
 subdir('clock')
 subdir('api/spec')
+subdir('api/client')
 subdir('text')
 subdir('filter')
 subdir('terminal')

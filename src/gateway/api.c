@@ -1,13 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "gateway/api.h"
 
-#include "base/ascii.h"
+#include "api/client/client.h"
 #include "base/json.h"
 #include "base/units.h"
 #include "clock/clock.h"
 
-#include <curl/curl.h>
-#include <dlfcn.h>
 #include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -25,70 +23,26 @@ struct consent {
 struct api {
     pthread_mutex_t lock;
     const char *socket;
-    CURL *curl;
+    struct api_connection *connection;
     pthread_mutex_t consents_lock;     /* unlike the other, it is not held while x400d answers */
     struct consent consents[CONSENTS]; /* a ring */
     size_t oldest;
 };
 
-/* libcurl brings two dozen other libraries. Were they there from the start, the kernel would copy
- * and take down their mappings for each converter, which costs more than converting a letter. */
-static struct {
-    __typeof__(curl_easy_init) *init;
-    __typeof__(curl_easy_setopt) *setopt;
-    __typeof__(curl_easy_perform) *perform;
-    __typeof__(curl_easy_getinfo) *getinfo;
-    __typeof__(curl_easy_strerror) *describe;
-    __typeof__(curl_easy_cleanup) *cleanup;
-    __typeof__(curl_global_cleanup) *global_cleanup;
-} libcurl;
-
-static bool find_function(void *library, const char *name, void *pointer)
-{
-    void *address = dlsym(library, name);
-
-    memcpy(pointer, &address, sizeof(address));
-    return address != NULL;
-}
-
-static bool load_libcurl(void)
-{
-    void *library = dlopen("libcurl.so.4", RTLD_NOW | RTLD_LOCAL);
-
-    return library && find_function(library, "curl_easy_init", &libcurl.init) &&
-           find_function(library, "curl_easy_setopt", &libcurl.setopt) &&
-           find_function(library, "curl_easy_perform", &libcurl.perform) &&
-           find_function(library, "curl_easy_getinfo", &libcurl.getinfo) &&
-           find_function(library, "curl_easy_strerror", &libcurl.describe) &&
-           find_function(library, "curl_easy_cleanup", &libcurl.cleanup) &&
-           find_function(library, "curl_global_cleanup", &libcurl.global_cleanup);
-}
-
-static size_t on_body(char *octets, size_t size, size_t count, void *ctx)
-{
-    struct buf *body = ctx;
-
-    buf_append(body, octets, size * count);
-    return body->error ? 0 : size * count;
-}
-
 int api_open(struct gateway *g, struct why *why)
 {
     const char *socket = conf_str(&g->node.keys, "control");
+    const char *problem = api_client_start();
     struct api *api;
 
-    if (!load_libcurl())
-        return why_set(why, X4_EIO, "libcurl is needed to ask x400d: %s", dlerror());
+    if (problem)
+        return why_set(why, X4_EIO, "libcurl is needed to ask x400d: %s", problem);
     api = malloc(sizeof(*api));
     if (!api)
         return why_no_memory(why);
-    *api =
-        (struct api){PTHREAD_MUTEX_INITIALIZER, socket, libcurl.init(), PTHREAD_MUTEX_INITIALIZER};
-    if (!api->curl || libcurl.setopt(api->curl, CURLOPT_UNIX_SOCKET_PATH, socket) ||
-        libcurl.setopt(api->curl, CURLOPT_PROXY, "") ||
-        libcurl.setopt(api->curl, CURLOPT_NOSIGNAL, 1L) ||
-        libcurl.setopt(api->curl, CURLOPT_TIMEOUT, (long)PATIENCE_S) ||
-        libcurl.setopt(api->curl, CURLOPT_WRITEFUNCTION, on_body))
+    *api = (struct api){PTHREAD_MUTEX_INITIALIZER, socket, api_connection_new(),
+                        PTHREAD_MUTEX_INITIALIZER};
+    if (!api->connection)
         api_free(&api);
     g->api = api;
     return api ? X4_OK : why_no_memory(why);
@@ -97,8 +51,8 @@ int api_open(struct gateway *g, struct why *why)
 void api_free(struct api **api)
 {
     if (*api) {
-        libcurl.cleanup((*api)->curl);
-        libcurl.global_cleanup();
+        api_connection_free(&(*api)->connection);
+        api_client_stop();
         for (size_t i = 0; i < CONSENTS; i++)
             free((*api)->consents[i].question);
     }
@@ -109,27 +63,28 @@ void api_free(struct api **api)
 static int fetch(struct api *api, const char *target, struct buf *body, struct why *why)
 {
     const struct timespec until = clock_timespec(clock_ms() + (int64_t)PATIENCE_S * SECOND_MS);
-    char url[URL_MAX + sizeof("http://x400d")];
-    long status = 0, cause = 0;
-    CURLcode result;
+    struct api_call *call;
+    unsigned status;
+    int error = X4_OK;
 
-    snprintf(url, sizeof(url), "http://x400d%s", target);
     if (pthread_mutex_clocklock(&api->lock, CLOCK_MONOTONIC, &until)) /* or the waits add up */
         return why_set(why, X4_ENET, "%s: no answer in time", api->socket);
-    libcurl.setopt(api->curl, CURLOPT_URL, url);
-    libcurl.setopt(api->curl, CURLOPT_WRITEDATA, body);
-    result = libcurl.perform(api->curl);
-    libcurl.getinfo(api->curl, CURLINFO_RESPONSE_CODE, &status);
-    if (result == CURLE_COULDNT_CONNECT)
-        libcurl.getinfo(api->curl, CURLINFO_OS_ERRNO, &cause);
+    call = api_call_open(&(struct api_request){.socket = api->socket,
+                                               .connection = api->connection,
+                                               .method = "GET",
+                                               .target = target,
+                                               .patience_s = PATIENCE_S});
+    status = call ? api_call_status(call) : 0;
+    if (!call)
+        error = why_no_memory(why);
+    else if (!status || !api_call_read_all(call, body))
+        error = why_set(why, X4_ENET, "%s: %s", api->socket, api_call_error(call));
+    else if (status != HTTP_OK)
+        error = why_set(why, status == HTTP_BAD_REQUEST ? X4_ESYNTAX : X4_ENET,
+                        "x400d answers %u %.*s", status, SLICE_ARG(buf_view(body)));
+    api_call_close(&call);
     pthread_mutex_unlock(&api->lock);
-    if (result)
-        return why_set(why, X4_ENET, "%s: %s", api->socket,
-                       cause ? strerror((int)cause) : libcurl.describe(result));
-    if (status != HTTP_OK)
-        return why_set(why, status == HTTP_BAD_REQUEST ? X4_ESYNTAX : X4_ENET,
-                       "x400d answers %ld %.*s", status, SLICE_ARG(buf_view(body)));
-    return X4_OK;
+    return error;
 }
 
 int api_get(struct api *api, const char *target, json_t **answer, struct why *why)
@@ -144,19 +99,6 @@ int api_get(struct api *api, const char *target, json_t **answer, struct why *wh
     return error || *answer ? error : why_set(why, X4_ENET, "the answer of x400d is no JSON");
 }
 
-static void put_parameter(struct buf *target, const char *before, struct slice value)
-{
-    buf_text(target, before);
-    for (size_t i = 0; i < value.len; i++) {
-        if (ascii_is_alpha(value.p[i]) || ascii_is_digit(value.p[i])) {
-            buf_u8(target, value.p[i]);
-        } else {
-            buf_u8(target, '%');
-            buf_hex(target, slice_sub(value, i, 1));
-        }
-    }
-}
-
 struct route_query {
     const char *address, *originator, *source; /* the last two may be NULL */
 };
@@ -167,11 +109,10 @@ static int get_route(struct api *api, struct route_query q, json_t **answer, str
     int error;
 
     buf_init(&target, URL_MAX);
-    put_parameter(&target, "/v1/route?address=", slice_str(q.address));
-    if (q.originator)
-        put_parameter(&target, "&originator=", slice_str(q.originator));
-    if (q.source)
-        put_parameter(&target, "&source=", slice_str(q.source));
+    buf_text(&target, "/v1/route");
+    api_add_parameter(&target, "address", q.address);
+    api_add_parameter(&target, "originator", q.originator);
+    api_add_parameter(&target, "source", q.source);
     error = buf_cstr(&target) ? api_get(api, buf_cstr(&target), answer, why) : why_no_memory(why);
     buf_free(&target);
     /* If x400d cannot read the originator as text, that is no fault of the recipient. */
@@ -214,7 +155,8 @@ static bool lacks_members(struct api *api, const json_t *route)
     if (!list)
         return false;
     buf_init(&target, URL_MAX);
-    put_parameter(&target, "/v1/objects/", slice_from(slice_str(list), *list == '/' ? 1 : 0));
+    buf_text(&target, "/v1/objects/");
+    api_escape(&target, slice_from(slice_str(list), *list == '/' ? 1 : 0), "");
     if (buf_cstr(&target))
         (void)api_get(api, buf_cstr(&target), &answer, &why);
     object = json_object_get(answer, "object");
@@ -310,7 +252,8 @@ int api_find_arrival(struct api *api, struct slice id, json_t *arrivals, struct 
     int error;
 
     buf_init(&target, URL_MAX);
-    put_parameter(&target, "/v1/track?mts-id=", id);
+    buf_text(&target, "/v1/track?mts-id=");
+    api_escape(&target, id, "");
     error = buf_cstr(&target) ? api_get(api, buf_cstr(&target), &records, why) : X4_ENOMEM;
     for (size_t i = 0; !error && i < json_array_size(records); i++) {
         json_t *record = json_array_get(records, i);

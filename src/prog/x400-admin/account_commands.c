@@ -64,7 +64,7 @@ static int write_object(struct console *c, const char *method, const char *dn, j
 
     buf_init(&target, TARGET_MAX);
     buf_text(&target, "/v1/objects");
-    syntax_escape(&target, dn);
+    api_escape(&target, slice_str(dn), "/");
     answer = ask(c, method, buf_cstr(&target), attributes);
     buf_free(&target);
     if (!answer)

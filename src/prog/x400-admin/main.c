@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* x400-admin: serves the Administrator's page, and asks x400d on behalf of those who sign in. */
+#include "api/client/client.h"
 #include "base/error.h"
 #include "clock/clock.h"
 #include "daemon/daemon.h"
@@ -14,7 +15,6 @@
 #include "prog/x400-admin/upstream/account_sync.h"
 #include "prog/x400-admin/upstream/upstream.h"
 
-#include <curl/curl.h>
 #include <errno.h>
 #include <signal.h>
 #include <stdio.h>
@@ -176,12 +176,12 @@ int main(int argc, char **argv)
         daemon_refuse_usage(&command);
     setvbuf(stdout, NULL, _IOLBF, 0);
     signal(SIGPIPE, SIG_IGN);
-    if (curl_global_init(CURL_GLOBAL_DEFAULT))
+    if (api_client_start())
         return console_fail(EXIT_FAILURE, "libcurl cannot start");
     error = console_configure(&console, command.config);
     if (!error)
         error = act(&console, &args, command.test);
     console_close(&console);
-    curl_global_cleanup();
+    api_client_stop();
     return daemon_exit_status(error);
 }

@@ -233,10 +233,10 @@ static int prune_all(struct ctl *ctl, long long *removed)
     do {
         buf_reset(&request);
         buf_text(&request, "POST /v1/archive/prune");
-        path_query_int(&request, "before", args_time(&ctl->args, "before"));
-        path_query(&request, "cursor", text_member(page.json, "next"));
+        api_add_parameter_int(&request, "before", args_time(&ctl->args, "before"));
+        api_add_parameter(&request, "cursor", text_member(page.json, "next"));
         if (args_option(&ctl->args, "dry-run"))
-            path_query(&request, "dry-run", "1");
+            api_add_parameter(&request, "dry-run", "1");
         answer_free(&page);
         status = buf_cstr(&request) ? api(ctl, buf_cstr(&request), NULL, &page)
                                     : complain(EXIT_TEMPORARY, "out of memory");

@@ -130,7 +130,7 @@ static int check_harmless(struct ctl *ctl, const struct buf *request, const stru
 
     buf_init(&dry, PATH_MAX_LEN);
     buf_slice(&dry, buf_view(request));
-    path_query(&dry, "dry-run", "1");
+    api_add_parameter(&dry, "dry-run", "1");
     status = api(ctl, buf_cstr(&dry) ? buf_cstr(&dry) : "GET /", upload, &answer);
     if (status == EXIT_DONE && removes(json_object_get(answer.json, "changes")) &&
         json_array_size(json_object_get(answer.json, "warnings")) > 0) {
@@ -179,8 +179,8 @@ int change(struct ctl *ctl, struct buf *request, const struct upload *upload)
     if (status != EXIT_DONE)
         return status;
     if (args_option(&ctl->args, "dry-run"))
-        path_query(request, "dry-run", "1");
-    path_query(request, "comment", args_option(&ctl->args, "comment"));
+        api_add_parameter(request, "dry-run", "1");
+    api_add_parameter(request, "comment", args_option(&ctl->args, "comment"));
     if (!buf_cstr(request))
         return complain(EXIT_USAGE, "the name is too long");
     status = api(ctl, buf_cstr(request), upload, &answer);
@@ -203,9 +203,9 @@ int cmd_apply(struct ctl *ctl)
         return EXIT_USAGE;
     buf_init(&request, PATH_MAX_LEN);
     buf_text(&request, "POST /v1/apply");
-    path_query(&request, "file", strcmp(file, "-") == 0 ? "(standard input)" : file);
+    api_add_parameter(&request, "file", strcmp(file, "-") == 0 ? "(standard input)" : file);
     if (args_option(&ctl->args, "replace"))
-        path_query(&request, "replace", "1");
+        api_add_parameter(&request, "replace", "1");
     upload.body = buf_view(&text);
     status = change(ctl, &request, &upload);
     buf_free(&request);
@@ -301,7 +301,7 @@ static int show_one(struct ctl *ctl)
     int status;
 
     if (object_request(ctl, "GET", &request, &status)) {
-        path_query(&request, "effective", ctl->json ? NULL : "1");
+        api_add_parameter(&request, "effective", ctl->json ? NULL : "1");
         status = api(ctl, buf_cstr(&request) ? buf_cstr(&request) : "GET /", NULL, &answer);
         if (status == EXIT_DONE && ctl->json)
             print_json(json_object_get(answer.json, "object"));
@@ -322,7 +322,7 @@ int cmd_show(struct ctl *ctl)
         return show_one(ctl);
     buf_init(&path, PATH_MAX_LEN);
     buf_text(&path, "/v1/objects");
-    path_query(&path, "class", args_option(&ctl->args, "class"));
+    api_add_parameter(&path, "class", args_option(&ctl->args, "class"));
     status = get_and_show(ctl, buf_cstr(&path) ? buf_cstr(&path) : "/", show_names);
     buf_free(&path);
     return status;

@@ -200,7 +200,7 @@ static bool add_source(struct ctl *ctl, struct buf *request, int *status)
         return true;
     buf_init(&dn, PATH_MAX_LEN);
     found = resolve_connector(ctl, name, &dn, status);
-    path_query(request, "source", buf_cstr(&dn));
+    api_add_parameter(request, "source", buf_cstr(&dn));
     buf_free(&dn);
     return found;
 }
@@ -215,9 +215,9 @@ int cmd_route(struct ctl *ctl)
         return EXIT_USAGE;
     buf_init(&request, PATH_MAX_LEN);
     buf_text(&request, "GET /v1/route");
-    path_query(&request, "address", ctl->args.word[0]);
-    path_query(&request, "originator", args_option(&ctl->args, "from"));
-    path_query(&request, "size", args_option(&ctl->args, "size"));
+    api_add_parameter(&request, "address", ctl->args.word[0]);
+    api_add_parameter(&request, "originator", args_option(&ctl->args, "from"));
+    api_add_parameter(&request, "size", args_option(&ctl->args, "size"));
     if (!add_source(ctl, &request, &status)) {
         buf_free(&request);
         return status;

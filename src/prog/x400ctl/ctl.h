@@ -2,6 +2,7 @@
 /* x400ctl's parts. Every command is one request, or a few, to the API and a table of the answer. */
 #pragma once
 
+#include "api/client/client.h"
 #include "base/buf.h"
 #include "filter/filter.h"
 
@@ -49,7 +50,7 @@ struct args {
 struct ctl {
     const char *socket;
     bool json;
-    void *curl;
+    struct api_connection *connection;
     struct args args;
     struct slice quoted_subject; /* of a reply: see struct ipm_message */
 };
@@ -122,8 +123,6 @@ int api_download(struct ctl *ctl, const char *path, FILE *to);
 /* Reads server-sent events until each returns false or the connection ends. */
 int api_follow(struct ctl *ctl, const char *path,
                bool (*each)(void *ctx, int64_t seq, const json_t *event), void *ctx);
-/* Appends "?name=value" or "&name=value", escaped; nothing for a NULL value. */
-void path_query(struct buf *path, const char *name, const char *value);
 /* Appends a DN as path steps, escaped. */
 void path_dn(struct buf *path, const char *dn);
 /* The DN that a name means (names.c): a DN as it is; else the only object of this class (NULL: of

@@ -67,9 +67,9 @@ static int show_stored(struct watching *w)
 
     buf_init(&request, PATH_MAX_LEN);
     buf_text(&request, "GET /v1/events");
-    path_query(&request, "after", args_option(args, "after"));
-    path_query(&request, "limit", args_option(args, "limit"));
-    path_query(&request, "severity", args_option(args, "severity"));
+    api_add_parameter(&request, "after", args_option(args, "after"));
+    api_add_parameter(&request, "limit", args_option(args, "limit"));
+    api_add_parameter(&request, "severity", args_option(args, "severity"));
     status = api(w->ctl, buf_cstr(&request) ? buf_cstr(&request) : "GET /", NULL, &answer);
     if (status == EXIT_DONE && w->ctl->json && !args_option(args, "follow")) {
         print_json(answer.json);

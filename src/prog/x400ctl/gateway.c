@@ -134,8 +134,8 @@ int cmd_gateway_map(struct ctl *ctl)
     buf_init(&path, PATH_MAX_LEN);
     status = find_gateway(ctl, &dn);
     buf_text(&path, "/v1/gateway/map");
-    path_query(&path, "address", ctl->args.word[0]);
-    path_query(&path, "gateway", buf_cstr(&dn));
+    api_add_parameter(&path, "address", ctl->args.word[0]);
+    api_add_parameter(&path, "gateway", buf_cstr(&dn));
     if (status == EXIT_DONE)
         status = buf_cstr(&path) ? get_and_show(ctl, buf_cstr(&path), show_map)
                                  : complain(EXIT_USAGE, "the address is too long");
@@ -230,7 +230,7 @@ static int apply_below(struct ctl *ctl, const char *base, json_t *objects)
 
     buf_init(&request, PATH_MAX_LEN);
     buf_text(&request, "POST /v1/apply");
-    path_query(&request, "file", ctl->args.word[0]);
+    api_add_parameter(&request, "file", ctl->args.word[0]);
     status = text ? change(ctl, &request, &upload) : complain(EXIT_TEMPORARY, "out of memory");
     buf_free(&request);
     free(text);

@@ -37,10 +37,10 @@ static int expand(struct ctl *ctl, const char *address)
 
     buf_init(&request, PATH_MAX_LEN);
     buf_text(&request, "/v1/expansion");
-    path_query(&request, "address", address);
-    path_query(&request, "originator", args_option(&ctl->args, "from"));
-    path_query(&request, "size", args_option(&ctl->args, "size"));
-    path_query(&request, "failing", args_option(&ctl->args, "failing") ? "1" : NULL);
+    api_add_parameter(&request, "address", address);
+    api_add_parameter(&request, "originator", args_option(&ctl->args, "from"));
+    api_add_parameter(&request, "size", args_option(&ctl->args, "size"));
+    api_add_parameter(&request, "failing", args_option(&ctl->args, "failing") ? "1" : NULL);
     if (buf_cstr(&request))
         status = get_and_show(ctl, buf_cstr(&request), show_expansion);
     else

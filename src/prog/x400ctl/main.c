@@ -6,14 +6,13 @@
 
 #include <stdlib.h>
 
-#include <curl/curl.h>
-
 #define DEFAULT_SOCKET "/run/x400d/control"
 
 int main(int argc, char **argv)
 {
     static struct ctl ctl; /* its table of arguments is large */
     const char *socket = getenv("X400_SOCKET");
+    const char *problem;
     int status;
 
     terminal_guard();
@@ -24,13 +23,15 @@ int main(int argc, char **argv)
         return EXIT_DONE;
     if (ctl.json)
         terminal_expect_json();
-    curl_global_init(CURL_GLOBAL_NOTHING);
-    ctl.curl = curl_easy_init();
-    if (!ctl.curl)
+    problem = api_client_start();
+    if (problem)
+        return complain(EXIT_TEMPORARY, "%s", problem);
+    ctl.connection = api_connection_new();
+    if (!ctl.connection)
         return complain(EXIT_TEMPORARY, "out of memory");
     status = ctl.args.command->run(&ctl);
-    curl_easy_cleanup(ctl.curl);
-    curl_global_cleanup();
+    api_connection_free(&ctl.connection);
+    api_client_stop();
     if (fflush(stdout) != 0 && status == EXIT_DONE)
         status = complain(EXIT_REFUSED, "writing to standard output failed");
     return status;

@@ -32,5 +32,5 @@ x400ctl = executable('x400ctl',
   ],
   include_directories: src_inc,
   c_args: ['-DX400D_VERSION="@0@"'.format(meson.project_version()), seldom_run],
-  dependencies: [dep_lib_ua, dep_lib_conf, dep_lib_filter, dep_lib_clock, dep_lib_terminal, dep_curl, dep_jansson],
+  dependencies: [dep_lib_ua, dep_lib_conf, dep_lib_filter, dep_lib_clock, dep_lib_terminal, dep_lib_api_client, dep_jansson],
   install: true)

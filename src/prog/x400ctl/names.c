@@ -61,8 +61,8 @@ static int look_up(struct ctl *ctl, const char *kind, const char *name, json_t *
 
     buf_init(&request, PATH_MAX_LEN);
     buf_printf(&request, "GET /v1/directory?limit=%d", name ? CANDIDATES : SHOWN + 1);
-    path_query(&request, "class", kind);
-    path_query(&request, "name", name);
+    api_add_parameter(&request, "class", kind);
+    api_add_parameter(&request, "name", name);
     status = api(ctl, buf_cstr(&request) ? buf_cstr(&request) : "GET /", NULL, &answer);
     *objects = json_object();
     json_array_foreach(json_object_get(answer.json, "items"), i, item)

@@ -99,7 +99,7 @@ static int on_node(struct ctl *ctl, const char *what, struct answer *answer)
 
     buf_init(&request, PATH_MAX_LEN);
     buf_text(&request, what);
-    path_query(&request, "node", ctl->args.word_count ? ctl->args.word[0] : NULL);
+    api_add_parameter(&request, "node", ctl->args.word_count ? ctl->args.word[0] : NULL);
     status = api(ctl, buf_cstr(&request) ? buf_cstr(&request) : "GET /", NULL, answer);
     buf_free(&request);
     return status;

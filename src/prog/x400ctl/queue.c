@@ -65,7 +65,7 @@ static bool put_filters(struct ctl *ctl, struct buf *path, int *status)
             value = buf_cstr(&dn);
         }
         if (good)
-            path_query(path, filters[i].name, value);
+            api_add_parameter(path, filters[i].name, value);
         buf_free(&dn);
         if (!good)
             return false;
@@ -81,8 +81,8 @@ int cmd_queue_list(struct ctl *ctl)
     buf_init(&path, PATH_MAX_LEN);
     buf_text(&path, "/v1/queue");
     if (put_filters(ctl, &path, &status)) {
-        path_query(&path, "sort", args_option(&ctl->args, "sort"));
-        path_query(&path, "limit", args_option(&ctl->args, "limit"));
+        api_add_parameter(&path, "sort", args_option(&ctl->args, "sort"));
+        api_add_parameter(&path, "limit", args_option(&ctl->args, "limit"));
         status = get_and_show(ctl, buf_cstr(&path) ? buf_cstr(&path) : "/", show_queue);
     }
     buf_free(&path);
@@ -151,7 +151,7 @@ static int some_items(struct ctl *ctl, const char *method, const char *behind, c
     buf_init(&request, PATH_MAX_LEN);
     buf_printf(&request, "%s /v1/queue%s", method, behind);
     if (args_option(&ctl->args, "all"))
-        path_query(&request, "all", "1");
+        api_add_parameter(&request, "all", "1");
     if (put_filters(ctl, &request, &status)) {
         status = api(ctl, buf_cstr(&request) ? buf_cstr(&request) : "GET /", NULL, &answer);
         if (status == EXIT_DONE && ctl->json)
@@ -217,8 +217,8 @@ int cmd_queue_return(struct ctl *ctl)
 
     buf_init(&behind, 256);
     buf_text(&behind, "/return");
-    path_query(&behind, "reason", args_option(&ctl->args, "reason"));
-    path_query(&behind, "diagnostic", args_option(&ctl->args, "diagnostic"));
+    api_add_parameter(&behind, "reason", args_option(&ctl->args, "reason"));
+    api_add_parameter(&behind, "diagnostic", args_option(&ctl->args, "diagnostic"));
     status = order(ctl, "POST", buf_cstr(&behind) ? buf_cstr(&behind) : "", "returned");
     buf_free(&behind);
     return status;

@@ -74,7 +74,7 @@ int cmd_remains_give(struct ctl *ctl)
     if (path_of(ctl, "POST ", "/give", path) &&
         resolve_mailbox(ctl, ctl->args.word[1], &dn, &status)) {
         buf_text(&request, path);
-        path_query(&request, "to", buf_cstr(&dn));
+        api_add_parameter(&request, "to", buf_cstr(&dn));
         status = buf_cstr(&request) ? api(ctl, buf_cstr(&request), NULL, &answer)
                                     : complain(EXIT_USAGE, "the name is too long");
     }

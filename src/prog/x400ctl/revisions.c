@@ -138,9 +138,9 @@ int cmd_revisions(struct ctl *ctl)
     if (!name || resolve(ctl, args_option(&ctl->args, "class"), name, &dn, &status)) {
         buf_init(&path, PATH_MAX_LEN);
         buf_text(&path, "/v1/revisions");
-        path_query(&path, "object", name ? buf_cstr(&dn) : NULL);
-        path_query(&path, "search", args_option(&ctl->args, "search"));
-        path_query(&path, "limit", args_option(&ctl->args, "limit"));
+        api_add_parameter(&path, "object", name ? buf_cstr(&dn) : NULL);
+        api_add_parameter(&path, "search", args_option(&ctl->args, "search"));
+        api_add_parameter(&path, "limit", args_option(&ctl->args, "limit"));
         status = show_path(ctl, &path, show_revisions);
     }
     buf_free(&dn);
@@ -202,8 +202,8 @@ int cmd_revision_compare(struct ctl *ctl)
         return EXIT_USAGE;
     buf_init(&path, PATH_MAX_LEN);
     buf_text(&path, "/v1/revisions/compare");
-    path_query(&path, "from", ctl->args.word[0]);
-    path_query(&path, "to", ctl->args.word_count > 1 ? ctl->args.word[1] : NULL);
+    api_add_parameter(&path, "from", ctl->args.word[0]);
+    api_add_parameter(&path, "to", ctl->args.word_count > 1 ? ctl->args.word[1] : NULL);
     return show_path(ctl, &path, show_comparison);
 }
 

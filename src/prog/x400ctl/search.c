@@ -5,12 +5,12 @@
 
 enum { ASKED_AT_ONCE = 1000 };
 
-void path_query_int(struct buf *request, const char *name, int64_t value)
+void api_add_parameter_int(struct buf *request, const char *name, int64_t value)
 {
     char text[24];
 
     snprintf(text, sizeof(text), "%" PRId64, value);
-    path_query(request, name, text);
+    api_add_parameter(request, name, text);
 }
 
 /* next: of the page before, or NULL. */
@@ -23,17 +23,17 @@ static int ask(struct ctl *ctl, const struct search *s, size_t missing, const js
 
     buf_init(&request, PATH_MAX_LEN);
     buf_printf(&request, "GET %s", s->path);
-    path_query(&request, "filter", s->filter);
-    path_query(&request, "sort", s->sort);
+    api_add_parameter(&request, "filter", s->filter);
+    api_add_parameter(&request, "sort", s->sort);
     if (s->limit != SEARCH_ALL)
-        path_query_int(&request, "limit",
-                       missing < ASKED_AT_ONCE ? (int64_t)missing : ASKED_AT_ONCE);
+        api_add_parameter_int(&request, "limit",
+                              missing < ASKED_AT_ONCE ? (int64_t)missing : ASKED_AT_ONCE);
     if (json_is_integer(next))
-        path_query_int(&request, cursor, json_integer_value(next));
+        api_add_parameter_int(&request, cursor, json_integer_value(next));
     else
-        path_query(&request, cursor, json_string_value(next));
+        api_add_parameter(&request, cursor, json_string_value(next));
     if (s->after)
-        path_query_int(&request, "after", s->after);
+        api_add_parameter_int(&request, "after", s->after);
     status = buf_cstr(&request) ? api(ctl, buf_cstr(&request), NULL, answer)
                                 : complain(EXIT_USAGE, "the filter is too long");
     buf_free(&request);

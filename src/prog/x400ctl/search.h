@@ -25,4 +25,4 @@ search_row_fn search_collect;
 /* For a route that gives the newest first. *items is the caller's in any case, and oldest first: so
  * the newest stands beside the prompt. */
 int search_all(struct ctl *ctl, struct search *search, json_t **items);
-void path_query_int(struct buf *request, const char *name, int64_t value);
+void api_add_parameter_int(struct buf *request, const char *name, int64_t value);

@@ -105,7 +105,7 @@ static int track_message(struct ctl *ctl)
 
     buf_init(&request, PATH_MAX_LEN);
     buf_text(&request, "GET /v1/track");
-    path_query(&request, "mts-id", ctl->args.word[0]);
+    api_add_parameter(&request, "mts-id", ctl->args.word[0]);
     status = api(ctl, buf_cstr(&request) ? buf_cstr(&request) : "GET /", NULL, &answer);
     if (status == EXIT_DONE) {
         finish(ctl, answer.json, show_track);
@@ -232,11 +232,11 @@ static int track_people(struct ctl *ctl)
         return EXIT_USAGE;
     buf_init(&query, PATH_MAX_LEN);
     buf_text(&query, "/v1/track");
-    path_query(&query, "originator", args_option(args, "from"));
-    path_query(&query, "recipient", args_option(args, "to"));
-    path_query_int(&query, "since-ms", since_ms);
+    api_add_parameter(&query, "originator", args_option(args, "from"));
+    api_add_parameter(&query, "recipient", args_option(args, "to"));
+    api_add_parameter_int(&query, "since-ms", since_ms);
     if (until)
-        path_query_int(&query, "until-ms", until_ms);
+        api_add_parameter_int(&query, "until-ms", until_ms);
     status = buf_cstr(&query)
                  ? list_messages(ctl, (struct search){buf_cstr(&query), .rows_name = "messages",
                                                       .cursor_name = "before"})

@@ -3,7 +3,7 @@ gateway_args = ['-DX400D_VERSION="@0@"'.format(meson.project_version()),
 gateway_deps = [dep_lib_daemon, dep_lib_mime_read,
   dep_lib_mixer, dep_lib_mixer_configured, dep_lib_p1, dep_lib_smtp, dep_lib_stack,
   dep_crypto, dep_sqlite, dep_threads,
-  dep_curl.partial_dependency(compile_args: true, includes: true)]  # api.c loads it
+  dep_lib_api_client]
 # Apart from main(), so that it can be tested.
 lib_gateway = static_library('gateway',
   ['../../gateway/api.c', '../../gateway/connection.c', '../../gateway/digest.c',

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Sessions and passwords: one's own, and for an administrator everybody's. One's own second
  * factor and preferences. */
+#include "api/client/client.h"
 #include "base/json_member.h"
 #include "clock/clock.h"
 #include "conf/directory.h"
@@ -91,13 +92,13 @@ static void store_secret(struct request *r, const char *account, const char *nam
 
     buf_init(&target, TARGET_MAX);
     buf_text(&target, "/v1/objects");
-    syntax_escape(&target, account);
+    api_escape(&target, slice_str(account), "/");
     params.target = buf_cstr(&target);
     params.length = snprintf(body, sizeof(body), "{\"%s\":\"%s\"}", name, value);
     /* Lent for this one attribute, which the caller has allowed. */
     snprintf(r->person.role, sizeof(r->person.role), "administrator");
     if (params.target && proxy_open(r, &params)) {
-        call_write(r->call, slice_str(body));
+        api_call_write(r->call, slice_str(body));
         proxy_answer_change(r);
     }
     buf_free(&target);

@@ -63,16 +63,6 @@ char *syntax_path(const char *target)
     return NULL;
 }
 
-void syntax_escape(struct buf *out, const char *text)
-{
-    for (; *text; text++) {
-        if (is_alnum(*text) || strchr("/-._", *text))
-            buf_u8(out, (uint8_t)*text);
-        else
-            buf_printf(out, "%%%02X", (uint8_t)*text);
-    }
-}
-
 bool syntax_host(const char *header, char host[HOST_TEXT])
 {
     const bool bracket = *header == '[';

@@ -12,8 +12,6 @@ enum { TARGET_MAX = 16 * 1024, HOST_TEXT = 256 };
 /* The decoded path of "/a%20b?c", to be free()d. NULL: the target is malformed, or the path has
  * control characters or a step "..". */
 char *syntax_path(const char *target);
-/* Appends text, percent-encoded except for letters, digits and "/-._". */
-void syntax_escape(struct buf *out, const char *text);
 /* The name or address of a Host header, without port and brackets. False: malformed. */
 bool syntax_host(const char *header, char host[HOST_TEXT]);
 /* Was the request made by our own page, or by no browser at all? The arguments are the headers

@@ -20,7 +20,7 @@ struct request {
     char session[DIGEST_TEXT]; /* its key; "": none */
     char from[IO_ADDR_TEXT];   /* the browser's address */
     bool by_proxy;             /* it came through a proxy that is believed */
-    struct call *call;         /* is ended with the request */
+    struct api_call *call;     /* is ended with the request */
 
     const struct handler *handler;
     const struct proxy_route *route; /* below /api */

@@ -51,7 +51,7 @@ static struct connection *ours(struct MHD_Connection *connection)
 
 static void clear_request(struct request *r)
 {
-    call_close(&r->call);
+    api_call_close(&r->call);
     if (r->response)
         MHD_destroy_response(r->response);
     r->console->held -= r->held;

@@ -35,7 +35,7 @@ static bool find_originator(struct request *request, const json_t *form, struct 
         snprintf(path, sizeof(path), "/v1/objects%s", match.dn);
         if (!job_fetch(request, path, ""))
             return false;
-        mailbox = call_read_json(request->call);
+        mailbox = api_call_read_json(request->call);
         if (json_unpack(mailbox, "{s:{s:[s]}}", "object", "addresses", &address) == 0)
             snprintf(job->argument, sizeof(job->argument), "%s", address);
         json_decref(mailbox);
@@ -56,7 +56,7 @@ static bool fetch_forwarded(struct request *request, const json_t *forward, stru
         return refuse(request, "forward", "must name a mailbox and the id of an entry");
     if (!job_fetch(request, path, ""))
         return false;
-    entry = call_read_json(request->call);
+    entry = api_call_read_json(request->call);
     job->delivered_ms = member_int(entry, "delivered-ms");
     json_decref(entry);
     if (!job_fetch(request, path, "/content"))
@@ -117,7 +117,7 @@ static bool pass_octets(struct sending *s)
 
         if (!sandbox_read(s->fd, piece, len))
             return false;
-        call_write(s->request->call, slice_make(piece, len));
+        api_call_write(s->request->call, slice_make(piece, len));
         left -= len;
     }
     return true;
@@ -140,16 +140,16 @@ static unsigned submit_copy(struct sending *s)
     };
 
     snprintf(key, sizeof(key), "%zu-%s", json_array_size(s->sent), given ? given : "");
-    call_close(&request->call);
+    api_call_close(&request->call);
     request->call = call_open(request->console, &params);
     if (request->call && !pass_octets(s))
-        call_close(&request->call);
-    return request->call ? call_status(request->call) : 0;
+        api_call_close(&request->call);
+    return request->call ? api_call_status(request->call) : 0;
 }
 
 static void note_sent(struct sending *s)
 {
-    json_t *answer = call_read_json(s->request->call);
+    json_t *answer = api_call_read_json(s->request->call);
 
     json_array_append_new(s->sent,
                           json_pack("{s:s, s:o*}", "mts-id", member_text(answer, "mts-id"), "blind",
@@ -159,7 +159,7 @@ static void note_sent(struct sending *s)
 
 static json_t *why_stopped(struct sending *s, unsigned status)
 {
-    json_t *answer = status ? call_read_json(s->request->call) : NULL;
+    json_t *answer = status ? api_call_read_json(s->request->call) : NULL;
     const char *refusal = answer ? member_text(answer, "message") : "x400d does not answer";
     json_t *why = ua_text(slice_str(s->result.error ? s->result.text : refusal));
 

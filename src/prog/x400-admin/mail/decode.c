@@ -3,6 +3,7 @@
  * that a slow browser does not occupy one of the few sandboxes. */
 #include "prog/x400-admin/mail/mail.h"
 
+#include "api/client/client.h"
 #include "clock/clock.h"
 #include "confine/sandbox.h"
 #include "prog/x400-admin/common/common.h"
@@ -76,7 +77,7 @@ static void name_download(struct request *request, const char *name)
 
     buf_init(&value, TEXT_MAX);
     buf_text(&value, "attachment; filename*=UTF-8''");
-    syntax_escape(&value, name);
+    api_escape(&value, slice_str(name), "/");
     reply_header(request, "Content-Disposition",
                  buf_cstr(&value) ? buf_cstr(&value) : "attachment");
     buf_free(&value);
@@ -156,7 +157,7 @@ void decode_subjects(struct request *request)
 
     buf_init(&query, TEXT_MAX);
     buf_text(&query, "?ids=");
-    syntax_escape(&query, ids ? ids : "");
+    api_escape(&query, slice_str(ids ? ids : ""), "/");
     decode(request, JOB_SUBJECTS, NULL, buf_cstr(&query) ? buf_cstr(&query) : "");
     buf_free(&query);
 }

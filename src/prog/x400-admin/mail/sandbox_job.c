@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400-admin/mail/sandbox_job.h"
 
+#include "api/client/client.h"
 #include "base/error.h"
 #include "confine/sandbox.h"
 #include "prog/x400-admin/common/http_syntax.h"
@@ -34,13 +35,13 @@ bool job_fetch(struct request *request, const char *path, const char *suffix)
     bool good = false;
 
     buf_init(&target, TARGET_MAX);
-    syntax_escape(&target, path);
+    api_escape(&target, slice_str(path), "/");
     buf_text(&target, suffix);
     params.target = buf_cstr(&target);
     if (!params.target) {
         reply_error(request, 400, "invalid", "the name is too long");
     } else if (proxy_open(request, &params)) {
-        good = call_status(request->call) == 200;
+        good = api_call_status(request->call) == 200;
         if (!good)
             proxy_answer(request);
     }
@@ -50,7 +51,7 @@ bool job_fetch(struct request *request, const char *path, const char *suffix)
 
 uint64_t job_fetched_length(struct request *request)
 {
-    const char *text = call_header(request->call, "Content-Length");
+    const char *text = api_call_header(request->call, "Content-Length");
 
     return text ? strtoull(text, NULL, 10) : 0;
 }
@@ -62,11 +63,12 @@ bool job_pass_input(struct request *request, int fd, uint64_t max)
     ssize_t got = 0;
 
     for (; max > 0; max -= (uint64_t)got) {
-        got = call_read(request->call, piece, max < sizeof(piece) ? (size_t)max : sizeof(piece));
+        got =
+            api_call_read(request->call, piece, max < sizeof(piece) ? (size_t)max : sizeof(piece));
         if (got <= 0 || !sandbox_write(fd, slice_make(piece, (size_t)got)))
             break;
     }
-    call_close(&request->call);
+    api_call_close(&request->call);
     if (got < 0)
         reply_error(request, 502, "network",
                     "x400d broke off the content; the message may be gone");

@@ -18,7 +18,7 @@ bool proxy_open(struct request *r, const struct call_params *params)
     struct call_params as_person = *params;
 
     as_person.as = &r->person;
-    call_close(&r->call);
+    api_call_close(&r->call);
     if (!request_may(r, API_VIEW))
         return false;
     r->call = call_open(r->console, &as_person);
@@ -29,14 +29,14 @@ bool proxy_open(struct request *r, const struct call_params *params)
 
 static ssize_t read_call(void *ctx, void *to, size_t max)
 {
-    return call_read(ctx, to, max);
+    return api_call_read(ctx, to, max);
 }
 
 static void end_call(void *ctx)
 {
-    struct call *call = ctx;
+    struct api_call *call = ctx;
 
-    call_close(&call);
+    api_call_close(&call);
 }
 
 /* Whatever a message or a peer says it is, no browser must run or render it. NULL: a download. */
@@ -54,9 +54,9 @@ static const char *harmless_type(const char *type)
 static void pass_answer(struct request *r, unsigned status)
 {
     static const char *const passed[] = {"ETag", "Content-Range", "Accept-Ranges", "Retry-After"};
-    struct call *call = r->call;
-    const char *type = harmless_type(call_header(call, "Content-Type"));
-    const char *length = call_header(call, "Content-Length");
+    struct api_call *call = r->call;
+    const char *type = harmless_type(api_call_header(call, "Content-Type"));
+    const char *length = api_call_header(call, "Content-Length");
     const struct reply_stream stream = {length ? strtoll(length, NULL, 10) : -1, read_call,
                                         end_call, call};
 
@@ -65,14 +65,14 @@ static void pass_answer(struct request *r, unsigned status)
     r->call = NULL;
     reply_stream(r, status, type ? type : "application/octet-stream", &stream);
     for (size_t i = 0; r->response && i < sizeof(passed) / sizeof(passed[0]); i++)
-        reply_header(r, passed[i], call_header(call, passed[i]));
+        reply_header(r, passed[i], api_call_header(call, passed[i]));
     if (!type)
         reply_header(r, "Content-Disposition", "attachment");
 }
 
 void proxy_answer(struct request *r)
 {
-    const unsigned status = call_status(r->call);
+    const unsigned status = api_call_status(r->call);
 
     if (!status || strcmp(r->method, "GET") != 0)
         poller_hurry(r->console->poller);
@@ -80,14 +80,14 @@ void proxy_answer(struct request *r)
         pass_answer(r, status);
     else
         reply_error(r, MHD_HTTP_SERVICE_UNAVAILABLE, "mta-down", "x400d does not answer: %s",
-                    call_error(r->call));
+                    api_call_error(r->call));
 }
 
 void proxy_answer_change(struct request *r)
 {
     struct call_result ignored;
 
-    if (call_status(r->call) / 100 == 2)
+    if (api_call_status(r->call) / 100 == 2)
         account_sync_fetch(r->console, &ignored);
     proxy_answer(r);
 }
@@ -122,7 +122,7 @@ void proxy_begin(struct request *r)
         .method = r->method, .target = r->target + strlen("/api"), .length = request_length(r)};
 
     for (size_t i = 0; i < sizeof(passed) / sizeof(passed[0]); i++)
-        params.headers[i] = (struct call_header){passed[i], request_header(r, passed[i])};
+        params.headers[i] = (struct api_header){passed[i], request_header(r, passed[i])};
     r->route = find_route(r, params.target);
     if (r->route && request_may(r, r->route->rights) && validate_length(r, r->route->body_max))
         proxy_open(r, &params);
@@ -131,7 +131,7 @@ void proxy_begin(struct request *r)
 void proxy_take(struct request *r, struct slice piece)
 {
     if (validate_length(r, r->route->body_max))
-        call_write(r->call, piece);
+        api_call_write(r->call, piece);
 }
 
 void proxy_end(struct request *r)
@@ -168,7 +168,7 @@ static void ask_peer(struct request *r, const struct conf_object *peer, const ch
     snprintf(target, sizeof(target), "/api%s", rest);
     if (!proxy_open(r, &params))
         return;
-    status = call_status(r->call);
+    status = api_call_status(r->call);
     /* The page would take a peer's 401 or 403 for ours, and ask for the password. */
     if (status == MHD_HTTP_UNAUTHORIZED)
         reply_error(r, MHD_HTTP_BAD_GATEWAY, "peer-down", "%s has no account with our certificate",
@@ -179,7 +179,7 @@ static void ask_peer(struct request *r, const struct conf_object *peer, const ch
         pass_answer(r, status);
     else
         reply_error(r, MHD_HTTP_BAD_GATEWAY, "peer-down", "%s does not answer: %s", name,
-                    call_error(r->call));
+                    api_call_error(r->call));
 }
 
 void proxy_to_peer(struct request *r)

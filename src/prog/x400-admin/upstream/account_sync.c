@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400-admin/upstream/account_sync.h"
 
+#include "api/client/client.h"
 #include "base/json_member.h"
 #include "clock/clock.h"
 #include "prog/x400-admin/accounts/sessions.h"
@@ -61,7 +62,7 @@ void account_sync_put_notes(struct console *c, const char *dn, json_t *notes,
 
     buf_init(&target, TARGET_MAX);
     buf_text(&target, "/v1/accounts");
-    syntax_escape(&target, dn);
+    api_escape(&target, slice_str(dn), "/");
     params.target = buf_cstr(&target);
     *result = (struct call_result){.why = "out of memory"};
     if (params.target)

@@ -68,19 +68,19 @@ static void take_lines(struct follower *f, struct buf *text)
 static void follow(struct follower *f)
 {
     const struct call_params params = {.method = "GET", .target = "/v1/events/stream"};
-    struct call *call = call_open(f->console, &params);
+    struct api_call *call = call_open(f->console, &params);
     char block[4096];
     struct buf text;
     ssize_t got;
 
     buf_init(&text, LINE_MAX_OCTETS);
-    while (call && call_status(call) == 200 && !text.error && !f->console->stopping &&
-           (got = call_read(call, block, sizeof(block))) > 0) {
+    while (call && api_call_status(call) == 200 && !text.error && !f->console->stopping &&
+           (got = api_call_read(call, block, sizeof(block))) > 0) {
         buf_append(&text, block, (size_t)got);
         take_lines(f, &text);
     }
     buf_free(&text);
-    call_close(&call);
+    api_call_close(&call);
 }
 
 void *follow_events(void *console)

@@ -4,7 +4,6 @@
 #include "clock/clock.h"
 #include "prog/x400-admin/upstream/call.h"
 
-#include <curl/curl.h>
 #include <stdlib.h>
 
 enum { ROUND_MS = 10000, PATIENCE_S = 5 };
@@ -17,9 +16,10 @@ struct peers {
     json_t *observed[CONF_PEERS];
 };
 
-static json_t *why_missing(struct call *call, unsigned status)
+static json_t *why_missing(struct api_call *call, unsigned status)
 {
-    json_t *why = status ? json_sprintf("HTTP status %u", status) : json_string(call_error(call));
+    json_t *why =
+        status ? json_sprintf("HTTP status %u", status) : json_string(api_call_error(call));
 
     return why ? why : json_string("no answer"); /* the error may quote what is not UTF-8 */
 }
@@ -29,10 +29,9 @@ static json_t *observe(struct console *c, const struct conf_object *peer)
 {
     const struct call_params params = {
         .method = "GET", .target = "/session", .peer = peer, .patience_s = PATIENCE_S};
-    struct call *call = call_open(c, &params);
-    const unsigned status = call ? call_status(call) : 0;
-    const char *date = status == 200 ? call_header(call, "Date") : NULL;
-    const time_t theirs = date ? curl_getdate(date, NULL) : -1;
+    struct api_call *call = call_open(c, &params);
+    const unsigned status = call ? api_call_status(call) : 0;
+    const time_t theirs = status == 200 ? (time_t)api_call_date(call) : -1;
     json_t *observed = NULL;
 
     if (call && !c->stopping)
@@ -40,7 +39,7 @@ static json_t *observe(struct console *c, const struct conf_object *peer)
                              conf_bool(peer, "standby"), "missing",
                              status == 200 ? NULL : why_missing(call, status), "ahead-s",
                              theirs < 0 ? NULL : json_integer(theirs - clock_wall_ms() / 1000));
-    call_close(&call);
+    api_call_close(&call);
     return observed;
 }
 

@@ -1,0 +1,419 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Makes HTTP requests to the API with libcurl. libcurl calls back with what it wants and has; here
+ * it is run only until the caller's next step is possible, and paused while the caller is away. */
+#include "api/client/client.h"
+
+#include "base/ascii.h"
+#include "base/json.h"
+#include "base/units.h"
+#include "clock/clock.h"
+
+#include <curl/curl.h>
+#include <dlfcn.h>
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+enum {
+    POLL_MS = 200, /* how soon a stop is noticed */
+    UNREAD_ENOUGH = 64 * KIB,
+    UNREAD_MAX = MIB,
+    JSON_MAX = 16 * MIB,
+};
+
+/* ---- libcurl --------------------------------------------------------------------------------- */
+
+/* The library is loaded when it is needed, because it brings two dozen others. x400gw forks a
+ * converter for each message from a process that never needs them, and copying their mappings would
+ * cost more than the conversion. */
+/* clang-format off */
+#define LIBCURL_FUNCTIONS(X)                                                                       \
+    X(global_init) X(global_cleanup) X(getdate) X(slist_append) X(slist_free_all)                  \
+    X(easy_init) X(easy_cleanup) X(easy_setopt) X(easy_getinfo) X(easy_header) X(easy_pause)       \
+    X(easy_strerror) X(multi_init) X(multi_cleanup) X(multi_add_handle) X(multi_remove_handle)     \
+    X(multi_perform) X(multi_poll) X(multi_info_read)
+/* clang-format on */
+
+static struct {
+#define POINTER(name) __typeof__(curl_##name) *(name);
+    LIBCURL_FUNCTIONS(POINTER)
+} curl;
+
+static bool find_function(void *library, const char *name, void *pointer)
+{
+    void *address = dlsym(library, name);
+
+    memcpy(pointer, &address, sizeof(address));
+    return address != NULL;
+}
+
+const char *api_client_start(void)
+{
+    void *library = dlopen("libcurl.so.4", RTLD_NOW | RTLD_LOCAL);
+
+#define FIND(name) &&find_function(library, "curl_" #name, &curl.name)
+    if (!(library LIBCURL_FUNCTIONS(FIND)))
+        return dlerror();
+    return curl.global_init(CURL_GLOBAL_DEFAULT) ? "libcurl cannot start" : NULL;
+}
+
+void api_client_stop(void)
+{
+    curl.global_cleanup();
+}
+
+/* libcurl keeps idle connections in a multi handle, so a connection is just that. */
+struct api_connection *api_connection_new(void)
+{
+    return curl.multi_init();
+}
+
+void api_connection_free(struct api_connection **connection)
+{
+    if (*connection)
+        curl.multi_cleanup(*connection);
+    *connection = NULL;
+}
+
+/* ---- running a call -------------------------------------------------------------------------- */
+
+struct api_call {
+    struct api_connection *connection;
+    struct api_connection *own_connection; /* the same, if the request has brought none */
+    CURL *easy;
+    struct curl_slist *headers;
+    const atomic_bool *stopping;
+    void (*closed)(void *ctx);
+    void *ctx;
+    int64_t patience_ms, moved_ms;
+    struct slice unsent;
+    struct buf unread;
+    unsigned status;
+    int connect_error;
+    bool body_ended, paused, done, failed;
+    char error[CURL_ERROR_SIZE];
+};
+
+static size_t give_body(char *to, size_t size, size_t count, void *ctx)
+{
+    struct api_call *call = ctx;
+    const struct slice piece = slice_sub(call->unsent, 0, size * count);
+
+    if (piece.len == 0) {
+        call->paused |= !call->body_ended;
+        return call->body_ended ? 0 : CURL_READFUNC_PAUSE;
+    }
+    memcpy(to, piece.p, piece.len);
+    call->unsent = slice_from(call->unsent, piece.len);
+    call->moved_ms = clock_ms();
+    return piece.len;
+}
+
+/* The status counts only at the empty line that ends the head, when all headers are there. */
+static size_t take_header(const char *line, size_t size, size_t count, void *ctx)
+{
+    struct api_call *call = ctx;
+    long status = 0;
+
+    curl.easy_getinfo(call->easy, CURLINFO_RESPONSE_CODE, &status);
+    if ((*line == '\r' || *line == '\n') && status >= 200)
+        call->status = (unsigned)status;
+    return size * count;
+}
+
+static size_t take_answer(const char *octets, size_t size, size_t count, void *ctx)
+{
+    struct api_call *call = ctx;
+
+    if (call->unread.len >= UNREAD_ENOUGH) {
+        call->paused = true;
+        return CURL_WRITEFUNC_PAUSE;
+    }
+    buf_append(&call->unread, octets, size * count);
+    return call->unread.error ? 0 : size * count;
+}
+
+/* The first reason stays, also one that libcurl has written. */
+static void fail(struct api_call *call, const char *why)
+{
+    call->done = call->failed = true;
+    if (!*call->error)
+        snprintf(call->error, sizeof(call->error), "%.*s", (int)sizeof(call->error) - 1, why);
+}
+
+static void finish(struct api_call *call)
+{
+    int left;
+    const CURLMsg *message = curl.multi_info_read(call->connection, &left);
+    const CURLcode code = message ? message->data.result : CURLE_OUT_OF_MEMORY;
+    long cause = 0;
+
+    call->done = true;
+    if (code == CURLE_COULDNT_CONNECT) { /* libcurl would speak of port 80 even for a Unix socket */
+        curl.easy_getinfo(call->easy, CURLINFO_OS_ERRNO, &cause);
+        call->connect_error = cause ? (int)cause : ECONNREFUSED;
+        snprintf(call->error, sizeof(call->error), "%s", strerror(call->connect_error));
+    }
+    if (code != CURLE_OK)
+        fail(call, curl.easy_strerror(code));
+}
+
+static void run_until(struct api_call *call, bool (*enough)(const struct api_call *))
+{
+    call->moved_ms = clock_ms();
+    if (call->paused && !call->done && !enough(call)) {
+        call->paused = false;
+        curl.easy_pause(call->easy, CURLPAUSE_CONT);
+    }
+    while (!call->done && !enough(call)) {
+        int running = 0;
+
+        if (curl.multi_perform(call->connection, &running) != CURLM_OK || !running)
+            finish(call);
+        else if (enough(call))
+            break;
+        else if (call->stopping && *call->stopping)
+            fail(call, "the program is stopping");
+        else if (call->patience_ms && clock_ms() - call->moved_ms > call->patience_ms)
+            fail(call, "no answer in time");
+        else
+            curl.multi_poll(call->connection, NULL, 0, POLL_MS, NULL);
+    }
+}
+
+/* ---- opening and closing --------------------------------------------------------------------- */
+
+static void add_header(struct api_call *call, struct api_header header)
+{
+    struct curl_slist *list = NULL;
+    char *line;
+
+    if (!strpbrk(header.value, "\r\n") &&
+        asprintf(&line, "%s: %s", header.name, header.value) >= 0) {
+        list = curl.slist_append(call->headers, line);
+        free(line);
+    }
+    if (list)
+        call->headers = list;
+    else
+        fail(call, "a header cannot be sent");
+}
+
+static bool set_pem(CURL *easy, CURLoption option, struct slice pem)
+{
+    struct curl_blob blob = {(void *)(uintptr_t)pem.p, pem.len, CURL_BLOB_COPY};
+
+    return curl.easy_setopt(easy, option, &blob) == CURLE_OK;
+}
+
+/* libcurl gets no file names, since it would use whatever is in the files, checked or not. */
+static void aim_at_remote(struct api_call *call, const struct api_remote *remote)
+{
+    CURL *easy = call->easy;
+
+    curl.easy_setopt(easy, CURLOPT_URL, remote->url);
+    curl.easy_setopt(
+        easy, CURLOPT_SSLVERSION,
+        (long)(remote->only_tls_1_3 ? CURL_SSLVERSION_TLSv1_3 : CURL_SSLVERSION_TLSv1_2));
+    if (!set_pem(easy, CURLOPT_SSLCERT_BLOB, remote->certificates) ||
+        !set_pem(easy, CURLOPT_SSLKEY_BLOB, remote->key) ||
+        (remote->trusted.len && !set_pem(easy, CURLOPT_CAINFO_BLOB, remote->trusted)))
+        fail(call, "libcurl does not take the certificates");
+    if (remote->trusted.len) {
+        curl.easy_setopt(easy, CURLOPT_CAINFO, NULL);
+        curl.easy_setopt(easy, CURLOPT_CAPATH, NULL);
+    }
+    if (remote->is_pinned)
+        curl.easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, 0L);
+}
+
+static void prepare(struct api_call *call, const struct api_request *request)
+{
+    CURL *easy = call->easy;
+
+    if (request->remote)
+        aim_at_remote(call, request->remote);
+    else if (curl.easy_setopt(easy, CURLOPT_URL, "http://localhost") ||
+             curl.easy_setopt(easy, CURLOPT_UNIX_SOCKET_PATH, request->socket))
+        fail(call, "libcurl cannot use Unix sockets");
+    if (!request->target || strpbrk(request->target, " \r\n"))
+        fail(call, "the request's path cannot be sent");
+    add_header(call, (struct api_header){"Expect", ""}); /* an empty value switches it off */
+    for (size_t i = 0; i < API_HEADERS; i++) {
+        if (request->headers[i].value)
+            add_header(call, request->headers[i]);
+    }
+    curl.easy_setopt(easy, CURLOPT_UPLOAD, (long)(request->length != 0));
+    curl.easy_setopt(easy, CURLOPT_INFILESIZE_LARGE, (curl_off_t)request->length);
+    curl.easy_setopt(easy, CURLOPT_CUSTOMREQUEST, request->method);
+    curl.easy_setopt(easy, CURLOPT_REQUEST_TARGET, request->target);
+    curl.easy_setopt(easy, CURLOPT_HTTPHEADER, call->headers);
+    curl.easy_setopt(easy, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
+    curl.easy_setopt(easy, CURLOPT_PROXY, "");
+    curl.easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
+    curl.easy_setopt(easy, CURLOPT_ERRORBUFFER, call->error);
+    curl.easy_setopt(easy, CURLOPT_READFUNCTION, give_body);
+    curl.easy_setopt(easy, CURLOPT_READDATA, call);
+    curl.easy_setopt(easy, CURLOPT_HEADERFUNCTION, take_header);
+    curl.easy_setopt(easy, CURLOPT_HEADERDATA, call);
+    curl.easy_setopt(easy, CURLOPT_WRITEFUNCTION, take_answer);
+    curl.easy_setopt(easy, CURLOPT_WRITEDATA, call);
+    curl.multi_add_handle(call->connection, easy);
+}
+
+struct api_call *api_call_open(const struct api_request *request)
+{
+    struct api_call *call = calloc(1, sizeof(*call));
+
+    if (!call)
+        return NULL;
+    buf_init(&call->unread, UNREAD_MAX);
+    call->own_connection = request->connection ? NULL : api_connection_new();
+    call->connection = request->connection ? request->connection : call->own_connection;
+    call->easy = call->connection ? curl.easy_init() : NULL;
+    if (!call->easy) {
+        api_call_close(&call);
+        return NULL;
+    }
+    call->stopping = request->stopping;
+    call->closed = request->closed;
+    call->ctx = request->ctx;
+    call->patience_ms = (int64_t)request->patience_s * SECOND_MS;
+    if (request->problem)
+        fail(call, request->problem);
+    else
+        prepare(call, request);
+    return call;
+}
+
+void api_call_close(struct api_call **call)
+{
+    struct api_call *c = *call;
+
+    if (!c)
+        return;
+    curl.multi_remove_handle(c->connection, c->easy);
+    curl.easy_cleanup(c->easy);
+    curl.slist_free_all(c->headers);
+    api_connection_free(&c->own_connection);
+    if (c->closed)
+        c->closed(c->ctx);
+    buf_free(&c->unread);
+    free(c);
+    *call = NULL;
+}
+
+/* ---- the steps of a call --------------------------------------------------------------------- */
+
+static bool has_head(const struct api_call *call)
+{
+    return call->status != 0;
+}
+
+static bool has_sent(const struct api_call *call)
+{
+    return call->unsent.len == 0 || has_head(call);
+}
+
+static bool has_unread(const struct api_call *call)
+{
+    return call->unread.len > 0;
+}
+
+bool api_call_write(struct api_call *call, struct slice piece)
+{
+    call->unsent = piece;
+    run_until(call, has_sent);
+    call->unsent = SLICE_NONE;
+    return !call->done && !has_head(call);
+}
+
+unsigned api_call_status(struct api_call *call)
+{
+    call->body_ended = true;
+    run_until(call, has_head);
+    return call->status;
+}
+
+const char *api_call_header(struct api_call *call, const char *name)
+{
+    struct curl_header *header;
+
+    return curl.easy_header(call->easy, name, 0, CURLH_HEADER, -1, &header) ? NULL : header->value;
+}
+
+int64_t api_call_date(struct api_call *call)
+{
+    const char *date = api_call_header(call, "Date");
+
+    return date ? curl.getdate(date, NULL) : -1;
+}
+
+ssize_t api_call_read(struct api_call *call, void *to, size_t max)
+{
+    struct slice piece;
+
+    run_until(call, has_unread);
+    piece = slice_sub(buf_view(&call->unread), 0, max);
+    if (piece.len == 0)
+        return call->failed ? -1 : 0;
+    memcpy(to, piece.p, piece.len);
+    buf_consume(&call->unread, piece.len);
+    return (ssize_t)piece.len;
+}
+
+bool api_call_read_all(struct api_call *call, struct buf *to)
+{
+    char block[CURL_MAX_WRITE_SIZE];
+    ssize_t got;
+
+    while ((got = api_call_read(call, block, sizeof(block))) > 0 && !to->error)
+        buf_append(to, block, (size_t)got);
+    if (to->error)
+        fail(call, "the answer is too long");
+    return got == 0 && !to->error;
+}
+
+json_t *api_call_read_json(struct api_call *call)
+{
+    struct buf text;
+    json_t *json;
+
+    buf_init(&text, JSON_MAX);
+    json = api_call_read_all(call, &text) ? x4_json_parse(buf_view(&text)) : NULL;
+    buf_free(&text);
+    return json;
+}
+
+const char *api_call_error(const struct api_call *call)
+{
+    return *call->error ? call->error : "the answer is malformed";
+}
+
+int api_call_connect_error(const struct api_call *call)
+{
+    return call->connect_error;
+}
+
+/* ---- targets --------------------------------------------------------------------------------- */
+
+void api_escape(struct buf *target, struct slice text, const char *keep)
+{
+    for (size_t i = 0; i < text.len; i++) {
+        const uint8_t c = text.p[i];
+
+        if (ascii_is_alpha(c) || ascii_is_digit(c) || (c && (strchr("-._", c) || strchr(keep, c))))
+            buf_u8(target, c);
+        else
+            buf_printf(target, "%%%02X", c);
+    }
+}
+
+void api_add_parameter(struct buf *target, const char *name, const char *value)
+{
+    if (!value)
+        return;
+    buf_printf(target, "%c%s=", target->len && memchr(target->p, '?', target->len) ? '&' : '?',
+               name);
+    api_escape(target, slice_str(value), "");
+}

@@ -1,0 +1,89 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The client of the API, for x400ctl, x400-admin and the gateways. A call is one HTTP request, to
+ * the control socket of x400d or to the x400-admin of another site:
+ *
+ *     call = api_call_open(&request);
+ *     api_call_write(call, piece);      for each piece of the body
+ *     status = api_call_status(call);
+ *     api_call_read(call, to, max);     until the answer ends
+ *     api_call_close(&call);
+ *
+ * The functions wait, so they are not for an event loop. They hold only a piece of either body in
+ * memory. A call belongs to one thread; different threads may have calls at the same time. */
+#pragma once
+
+#include "base/buf.h"
+
+#include <jansson.h>
+#include <stdatomic.h>
+#include <sys/types.h>
+
+/* Loads libcurl; call it once, before the first call and before any thread uses the client. Returns
+ * NULL, or what went wrong. */
+const char *api_client_start(void);
+void api_client_stop(void);
+
+/* Keeps a connection open from one call to the next. It serves one call at a time. */
+struct api_connection;
+struct api_connection *api_connection_new(void);
+void api_connection_free(struct api_connection **connection);
+
+/* An x400-admin of another site. Certificates and key are in PEM. */
+struct api_remote {
+    const char *url;
+    struct slice certificates, key;
+    struct slice trusted; /* empty: the system's authorities */
+    bool is_pinned;       /* trusted is the server's own certificate, good under any name */
+    bool only_tls_1_3;
+};
+
+enum { API_HEADERS = 10 };
+struct api_header {
+    const char *name, *value; /* without a value it is left out */
+};
+
+/* Only connection and stopping have to outlive api_call_open(). */
+struct api_request {
+    const char *socket;                /* of x400d, or */
+    const struct api_remote *remote;   /* where else to call */
+    struct api_connection *connection; /* NULL: the call has one of its own */
+    const char *method;
+    const char *target; /* "/v1/queue?limit=5", percent-encoded */
+    struct api_header headers[API_HEADERS];
+    int64_t length;              /* of the body; -1: not known */
+    int patience_s;              /* with a server that is silent; 0: without end */
+    const atomic_bool *stopping; /* ends the waiting when it becomes true; may be NULL */
+    const char *problem;         /* not NULL: nothing is sent, and the call fails with this text */
+    void (*closed)(void *ctx);   /* told when the call is closed; may be NULL */
+    void *ctx;
+};
+
+struct api_call;
+/* NULL: out of memory. Any other failure shows in api_call_status(). */
+struct api_call *api_call_open(const struct api_request *request);
+/* Returns false if the rest of the body is of no use, because the call has failed or the server has
+ * answered already. */
+bool api_call_write(struct api_call *call, struct slice piece);
+/* Ends the body, and waits for the head of the answer. Returns its HTTP status, or 0 if none came.
+ */
+unsigned api_call_status(struct api_call *call);
+/* A header of the answer, valid until the next function is called; NULL: absent. */
+const char *api_call_header(struct api_call *call, const char *name);
+/* The server's time in seconds since 1970, from the header Date; -1: it has not told it. */
+int64_t api_call_date(struct api_call *call);
+/* Returns the number of octets, 0 at the end of the answer, or -1 if it was broken off. */
+ssize_t api_call_read(struct api_call *call, void *to, size_t max);
+/* Appends the rest of the answer. Returns false if it was broken off or does not fit. */
+bool api_call_read_all(struct api_call *call, struct buf *to);
+/* The rest of the answer. NULL: it was broken off, is longer than 16 MiB, or is not JSON. */
+json_t *api_call_read_json(struct api_call *call);
+/* Why one of the functions above has failed, for people. */
+const char *api_call_error(const struct api_call *call);
+/* The errno with which connecting has failed; 0: it has not. */
+int api_call_connect_error(const struct api_call *call);
+void api_call_close(struct api_call **call);
+
+/* Appends text to a target, percent-encoded except for letters, digits, "-._" and those in keep. */
+void api_escape(struct buf *target, struct slice text, const char *keep);
+/* Appends "?name=value" or "&name=value" to a target; nothing if the value is NULL. */
+void api_add_parameter(struct buf *target, const char *name, const char *value);
