@@ -82,7 +82,7 @@ enum { QUEUE_FILTERS(INDEX) QUEUE_FILTER_COUNT };
     X("failing-since-ms", c->failure ? JSON_NUMBER(c->failing_since) : NULL, NULL, NULL)           \
     X("pause", x400_is_paused(c) ? json_incref(c->pause.json) : NULL, NULL, NULL)                  \
     X("collecting", x400_collect_json(c), NULL, NULL)                                              \
-    X("learned", mta_profile_json(&c->queue->seen, x400_wall(c->x)), NULL, NULL)                   \
+    X("learned", mta_profile_json(&c->queue->profile, x400_wall(c->x)), NULL, NULL)                \
     X("sent", JSON_NUMBER(c->sent), NULL, NULL)                                                    \
     X("received", JSON_NUMBER(c->received), NULL, NULL)                                            \
     X("refused", JSON_NUMBER(c->refused), NULL, NULL)
