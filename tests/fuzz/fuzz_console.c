@@ -5,9 +5,9 @@
 /* words: src/prog/x400-admin/handlers.c src/prog/x400-admin/common/http_syntax.c
  * src/api/spec/routes/queue.inc
  */
+#include "api/spec/spec.h"
 #include "prog/x400-admin/common/http_syntax.h"
 #include "prog/x400-admin/http/request.h"
-#include "prog/x400-admin/proxy/api_routes.h"
 
 #include <microhttpd.h>
 #include <stdlib.h>
@@ -30,8 +30,8 @@ static void check_path(const char *method, char *target, const char *path)
     require(*path == '/' && !strstr(path, "/../") && !strpbrk(target, " \r\n"));
     require(!handler || strncmp(path, handler->path, strlen(handler->path)) == 0);
     if (handler && handler->begin) {
-        const struct proxy_route *route =
-            proxy_route_find(method, path + strlen("/api"), &other_method);
+        const struct api_route *route = api_route_find(
+            method, path + strlen("/api"), &(struct route_match){.id = 0}, &other_method);
 
         require(!route || strcmp(method, "GET") == 0 || route->rights != API_VIEW);
     }

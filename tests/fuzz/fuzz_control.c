@@ -10,6 +10,7 @@
  * api/spec/routes.inc. */
 #include "../sim/reply.h"
 #include "../unit/connector/pair.h"
+#include "api/spec/spec.h"
 #include "base/error.h"
 #include "management/common/handlers.h"
 #include "management/control.h"
@@ -24,7 +25,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 #define FIRST (INT64_C(1) << 32) /* identifiers of the store are not below */
 
 enum { SECOND = 1000, LINE_OCTETS = 4096, LINES_MAX = 64, PIECE = 64, ALL = 10000, END_S = 600 };
-enum { PARAMS_MAX = 16 };
 
 struct desk {
     struct sim_net *net;
@@ -106,9 +106,18 @@ static void wait_seconds(struct desk *d, int64_t seconds)
 
 /* ---- what they ask for ----------------------------------------------------------------------- */
 
+/* About the mailbox, if the route has an object. Takes the reference of params. */
+static void request(struct desk *d, admin_call_fn *handler, int64_t id, json_t *params)
+{
+    const struct admin_query query = {&(struct conf_object){.dn = d->site.mailbox}, id, params};
+
+    handler(d->control, &query, ask(d));
+    json_decref(params);
+}
+
 static void track(struct desk *d, const char *mts_id)
 {
-    control_backend.track(d->control, mts_id, ask(d));
+    request(d, control_track, 0, json_pack("{s:s}", "mts-id", mts_id));
     await_answers(d);
 }
 
@@ -179,18 +188,18 @@ static void with_json(struct desk *d, char kind, const char *text)
 
 static void with_item(struct desk *d, char kind, const char *text)
 {
-    struct admin_queue_order order = {.diagnostic = -1};
     char *end;
+    const int64_t item = FIRST | strtol(text, &end, 10);
+    const int reason = (int)strtol(end, &end, 10), diagnostic = (int)strtol(end, &end, 10);
 
-    order.item = FIRST | strtol(text, &end, 10);
-    order.reason = (int)strtol(end, &end, 10);
-    order.diagnostic = (int)strtol(end, &end, 10);
-    order.now = *end == '!';
-    order.action = kind == 'h'   ? ADMIN_QUEUE_HOLD
-                   : kind == 'f' ? ADMIN_QUEUE_RELEASE
-                   : kind == 'd' ? ADMIN_QUEUE_DELETE
-                                 : ADMIN_QUEUE_RETURN;
-    control_backend.queue_do(d->control, &order, ask(d));
+    request(d,
+            kind == 'h'   ? control_hold_item
+            : kind == 'f' ? control_release_item
+            : kind == 'd' ? control_delete_item
+                          : control_return_item,
+            item,
+            json_pack("{s:i, s:i, s:b}", "reason", reason, "diagnostic", diagnostic, "now",
+                      *end == '!'));
 }
 
 static void with_entry(struct desk *d, char kind, const char *text)
@@ -198,24 +207,20 @@ static void with_entry(struct desk *d, char kind, const char *text)
     const int64_t entry = FIRST | strtol(text, NULL, 10);
 
     switch (kind) {
-    case 'e': control_backend.mailbox_entry(d->control, d->site.mailbox, entry, ask(d)); break;
-    case 'o': control_backend.mailbox_content(d->control, d->site.mailbox, entry, ask(d)); break;
-    case 'k': control_backend.mailbox_mark(d->control, d->site.mailbox, entry, true, ask(d)); break;
-    default: control_backend.mailbox_delete(d->control, d->site.mailbox, entry, ask(d)); break;
+    case 'e': request(d, control_mailbox_entry, entry, NULL); break;
+    case 'o': request(d, control_mailbox_content, entry, NULL); break;
+    case 'k': request(d, control_mark_read, entry, NULL); break;
+    default: request(d, control_mailbox_delete, entry, NULL); break;
     }
 }
 
 static const struct call {
-    const char *name, *path, *body;
+    const char *name;
+    const struct api_route *route;
     admin_call_fn *answer;
-    struct param {
-        const char *name, *type, *doc;
-        int64_t min, max;
-    } params[PARAMS_MAX];
 } calls[] = {
 #define ROUTE(...)
-#define CALL(method, path, right, body, answer, name, doc, ...)                                    \
-    {#name, path, #body, control_##name, {__VA_ARGS__}},
+#define CALL(method, path, right, body, answer, name, ...) {#name, API_ROUTE(name), control_##name},
 #include "api/spec/routes.inc"
 };
 
@@ -224,7 +229,7 @@ static json_t *checked_params(const struct call *call, const json_t *given)
 {
     json_t *params = json_object();
 
-    for (const struct param *p = call->params; p < call->params + PARAMS_MAX && p->name; p++) {
+    for (const struct api_param *p = call->route->params; p && p->name; p++) {
         json_t *value = json_object_get(given, p->name);
         const int64_t number = json_integer_value(value);
         const bool in_bounds =
@@ -238,12 +243,22 @@ static json_t *checked_params(const struct call *call, const json_t *given)
     return params;
 }
 
+static bool is_complete(const struct api_route *route, const struct admin_query *query)
+{
+    for (const struct api_param *p = route->params; p && p->name; p++) {
+        if (p->need == API_REQUIRED && !json_object_get(query->params, p->name))
+            return false;
+    }
+    return !route->class_name || strcmp(query->object->class_->name, route->class_name) == 0;
+}
+
 /* "WHICH PARAMETERS BODY": an {id}, or as {dn} m for the mailbox and c for the connector; then
  * JSON. */
 static void with_call(struct desk *d, const struct call *call, const char *text)
 {
     const char *json = text + strcspn(text, " ");
-    const bool has_dn = strstr(call->path, "{dn}"), has_body = strcmp(call->body, "JSON") == 0;
+    const bool has_dn = strstr(call->route->path, "{dn}"),
+               has_body = call->route->body == API_BODY_JSON;
     json_error_t end;
     json_t *given = json_loads(json, JSON_DISABLE_EOF_CHECK, &end);
     struct admin_query query = {.id = strtoll(text, NULL, 10),
@@ -254,7 +269,8 @@ static void with_call(struct desk *d, const struct call *call, const char *text)
                                       *text == 'm' ? d->site.mailbox : d->site.connector);
     if (has_body && given)
         query.body = json_loads(json + end.position, JSON_REJECT_DUPLICATES, NULL);
-    if (query.id >= 0 && (!has_dn || query.object) && (!has_body || json_is_object(query.body)))
+    if (query.id >= 0 && (!has_dn || query.object) && is_complete(call->route, &query) &&
+        (!has_body || json_is_object(query.body)))
         call->answer(d->control, &query, ask(d));
     json_decref(query.params);
     json_decref(query.body);
@@ -298,14 +314,12 @@ static void take(struct desk *d, char kind, const char *text)
     case 'o':
     case 'k':
     case 'x': with_entry(d, kind, text); break;
-    case 'r':
-        control_backend.route(d->control, &(struct admin_route_query){.address = text}, ask(d));
-        break;
+    case 'r': request(d, control_route, 0, json_pack("{s:s}", "address", text)); break;
     case 'a': with_name(d, text); break;
     case 't': track(d, text); break;
     case 'c': change(d, text); break;
     case 'w': wait_seconds(d, *text & 0x7f); break;
-    default: control_backend.status(d->control, ask(d)); break;
+    default: request(d, control_status, 0, NULL); break;
     }
 }
 
@@ -328,19 +342,17 @@ static bool is_text(const char *line)
 
 static void show_all(struct desk *d)
 {
-    const struct admin_queue_filter all = {.limit = ALL};
     const json_t *item;
     json_t *list;
     size_t i;
 
-    control_backend.queue(d->control, &all, ask(d));
+    request(d, control_queue, 0, json_pack("{s:i}", "limit", ALL));
     await_answers(d);
     require(d->body != NULL, "the queue can be listed");
     list = json_incref(d->body);
     json_array_foreach(json_object_get(list, "items"), i, item)
     {
-        control_backend.queue_show(d->control, json_integer_value(json_object_get(item, "item")),
-                                   ask(d));
+        request(d, control_queue_show, json_integer_value(json_object_get(item, "item")), NULL);
         await_answers(d);
         require(d->body != NULL, "what is queued can be shown");
     }

@@ -6,11 +6,11 @@
 /* slow: 4 */
 /* words: src/prog/x400-admin/http/validate.c src/prog/x400-admin/proxy/proxy.c
  * src/api/spec/routes/queue.inc */
+#include "api/spec/spec.h"
 #include "clock/clock.h"
 #include "prog/x400-admin/accounts/secret.h"
 #include "prog/x400-admin/accounts/sessions.h"
 #include "prog/x400-admin/http/http.h"
-#include "prog/x400-admin/proxy/api_routes.h"
 #include "prog/x400-admin/upstream/upstream.h"
 
 #include <curl/curl.h>
@@ -73,18 +73,19 @@ static const char *check_request(char *text)
 {
     char *line = strsep(&text, "\n"), *method = strsep(&line, " "), *path = strsep(&line, " ");
     const char *as = check_headers(text);
-    const struct proxy_route *route;
+    const struct api_route *route;
     char expected[TEXT];
 
     require(line && strcmp(line, "HTTP/1.1\r") == 0, "the first line has three words");
     path[strcspn(path, "?")] = '\0';
     MHD_http_unescape(path);
-    route = proxy_route_find(method, path, &(bool){false});
+    route = api_route_find(method, path, &(struct route_match){.id = 0}, &(bool){false});
     require(route && as, "a request has a route and a person");
     for (size_t i = 0; i < PEOPLE; i++) {
         snprintf(expected, sizeof(expected), " name=%s; role=%s; contents=no;", roles[i], roles[i]);
         if (strstr(as, expected) == as) {
-            require(!route->endless && !(route->rights & ~api_role_rights(roles[i], false)),
+            require(route->answer != API_ANSWER_EVENTS &&
+                        !(route->rights & ~api_role_rights(roles[i], false)),
                     "the person has the right");
             return roles[i];
         }

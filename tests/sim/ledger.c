@@ -350,7 +350,7 @@ static void check_content(struct collecting *c, struct sim_letter *l, int64_t en
 {
     c->letter = l;
     control_mailbox_content(
-        c->node->control, c->mailbox, entry,
+        c->node->control, SIM_QUERY(c->mailbox, entry),
         sim_reply_new(&(struct admin_reply){.done = keep_body, .stream = compare, .ctx = c}));
     json_decref(take_body(c));
 }
@@ -429,7 +429,7 @@ static void take_entry(struct collecting *c, json_int_t id)
     json_t *entry;
     struct sim_letter *l;
 
-    control_mailbox_entry(c->node->control, c->mailbox, id,
+    control_mailbox_entry(c->node->control, SIM_QUERY(c->mailbox, id),
                           sim_reply_new(&(struct admin_reply){.done = keep_body, .ctx = c}));
     entry = take_body(c);
     l = letter_of(c, entry);
@@ -453,7 +453,7 @@ size_t sim_ledger_collect_from(struct sim_world *w, struct sim_node *node, int u
     json_t *all;
     size_t i;
 
-    control_mailbox_entries(node->control, dn, &(struct admin_range){.after = 0},
+    control_mailbox_entries(node->control, SIM_QUERY(dn, 0),
                             sim_reply_new(&(struct admin_reply){.done = keep_body, .ctx = &c}));
     all = take_body(&c);
     json_array_foreach(all, i, entry)

@@ -217,12 +217,13 @@ static void handle(struct sim_node *n, struct sim_memo *m, int64_t action)
     if (action == CONFIRM)
         control_entry_receipt(n->control, &query, reply_for(n, m, IPM_REQUEST_RN));
     else if (action == DELETE)
-        control_mailbox_delete(n->control, dn, f.row.id,
+        control_mailbox_delete(n->control, &query,
                                reply_for(n, m, f.row.read ? 0 : IPM_REQUEST_NRN));
+    else if (action == READ)
+        control_mark_read(n->control, &query,
+                          reply_for(n, m, clerk == ON_READING ? IPM_REQUEST_RN : 0));
     else
-        control_mailbox_mark(
-            n->control, dn, f.row.id, action == READ,
-            reply_for(n, m, action == READ && clerk == ON_READING ? IPM_REQUEST_RN : 0));
+        control_mark_unread(n->control, &query, reply_for(n, m, 0));
 }
 
 void sim_office_handle(struct sim_world *w, const struct sim_entry *e)

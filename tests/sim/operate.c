@@ -2,6 +2,7 @@
 #include "operate.h"
 
 #include "base/error.h"
+#include "management/queue/queue.h"
 #include "zone.h"
 
 #include <stdio.h>

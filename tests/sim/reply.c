@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reply.h"
 
-#include "api/server/forwarded.h"
+#include "api/server/server.h"
 #include "api/server/idempotency.h"
 #include "api/spec/rights.h"
 #include "base/error.h"

@@ -21,3 +21,7 @@ struct admin_reply {
 };
 
 struct admin_reply *sim_reply_new(const struct admin_reply *from);
+
+/* The query of a route like /v1/mailboxes{dn}/{id}, without parameters. */
+#define SIM_QUERY(name, number)                                                                    \
+    (&(struct admin_query){.object = &(struct conf_object){.dn = (name)}, .id = (number)})

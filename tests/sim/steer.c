@@ -2,6 +2,7 @@
 /* Operators who deal with items of queues. What may then be missing, or reported on, is noted for
  * each recipient of the item, and for nobody else. */
 #include "base/error.h"
+#include "management/queue/queue.h"
 #include "mta/work/work.h"
 #include "operate.h"
 

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "api/forwarding/channel.h"
 
-#include "api/forwarding/merge.h"
 #include "api/server/forwarded.h"
 #include "base/error.h"
 #include "base/hash.h"
 #include "base/json.h"
+#include "base/json_member.h"
 #include "management/common/cluster_view.h"
 #include "mta/core/node.h"
 #include "store/fetch.h"
@@ -316,7 +316,7 @@ static void begin_errand(struct post *p, int64_t id, json_t *request)
     if (!p->accepts(request))
         answer_order(e, NOT_IMPLEMENTED,
                      REFUSAL("unsupported", "a node does not know this request"));
-    else if (cluster_number(request, "until-ms") < common_time(p) &&
+    else if (member_int(request, "until-ms") < common_time(p) &&
              !json_object_get(request, "harmless"))
         answer_order(
             e, UNAVAILABLE,
@@ -333,7 +333,7 @@ static void serve(struct post *p, const struct store_request *order)
     json_t *request = e ? NULL : x4_json_parse(order->what);
 
     if (!e)
-        e = find_served(p, cluster_number(request, "rest-of"));
+        e = find_served(p, member_int(request, "rest-of"));
     if (e) {
         e->id = order->id;
         e->asked_at = now_of(p);

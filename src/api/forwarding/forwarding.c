@@ -5,9 +5,11 @@
 
 #include "api/forwarding/channel.h"
 #include "api/forwarding/rounds.h"
+#include "api/forwarding/rules.h"
 #include "api/server/forwarded.h"
 #include "base/error.h"
 #include "base/json.h"
+#include "base/json_member.h"
 #include "management/common/cluster_view.h"
 #include "management/queue/queue.h"
 #include "mta/core/node.h"
@@ -45,7 +47,7 @@ struct part {
 
 struct round {
     json_t *request;
-    const struct rule *rule;
+    const struct forwarding_rule *rule;
     struct mta_request *item; /* while it is fetched, to find its home */
     struct part *parts;       /* NULL: it has not begun */
     size_t count;
@@ -167,7 +169,7 @@ static const char *ask_all(struct inquiry *q)
     const struct cluster_snapshot *view = cluster_snapshot(q->cl->control);
     const char *trouble = ask(q, own_epoch(q->cl));
 
-    if (!view->queue_count && q->round.rule->audience != TO_ALL_AWAKE)
+    if (!view->queue_count && q->round.rule->audience != TO_AVAILABLE_NODES)
         return NO_STORE;
     for (size_t i = 0; i < view->node_count; i++) {
         const struct cluster_node *n = &view->nodes[i];
@@ -175,7 +177,7 @@ static const char *ask_all(struct inquiry *q)
         const char *why = other ? ask(q, n->epoch) : NULL;
 
         q->round.incomplete |= why != NULL;
-        if (why && q->round.rule->audience != TO_ALL_AWAKE)
+        if (why && q->round.rule->audience != TO_AVAILABLE_NODES)
             trouble = why;
     }
     return trouble;
@@ -190,8 +192,7 @@ static int64_t home_of(const struct mta_queue *queue)
 static const char *ask_item_home(struct inquiry *q)
 {
     const struct mta_queue *queue;
-    const bool exists =
-        control_find_queue_of(q->cl->control, cluster_number(q->request, "id"), &queue);
+    const bool exists = control_find_queue_of(q->cl->control, member_int(q->request, "id"), &queue);
     const int64_t home = exists ? home_of(queue) : own_epoch(q->cl);
 
     q->round.at_home = exists;
@@ -224,9 +225,9 @@ static const char *choose_nodes(struct inquiry *q)
     switch (q->round.rule->audience) {
     case TO_ITEM_HOME: return ask_item_home(q);
     case TO_CONNECTOR_HOME:
-        return ask_home(q, cluster_text(q->request, "dn"), cluster_text(body, "connector"));
-    case TO_RECORDER: return ask_home(q, cluster_text(params, "connector"), "(upkeep)");
-    case TO_NAMED_NODE: return ask_named(q, cluster_text(params, "node"));
+        return ask_home(q, member_text(q->request, "dn"), member_text(body, "connector"));
+    case TO_SERIES_HOME: return ask_home(q, member_text(params, "connector"), "(upkeep)");
+    case TO_NAMED_NODE: return ask_named(q, member_text(params, "node"));
     default: return ask_all(q);
     }
 }
@@ -247,7 +248,7 @@ static void send_round(struct inquiry *q)
         repeat(q, why);
         return;
     }
-    if (r->rule->harmless)
+    if (r->rule->is_repeatable)
         json_object_set_new(r->request, "harmless", json_true());
     for (size_t i = 0; i < r->count; i++)
         post_send(cl->post, &r->parts[i].letter, r->request);
@@ -266,13 +267,13 @@ static void item_fetched(void *ctx, int result, size_t count)
 static void begin_round(struct inquiry *q)
 {
     struct round *r = &q->round;
-    const int64_t item = cluster_number(q->request, "id");
+    const int64_t item = member_int(q->request, "id");
     const struct mta_items_wanted wanted = {
         .ids = &item, .count = 1, .done = item_fetched, .ctx = q};
 
-    r->request = q->first ? cluster_second_request(q->request, q->first)
-                          : cluster_first_request(q->request, q->job_id);
-    r->rule = r->request ? cluster_rule_of(r->request) : NULL;
+    r->request = q->first ? rounds_second_request(q->request, q->first)
+                          : rounds_first_request(q->request, q->job_id);
+    r->rule = r->request ? rule_of_request(r->request) : NULL;
     if (r->rule && r->rule->audience != TO_ITEM_HOME)
         send_round(q);
     else if (!r->rule || mta_request_items(q->cl->mta, &wanted, &r->item))
@@ -282,25 +283,25 @@ static void begin_round(struct inquiry *q)
 /* ---- what they have said --------------------------------------------------------------------- */
 
 /* Does this error of one node count although others have answered well? */
-static bool prevails(const struct rule *rule, unsigned status)
+static bool prevails(const struct forwarding_rule *rule, unsigned status)
 {
-    if (rule->audience == TO_ALL)
+    if (rule->audience == TO_ALL_NODES)
         return status != NOT_FOUND && status != CONFLICT;
-    return rule->audience != TO_ALL_AWAKE;
+    return rule->audience != TO_AVAILABLE_NODES;
 }
 
-static bool is_worse(const struct rule *rule, unsigned status, unsigned than)
+static bool is_worse(const struct forwarding_rule *rule, unsigned status, unsigned than)
 {
     return than && prevails(rule, status) != prevails(rule, than) ? prevails(rule, status)
                                                                   : status > than;
 }
 
-static void blame(json_t *error, const char *node, const struct rule *rule)
+static void blame(json_t *error, const char *node, const struct forwarding_rule *rule)
 {
     json_object_set_new(
         error, "message",
-        json_sprintf("node %s: %s%s", node, cluster_text(error, "message"),
-                     rule->harmless ? "" : "; other nodes have carried out their part"));
+        json_sprintf("node %s: %s%s", node, member_text(error, "message"),
+                     rule->is_repeatable ? "" : "; other nodes have carried out their part"));
 }
 
 /* On any thread. */
@@ -336,7 +337,7 @@ static void merge(void *ctx)
         r->status = worst;
         merged = json_incref(bad);
     } else {
-        r->incomplete |= r->rule->audience == TO_ALL_AWAKE && (bad || r->missing);
+        r->incomplete |= r->rule->audience == TO_AVAILABLE_NODES && (bad || r->missing);
         merged = r->rule->merge(good, r->request);
     }
     r->text = json_dumps(merged, JSON_COMPACT);
@@ -353,13 +354,13 @@ static void tell_missing(struct inquiry *q)
     if (part->letter.error)
         snprintf(why, sizeof(why), "node %s cannot be asked: %s%s", part->node,
                  x4_strerror(part->letter.error),
-                 q->round.rule->harmless || q->round.count == 1
+                 q->round.rule->is_repeatable || q->round.count == 1
                      ? ""
                      : "; other nodes may have carried out their part");
     else
         snprintf(why, sizeof(why), "node %s has not answered%s", part->node,
-                 q->round.rule->harmless ? "" : "; it may have carried out the order or not");
-    if (q->round.rule->harmless && !part->letter.error)
+                 q->round.rule->is_repeatable ? "" : "; it may have carried out the order or not");
+    if (q->round.rule->is_repeatable && !part->letter.error)
         repeat(q, why);
     else
         fail(q, X4_EBUSY, why);
@@ -372,7 +373,7 @@ static void begin_second_round(struct inquiry *q)
     q->first = x4_json_parse(slice_str(q->round.text));
     if (!q->first) {
         fail(q, X4_ENOMEM, "out of memory");
-    } else if (cluster_count_differs(q->request, q->first, &found)) {
+    } else if (rounds_count_differs(q->request, q->first, &found)) {
         admin_reply_error(q->reply, X4_ESTATE, "count: %lld items are selected; nothing was done",
                           found);
         end(q);
@@ -394,16 +395,16 @@ static void conclude(void *ctx)
     list_push_back(&q->cl->inquiries, &q->link);
     if (q->cl->stopped) {
         fail(q, X4_EBUSY, "the MTA is stopping");
-    } else if (r->missing && (r->rule->audience != TO_ALL_AWAKE || !r->status)) {
+    } else if (r->missing && (r->rule->audience != TO_AVAILABLE_NODES || !r->status)) {
         tell_missing(q);
     } else if (!r->text) {
         fail(q, X4_ENOMEM, "out of memory");
-    } else if ((partial && r->rule->harmless) || (r->at_home && r->status == NOT_FOUND)) {
+    } else if ((partial && r->rule->is_repeatable) || (r->at_home && r->status == NOT_FOUND)) {
         repeat(q, MOVING);
     } else if (partial) {
         fail(q, X4_EBUSY,
              "a queue has moved meanwhile, and may have been left out; repeat the order");
-    } else if (r->status < FIRST_ERROR && !q->first && cluster_takes_two(q->request)) {
+    } else if (r->status < FIRST_ERROR && !q->first && rounds_are_two(q->request)) {
         begin_second_round(q);
     } else {
         admin_reply_printed(q->reply, r->status, slice_str(r->text), r->incomplete);
@@ -415,7 +416,7 @@ static bool is_worth_waiting(const struct inquiry *q, int64_t epoch)
 {
     const struct cluster_node *node = cluster_living_node(q->cl->control, epoch);
 
-    if (q->round.rule->audience != TO_ALL_AWAKE)
+    if (q->round.rule->audience != TO_AVAILABLE_NODES)
         return (node || epoch == own_epoch(q->cl)) && age_of(q) < LONGEST_MS &&
                age_of(q) < q->online_age + SETTLE_MS;
     return epoch == own_epoch(q->cl) || (node && !cluster_node_is_silent(q->cl->control, node) &&
@@ -483,23 +484,22 @@ static void inquire(struct forwarding *cl, json_t *request, struct admin_reply *
 }
 
 /* A database that is locked, or waits for its standby, can still be read. */
-static bool is_hopeless(const struct forwarding *cl, const char *method, const char *route)
+static bool is_hopeless(const struct forwarding *cl, const struct forwarding_rule *rule)
 {
-    return cluster_needs_store(method, route) &&
-           ((strcmp(method, "GET") != 0 && control_commits_wait(cl->control)) ||
-            (is_cut_off(cl) && mta_is_stalled(cl->mta)));
+    return rule->needs_store && ((!rule->is_repeatable && control_commits_wait(cl->control)) ||
+                                 (is_cut_off(cl) && mta_is_stalled(cl->mta)));
 }
 
-static bool divert(void *ctx, const char *method, const char *route, struct admin_reply *reply)
+static bool divert(void *ctx, const struct api_route *route, struct admin_reply *reply)
 {
     struct forwarding *cl = ctx;
     json_t *request;
 
-    if (is_hopeless(cl, method, route)) {
+    if (is_hopeless(cl, rule_of_route(route))) {
         admin_reply_error(reply, X4_EBUSY, "%s", NO_STORE);
         return true;
     }
-    if (!cluster_rule(method, route))
+    if (rule_of_route(route)->audience == TO_THIS_NODE)
         return false;
     request = admin_describe(reply);
     if (request)
@@ -510,7 +510,7 @@ static bool divert(void *ctx, const char *method, const char *route, struct admi
 
 static bool has_rule(const json_t *request)
 {
-    return cluster_rule_of(request) != NULL;
+    return rule_of_request(request) != NULL;
 }
 
 struct forwarding *forwarding_new(struct mta *mta, struct control *control, struct admin *admin)

@@ -2,6 +2,7 @@
 #include "api/forwarding/merge.h"
 
 #include "base/error.h"
+#include "base/json_member.h"
 #include "base/words.h"
 #include "management/common/cluster_view.h"
 #include "management/queue/queue.h"
@@ -9,18 +10,6 @@
 #include <stdlib.h>
 
 #define ORDER(a, b) (((a) > (b)) - ((a) < (b)))
-
-const char *cluster_text(const json_t *object, const char *name)
-{
-    const char *text = json_string_value(json_object_get(object, name));
-
-    return text ? text : "";
-}
-
-json_int_t cluster_number(const json_t *object, const char *name)
-{
-    return json_integer_value(json_object_get(object, name));
-}
 
 json_t *merge_first(json_t *answers, const json_t *request)
 {
@@ -66,9 +55,9 @@ static json_t *merge_by(json_t *answers, const char *key, merge_fn *merge)
         for (size_t i = 0; i < json_array_size(value); i++) {
             json_t *element = json_array_get(value, i);
 
-            if (!json_object_get(groups, cluster_text(element, key)))
-                json_object_set_new(groups, cluster_text(element, key), json_object());
-            json_object_set(json_object_get(groups, cluster_text(element, key)), name, element);
+            if (!json_object_get(groups, member_text(element, key)))
+                json_object_set_new(groups, member_text(element, key), json_object());
+            json_object_set(json_object_get(groups, member_text(element, key)), name, element);
         }
     }
     json_object_foreach(groups, name, value) json_array_append_new(all, merge(value, NULL));
@@ -110,21 +99,21 @@ static int compare_cursors(const char *a, const char *b)
 
 static int by_cursor(const void *a, const void *b)
 {
-    return compare_cursors(cluster_text(*(json_t *const *)a, "cursor"),
-                           cluster_text(*(json_t *const *)b, "cursor"));
+    return compare_cursors(member_text(*(json_t *const *)a, "cursor"),
+                           member_text(*(json_t *const *)b, "cursor"));
 }
 
 /* A page ends where that of any node does, even a short one: its next rows may come first. */
 json_t *merge_pages(json_t *answers, const json_t *request)
 {
-    const char *given = cluster_text(json_object_get(request, "params"), "limit");
+    const char *given = member_text(json_object_get(request, "params"), "limit");
     const size_t limit = *given ? strtoul(given, NULL, 10) : ADMIN_PAGE_ROWS;
     json_t *rows = json_array(), *shown = json_array(), *page;
     const char *node, *end = "";
 
     json_object_foreach(answers, node, page)
     {
-        const char *next = cluster_text(page, "next");
+        const char *next = member_text(page, "next");
 
         append_from(rows, json_object_get(page, "items"), node);
         json_object_del(page, "items");
@@ -133,7 +122,7 @@ json_t *merge_pages(json_t *answers, const json_t *request)
     }
     rows = sorted(rows, by_cursor);
     for (size_t i = 0; i < json_array_size(rows); i++) {
-        const char *cursor = cluster_text(json_array_get(rows, i), "cursor");
+        const char *cursor = member_text(json_array_get(rows, i), "cursor");
 
         if (*end && compare_cursors(cursor, end) > 0)
             break;
@@ -154,10 +143,10 @@ json_t *merge_previews(json_t *answers, const json_t *request)
     const char *missing = control_order_refusal(NULL, X4_ENOTFOUND), *why;
     const json_int_t nodes = (json_int_t)json_object_size(answers);
     json_t *sum = merge_sums(answers, request), *skipped = json_object_get(sum, "skipped"), *count;
-    json_int_t judged = cluster_number(sum, "matched"), nowhere;
+    json_int_t judged = member_int(sum, "matched"), nowhere;
 
     json_object_foreach(skipped, why, count) judged += json_integer_value(count);
-    nowhere = cluster_number(skipped, missing) - judged / nodes * (nodes - 1);
+    nowhere = member_int(skipped, missing) - judged / nodes * (nodes - 1);
     if (nowhere > 0)
         json_object_set_new(skipped, missing, json_integer(nowhere));
     else
@@ -168,7 +157,7 @@ json_t *merge_previews(json_t *answers, const json_t *request)
 static int progress_of(const json_t *job)
 {
     return words_index("selected|holding|waiting|running|undoing|stopped|done",
-                       cluster_text(job, "state"));
+                       member_text(job, "state"));
 }
 
 /* It is as far as its slowest part. Each part knows the size of the whole. */
@@ -186,7 +175,7 @@ json_t *merge_job(json_t *answers, const json_t *request)
     json_object_set(job, "state", json_object_get(slowest, "state"));
     json_object_set(job, "due-ms", json_object_get(slowest, "due-ms"));
     json_object_del(job, "whole");
-    lost = cluster_number(slowest, "whole") - cluster_number(job, "of");
+    lost = member_int(slowest, "whole") - member_int(job, "of");
     if (lost > 0) {
         json_object_set(job, "of", json_object_get(slowest, "whole"));
         json_object_set_new(json_object_get(job, "refused"),
@@ -213,12 +202,12 @@ json_t *merge_connector(json_t *answers, const json_t *request)
 
     json_object_foreach(answers, node, row)
     {
-        if (!home || strcmp(cluster_text(row, "home"), node) == 0)
+        if (!home || strcmp(member_text(row, "home"), node) == 0)
             home = row;
     }
     for (size_t i = 0; i < sizeof(added) / sizeof(*added); i++)
         json_object_set(home, added[i], json_object_get(sum, added[i]));
-    if (cluster_number(home, "associations") && strcmp(cluster_text(home, "state"), "idle") == 0)
+    if (member_int(home, "associations") && strcmp(member_text(home, "state"), "idle") == 0)
         json_object_set_new(home, "state", json_string("connected"));
     json_decref(sum);
     return json_incref(home);
@@ -236,9 +225,9 @@ json_t *merge_connectors(json_t *answers, const json_t *request)
 static int rank_of(const json_t *matter)
 {
     const int level =
-        words_index("stopped|late|refused|look|soon|solved", cluster_text(matter, "level"));
+        words_index("stopped|late|refused|look|soon|solved", member_text(matter, "level"));
 
-    if (strcmp(cluster_text(matter, "id"), "more") == 0)
+    if (strcmp(member_text(matter, "id"), "more") == 0)
         return INT_MAX;
     return 4 * level + 2 * !!json_object_get(matter, "event") + !json_object_get(matter, "urgent");
 }
@@ -249,8 +238,8 @@ static int worst_first(const void *x, const void *y)
     int order = ORDER(rank_of(a), rank_of(b));
 
     if (!order)
-        order = ORDER(cluster_number(a, "since-ms"), cluster_number(b, "since-ms"));
-    return order ? order : strcmp(cluster_text(a, "id"), cluster_text(b, "id"));
+        order = ORDER(member_int(a, "since-ms"), member_int(b, "since-ms"));
+    return order ? order : strcmp(member_text(a, "id"), member_text(b, "id"));
 }
 
 static json_t *merge_matter(json_t *answers, const json_t *request)
@@ -259,15 +248,15 @@ static json_t *merge_matter(json_t *answers, const json_t *request)
     json_int_t count = 0;
     const char *node;
 
-    if (strcmp(cluster_text(matter, "id"), "more") != 0)
+    if (strcmp(member_text(matter, "id"), "more") != 0)
         return matter;
-    json_object_foreach(answers, node, other) count += cluster_number(other, "count");
+    json_object_foreach(answers, node, other) count += member_int(other, "count");
     json_object_set_new(matter, "count", json_integer(count));
     json_object_set_new(matter, "text", json_sprintf("and %lld more", count));
     return matter;
 }
 
-json_t *merge_matters(json_t *answers, const json_t *request)
+json_t *merge_attention(json_t *answers, const json_t *request)
 {
     (void)request;
     return sorted(merge_by(answers, "id", merge_matter), worst_first);

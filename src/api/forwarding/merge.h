@@ -11,8 +11,4 @@ merge_fn merge_first; /* they say the same */
 merge_fn merge_sums;
 merge_fn merge_lists; /* each element gets its node */
 merge_fn merge_pages; /* of the queue */
-merge_fn merge_previews, merge_job, merge_jobs, merge_connector, merge_connectors, merge_matters;
-
-/* "" and 0 if there is no such member. */
-const char *cluster_text(const json_t *object, const char *name);
-json_int_t cluster_number(const json_t *object, const char *name);
+merge_fn merge_previews, merge_job, merge_jobs, merge_connector, merge_connectors, merge_attention;

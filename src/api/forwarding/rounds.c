@@ -1,103 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Derives the requests of the two rounds in which a command about many items is sent to the nodes.
+ * rounds.h says what each round is for. */
 #include "api/forwarding/rounds.h"
 
+#include "api/forwarding/rules.h"
 #include "api/server/forwarded.h"
+#include "base/json_member.h"
 #include "management/common/common.h"
 
-#define ORDERS "/v1/queue/orders"
-#define JOB    "/v1/jobs/{id}"
-
-static const struct rule rules[] = {
-    {"GET", "/v1/queue", TO_ALL_QUEUES, merge_pages, true},
-    {"GET", "/v1/queue/{id}", TO_ITEM_HOME, merge_first, true},
-    {"POST", "/v1/queue/{id}/hold", TO_ITEM_HOME, merge_first, false},
-    {"POST", "/v1/queue/{id}/release", TO_ITEM_HOME, merge_first, false},
-    {"POST", "/v1/queue/{id}/return", TO_ITEM_HOME, merge_first, false},
-    {"DELETE", "/v1/queue/{id}", TO_ITEM_HOME, merge_first, false},
-    {"POST", "/v1/queue/hold", TO_ALL_QUEUES, merge_sums, false},
-    {"POST", "/v1/queue/release", TO_ALL_QUEUES, merge_sums, false},
-    {"POST", "/v1/queue/return", TO_ALL_QUEUES, merge_sums, false},
-    {"DELETE", "/v1/queue", TO_ALL_QUEUES, merge_sums, false},
-    {"POST", ORDERS, TO_ALL, merge_job, false},
-    {"GET", "/v1/jobs", TO_ALL_AWAKE, merge_jobs, true},
-    {"GET", JOB, TO_ALL, merge_job, true},
-    {"DELETE", JOB, TO_ALL, merge_job, false},
-    {"GET", "/v1/connectors", TO_ALL_AWAKE, merge_connectors, true},
-    {"GET", "/v1/connectors{dn}", TO_ALL_AWAKE, merge_connector, true},
-    {"GET", "/v1/connectors{dn}/names", TO_CONNECTOR_HOME, merge_first, true},
-    {"POST", "/v1/connectors{dn}/open", TO_CONNECTOR_HOME, merge_first, false},
-    {"POST", "/v1/connectors{dn}/collect", TO_CONNECTOR_HOME, merge_first, false},
-    {"POST", "/v1/connectors{dn}/pause", TO_CONNECTOR_HOME, merge_first, false},
-    {"POST", "/v1/connectors{dn}/resume", TO_CONNECTOR_HOME, merge_first, false},
-    {"POST", "/v1/connectors{dn}/close", TO_ALL, merge_first, false},
-    {"POST", "/v1/ping", TO_CONNECTOR_HOME, merge_first, false}, /* it has the calling address */
-    {"GET", "/v1/pings", TO_ALL_AWAKE, merge_lists, true},
-    {"GET", "/v1/associations", TO_ALL_AWAKE, merge_lists, true},
-    {"GET", "/v1/attention", TO_ALL_AWAKE, merge_matters, true},
-    {"POST", "/v1/attention", TO_ALL, merge_first, false},
-    {"GET", "/v1/series", TO_RECORDER, merge_first, true},
-    {"GET", "/v1/node", TO_NAMED_NODE, merge_first, true},
-    {"POST", "/v1/node/drain", TO_NAMED_NODE, merge_first, false},
-    {"POST", "/v1/node/resume", TO_NAMED_NODE, merge_first, false},
-};
-static const struct rule preview = {"POST", ORDERS, TO_ALL_QUEUES, merge_previews, true};
-
-const struct rule *cluster_rule(const char *method, const char *route)
+bool rounds_are_two(const json_t *request)
 {
-    for (size_t i = 0; i < sizeof(rules) / sizeof(*rules); i++) {
-        if (strcmp(rules[i].route, route) == 0 && strcmp(rules[i].method, method) == 0)
-            return &rules[i];
-    }
-    return NULL;
+    const struct forwarding_rule *rule = rule_of_request(request);
+
+    return !rule->is_repeatable && (rule->merge == merge_job || rule->audience == TO_ALL_QUEUES);
 }
 
-static bool begins_with_any(const char *route, const char *const *beginnings)
-{
-    while (*beginnings && strncmp(route, *beginnings, strlen(*beginnings)) != 0)
-        beginnings++;
-    return *beginnings != NULL;
-}
-
-bool cluster_needs_store(const char *method, const char *route)
-{
-    static const char *const reading[] = {
-        "/v1/archive", "/v1/events/groups", "/v1/events/search", "/v1/events/{id}", "/v1/mailboxes",
-        "/v1/queue",   "/v1/remains",       "/v1/revisions",     "/v1/series",      "/v1/track",
-        NULL};
-    static const char *const not_writing[] = {"/v1/audit", "/v1/node/",   "/v1/observations",
-                                              "/v1/ping",  "/v1/resolve", NULL};
-
-    if (strcmp(method, "GET") != 0)
-        return !begins_with_any(route, not_writing);
-    return strcmp(route, "/v1/events") == 0 ||
-           (begins_with_any(route, reading) && !strstr(route, "/fields"));
-}
-
-static bool is_for(const json_t *request, const char *route)
-{
-    return strcmp(cluster_text(request, "route"), route) == 0;
-}
-
-const struct rule *cluster_rule_of(const json_t *request)
-{
-    if (is_for(request, ORDERS) && admin_described_flag(request, "dry-run"))
-        return &preview;
-    return cluster_rule(cluster_text(request, "method"), cluster_text(request, "route"));
-}
-
-/* ---- two rounds ------------------------------------------------------------------------------ */
-/* No node begins its part of a job before the whole is selected and counted. Other orders about
- * many items wait, by a listing, until no queue is between two homes. A job that was stopped is
- * read again, with the parts that had ended before. */
-
-bool cluster_takes_two(const json_t *request)
-{
-    const struct rule *rule = cluster_rule_of(request);
-
-    return !rule->harmless && (rule->merge == merge_job || rule->audience == TO_ALL_QUEUES);
-}
-
-/* Takes the reference of changes. */
+/* Returns the request with some members replaced. Takes the reference of changes. */
 static json_t *changed(json_t *request, json_t *changes)
 {
     if (json_object_update_missing(changes, request) == 0)
@@ -108,51 +26,57 @@ static json_t *changed(json_t *request, json_t *changes)
 
 static json_t *reading_job(json_t *request, json_int_t id)
 {
-    return changed(request, json_pack("{s:s, s:s, s:I}", "method", "GET", "route", JOB, "id", id));
+    return changed(request, json_pack("{s:s, s:s, s:I}", "method", "GET", "route",
+                                      API_ROUTE(job)->path, "id", id));
 }
 
-json_t *cluster_first_request(json_t *request, json_int_t new_id)
+json_t *rounds_first_request(json_t *request, json_int_t new_id)
 {
+    const struct api_route *route = admin_described_route(request);
     const json_t *selection = json_object_get(json_object_get(request, "body"), "selection");
 
-    if (is_for(request, ORDERS) && selection && cluster_takes_two(request))
+    if (route == API_ROUTE(orders) && selection && rounds_are_two(request))
         return reading_job(request, control_read_id(selection));
-    if (is_for(request, ORDERS))
+    if (route == API_ROUTE(orders))
         return changed(request, json_pack("{s:I, s:{s:n}}", "id", new_id, "params", "dry-run"));
-    if (cluster_takes_two(request) && !is_for(request, JOB))
+    if (rounds_are_two(request) && route != API_ROUTE(stop_job))
         return changed(request, json_pack("{s:s, s:s, s:{s:s, s:s}}", "method", "GET", "route",
-                                          "/v1/queue", "params", "limit", "1", "state", "sending"));
+                                          API_ROUTE(queue)->path, "params", "limit", "1", "state",
+                                          "sending"));
     return json_copy(request);
 }
 
-static json_int_t count_of(const json_t *first)
+/* The first answer is a job if the client has named a selection, and else a preview. */
+static json_int_t count_of(const json_t *first_answer)
 {
-    return cluster_number(first, json_object_get(first, "job") ? "of" : "matched");
+    return member_int(first_answer, json_object_get(first_answer, "job") ? "of" : "matched");
 }
 
-bool cluster_count_differs(const json_t *request, const json_t *first, json_int_t *found)
+bool rounds_count_differs(const json_t *request, const json_t *first_answer, json_int_t *found)
 {
     const json_t *count = json_object_get(json_object_get(request, "body"), "count");
 
-    *found = count_of(first);
+    *found = count_of(first_answer);
     return json_is_integer(count) && json_integer_value(count) != *found;
 }
 
-json_t *cluster_second_request(json_t *request, const json_t *first)
+json_t *rounds_second_request(json_t *request, const json_t *first_answer)
 {
     static const char *const selecting[] = {"ids", "filter", "connector", "state"};
-    json_t *selection = json_object_get(first, "selection"), *order;
+    const struct api_route *route = admin_described_route(request);
+    json_t *selection = json_object_get(first_answer, "selection"), *body;
 
-    if (is_for(request, JOB))
-        return reading_job(request, cluster_number(request, "id"));
-    if (!is_for(request, ORDERS))
+    if (route == API_ROUTE(stop_job))
+        return reading_job(request, member_int(request, "id"));
+    if (route != API_ROUTE(orders))
         return json_copy(request);
-    order = json_copy(json_object_get(request, "body"));
-    if (!json_object_get(order, "count")) /* by it each part knows when another is lost */
-        json_object_set_new(order, "count", json_integer(count_of(first)));
+    body = json_copy(json_object_get(request, "body"));
+    /* Each node remembers the total, so that the part of a node that dies can be reported lost. */
+    if (!json_object_get(body, "count"))
+        json_object_set_new(body, "count", json_integer(count_of(first_answer)));
     for (size_t i = 0; selection && i < sizeof(selecting) / sizeof(*selecting); i++)
-        json_object_del(order, selecting[i]);
+        json_object_del(body, selecting[i]);
     if (selection)
-        json_object_set(order, "selection", selection);
-    return changed(request, json_pack("{s:o}", "body", order));
+        json_object_set(body, "selection", selection);
+    return changed(request, json_pack("{s:o}", "body", body));
 }

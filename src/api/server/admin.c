@@ -230,7 +230,7 @@ static void run_waiting(struct admin *admin)
         struct request *request = LIST_ITEM(admin->waiting.next, struct request, link);
 
         list_remove(&request->link);
-        request->route->handler(request);
+        request->handler(request);
     }
 }
 

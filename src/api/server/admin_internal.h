@@ -6,8 +6,6 @@
 
 #include "api/server/admin.h"
 #include "api/server/forwarded.h"
-#include "api/spec/path.h"
-#include "api/spec/rights.h"
 #include "base/list.h"
 #include "clock/clock.h"
 #include "io/background.h"
@@ -34,33 +32,8 @@ enum {
 struct request;
 typedef void admin_handler(struct request *request);
 
-/* A parameter of a query. */
-struct route_param {
-    const char *name;
-    const char *type; /* of OpenAPI: "string", "integer", "boolean" */
-    const char *doc;
-    int64_t min, max; /* of an integer of a CALL; max 0: none */
-};
-enum { ROUTE_PARAMS = 16 };
-
-enum route_body { BODY_NONE, BODY_JSON, BODY_DOCUMENT, BODY_SUBMISSION };
-enum route_answer { ANSWER_JSON, ANSWER_OCTETS, ANSWER_EVENTS, ANSWER_TEXT };
-
-struct route {
-    const char *method;
-    const char *path; /* {dn}: steps with '='; {id}: digits */
-    unsigned rights;  /* enum api_right: all of them are needed */
-    enum route_body body;
-    enum route_answer answer;
-    admin_handler *handler;
-    const char *doc;
-    struct route_param params[ROUTE_PARAMS];
-};
-const struct route *admin_routes(size_t *count);
-
-/* NULL: no such path, or (*other_method) not with this method. */
-const struct route *admin_route_find(const char *method, const char *path,
-                                     struct route_match *match, bool *other_method);
+/* The function that answers a route. */
+admin_handler *admin_handler_of(const struct api_route *route);
 /* {schemas, routes} as JSON, which tools/api-schemas makes of api/spec/types. */
 extern const char admin_schemas[];
 
@@ -85,7 +58,8 @@ struct upload {
 
 struct request {
     struct admin_reply reply; /* first: admin_reply and request are cast into each other */
-    const struct route *route;
+    const struct api_route *route;
+    admin_handler *handler; /* called again if the request had to wait for another change */
     struct route_match match;
     json_t *described; /* what one without a connection is made from */
     struct buf body;
@@ -149,6 +123,8 @@ bool request_int(struct request *request, const char *name, int64_t *value, int6
                  int64_t max);
 /* The body as JSON (a new reference), NULL after an error reply. */
 json_t *request_json(struct request *request);
+/* The same, but anything else than an object is refused. */
+json_t *request_json_object(struct request *request);
 void request_refuse_json(struct request *request, const json_error_t *error);
 bool request_is_json(const struct request *request);
 void admin_request_free(struct request *request);
@@ -212,6 +188,8 @@ void admin_change_ended(struct request *request);
 
 /* The snapshot in force. */
 struct directory *request_directory(const struct request *request);
+/* The object that the path names, of the class that the route wants. NULL after 404. */
+const struct conf_object *request_find_object(struct request *request);
 /* If-Match and If-None-Match, about the object of the path or else the directory. False after 412.
  */
 bool request_conditions_hold(struct request *request);
@@ -220,7 +198,6 @@ bool request_conditions_hold(struct request *request);
 
 /* Octets of a submission; takes what it can and says how much is left in *size. */
 void admin_upload_data(struct request *request, const char *data, size_t *size);
-void admin_upload_end(struct request *request);
 void admin_upload_abandon(struct request *request);
 
 /* ---- idempotency.c --------------------------------------------------------------------------- */
@@ -236,18 +213,9 @@ void admin_follow_run(struct admin *admin, bool now);
 
 /* ---- handlers -------------------------------------------------------------------------------- */
 
-void admin_call(struct request *request, admin_call_fn *answer);
-admin_handler admin_get_status, admin_get_openapi, admin_get_schema, admin_get_metrics;
-admin_handler admin_get_objects, admin_get_object, admin_put_object, admin_patch_object,
-    admin_delete_object, admin_apply, admin_export, admin_get_directory, admin_revert;
-admin_handler admin_get_connectors, admin_get_connector, admin_open_connector,
-    admin_close_connector, admin_enable_connector, admin_disable_connector;
-admin_handler admin_get_associations, admin_get_queue, admin_get_queue_item, admin_hold_item,
-    admin_release_item, admin_return_item, admin_delete_item;
-admin_handler admin_get_route, admin_post_probe, admin_post_ping, admin_get_track;
-admin_handler admin_get_mailboxes, admin_get_entries, admin_get_entry, admin_get_content,
-    admin_get_backup, admin_delete_entry, admin_mark_read, admin_mark_unread;
-admin_handler admin_get_events, admin_follow_events;
+#define ROUTE(method, path, right, body, answer, handler, ...) admin_handler handler;
+#define CALL(...)
+#include "api/spec/routes.inc"
 
 /* False after the reply that the password must be given again. */
 bool admin_confirm_request(struct request *request);

@@ -6,11 +6,10 @@
  * changes nothing: finish it all the same. Before admin_free() every reply must be finished.
  *
  * DNs that come in have been found in the directory; texts are UTF-8 without control characters.
- * The backend answers with JSON as described at each call; names of fields are lower case, words
- * joined by '-', times are milliseconds since 1970 UTC in fields that end in "-ms". */
+ * The backend answers with JSON as api/spec/types describes it; names of fields are lower case,
+ * words joined by '-', times are milliseconds since 1970 UTC in fields that end in "-ms". */
 #pragma once
 
-#include "api/spec/columns.h"
 #include "base/buf.h"
 #include "base/slice.h"
 #include "conf/directory.h"
@@ -79,62 +78,7 @@ void admin_metric(struct admin_metrics *out, enum admin_metric_type type, const 
 void admin_metric_value(struct admin_metrics *out, const char *label, const char *label_value,
                         double value);
 
-enum admin_connector_action {
-    ADMIN_CONNECTOR_OPEN,  /* open an association now, whatever the retry timers say */
-    ADMIN_CONNECTOR_CLOSE, /* close all associations in order */
-};
-enum admin_queue_action {
-    ADMIN_QUEUE_HOLD,
-    ADMIN_QUEUE_RELEASE,
-    ADMIN_QUEUE_DELETE, /* without report */
-    ADMIN_QUEUE_RETURN, /* non-delivery report with reason and diagnostic */
-    ADMIN_QUEUE_REROUTE,
-    ADMIN_QUEUE_PRIORITY,
-};
-
 enum { ADMIN_PAGE_ROWS = 100 }; /* unless a request has a limit */
-
-struct admin_queue_filter {
-    const char *value[QUEUE_FILTER_COUNT]; /* of each of QUEUE_FILTERS; NULL: all */
-    unsigned limit;                        /* at most so many, 1..10000 */
-    int64_t after;                         /* item ids above this one */
-    const char *sort, *cursor;             /* may be NULL */
-};
-
-/* Which messages tracking is to tell of. */
-struct admin_track_filter {
-    const char *originator, *recipient; /* an O/R address, or a part of one; NULL: all */
-    int64_t since_ms, until_ms;
-    int64_t before; /* go on with the records before this one; 0: the newest */
-    unsigned limit; /* at most so many messages, 1..1000 */
-};
-
-struct admin_route_query {
-    const char *address;
-    const char *source;     /* DN of the connector that the message comes from, or NULL */
-    int64_t size;           /* octets of its content */
-    const char *originator; /* or NULL */
-};
-
-/* Part of a list, in the order of the numbers in it. */
-struct admin_range {
-    int64_t after;  /* numbers above this one */
-    unsigned limit; /* at most so many; 0: all */
-    bool last;      /* the newest one only */
-};
-
-struct admin_queue_order {
-    int64_t item;
-    enum admin_queue_action action;
-    int reason;     /* RETURN: X.411 non-delivery-reason-code */
-    int diagnostic; /* RETURN: non-delivery-diagnostic-code, -1 = none */
-    bool now;       /* RELEASE: also before a deferred delivery time */
-    const char *to; /* REROUTE: DN of a connector; NULL: by the address spaces */
-    bool in_doubt;  /* REROUTE: also if the peer may have it already */
-    int rank;       /* PRIORITY: 0 urgent, 1 normal, 2 non-urgent */
-    /* item 0: all that fit at the time of the order; limit and after are not looked at */
-    struct admin_queue_filter filter;
-};
 
 /* Reads the difference of a revision in parts. Begin with revision set and the rest zero. */
 struct admin_difference {
@@ -154,12 +98,6 @@ struct admin_change {
     json_t *not_reverted; /* of a revert, for the answer */
     void *prepared;       /* by the backend, or NULL */
     void (*drop)(void *prepared);
-};
-
-struct admin_event_filter {
-    int64_t after;
-    unsigned limit;
-    int least; /* enum event_severity */
 };
 
 struct admin_event {
@@ -206,11 +144,6 @@ struct admin_backend {
 #define CALL(method, path, right, body, answer, name, ...) admin_call_fn *(name);
 #include "api/spec/routes.inc"
 
-    /* {mta-name, version, node, started-ms, uptime-s, store: {...}, associations, queued, held,
-     * deferred, delivered, calls: {unbound, blocked-sources, refused: {LIMIT: n}, ...}, listeners:
-     * [...], problems: [{kind, object, text}], ...}; problems is empty when all is well. */
-    void (*status)(void *ctx, struct admin_reply *reply);
-
     /* The snapshot in force; borrowed, valid until the loop goes on. */
     struct directory *(*directory)(void *ctx);
     /* Does what takes long in a change, and needs nothing but the directories and what follows from
@@ -226,26 +159,6 @@ struct admin_backend {
      * Until then the difference is the backend's. May be NULL. */
     void (*difference)(void *ctx, struct admin_difference *difference, admin_difference_fn *done,
                        void *done_ctx);
-
-    /* A list of objects with CONNECTOR_COLUMNS (api/spec/columns.h); dn NULL: all, else one object.
-     */
-    void (*connectors)(void *ctx, const char *dn, struct admin_reply *reply);
-    void (*connector_do)(void *ctx, const char *dn, enum admin_connector_action action,
-                         struct admin_reply *reply);
-    /* [{association, connector, direction, peer, local, mode, dialogue, state, turn, checkpoint,
-     * window, opened-ms, idle-ms, sent, received, transfer: {mts-id, octets, of}}] */
-    void (*associations)(void *ctx, struct admin_reply *reply);
-
-    /* A QueuePage (api/spec/types), with the QUEUE_COLUMNS of api/spec/columns.h. */
-    void (*queue)(void *ctx, const struct admin_queue_filter *filter, struct admin_reply *reply);
-    /* One item with envelope: recipients, trace, extensions. */
-    void (*queue_show)(void *ctx, int64_t item, struct admin_reply *reply);
-    /* {item}, or with a filter {done: n, refused: n} */
-    void (*queue_do)(void *ctx, const struct admin_queue_order *order, struct admin_reply *reply);
-
-    /* {address, normal-form, candidates: [{connector|mailbox, space, cost, matched, usable,
-     * why}], chosen} */
-    void (*route)(void *ctx, const struct admin_route_query *query, struct admin_reply *reply);
 
     /* Submission. envelope: {originator, recipients: [{address, report: "none"|"non-delivery"|
      * "delivery", ...}], priority: "urgent"|"normal"|"non-urgent", content-type: "p2"|"p22"|
@@ -263,33 +176,6 @@ struct admin_backend {
     /* envelope as above, with content-length; {mts-id} */
     void (*probe)(void *ctx, const json_t *envelope, struct admin_reply *reply);
 
-    /* [{mailbox, name, entries, unread}] */
-    void (*mailboxes)(void *ctx, struct admin_reply *reply);
-    /* [{entry, kind, mts-id, originator, delivered-ms, read, content-length, content-type}] */
-    void (*mailbox_entries)(void *ctx, const char *dn, const struct admin_range *range,
-                            struct admin_reply *reply);
-    /* One entry with its delivery envelope or report as JSON. */
-    void (*mailbox_entry)(void *ctx, const char *dn, int64_t entry, struct admin_reply *reply);
-    /* Its content, streamed. */
-    void (*mailbox_content)(void *ctx, const char *dn, int64_t entry, struct admin_reply *reply);
-    /* All of the store as a tar archive, streamed, while the MTA works on. X4_EBUSY: one at a time.
-     */
-    void (*backup)(void *ctx, struct admin_reply *reply);
-    void (*mailbox_delete)(void *ctx, const char *dn, int64_t entry, struct admin_reply *reply);
-    void (*mailbox_mark)(void *ctx, const char *dn, int64_t entry, bool read,
-                         struct admin_reply *reply);
-
-    /* [{time-ms, action, detail: {...}, mts-id}], oldest first. mts_id in any usual spelling, also
-     * only its local part; then there may be several messages. */
-    void (*track)(void *ctx, const char *mts_id, struct admin_reply *reply);
-    /* {messages: [{mts-id, time-ms, kind, originator, source, from (the same), user,
-     * content-length, recipients: [{address, outcome, time-ms, detail}]}], next: number to go on
-     * before, null at the end}, newest first */
-    void (*track_search)(void *ctx, const struct admin_track_filter *filter,
-                         struct admin_reply *reply);
-    /* A list of the stored events of at least that severity with seq > after, oldest first, at most
-     * limit; after 0: the newest limit. */
-    void (*events)(void *ctx, const struct admin_event_filter *filter, struct admin_reply *reply);
     /* For a follower: passes the next few events with seq > after to each(), with after -1 the
      * newest one, and then calls done(). Both happen on the loop, within the call or later. */
     void (*next_events)(void *ctx, int64_t after, const struct admin_event_reader *reader);

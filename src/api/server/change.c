@@ -306,12 +306,10 @@ static int delete_one(const struct directory *from, const char *dn, const json_t
 
 static void change_by_body(struct request *request, change_fn *fn)
 {
-    json_t *json = request_json(request);
+    json_t *json = request_json_object(request);
 
-    if (json && json_is_object(json))
+    if (json)
         start_change(request, fn, json);
-    else if (json)
-        admin_reply_error(&request->reply, X4_EINVAL, "the body must be a JSON object");
     json_decref(json);
 }
 
@@ -332,17 +330,10 @@ void admin_delete_object(struct request *request)
 
 static void set_enabled(struct request *request, bool enabled)
 {
-    const struct conf_object *object =
-        directory_find(request_directory(request), request->match.dn);
-    json_t *changes;
+    json_t *changes = json_pack("{s:b}", "enabled", enabled);
 
-    if (!object || object->class_->id != CONF_CONNECTOR) {
-        admin_reply_error(&request->reply, X4_ENOTFOUND, "there is no connector %s",
-                          request->match.dn);
-        return;
-    }
-    changes = json_pack("{s:b}", "enabled", enabled);
-    start_change(request, directory_patch, changes);
+    if (request_find_object(request))
+        start_change(request, directory_patch, changes);
     json_decref(changes);
 }
 

@@ -1,10 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a browser that was left alone must not be able to do: its person gives the password again.
- * x400-admin checks the password, but only x400d sees what a site file or a revert comes to. */
+/* Refuses dangerous requests from the web console until the person has given the password again, so
+ * that a browser which was left unattended cannot make them. x400-admin checks the password and
+ * tells us the result. The refusal is made here because only x400d sees what a site file or a
+ * revert would change.
+ *
+ * A route asks for this with CONFIRM() in its row. Two things need it on every route: the parameter
+ * "secrets", and a change of an account. */
 #include "api/server/admin_internal.h"
 #include "api/spec/body.h"
 
-enum { DELETE_FREELY = 100 };
+enum { DELETE_FREELY = 100 }; /* items */
 
 static bool has_text(const json_t *object, const char *name, const char *text)
 {
@@ -12,19 +17,14 @@ static bool has_text(const json_t *object, const char *name, const char *text)
                            slice_str(text));
 }
 
-static bool is_route(const struct request *request, const char *method, const char *path)
-{
-    return strcmp(request->route->method, method) == 0 && strcmp(request->route->path, path) == 0;
-}
-
-/* An order is carried out only if the action and count that it states are true. */
+/* The body can be trusted, because a job does not begin unless its action and count are true. */
 static bool deletes_many(const struct request *request)
 {
-    json_t *order = api_body_parse(buf_view(&request->body), NULL);
-    const json_int_t count = json_integer_value(json_object_get(order, "count"));
-    const bool deletes = has_text(order, "action", "delete");
+    json_t *body = api_body_parse(buf_view(&request->body), NULL);
+    const json_int_t count = json_integer_value(json_object_get(body, "count"));
+    const bool deletes = has_text(body, "action", "delete");
 
-    json_decref(order);
+    json_decref(body);
     return deletes && (count < 1 || count > DELETE_FREELY);
 }
 
@@ -36,18 +36,20 @@ static bool ask_again(struct request *request, const char *message)
 
 bool admin_confirm_request(struct request *request)
 {
-    if (!request->reply.unconfirmed)
+    static const char *const messages[] = {
+        [API_CONFIRM_PASSWORDS] = "give your password again to export passwords",
+        [API_CONFIRM_DELETING] = "give your password again to delete so many items",
+        [API_CONFIRM_DELETING_MANY] = "give your password again to delete so many items",
+        [API_CONFIRM_PRUNING] = "give your password again to cut the archive back",
+    };
+    const enum api_confirm reason =
+        request_flag(request, "secrets") ? API_CONFIRM_PASSWORDS : request->route->confirm;
+
+    if (!request->reply.unconfirmed || reason == API_CONFIRM_NOTHING ||
+        (reason != API_CONFIRM_PASSWORDS && request_flag(request, "dry-run")) ||
+        (reason == API_CONFIRM_DELETING_MANY && !deletes_many(request)))
         return true;
-    if (request_flag(request, "secrets") || is_route(request, "GET", "/v1/backup"))
-        return ask_again(request, "give your password again to export passwords");
-    if (is_route(request, "DELETE", "/v1/queue") ||
-        is_route(request, "DELETE", "/v1/remains/{id}") ||
-        (is_route(request, "POST", "/v1/queue/orders") && !request_flag(request, "dry-run") &&
-         deletes_many(request)))
-        return ask_again(request, "give your password again to delete so many items");
-    if (is_route(request, "POST", "/v1/archive/prune") && !request_flag(request, "dry-run"))
-        return ask_again(request, "give your password again to cut the archive back");
-    return true;
+    return ask_again(request, messages[reason]);
 }
 
 bool admin_confirm_change(struct request *request, const struct admin_change *change)
@@ -55,7 +57,7 @@ bool admin_confirm_change(struct request *request, const struct admin_change *ch
     if (!request->reply.unconfirmed || change->dry_run)
         return true;
     for (size_t i = 0; i < json_array_size(change->diff); i++) {
-        if (has_text(json_array_get(change->diff, i), "class", "account"))
+        if (has_text(json_array_get(change->diff, i), "class", conf_class(CONF_ACCOUNT)->name))
             return ask_again(request, "give your password again to change accounts");
     }
     return true;

@@ -15,6 +15,18 @@ struct directory *request_directory(const struct request *request)
     return params->backend->directory(params->backend_ctx);
 }
 
+const struct conf_object *request_find_object(struct request *request)
+{
+    const char *class_name = request->route->class_name, *dn = request->match.dn;
+    const struct conf_object *object = directory_find(request_directory(request), dn);
+
+    if (object && (!class_name || strcmp(object->class_->name, class_name) == 0))
+        return object;
+    admin_reply_error(&request->reply, X4_ENOTFOUND, "there is no %s %s",
+                      class_name ? class_name : "object", dn);
+    return NULL;
+}
+
 static void make_etag(int64_t revision, char etag[ETAG_SIZE])
 {
     snprintf(etag, ETAG_SIZE, "\"%lld\"", (long long)revision);
@@ -30,15 +42,11 @@ static json_t *object_json(const struct conf_object *object, bool effective)
 
 void admin_get_object(struct request *request)
 {
-    const struct conf_object *object =
-        directory_find(request_directory(request), request->match.dn);
+    const struct conf_object *object = request_find_object(request);
     char etag[ETAG_SIZE];
 
-    if (!object) {
-        admin_reply_error(&request->reply, X4_ENOTFOUND, "there is no object %s",
-                          request->match.dn);
+    if (!object)
         return;
-    }
     make_etag(object->revision, etag);
     admin_reply_json(&request->reply, object_json(object, request_flag(request, "effective")));
     if (request->reply.response)

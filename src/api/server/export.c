@@ -6,7 +6,7 @@
 
 #include <stdlib.h>
 
-enum { OBJECTS_AT_ONCE = 64, EVENTS_DEFAULT = 100, EVENTS_MAX = 10000 };
+enum { OBJECTS_AT_ONCE = 64 };
 
 /* ---- objects --------------------------------------------------------------------------------- */
 
@@ -181,26 +181,4 @@ void admin_export(struct request *request)
     if (how.secrets)
         tell_shown(request);
     list_objects(request, &how, yaml ? "application/yaml" : "application/json");
-}
-
-/* ---- events ---------------------------------------------------------------------------------- */
-
-void admin_get_events(struct request *request)
-{
-    const char *severity = request_param(request, "severity");
-    int64_t limit = EVENTS_DEFAULT;
-    struct admin_event_filter filter = {.least = severity ? event_severity_parse(severity) : 0};
-    const struct admin_params *params = &request->reply.admin->params;
-
-    if (!request_int(request, "after", &filter.after, 0, INT64_MAX) ||
-        !request_int(request, "limit", &limit, 1, EVENTS_MAX))
-        return;
-    if (filter.least < 0) {
-        admin_reply_error(&request->reply, X4_EINVAL,
-                          "severity: '%.64s' is not allowed: must be debug, info, warning or error",
-                          severity);
-        return;
-    }
-    filter.limit = (unsigned)limit;
-    params->backend->events(params->backend_ctx, &filter, &request->reply);
 }

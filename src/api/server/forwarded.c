@@ -3,6 +3,7 @@
 
 #include "api/server/admin_internal.h"
 #include "base/error.h"
+#include "base/json_member.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -30,8 +31,8 @@ void admin_divert(struct admin *admin, admin_divert_fn *divert, void *ctx)
 /* False after an error reply. */
 static bool describe_params(struct request *request, json_t *out)
 {
-    for (size_t i = 0; i < ROUTE_PARAMS && request->route->params[i].name; i++) {
-        const char *name = request->route->params[i].name, *text = request_param(request, name);
+    for (const struct api_param *param = request->route->params; param && param->name; param++) {
+        const char *name = param->name, *text = request_param(request, name);
 
         if ((text || request_flag(request, name)) &&
             json_object_set_new(out, name, text ? json_string(text) : json_null())) {
@@ -45,7 +46,7 @@ static bool describe_params(struct request *request, json_t *out)
 json_t *admin_describe(struct admin_reply *reply)
 {
     struct request *request = (struct request *)(void *)reply;
-    json_t *body = request->route->body == BODY_JSON ? request_json(request) : json_null();
+    json_t *body = request->route->body == API_BODY_JSON ? request_json(request) : json_null();
     json_t *out;
 
     if (!body)
@@ -60,6 +61,11 @@ json_t *admin_describe(struct admin_reply *reply)
         return out;
     json_decref(out);
     return NULL;
+}
+
+const struct api_route *admin_described_route(const json_t *request)
+{
+    return api_route_named(member_text(request, "method"), member_text(request, "route"));
 }
 
 bool admin_described_flag(const json_t *request, const char *name)
@@ -158,18 +164,6 @@ static struct inner *inner_new(struct admin *admin, void *ctx)
     return in;
 }
 
-static const struct route *route_named(const char *method, const char *path)
-{
-    size_t count;
-    const struct route *routes = admin_routes(&count);
-
-    for (size_t i = 0; i < count; i++) {
-        if (strcmp(routes[i].method, method) == 0 && strcmp(routes[i].path, path) == 0)
-            return &routes[i];
-    }
-    return NULL;
-}
-
 bool admin_perform(struct admin *admin, json_t *described, admin_answer_fn *done, void *ctx)
 {
     struct inner *in = inner_new(admin, ctx);
@@ -185,7 +179,8 @@ bool admin_perform(struct admin *admin, json_t *described, admin_answer_fn *done
     request->described = json_incref(described);
     if (json_unpack(described, "{s:s, s:s, s:s, s:I, s:s, s:i}", "method", &method, "route", &path,
                     "dn", &dn, "id", &id, "user", &user, "rights", &rights) == 0)
-        request->route = route_named(method, path);
+        request->route = api_route_named(method, path);
+    request->handler = request->route ? admin_handler_of(request->route) : NULL;
     snprintf(request->match.dn, sizeof(request->match.dn), "%s", dn);
     snprintf(request->reply.user, sizeof(request->reply.user), "%s", user);
     request->match.id = id;
@@ -193,7 +188,7 @@ bool admin_perform(struct admin *admin, json_t *described, admin_answer_fn *done
     if (!request->route)
         admin_reply_error(&request->reply, X4_EUNSUPP, "a node does not know this request");
     else if (request_admit(request, request->route->rights, method, path))
-        request->route->handler(request);
+        request->handler(request);
     return true;
 }
 
@@ -228,14 +223,13 @@ static void begin_alone(struct request *request)
 bool admin_work_alone(struct admin *admin, void (*run)(void *ctx), void (*done)(void *ctx),
                       void *ctx)
 {
-    static const struct route alone = {.handler = begin_alone};
     struct inner *in = inner_new(admin, ctx);
 
     if (!in)
         return false;
     in->run = run;
     in->done = done;
-    in->request.route = &alone;
+    in->request.handler = begin_alone;
     list_push_front(&admin->waiting, &in->request.link);
     (void)eventfd_write(admin->wake, 1);
     return true;

@@ -1,29 +1,36 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Requests without a connection, so that one node of an MTA can answer what another was asked. */
+/* What api/forwarding needs of the server, so that one node can answer a request that another has
+ * received: a request is described as a JSON value, which can travel, and such a description can be
+ * performed without an HTTP connection. */
 #pragma once
 
-#include "api/server/admin.h"
+#include "api/server/server.h"
+#include "api/spec/spec.h"
 
-/* Sees each admitted request before its handler does. True: it will finish the reply itself. */
-typedef bool admin_divert_fn(void *ctx, const char *method, const char *route,
-                             struct admin_reply *reply);
+/* ---- on the node that has the client --------------------------------------------------------- */
+
+/* Sees each admitted request before its handler does. It returns true if it has taken the request
+ * over, and will finish the reply itself. */
+typedef bool admin_divert_fn(void *ctx, const struct api_route *route, struct admin_reply *reply);
 void admin_divert(struct admin *admin, admin_divert_fn *divert, void *ctx);
 
-/* The request as {method, route, dn, id, params: {name: text or null}, body, user, rights}, where
- * route is the path as api/spec/routes.inc has it. NULL after an error reply. */
+/* Returns the request as {method, route, dn, id, params, body, user, rights}, or NULL after an error
+ * reply. "route" is the path pattern of its row. "params" has the parameters unchecked, as text, or
+ * as null for a flag without a value. Nodes of different releases exchange this form during an
+ * upgrade, so it must stay compatible. */
 json_t *admin_describe(struct admin_reply *reply);
+/* NULL: this release has no such route. */
+const struct api_route *admin_described_route(const json_t *request);
 bool admin_described_flag(const json_t *request, const char *name);
-/* Finishes with JSON that is text already. incomplete: it lacks the part of a node. */
+
+/* Finishes a reply with JSON that is text already. If the part of a node is missing, the answer
+ * gets the header X400-Incomplete. */
 void admin_reply_printed(struct admin_reply *reply, unsigned status, struct slice json,
                          bool incomplete);
 
-/* Handles such a request. admin_run() or admin_free() calls done. False: out of memory. */
+/* ---- on the node that answers ---------------------------------------------------------------- */
+
+/* Handles a described request with the rights that it states. done() is called later, from
+ * admin_run() or admin_free(). False: out of memory. */
 typedef void admin_answer_fn(void *ctx, unsigned status, struct slice json);
 bool admin_perform(struct admin *admin, json_t *request, admin_answer_fn *done, void *ctx);
-
-/* Calls run() on the API's thread, then done() on the loop. */
-void admin_work(struct admin *admin, void (*run)(void *ctx), void (*done)(void *ctx), void *ctx);
-/* The same while no request changes the directory; only done() if the API ends first. False: out of
- * memory. */
-bool admin_work_alone(struct admin *admin, void (*run)(void *ctx), void (*done)(void *ctx),
-                      void *ctx);

@@ -208,7 +208,7 @@ static void add_parameter(json_t *list, const char *name, const char *in, const 
                                           type));
 }
 
-static json_t *parameters(const struct route *route)
+static json_t *parameters(const struct api_route *route)
 {
     json_t *list = json_array();
 
@@ -217,9 +217,8 @@ static json_t *parameters(const struct route *route)
                       "distinguished name with its leading '/', its slashes not escaped");
     if (strstr(route->path, "{id}"))
         add_parameter(list, "id", "path", "integer", "number of the item or entry");
-    for (size_t i = 0; i < ROUTE_PARAMS && route->params[i].name; i++)
-        add_parameter(list, route->params[i].name, "query", route->params[i].type,
-                      route->params[i].doc);
+    for (const struct api_param *param = route->params; param && param->name; param++)
+        add_parameter(list, param->name, "query", param->type, param->doc);
     return list;
 }
 
@@ -229,19 +228,19 @@ static json_t *media(const char *type, const json_t *shapes, const char *which)
     return json_pack("{s:{s:O*}}", type, "schema", json_object_get(shapes, which));
 }
 
-static json_t *request_body(const struct route *route, const json_t *shapes)
+static json_t *request_body(const struct api_route *route, const json_t *shapes)
 {
     static const char *const types[] = {
-        [BODY_NONE] = NULL,
-        [BODY_JSON] = "application/json",
-        [BODY_DOCUMENT] = "application/yaml",
-        [BODY_SUBMISSION] = "application/vnd.x400d.submission",
+        [API_BODY_NONE] = NULL,
+        [API_BODY_JSON] = "application/json",
+        [API_BODY_DOCUMENT] = "application/yaml",
+        [API_BODY_SUBMISSION] = "application/vnd.x400d.submission",
     };
     static const char *const docs[] = {
-        [BODY_NONE] = "",
-        [BODY_JSON] = "a JSON object",
-        [BODY_DOCUMENT] = "a site file; also as application/json",
-        [BODY_SUBMISSION] =
+        [API_BODY_NONE] = "",
+        [API_BODY_JSON] = "a JSON object",
+        [API_BODY_DOCUMENT] = "a site file; also as application/json",
+        [API_BODY_SUBMISSION] =
             ("the envelope as one line of JSON, a line feed, the content octet for octet; or as "
              "application/json with a member content in base64"),
     };
@@ -250,13 +249,13 @@ static json_t *request_body(const struct route *route, const json_t *shapes)
                      media(types[route->body], shapes, "body"));
 }
 
-static json_t *responses(const struct route *route, const json_t *shapes)
+static json_t *responses(const struct api_route *route, const json_t *shapes)
 {
     static const char *const types[] = {
-        [ANSWER_JSON] = "application/json",
-        [ANSWER_OCTETS] = "application/octet-stream",
-        [ANSWER_EVENTS] = "text/event-stream",
-        [ANSWER_TEXT] = "text/plain",
+        [API_ANSWER_JSON] = "application/json",
+        [API_ANSWER_OCTETS] = "application/octet-stream",
+        [API_ANSWER_EVENTS] = "text/event-stream",
+        [API_ANSWER_TEXT] = "text/plain",
     };
     json_t *all = json_pack("{s:{s:s, s:o}, s:{s:s, s:{s:{s:{s:s}}}}}", "200", "description",
                             "done", "content", media(types[route->answer], shapes, "answer"),
@@ -281,7 +280,7 @@ static json_t *right_names(unsigned rights)
     return names;
 }
 
-static const json_t *shapes_of(const json_t *types, const struct route *route)
+static const json_t *shapes_of(const json_t *types, const struct api_route *route)
 {
     char name[128];
 
@@ -289,7 +288,7 @@ static const json_t *shapes_of(const json_t *types, const struct route *route)
     return json_object_get(json_object_get(types, "routes"), name);
 }
 
-static void add_route(json_t *paths, const struct route *route, const json_t *shapes)
+static void add_route(json_t *paths, const struct api_route *route, const json_t *shapes)
 {
     json_t *path = json_object_get(paths, route->path);
     char method[16];
@@ -300,7 +299,7 @@ static void add_route(json_t *paths, const struct route *route, const json_t *sh
         json_object_set_new(paths, route->path, json_object());
         path = json_object_get(paths, route->path);
     }
-    if (route->body != BODY_NONE)
+    if (route->body != API_BODY_NONE)
         json_object_set_new(operation, "requestBody", request_body(route, shapes));
     json_object_set_new(operation, "x-right",
                         json_string(route->rights == API_VIEW ? "view" : "control"));
@@ -315,11 +314,9 @@ json_t *admin_openapi(const char *version)
 {
     json_t *paths = json_object(), *schemas = class_schemas();
     json_t *types = x4_json_parse(slice_str(admin_schemas));
-    size_t count;
-    const struct route *routes = admin_routes(&count);
 
-    for (size_t i = 0; i < count; i++)
-        add_route(paths, &routes[i], shapes_of(types, &routes[i]));
+    for (size_t i = 0; i < API_ROUTE_COUNT; i++)
+        add_route(paths, &api_routes[i], shapes_of(types, &api_routes[i]));
     json_object_update(schemas, json_object_get(types, "schemas"));
     json_decref(types);
     json_object_set_new(schemas, "error",
@@ -331,4 +328,9 @@ json_t *admin_openapi(const char *version)
                      "x400d", "version", version, "description",
                      "Administration of the X.400 MTA over its control socket", "paths", paths,
                      "components", "schemas", schemas);
+}
+
+void admin_get_openapi(struct request *request)
+{
+    admin_reply_json(&request->reply, admin_openapi(request->reply.admin->params.version));
 }

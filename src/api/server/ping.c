@@ -79,7 +79,7 @@ static void test_draft(struct request *request, json_t *body)
     d->request = request;
     d->body = json_incref(body);
     d->dn = dn;
-    d->before = directory_ref(admin->params.backend->directory(admin->params.backend_ctx));
+    d->before = directory_ref(request_directory(request));
     conf_errors_init(&d->errors, NULL);
     admin->changing = request;
     background_run(admin->background, make_directory, hand_over, d);
@@ -93,7 +93,7 @@ static void test(struct request *request, json_t *body)
 
     /* A bind carries our password in the clear, so whoever chooses the host can read it. */
     if ((draft || json_object_get(body, "host")) &&
-        !request_admit(request, API_CONFIGURE, "POST", "/v1/ping"))
+        !request_admit(request, API_CONFIGURE, request->route->method, request->route->path))
         return;
     if (tag && (!json_is_string(tag) || json_string_length(tag) > TAG_MAX))
         admin_reply_error(&request->reply, X4_EINVAL, "tag: must be text of at most %d octets",
@@ -106,11 +106,9 @@ static void test(struct request *request, json_t *body)
 
 void admin_post_ping(struct request *request)
 {
-    json_t *body = request_json(request);
+    json_t *body = request_json_object(request);
 
-    if (json_is_object(body))
+    if (body)
         test(request, body);
-    else if (body)
-        admin_reply_error(&request->reply, X4_EINVAL, "the body must be a JSON object");
     json_decref(body);
 }

@@ -93,6 +93,17 @@ json_t *request_json(struct request *request)
     return json;
 }
 
+json_t *request_json_object(struct request *request)
+{
+    json_t *json = request_json(request);
+
+    if (!json || json_is_object(json))
+        return json;
+    json_decref(json);
+    admin_reply_error(&request->reply, X4_EINVAL, "the body must be a JSON object");
+    return NULL;
+}
+
 void admin_request_free(struct request *request)
 {
     if (request->upload.submission)
@@ -152,10 +163,10 @@ bool request_admit(struct request *request, unsigned rights, const char *method,
     return false;
 }
 
-static bool has_dry_run(const struct route *route)
+static bool has_dry_run(const struct api_route *route)
 {
-    for (size_t i = 0; i < ROUTE_PARAMS && route->params[i].name; i++) {
-        if (strcmp(route->params[i].name, "dry-run") == 0)
+    for (const struct api_param *param = route->params; param && param->name; param++) {
+        if (strcmp(param->name, "dry-run") == 0)
             return true;
     }
     return false;
@@ -184,8 +195,8 @@ static void begin_request(struct request *request, const char *method, const cha
                           ADMIN_TARGET_MAX, API_PARAMETERS_MAX);
         return;
     }
-    request->route = admin_route_find(method, path, &request->match, &other_method);
-    if (request->route && request->route->body == BODY_DOCUMENT)
+    request->route = api_route_find(method, path, &request->match, &other_method);
+    if (request->route && request->route->body == API_BODY_DOCUMENT)
         request->body.max = CONF_FILE_MAX;
     if (!request->route && other_method)
         admin_reply_status(reply, MHD_HTTP_METHOD_NOT_ALLOWED, "method",
@@ -193,7 +204,7 @@ static void begin_request(struct request *request, const char *method, const cha
     else if (!request->route)
         admin_reply_error(reply, X4_ENOTFOUND, "there is no such path; see /v1/openapi.json");
     else if (request_admit(request, request->route->rights, method, path) &&
-             check_dry_run(request) && request->route->body != BODY_SUBMISSION &&
+             check_dry_run(request) && request->route->body != API_BODY_SUBMISSION &&
              is_too_long(request))
         refuse_long(request);
 }
@@ -229,7 +240,7 @@ static void take_data(struct request *request, const char *data, size_t *size)
         refuse_stopping(request);
     if (request->reply.finished) {
         *size = 0;
-    } else if (request->route->body == BODY_SUBMISSION && !request_is_json(request)) {
+    } else if (request->route->body == API_BODY_SUBMISSION && !request_is_json(request)) {
         admin_upload_data(request, data, size);
     } else {
         buf_append(&request->body, data, *size);
@@ -248,11 +259,9 @@ static void dispatch(struct request *request)
         refuse_stopping(request);
     if (request->reply.finished || !admin_confirm_request(request))
         return;
-    if (request->route->body == BODY_SUBMISSION)
-        admin_upload_end(request);
-    else if (!admin->divert || !admin->divert(admin->divert_ctx, request->route->method,
-                                              request->route->path, &request->reply))
-        request->route->handler(request);
+    request->handler = admin_handler_of(request->route);
+    if (!admin->divert || !admin->divert(admin->divert_ctx, request->route, &request->reply))
+        request->handler(request);
 }
 
 static enum MHD_Result answer(struct request *request)

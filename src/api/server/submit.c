@@ -153,3 +153,12 @@ void admin_upload_end(struct request *request)
         admin_reply_error(&request->reply, X4_ESYNTAX,
                           "the body must be the envelope as one line of JSON, then the content");
 }
+
+void admin_post_probe(struct request *request)
+{
+    json_t *envelope = request_json_object(request);
+
+    if (envelope && admin_key_note_envelope(request, envelope))
+        backend(request)->probe(backend_ctx(request), envelope, &request->reply);
+    json_decref(envelope);
+}

@@ -1,18 +1,34 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The API as a table. x400d answers by it and makes the OpenAPI document from it; x400-admin checks
- * rights by it. The includer defines both kinds of row, with the same arguments:
+/* The API as a table, with one row for each route. Whoever includes this file defines both kinds of
+ * row, and takes from them the columns that concern it.
  *
- * ROUTE(method, path, right, body, answer, handler, summary, parameters...)
- *     handled by a function of admin/, which sees the HTTP request
- * CALL(method, path, right, body, answer, name, summary, parameters...)
- *     answered by control_NAME(), which gets parameters and body as JSON (api/server/backend.h)
+ * CALL(method, path, right, body, answer, name, cluster, summary, options...)
+ *     The function control_NAME() of management/ answers. It gets the checked parameters and the
+ *     body as JSON (api/server/backend.h). A new route is of this kind if it can be.
+ * ROUTE(method, path, right, body, answer, handler, cluster, summary, options...)
+ *     A function of api/server answers, because the route needs HTTP itself (headers, uploads,
+ *     endless streams) or nothing of the running MTA (the configuration and its schema).
  *
- * The shapes of bodies and answers are in api/spec/types. */
+ * path      may contain {dn} and {id}, see path.h
+ * right     enum api_right, without the prefix
+ * body      enum api_body, without the prefix. The shapes of bodies and answers are in types/.
+ * answer    enum api_answer, without the prefix
+ * cluster   who answers when several nodes share a database:
+ *             HERE(when)              the node that is asked
+ *             AT(nodes, merge, when)  the nodes that have the subject in their memory. "nodes" is
+ *                                     an enum audience (api/forwarding/rules.h), and "merge" names
+ *                                     a function of api/forwarding/merge.h, both without the prefix.
+ *                                     Only routes that answer in JSON can be forwarded.
+ *           "when" is STORE if the request is to be refused at once, with 503, while the database
+ *           is away. It is ALWAYS if the request is to be attempted even then.
+ * options   in any order:
+ *             PARAMS({name, type, doc, min, max}, ...)  see struct api_param
+ *             OF_CLASS("mailbox")  {dn} must name an object of this class
+ *             CONFIRM(reason)      a person at the web console must give the password again; see
+ *                                  enum api_confirm
+ *             LENIENT              see is_lenient in struct api_route; not for new routes */
 
 /* clang-format off */
-#define NO_PARAMS {0}
-#define DRY_RUN {"dry-run", "boolean", "only return what would change"}
-
 #include "api/spec/routes/status.inc"
 #include "api/spec/routes/directory.inc"
 #include "api/spec/routes/accounts.inc"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "management/config/reload.h"
 
-#include "api/server/forwarded.h"
+#include "api/server/server.h"
 #include "base/error.h"
 #include "management/common/context.h"
 #include "management/config/config.h"

@@ -484,17 +484,23 @@ static bool show_as_logged(struct search *s, void *row)
     return search_print(s, event_row_plain(row));
 }
 
-void control_events(void *ctx, const struct admin_event_filter *filter, struct admin_reply *reply)
+void control_events(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     static const struct search_pass pass = {.scan = scan_forward, .found = show_as_logged};
-    struct events *e = search_new(ctx, &source, NULL, reply);
+    const char *severity = admin_query_text(query, "severity");
+    const int least = severity ? event_severity_parse(severity) : SEVERITY_DEBUG;
+    struct events *e = least < 0 ? NULL : search_new(ctx, &source, NULL, reply);
 
+    if (least < 0)
+        admin_reply_error(reply, X4_EINVAL,
+                          "severity: '%.64s' is not allowed: must be debug, info, warning or error",
+                          severity);
     if (!e)
         return;
-    e->least = filter->least;
+    e->least = least;
     e->search.pass = &pass;
-    e->search.cursor = filter->after;
-    e->search.room = filter->limit;
+    e->search.cursor = admin_query_int(query, "after", 0);
+    e->search.room = admin_query_int(query, "limit", ADMIN_PAGE_ROWS);
     e->search.opening = "[";
     search_answer(&e->search, reply);
 }

@@ -267,10 +267,10 @@ void control_entry_search(void *ctx, const struct admin_query *query, struct adm
     search_answer(&e->search, reply);
 }
 
-void control_mailbox_entries(void *ctx, const char *dn, const struct admin_range *range,
-                             struct admin_reply *reply)
+void control_list_entries(struct control *c, const char *dn, const struct entry_range *range,
+                          struct admin_reply *reply)
 {
-    struct entries *e = begin(ctx, dn, NULL, reply);
+    struct entries *e = begin(c, dn, NULL, reply);
     struct search *s = (struct search *)e;
 
     if (!e)
@@ -280,6 +280,15 @@ void control_mailbox_entries(void *ctx, const char *dn, const struct admin_range
     s->room = range->last ? 1 : range->limit ? range->limit : INT64_MAX;
     s->opening = "[";
     search_answer(s, reply);
+}
+
+void control_mailbox_entries(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    const struct entry_range range = {admin_query_int(query, "after", 0),
+                                      admin_query_int(query, "limit", 0),
+                                      admin_query_flag(query, "last")};
+
+    control_list_entries(ctx, query->object->dn, &range, reply);
 }
 
 void control_entry_fields(void *ctx, const struct admin_query *query, struct admin_reply *reply)

@@ -20,3 +20,13 @@ bool control_is_dead_letter_mailbox(const struct control *c, const char *dn);
 /* Takes from the description of a report the results that its originator has not requested. The
  * dead-letter mailbox shows all. */
 void control_entry_hide_results(json_t *whole, bool shows_all);
+
+/* A part of a mailbox, in the order of the entries' numbers. */
+struct entry_range {
+    int64_t after; /* only numbers above this one */
+    int64_t limit; /* at most so many; 0: all */
+    bool last;     /* only the newest entry */
+};
+/* Answers with a plain list of these entries. The mailbox may also be a system mailbox. */
+void control_list_entries(struct control *c, const char *dn, const struct entry_range *range,
+                          struct admin_reply *reply);

@@ -66,10 +66,10 @@ static void show_entry(struct lookup *q)
     admin_reply_json(q->reply, out);
 }
 
-void control_mailbox_entry(void *ctx, const char *dn, int64_t id, struct admin_reply *reply)
+void control_mailbox_entry(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    control_look_up(
-        &(struct lookup){ctx, reply, show_entry, id, dn, LOOKUP_DESCRIPTION, .with_receipt = true});
+    control_look_up(&(struct lookup){ctx, reply, show_entry, query->id, query->object->dn,
+                                     LOOKUP_DESCRIPTION, .with_receipt = true});
 }
 
 /* ---- confirming ------------------------------------------------------------------------------ */
@@ -160,15 +160,20 @@ static void change_entry(struct lookup *q)
     store_commit(&txn, changed, ch);
 }
 
-void control_mailbox_delete(void *ctx, const char *dn, int64_t id, struct admin_reply *reply)
+void control_mailbox_delete(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    control_look_up(&(struct lookup){ctx, reply, change_entry, id, dn, .change = LOOKUP_DELETE,
-                                     .with_receipt = true});
+    control_look_up(&(struct lookup){ctx, reply, change_entry, query->id, query->object->dn,
+                                     .change = LOOKUP_DELETE, .with_receipt = true});
 }
 
-void control_mailbox_mark(void *ctx, const char *dn, int64_t id, bool read,
-                          struct admin_reply *reply)
+void control_mark_read(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    control_look_up(&(struct lookup){ctx, reply, change_entry, id, dn,
-                                     .change = read ? LOOKUP_MARK_READ : LOOKUP_MARK_UNREAD});
+    control_look_up(&(struct lookup){ctx, reply, change_entry, query->id, query->object->dn,
+                                     .change = LOOKUP_MARK_READ});
+}
+
+void control_mark_unread(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    control_look_up(&(struct lookup){ctx, reply, change_entry, query->id, query->object->dn,
+                                     .change = LOOKUP_MARK_UNREAD});
 }

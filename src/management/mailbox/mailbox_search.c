@@ -237,11 +237,12 @@ void control_mailbox_search(void *ctx, const struct admin_query *query, struct a
     search_free(s);
 }
 
-void control_mailboxes(void *ctx, struct admin_reply *reply)
+void control_mailboxes(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     static const struct search_pass listing = {scan_directory, load, NULL, show};
     struct mailboxes *m = begin(ctx, NULL, reply);
 
+    (void)query;
     if (!m)
         return;
     m->search.pass = &listing;

@@ -34,16 +34,22 @@ static json_t *connector_json(struct control *c, const struct conf_object *o)
     return state_of(c, o->dn);
 }
 
-void control_connectors(void *ctx, const char *dn, struct admin_reply *reply)
+void control_connectors(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     struct control *c = ctx;
+
+    (void)query;
+    census_refresh(c->census);
+    control_list_objects(c, CONF_CONNECTOR, connector_json, reply);
+}
+
+void control_connector(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    struct control *c = ctx;
+    const char *dn = query->object->dn;
     json_t *body;
 
     census_refresh(c->census);
-    if (!dn) {
-        control_list_objects(c, CONF_CONNECTOR, connector_json, reply);
-        return;
-    }
     body = state_of(c, dn);
     if (body)
         admin_reply_json(reply, body);
@@ -61,11 +67,8 @@ static bool inquiry_refuses(const struct control *c, const char *dn, struct admi
     return true;
 }
 
-void control_connector_do(void *ctx, const char *dn, enum admin_connector_action action,
-                          struct admin_reply *reply)
+static void open_or_close(struct control *c, const char *dn, bool open, struct admin_reply *reply)
 {
-    struct control *c = ctx;
-    bool open = action == ADMIN_CONNECTOR_OPEN;
     int error;
 
     if (open && inquiry_refuses(c, dn, reply))
@@ -87,8 +90,19 @@ void control_connector_do(void *ctx, const char *dn, enum admin_connector_action
         reply, json_pack("{s:s, s:s}", "connector", dn, "action", open ? "opening" : "closing"));
 }
 
-void control_associations(void *ctx, struct admin_reply *reply)
+void control_open_connector(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
+    open_or_close(ctx, query->object->dn, true, reply);
+}
+
+void control_close_connector(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    open_or_close(ctx, query->object->dn, false, reply);
+}
+
+void control_associations(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    (void)query;
     admin_reply_json(reply, x400_associations(((struct control *)ctx)->p.x400));
 }
 

@@ -277,12 +277,13 @@ static void reply_after_review(void *ctx, int result)
 
 /* The status never waits for a database, which may be away: there the review serves the next one.
  */
-void control_status(void *ctx, struct admin_reply *reply)
+void control_status(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     struct control *c = ctx;
     const bool waits = mta_damage_remains(c->p.mta) && !c->cluster_view;
     struct status_request *r = waits ? malloc(sizeof(*r)) : NULL;
 
+    (void)query;
     if (!r) {
         mta_damage_review(c->p.mta);
         reply_status(c, reply);

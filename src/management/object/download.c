@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Contents and envelopes, octet for octet. Every request for them leaves an event. */
 #include "management/object/lookup.h"
+#include "management/object/object.h"
 
 #include "base/error.h"
 #include "management/common/fetch.h"
@@ -166,9 +167,15 @@ static void send_whole(struct lookup *q)
     send_part(q, WHOLE);
 }
 
-void control_mailbox_content(void *ctx, const char *dn, int64_t id, struct admin_reply *reply)
+void control_download_entry(struct control *c, const char *dn, int64_t id,
+                            struct admin_reply *reply)
 {
-    control_look_up(&(struct lookup){ctx, reply, send_content, id, dn, LOOKUP_OBJECT});
+    control_look_up(&(struct lookup){c, reply, send_content, id, dn, LOOKUP_OBJECT});
+}
+
+void control_mailbox_content(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    control_download_entry(ctx, query->object->dn, query->id, reply);
 }
 
 void control_item_content(void *ctx, const struct admin_query *query, struct admin_reply *reply)

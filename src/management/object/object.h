@@ -16,3 +16,6 @@ int control_object_describe(const struct store_object *object, int64_t now_ms, j
 json_t *control_mts_id(const struct mts_identifier *id);
 /* The type in words; NULL for an interpersonal message. */
 json_t *control_content_type_text(const struct mts_content_type *type);
+/* Answers with the content of an entry. The mailbox may also be a system mailbox. */
+void control_download_entry(struct control *c, const char *dn, int64_t id,
+                            struct admin_reply *reply);

@@ -199,9 +199,9 @@ static void show_item(struct lookup *q)
     admin_reply_json(q->reply, body);
 }
 
-void control_queue_show(void *ctx, int64_t id, struct admin_reply *reply)
+void control_queue_show(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    control_look_up(&(struct lookup){ctx, reply, show_item, id, NULL, LOOKUP_DESCRIPTION});
+    control_look_up(&(struct lookup){ctx, reply, show_item, query->id, NULL, LOOKUP_DESCRIPTION});
 }
 
 json_t *control_item_json(struct control *c, const struct mta_item *item,

@@ -6,7 +6,6 @@
 #include "base/error.h"
 #include "management/common/fetch.h"
 #include "management/common/handlers.h"
-#include "management/queue/bulk_job.h"
 #include "mta/spool/row_fetch.h"
 
 #include <stdio.h>
@@ -213,8 +212,8 @@ static void item_at_hand(void *ctx, int result, size_t count)
     free(r);
 }
 
-static void fetch_and_order(struct control *c, const struct admin_queue_order *order,
-                            struct admin_reply *reply)
+void control_queue_do(struct control *c, const struct admin_queue_order *order,
+                      struct admin_reply *reply)
 {
     struct single_order *r = malloc(sizeof(*r));
     const struct mta_items_wanted wanted = {
@@ -241,16 +240,4 @@ bool control_order_check_codes(const struct admin_queue_order *order, struct adm
     else
         return true;
     return false;
-}
-
-void control_queue_do(void *ctx, const struct admin_queue_order *order, struct admin_reply *reply)
-{
-    struct job *job;
-
-    if (!control_order_check_codes(order, reply))
-        return;
-    if (order->item)
-        fetch_and_order(ctx, order, reply);
-    else if ((job = job_new(ctx, order, reply)))
-        job_select(job, NULL);
 }

@@ -166,15 +166,15 @@ static bool read_cursor(struct page *p, const char *text)
 }
 
 /* False after an error reply. */
-static bool read_order(struct page *p, const struct admin_queue_filter *filter,
-                       struct admin_reply *reply)
+static bool read_order(struct page *p, const struct admin_query *query, struct admin_reply *reply)
 {
-    const int sort = search_read_sort(filter->sort, SORTS, &p->reversed, reply);
+    const char *cursor = admin_query_text(query, "cursor");
+    const int sort = search_read_sort(admin_query_text(query, "sort"), SORTS, &p->reversed, reply);
 
     if (sort < 0)
         return false;
     p->sort = (enum sort)sort;
-    if (!filter->cursor || read_cursor(p, filter->cursor))
+    if (!cursor || read_cursor(p, cursor))
         return true;
     admin_reply_error(reply, X4_EINVAL, "cursor: must be the member next of an earlier answer");
     return false;
@@ -186,20 +186,22 @@ static void clear(struct search *s)
     queue_search_clear(s);
 }
 
-void control_queue(void *ctx, const struct admin_queue_filter *filter, struct admin_reply *reply)
+void control_queue(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     static const struct search_source source = {sizeof(struct page), queue_fields, clear};
-    struct page *p = queue_search_new(ctx, &source, filter, reply);
+    const struct admin_queue_filter filter = control_queue_filter(query);
+    const size_t limit = (size_t)admin_query_int(query, "limit", ADMIN_PAGE_ROWS);
+    struct page *p = queue_search_new(ctx, &source, &filter, reply);
     struct search *s = (struct search *)p;
 
     if (!p)
         return;
     p->queue.found = rank;
     p->queue.next = go_on_to_page;
-    p->after = filter->after;
+    p->after = admin_query_int(query, "after", 0);
     s->rest = end_page;
-    search_check(s, ranking_init(&p->ranking, filter->limit, &s->arena));
-    if (read_order(p, filter, reply))
+    search_check(s, ranking_init(&p->ranking, limit, &s->arena));
+    if (read_order(p, query, reply))
         search_answer(s, reply);
     else
         search_free(s);

@@ -3,6 +3,7 @@
  * thousand items for each portion. Items that come or go during a search may be found or not. */
 #pragma once
 
+#include "management/queue/queue.h"
 #include "management/search/search.h"
 
 /* The copy of an item. */

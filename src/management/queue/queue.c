@@ -19,3 +19,9 @@ const char *control_rank_name(enum mta_rank rank)
 
     return names[rank];
 }
+
+struct admin_queue_filter control_queue_filter(const struct admin_query *query)
+{
+#define VALUE(name, placeholder, words, doc, index) [index] = admin_query_text(query, name),
+    return (struct admin_queue_filter){{QUEUE_FILTERS(VALUE)}};
+}

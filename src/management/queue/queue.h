@@ -10,7 +10,35 @@
  * Read item_columns.c for what is shown, and item_command.c for what can be done. */
 #pragma once
 
+#include "api/spec/columns.h"
 #include "management/common/common.h"
+
+/* Which items a listing or a command is about. */
+struct admin_queue_filter {
+    const char *value[QUEUE_FILTER_COUNT]; /* of each of QUEUE_FILTERS; NULL: all */
+};
+
+enum admin_queue_action {
+    ADMIN_QUEUE_HOLD,
+    ADMIN_QUEUE_RELEASE,
+    ADMIN_QUEUE_DELETE, /* without report */
+    ADMIN_QUEUE_RETURN, /* non-delivery report with reason and diagnostic */
+    ADMIN_QUEUE_REROUTE,
+    ADMIN_QUEUE_PRIORITY,
+};
+
+/* A command of an operator about one item, or about all that fit a filter. */
+struct admin_queue_order {
+    int64_t item;
+    enum admin_queue_action action;
+    int reason;     /* RETURN: X.411 non-delivery-reason-code */
+    int diagnostic; /* RETURN: non-delivery-diagnostic-code, -1 = none */
+    bool now;       /* RELEASE: also before a deferred delivery time */
+    const char *to; /* REROUTE: DN of a connector; NULL: by the address spaces */
+    bool in_doubt;  /* REROUTE: also if the peer may have it already */
+    int rank;       /* PRIORITY: 0 urgent, 1 normal, 2 non-urgent */
+    struct admin_queue_filter filter;
+};
 
 /* ---- queue.c --------------------------------------------------------------------------------- */
 
@@ -18,6 +46,8 @@
 const char *control_place_name(enum mta_place place);
 #define CONTROL_RANKS "urgent|normal|non-urgent"
 const char *control_rank_name(enum mta_rank rank);
+/* The filter in the parameters of a request. Its texts are those of the query. */
+struct admin_queue_filter control_queue_filter(const struct admin_query *query);
 
 /* ---- item_columns.c -------------------------------------------------------------------------- */
 
@@ -40,6 +70,9 @@ int control_order_obstacle(const struct control *c, const struct admin_queue_ord
 const char *control_order_refusal(const struct admin_queue_order *order, int error);
 /* False after an error reply. */
 bool control_order_check_codes(const struct admin_queue_order *order, struct admin_reply *reply);
+/* Fetches the item, carries out the command, and answers when the result is durable. */
+void control_queue_do(struct control *c, const struct admin_queue_order *order,
+                      struct admin_reply *reply);
 
 /* ---- bulk_job.c ------------------------------------------------------------------------------ */
 

@@ -103,20 +103,21 @@ static void answer(void *inquiry, int error)
 }
 
 /* False: the reply has been finished. */
-static bool read_query(struct inquiry *q, const struct admin_route_query *query, struct buf *why)
+static bool read_query(struct inquiry *q, const struct admin_query *query, struct buf *why)
 {
-    const struct slice originator = arena_dup(&q->arena, slice_str(query->originator));
-    const char *source = query->source ? arena_str(&q->arena, slice_str(query->source)) : NULL;
+    const char *from = admin_query_text(query, "originator"),
+               *via = admin_query_text(query, "source");
+    const struct slice originator = arena_dup(&q->arena, slice_str(from));
+    const char *source = via ? arena_str(&q->arena, slice_str(via)) : NULL;
 
-    q->address = arena_str(&q->arena, slice_str(query->address));
-    q->question = (struct mta_route_question){&q->parsed, source, (uint64_t)query->size,
-                                              query->originator ? &q->sent_as : NULL};
-    if (!q->address || (query->originator && !slice_present(originator)) ||
-        (query->source && !source))
+    q->address = arena_str(&q->arena, slice_str(admin_query_text(query, "address")));
+    q->question = (struct mta_route_question){
+        &q->parsed, source, (uint64_t)admin_query_int(query, "size", 0), from ? &q->sent_as : NULL};
+    if (!q->address || (from && !slice_present(originator)) || (via && !source))
         admin_reply_error(q->reply, X4_ENOMEM, "out of memory");
     else if (or_address_check(slice_str(q->address), &q->arena, &q->parsed, why))
         admin_reply_error(q->reply, X4_ESYNTAX, "%.*s", SLICE_ARG(buf_view(why)));
-    else if (query->originator && or_name_check(originator, &q->arena, &q->sent_as.originator, why))
+    else if (from && or_name_check(originator, &q->arena, &q->sent_as.originator, why))
         admin_reply_error(q->reply, X4_ESYNTAX, "originator: %.*s", SLICE_ARG(buf_view(why)));
     else if (source && !is_connector(q->lookups.mta, source))
         admin_reply_error(q->reply, X4_ENOTFOUND, "source: there is no connector %s", source);
@@ -125,7 +126,7 @@ static bool read_query(struct inquiry *q, const struct admin_route_query *query,
     return false;
 }
 
-void control_route(void *ctx, const struct admin_route_query *query, struct admin_reply *reply)
+void control_route(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     struct inquiry *q = malloc(sizeof(*q));
     struct buf why;

@@ -77,10 +77,11 @@ static void begin_backup(struct control *c, struct admin_reply *reply)
     store_commit(&txn, send_backup, b);
 }
 
-void control_backup(void *ctx, struct admin_reply *reply)
+void control_backup(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     struct control *c = ctx;
 
+    (void)query;
     if (c->cluster_view)
         admin_reply_error(reply, X4_EUNSUPP,
                           "the store is a database: use pg_basebackup or pg_dump");

@@ -9,6 +9,7 @@
 #include "management/mailbox/dead_letters.h"
 #include "management/mailbox/entry_counts.h"
 #include "management/mailbox/mailbox.h"
+#include "management/object/object.h"
 #include "management/storage/prune.h"
 #include "store/deliver.h"
 #include "store/inspect.h"
@@ -79,7 +80,7 @@ struct finding {
     struct admin_reply *reply;
     void (*run)(struct finding *f); /* takes it over */
     int64_t entry;
-    struct admin_range range;
+    struct entry_range range;
     char to[CONF_DN_MAX + 1];
 
     char shelf[SHELF_MAX]; /* "": there is no such entry */
@@ -230,21 +231,21 @@ void control_remains(void *ctx, const struct admin_query *query, struct admin_re
 
 static void list_entries(struct finding *f)
 {
-    control_mailbox_entries(f->c, f->shelf, &f->range, f->reply);
+    control_list_entries(f->c, f->shelf, &f->range, f->reply);
     free(f);
 }
 
 void control_remains_entries(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    const struct admin_range range = {.after = admin_query_int(query, "after", 0),
-                                      .limit = (unsigned)admin_query_int(query, "limit", 0)};
+    const struct entry_range range = {.after = admin_query_int(query, "after", 0),
+                                      .limit = admin_query_int(query, "limit", 0)};
 
     find(&(struct finding){ctx, reply, list_entries, query->id, range});
 }
 
 static void send_content(struct finding *f)
 {
-    control_mailbox_content(f->c, f->shelf, f->entry, f->reply);
+    control_download_entry(f->c, f->shelf, f->entry, f->reply);
     free(f);
 }
 

@@ -42,12 +42,12 @@ static bool show_record(struct search *s, void *row)
                                      control_text(t->mts_id)));
 }
 
-void control_track(void *ctx, const char *mts_id, struct admin_reply *reply)
+static void answer_records(struct control *c, const char *mts_id, struct admin_reply *reply)
 {
     static const struct search_source source = {sizeof(struct tracking_search), search_no_fields,
                                                 tracking_clear};
     static const struct search_pass pass = {.scan = scan_records, .found = show_record};
-    struct tracking_search *t = tracking_new(ctx, &source, NULL, reply);
+    struct tracking_search *t = tracking_new(c, &source, NULL, reply);
 
     if (!t)
         return;
@@ -130,8 +130,8 @@ static json_t *end_page(struct search *s)
     return json_pack("{s:o?}", "next", s->next ? json_integer(s->next) : NULL);
 }
 
-void control_track_search(void *ctx, const struct admin_track_filter *wanted,
-                          struct admin_reply *reply)
+static void answer_messages(struct control *c, const struct admin_query *query,
+                            struct admin_reply *reply)
 {
     struct tracking_search *t = NULL;
     struct buf filter, why;
@@ -139,27 +139,36 @@ void control_track_search(void *ctx, const struct admin_track_filter *wanted,
 
     buf_init(&filter, CONTROL_ARENA);
     buf_init(&why, LIMIT_EVENT_TEXT);
-    error = spell_term(ctx, "from", wanted->originator, &filter, &why);
+    error = spell_term(c, "from", admin_query_text(query, "originator"), &filter, &why);
     if (!error)
-        error = spell_term(ctx, "to", wanted->recipient, &filter, &why);
+        error = spell_term(c, "to", admin_query_text(query, "recipient"), &filter, &why);
     if (!error && !buf_cstr(&filter))
         error = X4_ENOMEM;
     if (error)
         admin_reply_error(reply, error, "%s",
                           why.len && buf_cstr(&why) ? buf_cstr(&why) : x4_strerror(error));
     else
-        t = tracking_begin(ctx, buf_cstr(&filter), reply);
+        t = tracking_begin(c, buf_cstr(&filter), reply);
     buf_free(&filter);
     buf_free(&why);
     if (!t)
         return;
     t->recipients_most = SIZE_MAX;
-    t->search.since_ms = wanted->since_ms;
-    t->search.until_ms = wanted->until_ms;
-    t->search.cursor = wanted->before;
-    t->search.room = wanted->limit;
-    t->search.goes_to_end = false;
+    t->search.since_ms = admin_query_int(query, "since-ms", 0);
+    t->search.until_ms = admin_query_int(query, "until-ms", INT64_MAX);
+    search_read_page(&t->search, query);
+    t->search.cursor = admin_query_int(query, "before", 0);
     t->search.opening = "{\"messages\":[";
     t->search.rest = end_page;
     search_answer(&t->search, reply);
+}
+
+void control_track(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    const char *mts_id = admin_query_text(query, "mts-id");
+
+    if (mts_id)
+        answer_records(ctx, mts_id, reply);
+    else
+        answer_messages(ctx, query, reply);
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "fake_backend.h"
 
+#include "api/spec/columns.h"
 #include "base/error.h"
 
 #include <inttypes.h>
@@ -84,11 +85,12 @@ static void answer(struct fake *fake, struct admin_reply *reply, json_t *json)
         fake_tick(fake);
 }
 
-static void fake_status(void *ctx, struct admin_reply *reply)
+static void fake_status(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     const struct fake *fake = ctx;
     json_t *problems = json_array();
 
+    (void)query;
     SAY((struct fake *)ctx, "status by %s", admin_reply_user(reply));
     if (fake->in_trouble)
         json_array_append_new(problems,
@@ -183,26 +185,41 @@ static void list_ended(void *ctx)
     ((struct fake *)ctx)->lists_ended++;
 }
 
-static void fake_connectors(void *ctx, const char *dn, struct admin_reply *reply)
+static void fake_connectors(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
+    (void)query;
     if (((struct fake *)ctx)->endless) {
         admin_reply_pieces(
             reply, &(struct admin_pieces){"application/json", more_of_list, list_ended, ctx});
         return;
     }
-    SAY((struct fake *)ctx, "connectors %s", dn ? dn : "all");
-    admin_reply_json(reply, dn ? connector_state() : json_pack("[o]", connector_state()));
+    SAY((struct fake *)ctx, "connectors all");
+    admin_reply_json(reply, json_pack("[o]", connector_state()));
 }
 
-static void fake_connector_do(void *ctx, const char *dn, enum admin_connector_action action,
-                              struct admin_reply *reply)
+static void fake_connector(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    SAY((struct fake *)ctx, "connector_do %s %d", dn, action);
-    admin_reply_json(reply, json_pack("{s:s}", "connector", dn));
+    SAY((struct fake *)ctx, "connectors %s", query->object->dn);
+    admin_reply_json(reply, connector_state());
 }
 
-static void fake_associations(void *ctx, struct admin_reply *reply)
+static void fake_open_connector(void *ctx, const struct admin_query *query,
+                                struct admin_reply *reply)
 {
+    SAY((struct fake *)ctx, "connector_do %s 0", query->object->dn);
+    admin_reply_json(reply, json_pack("{s:s}", "connector", query->object->dn));
+}
+
+static void fake_close_connector(void *ctx, const struct admin_query *query,
+                                 struct admin_reply *reply)
+{
+    SAY((struct fake *)ctx, "connector_do %s 1", query->object->dn);
+    admin_reply_json(reply, json_pack("{s:s}", "connector", query->object->dn));
+}
+
+static void fake_associations(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    (void)query;
     SAY((struct fake *)ctx, "associations");
     admin_reply_json(
         reply, json_pack("[{s:i, s:s, s:s, s:s, s:s, s:s, s:s, s:s}]", "association", 7,
@@ -226,7 +243,7 @@ static json_t *queue_item(void)
 }
 
 /* Adds " state=held" for each filter that is given. */
-static void say_filters(struct fake *fake, const struct admin_queue_filter *filter)
+static void say_filters(struct fake *fake, const struct admin_query *query)
 {
 #define FILTER(name, placeholder, words, doc, fits) name,
     static const char *const names[] = {QUEUE_FILTERS(FILTER)};
@@ -235,22 +252,24 @@ static void say_filters(struct fake *fake, const struct admin_queue_filter *filt
     for (size_t i = 0; i < QUEUE_FILTER_COUNT; i++) {
         const size_t len = strlen(fake->last);
 
-        if (filter->value[i])
+        if (admin_query_text(query, names[i]))
             snprintf(fake->last + len, sizeof(fake->last) - len, " %s=%s", names[i],
-                     filter->value[i]);
+                     admin_query_text(query, names[i]));
     }
 }
 
-static void fake_queue(void *ctx, const struct admin_queue_filter *filter,
-                       struct admin_reply *reply)
+static void fake_queue(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    SAY((struct fake *)ctx, "queue %u %" PRId64, filter->limit, filter->after);
-    say_filters(ctx, filter);
+    SAY((struct fake *)ctx, "queue %" PRId64 " %" PRId64,
+        admin_query_int(query, "limit", ADMIN_PAGE_ROWS), admin_query_int(query, "after", 0));
+    say_filters(ctx, query);
     admin_reply_json(reply, json_pack("{s:[o], s:i}", "items", queue_item(), "total", 1));
 }
 
-static void fake_queue_show(void *ctx, int64_t item, struct admin_reply *reply)
+static void fake_queue_show(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
+    const int64_t item = query->id;
+
     SAY((struct fake *)ctx, "queue_show %" PRId64, item);
     if (item == 42)
         admin_reply_json(reply, queue_item());
@@ -258,26 +277,50 @@ static void fake_queue_show(void *ctx, int64_t item, struct admin_reply *reply)
         admin_reply_error(reply, X4_ENOTFOUND, "there is no item %" PRId64, item);
 }
 
-static void fake_queue_do(void *ctx, const struct admin_queue_order *order,
-                          struct admin_reply *reply)
+/* action: 0 hold, 1 release, 2 delete, 3 return. */
+static void command_item(struct fake *fake, const struct admin_query *query, int action,
+                         struct admin_reply *reply)
 {
-    SAY((struct fake *)ctx, "queue_do %" PRId64 " %d %d %d%s", order->item, order->action,
-        order->reason, order->diagnostic, order->now ? " now" : "");
-    if (!order->item) {
-        SAY((struct fake *)ctx, "for");
-        say_filters(ctx, &order->filter);
-        answer(ctx, reply, json_pack("{s:i, s:i}", "done", 3, "refused", 1));
-        return;
-    }
-    if (order->item == 42)
-        answer(ctx, reply, json_pack("{s:I}", "item", (json_int_t)order->item));
+    SAY(fake, "queue_do %" PRId64 " %d %" PRId64 " %" PRId64 "%s", query->id, action,
+        admin_query_int(query, "reason", 1), admin_query_int(query, "diagnostic", -1),
+        admin_query_flag(query, "now") ? " now" : "");
+    if (query->id == 42)
+        answer(fake, reply, json_pack("{s:I}", "item", (json_int_t)query->id));
     else
-        admin_reply_error(reply, X4_ENOTFOUND, "there is no item %" PRId64, order->item);
+        admin_reply_error(reply, X4_ENOTFOUND, "there is no item %" PRId64, query->id);
 }
 
-static void fake_route(void *ctx, const struct admin_route_query *query, struct admin_reply *reply)
+static void fake_hold_item(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    const char *address = query->address;
+    command_item(ctx, query, 0, reply);
+}
+
+static void fake_release_item(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    command_item(ctx, query, 1, reply);
+}
+
+static void fake_delete_item(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    command_item(ctx, query, 2, reply);
+}
+
+static void fake_return_item(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    command_item(ctx, query, 3, reply);
+}
+
+static void fake_command_items(void *ctx, const struct admin_query *query,
+                               struct admin_reply *reply)
+{
+    SAY((struct fake *)ctx, "for");
+    say_filters(ctx, query);
+    answer(ctx, reply, json_pack("{s:i, s:i}", "done", 3, "refused", 1));
+}
+
+static void fake_route(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    const char *address = admin_query_text(query, "address");
 
     SAY((struct fake *)ctx, "route %s", address);
     if (strchr(address, '?'))
@@ -350,8 +393,9 @@ static void fake_probe(void *ctx, const json_t *envelope, struct admin_reply *re
     answer(ctx, reply, json_pack("{s:s}", "mts-id", "[/PRMD=ACME/ADMD= /C=GB/;EX1-3]"));
 }
 
-static void fake_mailboxes(void *ctx, struct admin_reply *reply)
+static void fake_mailboxes(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
+    (void)query;
     SAY((struct fake *)ctx, "mailboxes");
     admin_reply_json(reply,
                      json_pack("[{s:s, s:s, s:i, s:i}]", "mailbox", SITE "/cn=Recipients/cn=ann",
@@ -366,19 +410,26 @@ static json_t *mailbox_entry(void)
                      "read", 0, "content-length", 100000, "content-type", "p22");
 }
 
-static void fake_entries(void *ctx, const char *dn, const struct admin_range *range,
-                         struct admin_reply *reply)
+static void fake_entries(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    if (range->last || range->limit || range->after)
-        SAY((struct fake *)ctx, "entries %s after %" PRId64 " limit %u%s", dn, range->after,
-            range->limit, range->last ? " last" : "");
+    const char *dn = query->object->dn;
+    const int64_t after = admin_query_int(query, "after", 0),
+                  limit = admin_query_int(query, "limit", 0);
+    const bool last = admin_query_flag(query, "last");
+
+    if (last || limit || after)
+        SAY((struct fake *)ctx, "entries %s after %" PRId64 " limit %" PRId64 "%s", dn, after,
+            limit, last ? " last" : "");
     else
         SAY((struct fake *)ctx, "entries %s", dn);
     admin_reply_json(reply, json_pack("[o]", mailbox_entry()));
 }
 
-static void fake_entry(void *ctx, const char *dn, int64_t entry, struct admin_reply *reply)
+static void fake_entry(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
+    const char *dn = query->object->dn;
+    const int64_t entry = query->id;
+
     SAY((struct fake *)ctx, "entry %s %" PRId64, dn, entry);
     if (entry == 5 || entry == 6)
         admin_reply_json(reply, mailbox_entry());
@@ -404,8 +455,10 @@ static void content_done(void *ctx)
     SAY((struct fake *)ctx, "content done");
 }
 
-static void fake_content(void *ctx, const char *dn, int64_t entry, struct admin_reply *reply)
+static void fake_content(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
+    const char *dn = query->object->dn;
+    const int64_t entry = query->id;
     struct fake *fake = ctx;
     struct admin_stream stream = {.content_type = "application/octet-stream",
                                   .length = entry == 6 ? 0 : sizeof(fake->mailbox_content),
@@ -420,7 +473,7 @@ static void fake_content(void *ctx, const char *dn, int64_t entry, struct admin_
         admin_reply_error(reply, X4_ENOTFOUND, "there is no entry %" PRId64, entry);
 }
 
-static void fake_backup(void *ctx, struct admin_reply *reply)
+static void fake_backup(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     const struct admin_stream stream = {.content_type = "application/x-tar",
                                         .length = sizeof(((struct fake *)ctx)->mailbox_content),
@@ -428,38 +481,54 @@ static void fake_backup(void *ctx, struct admin_reply *reply)
                                         .done = content_done,
                                         .ctx = ctx};
 
+    (void)query;
     SAY((struct fake *)ctx, "backup");
     admin_reply_stream(reply, &stream);
 }
 
-static void fake_delete(void *ctx, const char *dn, int64_t entry, struct admin_reply *reply)
+static void fake_delete(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
+    const char *dn = query->object->dn;
+    const int64_t entry = query->id;
+
     SAY((struct fake *)ctx, "delete %s %" PRId64, dn, entry);
     admin_reply_json(reply, json_pack("{s:I}", "entry", (json_int_t)entry));
 }
 
-static void fake_mark(void *ctx, const char *dn, int64_t entry, bool read,
-                      struct admin_reply *reply)
+static void fake_mark_read(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    SAY((struct fake *)ctx, "mark %s %" PRId64 " %d", dn, entry, read);
-    admin_reply_json(reply, json_pack("{s:I}", "entry", (json_int_t)entry));
+    SAY((struct fake *)ctx, "mark %s %" PRId64 " 1", query->object->dn, query->id);
+    admin_reply_json(reply, json_pack("{s:I}", "entry", (json_int_t)query->id));
 }
 
-static void fake_track(void *ctx, const char *mts_id, struct admin_reply *reply)
+static void fake_mark_unread(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    SAY((struct fake *)ctx, "mark %s %" PRId64 " 0", query->object->dn, query->id);
+    admin_reply_json(reply, json_pack("{s:I}", "entry", (json_int_t)query->id));
+}
+
+static void track_records(void *ctx, const char *mts_id, struct admin_reply *reply)
 {
     SAY((struct fake *)ctx, "track %s", mts_id);
     admin_reply_json(reply, json_pack("[{s:I, s:s, s:{s:s}}]", "time-ms", (json_int_t)1795348800104,
                                       "action", "transfer-in", "detail", "connector", "to Paris"));
 }
 
-static void fake_track_search(void *ctx, const struct admin_track_filter *f,
-                              struct admin_reply *reply)
+static void fake_track(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     struct fake *fake = ctx;
+    const char *from = admin_query_text(query, "originator"),
+               *to = admin_query_text(query, "recipient");
+    const int64_t before = admin_query_int(query, "before", 0);
 
-    SAY(fake, "track search %s %s %" PRId64 " %" PRId64 " %" PRId64 " %u",
-        f->originator ? f->originator : "-", f->recipient ? f->recipient : "-", f->since_ms,
-        f->until_ms == INT64_MAX ? -1 : f->until_ms, f->before, f->limit);
+    if (admin_query_text(query, "mts-id")) {
+        track_records(ctx, admin_query_text(query, "mts-id"), reply);
+        return;
+    }
+    SAY(fake, "track search %s %s %" PRId64 " %" PRId64 " %" PRId64 " %" PRId64, from ? from : "-",
+        to ? to : "-", admin_query_int(query, "since-ms", 0),
+        admin_query_int(query, "until-ms", -1), before,
+        admin_query_int(query, "limit", ADMIN_PAGE_ROWS));
     admin_reply_json(
         reply,
         json_pack("{s:[{s:s, s:I, s:s, s:s, s:[{s:s, s:s, s:I, s:s}, {s:s, s:s}]}], s:o}",
@@ -468,11 +537,17 @@ static void fake_track_search(void *ctx, const struct admin_track_filter *f,
                   "recipients", "address", "/S=Bob/ADMD= /C=FR/", "outcome", "not-delivered",
                   "time-ms", (json_int_t)1795348800104, "detail",
                   "unable-to-transfer/unrecognised-OR-name", "address", "/S=Eva/ADMD= /C=DE/",
-                  "outcome", "on-its-way", "next", f->before ? json_null() : json_integer(7)));
+                  "outcome", "on-its-way", "next", before ? json_null() : json_integer(7)));
 }
 
+struct event_range {
+    int64_t after;
+    unsigned limit;
+    int least;
+};
+
 /* All of them are warnings. */
-static int scan_events(void *ctx, const struct admin_event_filter *filter,
+static int scan_events(void *ctx, const struct event_range *filter,
                        bool (*each)(void *each_ctx, const struct admin_event *event),
                        void *each_ctx)
 {
@@ -506,11 +581,14 @@ static bool list_event(void *list, const struct admin_event *event)
     return json_array_append_new(list, row) == 0;
 }
 
-static void fake_events(void *ctx, const struct admin_event_filter *filter,
-                        struct admin_reply *reply)
+static void fake_events(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
+    const char *severity = admin_query_text(query, "severity");
+    const struct event_range range = {admin_query_int(query, "after", 0),
+                                      (unsigned)admin_query_int(query, "limit", ADMIN_PAGE_ROWS),
+                                      severity ? event_severity_parse(severity) : 0};
     json_t *list = json_array();
-    const int error = scan_events(ctx, filter, list_event, list);
+    const int error = scan_events(ctx, &range, list_event, list);
 
     if (error)
         admin_reply_error(reply, error, "the events cannot be read: %s", x4_strerror(error));
@@ -521,7 +599,7 @@ static void fake_events(void *ctx, const struct admin_event_filter *filter,
 
 static void fake_next_events(void *ctx, int64_t after, const struct admin_event_reader *reader)
 {
-    const struct admin_event_filter filter = {after < 0 ? 0 : after, after < 0 ? 1 : 100};
+    const struct event_range filter = {after < 0 ? 0 : after, after < 0 ? 1 : 100};
 
     reader->done(reader->ctx, scan_events(ctx, &filter, reader->each, reader->ctx));
 }
@@ -562,11 +640,20 @@ const struct admin_backend fake_backend = {
     .prepare = fake_prepare,
     .change = fake_change,
     .connectors = fake_connectors,
-    .connector_do = fake_connector_do,
+    .connector = fake_connector,
+    .open_connector = fake_open_connector,
+    .close_connector = fake_close_connector,
     .associations = fake_associations,
     .queue = fake_queue,
     .queue_show = fake_queue_show,
-    .queue_do = fake_queue_do,
+    .hold_item = fake_hold_item,
+    .release_item = fake_release_item,
+    .delete_item = fake_delete_item,
+    .return_item = fake_return_item,
+    .hold_items = fake_command_items,
+    .release_items = fake_command_items,
+    .delete_items = fake_command_items,
+    .return_items = fake_command_items,
     .route = fake_route,
     .submit_begin = fake_submit_begin,
     .submit_data = fake_submit_data,
@@ -579,9 +666,9 @@ const struct admin_backend fake_backend = {
     .mailbox_content = fake_content,
     .backup = fake_backup,
     .mailbox_delete = fake_delete,
-    .mailbox_mark = fake_mark,
+    .mark_read = fake_mark_read,
+    .mark_unread = fake_mark_unread,
     .track = fake_track,
-    .track_search = fake_track_search,
     .events = fake_events,
     .next_events = fake_next_events,
     .ping = fake_ping,

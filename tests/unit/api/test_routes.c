@@ -71,11 +71,10 @@ static void long_names_are_refused(void **state)
 /* What only looks needs no right; what changes does. */
 static void rights_follow_methods(void **state)
 {
-    size_t count;
-    const struct route *routes = admin_routes(&count);
+    const struct api_route *routes = api_routes;
 
     (void)state;
-    for (size_t i = 0; i < count; i++) {
+    for (size_t i = 0; i < API_ROUTE_COUNT; i++) {
         bool looks = strcmp(routes[i].method, "GET") == 0;
         bool private = strncmp(routes[i].path, "/v1/mailboxes{dn}", 17) == 0 ||
                        strncmp(routes[i].path, "/v1/queue/{id}/", 15) == 0 ||
@@ -86,7 +85,7 @@ static void rights_follow_methods(void **state)
                        strcmp(routes[i].path, "/v1/backup") == 0;
 
         assert_int_equal(routes[i].rights == API_VIEW, looks && !private);
-        assert_int_equal(routes[i].handler == NULL, routes[i].body == BODY_SUBMISSION);
+        assert_non_null(admin_handler_of(&routes[i]));
         assert_true(strlen(routes[i].doc) > 5);
     }
 }
@@ -101,14 +100,13 @@ static void openapi_describes_everything(void **state)
 {
     json_t *api = admin_openapi("1.2.3");
     const json_t *paths = json_object_get(api, "paths"), *window;
-    size_t count;
-    const struct route *routes = admin_routes(&count);
+    const struct api_route *routes = api_routes;
 
     (void)state;
     assert_non_null(api);
     assert_string_equal(json_string_value(json_object_get(api, "openapi")), "3.0.3");
     assert_string_equal(json_string_value(dig(api, "info", "version")), "1.2.3");
-    for (size_t i = 0; i < count; i++) {
+    for (size_t i = 0; i < API_ROUTE_COUNT; i++) {
         char method[16];
         const json_t *operation;
 
@@ -118,7 +116,7 @@ static void openapi_describes_everything(void **state)
         operation = dig(paths, routes[i].path, method);
         assert_non_null(operation);
         assert_int_equal(json_object_get(operation, "requestBody") != NULL,
-                         routes[i].body != BODY_NONE);
+                         routes[i].body != API_BODY_NONE);
         assert_non_null(dig(operation, "responses", "200"));
     }
     for (int id = 0; id < CONF_NODE; id++) {

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* No request makes the event loop read the store. Every route of the API is asked, of a node with a
  * store of its own and of a cluster; a route that this test does not know fails it. */
-#include "api/forwarding/merge.h"
-#include "api/server/admin_internal.h"
+#include "api/spec/spec.h"
+#include "base/json_member.h"
 #include "store/state.h"
 #include "trio.h"
 
@@ -45,14 +45,13 @@ static int begin(const char *request, const char *body)
     const size_t method = strcspn(request, " ");
     const char *path = request + method + 1;
     struct route_match match;
-    size_t count;
     bool other;
-    const struct route *route =
-        admin_route_find(TEXT("%.*s", (int)method, request),
-                         TEXT("%.*s", (int)strcspn(path, "?"), path), &match, &other);
+    const struct api_route *route =
+        api_route_find(TEXT("%.*s", (int)method, request),
+                       TEXT("%.*s", (int)strcspn(path, "?"), path), &match, &other);
 
     assert_non_null(route);
-    asked[route - admin_routes(&count)] = true;
+    asked[route - api_routes] = true;
     last_request = request;
     return trio_begin(0, request, body);
 }
@@ -86,7 +85,7 @@ static const char *letter_to(const char *to)
 
 static const char *submit(const char *to)
 {
-    return cluster_text(post("/v1/messages", letter_to(to)), "mts-id");
+    return member_text(post("/v1/messages", letter_to(to)), "mts-id");
 }
 
 /* Of a list, or of a page. */
@@ -97,12 +96,12 @@ static const char *first_id(const char *path)
     if (json_is_object(list))
         list = json_object_get(list, "items");
     assert_true(json_array_size(list) > 0);
-    return cluster_text(json_array_get(list, 0), "id");
+    return member_text(json_array_get(list, 0), "id");
 }
 
 static bool is_cluster(void)
 {
-    return nodes[0].cluster != NULL;
+    return nodes[0].forwarding != NULL;
 }
 
 /* The MTA keeps what it has just committed in memory for a while. */
@@ -166,7 +165,7 @@ static void ask_about_the_queue(void)
     post(TEXT("/v1/queue/%s/release", item), NULL);
     post(TEXT("/v1/queue/%s/return", item), NULL);
     delete_at(TEXT("/v1/queue/%s", first_id("/v1/queue")));
-    job = cluster_text(
+    job = member_text(
         ask("POST /v1/queue/orders", "{'action':'delete','filter':'to:Bob','delay-s':600}", 202),
         "job");
     let_it_grow_old();
@@ -180,7 +179,7 @@ static void ask_about_the_queue(void)
 
 static void ask_about_the_directory(void)
 {
-    const json_int_t removal = cluster_number(delete_at("/v1/objects" EVES), "revision");
+    const json_int_t removal = member_int(delete_at("/v1/objects" EVES), "revision");
     const char *left = first_id("/v1/remains");
 
     get(TEXT("/v1/remains/%s", left));
@@ -218,7 +217,7 @@ static void ask_about_connectors(void)
 static void ask_about_events(void)
 {
     const json_t *warnings = get("/v1/events?severity=warning");
-    const json_int_t seq = cluster_number(json_array_get(warnings, 0), "seq");
+    const json_int_t seq = member_int(json_array_get(warnings, 0), "seq");
     const int stream = begin("GET /v1/events/stream", NULL);
 
     trio_advance(10);
@@ -237,7 +236,7 @@ static void ask_as_the_console(void)
     trio_role = "console";
     ask("PATCH /v1/accounts" ACCOUNT, "{'totp-step':7}", 200);
     trio_role = "console";
-    assert_int_equal(cluster_number(json_array_get(get("/v1/accounts"), 0), "totp-step"), 7);
+    assert_int_equal(member_int(json_array_get(get("/v1/accounts"), 0), "totp-step"), 7);
     trio_role = "console";
     post("/v1/audit", TEXT("{'events':[{'number':%d,'user':'otto'}]}", EVENT_SIGNED_IN));
     trio_role = "console";
@@ -251,15 +250,15 @@ static void ask_about_nodes(void)
     post("/v1/node/resume", NULL);
 }
 
-static bool needs_nothing(const struct route *route)
+static bool needs_nothing(const struct api_route *route)
 {
     return strcmp(route->method, "GET") == 0 && !strchr(route->path, '{');
 }
 
 static void test_every_route(void **state)
 {
-    size_t count;
-    const struct route *routes = admin_routes(&count);
+    const size_t count = API_ROUTE_COUNT;
+    const struct api_route *routes = api_routes;
 
     (void)state;
     assert_true(count <= ROUTES_MAX);
@@ -298,7 +297,7 @@ static void test_a_store_that_does_not_answer_is_not_empty(void **state)
     (void)state;
     fill();
     status = get("/v1/status");
-    assert_true(cluster_number(status, "dead-letters") > 0);
+    assert_true(member_int(status, "dead-letters") > 0);
     trio_fault(0, MEMORY_NO_READS);
     for (size_t i = 0; i < READING_REQUESTS; i++)
         ask(TEXT("GET %s", reading_requests[i]), NULL, 503);
@@ -308,8 +307,8 @@ static void test_a_store_that_does_not_answer_is_not_empty(void **state)
     trio_key = "unknown";
     ask("POST /v1/messages", letter_to(ANN), 503);
     let_it_grow_old();
-    assert_int_equal(cluster_number(get("/v1/status"), "dead-letters"),
-                     cluster_number(status, "dead-letters"));
+    assert_int_equal(member_int(get("/v1/status"), "dead-letters"),
+                     member_int(status, "dead-letters"));
     get("/metrics");
     get("/v1/attention");
     trio_fault(0, 0);
@@ -343,7 +342,7 @@ static void test_a_stop_ends_the_requests_that_wait(void **state)
     trio_advance(10);
     trio_stop(0);
     for (size_t i = 0; i < READING_REQUESTS; i += 2)
-        assert_string_equal(cluster_text(trio_finish(clients[i], 503), "message"),
+        assert_string_equal(member_text(trio_finish(clients[i], 503), "message"),
                             "the MTA is stopping");
 }
 
@@ -362,7 +361,7 @@ static void test_mail_that_comes_while_its_mailbox_is_removed_remains(void **sta
     assert_non_null(strstr(json_string_value(json_array_get(
                                json_object_get(trio_finish(removal, 200), "warnings"), 0)),
                            "3 entries will be left behind"));
-    assert_int_equal(cluster_number(json_array_get(get("/v1/remains"), 0), "entries"), 4);
+    assert_int_equal(member_int(json_array_get(get("/v1/remains"), 0), "entries"), 4);
 }
 
 static void test_one_key_at_two_nodes_at_once_sends_once(void **state)
@@ -377,10 +376,10 @@ static void test_one_key_at_two_nodes_at_once_sends_once(void **state)
     trio_advance(10);
     store_run_fetches(nodes[0].store); /* the key is new */
     trio_key = "both";
-    first = cluster_text(trio_finish(trio_begin(1, "POST /v1/messages", letter_to(ANN)), 200),
-                         "mts-id");
+    first =
+        member_text(trio_finish(trio_begin(1, "POST /v1/messages", letter_to(ANN)), 200), "mts-id");
     nodes[0].holds_fetches = false;
-    assert_string_equal(cluster_text(trio_finish(late, 200), "mts-id"), first);
+    assert_string_equal(member_text(trio_finish(late, 200), "mts-id"), first);
     assert_int_equal(
         json_array_size(json_object_get(get(ANNS "/entries?filter=kind:message"), "items")), 1);
 }
@@ -405,13 +404,13 @@ static void test_many_mailboxes_and_revisions(void **state)
         const json_t *revision = json_array_get(json_object_get(page, "items"), i);
 
         assert_string_equal(
-            cluster_text(json_array_get(json_object_get(revision, "changes"), 0), "object"),
+            member_text(json_array_get(json_object_get(revision, "changes"), 0), "object"),
             TEXT(EVES "%zu", MANY - 1 - i));
     }
     page = get("/v1/revisions/compare?from=1");
     assert_int_equal(json_array_size(json_object_get(page, "changes")), MANY);
     page = post("/v1/apply?replace", trio_site);
-    removal = cluster_number(page, "revision");
+    removal = member_int(page, "revision");
     assert_int_equal(json_array_size(json_object_get(page, "warnings")), MANY);
     assert_int_equal(json_array_size(get("/v1/remains")), MANY);
     post(TEXT("/v1/revisions/%lld/revert", removal), NULL);

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "api/forwarding/forwarding.h"
+#include "management/control.h"
 #include "memory_store/shared.h"
 
 #define SITE      "/o=Net/ou=Site"

@@ -29,6 +29,13 @@ struct admin_reply *ask(unsigned withheld)
     return sim_reply_new(&(struct admin_reply){.done = answered, .withheld = withheld});
 }
 
+void ask_with(admin_call_fn *handler, void *control, json_t *params, unsigned withheld)
+{
+    assert_non_null(params);
+    handler(control, &(struct admin_query){.params = params}, ask(withheld));
+    json_decref(params);
+}
+
 json_t *ask_await(struct bench *b)
 {
     while (!is_answered)

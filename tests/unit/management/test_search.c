@@ -82,21 +82,18 @@ enum source { TRACKING, QUEUE, ENTRIES, ARCHIVE, EVENTS, SOURCES };
 static json_t *page(enum source source, const char *filter, unsigned withheld, int limit)
 {
     static admin_call_fn *const calls[] = {[TRACKING] = control_track_messages,
+                                           [QUEUE] = control_queue,
                                            [ENTRIES] = control_entry_search,
                                            [ARCHIVE] = control_archive_search,
                                            [EVENTS] = control_event_search};
     const struct admin_query query = {
         .object = directory_find(mta_directory(b->mta), BOX_ANN),
         .params = json_pack("{s:s, s:i}", "filter", filter, "limit", limit)};
-    const struct admin_queue_filter items = {{[QUEUE_BY_FILTER] = filter}, (unsigned)limit};
 
     loads = rows_loaded = loads_backwards = 0;
     last_loaded = 0;
     is_asking = true;
-    if (source == QUEUE)
-        control_queue(c, &items, ask(withheld));
-    else
-        calls[source](c, &query, ask(withheld));
+    calls[source](c, &query, ask(withheld));
     is_asking = false;
     json_decref(query.params);
     return ask_await(b);
@@ -249,9 +246,6 @@ static void an_address_is_found_in_every_form(void **state)
     bench_submit(b, &(struct letter){.originator = ANN, .recipients = {ANN, BOB}}, SLICE_LIT("x"));
     put_event("{\"fields\":{\"mts-id\":\"1\",\"originator\":\"" ANN "\"}}");
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        const struct admin_track_filter option = {cases[i].words, .until_ms = INT64_MAX,
-                                                  .limit = 9};
-
         snprintf(filter, sizeof(filter), "from:\"%s\"", cases[i].words);
         for (enum source source = TRACKING; source < SOURCES; source++) {
             if ((found(source, filter) > 0) != cases[i].found)
@@ -259,13 +253,13 @@ static void an_address_is_found_in_every_form(void **state)
         }
         if (found(EVENTS, filter + strlen("from:")) != cases[i].found)
             fail_msg("events: %s", cases[i].words);
-        control_track_search(c, &option, ask(0));
+        ask_with(control_track, c,
+                 json_pack("{s:s, s:i}", "originator", cases[i].words, "limit", 9), 0);
         if (json_array_size(json_object_get(ask_await(b), "messages")) != cases[i].found)
             fail_msg("originator=%s", cases[i].words);
     }
     /* The parameter has always taken whole values, and a filter also parts of the address. */
-    control_track_search(
-        c, &(struct admin_track_filter){"S=Smi", .until_ms = INT64_MAX, .limit = 9}, ask(0));
+    ask_with(control_track, c, json_pack("{s:s, s:i}", "originator", "S=Smi", "limit", 9), 0);
     assert_int_equal(json_array_size(json_object_get(ask_await(b), "messages")), 0);
     assert_int_equal(found(TRACKING, "from:S=Smi from:S=Sm*h from:mith/O=London"), 1);
     assert_int_equal(found(TRACKING, "from=\"S=Smith; C=GB\""), 0);
@@ -329,9 +323,7 @@ static void tracking_finds_members_deputies_and_alternates(void **state)
     assert_int_equal(found(TRACKING, "to:bob to:nobody"), 1);
     /* A row has room for fewer recipients than that, and shows the one who is sought. */
     assert_true(answer_has(page(TRACKING, "to:m1100x", 0, 9), "m1100x"));
-    control_track_search(
-        c, &(struct admin_track_filter){.recipient = "S=Jim", .until_ms = INT64_MAX, .limit = 9},
-        ask(0));
+    ask_with(control_track, c, json_pack("{s:s, s:i}", "recipient", "S=Jim", "limit", 9), 0);
     assert_int_equal(json_array_size(json_object_get(ask_await(b), "messages")), 1);
 }
 
@@ -456,14 +448,11 @@ static void contents_are_only_for_who_may_read_them(void **state)
     }
     control_track_fields(c, NULL, ask(API_CONTENTS));
     assert_false(answer_has(ask_await(b), "subject"));
-    control_track(c, mts_id, ask(API_CONTENTS));
+    ask_with(control_track, c, json_pack("{s:s}", "mts-id", mts_id), API_CONTENTS);
     detail = json_object_get(json_array_get(ask_await(b), 0), "detail");
     assert_string_equal(json_string_value(json_object_get(detail, "kind")), "message");
     assert_false(answer_has(detail, "\"="));
-    control_queue_do(c,
-                     &(struct admin_queue_order){.action = ADMIN_QUEUE_DELETE,
-                                                 .filter.value[QUEUE_BY_FILTER] = "subject:secret"},
-                     ask(API_CONTENTS));
+    ask_with(control_delete_items, c, json_pack("{s:s}", "filter", "subject:secret"), API_CONTENTS);
     assert_null(ask_await(b));
     assert_int_equal(mta_item_count(b->mta), 1);
 }
@@ -493,10 +482,8 @@ static void a_message_to_thousands_is_on_one_page_only(void **state)
     bench_submit(b, &(struct letter){.recipients = {EVA}}, SLICE_LIT("content"));
     queue_for_thousands();
     do {
-        const struct admin_track_filter wanted = {
-            .until_ms = INT64_MAX, .before = cursor, .limit = 1};
-
-        control_track_search(c, &wanted, ask(0));
+        ask_with(control_track, c,
+                 json_pack("{s:I, s:i}", "before", (json_int_t)cursor, "limit", 1), 0);
         rows += json_array_size(json_object_get(ask_await(b), "messages"));
         cursor = json_integer_value(json_object_get(ask_await(b), "next"));
     } while (cursor);
@@ -505,13 +492,12 @@ static void a_message_to_thousands_is_on_one_page_only(void **state)
 
 static void an_item_leaves_while_it_is_tested(void **state)
 {
-    const struct admin_queue_filter filter = {{[QUEUE_BY_FILTER] = "to:eva"}, 1};
     const struct mta_item *item;
 
     (void)state;
     bench_submit(b, &(struct letter){.recipients = {EVA}}, SLICE_LIT("content"));
     item = mta_queue_first(mta_find_queue(b->mta, TO_BERLIN), MTA_RANK_NORMAL);
-    control_queue(c, &filter, ask(0));
+    ask_with(control_queue, c, json_pack("{s:s, s:i}", "filter", "to:eva", "limit", 1), 0);
     assert_int_equal(mta_delete(b->mta, item->id, (struct mta_done){.fn = NULL}), 0);
     assert_int_equal(json_array_size(json_object_get(ask_await(b), "items")), 0);
 }
@@ -617,7 +603,7 @@ static void events_are_counted_over_many_portions(void **state)
     control_event_groups(c, &(struct admin_query){.params = NULL}, ask(0));
     group = json_array_get(json_object_get(ask_await(b), "items"), 0);
     assert_int_equal(json_integer_value(json_object_get(group, "count")), ROWS - ROWS / 50);
-    control_events(c, &(struct admin_event_filter){.limit = ROWS - 1}, ask(0));
+    ask_with(control_events, c, json_pack("{s:i}", "limit", ROWS - 1), 0);
     assert_int_equal(json_array_size(ask_await(b)), ROWS - 1);
 }
 

@@ -44,7 +44,6 @@ static void put_records(struct bench *b, const char *action)
 
 static void all_recipients_are_told_of_at_once(void **state)
 {
-    const struct admin_track_filter filter = {.until_ms = INT64_MAX, .limit = 10};
     struct bench *b = *state;
     const struct control_params params = {.mta = b->mta};
     struct control *c = control_new(&params);
@@ -54,7 +53,7 @@ static void all_recipients_are_told_of_at_once(void **state)
     put_records(b, "transfer-in");
     put_records(b, "transfer-out");
     began = clock();
-    control_track_search(c, &filter, ask(0));
+    ask_with(control_track, c, json_pack("{s:i}", "limit", 10), 0);
     answer = ask_await(b);
     assert_in_range((clock() - began) / CLOCKS_PER_SEC, 0, SECONDS_MAX);
     assert_int_equal(json_array_size(json_object_get(answer, "messages")), 1);
@@ -86,14 +85,13 @@ static void put_arrival(struct bench *b, const char *mts_id, int64_t time_ms, co
 
 /* The identifiers of an answer, "3 2 ", each with the number of its recipients when it has more
  * than one: "3 2(2) ". */
-static const char *search(struct bench *b, struct control *c,
-                          const struct admin_track_filter *filter, int64_t *next)
+static const char *search(struct bench *b, struct control *c, json_t *filter, int64_t *next)
 {
     static char text[256];
     size_t i;
     json_t *m;
 
-    control_track_search(c, filter, ask(0));
+    ask_with(control_track, c, json_incref(filter), 0);
     answer = ask_await(b);
     *text = '\0';
     json_array_foreach(json_object_get(answer, "messages"), i, m)
@@ -114,7 +112,7 @@ static void the_newest_are_told_of_first_and_each_once(void **state)
     struct bench *b = *state;
     const struct control_params params = {.mta = b->mta};
     struct control *c = control_new(&params);
-    struct admin_track_filter filter = {.since_ms = 10, .until_ms = 50, .limit = 2};
+    json_t *filter = json_pack("{s:i, s:i, s:i}", "since-ms", 10, "until-ms", 50, "limit", 2);
     int64_t next;
 
     put_arrival(b, "[/C=FR/;0]", 9, "/S=Bob/C=FR/");
@@ -124,15 +122,17 @@ static void the_newest_are_told_of_first_and_each_once(void **state)
     put_arrival(b, "[/C=FR/;2]", 40, "/S=Eva/C=DE/"); /* another copy, for somebody else */
     put_arrival(b, "[/C=FR/;4]", 49, "/S=Bob/C=FR/");
     put_arrival(b, "[/C=FR/;5]", 50, "/S=Bob/C=FR/");
-    assert_string_equal(search(b, c, &filter, &next), "4 3 ");
-    filter.before = next;
-    assert_string_equal(search(b, c, &filter, &next), "2(2) 1 ");
+    assert_string_equal(search(b, c, filter, &next), "4 3 ");
+    json_object_set_new(filter, "before", json_integer(next));
+    assert_string_equal(search(b, c, filter, &next), "2(2) 1 ");
     assert_int_equal(next, 0);
-    filter.before = 0;
-    filter.recipient = "S=Eva; C=DE";
-    assert_string_equal(search(b, c, &filter, &next), "2(2) ");
-    filter.since_ms = 21; /* it came earlier, and for Eva later */
-    assert_string_equal(search(b, c, &filter, &next), "2(2) ");
+    json_object_del(filter, "before");
+    json_object_set_new(filter, "recipient", json_string("S=Eva; C=DE"));
+    assert_string_equal(search(b, c, filter, &next), "2(2) ");
+    json_object_set_new(filter, "since-ms",
+                        json_integer(21)); /* it came earlier, and for Eva later */
+    assert_string_equal(search(b, c, filter, &next), "2(2) ");
+    json_decref(filter);
     control_free(&c);
 }
 

@@ -1,49 +1,52 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Connectors and routes. Rows of api/spec/routes.inc. */
 
-ROUTE(GET, "/v1/connectors", VIEW, NONE, JSON, admin_get_connectors,
-      "Connectors with their state", NO_PARAMS)
-ROUTE(GET, "/v1/connectors{dn}", VIEW, NONE, JSON, admin_get_connector,
-      "State of one connector", NO_PARAMS)
-ROUTE(POST, "/v1/connectors{dn}/open", OPERATE, NONE, JSON, admin_open_connector,
-      "Open an association now", NO_PARAMS)
-ROUTE(POST, "/v1/connectors{dn}/close", OPERATE, NONE, JSON, admin_close_connector,
-      "Release all associations", NO_PARAMS)
-ROUTE(POST, "/v1/connectors{dn}/enable", OPERATE, NONE, JSON, admin_enable_connector,
-      "Set enabled: true", DRY_RUN)
-ROUTE(POST, "/v1/connectors{dn}/disable", OPERATE, NONE, JSON, admin_disable_connector,
-      "Set enabled: false", DRY_RUN)
-CALL(POST, "/v1/connectors{dn}/pause", OPERATE, JSON, JSON, pause,
-     "Send nothing, or only what is urgent, for a time", NO_PARAMS)
-CALL(POST, "/v1/connectors{dn}/resume", OPERATE, NONE, JSON, resume_connector, "End a pause",
-     NO_PARAMS)
+CALL(GET, "/v1/connectors", VIEW, NONE, JSON, connectors, AT(AVAILABLE_NODES, connectors, ALWAYS),
+     "Connectors with their state")
+CALL(GET, "/v1/connectors{dn}", VIEW, NONE, JSON, connector, AT(AVAILABLE_NODES, connector, ALWAYS),
+     "State of one connector", OF_CLASS("connector"))
+CALL(POST, "/v1/connectors{dn}/open", OPERATE, NONE, JSON, open_connector,
+     AT(CONNECTOR_HOME, first, STORE), "Open an association now", OF_CLASS("connector"))
+CALL(POST, "/v1/connectors{dn}/close", OPERATE, NONE, JSON, close_connector,
+     AT(ALL_NODES, first, STORE), "Release all associations", OF_CLASS("connector"))
+ROUTE(POST, "/v1/connectors{dn}/enable", OPERATE, NONE, JSON, admin_enable_connector, HERE(STORE),
+      "Set enabled: true", OF_CLASS("connector"), PARAMS(DRY_RUN))
+ROUTE(POST, "/v1/connectors{dn}/disable", OPERATE, NONE, JSON, admin_disable_connector, HERE(STORE),
+      "Set enabled: false", OF_CLASS("connector"), PARAMS(DRY_RUN))
+CALL(POST, "/v1/connectors{dn}/pause", OPERATE, JSON, JSON, pause, AT(CONNECTOR_HOME, first, STORE),
+     "Send nothing, or only what is urgent, for a time")
+CALL(POST, "/v1/connectors{dn}/resume", OPERATE, NONE, JSON, resume_connector,
+     AT(CONNECTOR_HOME, first, STORE), "End a pause")
 CALL(POST, "/v1/connectors{dn}/collect", OPERATE, NONE, JSON, collect,
-     "Fetch the mail that waits at the peer now", NO_PARAMS)
-ROUTE(GET, "/v1/associations", VIEW, NONE, JSON, admin_get_associations, "Open associations",
-      NO_PARAMS)
-ROUTE(GET, "/v1/route", VIEW, NONE, JSON, admin_get_route,
-      "Where a message to this address would go, with every candidate",
-      {"address", "string", "O/R address"},
-      {"source", "string", "as if it came from the connector with this DN"},
-      {"originator", "string", "as if this O/R address sent it, for delivery restrictions"},
-      {"size", "integer", "as if its content had so many octets"})
-CALL(GET, "/v1/lists", VIEW, NONE, JSON, lists, "The distribution lists", NO_PARAMS)
-CALL(GET, "/v1/expansion", VIEW, NONE, JSON, expansion,
+     AT(CONNECTOR_HOME, first, STORE), "Fetch the mail that waits at the peer now")
+CALL(GET, "/v1/associations", VIEW, NONE, JSON, associations, AT(AVAILABLE_NODES, lists, ALWAYS),
+     "Open associations")
+CALL(GET, "/v1/route", VIEW, NONE, JSON, route, HERE(ALWAYS),
+     "Where a message to this address would go, with every candidate", LENIENT,
+     PARAMS({"address", "string", "O/R address", .need = API_REQUIRED},
+            {"source", "string", "as if it came from the connector with this DN"},
+            {"originator", "string", "as if this O/R address sent it, for delivery restrictions"},
+            {"size", "integer", "as if its content had so many octets"}))
+CALL(GET, "/v1/lists", VIEW, NONE, JSON, lists, HERE(ALWAYS),
+     "The distribution lists")
+CALL(GET, "/v1/expansion", VIEW, NONE, JSON, expansion, HERE(ALWAYS),
      "Whom a message to this address would reach through lists, and why",
-     {"address", "string", "O/R address, or the DN of a list"},
-     {"originator", "string", "as if from this O/R address, for delivery restrictions"},
-     {"size", "integer", "as if its content had so many octets"},
-     {"failing", "boolean", "only those that would fail"},
-     {"limit", "integer", "maximum number to return; default all", 1})
-CALL(GET, "/v1/gateway/map", VIEW, NONE, JSON, gateway_map,
+     PARAMS({"address", "string", "O/R address, or the DN of a list"},
+            {"originator", "string", "as if from this O/R address, for delivery restrictions"},
+            {"size", "integer", "as if its content had so many octets"},
+            {"failing", "boolean", "only those that would fail"},
+            {"limit", "integer", "maximum number to return; default all", 1}))
+CALL(GET, "/v1/gateway/map", VIEW, NONE, JSON, gateway_map, HERE(ALWAYS),
      "What a gateway to Internet mail makes of an address, and by which rule",
-     {"address", "string", "Internet address or O/R address"},
-     {"gateway", "string", "its name or DN; default the only one"})
-ROUTE(POST, "/v1/ping", OPERATE, JSON, JSON, admin_post_ping,
-      "Open a test association to a connector, draft or host and return every step", NO_PARAMS)
-CALL(GET, "/v1/pings", VIEW, NONE, JSON, pings,
-     "Test associations that are under way, with their steps so far", NO_PARAMS)
+     PARAMS({"address", "string", "Internet address or O/R address"},
+            {"gateway", "string", "its name or DN; default the only one"}))
+/* The test is made where the connector has its home, because that node has the calling address. */
+ROUTE(POST, "/v1/ping", OPERATE, JSON, JSON, admin_post_ping, AT(CONNECTOR_HOME, first, ALWAYS),
+      "Open a test association to a connector, draft or host and return every step")
+CALL(GET, "/v1/pings", VIEW, NONE, JSON, pings, AT(AVAILABLE_NODES, lists, ALWAYS),
+     "Test associations that are under way, with their steps so far")
 CALL(GET, "/v1/connectors{dn}/names", VIEW, NONE, JSON, host_names,
-     "The names in remote-hosts, with the addresses that are in use for them", NO_PARAMS)
-CALL(POST, "/v1/resolve", CONFIGURE, NONE, JSON, resolve,
-     "Look up a host name as a connector would", {"name", "string", "host name"})
+     AT(CONNECTOR_HOME, first, ALWAYS),
+     "The names in remote-hosts, with the addresses that are in use for them")
+CALL(POST, "/v1/resolve", CONFIGURE, NONE, JSON, resolve, HERE(ALWAYS),
+     "Look up a host name as a connector would", PARAMS({"name", "string", "host name"}))

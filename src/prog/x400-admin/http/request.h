@@ -23,7 +23,7 @@ struct request {
     struct api_call *call;     /* is ended with the request */
 
     const struct handler *handler;
-    const struct proxy_route *route; /* below /api */
+    const struct api_route *route; /* below /api */
     struct MHD_Connection *connection;
     struct MHD_Response *response;
     unsigned status;   /* 0: not answered yet */

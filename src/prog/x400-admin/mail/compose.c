@@ -3,6 +3,7 @@
  * has to be decoded. */
 #include "prog/x400-admin/mail/mail.h"
 
+#include "api/spec/spec.h"
 #include "base/json_member.h"
 #include "clock/clock.h"
 #include "confine/sandbox.h"
@@ -52,7 +53,7 @@ static bool fetch_forwarded(struct request *request, const json_t *forward, stru
 
     snprintf(path, sizeof(path), "/v1/mailboxes%s/%s", member_text(forward, "mailbox"),
              member_text(forward, "id"));
-    if (!api_path_fits("/v1/mailboxes{dn}/{id}", path, &match))
+    if (!api_path_fits(API_ROUTE(mailbox_entry)->path, path, &match))
         return refuse(request, "forward", "must name a mailbox and the id of an entry");
     if (!job_fetch(request, path, ""))
         return false;

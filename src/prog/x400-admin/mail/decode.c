@@ -4,6 +4,7 @@
 #include "prog/x400-admin/mail/mail.h"
 
 #include "api/client/client.h"
+#include "api/spec/spec.h"
 #include "clock/clock.h"
 #include "confine/sandbox.h"
 #include "prog/x400-admin/common/common.h"
@@ -27,12 +28,13 @@ struct download {
 static bool is_source(const char *path, enum job_kind kind)
 {
     struct route_match match;
+    bool other_method;
+    const struct api_route *route = api_route_find("GET", path, &match, &other_method);
 
     if (kind == JOB_SUBJECTS)
-        return api_path_fits("/v1/mailboxes{dn}/heads", path, &match);
-    return api_path_fits("/v1/mailboxes{dn}/{id}/content", path, &match) ||
-           api_path_fits("/v1/queue/{id}/content", path, &match) ||
-           api_path_fits("/v1/queue/{id}/envelope", path, &match);
+        return route == API_ROUTE(entry_heads);
+    return route == API_ROUTE(mailbox_content) || route == API_ROUTE(item_content) ||
+           route == API_ROUTE(item_envelope);
 }
 
 static ssize_t read_download(void *ctx, void *to, size_t max)

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400-admin/proxy/proxy.h"
 
+#include "api/spec/spec.h"
+#include "conf/document.h"
 #include "prog/x400-admin/common/http_syntax.h"
 #include "prog/x400-admin/http/validate.h"
-#include "prog/x400-admin/proxy/api_routes.h"
 #include "prog/x400-admin/upstream/account_sync.h"
 #include "prog/x400-admin/upstream/upstream.h"
 
@@ -93,15 +94,16 @@ void proxy_answer_change(struct request *r)
 }
 
 /* NULL after a reply. */
-static const struct proxy_route *find_route(struct request *r, const char *target)
+static const struct api_route *find_route(struct request *r, const char *target)
 {
     char *path = syntax_path(target);
+    struct route_match match;
     bool other_method = false;
-    const struct proxy_route *route =
-        path ? proxy_route_find(r->method, path, &other_method) : NULL;
+    const struct api_route *route =
+        path ? api_route_find(r->method, path, &match, &other_method) : NULL;
 
     free(path);
-    if (route && !route->endless)
+    if (route && route->answer != API_ANSWER_EVENTS)
         return route;
     if (route) /* each would keep one of x400d's few connections */
         reply_error(r, MHD_HTTP_NOT_FOUND, "not-found", "events are streamed at /live");
@@ -114,6 +116,16 @@ static const struct proxy_route *find_route(struct request *r, const char *targe
     return NULL;
 }
 
+/* These are only rough, because x400d has the exact limits. */
+static uint64_t body_max(const struct api_route *route)
+{
+    enum { UNEXPECTED_BODY_MAX = 1024 };
+
+    if (route->body == API_BODY_NONE)
+        return UNEXPECTED_BODY_MAX;
+    return route->body == API_BODY_SUBMISSION ? UINT64_MAX : CONF_FILE_MAX;
+}
+
 void proxy_begin(struct request *r)
 {
     static const char *const passed[] = {"Content-Type", "If-Match", "If-None-Match", "Range",
@@ -124,13 +136,13 @@ void proxy_begin(struct request *r)
     for (size_t i = 0; i < sizeof(passed) / sizeof(passed[0]); i++)
         params.headers[i] = (struct api_header){passed[i], request_header(r, passed[i])};
     r->route = find_route(r, params.target);
-    if (r->route && request_may(r, r->route->rights) && validate_length(r, r->route->body_max))
+    if (r->route && request_may(r, r->route->rights) && validate_length(r, body_max(r->route)))
         proxy_open(r, &params);
 }
 
 void proxy_take(struct request *r, struct slice piece)
 {
-    if (validate_length(r, r->route->body_max))
+    if (validate_length(r, body_max(r->route)))
         api_call_write(r->call, piece);
 }
 
@@ -187,7 +199,7 @@ void proxy_to_peer(struct request *r)
     const char *step = r->target + strlen("/peers");
     const size_t len = 1 + strcspn(step + 1, "/?");
     const struct conf_object *peer = find_peer(&r->console->conf, slice_make(step, len));
-    const struct proxy_route *route = peer ? find_route(r, step + len) : NULL;
+    const struct api_route *route = peer ? find_route(r, step + len) : NULL;
 
     if (!peer)
         reply_error(r, MHD_HTTP_NOT_FOUND, "not-found", "there is no such peer");
