@@ -30,3 +30,25 @@ static inline json_t *x4_json_parse_request(struct slice text, json_error_t *err
 {
     return json_loadb(text.p ? (const char *)text.p : "", text.len, JSON_REJECT_DUPLICATES, error);
 }
+
+/* Members of an object. One that is missing or has another type reads as NULL, 0 or false. */
+static inline const char *x4_json_text(const json_t *object, const char *name)
+{
+    return json_string_value(json_object_get(object, name));
+}
+
+static inline const char *x4_json_text_or(const json_t *object, const char *name,
+                                          const char *otherwise)
+{
+    return x4_json_text(object, name) ? x4_json_text(object, name) : otherwise;
+}
+
+static inline json_int_t x4_json_int(const json_t *object, const char *name)
+{
+    return json_integer_value(json_object_get(object, name));
+}
+
+static inline bool x4_json_flag(const json_t *object, const char *name)
+{
+    return json_is_true(json_object_get(object, name));
+}

@@ -7,6 +7,7 @@
 #include "management/cluster_link.h"
 #include "management/common/cluster_view.h"
 #include "management/common/handlers.h"
+#include "management/common/task.h"
 #include "management/config/config.h"
 #include "management/config/reload.h"
 #include "management/config/revision.h"
@@ -54,8 +55,8 @@ struct control *control_new(const struct control_params *params)
     list_init(&c->jobs);
     c->recorder = event_recorder_new(c);
     c->census = census_new(params->mta);
-    c->usage = usage_new(params->mta);
-    c->dead_letters = dead_letters_new(params->mta);
+    c->usage = usage_new(c);
+    c->dead_letters = dead_letters_new(c);
     if (!c->recorder || !c->census || !c->usage || !c->dead_letters ||
         (store_is_shared(control_store(c)) && !join(c)))
         control_free(&c);
@@ -91,7 +92,7 @@ void control_free(struct control **handle)
     if (c->cluster_view)
         control_end_change(c);
     event_recorder_free(&c->recorder);
-    control_alerts_free(c);
+    task_free(c->alerts);
     control_overdue_free(c);
     attention_free(&c->attention);
     series_free(&c->series);
@@ -99,8 +100,8 @@ void control_free(struct control **handle)
     cluster_view_free(&c->cluster_view);
     reload_free(&c->reload);
     census_free(&c->census);
-    usage_free(&c->usage);
-    dead_letters_free(&c->dead_letters);
+    task_free(c->usage);
+    task_free(c->dead_letters);
     queue_cache_forget(c);
     free(c);
 }

@@ -2,7 +2,7 @@ lib_control = static_library('control',
   [
     'cluster_link.c', 'control.c',
    'attention/attention.c', 'attention/node_rules.c', 'attention/rules.c',
-   'common/cluster_view.c', 'common/common.c', 'common/fetch.c', 'common/printing.c',
+   'common/cluster_view.c', 'common/common.c', 'common/notes.c', 'common/octet_stream.c', 'common/printing.c', 'common/task.c',
    'config/accounts.c', 'config/change.c', 'config/config.c', 'config/load.c', 'config/reload.c', 'config/revision.c',
    'config/revision_list.c',
    'events/acknowledge.c', 'events/alerts.c', 'events/audit.c', 'events/event_batch.c',

@@ -7,8 +7,9 @@
 #include "base/error.h"
 #include "base/json.h"
 #include "conf/console.h"
-#include "management/common/fetch.h"
 #include "management/common/handlers.h"
+#include "management/common/notes.h"
+#include "management/common/task.h"
 #include "management/mailbox/dead_letters.h"
 #include "management/storage/disk_usage.h"
 #include "mta/core/node.h"
@@ -30,7 +31,7 @@ enum {
     ID_MAX = CONF_DN_MAX + 256,
     NOTE_MS = 14 * 24 * 3600 * 1000, /* in a shared store: who should delete it may have died */
 };
-#define TOPIC SLICE_LIT("attention")
+#define TOPIC "attention"
 
 struct matter {
     struct finding finding; /* the last one; without a text: known from the store only */
@@ -93,13 +94,6 @@ static struct matter *find_or_add(struct attention *a, const char *id)
     return m;
 }
 
-static const char *noted(const json_t *note, const char *name, const char *otherwise)
-{
-    const char *text = json_string_value(json_object_get(note, name));
-
-    return text ? text : otherwise;
-}
-
 /* ---- what consoles observe ------------------------------------------------------------------- */
 
 /* Those that are too old, and that of this certificate unless it is NULL. */
@@ -108,7 +102,7 @@ static void drop_observations(struct attention *a, const json_t *certificate)
     for (size_t i = json_array_size(a->consoles); i-- > 0;) {
         const json_t *o = json_array_get(a->consoles, i);
 
-        if (json_integer_value(json_object_get(o, "until")) <= a->io->ops->now(a->io) ||
+        if (x4_json_int(o, "until") <= control_now(a->c) ||
             json_equal(json_object_get(o, "certificate"), certificate))
             json_array_remove(a->consoles, i);
     }
@@ -143,7 +137,7 @@ void control_observe(void *ctx, const struct admin_query *query, struct admin_re
         json_array_remove(a->consoles, 0);
     kept = json_deep_copy(query->body);
     json_object_set_new(kept, "until",
-                        json_integer(a->io->ops->now(a->io) + OBSERVED_S * INT64_C(1000)));
+                        json_integer(control_now(a->c) + OBSERVED_S * INT64_C(1000)));
     json_array_append_new(a->consoles, kept);
     admin_reply_json(reply, json_pack("{s:i}", "valid-s", OBSERVED_S));
 }
@@ -153,36 +147,33 @@ void control_observe(void *ctx, const struct admin_query *query, struct admin_re
 static void adopt_note(struct matter *m, const json_t *stored)
 {
     m->note = json_incref(json_object_get(stored, "note"));
-    m->since_ms = json_integer_value(json_object_get(stored, "since-ms"));
+    m->since_ms = x4_json_int(stored, "since-ms");
 }
 
-static const char *id_in(const json_t *stored)
+/* With a store of our own, nobody else writes the notes, so they are read only at the start. */
+static void load_notes(struct attention *a)
 {
-    return noted(json_object_get(stored, "note"), "id", NULL);
-}
+    json_t *by_id = json_object(), *stored;
+    const char *id;
 
-static bool load_note(void *ctx, const struct store_note *row)
-{
-    struct attention *a = ctx;
-    json_t *stored = x4_json_parse(row->json);
-    struct matter *m = id_in(stored) ? find_or_add(a, id_in(stored)) : NULL;
+    control_read_notes(control_store(a->c), TOPIC, by_id);
+    json_object_foreach(by_id, id, stored)
+    {
+        struct matter *m = json_object_get(stored, "note") ? find_or_add(a, id) : NULL;
 
-    if (m && !m->note) {
-        adopt_note(m, stored);
-        m->forget_at = a->io->ops->now(a->io) + RETURN_MS;
+        if (m) {
+            adopt_note(m, stored);
+            m->forget_at = control_now(a->c) + RETURN_MS;
+        }
     }
-    json_decref(stored);
-    return true;
+    json_decref(by_id);
 }
 
 static void tell_new(const struct attention *a, struct matter *m)
 {
-    struct mta *mta = a->c->p.mta;
-
     if (m->untold)
-        LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_ATTENTION,
-                  EV_STR("level", levels[m->finding.level]), EV_STR("matter", m->finding.headline),
-                  EV_STR("detail", m->finding.text));
+        CONTROL_EVENT(a->c, EVENT_ATTENTION, EV_STR("level", levels[m->finding.level]),
+                      EV_STR("matter", m->finding.headline), EV_STR("detail", m->finding.text));
     m->untold = false;
 }
 
@@ -223,7 +214,7 @@ static const char *copy(struct arena *arena, const char *text)
 static bool fade(struct attention *a, struct matter *m, struct arena *arena)
 {
     const struct finding last = m->finding;
-    const int64_t now = a->io->ops->now(a->io);
+    const int64_t now = control_now(a->c);
 
     if (last.duty && !mta_is_home(last.duty) && !m->solved_ms) { /* another node goes on with it */
         json_decref(m->note);
@@ -254,11 +245,10 @@ static void forget(struct attention *a, struct matter *m)
     struct store_txn *txn = m->note ? store_begin(mta_store(mta)) : NULL;
 
     if (m->solved_ms)
-        LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_ATTENTION_SOLVED,
-                  EV_STR("matter", m->finding.headline),
-                  EV_INT("seconds", (m->solved_ms - m->since_ms) / 1000));
+        CONTROL_EVENT(a->c, EVENT_ATTENTION_SOLVED, EV_STR("matter", m->finding.headline),
+                      EV_INT("seconds", (m->solved_ms - m->since_ms) / 1000));
     if (txn) {
-        store_delete_note(txn, TOPIC, slice_str(m->id));
+        store_delete_note(txn, SLICE_LIT(TOPIC), slice_str(m->id));
         store_commit(&txn, NULL, NULL);
     }
     json_decref(m->note);
@@ -324,8 +314,8 @@ static json_t *matter_json(const struct matter *m)
         m->id, "rule", f->rule, "level", levels[f->level], "object", f->object, "headline",
         f->headline, "text", f->text, "since-ms", (json_int_t)m->since_ms, "solved-ms",
         m->solved_ms ? json_integer(m->solved_ms) : NULL, "count", (json_int_t)f->count, "alarm",
-        f->alarm, "offers", offers, "owner", noted(m->note, "owner", f->owner), "comment",
-        noted(m->note, "comment", f->comment), "event", event, "urgent",
+        f->alarm, "offers", offers, "owner", x4_json_text_or(m->note, "owner", f->owner), "comment",
+        x4_json_text_or(m->note, "comment", f->comment), "event", event, "urgent",
         f->urgent ? json_true() : NULL);
 }
 
@@ -358,30 +348,16 @@ static void reply_list(struct attention *a, struct admin_reply *reply)
 /* ---- notes that another node may have left --------------------------------------------------- */
 
 struct note_fetch {
-    struct store_fetch fetch;
+    struct task task; /* its reply, if it has one, waits for the list */
     struct list link;
-    struct attention *a;       /* NULL: it has been freed */
-    struct admin_reply *reply; /* waits for the list; or NULL */
-    unsigned look;             /* the last one before it */
+    struct attention *a; /* NULL: it has been freed */
+    unsigned look;       /* the last one before it */
     json_t *by_id;
 };
 
-static bool take_note(void *by_id, const struct store_note *row)
-{
-    json_t *stored = x4_json_parse(row->json);
-
-    if (id_in(stored))
-        json_object_set(by_id, id_in(stored), stored);
-    json_decref(stored);
-    return true;
-}
-
 static int read_notes(struct store *reader, void *ctx)
 {
-    const struct note_fetch *f = ctx;
-
-    return store_scan_notes(reader, &(struct store_note_range){.topic = TOPIC}, take_note,
-                            f->by_id);
+    return control_read_notes(reader, TOPIC, ((struct note_fetch *)ctx)->by_id);
 }
 
 /* After a failure the next look tries again. The list is given all the same: it is most needed when
@@ -403,13 +379,13 @@ static void notes_fetched(void *ctx, int result)
         if (!result)
             m->unread_since = 0;
     }
-    if (f->reply && f->a)
-        reply_list(f->a, f->reply);
-    else if (f->reply)
-        admin_reply_error(f->reply, X4_EBUSY, "the MTA is stopping");
+    if (f->task.reply && f->a)
+        reply_list(f->a, f->task.reply);
+    else if (f->task.reply)
+        admin_reply_error(f->task.reply, X4_EBUSY, "the MTA is stopping");
     list_remove(&f->link);
     json_decref(f->by_id);
-    free(f);
+    task_free(f);
 }
 
 /* False: there is no need, or no memory. */
@@ -420,16 +396,16 @@ static bool fetch_notes(struct attention *a, struct admin_reply *reply)
 
     for (size_t i = 0; i < a->count; i++)
         needed |= a->by_id[i]->unread_since != 0;
-    f = needed && (reply || list_empty(&a->fetches)) ? malloc(sizeof(*f)) : NULL;
+    f = needed && (reply || list_empty(&a->fetches)) ? task_new(a->c, NULL, sizeof(*f), NULL)
+                                                     : NULL;
     if (!f)
         return false;
-    *f = (struct note_fetch){.fetch = {STORE_FETCH_ADMIN, read_notes, notes_fetched, f},
-                             .a = a,
-                             .reply = reply,
-                             .look = a->looks,
-                             .by_id = json_object()};
+    f->task.reply = reply;
+    f->a = a;
+    f->look = a->looks;
+    f->by_id = json_object();
     list_push_back(&a->fetches, &f->link);
-    store_fetch(control_store(a->c), &f->fetch);
+    task_try_read(f, read_notes, notes_fetched);
     return true;
 }
 
@@ -460,25 +436,15 @@ void control_attention(void *ctx, const struct admin_query *query, struct admin_
 /* The note is in force even if the disk refuses it: a full disk is a matter that people take. */
 static void keep_note(struct attention *a, const struct matter *m, struct admin_reply *reply)
 {
-    json_t *stored = json_pack("{s:I, s:O}", "since-ms", (json_int_t)m->since_ms, "note", m->note);
-    char *text = json_dumps(stored, JSON_COMPACT);
-    struct control_wait *wait = text ? control_wait_new(reply, json_incref(m->note)) : NULL;
-    struct store_txn *txn = wait ? store_begin(control_store(a->c)) : NULL;
+    const int64_t until_ms = a->c->cluster_view ? mta_wall(a->c->p.mta) + NOTE_MS : INT64_MAX;
+    struct task *t = task_with_answer(a->c, reply, json_incref(m->note));
+    struct store_txn *txn = t ? task_begin(t) : NULL;
 
-    if (txn) {
-        const int64_t until_ms = a->c->cluster_view ? mta_wall(a->c->p.mta) + NOTE_MS : INT64_MAX;
-
-        store_put_note(txn,
-                       &(struct store_note){TOPIC, slice_str(m->id), until_ms, slice_str(text)});
-        store_commit(&txn, control_wait_done, wait);
-    } else if (wait) {
-        control_wait_done(wait, X4_ENOMEM);
-    } else {
-        admin_reply_error(reply, X4_ENOMEM, "out of memory");
-    }
-    if (text)
-        conf_json_text_free(text);
-    json_decref(stored);
+    if (!txn)
+        return;
+    control_put_note(txn, TOPIC, slice_str(m->id), until_ms,
+                     json_pack("{s:I, s:O}", "since-ms", (json_int_t)m->since_ms, "note", m->note));
+    task_commit(t, &txn, NULL);
 }
 
 void control_attend(void *ctx, const struct admin_query *query, struct admin_reply *reply)
@@ -504,14 +470,14 @@ void control_attend(void *ctx, const struct admin_query *query, struct admin_rep
         admin_reply_error(reply, X4_ENOTFOUND, "this no longer needs attention");
         return;
     }
-    LOG_EVENT(mta_log(c->p.mta), mta_wall(c->p.mta), EVENT_ATTENTION_NOTED, EV_STR("user", user),
-              EV_STR("action", take < 0 ? "commented on"
-                               : take   ? "took"
-                                        : "gave back"),
-              EV_STR("matter", m->finding.headline), EV_STR("comment", comment));
+    CONTROL_EVENT(c, EVENT_ATTENTION_NOTED, EV_STR("user", user),
+                  EV_STR("action", take < 0 ? "commented on"
+                                   : take   ? "took"
+                                            : "gave back"),
+                  EV_STR("matter", m->finding.headline), EV_STR("comment", comment));
     before = m->note;
-    owner = take < 0 ? noted(before, "owner", NULL) : take ? user : NULL;
-    comment = comment ? comment : noted(before, "comment", "");
+    owner = take < 0 ? x4_json_text(before, "owner") : take ? user : NULL;
+    comment = comment ? comment : x4_json_text_or(before, "comment", "");
     m->note = json_pack("{s:s, s:s*, s:s*}", "id", id, "owner", owner, "comment",
                         *comment ? comment : NULL);
     json_decref(before);
@@ -536,8 +502,7 @@ struct attention *attention_new(struct control *c)
     arena_init(&a->arenas[0], CONTROL_ARENA);
     arena_init(&a->arenas[1], CONTROL_ARENA);
     if (!c->cluster_view)
-        store_scan_notes(control_store(c), &(struct store_note_range){.topic = TOPIC}, load_note,
-                         a);
+        load_notes(a);
     a->io->ops->timer_set(a->timer, LOOK_MS);
     return a;
 }

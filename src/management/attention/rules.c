@@ -52,13 +52,6 @@ static const char *plural(size_t count)
     return count == 1 ? "" : "s";
 }
 
-static const char *member(const json_t *object, const char *name)
-{
-    const char *text = json_string_value(json_object_get(object, name));
-
-    return text ? text : "";
-}
-
 /* A filter for this connector, with further terms. */
 static const char *filter_of(const struct subject *s, const char *connector, const char *more)
 {
@@ -77,12 +70,12 @@ static const char *filter_of(const struct subject *s, const char *connector, con
 
 static bool store_refuses(const struct subject *s, struct finding *f)
 {
-    const char *text = member(s->problem, "text");
+    const char *text = x4_json_text_or(s->problem, "text", "");
 
-    if (strcmp(member(s->problem, "kind"), "store") != 0)
+    if (strcmp(x4_json_text_or(s->problem, "kind", ""), "store") != 0)
         return false;
     f->headline = "The store takes no mail";
-    f->text = TEXT("Store %s: %s", member(s->problem, "object"), text);
+    f->text = TEXT("Store %s: %s", x4_json_text_or(s->problem, "object", ""), text);
     offer(f, "events", "severity:error since:-1h");
     offer(f, "command", "journalctl -u x400d -n 50; df -h");
     return true;
@@ -90,12 +83,12 @@ static bool store_refuses(const struct subject *s, struct finding *f)
 
 static bool does_not_listen(const struct subject *s, struct finding *f)
 {
-    if (strcmp(member(s->problem, "kind"), "listener") != 0)
+    if (strcmp(x4_json_text_or(s->problem, "kind", ""), "listener") != 0)
         return false;
-    f->object = TEXT("%s", member(s->problem, "object"));
+    f->object = TEXT("%s", x4_json_text_or(s->problem, "object", ""));
     f->headline = "Peers cannot call us";
-    f->text =
-        TEXT("Stack %s %s", conf_dn_leaf(member(s->problem, "object")), member(s->problem, "text"));
+    f->text = TEXT("Stack %s %s", conf_dn_leaf(x4_json_text_or(s->problem, "object", "")),
+                   x4_json_text_or(s->problem, "text", ""));
     offer(f, "edit", "local-addresses");
     offer(f, "command", "ip -brief address; ss -ltnp");
     return true;
@@ -153,7 +146,7 @@ static bool disk_fills(const struct subject *s, struct finding *f)
 
 static int64_t days_left(const struct subject *s, const json_t *thing)
 {
-    const int64_t end = json_integer_value(json_object_get(thing, "ends-ms"));
+    const int64_t end = x4_json_int(thing, "ends-ms");
     const int64_t now = mta_wall(s->c->p.mta);
 
     return end > now ? (end - now - 1) / DAY_MS + 1 : 0;
@@ -182,9 +175,10 @@ static const char *who_lacks_it(const struct subject *s)
 
 static bool file_needs_renewal(const struct subject *s, struct finding *f)
 {
-    const char *attribute = member(s->file, "attribute"), *problem = member(s->file, "problem");
+    const char *attribute = x4_json_text_or(s->file, "attribute", ""),
+               *problem = x4_json_text_or(s->file, "problem", "");
     const bool is_list = strcmp(attribute, "revocation-lists") == 0;
-    const bool in_use = json_is_true(json_object_get(s->file, "in-use"));
+    const bool in_use = x4_json_flag(s->file, "in-use");
     const int64_t days = json_object_get(s->file, "ends-ms") ? days_left(s, s->file) : INT64_MAX;
     const char *what = *problem ? TEXT("cannot be used: %s", problem) : ending(s, days);
     const char *who = who_lacks_it(s);
@@ -193,14 +187,14 @@ static bool file_needs_renewal(const struct subject *s, struct finding *f)
         return false;
     f->alarm = !in_use || !days;
     f->level = f->alarm ? ATTENTION_STOPPED : f->level;
-    f->object = TEXT("%s", member(s->file, "object"));
+    f->object = TEXT("%s", x4_json_text_or(s->file, "object", ""));
     f->part = TEXT("%s", attribute);
     f->headline = TEXT("A %s %s", is_list ? "revocation list" : "certificate",
                        *problem ? "cannot be used"
                        : days   ? "ends soon"
                                 : "has ended");
     f->text = TEXT("%s%s (%s) %s. Replace the file; x400d needs no restart", who,
-                   member(s->file, "file"), attribute, what);
+                   x4_json_text_or(s->file, "file", ""), attribute, what);
     offer(f, "edit", f->part);
     return true;
 }
@@ -214,10 +208,10 @@ static bool certificate_ends(const struct subject *s, struct finding *f)
 
     if (days > CERTIFICATE_DAYS || !when)
         return false;
-    f->part = TEXT("%s", member(s->console, "certificate"));
+    f->part = TEXT("%s", x4_json_text_or(s->console, "certificate", ""));
     f->headline = TEXT("The console's certificate %s", days ? "ends soon" : when);
     f->text = TEXT("The certificate %s %s. Replace it and its key; x400-admin needs no restart",
-                   member(s->console, "certificate"), when);
+                   x4_json_text_or(s->console, "certificate", ""), when);
     return true;
 }
 
@@ -225,7 +219,7 @@ static bool clocks_differ(const struct subject *s, struct finding *f)
 {
     const double ahead = json_number_value(json_object_get(s->peer, "ahead-s"));
     const double seconds = ahead < 0 ? -ahead : ahead, minutes = seconds / 60;
-    const char *name = member(s->peer, "name");
+    const char *name = x4_json_text_or(s->peer, "name", "");
 
     f->part = TEXT("%s", name);
     f->headline = "Clocks differ";
@@ -240,10 +234,10 @@ static bool clocks_differ(const struct subject *s, struct finding *f)
 /* Nodes may share one list of peers, which then has the active node too. */
 static bool standby_missing(const struct subject *s, struct finding *f)
 {
-    const char *name = member(s->peer, "name"), *why = member(s->peer, "missing");
+    const char *name = x4_json_text_or(s->peer, "name", ""),
+               *why = x4_json_text_or(s->peer, "missing", "");
 
-    if (!*why || !json_is_true(json_object_get(s->peer, "standby")) ||
-        strcmp(name, s->c->p.node) == 0)
+    if (!*why || !x4_json_flag(s->peer, "standby") || strcmp(name, s->c->p.node) == 0)
         return false;
     f->part = TEXT("%s", name);
     f->headline = "A standby node is missing";
@@ -291,7 +285,7 @@ static bool cannot_open(const struct subject *s, struct finding *f)
         return false;
     f->since_ms = s->connector.failing_since_ms;
     f->headline = mail_is(s, "Mail", "is stopped");
-    f->text = TEXT("%s", member(failure, "summary"));
+    f->text = TEXT("%s", x4_json_text_or(failure, "summary", ""));
     offer(f, "test", NULL);
     if (field)
         offer(f, "edit", TEXT("%s", field));

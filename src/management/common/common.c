@@ -17,6 +17,11 @@ struct store *control_store(const struct control *c)
     return mta_store(c->p.mta);
 }
 
+int64_t control_now(const struct control *c)
+{
+    return mta_io(c->p.mta)->ops->now(mta_io(c->p.mta));
+}
+
 const char *control_node_name(const struct control *c)
 {
     return c->p.node;

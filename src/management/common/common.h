@@ -2,14 +2,15 @@
 /* What every room of management/ uses to answer a request of the API.
  *
  * A handler gets a reply and finishes it exactly once, at once or later. It runs on the event loop
- * and never waits there: fetch.h reads the store for it, and printing.h makes a long answer while
- * the client takes it. cluster_view.h tells it about the other nodes of a cluster.
+ * and never waits there: task.h lets it read the store, commit, and print a long answer while the
+ * client takes it. cluster_view.h tells it about the other nodes of a cluster.
  *
  * The header that has a room's name may be used from outside of management/, where struct control
  * is opaque. Its members are in context.h, which is for the rooms only. Read that file first. */
 #pragma once
 
 #include "api/server/admin.h"
+#include "base/json.h"
 #include "connector/mailbox/mailbox.h"
 #include "connector/x400/x400.h"
 #include "mta/mta.h"
@@ -17,7 +18,15 @@
 enum {
     CONTROL_ARENA = 128 * 1024 * 1024, /* of one request: a decoded envelope */
     CONTROL_TEXT = 512,
-    CONTROL_PORTION = 64 * 1024, /* octets of envelopes read in one portion */
+};
+
+/* Work that grows with the store, a queue or the directory is done in portions of these sizes. Each
+ * takes a few milliseconds, so that neither the event loop nor a reading thread is held up. */
+enum {
+    CONTROL_PRINTED_AT_ONCE = 64,         /* elements of a JSON list */
+    CONTROL_ROWS_AT_ONCE = 256,           /* small rows that are read, counted or deleted */
+    CONTROL_DECODED_AT_ONCE = 64 * 1024,  /* octets of envelopes that the loop decodes */
+    CONTROL_OCTETS_AT_ONCE = 1024 * 1024, /* octets of contents that are checked or sent */
 };
 
 struct control;
@@ -34,6 +43,10 @@ struct control_params {
 struct mta *control_mta(const struct control *c);
 struct store *control_store(const struct control *c);
 const char *control_node_name(const struct control *c);
+int64_t control_now(const struct control *c); /* monotonic, in milliseconds */
+
+#define CONTROL_EVENT(c, number, ...)                                                              \
+    LOG_EVENT(mta_log(control_mta(c)), mta_wall(control_mta(c)), number, __VA_ARGS__)
 
 /* Values as the API spells them. Each function returns NULL if there is no memory. */
 json_t *control_address(const struct or_address *address);

@@ -4,10 +4,9 @@
 #include "management/common/printing.h"
 #include "base/error.h"
 #include "management/common/context.h"
+#include "management/common/task.h"
 
 #include <stdlib.h>
-
-enum { OBJECTS_AT_ONCE = 64 };
 
 void control_print(json_t *element, bool *any, struct buf *out)
 {
@@ -25,58 +24,48 @@ void control_print(json_t *element, bool *any, struct buf *out)
 }
 
 struct object_list {
-    struct control *c;
+    struct task task;
     struct directory *directory; /* a snapshot, which later changes do not affect */
     enum conf_class_id class_;
     control_element_fn *element;
     const struct conf_object *last;
-    bool begun, any;
 };
 
 static bool print_objects(void *ctx, struct buf *out)
 {
     struct object_list *l = ctx;
 
-    buf_text(out, l->begun ? " " : "[");
-    l->begun = true;
-    for (int i = 0; i < OBJECTS_AT_ONCE; i++) {
-        const struct conf_object *o = directory_next(l->directory, l->class_, l->last);
-        json_t *element = o ? l->element(l->c, o) : NULL;
+    for (int i = 0; i < CONTROL_PRINTED_AT_ONCE; i++) {
+        json_t *element;
 
-        if (!o) {
+        l->last = directory_next(l->directory, l->class_, l->last);
+        if (!l->last) {
             buf_u8(out, ']');
             return false;
         }
+        element = l->element(l->task.c, l->last);
         if (element)
-            control_print(element, &l->any, out);
-        l->last = o;
+            control_print(element, &l->task.any, out);
     }
     return true;
 }
 
-static void objects_printed(void *ctx)
+static void clear(void *ctx)
 {
-    struct object_list *l = ctx;
-
-    directory_unref(&l->directory);
-    free(l);
+    directory_unref(&((struct object_list *)ctx)->directory);
 }
 
 void control_list_objects(struct control *c, enum conf_class_id id, control_element_fn *element,
                           struct admin_reply *reply)
 {
-    struct object_list *l = calloc(1, sizeof(*l));
-    const struct admin_pieces pieces = {"application/json", print_objects, objects_printed, l};
+    struct object_list *l = task_new(c, reply, sizeof(*l), clear);
 
-    if (!l) {
-        admin_reply_error(reply, X4_ENOMEM, "out of memory");
+    if (!l)
         return;
-    }
-    *l = (struct object_list){.c = c,
-                              .directory = directory_ref(mta_directory(c->p.mta)),
-                              .class_ = id,
-                              .element = element};
-    admin_reply_pieces(reply, &pieces);
+    l->directory = directory_ref(mta_directory(control_mta(c)));
+    l->class_ = id;
+    l->element = element;
+    task_print(l, "[", NULL, print_objects);
 }
 
 void control_print_rest(const json_t *members, struct buf *out)

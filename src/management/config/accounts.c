@@ -4,14 +4,15 @@
 #include "base/error.h"
 #include "base/json.h"
 #include "base/limits.h"
-#include "management/common/fetch.h"
 #include "management/common/handlers.h"
+#include "management/common/notes.h"
 #include "management/common/printing.h"
+#include "management/common/task.h"
 #include "management/config/config.h"
 
 #include <stdlib.h>
 
-enum { NOTE_MAX = 1024, ACCOUNTS_AT_ONCE = 64, ACCOUNTS_LOGGED_MAX = 100 };
+enum { NOTE_MAX = 1024, ACCOUNTS_LOGGED_MAX = 100 };
 
 static bool is_preferences(json_t *object)
 {
@@ -42,51 +43,40 @@ static const struct note_kind {
 };
 
 struct listing {
-    struct store_fetch fetch;
-    struct admin_reply *reply;
+    struct task task;
     struct directory *directory;
-    json_t *notes; /* {DN: {topic: value}} */
+    json_t *notes; /* {topic: {DN: value}} */
     const struct conf_object *last;
-    bool begun, any;
 };
-
-static bool take_note(void *ctx, const struct store_note *note)
-{
-    const struct listing *l = ctx;
-    const char *dn = (const char *)note->key.p;
-    json_t *value = x4_json_parse(note->json);
-
-    if (!json_object_getn(l->notes, dn, note->key.len))
-        json_object_setn_new(l->notes, dn, note->key.len, json_object());
-    json_object_setn_new(json_object_getn(l->notes, dn, note->key.len), (const char *)note->topic.p,
-                         note->topic.len, value);
-    return true;
-}
 
 static int read_notes(struct store *reader, void *ctx)
 {
+    const struct listing *l = ctx;
     int error = X4_OK;
 
-    for (const struct note_kind *k = kinds; k->name && !control_is_unanswered(error); k++)
-        error = store_scan_notes(reader, &(struct store_note_range){.topic = slice_str(k->name)},
-                                 take_note, ctx);
+    for (const struct note_kind *k = kinds; k->name && !control_is_unanswered(error); k++) {
+        json_object_set_new(l->notes, k->name, json_object());
+        error = control_read_notes(reader, k->name, json_object_get(l->notes, k->name));
+    }
     return error;
 }
 
 static json_t *account_json(const struct listing *l, const struct conf_object *o)
 {
     json_t *account = json_deep_copy(o->json);
-    json_t *defaults = conf_class_defaults(o->class_);
-    json_t *notes = json_object_get(l->notes, o->dn);
+    bool failed = false;
 
-    if ((notes && json_object_update(account, notes)) ||
-        json_object_update_missing(account, defaults) ||
+    for (const struct note_kind *k = kinds; k->name; k++) {
+        json_t *note = json_object_get(json_object_get(l->notes, k->name), o->dn);
+
+        failed |= note && json_object_set(account, k->name, note);
+    }
+    if (failed || json_object_update_missing_new(account, conf_class_defaults(o->class_)) ||
         json_object_set_new(account, "account", json_string(o->dn)) ||
         json_object_set_new(account, "name", json_string(conf_dn_leaf(o->dn)))) {
         json_decref(account);
-        account = NULL;
+        return NULL;
     }
-    json_decref(defaults);
     return account;
 }
 
@@ -94,53 +84,43 @@ static bool print_accounts(void *ctx, struct buf *out)
 {
     struct listing *l = ctx;
 
-    buf_text(out, l->begun ? " " : "[");
-    l->begun = true;
-    for (int i = 0; i < ACCOUNTS_AT_ONCE; i++) {
+    for (int i = 0; i < CONTROL_PRINTED_AT_ONCE; i++) {
         l->last = directory_next(l->directory, CONF_ACCOUNT, l->last);
         if (!l->last) {
             buf_u8(out, ']');
             return false;
         }
-        control_print(account_json(l, l->last), &l->any, out);
+        control_print(account_json(l, l->last), &l->task.any, out);
     }
     return true;
 }
 
-static void listing_free(void *ctx)
+static void clear(void *ctx)
 {
     struct listing *l = ctx;
 
     directory_unref(&l->directory);
     json_decref(l->notes);
-    free(l);
 }
 
-/* A store that fails must not lock out those who come to look at it. So this is not a
- * control_fetch(), which would end the request. */
+/* A store that fails must not lock out those who come to look at it. So the accounts are listed
+ * even if their notes cannot be read. */
 static void answer(void *ctx, int result)
 {
-    struct listing *l = ctx;
-
     (void)result;
-    admin_reply_pieces(l->reply,
-                       &(struct admin_pieces){"application/json", print_accounts, listing_free, l});
+    task_print(ctx, "[", NULL, print_accounts);
 }
 
 void control_accounts(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    struct listing *l = malloc(sizeof(*l));
+    struct listing *l = task_new(ctx, reply, sizeof(*l), clear);
 
     (void)query;
-    if (!l) {
-        admin_reply_error(reply, X4_ENOMEM, "out of memory");
+    if (!l)
         return;
-    }
-    *l = (struct listing){.fetch = {STORE_FETCH_ADMIN, read_notes, answer, l},
-                          .reply = reply,
-                          .directory = directory_ref(mta_directory(control_mta(ctx))),
-                          .notes = json_object()};
-    store_fetch(control_store(ctx), &l->fetch);
+    l->directory = directory_ref(mta_directory(control_mta(ctx)));
+    l->notes = json_object();
+    task_try_read(l, read_notes, answer);
 }
 
 /* False after an error reply. */
@@ -167,40 +147,21 @@ static bool check_notes(const struct admin_query *query, struct admin_reply *rep
     return false;
 }
 
-static bool put_notes(struct store_txn *txn, const char *dn, const json_t *notes)
-{
-    for (const struct note_kind *k = kinds; k->name; k++) {
-        const json_t *value = json_object_get(notes, k->name);
-        char *text = value ? json_dumps(value, JSON_COMPACT | JSON_ENCODE_ANY) : NULL;
-        const struct store_note note = {slice_str(k->name), slice_str(dn), INT64_MAX,
-                                        slice_str(text)};
-
-        if (!value)
-            continue;
-        if (!text)
-            return false;
-        store_put_note(txn, &note);
-        conf_json_text_free(text);
-    }
-    return true;
-}
-
 void control_account_note(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    struct control_wait *wait = NULL;
-    struct store_txn *txn;
+    struct task *t =
+        check_notes(query, reply) ? task_with_answer(ctx, reply, json_incref(query->body)) : NULL;
+    struct store_txn *txn = t ? task_begin(t) : NULL;
+    const char *topic;
+    json_t *value;
 
-    if (!check_notes(query, reply))
+    if (!txn)
         return;
-    txn = store_begin(control_store(ctx));
-    if (txn && put_notes(txn, query->object->dn, query->body))
-        wait = control_wait_new(reply, json_incref(query->body));
-    if (wait) {
-        store_commit(&txn, control_wait_done, wait);
-    } else {
-        store_abandon(&txn);
-        admin_reply_error(reply, X4_ENOMEM, "out of memory");
+    json_object_foreach(query->body, topic, value)
+    {
+        control_put_note(txn, topic, slice_str(query->object->dn), INT64_MAX, json_incref(value));
     }
+    task_commit(t, &txn, NULL);
 }
 
 void control_forget_account(struct store_txn *txn, const char *dn)
@@ -209,7 +170,7 @@ void control_forget_account(struct store_txn *txn, const char *dn)
         store_delete_note(txn, slice_str(k->name), slice_str(dn));
 }
 
-void control_audit_accounts(const struct mta *mta, const json_t *diff, const char *user)
+void control_audit_accounts(const struct control *c, const json_t *diff, const char *user)
 {
     size_t told = 0;
 
@@ -217,15 +178,14 @@ void control_audit_accounts(const struct mta *mta, const json_t *diff, const cha
         json_t *change = json_array_get(diff, i), *one;
         struct buf text;
 
-        if (!slice_eq(slice_str(json_string_value(json_object_get(change, "class"))),
-                      SLICE_LIT("account")))
+        if (!slice_eq(slice_str(x4_json_text(change, "class")), SLICE_LIT("account")))
             continue;
         one = json_pack("[O]", change);
         buf_init(&text, LIMIT_EVENT_TEXT);
         directory_diff_text(one, &text);
-        LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_ACCOUNT_CHANGED, EV_STR("user", user),
-                  EV_STR("account", json_string_value(json_object_get(change, "object"))),
-                  EV_STR("detail", buf_cstr(&text)));
+        CONTROL_EVENT(c, EVENT_ACCOUNT_CHANGED, EV_STR("user", user),
+                      EV_STR("account", x4_json_text(change, "object")),
+                      EV_STR("detail", buf_cstr(&text)));
         buf_free(&text);
         json_decref(one);
         told++;

@@ -5,9 +5,9 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "management/common/cluster_view.h"
-#include "management/common/fetch.h"
 #include "management/common/handlers.h"
 #include "management/common/printing.h"
+#include "management/common/task.h"
 #include "management/config/config.h"
 #include "management/config/reload.h"
 #include "management/config/revision.h"
@@ -26,7 +26,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { LOOKS_AT_ONCE = 256, PRINTED_AT_ONCE = 64, NODES_WAIT_MS = 5000, NODES_POLL_MS = 50 };
+enum { NODES_WAIT_MS = 5000, NODES_POLL_MS = 50 };
 
 /* ---- on a thread ----------------------------------------------------------------------------- */
 
@@ -118,18 +118,17 @@ int control_prepare(void *ctx, struct admin_change *change, char *text, size_t s
 /* ---- on the loop ----------------------------------------------------------------------------- */
 
 struct change {
-    struct control *c;
-    struct admin_reply *reply;
+    struct task task;
     struct prepared *prepared;
     bool dry_run;
     bool committing;
-    bool counting, abandoned; /* mailboxes, by a fetch; and meanwhile the MTA has begun to stop */
-    int64_t wait_until;       /* for other nodes, once it is in force here; monotonic */
-    json_t *changes;          /* removed objects come first */
-    json_t *warnings;         /* texts */
-    json_t *stranded;         /* names of removed connectors that have a queue */
-    size_t looked_at;         /* of the changes */
-    struct tallies removed;   /* mailboxes whose entries are being counted */
+    bool abandoned;         /* the MTA has begun to stop while mailboxes were being counted */
+    int64_t wait_until;     /* for other nodes, once it is in force here; monotonic */
+    json_t *changes;        /* removed objects come first */
+    json_t *warnings;       /* texts */
+    json_t *stranded;       /* names of removed connectors that have a queue */
+    size_t looked_at;       /* of the changes */
+    struct tallies removed; /* mailboxes whose entries are being counted */
     struct route_survey *survey;
     json_t *queued;       /* its result */
     json_t *not_reverted; /* of a revert */
@@ -152,32 +151,30 @@ static void drop(const struct control *c, void (*free_it)(void *what), void *wha
         free_it(what);
 }
 
-static void change_free(struct change *ch)
+static void clear_change(void *ctx)
 {
-    const struct io_ops *ops = mta_io(ch->c->p.mta)->ops;
+    struct change *ch = ctx;
+    const struct io_ops *ops = mta_io(ch->task.c->p.mta)->ops;
 
-    if (ch->c->changing == ch)
-        ch->c->changing = NULL;
+    if (ch->task.c->changing == ch)
+        ch->task.c->changing = NULL;
     route_survey_free(&ch->survey);
     if (ch->timer)
         ops->timer_free(&ch->timer);
     if (ch->prepared)
-        drop(ch->c, prepared_free, ch->prepared);
-    drop(ch->c, drop_json, ch->changes);
+        drop(ch->task.c, prepared_free, ch->prepared);
+    drop(ch->task.c, drop_json, ch->changes);
     json_decref(ch->warnings);
     json_decref(ch->stranded);
-    drop(ch->c, drop_json, ch->not_reverted);
-    free(ch);
+    drop(ch->task.c, drop_json, ch->not_reverted);
 }
 
 static void refuse_change(struct change *ch, int error)
 {
-    admin_reply_error(
-        ch->reply, error, "%s",
-        error == X4_ESTALE
-            ? "the configuration was changed meanwhile at another node; nothing was done"
-            : x4_strerror(error));
-    change_free(ch);
+    task_refuse(ch, error, "%s",
+                error == X4_ESTALE
+                    ? "the configuration was changed meanwhile at another node; nothing was done"
+                    : x4_strerror(error));
 }
 
 /* ---- the answer ------------------------------------------------------------------------------ */
@@ -187,7 +184,7 @@ static const char *const lists[] = {"changes", "warnings", "not-reverted"};
 enum { LISTS = sizeof(lists) / sizeof(*lists) };
 
 struct printing {
-    struct control *c;
+    struct task task;
     json_t *list[LISTS]; /* the last may be NULL */
     json_t *rest;
     size_t which, at;
@@ -201,7 +198,7 @@ static bool print_some(void *ctx, struct buf *out)
 
     if (!any)
         buf_printf(out, "%s\"%s\":[", p->which ? "]," : "{", lists[p->which]);
-    for (size_t n = 0; n < PRINTED_AT_ONCE && p->at < json_array_size(list); n++, p->at++)
+    for (size_t n = 0; n < CONTROL_PRINTED_AT_ONCE && p->at < json_array_size(list); n++, p->at++)
         control_print(json_incref(json_array_get(list, p->at)), &any, out);
     if (p->at < json_array_size(list))
         return true;
@@ -217,33 +214,27 @@ static void printed(void *ctx)
     struct printing *p = ctx;
 
     for (size_t i = 0; i < LISTS; i++)
-        drop(p->c, drop_json, p->list[i]);
+        drop(p->task.c, drop_json, p->list[i]);
     json_decref(p->rest);
-    free(p);
 }
 
 static json_int_t revision_in_force(const struct change *ch)
 {
-    return directory_revision(mta_directory(ch->c->p.mta));
+    return directory_revision(mta_directory(ch->task.c->p.mta));
 }
 
 static void answer(struct change *ch)
 {
-    struct printing *p = calloc(1, sizeof(*p));
-    const struct admin_pieces pieces = {"application/json", print_some, printed, p};
+    struct printing *p = task_new(ch->task.c, ch->task.reply, sizeof(*p), printed);
 
-    if (!p) {
-        refuse_change(ch, X4_ENOMEM);
-        return;
+    if (p) {
+        p->list[0] = json_incref(ch->changes);
+        p->list[1] = json_incref(ch->warnings);
+        p->list[2] = json_incref(ch->not_reverted);
+        p->rest = json_pack("{s:I, s:O*}", "revision", revision_in_force(ch), "queued", ch->queued);
+        task_print(p, "", NULL, print_some);
     }
-    *p = (struct printing){
-        .c = ch->c,
-        .list = {json_incref(ch->changes), json_incref(ch->warnings),
-                 json_incref(ch->not_reverted)},
-        .rest = json_pack("{s:I, s:O*}", "revision", revision_in_force(ch), "queued", ch->queued),
-    };
-    admin_reply_pieces(ch->reply, &pieces);
-    change_free(ch);
+    task_free(ch);
 }
 
 /* ---- when it is durable ---------------------------------------------------------------------- */
@@ -251,7 +242,7 @@ static void answer(struct change *ch)
 /* Logged before the change is in force: afterwards, the messages have been rerouted. */
 static void tell_stranded(const struct change *ch)
 {
-    const struct mta *mta = ch->c->p.mta;
+    const struct mta *mta = ch->task.c->p.mta;
     size_t i;
     json_t *dn;
 
@@ -260,8 +251,8 @@ static void tell_stranded(const struct change *ch)
         const struct mta_queue *q = mta_find_queue(mta, json_string_value(dn));
 
         if (q && mta_queue_length(q))
-            LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_CONFIG_STRANDED,
-                      EV_INT("count", mta_queue_length(q)), EV_STR("connector", q->dn));
+            CONTROL_EVENT(ch->task.c, EVENT_CONFIG_STRANDED, EV_INT("count", mta_queue_length(q)),
+                          EV_STR("connector", q->dn));
     }
 }
 
@@ -280,23 +271,22 @@ static bool holds(const json_t *array, const json_t *value)
 
 static void warn_of(json_t *warnings, const json_t *problem)
 {
-    json_array_append_new(
-        warnings, json_sprintf("%s: %s", json_string_value(json_object_get(problem, "object")),
-                               json_string_value(json_object_get(problem, "text"))));
+    json_array_append_new(warnings, json_sprintf("%s: %s", x4_json_text(problem, "object"),
+                                                 x4_json_text(problem, "text")));
 }
 
 /* Puts the change in force. Problems that were not there before become warnings. */
 static void put_in_force(struct change *ch)
 {
-    json_t *before = control_problems(ch->c);
+    json_t *before = control_problems(ch->task.c);
     json_t *after;
     size_t i;
     json_t *problem;
 
-    mta_adopt(ch->c->p.mta, &ch->prepared->settings);
-    x400_take_files(ch->c->p.x400, ch->prepared->large_files);
-    control_follow_directory(ch->c);
-    after = control_problems(ch->c);
+    mta_adopt(ch->task.c->p.mta, &ch->prepared->settings);
+    x400_take_files(ch->task.c->p.x400, ch->prepared->large_files);
+    control_follow_directory(ch->task.c);
+    after = control_problems(ch->task.c);
     json_array_foreach(after, i, problem)
     {
         if (!holds(before, problem))
@@ -308,29 +298,28 @@ static void put_in_force(struct change *ch)
 
 static void tell_applied(const struct change *ch)
 {
-    const struct mta *mta = ch->c->p.mta;
     const unsigned *count = ch->prepared->count;
     struct buf objects;
 
     buf_init(&objects, LIMIT_EVENT_TEXT);
     directory_diff_text(ch->changes, &objects);
-    LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_CONFIG_APPLIED,
-              EV_STR("user", admin_reply_user(ch->reply)), EV_INT("added", count[DIRECTORY_ADDED]),
-              EV_INT("changed", count[DIRECTORY_CHANGED]),
-              EV_INT("removed", count[DIRECTORY_REMOVED]), EV_STR("objects", buf_cstr(&objects)),
-              EV_INT("revision", revision_in_force(ch)), EV_STR("comment", ch->comment));
+    CONTROL_EVENT(
+        ch->task.c, EVENT_CONFIG_APPLIED, EV_STR("user", admin_reply_user(ch->task.reply)),
+        EV_INT("added", count[DIRECTORY_ADDED]), EV_INT("changed", count[DIRECTORY_CHANGED]),
+        EV_INT("removed", count[DIRECTORY_REMOVED]), EV_STR("objects", buf_cstr(&objects)),
+        EV_INT("revision", revision_in_force(ch)), EV_STR("comment", ch->comment));
     if (ch->reverts)
-        LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_CONFIG_REVERTED,
-                  EV_STR("user", admin_reply_user(ch->reply)), EV_INT("reverted", ch->reverts),
-                  EV_INT("revision", revision_in_force(ch)));
+        CONTROL_EVENT(ch->task.c, EVENT_CONFIG_REVERTED,
+                      EV_STR("user", admin_reply_user(ch->task.reply)),
+                      EV_INT("reverted", ch->reverts), EV_INT("revision", revision_in_force(ch)));
     buf_free(&objects);
-    control_audit_accounts(mta, ch->changes, admin_reply_user(ch->reply));
+    control_audit_accounts(ch->task.c, ch->changes, admin_reply_user(ch->task.reply));
 }
 
 /* Whoever has the answer can count on the change at every node, or is told at which not. */
 static void wait_for_nodes(struct change *ch)
 {
-    const struct control *c = ch->c;
+    const struct control *c = ch->task.c;
     const struct cluster_snapshot *view = cluster_snapshot(c);
     struct io *io = mta_io(c->p.mta);
 
@@ -352,18 +341,18 @@ static void wait_for_nodes(struct change *ch)
 static void change_done(void *ctx, int result)
 {
     struct change *ch = ctx;
-    struct io *io = mta_io(ch->c->p.mta);
+    struct io *io = mta_io(ch->task.c->p.mta);
 
     if (result) {
         refuse_change(ch, result);
         return;
     }
-    ch->c->revision_part = ch->prepared->revision_part;
+    ch->task.c->revision_part = ch->prepared->revision_part;
     tell_stranded(ch);
     put_in_force(ch);
     tell_applied(ch);
-    if (ch->c->cluster_view)
-        control_set_version(ch->c, ch->c->version + 1);
+    if (ch->task.c->cluster_view)
+        control_set_version(ch->task.c, ch->task.c->version + 1);
     ch->wait_until = io->ops->now(io) + NODES_WAIT_MS;
     wait_for_nodes(ch);
 }
@@ -372,7 +361,7 @@ static void change_done(void *ctx, int result)
 
 static void look_at_connector(struct change *ch, const char *dn)
 {
-    const struct mta_queue *q = mta_find_queue(ch->c->p.mta, dn);
+    const struct mta_queue *q = mta_find_queue(ch->task.c->p.mta, dn);
 
     if (!q)
         return;
@@ -385,7 +374,6 @@ static void look_at_connector(struct change *ch, const char *dn)
 }
 
 static void look_on(void *ctx);
-static void count_entries(struct change *ch);
 
 /* The numbers are only for the warnings. Mail that arrives before the commit is safe all the same,
  * because the transaction moves whatever the mailbox has then (remains.h). So a damaged mailbox,
@@ -404,13 +392,12 @@ static void warn_of_entries(void *ctx)
 {
     struct change *ch = ctx;
 
-    ch->counting = false;
     if (ch->abandoned) {
         refuse_change(ch, X4_EBUSY);
         return;
     }
     if (ch->removed.complete < ch->removed.count) {
-        count_entries(ch);
+        task_read(ch, read_tallies, warn_of_entries);
         return;
     }
     for (size_t i = 0; i < ch->removed.count; i++) {
@@ -425,18 +412,6 @@ static void warn_of_entries(void *ctx)
     }
     ch->removed = (struct tallies){.count = 0};
     look_on(ch);
-}
-
-static void drop_change(void *ch)
-{
-    change_free(ch);
-}
-
-static void count_entries(struct change *ch)
-{
-    ch->counting = true;
-    control_fetch(ch->c, ch->reply,
-                  &(struct control_read){read_tallies, warn_of_entries, drop_change, ch});
 }
 
 /* No reason to refuse the change: the file may be installed afterwards. */
@@ -466,9 +441,9 @@ static void look_at_files(struct change *ch)
 static bool look_at_next(struct change *ch)
 {
     const json_t *item = json_array_get(ch->changes, ch->looked_at);
-    const char *change = json_string_value(json_object_get(item, "change"));
-    const char *class_name = json_string_value(json_object_get(item, "class"));
-    const char *dn = json_string_value(json_object_get(item, "object"));
+    const char *change = x4_json_text(item, "change");
+    const char *class_name = x4_json_text(item, "class");
+    const char *dn = x4_json_text(item, "object");
 
     if (!change || strcmp(change, "removed") != 0)
         return false;
@@ -483,7 +458,7 @@ static bool look_at_next(struct change *ch)
 static void survey_routes(struct change *ch)
 {
     if (!ch->survey)
-        ch->survey = route_survey_new(ch->c, ch->prepared->settings);
+        ch->survey = route_survey_new(ch->task.c, ch->prepared->settings);
     if (!ch->survey || route_survey_step(ch->survey, ch->timer, &ch->queued))
         refuse_change(ch, X4_ENOMEM);
     else if (ch->queued)
@@ -498,31 +473,31 @@ static void look_on(void *ctx)
         wait_for_nodes(ch);
         return;
     }
-    for (unsigned n = 0; n < LOOKS_AT_ONCE; n++) {
+    for (unsigned n = 0; n < CONTROL_ROWS_AT_ONCE; n++) {
         if (ch->removed.count < TALLIES_MAX && look_at_next(ch))
             continue;
         if (ch->removed.count) {
-            count_entries(ch);
+            task_read(ch, read_tallies, warn_of_entries);
             return;
         }
         ch->committing = !ch->dry_run;
         if (ch->committing)
             store_commit(&ch->prepared->txn, change_done, ch);
         else if (ch->prepared->needs_survey &&
-                 (ch->c->cluster_view || mta_item_count(ch->c->p.mta) > 0))
+                 (ch->task.c->cluster_view || mta_item_count(ch->task.c->p.mta) > 0))
             survey_routes(ch);
         else
             answer(ch);
         return;
     }
-    mta_io(ch->c->p.mta)->ops->timer_set(ch->timer, 0);
+    mta_io(ch->task.c->p.mta)->ops->timer_set(ch->timer, 0);
 }
 
 void control_end_change(struct control *c)
 {
     if (c->changing && c->changing->wait_until)
         answer(c->changing);
-    else if (c->changing && c->changing->counting)
+    else if (c->changing && c->changing->task.is_reading)
         c->changing->abandoned = true;
     else if (c->changing && !c->changing->committing)
         refuse_change(c->changing, X4_EBUSY);
@@ -533,26 +508,24 @@ void control_change(void *ctx, const struct admin_change *order, struct admin_re
     struct control *c = ctx;
     struct io *io = mta_io(c->p.mta);
     struct admin_change prepared = *order;
-    struct change *ch = calloc(1, sizeof(*ch));
     char text[CONTROL_TEXT] = "";
-    int error = ch ? X4_OK : X4_ENOMEM;
+    int error = c->changing || order->before != mta_directory(c->p.mta) ? X4_EBUSY : X4_OK;
+    struct change *ch;
 
-    if (!error && (c->changing || order->before != mta_directory(c->p.mta)))
-        error = X4_EBUSY;
     if (!error && !prepared.prepared) {
         prepared.user = admin_reply_user(reply);
         prepared.time_ms = mta_wall(c->p.mta);
         error = control_prepare(c, &prepared, text, sizeof(text));
     }
-    if (error) {
+    if (error)
+        admin_reply_error(reply, error, "%s", *text ? text : x4_strerror(error));
+    ch = error ? NULL : task_new(c, reply, sizeof(*ch), clear_change);
+    if (!ch) {
         if (prepared.prepared)
             drop(c, prepared.drop, prepared.prepared);
-        free(ch);
-        admin_reply_error(reply, error, "%s", *text ? text : x4_strerror(error));
         return;
     }
-    *ch = (struct change){.c = c,
-                          .reply = reply,
+    *ch = (struct change){.task = ch->task,
                           .prepared = prepared.prepared,
                           .dry_run = order->dry_run,
                           .changes = json_incref(order->diff),

@@ -35,4 +35,4 @@ void control_end_change(struct control *c);
 void control_forget_account(struct store_txn *txn, const char *dn);
 /* Logs an event for each account in a difference of directories, at most 100. The revision has all.
  */
-void control_audit_accounts(const struct mta *mta, const json_t *diff, const char *user);
+void control_audit_accounts(const struct control *c, const json_t *diff, const char *user);

@@ -94,8 +94,8 @@ static void put_in_force(struct reload *r)
     control_follow_directory(c);
     c->revision_part = r->stored.head.part;
     control_set_version(c, r->stored.version);
-    LOG_EVENT(mta_log(c->p.mta), mta_wall(c->p.mta), EVENT_CONFIG_FOLLOWED,
-              EV_INT("revision", r->stored.head.revision), EV_STR("node", c->p.node));
+    CONTROL_EVENT(c, EVENT_CONFIG_FOLLOWED, EV_INT("revision", r->stored.head.revision),
+                  EV_STR("node", c->p.node));
     if (c->admin) {
         admin_aside(c->admin, free_settings, r->settings);
         admin_aside(c->admin, free_files, r->large_files);
@@ -123,8 +123,8 @@ static void conclude(void *ctx)
         return;
     r->c->refused = r->stored.version;
     snprintf(r->c->refusal, sizeof(r->c->refusal), "%s", *r->why ? r->why : x4_strerror(r->error));
-    LOG_EVENT(mta_log(c->p.mta), mta_wall(c->p.mta), EVENT_CONFIG_NOT_FOLLOWED,
-              EV_STR("node", c->p.node), EV_STR("detail", r->c->refusal));
+    CONTROL_EVENT(c, EVENT_CONFIG_NOT_FOLLOWED, EV_STR("node", c->p.node),
+                  EV_STR("detail", r->c->refusal));
 }
 
 static void step(void *ctx)

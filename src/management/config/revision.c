@@ -4,6 +4,8 @@
 #include "base/error.h"
 #include "base/json.h"
 #include "management/common/handlers.h"
+#include "management/common/notes.h"
+#include "management/common/task.h"
 #include "store/fetch.h"
 
 #include <stdio.h>
@@ -35,40 +37,12 @@ static int64_t numbers_used(size_t octets)
     return (int64_t)(octets / PART_SIZE) + 1;
 }
 
-static int64_t number_in(const json_t *json, const char *name)
-{
-    return json_integer_value(json_object_get(json, name));
-}
-
 /* ---- writing --------------------------------------------------------------------------------- */
 
 struct writer {
     struct store_txn *txn;
     int64_t until_ms;
 };
-
-static void put_text(const struct writer *w, const char *topic, int64_t number, struct slice text)
-{
-    char key[KEY_SIZE];
-
-    store_put_note(w->txn, &(struct store_note){.topic = slice_str(topic),
-                                                .key = key_of(number, key),
-                                                .until_ms = w->until_ms,
-                                                .json = text});
-}
-
-/* Takes the reference. */
-static int put_json(const struct writer *w, const char *topic, int64_t number, json_t *json)
-{
-    char *text = json_dumps(json, JSON_COMPACT);
-
-    json_decref(json);
-    if (!text)
-        return X4_ENOMEM;
-    put_text(w, topic, number, slice_str(text));
-    conf_json_text_free(text);
-    return X4_OK;
-}
 
 static void forget(const struct writer *w, const char *topic, int64_t number)
 {
@@ -108,6 +82,7 @@ static int64_t print_parts(const json_t *diff, struct buf *out)
 static int put_parts(const struct writer *w, const json_t *diff, int64_t *part)
 {
     const char *line = NULL;
+    char key[KEY_SIZE];
     struct buf lines;
     int error;
 
@@ -117,7 +92,8 @@ static int put_parts(const struct writer *w, const json_t *diff, int64_t *part)
     while (line && *line) {
         const size_t len = strcspn(line, "\n");
 
-        put_text(w, PARTS, *part, slice_make(line, len));
+        store_put_note(w->txn, &(struct store_note){slice_str(PARTS), key_of(*part, key),
+                                                    w->until_ms, slice_make(line, len)});
         for (int64_t n = numbers_used(len); n > 0; n--)
             forget(w, PARTS, (*part)++ - PARTS_KEPT);
         line += len + 1;
@@ -149,17 +125,19 @@ static json_t *record_of(const struct admin_change *change, const unsigned *coun
 int revision_put(struct store_txn *txn, const struct admin_change *change, const unsigned *count,
                  int64_t *part)
 {
-    const struct writer w = {txn, change->time_ms + KEPT_MS}, for_ever = {txn, INT64_MAX};
+    const struct writer w = {txn, change->time_ms + KEPT_MS};
     const json_int_t revision = directory_revision(change->after), first = *part;
-    int error = put_parts(&w, change->diff, part);
+    const int error = put_parts(&w, change->diff, part);
+    char key[KEY_SIZE];
 
-    if (!error)
-        error = put_json(&w, RECORDS, revision, record_of(change, count, first, *part));
     if (error)
         return error;
+    control_put_note(txn, RECORDS, key_of(revision, key), w.until_ms,
+                     record_of(change, count, first, *part));
     forget(&w, RECORDS, revision - REVISIONS_KEPT);
-    return put_json(&for_ever, HEAD, 0,
-                    json_pack("{s:I, s:I}", "revision", revision, "part", (json_int_t)*part));
+    control_put_note(txn, HEAD, key_of(0, key), INT64_MAX,
+                     json_pack("{s:I, s:I}", "revision", revision, "part", (json_int_t)*part));
+    return X4_OK;
 }
 
 /* ---- reading --------------------------------------------------------------------------------- */
@@ -264,8 +242,8 @@ int revision_read_head(struct store *store, struct revision_head *head)
     const int error = store_scan_notes(store, &(struct store_note_range){.topic = slice_str(HEAD)},
                                        take_head, &f);
 
-    head->revision = f.json ? number_in(f.json, "revision") : 1;
-    head->part = f.json ? number_in(f.json, "part") : 1;
+    head->revision = f.json ? x4_json_int(f.json, "revision") : 1;
+    head->part = f.json ? x4_json_int(f.json, "part") : 1;
     json_decref(f.json);
     return error ? error : f.error;
 }
@@ -291,14 +269,14 @@ int revision_find(struct revision_reader *r, int64_t revision, json_t **record,
     const int error = revision < 0 ? X4_ENOTFOUND : aim(r, &r->records, revision, r->backward);
     const struct found f = error ? (struct found){.error = error}
                                  : newest_in(&r->records, r->backward ? 0 : revision, revision);
-    const int64_t first = number_in(f.json, "first"), end = number_in(f.json, "end");
+    const int64_t first = x4_json_int(f.json, "first"), end = x4_json_int(f.json, "end");
     const bool kept = first < end && first >= r->head.part - PARTS_KEPT;
 
     r->work += f.octets;
     *record = f.json;
     json_decref(difference->changes);
     *difference = (struct admin_difference){
-        .revision = number_in(f.json, "revision"), .next = kept ? first : end, .end = end};
+        .revision = x4_json_int(f.json, "revision"), .next = kept ? first : end, .end = end};
     json_object_del(f.json, "first");
     json_object_del(f.json, "end");
     json_object_set_new(f.json, "kept", json_boolean(kept));
@@ -356,7 +334,7 @@ void revision_explain(const struct revision_reader *r, int64_t revision, int err
 /* ---- for a revert ---------------------------------------------------------------------------- */
 
 struct reverting {
-    struct store_fetch fetch;
+    struct task task;
     struct revision_reader reader;
     struct admin_difference *difference;
     int64_t revision;
@@ -395,23 +373,22 @@ static void parts_fetched(void *ctx, int result)
         revision_explain(&v->reader, v->revision, error, why, sizeof(why));
     v->done(v->ctx, error, why);
     revision_reader_free(&v->reader);
-    free(v);
+    task_free(v);
 }
 
 void control_difference(void *ctx, struct admin_difference *d, admin_difference_fn *done,
                         void *done_ctx)
 {
-    struct reverting *v = malloc(sizeof(*v));
+    struct reverting *v = task_new(ctx, NULL, sizeof(*v), NULL);
 
     if (!v) {
         done(done_ctx, X4_ENOMEM, "out of memory");
         return;
     }
-    *v = (struct reverting){.fetch = {STORE_FETCH_ADMIN, read_parts, parts_fetched, v},
-                            .difference = d,
-                            .revision = d->revision,
-                            .done = done,
-                            .ctx = done_ctx};
+    v->difference = d;
+    v->revision = d->revision;
+    v->done = done;
+    v->ctx = done_ctx;
     revision_reader_init(&v->reader, ctx, false);
-    store_fetch(control_store(ctx), &v->fetch);
+    task_try_read(v, read_parts, parts_fetched);
 }

@@ -5,17 +5,16 @@
 
 #include "base/error.h"
 #include "conf/history.h"
-#include "management/common/fetch.h"
 #include "management/common/handlers.h"
 #include "management/common/printing.h"
+#include "management/common/task.h"
 
 #include <stdlib.h>
 
-enum { LISTED = 50, CHANGES_LISTED = 3, OBJECTS_COMPARED = 2000, PRINTED_AT_ONCE = 64 };
+enum { LISTED = 50, CHANGES_LISTED = 3, OBJECTS_COMPARED = 2000 };
 
 struct reader {
-    struct control *c;
-    struct admin_reply *reply;
+    struct task task;
     struct revision_reader revisions;
     bool (*step)(struct reader *r, struct buf *out); /* false: that was the last one */
     struct buf text;                                 /* of the portion */
@@ -26,10 +25,10 @@ struct reader {
     int64_t left;   /* revisions or changes that may still be printed */
     int64_t before; /* a list goes on before this revision */
     json_t *sum;    /* of a comparison, see conf_change_add() */
-    bool begun, any, incomplete;
+    bool incomplete;
 };
 
-static void reader_free(void *ctx)
+static void clear(void *ctx)
 {
     struct reader *r = ctx;
 
@@ -39,20 +38,17 @@ static void reader_free(void *ctx)
     json_decref(r->sum);
     revision_reader_free(&r->revisions);
     buf_free(&r->text);
-    free(r);
 }
 
 /* NULL after an error reply. */
 static struct reader *reader_new(struct control *c, const struct admin_query *query, bool backward,
                                  struct admin_reply *reply)
 {
-    struct reader *r = malloc(sizeof(*r));
+    struct reader *r = task_new(c, reply, sizeof(*r), clear);
 
-    if (!r) {
-        admin_reply_error(reply, X4_ENOMEM, "out of memory");
+    if (!r)
         return NULL;
-    }
-    *r = (struct reader){.c = c, .reply = reply, .query.params = json_deep_copy(query->params)};
+    r->query = (struct admin_query){.id = query->id, .params = json_deep_copy(query->params)};
     revision_reader_init(&r->revisions, c, backward);
     buf_init(&r->text, CONTROL_ARENA);
     return r;
@@ -79,18 +75,11 @@ static bool print_portion(void *ctx, struct buf *out)
     return r->more;
 }
 
-static void reply_in_steps(struct reader *r, bool (*step)(struct reader *r, struct buf *out))
+static void reply_in_steps(struct reader *r, const char *opening,
+                           bool (*step)(struct reader *r, struct buf *out))
 {
     r->step = step;
-    control_reply_in_portions(
-        r->c, r->reply, &(struct control_portions){read_portion, print_portion, reader_free, r});
-}
-
-static const char *text_in(const json_t *json, const char *name)
-{
-    const char *text = json_string_value(json_object_get(json, name));
-
-    return text ? text : "";
+    task_print(r, opening, read_portion, print_portion);
 }
 
 /* ---- the list -------------------------------------------------------------------------------- */
@@ -99,9 +88,9 @@ static bool is_searched(const struct reader *r)
 {
     const char *text = admin_query_text(&r->query, "search");
 
-    return !text || strcasestr(text_in(r->record, "user"), text) ||
-           strcasestr(text_in(r->record, "comment"), text) ||
-           strcasestr(text_in(r->record, "summary"), text);
+    return !text || strcasestr(x4_json_text_or(r->record, "user", ""), text) ||
+           strcasestr(x4_json_text_or(r->record, "comment", ""), text) ||
+           strcasestr(x4_json_text_or(r->record, "summary", ""), text);
 }
 
 /* dn NULL: of any object. */
@@ -113,7 +102,7 @@ static json_t *first_changes(const json_t *part, const char *dn)
          i++) {
         json_t *change = json_array_get(part, i);
 
-        if (!dn || conf_dn_equal(text_in(change, "object"), dn))
+        if (!dn || conf_dn_equal(x4_json_text_or(change, "object", ""), dn))
             json_array_append(changes, change);
     }
     return changes;
@@ -131,7 +120,7 @@ static bool list_revision(struct reader *r, struct buf *out)
         out->error = X4_ENOMEM;
     if (dn && json_array_size(json_object_get(r->record, "changes")) == 0)
         return r->difference.next >= r->difference.end;
-    control_print(json_incref(r->record), &r->any, out);
+    control_print(json_incref(r->record), &r->task.any, out);
     r->left--;
     return true;
 }
@@ -141,8 +130,6 @@ static bool list_more(struct reader *r, struct buf *out)
     const int error =
         r->record ? X4_OK : revision_find(&r->revisions, r->before - 1, &r->record, &r->difference);
 
-    buf_text(out, r->begun ? "" : "{\"items\":[");
-    r->begun = true;
     if (error == X4_ENOTFOUND)
         buf_text(out, "],\"next\":null}");
     else if (error)
@@ -167,7 +154,7 @@ void control_revisions(void *ctx, const struct admin_query *query, struct admin_
         return;
     r->left = admin_query_int(query, "limit", LISTED);
     r->before = admin_query_int(query, "cursor", INT64_MAX);
-    reply_in_steps(r, list_more);
+    reply_in_steps(r, "{\"items\":[", list_more);
 }
 
 /* ---- one revision ---------------------------------------------------------------------------- */
@@ -179,10 +166,8 @@ static bool show_more(struct reader *r, struct buf *out)
 
     if (error)
         out->error = error;
-    buf_text(out, r->begun ? "" : "{\"changes\":[");
-    r->begun = true;
     for (size_t i = 0; i < json_array_size(part) && r->left; i++, r->left--)
-        control_print(json_incref(json_array_get(part, i)), &r->any, out);
+        control_print(json_incref(json_array_get(part, i)), &r->task.any, out);
     if (part && r->left)
         return true;
     control_print_rest(r->record, out);
@@ -205,12 +190,11 @@ static void show_if_found(void *ctx)
     char text[CONTROL_TEXT];
 
     if (r->record) {
-        reply_in_steps(r, show_more);
+        reply_in_steps(r, "{\"changes\":[", show_more);
         return;
     }
     revision_explain(&r->revisions, r->query.id, X4_ENOTFOUND, text, sizeof(text));
-    admin_reply_error(r->reply, X4_ENOTFOUND, "%s", text);
-    reader_free(r);
+    task_refuse(r, X4_ENOTFOUND, "%s", text);
 }
 
 void control_revision(void *ctx, const struct admin_query *query, struct admin_reply *reply)
@@ -220,8 +204,7 @@ void control_revision(void *ctx, const struct admin_query *query, struct admin_r
     if (!r)
         return;
     r->left = admin_query_int(query, "limit", INT64_MAX);
-    r->query.id = query->id;
-    control_fetch(ctx, reply, &(struct control_read){find_shown, show_if_found, reader_free, r});
+    task_read(r, find_shown, show_if_found);
 }
 
 /* ---- two revisions --------------------------------------------------------------------------- */
@@ -256,9 +239,7 @@ static bool compare_more(struct reader *r, struct buf *out)
 
     if (error)
         out->error = error;
-    buf_text(out, r->begun ? "" : "{\"changes\":[");
-    r->begun = true;
-    for (int n = 0; !r->left && n < PRINTED_AT_ONCE; n++) {
+    for (int n = 0; !r->left && n < CONTROL_PRINTED_AT_ONCE; n++) {
         void *first = json_object_iter(r->sum);
 
         if (!first) {
@@ -266,7 +247,7 @@ static bool compare_more(struct reader *r, struct buf *out)
             return false;
         }
         if (!conf_change_is_void(json_object_iter_value(first)))
-            control_print(json_incref(json_object_iter_value(first)), &r->any, out);
+            control_print(json_incref(json_object_iter_value(first)), &r->task.any, out);
         json_object_del(r->sum, json_object_iter_key(first));
     }
     return true;
@@ -295,5 +276,5 @@ void control_revisions_compare(void *ctx, const struct admin_query *query,
     r->sum = json_object();
     r->left = to - from;
     r->difference.revision = from + 1;
-    reply_in_steps(r, compare_more);
+    reply_in_steps(r, "{\"changes\":[", compare_more);
 }

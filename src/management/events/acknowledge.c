@@ -3,8 +3,8 @@
  * for the similar ones before it, never for those that have come since. */
 #include "base/error.h"
 #include "base/units.h"
-#include "management/common/fetch.h"
 #include "management/common/handlers.h"
+#include "management/common/task.h"
 #include "management/events/alerts.h"
 #include "management/events/event_batch.h"
 #include "management/events/event_row.h"
@@ -23,8 +23,7 @@ enum { SKIPPED_MOST = 64 }; /* events between two that are named; after more, a 
 enum act { ACKNOWLEDGE, TAKE, GIVE_BACK };
 
 struct act_order {
-    struct control *c;
-    struct admin_reply *reply;
+    struct task task;
     enum act act;
     json_t *note;       /* {user, time-ms, comment} */
     json_t *rows;       /* the newest event that was named, by group */
@@ -37,26 +36,20 @@ struct act_order {
     struct event_batch found;
 };
 
-static json_int_t number_in(const json_t *object, const char *name)
-{
-    return json_integer_value(json_object_get(object, name));
-}
-
-static void free_order(void *ctx)
+static void clear(void *ctx)
 {
     struct act_order *o = ctx;
 
     event_batch_clear(&o->found);
     json_decref(o->note);
     json_decref(o->rows);
-    free(o);
 }
 
-/* ---- the request: false after an error reply ------------------------------------------------- */
+/* ---- the request: false after it is refused ------------------------------------------------- */
 
-static bool refuse(const struct act_order *o, const char *why)
+static bool refuse(struct act_order *o, const char *why)
 {
-    admin_reply_error(o->reply, X4_EINVAL, "%s", why);
+    task_refuse(o, X4_EINVAL, "%s", why);
     return false;
 }
 
@@ -98,8 +91,9 @@ static bool read_body(struct act_order *o, json_t *body)
         o->named[o->count] = json_integer_value(json_array_get(events, o->count));
     }
     qsort(o->named, o->count, sizeof(*o->named), compare_numbers);
-    o->note = json_pack("{s:s, s:I, s:s*}", "user", admin_reply_user(o->reply), "time-ms",
-                        (json_int_t)mta_wall(o->c->p.mta), "comment", *comment ? comment : NULL);
+    o->note =
+        json_pack("{s:s, s:I, s:s*}", "user", admin_reply_user(o->task.reply), "time-ms",
+                  (json_int_t)mta_wall(o->task.c->p.mta), "comment", *comment ? comment : NULL);
     return !option || read_option(o, option);
 }
 
@@ -135,25 +129,24 @@ static int read_events(struct store *reader, void *ctx)
     return event_batch_read_notes(&o->found, reader);
 }
 
-/* event: the first that was found from seq on. False after an error reply. */
+/* event: the first that was found from seq on. False: the request has been refused. */
 static bool choose_event(struct act_order *o, json_int_t seq, const struct store_event *event)
 {
     char group[EVENT_GROUP_MAX];
 
     if (!event || event->seq != seq) {
-        admin_reply_error(o->reply, X4_ENOTFOUND, "the store has no event #%lld", seq);
+        task_refuse(o, X4_ENOTFOUND, "the store has no event #%lld", seq);
         return false;
     }
     if (event->severity < SEVERITY_WARNING) {
-        admin_reply_error(o->reply, X4_ESTATE, "event #%lld is neither a warning nor an error",
-                          seq);
+        task_refuse(o, X4_ESTATE, "event #%lld is neither a warning nor an error", seq);
         return false;
     }
     event_group_of(event, group);
-    if (json_object_set_new_nocheck(o->rows, group,
-                                    event_row(event, &o->found.notes, mta_wall(o->c->p.mta))) == 0)
+    if (json_object_set_new_nocheck(
+            o->rows, group, event_row(event, &o->found.notes, mta_wall(o->task.c->p.mta))) == 0)
         return true;
-    admin_reply_error(o->reply, X4_ENOMEM, "out of memory");
+    task_finish(o, X4_ENOMEM);
     return false;
 }
 
@@ -169,17 +162,17 @@ static struct alert_change change_of(const struct act_order *o, const char *grou
 
     return (struct alert_change){
         .group = group,
-        .up_to = first ? number_in(row, "seq") : 0,
-        .quiet_until_ms = sets_quiet ? number_in(o->note, "time-ms") + o->quiet_s * 1000 : 0,
+        .up_to = first ? x4_json_int(row, "seq") : 0,
+        .quiet_until_ms = sets_quiet ? x4_json_int(o->note, "time-ms") + o->quiet_s * 1000 : 0,
         .taken = o->act == TAKE ? o->note : NULL,
         .is_given_back = first || o->act == GIVE_BACK};
 }
 
 static int64_t notes_expire_ms(const struct act_order *o)
 {
-    const int64_t days = conf_int(mta_server(o->c->p.mta), "event-retention") + SPARE_DAYS;
+    const int64_t days = conf_int(mta_server(o->task.c->p.mta), "event-retention") + SPARE_DAYS;
 
-    return number_in(o->note, "time-ms") + days * DAY_MS;
+    return x4_json_int(o->note, "time-ms") + days * DAY_MS;
 }
 
 static void acknowledge_losses(const struct act_order *o, struct store_txn *txn, int64_t up_to)
@@ -191,131 +184,109 @@ static void acknowledge_losses(const struct act_order *o, struct store_txn *txn,
                                              slice_str(seq), notes_expire_ms(o), SLICE_LIT("{}")});
 }
 
-static int put_note(const struct act_order *o, struct store_txn *txn,
-                    const struct alert_change *change, enum event_note kind)
+static void put_note(const struct act_order *o, struct store_txn *txn,
+                     const struct alert_change *change, enum event_note kind)
 {
-    const struct event_group_change note = {change->group, kind, json_copy(o->note),
-                                            notes_expire_ms(o)};
+    json_t *note = json_copy(o->note);
 
     if (kind == EVENT_NOTE_ACKNOWLEDGED)
-        json_object_set_new(note.note, "up-to", json_integer(change->up_to));
+        json_object_set_new(note, "up-to", json_integer(change->up_to));
     if (kind == EVENT_NOTE_QUIET)
-        json_object_set_new(note.note, "quiet-until-ms", json_integer(change->quiet_until_ms));
-    return event_group_put(txn, &note);
+        json_object_set_new(note, "quiet-until-ms", json_integer(change->quiet_until_ms));
+    event_group_put(txn, change->group, kind, note, notes_expire_ms(o));
 }
 
-static int put_notes(const struct act_order *o, struct store_txn *txn, const char *group,
-                     const json_t *row)
+static void put_notes(const struct act_order *o, struct store_txn *txn, const char *group,
+                      const json_t *row)
 {
     const struct alert_change change = change_of(o, group, row);
-    int error = X4_OK;
 
     if (change.taken)
-        return put_note(o, txn, &change, EVENT_NOTE_TAKEN);
+        put_note(o, txn, &change, EVENT_NOTE_TAKEN);
     if (change.is_given_back)
         event_group_give_back(txn, group);
-    if (change.up_to && number_in(row, "number") == EVENT_DATABASE_FORGETFUL)
+    if (change.up_to && x4_json_int(row, "number") == EVENT_DATABASE_FORGETFUL)
         acknowledge_losses(o, txn, change.up_to);
     if (change.up_to)
-        error = put_note(o, txn, &change, EVENT_NOTE_ACKNOWLEDGED);
-    if (!error && change.quiet_until_ms)
-        error = put_note(o, txn, &change, EVENT_NOTE_QUIET);
-    return error;
+        put_note(o, txn, &change, EVENT_NOTE_ACKNOWLEDGED);
+    if (change.quiet_until_ms)
+        put_note(o, txn, &change, EVENT_NOTE_QUIET);
 }
 
 static void audit(const struct act_order *o, const json_t *row)
 {
-    struct mta *mta = o->c->p.mta;
     const char *connector = event_row_field(row, "connector");
-    const char *comment = json_string_value(json_object_get(o->note, "comment"));
-    const char *user = admin_reply_user(o->reply);
+    const char *comment = x4_json_text(o->note, "comment");
+    const char *user = admin_reply_user(o->task.reply);
     char events[EVENT_VALUE_MAX];
 
-    snprintf(events, sizeof(events), "%lld%s%s up to #%lld", number_in(row, "number"),
-             connector ? " of " : "", connector ? connector : "", number_in(row, "seq"));
+    snprintf(events, sizeof(events), "%lld%s%s up to #%lld", x4_json_int(row, "number"),
+             connector ? " of " : "", connector ? connector : "", x4_json_int(row, "seq"));
     if (o->act != ACKNOWLEDGE)
-        LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_ALERT_TAKEN, EV_STR("events", events),
-                  EV_STR("action", o->act == TAKE ? "taken" : "given back"), EV_STR("user", user),
-                  EV_STR("comment", comment));
+        CONTROL_EVENT(o->task.c, EVENT_ALERT_TAKEN, EV_STR("events", events),
+                      EV_STR("action", o->act == TAKE ? "taken" : "given back"),
+                      EV_STR("user", user), EV_STR("comment", comment));
     else if (o->quiet_s >= 0)
-        LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_ALERT_SILENCED, EV_STR("events", events),
-                  EV_INT("seconds", o->quiet_s), EV_STR("user", user), EV_STR("comment", comment));
+        CONTROL_EVENT(o->task.c, EVENT_ALERT_SILENCED, EV_STR("events", events),
+                      EV_INT("seconds", o->quiet_s), EV_STR("user", user),
+                      EV_STR("comment", comment));
     else
-        LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_ACKNOWLEDGED, EV_STR("events", events),
-                  EV_STR("user", user), EV_STR("comment", comment));
+        CONTROL_EVENT(o->task.c, EVENT_ACKNOWLEDGED, EV_STR("events", events), EV_STR("user", user),
+                      EV_STR("comment", comment));
 }
 
-static void stored(void *ctx, int result)
+static void stored(void *ctx)
 {
     struct act_order *o = ctx;
-    const char *group;
-    json_t *row;
-
-    if (result) {
-        admin_reply_error(o->reply, result, "%s", x4_strerror(result));
-    } else {
-        json_object_foreach(o->rows, group, row)
-        {
-            const struct alert_change change = change_of(o, group, row);
-
-            control_alert_changed(o->c, &change);
-            audit(o, row);
-        }
-        admin_reply_json(o->reply, json_pack("{s:i}", "groups", (int)json_object_size(o->rows)));
-    }
-    free_order(o);
-}
-
-static void commit(struct act_order *o)
-{
-    struct store_txn *txn = json_object_size(o->rows) ? store_begin(control_store(o->c)) : NULL;
     const char *group;
     json_t *row;
 
     json_object_foreach(o->rows, group, row)
     {
-        if (txn && put_notes(o, txn, group, row))
-            store_abandon(&txn);
+        const struct alert_change change = change_of(o, group, row);
+
+        control_alert_changed(o->task.c, &change);
+        audit(o, row);
     }
-    if (!txn) {
-        stored(o, X4_ENOMEM);
-        return;
-    }
-    store_notify(txn, STORE_NOTIFY_NOTE, 0, ALERT_NOTIFICATION);
-    store_commit(&txn, stored, o);
+    task_answer(o, json_pack("{s:i}", "groups", (int)json_object_size(o->rows)));
 }
 
 static void act_on_events(void *ctx)
 {
     struct act_order *o = ctx;
-    size_t at = 0;
+    struct store_txn *txn;
+    const char *group;
+    json_t *row;
 
-    for (size_t i = 0; i < o->count; i++) {
+    for (size_t i = 0, at = 0; i < o->count; i++) {
         while (at < o->found.count && o->found.events[at]->seq < o->named[i])
             at++;
-        if (!choose_event(o, o->named[i], at < o->found.count ? o->found.events[at] : NULL)) {
-            free_order(o);
+        if (!choose_event(o, o->named[i], at < o->found.count ? o->found.events[at] : NULL))
             return;
-        }
     }
-    commit(o);
+    txn = task_begin(o);
+    if (!txn)
+        return;
+    json_object_foreach(o->rows, group, row)
+    {
+        put_notes(o, txn, group, row);
+    }
+    store_notify(txn, STORE_NOTIFY_NOTE, 0, ALERT_NOTIFICATION);
+    task_commit(o, &txn, stored);
 }
 
 static void begin(struct control *c, enum act act, json_t *body, struct admin_reply *reply)
 {
-    struct act_order *o = malloc(sizeof(*o));
+    struct act_order *o = task_new(c, reply, sizeof(*o), clear);
 
-    if (!o) {
-        admin_reply_error(reply, X4_ENOMEM, "out of memory");
+    if (!o)
         return;
-    }
-    *o = (struct act_order){
-        .c = c, .reply = reply, .act = act, .rows = json_object(), .quiet_s = -1};
+    o->act = act;
+    o->rows = json_object();
+    o->quiet_s = -1;
     event_batch_init(&o->found, true);
     if (read_body(o, body))
-        control_fetch(c, reply, &(struct control_read){read_events, act_on_events, free_order, o});
-    else
-        free_order(o);
+        task_read(o, read_events, act_on_events);
 }
 
 void control_events_ack(void *ctx, const struct admin_query *query, struct admin_reply *reply)

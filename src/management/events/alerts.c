@@ -5,6 +5,7 @@
 #include "management/events/alerts.h"
 
 #include "management/common/context.h"
+#include "management/common/task.h"
 #include "management/events/event_batch.h"
 #include "management/events/event_row.h"
 #include "store/database.h"
@@ -14,8 +15,7 @@
 
 enum {
     GROUPS_MOST = 2048, /* further ones appear when some have been acknowledged */
-    EVENTS_AT_ONCE = 256,
-    GROUPS_AT_ONCE = EVENT_BATCH_MAX - EVENTS_AT_ONCE,
+    GROUPS_AT_ONCE = EVENT_BATCH_MAX - CONTROL_ROWS_AT_ONCE,
     EXPIRY_CHECK_MS = 3600 * 1000,
     LOSS_AWAITED_MS = 30 * 1000, /* none comes if it was acknowledged at a node of version 0.2.0 */
 };
@@ -41,7 +41,6 @@ struct group {
 
 /* What one fetch reads. */
 struct portion {
-    struct store_fetch fetch;
     struct event_batch batch;
     size_t doubted; /* the first so many events only stand for groups whose notes are wanted */
     bool follows;   /* the others come from the log, */
@@ -51,7 +50,7 @@ struct portion {
 };
 
 struct alerts {
-    struct control *c;                 /* NULL: it was freed during a fetch */
+    struct task task;
     struct group *groups[GROUPS_MOST]; /* ordered by key */
     size_t count;
     int64_t after;   /* where the reader is */
@@ -59,8 +58,7 @@ struct alerts {
     int64_t expiry_checked_ms;
     bool is_behind;     /* the store may have events after the reader */
     bool expiry_is_due; /* events may have expired */
-    bool fetching;      /* then the portion is the reading thread's */
-    bool notes_changed; /* since that fetch began */
+    bool notes_changed; /* since the last fetch began */
     bool has_shown_loss;
     struct portion portion;
 };
@@ -255,15 +253,16 @@ static bool take_event(void *ctx, const struct store_event *event)
     struct portion *p = ctx;
 
     event_batch_add(&p->batch, event);
-    return !p->batch.error && p->batch.count - p->doubted < EVENTS_AT_ONCE;
+    return !p->batch.error && p->batch.count - p->doubted < CONTROL_ROWS_AT_ONCE;
 }
 
 static int read_portion(struct store *reader, void *ctx)
 {
     struct portion *p = &((struct alerts *)ctx)->portion;
     /* After 0 would mean the newest events. */
-    const struct store_event_filter grave = {
-        .after = p->after ? p->after : -1, .limit = EVENTS_AT_ONCE, .least = SEVERITY_WARNING};
+    const struct store_event_filter grave = {.after = p->after ? p->after : -1,
+                                             .limit = CONTROL_ROWS_AT_ONCE,
+                                             .least = SEVERITY_WARNING};
     int error = p->finds_oldest ? store_scan_events(reader, 0, 0, take_seq, &p->oldest) : X4_OK;
 
     if (!error && p->follows)
@@ -305,7 +304,7 @@ static void forget_expired(struct alerts *a, int64_t oldest)
 static void count_portion(struct alerts *a)
 {
     const struct portion *p = &a->portion;
-    const bool is_last = p->batch.count - p->doubted < EVENTS_AT_ONCE;
+    const bool is_last = p->batch.count - p->doubted < CONTROL_ROWS_AT_ONCE;
 
     if (!p->follows || a->after != p->after)
         return;
@@ -321,18 +320,12 @@ static void portion_fetched(void *ctx, int result)
 {
     struct alerts *a = ctx;
 
-    if (!a->c) {
-        event_batch_clear(&a->portion.batch);
-        free(a);
-        return;
-    }
     review_groups(a, result);
     if (!result) {
         count_portion(a);
         forget_expired(a, a->portion.oldest);
     }
     event_batch_clear(&a->portion.batch);
-    a->fetching = false;
     if (result) /* the next event or review is the next attempt */
         a->is_behind |= a->portion.follows;
     else
@@ -343,12 +336,10 @@ static void fetch_portion(struct alerts *a)
 {
     struct portion *p = &a->portion;
 
-    if (a->fetching || !a->c->admin)
+    if (a->task.is_reading || !a->task.c->admin)
         return;
-    *p = (struct portion){.fetch = {STORE_FETCH_ADMIN, read_portion, portion_fetched, a},
-                          .follows = a->is_behind,
-                          .after = a->after,
-                          .finds_oldest = a->expiry_is_due};
+    *p = (struct portion){
+        .follows = a->is_behind, .after = a->after, .finds_oldest = a->expiry_is_due};
     event_batch_init(&p->batch, false);
     for (size_t i = 0; i < a->count && p->batch.count < GROUPS_AT_ONCE; i++) {
         struct group *g = a->groups[i];
@@ -359,23 +350,30 @@ static void fetch_portion(struct alerts *a)
         g->doubted = p->batch.error != X4_OK;
     }
     p->doubted = p->batch.count;
-    a->fetching = p->doubted || p->follows || p->finds_oldest;
     a->is_behind = a->expiry_is_due = a->notes_changed = false;
-    if (a->fetching)
-        store_fetch(control_store(a->c), &p->fetch);
+    if (p->doubted || p->follows || p->finds_oldest)
+        task_try_read(a, read_portion, portion_fetched);
 }
 
 /* ---- for others ------------------------------------------------------------------------------ */
+
+static void clear(void *ctx)
+{
+    struct alerts *a = ctx;
+
+    for (size_t i = 0; i < a->count; i++)
+        free_group(a->groups[i]);
+    event_batch_clear(&a->portion.batch);
+}
 
 void control_alerts_follow(struct control *c)
 {
     if (!c->admin)
         return; /* nobody could ask */
     if (!c->alerts)
-        c->alerts = calloc(1, sizeof(*c->alerts));
+        c->alerts = task_new(c, NULL, sizeof(*c->alerts), clear);
     if (!c->alerts)
         return;
-    c->alerts->c = c;
     c->alerts->is_behind = true;
     fetch_portion(c->alerts);
 }
@@ -423,7 +421,7 @@ void control_alerts_review(struct control *c)
 
 static void check_expiry(struct alerts *a)
 {
-    const int64_t now = mta_wall(a->c->p.mta);
+    const int64_t now = mta_wall(a->task.c->p.mta);
 
     if (llabs(now - a->expiry_checked_ms) < EXPIRY_CHECK_MS)
         return;
@@ -432,25 +430,20 @@ static void check_expiry(struct alerts *a)
     fetch_portion(a);
 }
 
-static const char *text_in(const json_t *object, const char *name)
-{
-    return json_string_value(json_object_get(object, name));
-}
-
 static struct control_alert alert_of(const struct group *g)
 {
     return (struct control_alert){
         .entry = g->entry,
-        .connector = text_in(g->words, "connector"),
+        .connector = x4_json_text(g->words, "connector"),
         .count = g->shown.count,
         .first_ms = g->shown.first_ms,
         .last_ms = g->shown.last_ms,
         .last_seq = g->shown.last_seq,
-        .text = g->words ? text_in(g->words, "text") : g->entry->name,
-        .peer = text_in(g->words, "peer"),
-        .mta_name = text_in(g->words, "mta-name"),
-        .owner = text_in(g->taken, "user"),
-        .comment = text_in(g->taken, "comment"),
+        .text = g->words ? x4_json_text(g->words, "text") : g->entry->name,
+        .peer = x4_json_text(g->words, "peer"),
+        .mta_name = x4_json_text(g->words, "mta-name"),
+        .owner = x4_json_text(g->taken, "user"),
+        .comment = x4_json_text(g->taken, "comment"),
     };
 }
 
@@ -514,15 +507,4 @@ int64_t control_count_losses(const struct control *c)
             count += c->alerts->groups[i]->shown.count;
     }
     return count;
-}
-
-void control_alerts_free(struct control *c)
-{
-    for (size_t i = 0; c->alerts && i < c->alerts->count; i++)
-        free_group(c->alerts->groups[i]);
-    if (c->alerts && c->alerts->fetching)
-        c->alerts->c = NULL;
-    else
-        free(c->alerts);
-    c->alerts = NULL;
 }

@@ -41,6 +41,5 @@ void control_alert_changed(struct control *c, const struct alert_change *change)
 enum { ALERT_NOTIFICATION = 1 }; /* store_notification.about of such a STORE_NOTIFY_NOTE */
 void control_alerts_doubt(struct control *c);
 void control_alerts_review(struct control *c);
-void control_alerts_free(struct control *c);
 /* The attribute to check, of the connector that nearly fitted; "": none; NULL: it is no refusal. */
 const char *control_alert_refusal(const struct control_alert *alert);

@@ -19,11 +19,6 @@ static bool is_of_console(json_int_t number)
     return false;
 }
 
-static json_int_t integer(const json_t *object, const char *name)
-{
-    return json_integer_value(json_object_get(object, name));
-}
-
 /* Stored events are in the order of time, so one that had to wait keeps its own time in a field. */
 static void raise_event(struct mta *mta, const json_t *event)
 {
@@ -33,15 +28,14 @@ static void raise_event(struct mta *mta, const json_t *event)
     size_t count = 0;
 
     for (size_t i = 0; i < sizeof(names) / sizeof(names[0]) && count < FIELDS_MAX; i++) {
-        const char *text =
-            json_string_value(json_object_get(json_object_get(event, "fields"), names[i]));
+        const char *text = x4_json_text(json_object_get(event, "fields"), names[i]);
 
         if (text)
             fields[count++] = EV_STR(names[i], text);
     }
-    if (integer(event, "time-ms") < mta_wall(mta) - LATE_MS)
-        fields[count++] = EV_INT("happened-ms", integer(event, "time-ms"));
-    log_event(mta_log(mta), mta_wall(mta), (enum event_number)integer(event, "number"), fields,
+    if (x4_json_int(event, "time-ms") < mta_wall(mta) - LATE_MS)
+        fields[count++] = EV_INT("happened-ms", x4_json_int(event, "time-ms"));
+    log_event(mta_log(mta), mta_wall(mta), (enum event_number)x4_json_int(event, "number"), fields,
               count);
 }
 
@@ -53,7 +47,7 @@ void control_audit(void *ctx, const struct admin_query *query, struct admin_repl
     bool good = count > 0 && count <= EVENTS_MAX;
 
     for (size_t i = 0; good && i < count; i++)
-        good = is_of_console(integer(json_array_get(events, i), "number"));
+        good = is_of_console(x4_json_int(json_array_get(events, i), "number"));
     if (!good) {
         admin_reply_error(reply, X4_EINVAL, "events: must be 1..%d events of x400-admin",
                           EVENTS_MAX);
@@ -61,8 +55,7 @@ void control_audit(void *ctx, const struct admin_query *query, struct admin_repl
     }
     for (size_t i = 0; i < count; i++)
         raise_event(mta, json_array_get(events, i));
-    if (integer(query->body, "lost") > 0)
-        LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_AUDIT_LOST,
-                  EV_INT("count", integer(query->body, "lost")));
+    if (x4_json_int(query->body, "lost") > 0)
+        CONTROL_EVENT(ctx, EVENT_AUDIT_LOST, EV_INT("count", x4_json_int(query->body, "lost")));
     admin_reply_json(reply, json_pack("{s:I}", "logged", (json_int_t)count));
 }

@@ -3,6 +3,7 @@
 
 #include "base/error.h"
 #include "base/json.h"
+#include "management/common/notes.h"
 #include "store/batch.h"
 
 #include <inttypes.h>
@@ -46,27 +47,13 @@ static struct slice key_of(const char *group, int64_t up_to, char key[KEY_MAX])
     return slice_str(key);
 }
 
-static int64_t number_in(const json_t *note, const char *name)
-{
-    return json_integer_value(json_object_get(note, name));
-}
-
-int event_group_put(struct store_txn *txn, const struct event_group_change *change)
+void event_group_put(struct store_txn *txn, const char *group, enum event_note kind, json_t *note,
+                     int64_t until_ms)
 {
     char key[KEY_MAX];
-    char *text = json_dumps(change->note, JSON_COMPACT);
-    const struct store_note note = {
-        .topic = slice_str(topics[change->kind]),
-        .key = key_of(change->group, number_in(change->note, "up-to"), key),
-        .until_ms = change->keep_until_ms,
-        .json = slice_str(text)};
 
-    json_decref(change->note);
-    if (!text)
-        return X4_ENOMEM;
-    store_put_note(txn, &note);
-    conf_json_text_free(text);
-    return X4_OK;
+    control_put_note(txn, topics[kind], key_of(group, x4_json_int(note, "up-to"), key), until_ms,
+                     note);
 }
 
 void event_group_give_back(struct store_txn *txn, const char *group)
@@ -195,8 +182,8 @@ json_t *event_notes_latest(const struct event_notes *notes, const struct store_e
 struct event_mark event_notes_mark(const struct event_notes *notes, const struct store_event *event)
 {
     return (struct event_mark){
-        number_in(event_notes_latest(notes, event, EVENT_NOTE_ACKNOWLEDGED), "up-to"),
-        number_in(event_notes_latest(notes, event, EVENT_NOTE_QUIET), "quiet-until-ms")};
+        x4_json_int(event_notes_latest(notes, event, EVENT_NOTE_ACKNOWLEDGED), "up-to"),
+        x4_json_int(event_notes_latest(notes, event, EVENT_NOTE_QUIET), "quiet-until-ms")};
 }
 
 json_t *event_notes_acknowledgement(const struct event_notes *notes,
@@ -206,7 +193,7 @@ json_t *event_notes_acknowledgement(const struct event_notes *notes,
     json_t *note = note_in(notes->by_seq, seq_text(event, seq), EVENT_NOTE_ACKNOWLEDGED);
     json_t *quiet = event_notes_latest(notes, event, EVENT_NOTE_QUIET);
 
-    return note ? note : event->time_ms < number_in(quiet, "quiet-until-ms") ? quiet : NULL;
+    return note ? note : event->time_ms < x4_json_int(quiet, "quiet-until-ms") ? quiet : NULL;
 }
 
 void event_notes_clear(struct event_notes *notes)

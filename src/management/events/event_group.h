@@ -16,13 +16,9 @@ enum event_note {
     EVENT_NOTE_TAKEN,        /* {user, time-ms, comment} */
 };
 
-struct event_group_change {
-    const char *group;
-    enum event_note kind;
-    json_t *note; /* is taken over */
-    int64_t keep_until_ms;
-};
-int event_group_put(struct store_txn *txn, const struct event_group_change *change);
+/* Takes the reference. The store keeps the note until that time. */
+void event_group_put(struct store_txn *txn, const char *group, enum event_note kind, json_t *note,
+                     int64_t until_ms);
 void event_group_give_back(struct store_txn *txn, const char *group);
 
 /* Which events of a group need nobody any more. */

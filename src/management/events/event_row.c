@@ -3,8 +3,8 @@
 
 #include "base/error.h"
 #include "base/json.h"
-#include "management/common/fetch.h"
 #include "management/common/handlers.h"
+#include "management/common/task.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -64,11 +64,10 @@ json_t *event_row(const struct store_event *event, const struct event_notes *not
 }
 
 struct wanted {
+    struct task task;
     struct store *reader;
     int64_t seq, now_ms;
-    json_t *row;
     int error;
-    struct admin_reply *reply;
 };
 
 static bool take_event(void *ctx, const struct store_event *event)
@@ -79,7 +78,7 @@ static bool take_event(void *ctx, const struct store_event *event)
     if (event->seq != w->seq)
         return false;
     w->error = event_notes_read(&notes, w->reader, &event, 1);
-    if (!w->error && !(w->row = event_row(event, &notes, w->now_ms)))
+    if (!w->error && !(w->task.answer = event_row(event, &notes, w->now_ms)))
         w->error = X4_ENOMEM;
     event_notes_clear(&notes);
     return false;
@@ -97,30 +96,28 @@ static int read_wanted(struct store *reader, void *ctx)
 
 const char *event_row_field(const json_t *row, const char *name)
 {
-    return json_string_value(json_object_get(json_object_get(row, "fields"), name));
+    return x4_json_text(json_object_get(row, "fields"), name);
 }
 
 static void show_wanted(void *ctx)
 {
     struct wanted *w = ctx;
 
-    if (w->row)
-        admin_reply_json(w->reply, w->row);
+    if (w->task.answer)
+        task_finish(w, X4_OK);
     else
-        admin_reply_error(w->reply, X4_ENOTFOUND, "the store has no event #%" PRId64, w->seq);
-    free(w);
+        task_refuse(w, X4_ENOTFOUND, "the store has no event #%" PRId64, w->seq);
 }
 
 void control_event_show(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    struct wanted *w = malloc(sizeof(*w));
+    struct wanted *w = task_new(ctx, reply, sizeof(*w), NULL);
 
-    if (!w) {
-        control_reply_unread(reply, X4_ENOMEM);
+    if (!w)
         return;
-    }
-    *w = (struct wanted){.seq = query->id, .now_ms = mta_wall(control_mta(ctx)), .reply = reply};
-    control_fetch(ctx, reply, &(struct control_read){read_wanted, show_wanted, free, w});
+    w->seq = query->id;
+    w->now_ms = mta_wall(control_mta(ctx));
+    task_read(w, read_wanted, show_wanted);
 }
 
 void control_event_catalogue(void *ctx, const struct admin_query *query, struct admin_reply *reply)

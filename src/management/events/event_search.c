@@ -220,7 +220,7 @@ static bool test(struct search *s, void *ctx, size_t field, const struct filter_
                filter_text(term, field_of(s, row, "subject-mts-id")) ||
                filter_text(term, field_of(s, row, "report-mts-id"));
     case USER: return filter_text(term, field_of(s, row, "user"));
-    case NODE: return search_text_fits(term, search_member(parsed(s, row), "node"));
+    case NODE: return search_text_fits(term, x4_json_text(parsed(s, row), "node"));
     case TEXT: return fits_text(s, row, term);
     case FROM: return fits_address(s, term, field_of(s, row, "originator"));
     case TO: return fits_recipient(s, row, term);

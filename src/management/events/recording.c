@@ -4,6 +4,7 @@
 #include "base/error.h"
 #include "management/common/handlers.h"
 #include "management/common/printing.h"
+#include "management/common/task.h"
 #include "management/events/alerts.h"
 #include "management/events/events.h"
 #include "management/mailbox/dead_letters.h"
@@ -120,7 +121,7 @@ void control_event(void *ctx, const struct event_record *record)
 enum { EVENTS_AT_ONCE = 100 };
 
 struct next_events {
-    struct store_fetch fetch;
+    struct task task;
     struct admin_event_reader reader;
     struct store_event_filter range;
     struct arena arena;
@@ -151,21 +152,20 @@ static void pass_events(void *ctx, int result)
         ;
     n->reader.done(n->reader.ctx, result);
     arena_free(&n->arena);
-    free(n);
+    task_free(n);
 }
 
 void control_next_events(void *ctx, int64_t after, const struct admin_event_reader *reader)
 {
-    struct next_events *n = malloc(sizeof(*n));
+    struct next_events *n = task_new(ctx, NULL, sizeof(*n), NULL);
 
     if (!n) {
         reader->done(reader->ctx, X4_ENOMEM);
         return;
     }
-    *n = (struct next_events){
-        .fetch = {STORE_FETCH_ADMIN, read_events, pass_events, n},
-        .reader = *reader,
-        .range = {.after = after < 0 ? 0 : after, .limit = after < 0 ? 1 : EVENTS_AT_ONCE}};
+    n->reader = *reader;
+    n->range.after = after < 0 ? 0 : after;
+    n->range.limit = after < 0 ? 1 : EVENTS_AT_ONCE;
     arena_init(&n->arena, CONTROL_ARENA);
-    store_fetch(control_store(ctx), &n->fetch);
+    task_try_read(n, read_events, pass_events);
 }

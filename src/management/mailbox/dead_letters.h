@@ -3,14 +3,14 @@
  * needs no store. */
 #pragma once
 
-#include "mta/mta.h"
+#include "management/common/common.h"
 
 enum { DEAD_LETTERS_MAX = 100 }; /* more are not counted */
 
 struct dead_letters;
 
-struct dead_letters *dead_letters_new(struct mta *mta); /* NULL: out of memory */
-void dead_letters_free(struct dead_letters **letters);
+/* It is a task, which task_free() ends. NULL: out of memory. */
+struct dead_letters *dead_letters_new(struct control *c);
 /* The last count. If that is some seconds old, a new one begins. */
 size_t dead_letters_count(struct dead_letters *letters);
 /* The mailbox has changed, or may be another one now. */

@@ -65,10 +65,10 @@ static bool test_results(struct search *s, const json_t *summary, size_t field,
 
     json_array_foreach(json_object_get(summary, "results"), i, result)
     {
-        const bool delivered = json_is_true(json_object_get(result, "delivered"));
+        const bool delivered = x4_json_flag(result, "delivered");
 
         if (field == OUTCOME ? search_text_fits(term, delivered ? "delivered" : "not-delivered")
-                             : search_address_fits(s, term, search_member(result, "address")))
+                             : search_address_fits(s, term, x4_json_text(result, "address")))
             return true;
     }
     return false;
@@ -85,18 +85,17 @@ static bool test(struct search *s, void *ctx, size_t field, const struct filter_
     case READ: return search_text_fits(term, row->delivery.read ? "yes" : "no");
     case SINCE:
     case UNTIL: return filter_number(term, row->delivery.delivered_ms);
-    case SIZE:
-        return filter_number(term, json_integer_value(json_object_get(summary, "content-length")));
+    case SIZE: return filter_number(term, x4_json_int(summary, "content-length"));
     case OUTCOME: return test_results(s, summary, field, term);
     case FROM:
-        return search_address_fits(s, term, search_member(summary, "originator")) ||
+        return search_address_fits(s, term, x4_json_text(summary, "originator")) ||
                test_results(s, summary, field, term);
     case ID:
-        return search_text_fits(term, search_member(summary, "mts-id")) ||
-               search_text_fits(term, search_member(summary, "subject-mts-id"));
+        return search_text_fits(term, x4_json_text(summary, "mts-id")) ||
+               search_text_fits(term, x4_json_text(summary, "subject-mts-id"));
     case SUBJECT: return heading_subject_fits(term, &row->heading);
     case MESSAGE_ID: return heading_id_fits(s, term, &row->heading);
-    default: return search_text_fits(term, search_member(summary, fields[field].name));
+    default: return search_text_fits(term, x4_json_text(summary, fields[field].name));
     }
 }
 
@@ -324,10 +323,10 @@ static bool offer_head(struct search *s, void *id, const struct store_row *store
 
 static bool show_head(struct search *s, void *id)
 {
-    buf_printf(&s->text, "%s\"%lld\":\"", s->any ? "," : "", (long long)*(const int64_t *)id);
+    buf_printf(&s->text, "%s\"%lld\":\"", s->task.any ? "," : "", (long long)*(const int64_t *)id);
     buf_hex(&s->text, entries_of(s)->head);
     buf_u8(&s->text, '"');
-    s->any = true;
+    s->task.any = true;
     return true;
 }
 
@@ -356,7 +355,7 @@ void control_entry_heads(void *ctx, const struct admin_query *query, struct admi
     if (!read_ids(ids, e)) {
         admin_reply_error(reply, X4_EINVAL, "ids: must be 1 to %d numbers, separated by commas",
                           ADMIN_PAGE_ROWS);
-        search_free(s);
+        task_free(s);
         return;
     }
     LOG_EVENT(mta_log(control_mta(ctx)), s->now_ms, EVENT_HEADS_READ,

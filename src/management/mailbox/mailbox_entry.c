@@ -3,8 +3,8 @@
 #include "management/mailbox/mailbox.h"
 
 #include "base/error.h"
-#include "management/common/fetch.h"
 #include "management/common/handlers.h"
+#include "management/common/task.h"
 #include "management/mailbox/dead_letters.h"
 #include "management/object/lookup.h"
 #include "mta/receipt/receipt.h"
@@ -22,7 +22,7 @@ static void hide_others(json_t *whole, int64_t recipient)
     if (!own)
         return;
     json_object_set(whole, "this-recipient", own);
-    if (!json_is_true(json_object_get(whole, "disclose-recipients")))
+    if (!x4_json_flag(whole, "disclose-recipients"))
         json_object_del(whole, "recipients");
 }
 
@@ -76,17 +76,13 @@ void control_mailbox_entry(void *ctx, const struct admin_query *query, struct ad
 
 static void confirm(struct lookup *q)
 {
-    json_t *state = json_object();
-    struct control_wait *w = control_wait_new(q->reply, state);
-    const struct mta_done done = {control_wait_done, w, admin_reply_user(q->reply)};
+    struct task *t = task_with_answer(q->c, q->reply, json_object());
+    const struct mta_done done = {task_finish, t, admin_reply_user(q->reply)};
     const int error =
-        w ? mta_receipt_confirm(control_mta(q->c), &q->receipt, done, state) : X4_ENOMEM;
+        t ? mta_receipt_confirm(control_mta(q->c), &q->receipt, done, t->answer) : X4_OK;
 
-    if (!error)
-        return;
-    if (w)
-        control_wait_cancel(w);
-    admin_reply_error(q->reply, error, "entry %lld: %s", (long long)q->id, mta_receipt_why(error));
+    if (error)
+        task_refuse(t, error, "entry %lld: %s", (long long)q->id, mta_receipt_why(error));
 }
 
 void control_entry_receipt(void *ctx, const struct admin_query *query, struct admin_reply *reply)
@@ -122,9 +118,7 @@ static void put_change(const struct lookup *q, struct store_txn *txn)
 }
 
 struct changing {
-    struct control *c;
-    struct admin_reply *reply;
-    int64_t id;
+    struct task task;
     bool deletes_dead_letter;
 };
 
@@ -135,27 +129,20 @@ static void changed(void *ctx, int result)
     struct changing *ch = ctx;
 
     if (ch->deletes_dead_letter)
-        dead_letters_recount(ch->c->dead_letters);
-    if (result && result != X4_ENOTFOUND)
-        admin_reply_error(ch->reply, result, "%s", x4_strerror(result));
-    else
-        admin_reply_json(ch->reply, control_entry_id(ch->id));
-    free(ch);
+        dead_letters_recount(ch->task.c->dead_letters);
+    task_finish(ch, result == X4_ENOTFOUND ? X4_OK : result);
 }
 
 static void change_entry(struct lookup *q)
 {
-    const char *dead = conf_str(mta_server(control_mta(q->c)), "dead-letter-mailbox");
-    struct changing *ch = malloc(sizeof(*ch));
-    struct store_txn *txn = ch ? store_begin(control_store(q->c)) : NULL;
+    struct changing *ch = task_new(q->c, q->reply, sizeof(*ch), NULL);
+    struct store_txn *txn = ch ? task_begin(ch) : NULL;
 
-    if (!txn) {
-        free(ch);
-        admin_reply_error(q->reply, X4_ENOMEM, "out of memory");
+    if (!txn)
         return;
-    }
-    *ch = (struct changing){q->c, q->reply, q->id,
-                            q->change == LOOKUP_DELETE && dead && conf_dn_equal(dead, q->dn)};
+    ch->task.answer = control_entry_id(q->id);
+    ch->deletes_dead_letter =
+        q->change == LOOKUP_DELETE && control_is_dead_letter_mailbox(q->c, q->dn);
     put_change(q, txn);
     store_commit(&txn, changed, ch);
 }

@@ -234,7 +234,7 @@ void control_mailbox_search(void *ctx, const struct admin_query *query, struct a
         return;
     }
     admin_reply_error(reply, X4_EINVAL, "cursor: must be next of a page with the same sort");
-    search_free(s);
+    task_free(s);
 }
 
 void control_mailboxes(void *ctx, const struct admin_query *query, struct admin_reply *reply)

@@ -5,6 +5,7 @@
 #include "management/common/cluster_view.h"
 #include "management/common/handlers.h"
 #include "management/common/printing.h"
+#include "management/common/task.h"
 #include "management/queue/statistics.h"
 #include "mta/core/node.h"
 
@@ -200,8 +201,7 @@ void control_collect(void *ctx, const struct admin_query *query, struct admin_re
 }
 
 struct pausing {
-    struct control *c;
-    struct admin_reply *reply;
+    struct task task;
     const char *action;
     char dn[];
 };
@@ -209,29 +209,27 @@ struct pausing {
 static void pause_stored(void *ctx, int result)
 {
     struct pausing *p = ctx;
-    struct mta *mta = p->c->p.mta;
+    struct mta *mta = p->task.c->p.mta;
 
     if (result) {
-        refuse(p->reply, result, p->dn);
+        refuse(p->task.reply, result, p->dn);
     } else {
         LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_CONNECTOR_STATE, EV_STR("connector", p->dn),
-                  EV_STR("action", p->action), EV_STR("user", admin_reply_user(p->reply)));
-        admin_reply_json(p->reply,
+                  EV_STR("action", p->action), EV_STR("user", admin_reply_user(p->task.reply)));
+        admin_reply_json(p->task.reply,
                          json_pack("{s:s, s:s}", "connector", p->dn, "action", p->action));
     }
-    free(p);
+    task_free(p);
 }
 
 static void set_pause(struct control *c, const char *dn, json_t *pause, struct admin_reply *reply)
 {
-    struct pausing *p = malloc(sizeof(*p) + strlen(dn) + 1);
+    struct pausing *p = task_new(c, reply, sizeof(*p) + strlen(dn) + 1, NULL);
     int error;
 
-    if (!p) {
-        refuse(reply, X4_ENOMEM, dn);
+    if (!p)
         return;
-    }
-    *p = (struct pausing){c, reply, pause ? "paused" : "resumed"};
+    p->action = pause ? "paused" : "resumed";
     memcpy(p->dn, dn, strlen(dn) + 1);
     error = x400_pause(c->p.x400, dn, pause, (struct mta_done){.fn = pause_stored, .ctx = p});
     if (error)

@@ -4,19 +4,12 @@
 
 #include "base/error.h"
 #include "base/json.h"
-#include "management/common/fetch.h"
 #include "management/common/handlers.h"
+#include "management/common/task.h"
 #include "management/events/alerts.h"
 #include "management/monitor/monitor.h"
 #include "mta/core/node.h"
 #include "store/shared.h"
-
-static const char *text_of(const json_t *object, const char *name)
-{
-    const char *text = json_string_value(json_object_get(object, name));
-
-    return text ? text : "";
-}
 
 /* ---- this node ------------------------------------------------------------------------------- */
 
@@ -59,7 +52,7 @@ static const char *why_broken(const struct control *c, const json_t *problems)
     if (store_trouble(control_store(c), &error) && error != X4_EFULL)
         return "cannot write to the store";
     for (size_t i = 0; !listens && i < json_array_size(problems); i++) {
-        if (strcmp(text_of(json_array_get(problems, i), "kind"), "listener") == 0)
+        if (strcmp(x4_json_text_or(json_array_get(problems, i), "kind", ""), "listener") == 0)
             return "listens on no address";
     }
     return NULL;
@@ -153,7 +146,8 @@ static void add_last_starts(const struct control *c, json_t *list, bool dead)
         if (view->nodes[i].dead != dead)
             continue;
         while (at < json_array_size(list) &&
-               (order = strcmp(view->nodes[i].name, text_of(json_array_get(list, at), "node"))) > 0)
+               (order = strcmp(view->nodes[i].name,
+                               x4_json_text_or(json_array_get(list, at), "node", ""))) > 0)
             at++;
         if (order != 0)
             json_array_insert_new(list, at, other_node(c, &view->nodes[i]));
@@ -190,8 +184,8 @@ void control_add_other_nodes(const struct control *c, json_t *status)
 
     json_array_foreach(nodes, i, node)
     {
-        json_object_set(states, text_of(node, "node"), json_object_get(node, "state"));
-        if (!json_is_true(json_object_get(node, "self")))
+        json_object_set(states, x4_json_text_or(node, "node", ""), json_object_get(node, "state"));
+        if (!x4_json_flag(node, "self"))
             control_add_up(status, json_object_get(node, "counts"));
     }
     for (struct mta_queue *q = mta_next_queue(c->p.mta, NULL); q; q = mta_next_queue(c->p.mta, q))
@@ -207,12 +201,13 @@ void control_node_metrics(const struct control *c, struct admin_metrics *out)
     size_t i;
 
     admin_metric(out, ADMIN_GAUGE, "x400d_node_ready", "Whether a node takes calls and sends");
-    json_array_foreach(nodes, i, node) admin_metric_value(
-        out, "node", text_of(node, "node"), strcmp(text_of(node, "state"), "ready") == 0);
+    json_array_foreach(nodes, i, node)
+        admin_metric_value(out, "node", x4_json_text_or(node, "node", ""),
+                           strcmp(x4_json_text_or(node, "state", ""), "ready") == 0);
     if (c->cluster_view) {
         admin_metric(out, ADMIN_GAUGE, "x400d_node_queues", "Queues whose home a node is");
         json_array_foreach(nodes, i, node)
-            admin_metric_value(out, "node", text_of(node, "node"),
+            admin_metric_value(out, "node", x4_json_text_or(node, "node", ""),
                                (double)json_array_size(json_object_get(node, "queues")));
         admin_metric(out, ADMIN_GAUGE, "x400d_queues_without_home", "Queues that no node serves");
         admin_metric_value(out, NULL, NULL, (double)count_homeless(c));
@@ -253,8 +248,8 @@ void control_node(void *ctx, const struct admin_query *query, struct admin_reply
 static void tell_order(const struct control *c, const char *node, const char *action,
                        struct admin_reply *reply)
 {
-    LOG_EVENT(mta_log(c->p.mta), mta_wall(c->p.mta), EVENT_NODE_ORDERED, EV_STR("node", node),
-              EV_STR("action", action), EV_STR("user", admin_reply_user(reply)));
+    CONTROL_EVENT(c, EVENT_NODE_ORDERED, EV_STR("node", node), EV_STR("action", action),
+                  EV_STR("user", admin_reply_user(reply)));
 }
 
 static void drain(struct control *c, bool on, struct admin_reply *reply)
@@ -299,21 +294,16 @@ void control_forget_node(void *ctx, const struct admin_query *query, struct admi
 {
     const struct control *c = ctx;
     const struct cluster_snapshot *view = cluster_snapshot(c);
-    const char *name = text_of(query->params, "node");
-    struct control_wait *wait;
+    const char *name = x4_json_text_or(query->params, "node", "");
     struct store_txn *txn;
+    struct task *t;
 
     if (!has_ended(c, name, reply))
         return;
-    txn = store_begin(control_store(c));
-    wait =
-        txn ? control_wait_new(reply, json_pack("{s:s, s:s}", "node", name, "state", "forgotten"))
-            : NULL;
-    if (!wait) {
-        store_abandon(&txn);
-        admin_reply_error(reply, X4_ENOMEM, "out of memory");
+    t = task_with_answer(ctx, reply, json_pack("{s:s, s:s}", "node", name, "state", "forgotten"));
+    txn = t ? task_begin(t) : NULL;
+    if (!txn)
         return;
-    }
     for (size_t i = 0; i < view->node_count; i++) {
         if (strcmp(view->nodes[i].name, name) == 0)
             store_forget_node(txn, view->nodes[i].epoch);
@@ -321,5 +311,5 @@ void control_forget_node(void *ctx, const struct admin_query *query, struct admi
     store_notify(txn, STORE_NOTIFY_MISSED, 0,
                  0); /* rule 3, for a node that has never seen the row */
     tell_order(c, name, "leave the list", reply);
-    store_commit(&txn, control_wait_done, wait);
+    task_commit(t, &txn, NULL);
 }

@@ -6,6 +6,7 @@
 #include "base/units.h"
 #include "management/common/cluster_view.h"
 #include "management/common/context.h"
+#include "management/common/task.h"
 #include "management/monitor/monitor.h"
 #include "management/storage/name_history.h"
 #include "mta/core/node.h"
@@ -192,9 +193,8 @@ static void take_own_share(const struct series *s, const struct mta_queue *q,
         json_t *sum = json_object();
 
         control_add_other_nodes(s->c, sum);
-        now->column[SERIES_QUEUED] = json_integer_value(json_object_get(sum, "queued"));
-        now->column[SERIES_ASSOCIATIONS] +=
-            json_integer_value(json_object_get(sum, "associations"));
+        now->column[SERIES_QUEUED] = x4_json_int(sum, "queued");
+        now->column[SERIES_ASSOCIATIONS] += x4_json_int(sum, "associations");
         json_decref(sum);
     }
 }
@@ -304,20 +304,21 @@ static void follow_queues(struct series *s)
 
 /* A fetch of the histories of all queues' names. */
 struct names {
-    struct store_fetch fetch;
-    struct series *series; /* NULL: it has been freed */
-    int64_t revision;      /* of the directory, before it */
+    struct task task;
+    struct series *series;
+    int64_t revision; /* of the directory, before it */
     struct arena arena;
     const char **dns;
     size_t count;
     json_t *histories;
 };
 
-static void names_free(struct names *n)
+static void clear_names(void *ctx)
 {
+    struct names *n = ctx;
+
     json_decref(n->histories);
     arena_free(&n->arena);
-    free(n);
 }
 
 static int read_names(struct store *reader, void *ctx)
@@ -346,16 +347,15 @@ static void names_fetched(void *ctx, int result)
     struct names *n = ctx;
     struct series *s = n->series;
 
-    if (s)
-        s->names = NULL;
-    if (s && !result) {
+    s->names = NULL;
+    if (!result) {
         struct subject *subject = s->whole.next;
 
         for (size_t i = 0; i < n->count; i++, subject = subject->next)
             follow_name(s, subject, n);
         series_follow_names(s);
     }
-    names_free(n);
+    task_free(n);
 }
 
 static bool list_names(struct names *n, const struct subject *first)
@@ -380,18 +380,21 @@ void series_follow_names(struct series *s)
     struct names *n;
 
     follow_queues(s);
-    n = s->names || !s->tail->queue || s->tail->revision == revision ? NULL : malloc(sizeof(*n));
+    n = s->names || !s->tail->queue || s->tail->revision == revision
+            ? NULL
+            : task_new(s->c, NULL, sizeof(*n), clear_names);
     if (!n)
         return;
-    *n = (struct names){
-        {STORE_FETCH_ADMIN, read_names, names_fetched, n}, s, revision, .histories = json_object()};
+    n->series = s;
+    n->revision = revision;
+    n->histories = json_object();
     arena_init(&n->arena, CONTROL_ARENA);
     if (!list_names(n, s->whole.next)) {
-        names_free(n);
+        task_free(n);
         return;
     }
     s->names = n;
-    store_fetch(mta_store(s->mta), &n->fetch);
+    task_try_read(n, read_names, names_fetched);
 }
 
 /* ---- the whole ------------------------------------------------------------------------------- */
@@ -472,8 +475,7 @@ void series_free(struct series **handle)
     *handle = NULL;
     if (!s)
         return;
-    if (s->names)
-        s->names->series = NULL;
+    task_free(s->names);
     for (struct subject *subject = &s->whole, *next; subject; subject = next) {
         next = subject->next;
         free_blocks(subject);

@@ -5,8 +5,8 @@
 #include "base/error.h"
 #include "base/json.h"
 #include "base/units.h"
-#include "management/common/fetch.h"
 #include "management/common/handlers.h"
+#include "management/common/task.h"
 #include "management/storage/name_history.h"
 
 #include <inttypes.h>
@@ -22,13 +22,22 @@ struct period {
 };
 
 struct reading {
-    json_t *history; /* of the name of the connector; NULL: the whole MTA */
+    struct task task;
+    json_t *histories; /* has that of the connector's name, see name_history.h */
+    unsigned kinds;    /* bits, by index in series_kinds */
+
+    /* What the request asks for. */
+    int64_t from_s, to_s, now_s, least_step_s;
+    int64_t started_ms;
+    bool in_memory; /* SERIES_RECENT may have all of the period */
+
+    /* What is answered, once the scale has been chosen. */
     struct period period;
-    unsigned kinds; /* bits, by index in series_kinds */
     char next[SERIES_KEY + 1], last[SERIES_KEY];
     char open[SERIES_KEY]; /* the block that was taken from memory */
     int left;              /* blocks of this portion */
-    struct series_row point[];
+    struct series_row *point;
+    char dn[]; /* of the connector; "": the whole MTA */
 };
 
 static void add_row(struct reading *r, int64_t block, int64_t index, const struct series_row *row)
@@ -57,7 +66,7 @@ static bool add_note(void *ctx, const struct store_note *note)
     snprintf(r->next, sizeof(r->next), "%.*s~", SLICE_ARG(slice_sub(note->key, 0, SERIES_KEY - 1)));
     block = (int32_t)strtol(strchr(r->next + 2, '/') + 1, &end, 10); /* it begins like r->last */
     opened_ms = *end ? strtoll(end + 1, NULL, 10) : 0;
-    if (namesakes_removal(r->history, opened_ms))
+    if (namesakes_removal(json_object_get(r->histories, r->dn), opened_ms))
         json_array_clear(rows);
     for (size_t i = 0; i < json_array_size(rows); i++) {
         struct series_row row;
@@ -167,75 +176,64 @@ static bool scale_fits(int scale, int coarser, int64_t age_s, int64_t step_s)
     return age_s <= series_scales[scale].kept_s && step_s <= series_scales[coarser].row_s / 2;
 }
 
-/* A request, until its scale has been chosen. */
-struct question {
-    struct control *c;
-    struct admin_reply *reply;
-    unsigned kinds;
-    int64_t from_s, to_s, now_s, least_step_s;
-    int64_t started_ms;
-    bool in_memory;  /* SERIES_RECENT may have all of the period */
-    json_t *history; /* as in struct reading */
-    char dn[];
-};
-
 /* False: no part of the period is kept. */
-static bool read_period(const struct admin_query *query, struct question *q)
+static bool read_period(const struct admin_query *query, struct reading *r)
 {
     const int64_t kept_s = series_scales[SERIES_HOURS].kept_s;
-    const int64_t now_ms = mta_wall(q->c->p.mta);
+    const int64_t now_ms = mta_wall(r->task.c->p.mta);
     const int64_t wanted_to = admin_query_int(query, "to", now_ms);
     const int64_t steps = admin_query_int(query, "points", POINTS) - 1;
 
-    q->now_s = now_ms / SECOND_MS;
-    q->to_s = (wanted_to < now_ms ? wanted_to : now_ms) / SECOND_MS;
-    q->from_s = admin_query_int(query, "from", (q->to_s - PERIOD_S) * SECOND_MS) / SECOND_MS;
-    if (q->from_s < q->now_s - kept_s)
-        q->from_s = q->now_s - kept_s;
-    if (q->from_s < 0 || q->from_s >= q->to_s)
+    r->now_s = now_ms / SECOND_MS;
+    r->to_s = (wanted_to < now_ms ? wanted_to : now_ms) / SECOND_MS;
+    r->from_s = admin_query_int(query, "from", (r->to_s - PERIOD_S) * SECOND_MS) / SECOND_MS;
+    if (r->from_s < r->now_s - kept_s)
+        r->from_s = r->now_s - kept_s;
+    if (r->from_s < 0 || r->from_s >= r->to_s)
         return false;
-    q->least_step_s = (q->to_s - q->from_s - 1) / steps + 1;
-    q->in_memory = !q->c->cluster_view &&
-                   scale_fits(SERIES_RECENT, SERIES_MINUTES, q->now_s - q->from_s, q->least_step_s);
+    r->least_step_s = (r->to_s - r->from_s - 1) / steps + 1;
+    r->in_memory = !r->task.c->cluster_view &&
+                   scale_fits(SERIES_RECENT, SERIES_MINUTES, r->now_s - r->from_s, r->least_step_s);
     return true;
 }
 
 static bool note_earlier_run(void *ctx, const struct store_note *note)
 {
     (void)note;
-    ((struct question *)ctx)->in_memory = false;
+    ((struct reading *)ctx)->in_memory = false;
     return false;
 }
 
 /* Memory lacks what an earlier run, or an earlier connector of that name, has recorded. */
 static int read_past(struct store *reader, void *ctx)
 {
-    struct question *q = ctx;
-    const int error = *q->dn ? namesakes_read(reader, q->dn, &q->history) : X4_OK;
+    struct reading *r = ctx;
+    const char *dn = r->dn;
+    const int error = *dn ? namesakes_read_many(reader, &dn, 1, r->histories) : X4_OK;
     char first[SERIES_KEY], last[SERIES_KEY];
 
-    q->in_memory &= q->from_s > namesakes_last_ms(q->history) / SECOND_MS;
-    if (error || !q->in_memory || q->from_s * SECOND_MS >= q->started_ms)
+    r->in_memory &= r->from_s > namesakes_last_ms(json_object_get(r->histories, dn)) / SECOND_MS;
+    if (error || !r->in_memory || r->from_s * SECOND_MS >= r->started_ms)
         return error;
-    series_key(SERIES_MINUTES, q->dn, q->from_s / HOUR_S, 0, first);
-    series_key(SERIES_MINUTES, q->dn, q->started_ms / SECOND_MS / HOUR_S, q->started_ms - 1, last);
+    series_key(SERIES_MINUTES, r->dn, r->from_s / HOUR_S, 0, first);
+    series_key(SERIES_MINUTES, r->dn, r->started_ms / SECOND_MS / HOUR_S, r->started_ms - 1, last);
     return store_scan_notes(
         reader, &(struct store_note_range){SERIES_TOPIC, slice_str(first), slice_str(last)},
-        note_earlier_run, q);
+        note_earlier_run, r);
 }
 
 /* Steps begin at multiples of their length, so a plot keeps its shape while it moves on. */
-static struct period choose_period(const struct question *q)
+static struct period choose_period(const struct reading *r)
 {
-    struct period p = {.scale = SERIES_HOURS, .now_s = q->now_s};
+    struct period p = {.scale = SERIES_HOURS, .now_s = r->now_s};
 
-    if (q->in_memory)
+    if (r->in_memory)
         p.scale = SERIES_RECENT;
-    else if (scale_fits(SERIES_MINUTES, SERIES_HOURS, q->now_s - q->from_s, q->least_step_s))
+    else if (scale_fits(SERIES_MINUTES, SERIES_HOURS, r->now_s - r->from_s, r->least_step_s))
         p.scale = SERIES_MINUTES;
-    p.step_s = round_step(&series_scales[p.scale], q->least_step_s);
-    p.from_s = q->from_s - q->from_s % p.step_s;
-    p.points = (q->to_s - p.from_s) / p.step_s + 1;
+    p.step_s = round_step(&series_scales[p.scale], r->least_step_s);
+    p.from_s = r->from_s - r->from_s % p.step_s;
+    p.points = (r->to_s - p.from_s) / p.step_s + 1;
     return p;
 }
 
@@ -270,50 +268,29 @@ static void add_open(void *ctx, const struct series_block *block)
         add_row(r, block->number, i, &block->row[i]);
 }
 
-static void end_reading(void *ctx)
+static void answer(void *ctx)
+{
+    struct reading *r = ctx;
+    const struct period p = r->period = choose_period(r);
+    const int64_t block_s = series_scales[p.scale].rows * series_scales[p.scale].row_s;
+
+    r->point = calloc((size_t)p.points, sizeof(*r->point));
+    if (!r->point) {
+        task_finish(r, X4_ENOMEM);
+        return;
+    }
+    series_key(p.scale, r->dn, p.from_s / block_s, 0, r->next);
+    series_key(p.scale, r->dn, (p.from_s + p.points * p.step_s) / block_s + 1, 0, r->last);
+    series_each_open(r->task.c->series, p.scale, r->dn, add_open, r);
+    task_print(r, "", read_more, print_when_read);
+}
+
+static void clear(void *ctx)
 {
     struct reading *r = ctx;
 
-    json_decref(r->history);
-    free(r);
-}
-
-static void begin(struct control *c, const char *dn, struct reading *r)
-{
-    const struct period *p = &r->period;
-    const struct series_scale *scale = &series_scales[p->scale];
-    const int64_t block_s = scale->rows * scale->row_s;
-
-    series_key(p->scale, dn, p->from_s / block_s, 0, r->next);
-    series_key(p->scale, dn, (p->from_s + p->points * p->step_s) / block_s + 1, 0, r->last);
-    series_each_open(c->series, p->scale, dn, add_open, r);
-}
-
-static void question_free(void *ctx)
-{
-    struct question *q = ctx;
-
-    json_decref(q->history);
-    free(q);
-}
-
-static void answer(void *ctx)
-{
-    struct question *q = ctx;
-    const struct period period = choose_period(q);
-    struct reading *r = calloc(1, sizeof(*r) + (size_t)period.points * sizeof(*r->point));
-
-    if (r) {
-        r->period = period;
-        r->kinds = q->kinds;
-        r->history = json_incref(q->history);
-        begin(q->c, q->dn, r);
-        control_reply_in_portions(
-            q->c, q->reply, &(struct control_portions){read_more, print_when_read, end_reading, r});
-    } else {
-        admin_reply_error(q->reply, X4_ENOMEM, "out of memory");
-    }
-    question_free(q);
+    json_decref(r->histories);
+    free(r->point);
 }
 
 void control_series(void *ctx, const struct admin_query *query, struct admin_reply *reply)
@@ -321,28 +298,22 @@ void control_series(void *ctx, const struct admin_query *query, struct admin_rep
     struct control *c = ctx;
     const char *dn = admin_query_text(query, "connector");
     const size_t dn_len = dn ? strlen(dn) : 0;
-    struct question *q = calloc(1, sizeof(*q) + dn_len + 1);
+    struct reading *r = task_new(c, reply, sizeof(*r) + dn_len + 1, clear);
 
-    if (!q) {
-        admin_reply_error(reply, X4_ENOMEM, "out of memory");
+    if (!r)
         return;
-    }
-    q->c = c;
-    q->reply = reply;
-    q->kinds = choose_kinds(admin_query_text(query, "of"), !dn);
-    q->started_ms = series_started_ms(c->series);
-    memcpy(q->dn, dn ? dn : "", dn_len);
-    if (dn && (*dn != '/' || !mta_find_queue(c->p.mta, dn))) {
-        admin_reply_error(reply, X4_ENOTFOUND, "%s: no such connector of this server", dn);
-    } else if (!q->kinds) {
-        admin_reply_error(reply, X4_EINVAL,
-                          "of: there are received, sent, associations and queued; of the whole MTA "
-                          "also submitted, delivered, non-delivered and disk-free");
-    } else if (!read_period(query, q)) {
-        admin_reply_error(reply, X4_EINVAL, "from: must be before to, within the last 400 days");
-    } else {
-        control_fetch(c, reply, &(struct control_read){read_past, answer, question_free, q});
-        return;
-    }
-    question_free(q);
+    r->histories = json_object();
+    r->kinds = choose_kinds(admin_query_text(query, "of"), !dn);
+    r->started_ms = series_started_ms(c->series);
+    memcpy(r->dn, dn ? dn : "", dn_len);
+    if (dn && (*dn != '/' || !mta_find_queue(c->p.mta, dn)))
+        task_refuse(r, X4_ENOTFOUND, "%s: no such connector of this server", dn);
+    else if (!r->kinds)
+        task_refuse(r, X4_EINVAL,
+                    "of: there are received, sent, associations and queued; of the whole MTA "
+                    "also submitted, delivered, non-delivered and disk-free");
+    else if (!read_period(query, r))
+        task_refuse(r, X4_EINVAL, "from: must be before to, within the last 400 days");
+    else
+        task_read(r, read_past, answer);
 }

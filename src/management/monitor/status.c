@@ -5,6 +5,7 @@
 #include "base/units.h"
 #include "management/common/cluster_view.h"
 #include "management/common/handlers.h"
+#include "management/common/task.h"
 #include "management/mailbox/dead_letters.h"
 #include "management/monitor/monitor.h"
 #include "management/queue/statistics.h"
@@ -150,8 +151,7 @@ void control_describe(const struct control *c, char *text, size_t size)
     snprintf(text, size, "in order");
     if (first)
         snprintf(text, size, "problems: %zu; %s: %s", json_array_size(list),
-                 json_string_value(json_object_get(first, "object")),
-                 json_string_value(json_object_get(first, "text")));
+                 x4_json_text(first, "object"), x4_json_text(first, "text"));
     json_decref(list);
 }
 
@@ -254,9 +254,7 @@ static void reply_status(struct control *c, struct admin_reply *reply)
 
 /* Who has just deleted the last damaged message expects the problem to be gone. */
 struct status_request {
-    struct store_fetch fetch;
-    struct control *c;
-    struct admin_reply *reply;
+    struct task task;
     struct mta_damage_review review;
 };
 
@@ -270,9 +268,9 @@ static void reply_after_review(void *ctx, int result)
     struct status_request *r = ctx;
 
     (void)result; /* without an answer, the problem stays as it is */
-    mta_damage_end_review(r->c->p.mta, &r->review);
-    reply_status(r->c, r->reply);
-    free(r);
+    mta_damage_end_review(r->task.c->p.mta, &r->review);
+    reply_status(r->task.c, r->task.reply);
+    task_free(r);
 }
 
 /* The status never waits for a database, which may be away: there the review serves the next one.
@@ -281,7 +279,7 @@ void control_status(void *ctx, const struct admin_query *query, struct admin_rep
 {
     struct control *c = ctx;
     const bool waits = mta_damage_remains(c->p.mta) && !c->cluster_view;
-    struct status_request *r = waits ? malloc(sizeof(*r)) : NULL;
+    struct status_request *r = waits ? task_new(c, NULL, sizeof(*r), NULL) : NULL;
 
     (void)query;
     if (!r) {
@@ -289,10 +287,9 @@ void control_status(void *ctx, const struct admin_query *query, struct admin_rep
         reply_status(c, reply);
         return;
     }
-    *r = (struct status_request){
-        {STORE_FETCH_ADMIN, review_damage, reply_after_review, r}, c, reply};
+    r->task.reply = reply; /* Without memory the status is still answered, above. */
     mta_damage_begin_review(c->p.mta, &r->review);
-    store_fetch(control_store(c), &r->fetch);
+    task_try_read(r, review_damage, reply_after_review);
 }
 
 /* x400d does not run without the lock of a store of its own, so whoever answers has had it since

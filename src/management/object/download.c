@@ -4,8 +4,8 @@
 #include "management/object/object.h"
 
 #include "base/error.h"
-#include "management/common/fetch.h"
 #include "management/common/handlers.h"
+#include "management/common/octet_stream.h"
 #include "mta/retain/archive.h"
 #include "mta/spool/damage.h"
 #include "p1/p1_whole.h"
@@ -13,11 +13,8 @@
 
 #include <stdlib.h>
 
-enum { CHECKED_AT_ONCE = 1024 * 1024 };
-
 struct reading {
-    struct control *c;
-    struct admin_reply *reply;
+    struct task task;
     int64_t object_id;
     struct buf head; /* what comes before the content */
     uint64_t length; /* of both */
@@ -28,29 +25,27 @@ struct reading {
 
 enum part { ENVELOPE, CONTENT, WHOLE };
 
-static void reading_free(void *ctx)
+static void clear(void *ctx)
 {
-    struct reading *r = ctx;
-
-    buf_free(&r->head);
-    free(r);
+    buf_free(&((struct reading *)ctx)->head);
 }
 
+/* NULL after an error reply. */
 static struct reading *reading_new(const struct lookup *q, enum part part)
 {
     const struct store_object *o = &q->object;
     /* a probe only states a length */
     const uint64_t content_len = part == ENVELOPE || o->kind == STORE_PROBE ? 0 : o->content_len;
-    struct reading *r = malloc(sizeof(*r));
+    struct reading *r = task_new(q->c, q->reply, sizeof(*r), clear);
 
     if (!r)
         return NULL;
-    *r = (struct reading){.c = q->c, .reply = q->reply, .object_id = o->id};
+    r->object_id = o->id;
     buf_init(&r->head, CONTROL_ARENA);
     if (part == ENVELOPE)
         buf_slice(&r->head, o->envelope);
     if (part == WHOLE ? p1_whole_prefix(o->envelope, content_len, &r->head) : r->head.error) {
-        reading_free(r);
+        task_finish(r, X4_ENOMEM);
         return NULL;
     }
     r->length = r->head.len + content_len;
@@ -75,13 +70,11 @@ static int read_octets(struct store *reader, void *ctx, uint64_t offset, uint8_t
     return error || head.len + got == len ? error : X4_EDAMAGED;
 }
 
-static void end_reading(void *ctx, int error)
+static void report_damage(void *ctx)
 {
-    struct reading *r = ctx;
+    const struct reading *r = ctx;
 
-    if (error == X4_EDAMAGED)
-        mta_damage_found(control_mta(r->c), r->object_id, "it is not shown");
-    reading_free(r);
+    mta_damage_found(control_mta(r->task.c), r->object_id, "it is not shown");
 }
 
 /* ---- checking first -------------------------------------------------------------------------- */
@@ -90,7 +83,8 @@ static void end_reading(void *ctx, int error)
 static int check_portion(struct store *reader, void *ctx)
 {
     struct reading *r = ctx;
-    const uint64_t end = r->end - r->from < CHECKED_AT_ONCE ? r->end : r->from + CHECKED_AT_ONCE;
+    const uint64_t end =
+        r->end - r->from < CONTROL_OCTETS_AT_ONCE ? r->end : r->from + CONTROL_OCTETS_AT_ONCE;
     const int error = store_check_content(reader, r->object_id, r->from, end);
 
     r->is_damaged = error == X4_EDAMAGED;
@@ -103,15 +97,13 @@ static void check_or_send(void *ctx)
     struct reading *r = ctx;
 
     if (r->is_damaged) {
-        admin_reply_error(r->reply, X4_EDAMAGED, "its content is damaged or missing in the store");
-        end_reading(r, X4_EDAMAGED);
+        report_damage(r);
+        task_refuse(r, X4_EDAMAGED, "its content is damaged or missing in the store");
     } else if (r->from < r->end) {
-        control_fetch(r->c, r->reply,
-                      &(struct control_read){check_portion, check_or_send, reading_free, r});
+        task_read(r, check_portion, check_or_send);
     } else {
-        control_reply_octets(r->c, r->reply,
-                             &(struct control_octets){"application/octet-stream", r->length, true,
-                                                      read_octets, end_reading, r});
+        task_send(r, &(struct control_octets){"application/octet-stream", r->length, true,
+                                              read_octets, report_damage});
     }
 }
 
@@ -120,12 +112,12 @@ static void check_or_send(void *ctx)
 static void check_and_send(struct reading *r)
 {
     uint64_t end;
-    const uint64_t start = admin_reply_range(r->reply, r->length, &end);
+    const uint64_t start = admin_reply_range(r->task.reply, r->length, &end);
 
     r->from = start > r->head.len ? start - r->head.len : 0;
     r->end = end > r->head.len ? end - r->head.len : 0;
-    if (r->c->cluster_view && r->end - r->from > CHECKED_AT_ONCE)
-        r->end = r->from + CHECKED_AT_ONCE;
+    if (r->task.c->cluster_view && r->end - r->from > CONTROL_OCTETS_AT_ONCE)
+        r->end = r->from + CONTROL_OCTETS_AT_ONCE;
     check_or_send(r);
 }
 
@@ -138,17 +130,16 @@ static void send_part(const struct lookup *q, enum part part)
     struct reading *r = q->object_error ? NULL : reading_new(q, part);
 
     if (r) {
-        LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_CONTENT_READ,
-                  EV_SLICE("mts-id", q->object.mts_id), EV_STR("user", admin_reply_user(q->reply)),
-                  EV_STR("part", names[part]), EV_STR("where", lookup_place(q)));
+        CONTROL_EVENT(q->c, EVENT_CONTENT_READ, EV_SLICE("mts-id", q->object.mts_id),
+                      EV_STR("user", admin_reply_user(q->reply)), EV_STR("part", names[part]),
+                      EV_STR("where", lookup_place(q)));
         check_and_send(r);
     } else if (q->object_error == X4_EDAMAGED) {
         mta_damage_found(mta, q->object_id, "its envelope is not shown, nor its content");
         admin_reply_error(q->reply, X4_EDAMAGED, "its envelope is damaged or missing in the store");
-    } else {
-        admin_reply_error(q->reply, q->object_error ? X4_EIO : X4_ENOMEM,
-                          "the object of %s %lld cannot be read", q->dn ? "entry" : "item",
-                          (long long)q->id);
+    } else if (q->object_error) {
+        admin_reply_error(q->reply, X4_EIO, "the object of %s %lld cannot be read",
+                          q->dn ? "entry" : "item", (long long)q->id);
     }
 }
 

@@ -4,13 +4,14 @@
 #include "base/error.h"
 #include "connector/mailbox/mailbox.h"
 #include "management/common/context.h"
-#include "management/common/fetch.h"
+#include "management/common/task.h"
 #include "management/object/object.h"
 #include "mta/retain/archive.h"
 
 #include <stdlib.h>
 
 struct looking {
+    struct task task;
     struct lookup q;
     struct arena arena;
     struct mta_mail mail;
@@ -119,14 +120,13 @@ static int read_subject(struct store *reader, void *ctx)
 
 /* ---- on the loop ----------------------------------------------------------------------------- */
 
-static void looking_free(void *ctx)
+static void clear(void *ctx)
 {
     struct looking *l = ctx;
 
     json_decref(l->q.description);
     mta_mail_clear(&l->mail);
     arena_free(&l->arena);
-    free(l);
 }
 
 static void run(void *ctx)
@@ -137,7 +137,7 @@ static void run(void *ctx)
         l->q.run(&l->q);
     else
         lookup_reply_not_found(&l->q);
-    looking_free(l);
+    task_free(l);
 }
 
 void control_look_up(const struct lookup *q)
@@ -145,17 +145,16 @@ void control_look_up(const struct lookup *q)
     struct mta *mta = control_mta(q->c);
     const struct mta_item *item = q->dn ? NULL : mta_find_item(mta, q->id);
     const size_t dn_size = q->dn ? strlen(q->dn) + 1 : 0;
-    struct looking *l = malloc(sizeof(*l) + dn_size);
+    struct looking *l = task_new(q->c, q->reply, sizeof(*l) + dn_size, clear);
 
-    if (!l) {
-        control_reply_unread(q->reply, X4_ENOMEM);
+    if (!l)
         return;
-    }
-    *l =
-        (struct looking){.q = *q, .now_ms = mta_wall(mta), .is_shared = q->c->cluster_view != NULL};
+    l->q = *q;
+    l->now_ms = mta_wall(mta);
+    l->is_shared = q->c->cluster_view != NULL;
     if (q->dn)
         l->q.dn = memcpy(l->dn, q->dn, dn_size);
     l->q.object_id = item ? item->object_id : 0;
     arena_init(&l->arena, CONTROL_ARENA);
-    control_fetch(q->c, q->reply, &(struct control_read){read_subject, run, looking_free, l});
+    task_read(l, read_subject, run);
 }

@@ -8,7 +8,7 @@
 
 #include "base/error.h"
 #include "management/common/context.h"
-#include "management/common/fetch.h"
+#include "management/common/task.h"
 #include "management/queue/bulk_job.h"
 #include "management/queue/item_search.h"
 #include "mta/core/node.h"
@@ -84,8 +84,7 @@ void job_drop(struct job *job)
     mta_request_cancel(&job->portion);
     list_remove(&job->link);
     job->dropped = true;
-    if (job->search)
-        search_abandon(job->search);
+    task_free(job->search);
     job->search = NULL;
     if (job->waiting)
         return;
@@ -308,7 +307,7 @@ static void treat_portion(struct job *job, size_t count)
 {
     const struct mta *mta = control_mta(job->c);
 
-    for (size_t octets = 0; count > 0 && octets < CONTROL_PORTION && !mta_is_stalled(mta);
+    for (size_t octets = 0; count > 0 && octets < CONTROL_DECODED_AT_ONCE && !mta_is_stalled(mta);
          count--) {
         struct job_item *entry = &items_of(job)[job->at];
         bool begun;
@@ -402,13 +401,11 @@ static void on_timer(void *ctx)
 
 void job_run(struct job *job)
 {
-    const struct mta *mta = control_mta(job->c);
-
     if (job->count || !job->c->cluster_view)
-        LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_ORDER_GIVEN, EV_STR("user", job->user),
-                  EV_STR("action", job_action_name(job->order.action)), EV_INT("count", job->count),
-                  EV_STR("filter", job->filter),
-                  EV_STR("comment", json_string_value(json_object_get(job->request, "comment"))));
+        CONTROL_EVENT(job->c, EVENT_ORDER_GIVEN, EV_STR("user", job->user),
+                      EV_STR("action", job_action_name(job->order.action)),
+                      EV_INT("count", job->count), EV_STR("filter", job->filter),
+                      EV_STR("comment", x4_json_text(job->request, "comment")));
     enter(job, job->delay_ms ? JOB_HOLDING : JOB_RUNNING);
 }
 

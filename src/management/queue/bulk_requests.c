@@ -233,7 +233,6 @@ void control_job(void *ctx, const struct admin_query *query, struct admin_reply 
 
 void control_stop_job(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    const struct mta *mta = control_mta(ctx);
     struct job *job = job_find(ctx, query->id);
 
     if (job && !job_stop(job)) {
@@ -241,10 +240,9 @@ void control_stop_job(void *ctx, const struct admin_query *query, struct admin_r
         return;
     }
     if (job)
-        LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_ORDER_STOPPED,
-                  EV_STR("user", admin_reply_user(reply)),
-                  EV_STR("action", job_action_name(job->order.action)),
-                  EV_INT("count", job->count));
+        CONTROL_EVENT(ctx, EVENT_ORDER_STOPPED, EV_STR("user", admin_reply_user(reply)),
+                      EV_STR("action", job_action_name(job->order.action)),
+                      EV_INT("count", job->count));
     control_job(ctx, query, reply);
 }
 

@@ -29,14 +29,13 @@ struct waiting {
 static void wait_for_connector(const struct mta_item *item, const json_t *connector,
                                struct waiting *w)
 {
-    const bool passes =
-        item->rank == MTA_RANK_URGENT &&
-        json_is_true(json_object_get(json_object_get(connector, "pause"), "urgent-passes"));
-    const char *state = json_string_value(json_object_get(connector, "state"));
-    const char *schedule = json_string_value(json_object_get(connector, "schedule"));
+    const bool passes = item->rank == MTA_RANK_URGENT &&
+                        x4_json_flag(json_object_get(connector, "pause"), "urgent-passes");
+    const char *state = x4_json_text(connector, "state");
+    const char *schedule = x4_json_text(connector, "schedule");
     const char *what = "sends it in turn";
 
-    w->until = json_integer_value(json_object_get(connector, "next-open-ms"));
+    w->until = x4_json_int(connector, "next-open-ms");
     if (!connector)
         what = "is no connector of this server";
     else if (strcmp(state, "disabled") == 0)
@@ -53,19 +52,19 @@ static void wait_for_connector(const struct mta_item *item, const json_t *connec
     else if (strcmp(state, "idle") == 0 && strcmp(schedule, "never") == 0)
         what = "is opened by operators only";
     if (connector && strcmp(state, "retrying") == 0)
-        w->why = json_string_value(json_object_get(connector, "last-error"));
+        w->why = x4_json_text(connector, "last-error");
     snprintf(w->text, sizeof(w->text), "%s %s", conf_dn_leaf(item->queue->dn), what);
 }
 
 static void find_out(const struct mta_item *item, const json_t *connector, struct waiting *w)
 {
-    const char *state = json_string_value(json_object_get(connector, "state"));
+    const char *state = x4_json_text(connector, "state");
     struct connector_figures figures;
 
     *w = (struct waiting){.why = ""};
     if (state && strcmp(state, "retrying") == 0 && connector_figures(item->queue, &figures) &&
         figures.failure) {
-        w->next_open = json_integer_value(json_object_get(connector, "next-open-ms"));
+        w->next_open = x4_json_int(connector, "next-open-ms");
         if (w->next_open && w->next_open < figures.opens_count_from_ms)
             w->next_open = figures.opens_count_from_ms;
     }

@@ -4,8 +4,8 @@
 
 #include "api/spec/refusals.h"
 #include "base/error.h"
-#include "management/common/fetch.h"
 #include "management/common/handlers.h"
+#include "management/common/task.h"
 #include "mta/spool/row_fetch.h"
 
 #include <stdio.h>
@@ -74,17 +74,16 @@ static void tell(const struct ordered *o)
                                                [ADMIN_QUEUE_REROUTE] = EVENT_QUEUE_REROUTED,
                                                [ADMIN_QUEUE_PRIORITY] = EVENT_QUEUE_REORDERED};
     const struct admin_queue_order *order = &o->order;
-    const struct mta *mta = control_mta(o->c);
     bool returned = order->action == ADMIN_QUEUE_RETURN;
 
-    LOG_EVENT(mta_log(mta), mta_wall(mta), events[order->action], EV_STR("mts-id", o->mts_id),
-              EV_STR("originator", o->people.originator), EV_STR("to", o->people.recipients),
-              EV_STR("connector", o->connector), EV_STR("user", o->user),
-              EV_STR("priority", order->action == ADMIN_QUEUE_PRIORITY
-                                     ? control_rank_name((enum mta_rank)order->rank)
-                                     : NULL),
-              EV_STR("reason", returned ? mts_reason_text(order->reason) : NULL),
-              EV_STR("diagnostic", returned ? mts_diagnostic_text(order->diagnostic) : NULL));
+    CONTROL_EVENT(o->c, events[order->action], EV_STR("mts-id", o->mts_id),
+                  EV_STR("originator", o->people.originator), EV_STR("to", o->people.recipients),
+                  EV_STR("connector", o->connector), EV_STR("user", o->user),
+                  EV_STR("priority", order->action == ADMIN_QUEUE_PRIORITY
+                                         ? control_rank_name((enum mta_rank)order->rank)
+                                         : NULL),
+                  EV_STR("reason", returned ? mts_reason_text(order->reason) : NULL),
+                  EV_STR("diagnostic", returned ? mts_diagnostic_text(order->diagnostic) : NULL));
 }
 
 static void carried_out(void *ctx, int result)
@@ -175,57 +174,42 @@ int control_order(struct control *c, const struct admin_queue_order *order, stru
 
 /* A request that waits until its item is at hand. */
 struct single_order {
-    struct control *c;
-    struct admin_reply *reply;
+    struct task task;
     struct admin_queue_order order;
 };
 
-static void order_one(const struct single_order *r)
-{
-    const struct admin_queue_order *order = &r->order;
-    struct admin_reply *reply = r->reply;
-    struct control_wait *wait =
-        control_wait_new(reply, json_pack("{s:o, s:I}", "id", control_id(order->item), "item",
-                                          (json_int_t)order->item));
-    const struct mta_done done = {
-        .fn = control_wait_done, .ctx = wait, .user = admin_reply_user(reply)};
-    int error = wait ? control_order(r->c, order, done) : X4_ENOMEM;
-
-    if (!error)
-        return;
-    if (wait)
-        control_wait_cancel(wait);
-    admin_reply_error(
-        reply, error == X4_EAGAIN || error == X4_ESYNTAX || error == X4_EDENIED ? X4_ESTATE : error,
-        "item %lld: %s", (long long)order->item, control_order_refusal(order, error));
-}
-
-static void item_at_hand(void *ctx, int result, size_t count)
+static void item_fetched(void *ctx, int result, size_t count)
 {
     struct single_order *r = ctx;
+    const struct admin_queue_order *order = &r->order;
+    const struct mta_done done = {task_finish, r, admin_reply_user(r->task.reply)};
+    const int error = result ? X4_OK : control_order(r->task.c, order, done);
 
     (void)count;
-    if (result)
-        control_reply_unread(r->reply, result);
-    else
-        order_one(r);
-    free(r);
+    if (result) {
+        control_reply_unread(r->task.reply, result);
+        task_free(r);
+    } else if (error) {
+        task_refuse(
+            r, error == X4_EAGAIN || error == X4_ESYNTAX || error == X4_EDENIED ? X4_ESTATE : error,
+            "item %lld: %s", (long long)order->item, control_order_refusal(order, error));
+    }
 }
 
 void control_queue_do(struct control *c, const struct admin_queue_order *order,
                       struct admin_reply *reply)
 {
-    struct single_order *r = malloc(sizeof(*r));
+    struct single_order *r = task_new(c, reply, sizeof(*r), NULL);
     const struct mta_items_wanted wanted = {
-        .ids = &order->item, .count = 1, .done = item_at_hand, .ctx = r};
+        .ids = &order->item, .count = 1, .done = item_fetched, .ctx = r};
 
-    if (!r) {
-        control_reply_unread(reply, X4_ENOMEM);
+    if (!r)
         return;
-    }
-    *r = (struct single_order){c, reply, *order};
+    r->order = *order;
+    r->task.answer =
+        json_pack("{s:o, s:I}", "id", control_id(order->item), "item", (json_int_t)order->item);
     if (mta_request_items(control_mta(c), &wanted, NULL))
-        item_at_hand(r, X4_ENOMEM, 0);
+        task_finish(r, X4_ENOMEM);
 }
 
 /* Accepts only codes that X.411 defines, because the originator has to understand them. */

@@ -115,10 +115,10 @@ static void print_described(struct search *s)
     struct page *p = page_of(s);
 
     for (const struct described *d = p->described; d < p->described + p->count; d++) {
-        const struct mta_item *item = mta_find_item(control_mta(s->c), d->item.id);
-        json_t *row = item ? control_item_json(s->c, item, &d->item, d->envelope) : NULL;
+        const struct mta_item *item = mta_find_item(control_mta(s->task.c), d->item.id);
+        json_t *row = item ? control_item_json(s->task.c, item, &d->item, d->envelope) : NULL;
 
-        if (row && s->c->cluster_view) /* the pages of all nodes are merged by it */
+        if (row && s->task.c->cluster_view) /* the pages of all nodes are merged by it */
             json_object_set_new(row, "cursor", cursor_json(d->rank));
         if (item)
             search_print(s, row);
@@ -204,5 +204,5 @@ void control_queue(void *ctx, const struct admin_query *query, struct admin_repl
     if (read_order(p, query, reply))
         search_answer(s, reply);
     else
-        search_free(s);
+        task_free(s);
 }

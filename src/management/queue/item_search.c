@@ -122,7 +122,7 @@ static const char *keep_connector(struct queue_search *q, const char *dn)
         return q->last_connector;
     if (!json_object_get(q->connectors, dn))
         json_object_set_new_nocheck(q->connectors, dn, json_string_nocheck(dn));
-    q->last_connector = search_member(q->connectors, dn);
+    q->last_connector = x4_json_text(q->connectors, dn);
     return q->last_connector;
 }
 
@@ -139,7 +139,8 @@ static void copy_item(void *ctx, const struct mta_item *item)
                                   .kind = item->kind,
                                   .rank = item->rank,
                                   .place = item->place,
-                                  .is_rewritten = item->rewritten || q->search.c->cluster_view};
+                                  .is_rewritten =
+                                      item->rewritten || q->search.task.c->cluster_view};
 
     buf_append(&q->copies, &row, sizeof(row));
     search_check(&q->search, row.connector ? q->copies.error : X4_ENOMEM);
@@ -155,7 +156,7 @@ static void copy_portion(struct search *s)
     buf_reset(&q->copies);
     q->judged = 0;
     while (!q->is_walked && !s->error && q->copies.len < COPIES * sizeof(struct queue_row))
-        q->is_walked = !mta_item_scan_step(control_mta(s->c), &q->walk);
+        q->is_walked = !mta_item_scan_step(control_mta(s->task.c), &q->walk);
 }
 
 static void collect(struct search *s)
@@ -298,7 +299,7 @@ static void pass_items(struct queue_search *q)
     const int64_t *ids = (const void *)selection->ids.p;
 
     for (size_t i = 0; i < selection->ids.len / sizeof(*ids); i++) {
-        const struct mta_item *item = mta_find_item(control_mta(q->search.c), ids[i]);
+        const struct mta_item *item = mta_find_item(control_mta(q->search.task.c), ids[i]);
 
         if (item)
             selection->selector.found(selection->selector.ctx, item);

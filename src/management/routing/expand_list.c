@@ -113,7 +113,7 @@ static struct row route(struct walk *w, const struct level *at, const struct or_
 static struct row decide(struct walk *w, struct level *at, const struct mta_party *party,
                          struct arena *arena)
 {
-    const char *server = json_string_value(json_object_get(w->served, party->key));
+    const char *server = x4_json_text(w->served, party->key);
     const bool is_list = mta_party_is_list(party);
     struct row row;
 

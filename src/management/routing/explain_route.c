@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Where a message to an address would go, and why. */
-#include "management/common/fetch.h"
+#include "management/common/task.h"
 
 #include "base/error.h"
 #include "base/limits.h"
@@ -67,7 +67,7 @@ static bool is_connector(struct mta *mta, const char *dn)
 
 /* It waits for the store if a mailbox on the way has a quota. */
 struct inquiry {
-    struct admin_reply *reply;
+    struct task task;
     struct arena arena;
     const char *address;
     struct or_address parsed;
@@ -76,11 +76,12 @@ struct inquiry {
     struct mta_lookups lookups;
 };
 
-static void inquiry_free(struct inquiry *q)
+static void clear(void *inquiry)
 {
+    struct inquiry *q = inquiry;
+
     mta_lookups_free(&q->lookups);
     arena_free(&q->arena);
-    free(q);
 }
 
 static void answer(void *inquiry, int error)
@@ -90,16 +91,16 @@ static void answer(void *inquiry, int error)
 
     mta_lookups_begin(&q->lookups);
     if (error) {
-        control_reply_unread(q->reply, error == X4_EBUSY ? X4_EAGAIN : error);
+        control_reply_unread(q->task.reply, error == X4_EBUSY ? X4_EAGAIN : error);
     } else if (mta_route_resolve(&q->lookups, q->question, &q->arena, &followed)) {
-        admin_reply_error(q->reply, X4_ENOMEM, "out of memory");
+        admin_reply_error(q->task.reply, X4_ENOMEM, "out of memory");
     } else if (mta_lookups_are_incomplete(&q->lookups)) {
         mta_lookups_fetch(&q->lookups, answer, q);
         return;
     } else {
-        admin_reply_json(q->reply, answer_json(q->address, &q->parsed, &followed));
+        admin_reply_json(q->task.reply, answer_json(q->address, &q->parsed, &followed));
     }
-    inquiry_free(q);
+    task_free(q);
 }
 
 /* False: the reply has been finished. */
@@ -114,13 +115,13 @@ static bool read_query(struct inquiry *q, const struct admin_query *query, struc
     q->question = (struct mta_route_question){
         &q->parsed, source, (uint64_t)admin_query_int(query, "size", 0), from ? &q->sent_as : NULL};
     if (!q->address || (from && !slice_present(originator)) || (via && !source))
-        admin_reply_error(q->reply, X4_ENOMEM, "out of memory");
+        admin_reply_error(q->task.reply, X4_ENOMEM, "out of memory");
     else if (or_address_check(slice_str(q->address), &q->arena, &q->parsed, why))
-        admin_reply_error(q->reply, X4_ESYNTAX, "%.*s", SLICE_ARG(buf_view(why)));
+        admin_reply_error(q->task.reply, X4_ESYNTAX, "%.*s", SLICE_ARG(buf_view(why)));
     else if (from && or_name_check(originator, &q->arena, &q->sent_as.originator, why))
-        admin_reply_error(q->reply, X4_ESYNTAX, "originator: %.*s", SLICE_ARG(buf_view(why)));
+        admin_reply_error(q->task.reply, X4_ESYNTAX, "originator: %.*s", SLICE_ARG(buf_view(why)));
     else if (source && !is_connector(q->lookups.mta, source))
-        admin_reply_error(q->reply, X4_ENOTFOUND, "source: there is no connector %s", source);
+        admin_reply_error(q->task.reply, X4_ENOTFOUND, "source: there is no connector %s", source);
     else
         return true;
     return false;
@@ -128,20 +129,18 @@ static bool read_query(struct inquiry *q, const struct admin_query *query, struc
 
 void control_route(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    struct inquiry *q = malloc(sizeof(*q));
+    struct inquiry *q = task_new(ctx, reply, sizeof(*q), clear);
     struct buf why;
 
-    if (!q) {
-        admin_reply_error(reply, X4_ENOMEM, "out of memory");
+    if (!q)
         return;
-    }
-    *q = (struct inquiry){.reply = reply, .sent_as.priority = MTS_NORMAL};
+    q->sent_as.priority = MTS_NORMAL;
     arena_init(&q->arena, CONTROL_ARENA);
     mta_lookups_init(&q->lookups, control_mta(ctx));
     buf_init(&why, LIMIT_EVENT_TEXT);
     if (read_query(q, query, &why))
         answer(q, X4_OK);
     else
-        inquiry_free(q);
+        task_free(q);
     buf_free(&why);
 }

@@ -3,7 +3,7 @@
 
 #include "base/error.h"
 #include "management/common/context.h"
-#include "management/common/fetch.h"
+#include "management/common/task.h"
 #include "mta/core/node.h"
 #include "mta/routing/preview.h"
 #include "mta/spool/row_fetch.h"
@@ -84,8 +84,8 @@ static json_t *other_queues(const struct control *c)
 }
 
 struct page {
-    struct store_fetch fetch;
-    struct route_survey *survey; /* NULL: it has been freed */
+    struct task task;
+    struct route_survey *survey;
     char dn[CONF_DN_MAX + 1];
     struct store_place after;
     int64_t ids[PAGE];
@@ -126,31 +126,30 @@ static void page_fetched(void *ctx, int result)
     struct page *p = ctx;
     struct route_survey *s = p->survey;
 
-    if (s) {
-        for (size_t i = 0; i < p->count && s->count < EXAMINED; i++)
-            s->ids[s->count++] = p->ids[i];
-        s->of_other += p->count;
-        s->after = p->after;
-        s->page = NULL;
-        if (result || p->count < PAGE)
-            end_other(s, result != X4_OK);
-        go_on(s);
-    }
-    free(p);
+    for (size_t i = 0; i < p->count && s->count < EXAMINED; i++)
+        s->ids[s->count++] = p->ids[i];
+    s->of_other += p->count;
+    s->after = p->after;
+    s->page = NULL;
+    if (result || p->count < PAGE)
+        end_other(s, result != X4_OK);
+    go_on(s);
+    task_free(p);
 }
 
 static void collect_other(struct route_survey *s)
 {
-    struct page *p = s->count < EXAMINED ? malloc(sizeof(*p)) : NULL;
+    struct page *p = s->count < EXAMINED ? task_new(s->c, NULL, sizeof(*p), NULL) : NULL;
 
     if (!p) {
         end_other(s, true);
         return;
     }
-    *p = (struct page){{STORE_FETCH_ADMIN, read_page, page_fetched, p}, s, .after = s->after};
+    p->survey = s;
+    p->after = s->after;
     snprintf(p->dn, sizeof(p->dn), "%s", json_string_value(json_array_get(s->others, s->other)));
     s->page = p;
-    store_fetch(control_store(s->c), &p->fetch);
+    task_try_read(p, read_page, page_fetched);
 }
 
 /* ---- the survey ------------------------------------------------------------------------------ */
@@ -178,8 +177,7 @@ void route_survey_free(struct route_survey **survey)
     *survey = NULL;
     if (!s)
         return;
-    if (s->page)
-        s->page->survey = NULL;
+    task_free(s->page);
     mta_request_cancel(&s->portion);
     json_decref(s->others);
     free(s->ids);
@@ -196,7 +194,7 @@ static void count_up(json_t *object, const char *name, size_t by)
 
 static bool names(const json_t *route, const char *member, const char *dn)
 {
-    const char *text = json_string_value(json_object_get(route, member));
+    const char *text = x4_json_text(route, member);
 
     return text && dn ? conf_dn_equal(text, dn) : text == dn;
 }
@@ -248,7 +246,7 @@ static void examine_portion(void *ctx, int result, size_t count)
         count_up(s->result, "not-examined", s->count - s->at);
         s->at = s->count;
     }
-    for (; count > 0 && foresight.octets < CONTROL_PORTION; count--) {
+    for (; count > 0 && foresight.octets < CONTROL_DECODED_AT_ONCE; count--) {
         if (mta_preview_item(control_mta(s->c), s->ids[s->at++], &foresight))
             count_up(s->result, "not-examined", 1);
     }

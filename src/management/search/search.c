@@ -2,8 +2,8 @@
 #include "management/search/search.h"
 
 #include "base/error.h"
-#include "management/common/fetch.h"
 #include "management/common/printing.h"
+#include "management/common/task.h"
 #include "management/search/parameters.h"
 #include "mta/spool/damage.h"
 #include "store/shared.h"
@@ -40,12 +40,10 @@ struct search_progress {
 
     bool undecided; /* the term that is being tested */
     bool is_full;   /* a row has matched for which the answer has no room */
-    bool is_opened; /* the answer */
     size_t work;    /* of the pass */
     struct buf damage;
 
-    struct store_fetch fetch; /* of search_run() */
-    void (*ended)(void *ctx, int error);
+    void (*ended)(void *ctx, int error); /* of search_run() */
     void *ctx;
 };
 
@@ -233,7 +231,7 @@ bool search_print(struct search *s, json_t *row)
 {
     const size_t before = s->text.len;
 
-    control_print(row, &s->any, &s->text);
+    control_print(row, &s->task.any, &s->text);
     search_charge(s, s->text.len - before);
     s->room--;
     return true;
@@ -301,7 +299,7 @@ static void report_damage(struct search *s)
     const struct damage *damage = (const void *)list->p;
 
     for (size_t i = 0; i < list->len / sizeof(*damage); i++)
-        mta_damage_found(control_mta(s->c), damage[i].object_id, damage[i].what);
+        mta_damage_found(control_mta(s->task.c), damage[i].object_id, damage[i].what);
     buf_reset(list);
 }
 
@@ -358,12 +356,8 @@ static void print_end(struct search *s, struct buf *out)
 static bool print_portion(void *ctx, struct buf *out)
 {
     struct search *s = ctx;
-    bool more;
+    const bool more = follow_portion(s);
 
-    if (!s->progress->is_opened)
-        buf_text(out, s->opening);
-    s->progress->is_opened = true;
-    more = follow_portion(s);
     buf_slice(out, buf_view(&s->text));
     buf_reset(&s->text);
     if (s->error)
@@ -373,16 +367,11 @@ static bool print_portion(void *ctx, struct buf *out)
     return more;
 }
 
-static void drop(void *s)
-{
-    search_free(s);
-}
-
 void search_answer(struct search *s, struct admin_reply *reply)
 {
     prepare(s);
-    control_reply_in_portions(s->c, reply,
-                              &(struct control_portions){read_portion, print_portion, drop, s});
+    s->task.reply = reply;
+    task_print(s, s->opening, read_portion, print_portion);
 }
 
 /* ---- without one ----------------------------------------------------------------------------- */
@@ -392,66 +381,30 @@ static void portion_read(void *ctx, int result)
     struct search *s = ctx;
     struct search_progress *p = s->progress;
 
-    if (p->ended && search_check(s, result) && follow_portion(s)) {
-        store_fetch(control_store(s->c), &p->fetch);
+    if (search_check(s, result) && follow_portion(s)) {
+        task_try_read(s, read_portion, portion_read);
         return;
     }
-    if (p->ended)
-        p->ended(p->ctx, s->error);
-    search_free(s);
+    p->ended(p->ctx, s->error);
+    task_free(s);
 }
 
 void search_run(struct search *s, void (*ended)(void *ctx, int error), void *ctx)
 {
     struct search_progress *p = s->progress;
 
-    p->fetch = (struct store_fetch){STORE_FETCH_ADMIN, read_portion, portion_read, s};
     p->ended = ended;
     p->ctx = ctx;
     prepare(s);
-    store_fetch(control_store(s->c), &p->fetch);
-}
-
-void search_abandon(struct search *s)
-{
-    s->progress->ended = NULL;
+    task_try_read(s, read_portion, portion_read);
 }
 
 /* ---- its life -------------------------------------------------------------------------------- */
 
-void *search_new(struct control *c, const struct search_source *source, const char *filter,
-                 struct admin_reply *reply)
+static void clear(void *ctx)
 {
-    struct search *s = calloc(1, source->size);
-    struct search_progress *progress = s ? calloc(1, sizeof(*progress)) : NULL;
+    struct search *s = ctx;
 
-    if (!progress) {
-        free(s);
-        if (reply)
-            control_reply_unread(reply, X4_ENOMEM);
-        return NULL;
-    }
-    *s = (struct search){.source = source,
-                         .c = c,
-                         .directory = directory_ref(mta_directory(control_mta(c))),
-                         .now_ms = mta_wall(control_mta(c)),
-                         .room = INT64_MAX,
-                         .goes_to_end = true,
-                         .opening = "{\"items\":[",
-                         .progress = progress};
-    s->work_most = store_is_shared(control_store(c)) ? WORK_MOST_WITH_A_DATABASE : SEARCH_PORTION;
-    arena_init(&s->arena, CONTROL_ARENA);
-    arena_init(&s->batch, CONTROL_ARENA);
-    buf_init(&s->text, CONTROL_ARENA);
-    buf_init(&progress->damage, CONTROL_ARENA);
-    if (search_read_filter(s, filter, reply))
-        return s;
-    search_free(s);
-    return NULL;
-}
-
-void search_free(struct search *s)
-{
     if (s->source->clear)
         s->source->clear(s);
     directory_unref(&s->directory);
@@ -459,6 +412,31 @@ void search_free(struct search *s)
     buf_free(&s->text);
     arena_free(&s->batch);
     arena_free(&s->arena);
-    free(s->progress);
-    free(s);
+}
+
+void *search_new(struct control *c, const struct search_source *source, const char *filter,
+                 struct admin_reply *reply)
+{
+    /* The driver's own state lies behind the source's struct, whose size keeps it aligned. */
+    struct search *s = task_new(c, reply, source->size + sizeof(*s->progress), clear);
+
+    if (!s)
+        return NULL;
+    *s = (struct search){.task = s->task,
+                         .source = source,
+                         .directory = directory_ref(mta_directory(control_mta(c))),
+                         .now_ms = mta_wall(control_mta(c)),
+                         .room = INT64_MAX,
+                         .goes_to_end = true,
+                         .opening = "{\"items\":[",
+                         .progress = (void *)((char *)s + source->size)};
+    s->work_most = store_is_shared(control_store(c)) ? WORK_MOST_WITH_A_DATABASE : SEARCH_PORTION;
+    arena_init(&s->arena, CONTROL_ARENA);
+    arena_init(&s->batch, CONTROL_ARENA);
+    buf_init(&s->text, CONTROL_ARENA);
+    buf_init(&s->progress->damage, CONTROL_ARENA);
+    if (search_read_filter(s, filter, reply))
+        return s;
+    task_free(s);
+    return NULL;
 }

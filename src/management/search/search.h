@@ -17,6 +17,7 @@
 
 #include "filter/term.h"
 #include "management/common/common.h"
+#include "management/common/task.h"
 #include "store/batch.h"
 
 /* Work is measured in units of about a microsecond. */
@@ -60,8 +61,8 @@ struct search_source {
 extern const struct filter_field search_no_fields[];
 
 struct search {
+    struct task task;
     const struct search_source *source;
-    struct control *c;
     struct arena arena;          /* for the whole search */
     struct directory *directory; /* as it was at the beginning */
     int64_t now_ms;
@@ -90,7 +91,6 @@ struct search {
     int error;          /* the first one ends the search */
     struct arena batch; /* for rows that are taken, until the next scan */
     struct buf text;    /* of the answer, from this portion */
-    bool any;           /* a row has been printed */
 
     /* What the matchers make of the filter's values, when they first need it. */
     struct address_pattern *addresses[FILTER_VALUES_MAX];
@@ -105,15 +105,13 @@ struct search {
  * after an error reply. filter may be NULL, and then reply too. */
 void *search_new(struct control *c, const struct search_source *source, const char *filter,
                  struct admin_reply *reply);
-void search_free(struct search *s);
 /* Takes the parameters cursor and limit. */
 void search_read_page(struct search *s, const struct admin_query *query);
 /* Answers with the rows, and frees the search. It ends early if the client goes away. */
 void search_answer(struct search *s, struct admin_reply *reply);
-/* Runs a search that has no answer, calls ended(), and frees it. */
+/* Runs a search that has no answer, calls ended(), and frees it. task_free() abandons it: then none
+ * of its functions but clear() is called on the loop any more. */
 void search_run(struct search *s, void (*ended)(void *ctx, int error), void *ctx);
-/* Of such a search: none of its functions but clear() is called on the loop any more. */
-void search_abandon(struct search *s);
 /* The filter as an event may show it to people who may not read contents: without the values of
  * the terms that name a field of the contents. */
 const char *search_filter_in_public(struct search *s);
@@ -162,15 +160,10 @@ bool search_check(struct search *s, int error);
 /* The loop will call mta_damage_found(). */
 void search_note_damage(struct search *s, int64_t object_id, const char *what);
 
-/* filter_text() for a text that may be NULL, and for a member of an object. */
+/* filter_text() for a text that may be NULL. */
 static inline bool search_text_fits(const struct filter_term *term, const char *text)
 {
     return text && filter_text(term, slice_str(text));
-}
-
-static inline const char *search_member(const json_t *object, const char *name)
-{
-    return json_string_value(json_object_get(object, name));
 }
 
 /* ---- address.c ------------------------------------------------------------------------------- */

@@ -195,7 +195,7 @@ static bool test_recipients(struct search *s, const struct row *row, const struc
 static bool test_mailbox(struct search *s, struct row *row, size_t field,
                          const struct filter_term *term)
 {
-    const char *dn = search_member(label_of(s, row), "mailbox");
+    const char *dn = x4_json_text(label_of(s, row), "mailbox");
     const bool is_removed = json_object_get(row->json, "mailbox-removed") != NULL;
 
     if (!dn || !search_text_fits(term, conf_dn_leaf(dn)))
@@ -222,13 +222,13 @@ static bool test(struct search *s, void *ctx, size_t field, const struct filter_
     case FORMER: return test_mailbox(s, row, field, term);
     case SIZE: return filter_number(term, (int64_t)a->mail.object.content_len);
     case ID:
-        return search_text_fits(term, search_member(row->json, "mts-id")) ||
-               search_text_fits(term, search_member(row->json, "subject-mts-id"));
+        return search_text_fits(term, x4_json_text(row->json, "mts-id")) ||
+               search_text_fits(term, x4_json_text(row->json, "subject-mts-id"));
     case SUBJECT: return heading_subject_fits(term, &a->heading);
     case MESSAGE_ID: return heading_id_fits(s, term, &a->heading);
-    case FROM: return search_address_fits(s, term, search_member(row->json, "originator"));
+    case FROM: return search_address_fits(s, term, x4_json_text(row->json, "originator"));
     case TO: return test_recipients(s, row, term);
-    default: return search_text_fits(term, search_member(label_of(s, row), fields[field].name));
+    default: return search_text_fits(term, x4_json_text(label_of(s, row), fields[field].name));
     }
 }
 
@@ -244,7 +244,7 @@ static bool take(void *ctx, const struct store_delivery *delivery)
         kept->json = NULL;
         kept->delivery.mailbox = SLICE_NONE;
         kept->delivery.envelope = search_keep_text(s, delivery->envelope);
-        kept->mailbox = search_copy(s, search_member(label_of(s, &row), "mailbox"), &s->batch);
+        kept->mailbox = search_copy(s, x4_json_text(label_of(s, &row), "mailbox"), &s->batch);
     }
     json_decref(row.json);
     return search_take(s, delivery->id, kept);
@@ -327,7 +327,7 @@ static bool show(struct search *s, void *row)
 
 static json_t *end_page(struct search *s)
 {
-    const struct conf_object *server = mta_server(control_mta(s->c));
+    const struct conf_object *server = mta_server(control_mta(s->task.c));
 
     return json_pack("{s:o?, s:b, s:I}", "next", s->next ? control_id(s->next) : NULL, "enabled",
                      conf_bool(server, "archive"), "retention-days",

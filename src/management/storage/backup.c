@@ -2,14 +2,13 @@
 /* Backup of the running MTA: the state of the store at one moment, sent while it is read. */
 
 #include "base/error.h"
-#include "management/common/fetch.h"
 #include "management/common/handlers.h"
+#include "management/common/octet_stream.h"
 
 #include <stdlib.h>
 
 struct backup {
-    struct control *c;
-    struct admin_reply *reply;
+    struct task task;
     struct store_backup *files;
 };
 
@@ -28,52 +27,38 @@ static int read_backup(struct store *reader, void *ctx, uint64_t offset, uint8_t
     return X4_OK;
 }
 
-static void end_backup(void *ctx, int error)
+static void clear(void *ctx)
 {
-    struct backup *b = ctx;
-
-    (void)error; /* the client sees that the archive is too short */
-    store_backup_end(&b->files);
-    free(b);
+    store_backup_end(&((struct backup *)ctx)->files);
 }
 
 static void send_backup(void *ctx, int result)
 {
     struct backup *b = ctx;
-    const struct control_octets tar = {.content_type = "application/x-tar",
-                                       .length = result ? 0 : store_backup_size(b->files),
-                                       .read = read_backup,
-                                       .end = end_backup,
-                                       .ctx = b};
+    const uint64_t length = result ? 0 : store_backup_size(b->files);
 
     if (result) {
-        admin_reply_error(b->reply, result, "%s",
-                          result == X4_EBUSY ? "another backup is being made"
-                                             : x4_strerror(result));
-        end_backup(b, result);
+        task_refuse(b, result, "%s",
+                    result == X4_EBUSY ? "another backup is being made" : x4_strerror(result));
         return;
     }
-    LOG_EVENT(mta_log(b->c->p.mta), mta_wall(b->c->p.mta), EVENT_BACKUP_READ,
-              EV_STR("user", admin_reply_user(b->reply)), EV_INT("octets", (int64_t)tar.length));
-    control_reply_octets(b->c, b->reply, &tar);
+    CONTROL_EVENT(b->task.c, EVENT_BACKUP_READ, EV_STR("user", admin_reply_user(b->task.reply)),
+                  EV_INT("octets", (int64_t)length));
+    task_send(b, &(struct control_octets){"application/x-tar", length, .read = read_backup});
 }
 
 static void begin_backup(struct control *c, struct admin_reply *reply)
 {
-    struct backup *b = calloc(1, sizeof(*b));
-    struct store_txn *txn = store_begin(control_store(c));
+    struct backup *b = task_new(c, reply, sizeof(*b), clear);
+    struct store_txn *txn = b ? task_begin(b) : NULL;
 
-    if (b)
-        *b = (struct backup){.c = c, .reply = reply, .files = store_backup_new()};
-    if (!b || !b->files || !txn) {
-        store_abandon(&txn);
-        if (b)
-            store_backup_end(&b->files);
-        free(b);
-        admin_reply_error(reply, X4_ENOMEM, "out of memory");
+    if (!txn)
         return;
-    }
-    store_put_backup(txn, b->files);
+    b->files = store_backup_new();
+    if (b->files)
+        store_put_backup(txn, b->files);
+    else
+        store_fail(txn, X4_ENOMEM);
     store_commit(&txn, send_backup, b);
 }
 

@@ -3,6 +3,7 @@
 
 #include "base/error.h"
 #include "base/units.h"
+#include "management/common/task.h"
 #include "management/storage/removed_mailboxes.h"
 #include "mta/core/node.h"
 #include "mta/retain/archive.h"
@@ -15,7 +16,6 @@
 #include <stdlib.h>
 
 enum {
-    PORTION = 256, /* objects */
     REST_FEW_MS = 1000,
     REST_MANY_MS = 10 * 1000,
     REST_FACTOR = 100,
@@ -39,22 +39,15 @@ struct count {
 };
 
 struct usage {
-    struct mta *mta; /* NULL: it was freed while it was counting */
+    struct task task;
     struct count last;
     int64_t counted_ms;            /* of that; 0: there is none */
     int64_t began_ms, rests_until; /* monotonic */
     bool outdated;
-    bool is_large; /* the store, at the last count: it had more than one portion */
-    bool is_asked; /* somebody wants the count that runs */
-    bool counting; /* then the other thread has the following */
-    struct store_fetch fetch;
-    struct count running;
+    bool is_large;        /* the store, at the last count: it had more than one portion */
+    bool is_asked;        /* somebody wants the count that runs */
+    struct count running; /* during a read the reading thread has it */
 };
-
-static int64_t now_of(const struct usage *u)
-{
-    return mta_io(u->mta)->ops->now(mta_io(u->mta));
-}
 
 static bool begins_with(struct slice name, const char *text)
 {
@@ -75,7 +68,7 @@ static bool count_object(void *ctx, const struct store_object_summary *kept)
     if (slice_eq(kept->first_mailbox, SLICE_LIT(MTA_ARCHIVE)))
         n->octets[ARCHIVE] += octets;
     n->after = kept->object_id;
-    return ++n->in_portion < PORTION;
+    return ++n->in_portion < CONTROL_ROWS_AT_ONCE;
 }
 
 static int count_portion(struct store *reader, void *ctx)
@@ -89,55 +82,47 @@ static int count_portion(struct store *reader, void *ctx)
 
 static bool is_cheap(const struct usage *u)
 {
-    return !u->is_large && !store_is_shared(mta_store(u->mta));
+    return !u->is_large && !store_is_shared(control_store(u->task.c));
 }
 
 static void end_count(struct usage *u, int error)
 {
-    const int64_t records = store_used_space(mta_store(u->mta)) - u->running.all_objects;
+    const int64_t records = store_used_space(control_store(u->task.c)) - u->running.all_objects;
     const int64_t rest_ms =
-        is_cheap(u) ? REST_FEW_MS : REST_MANY_MS + REST_FACTOR * (now_of(u) - u->began_ms);
+        is_cheap(u) ? REST_FEW_MS
+                    : REST_MANY_MS + REST_FACTOR * (control_now(u->task.c) - u->began_ms);
 
-    u->counting = false;
-    u->rests_until = now_of(u) + rest_ms;
+    u->rests_until = control_now(u->task.c) + rest_ms;
     if (error)
         return;
     u->last = u->running;
     u->last.octets[RECORDS] = records > 0 ? records : 0;
-    u->counted_ms = mta_wall(u->mta);
+    u->counted_ms = mta_wall(control_mta(u->task.c));
 }
 
 /* Only the first portion shows that a store is large. Then the count goes on only for who asks. */
 static void portion_counted(void *ctx, int result)
 {
     struct usage *u = ctx;
-    const bool is_last = result || u->running.in_portion < PORTION;
+    const bool is_last = result || u->running.in_portion < CONTROL_ROWS_AT_ONCE;
 
-    if (!u->mta) {
-        free(u);
-        return;
-    }
     u->is_large = !is_last || u->running.portions > 1;
     if (is_last)
         end_count(u, result);
     else if (u->is_asked)
-        store_fetch(mta_store(u->mta), &u->fetch);
-    else
-        u->counting = false;
+        task_try_read(u, count_portion, portion_counted);
 }
 
 static void begin_count(struct usage *u)
 {
-    if (u->counting || (now_of(u) < u->rests_until && !u->outdated) ||
-        mta_node_state(u->mta) > MTA_NODE_DRAINING)
+    if (u->task.is_reading || (control_now(u->task.c) < u->rests_until && !u->outdated) ||
+        mta_node_state(control_mta(u->task.c)) > MTA_NODE_DRAINING)
         return;
     u->is_asked = false;
     u->outdated = false;
-    u->counting = true;
-    u->began_ms = now_of(u);
+    u->began_ms = control_now(u->task.c);
     u->running = (struct count){.after = 0};
-    u->fetch = (struct store_fetch){STORE_FETCH_ADMIN, count_portion, portion_counted, u};
-    store_fetch(mta_store(u->mta), &u->fetch);
+    task_try_read(u, count_portion, portion_counted);
 }
 
 void usage_refresh(struct usage *u)
@@ -167,13 +152,13 @@ void usage_describe(const struct usage *u, json_t *disk)
 {
     json_t *used;
 
-    if (u->counting)
+    if (u->task.is_reading)
         json_object_set_new(disk, "counting", json_true());
     if (!u->counted_ms)
         return;
     used = json_object();
     for (int i = 0; i < HOLDERS; i++) {
-        if (i != RECORDS || !store_is_shared(mta_store(u->mta)))
+        if (i != RECORDS || !store_is_shared(control_store(u->task.c)))
             json_object_set_new(used, holders[i].member, json_integer(mib_of(u->last.octets[i])));
     }
     json_object_set_new(used, "counted-ms", json_integer(u->counted_ms));
@@ -194,20 +179,7 @@ void usage_name_largest(const struct usage *u, char *text, size_t size)
         snprintf(text, size, "; %s %lld MiB", holders[largest].holds, mib_of(octets[largest]));
 }
 
-struct usage *usage_new(struct mta *mta)
+struct usage *usage_new(struct control *c)
 {
-    struct usage *u = calloc(1, sizeof(*u));
-
-    if (u)
-        u->mta = mta;
-    return u;
-}
-
-void usage_free(struct usage **usage)
-{
-    if (*usage && (*usage)->counting)
-        (*usage)->mta = NULL;
-    else
-        free(*usage);
-    *usage = NULL;
+    return task_new(c, NULL, sizeof(struct usage), NULL);
 }

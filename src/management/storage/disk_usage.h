@@ -3,12 +3,12 @@
  * the count before. Many objects are counted for at most a hundredth of the time. */
 #pragma once
 
-#include "mta/mta.h"
+#include "management/common/common.h"
 
 struct usage;
 
-struct usage *usage_new(struct mta *mta); /* NULL: out of memory */
-void usage_free(struct usage **usage);
+/* It is a task, which task_free() ends. NULL: out of memory. */
+struct usage *usage_new(struct control *c);
 /* Begins to count, unless the figures are new enough. */
 void usage_refresh(struct usage *usage);
 /* The same while nobody asks, if the objects are few. */

@@ -5,8 +5,8 @@
 
 #include "base/error.h"
 #include "base/limits.h"
-#include "management/common/fetch.h"
 #include "management/common/handlers.h"
+#include "management/common/task.h"
 #include "management/object/lookup.h"
 #include "management/storage/disk_usage.h"
 #include "management/storage/removed_mailboxes.h"
@@ -24,8 +24,7 @@ enum {
 };
 
 struct check {
-    struct control *c;
-    struct admin_reply *reply;
+    struct task task;
     int64_t entry; /* of the archive; 0: all objects are checked */
     unsigned portions;
     json_int_t damaged;
@@ -84,29 +83,6 @@ static int check_portion(struct portion *p)
     return error || k->result == X4_EDAMAGED || k->result == X4_ENOTFOUND ? error : k->result;
 }
 
-static void fail(struct check *k, int error)
-{
-    admin_reply_error(k->reply, error, "%s", x4_strerror(error));
-    free(k);
-}
-
-static void read_portion(struct check *k, int (*read)(struct store *reader, void *ctx),
-                         void (*done)(void *ctx))
-{
-    control_fetch(k->c, k->reply, &(struct control_read){read, done, free, k});
-}
-
-static struct check *check_new(struct control *c, struct admin_reply *reply, int64_t object_id)
-{
-    struct check *k = malloc(sizeof(*k));
-
-    if (k)
-        *k = (struct check){.c = c, .reply = reply, .object_id = object_id};
-    else
-        admin_reply_error(reply, X4_ENOMEM, "out of memory");
-    return k;
-}
-
 /* ---- all objects ----------------------------------------------------------------------------- */
 
 static bool take_id(void *portion, const struct store_object_summary *kept)
@@ -135,41 +111,36 @@ static void objects_checked(void *ctx)
 
     if (k->result == X4_EDAMAGED) {
         k->damaged++;
-        mta_damage_found(control_mta(k->c), k->object_id, "a check has found it");
+        mta_damage_found(control_mta(k->task.c), k->object_id, "a check has found it");
     }
     if (!k->at_end && (++k->portions < PORTIONS || k->within)) {
-        read_portion(k, check_objects, objects_checked);
+        task_read(k, check_objects, objects_checked);
         return;
     }
-    admin_reply_json(k->reply, json_pack("{s:I, s:o}", "damaged", k->damaged, "next",
-                                         k->at_end ? json_null() : control_id(k->object_id)));
-    free(k);
+    task_answer(k, json_pack("{s:I, s:o}", "damaged", k->damaged, "next",
+                             k->at_end ? json_null() : control_id(k->object_id)));
 }
 
 void control_store_check(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    struct check *k = check_new(ctx, reply, admin_query_int(query, "cursor", 0));
+    struct check *k = task_new(ctx, reply, sizeof(*k), NULL);
 
-    if (k)
-        read_portion(k, check_objects, objects_checked);
+    if (!k)
+        return;
+    k->object_id = admin_query_int(query, "cursor", 0);
+    task_read(k, check_objects, objects_checked);
 }
 
 /* ---- an entry of the archive ----------------------------------------------------------------- */
 
-static void deleted(void *ctx, int result)
+static void deleted(void *ctx)
 {
     struct check *k = ctx;
-    struct mta *mta = control_mta(k->c);
 
-    if (result) {
-        fail(k, result);
-        return;
-    }
-    LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_ARCHIVE_DELETED,
-              EV_STR("user", admin_reply_user(k->reply)), EV_INT("entry", k->entry));
-    usage_outdate(k->c->usage);
-    admin_reply_json(k->reply, json_pack("{s:o}", "id", control_id(k->entry)));
-    free(k);
+    CONTROL_EVENT(k->task.c, EVENT_ARCHIVE_DELETED, EV_STR("user", admin_reply_user(k->task.reply)),
+                  EV_INT("entry", k->entry));
+    usage_outdate(k->task.c->usage);
+    task_answer(k, json_pack("{s:o}", "id", control_id(k->entry)));
 }
 
 static int check_entry(struct store *store, void *ctx)
@@ -182,32 +153,29 @@ static int check_entry(struct store *store, void *ctx)
 static void entry_checked(void *ctx)
 {
     struct check *k = ctx;
-    const bool is_damaged = k->result != X4_OK;
-    struct store_txn *txn = is_damaged ? store_begin(control_store(k->c)) : NULL;
+    struct store_txn *txn;
 
-    if (txn) {
+    if (!k->result && k->within) {
+        task_read(k, check_entry, entry_checked);
+    } else if (!k->result) {
+        task_refuse(k, X4_ESTATE,
+                    "entry %lld is not damaged: it leaves the archive only by its age",
+                    (long long)k->entry);
+    } else if ((txn = task_begin(k))) {
         store_delete_delivery(txn, k->entry, k->object_id);
-        store_commit(&txn, deleted, k);
-    } else if (is_damaged) {
-        fail(k, X4_ENOMEM);
-    } else if (k->within) {
-        read_portion(k, check_entry, entry_checked);
-    } else {
-        admin_reply_error(k->reply, X4_ESTATE,
-                          "entry %lld is not damaged: it leaves the archive only by its age",
-                          (long long)k->entry);
-        free(k);
+        task_commit(k, &txn, deleted);
     }
 }
 
 static void delete_entry(struct lookup *q)
 {
-    struct check *k = check_new(q->c, q->reply, q->object_id);
+    struct check *k = task_new(q->c, q->reply, sizeof(*k), NULL);
 
     if (!k)
         return;
     k->entry = q->id;
-    read_portion(k, check_entry, entry_checked);
+    k->object_id = q->object_id;
+    task_read(k, check_entry, entry_checked);
 }
 
 void control_archive_delete(void *ctx, const struct admin_query *query, struct admin_reply *reply)

@@ -45,32 +45,12 @@ struct reading {
     size_t key_len; /* a longer DN may lie in the range too */
 };
 
-static bool take_note(void *ctx, const struct store_note *note)
+static void take_note_of(void *ctx, size_t index, const struct store_note *note)
 {
-    struct reading *r = ctx;
+    const struct reading *r = (struct reading *)ctx + index;
 
     if (note->key.len == r->key_len)
         json_array_append_new(r->history, x4_json_parse(note->json));
-    return true;
-}
-
-int namesakes_read(struct store *store, const char *dn, json_t **history)
-{
-    char first[KEY_MAX], last[KEY_MAX];
-    const struct store_note_range range = {
-        .topic = TOPIC, .first = key_of(dn, 0, first), .last = key_of(dn, INT64_MAX, last)};
-    struct reading r = {.history = json_array(), .key_len = range.first.len};
-    const int error = r.history ? store_scan_notes(store, &range, take_note, &r) : X4_ENOMEM;
-
-    *history = error ? NULL : r.history;
-    if (error)
-        json_decref(r.history);
-    return error;
-}
-
-static void take_note_of(void *ctx, size_t index, const struct store_note *note)
-{
-    take_note((struct reading *)ctx + index, note);
 }
 
 int namesakes_read_many(struct store *store, const char *const *dns, size_t count,
@@ -109,7 +89,7 @@ int namesakes_read_many(struct store *store, const char *const *dns, size_t coun
 
 static int64_t member(const json_t *history, size_t i, const char *name)
 {
-    return json_integer_value(json_object_get(json_array_get(history, i), name));
+    return x4_json_int(json_array_get(history, i), name);
 }
 
 int64_t namesakes_removal(const json_t *history, int64_t time_ms)

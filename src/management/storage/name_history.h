@@ -10,9 +10,8 @@
 void namesakes_note(struct store_txn *txn, const struct admin_change *change, const char *dn,
                     bool is_removed);
 
-/* The history of a name, for the functions below; the caller owns it. On any thread. */
-int namesakes_read(struct store *store, const char *dn, json_t **history);
-/* Adds those of these names that are missing to an object of histories by DN, in one read. */
+/* Adds the histories of these names to an object, by DN, unless it has them. It is one read, on any
+ * thread. */
 int namesakes_read_many(struct store *store, const char *const *dns, size_t count,
                         json_t *histories);
 /* The revision that has removed the object that had the name at that time; 0: it still has it. */

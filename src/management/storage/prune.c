@@ -3,8 +3,8 @@
 
 #include "base/error.h"
 #include "base/units.h"
-#include "management/common/fetch.h"
 #include "management/common/handlers.h"
+#include "management/common/task.h"
 #include "management/storage/disk_usage.h"
 #include "management/storage/removed_mailboxes.h"
 #include "mta/retain/archive.h"
@@ -14,14 +14,12 @@
 #include <stdlib.h>
 #include <time.h>
 
-enum { PORTION = 256, ROWS_OF_A_REQUEST = 32 * PORTION };
+enum { ROWS_OF_A_REQUEST = 32 * CONTROL_ROWS_AT_ONCE };
 
 struct pruning {
-    struct control *c;
-    struct admin_reply *reply;
+    struct task task;
     int64_t before_ms;
     bool dry_run;
-    char *shelf;
     char user[CONTROL_TEXT]; /* for the event, which may outlive the reply */
     int64_t after;           /* the last row that is settled */
     int64_t removed;         /* up to that */
@@ -37,7 +35,8 @@ struct pruning {
     unsigned seen, removals;
     struct {
         int64_t id, object_id;
-    } removal[PORTION];
+    } removal[CONTROL_ROWS_AT_ONCE];
+    char shelf[];
 };
 
 static void tell(const struct pruning *p)
@@ -47,36 +46,25 @@ static void tell(const struct pruning *p)
     struct tm tm;
 
     if (strcmp(p->shelf, MTA_ARCHIVE) != 0) {
-        LOG_EVENT(mta_log(control_mta(p->c)), mta_wall(control_mta(p->c)), EVENT_REMAINS_DELETED,
-                  EV_STR("user", p->user), EV_INT("count", p->removed), EV_STR("from", p->shelf));
+        CONTROL_EVENT(p->task.c, EVENT_REMAINS_DELETED, EV_STR("user", p->user),
+                      EV_INT("count", p->removed), EV_STR("from", p->shelf));
         return;
     }
     if (gmtime_r(&seconds, &tm))
         strftime(before, sizeof(before), "%Y-%m-%dT%H:%M:%SZ", &tm);
-    LOG_EVENT(mta_log(control_mta(p->c)), mta_wall(control_mta(p->c)), EVENT_ARCHIVE_PRUNED,
-              EV_STR("user", p->user), EV_INT("count", p->removed), EV_STR("before", before));
+    CONTROL_EVENT(p->task.c, EVENT_ARCHIVE_PRUNED, EV_STR("user", p->user),
+                  EV_INT("count", p->removed), EV_STR("before", before));
 }
 
+/* Whatever ends the request, what it has removed so far is logged. */
 static void end(void *ctx)
 {
     struct pruning *p = ctx;
 
     if (p->removed && !p->dry_run) {
         tell(p);
-        usage_outdate(p->c->usage);
+        usage_outdate(p->task.c->usage);
     }
-    free(p->shelf);
-    free(p);
-}
-
-static void finish(struct pruning *p, int error)
-{
-    if (error)
-        admin_reply_error(p->reply, error, "%s", x4_strerror(error));
-    else
-        admin_reply_json(p->reply, json_pack("{s:I, s:o}", "removed", (json_int_t)p->removed,
-                                             "next", p->more ? control_id(p->next) : json_null()));
-    end(p);
 }
 
 /* A row from the future is of a clock that was ahead: older ones may follow. */
@@ -111,15 +99,18 @@ static void committed(void *ctx, int result)
         fetch_portion(p);
         return;
     }
-    if (!result) {
-        p->after = p->last;
-        p->removed += p->removals;
-        p->rows += p->seen;
+    if (result) {
+        task_finish(p, result);
+        return;
     }
-    if (!result && p->more && p->rows < ROWS_OF_A_REQUEST)
+    p->after = p->last;
+    p->removed += p->removals;
+    p->rows += p->seen;
+    if (p->more && p->rows < ROWS_OF_A_REQUEST)
         fetch_portion(p);
     else
-        finish(p, result);
+        task_answer(p, json_pack("{s:I, s:o?}", "removed", (json_int_t)p->removed, "next",
+                                 p->more ? control_id(p->next) : NULL));
 }
 
 static int read_portion(struct store *reader, void *ctx)
@@ -138,19 +129,17 @@ static void remove_portion(void *ctx)
     struct pruning *p = ctx;
     struct store_txn *txn;
 
-    if (*p->shelf == '/' && !remains_are_under(p->c, p->shelf, p->directory)) {
-        finish(p, X4_ESTALE);
+    if (*p->shelf == '/' && !remains_are_under(p->task.c, p->shelf, p->directory)) {
+        task_finish(p, X4_ESTALE);
         return;
     }
     if (!p->removals || p->dry_run) {
         committed(p, X4_OK);
         return;
     }
-    txn = store_begin(control_store(p->c));
-    if (!txn) {
-        finish(p, X4_ENOMEM);
+    txn = task_begin(p);
+    if (!txn)
         return;
-    }
     for (unsigned i = 0; i < p->removals; i++)
         store_delete_delivery(txn, p->removal[i].id, p->removal[i].object_id);
     store_commit(&txn, committed, p);
@@ -160,28 +149,23 @@ static void fetch_portion(struct pruning *p)
 {
     p->seen = p->removals = 0;
     p->more = false;
-    p->now_ms = mta_wall(control_mta(p->c));
-    control_fetch(p->c, p->reply, &(struct control_read){read_portion, remove_portion, end, p});
+    p->now_ms = mta_wall(control_mta(p->task.c));
+    task_read(p, read_portion, remove_portion);
 }
 
 void control_prune(struct control *c, const struct control_pruning *order,
                    struct admin_reply *reply)
 {
-    struct pruning *p = malloc(sizeof(*p));
-    char *shelf = p ? strdup(order->shelf) : NULL;
+    const size_t name_size = strlen(order->shelf) + 1;
+    struct pruning *p = task_new(c, reply, sizeof(*p) + name_size, end);
 
-    if (!shelf) {
-        free(p);
-        admin_reply_error(reply, X4_ENOMEM, "out of memory");
+    if (!p)
         return;
-    }
-    *p = (struct pruning){.c = c,
-                          .reply = reply,
-                          .shelf = shelf,
-                          .before_ms = order->before_ms,
-                          .dry_run = order->dry_run,
-                          .after = order->after,
-                          .portion = PORTION};
+    memcpy(p->shelf, order->shelf, name_size);
+    p->before_ms = order->before_ms;
+    p->dry_run = order->dry_run;
+    p->after = order->after;
+    p->portion = CONTROL_ROWS_AT_ONCE;
     snprintf(p->user, sizeof(p->user), "%s", admin_reply_user(reply));
     fetch_portion(p);
 }

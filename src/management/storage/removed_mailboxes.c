@@ -3,9 +3,9 @@
 
 #include "base/error.h"
 #include "base/limits.h"
-#include "management/common/fetch.h"
 #include "management/common/handlers.h"
 #include "management/common/printing.h"
+#include "management/common/task.h"
 #include "management/mailbox/dead_letters.h"
 #include "management/mailbox/entry_counts.h"
 #include "management/mailbox/mailbox.h"
@@ -76,9 +76,8 @@ bool remains_are_under(const struct control *c, const char *name, int64_t direct
 
 /* A request that names an entry, which stands for all that its mailbox has left. */
 struct finding {
-    struct control *c;
-    struct admin_reply *reply;
-    void (*run)(struct finding *f); /* takes it over */
+    struct task task;
+    void (*run)(struct finding *f); /* ends the task */
     int64_t entry;
     struct entry_range range;
     char to[CONF_DN_MAX + 1];
@@ -108,33 +107,34 @@ static void run_if_found(void *ctx)
 {
     struct finding *f = ctx;
 
-    if (remains_are_under(f->c, f->shelf, f->directory)) {
+    if (remains_are_under(f->task.c, f->shelf, f->directory))
         f->run(f);
-        return;
-    }
-    admin_reply_error(f->reply, X4_ENOTFOUND, "no removed mailbox has left an entry %lld",
-                      (long long)f->entry);
-    free(f);
+    else
+        task_refuse(f, X4_ENOTFOUND, "no removed mailbox has left an entry %lld",
+                    (long long)f->entry);
 }
 
-static void find(const struct finding *asked)
+/* Returns the request, whose read has begun; NULL after an error reply. The read uses only entry,
+ * so the caller may still fill in range and to. */
+static struct finding *find(struct control *c, const struct admin_query *query,
+                            struct admin_reply *reply, void (*run)(struct finding *f))
 {
-    struct finding *f = malloc(sizeof(*f));
+    struct finding *f = task_new(c, reply, sizeof(*f), NULL);
 
-    if (!f) {
-        control_reply_unread(asked->reply, X4_ENOMEM);
-        return;
-    }
-    *f = *asked;
-    control_fetch(f->c, f->reply, &(struct control_read){read_shelf, run_if_found, free, f});
+    if (!f)
+        return NULL;
+    f->run = run;
+    f->entry = query->id;
+    task_read(f, read_shelf, run_if_found);
+    return f;
 }
 
 /* ---- the list -------------------------------------------------------------------------------- */
 
 struct listing {
+    struct task task;
     struct directory *directory;
     char after[SHELF_MAX];
-    bool begun, any;
 
     /* The portion: so many names were seen, and these are of remains. */
     size_t seen;
@@ -191,137 +191,119 @@ static bool print_some(void *ctx, struct buf *out)
 {
     struct listing *l = ctx;
 
-    if (!l->begun)
-        buf_u8(out, '[');
-    l->begun = true;
     if (!is_counted(l))
         return true;
     for (size_t i = 0; i < l->tallies.count; i++) {
         if (l->tallies.tally[i].entries)
-            control_print(remains_json(l, i), &l->any, out);
+            control_print(remains_json(l, i), &l->task.any, out);
     }
     if (l->seen < NAMES_AT_ONCE)
         buf_u8(out, ']');
     return l->seen == NAMES_AT_ONCE;
 }
 
-static void listing_free(void *ctx)
+static void clear_listing(void *ctx)
 {
-    struct listing *l = ctx;
-
-    directory_unref(&l->directory);
-    free(l);
+    directory_unref(&((struct listing *)ctx)->directory);
 }
 
 void control_remains(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    struct listing *l = calloc(1, sizeof(*l));
+    struct listing *l = task_new(ctx, reply, sizeof(*l), clear_listing);
 
     (void)query;
-    if (!l) {
-        admin_reply_error(reply, X4_ENOMEM, "out of memory");
+    if (!l)
         return;
-    }
     l->directory = directory_ref(mta_directory(control_mta(ctx)));
-    control_reply_in_portions(ctx, reply,
-                              &(struct control_portions){read_some, print_some, listing_free, l});
+    task_print(l, "[", read_some, print_some);
 }
 
 /* ---- their entries --------------------------------------------------------------------------- */
 
 static void list_entries(struct finding *f)
 {
-    control_list_entries(f->c, f->shelf, &f->range, f->reply);
-    free(f);
+    control_list_entries(f->task.c, f->shelf, &f->range, f->task.reply);
+    task_free(f);
 }
 
 void control_remains_entries(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    const struct entry_range range = {.after = admin_query_int(query, "after", 0),
-                                      .limit = admin_query_int(query, "limit", 0)};
+    struct finding *f = find(ctx, query, reply, list_entries);
 
-    find(&(struct finding){ctx, reply, list_entries, query->id, range});
+    if (f)
+        f->range = (struct entry_range){.after = admin_query_int(query, "after", 0),
+                                        .limit = admin_query_int(query, "limit", 0)};
 }
 
 static void send_content(struct finding *f)
 {
-    control_download_entry(f->c, f->shelf, f->entry, f->reply);
-    free(f);
+    control_download_entry(f->task.c, f->shelf, f->entry, f->task.reply);
+    task_free(f);
 }
 
 void control_remains_content(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    find(&(struct finding){ctx, reply, send_content, query->id});
+    find(ctx, query, reply, send_content);
 }
 
 /* ---- giving and deleting --------------------------------------------------------------------- */
 
-static void given(void *ctx, int result)
+static void given(void *ctx)
 {
     struct finding *f = ctx;
-    struct mta *mta = control_mta(f->c);
 
-    if (result) {
-        admin_reply_error(f->reply, result, "%s", x4_strerror(result));
-    } else {
-        dead_letters_recount(f->c->dead_letters);
-        LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_REMAINS_GIVEN,
-                  EV_STR("user", admin_reply_user(f->reply)), EV_STR("from", f->shelf),
-                  EV_STR("mailbox", f->to));
-        admin_reply_json(f->reply, json_pack("{s:s}", "mailbox", f->to));
-    }
-    free(f);
+    dead_letters_recount(f->task.c->dead_letters);
+    CONTROL_EVENT(f->task.c, EVENT_REMAINS_GIVEN, EV_STR("user", admin_reply_user(f->task.reply)),
+                  EV_STR("from", f->shelf), EV_STR("mailbox", f->to));
+    task_answer(f, json_pack("{s:s}", "mailbox", f->to));
 }
 
-/* Sets f->to to the mailbox's own spelling. False after an error reply. */
-static bool find_receiver(struct finding *f, const char *to)
+/* NULL after an error reply. */
+static const struct conf_object *find_receiver(const struct control *c, const char *to,
+                                               struct admin_reply *reply)
 {
     const struct conf_object *mailbox =
-        to ? directory_find(mta_directory(control_mta(f->c)), to) : NULL;
+        to ? directory_find(mta_directory(control_mta(c)), to) : NULL;
 
-    if (!mailbox || mailbox->class_->id != CONF_MAILBOX) {
-        admin_reply_error(f->reply, X4_EINVAL, "to: must be the DN of a mailbox");
-        return false;
-    }
-    snprintf(f->to, sizeof(f->to), "%s", mailbox->dn);
-    return true;
+    if (mailbox && mailbox->class_->id == CONF_MAILBOX)
+        return mailbox;
+    admin_reply_error(reply, X4_EINVAL, "to: must be the DN of a mailbox");
+    return NULL;
 }
 
 /* The receiver may have been removed while the entry was read. */
 static void give(struct finding *f)
 {
+    const struct conf_object *receiver = find_receiver(f->task.c, f->to, f->task.reply);
     struct store_txn *txn;
 
-    if (!find_receiver(f, f->to)) {
-        free(f);
-        return;
+    if (!receiver) {
+        task_free(f);
+    } else if ((txn = task_begin(f))) {
+        snprintf(f->to, sizeof(f->to), "%s", receiver->dn);
+        store_move_deliveries(txn, slice_str(f->shelf), slice_str(f->to));
+        task_commit(f, &txn, given);
     }
-    txn = store_begin(control_store(f->c));
-    if (!txn) {
-        given(f, X4_ENOMEM);
-        return;
-    }
-    store_move_deliveries(txn, slice_str(f->shelf), slice_str(f->to));
-    store_commit(&txn, given, f);
 }
 
 void control_remains_give(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    struct finding asked = {ctx, reply, give, query->id};
+    const struct conf_object *receiver = find_receiver(ctx, admin_query_text(query, "to"), reply);
+    struct finding *f = receiver ? find(ctx, query, reply, give) : NULL;
 
-    if (find_receiver(&asked, admin_query_text(query, "to")))
-        find(&asked);
+    if (f)
+        snprintf(f->to, sizeof(f->to), "%s", receiver->dn);
 }
 
 static void prune(struct finding *f)
 {
-    control_prune(f->c, &(struct control_pruning){.shelf = f->shelf, .before_ms = INT64_MAX},
-                  f->reply);
-    free(f);
+    control_prune(f->task.c, &(struct control_pruning){.shelf = f->shelf, .before_ms = INT64_MAX},
+                  f->task.reply);
+    task_free(f);
 }
 
 /* The cursor of the answer is an entry that is left, and so stands for the rest. */
 void control_remains_delete(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    find(&(struct finding){ctx, reply, prune, query->id});
+    find(ctx, query, reply, prune);
 }

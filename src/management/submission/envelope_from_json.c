@@ -137,7 +137,7 @@ static int read_name(struct control_envelope *r, const char *text, struct or_nam
 static int read_alternate(struct control_envelope *r, const json_t *json,
                           struct mts_submit_recipient *out)
 {
-    const char *text = json_string_value(json_object_get(json, "alternate"));
+    const char *text = x4_json_text(json, "alternate");
     struct or_name *name;
 
     if (!text)
@@ -149,7 +149,7 @@ static int read_alternate(struct control_envelope *r, const json_t *json,
 static int read_recipient(struct control_envelope *r, const json_t *json,
                           struct mts_submit_recipient *out)
 {
-    const char *report = json_string_value(json_object_get(json, "report"));
+    const char *report = x4_json_text(json, "report");
     struct or_name *name = arena_alloc(&r->arena, sizeof(*name));
     int error = name ? check_members(r, json, recipient_members) : X4_ENOMEM;
 
@@ -163,8 +163,8 @@ static int read_recipient(struct control_envelope *r, const json_t *json,
         out->report = MTS_REPORT_BOTH;
     else if (report && strcmp(report, "non-delivery") != 0)
         return problem(r, "report", report, "is not none, non-delivery or delivery");
-    out->audited = json_is_true(json_object_get(json, "audited"));
-    error = read_name(r, json_string_value(json_object_get(json, "address")), name);
+    out->audited = x4_json_flag(json, "audited");
+    error = read_name(r, x4_json_text(json, "address"), name);
     return error ? error : read_alternate(r, json, out);
 }
 
@@ -198,7 +198,7 @@ static int read_recipients(struct control_envelope *r)
 
 static int read_priority(struct control_envelope *r)
 {
-    const char *text = json_string_value(json_object_get(r->json, "priority"));
+    const char *text = x4_json_text(r->json, "priority");
 
     if (!text || strcmp(text, "normal") == 0)
         r->s.priority = MTS_NORMAL;
@@ -222,7 +222,7 @@ static int read_content_type(struct control_envelope *r)
                     {"external", MTS_CONTENT_EXTERNAL},
                     {"edi", MTS_CONTENT_EDI},
                     {"voice", MTS_CONTENT_VOICE}};
-    const char *text = json_string_value(json_object_get(r->json, "content-type"));
+    const char *text = x4_json_text(r->json, "content-type");
 
     r->s.content_type.which = MTS_CONTENT_BUILT_IN;
     r->s.content_type.built_in = MTS_CONTENT_P22;
@@ -285,10 +285,10 @@ static void read_indicators(struct control_envelope *r)
                  {"return-content", MTS_CONTENT_RETURN_REQUEST}};
 
     for (size_t i = 0; i < sizeof(flags) / sizeof(flags[0]); i++) {
-        if (json_is_true(json_object_get(r->json, flags[i].name)))
+        if (x4_json_flag(r->json, flags[i].name))
             r->s.indicators |= (uint8_t)(INDICATOR >> flags[i].bit);
     }
-    r->s.dl_expansion_prohibited = json_is_true(json_object_get(r->json, "expansion-prohibited"));
+    r->s.dl_expansion_prohibited = x4_json_flag(r->json, "expansion-prohibited");
 }
 
 static int64_t read_time(const struct control_envelope *r, const char *name)
@@ -301,24 +301,21 @@ static int64_t read_time(const struct control_envelope *r, const char *name)
 static int read_request(struct control_envelope *r)
 {
     const json_t *length = json_object_get(r->json, "content-length");
-    const char *id = json_string_value(json_object_get(r->json, "content-identifier"));
+    const char *id = x4_json_text(r->json, "content-identifier");
     int error = check_members(r, r->json, envelope_members);
 
     if (!error)
-        error =
-            read_name(r, json_string_value(json_object_get(r->json, "originator")), &r->originator);
+        error = read_name(r, x4_json_text(r->json, "originator"), &r->originator);
     r->s.originator = &r->originator;
     r->s.own = mta_identity(control_mta(r->c));
     r->s.now_ms = mta_wall(control_mta(r->c));
     r->s.deferred_ms = read_time(r, "deferred-until-ms");
     r->s.latest_ms = read_time(r, "latest-delivery-ms");
     r->s.content_length = json_is_integer(length) ? json_integer_value(length) : -1;
-    r->s.recipient_reassignment_prohibited =
-        json_is_true(json_object_get(r->json, "redirection-prohibited"));
+    r->s.recipient_reassignment_prohibited = x4_json_flag(r->json, "redirection-prohibited");
     if (id)
         r->s.content_identifier = slice_str(id);
-    r->s.conversion_with_loss_prohibited =
-        json_is_true(json_object_get(r->json, "conversion-with-loss-prohibited"));
+    r->s.conversion_with_loss_prohibited = x4_json_flag(r->json, "conversion-with-loss-prohibited");
     read_indicators(r);
     if (!error && r->s.kind == MTS_PROBE && r->s.content_length > MTS_UB_CONTENT_LENGTH)
         error = beyond(r, "content-length", MTS_UB_CONTENT_LENGTH, "octets");

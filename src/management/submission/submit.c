@@ -5,8 +5,8 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "management/common/cluster_view.h"
-#include "management/common/fetch.h"
 #include "management/common/handlers.h"
+#include "management/common/task.h"
 #include "management/submission/envelope_from_json.h"
 #include "management/submission/idempotency.h"
 #include "management/submission/submission.h"
@@ -81,13 +81,11 @@ static void fail_submission(struct submission *s, int error)
 
 static void end_without_key(struct submission *s)
 {
-    struct control_wait *w =
-        control_wait_new(s->reply, json_pack("{s:s}", "mts-id", mta_in_mts_id(s->in)));
+    struct task *t =
+        task_with_answer(s->c, s->reply, json_pack("{s:s}", "mts-id", mta_in_mts_id(s->in)));
 
-    if (w)
-        mta_in_end(&s->in, control_wait_done, w);
-    else
-        admin_reply_error(s->reply, X4_ENOMEM, "out of memory");
+    if (t)
+        mta_in_end(&s->in, task_finish, t);
 }
 
 /* Submits the object, or replies with the error. Frees s. */

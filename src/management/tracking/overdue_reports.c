@@ -40,7 +40,7 @@ static bool count_message(struct search *s, void *row)
     const char *mts_id = arena_str(&s->batch, tracked->mts_id);
 
     if (!mts_id || !m->awaits_report || json_object_get(r->awaited, mts_id) ||
-        json_integer_value(json_object_get(m->json, "time-ms")) < s->now_ms - WATCHED_MS)
+        x4_json_int(m->json, "time-ms") < s->now_ms - WATCHED_MS)
         return true;
     json_object_set_new(r->awaited, mts_id, json_true());
     if (m->overdue_ms && (r->counted.count++ == 0 || m->overdue_ms < r->counted.since_ms))
@@ -138,8 +138,7 @@ void control_overdue_free(struct control *c)
     c->reports = NULL;
     if (!w)
         return;
-    if (w->round)
-        search_abandon(&w->round->tracking.search);
+    task_free(w->round);
     json_decref(w->awaited);
     free(w);
 }

@@ -56,7 +56,7 @@ static void answer_records(struct control *c, const char *mts_id, struct admin_r
     if (tracking_read_id(t, mts_id, reply))
         search_answer(&t->search, reply);
     else
-        search_free(&t->search);
+        task_free(&t->search);
 }
 
 /* ---- messages by originator, recipient and time ---------------------------------------------- */

@@ -58,21 +58,12 @@ static const struct meaning *meaning_of(struct slice action)
 
 static json_t *explanation(const struct meaning *m, const json_t *detail)
 {
-    const char *first =
-        json_string_value(json_object_get(detail, m->detail[0] ? m->detail[0] : ""));
-    const char *second =
-        json_string_value(json_object_get(detail, m->detail[1] ? m->detail[1] : ""));
+    const char *first = x4_json_text(detail, m->detail[0] ? m->detail[0] : "");
+    const char *second = x4_json_text(detail, m->detail[1] ? m->detail[1] : "");
 
     if (first && second)
         return json_sprintf("%s/%s", first, second);
     return first ? json_string(first) : NULL;
-}
-
-static const char *text_in(const json_t *object, const char *name)
-{
-    const char *text = json_string_value(json_object_get(object, name));
-
-    return text ? text : "";
 }
 
 static void copy_member(json_t *to, const char *name, json_t *value)
@@ -117,7 +108,9 @@ static const char *redirected_to(const json_t *known)
 {
     const json_t *r = json_array_get(known, 0);
 
-    return strcmp(text_in(r, "outcome"), "redirected") == 0 ? text_in(r, "detail") : NULL;
+    return strcmp(x4_json_text_or(r, "outcome", ""), "redirected") == 0
+               ? x4_json_text_or(r, "detail", "")
+               : NULL;
 }
 
 /* The new recipient takes the place of the intended one, of whom no report will come. */
@@ -195,7 +188,7 @@ static void add_arrival(struct track_message *m, const struct store_track *t, co
 /* The time runs from the transfer: a message that is still here is late itself, or deferred. */
 void track_message_finish(struct track_message *m, const struct conf_object *server, int64_t now_ms)
 {
-    const char *priority = text_in(m->json, "priority");
+    const char *priority = x4_json_text_or(m->json, "priority", "");
     const char *limit = strcmp(priority, "urgent") == 0       ? "report-overdue-urgent"
                         : strcmp(priority, "non-urgent") == 0 ? "report-overdue-non-urgent"
                                                               : "report-overdue-normal";
@@ -206,7 +199,7 @@ void track_message_finish(struct track_message *m, const struct conf_object *ser
     {
         json_t *r = json_array_get(known, 0);
         const json_int_t rank = json_integer_value(json_array_get(known, 1));
-        int64_t due_ms = json_integer_value(json_object_get(r, "time-ms"));
+        int64_t due_ms = x4_json_int(r, "time-ms");
 
         if (rank > RANK_SENT || !json_object_get(r, "report-requested"))
             continue;

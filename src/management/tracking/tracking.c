@@ -62,10 +62,9 @@ static bool test_recipients(struct search *s, const json_t *json, size_t field,
 
     json_array_foreach(json_object_get(json, "recipients"), i, r)
     {
-        const char *address =
-            json_is_string(r) ? json_string_value(r) : search_member(r, "address");
+        const char *address = json_is_string(r) ? json_string_value(r) : x4_json_text(r, "address");
 
-        if (field == OUTCOME ? search_text_fits(term, search_member(r, "outcome"))
+        if (field == OUTCOME ? search_text_fits(term, x4_json_text(r, "outcome"))
                              : search_address_fits(s, term, address))
             return true;
     }
@@ -76,7 +75,7 @@ static bool test_recipients(struct search *s, const json_t *json, size_t field,
 static bool test_envelope(struct search *s, const json_t *json, size_t field,
                           const struct filter_term *term)
 {
-    const char *text = search_member(json, field == FROM ? "originator" : fields[field].name);
+    const char *text = x4_json_text(json, field == FROM ? "originator" : fields[field].name);
 
     if (field == TO || field == OUTCOME)
         return test_recipients(s, json, field, term);
@@ -297,7 +296,7 @@ static bool is_sought(struct search *s, const json_t *recipient)
 {
     for (const struct filter_term *t = s->filter->terms; t; t = t->next) {
         if (!t->negated && (t->field == TO || t->field == FILTER_ANY_FIELD) &&
-            search_address_fits(s, t, search_member(recipient, "address")))
+            search_address_fits(s, t, x4_json_text(recipient, "address")))
             return true;
     }
     return false;
@@ -410,7 +409,7 @@ void control_track_messages(void *ctx, const struct admin_query *query, struct a
     if (!mts_id || tracking_read_id(t, mts_id, reply))
         search_answer(&t->search, reply);
     else
-        search_free(&t->search);
+        task_free(&t->search);
 }
 
 void control_track_fields(void *ctx, const struct admin_query *query, struct admin_reply *reply)

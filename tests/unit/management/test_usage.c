@@ -4,6 +4,8 @@
 
 #include "base/error.h"
 #include "fixture.h"
+#include "management/common/context.h"
+#include "management/common/task.h"
 #include "store/inspect.h"
 
 #include <setjmp.h>
@@ -40,20 +42,22 @@ static bool is_counted(struct bench *b, const struct usage *usage)
 static void few_objects_are_counted_unasked(void **state)
 {
     struct bench *b = bench_new("");
-    struct usage *usage = usage_new(b->mta);
+    struct control c = {.p.mta = b->mta};
+    struct usage *usage = usage_new(&c);
 
     (void)state;
     objects = 3;
     usage_keep_fresh(usage);
     assert_true(is_counted(b, usage));
-    usage_free(&usage);
+    task_free(usage);
     bench_free(&b);
 }
 
 static void many_are_counted_only_for_who_asks(void **state)
 {
     struct bench *b = bench_new("");
-    struct usage *usage = usage_new(b->mta);
+    struct control c = {.p.mta = b->mta};
+    struct usage *usage = usage_new(&c);
 
     (void)state;
     objects = 1000;
@@ -61,13 +65,13 @@ static void many_are_counted_only_for_who_asks(void **state)
     assert_false(is_counted(b, usage));
     usage_refresh(usage);
     assert_true(is_counted(b, usage));
-    usage_free(&usage);
+    task_free(usage);
 
-    usage = usage_new(b->mta);
+    usage = usage_new(&c);
     usage_keep_fresh(usage);
     usage_refresh(usage); /* while the first portion is read */
     assert_true(is_counted(b, usage));
-    usage_free(&usage);
+    task_free(usage);
     bench_free(&b);
 }
 

@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* An answer that is not JSON but stored octets, such as a content or a backup. It may be far larger
+ * than memory, so a reading thread fetches each portion when the client has taken the last. */
+#pragma once
+
+#include "management/common/task.h"
+
+struct control_octets {
+    const char *content_type;
+    uint64_t length;
+    bool ranges; /* as in struct admin_stream */
+    /* On a reading thread: reads exactly len octets from offset on. */
+    int (*read)(struct store *reader, void *task, uint64_t offset, uint8_t *to, size_t len);
+    task_fn *damaged; /* is called at the end if read() has returned X4_EDAMAGED; may be NULL */
+};
+/* Replies with the octets, and then frees the task. */
+void task_send(void *task, const struct control_octets *how);
