@@ -14,7 +14,7 @@ test('control-search', executable('test_control_search', ['test_search.c', 'ask.
     dependencies: [dep_lib_control, dep_mta_test]),
   suite: 'unit', timeout: 60)
 test('control-watch', executable('test_control_watch', ['test_watch.c', '../../sim/reply.c'],
-    link_args: '-Wl,--wrap=store_put_note,--wrap=mta_walk_step',
+    link_args: '-Wl,--wrap=store_put_note,--wrap=mta_item_scan_step',
     dependencies: [dep_lib_control, dep_pair, dep_cmocka]),
   suite: 'unit', timeout: 120)
 test('control-usage', executable('test_control_usage', 'test_usage.c',

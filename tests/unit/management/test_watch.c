@@ -21,8 +21,8 @@ static unsigned notes, steps;
 
 void __real_store_put_note(struct store_txn *txn, const struct store_note *note);
 void __wrap_store_put_note(struct store_txn *txn, const struct store_note *note);
-bool __real_mta_walk_step(const struct mta *mta, struct mta_item_scan *walk);
-bool __wrap_mta_walk_step(const struct mta *mta, struct mta_item_scan *walk);
+bool __real_mta_item_scan_step(const struct mta *mta, struct mta_item_scan *walk);
+bool __wrap_mta_item_scan_step(const struct mta *mta, struct mta_item_scan *walk);
 
 void __wrap_store_put_note(struct store_txn *txn, const struct store_note *note)
 {
@@ -30,10 +30,10 @@ void __wrap_store_put_note(struct store_txn *txn, const struct store_note *note)
     __real_store_put_note(txn, note);
 }
 
-bool __wrap_mta_walk_step(const struct mta *mta, struct mta_item_scan *walk)
+bool __wrap_mta_item_scan_step(const struct mta *mta, struct mta_item_scan *walk)
 {
     steps++;
-    return __real_mta_walk_step(mta, walk);
+    return __real_mta_item_scan_step(mta, walk);
 }
 
 static void watch(void)
