@@ -8,7 +8,7 @@
 #include "management/events/alerts.h"
 #include "management/monitor/monitor.h"
 #include "management/queue/statistics.h"
-#include "mta/core/node.h"
+#include "mta/active/active.h"
 #include "store/shared.h"
 
 #include <stdlib.h>

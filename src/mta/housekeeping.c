@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Periodic work: items whose retry is due, expired items, old records. */
-#include "mta/active/cluster.h"
 #include "mta/work/work.h"
 
 #include "base/error.h"

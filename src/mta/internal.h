@@ -121,12 +121,8 @@ struct mta {
     struct mta_envelope_cache envelopes;
     struct mta_row_cache row_cache;
     struct mta_serializer lines;
-    struct mta_cluster *cluster; /* NULL: the store is not shared */
-    enum mta_node_state state;
-    bool draining;
-    bool stalled; /* a read got no answer, and no look has had one since */
-    void (*changed)(void *ctx);
-    void *changed_ctx;
+    struct mta_node node;
+    struct mta_cluster *cluster; /* of mta/active; NULL on a single node */
 };
 
 /* The next hop behind a connector of the directory in force. False: there is no such connector. */
@@ -167,10 +163,6 @@ void mta_kick(struct mta_queue *queue);
 void mta_item_retry_later(struct mta *mta, struct mta_item *item);
 /* Logs that a commit has failed, unless the store tells that itself. */
 void mta_log_write_failure(struct mta *mta, int error);
-/* Passes on the result of a read, but one that may pass stalls the MTA and becomes X4_EBUSY. */
-int mta_read_result(struct mta *mta, int result);
-/* Must it leave its items alone for now? */
-bool mta_is_halted(const struct mta *mta);
 
 #define MTA_NO_CALLBACK ((struct mta_done){.fn = NULL})
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "mta/active/cluster.h"
+#include "mta/active/active.h"
 #include "mta/convert/content.h"
 #include "mta/work/work.h"
 
@@ -34,6 +34,7 @@ int mta_new(const struct mta_params *params, struct mta **out)
     mta->store = params->store;
     mta->log = params->log;
     mta->inquiry = params->inquiry;
+    mta->node.ops = &mta_single_node;
     mta->started_ms = mta->io->ops->now(mta->io);
     mta->route_changes = 1;
     list_init(&mta->deciding);
@@ -268,7 +269,7 @@ void mta_item_drop(struct mta *mta, struct mta_item **item)
     list_remove(&(*item)->by_age);
     mta_queue_remove(*item);
     mta_table_remove(&mta->items, *item);
-    mta_items_note_departure(mta, (*item)->id);
+    mta->node.ops->item_dropped(mta, (*item)->id);
     mta_item_free(*item);
     *item = NULL;
     if (held_up_others)

@@ -104,10 +104,6 @@ const struct conf_object *mta_pick_server(const struct directory *directory, con
                                           char *text, size_t size);
 /* Decides at once upon all that has come: the MTA is about to stop. */
 void mta_decide_all(struct mta *mta);
-/* After that, leaves in a shared store that this node was told to stop, so that the others do not
- * show its end as a failure. Draining may not get so far without a lease, or with a second signal.
- */
-void mta_node_leave(struct mta *mta);
 struct directory *mta_directory(const struct mta *mta);
 /* Has the disk room for new objects? If not they are refused for now; queued ones are still sent.
  */

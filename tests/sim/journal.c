@@ -122,8 +122,7 @@ struct sim_moment sim_moment_of(const struct sim_node *n)
 
     if (!n->mta || !n->x400) /* it is starting */
         return m;
-    m.lags =
-        n->member && n->mta->cluster->directory < memory_database_directory(n->world->cluster.db);
+    m.lags = n->member && n->mta->node.directory < memory_database_directory(n->world->cluster.db);
     m.size_limit = lower_limit(INT64_MAX, mta_server(n->mta));
     while ((o = directory_next(mta_directory(n->mta), CONF_CONNECTOR, o))) {
         struct sim_terms *t = terms_with(&m, o->dn);

@@ -7,7 +7,7 @@
 #include "base/json.h"
 #include "base/json_member.h"
 #include "management/common/cluster_view.h"
-#include "mta/core/node.h"
+#include "mta/active/active.h"
 #include "store/fetch.h"
 #include "store/record.h"
 #include "store/shared.h"

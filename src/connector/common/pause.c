@@ -346,7 +346,8 @@ void x400_inherit_pause(struct x400_connector *successor, struct x400_connector 
         return;
     inherit(successor, from, c->pause.json);
     c->pause.is_inherited = true;
-    if (!conf_dn_equal(from, successor->dn) && !(c->x->node.shared && begin_move(successor, from)))
+    if (!conf_dn_equal(from, successor->dn) &&
+        !(mta_node_ops(c->x->mta)->settles_in_store && begin_move(successor, from)))
         move_note(c->x, from, successor);
     if (c->pause.move)
         store_cancel_note_fetch(&c->pause.move->fetch);

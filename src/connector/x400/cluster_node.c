@@ -234,15 +234,13 @@ int x400_node_init(struct x400 *x)
 {
     struct x400_node *n = &x->node;
 
-    n->shared = store_is_shared(mta_store(x->mta));
     n->listener = (struct store_listener){.polled = polled, .notified = notified, .ctx = x};
     n->timer = x->io->ops->timer_new(x->io, follow, x);
     buf_init(&n->addresses, ADDRESSES_MAX);
     if (!n->timer)
         return X4_ENOMEM;
     mta_node_observe(x->mta, changed, x);
-    if (n->shared)
-        store_listen(mta_store(x->mta), &n->listener);
+    store_listen(mta_store(x->mta), &n->listener);
     return X4_OK;
 }
 
@@ -250,8 +248,7 @@ void x400_node_free(struct x400 *x)
 {
     if (!x->node.timer)
         return;
-    if (x->node.shared)
-        store_unlisten(mta_store(x->mta), &x->node.listener);
+    store_unlisten(mta_store(x->mta), &x->node.listener);
     store_cancel_note_fetch(&x->node.pause_fetch);
     mta_node_observe(x->mta, NULL, NULL);
     x->io->ops->timer_free(&x->node.timer);

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "io/io.h"
-#include "mta/core/node.h"
+#include "mta/active/active.h"
 #include "osi/stack/stack.h"
 #include "p1/p1_bind.h"
 #include "store/note_fetch.h"
@@ -14,7 +14,6 @@ struct x400_connector;
 
 /* Times are monotonic. */
 struct x400_node {
-    bool shared;
     struct store_listener listener;
     struct io_timer *timer;
     enum mta_node_state state;

@@ -404,8 +404,7 @@ void x400_dispatch(void *ctx)
         json_decref(c->pause.json);
         c->pause.json = NULL;
     }
-    if (c->x->node.shared)
-        x400_follow_address(c);
+    x400_follow_address(c);
     if (x400_await_bookmarks(c))
         return;
     if (c->recovery.calls_due)

@@ -58,7 +58,7 @@ static enum mta_activation activation(void *ctx)
 static const struct mta_queue_ops queue_ops = {.kick = kicked,
                                                .activation = activation,
                                                .can_call_from = x400_can_call_from,
-                                               .lines = x400_open_associations};
+                                               .associations = x400_open_associations};
 
 struct x400_connector *x400_serving(const struct mta_queue *q)
 {
@@ -395,7 +395,7 @@ void x400_configure(struct x400 *x)
     }
     if (f.some || f.all)
         x400_trust_configure(x);
-    if (x->node.shared) {
+    if (mta_node_ops(x->mta)->shares_queues) {
         x400_sources_review(x);
         x400_doubt_pauses(x);
     }
@@ -455,8 +455,8 @@ static void give_up_transfers(struct x400 *x)
 
 static bool has_queues_to_give(const struct x400 *x)
 {
-    return !mta_node_has_handed_over(x->mta) && mta_node_state(x->mta) < MTA_NODE_FROZEN &&
-           x400_now(x) < x->drain_until;
+    return !mta_node_ops(x->mta)->has_handed_over(x->mta) &&
+           mta_node_state(x->mta) < MTA_NODE_FROZEN && x400_now(x) < x->drain_until;
 }
 
 static void drain_step(void *ctx)
@@ -491,8 +491,7 @@ void x400_drain(struct x400 *x, void (*done)(void *ctx), void *ctx)
     x->drain_until = x400_now(x) + x400_stop_timeout_ms(x);
     x->drained = done;
     x->drained_ctx = ctx;
-    if (x->node.shared)
-        mta_node_drain(x->mta, true);
+    mta_node_ops(x->mta)->hand_over(x->mta);
     LIST_EACH(it, &x->stacks)
     {
         x400_listen_no_more(LIST_ITEM(it, struct connector_stack, link));

@@ -5,7 +5,7 @@
 #include "management/common/cluster_view.h"
 #include "management/common/context.h"
 #include "management/monitor/monitor.h"
-#include "mta/core/node.h"
+#include "mta/active/active.h"
 
 static bool is_any_other_ready(const struct control *c)
 {
@@ -78,7 +78,7 @@ void attention_find_nodes(struct control *c, struct arena *arena, finding_fn *fo
 {
     const struct mta *mta = c->p.mta;
     json_t *nodes = c->cluster_view && mta_does_upkeep(mta) ? control_all_nodes(c) : NULL;
-    const struct mta_queue *upkeep = mta_find_queue(mta, "(upkeep)");
+    const struct mta_queue *upkeep = mta_find_queue(mta, MTA_UPKEEP_QUEUE);
     struct finding f;
 
     if (is_not_ready(c, &f))

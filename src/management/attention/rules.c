@@ -11,6 +11,7 @@
 #include "management/queue/queue.h"
 #include "management/queue/statistics.h"
 #include "management/tracking/overdue_reports.h"
+#include "mta/active/active.h"
 #include "mta/core/node.h"
 
 #include <stdio.h>
@@ -583,7 +584,7 @@ void attention_find(struct control *c, const json_t *consoles, struct arena *are
     }
     s.duty = mta_find_queue(c->p.mta, "(quarantine)");
     test_rules(&s, QUARANTINE);
-    s.duty = mta_find_queue(c->p.mta, "(upkeep)");
+    s.duty = mta_find_queue(c->p.mta, MTA_UPKEEP_QUEUE);
     test_rules(&s, ONCE);
     control_each_alert(c, test_alert, &s);
 }

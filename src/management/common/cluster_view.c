@@ -2,7 +2,7 @@
 #include "management/common/cluster_view.h"
 
 #include "management/common/context.h"
-#include "mta/core/node.h"
+#include "mta/active/active.h"
 #include "store/database.h"
 #include "store/shared.h"
 

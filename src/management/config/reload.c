@@ -5,7 +5,7 @@
 #include "base/error.h"
 #include "management/common/context.h"
 #include "management/config/config.h"
-#include "mta/core/node.h"
+#include "mta/active/active.h"
 #include "store/fetch.h"
 #include "store/shared.h"
 

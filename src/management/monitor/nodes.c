@@ -8,7 +8,7 @@
 #include "management/common/task.h"
 #include "management/events/alerts.h"
 #include "management/monitor/monitor.h"
-#include "mta/core/node.h"
+#include "mta/active/active.h"
 #include "store/shared.h"
 
 /* ---- this node ------------------------------------------------------------------------------- */
@@ -62,7 +62,7 @@ static const char *own_state(const struct control *c, bool has_fault)
 {
     const enum mta_node_state state = mta_node_state(c->p.mta);
 
-    if (state == MTA_NODE_DRAINING && mta_node_has_handed_over(c->p.mta) &&
+    if (state == MTA_NODE_DRAINING && mta_node_ops(c->p.mta)->has_handed_over(c->p.mta) &&
         !x400_association_count(c->p.x400))
         return "drained";
     if (state == MTA_NODE_READY && !has_fault && control_awaits_loss_alert(c))

@@ -223,7 +223,7 @@ static int put_partial(struct mta_in *in, struct slice former_state, struct stor
                                .frame = slice_from(buf_view(&r->frame), r->frame_saved),
                                .frame_at = (uint32_t)r->frame_saved,
                                .state = buf_view(&r->partial->encoded),
-                               .former_id = in->mta->cluster ? r->saved_as : 0,
+                               .former_id = r->saved_as,
                                .former_state = former_state,
                            });
     r->saved_as = in->object_id;
@@ -337,7 +337,8 @@ void mta_resumable_accept(struct mta_in *in, struct store_txn *txn)
 {
     struct mta_partial *k = in->pending->partial;
 
-    if (!k || in->mta->cluster) /* another node would not see that the peer repeats its names */
+    /* Another node would not see that the peer repeats its names. */
+    if (!k || in->mta->node.ops->shares_partials)
         return;
     in->resumable->state.kind = MTA_PARTIAL_COMPLETE;
     in->resumable->state.ambiguous |=

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mta/accept/partial_replay.h"
+#include "mta/core/node.h"
 
 #include "base/error.h"
 #include "ipm/excerpt.h"
@@ -12,7 +13,7 @@ enum { PORTION = 8 }; /* chunks that one fetch digests, so that other contents h
 
 struct mta_replay {
     struct store *store;
-    bool is_shared;
+    bool may_move;
     struct store_fetch fetch;
     mta_done_fn *done;
     void *ctx;
@@ -42,7 +43,7 @@ static int read_chunk(struct mta_replay *r, uint32_t seq)
         error = store_read_partial(r->reader, r->next_id, seq, r->chunk, &r->got);
     if (!error && seq == 0)
         r->excerpt_len = ipm_excerpt(slice_make(r->chunk, r->got), r->excerpt);
-    if (error == X4_ENOTFOUND && r->is_shared)
+    if (error == X4_ENOTFOUND && r->may_move)
         return X4_ESTALE;
     return !error || error == X4_ENOMEM || error == X4_EAGAIN ? error : X4_EIO;
 }
@@ -184,15 +185,15 @@ size_t mta_replay_memory(const struct mta_replay *replay)
     return sizeof(*replay) + 2 * replay->frame.cap + replay->expected.cap;
 }
 
-struct mta_replay *mta_replay_new(struct store *store, int64_t id, struct slice frame,
+struct mta_replay *mta_replay_new(struct mta *mta, int64_t id, struct slice frame,
                                   mta_done_fn *done, void *ctx)
 {
     struct mta_replay *r = calloc(1, sizeof(*r));
 
     if (!r)
         return NULL;
-    r->store = store;
-    r->is_shared = store_is_shared(store);
+    r->store = mta_store(mta);
+    r->may_move = mta_node_ops(mta)->shares_partials;
     r->fetch = (struct store_fetch){
         .lane = STORE_FETCH_CONTENT, .read = read_on, .done = fetched, .ctx = r};
     r->done = done;

@@ -13,7 +13,7 @@ struct mta_replay;
 /* Copies the frame. done() gets the results of the two fetches below; until then, neither the
  * replay nor the digest may be touched. Errors: X4_EIO, X4_ENOMEM; X4_EAGAIN: the store cannot be
  * read now; X4_ESTALE: another node has taken the partial. NULL: out of memory. */
-struct mta_replay *mta_replay_new(struct store *store, int64_t id, struct slice frame,
+struct mta_replay *mta_replay_new(struct mta *mta, int64_t id, struct slice frame,
                                   mta_done_fn *done, void *ctx);
 void mta_replay_free(struct mta_replay **replay);
 /* At any time. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mta/accept/reception.h"
-#include "mta/active/cluster.h"
+#include "mta/internal.h"
 
 #include "base/cursor.h"
 
@@ -255,8 +255,8 @@ static bool share_a_connection(const struct mta_partial *a, const struct mta_par
 /* Would a peer that resumes it be told "accepted before", now or once its decision is stored? */
 static bool answers_as_accepted(const struct mta *mta, const struct mta_partial *k)
 {
-    return !k->state.ambiguous &&
-           (k->state.kind == MTA_PARTIAL_COMPLETE || (k->ending && !mta->cluster));
+    return !k->state.ambiguous && (k->state.kind == MTA_PARTIAL_COMPLETE ||
+                                   (k->ending && !mta->node.ops->shares_partials));
 }
 
 /* For one that is ending, the store is told by mta_partial_ended(). */
@@ -346,7 +346,7 @@ void mta_partial_drop_previous(struct mta *mta, const struct mta_partial *partia
 static bool may_give_up(const struct mta *mta, const struct mta_partial *k)
 {
     if (mta_partial_is_foreign(mta, k))
-        return mta_does_upkeep(mta) && mta_epoch_is_dead(mta, store_epoch_of(k->id));
+        return mta_does_upkeep(mta) && mta->node.ops->maker_of(mta, k->id) == MTA_DEAD_NODE;
     return is_idle(k);
 }
 
@@ -407,12 +407,13 @@ int64_t mta_partials_trim(struct mta *mta, int64_t lacking)
  * id of its own, so whatever the other still has on its way does no harm. */
 bool mta_partial_is_foreign(const struct mta *mta, const struct mta_partial *k)
 {
-    return mta->cluster && store_epoch_of(k->id) != mta->cluster->epoch;
+    return mta->node.ops->maker_of(mta, k->id) != MTA_THIS_NODE;
 }
 
 bool mta_partial_awaits_commit(const struct mta *mta, const struct mta_partial *k)
 {
-    return mta->cluster && !mta_partial_is_foreign(mta, k) && (k->ending || !k->saved);
+    return mta->node.ops->shares_partials && !mta_partial_is_foreign(mta, k) &&
+           (k->ending || !k->saved);
 }
 
 /* Ours stand first in the list. */
@@ -432,7 +433,7 @@ static struct mta_partial *find_own(const struct mta *mta, int64_t id)
 
 void mta_partial_saved(struct mta *mta, int64_t id)
 {
-    struct mta_partial *k = mta->cluster ? find_own(mta, id) : NULL;
+    struct mta_partial *k = mta->node.ops->shares_partials ? find_own(mta, id) : NULL;
 
     if (!k)
         return;
@@ -455,7 +456,7 @@ static void note_partial(struct refresh *s, const struct store_partial *row)
 
     if (k)
         k->missing = false;
-    if (k || store_epoch_of(row->object_id) == s->mta->cluster->epoch)
+    if (k || store_epoch_of(row->object_id) == store_epoch(s->mta->store))
         return;
     if (enlist(s->mta, row, &k) == X4_ENOMEM)
         s->error = X4_ENOMEM;

@@ -82,7 +82,7 @@ static int wind(struct mta_in *in, int64_t id, uint64_t offset)
     const struct p1_in unused = in->split;
     int error;
 
-    r->replay = mta_replay_new(in->mta->store, id, buf_view(&r->frame), compared, in);
+    r->replay = mta_replay_new(in->mta, id, buf_view(&r->frame), compared, in);
     if (!r->replay || r->frame.error || in->chunk.error)
         return X4_ENOMEM;
     error = mta_replay_skip(r->replay, r->frame.len + in->content_len);
@@ -195,7 +195,7 @@ static int go_on(struct mta_in *in, const struct resumption *f, int result)
     if (k->id != f->id || k->resumptions != f->resumptions || result == X4_EAGAIN ||
         result == X4_ESTATE)
         return X4_EBUSY;
-    if (in->mta->cluster && result == X4_ENOTFOUND)
+    if (in->mta->node.ops->shares_partials && result == X4_ENOTFOUND)
         return X4_EBUSY; /* it is listed, so it is moving */
     error = result ? result : restore(in, f);
     if (!error)
@@ -283,7 +283,7 @@ static void make_digest(struct mta_in *in)
 
     mta_replay_free(&r->replay);
     mta_digest_free(&in->digest);
-    r->replay = mta_replay_new(in->mta->store, in->object_id, buf_view(&r->frame), digested, in);
+    r->replay = mta_replay_new(in->mta, in->object_id, buf_view(&r->frame), digested, in);
     in->digest = mta_digest_new();
     if (!r->replay || !in->digest)
         mta_resumable_fail(in, X4_ENOMEM);

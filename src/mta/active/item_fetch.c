@@ -115,7 +115,7 @@ void mta_items_fetch_by_id(struct mta *mta, const struct mta_queue *q, int64_t i
 
 void mta_items_note_departure(struct mta *mta, int64_t id)
 {
-    struct mta_item_fetch *f = mta->cluster ? mta->cluster->item_fetch : NULL;
+    struct mta_item_fetch *f = mta->cluster->item_fetch;
 
     if (f && !f->outdated) {
         buf_append(&f->departed, &id, sizeof(id));
@@ -312,7 +312,7 @@ static void fetched(void *ctx, int result)
 
     mta->cluster->item_fetch = NULL;
     if (result || is_outdated(f) || mta->is_stopping || mta->cluster->fenced) {
-        mta->stalled |= result != X4_OK;
+        mta->node.is_stalled |= result != X4_OK;
         mta->cluster->wants_directory |= f->with_directory;
         for (size_t i = 0; i < f->id_count; i++)
             want_id(mta, f->ids[i]);
@@ -423,7 +423,7 @@ void mta_items_read(void *ctx)
     struct mta_queue *q;
     int64_t page_at, due_at;
 
-    if (c->item_fetch || mta->stalled || mta->is_stopping || c->fenced)
+    if (c->item_fetch || mta->node.is_stalled || mta->is_stopping || c->fenced)
         return;
     q = next_to_read(mta);
     page_at = q ? q->ownership.read_at : INT64_MAX;

@@ -10,6 +10,12 @@
 
 /* ---- coming and going ------------------------------------------------------------------------ */
 
+static void set_upkeep(struct mta *mta, bool is_ours)
+{
+    mta->node.lacks_upkeep = !is_ours;
+    store_set_upkeep(mta->store, is_ours);
+}
+
 void mta_queue_adopt(struct mta *mta, struct mta_queue *q)
 {
     q->ownership.holding = MTA_LOADING;
@@ -20,7 +26,7 @@ void mta_queue_adopt(struct mta *mta, struct mta_queue *q)
     mta_items_read_queue(mta, q);
     if (q != mta->cluster->upkeep)
         return;
-    store_set_upkeep(mta->store, true);
+    set_upkeep(mta, true);
     mta->next_expire_ms = 0;
     mta_receipts_expect(mta->receipts);
 }
@@ -52,21 +58,21 @@ int64_t mta_queue_unload(struct mta *mta, struct mta_queue *q)
     t->leaving = t->reading = false;
     q->backlog = false;
     if (q == mta->cluster->upkeep)
-        store_set_upkeep(mta->store, false);
+        set_upkeep(mta, false);
     return doubt_until_ms;
 }
 
 /* ---- our own commits ------------------------------------------------------------------------- */
 
-void mta_items_committing(struct mta *mta, struct store_txn *txn, struct list *items)
+void mta_items_announce(struct mta *mta, struct store_txn *txn, struct list *items)
 {
     LIST_EACH(it, items)
     {
         struct mta_item *item = LIST_ITEM(it, struct mta_item, in_place);
 
         mta_table_add(&mta->cluster->unsettled, item);
-        item->told = !mta_is_home(item->queue);
-        if (item->told)
+        item->is_announced = !mta_is_home(item->queue);
+        if (item->is_announced)
             store_notify(txn, STORE_NOTIFY_ITEM, item->id, mta_queue_tag(item->queue));
     }
 }
@@ -79,7 +85,7 @@ void mta_items_committed(struct mta *mta, struct list *items)
         struct mta_item *item = LIST_ITEM(it, struct mta_item, in_place);
 
         mta_table_remove(&mta->cluster->unsettled, item);
-        if (mta_is_home(item->queue) && !item->told)
+        if (mta_is_home(item->queue) && !item->is_announced)
             continue;
         if (mta_is_home(item->queue))
             mta_items_fetch_by_id(mta, item->queue, item->id);
@@ -92,7 +98,7 @@ void mta_items_committed(struct mta *mta, struct list *items)
 /* Without memory the item may be read and sent again, as after a crash. */
 struct mta_item *mta_tombstone_new(struct mta *mta, const struct mta_item *item)
 {
-    struct mta_item *tombstone = mta->cluster ? calloc(1, sizeof(*tombstone)) : NULL;
+    struct mta_item *tombstone = calloc(1, sizeof(*tombstone));
 
     if (!tombstone)
         return NULL;
@@ -103,13 +109,12 @@ struct mta_item *mta_tombstone_new(struct mta *mta, const struct mta_item *item)
     return tombstone;
 }
 
-void mta_tombstone_free(struct mta *mta, struct mta_item **tombstone)
+void mta_tombstone_free(struct mta *mta, struct mta_item *tombstone)
 {
-    if (!*tombstone)
+    if (!tombstone)
         return;
-    (*tombstone)->queue->ownership.undeleted--;
-    mta_items_note_departure(mta, (*tombstone)->id);
-    mta_table_remove(&mta->cluster->unsettled, *tombstone);
-    free(*tombstone);
-    *tombstone = NULL;
+    tombstone->queue->ownership.undeleted--;
+    mta_items_note_departure(mta, tombstone->id);
+    mta_table_remove(&mta->cluster->unsettled, tombstone);
+    free(tombstone);
 }

@@ -4,7 +4,6 @@
 
 #include "base/error.h"
 
-#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -17,7 +16,7 @@ enum {
 
 struct mta_member *mta_member(const struct mta *mta, int64_t epoch)
 {
-    for (size_t i = 0; mta->cluster && i < mta->cluster->member_count; i++) {
+    for (size_t i = 0; i < mta->cluster->member_count; i++) {
         if (mta->cluster->members[i].epoch == epoch)
             return &mta->cluster->members[i];
     }
@@ -31,6 +30,13 @@ const struct store_node *mta_own_row(const struct mta *mta, const struct store_p
             return &poll->nodes[i];
     }
     return NULL;
+}
+
+enum mta_maker mta_members_maker_of(const struct mta *mta, int64_t id)
+{
+    if (store_epoch_of(id) == mta->cluster->epoch)
+        return MTA_THIS_NODE;
+    return mta_epoch_is_dead(mta, store_epoch_of(id)) ? MTA_DEAD_NODE : MTA_LIVING_NODE;
 }
 
 bool mta_epoch_is_dead(const struct mta *mta, int64_t epoch)
@@ -153,7 +159,6 @@ static bool may_be_as_slow_as_we(const struct mta *mta, const struct mta_member 
 static struct mta_member watch(const struct mta *mta, const struct store_node *node,
                                int64_t our_heartbeat, bool is_continuous)
 {
-    assert(mta->cluster);
     const struct mta_member *before = mta_member(mta, node->epoch);
     const int64_t now = mta->cluster->answered_at;
     struct mta_member m = {.epoch = node->epoch,
@@ -181,7 +186,7 @@ static struct mta_member watch(const struct mta *mta, const struct store_node *n
     m.takes_queues = mta_node_state_of(node->state.flags) == MTA_NODE_READY &&
                      now - m.still_since < STORE_LEASE_MS;
     if (m.epoch == mta->cluster->epoch) {
-        m.takes_queues = node->state.flags && mta->state == MTA_NODE_READY;
+        m.takes_queues = node->state.flags && mta->node.state == MTA_NODE_READY;
         mta->cluster->flags_seen = node->state.flags;
     }
     return m;
@@ -217,7 +222,8 @@ int mta_members_review(struct mta *mta, const struct store_poll *poll, bool is_c
     c->members = members;
     c->member_count = count;
     c->newest_epoch = newest;
-    if (mta->inquiry && !mta->draining && newest > c->epoch) /* it would never send its share */
+    if (mta->inquiry && !mta->node.is_draining &&
+        newest > c->epoch) /* it would never send its share */
         mta_node_drain(mta, true);
     if (is_continuous && mta_does_upkeep(mta))
         forget_one(mta, poll);

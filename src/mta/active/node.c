@@ -9,8 +9,6 @@
 
 #include <stdlib.h>
 
-#define UPKEEP_QUEUE "(upkeep)"
-
 enum {
     SKEW_LOGGED_MS = 500,
     SKEW_WRONG_MS = 5000,
@@ -33,25 +31,21 @@ int64_t mta_fresh_now(const struct mta *mta)
 
 /* ---- the state ------------------------------------------------------------------------------- */
 
-enum mta_node_state mta_node_state(const struct mta *mta)
+static bool has_lease(const struct mta *mta)
 {
-    return mta->state;
+    return mta_fresh_now(mta) < store_lease(mta->store);
 }
 
-const char *mta_node_state_name(enum mta_node_state state)
+/* After a jump of the wall clock, the next poll compares it with the store's. */
+static bool trusts_clock(const struct mta *mta)
 {
-    static const char *const names[] = {[MTA_NODE_READY] = "ready",
-                                        [MTA_NODE_DRAINING] = "draining",
-                                        [MTA_NODE_WRONG_CLOCK] = "wrong-clock",
-                                        [MTA_NODE_FROZEN] = "frozen",
-                                        [MTA_NODE_FENCED] = "fenced"};
-
-    return names[state];
+    return llabs(mta_wall(mta) - mta_fresh_now(mta) - mta->cluster->wall_lead_ms) <= SKEW_WRONG_MS;
 }
 
-bool mta_has_lease(const struct mta *mta)
+/* A node that wakes from a pause may miss rows because the next home has sent their items. */
+static bool is_outage(const struct mta *mta, int result)
 {
-    return !mta->cluster || mta_fresh_now(mta) < store_lease(mta->store);
+    return result == X4_EAGAIN || (result == X4_ENOTFOUND && !has_lease(mta));
 }
 
 int64_t mta_lease_end(const struct mta *mta)
@@ -61,58 +55,10 @@ int64_t mta_lease_end(const struct mta *mta)
     return lease == INT64_MIN ? mta->cluster->started_at + STORE_LEASE_MS : lease;
 }
 
-bool mta_is_stalled(const struct mta *mta)
-{
-    return mta->stalled;
-}
-
-/* Nothing may expire by a clock that was set, before it is compared with the store's. */
-static bool clock_has_jumped(const struct mta *mta)
-{
-    return llabs(mta_wall(mta) - mta_fresh_now(mta) - mta->cluster->wall_lead_ms) > SKEW_WRONG_MS;
-}
-
-bool mta_is_halted(const struct mta *mta)
-{
-    return mta->inquiry || mta->stalled || mta->state > MTA_NODE_DRAINING ||
-           (mta->cluster && clock_has_jumped(mta));
-}
-
-bool mta_may_send(const struct mta *mta, const struct mta_queue *q)
-{
-    return mta->state == MTA_NODE_READY && !mta->inquiry && !mta->stalled &&
-           mta_ownership_is_ours(&q->ownership) && !q->ownership.leaving;
-}
-
-int mta_read_result(struct mta *mta, int result)
-{
-    /* A node that wakes from a pause may miss what the next home has sent. */
-    const bool outdated = result == X4_ENOTFOUND && !mta_has_lease(mta);
-
-    if (!mta->cluster || (result != X4_EAGAIN && !outdated))
-        return result;
-    mta->stalled = true;
-    return X4_EBUSY;
-}
-
-void mta_node_observe(struct mta *mta, void (*changed)(void *ctx), void *ctx)
-{
-    mta->changed = changed;
-    mta->changed_ctx = ctx;
-}
-
-void mta_node_notify_observer(struct mta *mta)
-{
-    if (mta->changed)
-        mta->changed(mta->changed_ctx);
-}
-
 /* Takes up whatever had to wait. */
 static void go_on(struct mta *mta)
 {
     mta_node_notify_observer(mta);
-    if (!mta->cluster)
-        return;
     mta->io->ops->timer_set(mta->batch, 0);
     mta->io->ops->timer_set(mta->cluster->reader, 0);
 }
@@ -137,13 +83,14 @@ static bool awaits_slow_commit(const struct mta *mta)
     const struct mta_cluster *c = mta->cluster;
     const int64_t now = mta_fresh_now(mta);
 
-    return mta->state < MTA_NODE_FROZEN && c->is_shown_alive && now < c->answered_at + GAP_MS &&
-           mta_lease_end(mta) > now - slow_commit_patience_ms(c) && !store_has_problem(mta->store);
+    return mta->node.state < MTA_NODE_FROZEN && c->is_shown_alive &&
+           now < c->answered_at + GAP_MS && mta_lease_end(mta) > now - slow_commit_patience_ms(c) &&
+           !store_has_problem(mta->store);
 }
 
 static bool commits_work(const struct mta *mta)
 {
-    return mta_has_lease(mta) || awaits_slow_commit(mta);
+    return has_lease(mta) || awaits_slow_commit(mta);
 }
 
 /* For how long the store is known not to have served us. */
@@ -158,15 +105,15 @@ static enum mta_node_state present_state(const struct mta *mta)
 {
     const struct mta_cluster *c = mta->cluster;
 
-    if (c && c->fenced)
+    if (c->fenced)
         return MTA_NODE_FENCED;
-    if (c && (!commits_work(mta) || cannot_read(c)) &&
+    if ((!commits_work(mta) || cannot_read(c)) &&
         mta_fresh_now(mta) >= c->started_at + STORE_LEASE_MS)
         return MTA_NODE_FROZEN;
-    if (c &&
-        llabs(c->skew_ms) > (mta->state == MTA_NODE_WRONG_CLOCK ? SKEW_RIGHT_MS : SKEW_WRONG_MS))
+    if (llabs(c->skew_ms) >
+        (mta->node.state == MTA_NODE_WRONG_CLOCK ? SKEW_RIGHT_MS : SKEW_WRONG_MS))
         return MTA_NODE_WRONG_CLOCK;
-    return mta->draining ? MTA_NODE_DRAINING : MTA_NODE_READY;
+    return mta->node.is_draining ? MTA_NODE_DRAINING : MTA_NODE_READY;
 }
 
 /* A database that is too slow freezes the node again and again, and has its own event. */
@@ -174,7 +121,7 @@ static void log_freeze(struct mta *mta)
 {
     struct mta_cluster *c = mta->cluster;
 
-    if (mta->state != MTA_NODE_FROZEN || c->is_freeze_logged)
+    if (mta->node.state != MTA_NODE_FROZEN || c->is_freeze_logged)
         return;
     c->is_freeze_logged = store_has_condition(mta->store, DATABASE_UNREACHABLE, NULL, 0) ||
                           !store_has_condition(mta->store, DATABASE_SLOW, NULL, 0);
@@ -186,64 +133,53 @@ static void log_state(struct mta *mta)
 {
     struct mta_cluster *c = mta->cluster;
 
-    if (mta->state == MTA_NODE_FENCED)
+    if (mta->node.state == MTA_NODE_FENCED)
         LOG_EVENT(mta->log, mta_wall(mta), EVENT_NODE_FENCED, EV_INT("epoch", c->epoch));
     else if (c->is_freeze_logged)
         LOG_EVENT(mta->log, mta_wall(mta), EVENT_NODE_THAWED,
                   EV_INT("seconds", (mta_fresh_now(mta) - c->unserved_since) / SECOND_MS));
     c->is_freeze_logged = false;
-    if (mta->state == MTA_NODE_WRONG_CLOCK)
+    if (mta->node.state == MTA_NODE_WRONG_CLOCK)
         LOG_EVENT(mta->log, mta_wall(mta), EVENT_CLOCK_WRONG, EV_INT("ms", c->skew_ms));
 }
 
 static void review_state(struct mta *mta)
 {
-    const enum mta_node_state before = mta->state;
+    const enum mta_node_state before = mta->node.state;
 
-    mta->state = present_state(mta);
-    if (mta->cluster && mta->state != before) {
+    mta->node.state = present_state(mta);
+    if (mta->node.state != before) {
         log_state(mta);
-        if (mta->state == MTA_NODE_FROZEN)
+        if (mta->node.state == MTA_NODE_FROZEN)
             mta->cluster->unserved_since = mta_fresh_now(mta) - unserved_ms(mta);
     }
     log_freeze(mta);
-    if (mta->state != before)
+    if (mta->node.state != before)
         go_on(mta);
 }
 
-void mta_node_drain(struct mta *mta, bool drain)
+static void follow_drain(struct mta *mta)
 {
-    if (drain != mta->draining)
-        LOG_EVENT(mta->log, mta_wall(mta), drain ? EVENT_NODE_DRAINS : EVENT_NODE_RESUMES,
-                  EV_INT("count", mta_item_count(mta)));
-    mta->draining = drain;
     review_state(mta);
-    if (mta->cluster)
-        mta_poll_soon(mta);
+    mta_poll_soon(mta);
 }
 
-bool mta_does_upkeep(const struct mta *mta)
+static void hand_over(struct mta *mta)
 {
-    return !mta->inquiry && (!mta->cluster || mta_is_home(mta->cluster->upkeep));
+    mta_node_drain(mta, true);
 }
 
 void mta_note_directory(struct mta *mta, int64_t version)
 {
-    if (mta->cluster->newest_directory < version)
-        mta->cluster->newest_directory = version;
-}
-
-bool mta_directory_is_current(struct mta *mta)
-{
-    return !mta->cluster ||
-           (!mta->stalled && mta->cluster->newest_directory <= mta->cluster->directory);
+    if (mta->node.newest_directory < version)
+        mta->node.newest_directory = version;
 }
 
 /* ---- clocks ---------------------------------------------------------------------------------- */
 
 int64_t mta_node_skew_ms(const struct mta *mta)
 {
-    return mta->cluster ? mta->cluster->skew_ms : 0;
+    return mta->cluster->skew_ms;
 }
 
 /* The store has read its clock at some moment of the last span_ms. */
@@ -284,12 +220,12 @@ static void use_poll(struct mta *mta, const struct store_poll *poll)
     if (gap < GAP_MS)
         compare_clocks(mta, poll->clock_ms, gap);
     review_state(mta);
-    is_continuous = gap < GAP_MS && mta->state != MTA_NODE_FROZEN;
+    is_continuous = gap < GAP_MS && mta->node.state != MTA_NODE_FROZEN;
     if (mta_members_review(mta, poll, is_continuous))
         return;
     mta_published_read(mta, poll);
-    mta_audit_review(mta, is_continuous && mta_has_lease(mta));
-    if (mta->state == MTA_NODE_FROZEN)
+    mta_audit_review(mta, is_continuous && has_lease(mta));
+    if (mta->node.state == MTA_NODE_FROZEN)
         return;
     /* A database that is quite full cannot even delete, so this does not wait for housekeeping. */
     if (mta->settings && !mta->no_room && store_free_space(mta->store) < mta->settings->min_free)
@@ -318,13 +254,13 @@ static int read_anything(struct store *reader, void *ctx)
 static void probed(void *ctx, int result)
 {
     struct mta *mta = ctx;
-    const bool was_stalled = mta->stalled;
+    const bool was_stalled = mta->node.is_stalled;
 
     mta->cluster->probing = false;
     if (result == X4_EAGAIN || result == X4_ESTATE || mta->is_stopping ||
         mta->cluster->poll_failed || silent_lane(mta) != STORE_FETCH_LANES)
         return;
-    mta->stalled = false;
+    mta->node.is_stalled = false;
     mta->cluster->read_outage_ms = 0;
     if (was_stalled)
         go_on(mta);
@@ -337,7 +273,7 @@ static void review_reads(struct mta *mta)
     struct mta_cluster *c = mta->cluster;
     const enum store_fetch_lane lane = silent_lane(mta);
 
-    if (!mta->stalled && lane == STORE_FETCH_LANES) {
+    if (!mta->node.is_stalled && lane == STORE_FETCH_LANES) {
         c->read_outage_ms = 0;
     } else if (!c->probing) {
         c->probing = true;
@@ -357,7 +293,7 @@ static void polled(void *ctx, const struct store_poll *poll)
     mta->cluster->poll_again = false;
     mta->cluster->poll_failed = !poll;
     if (!poll) {
-        mta->stalled = true;
+        mta->node.is_stalled = true;
         mta->cluster->answered_at = mta_fresh_now(mta) - GAP_MS;
         return;
     }
@@ -429,6 +365,29 @@ static void tick(void *ctx)
 
 /* ---- life ------------------------------------------------------------------------------------ */
 
+static const struct mta_node_ops member_ops = {
+    .has_lease = has_lease,
+    .trusts_clock = trusts_clock,
+    .is_outage = is_outage,
+    .follow_drain = follow_drain,
+    .assign_queue = mta_queue_forget_home,
+    .maker_of = mta_members_maker_of,
+    .hand_over = hand_over,
+    .has_handed_over = mta_placement_has_handed_over,
+    .leave = mta_published_leave,
+    .announce_items = mta_items_announce,
+    .items_committed = mta_items_committed,
+    .announce_profile = mta_queue_announce_profile,
+    .claim = store_claim_digest,
+    .item_dropped = mta_items_note_departure,
+    .tombstone_new = mta_tombstone_new,
+    .tombstone_free = mta_tombstone_free,
+    .shares_queues = true,
+    .shares_partials = true,
+    .settles_in_store = true,
+    .claims_exact_octets = true,
+};
+
 int mta_cluster_new(struct mta *mta)
 {
     struct mta_cluster *c = calloc(1, sizeof(*c));
@@ -436,6 +395,8 @@ int mta_cluster_new(struct mta *mta)
     if (!c)
         return X4_ENOMEM;
     mta->cluster = c;
+    mta->node.ops = &member_ops;
+    mta->node.lacks_upkeep = true;
     c->epoch = store_epoch(mta->store);
     c->page = PAGE;
     c->listener = (struct store_listener){
@@ -446,7 +407,7 @@ int mta_cluster_new(struct mta *mta)
     buf_init(&c->audit.lengths, POLL_MEMORY);
     c->tick = mta->io->ops->timer_new(mta->io, tick, mta);
     c->reader = mta->io->ops->timer_new(mta->io, mta_items_read, mta);
-    c->upkeep = mta_queue_of(mta, UPKEEP_QUEUE);
+    c->upkeep = mta_queue_of(mta, MTA_UPKEEP_QUEUE);
     return c->tick && c->reader && c->upkeep ? mta_table_init(&c->unsettled) : X4_ENOMEM;
 }
 
@@ -494,4 +455,5 @@ void mta_cluster_free(struct mta *mta)
     free(c->members);
     free(c);
     mta->cluster = NULL;
+    mta->node.ops = &mta_single_node;
 }

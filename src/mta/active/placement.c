@@ -17,7 +17,7 @@ static bool can_call(const struct mta_queue *q, const struct mta_member *m)
 
 static enum mta_associations associations_of(const struct mta_queue *q)
 {
-    return q->ops && q->ops->lines ? q->ops->lines(q->ctx) : MTA_NO_ASSOCIATION;
+    return q->ops && q->ops->associations ? q->ops->associations(q->ctx) : MTA_NO_ASSOCIATION;
 }
 
 static bool takes_queues(const struct mta *mta, int64_t epoch)
@@ -63,14 +63,14 @@ static void moved(void *ctx, int result)
 
 static void put_move(struct store_txn *txn, struct mta_queue *q, int64_t to)
 {
-    const struct store_queue profile = {.dn = slice_str(q->dn),
-                                        .id = q->ownership.row,
-                                        .home = q->ownership.home,
-                                        .moves = q->ownership.moves};
+    const struct store_queue seen = {.dn = slice_str(q->dn),
+                                     .id = q->ownership.row,
+                                     .home = q->ownership.home,
+                                     .moves = q->ownership.moves};
 
     q->ownership.holding = MTA_MOVING;
     q->ownership.successor = to;
-    store_move_queue(txn, &profile, to);
+    store_move_queue(txn, &seen, to);
     store_notify(txn, STORE_NOTIFY_HOMES, 0, 0);
 }
 
@@ -139,14 +139,14 @@ int mta_give_queue(struct mta *mta, const char *dn, int64_t to)
     return X4_OK;
 }
 
-bool mta_node_has_handed_over(const struct mta *mta)
+bool mta_placement_has_handed_over(const struct mta *mta)
 {
     const struct mta_cluster *c = mta->cluster;
     bool has_successor = false;
 
-    if (c && c->flags_seen != (int)mta->state + 1)
+    if (c->flags_seen != (int)mta->node.state + 1)
         return false;
-    for (size_t i = 0; c && i < c->member_count; i++)
+    for (size_t i = 0; i < c->member_count; i++)
         has_successor |= c->members[i].takes_queues && c->members[i].epoch != c->epoch;
     for (const struct mta_queue *q = NULL; has_successor && (q = mta_next_queue(mta, q)) != NULL;) {
         if (q->ownership.holding != MTA_AWAY || q->ownership.home == c->epoch)
@@ -164,7 +164,7 @@ static bool reaches_peer(const struct mta_queue *q)
 
 void mta_want_queue(struct mta *mta, const struct mta_queue *q, bool again)
 {
-    if (q->ownership.holding == MTA_AWAY && mta->state == MTA_NODE_READY &&
+    if (q->ownership.holding == MTA_AWAY && mta->node.state == MTA_NODE_READY &&
         !(again && reaches_peer(q)))
         mta_notify_about(mta, q, STORE_NOTIFY_WANTED, mta->cluster->epoch);
 }
@@ -192,8 +192,8 @@ static void review(struct mta *mta, struct mta_queue *q, struct mta_member *self
 
     if (q->ops || *q->dn != '/' || q->count)
         q->ownership.last_used = c->answered_at;
-    if (mta->state != MTA_NODE_READY) {
-        if (best || mta->state == MTA_NODE_WRONG_CLOCK)
+    if (mta->node.state != MTA_NODE_READY) {
+        if (best || mta->node.state == MTA_NODE_WRONG_CLOCK)
             leave(mta, q, best);
     } else if (c->answered_at - q->ownership.last_used > UNUSED_MS) {
         leave(mta, q, self);

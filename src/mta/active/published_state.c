@@ -23,9 +23,7 @@ enum mta_node_state mta_node_state_of(int flags)
 
 void mta_node_set_directory(struct mta *mta, int64_t version)
 {
-    if (!mta->cluster)
-        return;
-    mta->cluster->directory = version;
+    mta->node.directory = version;
     if (mta->cluster->polls)
         mta_poll_soon(mta);
 }
@@ -39,48 +37,19 @@ static int replace(struct buf *text, struct slice by)
 
 int mta_node_set_json(struct mta *mta, struct slice json)
 {
-    return mta->cluster ? replace(&mta->cluster->json, json) : X4_OK;
+    return replace(&mta->cluster->json, json);
 }
 
 int mta_node_set_addresses(struct mta *mta, struct slice addresses)
 {
-    return mta->cluster ? replace(&mta->cluster->addresses, addresses) : X4_OK;
+    return replace(&mta->cluster->addresses, addresses);
 }
 
 /* ---- queues ---------------------------------------------------------------------------------- */
 
-bool mta_is_home(const struct mta_queue *q)
+void mta_queue_forget_home(struct mta *mta, struct mta_queue *q)
 {
-    return mta_ownership_is_ours(&q->ownership);
-}
-
-bool mta_queue_is_loaded(const struct mta_queue *q)
-{
-    return q->ownership.holding == MTA_OURS;
-}
-
-size_t mta_queue_length(const struct mta_queue *q)
-{
-    return mta_queue_is_loaded(q) || q->count > q->ownership.length ? q->count
-                                                                    : q->ownership.length;
-}
-
-int64_t mta_queue_home(const struct mta_queue *q)
-{
-    return q->ownership.home;
-}
-
-enum mta_activation mta_queue_activation(const struct mta_queue *q)
-{
-    if (!mta_ownership_is_ours(&q->ownership) && q->ownership.activation >= 0)
-        return (enum mta_activation)q->ownership.activation;
-    return q->ops && q->ops->activation ? q->ops->activation(q->ctx) : MTA_ACTIVE;
-}
-
-void mta_queue_spell(struct mta_queue *q, struct slice dn)
-{
-    if (q->ownership.mta && !q->ownership.row && dn.len == strlen(q->dn))
-        memcpy(q->dn, dn.p, dn.len);
+    q->ownership = (struct mta_ownership){.mta = mta, .holding = MTA_AWAY, .activation = -1};
 }
 
 int64_t mta_queue_tag(const struct mta_queue *q)
@@ -119,7 +88,7 @@ static int64_t packed_profile(const struct mta_queue *q)
 
 void mta_queue_announce_profile(struct store_txn *txn, const struct mta_queue *q)
 {
-    if (q->ownership.mta && q->ownership.known_profile != packed_profile(q))
+    if (q->ownership.known_profile != packed_profile(q))
         store_notify(txn, STORE_NOTIFY_PEER, packed_profile(q), mta_queue_tag(q));
 }
 
@@ -243,7 +212,7 @@ void mta_published_read(struct mta *mta, const struct store_poll *poll)
     for (struct mta_queue *q = NULL; (q = mta_next_queue(mta, q)) != NULL;) {
         if (q->ownership.row && q->ownership.poll != mta->cluster->polls &&
             q->ownership.holding == MTA_AWAY)
-            q->ownership = mta_ownership_unknown(mta);
+            mta_queue_forget_home(mta, q);
     }
 }
 
@@ -268,33 +237,32 @@ static bool same_text(struct slice a, struct slice b)
     return a.len == b.len && (a.len == 0 || slice_eq(a, b));
 }
 
-static struct store_node_state node_row(const struct mta_cluster *c, enum mta_node_state state)
+static struct store_node_state node_row(const struct mta *mta, enum mta_node_state state)
 {
-    return (struct store_node_state){.directory = c->directory,
+    return (struct store_node_state){.directory = mta->node.directory,
                                      .flags = (int)state + 1,
-                                     .addresses = buf_view(&c->addresses),
-                                     .json = buf_view(&c->json)};
+                                     .addresses = buf_view(&mta->cluster->addresses),
+                                     .json = buf_view(&mta->cluster->json)};
 }
 
-void mta_node_leave(struct mta *mta)
+void mta_published_leave(struct mta *mta)
 {
-    struct store_txn *txn = mta->cluster ? store_begin(mta->store) : NULL;
+    struct store_txn *txn = store_begin(mta->store);
+    const struct store_node_state state = node_row(mta, MTA_NODE_DRAINING);
 
     if (!txn)
         return;
-    const struct store_node_state state = node_row(mta->cluster, MTA_NODE_DRAINING);
-
     store_set_node(txn, &state);
     store_commit(&txn, NULL, NULL);
 }
 
-static void write_node(struct writing *w, const struct store_node_state *profile)
+static void write_node(struct writing *w, const struct store_node_state *seen)
 {
-    const struct store_node_state state = node_row(w->mta->cluster, w->mta->state);
+    const struct store_node_state state = node_row(w->mta, w->mta->node.state);
 
-    w->urgent = state.directory != profile->directory || state.flags != profile->flags ||
-                !same_text(state.addresses, profile->addresses);
-    if ((w->urgent || !same_text(state.json, profile->json)) && begin(w))
+    w->urgent = state.directory != seen->directory || state.flags != seen->flags ||
+                !same_text(state.addresses, seen->addresses);
+    if ((w->urgent || !same_text(state.json, seen->json)) && begin(w))
         store_set_node(w->txn, &state);
 }
 
@@ -309,7 +277,7 @@ static struct store_queue_state state_of(const struct mta_queue *q, const char *
 static void write_queue(struct writing *w, const struct store_queue *row)
 {
     const struct mta_queue *q = queue_of(w->mta, row);
-    const struct store_queue_state *profile = &row->state;
+    const struct store_queue_state *seen = &row->state;
     struct store_queue_state state;
     char json[JSON_MAX];
 
@@ -317,9 +285,8 @@ static void write_queue(struct writing *w, const struct store_queue *row)
         return;
     snprintf(json, sizeof(json), "{\"traits\":%" PRId64 "}", packed_profile(q));
     state = state_of(q, json);
-    if ((state.activation != profile->activation || state.open_retry != profile->open_retry ||
-         (w->with_lengths && state.length != profile->length) ||
-         !same_text(state.json, profile->json)) &&
+    if ((state.activation != seen->activation || state.open_retry != seen->open_retry ||
+         (w->with_lengths && state.length != seen->length) || !same_text(state.json, seen->json)) &&
         begin(w))
         store_set_queue(w->txn, row->dn, &state);
 }

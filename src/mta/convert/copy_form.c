@@ -3,8 +3,8 @@
  * crash. */
 #include "mta/convert/copy_form.h"
 
-#include "mta/active/cluster.h"
 #include "mta/convert/rules.h"
+#include "mta/internal.h"
 #include "mta/send/encoding_probe.h"
 
 enum { TRAITS_OF_DOMAIN = MTA_TRAIT_ELSEWHERE | MTA_TRAIT_HEARD };
@@ -38,7 +38,7 @@ void mta_peer_learn(const struct mta_work *w, struct mta_queue *queue)
         queue->profile.elsewhere = !mts_trace_ends_with(trace_of(w), &mta_identity(w->mta)->gdi);
     }
     mta_profile_save(w->mta, queue);
-    mta_queue_announce_profile(w->txn, queue);
+    w->mta->node.ops->announce_profile(w->txn, queue);
 }
 
 /* ---- traits ---------------------------------------------------------------------------------- */

@@ -1,80 +1,131 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Several nodes as one MTA over a shared store (docs/internals/active.md). Every node accepts; each
- * queue is in the memory of one node, its home, which alone sends and changes its items. mta_load()
- * starts all this if the store is shared. With a store of its own a node is the home of everything,
- * for ever, and these functions say so. */
+/* The running x400d as a node: its state, and the table of everything that a single node and a
+ * member of an active/active cluster do differently (docs/internals/active.md).
+ *
+ * The MTA, its connectors and the management call this table instead of asking whether the store is
+ * shared. Every MTA begins with the table of a single node, which serves all queues for ever and
+ * has nobody to tell. On a shared store mta/active replaces it. All of this runs on the event
+ * loop. */
 #pragma once
 
-#include "mta/mta.h"
+#include "base/list.h"
+#include "store/store.h"
 
-/* Of several reasons not to work, the last counts. */
+struct mta;
+struct mta_item;
+struct mta_queue;
+
+/* Of several reasons not to work, the last in this list counts. A single node has the first two. */
 enum mta_node_state {
     MTA_NODE_READY,
-    MTA_NODE_DRAINING,    /* by order: refuses binds, ends associations, gives its queues away */
-    MTA_NODE_WRONG_CLOCK, /* the same, because its clock is far from the store's */
-    MTA_NODE_FROZEN,      /* the store does not answer: refuses binds, sends nothing */
-    MTA_NODE_FENCED,      /* it was taken for dead: the process must end */
+    MTA_NODE_DRAINING,    /* on command it refuses binds, ends associations and gives queues away */
+    MTA_NODE_WRONG_CLOCK, /* it does the same because its clock is far from the store's */
+    MTA_NODE_FROZEN,      /* the store does not answer, so it refuses binds and sends nothing */
+    MTA_NODE_FENCED,      /* the other nodes have taken it for dead, and the process must end */
 };
+
+/* The node that has made an id of the store. */
+enum mta_maker { MTA_THIS_NODE, MTA_LIVING_NODE, MTA_DEAD_NODE };
+
+struct mta_node_ops {
+    /* ---- may this node act? ---- */
+
+    /* Is it certain at this very moment that no other node has taken our queues? */
+    bool (*has_lease)(const struct mta *mta);
+    /* May anything expire by the wall clock? Not if that was set and is yet to be checked. */
+    bool (*trusts_clock)(const struct mta *mta);
+    /* Does this result of a read mean only that the store has to be asked again later? */
+    bool (*is_outage)(const struct mta *mta, int result);
+    /* Brings the state up to date after a command to drain or to resume. */
+    void (*follow_drain)(struct mta *mta);
+
+    /* ---- who serves what ---- */
+
+    /* Sets the ownership of a new queue, which is ours unless this says otherwise. */
+    void (*assign_queue)(struct mta *mta, struct mta_queue *queue);
+    enum mta_maker (*maker_of)(const struct mta *mta, int64_t id);
+    /* The node is about to stop, and begins to give its queues to the others. */
+    void (*hand_over)(struct mta *mta);
+    /* Has it given away every queue that another node can take, and do the others know that it
+     * drains? Until they do, they may give it more. */
+    bool (*has_handed_over)(const struct mta *mta);
+    /* Records that the node stops on command, so that its end is not shown as a failure. Draining
+     * records that too, but may not get so far without a lease or after a second signal. */
+    void (*leave)(struct mta *mta);
+
+    /* ---- what the other nodes must learn ---- */
+
+    /* The transaction stores these new items, whose homes are to be notified. */
+    void (*announce_items)(struct mta *mta, struct store_txn *txn, struct list *items);
+    /* It has ended. Takes the items off the list that are not for our memory, and frees them. */
+    void (*items_committed)(struct mta *mta, struct list *items);
+    /* The transaction accepts an object from which we may have learnt more of the queue's peer. */
+    void (*announce_profile)(struct store_txn *txn, const struct mta_queue *queue);
+    /* Lets the transaction fail if another node has done the same thing, which the key names. */
+    void (*claim)(struct store_txn *txn, struct slice key, int64_t until_ms);
+
+    /* ---- what must not be read back from the store ---- */
+
+    void (*item_dropped)(struct mta *mta, int64_t id); /* it has left the memory */
+    /* A tombstone stands for a sent item until its deletion is durable. It may be NULL. */
+    struct mta_item *(*tombstone_new)(struct mta *mta, const struct mta_item *item);
+    void (*tombstone_free)(struct mta *mta, struct mta_item *tombstone);
+
+    /* ---- rules that the rest of the MTA follows; none holds for a single node ---- */
+
+    /* A queue can move to another node. So an item that is not in memory may still exist, its row
+     * may vanish, and what is known of a peer or of our calling addresses has to be published. */
+    bool shares_queues;
+    /* A peer can resume a reception at another node. So the list of partials is fetched before it
+     * is searched, and one that has vanished from the store has moved, and is not lost. */
+    bool shares_partials;
+    /* Other nodes decide at the same time. So what a single node settles in memory is settled by a
+     * commit: loops, the limit of incoming associations, the tokens of strong binds, pauses. */
+    bool settles_in_store;
+    /* A node of release 0.2.0 may be running, which recognizes a duplicate only by its octets. */
+    bool claims_exact_octets;
+};
+
+extern const struct mta_node_ops mta_single_node;
+
+/* A part of struct mta. */
+struct mta_node {
+    const struct mta_node_ops *ops;
+    enum mta_node_state state;
+    bool is_draining;
+    bool is_stalled;
+    bool lacks_upkeep; /* another node has it, or none */
+    /* The version of the directory in force here, and the highest that the store has shown. Only a
+     * shared store counts them. */
+    int64_t directory, newest_directory;
+    void (*changed)(void *ctx);
+    void *changed_ctx;
+};
+
+const struct mta_node_ops *mta_node_ops(const struct mta *mta);
+
 enum mta_node_state mta_node_state(const struct mta *mta);
 /* "ready", "draining", "wrong-clock", "frozen", "fenced" */
 const char *mta_node_state_name(enum mta_node_state state);
-
 /* Begins or ends draining. Listeners stay open, and transfers may finish within stop-timeout. */
 void mta_node_drain(struct mta *mta, bool drain);
-/* Has it given away all queues that another node can take, and do the others know that it drains?
- * Until then they may give it more. */
-bool mta_node_has_handed_over(const struct mta *mta);
-
-/* Is this node the home of the queue? Otherwise the queue has no items in memory. */
-bool mta_is_home(const struct mta_queue *queue);
-/* Is it, and has it read all items? Until then mta_find_item() may miss one. */
-bool mta_queue_is_loaded(const struct mta_queue *queue);
-/* Items of the queue; of another home's, as that has last told. */
-size_t mta_queue_length(const struct mta_queue *queue);
-/* The epoch of its home; 0: it has none, or the store is not shared. */
-int64_t mta_queue_home(const struct mta_queue *queue);
-/* Does this node do what only one may do? It is then the home of "(upkeep)". */
-bool mta_does_upkeep(const struct mta *mta);
-/* Is ours the newest directory that we know of? That covers every item in memory whose queue had no
- * connector when it was read. */
-bool mta_directory_is_current(struct mta *mta);
-/* Gives a queue to the node with this epoch, as soon as none of its items is in use. X4_ESTATE: it
- * is not ours; X4_ENOTFOUND: that node cannot take it. */
-int mta_give_queue(struct mta *mta, const char *dn, int64_t to);
-
-/* The MTA asks for the looks, beats, and writes this node's row. These two go into it: the version
- * of the directory in force, and JSON for operators, which is copied (X4_ENOMEM). */
-void mta_node_set_directory(struct mta *mta, int64_t version);
-int mta_node_set_json(struct mta *mta, struct slice json);
-/* The state that a row tells by its flags; frozen while that node starts. */
-enum mta_node_state mta_node_state_of(int flags);
-/* For how long the beat of another node has stood still. */
-int64_t mta_node_silence_ms(const struct mta *mta, int64_t epoch);
-/* By how much this node's clock is ahead of the store's, at least. */
-int64_t mta_node_skew_ms(const struct mta *mta);
-
-/* ---- for connectors -------------------------------------------------------------------------- */
-
-/* changed() follows a change of the node's state, or of whose a queue is. There is one observer. */
+/* changed() is called after the state of the node has changed, or the home of a queue. There can be
+ * only one observer. */
 void mta_node_observe(struct mta *mta, void (*changed)(void *ctx), void *ctx);
-/* Those that connectors can call from on this machine; the text is opaque. X4_ENOMEM. */
-int mta_node_set_addresses(struct mta *mta, struct slice addresses);
-/* A shared store tells upper from lower case. A queue is spelled as its row is, and while it has
- * none as this DN, so that all nodes make the same. */
-void mta_queue_spell(struct mta_queue *queue, struct slice dn);
+void mta_node_notify_observer(struct mta *mta);
+
+bool mta_has_lease(const struct mta *mta);
 /* May a transfer of the queue's items begin here? */
 bool mta_may_send(const struct mta *mta, const struct mta_queue *queue);
-/* Is it certain at this very moment that no other node has taken our queues? */
-bool mta_has_lease(const struct mta *mta);
-/* Is it certain that all nodes that are not taken for dead still lived at that time (monotonic)? */
-bool mta_all_nodes_lived_at(const struct mta *mta, int64_t time);
-/* Has a read failed only because the store does not answer for now? */
+/* Must the MTA leave its items alone for now? */
+bool mta_is_halted(const struct mta *mta);
+/* Does this node do the work that only one may do, such as expiring records? */
+bool mta_does_upkeep(const struct mta *mta);
+/* Is our directory the newest that we know of? Only then may items whose connector is missing be
+ * routed anew, because another node may have queued them for a connector that it has just added. */
+bool mta_directory_is_current(const struct mta *mta);
+
+/* Returns the result of a read. If that is an outage, it stalls the MTA and returns X4_EBUSY. */
+int mta_read_result(struct mta *mta, int result);
+/* Has a read found no answer, and has the store not answered since? */
 bool mta_is_stalled(const struct mta *mta);
-/* The peer offers to take its mail at this node: asks the home for the queue. again: only if the
- * home is known not to reach the peer. */
-void mta_want_queue(struct mta *mta, const struct mta_queue *queue, bool again);
-/* News about a queue, in a transaction of their own; and whether some are about this one. */
-void mta_notify_about(struct mta *mta, const struct mta_queue *queue,
-                      enum store_notification_kind kind, int64_t id);
-bool mta_notification_concerns(const struct store_notification *notification,
-                               const struct mta_queue *queue);

@@ -68,7 +68,7 @@ static void number_return(struct mta_work *w, const struct conf_object *deputy_l
     struct mta_claim claim = led_back(deputy_list, deputy_list->dn);
 
     claim.number = 1;
-    if (!mta_claim_note(w, &claim))
+    if (!w->mta->node.ops->settles_in_store || !mta_claim_note(w, &claim))
         return;
     do
         claim.number++;
@@ -90,8 +90,7 @@ static void note_return(struct mta_work *w, uint32_t i, const struct conf_object
     const struct mts_redirection *first = history.items;
     struct mta_claim claim;
 
-    if (w->mta->cluster)
-        number_return(w, deputy_list);
+    number_return(w, deputy_list);
     if (history.count > 0) {
         claim = led_back(deputy_list, key_of(w, &first->intended.name, &scratch));
         mta_claim_add(w, &claim);
@@ -250,8 +249,7 @@ bool mta_list_deputy_fail_unnamed(struct mta_work *w, uint32_t recipient,
     if (w->kind != STORE_MESSAGE || !*w->root->source || mta_work_is_expanded(w) ||
         !mta_claim_is_stored(w, &expanded) || !mta_claim_add(w, &unnamed))
         return false;
-    if (w->mta->cluster)
-        number_return(w, list);
+    number_return(w, list);
     if (!mta_claim_is_stored(w, &relied_on))
         return false;
     mta_fail_finally(

@@ -331,7 +331,7 @@ static bool has_first_key(struct mta_work *w, const struct mta_claim *claim)
     uint8_t key[MTA_DIGEST] = {0};
     struct buf text;
 
-    if (w->mta->cluster ||
+    if (store_is_shared(w->mta->store) ||
         !(is_result || (claim->fact == MTA_FACT_DELIVERED && w->kind != STORE_REPORT)))
         return false;
     buf_init(&text, LIMIT_ENVELOPE);

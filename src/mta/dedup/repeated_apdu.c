@@ -81,7 +81,7 @@ bool mta_apdu_is_repeated(struct mta_work *w, const uint8_t exact[MTA_DIGEST], b
         memcpy(w->digest, exact, MTA_DIGEST);
         return true;
     }
-    if (w->mta->cluster)
+    if (w->mta->node.ops->claims_exact_octets)
         mta_apdu_claim(w, exact);
     return false;
 }

@@ -143,7 +143,8 @@ void mta_resend_keep_arrival(struct mta_work *w)
 
 bool mta_resend_accept(struct mta_work *w, const uint8_t exact[MTA_DIGEST])
 {
-    const bool has_twin = w->mta->cluster && memcmp(exact, w->digest, MTA_DIGEST) != 0;
+    const bool has_twin =
+        w->mta->node.ops->claims_exact_octets && memcmp(exact, w->digest, MTA_DIGEST) != 0;
     uint8_t first[MTA_DIGEST], twin[MTA_DIGEST];
 
     memcpy(twin, exact, sizeof(twin));

@@ -1,52 +1,60 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Whose a queue is, on a shared store. All zeros: it is ours, as on a store of our own. */
+/* Which node of a cluster serves a queue, and how far this node is with taking it or giving it
+ * away. mta/active keeps this up to date. On a single node it says for ever that the queue is ours,
+ * so the functions here need not know whether there is a cluster. */
 #pragma once
 
 #include "store/shared.h"
 
 struct mta;
+struct mta_queue;
 
-/*   AWAY -- a look says that it is ours --> LOADING -- last page --> OURS
+/*   AWAY -- a poll says that it is ours --> LOADING -- last page --> OURS
  *    ^  \-- we take it --> MOVING <-- we give it away ---------------/
  *    \---- the commit has ended --/                                    */
 enum mta_holding { MTA_OURS, MTA_LOADING, MTA_MOVING, MTA_AWAY };
 
+/* All zeros are a queue that is ours. */
 struct mta_ownership {
-    struct mta *mta; /* NULL: the store is not shared */
+    struct mta *mta; /* only in a cluster */
     enum mta_holding holding;
 
-    /* its row, as last seen */
-    int64_t row; /* the id; 0: it has none */
+    /* The queue's row in the store, as it was last seen. */
+    int64_t row; /* its id; 0: the queue has no row */
     int64_t home, moves;
-    int activation; /* negative: not told */
+    int activation; /* enum mta_activation; negative: the home has not published it */
     size_t length;
-    uint64_t poll;           /* number of the last look that had the row */
-    bool needs_row;          /* it has items */
-    int64_t held_at;         /* moves when we had it last */
-    int64_t known_profile;   /* mta_profile_pack() of what the other nodes know */
-    int64_t row_profile;     /* the same of the row, */
-    uint64_t row_hash;       /* when its JSON had this hash */
-    bool is_profile_unsaved; /* the peer has shown us something that the row has yet to have */
+    uint64_t poll;   /* the number of the last poll that had the row */
+    bool needs_row;  /* the queue has items, so a row must be made if there is none */
+    int64_t held_at; /* the count of moves when we last had the queue */
 
-    /* at its home */
-    bool reading;     /* its items, page by page */
-    bool reads_again; /* afterwards */
+    /* The peer's profile, as mta_profile_pack() gives it. */
+    int64_t known_profile;   /* what the other nodes know */
+    int64_t row_profile;     /* what the row holds */
+    uint64_t row_hash;       /* of the JSON from which row_profile was parsed */
+    bool is_profile_unsaved; /* the peer has shown us something that the row does not hold yet */
+
+    /* Only at its home. Times are monotonic, except doubt_until_ms. */
+    bool reading;     /* its items are being read page by page */
+    bool reads_again; /* they are to be read once more afterwards */
     struct store_place read_to;
-    int64_t read_at;        /* monotonic: not before, as the last page had an error; else 0 */
-    int64_t doubt_until_ms; /* what arrived up to then, an earlier home may have sent */
+    int64_t read_at;        /* after an error, the time of the next attempt; otherwise 0 */
+    int64_t doubt_until_ms; /* an earlier home may have sent the items that arrived up to then */
     size_t undeleted;       /* items that were sent, and are still in the store */
-    size_t ceiling;         /* items that the audit may find */
-    int64_t last_used;      /* monotonic: when it had a connector or items */
-    bool leaving;
-    int64_t successor; /* 0: nobody */
+    size_t ceiling;         /* the most items that the audit may find in the store */
+    int64_t last_used;      /* when it last had a connector or items */
+    bool leaving;           /* it is given away as soon as it is idle, and no transfer may begin */
+    int64_t successor;      /* the epoch that gets it; 0: nobody */
 };
 
-static inline bool mta_ownership_is_ours(const struct mta_ownership *t)
-{
-    return t->holding == MTA_OURS || t->holding == MTA_LOADING;
-}
-
-static inline struct mta_ownership mta_ownership_unknown(struct mta *mta)
-{
-    return (struct mta_ownership){.mta = mta, .holding = MTA_AWAY, .activation = -1};
-}
+/* Does this node serve the queue? If not, the queue has no items in memory. */
+bool mta_is_home(const struct mta_queue *queue);
+/* Does it, and has it read all items? Until then mta_find_item() may miss one. */
+bool mta_queue_is_loaded(const struct mta_queue *queue);
+/* The number of its items; at another home, as that has last published it. */
+size_t mta_queue_length(const struct mta_queue *queue);
+/* The epoch of its home; 0 if it has none, and on a single node. */
+int64_t mta_queue_home(const struct mta_queue *queue);
+/* A shared store tells upper from lower case in names, so all nodes must spell a queue alike. A
+ * queue without a row takes the spelling of this DN; one with a row keeps that of the row. */
+void mta_queue_spell(struct mta_queue *queue, struct slice dn);

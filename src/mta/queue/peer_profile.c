@@ -86,8 +86,9 @@ static void put_note(struct store_txn *txn, const struct mta_queue *queue, int64
  * What a peer has shown may not be shown again, so that is kept in the note as well. */
 void mta_profile_save(struct mta *mta, struct mta_queue *queue)
 {
-    const int64_t packed =
-        mta->cluster && !queue->profile.shown ? 0 : mta_profile_pack(&queue->profile);
+    const int64_t packed = mta->node.ops->shares_queues && !queue->profile.shown
+                               ? 0
+                               : mta_profile_pack(&queue->profile);
     char key[CONF_DN_MAX + 1];
     struct store_txn *txn;
 
@@ -137,7 +138,8 @@ void mta_profile_inherit(struct mta *mta, struct mta_queue *successor,
 void mta_profile_forget(struct mta *mta, struct mta_queue *queue)
 {
     /* In a cluster another node may have written the note. */
-    queue->profile = (struct mta_peer_profile){.stored = mta->cluster ? -1 : queue->profile.stored};
+    queue->profile = (struct mta_peer_profile){
+        .stored = mta->node.ops->shares_queues ? -1 : queue->profile.stored};
     mta_profile_save(mta, queue);
     mta_sweep_expect(mta->discard_review);
 }

@@ -66,7 +66,7 @@ struct mta_item {
     bool interrupted;       /* a transfer that could be resumed has broken before */
     bool told_damaged;      /* an event has said why it cannot expire */
     bool too_long_at_start; /* for the size limit of its connector */
-    bool told;              /* not yet committed, and for another home */
+    bool is_announced;      /* it is being committed for another home */
     uint8_t form;           /* of the copy that it may have, see mta_peer_form(); 0: unknown */
     uint8_t denials;        /* how often the peer has refused that copy */
     uint8_t strikes[MTA_ENCODINGS]; /* against each encoding of its extensions, see encoding.c */
@@ -97,6 +97,8 @@ enum mta_activation {
     MTA_WHEN_CALLED, /* when the peer has opened an association */
     MTA_NEVER,       /* only after an operator has changed something */
 };
+/* At another home, as that has last published it. */
+enum mta_activation mta_queue_activation(const struct mta_queue *queue);
 
 /* The associations that could carry a queue's items. */
 enum mta_associations { MTA_NO_ASSOCIATION, MTA_PEERS_ASSOCIATION, MTA_OWN_ASSOCIATION };
@@ -107,7 +109,7 @@ struct mta_queue_ops {
     enum mta_activation (*activation)(void *ctx); /* NULL: no route leads to the queue */
     /* For several nodes; both or neither. addresses: of mta_node_set_addresses() on any node. */
     bool (*can_call_from)(void *ctx, struct slice addresses);
-    enum mta_associations (*lines)(void *ctx);
+    enum mta_associations (*associations)(void *ctx);
 };
 
 /* Progress of rerouting after a failed open, which goes in batches. */

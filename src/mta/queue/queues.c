@@ -97,8 +97,7 @@ struct mta_queue *mta_queue_of(struct mta *mta, const char *dn)
     if (!q)
         return NULL;
     mta_queue_init(q);
-    if (mta->cluster)
-        q->ownership = mta_ownership_unknown(mta);
+    mta->node.ops->assign_queue(mta, q);
     q->dn = strdup(dn);
     if (!q->dn) {
         free(q);

@@ -316,8 +316,7 @@ static int record(void *sending, struct store_txn *txn)
     const int64_t until_ms = mta_wall(s->mta) + AFTERLIFE_MS;
     char key[MTA_RECEIPT_KEY];
 
-    if (s->mta->cluster)
-        store_claim_digest(txn, mta_receipt_key(s->entry, key), until_ms);
+    s->mta->node.ops->claim(txn, mta_receipt_key(s->entry, key), until_ms);
     mta_track(s->mta, txn, s->subject, "notified", json_incref(s->told));
     if (s->rule_row)
         store_delete_delivery(txn, s->rule_row, s->object_id);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds other routes: for items whose connector fails or cannot take them, and for those whose
  * connector was removed. */
-#include "mta/active/cluster.h"
+#include "mta/internal.h"
 #include "mta/retain/track.h"
 #include "mta/spool/send_clearance.h"
 
@@ -227,7 +227,7 @@ void mta_queue_open_failed(struct mta *mta, struct mta_queue *q, int max_attempt
 
 void mta_queue_end_open_retry(struct mta_queue *q)
 {
-    if (mta_ownership_is_ours(&q->ownership))
+    if (mta_is_home(q))
         q->open_retry = false;
 }
 

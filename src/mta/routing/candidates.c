@@ -2,8 +2,8 @@
 #include "mta/routing/candidates.h"
 
 #include "base/error.h"
-#include "mta/active/cluster.h"
 #include "mta/config/restrictions.h"
+#include "mta/internal.h"
 #include "p1/p1_out.h"
 
 #include <stdlib.h>

@@ -157,7 +157,7 @@ static bool was_just_sent_there(struct mta_work *w, const struct passage *p, int
     int error;
 
     make_recent_key(w, p, key);
-    if (w->mta->cluster) {
+    if (w->mta->node.ops->settles_in_store) {
         for (size_t i = 0; i < sizeof(second); i++)
             key[i] ^= (uint8_t)(second >> 8 * i);
         return !mta_claim_briefly(w, key, (second + 2) * SECOND_MS);
@@ -230,11 +230,12 @@ static enum mta_copy_passage pass_shown(struct mta_work *w, const struct convert
     const int64_t second = this_second(w);
 
     if (w->arrival_ms / SECOND_MS != second ||
-        (w->mta->cluster && was_just_sent_there(w, &p->made, second, p->made.identity)))
+        (w->mta->node.ops->settles_in_store &&
+         was_just_sent_there(w, &p->made, second, p->made.identity)))
         return MTA_COPY_MAY_GO;
     if (was_just_sent_there(w, &p->sent, second, p->made.identity))
         return MTA_COPY_LOOPS;
-    return w->mta->cluster ? MTA_COPY_CLAIMED : MTA_COPY_MAY_GO;
+    return w->mta->node.ops->settles_in_store ? MTA_COPY_CLAIMED : MTA_COPY_MAY_GO;
 }
 
 enum mta_copy_passage mta_loop_pass_converted(struct mta_work *w, uint32_t recipient,

@@ -103,5 +103,5 @@ int mta_preview_item(struct mta *mta, int64_t id, struct mta_preview *preview)
 
     if (item)
         return preview_item(mta, item, preview);
-    return mta->cluster ? preview_stored(mta, id, preview) : X4_OK;
+    return mta->node.ops->shares_queues ? preview_stored(mta, id, preview) : X4_OK;
 }

@@ -3,7 +3,7 @@
  * the peer drops the duplicate. So a deletion is written with the next flush instead of causing one
  * (store_set_lazy()). If it fails it is tried again, because the item would otherwise be sent once
  * more after a later restart, when the peer no longer remembers it. */
-#include "mta/active/cluster.h"
+#include "mta/internal.h"
 
 #include "base/error.h"
 #include "base/units.h"
@@ -23,7 +23,7 @@ struct gone {
 
 static void gone_free(struct gone *g)
 {
-    mta_tombstone_free(g->mta, &g->tombstone);
+    g->mta->node.ops->tombstone_free(g->mta, g->tombstone);
     free(g);
 }
 
@@ -65,7 +65,7 @@ void mta_delete_sent(struct mta *mta, const struct mta_item *item, struct slice 
     if (g->label_len)
         memcpy(g->discard_label, discard_label.p, g->label_len);
     list_init(&g->link);
-    g->tombstone = mta_tombstone_new(mta, item);
+    g->tombstone = mta->node.ops->tombstone_new(mta, item);
     store_set_lazy(*txn);
     store_commit(txn, committed, g);
 }

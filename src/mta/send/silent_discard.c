@@ -114,7 +114,8 @@ static void claim_row(struct mta_work *w, int64_t row)
     char key[32];
 
     snprintf(key, sizeof(key), "unread %" PRId64, row);
-    store_claim_digest(w->txn, slice_str(key), mta_wall(w->mta) + w->mta->settings->duplicate_ms);
+    w->mta->node.ops->claim(w->txn, slice_str(key),
+                            mta_wall(w->mta) + w->mta->settings->duplicate_ms);
 }
 
 static int load_copy(struct mta_work *w, const struct facts *facts, struct slice recipients)
@@ -148,8 +149,7 @@ static void queue_again(struct mta_work *w, const struct store_delivery *row,
         mta_enqueue_recipient(w, &route, 0);
     mta_enqueue_groups(w);
     store_delete_delivery(w->txn, row->id, row->object_id);
-    if (w->mta->cluster)
-        claim_row(w, row->id);
+    claim_row(w, row->id);
     if (!w->error)
         LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_UNREAD_SENT_AGAIN,
                   EV_STR("mts-id", w->mts_id), EV_STR("connector", queue->dn));

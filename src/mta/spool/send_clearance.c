@@ -11,7 +11,6 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "base/units.h"
-#include "mta/active/cluster.h"
 #include "mta/spool/row_fetch.h"
 #include "mta/work/work.h"
 #include "store/database.h"
@@ -76,7 +75,7 @@ static bool sends_at_once(const struct mta *mta, const struct mta_queue *q)
         return false;
     if (!mta_is_home(q))
         return mta_queue_length(q) < SHORT_ELSEWHERE;
-    if (q->ops && q->ops->lines && q->ops->lines(q->ctx) == MTA_NO_ASSOCIATION)
+    if (q->ops && q->ops->associations && q->ops->associations(q->ctx) == MTA_NO_ASSOCIATION)
         return false;
     return q->ready_count + !list_empty(&q->taken) <= mta_clearance_pace(mta, q);
 }

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Commits a work, and lets its items enter their queues when it is durable. */
-#include "mta/active/cluster.h"
 #include "mta/work/work.h"
 
 #include "base/error.h"
@@ -57,7 +56,8 @@ static void undo(struct mta_pending *p, int result)
     if (result != X4_EBUSY && result != X4_EFENCED && p->result != X4_EINVAL &&
         p->result != X4_ESTATE) /* see resume.c */
         mta_log_write_failure(p->mta, result);
-    if (p->replaced && result == X4_ENOTFOUND && p->mta->cluster) /* see store_end_item() */
+    if (p->replaced && result == X4_ENOTFOUND &&
+        p->mta->node.ops->shares_queues) /* see store_end_item() */
         mta_item_drop(p->mta, &p->replaced);
     if (p->replaced)
         mta_item_retry_later(p->mta, p->replaced);
@@ -87,11 +87,10 @@ void mta_pending_committed(void *ctx, int result)
 
     if (p->result)
         result = p->result;
-    if (result == X4_EMISSING && p->partial && p->mta->cluster)
+    if (result == X4_EMISSING && p->partial && p->mta->node.ops->shares_partials)
         result = X4_EBUSY; /* the peer has resumed it at another node */
     list_remove(&p->link);
-    if (p->mta->cluster)
-        mta_items_committed(p->mta, &p->items);
+    p->mta->node.ops->items_committed(p->mta, &p->items);
     if (p->decision && settle_decision(p, result))
         return;
     if (result == X4_EEXIST) /* the peer must send again */
@@ -132,7 +131,7 @@ void mta_item_retry_later(struct mta *mta, struct mta_item *item)
 {
     const int64_t later = mta_wall(mta) + MTA_REPAIR_MS;
 
-    if (mta->stalled) { /* nothing is taken until the store answers */
+    if (mta->node.is_stalled) { /* nothing is taken until the store answers */
         mta_queue_move(item, (enum mta_place)item->taken_from);
         return;
     }
@@ -163,8 +162,7 @@ void mta_work_commit(struct mta_work *w, struct mta_pending *p)
         list_push_back(&p->items, first);
     }
     list_init(&p->link);
-    if (w->mta->cluster)
-        mta_items_committing(w->mta, w->txn, &p->items);
+    w->mta->node.ops->announce_items(w->mta, w->txn, &p->items);
     store_commit(&w->txn, mta_pending_committed, p);
 }
 

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What this node has just received, and will send within a second or so, is sent from memory. The
  * rows are taken from the transaction that writes them, so they are what a read would give. */
-#include "mta/active/cluster.h"
 #include "mta/work/work.h"
 #include "store/content_buffer.h"
 #include "store/record.h"

@@ -7,6 +7,7 @@
 #include "confine/confine.h"
 #include "confine/privileges.h"
 #include "daemon/daemon.h"
+#include "mta/core/node.h"
 #include "prog/x400d/preflight_paths.h"
 #include "prog/x400d/start_config.h"
 #include "store/disk/lock.h"
@@ -242,7 +243,7 @@ static void take_apart(struct daemon *d)
     if (d->mta)
         mta_decide_all(d->mta);
     if (d->mta && d->stopping)
-        mta_node_leave(d->mta);
+        mta_node_ops(d->mta)->leave(d->mta);
     if (d->control)
         control_save_series(d->control);
     if (d->store)

@@ -3,6 +3,7 @@
 #include "trio.h"
 
 #include "base/error.h"
+#include "mta/active/active.h"
 #include "mta/active/cluster.h"
 #include "store/state.h"
 

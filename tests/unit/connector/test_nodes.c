@@ -310,9 +310,9 @@ static void a_node_drains_and_resumes(void **state)
     site_send(&t->paris, &letter);
     trio_advance(t, 0);
     mta_node_drain(t->node[0].mta, true);
-    assert_false(mta_node_has_handed_over(t->node[0].mta));
+    assert_false(mta_node_ops(t->node[0].mta)->has_handed_over(t->node[0].mta));
     trio_advance(t, 500);
-    assert_true(mta_node_has_handed_over(t->node[0].mta));
+    assert_true(mta_node_ops(t->node[0].mta)->has_handed_over(t->node[0].mta));
     assert_int_equal(site_associations(&t->node[0]), 0);
     call(t, "{}");
     assert_true(site_event_says(&t->node[0], EVENT_NODE_BUSY, "draining"));

@@ -2,6 +2,7 @@
 #include "trio.h"
 
 #include "base/error.h"
+#include "mta/active/active.h"
 #include "store/fetch.h"
 
 #include <assert.h>

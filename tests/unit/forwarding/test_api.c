@@ -4,7 +4,7 @@
 #include "api/server/forwarded.h"
 #include "base/json_member.h"
 #include "management/tracking/overdue_reports.h"
-#include "mta/core/node.h"
+#include "mta/active/active.h"
 #include "network.h"
 #include "trio.h"
 

@@ -7,8 +7,8 @@
 #include "ipm/convert.h"
 #include "ipm/open.h"
 #include "memory_store/shared.h"
+#include "mta/active/active.h"
 #include "mta/convert/rules.h"
-#include "mta/core/node.h"
 #include "mta/internal.h"
 
 #include "../mts/ber_text.h"

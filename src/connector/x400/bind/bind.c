@@ -377,7 +377,7 @@ static void admit(struct x400_assoc *a, struct x400_connector *c, const struct x
         refuse_bind(a, bind_error);
     else if (mta_node_state(a->x->mta) != MTA_NODE_READY)
         x400_answer_bind(a, caller, X4_ESTATE);
-    else if (a->x->node.shared)
+    else if (mta_node_ops(a->x->mta)->settles_in_store)
         x400_slot_ask(a, caller);
     else
         x400_answer_bind(a, caller, X4_OK);

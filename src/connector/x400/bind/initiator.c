@@ -222,7 +222,7 @@ void x400_opened(struct x400_assoc *a, const struct stack_open *open)
         reject(a, &proof, problem);
     } else {
         x400_bound(a, open);
-        if (a->signer && a->x->node.shared)
+        if (a->signer && mta_node_ops(a->x->mta)->settles_in_store)
             claim_token(a, proof.digest);
         else
             begin_work(a);

@@ -62,7 +62,8 @@ const struct io_addr *x400_source_address(const struct x400 *x, const struct x40
     for (unsigned i = 0; i < count; i++) {
         if (source[i].u.any.sa_family != remote->u.any.sa_family)
             continue;
-        if (!x->node.shared || is_among(&source[i], buf_view(&x->node.addresses)))
+        if (!mta_node_ops(x->mta)->shares_queues ||
+            is_among(&source[i], buf_view(&x->node.addresses)))
             return &source[i];
         first = first ? first : &source[i];
     }
@@ -142,7 +143,7 @@ void x400_follow_address(struct x400_connector *c)
 {
     struct x400_residence *r = &c->residence;
 
-    if (!c->x->node.shared || c->removed || !mta_is_home(c->queue)) {
+    if (!mta_node_ops(c->x->mta)->shares_queues || c->removed || !mta_is_home(c->queue)) {
         r->address_until = 0;
     } else if (!x400_can_call_from(c, buf_view(&c->x->node.addresses))) {
         if (!r->address_until)

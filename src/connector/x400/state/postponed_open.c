@@ -107,7 +107,7 @@ bool x400_await_survey(struct x400_assoc *a, const struct stack_open *open, int 
 {
     struct x400_postponed *p = a->postponed;
 
-    if (!a->x->node.shared || (p && p->survey.step == ANSWERED)) {
+    if (!mta_node_ops(a->x->mta)->shares_partials || (p && p->survey.step == ANSWERED)) {
         *result = p ? p->survey.result : X4_OK;
         return false;
     }

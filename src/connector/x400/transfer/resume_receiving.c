@@ -190,7 +190,7 @@ static void fetch_old(struct x400_assoc *a, const struct rt_point *old)
     a->resuming.fetching = true;
     a->resuming.survey = (struct mta_refresh_wait){.done = surveyed, .ctx = a};
     link_defer_events(&a->line, true);
-    if (a->x->node.shared)
+    if (mta_node_ops(a->x->mta)->shares_partials)
         mta_in_refresh_partials(a->x->mta, &a->resuming.survey);
     else
         surveyed(a, X4_OK);

@@ -149,7 +149,8 @@ void x400_send_segment(struct x400_assoc *a, size_t want)
         a->put_off = want; /* rule 2: the queue may have another home by now */
         return;
     }
-    if (a->x->node.shared) /* the rest of this turn of the loop may outlast the lease */
+    if (mta_node_ops(a->x->mta)
+            ->shares_queues) /* the rest of this turn of the loop may outlast the lease */
         link_no_collecting(&a->line);
     a->out_offset += octets.len;
     stack_send_segment(a->stack, octets, x400_now(a->x));

@@ -1,0 +1,197 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The state of the node and what it allows, and the table of operations of a node that is alone.
+ * The table of a cluster's member is in mta/active/node.c. */
+#include "mta/core/node.h"
+
+#include "base/error.h"
+#include "mta/internal.h"
+
+const struct mta_node_ops *mta_node_ops(const struct mta *mta)
+{
+    return mta->node.ops;
+}
+
+enum mta_node_state mta_node_state(const struct mta *mta)
+{
+    return mta->node.state;
+}
+
+const char *mta_node_state_name(enum mta_node_state state)
+{
+    static const char *const names[] = {[MTA_NODE_READY] = "ready",
+                                        [MTA_NODE_DRAINING] = "draining",
+                                        [MTA_NODE_WRONG_CLOCK] = "wrong-clock",
+                                        [MTA_NODE_FROZEN] = "frozen",
+                                        [MTA_NODE_FENCED] = "fenced"};
+
+    return names[state];
+}
+
+void mta_node_drain(struct mta *mta, bool drain)
+{
+    if (drain != mta->node.is_draining)
+        LOG_EVENT(mta->log, mta_wall(mta), drain ? EVENT_NODE_DRAINS : EVENT_NODE_RESUMES,
+                  EV_INT("count", mta->items.count));
+    mta->node.is_draining = drain;
+    mta->node.ops->follow_drain(mta);
+}
+
+void mta_node_observe(struct mta *mta, void (*changed)(void *ctx), void *ctx)
+{
+    mta->node.changed = changed;
+    mta->node.changed_ctx = ctx;
+}
+
+void mta_node_notify_observer(struct mta *mta)
+{
+    if (mta->node.changed)
+        mta->node.changed(mta->node.changed_ctx);
+}
+
+/* ---- what the node may do -------------------------------------------------------------------- */
+
+bool mta_has_lease(const struct mta *mta)
+{
+    return mta->node.ops->has_lease(mta);
+}
+
+bool mta_may_send(const struct mta *mta, const struct mta_queue *q)
+{
+    return mta->node.state == MTA_NODE_READY && !mta->inquiry && !mta->node.is_stalled &&
+           mta_is_home(q) && !q->ownership.leaving;
+}
+
+bool mta_is_halted(const struct mta *mta)
+{
+    return mta->inquiry || mta->node.is_stalled || mta->node.state > MTA_NODE_DRAINING ||
+           !mta->node.ops->trusts_clock(mta);
+}
+
+bool mta_does_upkeep(const struct mta *mta)
+{
+    return !mta->inquiry && !mta->node.lacks_upkeep;
+}
+
+bool mta_directory_is_current(const struct mta *mta)
+{
+    return !mta->node.is_stalled && mta->node.newest_directory <= mta->node.directory;
+}
+
+int mta_read_result(struct mta *mta, int result)
+{
+    if (!mta->node.ops->is_outage(mta, result))
+        return result;
+    mta->node.is_stalled = true;
+    return X4_EBUSY;
+}
+
+bool mta_is_stalled(const struct mta *mta)
+{
+    return mta->node.is_stalled;
+}
+
+/* ---- a single node --------------------------------------------------------------------------- */
+
+static void follow_drain(struct mta *mta)
+{
+    const enum mta_node_state before = mta->node.state;
+
+    mta->node.state = mta->node.is_draining ? MTA_NODE_DRAINING : MTA_NODE_READY;
+    if (mta->node.state != before)
+        mta_node_notify_observer(mta);
+}
+
+static bool always(const struct mta *mta)
+{
+    (void)mta;
+    return true;
+}
+
+static void nothing(struct mta *mta)
+{
+    (void)mta;
+}
+
+static bool is_outage(const struct mta *mta, int result)
+{
+    (void)mta;
+    (void)result;
+    return false;
+}
+
+static void assign_queue(struct mta *mta, struct mta_queue *queue)
+{
+    (void)mta;
+    (void)queue;
+}
+
+static enum mta_maker maker_of(const struct mta *mta, int64_t id)
+{
+    (void)mta;
+    (void)id;
+    return MTA_THIS_NODE;
+}
+
+static void announce_items(struct mta *mta, struct store_txn *txn, struct list *items)
+{
+    (void)mta;
+    (void)txn;
+    (void)items;
+}
+
+static void items_committed(struct mta *mta, struct list *items)
+{
+    (void)mta;
+    (void)items;
+}
+
+static void announce_profile(struct store_txn *txn, const struct mta_queue *queue)
+{
+    (void)txn;
+    (void)queue;
+}
+
+static void claim(struct store_txn *txn, struct slice key, int64_t until_ms)
+{
+    (void)txn;
+    (void)key;
+    (void)until_ms;
+}
+
+static void item_dropped(struct mta *mta, int64_t id)
+{
+    (void)mta;
+    (void)id;
+}
+
+static struct mta_item *tombstone_new(struct mta *mta, const struct mta_item *item)
+{
+    (void)mta;
+    (void)item;
+    return NULL;
+}
+
+static void tombstone_free(struct mta *mta, struct mta_item *tombstone)
+{
+    (void)mta;
+    (void)tombstone;
+}
+
+const struct mta_node_ops mta_single_node = {
+    .has_lease = always,
+    .trusts_clock = always,
+    .is_outage = is_outage,
+    .follow_drain = follow_drain,
+    .assign_queue = assign_queue,
+    .maker_of = maker_of,
+    .hand_over = nothing,
+    .has_handed_over = always,
+    .leave = nothing,
+    .announce_items = announce_items,
+    .items_committed = items_committed,
+    .announce_profile = announce_profile,
+    .claim = claim,
+    .item_dropped = item_dropped,
+    .tombstone_new = tombstone_new,
+    .tombstone_free = tombstone_free,
+};

@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Answers questions about a queue wherever it is served: from memory if this node is its home, and
+ * otherwise from what its home has last published. */
+#include "mta/queue/ownership.h"
+
+#include "mta/queue/queue.h"
+
+bool mta_is_home(const struct mta_queue *q)
+{
+    return q->ownership.holding == MTA_OURS || q->ownership.holding == MTA_LOADING;
+}
+
+bool mta_queue_is_loaded(const struct mta_queue *q)
+{
+    return q->ownership.holding == MTA_OURS;
+}
+
+size_t mta_queue_length(const struct mta_queue *q)
+{
+    return mta_queue_is_loaded(q) || q->count > q->ownership.length ? q->count
+                                                                    : q->ownership.length;
+}
+
+int64_t mta_queue_home(const struct mta_queue *q)
+{
+    return q->ownership.home;
+}
+
+enum mta_activation mta_queue_activation(const struct mta_queue *q)
+{
+    if (!mta_is_home(q) && q->ownership.activation >= 0)
+        return (enum mta_activation)q->ownership.activation;
+    return q->ops && q->ops->activation ? q->ops->activation(q->ctx) : MTA_ACTIVE;
+}
+
+void mta_queue_spell(struct mta_queue *q, struct slice dn)
+{
+    if (q->ownership.holding == MTA_AWAY && !q->ownership.row && dn.len == strlen(q->dn))
+        memcpy(q->dn, dn.p, dn.len);
+}
