@@ -5,7 +5,7 @@
 #pragma once
 
 #include "gateway/gateway.h"
-#include "ipm/pieces.h"
+#include "ipm/source/pieces.h"
 
 #include <stdio.h>
 

@@ -2,9 +2,9 @@
 /* Interpersonal messages and notifications (X.420): content types P2 (1984) and P22 (1988).
  *
  * This is what programs use: write a message or a notification from a plain struct, print one for
- * people. Contents are read with ipm/open.h, and their body parts taken out with ipm/extract.h. The
- * ASN.1 types and their tables are in ipm/types.h, character sets in text/. Contents that
- * need not fit into memory are written with ipm/write.h.
+ * people. Contents are read with ipm/open/open.h, and their body parts taken out with
+ * ipm/show/extract.h. The ASN.1 types and their tables are in ipm/types/types.h, character sets in
+ * text/. Contents that need not fit into memory are written with ipm/write/write.h.
  *
  * Text goes in and comes out as UTF-8. Arguments are borrowed for the call. Results are valid as
  * long as the content and the arena. */

@@ -2,7 +2,7 @@
 /* What an invitation (RFC 5545, 5546) says to a reader who has no calendar program. */
 #pragma once
 
-#include "ipm/pieces.h"
+#include "ipm/source/pieces.h"
 
 /* Lines that say what, when and where, of the first event; in the arena, and empty if the beginning
  * of the calendar has none. Both are UTF-8. Errors: those of the arena and of read(). */

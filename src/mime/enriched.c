@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mime/enriched.h"
 
-#include "ipm/filter.h"
+#include "ipm/source/filter.h"
 
 enum { COMMAND_MAX = 64 }; /* with its brackets */
 

@@ -2,7 +2,7 @@
 /* text/enriched (RFC 1896) without its commands. */
 #pragma once
 
-#include "ipm/pieces.h"
+#include "ipm/source/pieces.h"
 
 /* Both are UTF-8 with CR LF. *out needs the arena and what text reads from. */
 int mime_enriched_to_text(const struct ipm_source *text, struct arena *arena,

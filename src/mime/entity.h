@@ -6,7 +6,7 @@
  * turns, decodes again from the beginning. */
 #pragma once
 
-#include "ipm/pieces.h"
+#include "ipm/source/pieces.h"
 #include "text/decoder.h"
 
 /* An item of an address list. A group is an item without address, followed by its members. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mime/flowed.h"
 
-#include "ipm/filter.h"
+#include "ipm/source/filter.h"
 
 struct flow {
     bool delsp;

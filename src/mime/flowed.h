@@ -2,7 +2,7 @@
 /* Undoes format=flowed (RFC 3676): each paragraph becomes one line, with its quote marks once. */
 #pragma once
 
-#include "ipm/pieces.h"
+#include "ipm/source/pieces.h"
 
 /* Lines end in LF or CR LF before, in CR LF afterwards. delsp: the parameter DelSp is "yes".
  * Lifetimes and errors are those of ipm_filter_source(). */

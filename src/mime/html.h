@@ -4,7 +4,7 @@
  * "[deleted: text]". Any input gives a text. Nothing is fetched. */
 #pragma once
 
-#include "ipm/pieces.h"
+#include "ipm/source/pieces.h"
 
 enum { MIME_HTML_TEXT_MAX = 1024 * 1024, MIME_HTML_EFFORT_MAX = 512 * 1024 };
 

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "base/buf.h"
-#include "ipm/pieces.h"
+#include "ipm/source/pieces.h"
 
 enum {
     HTML_WINDOW = 16 * 1024,

@@ -2,7 +2,7 @@
 #include "mime/smime.h"
 
 #include "base/error.h"
-#include "ipm/elements.h"
+#include "ipm/source/elements.h"
 
 enum { SEGMENTS_MAX = 32 * 1024, BEFORE_CONTENT = 2 /* version, digestAlgorithms */ };
 

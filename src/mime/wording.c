@@ -4,7 +4,7 @@
 #include "base/ascii.h"
 #include "base/error.h"
 #include "base/hash.h"
-#include "ipm/filter.h"
+#include "ipm/source/filter.h"
 #include "text/utf8.h"
 
 #include <stdlib.h>

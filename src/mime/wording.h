@@ -14,7 +14,7 @@
 #pragma once
 
 #include "base/buf.h"
-#include "ipm/pieces.h"
+#include "ipm/source/pieces.h"
 
 struct mime_wording {
     struct buf words, links; /* hashes, in their order */

@@ -6,7 +6,7 @@
 #pragma once
 
 #include "ipm/ipm.h"
-#include "ipm/types.h"
+#include "ipm/types/types.h"
 #include "mixer/mixer.h"
 
 /* id: with or without < >. */

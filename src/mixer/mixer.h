@@ -9,7 +9,7 @@
  * Verdicts and outcomes hold no pointers, so that they can be sent to another process. */
 #pragma once
 
-#include "ipm/pieces.h"
+#include "ipm/source/pieces.h"
 #include "mixer/address/memory.h"
 #include "mixer/settings.h"
 #include "mts/report.h"

@@ -7,7 +7,7 @@
  * never left out. Other gateways pass the field on like any that they do not know. */
 #pragma once
 
-#include "ipm/open.h"
+#include "ipm/open/open.h"
 
 #define MIXER_ORIGINAL_FIELD "Content-Original-Of"
 enum { MIXER_ORIGINAL_DIGEST = 26 };

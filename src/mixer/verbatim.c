@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mixer/verbatim.h"
 
-#include "ipm/filter.h"
-#include "ipm/interchange.h"
+#include "ipm/open/interchange.h"
+#include "ipm/source/filter.h"
 
 enum { AHEAD = 64, ESC = 0x1b };
 

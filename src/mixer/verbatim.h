@@ -4,7 +4,7 @@
  */
 #pragma once
 
-#include "ipm/pieces.h"
+#include "ipm/source/pieces.h"
 
 enum mixer_verbatim {
     MIXER_PROSE,

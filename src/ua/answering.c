@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ua/answering.h"
 
-#include "ipm/mail.h"
+#include "ipm/show/internet_mail.h"
 
 static size_t count_reachable(struct ber_list people)
 {

@@ -3,7 +3,7 @@
  * cannot hold, and its envelope often has a robot that collects bounces. */
 #pragma once
 
-#include "ipm/open.h"
+#include "ipm/open/open.h"
 
 struct ua_answering {
     const char *problem; /* a sentence without its full stop; NULL: none */

@@ -3,7 +3,7 @@
  * also the mere beginning of a content. NULL: out of memory. */
 #pragma once
 
-#include "ipm/open.h"
+#include "ipm/open/open.h"
 
 #include <jansson.h>
 

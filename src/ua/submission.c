@@ -3,8 +3,8 @@
 
 #include "base/ascii.h"
 #include "base/error.h"
-#include "ipm/interchange.h"
-#include "ipm/write.h"
+#include "ipm/open/interchange.h"
+#include "ipm/write/write.h"
 #include "text/ascii_text.h"
 #include "text/utf8.h"
 #include "ua/text.h"

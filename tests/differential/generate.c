@@ -9,7 +9,7 @@
 #include "differential/kinds.h"
 #include "differential/opaque.h"
 #include "differential/values.h"
-#include "ipm/types.h"
+#include "ipm/types/types.h"
 #include "mts/envelope.h"
 
 #include <stdio.h>

@@ -2,8 +2,8 @@
 #include "differential/kinds.h"
 
 #include "differential/spdus.h"
-#include "ipm/names.h"
-#include "ipm/types.h"
+#include "ipm/types/names.h"
+#include "ipm/types/types.h"
 #include "mts/envelope.h"
 #include "osi/acse/acse.h"
 #include "osi/presentation/ppdu.h"

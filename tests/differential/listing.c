@@ -4,7 +4,7 @@
 #include "base/limits.h"
 #include "ber/table.h"
 #include "differential/opaque.h"
-#include "ipm/types.h"
+#include "ipm/types/types.h"
 #include "mts/envelope.h"
 #include "osi/rtse/apdu.h"
 

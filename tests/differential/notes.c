@@ -4,7 +4,7 @@
 #include "base/limits.h"
 #include "ber/table.h"
 #include "differential/opaque.h"
-#include "ipm/types.h"
+#include "ipm/types/types.h"
 #include "mts/envelope.h"
 
 enum { EXTENSION_TYPES = 256 }; /* ub-extension-types */

@@ -3,8 +3,8 @@
 
 #include "ber/define.h"
 #include "ber/table.h"
-#include "ipm/names.h"
-#include "ipm/types.h"
+#include "ipm/types/names.h"
+#include "ipm/types/types.h"
 #include "mts/envelope.h"
 
 /* Initialises a slice; TLV() is no constant expression. */

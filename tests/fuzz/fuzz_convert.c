@@ -4,8 +4,8 @@
 /* A content, converted for peers of several kinds. The result has the length that it states, and
  * the same octets in whatever pieces it is read; the peer takes it as it is; and if no body part
  * had to change, no octet has. A content within its constraints stays so. */
-#include "ipm/convert.h"
-#include "ipm/types.h"
+#include "ipm/convert/convert.h"
+#include "ipm/types/types.h"
 #include "marks.h"
 #include "mutate.h"
 

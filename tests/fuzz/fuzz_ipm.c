@@ -2,14 +2,14 @@
 /* needs: dep_lib_ipm dep_mutate */
 /* slow: 2 */
 /* Contents (P2, P22): read, shown, dumped and taken apart. */
-#include "ipm/convert.h"
-#include "ipm/excerpt.h"
-#include "ipm/extract.h"
-#include "ipm/fax.h"
+#include "ipm/convert/convert.h"
 #include "ipm/ipm.h"
-#include "ipm/notify.h"
-#include "ipm/types.h"
-#include "ipm/write.h"
+#include "ipm/open/excerpt.h"
+#include "ipm/show/extract.h"
+#include "ipm/show/fax.h"
+#include "ipm/types/types.h"
+#include "ipm/write/notification.h"
+#include "ipm/write/write.h"
 #include "mutate.h"
 
 #include "base/error.h"

@@ -3,7 +3,7 @@
 /* slow: 16 */
 /* A content, or a whole message with its envelope, goes to the Internet. Nothing in it is an error
  * that would block the queue, each recipient has one fate, and each mail a sound header. */
-#include "ipm/types.h"
+#include "ipm/types/types.h"
 #include "mutate.h"
 #include "rig.h"
 

@@ -5,7 +5,7 @@
 /* Internet messages: read and converted. Whatever one holds, each recipient gets a final verdict
  * and never "try again", and what is made can be opened and keeps to its constraints. The first
  * octet has the settings, and its highest bit sends the result back to the Internet. */
-#include "ipm/open.h"
+#include "ipm/open/open.h"
 #include "marks.h"
 #include "mime/read/read.h"
 #include "rig.h"

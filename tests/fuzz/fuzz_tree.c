@@ -3,7 +3,7 @@
 /* slow: 8 */
 /* Contents and envelopes as the Administrator shows them: any octets give a tree and a reading. */
 #include "base/limits.h"
-#include "ipm/types.h"
+#include "ipm/types/types.h"
 #include "mts/envelope.h"
 #include "mutate.h"
 #include "ua/reading.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What stands in open types, and how it is found: the registries of X.411 and X.420. */
 #include "base/error.h"
-#include "ipm/names.h"
-#include "ipm/types.h"
+#include "ipm/types/names.h"
+#include "ipm/types/types.h"
 #include "mts/extension.h"
 #include "oraddr/oraddr.h"
 #include "tree.h"

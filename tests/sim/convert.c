@@ -3,7 +3,7 @@
 
 #include "base/error.h"
 #include "cause.h"
-#include "ipm/open.h"
+#include "ipm/open/open.h"
 #include "operate.h"
 
 #include <stdio.h>

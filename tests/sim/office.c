@@ -2,7 +2,7 @@
 #include "office.h"
 
 #include "base/error.h"
-#include "ipm/types.h"
+#include "ipm/types/types.h"
 #include "memory_store/reads.h"
 #include "mta/receipt/receipt.h"
 #include "mta/retain/archive.h"

@@ -5,7 +5,7 @@
  *   name   of the member in JSON
  *   value  makes its json_t; NULL: not known. Only the file named below reads this
  *   title  in x400ctl's table, behind the sign of its width (enum table_kind); NULL: JSON only
- *   cell   x400ctl's function that prints it (prog/x400ctl/ctl.h)
+ *   cell   x400ctl's function that prints it (prog/x400ctl/options/options.h)
  *
  * The order is that of the table, and of x400ctl's "show". */
 #pragma once
@@ -41,9 +41,9 @@
 /* Which items are listed, or an order is about: parameters of the API and options of x400ctl.
  *
  * X(name, placeholder, words, doc, index)
- *   placeholder  "N", "TIME"... (prog/x400ctl/values.c); CONNECTOR: x400ctl takes short names
- *   words        "a|b": the values there are; NULL: any
- *   index        in admin_queue_filter.value
+ *   placeholder  "N", "TIME"... (prog/x400ctl/options/values.c); CONNECTOR: x400ctl takes short
+ * names words        "a|b": the values there are; NULL: any index        in
+ * admin_queue_filter.value
  *
  * A further criterion is a field of the filter, in management/queue/item_search.c. */
 #define QUEUE_FILTERS(X)                                                                           \

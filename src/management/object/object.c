@@ -4,7 +4,7 @@
 #include "management/object/object.h"
 #include "base/error.h"
 #include "base/limits.h"
-#include "ipm/convert.h"
+#include "ipm/convert/convert.h"
 #include "management/common/common.h"
 #include "mta/spool/damage.h"
 #include "mts/content_type.h"

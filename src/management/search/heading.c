@@ -4,7 +4,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "conf/gateway.h"
-#include "ipm/excerpt.h"
+#include "ipm/open/excerpt.h"
 #include "mixer/address/message_id.h"
 #include "mta/retain/track.h"
 #include "oraddr/charset.h"

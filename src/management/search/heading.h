@@ -2,7 +2,7 @@
 /* What a search knows of a content: its subject and its identifier. */
 #pragma once
 
-#include "ipm/open.h"
+#include "ipm/open/open.h"
 #include "management/search/search.h"
 
 /* Each is NULL if the content has none, or is no interpersonal message. The identifier of a
@@ -26,7 +26,7 @@ struct heading {
 
 /* The texts are put into the arena. */
 struct heading heading_of(struct search *s, const struct ipm_opened *ipm, struct arena *arena);
-/* From the beginning of a content, or an excerpt of it (ipm/excerpt.h). */
+/* From the beginning of a content, or an excerpt of it (ipm/open/excerpt.h). */
 struct heading heading_read(struct search *s, struct slice beginning, struct arena *arena);
 /* The same from a tracking record. */
 struct heading heading_tracked(struct search *s, const struct store_track *record,

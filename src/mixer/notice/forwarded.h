@@ -5,7 +5,7 @@
  * Errors: X4_EUNSUPP (malformed, or something would be lost), X4_ENOMEM, those of the memory. */
 #pragma once
 
-#include "ipm/types.h"
+#include "ipm/types/types.h"
 #include "mixer/mixer.h"
 
 int mixer_forwarded_ipn(const struct mixer *m, const struct ipm_ipn *ipn, struct buf *out);

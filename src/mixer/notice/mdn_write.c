@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* An interpersonal notification becomes a message disposition notification (RFC 8098 8.1), with the
  * words of RFC 2156 5.3.5. */
-#include "ipm/extract.h"
-#include "ipm/open.h"
-#include "ipm/part.h"
+#include "ipm/open/open.h"
+#include "ipm/open/part.h"
+#include "ipm/show/extract.h"
 #include "mime/write.h"
 #include "mixer/identifier.h"
 #include "mixer/notice/forwarded.h"

@@ -3,7 +3,7 @@
  * application/x400-bp, so that no part is lost. */
 #include "mixer/to_internet/draft.h"
 
-#include "ipm/fax.h"
+#include "ipm/show/fax.h"
 #include "mime/entity.h"
 #include "mixer/body_types.h"
 #include "mixer/identifier.h"

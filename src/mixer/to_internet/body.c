@@ -2,7 +2,7 @@
 /* The structure of a body: multiparts and what is forwarded (RFC 2157 2.2, 6.5, 6.6). */
 #include "mixer/to_internet/draft.h"
 
-#include "ipm/doubts.h"
+#include "ipm/show/doubtful_strings.h"
 #include "mixer/body_types.h"
 #include "mixer/no_text.h"
 #include "mixer/notice/forwarded.h"

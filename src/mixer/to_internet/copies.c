@@ -4,7 +4,7 @@
  * names (RFC 5322 3.6.3). */
 #include "mixer/to_internet/draft.h"
 
-#include "ipm/notify.h"
+#include "ipm/write/notification.h"
 #include "mixer/addresses.h"
 #include "mixer/identifier.h"
 

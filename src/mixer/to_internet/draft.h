@@ -7,7 +7,7 @@
 #pragma once
 
 #include "base/limits.h"
-#include "ipm/mail.h"
+#include "ipm/show/internet_mail.h"
 #include "mime/write.h"
 #include "mixer/date.h"
 #include "mixer/original.h"

@@ -3,7 +3,7 @@
  * and probes share with it. */
 #pragma once
 
-#include "ipm/types.h"
+#include "ipm/types/types.h"
 #include "mixer/mixer.h"
 
 enum envelope_content { CONTENT_OTHER, CONTENT_IPM, CONTENT_MIME, CONTENT_CMS };

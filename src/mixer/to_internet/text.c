@@ -2,9 +2,9 @@
 /* Texts (RFC 2157 6.1, 6.2, 6.7), and MIME entities that have come as text (3.1.3). */
 #include "mixer/to_internet/draft.h"
 
-#include "ipm/filter.h"
-#include "ipm/interchange.h"
-#include "ipm/write.h"
+#include "ipm/open/interchange.h"
+#include "ipm/source/filter.h"
+#include "ipm/write/write.h"
 #include "mime/entity.h"
 #include "mime/guard.h"
 #include "mixer/verbatim.h"

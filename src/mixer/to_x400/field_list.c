@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Fields that X.400 has no place for travel as text, in an rfc-822-field-list (RFC 2156 5.1.2). */
-#include "ipm/mail.h"
+#include "ipm/show/internet_mail.h"
 #include "mime/write.h"
 #include "mixer/original.h"
 #include "mixer/to_x400/inbound.h"

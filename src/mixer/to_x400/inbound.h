@@ -4,8 +4,8 @@
  * As with a buffer the first error stays, and is looked at in the end. */
 #pragma once
 
-#include "ipm/types.h"
-#include "ipm/write.h"
+#include "ipm/types/types.h"
+#include "ipm/write/write.h"
 #include "mixer/body_types.h"
 #include "mixer/original.h"
 #include "mixer/to_x400/message.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What a mail program would show becomes a text part. If that is not all that was sent, the
  * original comes along as a file (mixer/original.h), and a line tells the reader of any loss. */
-#include "ipm/mail.h"
+#include "ipm/show/internet_mail.h"
 #include "mime/calendar.h"
 #include "mime/enriched.h"
 #include "mime/flowed.h"

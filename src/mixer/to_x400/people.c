@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Mailboxes become O/R descriptors (RFC 2156 4.7.1). */
 #include "base/limits.h"
-#include "ipm/mail.h"
+#include "ipm/show/internet_mail.h"
 #include "mixer/addresses.h"
 #include "mixer/to_x400/inbound.h"
 #include "mts/amend.h"

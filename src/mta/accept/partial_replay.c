@@ -3,7 +3,7 @@
 #include "mta/core/node.h"
 
 #include "base/error.h"
-#include "ipm/excerpt.h"
+#include "ipm/open/excerpt.h"
 #include "store/fetch.h"
 #include "store/shared.h"
 

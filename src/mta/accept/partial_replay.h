@@ -30,5 +30,5 @@ struct p1_in mta_replay_rewind(struct mta_replay *replay);
 void mta_replay_compare(struct mta_replay *replay, struct buf *octets);
 /* Fetches: puts the next octets into the digest, up to this offset. */
 void mta_replay_digest(struct mta_replay *replay, struct mta_digest *digest, uint64_t end);
-/* After that: the excerpt of the content (ipm/excerpt.h). */
+/* After that: the excerpt of the content (ipm/open/excerpt.h). */
 struct slice mta_replay_excerpt(const struct mta_replay *replay);

@@ -2,7 +2,7 @@
 #include "mta/config/capabilities.h"
 
 #include "conf/schema.h"
-#include "ipm/convert.h"
+#include "ipm/convert/convert.h"
 
 /* The values of body-parts are in the order of enum ipm_form. */
 struct mta_capabilities mta_takes_read(const struct conf_object *connector)

@@ -2,7 +2,7 @@
 #include "mta/convert/content.h"
 
 #include "base/error.h"
-#include "ipm/convert.h"
+#include "ipm/convert/convert.h"
 #include "mta/convert/rules.h"
 #include "store/fetch.h"
 

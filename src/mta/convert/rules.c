@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mta/convert/rules.h"
 
-#include "ipm/convert.h"
+#include "ipm/convert/convert.h"
 
 /* Stores have this layout. 0: the item is a report, or older than terms. */
 enum { KNOWN = 1, DOWNGRADE_SHIFT = 1, DOWNGRADE_MASK = 3, FORMS_SHIFT = 3, SETS_SHIFT = 8 };

@@ -3,7 +3,7 @@
  * are for a fetch in STORE_FETCH_ADMIN: receipt.c relies on the order within that lane. */
 #pragma once
 
-#include "ipm/notify.h"
+#include "ipm/write/notification.h"
 #include "mta/retain/stored_mail.h"
 #include "mta/retain/sweep.h"
 

@@ -2,7 +2,7 @@
 #include "mta/retain/stored_mail.h"
 
 #include "base/error.h"
-#include "ipm/notify.h"
+#include "ipm/write/notification.h"
 #include "mta/internal.h"
 #include "store/record.h"
 

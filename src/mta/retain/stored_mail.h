@@ -2,7 +2,7 @@
 /* A stored object as its users see it: the envelope, and the heading of its content. */
 #pragma once
 
-#include "ipm/open.h"
+#include "ipm/open/open.h"
 #include "mts/envelope.h"
 #include "store/batch.h"
 

@@ -5,8 +5,8 @@
 
 #include "base/error.h"
 #include "base/limits.h"
-#include "ipm/excerpt.h"
-#include "ipm/notify.h"
+#include "ipm/open/excerpt.h"
+#include "ipm/write/notification.h"
 #include "mta/retain/compact_json.h"
 #include "text/transfer.h"
 

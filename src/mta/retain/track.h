@@ -2,7 +2,7 @@
 /* Tracking records, and addresses as text for events. */
 #pragma once
 
-#include "ipm/excerpt.h"
+#include "ipm/open/excerpt.h"
 #include "mta/work/work.h"
 
 /* Addresses as text, in the arena. A report has "MTS" as originator, and its destination as

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The table of commands: what each takes, and what its help says. */
-#include "prog/x400ctl/ctl.h"
+#include "prog/x400ctl/options/options.h"
 
 #include "api/spec/columns.h"
 

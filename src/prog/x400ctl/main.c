@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* x400ctl: the administrator's command line. */
-#include "prog/x400ctl/ctl.h"
+#include "prog/x400ctl/options/options.h"
 
 #include "terminal/terminal.h"
 

@@ -3,7 +3,7 @@
 
 #include "base/error.h"
 #include "clock/clock.h"
-#include "ipm/open.h"
+#include "ipm/open/open.h"
 #include "mts/content_type.h"
 #include "mts/extension.h"
 #include "mts/time.h"

@@ -3,7 +3,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
-#include "ipm/open.h"
+#include "ipm/open/open.h"
 #include "p1/p1_bind.h"
 #include "prog/x400dump/apdu_dump.h"
 #include "prog/x400dump/assoc.h"

@@ -2,8 +2,8 @@
 /* A content is never written or opened with something missing because memory ran out. */
 #include "base/error.h"
 #include "faults.h"
-#include "ipm/open.h"
-#include "ipm/write.h"
+#include "ipm/open/open.h"
+#include "ipm/write/write.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "base/error.h"
-#include "ipm/open.h"
+#include "ipm/open/open.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

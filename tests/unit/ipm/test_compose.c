@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Writing contents, and reading back what was written. */
 #include "base/error.h"
-#include "ipm/open.h"
+#include "ipm/open/open.h"
 #include "text/charset.h"
 
 #include <setjmp.h>

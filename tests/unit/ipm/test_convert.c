@@ -2,9 +2,9 @@
 /* Texts, converted for a peer that does not take their form or set. */
 #include "sources.h"
 
-#include "ipm/convert.h"
-#include "ipm/filter.h"
-#include "ipm/write.h"
+#include "ipm/convert/convert.h"
+#include "ipm/source/filter.h"
+#include "ipm/write/write.h"
 
 #define IA5(text) TLV("\xa0", "\x31\0" text)
 #define GENERAL(sets, text)                                                                        \

@@ -3,7 +3,7 @@
  * release 0.2 has made of it. These octets never change. */
 #include "sources.h"
 
-#include "ipm/convert.h"
+#include "ipm/convert/convert.h"
 
 static struct slice downgraded(struct slice content, bool first_edition)
 {

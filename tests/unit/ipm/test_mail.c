@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What readers take from the field list of a message that was Internet mail. */
 #include "base/error.h"
-#include "ipm/mail.h"
+#include "ipm/show/internet_mail.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -2,8 +2,8 @@
 /* Reading contents where they lie, in the forms that others write. */
 #include "sources.h"
 
-#include "ipm/extract.h"
-#include "ipm/fax.h"
+#include "ipm/show/extract.h"
+#include "ipm/show/fax.h"
 
 #define EXTENDED(n, parameters, encoding)                                                          \
     TLV("\xaf", TLV("\xa0", "\x06\x04\x56\x01\x0b" n TLV("\xa0", parameters))                      \

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reading, showing, dumping and taking apart contents, good and bad. */
 #include "base/error.h"
-#include "ipm/extract.h"
+#include "ipm/show/extract.h"
 #include "text/charset.h"
 
 #include <setjmp.h>

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Contents of 1988 on their way to systems of 1984. */
 #include "base/error.h"
-#include "ipm/convert.h"
-#include "ipm/open.h"
+#include "ipm/convert/convert.h"
+#include "ipm/open/open.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -2,8 +2,8 @@
 /* Writing contents as sources, and opening them again. */
 #include "sources.h"
 
-#include "ipm/filter.h"
-#include "ipm/write.h"
+#include "ipm/source/filter.h"
+#include "ipm/write/write.h"
 
 static const char *const fields[] = {"Keywords: x", "List-Id: <y>"};
 static struct ipm_written written;

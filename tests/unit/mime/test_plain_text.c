@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* HTML, text/enriched and format=flowed as plain text, and what one text says beyond another. */
 #include "base/error.h"
-#include "ipm/filter.h"
+#include "ipm/source/filter.h"
 #include "mime/enriched.h"
 #include "mime/flowed.h"
 #include "mime/html.h"

@@ -2,7 +2,7 @@
 /* What the tests of mixer/to_x400 share. */
 #pragma once
 
-#include "ipm/open.h"
+#include "ipm/open/open.h"
 #include "mixer/body_types.h"
 #include "support.h"
 #include "text/decoder.h"

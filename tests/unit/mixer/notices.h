@@ -4,7 +4,7 @@
 
 #include "support.h"
 
-#include "ipm/notify.h"
+#include "ipm/write/notification.h"
 
 #define ANN       "G=Ann; S=Smith; O=works; P=Acme; A=NetOne; C=XA"
 #define ANN_MAIL  "Ann.Smith@works.acme.example.com"

@@ -2,7 +2,7 @@
 /* For the tests of what goes to the Internet: a message from Ann to Jo, to be changed and sent. */
 #pragma once
 
-#include "ipm/open.h"
+#include "ipm/open/open.h"
 #include "support.h"
 
 #define WORKS               "O=works; P=Acme; A=NetOne; C=XA"

@@ -4,7 +4,7 @@
 
 #include "base/limits.h"
 #include "ber/strict.h"
-#include "ipm/open.h"
+#include "ipm/open/open.h"
 #include "mixer/date.h"
 #include "mixer/identifier.h"
 

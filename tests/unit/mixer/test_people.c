@@ -2,7 +2,7 @@
 /* Who an answer goes to, who stays the author, and fields that only people can read. */
 #include "outgoing.h"
 
-#include "ipm/mail.h"
+#include "ipm/show/internet_mail.h"
 #include "mixer/remarks.h"
 #include "mts/amend.h"
 

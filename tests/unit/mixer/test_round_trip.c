@@ -2,7 +2,7 @@
 /* There and back: what crosses the gateway twice is what it was. */
 #include "outgoing.h"
 
-#include "ipm/convert.h"
+#include "ipm/convert/convert.h"
 #include "mixer/original.h"
 
 #define JO          "jo@example.org"

@@ -3,7 +3,7 @@
 #include "inbound.h"
 
 #include "base/limits.h"
-#include "ipm/mail.h"
+#include "ipm/show/internet_mail.h"
 #include "mime/html.h"
 
 #define TYPE(type)        "Content-Type: " type "\r\n"

@@ -4,8 +4,8 @@
 #include "fixture.h"
 
 #include "base/error.h"
-#include "ipm/convert.h"
-#include "ipm/open.h"
+#include "ipm/convert/convert.h"
+#include "ipm/open/open.h"
 #include "memory_store/shared.h"
 #include "mta/active/active.h"
 #include "mta/convert/rules.h"

@@ -2,7 +2,7 @@
 /* Copies for peers that do not know all that X.411 and X.420 have. */
 #include "fixture.h"
 
-#include "ipm/open.h"
+#include "ipm/open/open.h"
 #include "mta/queue/queue.h"
 
 #include "../mts/ber_text.h"

@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Attachments: file transfer body parts and bilaterally defined ones, each as the other. */
+#include "ipm/convert/internal.h"
+
+/* Do the parameters tell a reader more than the octets do? */
+static bool is_described(const struct ipm_file_parameters *p)
+{
+    const struct ipm_file_attributes *a = p->file_attributes;
+
+    return p->environment ||
+           (a && (a->pathname.which || a->creation.which || a->last_modification.which));
+}
+
+int ipm_file_to_bilateral(struct ipm_conversion *c, const struct ipm_located *x)
+{
+    struct ipm_nest nest = {.out = c->out};
+    struct ipm_file_parameters p;
+    int error;
+
+    if (!ipm_may_make(&c->target, IPM_AS_BILATERAL))
+        return ipm_cannot(c->result, IPM_NO_ATTACHMENT_TAKEN);
+    error = ipm_located_parameters(&c->elements, x, &ipm_type_file_parameters, &p);
+    if (error)
+        return error;
+    if (!ipm_file_is(&p, ipm_oid_unstructured_binary) || x->data.aligned.constructed ||
+        x->parameters.aligned.constructed)
+        return ipm_cannot(c->result, IPM_NO_PLAIN_FILE);
+    c->result->lost |= is_described(&p);
+    ipm_types_add_basic(&c->result->types, BER_CONTEXT(14));
+    ipm_nest_open(&nest, BER_CONTEXT(14), false);
+    error = ipm_gather_file(&c->elements, x, &p, c->out);
+    if (error == X4_EUNSUPP)
+        return ipm_cannot(c->result, IPM_NO_PLAIN_FILE);
+    return error ? error : ipm_nest_close(&nest);
+}
+
+int ipm_bilateral_to_file(struct ipm_conversion *c, const struct ipm_located *x)
+{
+    struct ipm_file_attributes attributes = {.object_size = {.which = 2}};
+    struct ipm_file_parameters p = {.contents_type = {.which = 1}, .file_attributes = &attributes};
+    struct ipm_pieces file;
+    struct ipm_nest nest = {.out = c->out};
+    int error;
+
+    if (!ipm_may_make(&c->target, IPM_AS_FILE))
+        return ipm_cannot(c->result, IPM_NO_ATTACHMENT_TAKEN);
+    ipm_pieces_init(&file, &c->out->source, c->arena);
+    error = ipm_gather_external(&c->elements, &x->data, BER_T_OCTET_STRING, &file);
+    p.contents_type.document_type.name = ipm_oid_unstructured_binary;
+    attributes.object_size.octets = (int64_t)file.len;
+    if (error)
+        return error;
+    ipm_nest_file(&nest, &p);
+    ipm_pieces_append(c->out, &file);
+    c->result->types.file = c->result->extended = true;
+    return ipm_nest_close(&nest);
+}

@@ -1,0 +1,267 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Walks a content and its forwarded messages, and decides what becomes of each body part. */
+#include "ipm/convert/internal.h"
+
+#include "base/limits.h"
+#include "ipm/convert/to_1984.h"
+
+static int put_unchanged(struct ipm_conversion *c, const struct ipm_element *element)
+{
+    ipm_pieces_run(c->out, element->at, element->end - element->at);
+    return c->out->error;
+}
+
+/* What is no body part changes for 1984 only. */
+static int put_edited(struct ipm_conversion *c, const struct ipm_element *element,
+                      int (*edit)(struct ipm_edit *e, struct slice in, struct buf *out),
+                      struct buf *fields)
+{
+    struct ipm_edit e = {
+        .arena = c->arena, .first_edition = c->target.first_edition, .fields = fields};
+    struct slice tlv;
+    struct buf edited;
+    int error;
+
+    if (!c->target.to_1984)
+        return put_unchanged(c, element);
+    error = ipm_element_load(&c->elements, element, LIMIT_ENVELOPE, c->arena, &tlv);
+    buf_init(&edited, LIMIT_ENVELOPE);
+    if (!error)
+        error = edit(&e, tlv, &edited);
+    if (!error)
+        ipm_pieces_put(c->out, buf_view(&edited));
+    c->result->lost |= e.lost;
+    c->result->edited |= !error && !slice_eq(tlv, buf_view(&edited));
+    buf_free(&edited);
+    return error ? error : c->out->error;
+}
+
+/* ---- messages -------------------------------------------------------------------------------- */
+
+/* Sets *found if the heading has the extension body-part-signatures. */
+static int find_signatures(struct ipm_conversion *c, const struct ipm_element *heading, bool *found)
+{
+    struct ipm_element field = {.end = 0}, extension = {.end = 0};
+    int error = X4_OK;
+
+    while (!error && field.tag != BER_CONTEXT(15))
+        error = ipm_element_next(&c->elements, heading, &field);
+    while (!error && (error = ipm_element_next(&c->elements, &field, &extension)) == X4_OK) {
+        struct ipm_element type = {.end = 0};
+        struct slice tlv;
+
+        error = ipm_element_next(&c->elements, &extension, &type);
+        if (!error)
+            error = ipm_element_load(&c->elements, &type, IPM_PARAMETERS_MAX, c->arena, &tlv);
+        if (!error && slice_eq(slice_from(tlv, (size_t)(type.value - type.at)),
+                               SLICE_LIT("\x56\x01\x05\x03")))
+            *found = true;
+    }
+    return error == X4_ENOTFOUND ? X4_OK : error;
+}
+
+/* opened_part: the body part that forwards it */
+static int enter(struct ipm_conversion *c, const struct ipm_element *ipm, size_t opened_part)
+{
+    struct ipm_level level = {.opened_part = opened_part,
+                              .opened_ipm = ipm_pieces_open(c->out),
+                              .adapted_before = c->adapted,
+                              .is_signed = c->depth > 0 && c->level[c->depth - 1].is_signed};
+    struct ipm_element heading;
+    struct buf fields;
+    int error = c->depth > IPM_NESTING_MAX
+                    ? X4_ELIMIT
+                    : ipm_locate_pair(&c->elements, ipm, &heading, &level.body);
+
+    if (!error && (heading.tag != BER_T_SET || level.body.tag != BER_T_SEQUENCE))
+        error = X4_ESYNTAX;
+    if (!error && ipm_refuses_any(&c->target))
+        error = find_signatures(c, &heading, &level.is_signed);
+    if (error)
+        return error;
+    buf_init(&fields, LIMIT_ENVELOPE);
+    error = put_edited(c, &heading, ipm_heading_to_1984, &fields);
+    level.opened_body = ipm_pieces_open(c->out);
+    if (fields.len)
+        ipm_fields_to_1984(c, buf_view(&fields));
+    buf_free(&fields);
+    c->level[c->depth++] = level;
+    return error;
+}
+
+static int enter_forwarded(struct ipm_conversion *c, const struct ipm_located *x)
+{
+    const size_t opened = ipm_pieces_open(c->out);
+    int error = X4_OK;
+
+    if (x->parameters.value.end && !x->parameters.bare)
+        error = put_edited(c, &x->parameters.value, ipm_forwarding_to_1984, NULL);
+    else
+        ipm_pieces_put(c->out, SLICE_LIT("\x31\x00"));
+    return error ? error : enter(c, &x->data.value, opened);
+}
+
+/* A message in which nothing has changed keeps its octets, whatever forms of length it has. */
+static int leave(struct ipm_conversion *c)
+{
+    const struct ipm_level *level = &c->level[--c->depth];
+    const struct ipm_element all = {.end = c->out->source.len};
+
+    if (!c->target.to_1984 && c->adapted == level->adapted_before) {
+        ipm_pieces_undo(c->out, level->opened_part);
+        return put_unchanged(c, c->depth ? &c->level[c->depth - 1].part : &all);
+    }
+    ipm_pieces_close(c->out, level->opened_body, BER_T_SEQUENCE, true);
+    ipm_pieces_close(c->out, level->opened_ipm, c->depth ? BER_T_SEQUENCE : BER_CONTEXT(0), true);
+    if (c->depth)
+        ipm_pieces_close(c->out, level->opened_part, BER_CONTEXT(9), true);
+    return X4_OK;
+}
+
+/* ---- body parts ------------------------------------------------------------------------------ */
+
+/* enum ipm_form; 0: it is never converted. */
+static unsigned form_of(enum ipm_extended type)
+{
+    switch (type) {
+    case IPM_EXT_IA5_TEXT: return IPM_AS_IA5;
+    case IPM_EXT_TELETEX: return IPM_AS_TELETEX;
+    case IPM_EXT_GENERAL_TEXT: return IPM_AS_GENERAL_TEXT;
+    case IPM_EXT_FILE_TRANSFER: return IPM_AS_FILE;
+    case IPM_EXT_BILATERALLY_DEFINED: return IPM_AS_BILATERAL;
+    default: return 0;
+    }
+}
+
+static bool is_taken(const struct ipm_target *target, enum ipm_extended type,
+                     const struct ber_list *sets)
+{
+    if (type == IPM_EXT_GENERAL_TEXT && !sets->count && target->refused_sets)
+        return false; /* only its escape sequences tell */
+    for (size_t i = 0; i < sets->count; i++) {
+        if (!ipm_takes_set(target, *BER_ITEM(*sets, int64_t, i)))
+            return false;
+    }
+    return !(target->refused_forms & form_of(type));
+}
+
+static int keep(struct ipm_conversion *c, const struct ipm_located *x, const struct ber_list *sets)
+{
+    struct ipm_types *types = &c->result->types;
+
+    if (x->part.tag != BER_CONTEXT(15))
+        ipm_types_add_basic(types, x->part.tag);
+    else if (c->target.to_1984)
+        return ipm_extended_to_1984(c, x);
+    else if (x->type == IPM_EXT_FILE_TRANSFER)
+        types->file = true;
+    else if (!sets->count && x->type != IPM_EXT_NOTIFICATION)
+        ipm_types_add_basic(types, ipm_basic_tag(x->type));
+    for (size_t i = 0; i < sets->count; i++)
+        ipm_types_add_set(types, *BER_ITEM(*sets, int64_t, i));
+    return put_unchanged(c, &x->part);
+}
+
+static int put_part(struct ipm_conversion *c, const struct ipm_level *level)
+{
+    struct ber_list sets = {NULL, 0};
+    struct ipm_located x;
+    int error = ipm_locate(&c->elements, &level->part, &x);
+
+    if (!error && x.type == IPM_EXT_GENERAL_TEXT && ipm_refuses_any(&c->target))
+        error = ipm_located_parameters(&c->elements, &x, &ipm_type_general_text_parameters, &sets);
+    if (error)
+        return error;
+    c->result->edited |= c->target.to_1984 && x.part.tag == BER_CONTEXT(15);
+    if (x.type == IPM_EXT_MESSAGE && x.data.value.end && !x.data.bare)
+        return enter_forwarded(c, &x);
+    if (is_taken(&c->target, x.type, &sets))
+        return keep(c, &x, &sets);
+    if (level->is_signed)
+        return ipm_cannot(c->result, IPM_SIGNED);
+    c->adapted++;
+    c->result->converted = c->result->adapted = true;
+    switch (x.type) {
+    case IPM_EXT_FILE_TRANSFER: return ipm_file_to_bilateral(c, &x);
+    case IPM_EXT_BILATERALLY_DEFINED: return ipm_bilateral_to_file(c, &x);
+    default: return ipm_text_begin(c, &x, &sets);
+    }
+}
+
+/* ---- the steps ------------------------------------------------------------------------------- */
+
+static int begin(struct ipm_conversion *c)
+{
+    struct ipm_element object;
+    int error = ipm_element_only(&c->elements, &object);
+
+    if (error == X4_ENOMEM || error == X4_EIO ||
+        (error == X4_ELIMIT && ipm_refuses_any(&c->target)))
+        return error;
+    if (error) /* other octets altogether */
+        return X4_ESYNTAX;
+    if (object.tag == BER_CONTEXT(0))
+        return enter(c, &object, 0);
+    if (object.tag == BER_CONTEXT(1))
+        return put_edited(c, &object, ipm_notification_to_1984, NULL);
+    return X4_ESYNTAX;
+}
+
+static int next_part(struct ipm_conversion *c)
+{
+    struct ipm_level *level = &c->level[c->depth - 1];
+    const int error = ipm_element_next(&c->elements, &level->body, &level->part);
+
+    if (error == X4_ENOTFOUND)
+        return leave(c);
+    return error ? error : put_part(c, level);
+}
+
+struct ipm_conversion *ipm_conversion_new(const struct ipm_source *source,
+                                          const struct ipm_target *target, struct arena *arena,
+                                          struct ipm_converted *out)
+{
+    struct ipm_conversion *c = arena_alloc(arena, sizeof(*c));
+
+    *out = (struct ipm_converted){.obstacle = IPM_NO_1984_FORM};
+    ipm_pieces_init(&out->content, source, arena);
+    if (!c)
+        return NULL;
+    c->target = *target;
+    c->elements.source = &out->content.source;
+    c->arena = c->elements.arena = arena;
+    c->out = &out->content;
+    c->result = out;
+    return c;
+}
+
+static int take_step(struct ipm_conversion *c)
+{
+    if (c->text)
+        return ipm_text_step(c);
+    if (c->interchange)
+        return ipm_interchange_step(c);
+    return c->depth ? next_part(c) : begin(c);
+}
+
+int ipm_conversion_step(struct ipm_conversion *c)
+{
+    int error = take_step(c);
+
+    if (!error)
+        error = c->out->error;
+    if (error)
+        return error == X4_ENOMEM ? arena_error(c->arena) : error;
+    return c->depth ? X4_EAGAIN : X4_OK;
+}
+
+int ipm_convert(const struct ipm_source *source, const struct ipm_target *target,
+                struct arena *arena, struct ipm_converted *out)
+{
+    struct ipm_conversion *c = ipm_conversion_new(source, target, arena, out);
+    int error = c ? X4_EAGAIN : X4_ENOMEM;
+
+    while (error == X4_EAGAIN)
+        error = ipm_conversion_step(c);
+    return error;
+}

@@ -1,0 +1,92 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* An interpersonal content in the form that a peer takes: its kinds of text and attachment, its
+ * character sets, and type 2 (P2) instead of 22. Forwarded messages are converted too.
+ *
+ * The result is a list of pieces, which are made from the source whenever they are read. The same
+ * source and target always give the same octets. */
+#pragma once
+
+#include "ipm/source/pieces.h"
+#include "mts/common.h"
+#include "text/charset.h"
+
+/* The body parts that can be converted. Stores have these numbers. */
+enum ipm_form {
+    IPM_AS_IA5 = 1,
+    IPM_AS_TELETEX = 2,
+    IPM_AS_GENERAL_TEXT = 4,
+    IPM_AS_FILE = 8,
+    IPM_AS_BILATERAL = 16,
+    IPM_AS_ANY = 31,
+};
+
+/* Among sets as 1 << enum charset: all but ISO 8859 and UTF-8. */
+enum { IPM_OTHER_SETS = 1 << CHARSET_T61 };
+
+/* Zeroed, it takes everything. */
+struct ipm_target {
+    unsigned refused_forms; /* enum ipm_form */
+    unsigned refused_sets;  /* of general text, 1 << enum charset */
+    bool basic_only;        /* no extended body part may be made */
+    bool to_1984;           /* and those that are there go, see to_1984.h */
+    bool first_edition;     /* texts are read and spelt as by release 0.2, for the same octets */
+};
+
+static inline bool ipm_refuses_any(const struct ipm_target *target)
+{
+    return target->refused_forms || target->refused_sets;
+}
+
+/* Encoded information types */
+enum { IPM_TYPES_SETS = 32 };
+struct ipm_types {
+    uint32_t built_in; /* 1 << enum mts_eit */
+    bool file;
+    uint16_t sets[IPM_TYPES_SETS]; /* registrations */
+    unsigned set_count;
+};
+
+enum ipm_obstacle {
+    IPM_NO_1984_FORM,
+    IPM_NO_TEXT_TAKEN,
+    IPM_NO_ATTACHMENT_TAKEN,
+    IPM_UNKNOWN_SET,
+    IPM_NO_PLAIN_FILE,
+    IPM_SIGNED,
+};
+
+struct ipm_converted {
+    struct ipm_pieces content;
+    struct ipm_types types;     /* of all body parts afterwards */
+    bool edited;                /* for type 2, more has changed than forms of length */
+    bool converted;             /* a body part became something else than its basic form */
+    bool adapted;               /* and that because its form or character set is refused */
+    bool extended;              /* an extended body part was made, which needs type 22 */
+    bool lost;                  /* characters, a file's name, the type of a part, heading fields */
+    uint64_t replaced;          /* characters that the new set does not have */
+    enum ipm_obstacle obstacle; /* with X4_EUNSUPP */
+};
+
+struct ipm_conversion;
+
+/* It lies in the arena, which has to live as long as *out is read. NULL: out of memory. */
+struct ipm_conversion *ipm_conversion_new(const struct ipm_source *source,
+                                          const struct ipm_target *target, struct arena *arena,
+                                          struct ipm_converted *out);
+/* Goes on by a body part or a block of text. X4_EAGAIN: there is more; X4_OK: *out is complete.
+ * Errors: X4_EUNSUPP see obstacle; X4_ELIMIT; X4_ENOMEM; those of read(); any other: the content is
+ * malformed. */
+int ipm_conversion_step(struct ipm_conversion *c);
+/* Both, to the end. */
+int ipm_convert(const struct ipm_source *source, const struct ipm_target *target,
+                struct arena *arena, struct ipm_converted *out);
+
+/* What would become of a content of these types? lost: it cannot be ruled out. X4_EUNSUPP. */
+int ipm_convert_types(const struct mts_eits *eits, const struct ipm_target *target,
+                      struct ipm_converted *out);
+/* Extended types of other kinds count as "unknown". */
+struct ipm_types ipm_types_of(const struct mts_eits *eits);
+/* The TLV of EncodedInformationTypes; of_1984: extended ones are "unknown". Absent: no memory. */
+struct slice ipm_types_encode(const struct ipm_types *types, bool of_1984, struct arena *arena);
+/* "ia5-text, general-text (ISO 8859-1)" */
+void ipm_types_print(const struct ipm_types *types, struct buf *out);

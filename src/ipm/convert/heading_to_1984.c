@@ -1,0 +1,489 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The members of headings, notifications and delivery envelopes, walked as TLVs: those without a
+ * rule are copied as they came. */
+#include "ipm/convert/to_1984.h"
+
+#include "base/limits.h"
+#include "ipm/open/part.h"
+#include "oraddr/to_1984.h"
+#include "text/decoder.h"
+#include "text/spelling.h"
+#include "text/transfer.h"
+
+enum {
+    FREE_FORM_MAX = 64, /* ub-free-form-name */
+    WORD_OCTETS = 39, /* of an encoded word, so that it fits into a line of 76 behind "Subject: " */
+    NAMES_MAX = 32,   /* relative names of a directory name that are shown */
+};
+
+/* Appends what becomes of a member; nothing: it is left out. */
+typedef int (*edit_fn)(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out);
+struct rule {
+    uint32_t tag;
+    edit_fn edit;
+};
+#define END_OF_RULES                                                                               \
+    {                                                                                              \
+        .tag = BER_TAG_NONE                                                                        \
+    }
+
+static int edit_members(struct ipm_edit *e, struct slice members, const struct rule *rules,
+                        struct buf *out)
+{
+    while (members.len) {
+        const struct rule *rule = rules;
+        struct ber_tlv tlv;
+        int error = ber_next(&members, &tlv);
+
+        if (error)
+            return error;
+        while (rule->tag != BER_TAG_NONE && rule->tag != tlv.tag)
+            rule++;
+        if (rule->tag == BER_TAG_NONE)
+            buf_slice(out, tlv.raw);
+        else
+            error = rule->edit(e, &tlv, out);
+        if (error)
+            return error;
+    }
+    return out->error;
+}
+
+static int edit_within(struct ipm_edit *e, const struct ber_tlv *tlv, const struct rule *rules,
+                       struct buf *out)
+{
+    struct buf contents;
+    int error;
+
+    buf_init(&contents, LIMIT_ENVELOPE);
+    error = tlv->constructed ? edit_members(e, tlv->value, rules, &contents) : X4_ESYNTAX;
+    if (!error)
+        error = ber_put_edited(tlv, &contents, out);
+    buf_free(&contents);
+    return error;
+}
+
+/* Each item of a SEQUENCE OF. */
+static int edit_each(struct ipm_edit *e, const struct ber_tlv *tlv, edit_fn edit, struct buf *out)
+{
+    struct slice in = tlv->value;
+    struct buf contents;
+    int error = tlv->constructed ? X4_OK : X4_ESYNTAX;
+
+    buf_init(&contents, LIMIT_ENVELOPE);
+    while (in.len && !error) {
+        struct ber_tlv item;
+
+        error = ber_next(&in, &item);
+        if (!error)
+            error = edit(e, &item, &contents);
+    }
+    if (!error)
+        error = ber_put_edited(tlv, &contents, out);
+    buf_free(&contents);
+    return error;
+}
+
+static int drop(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)
+{
+    (void)out;
+    if (tlv->value.len)
+        e->lost = true;
+    return X4_OK;
+}
+
+/* ---- names ----------------------------------------------------------------------------------- */
+
+/* An O/R name that is optional where it stands: without a 1984 form it is left out. */
+static int edit_name(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)
+{
+    struct or_name name;
+    int error = or_name_decode(tlv, e->arena, &name);
+    const bool readable = error == X4_OK;
+
+    if (readable)
+        error = or_name_to_1984(&name, e->arena);
+    if (error == X4_ENOMEM)
+        return error;
+    if (readable && error)
+        return drop(e, tlv, out);
+    if (!readable || slice_present(name.raw)) /* nothing to change, or nothing that we can */
+        buf_slice(out, tlv->raw);
+    else
+        ber_encode_tagged(&ber_type_or_name, tlv->tag, &name, out, NULL);
+    return out->error;
+}
+
+/* The value of a relative distinguished name, as T.61. */
+static struct slice relative_name(struct ipm_edit *e, const struct ber_tlv *set)
+{
+    struct slice in = set->value, text, t61;
+    struct ber_tlv pair, value;
+    struct buf b;
+
+    if (ber_next(&in, &pair) || ber_next(&pair.value, &value) || ber_next(&pair.value, &value) ||
+        ber_string_value(&value, e->arena, &text))
+        return SLICE_NONE;
+    if (value.tag != BER_T_UTF8)
+        return value.tag == BER_T_PRINTABLE || value.tag == BER_T_IA5 || value.tag == BER_T_TELETEX
+                   ? text
+                   : SLICE_NONE;
+    buf_init(&b, FREE_FORM_MAX + 1);
+    charset_from_utf8(text, CHARSET_T61, FREE_FORM_MAX, &b);
+    t61 = arena_dup(e->arena, buf_view(&b));
+    buf_free(&b);
+    return t61;
+}
+
+/* Appends " (Ann Miller, Sales, GB)", as far as there is room: RFC 1615 4.4. */
+static void put_directory_name(struct ipm_edit *e, struct slice name, struct buf *out)
+{
+    struct slice part[NAMES_MAX];
+    struct ber_tlv sequence, set;
+    size_t count = 0, put = 0;
+
+    if (ber_single(name, &sequence))
+        return;
+    while (sequence.value.len && count < NAMES_MAX && ber_next(&sequence.value, &set) == X4_OK)
+        part[count++] = relative_name(e, &set);
+    while (count-- > 0) { /* the last is the person's own */
+        if (!part[count].len || out->len + part[count].len + 3 > FREE_FORM_MAX)
+            continue;
+        buf_text(out, put++ ? ", " : out->len ? " (" : "(");
+        buf_slice(out, part[count]);
+    }
+    if (put)
+        buf_u8(out, ')');
+}
+
+/* free-form-name, with what formal-name says beyond the address. */
+static int put_free_form(struct ipm_edit *e, const struct ber_tlv *descriptor, struct slice name,
+                         struct buf *out)
+{
+    struct slice text = SLICE_NONE;
+    struct ber_tlv tlv;
+    struct buf b;
+    int error = X4_OK;
+
+    if (ber_find(descriptor->value, BER_CONTEXT(0), &tlv) == X4_OK)
+        error = ber_string_value(&tlv, e->arena, &text);
+    if (error)
+        return error;
+    buf_init(&b, LIMIT_ENVELOPE);
+    if (text.len)
+        buf_slice(&b, text);
+    put_directory_name(e, name, &b);
+    if (b.len)
+        ber_put_tlv(out, BER_CONTEXT(0), false, buf_view(&b));
+    error = b.error ? b.error : out->error;
+    buf_free(&b);
+    return error;
+}
+
+static const struct rule descriptor_rules[] = {{BER_APPLICATION(0), edit_name}, END_OF_RULES};
+static const struct rule named_descriptor_rules[] = {
+    {BER_APPLICATION(0), edit_name}, {BER_CONTEXT(0), drop}, END_OF_RULES};
+
+static int edit_descriptor(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)
+{
+    const bool lost = e->lost;
+    struct ber_tlv formal;
+    struct or_name name;
+    struct buf members;
+    int error = tlv->constructed ? X4_OK : X4_ESYNTAX;
+
+    if (error)
+        return error;
+    if (ber_find(tlv->value, BER_APPLICATION(0), &formal) ||
+        or_name_decode(&formal, e->arena, &name) || !slice_present(name.directory_name))
+        return edit_within(e, tlv, descriptor_rules, out);
+    buf_init(&members, LIMIT_ENVELOPE);
+    error = edit_members(e, tlv->value, named_descriptor_rules, &members);
+    e->lost = lost; /* it stands in the text now */
+    if (!error)
+        error = put_free_form(e, tlv, name.directory_name, &members);
+    if (!error)
+        ber_put_tlv(out, tlv->tag, true, buf_view(&members));
+    buf_free(&members);
+    return error ? error : out->error;
+}
+
+static int edit_descriptors(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)
+{
+    return edit_each(e, tlv, edit_descriptor, out);
+}
+
+static int edit_recipient(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)
+{
+    static const struct rule rules[] = {
+        {BER_CONTEXT(0), edit_descriptor}, {BER_CONTEXT(3), drop}, END_OF_RULES};
+
+    return edit_within(e, tlv, rules, out);
+}
+
+static int edit_recipients(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)
+{
+    return edit_each(e, tlv, edit_recipient, out);
+}
+
+static int edit_identifier(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)
+{
+    return edit_within(e, tlv, descriptor_rules, out);
+}
+
+static int edit_identifiers(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)
+{
+    return edit_each(e, tlv, edit_identifier, out);
+}
+
+/* ---- heading --------------------------------------------------------------------------------- */
+
+/* id-rfc-822-field-list (RFC 2156 appendix D): SEQUENCE OF IA5String */
+static bool take_fields(struct ipm_edit *e, struct slice list)
+{
+    struct ber_tlv tlv, field;
+    struct slice text;
+
+    if (!e->fields || ber_single(list, &tlv) || tlv.tag != BER_T_SEQUENCE)
+        return false;
+    while (tlv.value.len) {
+        if (ber_next(&tlv.value, &field) || ber_string_value(&field, e->arena, &text))
+            return false;
+        buf_slice(e->fields, text);
+        buf_text(e->fields, "\r\n");
+    }
+    return true;
+}
+
+static void put_encoded_words(struct slice utf8, struct buf *out)
+{
+    while (utf8.len) {
+        uint8_t digits[WORD_OCTETS / 3 * 4];
+        size_t len = utf8.len < WORD_OCTETS ? utf8.len : WORD_OCTETS;
+
+        while (len > 1 && len < utf8.len && (utf8.p[len] & 0xc0) == 0x80)
+            len--;
+        buf_text(out, " =?UTF-8?B?");
+        buf_append(out, digits, base64_write(slice_sub(utf8, 0, len), digits));
+        buf_text(out, "?=\r\n");
+        utf8 = slice_from(utf8, len);
+    }
+}
+
+static bool has_subject(struct slice fields)
+{
+    const struct slice name = SLICE_LIT("Subject:");
+
+    for (size_t i = 0; i < fields.len; i++) {
+        if ((i == 0 || fields.p[i - 1] == '\n') &&
+            slice_eq_nocase(slice_sub(fields, i, name.len), name))
+            return true;
+    }
+    return false;
+}
+
+/* An extended subject that says more than the subject can goes on as a header field, like one that
+ * is too long for a heading. A gateway makes the subject of it again. */
+static void take_subject(struct ipm_edit *e, struct slice value)
+{
+    struct or_universal_string wide;
+    struct buf utf8, spelt;
+
+    if (!e->fields || has_subject(buf_view(e->fields)) ||
+        ber_decode(&ipm_type_extended_subject, value, e->arena, &wide, NULL, NULL))
+        return;
+    buf_init(&utf8, wide.encoding.value.len * 2 + 8);
+    buf_init(&spelt, IPM_SUBJECT_MAX);
+    charset_wide_to_utf8(wide.encoding.value, wide.encoding.which == 1 ? 2 : 4, &utf8);
+    if (spelling_write(buf_view(&utf8), CHARSET_T61, IPM_SUBJECT_MAX, &spelt).lost) {
+        buf_text(e->fields, "Comments: The heading lacks characters of the subject. This field has "
+                            "all:\r\nSubject:");
+        put_encoded_words(buf_view(&utf8), e->fields);
+    }
+    if (!e->fields->error)
+        e->fields->error = utf8.error;
+    buf_free(&utf8);
+    buf_free(&spelt);
+}
+
+static int drop_extensions(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)
+{
+    struct slice in = tlv->value, subject = SLICE_NONE;
+
+    (void)out;
+    while (in.len) {
+        struct ipm_extension extension;
+        struct ber_tlv item;
+        bool has_value;
+        int error = ber_next(&in, &item);
+
+        if (error)
+            return error;
+        has_value = !ber_decode(&ipm_type_extension, item.raw, e->arena, &extension, NULL, NULL) &&
+                    slice_present(extension.value);
+        if (has_value && slice_eq(extension.type, ipm_oid_extended_subject))
+            subject = extension.value;
+        if (!has_value || !slice_eq(extension.type, ipm_oid_field_list) ||
+            !take_fields(e, extension.value))
+            e->lost = true;
+    }
+    if (slice_present(subject) && !e->first_edition)
+        take_subject(e, subject);
+    return X4_OK;
+}
+
+static int edit_tlv(struct ipm_edit *e, struct slice in, const struct rule *rules, struct buf *out)
+{
+    struct ber_tlv tlv;
+    int error = ber_single(in, &tlv);
+
+    return error ? error : edit_within(e, &tlv, rules, out);
+}
+
+int ipm_heading_to_1984(struct ipm_edit *e, struct slice heading, struct buf *out)
+{
+    static const struct rule rules[] = {
+        {BER_APPLICATION(11), edit_identifier}, /* this-IPM */
+        {BER_CONTEXT(0), edit_descriptor},      /* originator */
+        {BER_CONTEXT(1), edit_descriptors},     /* authorizing-users */
+        {BER_CONTEXT(2), edit_recipients},      /* primary, copy, blind copy */
+        {BER_CONTEXT(3), edit_recipients},
+        {BER_CONTEXT(4), edit_recipients},
+        {BER_CONTEXT(5), edit_identifier},  /* replied-to-IPM */
+        {BER_CONTEXT(6), edit_identifiers}, /* obsoleted, related */
+        {BER_CONTEXT(7), edit_identifiers},
+        {BER_CONTEXT(11), edit_descriptors}, /* reply-recipients */
+        {BER_CONTEXT(15), drop_extensions},
+        END_OF_RULES,
+    };
+
+    return edit_tlv(e, heading, rules, out);
+}
+
+/* ---- forwarded messages ---------------------------------------------------------------------- */
+
+static int edit_names(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)
+{
+    return edit_each(e, tlv, edit_name, out);
+}
+
+/* built-in [0] stands where 1984 has its ContentType. */
+static int edit_content_type(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)
+{
+    int64_t type;
+    int error = ber_integer_value(tlv->value, &type);
+
+    (void)e;
+    if (!error)
+        ber_put_integer(out, BER_APPLICATION(6), type == IPM_CONTENT_P22 ? IPM_CONTENT_P2 : type);
+    return error ? error : out->error;
+}
+
+/* The set of extended types is empty here, and 1984 has no such member. */
+static int edit_information_types(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)
+{
+    static const struct rule rules[] = {{BER_CONTEXT(4), drop}, END_OF_RULES};
+
+    if (!e->first_edition)
+        return edit_within(e, tlv, rules, out);
+    buf_slice(out, tlv->raw);
+    return out->error;
+}
+
+/* Names that have to be there, and a content type by number: without them no envelope is shown. */
+static bool is_expressible(struct ipm_edit *e, const struct ipm_delivery_fields *f)
+{
+    struct or_name originator = f->originator, recipient = f->this_recipient;
+
+    return f->content_type.which == 1 && !or_name_to_1984(&originator, e->arena) &&
+           !or_name_to_1984(&recipient, e->arena) &&
+           !(f->original_eits && f->original_eits->extended.count) &&
+           !(f->converted_eits && f->converted_eits->extended.count);
+}
+
+static int edit_delivery_envelope(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)
+{
+    static const struct rule rules[] = {
+        {BER_CONTEXT(0), edit_content_type},
+        {BER_APPLICATION(0), edit_name}, /* originator */
+        {BER_CONTEXT(3), edit_names},    /* other recipients */
+        {BER_CONTEXT(4), edit_name},     /* this recipient, originally intended */
+        {BER_CONTEXT(5), edit_name},
+        {BER_CONTEXT(1), edit_information_types}, /* original, converted */
+        {BER_CONTEXT(6), edit_information_types},
+        {BER_CONTEXT(8), drop}, /* content identifier, extensions */
+        {BER_CONTEXT(9), drop},
+        END_OF_RULES,
+    };
+    struct ipm_delivery_fields fields;
+    struct buf own;
+    int error;
+
+    buf_init(&own, LIMIT_ENVELOPE);
+    ber_put_tlv(&own, ipm_type_delivery_fields.tag, tlv->constructed, tlv->value);
+    error = own.error ? own.error
+                      : ber_decode(&ipm_type_delivery_fields, buf_view(&own), e->arena, &fields,
+                                   NULL, NULL);
+    if (error != X4_ENOMEM)
+        error = !error && is_expressible(e, &fields) ? edit_within(e, tlv, rules, out)
+                                                     : drop(e, tlv, out);
+    buf_free(&own);
+    return error;
+}
+
+int ipm_forwarding_to_1984(struct ipm_edit *e, struct slice parameters, struct buf *out)
+{
+    static const struct rule rules[] = {{BER_CONTEXT(1), edit_delivery_envelope}, END_OF_RULES};
+
+    return edit_tlv(e, parameters, rules, out);
+}
+
+/* ---- notifications --------------------------------------------------------------------------- */
+
+static int no_1984_form(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)
+{
+    (void)e;
+    (void)tlv;
+    (void)out;
+    return X4_EUNSUPP;
+}
+
+/* The message that comes back with it is one of 1988, and its sender has it. */
+static int edit_non_receipt(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)
+{
+    static const struct rule rules[] = {
+        {BER_CONTEXT(3), drop}, {BER_CONTEXT(4), drop}, END_OF_RULES};
+
+    return edit_within(e, tlv, rules, out);
+}
+
+static int edit_receipt(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)
+{
+    static const struct rule rules[] = {{BER_CONTEXT(3), drop}, END_OF_RULES};
+
+    return edit_within(e, tlv, rules, out);
+}
+
+static int edit_choice(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)
+{
+    static const struct rule rules[] = {{BER_CONTEXT(0), edit_non_receipt},
+                                        {BER_CONTEXT(1), edit_receipt},
+                                        {BER_CONTEXT(2), no_1984_form},
+                                        END_OF_RULES};
+
+    return edit_within(e, tlv, rules, out);
+}
+
+int ipm_notification_to_1984(struct ipm_edit *e, struct slice notification, struct buf *out)
+{
+    static const struct rule rules[] = {
+        {BER_APPLICATION(11), edit_identifier}, /* subject-ipm */
+        {BER_CONTEXT(0), edit_choice},
+        {BER_CONTEXT(1), edit_descriptor}, /* ipn-originator, ipm-intended-recipient */
+        {BER_CONTEXT(2), edit_descriptor},
+        {BER_CONTEXT(3), drop}, /* notification-extensions */
+        END_OF_RULES,
+    };
+
+    return edit_tlv(e, notification, rules, out);
+}

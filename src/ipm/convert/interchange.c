@@ -1,0 +1,185 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* An interchange for a peer that does not take its body part. It keeps its octets or does not go:
+ * the usual substitute for a missing character, '?', is EDIFACT's release character.
+ * Like any other text it is read a block at a time, since the MTA's other work waits for a step. */
+#include "ipm/convert/internal.h"
+
+#include "ipm/open/interchange.h"
+#include "ipm/source/filter.h"
+
+struct survey {
+    bool beyond_ascii, has_switch;
+};
+
+/* The passes over it, in their order. */
+enum pass { READING, REWRITING, SURVEYING };
+
+struct ipm_repacking {
+    enum pass pass;
+    struct ipm_filter filter; /* of the pass; its state is one of the members below */
+    struct ipm_source octets; /* those of the body part; in the last pass, of the interchange */
+    uint64_t at;
+    struct ipm_interchange_head head;
+    bool is_general;
+    struct ipm_decoding decoding;
+    struct ipm_unescaping unescaping;
+    struct ipm_pieces rewritten;
+    struct survey survey;
+};
+
+static size_t survey_block(void *state, struct slice in, bool more, struct buf *out)
+{
+    enum { SHIFT_OUT = 0x0e, SHIFT_IN = 0x0f, ESC = 0x1b };
+    struct survey *s = state;
+
+    (void)more;
+    (void)out;
+    for (size_t i = 0; i < in.len; i++) {
+        s->beyond_ascii |= in.p[i] >= 0x80;
+        s->has_switch |= in.p[i] == ESC || in.p[i] == SHIFT_OUT || in.p[i] == SHIFT_IN;
+    }
+    return in.len;
+}
+
+/* A text that gives back these very octets. False: the peer takes none. */
+static bool choose_text(const struct ipm_target *target, struct survey s, enum charset named,
+                        struct ipm_text_form *out)
+{
+    struct ipm_text_form forms[IPM_TEXT_FORMS];
+    const size_t count = ipm_text_forms(target, forms);
+
+    for (size_t i = 0; i < count; i++) {
+        *out = forms[i];
+        if (out->form == IPM_AS_IA5 ? !s.beyond_ascii
+                                    : !s.has_switch && (!s.beyond_ascii || out->set == named))
+            return true;
+    }
+    return false;
+}
+
+static int open_attachment(struct ipm_conversion *c, uint64_t len, struct ipm_nest *nest)
+{
+    struct slice name = SLICE_LIT("interchange.edi");
+    struct ipm_file_attributes attributes = {.pathname = {.which = 1, .names = {&name, 1}},
+                                             .object_size = {.which = 2, .octets = (int64_t)len}};
+    struct ipm_file_parameters p = {.contents_type = {.which = 1}, .file_attributes = &attributes};
+
+    p.contents_type.document_type.name = ipm_oid_unstructured_binary;
+    if (ipm_may_make(&c->target, IPM_AS_FILE)) {
+        ipm_nest_file(nest, &p);
+        c->result->types.file = c->result->extended = true;
+    } else if (ipm_may_make(&c->target, IPM_AS_BILATERAL)) {
+        ipm_nest_open(nest, BER_CONTEXT(14), false);
+        ipm_types_add_basic(&c->result->types, BER_CONTEXT(14));
+    } else {
+        return ipm_cannot(c->result, IPM_NO_ATTACHMENT_TAKEN);
+    }
+    return X4_OK;
+}
+
+static int put_part(struct ipm_conversion *c, const struct ipm_repacking *r)
+{
+    struct ipm_nest nest = {.out = c->out};
+    struct ipm_text_form form;
+
+    if (choose_text(&c->target, r->survey, ipm_interchange_set(r->head.level), &form)) {
+        ipm_nest_text(&nest, form);
+        ipm_types_add_text(&c->result->types, form);
+        c->result->extended |= form.form == IPM_AS_GENERAL_TEXT;
+    } else {
+        const int error = open_attachment(c, r->octets.len, &nest);
+
+        if (error)
+            return error;
+    }
+    ipm_pieces_other(c->out, &r->octets);
+    return ipm_nest_close(&nest);
+}
+
+/* ---- the passes ------------------------------------------------------------------------------ */
+
+static void begin_pass(struct ipm_repacking *r, enum pass pass, struct ipm_filter filter)
+{
+    r->pass = pass;
+    r->filter = filter;
+    r->at = 0;
+}
+
+static int begin_survey(struct ipm_conversion *c, struct ipm_repacking *r, bool as_sent)
+{
+    const struct ipm_source sent = r->octets;
+
+    begin_pass(r, SURVEYING, (struct ipm_filter){survey_block, &r->survey, 0});
+    if (as_sent)
+        return ipm_source_run(&sent, r->head.lead, sent.len - r->head.lead, c->arena, &r->octets);
+    return ipm_pieces_source(&r->rewritten, &r->octets);
+}
+
+static int end_reading(struct ipm_conversion *c, struct ipm_repacking *r)
+{
+    struct text_decoder *decoder = &r->decoding.decoder;
+    enum ipm_verbatim_way way;
+
+    if (text_decoder_reconsider(decoder)) {
+        begin_pass(r, READING, r->filter);
+        return X4_OK;
+    }
+    way = ipm_verbatim_way(r->head, r->is_general, &decoder->report);
+    if (way == IPM_VERBATIM_AS_SENT)
+        return begin_survey(c, r, true);
+    text_decoder_rewind(decoder);
+    ipm_pieces_init(&r->rewritten, &r->octets, c->arena);
+    begin_pass(r, REWRITING,
+               way == IPM_VERBATIM_DECODED ? r->filter : ipm_unescaping_filter(&r->unescaping));
+    return X4_OK;
+}
+
+int ipm_interchange_step(struct ipm_conversion *c)
+{
+    struct ipm_repacking *r = c->interchange;
+
+    if (r->at < r->octets.len)
+        return ipm_filter_step(&r->filter, &r->octets, &r->at,
+                               r->pass == REWRITING ? &r->rewritten : NULL);
+    if (r->pass == READING)
+        return end_reading(c, r);
+    if (r->pass == REWRITING)
+        return begin_survey(c, r, r->unescaping.changes_set);
+    c->interchange = NULL;
+    return put_part(c, r);
+}
+
+/* A page of teletex may end in the midst of a segment. */
+static int join_pages(struct ipm_conversion *c, const struct ipm_located *x,
+                      struct ipm_repacking *r)
+{
+    struct ipm_pieces octets;
+    int error;
+
+    ipm_pieces_init(&octets, &c->out->source, c->arena);
+    error = ipm_gather_text(&c->elements, *x, false, &octets);
+    if (!error)
+        error = ipm_pieces_source(&octets, &r->octets);
+    return error ? error : ipm_interchange_head(&r->octets, &r->head);
+}
+
+int ipm_interchange_begin(struct ipm_conversion *c, const struct ipm_located *x,
+                          const struct ipm_source *text, const struct text_decoder *decoder)
+{
+    struct ipm_interchange_head head;
+    struct ipm_repacking *r;
+    const int error = ipm_interchange_head(text, &head);
+
+    if (error || !head.is_one)
+        return error ? error : X4_ENOTFOUND;
+    r = arena_alloc(c->arena, sizeof(*r));
+    if (!r)
+        return X4_ENOMEM;
+    *r = (struct ipm_repacking){.octets = *text,
+                                .head = head,
+                                .is_general = x->type == IPM_EXT_GENERAL_TEXT,
+                                .decoding = {.decoder = *decoder}};
+    begin_pass(r, READING, ipm_decoding_filter(&r->decoding));
+    c->interchange = r;
+    return x->type == IPM_EXT_TELETEX ? join_pages(c, x, r) : X4_OK;
+}

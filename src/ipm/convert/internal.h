@@ -1,0 +1,77 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What the files behind convert.h share. Private to ipm/. */
+#pragma once
+
+#include "ipm/convert/convert.h"
+#include "ipm/convert/part_frame.h"
+#include "ipm/open/part.h"
+#include "ipm/open/part_members.h"
+#include "text/decoder.h"
+
+/* A message whose body is being walked. */
+struct ipm_level {
+    struct ipm_element body, part;
+    size_t opened_part, opened_ipm, opened_body;
+    unsigned adapted_before;
+    bool is_signed;
+};
+
+struct ipm_conversion {
+    struct ipm_target target;
+    struct ipm_elements elements;
+    struct arena *arena;
+    struct ipm_pieces *out;
+    struct ipm_converted *result;
+    struct ipm_level level[IPM_NESTING_MAX + 1];
+    unsigned depth;
+    unsigned adapted;                  /* body parts so far */
+    struct ipm_recoding *text;         /* in progress, or NULL */
+    struct spelling_census *census;    /* of its characters */
+    struct ipm_repacking *interchange; /* in progress, or NULL */
+};
+
+static inline int ipm_cannot(struct ipm_converted *result, enum ipm_obstacle obstacle)
+{
+    result->obstacle = obstacle;
+    return X4_EUNSUPP;
+}
+
+/* ---- convert_types.c ------------------------------------------------------------------------- */
+
+enum { IPM_TEXT_FORMS = CHARSET_COUNT + 1 };
+
+bool ipm_may_make(const struct ipm_target *target, enum ipm_form form);
+bool ipm_takes_set(const struct ipm_target *target, int64_t registration);
+/* A set that we only read, such as an Asian one, is converted for peers that take UTF-8. */
+bool ipm_converts_set(const struct ipm_target *target, int64_t registration);
+/* The forms that a text may get, the most widely read first; returns their number. */
+size_t ipm_text_forms(const struct ipm_target *target, struct ipm_text_form out[IPM_TEXT_FORMS]);
+void ipm_types_add_basic(struct ipm_types *types, uint32_t tag);
+void ipm_types_add_set(struct ipm_types *types, int64_t registration);
+void ipm_types_add_text(struct ipm_types *types, struct ipm_text_form form);
+
+/* ---- convert_text.c, convert_interchange.c, convert_file.c, to_1984.c ------------------------ */
+
+/* Sets c->text, which the last step clears. sets: the parameters of a general text. */
+int ipm_text_begin(struct ipm_conversion *c, const struct ipm_located *x,
+                   const struct ber_list *sets);
+int ipm_text_step(struct ipm_conversion *c);
+/* The same with c->interchange. text: the octets of the part; decoder: a new one for them.
+ * X4_ENOTFOUND: they are no interchange. */
+int ipm_interchange_begin(struct ipm_conversion *c, const struct ipm_located *x,
+                          const struct ipm_source *text, const struct text_decoder *decoder);
+int ipm_interchange_step(struct ipm_conversion *c);
+int ipm_file_to_bilateral(struct ipm_conversion *c, const struct ipm_located *x);
+int ipm_bilateral_to_file(struct ipm_conversion *c, const struct ipm_located *x);
+int ipm_extended_to_1984(struct ipm_conversion *c, const struct ipm_located *x);
+/* Appends a text of the RFC 822 header fields that a heading carried. */
+void ipm_fields_to_1984(struct ipm_conversion *c, struct slice fields);
+/* The tag of the basic body part of this type; that of extended ones if there is none. */
+uint32_t ipm_basic_tag(enum ipm_extended type);
+
+/* ---- first_edition.c ------------------------------------------------------------------------- */
+
+/* Both give UTF-8. part: the TLV of a general text; any error but X4_ENOMEM: it is unreadable. */
+int ipm_first_edition_text(struct slice part, struct arena *arena, struct slice *out);
+/* names: the GraphicStrings of a file's pathname */
+int ipm_first_edition_path(const struct ber_list *names, struct arena *arena, struct slice *out);

@@ -1,0 +1,222 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "ipm/open/interchange.h"
+
+#include "base/ascii.h"
+#include "base/error.h"
+
+enum {
+    SHIFT_OUT = 0x0e,
+    SHIFT_IN = 0x0f,
+    ESC = 0x1b,
+    HEAD = 256, /* enough for designations, empty lines, UNA and the beginning of UNB */
+};
+
+/* ---- the beginning --------------------------------------------------------------------------- */
+
+/* How interchanges begin. '9' is a digit, 'a' a letter, '_' neither, '.' any octet. The
+ * first element of X12 is a code below 10, and a letter may begin "ISA 95". */
+static const char *const BEGINNINGS[] = {
+    "UNA_____.UNB_",  "UNA_____.UIB_", "UNA_____.\r\nU", "UNA_____.\nU",
+    "UNA_____. UNB_", "UNB_UNOa_",     "UNB_aaaa_9",     "UIB_aaaa_9",
+    "UNH+9",          "ISA_09_",       "STX=ANA",
+};
+
+static bool fits(uint8_t octet, char wanted)
+{
+    switch (wanted) {
+    case '9': return ascii_is_digit(octet);
+    case 'a': return ascii_is_alpha(octet);
+    case '_': return !ascii_is_digit(octet) && !ascii_is_alpha(octet);
+    case '.': return true;
+    default: return octet == (uint8_t)wanted;
+    }
+}
+
+static bool matches(struct slice text, const char *pattern)
+{
+    size_t len = 0;
+
+    while (pattern[len] && len < text.len && fits(text.p[len], pattern[len]))
+        len++;
+    return !pattern[len];
+}
+
+bool ipm_begins_interchange(struct slice text)
+{
+    for (size_t i = 0; i < sizeof(BEGINNINGS) / sizeof(*BEGINNINGS); i++) {
+        if (matches(text, BEGINNINGS[i]))
+            return true;
+    }
+    return false;
+}
+
+/* An escape sequence is ESC, intermediate octets of column 2, and a final one (ISO 2022 13.1). */
+static struct slice skip_lead(struct slice text)
+{
+    while (text.len && (text.p[0] == ESC || text.p[0] == SHIFT_IN) && !matches(text, "\x1b[")) {
+        size_t n = 0;
+
+        if (text.p[0] == ESC) {
+            for (n = 1; n < text.len && text.p[n] >> 4 == 2;)
+                n++;
+        }
+        text = slice_from(text, n + 1);
+    }
+    return text;
+}
+
+static struct slice skip_blanks(struct slice text)
+{
+    while (text.len && text.p[0] <= ' ')
+        text = skip_lead(slice_from(text, 1));
+    return text;
+}
+
+static uint8_t level_of(struct slice text)
+{
+    enum { UNA_LEN = 9, LEVEL_AT = 7 };
+
+    if (matches(text, "UNA"))
+        text = skip_blanks(slice_from(text, UNA_LEN));
+    return text.len > LEVEL_AT && matches(text, "U.B_UNOa") ? text.p[LEVEL_AT] : 0;
+}
+
+int ipm_interchange_head(const struct ipm_source *text, struct ipm_interchange_head *out)
+{
+    uint8_t head[HEAD];
+    const size_t len = text->len < sizeof(head) ? (size_t)text->len : sizeof(head);
+    const int error = ipm_source_read(text, 0, head, len);
+    struct slice rest;
+    size_t kept = 0;
+
+    *out = (struct ipm_interchange_head){.is_one = false};
+    if (error)
+        return error;
+    out->lead = len - skip_lead(slice_make(head, len)).len;
+    for (size_t i = out->lead; i < len; i++) {
+        if (head[i] != '\f')
+            head[kept++] = head[i];
+    }
+    rest = slice_make(head, kept);
+    rest = skip_blanks(matches(rest, "\xef\xbb\xbf") ? slice_from(rest, 3) : rest);
+    out->is_one = ipm_begins_interchange(rest);
+    out->level = level_of(rest);
+    return X4_OK;
+}
+
+enum charset ipm_interchange_set(uint8_t level)
+{
+    switch (level) {
+    case 'A':
+    case 'B': return CHARSET_ASCII;
+    case 'C': return CHARSET_8859_1;
+    case 'D': return CHARSET_8859_2;
+    case 'E': return CHARSET_8859_5;
+    case 'F': return CHARSET_8859_7;
+    case 'G': return CHARSET_8859_3;
+    case 'H': return CHARSET_8859_4;
+    case 'I': return CHARSET_8859_6;
+    case 'J': return CHARSET_8859_8;
+    case 'K': return CHARSET_8859_9;
+    case 'W': return CHARSET_UTF8;
+    default: return CHARSET_NONE;
+    }
+}
+
+/* ---- the octets ------------------------------------------------------------------------------ */
+
+static size_t unescape_block(void *state, struct slice in, bool more, struct buf *out)
+{
+    struct ipm_unescaping *u = state;
+
+    (void)more;
+    for (size_t i = 0; i < in.len; i++) {
+        const uint8_t c = in.p[i];
+
+        if (u->introducer == '-') {
+            u->changes_set |= u->upper && u->upper != c;
+            u->upper = c;
+        }
+        u->changes_set |= u->introducer == ESC && c && strchr("NOno|}", c); /* G2 or G3 is used */
+        if (u->introducer == ESC && c == '[') { /* a control sequence belongs to the data */
+            buf_text(out, "\x1b[");
+            u->introducer = 0;
+        } else if (c == ESC || u->introducer) {
+            u->introducer = c < '0' ? c : 0;
+        } else if ((c == SHIFT_OUT || c == SHIFT_IN) && (u->upper || !u->begun)) {
+            u->shifted = c == SHIFT_OUT && u->upper; /* with nothing to shift to they are data */
+        } else {
+            buf_u8(out, u->shifted && c > ' ' ? c | 0x80u : c);
+            u->begun = true;
+        }
+    }
+    return in.len;
+}
+
+struct ipm_filter ipm_unescaping_filter(struct ipm_unescaping *state)
+{
+    return (struct ipm_filter){unescape_block, state, sizeof(*state)};
+}
+
+/* UNOX says ISO 2022: the escape sequences within it are its own. */
+static bool keeps_escapes(struct ipm_interchange_head head, const struct text_report *reading)
+{
+    return reading->other_set || reading->unknown_set || (head.is_one && head.level == 'X');
+}
+
+enum ipm_verbatim_way ipm_verbatim_way(struct ipm_interchange_head head, bool is_general,
+                                       const struct text_report *reading)
+{
+    /* UNOW says UTF-8. Escape sequences are the work of a user agent that took the interchange
+     * for a letter and chose a set for it, which decoding undoes. */
+    if (head.is_one && head.level == 'W' && head.lead && !reading->lost)
+        return IPM_VERBATIM_DECODED;
+    return is_general && !keeps_escapes(head, reading) ? IPM_VERBATIM_UNESCAPED
+                                                       : IPM_VERBATIM_AS_SENT;
+}
+
+static int find_octets(const struct ipm_opened_part *part, struct ipm_interchange_head head,
+                       struct arena *arena, struct ipm_verbatim *out)
+{
+    const struct ipm_source *sent = &part->undecoded;
+    const bool is_general = part->type == IPM_EXT_GENERAL_TEXT;
+    const size_t lead = is_general || head.is_one ? head.lead : 0;
+    const enum ipm_verbatim_way way = ipm_verbatim_way(head, is_general, &part->reading);
+    struct ipm_unescaping u = {.upper = 0};
+
+    if (way == IPM_VERBATIM_DECODED) {
+        *out = (struct ipm_verbatim){.octets = part->data, .charset = "utf-8"};
+        return X4_OK;
+    }
+    *out = (struct ipm_verbatim){.charset = part->reading.charset,
+                                 .has_escapes = keeps_escapes(head, &part->reading)};
+    if (way == IPM_VERBATIM_UNESCAPED) {
+        const struct ipm_filter filter = ipm_unescaping_filter(&u);
+        const int error = ipm_filter_source(&filter, sent, arena, &out->octets);
+
+        if (error || !u.changes_set)
+            return error;
+        out->has_escapes = true;
+    }
+    return ipm_source_run(sent, lead, sent->len - lead, arena, &out->octets);
+}
+
+int ipm_verbatim(const struct ipm_opened_part *part, struct arena *arena, struct ipm_verbatim *out)
+{
+    struct ipm_interchange_head head;
+    const int error = ipm_interchange_head(&part->undecoded, &head);
+
+    return error ? error : find_octets(part, head, arena, out);
+}
+
+int ipm_interchange(const struct ipm_opened_part *part, struct arena *arena,
+                    struct ipm_verbatim *out)
+{
+    struct ipm_interchange_head head = {.is_one = false};
+    const int error =
+        part->about.kind == IPM_PART_TEXT ? ipm_interchange_head(&part->undecoded, &head) : X4_OK;
+
+    if (error)
+        return error;
+    return head.is_one ? find_octets(part, head, arena, out) : X4_ENOTFOUND;
+}

@@ -1,0 +1,196 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "ipm/open/internal.h"
+
+#include "base/limits.h"
+#include "ber/walk.h"
+
+/* Any error but X4_ENOMEM: it is no extended-subject that can be read. */
+static int read_extended_subject(const struct ipm_extension *e, struct arena *arena,
+                                 const char **out)
+{
+    struct or_universal_string wide;
+    struct buf text;
+    int error;
+
+    if (!slice_eq(e->type, ipm_oid_extended_subject) || !slice_present(e->value))
+        return X4_ENOTFOUND;
+    error = ber_decode(&ipm_type_extended_subject, e->value, arena, &wide, NULL, NULL);
+    if (error)
+        return error;
+    buf_init(&text, wide.encoding.value.len * 2 + 8);
+    charset_wide_to_utf8(wide.encoding.value, wide.encoding.which == 1 ? 2 : 4, &text);
+    *out = text.error ? NULL : ipm_string(buf_view(&text), arena);
+    buf_free(&text);
+    return *out ? X4_OK : X4_ENOMEM;
+}
+
+static int read_subject(const struct ipm_heading *heading, struct arena *arena, const char **out)
+{
+    struct slice text;
+
+    for (size_t i = 0; i < heading->extensions.count; i++) {
+        const int error = read_extended_subject(
+            BER_ITEM(heading->extensions, struct ipm_extension, i), arena, out);
+
+        if (!error || error == X4_ENOMEM)
+            return error;
+    }
+    text = ipm_text(heading->subject, CHARSET_T61, arena);
+    *out = slice_present(text) ? ipm_string(text, arena) : NULL;
+    return *out || !slice_present(heading->subject) ? X4_OK : X4_ENOMEM;
+}
+
+static int open_heading(struct slice tlv, struct arena *arena, struct ipm_opened *out)
+{
+    struct ipm_heading *heading = arena_alloc(arena, sizeof(*heading));
+    int error =
+        heading ? ber_decode(&ipm_type_heading, tlv, arena, heading, NULL, NULL) : X4_ENOMEM;
+
+    if (!error)
+        error = ipm_extensions_read(&heading->extensions, arena, &out->extensions);
+    if (!error)
+        error = read_subject(heading, arena, &out->subject);
+    if (!error)
+        out->heading = heading;
+    return error;
+}
+
+static int open_body(struct ipm_elements *e, const struct ipm_element *body, struct ipm_opened *out)
+{
+    struct ipm_element part = {.end = 0};
+    size_t count = 0;
+    int error;
+
+    while ((error = ipm_element_next(e, body, &part)) == X4_OK) {
+        if (++count > LIMIT_BER_MEMBERS)
+            return X4_ELIMIT;
+    }
+    if (error != X4_ENOTFOUND)
+        return error;
+    out->parts = arena_array(e->arena, count, sizeof(*out->parts));
+    error = out->parts ? X4_OK : X4_ENOMEM;
+    for (part.end = 0; !error && out->part_count < count;) {
+        error = ipm_element_next(e, body, &part);
+        if (!error)
+            error = ipm_open_part(e, &part, &out->parts[out->part_count++]);
+    }
+    return error;
+}
+
+static int open_message(struct ipm_elements *e, const struct ipm_element *ipm,
+                        struct ipm_opened *out)
+{
+    struct ipm_element first, body;
+    struct slice tlv;
+    int error = ipm_locate_pair(e, ipm, &first, &body);
+
+    if (!error && body.tag != BER_T_SEQUENCE)
+        error = X4_ESYNTAX;
+    if (!error)
+        error = ipm_element_load(e, &first, LIMIT_ENVELOPE, e->arena, &tlv);
+    if (!error)
+        error = open_heading(tlv, e->arena, out);
+    return error ? error : open_body(e, &body, out);
+}
+
+/* Copies a notification but for its returned-ipm, which may be of any size. */
+static int split_returned(struct ipm_elements *e, const struct ipm_element *parent, unsigned depth,
+                          struct ipm_pieces *rest, struct ipm_source *returned)
+{
+    /* choice, non-receipt-fields, returned-ipm */
+    static const uint32_t path[] = {BER_CONTEXT(0), BER_CONTEXT(0), BER_CONTEXT(3)};
+    const size_t opened = ipm_pieces_open(rest);
+    struct ipm_element child = {.end = 0};
+    int error = X4_OK;
+
+    while (!error && (error = ipm_element_next(e, parent, &child)) == X4_OK) {
+        if (child.tag != path[depth])
+            ipm_pieces_run(rest, child.at, child.end - child.at);
+        else if (depth + 1 < sizeof(path) / sizeof(path[0]))
+            error = split_returned(e, &child, depth + 1, rest, returned);
+        else
+            error = ipm_as_content(e, &child, BER_CONTEXT(0), returned);
+    }
+    ipm_pieces_close(rest, opened, depth ? parent->tag : BER_T_SET, true);
+    return error == X4_ENOTFOUND ? X4_OK : error;
+}
+
+static int open_notification(struct ipm_elements *e, const struct ipm_element *object,
+                             struct ipm_opened *out)
+{
+    struct ipm_ipn *ipn = arena_alloc(e->arena, sizeof(*ipn));
+    struct ipm_source source;
+    struct ipm_pieces rest;
+    struct slice tlv;
+    int error;
+
+    ipm_pieces_init(&rest, e->source, e->arena);
+    error = ipn ? split_returned(e, object, 0, &rest, &out->returned) : X4_ENOMEM;
+    if (!error)
+        error = ipm_pieces_source(&rest, &source);
+    if (!error)
+        error = ipm_source_load(&source, LIMIT_ENVELOPE, e->arena, &tlv);
+    out->ipn = ipn;
+    return error ? error : ber_decode(&ipm_type_ipn, tlv, e->arena, ipn, NULL, NULL);
+}
+
+int ipm_open(const struct ipm_source *content, struct arena *arena, struct ipm_opened *out)
+{
+    const struct ipm_source source = *content; /* which may be in *out */
+    struct ipm_elements e = {.source = &source, .arena = arena, .patient = true};
+    struct ipm_element object;
+    int error = ipm_element_only(&e, &object);
+
+    *out = (struct ipm_opened){.heading = NULL};
+    if (!error)
+        error = object.tag == BER_CONTEXT(0)   ? open_message(&e, &object, out)
+                : object.tag == BER_CONTEXT(1) ? open_notification(&e, &object, out)
+                                               : X4_ESYNTAX;
+    if (arena->full) /* which may have passed for a limit that one part exceeds */
+        error = X4_ELIMIT;
+    if (error)
+        *out = (struct ipm_opened){.heading = NULL};
+    return error;
+}
+
+int ipm_open_slice(struct slice content, struct arena *arena, struct ipm_opened *out)
+{
+    struct ipm_source source;
+    const int error = ipm_source_borrow(content, arena, &source);
+
+    *out = (struct ipm_opened){.heading = NULL};
+    return error ? error : ipm_open(&source, arena, out);
+}
+
+int ipm_open_beginning(struct slice beginning, struct arena *arena, struct ipm_opened *out)
+{
+    struct ber_walk top = ber_walk(beginning);
+    struct ber_node object;
+    struct ber_tlv heading;
+
+    *out = (struct ipm_opened){.heading = NULL};
+    if (!ber_walk_next(&top, &object) || !object.tlv.constructed)
+        return X4_ESYNTAX;
+    if (object.tlv.tag == BER_CONTEXT(1))
+        return object.error || object.missing ? X4_EAGAIN : ipm_open_slice(object.raw, arena, out);
+    if (object.tlv.tag != BER_CONTEXT(0))
+        return X4_ESYNTAX;
+    if (ber_next(&object.tlv.value, &heading))
+        return X4_EAGAIN;
+    heading.raw = arena_dup(arena, heading.raw); /* the result points into it */
+    return slice_present(heading.raw) ? open_heading(heading.raw, arena, out) : X4_ENOMEM;
+}
+
+int ipm_open_body_part(struct slice tlv, struct arena *arena, struct ipm_opened_part *out)
+{
+    struct ipm_source source;
+    struct ipm_elements e = {.source = &source, .arena = arena, .patient = true};
+    struct ipm_element part;
+    int error = ipm_source_borrow(tlv, arena, &source);
+
+    if (!error)
+        error = ipm_element_only(&e, &part);
+    if (!error)
+        error = ipm_open_part(&e, &part, out);
+    return arena->full ? X4_ELIMIT : error;
+}

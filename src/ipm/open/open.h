@@ -1,0 +1,52 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Reading a content of any size where it lies. Heading and parameters are decoded into the arena;
+ * the data of each body part is a source, which needs the arena and what the content reads from. */
+#pragma once
+
+#include "ipm/ipm.h"
+#include "ipm/source/pieces.h"
+#include "ipm/types/names.h"
+#include "ipm/types/types.h"
+#include "text/decoder.h"
+
+struct ipm_opened_part {
+    /* A part with a problem (malformed, compressed, a structured file, an unknown character set) is
+     * of kind OTHER, and only its tlv and undecoded are of use. */
+    struct ipm_part about;
+    unsigned number;         /* of its tag; 15: extended */
+    const char *oid;         /* of an extended one, in dots; else NULL */
+    enum ipm_extended type;  /* also of the basic ones that are taken apart, and of a fax */
+    struct slice parameters; /* TLV; absent: none */
+    struct slice delivered;  /* MESSAGE, NOTIFICATION: UTCTime; absent: not stated */
+    struct ipm_source tlv;   /* the whole BodyPart */
+    /* TEXT: UTF-8 without NULs, line ends as they are, a form feed between pages.
+     * FILE (also an unknown extended type that holds octets), BILATERAL: the octets.
+     * MESSAGE, NOTIFICATION: a content for ipm_open(); the caller limits the depth.
+     * Others: the TLV of the data of a fax or an extended part, else as tlv. */
+    struct ipm_source data;
+    /* The octets of a text as they were sent. Also those of a file with a problem, of a forwarded
+     * content of another type, and of a basic NATIONAL. read is NULL where there are none. */
+    struct ipm_source undecoded;
+    struct text_report reading; /* TEXT, also of an unknown set: how undecoded was read */
+};
+
+struct ipm_opened {
+    const struct ipm_heading *heading; /* IPM, else NULL */
+    const char *subject;               /* UTF-8, extended-subject if there is one; or NULL */
+    struct ipm_extensions extensions;  /* strings are unchecked, but have lost their NULs */
+    struct ipm_opened_part *parts;
+    size_t part_count;
+
+    const struct ipm_ipn *ipn;  /* IPN, else NULL; without its returned-ipm, */
+    struct ipm_source returned; /* which is this content; len 0: none */
+};
+
+/* Errors: X4_ELIMIT, X4_ENOMEM, those of read(); any other: the content is malformed. */
+int ipm_open(const struct ipm_source *content, struct arena *arena, struct ipm_opened *out);
+/* The same for a content in memory, which has to live as long as the result. */
+int ipm_open_slice(struct slice content, struct arena *arena, struct ipm_opened *out);
+/* Opens a message without its body, or a notification, from the beginning of a content. X4_EAGAIN:
+ * more octets may help. */
+int ipm_open_beginning(struct slice beginning, struct arena *arena, struct ipm_opened *out);
+/* Opens the TLV of one BodyPart. What is malformed within it is no error, but its problem. */
+int ipm_open_body_part(struct slice tlv, struct arena *arena, struct ipm_opened_part *out);

@@ -1,0 +1,474 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "ipm/show/internet_mail.h"
+
+#include "base/ascii.h"
+#include "base/limits.h"
+#include "ipm/open/part.h"
+#include "ipm/show/extract.h"
+#include "ipm/source/filter.h"
+#include "ipm/write/write.h"
+#include "text/ascii_text.h"
+#include "text/encoded_word.h"
+#include "text/spelling.h"
+
+#include <strings.h>
+
+enum {
+    MAILBOXES_MAX = 2000, /* of a field; further people keep their free-form names */
+    NAME_MAX_OCTETS = 1024,
+    NAME_CUT = 63, /* a free-form name that was cut has at least these octets */
+    SPELT_MAX = NAME_MAX_OCTETS * SPELLING_GROWTH * UTF8_MAX,
+    PASSED_MAX = 4, /* named mailboxes in a row that the heading may lack */
+    /* Octets of an identifier. A peer can ignore the bound of 64, and readers ask for each part. */
+    SEARCHED_MAX = 1024,
+};
+
+/* ---- fields ---------------------------------------------------------------------------------- */
+
+bool ipm_was_mail(const struct ipm_opened *message)
+{
+    const struct ipm_identifier *id = message->heading ? &message->heading->this_ipm : NULL;
+
+    return message->extensions.fields.count ||
+           (id && !id->user &&
+            (slice_find(slice_sub(id->user_relative_identifier, 0, SEARCHED_MAX),
+                        SLICE_LIT("(a)")) ||
+             slice_eq(slice_sub(id->user_relative_identifier, 0, 4), SLICE_LIT("x4h."))));
+}
+
+const char *ipm_mail_field(const struct ipm_opened *message, const char *name)
+{
+    const size_t len = strlen(name);
+
+    for (size_t i = 0; i < message->extensions.fields.count; i++) {
+        const char *line = message->extensions.fields.items[i];
+
+        if (strncasecmp(line, name, len) == 0 && line[len] == ':')
+            return line + len + 1 + strspn(line + len + 1, " \t");
+    }
+    return NULL;
+}
+
+/* In one line. */
+static struct slice decoded(const char *text, struct arena *arena)
+{
+    struct slice out;
+    struct buf utf8;
+
+    if (!text)
+        return SLICE_NONE;
+    buf_init(&utf8, 3 * strlen(text) + 1);
+    (void)encoded_words_decode(text, NULL, &utf8);
+    for (size_t i = 0; i < utf8.len; i++)
+        utf8.p[i] = utf8.p[i] < ' ' ? ' ' : utf8.p[i];
+    out = utf8.error ? SLICE_NONE : slice_str(arena_str(arena, text_trim(buf_view(&utf8))));
+    buf_free(&utf8);
+    return out;
+}
+
+struct slice ipm_mail_text(const struct ipm_opened *message, const char *name, struct arena *arena)
+{
+    return decoded(ipm_mail_field(message, name), arena);
+}
+
+/* ---- address lists --------------------------------------------------------------------------- */
+
+struct list_reader {
+    const char *at;
+    struct encoded_word word; /* the next one, within which no sign counts */
+    bool has_word;
+    struct buf phrase; /* without its quotes */
+};
+
+static bool take_encoded_word(struct list_reader *r)
+{
+    if (r->has_word && r->word.begin < r->at)
+        r->has_word = encoded_word_find(r->at, &r->word);
+    if (!r->has_word || r->word.begin != r->at)
+        return false;
+    buf_append(&r->phrase, r->at, (size_t)(r->word.end - r->at));
+    r->at = r->word.end;
+    return true;
+}
+
+/* Up to an angle bracket or a separator. Returns whether it has an @ that is not quoted. */
+static bool take_phrase(struct list_reader *r)
+{
+    bool quoted = false, in_comment = false, has_at = false;
+
+    buf_reset(&r->phrase);
+    while (*r->at && (quoted || in_comment || !strchr("<,;:", *r->at))) {
+        if (take_encoded_word(r))
+            continue;
+        if (*r->at == '\\' && r->at[1]) {
+            buf_u8(&r->phrase, (uint8_t)r->at[1]);
+            r->at++;
+        } else if (*r->at == '"') {
+            quoted = !quoted;
+        } else {
+            in_comment = !quoted && (*r->at == '(' || (in_comment && *r->at != ')'));
+            has_at |= *r->at == '@' && !quoted && !in_comment;
+            buf_u8(&r->phrase, (uint8_t)*r->at);
+        }
+        r->at++;
+    }
+    return has_at;
+}
+
+/* "ann@example.org", or "ann@example.org (Ann)" */
+static struct ipm_mailbox without_brackets(struct slice text)
+{
+    const uint8_t *comment = text.len ? memchr(text.p, '(', text.len) : NULL;
+    const size_t len = comment ? (size_t)(comment - text.p) : text.len;
+    struct ipm_mailbox out = {slice_from(text, len + 1), text_trim(slice_sub(text, 0, len))};
+
+    if (out.name.len && out.name.p[out.name.len - 1] == ')')
+        out.name.len--;
+    return out;
+}
+
+static struct ipm_mailbox take_mailbox(struct list_reader *r, struct arena *arena)
+{
+    const bool has_at = take_phrase(r);
+    struct ipm_mailbox out = {.name = decoded(buf_cstr(&r->phrase), arena)};
+
+    if (*r->at == '<') {
+        out.address = slice_make(r->at + 1, strcspn(r->at + 1, ">"));
+        r->at += 1 + out.address.len;
+    } else if (has_at) {
+        out = without_brackets(out.name);
+    }
+    r->at += *r->at != '\0';
+    return out;
+}
+
+struct ipm_mailboxes ipm_mailboxes(const char *value, struct arena *arena)
+{
+    struct list_reader r = {.at = value ? value : ""};
+    struct ipm_mailbox *items = NULL;
+    struct buf list;
+    size_t count = 0;
+
+    buf_init(&r.phrase, strlen(r.at) + 1);
+    buf_init(&list, MAILBOXES_MAX * sizeof(*items));
+    r.has_word = encoded_word_find(r.at, &r.word);
+    while (*r.at && count < MAILBOXES_MAX) {
+        const struct ipm_mailbox mailbox = take_mailbox(&r, arena);
+
+        if (mailbox.name.len || mailbox.address.len) {
+            buf_append(&list, &mailbox, sizeof(mailbox));
+            count++;
+        }
+    }
+    if (count && !list.error)
+        items = arena_array(arena, count, sizeof(*items));
+    if (items)
+        memcpy(items, list.p, list.len);
+    buf_free(&list);
+    buf_free(&r.phrase);
+    return (struct ipm_mailboxes){items, items ? count : 0};
+}
+
+bool ipm_mailbox_is_downgraded(const struct ipm_mailbox *mailbox)
+{
+    return !mailbox->address.len && slice_find(mailbox->name, SLICE_LIT("@"));
+}
+
+/* ---- names ----------------------------------------------------------------------------------- */
+
+static size_t count_octet(struct slice text, uint8_t octet)
+{
+    size_t count = 0;
+
+    for (size_t i = 0; i < text.len; i++)
+        count += text.p[i] == octet;
+    return count;
+}
+
+/* The letters of T.61 that ASCII lacks are in its last two columns. */
+static size_t count_letters(struct slice t61)
+{
+    size_t count = 0;
+
+    for (size_t i = 0; i < t61.len; i++)
+        count += ascii_is_alpha(t61.p[i]) || t61.p[i] >= 0xe0;
+    return count;
+}
+
+/* In T.61. Returns whether it has a character without a substitute. One question mark stands for a
+ * run of those, and a word of nothing else is left out. */
+static bool spell_word(struct slice word, struct buf *out)
+{
+    const size_t before = out->len;
+    size_t len = before;
+    bool is_readable = false;
+
+    (void)spelling_write(word, CHARSET_T61, out->max, out);
+    if (count_octet(slice_from(buf_view(out), before), '?') == count_octet(word, '?'))
+        return false;
+    for (size_t i = before; i < out->len; i++) {
+        is_readable |= count_letters(slice_make(out->p + i, 1)) || ascii_is_digit(out->p[i]);
+        if (out->p[i] != '?' || len == before || out->p[len - 1] != '?')
+            out->p[len++] = out->p[i];
+    }
+    out->len = is_readable ? len : before;
+    return true;
+}
+
+/* What stood between a name and the same in another script. */
+static struct slice without_separators(struct slice text)
+{
+    static const char signs[] = " /|,;:-";
+
+    while (text.len && memchr(signs, text.p[0], strlen(signs)))
+        text = slice_from(text, 1);
+    while (text.len && memchr(signs, text.p[text.len - 1], strlen(signs)))
+        text.len--;
+    return text;
+}
+
+void ipm_spell_name(struct slice utf8, struct buf *out)
+{
+    bool has_gaps = false;
+    struct buf t61;
+
+    buf_init(&t61, SPELT_MAX);
+    for (struct slice rest = slice_sub(utf8, 0, NAME_MAX_OCTETS); rest.len;) {
+        const uint8_t *blank = memchr(rest.p, ' ', rest.len);
+        const size_t len = blank ? (size_t)(blank - rest.p) + 1 : rest.len;
+
+        has_gaps |= spell_word(slice_sub(rest, 0, len), &t61);
+        rest = slice_from(rest, len);
+    }
+    if (!out->error)
+        out->error = t61.error;
+    if (!has_gaps)
+        charset_to_utf8(buf_view(&t61), CHARSET_T61, out);
+    else if (count_letters(buf_view(&t61)) > 1)
+        charset_to_utf8(without_separators(buf_view(&t61)), CHARSET_T61, out);
+    buf_free(&t61);
+}
+
+static bool begins_with(struct slice text, struct slice beginning)
+{
+    return slice_eq_nocase(slice_sub(text, 0, beginning.len), beginning);
+}
+
+/* A long name is cut, the local part stands for one of which nothing is left, and there may have
+ * been no room for a downgraded address. */
+bool ipm_name_stands_for(struct slice free_form_name, const struct ipm_mailbox *mailbox)
+{
+    const bool is_cut = free_form_name.len >= NAME_CUT;
+    struct buf given, spelt;
+    bool same;
+
+    if (!free_form_name.len || !mailbox->name.len)
+        return false;
+    if (begins_with(mailbox->address, free_form_name) &&
+        (is_cut || begins_with(slice_from(mailbox->address, free_form_name.len), SLICE_LIT("@"))))
+        return true;
+    buf_init(&given, SPELT_MAX);
+    buf_init(&spelt, SPELT_MAX);
+    charset_to_utf8(slice_sub(free_form_name, 0, NAME_MAX_OCTETS), CHARSET_T61, &given);
+    ipm_spell_name(mailbox->name, &spelt);
+    same = given.len && begins_with(buf_view(&spelt), buf_view(&given)) &&
+           (given.len == spelt.len || is_cut || ipm_mailbox_is_downgraded(mailbox));
+    buf_free(&given);
+    buf_free(&spelt);
+    return same;
+}
+
+static void pass_mailboxes(struct ipm_mailboxes *rest, size_t count)
+{
+    rest->items += count;
+    rest->count -= count;
+}
+
+struct slice ipm_exact_name(const struct ipm_or_descriptor *person, struct ipm_mailboxes *rest,
+                            struct arena *arena)
+{
+    if (!slice_present(person->free_form_name))
+        return SLICE_NONE;
+    for (size_t i = 0, passed = 0; i < rest->count && passed <= PASSED_MAX; i++) {
+        const struct ipm_mailbox *mailbox = &rest->items[i];
+
+        if (ipm_name_stands_for(person->free_form_name, mailbox)) {
+            pass_mailboxes(rest, i + 1);
+            return mailbox->name;
+        }
+        passed += mailbox->name.len > 0;
+    }
+    return ipm_text(person->free_form_name, CHARSET_T61, arena);
+}
+
+/* ---- letters --------------------------------------------------------------------------------- */
+
+enum { COMPARED_MAX = 256 * 1024 }; /* octets of a letter; a longer one is shown in both forms */
+
+/* Marks of direction, invisible operators, and what Apple Mail leaves in the place of an
+ * attachment. The overrides are not among them, since they turn a number around, and neither are
+ * the marks for right to left, behind which "100 500" is displayed as "500 100". */
+static bool is_invisible(uint32_t code)
+{
+    return code == 0x200e || code == 0x202a || code == 0x202c ||
+           (code >= 0x2061 && code <= 0x2069 && code != 0x2067) || code == 0xfffc;
+}
+
+/* They choose among the shapes of the characters beside them. */
+static bool is_shaping(uint32_t code)
+{
+    return code == 0x200c || code == 0x200d || (code >= 0xfe00 && code <= 0xfe0d);
+}
+
+static size_t drop_invisible(void *state, struct slice in, bool more, struct buf *out)
+{
+    const bool *keeps_shapes = state;
+    size_t from = 0;
+
+    in = charset_utf8_block(in, more);
+    for (size_t i = 0; i < in.len; i++) {
+        struct slice rest;
+        uint32_t code;
+
+        if (in.p[i] != 0xe2 && in.p[i] != 0xef) /* all of them begin so */
+            continue;
+        rest = slice_from(in, i);
+        code = utf8_next(&rest);
+        if (is_invisible(code) || (!*keeps_shapes && is_shaping(code))) {
+            buf_slice(out, slice_sub(in, from, i - from));
+            from = in.len - rest.len;
+        }
+    }
+    buf_slice(out, slice_from(in, from));
+    return in.len;
+}
+
+/* The filter's state is copied with the source. */
+static int without_invisible(const struct ipm_source *utf8, bool keeps_shapes, struct arena *arena,
+                             struct ipm_source *out)
+{
+    const struct ipm_filter filter = {drop_invisible, &keeps_shapes, sizeof(keeps_shapes)};
+
+    return ipm_filter_source(&filter, utf8, arena, out);
+}
+
+static bool runs_leftwards(enum charset set)
+{
+    return set == CHARSET_8859_6 || set == CHARSET_8859_8;
+}
+
+int ipm_fit_letter(struct ipm_source *utf8, unsigned sets, struct arena *arena, enum charset *set,
+                   struct spelling_cost *cost)
+{
+    struct ipm_source visible;
+    int error = ipm_choose_set(utf8, sets, set, cost);
+
+    if (error || !cost->lost || runs_leftwards(*set))
+        return error;
+    error = without_invisible(utf8, false, arena, &visible);
+    if (error || visible.len == utf8->len)
+        return error;
+    *utf8 = visible;
+    error = ipm_choose_set(utf8, sets, set, cost);
+    cost->substituted++;
+    return error;
+}
+
+/* A line may end in LF in one and in CR LF in the other. */
+static bool has_same_lines(struct slice a, struct slice b)
+{
+    size_t i = 0, k = 0;
+
+    for (; i < a.len && k < b.len; i++, k++) {
+        i += a.p[i] == '\r' && i + 1 < a.len && a.p[i + 1] == '\n';
+        k += b.p[k] == '\r' && k + 1 < b.len && b.p[k + 1] == '\n';
+        if (a.p[i] != b.p[k])
+            return false;
+    }
+    return i == a.len && k == b.len;
+}
+
+/* Appends the text that a gateway makes of a file, in UTF-8. Returns its set; CHARSET_NONE after a
+ * failure. */
+static enum charset put_rendition(const struct ipm_opened_part *file, struct arena *arena,
+                                  struct buf *out)
+{
+    const char *name = arena_str(arena, file->about.name);
+    struct ipm_source visible = file->data;
+    struct speller speller = {.set = CHARSET_NONE};
+    struct spelling_cost cost;
+    struct slice text;
+    struct buf spelt;
+
+    if (!name || ipm_fit_letter(&visible, IPM_SETS_8859, arena, &speller.set, &cost) ||
+        ipm_source_load(&visible, COMPARED_MAX, arena, &text))
+        return CHARSET_NONE;
+    speller.in_iso_2022 = speller.set != CHARSET_ASCII;
+    buf_init(&spelt, SPELLING_GROWTH * text.len + 1);
+    speller_feed(&speller, text, false, &spelt);
+    charset_to_utf8(buf_view(&spelt), speller.set, out);
+    if (cost.lost)
+        buf_printf(out, "\r\n" IPM_REPLACED_REMARK "\r\n", name);
+    if (spelt.error || out->error)
+        speller.set = CHARSET_NONE;
+    buf_free(&spelt);
+    return speller.set;
+}
+
+/* Is part i the text that was made of the next one, a file with this stem? Returns its set if so,
+ * else CHARSET_NONE. */
+static enum charset find_rendition(const struct ipm_opened *message, size_t i, const char *stem)
+{
+    const struct ipm_opened_part *text = &message->parts[i];
+    enum charset set = CHARSET_NONE;
+    struct slice given;
+    struct arena arena;
+    struct buf made;
+
+    if (i + 1 == message->part_count || text->about.kind != IPM_PART_TEXT ||
+        text_is_doubtful(&text->reading) || !ipm_is_text_file(text + 1, stem) ||
+        text[1].data.len > COMPARED_MAX)
+        return CHARSET_NONE;
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    buf_init(&made, 2 * COMPARED_MAX);
+    if (!ipm_source_load(&text->data, made.max, &arena, &given))
+        set = put_rendition(text + 1, &arena, &made);
+    if (set != CHARSET_NONE && !has_same_lines(given, buf_view(&made)))
+        set = CHARSET_NONE;
+    buf_free(&made);
+    arena_free(&arena);
+    return set;
+}
+
+/* Release 0.2 gave text.txt no label, and no text in front of it where much would have been lost.
+ */
+static bool is_unlabelled_letter(const struct ipm_opened *message, size_t i)
+{
+    const struct ipm_opened_part *file = &message->parts[i];
+    uint8_t start[1024];
+    const size_t len = file->data.len < sizeof(start) ? (size_t)file->data.len : sizeof(start);
+
+    return file->about.kind == IPM_PART_FILE && !file->about.fields.count &&
+           slice_eq(file->about.name, SLICE_LIT("text.txt")) &&
+           (!i || file[-1].about.kind != IPM_PART_TEXT) && ipm_was_mail(message) &&
+           !ipm_source_read(&file->data, 0, start, len) &&
+           utf8_valid(charset_utf8_block(slice_make(start, len), len < file->data.len));
+}
+
+struct ipm_view ipm_view_part(const struct ipm_opened *message, size_t i, struct arena *arena)
+{
+    const struct ipm_opened_part *part = &message->parts[i];
+    const enum charset set = i ? find_rendition(message, i - 1, "text") : CHARSET_NONE;
+    struct ipm_view view = {*part, ipm_has_text(part) || is_unlabelled_letter(message, i), NULL};
+
+    if (find_rendition(message, i, "text") != CHARSET_NONE) {
+        view.has_text = false;
+        view.note = "the text below, with some characters replaced";
+    } else if (i && find_rendition(message, i - 1, "original") != CHARSET_NONE) {
+        view.note = "the text above, with its typographic signs as they were sent";
+    } else if (set != CHARSET_NONE && !runs_leftwards(set) &&
+               without_invisible(&part->data, true, arena, &view.part.data)) {
+        view.part = *part;
+    }
+    return view;
+}

@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The TLVs of a content that is read where it lies: only their headers are looked at. */
+#pragma once
+
+#include "ber/ber.h"
+#include "ipm/source/pieces.h"
+
+enum { IPM_WINDOW = 4096 };
+
+struct ipm_elements {
+    const struct ipm_source *source;
+    struct arena *arena;        /* of what ipm/open/part_members.h loads */
+    bool patient;               /* limits grow with the source: nobody else waits for this thread */
+    uint8_t window[IPM_WINDOW]; /* what was read last */
+    uint64_t window_at;
+    size_t window_len;
+    uint64_t looked_at; /* headers so far: there is an end to it */
+};
+
+/* One TLV: offsets in the content. */
+struct ipm_element {
+    uint32_t tag;
+    bool constructed;
+    uint64_t at, value, value_end, end;
+};
+
+/* The one that begins at offset at and ends at limit or before. X4_ETRUNC also when at is limit. */
+int ipm_element_at(struct ipm_elements *e, uint64_t at, uint64_t limit, struct ipm_element *out);
+/* The one that is all of the source. */
+int ipm_element_only(struct ipm_elements *e, struct ipm_element *out);
+/* The next one in parent, after *child; zeroed: the first. X4_ENOTFOUND: there is no more. */
+int ipm_element_next(struct ipm_elements *e, const struct ipm_element *parent,
+                     struct ipm_element *child);
+/* All of it, in the arena; X4_ELIMIT: it has more than max octets. */
+int ipm_element_load(struct ipm_elements *e, const struct ipm_element *element, size_t max,
+                     struct arena *arena, struct slice *out);
+
+/* Is it the fault of the octets, rather than of memory or of reading them? */
+bool ipm_is_malformed(int error);

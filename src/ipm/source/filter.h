@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A source that is computed from another one, a block at a time. Only the filter's state at the
+ * start of each block is kept, so the result can be read anywhere and needs almost no memory. Each
+ * read computes the blocks that it touches: read 64 KB at once. */
+#pragma once
+
+#include "ipm/source/pieces.h"
+#include "text/decoder.h"
+
+enum { IPM_BLOCK = 16 * 1024, IPM_FILTER_GROWTH = 8, IPM_FILTER_STATE_MAX = 256 };
+
+struct ipm_filter {
+    /* Appends at most IPM_FILTER_GROWTH blocks and returns the octets taken. If more follows, in is
+     * a whole block, whose end may be left for the next call. Taking nothing is X4_EINVAL. */
+    size_t (*run)(void *state, struct slice in, bool more, struct buf *out);
+    void *state;
+    size_t state_size; /* it is copied as octets; 0 will do if nothing is kept */
+};
+
+/* Passes all of in through the filter, which is left in its last state. *out needs the arena and
+ * what in reads from; out may be in. */
+int ipm_filter_source(const struct ipm_filter *filter, const struct ipm_source *in,
+                      struct arena *arena, struct ipm_source *out);
+/* The same, but nothing is kept: for filters that only look. */
+int ipm_filter_scan(const struct ipm_filter *filter, const struct ipm_source *in);
+/* One block, from *at, which moves on. It is appended to out unless that is NULL. */
+int ipm_filter_step(const struct ipm_filter *filter, const struct ipm_source *in, uint64_t *at,
+                    struct ipm_pieces *out);
+
+struct ipm_decoding {
+    struct text_decoder decoder;
+    uint64_t made; /* octets */
+};
+/* The filter that makes UTF-8 without NULs of a text. */
+struct ipm_filter ipm_decoding_filter(struct ipm_decoding *state);
+/* All passes of that. The decoder is a new one, and has its report afterwards. */
+int ipm_filter_decode(struct text_decoder *decoder, const struct ipm_source *in,
+                      struct arena *arena, struct ipm_source *out);

@@ -1,0 +1,151 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Writing a text, a block at a time, in the character set that suits it. */
+#include "ipm/write/compose.h"
+
+#include "ipm/convert/internal.h"
+#include "ipm/source/filter.h"
+#include "text/spelling.h"
+
+#include <stdlib.h>
+
+struct text_writer {
+    struct speller speller;
+    uint8_t before;
+    bool keeps_lines;
+};
+
+struct survey {
+    struct spelling_census census;
+    int error;
+};
+
+static size_t take_census(void *state, struct slice in, bool more, struct buf *out)
+{
+    struct survey *s = state;
+
+    (void)out;
+    in = charset_utf8_block(in, more);
+    s->error = utf8_valid(in) ? spelling_count(&s->census, in, more) : X4_EINVAL;
+    return s->error ? 0 : in.len;
+}
+
+/* The Greek set has curly apostrophes, but that does not make English a text for it. */
+static bool is_of_another_script(const struct spelling_census *census, enum charset set)
+{
+    static const struct {
+        uint32_t first, last;
+    } letters[CHARSET_COUNT] = {
+        [CHARSET_8859_5] = {0x400, 0x45f},
+        [CHARSET_8859_6] = {0x600, 0x652},
+        [CHARSET_8859_7] = {0x386, 0x3ce},
+        [CHARSET_8859_8] = {0x5d0, 0x5ea},
+    };
+
+    for (uint32_t code = letters[set].first; code && code <= letters[set].last; code++) {
+        if (census->count[code])
+            return false;
+    }
+    return letters[set].first != 0;
+}
+
+static size_t read_block(void *state, struct slice in, bool more, struct buf *out)
+{
+    text_decoder_feed(state, in, more, out);
+    return in.len;
+}
+
+/* IA5 may have escapes, but not such as its readers take for the designation of a set. */
+static int find_designation(const struct ipm_source *utf8, bool *found)
+{
+    struct text_decoder reader = text_decoder_for_set(CHARSET_IA5, NULL);
+    const int error = ipm_filter_scan(&(struct ipm_filter){read_block, &reader, 0}, utf8);
+
+    *found = !error && text_decoder_reconsider(&reader);
+    return error;
+}
+
+int ipm_choose_set(const struct ipm_source *utf8, unsigned sets, enum charset *set,
+                   struct spelling_cost *cost)
+{
+    struct survey *s = calloc(1, sizeof(*s));
+    const struct ipm_filter filter = {take_census, s, 0};
+    int error = s ? ipm_filter_scan(&filter, utf8) : X4_ENOMEM;
+    bool designates = false;
+
+    if (s && s->error)
+        error = s->error;
+    sets = sets ? sets : IPM_SETS_USUAL;
+    *set = CHARSET_NONE;
+    *cost = (struct spelling_cost){.lost = UINT64_MAX};
+    for (enum charset each = CHARSET_ASCII; each < CHARSET_COUNT && !error; each++) {
+        const bool tried = sets & 1u << each && spelling_missing(*cost) &&
+                           (*set == CHARSET_NONE || !is_of_another_script(&s->census, each));
+        const struct spelling_cost there = tried ? spelling_cost_in(&s->census, each) : *cost;
+
+        if (spelling_is_cheaper(there, *cost)) {
+            *cost = there;
+            *set = each;
+        }
+    }
+    if (s && !error && *set == CHARSET_ASCII && spelling_switches(&s->census))
+        error = find_designation(utf8, &designates);
+    if (s && (*set > CHARSET_ASCII || designates))
+        cost->lost += spelling_switches(&s->census);
+    free(s);
+    return !error && *set == CHARSET_NONE ? X4_EINVAL : error;
+}
+
+/* Lines end with CR LF in X.400. */
+static size_t write_block(void *state, struct slice in, bool more, struct buf *out)
+{
+    struct text_writer *w = state;
+    struct buf lines;
+    size_t from = 0;
+
+    buf_init(&lines, 2 * in.len);
+    for (size_t i = 0; i < in.len; w->before = in.p[i++]) {
+        if (in.p[i] == '\n' && w->before != '\r' && !w->keeps_lines) {
+            buf_slice(&lines, slice_sub(in, from, i - from));
+            buf_u8(&lines, '\r');
+            from = i;
+        }
+    }
+    buf_slice(&lines, slice_from(in, from));
+    speller_feed(&w->speller, buf_view(&lines), more, out);
+    if (!out->error)
+        out->error = lines.error;
+    buf_free(&lines);
+    return in.len;
+}
+
+void compose_text(struct composer *c, const struct ipm_new_part *part, struct ipm_source utf8)
+{
+    struct text_writer w = {.keeps_lines = part->is_data};
+    const struct ipm_filter filter = {write_block, &w, sizeof(w)};
+    struct ipm_nest nest = {.out = &c->out};
+    struct ipm_text_form form;
+    struct ipm_source text;
+    struct spelling_cost cost;
+    int error = ipm_choose_set(&utf8, part->sets, &w.speller.set, &cost);
+
+    w.speller.in_iso_2022 = w.speller.set != CHARSET_ASCII;
+    if (!error && !w.speller.in_iso_2022 && cost.lost && !part->is_data)
+        error = find_designation(&utf8, &w.speller.in_iso_2022);
+    if (!error)
+        error = ipm_filter_source(&filter, &utf8, c->out.arena, &text);
+    composer_fail(c, error);
+    if (error)
+        return;
+    form.set = w.speller.set;
+    form.form = w.speller.set == CHARSET_ASCII ? IPM_AS_IA5
+                : w.speller.set == CHARSET_T61 ? IPM_AS_TELETEX
+                                               : IPM_AS_GENERAL_TEXT;
+    ipm_nest_text(&nest, form);
+    if (part->locking_shift && form.form == IPM_AS_GENERAL_TEXT && w.speller.set != CHARSET_UTF8)
+        ipm_pieces_put(&c->out, SLICE_LIT("\x1b~"));
+    ipm_pieces_other(&c->out, &text);
+    ipm_nest_close(&nest);
+    ipm_types_add_text(&c->written->types, form);
+    c->written->replaced += spelling_missing(cost);
+    c->needs_p22 |= form.form == IPM_AS_GENERAL_TEXT;
+}

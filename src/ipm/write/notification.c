@@ -1,0 +1,103 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "ipm/write/notification.h"
+
+#include "base/ascii.h"
+#include "base/error.h"
+#include "ipm/write/compose.h"
+#include "mts/time.h"
+
+enum { SUPPLEMENTARY_MAX = 256 };
+enum { EXPIRED = 0, DELETED = 3 }; /* DiscardReasonField; ipm-deleted is of ISO/IEC 10021-7 */
+
+const struct ipm_recipient_specifier *ipm_find_recipient(const struct ipm_heading *h,
+                                                         const struct or_address *address)
+{
+    const struct ber_list fields[] = {h->primary_recipients, h->copy_recipients,
+                                      h->blind_copy_recipients};
+
+    for (size_t f = 0; f < sizeof(fields) / sizeof(fields[0]); f++) {
+        for (size_t i = 0; i < fields[f].count; i++) {
+            const struct ipm_recipient_specifier *r =
+                BER_ITEM(fields[f], struct ipm_recipient_specifier, i);
+            const struct or_name *name = r->recipient.formal_name;
+
+            if (name && or_address_equal(&name->address, address))
+                return r;
+        }
+    }
+    return NULL;
+}
+
+unsigned ipm_requests_of(const struct ipm_recipient_specifier *specifier)
+{
+    unsigned requests = 0;
+
+    for (unsigned bit = 0; specifier && 1u << bit <= IPM_REQUEST_IPM_RETURN; bit++)
+        requests |= (unsigned)ber_bit(&specifier->notification_requests, bit) << bit;
+    return requests;
+}
+
+/* People do not know their messages by identifier. The field is a PrintableString. */
+static struct slice quote_subject(struct composer *c, const char *subject)
+{
+    struct slice rest = slice_str(subject);
+    struct buf text;
+
+    if (!rest.len)
+        return SLICE_NONE;
+    buf_init(&text, SUPPLEMENTARY_MAX + 1);
+    buf_text(&text, "Subject: ");
+    while (rest.len && text.len < SUPPLEMENTARY_MAX) {
+        const uint32_t code = utf8_next(&rest);
+
+        buf_u8(&text, code < 0x80 && ascii_is_printablestring((uint8_t)code) ? (uint8_t)code : '?');
+    }
+    return composer_keep(c, &text);
+}
+
+static bool has_expired(const struct ipm_heading *heading, int64_t now_ms)
+{
+    int64_t expiry;
+
+    return slice_present(heading->expiry_time) &&
+           mts_utctime_parse(heading->expiry_time, now_ms, &expiry) == X4_OK && expiry <= now_ms;
+}
+
+int ipm_notify(const struct ipm_notice *n, struct buf *out)
+{
+    const struct ipm_heading *heading = n->message->heading;
+    struct or_name name = *n->recipient;
+    struct ipm_or_descriptor from = {.formal_name = &name}, intended = n->specifier->recipient;
+    struct ipm_information_object object = {
+        .which = 2,
+        .ipn = {.subject_ipm = heading->this_ipm,
+                .originator = &from,
+                .choice.which = (int)n->kind},
+    };
+    struct ipm_opaque returned = {n->returned};
+    char time[MTS_UTCTIME_LEN + 1];
+    struct mts_eits converted;
+    struct composer c;
+    int error;
+
+    composer_init(&c);
+    mts_utctime_print(n->time_ms, time);
+    if (!or_address_equal(&intended.formal_name->address, &name.address))
+        object.ipn.intended_recipient = &intended;
+    if (n->converted) {
+        converted = *n->converted;
+        object.ipn.conversion_eits = &converted;
+    }
+    if (n->kind == IPM_NOTIFY_RECEIPT)
+        object.ipn.choice.receipt =
+            (struct ipm_receipt){.receipt_time = slice_str(time),
+                                 .acknowledgment_mode = n->automatic,
+                                 .suppl_receipt_info = quote_subject(&c, n->message->subject)};
+    else
+        object.ipn.choice.non_receipt = (struct ipm_non_receipt){
+            .discard_reason = {true, has_expired(heading, n->time_ms) ? EXPIRED : DELETED},
+            .returned_ipm = slice_present(n->returned) ? &returned : NULL};
+    error = c.error ? c.error : ber_encode(&ipm_type_information_object, &object, out, NULL);
+    composer_free(&c);
+    return error;
+}

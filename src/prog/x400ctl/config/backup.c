@@ -1,0 +1,102 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A backup to a file: what was there stays until the new one is whole and on the disk. */
+#include "prog/x400ctl/options/options.h"
+
+#include "terminal/terminal.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+/* For its owner alone, as there are passwords and contents in it: so it is a new file, and not one
+ * that somebody else has made in a directory for all. */
+static FILE *make_private(const char *path)
+{
+    int fd;
+
+    unlink(path);
+    fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+    return fd < 0 ? NULL : fdopen(fd, "wb");
+}
+
+static bool keep(FILE *file, const char *part, const char *path)
+{
+    const bool kept = fflush(file) == 0 && fsync(fileno(file)) == 0;
+
+    return fclose(file) == 0 && kept && rename(part, path) == 0;
+}
+
+static int write_backup(struct ctl *ctl, const char *part, const char *path)
+{
+    FILE *file = make_private(part);
+    int status;
+
+    if (!file)
+        return complain(EXIT_USAGE, "%s: %s", part, strerror(errno));
+    status = api_download(ctl, "/v1/backup", file);
+    if (status == EXIT_DONE && keep(file, part, path))
+        return status;
+    if (status == EXIT_DONE)
+        status = complain(EXIT_REFUSED, "%s: %s", path, strerror(errno));
+    else
+        fclose(file);
+    unlink(part);
+    return status;
+}
+
+static int make_backup(struct ctl *ctl, const char *path)
+{
+    struct stat st;
+    char *part;
+    int status;
+
+    if (strcmp(path, "-") == 0) {
+        terminal_expect_data();
+        return api_download(ctl, "/v1/backup", stdout);
+    }
+    if (stat(path, &st) == 0 && !S_ISREG(st.st_mode))
+        return complain(EXIT_USAGE, "%s: not a file", path);
+    if (asprintf(&part, "%s.part", path) < 0)
+        return complain(EXIT_TEMPORARY, "out of memory");
+    status = write_backup(ctl, part, path);
+    free(part);
+    return status;
+}
+
+/* A backup copies files, and so their damage too. It is the best one to be had all the same. */
+static void warn_of_damage(struct ctl *ctl)
+{
+    struct answer page = {.status = 0};
+    long long damaged = 0;
+    int status;
+
+    do {
+        const char *next = text_member(page.json, "next");
+        char request[PATH_MAX_LEN];
+
+        snprintf(request, sizeof(request), "POST /v1/store/check%s%s", next ? "?cursor=" : "",
+                 next ? next : "");
+        answer_free(&page);
+        status = api(ctl, request, NULL, &page);
+        damaged += int_member(page.json, "damaged");
+    } while (status == EXIT_DONE && text_member(page.json, "next"));
+    answer_free(&page);
+    if (damaged)
+        complain(0,
+                 "warning: %lld %s damaged in the store, and so in this backup: x400d --restore"
+                 " needs --force for it. x400d --check says how to remove what is damaged",
+                 damaged, damaged == 1 ? "message is" : "messages are");
+    else if (status != EXIT_DONE)
+        complain(0, "warning: the backup is written, but the store could not be checked");
+}
+
+int cmd_backup(struct ctl *ctl)
+{
+    const int status = make_backup(ctl, ctl->args.word[0]);
+
+    if (status == EXIT_DONE)
+        warn_of_damage(ctl);
+    return status;
+}

@@ -1,0 +1,255 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* x400ctl gateway map, gateway import. */
+#include "prog/x400ctl/options/options.h"
+
+#include "base/limits.h"
+#include "conf/gateway.h"
+#include "mixer/address/map.h"
+#include "oraddr/charset.h"
+
+#include <stdlib.h>
+
+/* ---- map ------------------------------------------------------------------------------------- */
+
+static void show_step(const char *title, const json_t *step)
+{
+    const char *address = text_member(step, "address"), *refused = text_member(step, "refused");
+    const char *object = text_member(step, "object");
+
+    printf("  %-17s%s", title, refused ? "refused, " : "");
+    print_safe(stdout, address ? address : refused ? refused : "unknown");
+    printf("\n  %-17s%s", "", text_member(step, "why"));
+    if (object) {
+        printf(" (");
+        print_safe(stdout, object);
+        printf(")");
+    }
+    printf("\n");
+}
+
+static bool same_member(const json_t *a, const json_t *b, const char *name)
+{
+    a = json_object_get(a, name);
+    b = json_object_get(b, name);
+    return a == b || json_equal(a, b);
+}
+
+/* Roles with the same result are shown together. */
+static void show_map(const json_t *json)
+{
+    const bool to_x400 = slice_eq(slice_str(text_member(json, "direction")), SLICE_LIT("to-x400"));
+    const json_t *roles = json_object_get(json, "roles");
+
+    for (size_t i = 0; i < json_array_size(roles); i++) {
+        const json_t *role = json_array_get(roles, i), *next = json_array_get(roles, i + 1);
+        const bool shared = same_member(role, next, "there") && same_member(role, next, "back");
+
+        printf("%s%s", text_member(role, "role"), shared ? ", " : ":\n");
+        if (shared)
+            continue;
+        show_step(to_x400 ? "to X.400" : "to the Internet", json_object_get(role, "there"));
+        if (json_object_get(role, "back"))
+            show_step("and back", json_object_get(role, "back"));
+    }
+}
+
+/* NULL after messages. */
+static struct directory *load_site(const char *file)
+{
+    struct directory *empty = directory_empty(), *directory = NULL;
+    struct conf_document document = {0};
+    struct conf_errors errors;
+    char text[CONF_ERROR_TEXT];
+    int error;
+
+    conf_errors_init(&errors, file);
+    error = empty ? conf_document_load(file, &document, &errors) : X4_ENOMEM;
+    if (!error)
+        error = directory_apply(empty, &document, DIRECTORY_REPLACE, &directory, &errors);
+    for (size_t i = 0; i < errors.count && i < CONF_ERRORS; i++) {
+        conf_error_print(&errors, i, text);
+        complain(0, "%s", text);
+    }
+    if (error && !errors.count)
+        complain(0, "%s: %s", file, x4_strerror(error));
+    conf_errors_free(&errors);
+    conf_document_free(&document);
+    directory_unref(&empty);
+    return directory;
+}
+
+static int map_by_file(struct ctl *ctl, const char *file)
+{
+    struct directory *directory = load_site(file);
+    const struct conf_object *gateway;
+    json_t *json = NULL;
+    struct buf why;
+    int status;
+
+    if (!directory)
+        return EXIT_CONFIG;
+    buf_init(&why, LIMIT_EVENT_TEXT);
+    gateway = conf_gateway_find(directory, args_option(&ctl->args, "gateway"), &why);
+    if (gateway && !conf_gateway_explain(directory, gateway, ctl->args.word[0], &json, &why))
+        status = finish(ctl, json, show_map);
+    else
+        status = complain(gateway ? EXIT_USAGE : EXIT_REFUSED, "%.*s", SLICE_ARG(buf_view(&why)));
+    json_decref(json);
+    buf_free(&why);
+    directory_unref(&directory);
+    return status;
+}
+
+/* The DN of --gateway, or of the only one. */
+static int find_gateway(struct ctl *ctl, struct buf *dn)
+{
+    const char *name = args_option(&ctl->args, "gateway");
+    struct answer answer;
+    json_t *all;
+    int status;
+
+    if (name)
+        return resolve(ctl, "gateway", name, dn, &status) ? EXIT_DONE : status;
+    status = api(ctl, "GET /v1/objects?class=gateway", NULL, &answer);
+    all = json_object_get(answer.json, "objects");
+    if (status == EXIT_DONE && json_object_size(all) == 1)
+        buf_text(dn, json_object_iter_key(json_object_iter(all)));
+    else if (status == EXIT_DONE && json_object_size(all))
+        status = complain(EXIT_REFUSED, "there are several gateways; name one with --gateway");
+    else if (status == EXIT_DONE)
+        status = complain(EXIT_REFUSED, "the directory has no gateway; see x400-site(5)");
+    answer_free(&answer);
+    return status;
+}
+
+int cmd_gateway_map(struct ctl *ctl)
+{
+    const char *file = args_option(&ctl->args, "site");
+    struct buf dn, path;
+    int status;
+
+    if (file)
+        return map_by_file(ctl, file);
+    buf_init(&dn, PATH_MAX_LEN);
+    buf_init(&path, PATH_MAX_LEN);
+    status = find_gateway(ctl, &dn);
+    buf_text(&path, "/v1/gateway/map");
+    api_add_parameter(&path, "address", ctl->args.word[0]);
+    api_add_parameter(&path, "gateway", buf_cstr(&dn));
+    if (status == EXIT_DONE)
+        status = buf_cstr(&path) ? get_and_show(ctl, buf_cstr(&path), show_map)
+                                 : complain(EXIT_USAGE, "the address is too long");
+    buf_free(&path);
+    buf_free(&dn);
+    return status;
+}
+
+/* ---- import ---------------------------------------------------------------------------------- */
+
+enum { NAME_OCTETS = 64, NAME_DIGEST = 8 };
+
+struct import {
+    struct address_map *map; /* only to find mistakes while their lines are known */
+    json_t *objects;
+};
+
+/* A mapping is named after what it maps, so that the next import replaces it. */
+static void put_name(const char *start, const char *key, struct buf *dn)
+{
+    const size_t at = dn->len;
+    char digest[NAME_DIGEST + 1];
+
+    buf_text(dn, start);
+    for (const char *p = key; *p; p++)
+        buf_u8(dn, *p == '=' || *p == '/' ? ' ' : *p == ';' ? ',' : (uint8_t)*p);
+    if (dn->error || (dn->len - at <= NAME_OCTETS && !strpbrk(key, "/,")))
+        return;
+    dn->len = or_text_head(buf_view(dn), at + NAME_OCTETS - NAME_DIGEST - 1).len;
+    dn->error = address_digest(slice_str(key), NAME_DIGEST, digest);
+    buf_printf(dn, " %s", digest);
+}
+
+static int add_mapping(void *ctx, const struct address_line *line, struct buf *why)
+{
+    const bool preferred =
+        line->table == ADDRESS_DOMAIN_TO_GATEWAY || line->table == ADDRESS_OR_TO_GATEWAY;
+    const bool to_x400 =
+        line->table == ADDRESS_DOMAIN_TO_OR || line->table == ADDRESS_DOMAIN_TO_GATEWAY;
+    struct import *import = ctx;
+    int error = address_map_add(import->map, line, why);
+    struct buf dn;
+
+    if (error)
+        return error;
+    buf_init(&dn, PATH_MAX_LEN);
+    buf_text(&dn, "cn=Mappings/cn=");
+    put_name(preferred ? "gateway for " : "", to_x400 ? line->internet : line->x400, &dn);
+    error = json_object_set_new(import->objects, buf_cstr(&dn),
+                                json_pack("{s:s, s:s, s:s, s:o*}", "domain", line->internet,
+                                          "or-prefix", line->x400, "direction",
+                                          to_x400 ? "to-x400" : "to-internet", "preferred-gateway",
+                                          preferred ? json_true() : NULL));
+    buf_free(&dn);
+    return error ? X4_ENOMEM : X4_OK;
+}
+
+static int read_tables(struct ctl *ctl, json_t *objects)
+{
+    static const struct address_options any = {.domain = "gateway.invalid",
+                                               .gateway = "P=any; C=XX"};
+    const enum address_table table =
+        address_table_find(slice_str(args_option(&ctl->args, "table")));
+    struct import import = {.objects = objects};
+    struct buf text, why;
+    int error;
+
+    if (!read_file(ctl->args.word[0], &text))
+        return EXIT_USAGE;
+    buf_init(&why, 2 * LIMIT_EVENT_TEXT);
+    error = address_map_new(&any, &import.map, &why);
+    if (!error)
+        error = address_tables_read(buf_view(&text), table, add_mapping, &import, &why);
+    if (!error)
+        error = address_map_seal(import.map, &why);
+    if (error)
+        complain(0, "%s: %.*s%s; nothing was changed", ctl->args.word[0], SLICE_ARG(buf_view(&why)),
+                 error == X4_ENOMEM ? x4_strerror(error) : "");
+    address_map_free(&import.map);
+    buf_free(&why);
+    buf_free(&text);
+    return error ? EXIT_CONFIG : EXIT_DONE;
+}
+
+static int apply_below(struct ctl *ctl, const char *base, json_t *objects)
+{
+    json_t *document = json_pack("{s:s, s:O}", "base", base, "objects", objects);
+    char *text = document ? conf_yaml_print(document) : NULL;
+    const struct upload upload = {.content_type = "application/yaml", .body = slice_str(text)};
+    struct buf request;
+    int status;
+
+    buf_init(&request, PATH_MAX_LEN);
+    buf_text(&request, "POST /v1/apply");
+    api_add_parameter(&request, "file", ctl->args.word[0]);
+    status = text ? change(ctl, &request, &upload) : complain(EXIT_TEMPORARY, "out of memory");
+    buf_free(&request);
+    free(text);
+    json_decref(document);
+    return status;
+}
+
+int cmd_gateway_import(struct ctl *ctl)
+{
+    json_t *objects = json_object();
+    int status = read_tables(ctl, objects);
+    struct buf dn;
+
+    buf_init(&dn, PATH_MAX_LEN);
+    if (status == EXIT_DONE)
+        status = find_gateway(ctl, &dn);
+    if (status == EXIT_DONE)
+        status = apply_below(ctl, buf_cstr(&dn), objects);
+    buf_free(&dn);
+    json_decref(objects);
+    return status;
+}

@@ -1,0 +1,272 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* mailbox read: a message or report as its reader wants it, or with all of its envelope. */
+#include "prog/x400ctl/options/options.h"
+
+#include "base/error.h"
+#include "clock/clock.h"
+#include "ipm/show/internet_mail.h"
+#include "oraddr/oraddr.h"
+
+#include <inttypes.h>
+#include <string.h>
+#include <time.h>
+
+enum { SHOWN_MAX = 64 * 1024 * 1024, ARENA_MAX = 256 * 1024 * 1024, LABEL_WIDTH = 14 };
+enum { SLOW_MS = 60 * 1000 }; /* a delivery that took longer is told of */
+
+static bool is_report(const json_t *entry)
+{
+    const char *kind = text_member(entry, "kind");
+
+    return kind && strcmp(kind, "report") == 0;
+}
+
+/* The content as people read it; of one that came back with a report only the heading, which says
+ * what message it was. For programs "From:" is always the originator. */
+static void describe(const json_t *entry, const struct answer *content, bool for_program,
+                     struct buf *out)
+{
+    const unsigned what = (is_report(entry) ? IPM_SHOW_HEADINGS : IPM_SHOW_ALL) |
+                          (for_program ? 0 : IPM_SHOW_AS_MAIL);
+    const char *type = text_member(entry, "content-type-text");
+    int result;
+
+    if (type) /* Some other types, such as P772, are built like an interpersonal message. */
+        buf_printf(out, "%-*s%s\n", LABEL_WIDTH, "Content:", type);
+    result = ipm_show(buf_view(&content->body), what, clock_wall_ms(), out);
+    if (result == X4_OK)
+        return;
+    buf_reset(out);
+    if (type)
+        buf_printf(out, "(%s, %zu octets; x400ctl mailbox export writes it)\n", type,
+                   content->body.len);
+    else
+        buf_printf(out, "(a content of %zu octets that is no interpersonal message: %s)\n",
+                   content->body.len, x4_strerror(result));
+}
+
+static bool has_content(const json_t *entry)
+{
+    const char *kind = text_member(entry, "kind");
+
+    return kind && (strcmp(kind, "message") == 0 || is_report(entry)) &&
+           int_member(entry, "content-length") > 0 &&
+           int_member(entry, "content-length") <= SHOWN_MAX;
+}
+
+/* What a report says of one recipient: "Not delivered to X: why". */
+static void show_result(const json_t *result)
+{
+    static const char *const why[] = {"reason-text", "diagnostic-text", "supplementary"};
+    const char *behind = ": ";
+    char when[32];
+    struct buf line;
+
+    buf_init(&line, PATH_MAX_LEN);
+    buf_text(&line, json_is_true(json_object_get(result, "delivered")) ? "Delivered to "
+                                                                       : "Not delivered to ");
+    buf_text(&line, text_member(result, "address") ? text_member(result, "address") : "?");
+    if (text_member(result, "intended")) /* whom the sender knows */
+        buf_printf(&line, " in the place of %s", text_member(result, "intended"));
+    if (int_member(result, "delivery-ms")) {
+        zoned_time_text(int_member(result, "delivery-ms"), when);
+        buf_printf(&line, ", %s", when);
+    }
+    for (size_t i = 0; i < sizeof(why) / sizeof(why[0]); i++) {
+        const char *text = text_member(result, why[i]);
+
+        if (!text || !*text)
+            continue;
+        if (strcmp(text, "?") == 0) /* a code that is newer than this program */
+            buf_printf(&line, "%sreason %" PRId64, behind, int_member(result, "reason"));
+        else
+            buf_printf(&line, "%s%s", behind, text);
+        behind = ", ";
+    }
+    print_wrapped(buf_cstr(&line) ? buf_cstr(&line) : "(too long)", 0);
+    buf_free(&line);
+}
+
+static void show_line(const char *label, const char *text)
+{
+    if (!text || !*text)
+        return;
+    printf("%-*s", LABEL_WIDTH, label);
+    print_wrapped(text, LABEL_WIDTH);
+}
+
+static void show_redirections(const json_t *recipient)
+{
+    char text[PATH_MAX_LEN], when[32];
+    json_t *step;
+    size_t i;
+
+    json_array_foreach(json_object_get(recipient, "redirections"), i, step)
+    {
+        if (!text_member(step, "intended") || !text_member(step, "reason"))
+            continue;
+        zoned_time_text(int_member(step, "time-ms"), when);
+        snprintf(text, sizeof(text), "from %s (%s), %s", text_member(step, "intended"),
+                 text_member(step, "reason"), when);
+        show_line("Redirected:", text);
+    }
+}
+
+/* The Date of Internet mail comes along where the trace cannot hold it. false: there is none. */
+static bool show_mail_date(const json_t *entry, struct slice content)
+{
+    enum { DATE_MAX = 80 };
+    struct slice date = SLICE_NONE;
+    struct ipm_opened read;
+    struct arena arena;
+    char when[32];
+
+    arena_init(&arena, ARENA_MAX);
+    if (!is_report(entry) && ipm_open_beginning(content, &arena, &read) == X4_OK)
+        date = slice_sub(slice_str(ipm_mail_field(&read, "Date")), 0, DATE_MAX);
+    zoned_time_text(int_member(entry, "delivered-ms"), when);
+    if (date.len)
+        show_line("Date:", arena_printf(&arena, "%.*s, delivered %s", SLICE_ARG(date), when));
+    arena_free(&arena);
+    return date.len > 0;
+}
+
+/* When it was sent, which the envelope knows: contents have no date. */
+static void show_date(const json_t *entry)
+{
+    const json_t *first = json_array_get(json_object_get(entry, "trace"), 0);
+    const int64_t delivered = int_member(entry, "delivered-ms");
+    const int64_t sent = first ? int_member(first, "arrival-ms") : delivered;
+    char text[96], when[32];
+
+    zoned_time_text(sent, when);
+    snprintf(text, sizeof(text), "%s", when);
+    if (delivered - sent > SLOW_MS) {
+        zoned_time_text(delivered, when);
+        snprintf(text + strlen(text), sizeof(text) - strlen(text), ", delivered %s", when);
+    }
+    show_line("Date:", text);
+}
+
+/* The label for the originator that the envelope names; NULL: the message names the same. It may
+ * name anybody. */
+static const char *sender_label(struct slice content, const char *sender)
+{
+    const struct ipm_or_descriptor *named = NULL;
+    struct or_address address;
+    struct ipm_opened read;
+    const char *label = "From:";
+    struct arena arena;
+
+    arena_init(&arena, ARENA_MAX);
+    if (ipm_open_beginning(content, &arena, &read) == X4_OK) {
+        named = read.heading ? read.heading->originator : read.ipn->originator;
+        if (named)
+            label = "Sent by:";
+        if (named && named->formal_name &&
+            or_address_parse(slice_str(sender), &arena, &address, NULL) == X4_OK &&
+            or_address_equal(&named->formal_name->address, &address))
+            label = NULL;
+    }
+    arena_free(&arena);
+    return label;
+}
+
+static void show_receipt(const json_t *receipt)
+{
+    const bool automatic = json_is_true(json_object_get(receipt, "automatic"));
+    char text[96], when[32];
+
+    if (int_member(receipt, "sent-ms")) {
+        zoned_time_text(int_member(receipt, "sent-ms"), when);
+        snprintf(text, sizeof(text), "sent %s%s", when,
+                 automatic ? ", by a rule of the mailbox" : "");
+        show_line("Receipt:", text);
+    } else if (receipt) {
+        show_line("Receipt:", automatic ? "requested; the mailbox sends it when this is read"
+                                        : "requested; x400ctl mailbox confirm sends it");
+    }
+}
+
+static void show_lists(const json_t *entry)
+{
+    const json_t *list;
+    size_t i;
+
+    json_array_foreach(json_object_get(entry, "expansion-history"), i, list)
+        show_line("Via list:", text_member(list, "address"));
+    show_line("Your list:", text_member(entry, "reporting-list"));
+}
+
+static void show_for_reader(const json_t *entry, struct slice content)
+{
+    const char *priority = text_member(entry, "priority");
+    const char *sender = text_member(entry, "originator");
+    const char *label = sender ? sender_label(content, sender) : NULL;
+
+    if (!show_mail_date(entry, content))
+        show_date(entry);
+    show_redirections(json_object_get(entry, "this-recipient"));
+    if (label)
+        show_line(label, sender);
+    show_lists(entry);
+    show_line("Report on:", text_member(entry, "subject-mts-id"));
+    if (priority && strcmp(priority, "normal") != 0)
+        show_line("Priority:", priority);
+    show_receipt(json_object_get(entry, "receipt"));
+    show_line("Converted to:", text_member(entry, "converted"));
+}
+
+static void show_entry(const json_t *entry, struct slice content, bool envelope)
+{
+    const char *text = text_member(entry, "text");
+    json_t *rest = json_copy((json_t *)(uintptr_t)entry);
+    size_t i;
+    json_t *result;
+
+    json_object_del(rest, "text");
+    if (envelope)
+        print_object(rest, 0);
+    else
+        show_for_reader(entry, content);
+    if (is_report(entry))
+        printf("\n");
+    json_array_foreach(json_object_get(entry, "results"), i, result)
+    {
+        show_result(result);
+        show_redirections(result);
+    }
+    if (text)
+        printf("%s%s", is_report(entry) ? "\nreturned message:\n" : envelope ? "\n" : "", text);
+    json_decref(rest);
+}
+
+int cmd_mailbox_read(struct ctl *ctl)
+{
+    struct answer answer, content = {.status = 0}, marked;
+    char entry[32]; /* found once: "last" may be another one in a moment */
+    struct buf text;
+    int status = on_entry(ctl, "GET", ctl->args.word[1], "", &answer);
+
+    snprintf(entry, sizeof(entry), "%" PRId64, int_member(answer.json, "entry"));
+    if (status == EXIT_DONE && has_content(answer.json)) {
+        buf_init(&text, 4 * (size_t)SHOWN_MAX);
+        status = on_entry(ctl, "GET", entry, "/content", &content);
+        if (status == EXIT_DONE) {
+            describe(answer.json, &content, ctl->json, &text);
+            json_object_set_new(answer.json, "text", json_string(buf_cstr(&text)));
+        }
+        buf_free(&text);
+    }
+    if (status == EXIT_DONE && ctl->json)
+        print_json(answer.json);
+    else if (status == EXIT_DONE)
+        show_entry(answer.json, buf_view(&content.body), args_option(&ctl->args, "envelope"));
+    answer_free(&content);
+    if (status == EXIT_DONE && !args_option(&ctl->args, "peek")) {
+        status = on_entry(ctl, "POST", entry, "/read", &marked);
+        answer_free(&marked);
+    }
+    answer_free(&answer);
+    return status;
+}

@@ -1,0 +1,202 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* mailbox confirm, reply. A reply is a send whose other options come from the message. */
+#include "prog/x400ctl/options/options.h"
+
+#include "base/error.h"
+#include "base/limits.h"
+#include "ipm/write/notification.h"
+#include "ua/answering.h"
+#include "ua/submission.h"
+
+#include <inttypes.h>
+#include <strings.h>
+
+static void show_confirmed(const json_t *receipt)
+{
+    printf("receipt sent as ");
+    print_safe(stdout, text_member(receipt, "mts-id") ? text_member(receipt, "mts-id") : "?");
+    printf("\n");
+}
+
+int cmd_mailbox_confirm(struct ctl *ctl)
+{
+    struct answer answer;
+    int status = on_entry(ctl, "POST", ctl->args.word[1], "/receipt", &answer);
+
+    if (status == EXIT_DONE)
+        finish(ctl, answer.json, show_confirmed);
+    answer_free(&answer);
+    return status;
+}
+
+struct reply {
+    struct args *args;
+    struct arena arena;
+    json_t *named; /* keys of the addresses that need no copy */
+    bool overflow;
+};
+
+static void add_option(struct reply *r, const char *name, const char *value)
+{
+    struct option_spec *spec = arena_alloc(&r->arena, sizeof(*spec));
+
+    r->overflow |= !spec || !value || r->args->option_count == ARGS_MAX;
+    if (r->overflow)
+        return;
+    spec->name = name;
+    r->args->option[r->args->option_count].spec = spec;
+    r->args->option[r->args->option_count++].value = value;
+}
+
+/* NULL: it has no O/R address. */
+static const char *address_of(struct reply *r, const struct or_name *name)
+{
+    const char *kept = NULL;
+    struct buf text;
+
+    buf_init(&text, LIMIT_ORADDR_TEXT);
+    if (name && !or_address_absent(&name->address) &&
+        or_address_print(&name->address, OR_TEXT_B, &text) == X4_OK)
+        kept = arena_str(&r->arena, buf_view(&text));
+    buf_free(&text);
+    return kept;
+}
+
+/* False: it was named before, in any spelling. */
+static bool note_address(struct reply *r, const char *text)
+{
+    struct or_address address;
+    struct buf key;
+    bool is_new = true;
+
+    buf_init(&key, LIMIT_ORADDR_TEXT);
+    if (or_address_parse(slice_str(text), &r->arena, &address, NULL) == X4_OK &&
+        or_address_key(&address, &key) == X4_OK && buf_cstr(&key)) {
+        is_new = !json_object_get(r->named, buf_cstr(&key));
+        json_object_set_new_nocheck(r->named, buf_cstr(&key), json_true());
+    }
+    buf_free(&key);
+    return is_new;
+}
+
+static void add_recipient(struct reply *r, const char *option, const char *address)
+{
+    if (address && note_address(r, address))
+        add_option(r, option, address);
+}
+
+static void add_copies(struct reply *r, struct ber_list field)
+{
+    for (size_t i = 0; i < field.count; i++)
+        add_recipient(
+            r, "cc",
+            address_of(r,
+                       BER_ITEM(field, struct ipm_recipient_specifier, i)->recipient.formal_name));
+}
+
+static void add_addressees(struct reply *r, struct ber_list field)
+{
+    for (size_t i = 0; i < field.count; i++)
+        add_recipient(r, "to",
+                      address_of(r, BER_ITEM(field, struct ipm_or_descriptor, i)->formal_name));
+}
+
+/* To those whom the message names for replies (X.420 7.2.13), else to those on whose behalf it was
+ * sent, else to its originator. The authorizing users are the From of Internet mail that has a
+ * Sender, such as the robot of a list (RFC 2156 5.1.3). */
+static void add_people(struct reply *r, const json_t *entry, const struct ipm_heading *h)
+{
+    const char *own = text_member(json_object_get(entry, "this-recipient"), "address");
+    const char *author = h->originator ? address_of(r, h->originator->formal_name) : NULL;
+
+    add_addressees(r, h->reply_recipients);
+    if (!args_option(r->args, "to"))
+        add_addressees(r, h->authorizing_users);
+    if (!args_option(r->args, "to"))
+        add_recipient(r, "to", author ? author : text_member(entry, "originator"));
+    add_option(r, "from", own);
+    if (!args_option(r->args, "all"))
+        return;
+    note_address(r, own);
+    for (size_t n = 0; args_each(r->args, "cc", n); n++)
+        note_address(r, args_each(r->args, "cc", n));
+    add_copies(r, h->primary_recipients);
+    add_copies(r, h->copy_recipients);
+}
+
+static void add_references(struct reply *r, const struct ipm_opened *message)
+{
+    const struct ipm_identifier *id = &message->heading->this_ipm;
+    const char *local = arena_str(&r->arena, id->user_relative_identifier);
+    const char *user = address_of(r, id->user), *subject = message->subject;
+
+    if (local && *local && ua_is_identifier(local))
+        add_option(r, "in-reply-to",
+                   user ? arena_printf(&r->arena, "%s of %s", local, user) : local);
+    if (subject && !args_option(r->args, "subject"))
+        add_option(r, "subject",
+                   strncasecmp(subject, "Re:", 3) == 0
+                       ? subject
+                       : arena_printf(&r->arena, "Re: %s", subject));
+}
+
+static int send_reply(struct ctl *ctl, struct reply *r, const json_t *entry,
+                      const struct ipm_opened *message)
+{
+    const struct ua_answering answering = ua_answering(message, &r->arena);
+
+    if (answering.reaches_nobody)
+        return complain(EXIT_REFUSED, "%s; mailbox read shows the address", answering.problem);
+    add_people(r, entry, message->heading);
+    if (!args_option(&ctl->args, "subject"))
+        ctl->quoted_subject = message->heading->subject;
+    add_references(r, message);
+    if (r->overflow)
+        return complain(EXIT_REFUSED, "the reply has too many recipients");
+    if (answering.problem)
+        complain(0, "%s", answering.problem);
+    return cmd_send(ctl);
+}
+
+static int reply_to(struct ctl *ctl, const json_t *entry, struct slice content)
+{
+    const size_t given = ctl->args.option_count;
+    struct reply r = {.args = &ctl->args, .named = json_object()};
+    struct ipm_opened message;
+    int status;
+
+    arena_init(&r.arena, LIMIT_ENVELOPE_ARENA);
+    if (!json_object_get(entry, "this-recipient") ||
+        ipm_open_beginning(content, &r.arena, &message) || !message.heading) {
+        status = complain(EXIT_REFUSED, "only an interpersonal message can be answered, not a "
+                                        "report, a notification or another content");
+    } else {
+        status = send_reply(ctl, &r, entry, &message);
+    }
+    ctl->args.option_count = given;
+    ctl->quoted_subject = SLICE_NONE;
+    json_decref(r.named);
+    arena_free(&r.arena);
+    return status;
+}
+
+int cmd_mailbox_reply(struct ctl *ctl)
+{
+    const struct args *args = &ctl->args;
+    struct answer entry, content = {.status = 0};
+    char number[32]; /* found once: "last" may be another one in a moment */
+    int status;
+
+    if (!args_option(args, "text") && !args_option(args, "text-file") &&
+        !args_option(args, "attach"))
+        return complain(EXIT_USAGE, "--text, --text-file or --attach is needed");
+    status = on_entry(ctl, "GET", args->word[1], "", &entry);
+    snprintf(number, sizeof(number), "%" PRId64, int_member(entry.json, "entry"));
+    if (status == EXIT_DONE)
+        status = on_entry(ctl, "GET", number, "/content", &content);
+    if (status == EXIT_DONE)
+        status = reply_to(ctl, entry.json, buf_view(&content.body));
+    answer_free(&content);
+    answer_free(&entry);
+    return status;
+}

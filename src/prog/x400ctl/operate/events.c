@@ -1,0 +1,325 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* events: list, follow, acknowledge, explain. */
+#include "prog/x400ctl/request/paging.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+enum { LIMIT = 100, ACKNOWLEDGED_AT_ONCE = 100, CASES = 3 };
+
+/* ---- lines ----------------------------------------------------------------------------------- */
+
+struct watching {
+    struct ctl *ctl;
+    int least; /* severity */
+    int64_t after;
+};
+
+static const char *const severities[] = {"debug", "info", "warning", "error", NULL};
+
+static int severity_of(const char *name)
+{
+    for (int i = 0; name && severities[i]; i++)
+        if (strcmp(severities[i], name) == 0)
+            return i;
+    return -1;
+}
+
+/* One line for each event. */
+static bool show_event(void *ctx, int64_t seq, const json_t *event)
+{
+    struct watching *w = ctx;
+    const char *severity = text_member(event, "severity");
+
+    if (seq > w->after)
+        w->after = seq;
+    if (severity_of(severity) < w->least)
+        return true;
+    if (w->ctl->json) {
+        json_dumpf(event, stdout, JSON_COMPACT);
+        printf("\n");
+    } else {
+        char when[32];
+        int before;
+
+        event_time_text(text_member(event, "time"), when);
+        before = printf("%s %-7s %5" PRId64 " ", when, severity, int_member(event, "number"));
+        if (text_member(event, "node")) {
+            print_safe(stdout, text_member(event, "node"));
+            before += (int)strlen(text_member(event, "node")) + printf(" ");
+        }
+        print_wrapped(text_member(event, "text") ? text_member(event, "text") : "", before);
+    }
+    fflush(stdout);
+    return !ferror(stdout);
+}
+
+static int show_stored(struct watching *w)
+{
+    const struct args *args = &w->ctl->args;
+    struct answer answer;
+    struct buf request;
+    size_t i;
+    json_t *event;
+    int status;
+
+    buf_init(&request, PATH_MAX_LEN);
+    buf_text(&request, "GET /v1/events");
+    api_add_parameter(&request, "after", args_option(args, "after"));
+    api_add_parameter(&request, "limit", args_option(args, "limit"));
+    api_add_parameter(&request, "severity", args_option(args, "severity"));
+    status = api(w->ctl, buf_cstr(&request) ? buf_cstr(&request) : "GET /", NULL, &answer);
+    if (status == EXIT_DONE && w->ctl->json && !args_option(args, "follow")) {
+        print_json(answer.json);
+    } else {
+        json_array_foreach(answer.json, i, event) show_event(w, int_member(event, "seq"), event);
+    }
+    answer_free(&answer);
+    buf_free(&request);
+    return status;
+}
+
+/* The stream knows no filters, so following means asking again. */
+static int show_matching(struct ctl *ctl, struct search *search)
+{
+    const bool follow = args_option(&ctl->args, "follow") != NULL;
+    struct watching w = {.ctl = ctl};
+
+    for (;;) {
+        json_t *events, *event;
+        const int status = search_all(ctl, search, &events);
+        size_t i;
+
+        if (status == EXIT_DONE && ctl->json && !follow) {
+            print_json(events);
+        } else {
+            json_array_foreach(events, i, event) show_event(&w, 0, event);
+        }
+        json_decref(events);
+        if (status != EXIT_DONE || !follow || ferror(stdout))
+            return ferror(stdout) ? EXIT_REFUSED : status;
+        search->limit = SEARCH_ALL;
+        sleep(1);
+    }
+}
+
+/* ---- groups ---------------------------------------------------------------------------------- */
+
+static void add_to(json_t *sum, const json_t *part, const char *name)
+{
+    json_integer_set(json_object_get(sum, name), int_member(sum, name) + int_member(part, name));
+}
+
+/* A group can have a part in each answer. */
+static int find_groups(struct ctl *ctl, struct search *search, json_t *groups)
+{
+    json_t *parts, *part, *by_key = json_object();
+    const int status = search_all(ctl, search, &parts);
+    const char *name;
+    size_t i;
+
+    json_array_foreach(parts, i, part)
+    {
+        const json_t *last = json_object_get(part, "last"), *older;
+        const char *connector = text_member(json_object_get(last, "fields"), "connector");
+        char key[PATH_MAX_LEN];
+
+        snprintf(key, sizeof(key), "%" PRId64 " %s", int_member(last, "number"),
+                 connector ? connector : "");
+        older = json_object_get(by_key, key);
+        add_to(part, older, "count");
+        add_to(part, older, "unacknowledged");
+        json_object_set(part, "first-ms", json_object_get(older ? older : part, "first-ms"));
+        json_object_del(by_key, key);
+        json_object_set(by_key, key, part);
+    }
+    json_object_foreach(by_key, name, part) json_array_append(groups, part);
+    json_decref(by_key);
+    json_decref(parts);
+    return status;
+}
+
+static void show_groups(const json_t *groups)
+{
+    struct table table;
+    json_t *group;
+    size_t i;
+
+    table_begin(&table, "=LAST|>SEQ|=SEVERITY|>NUMBER|>COUNT|CONNECTOR|+TEXT");
+    json_array_foreach(groups, i, group)
+    {
+        const json_t *last = json_object_get(group, "last");
+
+        table_add_time(&table, last, "time-ms");
+        table_add_member(&table, last, "seq");
+        table_add_member(&table, last, "severity");
+        table_add_member(&table, last, "number");
+        table_add_member(&table, group, "count");
+        table_add_leaf(&table, json_object_get(last, "fields"), "connector");
+        table_add_member(&table, last, "text");
+    }
+    table_end(&table, "no event matches");
+}
+
+static int search_events(struct ctl *ctl)
+{
+    const struct args *args = &ctl->args;
+    const int64_t limit = args_int(args, "limit", LIMIT);
+    struct search search = {.filter = args_option(args, "filter"),
+                            .limit = SEARCH_ALL,
+                            .after = args_int(args, "after", 0)};
+    json_t *groups;
+    int status;
+
+    if (args_option(args, "severity"))
+        return complain(EXIT_USAGE, "--severity: write it as --filter severity:warning,error");
+    if (!args_option(args, "groups")) {
+        search.path = "/v1/events/search";
+        search.limit = limit ? (size_t)limit : SEARCH_ALL;
+        return show_matching(ctl, &search);
+    }
+    if (args_option(args, "follow") || args_option(args, "limit"))
+        return complain(EXIT_USAGE, "--groups cannot be used with --follow or --limit");
+    search.path = "/v1/events/groups";
+    groups = json_array();
+    status = find_groups(ctl, &search, groups);
+    if (status == EXIT_DONE)
+        finish(ctl, groups, show_groups);
+    json_decref(groups);
+    return status;
+}
+
+int cmd_events(struct ctl *ctl)
+{
+    struct watching w = {.ctl = ctl};
+    char path[64];
+    int status;
+
+    if (args_option(&ctl->args, "filter") || args_option(&ctl->args, "groups"))
+        return search_events(ctl);
+    w.least = args_word(&ctl->args, "severity", 0);
+    status = show_stored(&w);
+    while (status == EXIT_DONE && args_option(&ctl->args, "follow")) {
+        snprintf(path, sizeof(path), "/v1/events/stream?after=%" PRId64, w.after);
+        status = api_follow(ctl, path, show_event, &w);
+        if (ferror(stdout))
+            return EXIT_REFUSED;
+        if (status == EXIT_DONE)
+            sleep(1); /* the daemon ended the stream: it may come back */
+    }
+    return status;
+}
+
+/* ---- ack ------------------------------------------------------------------------------------- */
+
+static int acknowledge_some(struct ctl *ctl, const json_t *groups, size_t from)
+{
+    const char *comment = args_option(&ctl->args, "comment");
+    json_t *body = json_pack("{s:[], s:s}", "events", "comment", comment ? comment : "");
+    struct upload upload = {.content_type = "application/json"};
+    struct answer answer;
+    char *text;
+    int status;
+
+    if (!body)
+        return complain(EXIT_USAGE, "--comment: not UTF-8");
+    for (size_t i = from; i < json_array_size(groups) && i < from + ACKNOWLEDGED_AT_ONCE; i++)
+        json_array_append(
+            json_object_get(body, "events"),
+            json_object_get(json_object_get(json_array_get(groups, i), "last"), "seq"));
+    if (args_option(&ctl->args, "quiet"))
+        json_object_set_new(body, "quiet-s", json_integer(args_int(&ctl->args, "quiet", 0)));
+    text = json_dumps(body, JSON_COMPACT);
+    upload.body = slice_str(text);
+    status = api(ctl, "POST /v1/events/ack", &upload, &answer);
+    answer_free(&answer);
+    free(text);
+    json_decref(body);
+    return status;
+}
+
+static int acknowledge(struct ctl *ctl, const char *filter)
+{
+    struct search search = {.path = "/v1/events/groups", .filter = filter, .limit = SEARCH_ALL};
+    const int64_t up_to = args_int(&ctl->args, "up-to", INT64_MAX);
+    json_t *groups = json_array();
+    int status;
+
+    search.cursor = up_to < INT64_MAX ? up_to + 1 : 0;
+    status = find_groups(ctl, &search, groups);
+    for (size_t i = 0; status == EXIT_DONE && i < json_array_size(groups);
+         i += ACKNOWLEDGED_AT_ONCE)
+        status = acknowledge_some(ctl, groups, i);
+    if (status == EXIT_DONE && json_array_size(groups) == 0)
+        status = complain(EXIT_REFUSED, "no unacknowledged warning or error matches");
+    if (status == EXIT_DONE)
+        finish(ctl, groups, show_groups);
+    json_decref(groups);
+    return status;
+}
+
+int cmd_events_ack(struct ctl *ctl)
+{
+    const struct args *args = &ctl->args;
+    const char *given = args_option(args, "filter");
+    struct buf filter;
+    int status;
+
+    if (!given && args->word_count == 0)
+        return complain(EXIT_USAGE, "events ack: give event numbers, or --filter");
+    for (size_t i = 0; i < args->word_count; i++) {
+        if (!value_check("NUMBER", "N", args->word[i]))
+            return EXIT_USAGE;
+    }
+    buf_init(&filter, PATH_MAX_LEN);
+    buf_printf(&filter, "%s %s", given ? given : "",
+               args_option(args, "quiet") ? "severity:warning,error" : "acked:no");
+    for (size_t i = 0; i < args->word_count; i++)
+        buf_printf(&filter, "%s%s", i ? "," : " number:", args->word[i]);
+    status = buf_cstr(&filter) ? acknowledge(ctl, buf_cstr(&filter))
+                               : complain(EXIT_USAGE, "the filter is too long");
+    buf_free(&filter);
+    return status;
+}
+
+/* ---- explain --------------------------------------------------------------------------------- */
+
+static int explain(struct ctl *ctl, const json_t *entry)
+{
+    char filter[32];
+    struct search cases = {.path = "/v1/events/search", .filter = filter, .limit = CASES};
+
+    if (ctl->json) {
+        print_json(entry);
+        return EXIT_DONE;
+    }
+    print_object(entry, 0);
+    printf("\n");
+    snprintf(filter, sizeof(filter), "number:%" PRId64, int_member(entry, "number"));
+    return show_matching(ctl, &cases);
+}
+
+int cmd_events_explain(struct ctl *ctl)
+{
+    const char *number = ctl->args.word[0];
+    const json_t *entry, *found = NULL;
+    struct answer answer;
+    int status;
+    size_t i;
+
+    if (!value_check("NUMBER", "N", number))
+        return EXIT_USAGE;
+    status = api(ctl, "GET /v1/events/catalogue", NULL, &answer);
+    json_array_foreach(answer.json, i, entry)
+    {
+        if (int_member(entry, "number") == strtoll(number, NULL, 10))
+            found = entry;
+    }
+    if (status == EXIT_DONE)
+        status = found ? explain(ctl, found)
+                       : complain(EXIT_REFUSED, "no event has the number %s", number);
+    answer_free(&answer);
+    return status;
+}

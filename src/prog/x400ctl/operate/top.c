@@ -1,0 +1,230 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* top: whether mail flows, what needs attention, and the connectors, anew every second. */
+#include "prog/x400ctl/options/options.h"
+
+#include "base/units.h"
+#include "conf/directory.h"
+#include "prog/x400ctl/output/full_screen.h"
+
+#include <stdlib.h>
+
+enum { CELL = 32, HEAD_LINES = 4, OTHER_COLUMNS = 60, NAME_MIN = 9 };
+
+/* A view is {status, attention, connectors}. */
+static int fetch(struct ctl *ctl, json_t **view)
+{
+    static const char *const requests[] = {"GET /v1/status", "GET /v1/attention",
+                                           "GET /v1/connectors"};
+    int status = EXIT_DONE;
+
+    *view = json_object();
+    for (size_t i = 0; i < sizeof(requests) / sizeof(*requests) && status == EXIT_DONE; i++) {
+        struct answer answer;
+
+        status = api(ctl, requests[i], NULL, &answer);
+        json_object_set(*view, strrchr(requests[i], '/') + 1, answer.json);
+        answer_free(&answer);
+    }
+    return status;
+}
+
+struct top {
+    json_t *view, *before; /* before: NULL at first */
+    bool lost;             /* x400d does not answer, and view is the last one */
+};
+
+static const char *text_of(const json_t *object, const char *name)
+{
+    return text_member(object, name) ? text_member(object, name) : "";
+}
+
+static long long figure(const json_t *view, const char *name)
+{
+    return int_member(json_object_get(view, "status"), name);
+}
+
+/* The time between now and an instant. */
+static const char *span(const struct top *t, int64_t instant, char cell[CELL])
+{
+    static const struct {
+        const char *name;
+        long long seconds;
+    } units[] = {{"d", 86400}, {"h", 3600}, {"min", 60}, {"s", 1}};
+    const long long seconds = llabs(figure(t->view, "now-ms") - instant) / SECOND_MS;
+    size_t i = 0;
+
+    while (units[i].seconds > 1 && seconds < 2 * units[i].seconds)
+        i++;
+    snprintf(cell, CELL, "%lld %s", seconds / units[i].seconds, units[i].name);
+    return instant ? cell : "-";
+}
+
+static const char *rate(const struct top *t, size_t at, const char *counter, char cell[CELL])
+{
+    const json_t *now = json_array_get(json_object_get(t->view, "connectors"), at);
+    const json_t *before = json_array_get(json_object_get(t->before, "connectors"), at);
+    const int64_t ms = figure(t->view, "now-ms") - figure(t->before, "now-ms");
+    const int64_t more = int_member(now, counter) - int_member(before, counter);
+
+    if (ms <= 0 || more < 0 || strcmp(text_of(now, "connector"), text_of(before, "connector")) != 0)
+        return "-";
+    snprintf(cell, CELL, "%.0f", (double)more * SECOND_MS / (double)ms);
+    return cell;
+}
+
+static void draw_head(const struct top *t)
+{
+    const json_t *status = json_object_get(t->view, "status");
+    const json_t *worst = json_array_get(json_object_get(t->view, "attention"), 0);
+    char now[CELL], up[CELL], room[CELL] = "";
+
+    if (free_mib(status) != -1)
+        snprintf(room, sizeof(room), "; %lld MiB free", (long long)free_mib(status));
+    zoned_time_text(figure(t->view, "now-ms"), now);
+    screen_line(SCREEN_PLAIN, "%s on %s, up %s, %s", text_of(status, "mta-name"),
+                text_of(status, "node"), span(t, figure(t->view, "started-ms"), up), now);
+    screen_line(SCREEN_BOLD, "%s",
+                t->lost ? "x400d does not answer. This is its last state; trying again"
+                : worst && !json_object_get(worst, "solved-ms") ? text_of(worst, "headline")
+                                                                : "Nothing needs you");
+    screen_line(SCREEN_PLAIN, "%lld queued, %lld held; %lld in, %lld out, %lld not delivered%s",
+                figure(t->view, "queued"), figure(t->view, "held"),
+                figure(t->view, "received") + figure(t->view, "submitted"),
+                figure(t->view, "sent") + figure(t->view, "delivered"),
+                figure(t->view, "non-delivered"), room);
+    screen_line(SCREEN_PLAIN, "%s", "");
+}
+
+/* How many of count rows are shown in so many lines; the last line may have to count the others. */
+static size_t rows_in(int lines, size_t count)
+{
+    if (lines <= 0)
+        return 0;
+    return count <= (size_t)lines ? count : (size_t)lines - 1;
+}
+
+/* Returns the lines used. */
+static int draw_attention(const struct top *t, int lines)
+{
+    const json_t *list = json_object_get(t->view, "attention");
+    const size_t count = json_array_size(list), shown = rows_in(lines - 2, count);
+    const json_t *last = json_array_get(list, count - 1);
+    const size_t unlisted =
+        strcmp(text_of(last, "rule"), "more") == 0 ? (size_t)int_member(last, "count") - 1 : 0;
+    char since[CELL];
+
+    if (!shown)
+        return 0;
+    screen_line(SCREEN_TITLES, "%-9s %7s  %s", "NEEDS YOU", "SINCE", "WHAT");
+    for (size_t i = 0; i < shown; i++) {
+        const json_t *m = json_array_get(list, i);
+        const char *object = text_member(m, "object"), *owner = text_of(m, "owner");
+
+        screen_line(json_is_true(json_object_get(m, "alarm")) ? SCREEN_BOLD : SCREEN_PLAIN,
+                    "%-9s %7s  %s%s%s%s%s", text_of(m, "level"),
+                    span(t, int_member(m, "since-ms"), since), object ? conf_dn_leaf(object) : "",
+                    object ? ": " : "", text_of(m, "text"), *owner ? "; taken by " : "", owner);
+    }
+    if (shown < count)
+        screen_line(SCREEN_PLAIN, "and %zu more", count - shown + unlisted);
+    screen_line(SCREEN_PLAIN, "%s", "");
+    return (int)shown + 2 + (shown < count);
+}
+
+struct row {
+    size_t at;
+    const json_t *connector;
+};
+
+static int worst_first(const void *x, const void *y)
+{
+    const struct row *a = x, *b = y;
+    const int failing =
+        !json_object_get(a->connector, "failure") - !json_object_get(b->connector, "failure");
+    const int64_t longer = int_member(b->connector, "queued") - int_member(a->connector, "queued");
+
+    if (failing)
+        return failing;
+    return (longer ? longer > 0 : a->at > b->at) ? 1 : -1;
+}
+
+static void draw_connector(const struct top *t, const struct row *row, int width)
+{
+    const json_t *c = row->connector;
+    const int name_len = screen_fit(text_of(c, "name"), &width);
+    char oldest[CELL], in[CELL], out[CELL], next[CELL];
+
+    screen_line(SCREEN_PLAIN, "%-9s %.*s%*s %8lld %8s %6s %6s %6lld %9s", text_of(c, "state"),
+                name_len, text_of(c, "name"), width, "", (long long)int_member(c, "queued"),
+                span(t, int_member(c, "oldest-ms"), oldest), rate(t, row->at, "received", in),
+                rate(t, row->at, "sent", out), (long long)int_member(c, "associations"),
+                span(t, int_member(c, "next-open-ms"), next));
+}
+
+static void draw_connectors(const struct top *t, int lines)
+{
+    const json_t *list = json_object_get(t->view, "connectors");
+    const size_t count = json_array_size(list), shown = rows_in(lines - 1, count);
+    struct row *rows = calloc(count + 1, sizeof(*rows));
+    int width = NAME_MIN;
+
+    if (!rows)
+        return;
+    for (size_t i = 0; i < count; i++) {
+        rows[i] = (struct row){i, json_array_get(list, i)};
+        while (width < screen_columns() - OTHER_COLUMNS &&
+               (size_t)width < strlen(text_of(rows[i].connector, "name")))
+            width++;
+    }
+    qsort(rows, count, sizeof(*rows), worst_first);
+    screen_line(SCREEN_TITLES, "%-9s %-*s %8s %8s %6s %6s %6s %9s", "STATE", width, "CONNECTOR",
+                "QUEUED", "OLDEST", "IN/S", "OUT/S", "ASSOC", "NEXT TRY");
+    for (size_t i = 0; i < shown; i++)
+        draw_connector(t, &rows[i], width);
+    if (shown < count)
+        screen_line(SCREEN_PLAIN, "and %zu more", count - shown);
+    free(rows);
+}
+
+static void draw(const struct top *t)
+{
+    const int lines = screen_begin() - HEAD_LINES;
+
+    draw_head(t);
+    draw_connectors(t, lines - draw_attention(t, lines / 2));
+    screen_end();
+}
+
+static void follow(struct ctl *ctl, struct top *t)
+{
+    for (;;) {
+        json_t *view;
+        int key;
+
+        draw(t);
+        key = screen_key(SECOND_MS);
+        if (key == 'q' || key == EOF)
+            return;
+        t->lost = fetch(ctl, &view) != EXIT_DONE;
+        json_decref(t->lost ? view : t->before);
+        if (!t->lost)
+            *t = (struct top){.view = view, .before = t->view};
+    }
+}
+
+int cmd_top(struct ctl *ctl)
+{
+    struct top t = {.view = NULL};
+    const int status = fetch(ctl, &t.view);
+
+    if (status == EXIT_DONE && ctl->json)
+        print_json(t.view);
+    else if (status == EXIT_DONE && screen_open())
+        follow(ctl, &t);
+    else if (status == EXIT_DONE)
+        draw(&t);
+    screen_close();
+    json_decref(t.view);
+    json_decref(t.before);
+    return status;
+}

@@ -1,0 +1,204 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Values of options and arguments, judged before anything is asked of the MTA. What a value must be
+ * is said by its placeholder: "ADDRESS", "N", "PART", "TIME", "TYPE", or a list of words. */
+#include "prog/x400ctl/options/options.h"
+
+#include "base/ascii.h"
+#include "base/error.h"
+#include "base/limits.h"
+#include "base/words.h"
+#include "oraddr/oraddr.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+static bool check_words(const char *what, const char *words, const char *value)
+{
+    struct buf list;
+
+    if (words_index(words, value) >= 0)
+        return true;
+    buf_init(&list, LIMIT_EVENT_TEXT);
+    words_print(words, &list);
+    complain(0, "%s: '%s' is not %s", what, value, buf_cstr(&list) ? buf_cstr(&list) : words);
+    buf_free(&list);
+    return false;
+}
+
+typedef int read_address(struct slice text, struct arena *arena, struct or_address *out,
+                         struct buf *why);
+
+static bool check_by(read_address *read, const char *what, const char *value)
+{
+    struct or_address address;
+    struct arena arena;
+    struct buf why;
+    bool good;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    buf_init(&why, LIMIT_EVENT_TEXT);
+    good = read(slice_str(value), &arena, &address, &why) == X4_OK;
+    if (!good) {
+        complain(0, "%s: '%s' is not an O/R address: %s", what, value,
+                 buf_cstr(&why) ? buf_cstr(&why) : "malformed");
+        fputs("Write it as 'G=Ann; S=Smith; O=London; P=ACME; A= ; C=GB' or "
+              "'/G=Ann/S=Smith/O=London/PRMD=ACME/ADMD= /C=GB/'\n",
+              stderr);
+    }
+    buf_free(&why);
+    arena_free(&arena);
+    return good;
+}
+
+static bool check_address(const char *what, const char *value)
+{
+    return check_by(or_address_check, what, value);
+}
+
+/* One that was received, and may be anything. */
+static bool check_shown_address(const char *what, const char *value)
+{
+    return check_by(or_address_parse, what, value);
+}
+
+bool value_is_id(const char *text)
+{
+    return text && *text && strspn(text, "0123456789") == strlen(text) &&
+           strtoull(text, NULL, 10) <= INT64_MAX;
+}
+
+static bool check_number(const char *what, const char *value)
+{
+    if (*value && strspn(value, "0123456789") == strlen(value) && strlen(value) <= 18)
+        return true;
+    complain(0, "%s: '%s' is not a number", what, value);
+    return false;
+}
+
+static bool check_part(const char *what, const char *value)
+{
+    const size_t len = strlen(value);
+
+    if (len && strspn(value, "0123456789.") == len && *value != '.' && value[len - 1] != '.' &&
+        !strstr(value, ".."))
+        return true;
+    complain(0, "%s: '%s' is not a number such as 2 or 2.1, as mailbox read shows them", what,
+             value);
+    return false;
+}
+
+static bool check_limit(const char *what, const char *value)
+{
+    if (!check_number(what, value))
+        return false;
+    if (value[strspn(value, "0")])
+        return true;
+    complain(0, "%s: '%s' is not allowed: must be at least 1", what, value);
+    return false;
+}
+
+static bool check_content_type(const char *what, const char *value)
+{
+    size_t digits = strspn(value, "0123456789.");
+
+    if (words_index("p2|p22|unidentified", value) >= 0 ||
+        (digits && !value[digits] && strchr(value, '.')))
+        return true;
+    complain(0, "%s: '%s' is not p2, p22, unidentified or an object identifier such as 2.6.1.4.1",
+             what, value);
+    return false;
+}
+
+static bool parse_relative(const char *text, int64_t *ms)
+{
+    static const struct {
+        char unit;
+        int64_t ms;
+    } units[] = {{'s', 1000}, {'m', 60000}, {'h', 3600000}, {'d', 86400000}};
+    enum { MOST = 1000000 };
+    char *end;
+    long long n = strtoll(text, &end, 10);
+
+    for (size_t i = 0; i < sizeof(units) / sizeof(units[0]); i++) {
+        if (end == text || *end != units[i].unit || end[1] || n < 0 || n > MOST)
+            continue;
+        *ms = (int64_t)time(NULL) * 1000 + n * units[i].ms;
+        return true;
+    }
+    return false;
+}
+
+/* "T" or, as times are shown, a blank between date and time; seconds or none. A day
+ * alone is its beginning. */
+static const char *parse_date(const char *text, struct tm *tm)
+{
+    static const char *const forms[] = {"%Y-%m-%dT%H:%M:%S", "%Y-%m-%d %H:%M:%S", "%Y-%m-%dT%H:%M",
+                                        "%Y-%m-%d %H:%M", "%Y-%m-%d"};
+    const char *end = NULL;
+
+    for (size_t i = 0; !end && i < sizeof(forms) / sizeof(forms[0]); i++) {
+        *tm = (struct tm){.tm_isdst = -1};
+        end = strptime(text, forms[i], tm);
+    }
+    return end;
+}
+
+bool value_time(const char *text, int64_t *ms)
+{
+    struct tm given, tm;
+    const char *end;
+
+    if (*text == '+')
+        return parse_relative(text + 1, ms);
+    end = parse_date(text, &given);
+    if (!end || (*end && strcmp(end, "Z") != 0))
+        return false;
+    tm = given;
+    tm.tm_isdst = -1;
+    *ms = (int64_t)(*end ? timegm(&tm) : mktime(&tm)) * 1000;
+    return tm.tm_mday == given.tm_mday && tm.tm_mon == given.tm_mon; /* 30 February is 2 March */
+}
+
+static bool check_time(const char *what, const char *value)
+{
+    int64_t ms;
+
+    if (value_time(value, &ms))
+        return true;
+    complain(0, "%s: '%s' is not a time: 2026-11-22T19:30, 2026-11-22T19:30:00Z or +2h", what,
+             value);
+    return false;
+}
+
+bool value_check(const char *what, const char *placeholder, const char *value)
+{
+    static const struct {
+        const char *placeholder;
+        bool (*check)(const char *what, const char *value);
+    } checks[] = {{"ADDRESS", check_address}, {"SHOWN ADDRESS", check_shown_address},
+                  {"N", check_number},        {"PART", check_part},
+                  {"TIME", check_time},       {"TYPE", check_content_type}};
+
+    for (size_t i = 0; i < sizeof(checks) / sizeof(checks[0]); i++) {
+        if (strcmp(checks[i].placeholder, placeholder) == 0)
+            return checks[i].check(what, value);
+    }
+    return true;
+}
+
+bool value_check_option(const struct option_spec *spec, char *value)
+{
+    char what[64];
+
+    snprintf(what, sizeof(what), "--%s", spec->name);
+    if (strcmp(spec->name, "limit") == 0)
+        return check_limit(what, value);
+    if (!spec->words)
+        return value_check(what, spec->argument, value);
+    if (!check_words(what, spec->words, value))
+        return false;
+    for (; *value; value++) /* as the API has it */
+        *value = (char)ascii_lower((uint8_t)*value);
+    return true;
+}

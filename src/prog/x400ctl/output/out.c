@@ -1,0 +1,267 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Output for people. */
+#include "prog/x400ctl/options/options.h"
+
+#include "terminal/terminal.h"
+
+#include <ctype.h>
+#include <errno.h>
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+enum { CELL_MAX = 64 * 1024, FILE_MAX = 2000 * 1024 * 1024, LABEL_WIDTH = 22 };
+
+int complain(int status, const char *format, ...)
+{
+    char text[4096];
+    va_list args;
+
+    va_start(args, format);
+    vsnprintf(text, sizeof(text), format, args);
+    va_end(args);
+    fflush(stdout); /* what was printed before stands before it, wherever both go */
+    terminal_error("x400ctl: %s", text);
+    return status;
+}
+
+void print_safe(FILE *to, const char *text)
+{
+    for (; *text; text++)
+        fputc(*text == '\n' || *text == '\t' ? '?' : *text, to);
+}
+
+const char *text_member(const json_t *object, const char *name)
+{
+    return json_string_value(json_object_get(object, name));
+}
+
+int64_t int_member(const json_t *object, const char *name)
+{
+    return json_integer_value(json_object_get(object, name));
+}
+
+/* Does YAML take it for this text without quotes? */
+static bool is_plain(const char *text)
+{
+    static const char plain[] =
+        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789 =;/._()-";
+    const size_t len = strlen(text);
+
+    return len > 0 && strspn(text, plain) == len && isalnum((unsigned char)*text) &&
+           text[len - 1] != ' ' && strcasecmp(text, "null") != 0;
+}
+
+/* Mappings as site files have them, "{space: C=DE, cost: 5}", and lists of them. */
+static void flow_text(const json_t *value, struct buf *out)
+{
+    const char *key, *before = "";
+    json_t *member;
+    size_t i;
+    char *text;
+
+    if (json_is_object(value)) {
+        buf_text(out, "{");
+        json_object_foreach((json_t *)(uintptr_t)value, key, member)
+        {
+            buf_printf(out, "%s%s: ", before, key);
+            flow_text(member, out);
+            before = ", ";
+        }
+        buf_text(out, "}");
+    } else if (json_is_array(value)) {
+        buf_text(out, "[");
+        json_array_foreach(value, i, member)
+        {
+            buf_text(out, before);
+            flow_text(member, out);
+            before = ", ";
+        }
+        buf_text(out, "]");
+    } else if (json_is_string(value) && is_plain(json_string_value(value))) {
+        buf_text(out, json_string_value(value));
+    } else {
+        text = json_dumps(value, JSON_COMPACT | JSON_ENCODE_ANY);
+        buf_text(out, text ? text : "?");
+        free(text);
+    }
+}
+
+void value_text(const json_t *value, struct buf *out)
+{
+    if (json_is_string(value)) {
+        buf_text(out, json_string_value(value));
+    } else if (json_is_boolean(value)) {
+        buf_text(out, json_is_true(value) ? "yes" : "no");
+    } else if (json_is_array(value) && !json_is_object(json_array_get(value, 0))) {
+        for (size_t i = 0; i < json_array_size(value); i++) {
+            buf_text(out, i ? ", " : "");
+            value_text(json_array_get(value, i), out);
+        }
+    } else if (value && !json_is_null(value)) {
+        flow_text(value, out);
+    }
+}
+
+static bool ends_with(const char *text, const char *end)
+{
+    size_t len = strlen(text), tail = strlen(end);
+
+    return len >= tail && strcmp(text + len - tail, end) == 0;
+}
+
+/* A member's name and value; times as people read them, blanks made visible. */
+static void member_text(const char *key, const json_t *value, struct buf *name, struct buf *text)
+{
+    const char *string = json_string_value(value);
+    char when[32];
+
+    buf_text(name, key);
+    if (ends_with(key, "-ms") && json_is_integer(value) && !ends_with(key, "idle-ms")) {
+        name->len -= 3;
+        zoned_time_text(json_integer_value(value), when);
+        buf_text(text, when);
+    } else if (string && *string == ' ') {
+        buf_printf(text, "\"%s\"", string);
+    } else {
+        value_text(value, text);
+    }
+}
+
+/* All members in one line: "address X, number 1", nested objects in brackets. */
+static void inline_text(const json_t *object, struct buf *out)
+{
+    const char *key;
+    json_t *value;
+    bool first = true;
+
+    json_object_foreach((json_t *)(uintptr_t)object, key, value)
+    {
+        buf_text(out, first ? "" : ", ");
+        first = false;
+        if (json_is_object(value)) {
+            buf_printf(out, "%s (", key);
+            inline_text(value, out);
+            buf_u8(out, ')');
+        } else {
+            struct buf name, text;
+
+            buf_init(&name, CELL_MAX);
+            buf_init(&text, CELL_MAX);
+            member_text(key, value, &name, &text);
+            buf_slice(out, buf_view(&name));
+            buf_u8(out, ' ');
+            buf_slice(out, buf_view(&text));
+            buf_free(&name);
+            buf_free(&text);
+        }
+    }
+}
+
+static void print_list(const char *key, const json_t *list, unsigned indent)
+{
+    size_t i;
+    json_t *item;
+
+    printf("%*s%s:\n", (int)indent, "", key);
+    json_array_foreach(list, i, item)
+    {
+        struct buf text;
+
+        buf_init(&text, CELL_MAX);
+        inline_text(item, &text);
+        printf("%*s%zu. ", (int)indent + 2, "", i + 1);
+        print_wrapped(buf_cstr(&text) ? buf_cstr(&text) : "(too long)", (int)indent + 5);
+        buf_free(&text);
+    }
+}
+
+static void print_member(const char *key, const json_t *value, unsigned indent)
+{
+    struct buf name, text;
+
+    buf_init(&name, CELL_MAX);
+    buf_init(&text, CELL_MAX);
+    member_text(key, value, &name, &text);
+    printf("%*s%-*s ", (int)indent, "", LABEL_WIDTH, buf_cstr(&name) ? buf_cstr(&name) : key);
+    print_wrapped(text.len > 0 && buf_cstr(&text) ? buf_cstr(&text) : "-",
+                  (int)indent + LABEL_WIDTH + 1);
+    buf_free(&name);
+    buf_free(&text);
+}
+
+void print_object(const json_t *object, unsigned indent)
+{
+    const char *key;
+    json_t *value;
+
+    json_object_foreach((json_t *)(uintptr_t)object, key, value)
+    {
+        if (json_is_object(value)) {
+            printf("%*s%s:\n", (int)indent, "", key);
+            print_object(value, indent + 2);
+        } else if (json_is_object(json_array_get(value, 0))) {
+            print_list(key, value, indent);
+        } else {
+            print_member(key, value, indent);
+        }
+    }
+}
+
+void print_json(const json_t *json)
+{
+    json_dumpf(json, stdout, JSON_INDENT(2) | JSON_ENCODE_ANY);
+    putchar('\n');
+}
+
+int finish(struct ctl *ctl, const json_t *json, void (*show)(const json_t *json))
+{
+    if (ctl->json)
+        print_json(json);
+    else
+        show(json);
+    return EXIT_DONE;
+}
+
+int get_and_show(struct ctl *ctl, const char *path, void (*show)(const json_t *json))
+{
+    struct answer answer;
+    char request[8192];
+    int status;
+
+    snprintf(request, sizeof(request), "GET %s", path);
+    status = api(ctl, request, NULL, &answer);
+    if (status == EXIT_DONE)
+        status = finish(ctl, answer.json, show);
+    if (answer.incomplete)
+        complain(0, "this is incomplete: not all nodes could be asked; see x400ctl node list");
+    answer_free(&answer);
+    return status;
+}
+
+bool read_file(const char *path, struct buf *out)
+{
+    bool is_stdin = strcmp(path, "-") == 0;
+    FILE *file = is_stdin ? stdin : fopen(path, "rbe");
+    uint8_t block[65536];
+    size_t got = 1;
+    bool good;
+
+    if (!file) {
+        complain(0, "%s: %s", path, strerror(errno));
+        return false;
+    }
+    buf_init(out, FILE_MAX);
+    while (got > 0 && !out->error) {
+        got = fread(block, 1, sizeof(block), file);
+        buf_append(out, block, got);
+    }
+    good = !ferror(file) && !out->error;
+    if (!good)
+        complain(0, "%s: %s", path, out->error ? "too large" : strerror(errno));
+    if (!is_stdin)
+        fclose(file);
+    return good;
+}

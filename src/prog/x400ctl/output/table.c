@@ -1,0 +1,384 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Tables for people: whole for programs that read them, fitted to the width of a terminal. */
+#include "prog/x400ctl/options/options.h"
+
+#include "clock/clock.h"
+#include "conf/directory.h"
+#include "oraddr/readable.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <time.h>
+#include <unistd.h>
+
+enum { CELL_MAX = 64 * 1024 };
+enum { DATE = 11, YEAR = 5, SECONDS = 3 };               /* of "2026-11-22 19:30:05" */
+enum { GAP = 2, NARROW = 8, CUT_WIDTH = 3, INDENT = 4 }; /* columns on the screen */
+
+static char *cell_copy(const char *text)
+{
+    struct buf readable;
+    char *copy;
+
+    buf_init(&readable, CELL_MAX);
+    if (text && strchr(text, '(') && isatty(STDOUT_FILENO))
+        or_text_readable(slice_str(text), &readable);
+    if (readable.len && buf_cstr(&readable))
+        text = buf_cstr(&readable);
+    copy = strdup(text && *text ? text : "-");
+    buf_free(&readable);
+    for (char *p = copy; p && *p; p++)
+        if ((unsigned char)*p < 0x20 || *p == 0x7F)
+            *p = '?';
+    return copy;
+}
+
+void table_add(struct table *table, const char *text)
+{
+    if (table->count == table->cap) {
+        size_t cap = table->cap ? table->cap * 2 : 64;
+        char **cell = realloc(table->cell, cap * sizeof(*cell));
+
+        if (!cell)
+            return;
+        table->cell = cell;
+        table->cap = cap;
+    }
+    table->cell[table->count++] = cell_copy(text);
+}
+
+static void add_column(struct table *table, const char *title)
+{
+    const bool marked = strspn(title, ">=~+") > 0;
+
+    table->kind[table->columns] = !marked         ? TABLE_CUT
+                                  : *title == '>' ? TABLE_RIGHT
+                                  : *title == '=' ? TABLE_WHOLE
+                                  : *title == '~' ? TABLE_WRAPPED
+                                                  : TABLE_SECOND;
+    table_add(table, title[marked] ? title + marked : " ");
+    table->columns++;
+}
+
+void table_begin(struct table *table, const char *titles)
+{
+    *table = (struct table){.columns = 0};
+    while (*titles) {
+        const size_t len = strcspn(titles, "|");
+        char title[32];
+
+        snprintf(title, sizeof(title), "%.*s", (int)len, titles);
+        add_column(table, title);
+        titles += len;
+        titles += *titles == '|';
+    }
+}
+
+static const char *title_of(const struct column *c, const json_t *list)
+{
+    if (!c->title || *c->title != '?')
+        return c->title;
+    return json_object_get(json_array_get(list, 0), c->name) ? c->title + 1 : NULL;
+}
+
+void show_list(const json_t *list, const struct column *columns, const char *empty)
+{
+    struct table table = {.columns = 0};
+    const struct column *c;
+    size_t i;
+    json_t *item;
+
+    for (c = columns; c->name; c++) {
+        if (title_of(c, list))
+            add_column(&table, title_of(c, list));
+    }
+    json_array_foreach(list, i, item)
+    {
+        for (c = columns; c->name; c++) {
+            if (title_of(c, list))
+                c->cell(&table, item, c->name);
+        }
+    }
+    table_end(&table, empty);
+}
+
+void table_add_member(struct table *table, const json_t *object, const char *name)
+{
+    struct buf text;
+
+    buf_init(&text, CELL_MAX);
+    value_text(json_object_get(object, name), &text);
+    table_add(table, buf_cstr(&text));
+    buf_free(&text);
+}
+
+/* Puts the zone of now into the title of the next cell, "TIME (CET)"; a time of another, as those
+ * of last summer are, has its own behind it. */
+static void tell_zone(struct table *table, int64_t ms, char text[32])
+{
+    char **title = &table->cell[table->count % table->columns];
+    char now[ZONE_MAX], then[ZONE_MAX], told[64];
+
+    time_zone(clock_wall_ms(), now);
+    time_zone(ms, then);
+    if (strcmp(now, then) != 0)
+        snprintf(text + strlen(text), 32 - strlen(text), " %s", then);
+    if (!*title || strchr(*title, '('))
+        return;
+    snprintf(told, sizeof(told), "%s (%s)", *title, now);
+    free(*title);
+    *title = cell_copy(told);
+}
+
+void table_add_time(struct table *table, const json_t *object, const char *name)
+{
+    char text[32], now[32], *from = text;
+
+    time_text(int_member(object, name), text);
+    time_text(clock_wall_ms(), now);
+    if (isatty(STDOUT_FILENO) && strlen(text) > DATE) {
+        if (strncmp(text, now, DATE) == 0)
+            from += DATE;
+        else
+            text[strlen(text) - SECONDS] = '\0';
+        if (from == text && strncmp(text, now, YEAR) == 0)
+            from += YEAR;
+        tell_zone(table, int_member(object, name), text);
+    }
+    table_add(table, from);
+}
+
+void table_add_mts_id(struct table *table, const json_t *object, const char *name)
+{
+    const char *id = text_member(object, name);
+    const char *local = id && isatty(STDOUT_FILENO) ? strchr(id, ';') : NULL;
+    char text[256];
+
+    snprintf(text, sizeof(text), "%s", local ? local + 1 : id ? id : "");
+    if (local && *text)
+        text[strlen(text) - 1] = '\0';
+    table_add(table, text);
+}
+
+void table_add_leaf(struct table *table, const json_t *object, const char *name)
+{
+    const char *dn = text_member(object, name);
+
+    table_add(table, dn ? conf_dn_leaf(dn) : NULL);
+}
+
+/* Columns on the screen: code points, which is right for all but wide scripts. */
+static int width_of_head(const char *text, size_t len)
+{
+    int width = 0;
+
+    for (size_t i = 0; text && i < len && text[i]; i++)
+        width += ((unsigned char)text[i] & 0xC0) != 0x80;
+    return width;
+}
+
+static int width_of(const char *text)
+{
+    return width_of_head(text, SIZE_MAX);
+}
+
+/* The first columns of a text; "..." stands for the rest, so nothing is left. */
+static const char *print_cut(const char *text, int width)
+{
+    const int shown = width_of(text) > width ? width - CUT_WIDTH : width;
+    int done = 0;
+
+    for (; *text; text++) {
+        if (((unsigned char)*text & 0xC0) != 0x80 && done++ == shown) {
+            fputs("...", stdout);
+            return "";
+        }
+        putchar(*text);
+    }
+    return "";
+}
+
+/* Columns of the terminal, 0: it is none. */
+static int line_width(void)
+{
+    struct winsize size = {.ws_col = 0};
+
+    return isatty(STDOUT_FILENO) && ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 ? size.ws_col : 0;
+}
+
+/* Octets of a text that go into a line: up to a blank, if there is one in it. */
+static size_t head_of(const char *text, int width)
+{
+    size_t end = 0, blank = 0;
+
+    for (int done = 0; text[end]; end++) {
+        if (((unsigned char)text[end] & 0xC0) != 0x80 && done++ == width)
+            break;
+        if (text[end] == ' ')
+            blank = end;
+    }
+    return text[end] && text[end] != ' ' && blank ? blank : end;
+}
+
+/* The head of a text; gives back what is left. */
+static const char *print_head(const char *text, size_t len)
+{
+    char *head = strndup(text, len);
+
+    print_safe(stdout, head ? head : "?");
+    free(head);
+    return text + len + (text[len] == ' ');
+}
+
+void print_wrapped(const char *text, int indent)
+{
+    const int room = line_width() - indent;
+
+    while (room > NARROW && width_of(text) > room) {
+        text = print_head(text, head_of(text, room));
+        printf("\n%*s", indent, "");
+    }
+    print_safe(stdout, text);
+    printf("\n");
+}
+
+/* Some columns of a table, printed side by side. */
+struct line {
+    size_t count;
+    size_t column[TABLE_COLUMNS];
+    int width[TABLE_COLUMNS];
+};
+
+static void line_add(struct line *line, const struct table *table, size_t column)
+{
+    int width = 0;
+
+    for (size_t i = column; i < table->count; i += table->columns) {
+        const int w = width_of(table->cell[i]);
+
+        width = w > width ? w : width;
+    }
+    line->column[line->count] = column;
+    line->width[line->count++] = width;
+}
+
+static int line_length(const struct line *line)
+{
+    int all = line->count ? (int)(line->count - 1) * GAP : 0;
+
+    for (size_t i = 0; i < line->count; i++)
+        all += line->width[i];
+    return all;
+}
+
+/* Takes from the widest text until a line fits, or nothing useful would be left. */
+static void fit(const struct table *table, struct line *line, int room)
+{
+    for (int over = line_length(line) - room; over > 0; over--) {
+        int *widest = NULL;
+
+        for (size_t i = 0; i < line->count; i++) {
+            if (table->kind[line->column[i]] != TABLE_WHOLE &&
+                table->kind[line->column[i]] != TABLE_RIGHT &&
+                (!widest || line->width[i] > *widest))
+                widest = &line->width[i];
+        }
+        if (!widest || *widest <= NARROW)
+            return;
+        --*widest;
+    }
+}
+
+/* As many lines as the longest text takes of those that are wrapped. */
+static void print_line(const struct table *table, const struct line *line, char *const *row)
+{
+    const char *rest[TABLE_COLUMNS];
+    bool more = true;
+
+    for (size_t i = 0; i < line->count; i++)
+        rest[i] = row[line->column[i]] ? row[line->column[i]] : "?";
+    while (more) {
+        more = false;
+        for (size_t i = 0; i < line->count; i++) {
+            const enum table_kind kind = table->kind[line->column[i]];
+            const size_t len = head_of(rest[i], line->width[i]);
+            const int width =
+                kind == TABLE_WRAPPED ? width_of_head(rest[i], len) : width_of(rest[i]);
+            const int pad = line->width[i] > width ? line->width[i] - width : 0;
+
+            printf("%*s", kind == TABLE_RIGHT ? pad : 0, "");
+            if (kind == TABLE_WRAPPED)
+                rest[i] = print_head(rest[i], len);
+            else
+                rest[i] = print_cut(rest[i], line->width[i]);
+            more |= *rest[i] != '\0';
+            if (i + 1 < line->count)
+                printf("%*s", (kind == TABLE_RIGHT ? 0 : pad) + GAP, "");
+        }
+        putchar('\n');
+    }
+}
+
+static bool is_empty(const struct line *line, char *const *row)
+{
+    for (size_t i = 0; i < line->count; i++)
+        if (row[line->column[i]] && strcmp(row[line->column[i]], "-") != 0)
+            return false;
+    return true;
+}
+
+/* One line for each row if that leaves the columns whole that could go into a second one. */
+static bool takes_one_line(const struct table *table, struct line *line, int room)
+{
+    const struct line whole = *line;
+
+    if (!room)
+        return true;
+    fit(table, line, room);
+    for (size_t i = 0; i < line->count; i++)
+        if (table->kind[i] == TABLE_SECOND && line->width[i] < whole.width[i])
+            return false;
+    return true;
+}
+
+static void print_rows(const struct table *table)
+{
+    const int room = line_width();
+    struct line first = {.count = 0}, second = {.count = 0};
+
+    for (size_t i = 0; i < table->columns; i++)
+        line_add(&first, table, i);
+    if (!takes_one_line(table, &first, room)) {
+        first.count = 0;
+        for (size_t i = 0; i < table->columns; i++)
+            line_add(table->kind[i] == TABLE_SECOND ? &second : &first, table, i);
+        fit(table, &first, room);
+        fit(table, &second, room - INDENT);
+    }
+    for (size_t i = 0; i + table->columns <= table->count; i += table->columns) {
+        print_line(table, &first, table->cell + i);
+        if (is_empty(&second, table->cell + i))
+            continue;
+        if (second.count == 1) {
+            printf("%*s", INDENT, "");
+            print_wrapped(table->cell[i + second.column[0]], INDENT);
+        } else {
+            printf("%*s", INDENT, "");
+            print_line(table, &second, table->cell + i);
+        }
+    }
+}
+
+void table_end(struct table *table, const char *empty)
+{
+    if (table->count > table->columns)
+        print_rows(table);
+    else
+        printf("%s\n", empty);
+    for (size_t i = 0; i < table->count; i++)
+        free(table->cell[i]);
+    free(table->cell);
+    *table = (struct table){.columns = 0};
+}

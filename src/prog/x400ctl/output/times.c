@@ -1,0 +1,65 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Times for people: local ones, and on a terminal with their zone. Programs that read what is
+ * printed have the forms that they know. */
+#include "prog/x400ctl/options/options.h"
+
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+void time_text(int64_t ms, char text[32])
+{
+    time_t seconds = (time_t)(ms / 1000);
+    struct tm tm;
+
+    if (ms == 0 || !localtime_r(&seconds, &tm))
+        snprintf(text, 32, "-");
+    else
+        strftime(text, 32, "%Y-%m-%d %H:%M:%S", &tm);
+}
+
+void near_time_text(int64_t ms, char text[32])
+{
+    const time_t now = time(NULL), then = (time_t)(ms / 1000);
+    struct tm today, tm;
+
+    if (!localtime_r(&now, &today) || !localtime_r(&then, &tm))
+        snprintf(text, 32, "-");
+    else
+        strftime(text, 32,
+                 today.tm_yday == tm.tm_yday && today.tm_year == tm.tm_year ? "%H:%M"
+                                                                            : "%Y-%m-%d %H:%M",
+                 &tm);
+}
+
+void time_zone(int64_t ms, char zone[ZONE_MAX])
+{
+    const time_t seconds = (time_t)(ms / 1000);
+    struct tm tm;
+
+    if (!localtime_r(&seconds, &tm) || strftime(zone, ZONE_MAX, "%Z", &tm) == 0)
+        *zone = '\0';
+}
+
+void zoned_time_text(int64_t ms, char text[32])
+{
+    char zone[ZONE_MAX];
+    size_t len;
+
+    time_text(ms, text);
+    if (ms == 0 || !isatty(STDOUT_FILENO))
+        return;
+    time_zone(ms, zone);
+    len = strlen(text);
+    snprintf(text + len, 32 - len, " %s", zone);
+}
+
+void event_time_text(const char *utc, char text[32])
+{
+    struct tm tm = {.tm_isdst = 0};
+
+    if (isatty(STDOUT_FILENO) && utc && strptime(utc, "%Y-%m-%dT%H:%M:%S", &tm))
+        zoned_time_text((int64_t)timegm(&tm) * 1000, text);
+    else
+        snprintf(text, 32, "%s", utc ? utc : "-");
+}

@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Lists that come in pages. A page may be short or even empty, because it ends where the MTA has
+ * searched long enough; only its member "next" says whether the list goes on. */
+#pragma once
+
+#include "prog/x400ctl/options/options.h"
+
+#define SEARCH_ALL SIZE_MAX /* as a limit: all rows, in pages of the route's own size */
+
+struct search {
+    const char *path;          /* may have parameters */
+    const char *filter, *sort; /* may be NULL */
+    size_t limit;
+    int64_t cursor;                      /* of the first page; 0: from the beginning */
+    const char *rows_name, *cursor_name; /* NULL: "items" and "cursor" */
+    int64_t after;                       /* events only; becomes the newest that there was */
+    bool is_off;                         /* archive only; the answer has said so */
+};
+
+/* Passes the rows to each() in the order of the route, until that fails or there are enough. */
+typedef int search_row_fn(struct ctl *ctl, json_t *row, void *ctx);
+int search_each(struct ctl *ctl, struct search *search, search_row_fn *each, void *ctx);
+/* Appends the row to an array. */
+search_row_fn search_collect;
+/* For a route that gives the newest first. *items is the caller's in any case, and oldest first: so
+ * the newest stands beside the prompt. */
+int search_all(struct ctl *ctl, struct search *search, json_t **items);
+void api_add_parameter_int(struct buf *request, const char *name, int64_t value);
