@@ -163,7 +163,7 @@ void sim_collect_watch(struct sim_world *w)
 
 static bool is_on_hook(const struct sim_node *n)
 {
-    return n->running && !n->x400->association_count && !n->control->events;
+    return n->running && !n->x400->association_count && !n->control->recorder->txn;
 }
 
 bool sim_collect_is_quiet(const struct sim_world *w)

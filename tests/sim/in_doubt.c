@@ -22,8 +22,8 @@ static const struct sim_world *world;
 
 void __real_mta_decision_confirm(struct mta_decision *decision);
 void __wrap_mta_decision_confirm(struct mta_decision *decision);
-void __real_mta_answers_write(struct mta_lookups *lookups, struct store_txn *txn);
-void __wrap_mta_answers_write(struct mta_lookups *lookups, struct store_txn *txn);
+void __real_mta_lookups_write(struct mta_lookups *lookups, struct store_txn *txn);
+void __wrap_mta_lookups_write(struct mta_lookups *lookups, struct store_txn *txn);
 bool __real_mta_decision_revise(struct mta_decision *decision, bool was_objected_to);
 bool __wrap_mta_decision_revise(struct mta_decision *decision, bool was_objected_to);
 void __real_mta_decision_free(struct mta_decision *decision);
@@ -72,13 +72,13 @@ static bool end_commit(const struct mta_decision *decision, struct commit *out)
     return false;
 }
 
-void __wrap_mta_answers_write(struct mta_lookups *lookups, struct store_txn *txn)
+void __wrap_mta_lookups_write(struct mta_lookups *lookups, struct store_txn *txn)
 {
     assert(count < COMMITTING_MAX);
     committing[count++] =
         (struct commit){LIST_ITEM(&lookups->link, struct mta_decision, lookups.link),
                         sim_moment_of(node_of(lookups->mta))};
-    __real_mta_answers_write(lookups, txn);
+    __real_mta_lookups_write(lookups, txn);
 }
 
 bool __wrap_mta_decision_revise(struct mta_decision *decision, bool was_objected_to)

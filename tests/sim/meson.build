@@ -15,7 +15,7 @@ foreach name : ['malloc', 'calloc', 'realloc', 'reallocarray', 'free', 'strdup',
   sim_wrapped += '-Wl,--wrap=' + name
 endforeach
 sim_sources += 'in_doubt.c'
-sim_wrapped += '-Wl,--wrap=mta_answers_write,--wrap=mta_decision_revise,--wrap=mta_decision_free'
+sim_wrapped += '-Wl,--wrap=mta_lookups_write,--wrap=mta_decision_revise,--wrap=mta_decision_free'
 sim_wrapped += '-Wl,--wrap=mta_decision_confirm'
 sim_sources += 'chance.c'
 sim_wrapped += '-Wl,--wrap=getrandom'

@@ -11,6 +11,12 @@
 
 #include "management/common/common.h"
 
+struct event_recorder {
+    struct io *io;
+    struct io_timer *timer;
+    struct store_txn *txn; /* collects events until the timer commits it; NULL: there are none */
+};
+
 struct event_recorder *event_recorder_new(struct control *c); /* NULL: out of memory */
 /* Events that have not been flushed are dropped. */
 void event_recorder_free(struct event_recorder **recorder);

@@ -14,12 +14,6 @@
 
 enum { EVENT_DELAY_MS = 100 };
 
-struct event_recorder {
-    struct io *io;
-    struct io_timer *timer;
-    struct store_txn *txn; /* collects events until the timer commits it; NULL: there are none */
-};
-
 struct event_recorder *event_recorder_new(struct control *c)
 {
     struct event_recorder *r = calloc(1, sizeof(*r));
