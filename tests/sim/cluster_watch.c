@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "cluster.h"
-#include "mta/internal.h"
+#include "mta/core/state.h"
 #include "store/engine.h"
 #include "world.h"
 
@@ -137,7 +137,7 @@ static bool is_known(const struct sim_stored *s, const struct sim_node *home)
 {
     return home && sim_is_awake(home) &&
            (mta_has_lease(home->mta) || home->member->commit_ends_at) &&
-           mta_table_find(&home->mta->items, s->id);
+           mta_table_find(&home->mta->queues->items, s->id);
 }
 
 /* Is there a member that could be home, and is the queue not being read in small pages? */

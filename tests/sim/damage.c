@@ -2,7 +2,6 @@
 #include "damage.h"
 
 #include "base/limits.h"
-#include "mta/internal.h"
 #include "world.h"
 
 #include <stdlib.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The end of a world: faults are over, everything drains, and what is left is looked at. */
-#include "mta/internal.h"
+#include "mta/send/send.h"
 #include "mta/send/silent_discard.h"
 #include "operate.h"
 #include "store/sqlite/wal_audit.h"
@@ -83,8 +83,9 @@ bool sim_is_quiet(const struct sim_world *w)
     for (unsigned i = 1; i <= w->processes; i++) {
         const struct sim_node *n = &w->node[i];
 
-        if (!n->running || store_pending(n->store) || !list_empty(&n->mta->unfinished_deletes) ||
-            !list_empty(&n->mta->row_cache.requests) || n->mta->discard_review_at ||
+        if (!n->running || store_pending(n->store) ||
+            !list_empty(&n->mta->send->unfinished_deletes) ||
+            !list_empty(&n->mta->spool->rows.requests) || n->mta->send->discard_review_at ||
             w->place[i].restore_at >= 0)
             return false;
         for (struct mta_queue *q = mta_next_queue(n->mta, NULL); q; q = mta_next_queue(n->mta, q)) {
@@ -122,7 +123,8 @@ static bool has_leftovers(const struct sim_node *n)
     const struct x400 *x = n->x400;
 
     return x->association_count || x->memory || !list_empty(&x->pings) ||
-           n->mta->items.count != n->mta->quarantine->count || !list_empty(&n->mta->failed);
+           n->mta->queues->items.count != n->mta->quarantine->count ||
+           !list_empty(&n->mta->works->failed);
 }
 
 bool sim_is_put_away(const struct sim_world *w)
@@ -147,13 +149,13 @@ void sim_check_idle(struct sim_world *w)
                          "%s has %u associations, %llu octets for them, and %zu items when nothing "
                          "is to be done",
                          n->name, x->association_count, (unsigned long long)x->memory,
-                         n->mta->items.count - n->mta->quarantine->count);
+                         n->mta->queues->items.count - n->mta->quarantine->count);
     }
 }
 
 static bool is_in_quarantine(struct sim_node *n, int64_t id)
 {
-    const struct mta_item *item = mta_table_find(&n->mta->items, id);
+    const struct mta_item *item = mta_table_find(&n->mta->queues->items, id);
 
     return item && item->queue == n->mta->quarantine;
 }

@@ -3,7 +3,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "cause.h"
-#include "mta/send/encoding_probe.h"
+#include "mta/convert/extension_encoding.h"
 #include "mts/amend.h"
 #include "p1/p1_in.h"
 #include "p1/p1_out.h"

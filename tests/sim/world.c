@@ -6,7 +6,6 @@
 #include "chance.h"
 #include "in_doubt.h"
 #include "memory.h"
-#include "mta/internal.h"
 #include "mta/send/silent_discard.h"
 #include "operate.h"
 

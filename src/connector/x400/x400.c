@@ -228,7 +228,7 @@ static void remove_connector(struct x400_connector *c)
 {
     c->removed = true;
     x400_forget_pause(c);
-    mta_profile_forget(c->x->mta, c->queue);
+    mta_peer_forget(c->x->mta, c->queue);
     x400_names_drop(c);
     if (c->queue->ctx == c)
         mta_serve(c->queue, NULL, NULL);
@@ -365,7 +365,7 @@ static void follow_change(void *ctx, enum directory_change change, const struct 
     c = x400_find(f->x, (before ? before : after)->dn);
     if (c && before && after &&
         (!same_value(before, after, "remote-mta-name") || !same_value(before, after, "extensions")))
-        mta_profile_forget(f->x->mta, c->queue);
+        mta_peer_forget(f->x->mta, c->queue);
     if (c && before && !after)
         follow_rename(f, c, before);
     if (after && is_ours(f->x, after))

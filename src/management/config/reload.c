@@ -6,6 +6,7 @@
 #include "management/common/context.h"
 #include "management/config/config.h"
 #include "mta/active/active.h"
+#include "mta/config/settings.h"
 #include "store/fetch.h"
 #include "store/shared.h"
 

@@ -12,7 +12,6 @@
 #include "management/queue/bulk_job.h"
 #include "management/queue/item_search.h"
 #include "mta/core/node.h"
-#include "mta/requeue/hold.h"
 #include "mta/spool/row_fetch.h"
 
 #include <stdio.h>
@@ -254,7 +253,7 @@ static bool hold(const struct job *job, int64_t id, struct mta_done done)
     char reason[2 * CONTROL_TEXT];
 
     snprintf(reason, sizeof(reason), "held for deletion by %s", job->user);
-    return mta_hold_for(control_mta(job->c), id, reason, done) == X4_OK;
+    return mta_hold(control_mta(job->c), id, reason, done) == X4_OK;
 }
 
 static bool put_back(struct job *job, int64_t id, struct mta_done done)

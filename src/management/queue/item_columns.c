@@ -8,6 +8,7 @@
 #include "management/common/handlers.h"
 #include "management/object/lookup.h"
 #include "mta/spool/damage.h"
+#include "mta/spool/item_record.h"
 #include "mta/spool/row_fetch.h"
 
 #include <stdio.h>

@@ -7,6 +7,7 @@
 #include "management/common/handlers.h"
 #include "management/common/task.h"
 #include "mta/spool/row_fetch.h"
+#include "mta/work/recipients.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -153,7 +154,7 @@ static int begin_order(struct ordered *o)
     case ADMIN_QUEUE_REROUTE: return mta_reroute(mta, order->item, order->to, done);
     case ADMIN_QUEUE_PRIORITY:
         return mta_set_rank(mta, order->item, (enum mta_rank)order->rank, done);
-    case ADMIN_QUEUE_HOLD: return mta_hold(mta, order->item, done);
+    case ADMIN_QUEUE_HOLD: return mta_hold(mta, order->item, NULL, done);
     case ADMIN_QUEUE_RELEASE: return mta_release(mta, order->item, order->now, done);
     case ADMIN_QUEUE_DELETE: return mta_delete(mta, order->item, done);
     case ADMIN_QUEUE_RETURN:

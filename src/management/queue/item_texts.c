@@ -4,6 +4,7 @@
 #include "base/error.h"
 #include "management/common/context.h"
 #include "mta/spool/damage.h"
+#include "mta/spool/item_record.h"
 
 #include <stdlib.h>
 

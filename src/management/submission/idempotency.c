@@ -5,6 +5,7 @@
 #include "base/error.h"
 #include "base/json.h"
 #include "management/common/context.h"
+#include "mta/accept/reception.h"
 #include "store/fetch.h"
 #include "store/shared.h"
 

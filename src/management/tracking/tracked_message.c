@@ -5,6 +5,7 @@
 #include "base/json.h"
 #include "base/units.h"
 #include "mta/decide/redirect.h"
+#include "mta/routing/resolve.h"
 
 /* ---- records --------------------------------------------------------------------------------- */
 

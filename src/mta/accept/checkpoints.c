@@ -331,6 +331,7 @@ void mta_resumable_end(struct mta_in *in)
     r->partial->owner = NULL;
     r->partial->ending = true;
     in->pending->partial = r->partial;
+    in->pending->partial_ended = mta_partial_ended;
 }
 
 void mta_resumable_accept(struct mta_in *in, struct store_txn *txn)

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds out early that the disk cannot hold what is being received. Otherwise one long APDU would
  * fill it at each attempt, and all other mail would be refused meanwhile. */
+#include "base/units.h"
 #include "mta/accept/reception.h"
+#include "mta/retain/sweep.h"
 
 /* Other receptions use the disk too, and a length may be indefinite. So we look again and again. */
 enum { LOOK_EVERY = 16 * LIMIT_CHUNK };
@@ -10,7 +12,7 @@ static uint64_t held_for_resumption(const struct mta *mta)
 {
     uint64_t chunks = 0;
 
-    LIST_EACH(it, &mta->partial)
+    LIST_EACH(it, &mta->accept->partials)
     {
         const struct mta_partial *k = LIST_ITEM(it, struct mta_partial, link);
 
@@ -40,4 +42,20 @@ uint64_t mta_in_lacking(struct mta_in *in)
         (uint64_t)mta_partials_trim(mta, (int64_t)lacking) >= lacking)
         return 0;
     return lacking;
+}
+
+void mta_check_room(struct mta *mta)
+{
+    const int64_t free_octets = store_free_space(mta->store);
+    const int64_t lacking = mta->settings->min_free - free_octets;
+    const bool no_room = mta_partials_trim(mta, lacking) < lacking;
+
+    if (no_room == mta->no_room)
+        return;
+    mta->no_room = no_room;
+    if (no_room)
+        mta_sweep_start(mta->discard_review);
+    LOG_EVENT(mta->log, mta_wall(mta), no_room ? EVENT_DISK_FULL : EVENT_STORE_RECOVERED,
+              EV_STR("store", mta->store_name), EV_INT("free", free_octets / MIB),
+              EV_INT("limit", mta->settings->min_free / MIB));
 }

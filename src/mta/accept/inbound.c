@@ -2,14 +2,18 @@
 /* Receives objects. The content goes to the store in chunks while it arrives; at the end, one
  * transaction writes the object and everything that follows from it. */
 #include "mta/accept/reception.h"
-#include "mta/convert/copy_form.h"
-#include "mta/dedup/repeated_apdu.h"
 #include "mta/dedup/resend.h"
 #include "mta/retain/archive.h"
 #include "mta/retain/track.h"
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "mta/accept/inbound.h"
+#include "mta/convert/convert.h"
+#include "mta/decide/decide.h"
+#include "mta/dedup/dedup.h"
+#include "mta/report/report.h"
+#include "mta/routing/routing.h"
 #include "p1/p1_in.h"
 #include "store/bulk.h"
 #include "store/content_buffer.h"
@@ -477,7 +481,7 @@ static void decide_on(void *ctx)
         if (!in->timer || mta->is_stopping)
             continue;
         if (list_empty(&in->link))
-            list_push_back(&mta->deciding, &in->link);
+            list_push_back(&mta->works->deciding, &in->link);
         mta->io->ops->timer_set(in->timer, 0);
         return;
     }
@@ -512,7 +516,8 @@ static int read_envelope(struct mta_in *in)
 static bool must_wait(struct mta_in *in)
 {
     return !in->submission && !in->framing && !in->decoding.code &&
-           mta_serializer_enter(&in->mta->lines, &in->pending->ticket, &in->work->apdu, in);
+           mta_serializer_enter(&in->mta->works->serializer, &in->pending->ticket, &in->work->apdu,
+                                &in->decision);
 }
 
 void mta_in_finish(struct mta_in *in)
@@ -534,21 +539,17 @@ void mta_in_finish(struct mta_in *in)
         commit(in, error);
 }
 
-void mta_decide_all(struct mta *mta)
+void mta_in_decide_all(struct mta *mta)
 {
-    mta->is_stopping = true;
-    mta_lookup_lanes_hurry(mta->fetches);
-    mta_log_confirmed_events(mta);
-    mta_item_decisions_finish(mta);
-    while (!list_empty(&mta->deciding))
-        decide_on(LIST_ITEM(mta->deciding.next, struct mta_in, link));
+    while (!list_empty(&mta->works->deciding))
+        decide_on(LIST_ITEM(mta->works->deciding.next, struct mta_in, link));
 }
 
 void mta_in_free_deciding(struct mta *mta)
 {
-    mta_serializer_clear(&mta->lines, in_free);
-    while (!list_empty(&mta->deciding))
-        in_free(LIST_ITEM(mta->deciding.next, struct mta_in, link));
+    mta_serializer_clear(&mta->works->serializer);
+    while (!list_empty(&mta->works->deciding))
+        in_free(LIST_ITEM(mta->works->deciding.next, struct mta_in, link));
 }
 
 struct mta_pending *mta_in_end(struct mta_in **handle, mta_done_fn *secured, void *ctx)
@@ -568,4 +569,9 @@ struct mta_pending *mta_in_end(struct mta_in **handle, mta_done_fn *secured, voi
     if (!in->outstanding)
         mta_in_finish(in);
     return p;
+}
+
+void mta_in_forget(struct mta_pending *pending)
+{
+    pending->done = NULL;
 }

@@ -3,7 +3,10 @@
  * while it arrives, so that memory stays bounded. */
 #pragma once
 
-#include "mta/mta.h"
+#include "mta/queue/queue.h"
+#include "mts/common.h"
+
+struct mta_in;
 
 struct mta_in_source {
     const char *connector;     /* DN */
@@ -14,6 +17,9 @@ struct mta_in_source {
 
 /* Begins to receive one APDU. NULL: out of memory, or the disk has no room (mta_has_room()). */
 struct mta_in *mta_in_new(struct mta *mta, const struct mta_in_source *source);
+/* Submits a message or probe, in the stored form that mts_submit() makes. The content follows with
+ * mta_in_content(), then mta_in_end(): see mta/accept/inbound.h. NULL: out of memory. */
+struct mta_in *mta_submit(struct mta *mta, struct slice stored);
 /* Octets of the APDU, in order. */
 void mta_in_put(struct mta_in *in, struct slice octets);
 /* The user who submits, for tracking. */

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mta/accept/partial_replay.h"
-#include "mta/core/node.h"
 
 #include "base/error.h"
 #include "ipm/open/excerpt.h"
+#include "mta/core/state.h"
 #include "store/fetch.h"
 #include "store/shared.h"
 

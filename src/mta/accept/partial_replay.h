@@ -4,8 +4,8 @@
  * thread, so that only a result comes back. */
 #pragma once
 
+#include "mta/core/core.h"
 #include "mta/core/digest.h"
-#include "mta/mta.h"
 #include "p1/p1_in.h"
 
 struct mta_replay;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mta/accept/reception.h"
-#include "mta/internal.h"
 
 #include "base/cursor.h"
+#include "mta/accept/partials.h"
 
 #include <stdlib.h>
 
@@ -128,7 +128,7 @@ struct mta_partial *mta_partial_new(struct mta *mta, int64_t id)
     if (!k)
         return NULL;
     k->id = id;
-    list_push_front(&mta->partial, &k->link);
+    list_push_front(&mta->accept->partials, &k->link);
     return k;
 }
 
@@ -146,7 +146,7 @@ int mta_partial_set(struct mta *mta, struct mta_partial *partial,
     buf_free(&partial->encoded);
     partial->encoded = encoded;
     list_remove(&partial->link);
-    list_push_front(&mta->partial, &partial->link);
+    list_push_front(&mta->accept->partials, &partial->link);
     return mta_partial_decode(buf_view(&partial->encoded), &partial->state);
 }
 
@@ -162,7 +162,7 @@ void mta_partial_free(struct mta_partial **partial)
 
 void mta_partials_free(struct mta *mta)
 {
-    LIST_EACH_SAFE(it, &mta->partial)
+    LIST_EACH_SAFE(it, &mta->accept->partials)
     {
         struct mta_partial *k = kept_at(it);
 
@@ -218,7 +218,7 @@ static bool is_called(const struct mta_partial *k, struct slice connection,
 struct mta_partial *mta_partial_find(const struct mta *mta, const char *connector,
                                      const struct mta_in_key *key, const struct mta_partial *except)
 {
-    LIST_EACH(it, &mta->partial)
+    LIST_EACH(it, &mta->accept->partials)
     {
         struct mta_partial *k = kept_at(it);
 
@@ -233,7 +233,7 @@ void mta_in_scan_partials(const struct mta *mta, struct slice connection,
                           bool (*each)(void *ctx, const char *connector, struct slice note),
                           void *ctx)
 {
-    LIST_EACH(it, &mta->partial)
+    LIST_EACH(it, &mta->accept->partials)
     {
         const struct mta_partial *k = kept_at(it);
 
@@ -283,7 +283,7 @@ void mta_partial_lose(struct mta *mta, struct mta_partial **partial)
 {
     if (!*partial)
         return;
-    LIST_EACH(it, &mta->partial)
+    LIST_EACH(it, &mta->accept->partials)
     {
         struct mta_partial *k = kept_at(it);
 
@@ -322,7 +322,7 @@ void mta_partial_drop_previous(struct mta *mta, const struct mta_partial *partia
 {
     const struct slice connection = partial->state.keys[MTA_KEY_LAST].connection;
 
-    LIST_EACH(it, &mta->partial)
+    LIST_EACH(it, &mta->accept->partials)
     {
         struct mta_partial *k = kept_at(it);
 
@@ -371,14 +371,14 @@ int64_t mta_partials_trim(struct mta *mta, int64_t lacking)
     int64_t chunks = 0;
     int64_t freed = 0;
 
-    LIST_EACH(it, &mta->partial)
+    LIST_EACH(it, &mta->accept->partials)
     {
         if (!may_give_up(mta, kept_at(it)))
             continue;
         count[kept_at(it)->state.kind]++;
         chunks += kept_at(it)->chunks;
     }
-    for (struct list *it = mta->partial.prev; it != &mta->partial;) {
+    for (struct list *it = mta->accept->partials.prev; it != &mta->accept->partials;) {
         struct mta_partial *k = kept_at(it);
         const char *why = NULL;
 
@@ -419,7 +419,7 @@ bool mta_partial_awaits_commit(const struct mta *mta, const struct mta_partial *
 /* Ours stand first in the list. */
 static struct mta_partial *find_own(const struct mta *mta, int64_t id)
 {
-    LIST_EACH(it, &mta->partial)
+    LIST_EACH(it, &mta->accept->partials)
     {
         struct mta_partial *k = kept_at(it);
 
@@ -438,7 +438,7 @@ void mta_partial_saved(struct mta *mta, int64_t id)
     if (!k)
         return;
     if (k->former_id)
-        mta_refresh_repeat(mta->refresh);
+        mta_refresh_repeat(mta->accept->refresh);
     k->saved = true;
     k->former_id = 0;
 }
@@ -468,7 +468,7 @@ static void note_partial(struct refresh *s, const struct store_partial *row)
 
 static void forget_taken(struct mta *mta)
 {
-    LIST_EACH_SAFE(it, &mta->partial)
+    LIST_EACH_SAFE(it, &mta->accept->partials)
     {
         struct mta_partial *k = kept_at(it);
 
@@ -484,7 +484,7 @@ static void forget_taken(struct mta *mta)
 /* The survey may run before the commits that are under way, so it need not find their partials. */
 void mta_partials_begin_refresh(struct mta *mta)
 {
-    LIST_EACH(it, &mta->partial)
+    LIST_EACH(it, &mta->accept->partials)
     {
         struct mta_partial *k = kept_at(it);
 
@@ -496,14 +496,14 @@ int mta_partials_end_refresh(struct mta *mta, const struct store_partial *partia
 {
     struct refresh s = {.mta = mta};
 
-    LIST_EACH_SAFE(it, &mta->partial)
+    LIST_EACH_SAFE(it, &mta->accept->partials)
     {
         struct mta_partial *k = kept_at(it);
 
         if (mta_partial_is_foreign(mta, k))
             mta_partial_free(&k);
     }
-    s.last_own = mta->partial.prev;
+    s.last_own = mta->accept->partials.prev;
     for (size_t i = 0; i < count && !s.error; i++)
         note_partial(&s, &partials[i]);
     if (!s.error)

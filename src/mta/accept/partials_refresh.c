@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Fetches the partials of a shared store, so that the list of kept receptions has those of the
  * other nodes too. One fetch serves all who were waiting when it began. */
-#include "mta/internal.h"
 
 #include "base/error.h"
+#include "mta/accept/accept.h"
+#include "mta/accept/partials.h"
+#include "mta/core/state.h"
 #include "store/fetch.h"
 
 #include <stdlib.h>
@@ -98,9 +100,9 @@ static void fetched(void *ctx, int result)
 void mta_in_refresh_partials(struct mta *mta, struct mta_refresh_wait *wait)
 {
     if (wait)
-        list_push_back(&mta->refresh->waiting, &wait->link);
-    if (!mta->refresh->in_hand)
-        begin(mta->refresh);
+        list_push_back(&mta->accept->refresh->waiting, &wait->link);
+    if (!mta->accept->refresh->in_hand)
+        begin(mta->accept->refresh);
 }
 
 bool mta_refresh_is_awaited(const struct mta_refresh_wait *wait)

@@ -2,6 +2,8 @@
 /* What inbound.c, which receives an APDU, shares with resume.c, which lets it outlive its line. */
 #pragma once
 
+#include "mta/accept/accept.h"
+#include "mta/accept/partials.h"
 #include "mta/work/work.h"
 #include "p1/p1_in.h"
 
@@ -45,6 +47,8 @@ struct mta_in {
 
 /* One of the outstanding has ended. May free the reception. */
 void mta_in_step_done(void *in, int result);
+/* Decides upon a reception that has ended, or lets it wait in line. */
+void mta_in_finish(struct mta_in *in);
 
 /* ---- resume.c; these do nothing for a reception that is not resumable ------------------------ */
 

@@ -4,6 +4,7 @@
 #include "mta/active/cluster.h"
 
 #include "base/error.h"
+#include "mta/accept/inbound.h"
 
 enum { NOTIFICATION_WAIT_MS = 15 * 1000 };
 

@@ -3,8 +3,9 @@
  * numbered rules in their comments are those of docs/internals/active.md. Times are monotonic. */
 #pragma once
 
-#include "mta/active/active.h"
-#include "mta/internal.h"
+#include "mta/config/settings.h"
+#include "mta/core/state.h"
+#include "mta/spool/spool.h"
 #include "store/fetch.h"
 
 enum {

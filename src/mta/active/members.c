@@ -3,6 +3,7 @@
 #include "mta/active/cluster.h"
 
 #include "base/error.h"
+#include "mta/active/active.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -4,7 +4,10 @@
 
 #include "base/error.h"
 #include "base/units.h"
+#include "mta/accept/accept.h"
+#include "mta/active/active.h"
 #include "mta/receipt/receipt.h"
+#include "mta/requeue/batch.h"
 #include "store/database.h"
 
 #include <stdlib.h>
@@ -26,7 +29,7 @@ int64_t mta_fresh_now(const struct mta *mta)
 {
     if (mta->io->ops->update_now)
         mta->io->ops->update_now(mta->io);
-    return mta->io->ops->now(mta->io);
+    return mta_now(mta);
 }
 
 /* ---- the state ------------------------------------------------------------------------------- */
@@ -59,7 +62,7 @@ int64_t mta_lease_end(const struct mta *mta)
 static void go_on(struct mta *mta)
 {
     mta_node_notify_observer(mta);
-    mta->io->ops->timer_set(mta->batch, 0);
+    mta->io->ops->timer_set(mta->batch->timer, 0);
     mta->io->ops->timer_set(mta->cluster->reader, 0);
 }
 
@@ -305,7 +308,8 @@ static void polled(void *ctx, const struct store_poll *poll)
 
 static void notified_about_queue(struct mta *mta, const struct store_notification *notification)
 {
-    struct list *bucket = &mta->queue_by_dn[(size_t)notification->about & (mta->queue_buckets - 1)];
+    struct list *bucket =
+        &mta->queues->by_dn[(size_t)notification->about & (mta->queues->buckets - 1)];
 
     LIST_EACH(it, bucket)
     {

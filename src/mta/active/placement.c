@@ -4,6 +4,7 @@
 #include "mta/active/cluster.h"
 
 #include "base/error.h"
+#include "mta/active/active.h"
 
 enum {
     BALANCE_MS = 1000,     /* between two queues that are given for evenness alone */

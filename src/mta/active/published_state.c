@@ -5,6 +5,7 @@
 
 #include "base/error.h"
 #include "base/json.h"
+#include "mta/active/active.h"
 #include "mta/send/silent_discard.h"
 #include "mta/work/work.h"
 

@@ -5,8 +5,8 @@
 
 #include "base/error.h"
 #include "base/json.h"
-#include "mta/internal.h"
-#include "mta/routing/former_holder.h"
+#include "mta/config/settings.h"
+#include "mta/core/state.h"
 
 #define TOPIC SLICE_LIT("former-name")
 

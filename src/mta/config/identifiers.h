@@ -3,7 +3,11 @@
  * after either has changed, so the former ones are kept, in memory and as notes in the store. */
 #pragma once
 
-#include "mta/mta.h"
+#include "mta/config/config.h"
+
+/* How long a former address or name is kept: longer than a message and its report can be under way
+ * with the usual lifetimes. */
+#define MTA_FORMER_MS (INT64_C(60) * 24 * 3600 * 1000)
 
 /* In the transaction of a change of the directory, on any thread. */
 void mta_identifiers_note(struct store_txn *txn, const struct mta *mta,

@@ -6,7 +6,6 @@
 #include "base/units.h"
 #include "conf/parties.h"
 #include "mta/config/restrictions.h"
-#include "mta/work/work.h"
 #include "mts/amend.h"
 
 int mta_party_of(const struct directory *directory, const struct or_name *name, struct arena *arena,
@@ -152,22 +151,4 @@ struct mta_list_refusal mta_list_refusal(struct mta *mta, const struct conf_obje
         return (struct mta_list_refusal){MTS_DL_EXPANSION_FAILURE,
                                          "the message has passed too many lists"};
     return (struct mta_list_refusal){.why = NULL};
-}
-
-struct mta_party mta_work_party(struct mta_work *w, const struct or_name *name)
-{
-    struct mta_party party;
-
-    if (mta_party_of(w->mta->settings->directory, name, w->arena, &party))
-        w->error = X4_ENOMEM;
-    return party;
-}
-
-const struct conf_object *mta_work_list(struct mta_work *w, const struct or_name *name)
-{
-    struct mta_party party = {.object = NULL};
-
-    if (w->mta->settings->has_lists)
-        party = mta_work_party(w, name);
-    return mta_party_is_list(&party) ? party.object : NULL;
 }

@@ -2,9 +2,8 @@
 /* Distribution lists (X.411 clause 14, R3.4, R4.4, R4.7). */
 #pragma once
 
-#include "mta/mta.h"
-
-struct mta_work;
+#include "mta/config/config.h"
+#include "mts/report.h"
 
 enum {
     MTA_LIST_DEPTH = 20, /* lists that a message may pass one after the other */
@@ -62,20 +61,3 @@ struct mta_list_refusal {
 struct mta_list_refusal mta_list_refusal(struct mta *mta, const struct conf_object *list,
                                          const struct mts_envelope *envelope, uint64_t length,
                                          size_t depth);
-
-/* Out of memory is the work's error. */
-struct mta_party mta_work_party(struct mta_work *work, const struct or_name *name);
-/* The list of that name, or NULL. */
-const struct conf_object *mta_work_list(struct mta_work *work, const struct or_name *name);
-/* Expands a recipient, refuses it, or answers the probe. False: it is no list of ours. */
-bool mta_expand(struct mta_work *work, uint32_t recipient);
-/* Without its history, a message that all members lead back to the list looks like a second copy.
- * So an expansion claims the way of its members, and what returns from there is reported (true). */
-void mta_list_claim_way(struct mta_work *work, uint32_t recipient, const struct conf_object *list);
-bool mta_list_end_hidden_loop(struct mta_work *work, uint32_t recipient,
-                              const struct conf_object *list);
-/* Passes a report on whose destination is this list. False: it is a dead letter. */
-bool mta_list_report(struct mta_work *work, const struct mta_reporting_list *list);
-/* Decides upon a changed copy of the work's report. list: that has made it, or NULL. */
-void mta_report_pass_on(struct mta_work *work, const struct mta_reporting_list *list,
-                        const struct mts_apdu *copy, bool with_content);

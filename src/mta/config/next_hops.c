@@ -5,6 +5,8 @@
 #include "base/ascii.h"
 #include "base/error.h"
 #include "base/limits.h"
+#include "mta/config/settings.h"
+#include "mta/core/state.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -197,4 +199,9 @@ bool mta_describe_next_hop(const struct mta *mta, const char *dn, struct mta_nex
     if (o)
         *out = describe(mta->next_hops, mta->settings, o);
     return o != NULL;
+}
+
+void mta_set_next_hops(struct mta *mta, const struct mta_next_hop_ops *ops)
+{
+    mta->next_hops = ops;
 }

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mta/config/restrictions.h"
+#include "mta/config/settings.h"
+#include "mta/core/state.h"
 
 bool mta_has_restrictions(const struct conf_object *object)
 {

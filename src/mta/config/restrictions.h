@@ -2,7 +2,7 @@
 /* Delivery restrictions: who may send to a mailbox or list, or over a connector. */
 #pragma once
 
-#include "mta/internal.h"
+#include "mta/config/config.h"
 
 enum mta_permission {
     MTA_PERMITTED,

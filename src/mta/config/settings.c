@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Makes the settings that follow from the directory: identity, limits, routes. */
-#include "mta/internal.h"
 
+#include "mta/config/settings.h"
 #include "base/ascii.h"
 #include "base/error.h"
 #include "base/units.h"
+#include "mta/core/state.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -139,4 +140,26 @@ void mta_settings_free(struct mta_settings **settings)
     arena_free(&s->arena);
     directory_unref(&s->directory);
     free(s);
+}
+
+/* ---- the settings in force ------------------------------------------------------------------- */
+
+struct directory *mta_directory(const struct mta *mta)
+{
+    return mta->settings ? mta->settings->directory : NULL;
+}
+
+const struct conf_object *mta_server(const struct mta *mta)
+{
+    return mta->settings->server;
+}
+
+const struct mts_identity *mta_identity(const struct mta *mta)
+{
+    return &mta->settings->identity;
+}
+
+bool mta_keeps_message_events(const struct mta *mta)
+{
+    return mta->settings && mta->settings->keep_message_events;
 }

@@ -15,7 +15,8 @@ enum {
 };
 
 struct mta_content {
-    unsigned users; /* its owner, and a fetch or streams */
+    struct mta_content_ops ops; /* must come first, see spool.h */
+    unsigned users;             /* its owner, and a fetch or streams */
     struct arena arena;
     struct mta *mta;
     int64_t object_id;
@@ -173,6 +174,7 @@ static struct mta_content *content_new(const struct mta_work *w, const struct ip
     if (!c)
         return NULL;
     arena_init(&c->arena, LIMIT_ENVELOPE_ARENA);
+    c->ops = (struct mta_content_ops){mta_content_is_busy, mta_content_free};
     c->users = 1;
     c->mta = w->mta;
     if (slice_present(w->rows->envelope->object->content))

@@ -3,6 +3,7 @@
  * it is sent; the store keeps the original, for other routes and for reports. */
 #pragma once
 
+#include "mta/convert/convert.h"
 #include "mta/work/work.h"
 #include "store/stream.h"
 

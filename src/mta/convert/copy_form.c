@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Each item keeps the traits by which its copies are made, so that a copy is the same after a
  * crash. */
-#include "mta/convert/copy_form.h"
 
+#include "mta/convert/extension_encoding.h"
 #include "mta/convert/rules.h"
-#include "mta/internal.h"
-#include "mta/send/encoding_probe.h"
+#include "mta/retain/sweep.h"
 
 enum { TRAITS_OF_DOMAIN = MTA_TRAIT_ELSEWHERE | MTA_TRAIT_HEARD };
 
@@ -39,6 +38,15 @@ void mta_peer_learn(const struct mta_work *w, struct mta_queue *queue)
     }
     mta_profile_save(w->mta, queue);
     w->mta->node.ops->announce_profile(w->txn, queue);
+}
+
+void mta_peer_forget(struct mta *mta, struct mta_queue *queue)
+{
+    /* In a cluster another node may have written the note. */
+    queue->profile = (struct mta_peer_profile){
+        .stored = mta->node.ops->shares_queues ? -1 : queue->profile.stored};
+    mta_profile_save(mta, queue);
+    mta_sweep_expect(mta->discard_review);
 }
 
 /* ---- traits ---------------------------------------------------------------------------------- */

@@ -5,7 +5,9 @@
 #include "mta/convert/extension_encoding.h"
 
 #include "base/error.h"
+#include "mta/config/identifiers.h"
 #include "mta/retain/sweep.h"
+#include "mta/work/work.h"
 
 /* An encoding is given up for an object at ENOUGH strikes. A crash or a broken line looks like a
  * hang-up, so that counts less as long as the copy is in its original encoding, or in
@@ -346,4 +348,25 @@ void mta_encoding_learn(const struct mta_work *w, struct mta_queue *queue)
     if (was_trusted && profile->reads == MTA_READS_EXPLICIT)
         LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_PERHAPS_UNREAD,
                   EV_STR("connector", queue->dn));
+}
+
+/* ---- our own probes -------------------------------------------------------------------------- */
+
+static bool is_probe_identifier(const struct mta *mta, const struct mts_identifier *id)
+{
+    const struct slice suffix = SLICE_LIT(MTA_ENCODING_PROBE_SUFFIX);
+
+    return id->local.len > suffix.len &&
+           slice_eq(slice_from(id->local, id->local.len - suffix.len), suffix) &&
+           mta_is_own_identifier(mta, id);
+}
+
+bool mta_is_encoding_probe(const struct mta_work *w)
+{
+    return w->kind == STORE_PROBE && is_probe_identifier(w->mta, &w->apdu.probe.identifier);
+}
+
+bool mta_is_encoding_probe_report(const struct mta_work *w)
+{
+    return w->kind == STORE_REPORT && is_probe_identifier(w->mta, &w->apdu.report.content.subject);
 }

@@ -3,7 +3,7 @@
  * takes and refuses. */
 #pragma once
 
-#include "mta/work/work.h"
+#include "mta/convert/convert.h"
 
 /* What the extensions of a copy are like before they are adapted: mask; 0: it has none. */
 enum mta_carries {
@@ -38,3 +38,9 @@ void mta_encoding_denied(struct mta *mta, struct mta_item *item,
                          const struct mta_encoding_offer *offer, struct mta_failed *failed);
 /* The peer has sent the work's object. */
 void mta_encoding_learn(const struct mta_work *w, struct mta_queue *queue);
+
+/* The end of the local identifier of such a probe. No user can choose that. */
+#define MTA_ENCODING_PROBE_SUFFIX ".enc"
+/* Is the work's object such a probe, or a report on one? */
+bool mta_is_encoding_probe(const struct mta_work *work);
+bool mta_is_encoding_probe_report(const struct mta_work *work);

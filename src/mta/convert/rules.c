@@ -60,9 +60,3 @@ bool mta_rules_are_binding(const struct mta_item *item)
     return item->form || (item->in_doubt && !item->refused_in_doubt) ||
            (item->interrupted && item->denials < MTA_CONCLUSIVE_DENIALS);
 }
-
-void renew_rules(struct mta_work *w)
-{
-    w->recipients.history.rules = mta_rules_for(w, w->replaced->queue);
-    mta_enqueue_again(w);
-}

@@ -15,5 +15,3 @@ struct mta_capabilities mta_rules_unpack(uint32_t rules);
 bool mta_rules_are_outdated(const struct mta_work *w);
 /* May the next hop have a copy, or the beginning of one, that was made by them? */
 bool mta_rules_are_binding(const struct mta_item *item);
-/* Replaces the item by one with the terms of today. */
-void renew_rules(struct mta_work *w);

@@ -4,7 +4,8 @@
 #include "mta/core/node.h"
 
 #include "base/error.h"
-#include "mta/internal.h"
+#include "mta/core/state.h"
+#include "mta/queue/queue.h"
 
 const struct mta_node_ops *mta_node_ops(const struct mta *mta)
 {
@@ -31,7 +32,7 @@ void mta_node_drain(struct mta *mta, bool drain)
 {
     if (drain != mta->node.is_draining)
         LOG_EVENT(mta->log, mta_wall(mta), drain ? EVENT_NODE_DRAINS : EVENT_NODE_RESUMES,
-                  EV_INT("count", mta->items.count));
+                  EV_INT("count", mta->queues->items.count));
     mta->node.is_draining = drain;
     mta->node.ops->follow_drain(mta);
 }

@@ -2,13 +2,17 @@
 /* Processes an accepted object: the tests of R2.1 in their order, then a decision for each
  * recipient that this MTA is responsible for. */
 #include "mta/decide/redirect.h"
-#include "mta/dedup/claim.h"
 #include "mta/dedup/resend.h"
 #include "mta/retain/track.h"
 #include "mta/routing/former_holder.h"
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "mta/decide/decide.h"
+#include "mta/dedup/dedup.h"
+#include "mta/report/report.h"
+#include "mta/routing/hidden_loops.h"
+#include "mta/routing/routing.h"
 #include "mts/revisit.h"
 
 struct mta_refusal {
@@ -117,7 +121,7 @@ static bool excuse_revisit(struct mta_work *w, const struct mts_loop_query *quer
         any |= excused[i];
         all &= excused[i];
     }
-    w->excused = any ? excused : NULL;
+    w->decide.excused = any ? excused : NULL;
     return any && all;
 }
 
@@ -174,7 +178,7 @@ static bool is_looping(struct mta_work *w, struct mta_refusal *r)
                               loop == MTS_LOOP_TRACE_FULL ? MTS_SIZE_CONSTRAINT_VIOLATION
                                                           : MTS_LOOP_DETECTED,
                               mts_loop_text(loop)};
-    return loop != MTS_LOOP_NONE && !w->excused;
+    return loop != MTS_LOOP_NONE && !w->decide.excused;
 }
 
 static bool is_too_long(const struct mta_work *w, struct mta_refusal *r)
@@ -333,21 +337,6 @@ static void no_way(struct mta_work *w, uint32_t i, enum mta_no_route why)
     mta_fail_recipient(w, i, r->reason, r->diagnostic, r->text);
 }
 
-void mta_fail_loop(struct mta_work *w, uint32_t recipient)
-{
-    static const char why[] =
-        "it has come back and would go over the same connector again, without "
-        "anything in it that shows that";
-
-    w->root->counters->loops++;
-    MTA_WORK_EVENT(w, EVENT_LOOP_DETECTED, EV_STR("mts-id", w->mts_id),
-                   EV_STR("connector", w->source), EV_STR("detail", why));
-    if (w->kind == STORE_REPORT)
-        mta_report_drop(w, why, true);
-    else
-        mta_fail_recipient(w, recipient, MTS_UNABLE_TO_TRANSFER, MTS_LOOP_DETECTED, why);
-}
-
 /* Only this recipient fails; the others get the message (R2.3). */
 static void refuse_malformed(struct mta_work *w, uint32_t i)
 {
@@ -469,7 +458,7 @@ static bool is_settled(struct mta_work *w)
             *kept = r;
         else
             w->error = X4_ENOMEM;
-        w->refusal = kept;
+        w->decide.refusal = kept;
         return !kept;
     }
     return is_deferred(w);
@@ -477,23 +466,23 @@ static bool is_settled(struct mta_work *w)
 
 static void decide_some(struct mta_work *w)
 {
-    const uint32_t left = (uint32_t)recipient_count(w) - w->decided;
+    const uint32_t left = (uint32_t)recipient_count(w) - w->decide.decided;
     const uint32_t end =
-        w->decided + (left < MTA_RECIPIENTS_AT_ONCE ? left : MTA_RECIPIENTS_AT_ONCE);
+        w->decide.decided + (left < MTA_RECIPIENTS_AT_ONCE ? left : MTA_RECIPIENTS_AT_ONCE);
 
-    for (; w->decided < end; w->decided++) {
-        if (!mta_work_is_responsible(w, w->decided))
+    for (; w->decide.decided < end; w->decide.decided++) {
+        if (!mta_work_is_responsible(w, w->decide.decided))
             continue;
-        if (w->refusal)
-            mta_fail_recipient(w, w->decided, w->refusal->reason, w->refusal->diagnostic,
-                               w->refusal->text);
-        else if (w->excused && !w->excused[w->decided])
-            mta_fail_recipient(w, w->decided, MTS_UNABLE_TO_TRANSFER, MTS_LOOP_DETECTED,
+        if (w->decide.refusal)
+            mta_fail_recipient(w, w->decide.decided, w->decide.refusal->reason,
+                               w->decide.refusal->diagnostic, w->decide.refusal->text);
+        else if (w->decide.excused && !w->decide.excused[w->decide.decided])
+            mta_fail_recipient(w, w->decide.decided, MTS_UNABLE_TO_TRANSFER, MTS_LOOP_DETECTED,
                                "the trace shows that it has been here before");
         else
-            mta_decide_recipient(w, w->decided);
+            mta_decide_recipient(w, w->decide.decided);
     }
-    w->choices = (struct mta_choices){.arena = NULL};
+    w->routing.choices = (struct mta_choices){.arena = NULL};
 }
 
 static void decide_report(struct mta_work *w)
@@ -509,7 +498,7 @@ static void decide_report(struct mta_work *w)
 
 bool mta_decide(struct mta_work *w)
 {
-    const bool first = w->decided == 0;
+    const bool first = w->decide.decided == 0;
 
     if (w->kind == STORE_REPORT) {
         decide_report(w);
@@ -517,11 +506,11 @@ bool mta_decide(struct mta_work *w)
     }
     if (first && is_settled(w))
         return true;
-    if (w->decided == recipient_count(w))
+    if (w->decide.decided == recipient_count(w))
         return mta_report_some(w);
     decide_some(w);
-    if (w->decided < recipient_count(w))
+    if (w->decide.decided < recipient_count(w))
         return false;
     mta_enqueue_groups(w);
-    return w->outcome_count <= MTA_RECIPIENTS_AT_ONCE && mta_report_some(w);
+    return w->report.count <= MTA_RECIPIENTS_AT_ONCE && mta_report_some(w);
 }

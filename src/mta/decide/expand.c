@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Expands a distribution list (R3.4): its members become the recipients of further messages, which
  * are decided upon like any other. So lists within lists need nothing special. */
-#include "mta/config/lists.h"
-#include "mta/config/restrictions.h"
-#include "mta/decide/list_deputy.h"
 #include "mta/dedup/claim.h"
 #include "mta/retain/track.h"
 #include "mta/routing/resubmission_loops.h"
 #include "mta/work/derive.h"
 
 #include "base/error.h"
+#include "mta/decide/decide.h"
+#include "mta/decide/list_loop.h"
+#include "mta/dedup/dedup.h"
+#include "mta/report/report.h"
 #include "mts/amend.h"
 
 struct expansion {
@@ -82,20 +83,20 @@ static bool note_others(struct mta_work *w)
 {
     struct mta_work *root = w->root;
 
-    if (!root->listed && !root->exempted.items)
-        root->exempted = mta_work_history(root, &mta_work_envelope(root)->extensions,
-                                          MTS_EXT_DL_EXEMPTED_RECIPIENTS);
+    if (!root->decide.listed && !root->decide.exempted.items)
+        root->decide.exempted = mta_work_history(root, &mta_work_envelope(root)->extensions,
+                                                 MTS_EXT_DL_EXEMPTED_RECIPIENTS);
     for (size_t n = 0; n < MTA_MEMBERS_AT_ONCE; n++) {
         struct mta_party party;
 
-        if (root->exempted.count) {
-            party =
-                mta_work_party(w, BER_ITEM(root->exempted, struct or_name, --root->exempted.count));
+        if (root->decide.exempted.count) {
+            party = mta_work_party(
+                w, BER_ITEM(root->decide.exempted, struct or_name, --root->decide.exempted.count));
             leave_out(root, &party);
-        } else if (root->listed == mta_work_envelope(root)->recipients.count) {
+        } else if (root->decide.listed == mta_work_envelope(root)->recipients.count) {
             return true;
-        } else if (!recipient_of(root, root->listed++)->unread) {
-            party = mta_work_party(w, &recipient_of(root, root->listed - 1)->name);
+        } else if (!recipient_of(root, root->decide.listed++)->unread) {
+            party = mta_work_party(w, &recipient_of(root, root->decide.listed - 1)->name);
             if (!mta_party_is_list(&party))
                 leave_out(root, &party);
         }
@@ -283,10 +284,10 @@ static const struct mta_redirectors *redirectors_of(struct mta_work *w, const st
     struct mta_redirectors *last;
 
     if (!is_redirected(w, x->recipient) || mta_claim_exists(w, &named))
-        return w->redirectors;
+        return w->routing.redirectors;
     last = arena_alloc(w->arena, sizeof(*last));
     if (last)
-        *last = (struct mta_redirectors){recipient_of(w, x->recipient), w->redirectors};
+        *last = (struct mta_redirectors){recipient_of(w, x->recipient), w->routing.redirectors};
     else
         w->error = X4_ENOMEM;
     return last;

@@ -2,14 +2,13 @@
 /* Looks for one member who does not lead back to the list. Such a member gets the message, or its
  * failure is reported, so the message cannot end in silence. The directory shows where our own
  * mailboxes lead. Members elsewhere count until their copies come back; then the last one fails. */
-#include "mta/decide/list_deputy.h"
 
-#include "mta/config/lists.h"
 #include "mta/dedup/claim.h"
 #include "mta/routing/resolve.h"
-#include "mta/routing/routes.h"
 
 #include "base/error.h"
+#include "mta/decide/decide.h"
+#include "mta/decide/list_loop.h"
 
 enum taker { NOBODY, ELSEWHERE, HERE };
 

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mta/decide/redirect.h"
 
-#include "mta/config/lists.h"
-#include "mta/decide/list_deputy.h"
+#include "mta/decide/decide.h"
+#include "mta/decide/list_loop.h"
 #include "mta/dedup/claim.h"
+#include "mta/dedup/dedup.h"
 #include "mta/retain/track.h"
+#include "mta/routing/resolve.h"
 #include "mta/routing/resubmission_loops.h"
 #include "mta/work/derive.h"
 #include "mts/amend.h"
@@ -60,7 +62,7 @@ static int derive(struct mta_work *w, const struct mta_redirected *batch, struct
     for (const struct renamed *r = batch->first; r; r = r->next)
         all[disclose ? r->recipient : n++] = (struct mts_recipient){.raw = r->octets};
     env.recipients = (struct ber_list){.items = all, .count = disclose ? env.recipients.count : n};
-    return mta_decide_further(w, &env, MTS_REDIRECTED, w->redirectors);
+    return mta_decide_further(w, &env, MTS_REDIRECTED, w->routing.redirectors);
 }
 
 static bool send_on(struct mta_work *w, struct mta_task *task)
@@ -72,7 +74,7 @@ static bool send_on(struct mta_work *w, struct mta_task *task)
     struct arena arena;
     int error;
 
-    w->redirected = NULL;
+    w->decide.redirected = NULL;
     arena_init(&arena, MTA_ARENA);
     error = derive(w, batch, &arena);
     arena_free(&arena);
@@ -91,14 +93,14 @@ static void release(struct mta_task *task)
 static int add_to_batch(struct mta_work *w, uint32_t i, const struct mts_recipient *fields)
 {
     struct renamed *r = arena_alloc(w->arena, sizeof(*r));
-    struct mta_redirected *batch = w->redirected;
+    struct mta_redirected *batch = w->decide.redirected;
     const int error =
         r ? mts_encode(&ber_type_per_recipient_fields, fields, w->arena, &r->octets) : X4_ENOMEM;
 
     if (error)
         return error;
     if (!batch || batch->count == MTA_RECIPIENTS_AT_ONCE) {
-        batch = w->redirected = arena_alloc(w->arena, sizeof(*batch));
+        batch = w->decide.redirected = arena_alloc(w->arena, sizeof(*batch));
         if (!batch)
             return X4_ENOMEM;
         batch->task = (struct mta_task){.step = send_on, .release = release};
@@ -208,10 +210,10 @@ static struct mta_claim claim_of_start(struct mta_work *w, uint32_t i)
 {
     struct mta_claim claim = mta_claim_for(w, i, MTA_FACT_REDIRECTED);
 
-    if (!w->has_trace_start)
-        w->trace_start = read_trace_start(w);
-    w->has_trace_start = true;
-    claim.passage = w->trace_start;
+    if (!w->decide.has_trace_start)
+        w->decide.trace_start = read_trace_start(w);
+    w->decide.has_trace_start = true;
+    claim.passage = w->decide.trace_start;
     return claim;
 }
 
@@ -398,16 +400,6 @@ void mta_redirect_or_fail(struct mta_work *w, uint32_t i, const struct mta_verdi
 
 /* ---- alternate recipients -------------------------------------------------------------------- */
 
-int mta_default_recipient(const struct mta *mta, const struct or_address *unknown, const char **out)
-{
-    const struct mta_settings *s = mta->settings;
-    const int error = conf_assigned(s->server, "default-recipients", unknown, out);
-
-    if (*out)
-        *out = conf_party_address(s->directory, s->server, *out);
-    return error;
-}
-
 /* If the default recipient is unknown too, that is what the report says. */
 static bool to_default(struct mta_work *w, const struct mts_outcome *failure)
 {
@@ -428,8 +420,8 @@ static bool may_go_elsewhere(struct mta_work *w, const struct mts_outcome *failu
 {
     const int64_t latest = mts_latest_delivery_time(mta_work_abridged(w), w->arrival_ms);
 
-    return !w->refusal && !w->is_returned_by_operator && w->kind != STORE_QUARANTINE &&
-           failure->diagnostic != MTS_PROTOCOL_VIOLATION &&
+    return !w->decide.refusal && !w->decide.is_returned_by_operator &&
+           w->kind != STORE_QUARANTINE && failure->diagnostic != MTS_PROTOCOL_VIOLATION &&
            (latest == MTS_NO_TIME || latest > mta_wall(w->mta)) &&
            !(w->replaced && w->replaced->in_doubt);
 }

@@ -6,14 +6,6 @@
 
 enum { NUMBER_OCTETS = 8 };
 
-bool mta_work_hash(struct mta_work *w, const struct buf *text, uint8_t out[MTA_DIGEST])
-{
-    /* A text longer than any envelope is hashed up to that length. */
-    if (text->error == X4_ENOMEM || mta_sha256(buf_view(text), out))
-        w->error = X4_ENOMEM;
-    return w->error == X4_OK;
-}
-
 static void put_number(struct buf *out, int64_t n)
 {
     uint8_t octets[NUMBER_OCTETS];
@@ -99,42 +91,21 @@ bool mta_claim_identity_with(struct mta_work *w, struct slice checksum, uint8_t 
 
 static const uint8_t *timeless_identity(struct mta_work *w)
 {
-    if (!w->has_timeless)
-        w->has_timeless = make_identity(w, w->next_history.checksum, false, w->timeless);
-    return w->timeless;
+    if (!w->dedup.has_timeless)
+        w->dedup.has_timeless =
+            make_identity(w, w->next_history.checksum, false, w->dedup.timeless);
+    return w->dedup.timeless;
 }
 
 const uint8_t *mta_claim_identity(struct mta_work *w)
 {
-    if (!w->has_identity)
-        w->has_identity = mta_claim_identity_with(w, w->next_history.checksum, w->identity);
-    return w->identity;
+    if (!w->dedup.has_identity)
+        w->dedup.has_identity =
+            mta_claim_identity_with(w, w->next_history.checksum, w->dedup.identity);
+    return w->dedup.identity;
 }
 
 /* ---- histories ------------------------------------------------------------------------------- */
-
-static struct ber_list read_history(struct mta_work *w, const struct ber_list *extensions,
-                                    int number, struct arena *arena)
-{
-    struct ber_list history = {.count = 0};
-    int error = mts_extension_get(extensions, number, arena, &history);
-
-    if (error == X4_ENOMEM)
-        w->error = error;
-    return error ? (struct ber_list){.count = 0} : history;
-}
-
-struct ber_list mta_work_history(struct mta_work *w, const struct ber_list *extensions, int number)
-{
-    return read_history(w, extensions, number, w->arena);
-}
-
-struct ber_list mta_work_redirections(struct mta_work *w, const struct ber_list *extensions,
-                                      struct arena *scratch)
-{
-    arena_init(scratch, MTA_ARENA);
-    return read_history(w, extensions, MTS_EXT_REDIRECTION_HISTORY, scratch);
-}
 
 /* Names without times, which differ between copies. */
 static void put_lists(struct mta_work *w, const struct ber_list *extensions, int number,
@@ -161,32 +132,17 @@ const uint8_t *mta_claim_lists(struct mta_work *w)
     const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
     struct buf text;
 
-    if (w->has_lists)
-        return w->lists;
+    if (w->dedup.has_lists)
+        return w->dedup.lists;
     buf_init(&text, LIMIT_ENVELOPE);
     if (env)
         put_lists(w, &env->extensions, MTS_EXT_DL_EXPANSION_HISTORY, &text);
     else
         put_lists(w, &w->apdu.report.envelope.extensions,
                   MTS_EXT_ORIGINATOR_AND_DL_EXPANSION_HISTORY, &text);
-    w->has_lists = mta_work_hash(w, &text, w->lists);
+    w->dedup.has_lists = mta_work_hash(w, &text, w->dedup.lists);
     buf_free(&text);
-    return w->lists;
-}
-
-struct ber_list mta_work_expansions(struct mta_work *w)
-{
-    const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
-
-    if (env && !w->has_expansions)
-        w->expansions = mta_work_history(w, &env->extensions, MTS_EXT_DL_EXPANSION_HISTORY);
-    w->has_expansions = true;
-    return w->expansions;
-}
-
-bool mta_work_is_expanded(struct mta_work *w)
-{
-    return mta_work_expansions(w).count > 0;
+    return w->dedup.lists;
 }
 
 /* ---- facts ----------------------------------------------------------------------------------- */
@@ -352,11 +308,6 @@ static bool has_former_key(struct mta_work *w, const struct mta_claim *claim)
 }
 
 /* ---- in the store, and in this decision ------------------------------------------------------ */
-
-bool mta_work_finds(struct mta_work *w, const uint8_t digest[MTA_DIGEST])
-{
-    return mta_lookup_digest(mta_work_lookups(w), digest);
-}
 
 /* A peer may name a recipient twice in one APDU. */
 static bool is_known(struct mta_work *w, const uint8_t key[MTA_DIGEST])

@@ -69,24 +69,9 @@ void mta_claim_insist(struct mta_work *work, const struct mta_claim *claim);
 
 /* Claims a digest until then. False: another transaction has. */
 bool mta_claim_briefly(struct mta_work *work, const uint8_t key[MTA_DIGEST], int64_t until_ms);
-/* Is the digest in the store, as far as the decision knows (answers.h)? */
-bool mta_work_finds(struct mta_work *work, const uint8_t digest[MTA_DIGEST]);
-/* SHA-256; a failure is the work's error. */
-bool mta_work_hash(struct mta_work *work, const struct buf *text, uint8_t out[MTA_DIGEST]);
 /* A digest that identifies the object in every copy of one submission time. */
 const uint8_t *mta_claim_identity(struct mta_work *work);
 /* The one that a message would have if its content had this checksum. */
 bool mta_claim_identity_with(struct mta_work *work, struct slice checksum, uint8_t out[MTA_DIGEST]);
 /* A digest of the lists that expanded the object, or that the report has passed. */
 const uint8_t *mta_claim_lists(struct mta_work *work);
-/* The list in an extension; empty if it is absent or cannot be decoded. */
-struct ber_list mta_work_history(struct mta_work *work, const struct ber_list *extensions,
-                                 int number);
-/* A recipient's redirection history, in an arena that this begins and the caller frees: it is read
- * for each claim, and would fill that of the work. */
-struct ber_list mta_work_redirections(struct mta_work *work, const struct ber_list *extensions,
-                                      struct arena *scratch);
-/* The dl-expansion-history of a message. */
-struct ber_list mta_work_expansions(struct mta_work *work);
-/* Was the object expanded by a list? */
-bool mta_work_is_expanded(struct mta_work *work);

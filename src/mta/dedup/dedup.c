@@ -6,13 +6,12 @@
  * recipient that was returned can still be delivered to when a later copy makes that possible, but
  * is not reported as failed again. */
 #include "mta/config/identifiers.h"
-#include "mta/config/lists.h"
-#include "mta/decide/redirect.h"
 #include "mta/dedup/claim.h"
 #include "mta/dedup/resend.h"
 #include "mta/retain/track.h"
 
 #include "base/error.h"
+#include "mta/dedup/dedup.h"
 
 static bool is_claimed(struct mta_work *w, uint32_t recipient, enum mta_fact fact)
 {
@@ -216,17 +215,17 @@ bool mta_dedup_has_arrived(struct mta_work *w)
 {
     const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
 
-    if (w->has_arrived || !w->replaced || !w->replaced->in_doubt || !env ||
+    if (w->dedup.has_arrived || !w->replaced || !w->replaced->in_doubt || !env ||
         !mta_is_own_identifier(w->mta, &env->identifier) || mta_work_is_expanded(w))
-        return w->has_arrived;
-    for (size_t i = 0; i < w->recipients.count && !w->has_arrived; i++)
-        w->has_arrived = was_reported(w, w->recipients.index[i]);
-    if (w->has_arrived)
+        return w->dedup.has_arrived;
+    for (size_t i = 0; i < w->recipients.count && !w->dedup.has_arrived; i++)
+        w->dedup.has_arrived = was_reported(w, w->recipients.index[i]);
+    if (w->dedup.has_arrived)
         MTA_WORK_EVENT(w, EVENT_ARRIVED_UNCONFIRMED, EV_STR("mts-id", w->mts_id),
                        EV_STR("connector", w->replaced->queue->dn));
-    else if (mta_serializer_count(&w->mta->lines, &w->apdu))
+    else if (mta_serializer_count(&w->mta->works->serializer, &w->apdu))
         w->error = X4_EBUSY;
-    return w->has_arrived || w->error;
+    return w->dedup.has_arrived || w->error;
 }
 
 /* ---- given up -------------------------------------------------------------------------------- */
@@ -330,7 +329,7 @@ bool mta_dedup_filter_report(struct mta_work *w)
             items[news.count++] = *r;
     }
     if (news.count == 0) /* nothing was received twice if two lists have one owner */
-        return !w->lists_passed && log_duplicate(w);
+        return !w->report.lists_passed && log_duplicate(w);
     if (news.count < count)
         keep_news(w, &news);
     return true;

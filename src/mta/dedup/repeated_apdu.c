@@ -1,9 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "mta/dedup/repeated_apdu.h"
-
-#include "mta/dedup/claim.h"
 
 #include "base/error.h"
+#include "mta/dedup/dedup.h"
 
 /* The trace begins where the identifier was made, so nobody has renewed it. And it does not have
  * our domain, within which a loop can be hidden (loops.c). */

@@ -7,10 +7,10 @@
  * forwarded are left alone. */
 #include "mta/dedup/resend.h"
 #include "mta/dedup/claim.h"
-#include "mta/dedup/repeated_apdu.h"
 
 #include "base/error.h"
 #include "base/json.h"
+#include "mta/dedup/dedup.h"
 
 #include <stdio.h>
 
@@ -174,8 +174,8 @@ bool mta_resend_was_returned(struct mta_work *w, uint32_t recipient)
 
 bool mta_resend_had_no_effect(const struct mta_work *w)
 {
-    return w->resent_for && list_empty(&w->items) && w->deliveries == 0 && w->outcome_count == 0 &&
-           w->derived_octets == 0;
+    return w->resent_for && list_empty(&w->items) && w->deliveries == 0 && w->report.count == 0 &&
+           w->decide.derived_octets == 0;
 }
 
 void mta_resend_log(struct mta_work *w, uint32_t recipient)

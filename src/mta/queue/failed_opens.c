@@ -6,7 +6,9 @@
 
 #include "base/error.h"
 #include "base/json.h"
-#include "mta/internal.h"
+#include "mta/config/config.h"
+#include "mta/core/state.h"
+#include "mta/queue/queue.h"
 
 #include <stdlib.h>
 

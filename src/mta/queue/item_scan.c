@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Visits all items in steps. */
-#include "mta/internal.h"
+#include "mta/core/state.h"
+#include "mta/queue/queue.h"
 
 enum { BUCKETS_AT_ONCE = 64, AHEAD = 16, CACHE_LINE = 64 };
 
@@ -15,7 +16,7 @@ static void ask_for(const struct list *link)
  * numbers have the same low bits, so none is missed and none is seen twice. */
 bool mta_item_scan_step(const struct mta *mta, struct mta_item_scan *walk)
 {
-    const struct mta_table *t = &mta->items;
+    const struct mta_table *t = &mta->queues->items;
 
     if (!walk->size)
         walk->size = t->size;

@@ -4,8 +4,8 @@
 #include "base/error.h"
 #include "base/json.h"
 #include "base/units.h"
-#include "mta/retain/sweep.h"
-#include "mta/work/work.h"
+#include "mta/core/state.h"
+#include "mta/queue/queue.h"
 
 #define TOPIC SLICE_LIT("peer")
 
@@ -133,15 +133,6 @@ void mta_profile_inherit(struct mta *mta, struct mta_queue *successor,
 {
     mta_profile_merge(&successor->profile, mta_profile_pack(&queue->profile));
     mta_profile_save(mta, successor);
-}
-
-void mta_profile_forget(struct mta *mta, struct mta_queue *queue)
-{
-    /* In a cluster another node may have written the note. */
-    queue->profile = (struct mta_peer_profile){
-        .stored = mta->node.ops->shares_queues ? -1 : queue->profile.stored};
-    mta_profile_save(mta, queue);
-    mta_sweep_expect(mta->discard_review);
 }
 
 void mta_profile_forget_domains(struct mta *mta)

@@ -63,8 +63,6 @@ int mta_profile_load(struct mta *mta);
 /* The connector has been renamed. */
 void mta_profile_inherit(struct mta *mta, struct mta_queue *successor,
                          const struct mta_queue *queue);
-/* The connector is gone, or may lead to another MTA from now on. */
-void mta_profile_forget(struct mta *mta, struct mta_queue *queue);
 /* Our own domain has changed, and with it the answer to whether a peer is in another one. */
 void mta_profile_forget_domains(struct mta *mta);
 /* As the API shows it. */

@@ -7,7 +7,9 @@
 
 #include "base/buf.h"
 #include "base/list.h"
+#include "conf/directory.h"
 #include "mta/config/capabilities.h"
+#include "mta/core/core.h"
 #include "mta/queue/failed_opens.h"
 #include "mta/queue/ownership.h"
 #include "mta/queue/peer_profile.h"
@@ -87,6 +89,28 @@ static inline bool mta_item_is_suspect(const struct mta_item *item)
     return item->breaks >= MTA_BREAKS_TO_SUSPECT;
 }
 
+enum mta_failure {
+    MTA_FAIL_RETRY,   /* try again over this connector after delay_ms */
+    MTA_FAIL_ABANDON, /* put it back unchanged: the failure has nothing to do with this message */
+    MTA_FAIL_RETURN,  /* return it with reason and diagnostic */
+};
+
+struct mta_failed {
+    enum mta_failure what;
+    int64_t delay_ms;
+    int max_attempts; /* RETRY: after so many it is returned (transfer-failure) */
+    int64_t reason, diagnostic;
+    const char *text;
+    bool refused;   /* RETRY: the peer refused this item; not a broken connection */
+    bool dropped;   /* RETRY: the peer ended the association at this item, and may have it */
+    bool hung_up;   /* RETRY: perhaps that, perhaps the line; a hint for the encoding only */
+    bool uncounted; /* RETRY: it is no attempt that counts towards max_attempts */
+    bool broke;     /* RETRY: the association was lost within the transfer */
+    bool early;     /* RETRY: the first ones come sooner than delay_ms, and do not count */
+    bool expired;   /* it has expired */
+    bool ordered;   /* by an operator */
+};
+
 enum mta_rank mta_rank_of(enum store_kind kind, int priority);
 
 /* When does a connector send? */
@@ -162,7 +186,7 @@ struct mta_census {
 };
 
 struct mta_queue {
-    struct list link;                /* in mta->queues */
+    struct list link;                /* in mta->queues->all */
     struct list by_dn;               /* in the MTA's hash table */
     char *dn;                        /* of the connector */
     const struct mta_queue_ops *ops; /* NULL while no connector serves it */
@@ -251,3 +275,40 @@ void mta_ages_init(struct mta_ages *ages, int64_t now_ms);
 void mta_ages_put(struct mta_ages *ages, struct mta_item *item, int64_t at_ms);
 /* A due item, or NULL. The caller must schedule it again or drop it. */
 struct mta_item *mta_ages_next(struct mta_ages *ages, int64_t now_ms);
+
+/* ---- all queues of an MTA (queues.c) --------------------------------------------------------- */
+
+struct mta_queues {
+    struct list all;
+    struct list *by_dn; /* a hash table */
+    size_t buckets;     /* of that, a power of two */
+    size_t count;
+    struct mta_table items;
+    struct mta_ages ages;
+};
+
+int mta_queues_init(struct mta *mta); /* X4_OK, X4_ENOMEM */
+void mta_queues_free(struct mta *mta);
+/* The queue of a connector; made if there is none. NULL: out of memory. */
+struct mta_queue *mta_queue_of(struct mta *mta, const char *dn);
+struct mta_queue *mta_find_queue(const struct mta *mta, const char *dn);
+struct mta_queue *mta_next_queue(const struct mta *mta, const struct mta_queue *after);
+/* A connector starts to serve its queue, or stops (ops NULL). */
+void mta_serve(struct mta_queue *queue, const struct mta_queue_ops *ops, void *ctx);
+/* Tells the queue's connector that there is something to send. */
+void mta_kick(struct mta_queue *queue);
+
+struct mta_item *mta_find_item(const struct mta *mta, int64_t id);
+/* Items in all queues. */
+size_t mta_item_count(const struct mta *mta);
+size_t mta_quarantine_count(const struct mta *mta);
+
+/* Visits all items in steps. Items that come or go meanwhile may be seen or not. */
+struct mta_item_scan {
+    void (*each)(void *ctx, const struct mta_item *item);
+    void *ctx;
+    size_t at, size; /* begin with 0 */
+};
+
+/* False: it was the last step. */
+bool mta_item_scan_step(const struct mta *mta, struct mta_item_scan *walk);

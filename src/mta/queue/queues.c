@@ -1,26 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds queues by the DN of their connector. A hash table, because every message needs several. */
-#include "mta/internal.h"
-#include "mta/work/work.h"
 
-#include "base/ascii.h"
 #include "base/error.h"
-#include "base/hash.h"
+#include "mta/core/state.h"
+#include "mta/queue/queue.h"
 
 #include <stdlib.h>
 
 enum { BUCKETS_MIN = 64 };
 
-uint64_t mta_hash(struct slice text)
-{
-    const uint64_t hash = hash_caseless(HASH_START, text);
-
-    return hash ^ hash >> 32;
-}
-
 static struct list *bucket_of(const struct mta *mta, const char *dn)
 {
-    return &mta->queue_by_dn[mta_hash(slice_str(dn)) & (mta->queue_buckets - 1)];
+    return &mta->queues->by_dn[mta_hash(slice_str(dn)) & (mta->queues->buckets - 1)];
 }
 
 /* Rebuilds the hash table. X4_ENOMEM: nothing has changed. */
@@ -32,10 +23,10 @@ static int set_buckets(struct mta *mta, size_t count)
         return X4_ENOMEM;
     for (size_t i = 0; i < count; i++)
         list_init(&buckets[i]);
-    free(mta->queue_by_dn);
-    mta->queue_by_dn = buckets;
-    mta->queue_buckets = count;
-    LIST_EACH(it, &mta->queues)
+    free(mta->queues->by_dn);
+    mta->queues->by_dn = buckets;
+    mta->queues->buckets = count;
+    LIST_EACH(it, &mta->queues->all)
     {
         struct mta_queue *q = LIST_ITEM(it, struct mta_queue, link);
 
@@ -46,19 +37,15 @@ static int set_buckets(struct mta *mta, size_t count)
 
 int mta_queues_init(struct mta *mta)
 {
-    list_init(&mta->queues);
-    return set_buckets(mta, BUCKETS_MIN);
+    list_init(&mta->queues->all);
+    mta_ages_init(&mta->queues->ages, mta_wall(mta));
+    return mta_table_init(&mta->queues->items) ? X4_ENOMEM : set_buckets(mta, BUCKETS_MIN);
 }
 
 static void queue_free(struct mta_queue *q)
 {
-    for (int rank = 0; rank < MTA_RANKS; rank++) {
-        mta_free_items(&q->ready[rank]);
+    for (int rank = 0; rank < MTA_RANKS; rank++)
         buf_free(&q->marks[rank]);
-    }
-    mta_free_items(&q->waiting);
-    mta_free_items(&q->held);
-    mta_free_items(&q->taken);
     mta_failed_opens_free(&q->failed_opens);
     list_remove(&q->link);
     free(q->dn);
@@ -67,10 +54,10 @@ static void queue_free(struct mta_queue *q)
 
 void mta_queues_free(struct mta *mta)
 {
-    while (!list_empty(&mta->queues))
-        queue_free(LIST_ITEM(mta->queues.next, struct mta_queue, link));
-    free(mta->queue_by_dn);
-    mta->queue_by_dn = NULL;
+    while (!list_empty(&mta->queues->all))
+        queue_free(LIST_ITEM(mta->queues->all.next, struct mta_queue, link));
+    free(mta->queues->by_dn);
+    mta_table_free(&mta->queues->items);
 }
 
 struct mta_queue *mta_find_queue(const struct mta *mta, const char *dn)
@@ -103,21 +90,43 @@ struct mta_queue *mta_queue_of(struct mta *mta, const char *dn)
         free(q);
         return NULL;
     }
-    list_push_back(&mta->queues, &q->link);
+    list_push_back(&mta->queues->all, &q->link);
     list_push_back(bucket_of(mta, dn), &q->by_dn);
-    if (++mta->queue_count > mta->queue_buckets)
-        (void)set_buckets(mta, mta->queue_buckets * 2); /* without memory it is only slower */
+    if (++mta->queues->count > mta->queues->buckets)
+        (void)set_buckets(mta, mta->queues->buckets * 2); /* without memory it is only slower */
     return q;
 }
 
 struct mta_queue *mta_next_queue(const struct mta *mta, const struct mta_queue *after)
 {
-    struct list *next = after ? after->link.next : mta->queues.next;
+    struct list *next = after ? after->link.next : mta->queues->all.next;
 
-    return next == &mta->queues ? NULL : LIST_ITEM(next, struct mta_queue, link);
+    return next == &mta->queues->all ? NULL : LIST_ITEM(next, struct mta_queue, link);
 }
 
 size_t mta_quarantine_count(const struct mta *mta)
 {
     return mta_queue_length(mta->quarantine);
+}
+
+void mta_serve(struct mta_queue *queue, const struct mta_queue_ops *ops, void *ctx)
+{
+    queue->ops = ops;
+    queue->ctx = ctx;
+}
+
+void mta_kick(struct mta_queue *queue)
+{
+    if (queue->ops && queue->ready_count)
+        queue->ops->kick(queue->ctx);
+}
+
+struct mta_item *mta_find_item(const struct mta *mta, int64_t id)
+{
+    return mta_table_find(&mta->queues->items, id);
+}
+
+size_t mta_item_count(const struct mta *mta)
+{
+    return mta->queues->items.count;
 }

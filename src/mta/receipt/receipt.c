@@ -3,8 +3,7 @@
 
 #include "base/error.h"
 #include "base/json.h"
-#include "mta/internal.h"
-#include "mta/retain/sweep.h"
+#include "mta/accept/inbound.h"
 #include "mta/retain/track.h"
 #include "store/fetch.h"
 

@@ -3,7 +3,6 @@
  * only if its message asks for it. See docs/internals/receipts.md. */
 #pragma once
 
-#include "mta/mta.h"
 #include "mta/receipt/receipt_facts.h"
 
 #define MTA_RECEIPTS "(receipts)" /* a shelf: entries to which a rule has to be applied */

@@ -2,7 +2,6 @@
 #include "mta/receipt/receipt_facts.h"
 
 #include "base/error.h"
-#include "mta/internal.h"
 #include "mta/routing/former_holder.h"
 #include "store/batch.h"
 

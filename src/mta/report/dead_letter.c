@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Dead letters are reports that cannot be delivered, and the messages they are about. Without a
  * dead-letter mailbox only the events remain. */
+#include "mta/report/report.h"
 #include "mta/retain/track.h"
 
 void mta_dead_letter(struct mta_work *w, uint32_t recipient, const char *detail)

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reports on members come back to their list, which passes them on as its policy says (R4.7c). */
-#include "mta/config/lists.h"
-#include "mta/dedup/claim.h"
 #include "mta/retain/track.h"
 #include "mta/work/derive.h"
 
 #include "base/error.h"
+#include "mta/dedup/dedup.h"
+#include "mta/report/report.h"
 #include "mts/amend.h"
 
 #include <stdlib.h>
@@ -61,8 +61,8 @@ void mta_report_pass_on(struct mta_work *w, const struct mta_reporting_list *lis
     mta_derive_begin(w, &next, &next.memory, mta_wall(w->mta));
     arena_init(next.arena, MTA_ARENA);
     memcpy(next.digest, w->digest, sizeof(next.digest));
-    next.lists_passed = w->lists_passed + 1;
-    if (w->lists_passed < MTA_LIST_DEPTH)
+    next.report.lists_passed = w->report.lists_passed + 1;
+    if (w->report.lists_passed < MTA_LIST_DEPTH)
         error = mta_derive_encode(w, *copy, list ? MTS_DL_OPERATION : 0, &next.stored);
     if (!error)
         error = mta_work_decode(&next, NULL);

@@ -3,13 +3,37 @@
 #include "mta/config/identifiers.h"
 #include "mta/retain/track.h"
 #include "mta/routing/former_holder.h"
-#include "mta/send/encoding_probe.h"
 #include "mta/work/derive.h"
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "mta/convert/extension_encoding.h"
+#include "mta/dedup/dedup.h"
+#include "mta/report/report.h"
+#include "mta/routing/hidden_loops.h"
+#include "mta/routing/routing.h"
 
 #include <stdlib.h>
+
+enum { OUTCOMES_MIN = 8 };
+
+void mta_report_add_outcome(struct mta_work *w, const struct mts_outcome *outcome)
+{
+    if (w->report.count == w->report.capacity) {
+        size_t room = w->report.capacity ? w->report.capacity * 2 : OUTCOMES_MIN;
+        struct mts_outcome *more = arena_array(w->arena, room, sizeof(*more));
+
+        if (!more) {
+            w->error = X4_ENOMEM;
+            return;
+        }
+        if (w->report.count)
+            memcpy(more, w->report.outcomes, w->report.count * sizeof(*more));
+        w->report.outcomes = more;
+        w->report.capacity = room;
+    }
+    w->report.outcomes[w->report.count++] = *outcome;
+}
 
 void mta_report_drop(struct mta_work *w, const char *why, bool looped)
 {
@@ -122,11 +146,11 @@ static bool deliver_or_route(struct mta_work *w)
                             : "no way to the report's destination",
                         false);
     else if (mta_loop_is_found(w, 0, &choice))
-        mta_fail_loop(w, 0);
+        mta_report_drop(w, mta_loop_log(w), true);
     else
         mta_enqueue_recipient(w, &choice, 0);
     mta_enqueue_groups(w);
-    return w->group_count > 0 && !w->error;
+    return w->routing.group_count > 0 && !w->error;
 }
 
 bool mta_decide_report(struct mta_work *w)
@@ -140,10 +164,11 @@ bool mta_decide_report(struct mta_work *w)
 /* Keeps the undelivered subject of an undeliverable report as a dead letter. */
 static void dead_letter_subject(struct mta_work *w)
 {
-    for (size_t i = 0; w->kind == STORE_MESSAGE && i < w->outcome_count; i++) {
-        if (w->outcomes[i].delivered)
+    for (size_t i = 0; w->kind == STORE_MESSAGE && i < w->report.count; i++) {
+        if (w->report.outcomes[i].delivered)
             continue;
-        mta_dead_letter(w, (uint32_t)w->outcomes[i].recipient, w->outcomes[i].supplementary);
+        mta_dead_letter(w, (uint32_t)w->report.outcomes[i].recipient,
+                        w->report.outcomes[i].supplementary);
         return;
     }
 }
@@ -278,20 +303,20 @@ static void report_on(struct mta_work *w, enum mts_report_class which, struct mt
 
 static bool report_some(struct mta_work *w)
 {
-    const size_t left = w->outcome_count - w->reported;
+    const size_t left = w->report.count - w->report.reported;
     const struct mts_report_params p = {
         .own = &w->mta->settings->identity,
         .now_ms = mta_wall(w->mta),
         .subject = &w->apdu,
         .subject_arrival_ms = w->arrival_ms,
-        .outcomes = w->outcomes + w->reported,
+        .outcomes = w->report.outcomes + w->report.reported,
         .outcome_count = left < MTA_REPORTED_AT_ONCE ? left : MTA_REPORTED_AT_ONCE,
     };
 
-    w->reported += p.outcome_count;
+    w->report.reported += p.outcome_count;
     report_on(w, MTS_REPORT_PLAIN, p);
     report_on(w, MTS_REPORT_AUDITED, p);
-    return w->reported == w->outcome_count;
+    return w->report.reported == w->report.count;
 }
 
 bool mta_report_some(struct mta_work *w)

@@ -6,6 +6,9 @@
 #include "mta/work/derive.h"
 
 #include "base/error.h"
+#include "mta/report/report.h"
+#include "mta/requeue/batch.h"
+#include "mta/requeue/item_decision.h"
 
 #include <stdlib.h>
 
@@ -29,6 +32,27 @@ struct mta_item_decision {
 };
 
 /* ---- rounds ---------------------------------------------------------------------------------- */
+
+static void decision_free(struct mta_item_decision *c)
+{
+    list_remove(&c->link);
+    if (c->timer)
+        c->decision.lookups.mta->io->ops->timer_free(&c->timer);
+    mta_decision_free(&c->decision);
+    arena_free(&c->arena);
+    free(c->pending);
+    free(c);
+}
+
+/* The work goes first, because its tasks lie in the arena of the round. */
+void mta_item_abandon(struct mta_work **work)
+{
+    struct mta_item_decision *c = (*work)->requeue.decision;
+
+    mta_work_free(work);
+    if (c)
+        decision_free(c);
+}
 
 static void restore_work(struct mta_item_decision *c)
 {
@@ -77,7 +101,7 @@ static int give_up(struct mta_work **work, int error)
         mta_damage_hold(mta, item);
     else
         mta_item_retry_later(mta, item);
-    mta_work_free(work);
+    mta_item_abandon(work);
     return error;
 }
 
@@ -101,14 +125,14 @@ static int end_round(struct mta_item_decision *c)
         if (!mta_decision_revise(&c->decision, false))
             return give_up(&w, X4_EBUSY);
         c->is_waiting = true;
-        mta->awaiting_lookups++;
+        mta->batch->awaiting_lookups++;
         return X4_OK;
     }
     if (w->error)
         return give_up(&w, w->error);
     if (!c->has_changes) {
         mta_decision_confirm(&c->decision);
-        mta_work_free(&w);
+        mta_item_abandon(&w);
         put_back(mta, item);
         return X4_EEXIST;
     }
@@ -122,18 +146,19 @@ static int end_round(struct mta_item_decision *c)
 
 static struct mta_item_decision *first(struct mta *mta)
 {
-    return LIST_ITEM(mta->concluding.next, struct mta_item_decision, link);
+    return LIST_ITEM(mta->works->redeciding.next, struct mta_item_decision, link);
 }
 
 /* Batches wait until all is concluded. */
 static void plan_next(struct mta *mta)
 {
-    mta->io->ops->timer_set(list_empty(&mta->concluding) ? mta->batch : first(mta)->timer, 0);
+    mta->io->ops->timer_set(
+        list_empty(&mta->works->redeciding) ? mta->batch->timer : first(mta)->timer, 0);
 }
 
 static bool take_step(struct mta_work *w)
 {
-    return w->step ? w->step(w) : mta_report_some(w);
+    return w->requeue.step ? w->requeue.step(w) : mta_report_some(w);
 }
 
 static void tell_failure(struct mta_done done, int error)
@@ -163,14 +188,14 @@ static int complete_round(struct mta_item_decision *c)
 {
     struct mta_work *w = c->work;
     struct mta *mta = w->mta;
-    const bool is_long = w->step || !list_empty(&w->tasks);
+    const bool is_long = w->requeue.step || !list_empty(&w->tasks);
 
-    if (!c->has_changes || w->error || (!is_long && w->outcome_count == 0))
+    if (!c->has_changes || w->error || (!is_long && w->report.count == 0))
         return end_round(c);
     if (is_long && !mta->is_stopping)
         c->timer = mta->io->ops->timer_new(mta->io, go_on, c);
     if (c->timer) {
-        list_push_back(&mta->concluding, &c->link);
+        list_push_back(&mta->works->redeciding, &c->link);
         plan_next(mta);
         return X4_OK;
     }
@@ -188,8 +213,8 @@ static void decide_again(void *ctx, int error)
     struct mta *mta = w->mta;
     const struct mta_done done = c->done;
 
-    if (c->is_waiting && mta->awaiting_lookups-- == WAITING_MAX)
-        mta->io->ops->timer_set(mta->batch, 0);
+    if (c->is_waiting && mta->batch->awaiting_lookups-- == WAITING_MAX)
+        mta->io->ops->timer_set(mta->batch->timer, 0);
     c->is_waiting = false;
     if (error) {
         tell_failure(done, give_up(&w, error));
@@ -204,7 +229,7 @@ static void drop(void *ctx)
 {
     struct mta_work *w = ((struct mta_item_decision *)ctx)->work;
 
-    mta_work_free(&w);
+    mta_item_abandon(&w);
 }
 
 static void end(void *ctx)
@@ -213,37 +238,12 @@ static void end(void *ctx)
     drop(ctx);
 }
 
-void mta_item_decision_free(struct mta_item_decision **item_decision)
-{
-    struct mta_item_decision *c = *item_decision;
-
-    if (!c)
-        return;
-    *item_decision = NULL;
-    list_remove(&c->link);
-    if (c->timer)
-        c->work->mta->io->ops->timer_free(&c->timer);
-    mta_decision_free(&c->decision);
-    arena_free(&c->arena);
-    free(c->pending);
-    free(c);
-}
-
 /* ---- for those who work on items ------------------------------------------------------------- */
-
-const char *mta_work_copy_text(struct mta_work *w, const char *text)
-{
-    const char *kept = text ? arena_str(w->arena, slice_str(text)) : NULL;
-
-    if (text && !kept)
-        w->error = X4_ENOMEM;
-    return kept;
-}
 
 bool mta_item_decide(struct mta_work *w, mta_decide_fn *decide, const void *command, size_t size)
 {
     static const struct mta_decision_ops ops = {decide_again, end, drop};
-    struct mta_item_decision *c = w->item_decision = calloc(1, sizeof(*c) + size);
+    struct mta_item_decision *c = w->requeue.decision = calloc(1, sizeof(*c) + size);
 
     if (!c) {
         w->error = X4_ENOMEM;
@@ -255,16 +255,17 @@ bool mta_item_decide(struct mta_work *w, mta_decide_fn *decide, const void *comm
     memcpy(c->command, command, size);
     c->decide = decide;
     c->work = w;
-    w->names = NULL; /* each round fills these caches for itself */
-    w->abridged = NULL;
-    w->way_back = NULL;
+    w->memo.names = NULL; /* each round fills these caches for itself */
+    w->memo.abridged = NULL;
+    w->routing.source = NULL;
     c->loaded = *w;
     begin_round(c);
     if (c->has_changes || w->error || lacks_results(c))
         return true;
     mta_decision_confirm(&c->decision);
     restore_work(c);
-    mta_item_decision_free(&w->item_decision);
+    w->requeue.decision = NULL;
+    decision_free(c);
     return w->error != X4_OK;
 }
 
@@ -276,15 +277,15 @@ int mta_item_commit(struct mta_work **work, struct mta_done done)
     *work = NULL;
     if (w->replaced->place != MTA_PLACE_TAKEN)
         mta_queue_move(w->replaced, MTA_PLACE_TAKEN);
-    if (w->item_decision) {
-        w->item_decision->done = (struct mta_done){done.fn, done.ctx};
-        return complete_round(w->item_decision);
+    if (w->requeue.decision) {
+        w->requeue.decision->done = (struct mta_done){done.fn, done.ctx};
+        return complete_round(w->requeue.decision);
     }
     p = w->error ? NULL : calloc(1, sizeof(*p));
     if (!p)
         return give_up(&w, w->error ? w->error : X4_ENOMEM);
     commit(w, p, done);
-    mta_work_free(&w);
+    mta_item_abandon(&w);
     return X4_OK;
 }
 
@@ -302,17 +303,17 @@ bool mta_item_check_content(struct mta_work *w)
 
 bool mta_item_decisions_are_busy(const struct mta *mta)
 {
-    return !list_empty(&mta->concluding) || mta->awaiting_lookups >= WAITING_MAX;
+    return !list_empty(&mta->works->redeciding) || mta->batch->awaiting_lookups >= WAITING_MAX;
 }
 
 void mta_item_decisions_finish(struct mta *mta)
 {
-    while (!list_empty(&mta->concluding))
+    while (!list_empty(&mta->works->redeciding))
         go_on(first(mta));
 }
 
 void mta_item_decisions_free(struct mta *mta)
 {
-    while (!list_empty(&mta->concluding))
+    while (!list_empty(&mta->works->redeciding))
         drop(first(mta));
 }

@@ -1,6 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Returns a queued item to its originator. */
+#include "mta/decide/decide.h"
+#include "mta/dedup/dedup.h"
 #include "mta/dedup/resend.h"
+#include "mta/report/report.h"
+#include "mta/requeue/item_decision.h"
 #include "mta/retain/track.h"
 
 void mta_return_recipients(struct mta_work *w, const struct mta_failed *why, const char *user)
@@ -9,7 +13,7 @@ void mta_return_recipients(struct mta_work *w, const struct mta_failed *why, con
     if (why->expired)
         MTA_WORK_EVENT(w, EVENT_MESSAGE_EXPIRED, EV_STR("mts-id", w->mts_id),
                        EV_STR("connector", w->replaced->queue->dn));
-    w->is_returned_by_operator = why->ordered;
+    w->decide.is_returned_by_operator = why->ordered;
     mta_track_command(w, "returned", user);
     mta_resend_keep_arrival(w);
     if (w->kind == STORE_MESSAGE || w->kind == STORE_PROBE) {

@@ -5,9 +5,11 @@
 #include "base/error.h"
 #include "mta/convert/rules.h"
 #include "mta/dedup/resend.h"
-#include "mta/requeue/hold.h"
-#include "mta/requeue/quarantine.h"
+#include "mta/requeue/item_decision.h"
+#include "mta/requeue/requeue.h"
 #include "mta/routing/former_holder.h"
+#include "mta/routing/hidden_loops.h"
+#include "mta/routing/routing.h"
 
 #include <stdlib.h>
 
@@ -46,12 +48,7 @@ static int save_state(struct mta *mta, struct mta_item *item, enum store_item_st
     return X4_OK;
 }
 
-int mta_hold(struct mta *mta, int64_t id, struct mta_done done)
-{
-    return mta_hold_for(mta, id, NULL, done);
-}
-
-int mta_hold_for(struct mta *mta, int64_t id, const char *reason, struct mta_done done)
+int mta_hold(struct mta *mta, int64_t id, const char *reason, struct mta_done done)
 {
     struct mta_item *item;
     int error = find_movable(mta, id, &item);

@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Operators can release or return APDUs in quarantine: a later version or another limit may allow
  * to decode them. */
-#include "mta/requeue/quarantine.h"
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "mta/decide/decide.h"
+#include "mta/report/report.h"
+#include "mta/requeue/item_decision.h"
+#include "mta/requeue/requeue.h"
 #include "mta/retain/track.h"
 #include "p1/p1_in.h"
 
@@ -67,7 +70,7 @@ static bool decide_release(struct mta_work *w, const void *command)
     w->next_history.released_ms = (struct ber_optint){.present = true, .value = mta_wall(w->mta)};
     mta_work_put_object(w, SLICE_NONE);
     mta_track_command(w, "released", ((const struct command *)command)->user);
-    w->step = mta_decide;
+    w->requeue.step = mta_decide;
     return true;
 }
 
@@ -114,7 +117,7 @@ int mta_quarantine_return(struct mta *mta, struct mta_item *item, const struct m
         return X4_ESYNTAX;
     }
     w->kind = (enum store_kind)mts_apdu_kind(&w->apdu);
-    w->is_retained = w->is_returned_by_operator = true;
+    w->is_retained = w->decide.is_returned_by_operator = true;
     if (!whole)
         w->content_len = 0; /* the content is incomplete */
     return carry_out(&w, decide_return, (struct command){.why = *why}, done);

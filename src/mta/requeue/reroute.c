@@ -1,11 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds other routes: for items whose connector fails or cannot take them, and for those whose
  * connector was removed. */
-#include "mta/internal.h"
 #include "mta/retain/track.h"
 #include "mta/spool/send_clearance.h"
 
 #include "base/error.h"
+#include "mta/decide/decide.h"
+#include "mta/dedup/dedup.h"
+#include "mta/report/report.h"
+#include "mta/requeue/batch.h"
+#include "mta/requeue/item_decision.h"
+#include "mta/requeue/requeue.h"
+#include "mta/routing/hidden_loops.h"
+#include "mta/routing/routing.h"
 
 #include <stdio.h>
 
@@ -91,7 +98,7 @@ static bool decide_rerouting(struct mta_work *w, const void *command)
         w->replaced->no_route = w->mta->route_changes;
     if (!r->or_return || w->decision->rounds == 1)
         return false;
-    w->group_count = w->group_room = 0; /* nobody is kept */
+    w->routing.group_count = w->routing.group_capacity = 0; /* nobody is kept */
     mta_return_recipients(w, &r->why, NULL);
     return true;
 }
@@ -106,7 +113,7 @@ bool mta_item_reroute(struct mta *mta, struct mta_item *item, bool last_resort,
         return false;
     command.why.text = mta_work_copy_text(w, why->text);
     if (!mta_item_decide(w, decide_rerouting, &command, sizeof(command)) || w->error) {
-        mta_work_free(&w);
+        mta_item_abandon(&w);
         return false;
     }
     mta_item_commit(&w, MTA_NO_CALLBACK);
@@ -195,7 +202,7 @@ static bool works(const struct mta_queue *q)
  * configuration, or when a connector works that it would have taken. */
 static void look_for_ways(struct mta *mta)
 {
-    LIST_EACH(it, &mta->queues)
+    LIST_EACH(it, &mta->queues->all)
     {
         struct mta_queue *q = LIST_ITEM(it, struct mta_queue, link);
 

@@ -3,6 +3,7 @@
  * transaction. A label has direction, mailbox and user, as the API shows them. */
 #pragma once
 
+#include "mta/core/local.h"
 #include "mta/retain/sweep.h"
 
 #define MTA_ARCHIVE "(archive)"

@@ -3,7 +3,7 @@
 
 #include "base/error.h"
 #include "ipm/write/notification.h"
-#include "mta/internal.h"
+#include "mta/spool/damage.h"
 #include "store/record.h"
 
 enum { FIRST_READ = 4096, GROWTH = 16 };

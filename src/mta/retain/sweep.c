@@ -3,7 +3,7 @@
 
 #include "base/error.h"
 #include "base/json.h"
-#include "mta/internal.h"
+#include "mta/work/work.h"
 #include "store/deliver.h"
 #include "store/fetch.h"
 
@@ -215,8 +215,8 @@ static void step(void *sweep)
         end_pass(s);
         return;
     }
-    if (s->after == 0 && !store_pending(store) && list_empty(&s->mta->deciding) &&
-        list_empty(&s->mta->concluding))
+    if (s->after == 0 && !store_pending(store) && list_empty(&s->mta->works->deciding) &&
+        list_empty(&s->mta->works->redeciding))
         s->expects = false;
     s->portion = (struct mta_sweep_portion){.carried = s->portion.carried};
     arena_init(&s->portion.arena, MTA_ARENA);

@@ -4,16 +4,7 @@
  * portions that are fetched. */
 #pragma once
 
-#include "mta/mta.h"
-
-/* Puts an object on a shelf. Takes the reference to label. X4_OK, X4_ENOMEM. */
-int mta_system_mailbox_put(struct mta *mta, struct store_txn *txn, const char *mailbox,
-                           int64_t object_id, json_t *label);
-/* The same by store_attach(). */
-int mta_shelve_attached(struct mta *mta, struct store_txn *txn, const char *mailbox,
-                        int64_t object_id, json_t *label);
-/* NULL: out of memory. */
-json_t *mta_system_mailbox_label(const struct store_delivery *row);
+#include "mta/retain/retain.h"
 
 enum mta_swept {
     MTA_SWEPT_REMOVE, /* the sweep deletes the row */

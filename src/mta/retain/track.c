@@ -13,122 +13,8 @@
 #include <stdlib.h>
 
 enum {
-    MALFORMED_DEPTH = 8,
     PEER_TEXT_MOST = 256,
 };
-
-/* ---- names ----------------------------------------------------------------------------------- */
-
-/* Collects the texts in a value that cannot be decoded: "GB / ACME / Jones / Tom / Jones". */
-static void print_texts(struct slice in, struct buf *out, unsigned depth)
-{
-    struct ber_tlv tlv;
-
-    while (ber_next(&in, &tlv) == X4_OK) {
-        if (tlv.constructed && depth < MALFORMED_DEPTH) {
-            print_texts(tlv.value, out, depth + 1);
-        } else if (!tlv.constructed && tlv.value.len) {
-            buf_text(out, out->len ? " / " : "");
-            event_escape(out, tlv.value);
-        }
-    }
-}
-
-static const char *print_name(struct arena *arena, const struct or_name *name, bool malformed)
-{
-    const char *shown;
-    struct buf text;
-
-    buf_init(&text, LIMIT_EVENT_TEXT);
-    if (malformed)
-        print_texts(name->raw, &text, 0);
-    else
-        or_address_print(&name->address, OR_TEXT_B, &text);
-    shown = text.error ? NULL : arena_str(arena, buf_view(&text));
-    buf_free(&text);
-    return shown ? shown : "?";
-}
-
-const char *mta_work_originator(struct mta_work *w)
-{
-    const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
-
-    if (!w->originator)
-        w->originator = env ? print_name(w->arena, &env->originator, false) : "MTS";
-    return w->originator;
-}
-
-const char *mta_work_recipient(struct mta_work *w, uint32_t recipient)
-{
-    const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
-    const struct mts_recipient *r;
-
-    if (!env)
-        return print_name(w->arena, &w->apdu.report.envelope.destination, false);
-    if (!w->names)
-        w->names = arena_array(w->arena, env->recipients.count, sizeof(*w->names));
-    if (!w->names)
-        return "?";
-    r = BER_ITEM(env->recipients, struct mts_recipient, recipient);
-    if (!w->names[recipient])
-        w->names[recipient] = print_name(w->arena, &r->name, r->unread);
-    return w->names[recipient];
-}
-
-/* The next recipient of the work, starting with *at = 0; NULL: no more. */
-static const char *next_recipient(struct mta_work *w, uint32_t *at)
-{
-    const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
-
-    if (!env)
-        return (*at)++ == 0 ? mta_work_recipient(w, 0) : NULL;
-    if (w->replaced)
-        return *at < w->recipients.count ? mta_work_recipient(w, w->recipients.index[(*at)++])
-                                         : NULL;
-    while (*at < env->recipients.count && !mta_work_is_responsible(w, *at))
-        (*at)++;
-    return *at < env->recipients.count ? mta_work_recipient(w, (*at)++) : NULL;
-}
-
-const char *mta_work_recipients(struct mta_work *w)
-{
-    uint32_t at = 0;
-    size_t more = 0;
-    const char *first = next_recipient(w, &at);
-    const char *text = NULL;
-
-    while (first && next_recipient(w, &at))
-        more++;
-    if (more)
-        text = arena_printf(w->arena, "%s and %zu more", first, more);
-    return text ? text : first ? first : "nobody";
-}
-
-json_t *mta_work_list_recipients(struct mta_work *w)
-{
-    json_t *list = json_array();
-    const char *name;
-
-    for (uint32_t at = 0; (name = next_recipient(w, &at)) != NULL;)
-        json_array_append_new(list, json_string(name));
-    return list;
-}
-
-struct mta_correspondents mta_item_correspondents(struct mta *mta, int64_t id, struct arena *arena)
-{
-    struct mta_correspondents people = {.originator = NULL};
-    struct mta_item *item = mta_find_item(mta, id);
-    struct mta_work *w;
-
-    if (item && item->kind != STORE_QUARANTINE && mta_work_load(mta, item, &w) == X4_OK) {
-        people.originator = arena_str(arena, slice_str(mta_work_originator(w)));
-        people.recipients = arena_str(arena, slice_str(mta_work_recipients(w)));
-        mta_work_free(&w);
-    }
-    if (!people.originator || !people.recipients)
-        people = (struct mta_correspondents){.originator = "-", .recipients = "-"};
-    return people;
-}
 
 /* ---- records --------------------------------------------------------------------------------- */
 
@@ -297,9 +183,9 @@ static void track_results(struct mta_work *w)
         mta_track(w->mta, w->txn, buf_cstr(&subject),
                   delivered ? "reported-delivered" : "reported-failed",
                   json_pack("{s:s, s:s*, s:s*, s:s*, s:s, s:o*}", "address",
-                            print_name(w->arena, &r->actual, r->unread), "intended",
+                            mta_name_text(w->arena, &r->actual, r->unread), "intended",
                             r->originally_intended
-                                ? print_name(w->arena, r->originally_intended, r->unread)
+                                ? mta_name_text(w->arena, r->originally_intended, r->unread)
                                 : NULL,
                             "reason", delivered ? NULL : mts_reason_text(n->reason), "diagnostic",
                             diagnosed ? mts_diagnostic_text(n->diagnostic.value) : NULL, "report",
@@ -391,7 +277,7 @@ static void track_made(struct mta_work *w, bool delivered)
 
         if (delivered == (r->last_trace.report_type.which == MTS_REPORT_DELIVERY))
             json_array_append_new(t.recipients,
-                                  json_string(print_name(w->arena, &r->actual, r->unread)));
+                                  json_string(mta_name_text(w->arena, &r->actual, r->unread)));
     }
     if (json_array_size(t.recipients)) {
         json_t *detail =
@@ -425,7 +311,7 @@ void mta_track_members(struct mta_work *w, const char *list, const struct ber_li
 
     for (size_t i = 0; i < recipients->count; i++)
         json_array_append_new(t.recipients,
-                              json_string(print_name(arena, &members[i].name, false)));
+                              json_string(mta_name_text(arena, &members[i].name, false)));
     mta_track_recipients(w->mta, w->txn, &t, json_pack("{s:s}", "list", list));
     json_decref(t.recipients);
 }

@@ -5,13 +5,7 @@
 #include "ipm/open/excerpt.h"
 #include "mta/work/work.h"
 
-/* Addresses as text, in the arena. A report has "MTS" as originator, and its destination as
- * recipient. */
-const char *mta_work_originator(struct mta_work *work);
-const char *mta_work_recipient(struct mta_work *work, uint32_t recipient);
-/* The recipients of the work: as "X and 3 more", and as a list of all. */
-const char *mta_work_recipients(struct mta_work *work);
-json_t *mta_work_list_recipients(struct mta_work *work);
+enum { MTA_TRACKED_NAMES = 100 }; /* in one tracking record; more recipients need more records */
 
 /* Writes a record about an object. Takes ownership of detail, which may be NULL. */
 void mta_track(struct mta *mta, struct store_txn *txn, const char *mts_id, const char *action,

@@ -3,7 +3,8 @@
 
 #include "base/error.h"
 #include "mta/config/restrictions.h"
-#include "mta/internal.h"
+#include "mta/config/settings.h"
+#include "mta/core/state.h"
 #include "p1/p1_out.h"
 
 #include <stdlib.h>

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "mta/routing/routes.h"
+#include "route/route.h"
 
 /* A matching route with the properties that decide. */
 struct mta_hop_candidate {

@@ -6,6 +6,7 @@
 
 #include "base/error.h"
 #include "base/json.h"
+#include "mta/config/identifiers.h"
 #include "mta/work/work.h"
 #include "store/batch.h"
 
@@ -253,13 +254,13 @@ const char *mta_current_source(struct mta_work *w)
     const char *dn = w->source;
     int error;
 
-    if (w->way_back || !*dn || !w->object_exists || !w->root->decision)
-        return w->way_back ? w->way_back : dn;
+    if (w->routing.source || !*dn || !w->object_exists || !w->root->decision)
+        return w->routing.source ? w->routing.source : dn;
     error = mta_follow_rename(mta_work_lookups(w), &dn, w->arrival_ms);
-    w->way_back = dn == w->source ? dn : arena_str(w->arena, slice_str(dn));
-    if (error || !w->way_back)
+    w->routing.source = dn == w->source ? dn : arena_str(w->arena, slice_str(dn));
+    if (error || !w->routing.source)
         w->error = error ? error : X4_ENOMEM;
-    return w->way_back ? w->way_back : w->source;
+    return w->routing.source ? w->routing.source : w->source;
 }
 
 /* The object of today, unless it has been removed since then and this is its namesake. */

@@ -8,9 +8,7 @@
 #include "mta/config/lists.h"
 #include "mta/work/lookups.h"
 
-/* How long a former address or name is kept: longer than a message and its report can be under way
- * with the usual lifetimes. */
-#define MTA_FORMER_MS (INT64_C(60) * 24 * 3600 * 1000)
+struct mta_work;
 
 /* In the transaction of the change, on any thread. after: NULL if the object is removed. */
 void mta_former_holder_note(struct store_txn *txn, const struct directory *directory_before,

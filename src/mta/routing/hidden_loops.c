@@ -5,11 +5,11 @@
  * neighbour, and recognizes it when it comes back. */
 #include "mta/routing/hidden_loops.h"
 
-#include "mta/config/lists.h"
 #include "mta/dedup/claim.h"
 
 #include "base/error.h"
 #include "base/units.h"
+#include "mta/routing/loop_cache.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -147,6 +147,11 @@ static int64_t this_second(const struct mta_work *w)
     return mta_wall(w->mta) / SECOND_MS;
 }
 
+static void forget_passages(struct mta_decision *d)
+{
+    mta_loop_cache_remove(d->lookups.mta->loop_cache, d->sender);
+}
+
 /* Notes the passage for a second. True: it was noted already, and in a single node by another
  * sender. Among several nodes the ring may lead to another one, so memory is not enough. */
 static bool was_just_sent_there(struct mta_work *w, const struct passage *p, int64_t second,
@@ -163,11 +168,11 @@ static bool was_just_sent_there(struct mta_work *w, const struct passage *p, int
         return !mta_claim_briefly(w, key, (second + 2) * SECOND_MS);
     }
     /* What a duplicate finds there is the original's, and stays when this round is given up. */
-    if (!mta_loop_cache_has(&w->mta->loop_cache, second, key) && !d->is_in_loop_cache) {
-        d->is_in_loop_cache = true;
+    if (!mta_loop_cache_has(w->mta->loop_cache, second, key) && !d->undo) {
+        d->undo = forget_passages;
         memcpy(d->sender, sender, MTA_DIGEST);
     }
-    error = mta_loop_cache_add(&w->mta->loop_cache, second, key, sender);
+    error = mta_loop_cache_add(w->mta->loop_cache, second, key, sender);
     if (error == X4_ENOMEM)
         w->error = error;
     return error == X4_EEXIST;
@@ -200,6 +205,18 @@ void mta_loop_claim_passage(struct mta_work *w, uint32_t recipient, const struct
 
     claim_passage(w, &p);
     mta_claim_add(w, &own);
+}
+
+const char *mta_loop_log(struct mta_work *w)
+{
+    static const char why[] =
+        "it has come back and would go over the same connector again, without "
+        "anything in it that shows that";
+
+    w->root->counters->loops++;
+    MTA_WORK_EVENT(w, EVENT_LOOP_DETECTED, EV_STR("mts-id", w->mts_id),
+                   EV_STR("connector", w->source), EV_STR("detail", why));
+    return why;
 }
 
 /* ---- converted copies ------------------------------------------------------------------------ */
@@ -254,76 +271,4 @@ enum mta_copy_passage mta_loop_pass_converted(struct mta_work *w, uint32_t recip
     mta_claim_identity_with(w, slice_make(pair, sizeof(pair)), made);
     return route->trace == MTA_TRACE_HIDDEN ? pass_hidden(w, &p, route->to_1984)
                                             : pass_shown(w, &p);
-}
-
-/* ---- a list whose members may all lead back to it -------------------------------------------- */
-
-/* The connector within our domain behind which all members are, or NULL. */
-static const struct mta_queue *only_way(struct mta_work *w, const struct conf_object *list)
-{
-    const size_t count = conf_count(list, "members");
-    const struct mta_queue *way = NULL;
-    struct arena arena;
-    struct mta_choices choices = {.arena = &arena};
-
-    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    for (size_t n = 0; n < count && count <= MTA_MEMBERS_AT_ONCE && (way || n == 0); n++) {
-        struct mta_party member;
-        const struct mta_route_query query = {
-            .to = &member.name.address, .from = "", .exclude = "", .choices = &choices};
-        struct mta_route route = {.queue = NULL};
-
-        if (mta_party_read(mta_directory(w->mta), list, conf_item(list, "members", n), &arena,
-                           &member))
-            w->error = X4_ENOMEM;
-        else if (!member.object)
-            route = mta_find_route(w->mta, &query);
-        way = route.trace != MTA_TRACE_EXTERNAL && (n == 0 || route.queue == way) ? route.queue
-                                                                                  : NULL;
-    }
-    arena_free(&arena);
-    return way;
-}
-
-/* It holds for any form of the content, which 1984 P1 may have changed. */
-static struct mta_claim way_of_list(struct mta_work *w, uint32_t recipient,
-                                    const struct conf_object *list, const char *connector)
-{
-    return (struct mta_claim){.fact = MTA_FACT_BY_LIST,
-                              .party = list->dn,
-                              .passage = connector,
-                              .number = mta_work_recipient_number(w, recipient)};
-}
-
-/* From where the message came, a second copy is a duplicate; that MTA has to find the loop. */
-void mta_list_claim_way(struct mta_work *w, uint32_t recipient, const struct conf_object *list)
-{
-    const struct mta_queue *way = only_way(w, list);
-
-    if (way && strcmp(way->dn, w->root->source) != 0) {
-        const struct mta_claim claim = way_of_list(w, recipient, list, way->dn);
-
-        mta_claim_add(w, &claim);
-    }
-}
-
-bool mta_list_end_hidden_loop(struct mta_work *w, uint32_t recipient,
-                              const struct conf_object *list)
-{
-    const struct mta_claim way = way_of_list(w, recipient, list, w->source);
-    const struct mta_claim looped = mta_claim_for(w, recipient, MTA_FACT_LOOPED);
-
-    if (w->kind != STORE_MESSAGE || !*w->source || mta_work_is_expanded(w) ||
-        !mta_claim_is_stored(w, &way) || !mta_claim_add(w, &looped))
-        return false;
-    w->root->counters->loops++;
-    mta_fail_finally(
-        w,
-        &(struct mts_outcome){
-            .recipient = recipient,
-            .reason = MTS_UNABLE_TO_TRANSFER,
-            .diagnostic = MTS_LOOP_DETECTED,
-            .supplementary = "the list's members lead back to it, perhaps nobody has the message",
-        });
-    return true;
 }

@@ -3,7 +3,16 @@
  * association takes them, long after mta_loop_is_found() was asked. */
 #pragma once
 
-#include "mta/work/work.h"
+#include "mta/routing/routes.h"
+
+/* Has this recipient of the object, or the report, taken this route before, and nothing in the
+ * trace shows it? */
+bool mta_loop_is_found(struct mta_work *work, uint32_t recipient, const struct mta_route *route);
+/* Claims the transfer of a recipient to a next hop that hides the trace. */
+void mta_loop_claim_passage(struct mta_work *work, uint32_t recipient,
+                            const struct mta_queue *queue);
+/* Counts and logs a loop that has been found here. Returns the reason for the report. */
+const char *mta_loop_log(struct mta_work *work);
 
 enum mta_copy_passage {
     MTA_COPY_MAY_GO,

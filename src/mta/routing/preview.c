@@ -2,6 +2,7 @@
 #include "mta/routing/preview.h"
 
 #include "base/error.h"
+#include "mta/routing/routes.h"
 #include "mta/work/work.h"
 
 #include <stdlib.h>

@@ -2,7 +2,8 @@
 /* What routing would decide for a queued item under settings that are prepared but not in force. */
 #pragma once
 
-#include "mta/mta.h"
+#include "mta/config/config.h"
+#include "mta/queue/queue.h"
 
 /* Valid during the call. */
 struct mta_route_change {

@@ -4,7 +4,19 @@
 #include "mta/config/lists.h"
 
 #include "base/error.h"
+#include "mta/config/settings.h"
+#include "mta/core/state.h"
 #include "mts/amend.h"
+
+int mta_default_recipient(const struct mta *mta, const struct or_address *unknown, const char **out)
+{
+    const struct mta_settings *s = mta->settings;
+    const int error = conf_assigned(s->server, "default-recipients", unknown, out);
+
+    if (*out)
+        *out = conf_party_address(s->directory, s->server, *out);
+    return error;
+}
 
 static bool has_passed(const struct mta_route_resolved *f, const char *mailbox)
 {

@@ -2,8 +2,12 @@
 /* Where a message would go, with the redirections on its way. */
 #pragma once
 
-#include "mta/decide/redirect.h"
+#include "mta/routing/routes.h"
 #include "mta/work/lookups.h"
+
+enum { MTA_REDIRECTIONS = 16 }; /* of one recipient; more count as a loop */
+
+#define MTA_IN_A_CIRCLE "the redirections lead in a circle"
 
 /* Why mail for a known address would be returned. */
 enum mta_obstacle {
@@ -29,3 +33,7 @@ struct mta_route_resolved {
 /* The result is final unless it leaves the answers incomplete: quotas need the store. */
 int mta_route_resolve(struct mta_lookups *lookups, struct mta_route_question question,
                       struct arena *arena, struct mta_route_resolved *out);
+
+/* The address of the default recipient for an unknown name; NULL: none. X4_OK, X4_ENOMEM. */
+int mta_default_recipient(const struct mta *mta, const struct or_address *unknown,
+                          const char **out);

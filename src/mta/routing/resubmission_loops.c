@@ -4,9 +4,7 @@
  */
 #include "mta/routing/resubmission_loops.h"
 
-#include "mta/config/lists.h"
 #include "mta/dedup/claim.h"
-#include "mta/retain/track.h"
 
 #include "base/error.h"
 
@@ -281,6 +279,5 @@ bool mta_resubmission_withholds_report(struct mta_work *w, uint32_t recipient)
     MTA_WORK_EVENT(w, EVENT_REPORT_WITHHELD, EV_STR("mts-id", w->mts_id),
                    EV_STR("connector", root->source), EV_STR("originator", mta_work_originator(w)),
                    EV_STR("to", mta_work_recipient(w, recipient)));
-    mta_dead_letter(w, recipient, "its list has been told of this failure several times");
     return true;
 }

@@ -5,6 +5,7 @@
 #include "mta/work/work.h"
 
 #include "base/error.h"
+#include "mta/routing/routes.h"
 
 enum { LOOKUP_ARENA = 4 * 1024 * 1024 };
 
@@ -110,9 +111,9 @@ struct mta_route_query mta_route_query_for(struct mta_work *w, uint32_t recipien
     query.content_len = mta_work_length(w);
     query.recipient = recipient;
     query.sent_as = env;
-    query.redirectors = w->redirectors;
-    query.choices = &w->choices;
-    w->choices.arena = w->arena;
+    query.redirectors = w->routing.redirectors;
+    query.choices = &w->routing.choices;
+    w->routing.choices.arena = w->arena;
     return query;
 }
 
@@ -129,9 +130,9 @@ struct mta_route mta_route_recipient(struct mta_work *w, uint32_t recipient, con
 struct mta_route mta_route_address(struct mta_work *w, const struct or_address *to)
 {
     const struct mta_route_query query = {
-        .to = to, .from = "", .exclude = "", .choices = &w->choices};
+        .to = to, .from = "", .exclude = "", .choices = &w->routing.choices};
 
-    w->choices.arena = w->arena;
+    w->routing.choices.arena = w->arena;
     return mta_find_route(w->mta, &query);
 }
 
@@ -146,16 +147,6 @@ struct mta_route mta_route_over(struct mta_work *w, uint32_t recipient, const ch
     if (c.why == MTA_ROUTE_FOUND)
         c.queue = mta_find_queue(w->mta, dn);
     return route_of(&c);
-}
-
-const void *mta_work_mailbox(struct mta_work *w, const struct or_address *address)
-{
-    const void *mailbox;
-    int error = w->mta->local.find(w->mta->local.ctx, address, &mailbox);
-
-    if (error)
-        w->error = error;
-    return mailbox;
 }
 
 /* The state of a connector as text. */

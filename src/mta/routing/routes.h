@@ -2,21 +2,12 @@
 /* Routing of one recipient: which connector takes it next. */
 #pragma once
 
-#include "mta/internal.h"
+#include "mta/config/next_hop.h"
+#include "mta/queue/queue.h"
+#include "mta/work/parts.h"
 
-struct mta_choice;
 struct mta_redirectors;
 struct mta_work;
-
-enum { MTA_CHOICE_BUCKETS = 16 };
-
-/* The choices made for one object among connectors that share an address space, so that they are
- * not compared again for each recipient. They rest on the settings and the state of the queues, and
- * so hold only until the event loop goes on. All zero but the arena: there are none yet. */
-struct mta_choices {
-    struct arena *arena;
-    struct mta_choice *buckets[MTA_CHOICE_BUCKETS];
-};
 
 struct mta_route_query {
     const struct or_address *to;
@@ -72,5 +63,40 @@ struct mta_route mta_route_recipient(struct mta_work *work, uint32_t recipient,
 struct mta_route mta_route_address(struct mta_work *work, const struct or_address *to);
 /* The route over this connector, whatever its address spaces are, if it can take the recipient. */
 struct mta_route mta_route_over(struct mta_work *work, uint32_t recipient, const char *dn);
-/* The mailbox of an address, or NULL. Out of memory is the work's error. */
-const void *mta_work_mailbox(struct mta_work *work, const struct or_address *address);
+
+/* ---- routing, explained ---------------------------------------------------------------------- */
+
+struct mta_candidate {
+    const char *connector; /* DN */
+    const char *space;     /* the matching address space */
+    int cost;
+    bool matched, usable;
+    const char *attribute;   /* that decided about the match; "": none */
+    const char *why;         /* text */
+    const char *passed_over; /* why a usable one is not chosen; else NULL */
+};
+
+enum { MTA_CANDIDATES = 64 };
+
+struct mta_route_explained {
+    const char *mailbox; /* DN, if the recipient is local */
+    const char *list;    /* DN, if it is a list; set by mta_route_resolve() */
+    struct mta_candidate candidate[MTA_CANDIDATES];
+    size_t count;
+    int chosen;           /* index, -1: none */
+    const char *no_route; /* why there is neither mailbox nor connector; else NULL */
+    bool is_unknown;      /* and that is because of the address alone */
+};
+
+struct mta_route_question {
+    const struct or_address *to;
+    const char *from; /* DN of the connector that the message comes from, or NULL */
+    uint64_t content_len;
+    const struct mts_envelope *sent_as; /* for delivery restrictions; NULL: none apply */
+    /* For who asks about many addresses, since to explain each row costs far more than to route: */
+    bool is_brief;               /* the only candidate is the chosen one, without texts */
+    struct mta_choices *choices; /* shared by questions that differ only in to; or NULL */
+};
+
+int mta_route_explain(struct mta *mta, const struct mta_route_question *question,
+                      struct arena *arena, struct mta_route_explained *out);

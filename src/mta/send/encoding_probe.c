@@ -1,31 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "mta/send/encoding_probe.h"
 
 #include "base/error.h"
-#include "mta/config/identifiers.h"
+#include "mta/convert/extension_encoding.h"
+#include "mta/routing/routing.h"
+#include "mta/send/silent_discard.h"
 #include "mta/work/derive.h"
 #include "mts/submit.h"
 
 #include <stdlib.h>
-
-static bool is_probe_identifier(const struct mta *mta, const struct mts_identifier *id)
-{
-    const struct slice suffix = SLICE_LIT(MTA_ENCODING_PROBE_SUFFIX);
-
-    return id->local.len > suffix.len &&
-           slice_eq(slice_from(id->local, id->local.len - suffix.len), suffix) &&
-           mta_is_own_identifier(mta, id);
-}
-
-bool mta_is_encoding_probe(const struct mta_work *w)
-{
-    return w->kind == STORE_PROBE && is_probe_identifier(w->mta, &w->apdu.probe.identifier);
-}
-
-bool mta_is_encoding_probe_report(const struct mta_work *w)
-{
-    return w->kind == STORE_REPORT && is_probe_identifier(w->mta, &w->apdu.report.content.subject);
-}
 
 static int new_identifier(struct mta *mta, struct arena *arena, struct mts_identifier *out)
 {

@@ -3,17 +3,17 @@
  * the peer drops the duplicate. So a deletion is written with the next flush instead of causing one
  * (store_set_lazy()). If it fails it is tried again, because the item would otherwise be sent once
  * more after a later restart, when the peer no longer remembers it. */
-#include "mta/internal.h"
 
 #include "base/error.h"
 #include "base/units.h"
+#include "mta/send/send.h"
 #include "mta/send/silent_discard.h"
 #include "store/database.h"
 
 #include <stdlib.h>
 
 struct gone {
-    struct list link; /* in mta->unfinished_deletes */
+    struct list link; /* in mta->send->unfinished_deletes */
     struct mta *mta;
     int64_t item_id, object_id;
     struct mta_item *tombstone;
@@ -38,15 +38,15 @@ static void committed(void *ctx, int result)
     }
     if (result == X4_ENOTFOUND) /* a commit that seemed to fail has done it */
         g->label_len = 0;
-    if (list_empty(&mta->unfinished_deletes)) {
+    if (list_empty(&mta->send->unfinished_deletes)) {
         mta_log_write_failure(mta, result);
         /* Soon, if that logs nothing: until then the queue cannot move to another node. */
-        mta->retry_deletes_at =
+        mta->send->retry_deletes_at =
             mta_wall(mta) +
             (store_reports_as_condition(mta->store, result) ? SECOND_MS : MTA_REPAIR_MS);
-        mta_housekeeping_by(mta, mta->retry_deletes_at);
+        mta_housekeeping_by(mta, mta->send->retry_deletes_at);
     }
-    list_push_back(&mta->unfinished_deletes, &g->link);
+    list_push_back(&mta->send->unfinished_deletes, &g->link);
 }
 
 void mta_delete_sent(struct mta *mta, const struct mta_item *item, struct slice discard_label,
@@ -74,11 +74,11 @@ void mta_retry_deletes(struct mta *mta)
 {
     struct list again;
 
-    if (list_empty(&mta->unfinished_deletes) || mta_wall(mta) < mta->retry_deletes_at)
+    if (list_empty(&mta->send->unfinished_deletes) || mta_wall(mta) < mta->send->retry_deletes_at)
         return;
     list_init(&again);
-    while (!list_empty(&mta->unfinished_deletes)) {
-        struct gone *g = LIST_ITEM(mta->unfinished_deletes.next, struct gone, link);
+    while (!list_empty(&mta->send->unfinished_deletes)) {
+        struct gone *g = LIST_ITEM(mta->send->unfinished_deletes.next, struct gone, link);
         struct store_txn *txn = store_begin(mta->store);
 
         list_remove(&g->link);
@@ -95,14 +95,14 @@ void mta_retry_deletes(struct mta *mta)
         struct list *first = again.next;
 
         list_remove(first);
-        list_push_back(&mta->unfinished_deletes, first);
+        list_push_back(&mta->send->unfinished_deletes, first);
     }
 }
 
 void mta_free_deletes(struct mta *mta)
 {
-    while (!list_empty(&mta->unfinished_deletes)) {
-        struct list *first = mta->unfinished_deletes.next;
+    while (!list_empty(&mta->send->unfinished_deletes)) {
+        struct list *first = mta->send->unfinished_deletes.next;
 
         list_remove(first);
         gone_free(LIST_ITEM(first, struct gone, link));

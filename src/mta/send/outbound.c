@@ -1,16 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Makes the copies that connectors send, and handles failed transfers. */
-#include "mta/convert/copy_form.h"
 #include "mta/convert/rules.h"
 #include "mta/dedup/resend.h"
 #include "mta/retain/track.h"
-#include "mta/send/peer_check.h"
 #include "mta/send/silent_discard.h"
 #include "mta/spool/send_clearance.h"
 
 #include "base/error.h"
 #include "base/limits.h"
 #include "base/units.h"
+#include "mta/convert/content.h"
+#include "mta/convert/extension_encoding.h"
+#include "mta/requeue/item_decision.h"
+#include "mta/routing/routing.h"
+#include "mta/send/outbound.h"
+#include "mta/send/send.h"
 #include "store/stream.h"
 
 #include <stdlib.h>
@@ -127,7 +131,7 @@ static struct mta_out *out_new(struct mta_work *w, const struct mta_peer *peer,
     o->mta = w->mta;
     o->item = w->replaced;
     o->rows = mta_rows_use(w->rows);
-    o->mta->row_cache.sent_at = o->mta->io->ops->now(o->mta->io);
+    o->mta->spool->rows.sent_at = mta_now(o->mta);
     o->association = peer->association;
     o->form = mta_peer_form(peer);
     o->offer = mta_peer_offer(peer, w);
@@ -258,7 +262,7 @@ static void window_came(void *ctx)
 static int read_stream(struct mta_out *o, uint64_t offset, void *to, size_t len, size_t *got)
 {
     struct mta *mta = o->mta;
-    const int64_t now = mta->io->ops->now(mta->io);
+    const int64_t now = mta_now(mta);
     int error;
 
     if (!o->stream && o->converted && !mta_content_is_as_stored(o->converted))
@@ -464,7 +468,7 @@ static void end_in_failure(struct mta_out **out, const struct mta_failed *f)
     if (f->what == MTA_FAIL_RETRY && whole) /* a broken transfer changes nothing */
         review_doubt(item, f->refused);
     if (!item->in_doubt) /* it may have been put off for the doubt */
-        mta_ages_put(&mta->ages, item, item->expires_ms);
+        mta_ages_put(&mta->queues->ages, item, item->expires_ms);
     if (f->what == MTA_FAIL_RETRY)
         mta_peer_failed(item, o->form, f, whole);
     if (f->refused || f->dropped || f->hung_up)

@@ -8,31 +8,11 @@
  */
 #pragma once
 
+#include "mta/convert/convert.h"
 #include "mta/core/digest.h"
-#include "mta/mta.h"
+#include "mta/requeue/requeue.h"
 #include "mta/send/suspect_items.h"
 #include "p1/p1_out.h"
-
-/* Properties of the peer that decide what its copies look like. */
-struct mta_peer {
-    const struct mts_identity *own; /* our identity toward this peer */
-    bool same_domain;
-    enum p1_internal_trace internal_trace;
-    bool strip_bilateral;
-    enum p1_extensions extensions;
-    /* "auto": replaced by what the peer has shown, see peer.h */
-    bool adapt_extensions; /* extensions */
-    bool adapt_domain;     /* same_domain, and with it internal_trace */
-    bool looks_foreign;    /* none of its address spaces can be in our domain */
-    bool confirms_unread;  /* it may confirm what it cannot decode, as PP does in X.410 mode */
-    /* It gets no internal trace, but may be in our domain. The external trace records this MTA
-     * instead, so that a loop there ends with a report, and not as a duplicate. */
-    bool trace_withheld;
-    bool to_1984;
-    bool to_p2;           /* it only knows contents of 1984: convert type 22 to 2 */
-    uint64_t size_limit;  /* octets of content, 0: none */
-    uint32_t association; /* for the log */
-};
 
 /* Takes the item of mta_out_next(). NULL: there is none, or it has to be fetched,
  * converted or cleared (see offers.c) first; then the queue is kicked afterwards. */
@@ -76,35 +56,4 @@ int mta_out_fingerprint(const struct mta_out *out, uint8_t print[MTA_DIGEST]);
 /* The peer has acknowledged it, and is responsible now. */
 void mta_out_sent(struct mta_out **out);
 
-enum mta_failure {
-    MTA_FAIL_RETRY,   /* try again over this connector after delay_ms */
-    MTA_FAIL_ABANDON, /* put it back unchanged: the failure has nothing to do with this message */
-    MTA_FAIL_RETURN,  /* return it with reason and diagnostic */
-};
-struct mta_failed {
-    enum mta_failure what;
-    int64_t delay_ms;
-    int max_attempts; /* RETRY: after so many it is returned (transfer-failure) */
-    int64_t reason, diagnostic;
-    const char *text;
-    bool refused;   /* RETRY: the peer refused this item; not a broken connection */
-    bool dropped;   /* RETRY: the peer ended the association at this item, and may have it */
-    bool hung_up;   /* RETRY: perhaps that, perhaps the line; a hint for the encoding only */
-    bool uncounted; /* RETRY: it is no attempt that counts towards max_attempts */
-    bool broke;     /* RETRY: the association was lost within the transfer */
-    bool early;     /* RETRY: the first ones come sooner than delay_ms, and do not count */
-    bool expired;   /* it has expired */
-    bool ordered;   /* by an operator */
-};
 void mta_out_failed(struct mta_out **out, const struct mta_failed *failed);
-
-/* The connector could not open any association. Reroutes what has another route, and returns items
- * with more than max_attempts attempts. */
-void mta_queue_open_failed(struct mta *mta, struct mta_queue *queue, int max_attempts,
-                           const char *text);
-/* The same after an extra attempt, which does not count for max_attempts. */
-void mta_queue_open_failed_early(struct mta *mta, struct mta_queue *queue, int max_attempts,
-                                 const char *text);
-/* An association is open, or the wait after a failed open is over: the connector can be chosen
- * again. */
-void mta_queue_end_open_retry(struct mta_queue *queue);

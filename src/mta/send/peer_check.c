@@ -1,10 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "mta/send/peer_check.h"
 
 #include "base/error.h"
-#include "mta/convert/copy_form.h"
+#include "mta/convert/content.h"
 #include "mta/convert/rules.h"
+#include "mta/decide/decide.h"
+#include "mta/dedup/dedup.h"
+#include "mta/requeue/item_decision.h"
 #include "mta/routing/hidden_loops.h"
+#include "mta/routing/routing.h"
+#include "mta/send/send.h"
 
 enum { DOUBT_WAITS = 6 }; /* of MTA_DOUBT_MS together */
 
@@ -72,6 +76,13 @@ static void find_without_1984_form(struct mta_work *w, struct rejected *rejected
                   EV_STR("mts-id", w->mts_id), EV_STR("connector", w->replaced->queue->dn),
                   EV_SLICE("detail", buf_view(&why)));
     buf_free(&why);
+}
+
+/* Replaces the item by one with the conversion rules of today. */
+static void renew_rules(struct mta_work *w)
+{
+    w->recipients.history.rules = mta_rules_for(w, w->replaced->queue);
+    mta_enqueue_again(w);
 }
 
 static void log_unconvertible(struct mta_work *w, const struct mta_failed *why)

@@ -2,56 +2,17 @@
 /* Requests items before they are sent or processed in a batch. A queue asks for about as many as it
  * sends in two seconds, and asks again long before these are used up: so a distant database costs
  * a backlog no speed, and a slow queue keeps little in memory. */
-#include "mta/send/prefetch.h"
 
 #include "base/error.h"
 #include "base/units.h"
 #include "mta/convert/content.h"
-#include "mta/spool/row_fetch.h"
+#include "mta/send/send.h"
 #include "mta/spool/send_clearance.h"
 
 enum {
     AHEAD_AT_LEAST = 4,
     TAKES_PER_REQUEST = 16,
-    FOR_A_BATCH = 4 * MTA_BATCH,
 };
-
-/* ---- batches --------------------------------------------------------------------------------- */
-
-/* After a failure, housekeeping runs the batch again. */
-static void came_for_batch(void *ctx, int result, size_t count)
-{
-    struct mta *mta = ctx;
-
-    mta_request_let_linger(mta, count);
-    if (!result)
-        mta->io->ops->timer_set(mta->batch, 0);
-}
-
-static struct mta_item *next_due(const struct mta *mta, const struct mta_item *item)
-{
-    return item->by_age.next == &mta->ages.due
-               ? NULL
-               : LIST_ITEM(item->by_age.next, struct mta_item, by_age);
-}
-
-bool mta_batch_must_wait(struct mta *mta, struct mta_item *item, bool expired)
-{
-    const size_t most = mta_row_cache_is_full(mta) ? 1 : FOR_A_BATCH;
-    int64_t ids[FOR_A_BATCH];
-    struct mta_items_wanted wanted = {.ids = ids, .done = came_for_batch, .ctx = mta};
-
-    if (mta_item_is_cached(item))
-        return false;
-    if (mta->batch_request)
-        return true;
-    for (; item && wanted.count < most;
-         item = expired ? next_due(mta, item) : mta_queue_after(item))
-        ids[wanted.count++] = item->id;
-    if (mta_request_items(mta, &wanted, &mta->batch_request))
-        mta->batch_octets = SIZE_MAX / 2; /* out of memory: this batch ends */
-    return true;
-}
 
 /* ---- sending --------------------------------------------------------------------------------- */
 

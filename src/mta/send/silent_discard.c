@@ -3,7 +3,8 @@
 
 #include "base/error.h"
 #include "mta/routing/former_holder.h"
-#include "mta/send/encoding_probe.h"
+#include "mta/routing/routing.h"
+#include "mta/send/send.h"
 #include "store/deliver.h"
 #include "store/record.h"
 
@@ -69,10 +70,10 @@ static bool read_label(struct slice octets, struct label *out)
 
 static void review_in(struct mta *mta, int64_t delay_ms)
 {
-    const int64_t at = mta->io->ops->now(mta->io) + delay_ms;
+    const int64_t at = mta_now(mta) + delay_ms;
 
-    if (!mta->discard_review_at || at < mta->discard_review_at)
-        mta->discard_review_at = at;
+    if (!mta->send->discard_review_at || at < mta->send->discard_review_at)
+        mta->send->discard_review_at = at;
 }
 
 void mta_discard_review_soon(struct mta *mta)
@@ -82,9 +83,9 @@ void mta_discard_review_soon(struct mta *mta)
 
 void mta_discard_review_if_due(struct mta *mta)
 {
-    if (!mta->discard_review_at || mta->io->ops->now(mta->io) < mta->discard_review_at)
+    if (!mta->send->discard_review_at || mta_now(mta) < mta->send->discard_review_at)
         return;
-    mta->discard_review_at = 0;
+    mta->send->discard_review_at = 0;
     mta_sweep_expect(mta->discard_review);
 }
 
@@ -92,7 +93,7 @@ void mta_discard_note_sent(struct mta *mta, const struct mta_queue *queue)
 {
     if (queue->profile.shown) /* while the copy was under way */
         mta_sweep_expect(mta->discard_review);
-    else if (!queue->profile.heard && mta->io->ops->now(mta->io) >= queue->profile.next_probe_at)
+    else if (!queue->profile.heard && mta_now(mta) >= queue->profile.next_probe_at)
         review_in(mta, PROBE_AFTER_MS);
 }
 
@@ -168,7 +169,7 @@ static void queue_probe(struct mta_work *w, const struct store_delivery *row,
         LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_ENCODING_PROBE_UNANSWERED,
                   EV_STR("connector", queue->dn));
     profile->next_probe_at =
-        w->mta->io->ops->now(w->mta->io) + ((int64_t)PROBE_AGAIN_MS << profile->unanswered_probes);
+        mta_now(w->mta) + ((int64_t)PROBE_AGAIN_MS << profile->unanswered_probes);
     profile->unanswered_probes += profile->unanswered_probes < PROBE_DOUBLINGS;
 }
 
@@ -241,7 +242,7 @@ static enum mta_swept keep_waiting(struct mta *mta, const struct store_delivery 
     const struct mta_queue *queue = mta_find_queue(mta, label->connector);
     const int64_t age_ms = mta_wall(mta) - row->delivered_ms;
 
-    if (!queue || queue->profile.heard || mta->io->ops->now(mta->io) < queue->profile.next_probe_at)
+    if (!queue || queue->profile.heard || mta_now(mta) < queue->profile.next_probe_at)
         return MTA_SWEPT_KEEP;
     if (age_ms < 0 || age_ms >= PROBE_AFTER_MS) /* the clock may have been set back */
         return queue_from(mta, row, label, facts, queue_probe);

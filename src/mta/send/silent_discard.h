@@ -23,3 +23,10 @@ void mta_discard_review_soon(struct mta *mta);
 void mta_discard_review_if_due(struct mta *mta);
 
 extern const struct mta_sweep_ops mta_discard_review;
+
+/* ---- encoding_probe.c ------------------------------------------------------------------------ */
+
+/* Queues a probe for the peer of this queue, in the transaction of copy. It has the originator and
+ * the first recipient of that copy, because the peer is known to accept these, and to have a way
+ * back through us. A copy that lacks them sets its error to X4_EMISSING. */
+void mta_encoding_probe_queue(struct mta_work *copy, struct mta_queue *queue);

@@ -7,8 +7,6 @@
  * too long for it: so one that is much shorter is still worth a try. */
 #include "mta/send/suspect_items.h"
 
-#include "mta/internal.h"
-
 enum {
     WAIT_MS = 10 * 1000, /* of breakers, after another item has got through */
     BLAME_THE_PEER = 6,  /* breaks in a row */
@@ -19,7 +17,7 @@ enum {
 
 static int64_t now_of(const struct mta *mta)
 {
-    return mta->io->ops->now(mta->io);
+    return mta_now(mta);
 }
 
 static bool suspects_wait(const struct mta *mta, const struct mta_queue *q)

@@ -2,7 +2,7 @@
 /* Lets other items pass those in whose transfers associations keep breaking. */
 #pragma once
 
-#include "mta/mta.h"
+#include "mta/queue/queue.h"
 
 /* The next item to send of at least that urgency, or NULL. */
 struct mta_item *mta_out_next(const struct mta *mta, const struct mta_queue *queue,

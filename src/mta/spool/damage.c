@@ -2,7 +2,8 @@
 #include "mta/spool/damage.h"
 
 #include "base/error.h"
-#include "mta/work/work.h"
+#include "mta/core/state.h"
+#include "mta/spool/spool.h"
 #include "store/fetch.h"
 
 #include <stdio.h>
@@ -65,7 +66,7 @@ static struct finding *finding_new(struct mta *mta, int64_t object_id, const cha
     const size_t size = strlen(what) + 1;
     struct finding *f;
 
-    if (!remember(&mta->damage, object_id))
+    if (!remember(&mta->spool->damage, object_id))
         return NULL;
     f = malloc(sizeof(*f) + size);
     if (!f) {
@@ -112,7 +113,7 @@ static void hold(struct mta *mta, struct mta_item *item, const char *part)
 
     snprintf(reason, sizeof(reason), "its %s is damaged in the store", part);
     snprintf(what, sizeof(what), "item %lld is held for its %s", (long long)item->id, part);
-    remember(&mta->damage, item->object_id);
+    remember(&mta->spool->damage, item->object_id);
     tell(mta, e ? e->object->mts_id : SLICE_NONE, what);
     if (e && item->queue != mta->quarantine &&
         mta_item_rewrite(mta, item, STORE_HELD, reason, &txn) == X4_OK)
@@ -152,7 +153,7 @@ int mta_damage_of_decoding(int error)
 bool mta_damage_remains(const struct mta *mta)
 {
     for (size_t i = 0; i < STORE_TRUNCATED_NAMED; i++) {
-        if (mta->damage.object_ids[i])
+        if (mta->spool->damage.object_ids[i])
             return true;
     }
     return false;
@@ -174,15 +175,15 @@ int mta_damage_read(struct store *reader, struct mta_damage_review *review)
 
 void mta_damage_begin_review(const struct mta *mta, struct mta_damage_review *out)
 {
-    memcpy(out->object_ids, mta->damage.object_ids, sizeof(out->object_ids));
+    memcpy(out->object_ids, mta->spool->damage.object_ids, sizeof(out->object_ids));
     out->gone = 0;
 }
 
 void mta_damage_end_review(struct mta *mta, const struct mta_damage_review *review)
 {
     for (size_t i = 0; i < review->gone; i++) {
-        if (mta->damage.object_ids[i] == review->object_ids[i])
-            mta->damage.object_ids[i] = 0;
+        if (mta->spool->damage.object_ids[i] == review->object_ids[i])
+            mta->spool->damage.object_ids[i] = 0;
     }
 }
 
@@ -203,19 +204,19 @@ static void reviewed(void *ctx, int result)
 
     (void)result;
     mta_damage_end_review(r->mta, &r->objects);
-    r->mta->damage.is_in_review = false;
+    r->mta->spool->damage.is_in_review = false;
     free(r);
 }
 
 void mta_damage_review(struct mta *mta)
 {
-    const bool is_due = mta_damage_remains(mta) && !mta->damage.is_in_review;
+    const bool is_due = mta_damage_remains(mta) && !mta->spool->damage.is_in_review;
     struct review *r = is_due ? malloc(sizeof(*r)) : NULL;
 
     if (!r)
         return;
     *r = (struct review){{STORE_FETCH_ADMIN, read_for_review, reviewed, r}, mta};
     mta_damage_begin_review(mta, &r->objects);
-    mta->damage.is_in_review = true;
+    mta->spool->damage.is_in_review = true;
     store_fetch(mta->store, &r->fetch);
 }

@@ -3,7 +3,7 @@
  * delivered nor shown. */
 #pragma once
 
-#include "mta/mta.h"
+#include "mta/queue/queue.h"
 #include "store/inspect.h"
 
 /* The latest objects that were found damaged; 0: a free place. */

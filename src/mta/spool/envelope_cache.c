@@ -1,15 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mta/spool/envelope_cache.h"
 
-#include "mta/work/work.h"
+#include "base/limits.h"
 #include "store/content_buffer.h"
 #include "store/record.h"
 
 #include <stdlib.h>
 
 enum {
-    MANY_RECIPIENTS = 256,        /* fewer are decoded in less time than a transfer takes anyway */
-    INHERITED_OCTETS = 16 * 1024, /* of a reception's arena, at most */
     KEPT_OCTETS = LIMIT_ENVELOPE_ARENA, /* of all but the newest */
 };
 
@@ -115,82 +113,14 @@ struct mta_envelope *mta_envelope_cache_find(const struct mta_envelope_cache *al
     return NULL;
 }
 
-static void put_first(struct mta_envelope_cache *all, struct mta_envelope *e, const struct mta *mta)
+void mta_envelope_cache_put(struct mta_envelope_cache *all, struct mta_envelope *e, int64_t now_ms)
 {
-    e->used_ms = mta->io->ops->now(mta->io);
+    if (list_empty(&e->link)) {
+        while (all->octets > KEPT_OCTETS)
+            forget_oldest(all);
+        all->octets += size_of(mta_envelope_use(e));
+    }
+    e->used_ms = now_ms;
     list_remove(&e->link);
     list_push_front(&all->kept, &e->link);
-}
-
-/* The work gets its own array of names, because it adds those that are missing. */
-static void lend_decoded(const struct mta_envelope *e, struct mta_work *w)
-{
-    w->apdu = e->apdu;
-    w->stored = e->stored;
-    w->originator = e->originator;
-    if (e->names) {
-        const size_t count = mta_work_envelope(w)->recipients.count;
-
-        w->names = arena_array(w->arena, count, sizeof(*w->names));
-        if (w->names)
-            memcpy(w->names, e->names, count * sizeof(*w->names));
-    }
-}
-
-/* The work must be one of the envelope's users. */
-static void take_decoded(struct mta_envelope *e, struct mta_work *w)
-{
-    e->is_decoded = true;
-    e->apdu = w->apdu;
-    e->stored = w->stored;
-    e->arena = w->memory;
-    arena_init(&w->memory, MTA_ARENA); /* what it had is the envelope's now */
-}
-
-bool mta_envelope_cache_lend(struct mta_envelope_cache *all, struct mta_envelope *e,
-                             struct mta_work *w)
-{
-    struct mta_envelope *kept = mta_envelope_cache_find(all, w->object_id);
-
-    if (kept) {
-        put_first(all, kept, w->mta);
-        e = kept;
-    }
-    w->object_exists = true;
-    w->kind = e->object->kind;
-    w->arrival_ms = e->object->arrival_ms;
-    w->content_len = e->object->content_len;
-    w->stored = e->object->envelope;
-    w->mta->batch_octets += w->stored.len;
-    const bool is_decoded = e->is_decoded;
-    if (is_decoded)
-        lend_decoded(e, w);
-    w->shared = mta_envelope_use(e);
-    return is_decoded;
-}
-
-void mta_envelope_cache_offer(struct mta_envelope_cache *all, struct mta_work *w)
-{
-    const bool has_recipients = w->kind == STORE_MESSAGE || w->kind == STORE_PROBE;
-    const size_t count = has_recipients ? mta_work_envelope(w)->recipients.count : 0;
-    struct mta_envelope *e = w->shared;
-
-    if (count < MANY_RECIPIENTS || w->recipients.count > count / 2)
-        return;
-    take_decoded(e, w);
-    while (all->octets > KEPT_OCTETS)
-        forget_oldest(all);
-    all->octets += size_of(e);
-    put_first(all, mta_envelope_use(e), w->mta);
-}
-
-void mta_envelope_inherit(struct mta_envelope *e, struct mta_work *w)
-{
-    if (!w->owns_stored || w->shared || e->object->id != w->object_id ||
-        e->object->kind != STORE_MESSAGE || w->memory.used > INHERITED_OCTETS)
-        return;
-    w->shared = mta_envelope_use(e);
-    take_decoded(e, w);
-    e->originator = w->originator;
-    e->names = w->names;
 }

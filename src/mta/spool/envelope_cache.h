@@ -9,7 +9,6 @@
 #include "mts/report.h"
 #include "store/store.h"
 
-struct mta_work;
 struct content_buffer;
 
 struct mta_envelope {
@@ -50,14 +49,8 @@ size_t mta_envelope_read_content(const struct mta_envelope *envelope, uint64_t o
 /* NULL: it is not kept. */
 struct mta_envelope *mta_envelope_cache_find(const struct mta_envelope_cache *all,
                                              int64_t object_id);
-/* Gives a new work its object: the one that is kept, or else this one. True: it is decoded. */
-bool mta_envelope_cache_lend(struct mta_envelope_cache *all, struct mta_envelope *envelope,
-                             struct mta_work *work);
-/* Keeps the envelope of a work that has just decoded it, if its item has only a part of many
- * recipients. */
-void mta_envelope_cache_offer(struct mta_envelope_cache *all, struct mta_work *work);
-/* Gives the new envelope of a message that the work has received what that has decoded and printed,
- * unless it needs much memory. */
-void mta_envelope_inherit(struct mta_envelope *envelope, struct mta_work *work);
+/* Adds a decoded envelope, or marks one that is there as just used. The time is monotonic. */
+void mta_envelope_cache_put(struct mta_envelope_cache *all, struct mta_envelope *envelope,
+                            int64_t now_ms);
 /* Forgets those that nobody has asked for since this time (monotonic). Works keep theirs. */
 void mta_envelope_cache_forget(struct mta_envelope_cache *all, int64_t since_ms);

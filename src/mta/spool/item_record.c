@@ -2,12 +2,15 @@
 /* The stored form of an item's recipients: their indices in the envelope, and their history.
  * Everything that appears in the trace of a copy is stored, because a copy that is sent again must
  * have the same octets: the peer recognizes duplicates by them. */
-#include "mta/work/work.h"
 
+#include "mta/spool/item_record.h"
 #include "base/error.h"
 #include "base/hash.h"
 #include "base/limits.h"
 #include "ber/define.h"
+#include "mta/core/state.h"
+#include "mta/spool/damage.h"
+#include "mta/spool/row_cache.h"
 #include "mta/spool/send_clearance.h"
 #include "store/record.h"
 

@@ -2,8 +2,8 @@
 #include "mta/spool/row_cache.h"
 
 #include "base/error.h"
-#include "mta/internal.h"
-#include "mta/spool/row_fetch.h"
+#include "mta/core/state.h"
+#include "mta/spool/spool.h"
 #include "store/record.h"
 
 #include <stdlib.h>
@@ -20,7 +20,7 @@ void mta_row_cache_init(struct mta_row_cache *all)
 
 bool mta_row_cache_is_full(const struct mta *mta)
 {
-    return mta->row_cache.octets >= FULL_OCTETS;
+    return mta->spool->rows.octets >= FULL_OCTETS;
 }
 
 bool mta_item_is_cached(const struct mta_item *item)
@@ -57,7 +57,7 @@ void mta_rows_fill(struct mta_rows *rows, struct store_item *row, struct mta_env
     rows->envelope = mta_envelope_use(envelope);
     rows->octets = sizeof(*rows) + (row ? sizeof(*row) + row->queue.len + row->recipients.len : 0) +
                    (envelope ? mta_envelope_count_once(envelope) : 0);
-    rows->mta->row_cache.octets += rows->octets;
+    rows->mta->spool->rows.octets += rows->octets;
     list_remove(&rows->wanted);
 }
 
@@ -77,7 +77,7 @@ void mta_rows_release(struct mta_rows **handle)
         return;
     if (rows->item)
         rows->item->rows = NULL;
-    rows->mta->row_cache.octets -= rows->octets;
+    rows->mta->spool->rows.octets -= rows->octets;
     list_remove(&rows->wanted);
     mta_envelope_release(&rows->envelope);
     free(rows->row);
@@ -106,8 +106,8 @@ void mta_item_linger(struct mta_item *item)
 
     if (!rows || !rows->is_loaded)
         return;
-    rows->lingers_since = rows->mta->io->ops->now(rows->mta->io);
-    enter(rows, &rows->lingering, &rows->mta->row_cache.lingering);
+    rows->lingers_since = mta_now(rows->mta);
+    enter(rows, &rows->lingering, &rows->mta->spool->rows.lingering);
 }
 
 void mta_item_end_lingering(struct mta_item *item)
@@ -129,7 +129,7 @@ void mta_item_forget_rows(struct mta_item *item)
 
 static void end_changes(struct mta *mta, bool of_all)
 {
-    LIST_EACH_SAFE(it, &mta->row_cache.changing)
+    LIST_EACH_SAFE(it, &mta->spool->rows.changing)
     {
         struct mta_rows *rows = LIST_ITEM(it, struct mta_rows, changing);
 
@@ -141,7 +141,7 @@ static void end_changes(struct mta *mta, bool of_all)
 
 static void end_lingering(struct mta *mta, int64_t since_ms)
 {
-    LIST_EACH_SAFE(it, &mta->row_cache.lingering)
+    LIST_EACH_SAFE(it, &mta->spool->rows.lingering)
     {
         struct mta_rows *rows = LIST_ITEM(it, struct mta_rows, lingering);
 
@@ -160,7 +160,7 @@ void mta_row_cache_trim(struct mta *mta, int64_t since_ms)
 void mta_row_cache_free(struct mta *mta)
 {
     mta_requests_free(mta);
-    mta_rows_release(&mta->row_cache.read_directly);
+    mta_rows_release(&mta->spool->rows.read_directly);
     end_changes(mta, true);
     end_lingering(mta, INT64_MAX);
 }
@@ -223,8 +223,8 @@ int mta_item_rows(struct mta *mta, int64_t id, struct store_queued *out)
     if (rows->users > 1) {
         mta_rows_release(&rows);
     } else {
-        mta_rows_release(&mta->row_cache.read_directly);
-        mta->row_cache.read_directly = rows;
+        mta_rows_release(&mta->spool->rows.read_directly);
+        mta->spool->rows.read_directly = rows;
     }
     return error;
 }
@@ -238,6 +238,6 @@ int mta_rows_change(struct mta_rows *rows, const struct store_item *row)
     free(rows->row);
     rows->row = copy;
     rows->commit = store_next_commit(rows->mta->store);
-    enter(rows, &rows->changing, &rows->mta->row_cache.changing);
+    enter(rows, &rows->changing, &rows->mta->spool->rows.changing);
     return X4_OK;
 }

@@ -13,7 +13,6 @@
 struct mta;
 struct mta_envelope;
 struct mta_item;
-struct mta_work;
 struct content_buffer;
 
 struct mta_rows {
@@ -90,19 +89,3 @@ struct mta_rows *mta_rows_of_request(const struct mta *mta, int64_t id);
 /* Lets the first so many items of that request linger. */
 void mta_request_let_linger(struct mta *mta, size_t count);
 void mta_requests_free(struct mta *mta);
-
-/* ---- fresh.c --------------------------------------------------------------------------------- */
-
-struct mta_chunk {
-    int64_t object_id;
-    uint32_t seq;
-    struct buf *data;
-};
-
-/* The work is about to be committed. Its items that will be sent soon get their rows from the
- * transaction, so that nothing is read for them. */
-void mta_work_cache_rows(struct mta_work *work);
-/* As store_give_chunk(). While mail is being sent, and as far as there is room, the chunks of a
- * content also stay in *kept, which begins as NULL and is the caller's to release. */
-void mta_write_chunk(struct mta *mta, struct store_txn *txn, struct mta_chunk chunk,
-                     struct content_buffer **kept);

@@ -6,7 +6,8 @@
 #include "mta/spool/row_fetch.h"
 
 #include "base/error.h"
-#include "mta/internal.h"
+#include "mta/core/state.h"
+#include "mta/spool/spool.h"
 #include "store/fetch.h"
 #include "store/record.h"
 
@@ -99,7 +100,7 @@ static struct mta_rows *want(struct mta *mta, int64_t id, bool with_content)
     struct mta_rows *rows = item ? mta_rows_use(item->rows) : NULL;
 
     if (!rows && (rows = mta_rows_new(mta, id, item)) != NULL)
-        list_push_back(&mta->row_cache.wanted, &rows->wanted);
+        list_push_back(&mta->spool->rows.wanted, &rows->wanted);
     if (rows && with_content)
         rows->part = STORE_PART_SHORT_HEAD;
     return rows;
@@ -157,7 +158,7 @@ static size_t count_answered(struct mta *mta, struct mta_request *r, int *error)
 /* A done() may make and cancel requests. New ones wait for the next fetch. */
 static void answer_requests(struct mta *mta, int result)
 {
-    struct mta_row_cache *all = &mta->row_cache;
+    struct mta_row_cache *all = &mta->spool->rows;
     struct list due;
 
     list_init(&due);
@@ -187,7 +188,7 @@ static void answer_requests(struct mta *mta, int result)
 
 struct mta_rows *mta_rows_of_request(const struct mta *mta, int64_t id)
 {
-    const struct mta_request *r = mta->row_cache.calling;
+    const struct mta_request *r = mta->spool->rows.calling;
 
     for (size_t i = 0; r && i < r->wanted.count; i++) {
         if (r->rows[i]->id == id && r->rows[i]->is_loaded)
@@ -199,8 +200,8 @@ struct mta_rows *mta_rows_of_request(const struct mta *mta, int64_t id)
 void mta_request_let_linger(struct mta *mta, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
-        if (mta->row_cache.calling->rows[i]->item)
-            mta_item_linger(mta->row_cache.calling->rows[i]->item);
+        if (mta->spool->rows.calling->rows[i]->item)
+            mta_item_linger(mta->spool->rows.calling->rows[i]->item);
     }
 }
 
@@ -212,7 +213,8 @@ static void add_place(struct mta_row_fetch *f, struct mta_rows *rows)
     struct place *p = &f->places[f->count];
 
     *p = (struct place){.rows = mta_rows_use(rows)};
-    p->envelope = mta_envelope_use(mta_envelope_cache_find(&f->mta->envelopes, rows->object_id));
+    p->envelope =
+        mta_envelope_use(mta_envelope_cache_find(&f->mta->spool->envelopes, rows->object_id));
     for (struct place *other = f->places; other < p && rows->object_id && !p->shares_with;
          other++) {
         if (other->rows->object_id == rows->object_id)
@@ -304,17 +306,17 @@ static void fetched(void *ctx, int result)
     fetch_free(f);
     if (!mta)
         return;
-    mta->row_cache.fetch = NULL;
+    mta->spool->rows.fetch = NULL;
     (void)mta_read_result(mta, result);
     answer_requests(mta, result);
-    if (!list_empty(&mta->row_cache.requests) && start_fetch(mta))
+    if (!list_empty(&mta->spool->rows.requests) && start_fetch(mta))
         answer_requests(mta, X4_ENOMEM);
 }
 
 /* Also if no rows are wanted, since done() is never called from within a request. */
 static int start_fetch(struct mta *mta)
 {
-    struct mta_row_cache *all = &mta->row_cache;
+    struct mta_row_cache *all = &mta->spool->rows;
     struct mta_row_fetch *f;
 
     if (all->fetch)
@@ -346,7 +348,7 @@ int mta_request_items(struct mta *mta, const struct mta_items_wanted *wanted,
     mta_row_cache_trim(mta, INT64_MIN);
     r->wanted = *wanted;
     r->wanted.ids = NULL;
-    list_push_back(&mta->row_cache.requests, &r->link);
+    list_push_back(&mta->spool->rows.requests, &r->link);
     for (size_t i = 0; i < wanted->count && !error; i++) {
         r->rows[i] = want(mta, wanted->ids[i], wanted->with_content);
         error = r->rows[i] ? X4_OK : X4_ENOMEM;
@@ -363,9 +365,9 @@ int mta_request_items(struct mta *mta, const struct mta_items_wanted *wanted,
 
 void mta_requests_free(struct mta *mta)
 {
-    struct mta_row_fetch *f = mta->row_cache.fetch;
+    struct mta_row_fetch *f = mta->spool->rows.fetch;
 
-    LIST_EACH_SAFE(it, &mta->row_cache.requests)
+    LIST_EACH_SAFE(it, &mta->spool->rows.requests)
     {
         request_free(LIST_ITEM(it, struct mta_request, link));
     }

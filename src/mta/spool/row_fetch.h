@@ -8,7 +8,7 @@
  * event loop (see store_set_serving()). */
 #pragma once
 
-#include "mta/mta.h"
+#include "mta/queue/queue.h"
 
 enum { MTA_REQUEST_MAX = 256 }; /* items in one request */
 

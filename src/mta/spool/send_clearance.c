@@ -11,8 +11,8 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "base/units.h"
-#include "mta/spool/row_fetch.h"
-#include "mta/work/work.h"
+#include "mta/core/state.h"
+#include "mta/spool/spool.h"
 #include "store/database.h"
 
 #include <stdlib.h>
@@ -28,7 +28,7 @@ enum {
 
 static int64_t this_second(const struct mta *mta)
 {
-    return mta->io->ops->now(mta->io) / SECOND_MS;
+    return mta_now(mta) / SECOND_MS;
 }
 
 static unsigned sent_lately(const struct mta *mta, const struct mta_queue *q)
@@ -142,7 +142,7 @@ static void cleared(void *ctx, int result)
     struct mta_item *item = mta_find_item(c->mta, c->item);
 
     c->queue->clearance.clearing--;
-    c->queue->clearance.cleared_at = c->mta->io->ops->now(c->mta->io);
+    c->queue->clearance.cleared_at = mta_now(c->mta);
     c->queue->pending_io--;
     if (item && item->uncleared) {
         item->uncleared = false;
@@ -285,7 +285,7 @@ void mta_clearance_withdraw(struct mta *mta, struct mta_queue *q)
 static bool stands_still(const struct mta *mta, const struct mta_queue *q)
 {
     return sent_lately(mta, q) == 0 && !q->pending_io && mta_has_lease(mta) &&
-           mta->io->ops->now(mta->io) >= q->clearance.cleared_at + SECOND_MS;
+           mta_now(mta) >= q->clearance.cleared_at + SECOND_MS;
 }
 
 void mta_clearance_review(struct mta *mta, struct mta_queue *q)

@@ -2,7 +2,7 @@
 /* Lets the store know of which items the next hop cannot have a copy. */
 #pragma once
 
-#include "mta/mta.h"
+#include "mta/queue/queue.h"
 
 /* In the place of a form in an item's history. An older release reads it as "unknown". */
 enum { MTA_FORM_UNOFFERED = 1 << 16 };

@@ -3,6 +3,7 @@
 #include "mta/work/work.h"
 
 #include "base/error.h"
+#include "mta/work/commit.h"
 #include "store/bulk.h"
 #include "store/database.h"
 
@@ -43,14 +44,6 @@ void mta_drop_chunks(struct mta *mta, int64_t object_id)
     store_commit(&txn, NULL, NULL);
 }
 
-void mta_log_write_failure(struct mta *mta, int error)
-{
-    if (!store_reports_as_condition(mta->store, error))
-        LOG_EVENT(mta->log, mta_wall(mta),
-                  error == X4_EFULL ? EVENT_STORE_FULL : EVENT_STORE_WRITE_FAILED,
-                  EV_STR("store", mta->store_name), EV_STR("detail", x4_strerror(error)));
-}
-
 static void undo(struct mta_pending *p, int result)
 {
     if (result != X4_EBUSY && result != X4_EFENCED && p->result != X4_EINVAL &&
@@ -83,7 +76,7 @@ static bool settle_decision(struct mta_pending *p, int result)
 void mta_pending_committed(void *ctx, int result)
 {
     struct mta_pending *p = ctx;
-    struct mta_in *next;
+    struct mta_decision *next;
 
     if (p->result)
         result = p->result;
@@ -98,7 +91,7 @@ void mta_pending_committed(void *ctx, int result)
     if (result && p->received)
         mta_drop_chunks(p->mta, p->received);
     if (p->partial)
-        mta_partial_ended(p->mta, p->partial, result);
+        p->partial_ended(p->mta, p->partial, result);
     if (result) {
         undo(p, result);
     } else {
@@ -111,7 +104,7 @@ void mta_pending_committed(void *ctx, int result)
     next = mta_serializer_leave(&p->ticket);
     free(p);
     if (next)
-        mta_in_finish(next);
+        next->ops->again(next->ctx, X4_OK);
 }
 
 void mta_pending_fail(struct mta_pending *p, int error)
@@ -123,27 +116,8 @@ void mta_pending_fail(struct mta_pending *p, int error)
         store_commit(&txn, mta_pending_committed, p);
         return;
     }
-    list_push_back(&p->mta->failed, &p->link);
+    list_push_back(&p->mta->works->failed, &p->link);
     mta_housekeeping_by(p->mta, mta_wall(p->mta));
-}
-
-void mta_item_retry_later(struct mta *mta, struct mta_item *item)
-{
-    const int64_t later = mta_wall(mta) + MTA_REPAIR_MS;
-
-    if (mta->node.is_stalled) { /* nothing is taken until the store answers */
-        mta_queue_move(item, (enum mta_place)item->taken_from);
-        return;
-    }
-    if (item->expires_ms < later)
-        item->expires_ms = later; /* in memory only */
-    if (item->taken_from == MTA_PLACE_HELD) {
-        mta_queue_move(item, MTA_PLACE_HELD);
-        return;
-    }
-    item->next_ms = later;
-    mta_queue_move(item, MTA_PLACE_WAITING);
-    mta_housekeeping_by(mta, later);
 }
 
 void mta_work_commit(struct mta_work *w, struct mta_pending *p)
@@ -170,9 +144,4 @@ void mta_work_commit_as(struct mta_work **work, struct mta_pending *p)
 {
     mta_work_commit(*work, p);
     mta_work_free(work);
-}
-
-void mta_in_forget(struct mta_pending *pending)
-{
-    pending->done = NULL;
 }

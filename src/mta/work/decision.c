@@ -76,7 +76,7 @@ static bool log_some(struct mta *mta, struct mta_held_events *events, size_t mos
 
 static struct backlog *first_backlog(struct mta *mta)
 {
-    return LIST_ITEM(mta->confirmed_events.next, struct backlog, link);
+    return LIST_ITEM(mta->works->confirmed_events.next, struct backlog, link);
 }
 
 static void free_backlog(struct backlog *b)
@@ -109,20 +109,20 @@ static bool log_later(struct mta *mta, struct mta_held_events *events)
     }
     *b = (struct backlog){.mta = mta, .timer = timer, .events = *events};
     init_events(events);
-    list_push_back(&mta->confirmed_events, &b->link);
+    list_push_back(&mta->works->confirmed_events, &b->link);
     mta->io->ops->timer_set(timer, 0);
     return true;
 }
 
 void mta_log_confirmed_events(struct mta *mta)
 {
-    while (!list_empty(&mta->confirmed_events))
+    while (!list_empty(&mta->works->confirmed_events))
         log_portion(first_backlog(mta));
 }
 
 void mta_free_confirmed_events(struct mta *mta)
 {
-    while (!list_empty(&mta->confirmed_events))
+    while (!list_empty(&mta->works->confirmed_events))
         free_backlog(first_backlog(mta));
 }
 
@@ -138,9 +138,9 @@ void mta_decision_init(struct mta_decision *d, struct mta *mta, const struct mta
 
 static void forget_round(struct mta_decision *d)
 {
-    if (d->is_in_loop_cache)
-        mta_loop_cache_remove(&d->lookups.mta->loop_cache, d->sender);
-    d->is_in_loop_cache = false;
+    if (d->undo)
+        d->undo(d);
+    d->undo = NULL;
     d->counted = (struct mta_counters){.received = 0};
     arena_free(&d->events.arena);
     init_events(&d->events);
@@ -204,6 +204,6 @@ void mta_decision_confirm(struct mta_decision *d)
     add_counted(&mta->counters, &d->counted);
     if (!log_some(mta, &d->events, EVENTS_AT_ONCE) && !log_later(mta, &d->events))
         log_some(mta, &d->events, SIZE_MAX);
-    d->is_in_loop_cache = false;
+    d->undo = NULL;
     forget_round(d);
 }

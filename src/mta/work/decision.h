@@ -40,8 +40,9 @@ struct mta_decision {
     /* of the round under way: */
     struct mta_counters counted;
     struct mta_held_events events;
-    bool is_in_loop_cache;      /* it has added transfers there, */
-    uint8_t sender[MTA_DIGEST]; /* under this digest */
+    /* Removes what the round has added to the loop cache under this digest; NULL: nothing. */
+    void (*undo)(struct mta_decision *decision);
+    uint8_t sender[MTA_DIGEST];
 };
 
 void mta_decision_init(struct mta_decision *decision, struct mta *mta,

@@ -6,9 +6,6 @@
 
 #include <stdlib.h>
 
-/* Of all further envelopes in a transaction: each repeats the extensions that a peer has sent. */
-enum { DERIVED_OCTETS_MAX = 32 * 1024 * 1024 };
-
 void mta_derive_begin(struct mta_work *parent, struct mta_work *w, struct arena *arena,
                       int64_t now_ms)
 {
@@ -114,7 +111,7 @@ bool mta_work_step_tasks(struct mta_work *w)
 
     if (list_empty(&w->tasks))
         return true;
-    w->choices = (struct mta_choices){.arena = NULL}; /* the event loop may have gone on */
+    w->routing.choices = (struct mta_choices){.arena = NULL}; /* the event loop may have gone on */
     task = LIST_ITEM(w->tasks.next, struct mta_task, link);
     done = task->step(w, task);
     while (last->next != &w->tasks) {
@@ -128,85 +125,4 @@ bool mta_work_step_tasks(struct mta_work *w)
     if (w->error)
         mta_work_drop_tasks(w);
     return list_empty(&w->tasks);
-}
-
-/* ---- further messages ------------------------------------------------------------------------ */
-
-struct further {
-    struct mta_task task;
-    struct slice stored;
-    const struct mta_redirectors *redirectors;
-    struct mta_work *work; /* from its first portion on: thousands may be waiting */
-};
-
-static int begin_further(struct mta_work *parent, struct further *f)
-{
-    struct mta_work *w = f->work = malloc(sizeof(*w));
-    int error;
-
-    if (!w)
-        return X4_ENOMEM;
-    mta_derive_begin(parent, w, &w->memory, mta_wall(parent->mta));
-    arena_init(w->arena, MTA_ARENA);
-    memcpy(w->digest, parent->digest, sizeof(w->digest));
-    w->stored = f->stored;
-    w->redirectors = f->redirectors;
-    error = mta_work_decode(w, NULL);
-    if (error)
-        return error;
-    w->next_history.checksum = parent->next_history.checksum;
-    w->next_history.composed = parent->next_history.composed;
-    mta_derive_put(parent, w, true);
-    return X4_OK;
-}
-
-static bool decide_further(struct mta_work *parent, struct mta_task *task)
-{
-    struct further *f = LIST_ITEM(&task->link, struct further, task.link);
-
-    if (!parent->error && !f->work)
-        parent->error = begin_further(parent, f);
-    if (parent->error)
-        return true;
-    if (!mta_decide(f->work))
-        return false;
-    mta_derive_end(parent, f->work);
-    return true;
-}
-
-static void release_further(struct mta_task *task)
-{
-    struct further *f = LIST_ITEM(&task->link, struct further, task.link);
-
-    if (f->work)
-        f->work->txn = NULL; /* the root's */
-    mta_work_free(&f->work);
-}
-
-static int add_further(struct mta_work *parent, struct slice stored,
-                       const struct mta_redirectors *redirectors)
-{
-    struct further *f = arena_alloc(parent->arena, sizeof(*f));
-
-    if (!f)
-        return parent->error = X4_ENOMEM;
-    *f = (struct further){.task = {.step = decide_further, .release = release_further},
-                          .stored = stored,
-                          .redirectors = redirectors};
-    parent->root->derived_octets += stored.len;
-    mta_work_add_task(parent, &f->task);
-    return X4_OK;
-}
-
-int mta_decide_further(struct mta_work *parent, const struct mts_envelope *envelope,
-                       unsigned actions, const struct mta_redirectors *redirectors)
-{
-    const struct mts_apdu apdu = {
-        .which = parent->apdu.which, .message.envelope = *envelope, .probe = *envelope};
-    struct slice stored;
-    int error = X4_ELIMIT;
-
-    if (parent->root->derived_octets < DERIVED_OCTETS_MAX)
-        error = mta_derive_encode(parent, apdu, actions, &stored);
-    return error ? error : add_further(parent, stored, redirectors);
 }

@@ -22,12 +22,6 @@ int mta_derive_encode(struct mta_work *parent, struct mts_apdu apdu, unsigned ac
 
 /* ---- in portions: after the parent's own recipients, before its reports ---------------------- */
 
-/* A further message or probe with the parent's content and this envelope: a changed copy of the
- * parent's (mts/amend.h), in which a changed recipient has no raw. Out of memory is also the
- * parent's error. After other errors (too large, trace full) the caller fails the recipient. */
-int mta_decide_further(struct mta_work *parent, const struct mts_envelope *envelope,
-                       unsigned actions, const struct mta_redirectors *redirectors);
-
 /* Something that a work has still to do. */
 struct mta_task {
     struct list link;

@@ -4,6 +4,88 @@
 
 #include "base/error.h"
 
+enum {
+    MANY_RECIPIENTS = 256,        /* fewer are decoded in less time than a transfer takes anyway */
+    INHERITED_OCTETS = 16 * 1024, /* of a reception's arena, at most */
+};
+
+/* ---- sharing a decoded envelope -------------------------------------------------------------- */
+
+/* The work gets its own array of names, because it adds those that are missing. */
+static void lend_decoded(const struct mta_envelope *e, struct mta_work *w)
+{
+    w->apdu = e->apdu;
+    w->stored = e->stored;
+    w->memo.originator = e->originator;
+    if (e->names) {
+        const size_t count = mta_work_envelope(w)->recipients.count;
+
+        w->memo.names = arena_array(w->arena, count, sizeof(*w->memo.names));
+        if (w->memo.names)
+            memcpy(w->memo.names, e->names, count * sizeof(*w->memo.names));
+    }
+}
+
+/* The work must be one of the envelope's users. */
+static void take_decoded(struct mta_envelope *e, struct mta_work *w)
+{
+    e->is_decoded = true;
+    e->apdu = w->apdu;
+    e->stored = w->stored;
+    e->arena = w->memory;
+    arena_init(&w->memory, MTA_ARENA); /* what it had is the envelope's now */
+}
+
+/* Gives a new work its object, from the cache if it is there. True: it is decoded already. */
+static bool borrow_envelope(struct mta_envelope_cache *all, struct mta_envelope *e,
+                            struct mta_work *w)
+{
+    struct mta_envelope *kept = mta_envelope_cache_find(all, w->object_id);
+
+    if (kept) {
+        mta_envelope_cache_put(all, kept, mta_now(w->mta));
+        e = kept;
+    }
+    w->object_exists = true;
+    w->kind = e->object->kind;
+    w->arrival_ms = e->object->arrival_ms;
+    w->content_len = e->object->content_len;
+    w->stored = e->object->envelope;
+    w->mta->works->loaded_octets += w->stored.len;
+    const bool is_decoded = e->is_decoded;
+    if (is_decoded)
+        lend_decoded(e, w);
+    w->shared = mta_envelope_use(e);
+    return is_decoded;
+}
+
+/* Caches the envelope that the work has just decoded, if other items are likely to need it: this
+ * item has only a part of many recipients. */
+static void share_envelope(struct mta_envelope_cache *all, struct mta_work *w)
+{
+    const bool has_recipients = w->kind == STORE_MESSAGE || w->kind == STORE_PROBE;
+    const size_t count = has_recipients ? mta_work_envelope(w)->recipients.count : 0;
+    struct mta_envelope *e = w->shared;
+
+    if (count < MANY_RECIPIENTS || w->recipients.count > count / 2)
+        return;
+    take_decoded(e, w);
+    mta_envelope_cache_put(all, e, mta_now(w->mta));
+}
+
+void mta_envelope_inherit(struct mta_envelope *e, struct mta_work *w)
+{
+    if (!w->owns_stored || w->shared || e->object->id != w->object_id ||
+        e->object->kind != STORE_MESSAGE || w->memory.used > INHERITED_OCTETS)
+        return;
+    w->shared = mta_envelope_use(e);
+    take_decoded(e, w);
+    e->originator = w->memo.originator;
+    e->names = w->memo.names;
+}
+
+/* ---- loading --------------------------------------------------------------------------------- */
+
 /* Items of older versions have no seal, and an index must not lead out of the envelope. */
 static bool has_its_recipients(const struct mta_work *w)
 {
@@ -25,7 +107,7 @@ static int read_item(struct mta_work *w)
 
     if (error || (error = mta_rows_error(w->rows)))
         return error;
-    is_decoded = mta_envelope_cache_lend(&mta->envelopes, w->rows->envelope, w);
+    is_decoded = borrow_envelope(&mta->spool->envelopes, w->rows->envelope, w);
     w->source = arena_str(w->arena, w->shared->object->source);
     error = w->source ? mta_item_read(mta, w->replaced, w->arena, &row, &w->recipients) : X4_ENOMEM;
     w->next_history = w->recipients.history;
@@ -35,7 +117,7 @@ static int read_item(struct mta_work *w)
         return mta_work_set_mts_id(w);
     error = mta_damage_of_decoding(mta_work_decode(w, NULL));
     if (!error)
-        mta_envelope_cache_offer(&mta->envelopes, w);
+        share_envelope(&mta->spool->envelopes, w);
     return error;
 }
 

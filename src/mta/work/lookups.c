@@ -3,6 +3,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "mta/work/lookups.h"
 #include "store/txn.h"
 
 #include <search.h>

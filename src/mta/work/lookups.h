@@ -8,8 +8,9 @@
  * begins again. */
 #pragma once
 
+#include "mta/core/core.h"
 #include "mta/core/digest.h"
-#include "mta/mta.h"
+#include "mts/report.h"
 
 struct mta_fact_lookup;
 

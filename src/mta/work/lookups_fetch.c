@@ -5,7 +5,7 @@
 #include "mta/work/lookups_private.h"
 
 #include "base/error.h"
-#include "mta/internal.h"
+#include "mta/work/work.h"
 #include "store/batch.h"
 #include "store/fetch.h"
 #include "store/inspect.h"
@@ -282,7 +282,7 @@ static bool is_outdated(const struct mta_lookups *a)
 
 static void serve(const struct batch *b, struct mta_lookups *a, int result)
 {
-    struct mta_lookup_lanes *all = a->mta->fetches;
+    struct mta_lookup_lanes *all = a->mta->works->lanes;
 
     if (result == X4_EAGAIN && ++a->silences < SILENCES_MAX)
         list_push_back(&b->lane->waiting, &a->link);
@@ -318,13 +318,13 @@ static void fetched(void *batch, int result)
         serve(b, a, result);
     }
     lane->is_busy = false;
-    start(&lane->mta->fetches->mail);
-    start(&lane->mta->fetches->content);
+    start(&lane->mta->works->lanes->mail);
+    start(&lane->mta->works->lanes->content);
 }
 
 void mta_lookups_fetch(struct mta_lookups *a, mta_done_fn *done, void *ctx)
 {
-    struct mta_lookup_lanes *all = a->mta->fetches;
+    struct mta_lookup_lanes *all = a->mta->works->lanes;
     const bool is_content_only = !a->facts && !a->digests.len && mta_content_is_unchecked(a);
     struct lane *lane = is_content_only ? &all->content : &all->mail;
 

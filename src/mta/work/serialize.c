@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mta/work/serialize.h"
 
-#include "mta/internal.h"
-
 void mta_serializer_init(struct mta_serializer *lines)
 {
     for (size_t i = 0; i < MTA_SERIALIZER_BUCKETS; i++)
@@ -30,7 +28,7 @@ size_t mta_serializer_count(const struct mta_serializer *lines, const struct mts
 }
 
 bool mta_serializer_enter(struct mta_serializer *lines, struct mta_ticket *t,
-                          const struct mts_apdu *apdu, struct mta_in *in)
+                          const struct mts_apdu *apdu, struct mta_decision *decision)
 {
     const uint64_t key = key_of(apdu);
     struct list *bucket = &lines->bucket[key % MTA_SERIALIZER_BUCKETS];
@@ -38,7 +36,7 @@ bool mta_serializer_enter(struct mta_serializer *lines, struct mta_ticket *t,
 
     if (t->bucket || before == MTA_SERIALIZER_DEPTH)
         return false;
-    *t = (struct mta_ticket){.bucket = bucket, .key = key, .waiting = before ? in : NULL};
+    *t = (struct mta_ticket){.bucket = bucket, .key = key, .waiting = before ? decision : NULL};
     list_push_back(bucket, &t->link);
     return before > 0;
 }
@@ -49,7 +47,7 @@ static void take_out(struct mta_ticket *t)
     t->bucket = NULL;
 }
 
-struct mta_in *mta_serializer_leave(struct mta_ticket *t)
+struct mta_decision *mta_serializer_leave(struct mta_ticket *t)
 {
     struct list *bucket = t->bucket;
 
@@ -59,17 +57,17 @@ struct mta_in *mta_serializer_leave(struct mta_ticket *t)
     LIST_EACH(it, bucket)
     {
         struct mta_ticket *next = LIST_ITEM(it, struct mta_ticket, link);
-        struct mta_in *in = next->waiting;
+        struct mta_decision *decision = next->waiting;
 
         if (next->key == t->key) {
             next->waiting = NULL;
-            return in;
+            return decision;
         }
     }
     return NULL;
 }
 
-void mta_serializer_clear(struct mta_serializer *lines, void (*drop)(struct mta_in *in))
+void mta_serializer_clear(struct mta_serializer *lines)
 {
     for (size_t i = 0; i < MTA_SERIALIZER_BUCKETS; i++) {
         while (!list_empty(&lines->bucket[i])) {
@@ -77,7 +75,7 @@ void mta_serializer_clear(struct mta_serializer *lines, void (*drop)(struct mta_
 
             take_out(t);
             if (t->waiting)
-                drop(t->waiting);
+                t->waiting->ops->drop(t->waiting->ctx);
         }
     }
 }

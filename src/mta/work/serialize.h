@@ -4,11 +4,10 @@
  * when the commit of the one before has ended. */
 #pragma once
 
-#include "base/list.h"
+#include "mta/work/decision.h"
 
 #include <stdint.h>
 
-struct mta_in;
 struct mts_apdu;
 
 enum {
@@ -25,7 +24,7 @@ struct mta_ticket {
     struct list link;
     struct list *bucket;
     uint64_t key;
-    struct mta_in *waiting; /* NULL: it is first */
+    struct mta_decision *waiting; /* NULL: it is first */
 };
 
 void mta_serializer_init(struct mta_serializer *lines);
@@ -34,8 +33,8 @@ size_t mta_serializer_count(const struct mta_serializer *lines, const struct mts
 /* Puts a reception in line, unless it is already. True: it must wait. If the line is full it goes
  * ahead, and its commit may fail. */
 bool mta_serializer_enter(struct mta_serializer *lines, struct mta_ticket *ticket,
-                          const struct mts_apdu *apdu, struct mta_in *in);
+                          const struct mts_apdu *apdu, struct mta_decision *decision);
 /* The first leaves. Returns whose turn it is now, or NULL. */
-struct mta_in *mta_serializer_leave(struct mta_ticket *ticket);
+struct mta_decision *mta_serializer_leave(struct mta_ticket *ticket);
 /* Empties all lines, and passes on those that wait. */
-void mta_serializer_clear(struct mta_serializer *lines, void (*drop)(struct mta_in *in));
+void mta_serializer_clear(struct mta_serializer *lines);

@@ -16,15 +16,15 @@ enum {
 
 static bool mail_flows(const struct mta *mta)
 {
-    const int64_t sent_at = mta->row_cache.sent_at;
+    const int64_t sent_at = mta->spool->rows.sent_at;
 
-    return sent_at && mta->io->ops->now(mta->io) - sent_at < MTA_HOUSEKEEPING_MS;
+    return sent_at && mta_now(mta) - sent_at < MTA_HOUSEKEEPING_MS;
 }
 
 void mta_write_chunk(struct mta *mta, struct store_txn *txn, struct mta_chunk chunk,
                      struct content_buffer **kept)
 {
-    size_t *total = &mta->row_cache.content_octets;
+    size_t *total = &mta->spool->rows.content_octets;
 
     if (chunk.seq == 0 && !*kept && mail_flows(mta))
         *kept = content_buffer_new(total);
@@ -100,7 +100,7 @@ static struct mta_envelope *envelope_for(struct keeping *k, int64_t object_id)
         if (k->envelope || (k->envelope = mta_envelope_new(k->object)) == NULL)
             return k->envelope;
         attach_content(k, k->envelope);
-        if (w->mta->row_cache.octets < DECODED_OCTETS)
+        if (w->mta->spool->rows.octets < DECODED_OCTETS)
             mta_envelope_inherit(k->envelope, k->work);
         return k->envelope;
     }

@@ -6,6 +6,7 @@
 #include "base/limits.h"
 #include "connector/x400/state/state.h"
 #include "mta/accept/inbound.h"
+#include "mta/accept/reception.h"
 #include "mta/send/outbound.h"
 #include "mta/spool/row_cache.h"
 #include "store/bulk.h"

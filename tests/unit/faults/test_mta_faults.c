@@ -7,6 +7,7 @@
 #include "../mta/fixture.h"
 
 #include "base/error.h"
+#include "mta/accept/reception.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -6,6 +6,7 @@
 #include "connector/x400/profile/next_hop.h"
 #include "memory_store/engine.h"
 #include "memory_store/shared.h"
+#include "mta/accept/reception.h"
 #include "mta/spool/row_cache.h"
 #include "mta/spool/row_fetch.h"
 #include "mta/spool/send_clearance.h"

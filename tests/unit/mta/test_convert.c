@@ -9,7 +9,6 @@
 #include "memory_store/shared.h"
 #include "mta/active/active.h"
 #include "mta/convert/rules.h"
-#include "mta/internal.h"
 
 #include "../mts/ber_text.h"
 

@@ -3,7 +3,7 @@
 #include "fixture.h"
 
 #include "base/error.h"
-#include "mta/internal.h"
+#include "mta/accept/reception.h"
 #include "mta/routing/former_holder.h"
 #include "store/batch.h"
 #include "store/fetch.h"

@@ -5,7 +5,10 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "mta/accept/reception.h"
 #include "mta/dedup/claim.h"
+#include "mta/requeue/item_decision.h"
+#include "mta/routing/hidden_loops.h"
 #include "mts/amend.h"
 #include "mts/report.h"
 
@@ -398,7 +401,7 @@ static void more_at_once_than_may_wait(void **state)
 
         bench_end(b, &in);
     }
-    assert_int_equal(mta_serializer_count(&b->mta->lines, bench_decode(b, apdu)),
+    assert_int_equal(mta_serializer_count(&b->mta->works->serializer, bench_decode(b, apdu)),
                      MTA_SERIALIZER_DEPTH);
     bench_settle(b);
     assert_int_equal(b->completions, MTA_SERIALIZER_DEPTH + 2);

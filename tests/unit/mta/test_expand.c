@@ -4,6 +4,7 @@
 #include "lists.h"
 
 #include "base/error.h"
+#include "mta/accept/reception.h"
 #include "mta/config/lists.h"
 #include "mta/receipt/receipt.h"
 

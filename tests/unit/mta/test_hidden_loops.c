@@ -5,6 +5,7 @@
 
 #include "base/error.h"
 #include "memory_store/shared.h"
+#include "mta/requeue/item_decision.h"
 #include "mta/work/work.h"
 #include "mts/report.h"
 

@@ -7,6 +7,9 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "ber/strict.h"
+#include "mta/accept/reception.h"
+#include "mta/requeue/batch.h"
+#include "mta/routing/routing.h"
 #include "mta/work/work.h"
 
 #include <setjmp.h>
@@ -54,7 +57,7 @@ static void every_next_hop_has_its_copy(void **state)
     for (int i = 0; i < HOPS; i++)
         mta_enqueue_recipient(w, &(struct mta_route){.queue = hop(b, i)}, 0);
     mta_enqueue_groups(w);
-    assert_int_equal(w->outcome_count, 0);
+    assert_int_equal(w->report.count, 0);
     assert_int_equal(w->error, X4_OK);
     mta_work_commit_as(&w, calloc(1, sizeof(struct mta_pending)));
     bench_settle(b);

@@ -3,6 +3,7 @@
 #include "fixture.h"
 
 #include "ipm/open/open.h"
+#include "mta/accept/reception.h"
 #include "mta/queue/queue.h"
 
 #include "../mts/ber_text.h"
@@ -217,7 +218,7 @@ static void a_passing_fault_tells_nothing_of_the_peer(void **state)
     struct bench *b = *state;
 
     for (size_t i = 0; i < sizeof(faults) / sizeof(faults[0]); i++) {
-        mta_profile_forget(b->mta, mta_queue_of(b->mta, TO_PARIS));
+        mta_peer_forget(b->mta, mta_queue_of(b->mta, TO_PARIS));
         relay(b);
         assert_denied(b, faults[i], &refused);
         assert_taken(b, "SEE-"[i]);
@@ -439,7 +440,7 @@ static void a_crash_changes_no_copy(void **state)
     relay(b); /* learnt while it waits */
     mta_queue_of(b->mta, TO_PARIS)->profile.elsewhere = true;
     assert_int_equal(encoding_of(assert_same_after_crash(b, &peer)), '-');
-    mta_profile_forget(b->mta, mta_queue_of(b->mta, TO_PARIS));
+    mta_peer_forget(b->mta, mta_queue_of(b->mta, TO_PARIS));
     relay(b); /* only tried */
     assert_denied(b, "SS", &refused);
     assert_true(holds(assert_same_after_crash(b, &peer), explicit));

@@ -4,6 +4,8 @@
 #include "fixture.h"
 
 #include "base/error.h"
+#include "mta/housekeeping.h"
+#include "mta/requeue/batch.h"
 #include "mta/work/work.h"
 
 #include <setjmp.h>
@@ -84,15 +86,15 @@ static void what_is_young_is_not_looked_at(void **state)
 
     submit_many(b, 0);
     bench_skip(b, MINUTE_MS);
-    assert_null(mta_ages_next(&b->mta->ages, bench_now(b)));
+    assert_null(mta_ages_next(&b->mta->queues->ages, bench_now(b)));
     bench_submit(b, &(struct letter){.recipients = {EVA}, .latest_ms = bench_now(b) + MINUTE_MS},
                  CONTENT);
     bench_skip(b, 2 * MINUTE_MS);
-    item = mta_ages_next(&b->mta->ages, bench_now(b));
+    item = mta_ages_next(&b->mta->queues->ages, bench_now(b));
     assert_non_null(item);
     assert_true(item->expires_ms <= bench_now(b));
-    mta_ages_put(&b->mta->ages, item, INT64_MAX);
-    assert_null(mta_ages_next(&b->mta->ages, bench_now(b)));
+    mta_ages_put(&b->mta->queues->ages, item, INT64_MAX);
+    assert_null(mta_ages_next(&b->mta->queues->ages, bench_now(b)));
 }
 
 /* A clock that is set back and forth loses no item. */
@@ -158,9 +160,9 @@ static void no_other_way_is_looked_for_twice(void **state)
     submit_many(b, 0);
     berlin = mta_find_queue(b->mta, TO_BERLIN);
     for (int i = 0; i < 3; i++) {
-        b->mta->batch_octets = 0;
+        b->mta->works->loaded_octets = 0;
         mta_queue_open_failed(b->mta, berlin, 144, "no answer");
-        assert_int_equal(b->mta->batch_octets > 0, i == 0);
+        assert_int_equal(b->mta->works->loaded_octets > 0, i == 0);
         bench_settle(b);
         mta_queue_end_open_retry(berlin);
         assert_int_equal(bench_queued(b, TO_BERLIN), MANY);
@@ -181,10 +183,10 @@ static void a_queue_is_found_among_thousands(void **state)
         snprintf(dn, sizeof(dn), "/o=Acme/cn=to %d", i);
         assert_non_null(mta_queue_of(b->mta, dn));
     }
-    for (size_t i = 0; i < b->mta->queue_buckets; i++) {
+    for (size_t i = 0; i < b->mta->queues->buckets; i++) {
         size_t steps = 0;
 
-        LIST_EACH(it, &b->mta->queue_by_dn[i])
+        LIST_EACH(it, &b->mta->queues->by_dn[i])
         {
             steps++;
         }

@@ -6,6 +6,7 @@
 #include "base/error.h"
 #include "memory_store/reads.h"
 #include "memory_store/shared.h"
+#include "mta/accept/reception.h"
 #include "mta/core/digest.h"
 
 #include <setjmp.h>

@@ -4,7 +4,8 @@
 
 #include "base/error.h"
 #include "memory_store/shared.h"
-#include "mta/internal.h"
+#include "mta/accept/accept.h"
+#include "mta/accept/partials.h"
 #include "mta/retain/track.h"
 #include "store/fetch.h"
 
@@ -541,7 +542,8 @@ static void space_is_limited(void **state)
     struct transfer t = long_transfer(*state);
 
     leave_unfinished(&t, 3, 5);
-    LIST_ITEM(t.b->mta->partial.next, struct mta_partial, link)->chunks = MTA_PARTIAL_CHUNKS - 2;
+    LIST_ITEM(t.b->mta->accept->partials.next, struct mta_partial, link)->chunks =
+        MTA_PARTIAL_CHUNKS - 2;
     bench_advance(t.b, MTA_HOUSEKEEPING_MS);
     assert_int_equal(partials(t.b), 2);
     assert_int_equal(resume(&t, "0", 5), X4_ENOTFOUND);

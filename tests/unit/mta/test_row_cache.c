@@ -4,9 +4,10 @@
 
 #include "base/error.h"
 #include "base/limits.h"
-#include "mta/internal.h"
+#include "mta/core/state.h"
 #include "mta/spool/row_fetch.h"
 #include "mta/spool/send_clearance.h"
+#include "mta/spool/spool.h"
 #include "store/fetch.h"
 #include "store/state.h"
 
@@ -162,7 +163,7 @@ static void flowing_mail_is_never_read(void **state)
         bench_settle(b);
     }
     assert_int_equal(reads.items + reads.contents, 0);
-    assert_int_equal(b->mta->row_cache.octets + b->mta->row_cache.content_octets, 0);
+    assert_int_equal(b->mta->spool->rows.octets + b->mta->spool->rows.content_octets, 0);
 }
 
 /* The reception is over by then, and its octets are gone. */
@@ -193,7 +194,7 @@ static void a_content_beyond_the_bound_is_streamed(void **state)
     submit(b, 1, CONTENT);
     send_next(b, CONTENT);
     submit(b, 1, content);
-    assert_int_equal(b->mta->row_cache.content_octets, 0);
+    assert_int_equal(b->mta->spool->rows.content_octets, 0);
     send_next(b, content);
     assert_in_range(reads.contents, 1, 20);
     assert_int_equal(reads.direct, 0);
@@ -208,7 +209,7 @@ static void mail_that_waits_leaves_the_memory(void **state)
     assert_true(mta_item_is_cached(first(b)));
     assert_false(mta_item_is_cached(mta_queue_after(first(b))));
     bench_advance(b, 15 * SECOND_MS);
-    assert_int_equal(b->mta->row_cache.octets, 0);
+    assert_int_equal(b->mta->spool->rows.octets, 0);
     assert_true(first(b)->unoffered);
     assert_int_equal(reads.direct, 0);
 }
@@ -375,7 +376,7 @@ static void hold_it(void *ctx, int result, size_t count)
     struct answer *a = ctx;
 
     assert_true(result == X4_OK && count == 1);
-    assert_int_equal(mta_hold(a->mta, a->id, MTA_NO_CALLBACK), X4_OK);
+    assert_int_equal(mta_hold(a->mta, a->id, NULL, MTA_NO_CALLBACK), X4_OK);
     request(&(struct bench){.mta = a->mta}, a->id, a, NULL);
 }
 
@@ -452,7 +453,7 @@ static void a_release_whose_item_has_lost_its_rows_meanwhile_is_refused(void **s
 
     submit(b, 1, CONTENT);
     item = first(b);
-    assert_int_equal(mta_hold(b->mta, item->id, MTA_NO_CALLBACK), X4_OK);
+    assert_int_equal(mta_hold(b->mta, item->id, NULL, MTA_NO_CALLBACK), X4_OK);
     bench_settle(b);
     count_reads(b->store);
     order_release(b, item->id, &a);
@@ -482,7 +483,7 @@ static void requests_share_a_fetch_and_may_be_cancelled(void **state)
         assert_int_equal(a[i].calls, i % 2);
     }
     assert_int_equal(reads.items, 2);
-    assert_int_equal(b->mta->row_cache.octets, 0);
+    assert_int_equal(b->mta->spool->rows.octets, 0);
 }
 
 static void what_is_gone_is_not_found_but_silence_is_an_error(void **state)

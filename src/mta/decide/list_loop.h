@@ -1,9 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A list as the deputy of its own members. The copy of a member who is away comes back to the list,
- * which is no failure as long as another member takes the message. */
+/* Finds out when the members of a list all lead back to it, so that a message would otherwise end
+ * in silence. */
 #pragma once
 
 #include "mta/work/work.h"
+
+/* ---- list_loop.c ----------------------------------------------------------------------------- */
+
+/* Without its history, a message that all members lead back to the list looks like a second copy.
+ * So an expansion claims the way of its members, and what returns from there is reported (true). */
+void mta_list_claim_way(struct mta_work *work, uint32_t recipient, const struct conf_object *list);
+bool mta_list_end_hidden_loop(struct mta_work *work, uint32_t recipient,
+                              const struct conf_object *list);
+
+/* ---- list_deputy.c --------------------------------------------------------------------------- */
 
 /* For a recipient that has been redirected to a list which has the message already. False: all
  * members lead back to the list, so nobody has it. */

@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What the MTA reads from the directory, which is its configuration: its identity and limits, the
+ * next hop behind each connector, distribution lists and delivery restrictions.
+ *
+ * All of it is replaced at once, as one struct mta_settings, so that no decision sees half of a
+ * change. New settings may be prepared on another thread; all else is for the event loop. Nothing
+ * here changes a queue or decides upon a message. Read settings.h first. */
+#pragma once
+
+#include "conf/directory.h"
+#include "mta/core/core.h"
+#include "mts/submit.h"
+
+struct mta_settings;
+
+/* Makes the settings of a directory, for mta_adopt(). That may fail, and takes time in proportion
+ * to the changes. It may run on another thread, if no other settings are prepared or adopted
+ * meanwhile. */
+int mta_prepare(struct mta *mta, struct directory *directory, struct mta_settings **out, char *text,
+                size_t size);
+const struct conf_object *mta_settings_server(const struct mta_settings *settings);
+void mta_settings_free(struct mta_settings **settings);
+/* The server object of this node: the one with this DN, or if dn is NULL the only one. NULL: there
+ * is none, or several; text says so. */
+const struct conf_object *mta_pick_server(const struct directory *directory, const char *dn,
+                                          char *text, size_t size);
+
+/* ---- the settings in force ------------------------------------------------------------------- */
+
+struct directory *mta_directory(const struct mta *mta);
+/* Our server object in it. */
+const struct conf_object *mta_server(const struct mta *mta);
+const struct mts_identity *mta_identity(const struct mta *mta);
+/* Are events about single messages stored (keep-message-events)? */
+bool mta_keeps_message_events(const struct mta *mta);
+/* A new MTS-identifier; its texts are in the arena. */
+int mta_new_identifier(struct mta *mta, struct arena *arena, struct mts_identifier *out);

@@ -1,0 +1,48 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The settings that follow from the directory, in the form in which the rooms of the MTA read them
+ * for each message. */
+#pragma once
+
+#include "conf/parties.h"
+#include "mta/config/config.h"
+#include "mta/config/next_hop.h"
+#include "mts/report.h"
+#include "route/route.h"
+
+enum { MTA_SENDERS = 2 }; /* of a message, see restrict.h */
+
+/* Everything that follows from the directory. mta_adopt() replaces it as a whole. */
+struct mta_settings {
+    struct directory *directory;
+    struct arena arena;
+    const struct conf_object *server;
+    struct mts_identity identity;
+    struct mts_age_limits ages;
+    uint64_t size_limit;      /* octets of content, 0: none */
+    const char *dead_letters; /* DN of the mailbox, NULL: none */
+    size_t queue_alarm;       /* queue length that is reported, 0: never */
+    int64_t min_free;         /* octets of disk that must stay free */
+    uint64_t return_max;      /* contents larger than this are not returned */
+    int64_t duplicate_ms;     /* how long digests are kept */
+    int64_t track_ms, events_ms;
+    bool keep_message_events;
+    bool track_subjects;
+    bool has_lists;
+    bool archive;
+    int64_t archive_ms;
+    char token[9]; /* of local identifiers, from the MTA name */
+    struct route_table *routes;
+    struct mta_next_hop *next_hops; /* by route target */
+    size_t next_hop_count;
+    struct slice *own_names; /* that connectors give this MTA; see mta_has_own_name() */
+    size_t own_name_count;
+    struct conf_sender senders[MTA_SENDERS]; /* that were judged last */
+    struct conf_sender redirector;           /* likewise, of those who hand mail to a deputy */
+};
+
+/* The next hop behind a connector of the directory in force. False: there is no such connector. */
+bool mta_describe_next_hop(const struct mta *mta, const char *dn, struct mta_next_hop *out);
+/* Makes the routing table. Reuses what has not changed since the settings in force. */
+int mta_routes_make(const struct mta *mta, struct mta_settings *s, char *text, size_t size);
+/* Does one of the connectors put this name into the trace? */
+bool mta_has_own_name(const struct mta_settings *s, struct slice name);

@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Adapts a copy to what its next hop can take: the edition of P1, the internal trace, the encoding
+ * of extensions (extension_encoding.h) and the body parts of the content (content.h).
+ *
+ * The store always keeps the original. A peer recognizes a duplicate by its octets, so a copy that
+ * the peer may have already must be made in the same way again, even after a crash or a change of
+ * the configuration. Whatever decides about the octets is therefore stored with the item before the
+ * first one is sent: the conversion rules (rules.h), the traits of the peer, and the form of the
+ * copy. This room makes no transaction of its own for that, and sends nothing. It runs on the event
+ * loop, but converts long contents on a reading thread. Read copy_form.c first. */
+#pragma once
+
+#include "mta/queue/queue.h"
+#include "p1/p1_out.h"
+
+struct mta_work;
+
+/* Properties of the peer that decide what its copies look like. */
+struct mta_peer {
+    const struct mts_identity *own; /* our identity toward this peer */
+    bool same_domain;
+    enum p1_internal_trace internal_trace;
+    bool strip_bilateral;
+    enum p1_extensions extensions;
+    /* "auto": replaced by what the peer has shown, see peer.h */
+    bool adapt_extensions; /* extensions */
+    bool adapt_domain;     /* same_domain, and with it internal_trace */
+    bool looks_foreign;    /* none of its address spaces can be in our domain */
+    bool confirms_unread;  /* it may confirm what it cannot decode, as PP does in X.410 mode */
+    /* It gets no internal trace, but may be in our domain. The external trace records this MTA
+     * instead, so that a loop there ends with a report, and not as a duplicate. */
+    bool trace_withheld;
+    bool to_1984;
+    bool to_p2;           /* it only knows contents of 1984: convert type 22 to 2 */
+    uint64_t size_limit;  /* octets of content, 0: none */
+    uint32_t association; /* for the log */
+};
+
+/* The peer sent the work's object; queue: of the connector, or NULL. */
+void mta_peer_learn(const struct mta_work *w, struct mta_queue *queue);
+/* The connector is gone, or may lead to another MTA from now on. */
+void mta_peer_forget(struct mta *mta, struct mta_queue *queue);
+/* Gives the work's item what has been learnt since. True: that changes its copy, so it must be
+ * stored before an octet is sent. */
+bool mta_peer_adapt(const struct mta_peer *peer, struct mta_work *w);
+/* The peer's properties for the copy of the work's item. If the item is in doubt they are those of
+ * the copy that the peer may have, because it recognizes duplicates by their octets. */
+struct mta_peer mta_peer_for(const struct mta_peer *peer, const struct mta_work *w);
+/* The properties that change the octets of a copy, packed; never 0. */
+uint8_t mta_peer_form(const struct mta_peer *peer);
+/* May the peer have a copy that went in 1988 P1? */
+bool mta_peer_may_have_1988(const struct mta_item *item);
+/* The transfer of a copy failed. whole: the peer got all of it. */
+void mta_peer_failed(struct mta_item *item, uint8_t form, const struct mta_failed *failed,
+                     bool whole);
+/* Describes the copy for this peer, which is the result of mta_peer_for(). */
+struct mta_encoding_offer mta_peer_offer(const struct mta_peer *peer, const struct mta_work *w);

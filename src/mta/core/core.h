@@ -1,0 +1,80 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What every room of the MTA needs: the handle of the MTA, its clock, counters and limits, and the
+ * type of a callback for "this is durable now".
+ *
+ * All rooms run on the event loop's thread, unless a header says that a function is for a reading
+ * thread. Nothing here knows of messages or queues. state.h has the MTA's state, and is the file to
+ * read first. */
+#pragma once
+
+#include "base/limits.h"
+#include "base/list.h"
+#include "io/io.h"
+#include "log/event.h"
+#include "store/store.h"
+
+struct mta;
+
+enum {
+    MTA_HOUSEKEEPING_MS = 5000, /* interval of housekeeping */
+
+    /* Work on many items goes in batches, so that it never holds up the event loop. A batch ends
+     * when it has reached one of these: */
+    MTA_BATCH = 16,                 /* items processed */
+    MTA_BATCH_OCTETS = 64 * 1024,   /* octets of their envelopes: some have 32767 recipients */
+    MTA_BATCH_LOOKS = 1024,         /* items whose age was checked */
+    MTA_RECIPIENTS_AT_ONCE = 1024,  /* recipients of a new object that were decided upon */
+    MTA_REPORTED_AT_ONCE = 2048,    /* recipients in a report that is made here */
+    MTA_BATCH_PENDING = 256 * 1024, /* octets that wait for the disk. Then the next batch comes */
+    MTA_CONGESTED_MS = 20,          /* this much later, */
+    MTA_BATCH_WAITS = 50,           /* and after so many delays in any case */
+
+    MTA_REROUTE_BATCH = 1000,        /* items tried after a failed open while none has a route */
+    MTA_CONGESTED = 4 * 1024 * 1024, /* octets waiting for the disk: read no more from peers */
+    MTA_REPAIR_MS = 60 * 1000,       /* until the next try after running out of memory */
+    MTA_REROUTES = 10,               /* times that one item may be rerouted (R2.14d) */
+    MTA_ARENA = 3 * LIMIT_ENVELOPE_ARENA, /* of a work: envelope, its decoded form, decisions */
+    MTA_DOUBT_OPENS = 144,                /* failed opens before an item in doubt is rerouted */
+    MTA_DOUBT_MS = 60 * 60 * 1000, /* an item in doubt is kept so much longer than its age allows */
+};
+
+/* Orders of operators. X4_ENOTFOUND; X4_ESTATE: the item is being sent. done is called when the
+ * order is durable. */
+typedef void mta_done_fn(void *ctx, int result);
+
+struct mta_done {
+    mta_done_fn *fn; /* NULL: no callback */
+    void *ctx;
+    const char *user; /* the operator, for tracking; may be NULL */
+};
+
+#define MTA_NO_CALLBACK ((struct mta_done){.fn = NULL})
+
+struct mta_counters {
+    uint64_t received, submitted, sent, delivered; /* objects, objects, copies, recipients */
+    uint64_t reports_made, non_delivered, duplicates, quarantined, loops, expired;
+    uint64_t dead_letters;
+    uint64_t octets_in, octets_out;
+};
+
+struct io *mta_io(const struct mta *mta);
+struct store *mta_store(const struct mta *mta);
+struct log *mta_log(const struct mta *mta);
+const struct mta_counters *mta_counters(const struct mta *mta);
+bool mta_is_inquiry(const struct mta *mta);
+/* Has the disk room for new objects? If not they are refused for now; queued ones are still sent.
+ */
+bool mta_has_room(const struct mta *mta);
+
+int64_t mta_wall(const struct mta *mta);
+int64_t mta_now(const struct mta *mta); /* monotonic */
+/* Housekeeping must run at this time (wall clock) at the latest. */
+void mta_housekeeping_by(struct mta *mta, int64_t wall_ms);
+
+/* Logs that a commit has failed, unless the store tells that itself. */
+void mta_log_write_failure(struct mta *mta, int error);
+uint64_t mta_hash(struct slice text); /* whatever its case */
+/* Names for output: "message", "report", "probe", "quarantine"; "urgent", "normal", "non-urgent".
+ */
+const char *mta_kind_name(enum store_kind kind);
+const char *mta_priority_name(int priority);

@@ -1,0 +1,52 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* How the MTA delivers to its own mailboxes, which a connector implements. */
+#pragma once
+
+#include "mta/core/core.h"
+#include "mts/report.h"
+
+struct mta_lookups;
+
+/* The delivery of an object to one local recipient. */
+struct mta_delivery {
+    struct store_txn *txn;       /* for what must become durable with it */
+    struct mta_lookups *lookups; /* of the decision, see answers.h */
+    int64_t object_id;
+    const struct mts_apdu *apdu;
+    uint32_t recipient; /* index; of a report: 0 */
+    uint64_t content_len;
+    int64_t now_ms;
+    bool test_only; /* a probe: only check whether it could be delivered */
+    bool no_limits; /* a dead letter: accept it whatever it is */
+};
+
+/* The result of a delivery. */
+struct mta_verdict {
+    bool delivered;
+    enum mts_type_of_user type_of_user;
+    int64_t reason, diagnostic; /* if not delivered */
+    const char *text;           /* supplementary information, static; or NULL */
+    const char *detail;         /* for operators, of a delivery restriction; else NULL */
+    const char *deputy;         /* O/R address that gets the message instead; or NULL */
+};
+
+/* Local recipients (connector/mailbox). */
+struct mta_local {
+    void *ctx;
+    /* Finds the mailbox of an address; *mailbox is opaque, or NULL. X4_OK, X4_ENOMEM. */
+    int (*find)(void *ctx, const struct or_address *address, const void **mailbox);
+    /* The mailbox with this DN, or NULL. */
+    const void *(*find_dn)(void *ctx, const char *dn);
+    /* Would it take a message or probe now? envelope NULL: the sender is not looked at. */
+    int (*screen)(void *ctx, const void *mailbox, const struct mts_envelope *envelope,
+                  struct mta_lookups *lookups, struct mta_verdict *verdict);
+    void (*deliver)(void *ctx, const void *mailbox, const struct mta_delivery *delivery,
+                    struct mta_verdict *verdict);
+    /* Does any mailbox have the same domain, organization and units? X4_OK, X4_ENOMEM. */
+    int (*is_near)(void *ctx, const struct or_address *address, bool *near);
+    /* The mailbox's DN. */
+    const char *(*dn)(void *ctx, const void *mailbox);
+};
+
+void mta_set_local(struct mta *mta, const struct mta_local *local);
+const struct mta_local *mta_local(const struct mta *mta);

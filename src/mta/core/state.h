@@ -1,0 +1,53 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The state of one MTA, for its rooms only. Each room keeps its own part in a type of its own,
+ * which only that room and those above it can look into. mta.c allocates them all. */
+#pragma once
+
+#include "mta/core/local.h"
+#include "mta/core/node.h"
+
+#include <jansson.h>
+
+struct mta {
+    struct io *io;
+    struct store *store;
+    struct log *log;
+    char *store_name;
+    char *server_dn;
+    bool inquiry;       /* see struct mta_params */
+    int64_t started_ms; /* monotonic */
+    bool is_stopping;   /* long work is then done at once, and not in portions */
+    bool no_room;       /* the disk is nearly full */
+    struct mta_counters counters;
+    struct mta_local local;
+    const struct mta_next_hop_ops *next_hops;
+
+    /* housekeeping.c */
+    struct io_timer *housekeeping;
+    int64_t housekeeping_at; /* wall clock time of the next run, 0: not set */
+    int64_t next_expire_ms;  /* next clean-up of tracking, events, digests */
+
+    /* config/ */
+    struct mta_settings *settings; /* NULL: not configured yet */
+    json_t *former_names;          /* see identifiers.c; NULL: there are none */
+    uint32_t route_changes;        /* counts what may have given queued items another route */
+
+    /* queue/ */
+    struct mta_queues *queues;
+    struct mta_queue *deferred;   /* waits for deferred delivery times */
+    struct mta_queue *quarantine; /* APDUs that could not be decoded */
+
+    /* spool/, work/, retain/, routing/, requeue/, accept/, send/ and receipt/ */
+    struct mta_spool *spool;
+    struct mta_works *works;
+    struct mta_sweep *archive_expiry, *discard_review;
+    struct mta_loop_cache *loop_cache;
+    struct mta_batch *batch;
+    struct mta_accept *accept;
+    struct mta_send *send;
+    struct mta_receipts *receipts;
+
+    /* core/node.h and active/ */
+    struct mta_node node;
+    struct mta_cluster *cluster; /* of mta/active; NULL on a single node */
+};

@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Decides what becomes of each recipient of a message or probe, in the order of X.411 clause 14: it
+ * is delivered, expanded as a list, redirected, routed, or it fails.
+ *
+ * Every recipient that this MTA is responsible for gets exactly one of these results, in the one
+ * transaction of the work. Lists and redirections make further messages, which are decided upon in
+ * the same way and the same transaction. A decision may be made several times before it is stored
+ * (work/decision.h), so it changes nothing outside its work. It runs on the event loop, in
+ * portions. Read decide.c first. */
+#pragma once
+
+#include "mta/config/restrictions.h"
+#include "mta/work/work.h"
+
+/* Processes an object that has just been accepted (R2.1): the next portion of its recipients.
+ * False: call it again, after other work. */
+bool mta_decide(struct mta_work *work);
+/* Delivers or routes one recipient of a message or probe. */
+void mta_decide_recipient(struct mta_work *work, uint32_t recipient);
+/* A further message or probe with the parent's content and this envelope: a changed copy of the
+ * parent's (mts/amend.h), in which a changed recipient has no raw. Out of memory is also the
+ * parent's error. After other errors (too large, trace full) the caller fails the recipient. */
+int mta_decide_further(struct mta_work *parent, const struct mts_envelope *envelope,
+                       unsigned actions, const struct mta_redirectors *redirectors);
+
+/* ---- failure.c ------------------------------------------------------------------------------- */
+
+/* The recipient fails. That is reported, unless it was before, or it has an alternate. */
+void mta_fail_recipient(struct mta_work *work, uint32_t recipient, int64_t reason,
+                        int64_t diagnostic, const char *text);
+/* The recipient, or the report, is in a loop that mta_loop_is_found() has found. */
+void mta_fail_loop(struct mta_work *work, uint32_t recipient);
+/* Records a failure that is certain and new. */
+void mta_fail_finally(struct mta_work *work, const struct mts_outcome *failure);
+
+/* ---- expand.c -------------------------------------------------------------------------------- */
+
+/* Expands a recipient, refuses it, or answers the probe. False: it is no list of ours. */
+bool mta_expand(struct mta_work *work, uint32_t recipient);

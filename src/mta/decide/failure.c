@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Ends a recipient that cannot be served. It first gets the chance of an alternate recipient, and
+ * its failure is reported only once, however many copies of the message arrive. */
+
+#include "mta/decide/decide.h"
+#include "mta/decide/redirect.h"
+#include "mta/dedup/dedup.h"
+#include "mta/report/report.h"
+#include "mta/retain/track.h"
+#include "mta/routing/hidden_loops.h"
+#include "mta/routing/resubmission_loops.h"
+
+void mta_fail_recipient(struct mta_work *w, uint32_t recipient, int64_t reason, int64_t diagnostic,
+                        const char *text)
+{
+    struct mts_outcome outcome = {
+        .recipient = recipient,
+        .reason = reason,
+        .diagnostic = diagnostic,
+        .supplementary = text,
+    };
+
+    if (!mta_redirect_failed(w, &outcome) &&
+        mta_dedup_may_give_up(w, recipient, diagnostic == MTS_LOOP_DETECTED))
+        mta_fail_finally(w, &outcome);
+}
+
+void mta_fail_loop(struct mta_work *w, uint32_t recipient)
+{
+    const char *why = mta_loop_log(w);
+
+    if (w->kind == STORE_REPORT)
+        mta_report_drop(w, why, true);
+    else
+        mta_fail_recipient(w, recipient, MTS_UNABLE_TO_TRANSFER, MTS_LOOP_DETECTED, why);
+}
+
+void mta_fail_finally(struct mta_work *w, const struct mts_outcome *failure)
+{
+    const uint32_t recipient = (uint32_t)failure->recipient;
+
+    if (mta_resubmission_withholds_report(w, recipient))
+        mta_dead_letter(w, recipient, "its list has been told of this failure several times");
+    else
+        mta_report_add_outcome(w, failure);
+    mta_redirect_note_end(w, recipient);
+    w->root->counters->non_delivered++;
+    mta_track_failed(w, failure);
+    MTA_WORK_EVENT(w, EVENT_DELIVERY_FAILED, EV_STR("mts-id", w->mts_id),
+                   EV_INT("recipient", mta_work_recipient_number(w, recipient)),
+                   EV_STR("originator", mta_work_originator(w)),
+                   EV_STR("to", mta_work_recipient(w, recipient)),
+                   EV_STR("reason", mts_reason_text(failure->reason)),
+                   EV_STR("diagnostic", mts_diagnostic_text(failure->diagnostic)),
+                   EV_STR("detail", failure->supplementary));
+}

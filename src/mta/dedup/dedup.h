@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Makes sure that each recipient gets a message once, and each originator a result once, although
+ * neighbours send an object again whenever they have missed our acknowledgement.
+ *
+ * What has happened is remembered as digests in the store, for the time of duplicate-memory. They
+ * are written in the transaction of the decision, which fails and is made anew if another one has
+ * written the same digest first. So these functions may only be called within a decision
+ * (work/decision.h), on the event loop. The digests are a stored format. Read claim.h first. */
+#pragma once
+
+#include "mta/work/work.h"
+
+/* ---- the same APDU again (repeated_apdu.c) --------------------------------------------------- */
+
+/* Gives the work its digest, and says whether that APDU is known to have been accepted, durably. If
+ * not, the claim finds it. exact: the digest of its octets. */
+bool mta_apdu_is_repeated(struct mta_work *work, const uint8_t exact[MTA_DIGEST], bool decoded);
+/* For duplicate-memory, in the work's transaction. */
+void mta_apdu_claim(struct mta_work *work, const uint8_t digest[MTA_DIGEST]);
+
+/* ---- the same recipient in another APDU (dedup.c) -------------------------------------------- */
+
+/* May the recipient be delivered to? Not when it was before. */
+bool mta_dedup_may_deliver(struct mta_work *work, uint32_t recipient);
+void mta_dedup_note_delivered(struct mta_work *work, uint32_t recipient);
+/* Has the mailbox got this recipient's copy through a redirection? Noted at each delivery. */
+bool mta_dedup_deputy_has_copy(struct mta_work *work, uint32_t recipient);
+void mta_dedup_note_deputy_copy(struct mta_work *work, uint32_t recipient);
+/* Has the mailbox or list with this DN got the message already, under any number? */
+bool mta_dedup_has_copy(struct mta_work *work, uint32_t recipient, const char *dn);
+void mta_dedup_note_copy(struct mta_work *work, uint32_t recipient, const char *dn, bool is_list);
+/* It gets no second copy. True: the originator has named it, and is owed a result all the same. */
+bool mta_dedup_spare_copy(struct mta_work *work, uint32_t recipient, const char *dn);
+/* May the recipient be reported as failed? Claims it. looped: because of a loop. */
+bool mta_dedup_may_give_up(struct mta_work *work, uint32_t recipient, bool looped);
+/* Has a report shown that an item in doubt has arrived at the next hop? Also true while a report is
+ * being stored that may show it; the work then fails with X4_EBUSY. */
+bool mta_dedup_has_arrived(struct mta_work *work);
+/* Removes results from a report that its originator has already. False: nothing is left. */
+bool mta_dedup_filter_report(struct mta_work *work);

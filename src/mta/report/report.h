@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Makes the delivery and non-delivery reports that the outcomes of a work require, and delivers or
+ * routes reports, whether they were made here or received (R4).
+ *
+ * A report is made in the transaction of its subject, so a recipient never ends without the report
+ * that it is owed. There is no report on a report: one that can go nowhere becomes a dead letter.
+ * All of it runs on the event loop, within a decision. Read report.c first. */
+#pragma once
+
+#include "mta/work/work.h"
+
+/* Notes that a recipient has ended here, so that it gets the report that was requested. */
+void mta_report_add_outcome(struct mta_work *work, const struct mts_outcome *outcome);
+/* Does the tasks (derive.h), then makes and routes the reports that the outcomes require. */
+void mta_report_all(struct mta_work *work);
+/* The next portion only. True: that was the last. */
+bool mta_report_some(struct mta_work *work);
+
+/* Delivers or routes a report. False: neither is possible, and it is a dead letter. */
+bool mta_decide_report(struct mta_work *work);
+/* Makes a report a dead letter. looped: because of a loop. */
+void mta_report_drop(struct mta_work *work, const char *why, bool looped);
+/* Delivers the object to the dead-letter mailbox, if the server has one. recipient: whose it was;
+ * detail: why it is dead. */
+void mta_dead_letter(struct mta_work *work, uint32_t recipient, const char *detail);
+
+/* ---- list_report.c --------------------------------------------------------------------------- */
+
+/* Passes a report on whose destination is this list. False: it is a dead letter. */
+bool mta_list_report(struct mta_work *work, const struct mta_reporting_list *list);
+/* Decides upon a changed copy of the work's report. list: that has made it, or NULL. */
+void mta_report_pass_on(struct mta_work *work, const struct mta_reporting_list *list,
+                        const struct mts_apdu *copy, bool with_content);

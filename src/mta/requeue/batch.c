@@ -1,0 +1,191 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Runs the batches of batch.h: returns expired items, routes deferred ones whose time has come, and
+ * finds other routes for those whose connector fails or was removed. */
+#include "mta/requeue/batch.h"
+#include "base/error.h"
+#include "mta/requeue/item_decision.h"
+
+enum { ORPHANS_REST_MS = 60 * 1000, DOUBT_AFTER_START_MS = 10 * 60 * 1000 };
+
+enum { FOR_A_BATCH = 4 * MTA_BATCH }; /* items whose rows are fetched at once */
+
+/* ---- fetching the rows ----------------------------------------------------------------------- */
+
+/* After a failure, housekeeping runs the batch again. */
+static void came_for_batch(void *ctx, int result, size_t count)
+{
+    struct mta *mta = ctx;
+
+    mta_request_let_linger(mta, count);
+    if (!result)
+        mta->io->ops->timer_set(mta->batch->timer, 0);
+}
+
+static struct mta_item *next_due(const struct mta *mta, const struct mta_item *item)
+{
+    return item->by_age.next == &mta->queues->ages.due
+               ? NULL
+               : LIST_ITEM(item->by_age.next, struct mta_item, by_age);
+}
+
+bool mta_batch_must_wait(struct mta *mta, struct mta_item *item, bool expired)
+{
+    const size_t most = mta_row_cache_is_full(mta) ? 1 : FOR_A_BATCH;
+    int64_t ids[FOR_A_BATCH];
+    struct mta_items_wanted wanted = {.ids = ids, .done = came_for_batch, .ctx = mta};
+
+    if (mta_item_is_cached(item))
+        return false;
+    if (mta->batch->request)
+        return true;
+    for (; item && wanted.count < most;
+         item = expired ? next_due(mta, item) : mta_queue_after(item))
+        ids[wanted.count++] = item->id;
+    if (mta_request_items(mta, &wanted, &mta->batch->request))
+        mta->works->loaded_octets = SIZE_MAX / 2; /* out of memory: this batch ends */
+    return true;
+}
+
+/* ---- expiry ---------------------------------------------------------------------------------- */
+
+static void expire(struct mta *mta, struct mta_item *item)
+{
+    static const struct mta_failed why = {
+        .reason = MTS_TRANSFER_FAILURE,
+        .diagnostic = MTS_MAXIMUM_TIME_EXPIRED,
+        .text = "the maximum time expired in a queue",
+        .expired = true,
+    };
+
+    mta_item_return(mta, item, &why, MTA_NO_CALLBACK);
+}
+
+/* When an item expires. An item in doubt gets more time, because a report of failure could be
+ * wrong: if it is sent again, the next hop either recognizes it or judges its age itself. That time
+ * may have passed while the MTA was down, so the item also gets some minutes after a start. */
+static int64_t end_of(const struct mta *mta, const struct mta_item *item)
+{
+    const int64_t running_ms = mta_now(mta) - mta->started_ms;
+    const int64_t after_start = mta_wall(mta) - running_ms + DOUBT_AFTER_START_MS;
+
+    if (item->queue == mta->quarantine)
+        return INT64_MAX;
+    if (!item->in_doubt || item->expires_ms >= INT64_MAX - MTA_DOUBT_MS)
+        return item->expires_ms;
+    return item->expires_ms + MTA_DOUBT_MS > after_start ? item->expires_ms + MTA_DOUBT_MS
+                                                         : after_start;
+}
+
+/* Returns at most so many expired items to their originators, and says how many; most if there may
+ * be more. */
+static size_t expire_some(struct mta *mta, size_t most)
+{
+    const int64_t now = mta_wall(mta);
+    struct mta_item *item;
+    size_t returned = 0;
+
+    for (size_t i = 0; i < MTA_BATCH_LOOKS && returned < most && !mta_batch_is_full(mta); i++) {
+        item = mta_ages_next(&mta->queues->ages, now);
+        if (!item)
+            return returned;
+        if (end_of(mta, item) > now) {
+            mta_ages_put(&mta->queues->ages, item, end_of(mta, item));
+            continue;
+        }
+        if (item->place != MTA_PLACE_TAKEN && mta_batch_must_wait(mta, item, true))
+            break;
+        mta_ages_put(&mta->queues->ages, item, now + MTA_HOUSEKEEPING_MS); /* in case it stays */
+        if (item->place != MTA_PLACE_TAKEN && !item->queue->ownership.leaving) {
+            expire(mta, item);
+            returned++;
+        }
+    }
+    return most; /* there may be more */
+}
+
+/* ---- connectors that are gone, or fail ------------------------------------------------------- */
+
+/* Its connector was removed, or has been given to another server. */
+static bool is_orphan(const struct mta *mta, const struct mta_queue *q)
+{
+    struct mta_next_hop hop;
+
+    if (*q->dn != '/')
+        return false;
+    if (!directory_find(mta->settings->directory, q->dn))
+        return true;
+    return !q->ops && mta_describe_next_hop(mta, q->dn, &hop) && hop.server != mta_server(mta);
+}
+
+/* What waits for a retry does not wait any longer, or a new connector of that name would get it.
+ * But an item also waits when it could not be read or written, and must not be tried at once. */
+static void wake_orphans(const struct mta *mta, struct mta_queue *q)
+{
+    const int64_t now = mta_now(mta);
+
+    if (now < q->orphans_rest_until)
+        return;
+    q->orphans_rest_until = now + ORPHANS_REST_MS;
+    mta_queue_wake(q, INT64_MAX - 1);
+}
+
+static size_t redecide_orphans(struct mta *mta, size_t most)
+{
+    size_t done = 0;
+
+    LIST_EACH(it, &mta->queues->all)
+    {
+        struct mta_queue *q = LIST_ITEM(it, struct mta_queue, link);
+
+        if (done >= most || (!q->ready_count && list_empty(&q->waiting)) || !is_orphan(mta, q) ||
+            !mta_directory_is_current(mta))
+            continue;
+        wake_orphans(mta, q);
+        done += mta_queue_redecide(mta, q, most - done);
+    }
+    return done;
+}
+
+static size_t leave_what_fails(struct mta *mta, size_t most)
+{
+    size_t done = 0;
+
+    LIST_EACH(it, &mta->queues->all)
+    {
+        if (done < most)
+            done += mta_queue_reroute(mta, LIST_ITEM(it, struct mta_queue, link), most - done);
+    }
+    return done;
+}
+
+/* ---- a batch --------------------------------------------------------------------------------- */
+
+/* It is then run again by what it waits for. */
+static bool batch_waits(const struct mta *mta)
+{
+    return mta->batch->request || mta_item_decisions_are_busy(mta) || mta_is_halted(mta);
+}
+
+bool mta_batch_is_full(const struct mta *mta)
+{
+    return batch_waits(mta) || mta->works->loaded_octets > MTA_BATCH_OCTETS;
+}
+
+void mta_run_batch(void *ctx)
+{
+    struct mta *mta = ctx;
+    size_t left = MTA_BATCH;
+
+    if (store_pending(mta->store) > MTA_BATCH_PENDING && mta->batch->waits++ < MTA_BATCH_WAITS) {
+        mta->io->ops->timer_set(mta->batch->timer, MTA_CONGESTED_MS);
+        return;
+    }
+    mta->batch->waits = 0;
+    mta->works->loaded_octets = 0;
+    left -= expire_some(mta, left);
+    left -= mta_queue_redecide(mta, mta->deferred, left);
+    left -= redecide_orphans(mta, left);
+    left -= leave_what_fails(mta, left);
+    if (!batch_waits(mta) && (left == 0 || mta_batch_is_full(mta)))
+        mta->io->ops->timer_set(mta->batch->timer, 0);
+}

@@ -1,0 +1,66 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Decides anew upon an item that is in a queue, and replaces it by the result. */
+#pragma once
+
+#include "mta/work/work.h"
+
+/* One round of a decision upon an item. It may leave the rest to work->step, which is called until
+ * it returns true. False: the item is to stay as it is; that must not rest on a digest being
+ * absent, since no commit checks it. */
+typedef bool mta_decide_fn(struct mta_work *work, const void *order);
+/* Runs the first round on a work that has changed nothing yet. The order is copied for further
+ * rounds, so what it points to must live as long as the work. False: the item stays, and the work
+ * is as it was. Otherwise conclude it. */
+bool mta_item_decide(struct mta_work *work, mta_decide_fn *decide, const void *order, size_t size);
+/* Does the tasks and reports, and commits. The item is deleted with that, or tried again later if
+ * it fails. done gets the outcome of the last round; X4_EEXIST: the item has stayed after all. If
+ * an error is returned, done will not be called. */
+int mta_item_commit(struct mta_work **work, struct mta_done done);
+/* Frees a work that has been decided upon, instead of committing it. */
+void mta_item_abandon(struct mta_work **work);
+/* A delivery does not read the content, and yet reports success. So an item is checked before it is
+ * decided upon again. False: this round is over. What is damaged will be held. */
+bool mta_item_check_content(struct mta_work *work);
+
+/* Must batches wait for works on items? They are run again by these. */
+bool mta_item_decisions_are_busy(const struct mta *mta);
+void mta_item_decisions_finish(struct mta *mta);
+void mta_item_decisions_free(struct mta *mta);
+
+/* ---- item_return.c --------------------------------------------------------------------------- */
+
+/* Returns a message to its originator, in any place of its queue. */
+int mta_item_return(struct mta *mta, struct mta_item *item, const struct mta_failed *why,
+                    struct mta_done done);
+/* All recipients of the item fail. user: the operator who has ordered it, or NULL. */
+void mta_return_recipients(struct mta_work *work, const struct mta_failed *why, const char *user);
+
+/* ---- reroute.c ------------------------------------------------------------------------------- */
+
+/* Moves those recipients of an item to other connectors that have a working route; the others stay.
+ * The traces of the copies record the attempt (R2.14). why: what is wrong with this connector.
+ * False: nothing was moved. An item in doubt is only moved as the last resort. If it shows only
+ * later that nothing can be moved, the item is put back, or with or_return returned for that
+ * reason. */
+bool mta_item_reroute(struct mta *mta, struct mta_item *item, bool last_resort,
+                      const struct mta_failed *why, bool or_return);
+/* After a failed open: tries other routes for at most so many items. Returns how many it tried. */
+size_t mta_queue_reroute(struct mta *mta, struct mta_queue *queue, size_t most);
+/* Routes one item anew. */
+int mta_item_redecide(struct mta *mta, struct mta_item *item, struct mta_done done);
+/* Routes the ready items of a queue anew, at most so many. Returns how many. */
+size_t mta_queue_redecide(struct mta *mta, struct mta_queue *queue, size_t most);
+/* Releases a deferred item before its time. Traces will contain the time of release. */
+int mta_item_release(struct mta *mta, struct mta_item *item, struct mta_done done);
+/* Recipients with cannot[i] can never use this connector: they get another route, or fail with this
+ * error. The others stay. */
+void mta_reroute_rejected(struct mta_work *work, const bool *cannot,
+                          const struct mta_failed *failed);
+
+/* ---- quarantine.c ---------------------------------------------------------------------------- */
+
+/* Release: processes the APDU as if it had just arrived; X4_ESYNTAX: it still cannot be decoded.
+ * Return: reports its recipients as failed; X4_ESYNTAX: originator or recipients cannot be read. */
+int mta_quarantine_release(struct mta *mta, struct mta_item *item, struct mta_done done);
+int mta_quarantine_return(struct mta *mta, struct mta_item *item, const struct mta_failed *why,
+                          struct mta_done done);

@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What the MTA keeps of a message outside the queues: tracking records (track.h), the archive
+ * (archive.h), and entries of system mailboxes.
+ *
+ * A system mailbox is a mailbox of the store whose name is no DN, so that no user can reach it. An
+ * entry keeps its object in the store, and has a label in the place of a recipient. Sweeps
+ * (sweep.h) go through such a mailbox in the background. Whatever this room writes is part of the
+ * caller's transaction, and so becomes durable together with what it tells of. It runs on the event
+ * loop, but for stored_mail.h and the read functions of sweeps. */
+#pragma once
+
+#include "mta/core/core.h"
+
+#include <jansson.h>
+
+/* Puts an object on a shelf. Takes the reference to label. X4_OK, X4_ENOMEM. */
+int mta_system_mailbox_put(struct mta *mta, struct store_txn *txn, const char *mailbox,
+                           int64_t object_id, json_t *label);
+/* The same by store_attach(). */
+int mta_shelve_attached(struct mta *mta, struct store_txn *txn, const char *mailbox,
+                        int64_t object_id, json_t *label);
+/* NULL: out of memory. */
+json_t *mta_system_mailbox_label(const struct store_delivery *row);

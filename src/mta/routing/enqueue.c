@@ -1,0 +1,227 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Collects the recipients of a work by the queue that they go to, and writes one item for each of
+ * these groups. */
+#include "base/error.h"
+#include "mta/convert/rules.h"
+#include "mta/dedup/resend.h"
+#include "mta/routing/hidden_loops.h"
+#include "mta/routing/resubmission_loops.h"
+#include "mta/routing/routing.h"
+#include "mta/spool/send_clearance.h"
+
+#include <string.h>
+
+enum { GROUPS_MIN = 8, GROUP_MIN = 4 };
+
+/* ---- groups ---------------------------------------------------------------------------------- */
+
+/* Where the queue's group is, or would be. */
+static struct mta_group **place_of(const struct mta_work *w, const struct mta_queue *queue)
+{
+    const size_t mask = 2 * w->routing.group_capacity - 1;
+    size_t at = mta_hash(slice_make(&queue, sizeof(queue))) & mask;
+
+    while (w->routing.group_by_queue[at] && w->routing.group_by_queue[at]->queue != queue)
+        at = (at + 1) & mask;
+    return &w->routing.group_by_queue[at];
+}
+
+static bool make_room_for_group(struct mta_work *w)
+{
+    size_t room = w->routing.group_capacity ? w->routing.group_capacity * 2 : GROUPS_MIN;
+    struct mta_group *more, **places;
+
+    if (w->routing.group_count < w->routing.group_capacity)
+        return true;
+    more = arena_array(w->arena, room, sizeof(*more));
+    places = arena_array(w->arena, 2 * room, sizeof(*places));
+    if (!more || !places)
+        return false;
+    w->routing.group_by_queue = places;
+    w->routing.group_capacity = room;
+    for (size_t i = 0; i < w->routing.group_count; i++) {
+        more[i] = w->routing.groups[i];
+        *place_of(w, more[i].queue) = &more[i];
+    }
+    w->routing.groups = more;
+    return true;
+}
+
+/* NULL: out of memory. Valid until the next group is made. */
+static struct mta_group *group_of(struct mta_work *w, struct mta_queue *queue)
+{
+    struct mta_group *g = w->routing.group_count ? *place_of(w, queue) : NULL;
+
+    if (g || !make_room_for_group(w))
+        return g;
+    g = &w->routing.groups[w->routing.group_count++];
+    g->queue = queue;
+    return *place_of(w, queue) = g;
+}
+
+static bool make_room(struct mta_work *w, struct mta_group *g)
+{
+    uint32_t room = g->capacity ? g->capacity * 2 : GROUP_MIN;
+    uint32_t *more;
+
+    if (g->count < g->capacity)
+        return true;
+    more = arena_array(w->arena, room, sizeof(*more));
+    if (!more)
+        return false;
+    if (g->count)
+        memcpy(more, g->recipients, g->count * sizeof(*more));
+    g->recipients = more;
+    g->capacity = room;
+    return true;
+}
+
+void mta_enqueue_recipient(struct mta_work *w, const struct mta_route *route, uint32_t recipient)
+{
+    struct mta_group *g = group_of(w, route->queue);
+
+    if (!g || !make_room(w, g)) {
+        w->error = X4_ENOMEM;
+        return;
+    }
+    g->recipients[g->count++] = recipient;
+    if (w->resent_for)
+        mta_resend_log(w, recipient);
+    if (route->trace == MTA_TRACE_HIDDEN) {
+        mta_loop_claim_passage(w, recipient, route->queue);
+        g->claimed = true;
+    }
+}
+
+void mta_enqueue_staying(struct mta_work *w, uint32_t recipient)
+{
+    mta_enqueue_recipient(w, &(struct mta_route){.queue = w->replaced->queue}, recipient);
+}
+
+/* ---- items ----------------------------------------------------------------------------------- */
+
+static int64_t expiry(const struct mta_work *w)
+{
+    const struct mta_settings *s = w->mta->settings;
+    const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
+    int64_t from = w->arrival_ms;
+    int64_t deferred;
+
+    if (!env)
+        return from + s->ages.by_priority_ms[MTS_NORMAL];
+    deferred = w->next_history.released_ms.present ? w->next_history.released_ms.value
+                                                   : mts_deferred_until(env, w->arrival_ms);
+    if (deferred != MTS_NO_TIME && deferred > from)
+        from = deferred; /* R2.9c: the age counts from release */
+    return mts_expires(env, from, &s->ages);
+}
+
+static bool stays_in(const struct mta_work *w, const struct mta_queue *queue)
+{
+    return w->replaced && w->replaced->queue == queue;
+}
+
+struct mta_item *mta_enqueue_item(struct mta_work *w, struct mta_queue *queue,
+                                  struct slice recipients)
+{
+    struct mta_item *item =
+        slice_present(recipients) ? mta_item_new(store_new_id(w->mta->store), w->object_id) : NULL;
+
+    if (!item) {
+        w->error = X4_ENOMEM;
+        return NULL;
+    }
+    item->queue = queue;
+    item->arrival_ms = w->arrival_ms;
+    item->content_len = w->content_len;
+    item->kind = (uint8_t)w->kind;
+    item->ranked = w->replaced && w->replaced->ranked;
+    item->rank =
+        item->ranked ? w->replaced->rank : (uint8_t)mta_rank_of(w->kind, mta_work_priority(w));
+    if (stays_in(w, queue)) {
+        item->attempts =
+            w->replaced->attempts + (int)(queue->open_failures - w->replaced->open_base);
+        item->refusals = w->replaced->refusals;
+        item->breaks = w->replaced->breaks;
+        item->early_retries = w->replaced->early_retries;
+        item->in_doubt = w->replaced->in_doubt;
+        item->refused_in_doubt = w->replaced->refused_in_doubt;
+        item->form = w->replaced->form;
+        item->denials = w->replaced->denials;
+        memcpy(item->strikes, w->replaced->strikes, sizeof(item->strikes));
+        item->hung_up = w->replaced->hung_up;
+    }
+    item->expires_ms = w->kind == STORE_QUARANTINE ? INT64_MAX : expiry(w);
+    list_push_back(&w->items, &item->in_place);
+    mta_enqueue_put_item(w, item, recipients, "");
+    return item;
+}
+
+void mta_enqueue_put_item(struct mta_work *w, const struct mta_item *item, struct slice recipients,
+                          const char *reason)
+{
+    const struct store_item row = {
+        .id = item->id,
+        .object_id = item->object_id,
+        .state = item->queue == w->mta->quarantine ? STORE_HELD
+                 : item->next_ms                   ? STORE_DEFERRED
+                                                   : STORE_READY,
+        .attempts = item->attempts,
+        .next_ms = item->next_ms,
+        .expires_ms = item->expires_ms,
+        .queue = slice_str(item->queue->dn),
+        .recipients = recipients,
+        .reason = slice_str(reason),
+    };
+
+    store_put_item(w->txn, &row);
+}
+
+static struct mta_history history_of(const struct mta_work *w, const struct mta_group *g)
+{
+    struct mta_history history = w->recipients.history;
+
+    if (!stays_in(w, g->queue)) {
+        history = w->next_history;
+        history.setbacks = NULL;
+        history.entered_ms = w->replaced ? mta_wall(w->mta) : 0;
+        history.rules = mta_rules_for(w, g->queue);
+        history.traits = mta_profile_traits(&g->queue->profile, mta_wall(w->mta));
+        history.passage =
+            w->recipients.history.passage == MTA_PASSAGE_OPEN ? MTA_PASSAGE_OPEN : MTA_PASSAGE_ANEW;
+    }
+    history.recounted_ms =
+        stays_in(w, g->queue) && g->queue->failed_opens.count ? mta_wall(w->mta) : 0;
+    if (g->claimed)
+        history.passage = MTA_PASSAGE_CLAIMED;
+    history.form = stays_in(w, g->queue) ? mta_clearance_form(w->replaced)
+                                         : mta_clearance_first_form(w->mta, g->queue);
+    return history;
+}
+
+void mta_enqueue_groups(struct mta_work *w)
+{
+    for (size_t i = 0; i < w->routing.group_count; i++) {
+        const struct mta_group *g = &w->routing.groups[i];
+        const struct mta_recipients recipients = {
+            .index = g->recipients,
+            .count = w->kind == STORE_REPORT ? 0 : g->count,
+            .history = history_of(w, g),
+        };
+        struct mta_item *item =
+            mta_enqueue_item(w, g->queue, mta_recipients_write(w->arena, &recipients));
+
+        mta_resubmission_note_exit(w, g->queue);
+        if (item)
+            item->unoffered = recipients.history.form == MTA_FORM_UNOFFERED;
+    }
+}
+
+void mta_enqueue_again(struct mta_work *w)
+{
+    for (size_t i = 0; i < w->recipients.count; i++)
+        mta_enqueue_staying(w, w->recipients.index[i]);
+    if (w->kind == STORE_REPORT)
+        mta_enqueue_staying(w, 0);
+    mta_enqueue_groups(w);
+}

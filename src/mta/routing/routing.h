@@ -1,0 +1,29 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Chooses the connector for each recipient that does not end here (routes.h, the file to read
+ * first), makes sure that this is no loop which the trace hides (hidden_loops.h,
+ * resubmission_loops.h), and makes the queue items.
+ *
+ * Routing fails no recipient and delivers nothing: it says why there is no route, and the caller
+ * decides what follows. Recipients that go the same way are collected in a group, and each group
+ * becomes one item in the transaction of the work. All of it runs on the event loop, but for the
+ * fetches of former_holder.h. */
+#pragma once
+
+#include "mta/routing/routes.h"
+#include "mta/work/work.h"
+
+/* The recipient (of a report: 0) goes to this queue. */
+void mta_enqueue_recipient(struct mta_work *work, const struct mta_route *route,
+                           uint32_t recipient);
+/* The recipient stays in the queue of the item being processed. */
+void mta_enqueue_staying(struct mta_work *work, uint32_t recipient);
+/* Makes the items of all groups. */
+void mta_enqueue_groups(struct mta_work *work);
+/* Replaces the item by one with the same recipients, and the history as it is now. */
+void mta_enqueue_again(struct mta_work *w);
+/* Makes one new item; one that stays in its queue keeps its attempts. NULL: out of memory. */
+struct mta_item *mta_enqueue_item(struct mta_work *work, struct mta_queue *queue,
+                                  struct slice recipients);
+/* Writes an item as it is now. */
+void mta_enqueue_put_item(struct mta_work *work, const struct mta_item *item,
+                          struct slice recipients, const char *reason);

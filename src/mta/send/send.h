@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Gives connectors the copies that they send, and acts on the result of each transfer. Connectors
+ * use outbound.h, the file to read first.
+ *
+ * An item is deleted only after the next hop has acknowledged it. If the connection breaks before
+ * that, the next hop may have the copy or not: the item is then "in doubt", and is offered to the
+ * same MTA again, with the same octets. The room knows no protocol below P1, and expects a
+ * connector to report the result of each copy exactly once. It runs on the event loop; contents are
+ * read and converted on a reading thread. */
+#pragma once
+
+#include "mta/send/outbound.h"
+
+struct mta_send {
+    struct list unfinished_deletes; /* of sent items, see item_delete.c */
+    int64_t retry_deletes_at;       /* wall clock */
+    int64_t discard_review_at;      /* monotonic, see silent_discard.c; 0: only the hourly one */
+};
+
+/* ---- prefetch.c ------------------------------------------------------------------------------ */
+
+/* The queue's part of housekeeping. */
+void mta_prefetch_review(struct mta_queue *queue);
+
+/* ---- peer_check.c ---------------------------------------------------------------------------- */
+
+/* Can a copy be made for this peer? If not, *decided is true, and w has the decisions that replace
+ * the transfer. *converted and X4_EAGAIN: see mta_content_open(). */
+int mta_peer_check(struct mta_work *w, const struct mta_peer *peer, struct mta_content **converted,
+                   bool *decided);
+
+/* ---- item_delete.c --------------------------------------------------------------------------- */
+
+/* Deletes an item that was sent, in this transaction, which it commits. If the disk fails, the
+ * deletion is tried again. discard_label: see perhaps_unread.h. */
+void mta_delete_sent(struct mta *mta, const struct mta_item *item, struct slice discard_label,
+                     struct store_txn **txn);
+void mta_retry_deletes(struct mta *mta);
+void mta_free_deletes(struct mta *mta);

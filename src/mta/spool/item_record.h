@@ -1,0 +1,76 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The stored form of an item: which recipients of the object it stands for, and what has happened
+ * to them so far. */
+#pragma once
+
+#include "mta/queue/queue.h"
+#include "mts/envelope.h"
+#include "store/txn.h"
+
+/* Does the transfer of an item to its next hop have a claim (see loops.c)? */
+enum mta_passage {
+    MTA_PASSAGE_OPEN,    /* no */
+    MTA_PASSAGE_CLAIMED, /* yes */
+    MTA_PASSAGE_ANEW,    /* no, and a claim that is found may be the object's own */
+};
+
+/* How the next hop has treated the item so far: the members of struct mta_item with these names. */
+struct mta_setbacks {
+    struct slice raw;
+    int64_t refusals, early_retries, breaks;
+    struct slice strikes;
+    bool hung_up;
+};
+
+/* What has happened to the recipients of an item so far. It is stored with the item, because a copy
+ * that is sent a second time must have the same octets: the peer recognizes duplicates by them. */
+struct mta_history {
+    struct slice raw;
+    struct ber_optint released_ms; /* when an operator released the deferred object */
+    int64_t reroutes;
+    int64_t passage;          /* enum mta_passage */
+    struct mts_gdi *domain;   /* of the next hop that failed last; NULL: none */
+    struct slice mta;         /* its name */
+    struct slice checksum;    /* of the content, see mta_digest_content(); absent: none */
+    int64_t resend_count;     /* how often the object was sent again and accepted, see resend.c */
+    int64_t first_arrival_ms; /* of such an object, if it ended in doubt; else 0 */
+    struct slice apdu;        /* in quarantine: digest of the APDU */
+    int64_t form;             /* of the copy that the next hop may have, see mta_peer_form() */
+    int64_t rules;            /* by which the content is converted, see terms.h */
+    int64_t traits; /* of the next hop, by which copies are made; see mta_profile_traits() */
+    bool composed;  /* by a user agent of this MTA */
+    struct ber_optint rank; /* enum mta_rank that an operator has given it */
+    int64_t entered_ms;     /* when it came to its queue from another; 0: it has been in no other */
+    int64_t recounted_ms;   /* failed opens up to then are in its attempts, or void; 0: none */
+    struct mta_setbacks *setbacks; /* NULL: none */
+    struct slice seal;             /* checksum of the stored form; older versions write none */
+};
+
+struct mta_recipients {
+    uint32_t *index; /* in the envelope, ascending; a report has none */
+    size_t count;
+    struct mta_history history;
+};
+
+/* For the item's row. NULL: it has had none, or memory is short. */
+struct mta_setbacks *mta_item_setbacks(const struct mta_item *item, struct arena *arena);
+/* To and from the store's form. Reading: X4_ENOMEM, X4_EDAMAGED, or an error of ber_decode(); the
+ * result points into octets. Writing: absent when out of memory. */
+int mta_recipients_read(struct slice octets, struct arena *arena, struct mta_recipients *out);
+struct slice mta_recipients_write(struct arena *arena, const struct mta_recipients *recipients);
+/* Gives an item that is being loaded the form and rank of its history. Returns the time from which
+ * failed opens count for it. */
+int64_t mta_recipients_restore(struct slice octets, struct mta_item *item);
+/* Number of recipients of a stored item; 0: a report. */
+size_t mta_recipients_count(struct slice recipients);
+/* Index of the n-th of them in the envelope; SIZE_MAX for the one after the last. */
+size_t mta_recipients_at(struct slice recipients, size_t n);
+
+/* The row of an item at hand. The rank is that in memory: the order may not be in the store yet. */
+int mta_item_read(struct mta *mta, struct mta_item *item, struct arena *arena,
+                  struct store_item *row, struct mta_recipients *recipients);
+/* Begins a transaction that writes the row as the item is in memory, but in this state; it must be
+ * the next to be committed. Without a reason, the row keeps its own as long as it keeps its state.
+ */
+int mta_item_rewrite(struct mta *mta, struct mta_item *item, enum store_item_state state,
+                     const char *reason, struct store_txn **txn);

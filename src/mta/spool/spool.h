@@ -1,0 +1,48 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Keeps the items in memory and their rows in the store in step: it loads, rewrites and drops
+ * items, caches the rows of those that are needed soon, and holds those whose rows are damaged.
+ *
+ * The event loop never reads the store. So whoever wants to send or change an item first has its
+ * rows fetched into the cache (row_fetch.h, the file to read first). The spool does not decode
+ * envelopes, and does not decide what becomes of a message. It runs on the event loop, but for the
+ * read functions of its fetches. */
+#pragma once
+
+#include "mta/spool/damage.h"
+#include "mta/spool/envelope_cache.h"
+#include "mta/spool/item_record.h"
+#include "mta/spool/row_cache.h"
+#include "mta/spool/row_fetch.h"
+
+struct mta_spool {
+    struct mta_row_cache rows;
+    struct mta_envelope_cache envelopes;
+    struct mta_damage damage;
+};
+
+/* An item may own a converted content, which a room above has made. The spool only needs to get rid
+ * of it, so struct mta_content begins with these functions. */
+struct mta_content_ops {
+    bool (*is_busy)(const struct mta_content *content);
+    void (*free)(struct mta_content **content);
+};
+
+/* Returns an item that is in no queue yet, or NULL if memory is short. */
+struct mta_item *mta_item_new(int64_t id, int64_t object_id);
+/* Adds a new item to its queue and to the MTA's tables. */
+void mta_item_add(struct mta *mta, struct mta_item *item, struct mta_queue *queue,
+                  enum mta_place place);
+/* The same for a row of the store, in doubt unless it is unoffered. NULL: out of memory. */
+struct mta_item *mta_item_load(struct mta *mta, struct mta_queue *queue,
+                               const struct store_queued *row);
+/* Notes the size limit that holds when its items are loaded. */
+void mta_queue_note_limit(const struct mta *mta, struct mta_queue *queue);
+void mta_item_drop(struct mta *mta, struct mta_item **item);
+/* Processing an item failed for a reason that will pass: puts it back to where it was, and lets
+ * MTA_REPAIR_MS go by. */
+void mta_item_retry_later(struct mta *mta, struct mta_item *item);
+void mta_item_free(struct mta_item *item);
+
+void mta_free_items(struct list *items);
+/* Frees the items of all queues, and the caches, when the MTA is freed. */
+void mta_spool_free(struct mta *mta);

@@ -1,0 +1,55 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Commits the transaction of a work. Its new items enter their queues only when that is durable, so
+ * nothing is sent that a crash could make us forget. */
+#pragma once
+
+#include "mta/spool/spool.h"
+#include "mta/work/serialize.h"
+
+struct mta_work;
+
+/* A work whose transaction waits for the disk. */
+struct mta_pending {
+    struct list link;
+    struct mta *mta;
+    struct list items;
+    struct mta_item *replaced;
+    int64_t received;            /* object whose content is in the store already; 0: none */
+    struct mta_partial *partial; /* its reception, if that could have been resumed */
+    void (*partial_ended)(struct mta *mta, struct mta_partial *partial, int result);
+    struct mta_decision *decision; /* is revised if the commit objects; or NULL */
+    struct mta_ticket ticket;
+    int result; /* X4_OK, or an error found before the commit */
+    mta_done_fn *done;
+    void *ctx;
+};
+
+/* Commits the transaction. When it is durable, the new items enter their queues and done is called.
+ * Consumes *work, and pending (calloc), which must have done and ctx. */
+void mta_work_commit_as(struct mta_work **work, struct mta_pending *pending);
+/* The same, but leaves the work, without its transaction and new items. */
+void mta_work_commit(struct mta_work *work, struct mta_pending *pending);
+void mta_pending_committed(void *pending, int result);
+/* Ends a pending work with an error. Its callback comes later, never from inside. */
+void mta_pending_fail(struct mta_pending *pending, int error);
+/* Deletes the content of a reception that failed. */
+void mta_drop_chunks(struct mta *mta, int64_t object_id);
+
+/* ---- write_through.c ------------------------------------------------------------------------- */
+
+struct mta_chunk {
+    int64_t object_id;
+    uint32_t seq;
+    struct buf *data;
+};
+
+/* The work is about to be committed. Its items that will be sent soon get their rows from the
+ * transaction, so that nothing is read for them. */
+void mta_work_cache_rows(struct mta_work *work);
+/* As store_give_chunk(). While mail is being sent, and as far as there is room, the chunks of a
+ * content also stay in *kept, which begins as NULL and is the caller's to release. */
+void mta_write_chunk(struct mta *mta, struct store_txn *txn, struct mta_chunk chunk,
+                     struct content_buffer **kept);
+/* Gives the new envelope of a message that the work has received what that has decoded and printed,
+ * unless it needs much memory. */
+void mta_envelope_inherit(struct mta_envelope *envelope, struct mta_work *work);
