@@ -2,6 +2,7 @@
 /* Sets up the process of a daemon: its limits, its signals, and its filter of system calls. */
 #include "base/error.h"
 #include "ber/strict.h"
+#include "clock/clock.h"
 #include "confine/confine.h"
 #include "daemon/daemon.h"
 #include "io/io_uv.h"
@@ -10,7 +11,6 @@
 #include <signal.h>
 #include <stdio.h>
 #include <sys/signalfd.h>
-#include <time.h>
 #include <unistd.h>
 
 static const int control_signals[] = {SIGTERM, SIGINT, SIGHUP, 0};
@@ -70,11 +70,8 @@ int daemon_watch_signals(struct io *io, void (*on_signal)(void *ctx, int signum)
 
 static void log_weakness(struct log *log, const char *measure, const char *detail)
 {
-    struct timespec now;
-
-    clock_gettime(CLOCK_REALTIME, &now);
-    LOG_EVENT(log, (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000, EVENT_LESS_PROTECTED,
-              EV_STR("measure", measure), EV_STR("detail", detail));
+    LOG_EVENT(log, clock_wall_ms(), EVENT_LESS_PROTECTED, EV_STR("measure", measure),
+              EV_STR("detail", detail));
 }
 
 void daemon_confine(const struct daemon_confinement *c)

@@ -2,9 +2,8 @@
 #include "io/background.h"
 
 #include "base/list.h"
+#include "io/thread.h"
 
-#include <pthread.h>
-#include <signal.h>
 #include <stdlib.h>
 
 struct task {
@@ -27,18 +26,22 @@ struct background {
     bool ending;
 };
 
-/* The next one, or NULL when there will be none. The lock is held. */
+/* Returns NULL if the list is empty. The caller holds the lock. */
+static struct task *take_first(struct list *tasks)
+{
+    struct task *t = list_empty(tasks) ? NULL : LIST_ITEM(tasks->next, struct task, link);
+
+    if (t)
+        list_remove(&t->link);
+    return t;
+}
+
+/* Waits for a task. Returns NULL when there will be none any more. The caller holds the lock. */
 static struct task *next_task(struct background *a)
 {
-    struct task *t;
-
     while (list_empty(&a->waiting) && !a->ending)
         pthread_cond_wait(&a->more, &a->lock);
-    if (list_empty(&a->waiting))
-        return NULL;
-    t = LIST_ITEM(a->waiting.next, struct task, link);
-    list_remove(&t->link);
-    return t;
+    return take_first(&a->waiting);
 }
 
 static void *work(void *ctx)
@@ -58,17 +61,11 @@ static void *work(void *ctx)
     return NULL;
 }
 
-/* Signals are for the event loop's thread. */
+/* Returns whether there is a thread. */
 static bool start(struct background *a)
 {
-    sigset_t all, before;
-
-    if (a->started || !a->threaded)
-        return a->started;
-    sigfillset(&all);
-    pthread_sigmask(SIG_SETMASK, &all, &before);
-    a->started = pthread_create(&a->thread, NULL, work, a) == 0;
-    pthread_sigmask(SIG_SETMASK, &before, NULL);
+    if (!a->started && a->threaded)
+        a->started = io_thread_start(&a->thread, NULL, work, a) == 0;
     return a->started;
 }
 
@@ -116,7 +113,6 @@ bool background_try(struct background *a, void (*run)(void *ctx), void (*done)(v
     if (!t)
         return false;
     *t = (struct task){.run = run, .done = done, .ctx = ctx};
-    list_init(&t->link);
     pthread_mutex_lock(&a->lock);
     list_push_back(&a->waiting, &t->link);
     pthread_cond_signal(&a->more);
@@ -136,13 +132,10 @@ void background_run(struct background *a, void (*run)(void *ctx), void (*done)(v
 
 static struct task *take_ended(struct background *a)
 {
-    struct task *t = NULL;
+    struct task *t;
 
     pthread_mutex_lock(&a->lock);
-    if (!list_empty(&a->ended)) {
-        t = LIST_ITEM(a->ended.next, struct task, link);
-        list_remove(&t->link);
-    }
+    t = take_first(&a->ended);
     pthread_mutex_unlock(&a->lock);
     return t;
 }

@@ -5,12 +5,12 @@
  * and detached, so that they do not delay a stop. libuv's thread pool offers neither. */
 #include "base/error.h"
 #include "clock/clock.h"
+#include "io/thread.h"
 #include "io/uv_internal.h"
 
 #include <locale.h>
 #include <netdb.h>
 #include <pthread.h>
-#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
@@ -248,17 +248,13 @@ void uv_names_release(struct uv_names *names)
 static bool start_thread(struct uv_names *names)
 {
     pthread_attr_t attributes;
-    sigset_t all, before;
     pthread_t thread;
     int error;
 
-    sigfillset(&all);
     pthread_attr_init(&attributes);
     pthread_attr_setdetachstate(&attributes, PTHREAD_CREATE_DETACHED);
     pthread_attr_setstacksize(&attributes, STACK);
-    pthread_sigmask(SIG_SETMASK, &all, &before);
-    error = pthread_create(&thread, &attributes, resolver, names);
-    pthread_sigmask(SIG_SETMASK, &before, NULL);
+    error = io_thread_start(&thread, &attributes, resolver, names);
     pthread_attr_destroy(&attributes);
     names->threads += error == 0;
     return error == 0;

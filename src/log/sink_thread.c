@@ -5,9 +5,8 @@
 #include "base/error.h"
 #include "base/units.h"
 #include "clock/clock.h"
+#include "io/thread.h"
 
-#include <pthread.h>
-#include <signal.h>
 #include <stdlib.h>
 #include <time.h>
 
@@ -98,19 +97,6 @@ static void *run(void *ctx)
     return NULL;
 }
 
-/* Signals are for the event loop's thread; a pipe that was closed is an error of write() only. */
-static int start(struct sink_thread *b)
-{
-    sigset_t all, before;
-    int error;
-
-    sigfillset(&all);
-    pthread_sigmask(SIG_SETMASK, &all, &before);
-    error = pthread_create(&b->thread, NULL, run, b);
-    pthread_sigmask(SIG_SETMASK, &before, NULL);
-    return error;
-}
-
 struct sink_thread *sink_thread_new(log_write_fn *write, void *ctx)
 {
     struct sink_thread *b = calloc(1, sizeof(*b));
@@ -123,7 +109,7 @@ struct sink_thread *sink_thread_new(log_write_fn *write, void *ctx)
     pthread_mutex_init(&b->lock, NULL);
     pthread_cond_init(&b->more, NULL);
     pthread_cond_init(&b->less, NULL);
-    if (start(b)) {
+    if (io_thread_start(&b->thread, NULL, run, b)) {
         release(b);
         return NULL;
     }
@@ -147,12 +133,12 @@ static bool wait_for_end(struct sink_thread *b)
     return b->ended;
 }
 
-bool sink_thread_free(struct sink_thread **behind, void (*done)(void *ctx))
+bool sink_thread_free(struct sink_thread **handle, void (*done)(void *ctx))
 {
-    struct sink_thread *b = *behind;
+    struct sink_thread *b = *handle;
     bool ended;
 
-    *behind = NULL;
+    *handle = NULL;
     if (!b)
         return true;
     pthread_mutex_lock(&b->lock);

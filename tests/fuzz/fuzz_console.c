@@ -7,7 +7,7 @@
  */
 #include "api/spec/spec.h"
 #include "prog/x400-admin/common/http_syntax.h"
-#include "prog/x400-admin/http/request.h"
+#include "prog/x400-admin/setup.h"
 
 #include <microhttpd.h>
 #include <stdlib.h>
@@ -22,7 +22,7 @@ static void require(bool holds)
 
 static void check_path(const char *method, char *target, const char *path)
 {
-    const struct handler *handler = handler_find(method, target);
+    const struct handler *handler = handler_find(console_handlers, method, target);
     struct buf escaped;
     bool other_method;
     char *again;

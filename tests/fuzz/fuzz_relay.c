@@ -11,6 +11,7 @@
 #include "prog/x400-admin/accounts/secret.h"
 #include "prog/x400-admin/accounts/sessions.h"
 #include "prog/x400-admin/http/http.h"
+#include "prog/x400-admin/setup.h"
 #include "prog/x400-admin/upstream/upstream.h"
 
 #include <curl/curl.h>

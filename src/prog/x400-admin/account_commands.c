@@ -2,7 +2,6 @@
 #include "prog/x400-admin/account_commands.h"
 
 #include "base/error.h"
-#include "base/json_member.h"
 #include "conf/directory.h"
 #include "prog/x400-admin/accounts/secret.h"
 #include "prog/x400-admin/common/http_syntax.h"

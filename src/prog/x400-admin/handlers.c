@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* All that x400-admin answers. The first row that fits counts. */
 #include "prog/x400-admin/auth/auth.h"
-#include "prog/x400-admin/http/static_files.h"
+#include "prog/x400-admin/http/http.h"
 #include "prog/x400-admin/mail/mail.h"
-#include "prog/x400-admin/proxy/live_stream.h"
 #include "prog/x400-admin/proxy/proxy.h"
+#include "prog/x400-admin/setup.h"
 
 enum { FORM_MAX = 4096 };
 
-static const struct handler handlers[] = {
+const struct handler console_handlers[] = {
     {"GET", "/session", 0, 0, auth_show_session},
     {"POST", "/session", 0, FORM_MAX, auth_sign_in},
     {"DELETE", "/session", 0, FORM_MAX, auth_sign_out},
@@ -29,17 +29,5 @@ static const struct handler handlers[] = {
     {"GET", "/peers/", API_VIEW, 0, proxy_to_peer},
     {"GET", "/", 0, 0, page_serve},
     {"HEAD", "/", 0, 0, page_serve},
+    {.path = NULL},
 };
-
-const struct handler *handler_find(const char *method, const char *target)
-{
-    for (size_t i = 0; i < sizeof(handlers) / sizeof(handlers[0]); i++) {
-        const struct handler *h = &handlers[i];
-        const size_t len = strlen(h->path);
-
-        if ((!h->method || strcmp(h->method, method) == 0) && strncmp(h->path, target, len) == 0 &&
-            (h->path[len - 1] == '/' || strcspn(target, "?") == len))
-            return h;
-    }
-    return NULL;
-}

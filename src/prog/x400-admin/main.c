@@ -2,7 +2,6 @@
 /* x400-admin: serves the Administrator's page, and asks x400d on behalf of those who sign in. */
 #include "api/client/client.h"
 #include "base/error.h"
-#include "clock/clock.h"
 #include "daemon/daemon.h"
 #include "daemon/listener.h"
 #include "prog/x400-admin/account_commands.h"
@@ -12,7 +11,7 @@
 #include "prog/x400-admin/http/http.h"
 #include "prog/x400-admin/https/https.h"
 #include "prog/x400-admin/mail/sandbox_job.h"
-#include "prog/x400-admin/upstream/account_sync.h"
+#include "prog/x400-admin/setup.h"
 #include "prog/x400-admin/upstream/upstream.h"
 
 #include <errno.h>

@@ -1,26 +1,24 @@
 console_args = ['-DX400D_VERSION="@0@"'.format(meson.project_version()),
   '-DDEFAULT_CONFIG="@0@"'.format(get_option('prefix') / get_option('sysconfdir') / 'x400d/admin.yaml'),
   '-DDEFAULT_PAGE="@0@"'.format(get_option('prefix') / get_option('datadir') / 'x400d/page')]
-console_deps = [dep_lib_api, dep_lib_daemon, dep_lib_tls,
+console_deps = [dep_lib_api, dep_lib_daemon, dep_lib_tls, dep_lib_ua,
   dep_crypt, dep_lib_api_client, dep_gnutls, dep_microhttpd, dep_threads]
-console_deps += [dep_lib_ua]
-console_mail = ['mail/compose.c', 'mail/decode.c', 'mail/sandbox_job.c', 'mail/sandbox_worker.c']
 # Apart from main(), so that it can be tested.
 lib_console = static_library('console',
   ['account_commands.c', 'handlers.c', 'setup.c',
    'accounts/accounts.c', 'accounts/secret.c', 'accounts/sessions.c', 'accounts/state_file.c',
    'auth/manage_account.c', 'auth/sign_in.c', 'auth/throttle.c', 'auth/totp.c',
-   'common/audit.c', 'common/http_syntax.c', 'common/limiter.c',
+   'common/audit.c', 'common/common.c', 'common/http_syntax.c', 'common/limiter.c',
    'http/connection_limits.c', 'http/identity.c', 'http/request.c', 'http/server.c',
    'http/static_files.c', 'http/validate.c',
    'https/certificate_file.c', 'https/credentials.c', 'https/self_signed.c',
    'https/trial_handshake.c',
+   'mail/compose.c', 'mail/decode.c', 'mail/sandbox_job.c', 'mail/sandbox_worker.c',
    'proxy/live_stream.c', 'proxy/proxy.c',
    'upstream/account_sync.c', 'upstream/call.c', 'upstream/event_follower.c',
    'upstream/live_feed.c', 'upstream/peer_monitor.c', 'upstream/status_poller.c'],
-  console_mail,
   c_args: [console_args, seldom_run], dependencies: console_deps)
 dep_lib_console = declare_dependency(link_with: lib_console, dependencies: console_deps)
 x400_admin = executable('x400-admin', 'main.c', c_args: console_args,
-  dependencies: [dep_lib_console],
+  dependencies: dep_lib_console,
   install: true, install_dir: get_option('sbindir'))

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "prog/x400-admin/common/common.h"
+#include "prog/x400-admin/setup.h"
 
 #include "base/error.h"
 #include "base/units.h"
-#include "clock/clock.h"
 #include "prog/x400-admin/accounts/accounts.h"
 #include "prog/x400-admin/accounts/secret.h"
 #include "prog/x400-admin/accounts/sessions.h"
@@ -30,18 +29,6 @@ static const struct limiter_params streams = {.slots = 192, .per_owner = SESSION
 /* Each holds up to 32 MiB. Nobody waits for a place, because a sandbox would wait with them. */
 static const struct limiter_params downloads = {.slots = 8, .per_owner = 4};
 
-int console_fail(int error, const char *format, ...)
-{
-    va_list args;
-
-    va_start(args, format);
-    fputs("x400-admin: ", stderr);
-    vfprintf(stderr, format, args);
-    fputc('\n', stderr);
-    va_end(args);
-    return error;
-}
-
 static int read_file(struct console *c)
 {
     struct conf_document document = {.root = NULL};
@@ -67,6 +54,7 @@ static int read_file(struct console *c)
 int console_configure(struct console *c, const char *file)
 {
     c->config_file = file;
+    c->handlers = console_handlers;
     if (read_file(c))
         return X4_ECONFIG;
     c->state = conf_str(&c->conf.top, "state");

@@ -8,7 +8,7 @@
 #include "confine/privileges.h"
 #include "daemon/daemon.h"
 #include "mta/core/node.h"
-#include "prog/x400d/preflight_paths.h"
+#include "prog/x400d/preflight.h"
 #include "prog/x400d/start_config.h"
 #include "store/disk/lock.h"
 #include "store/fetch.h"
@@ -71,6 +71,7 @@ int x400d_load(struct daemon *d, const char *path)
     conf_errors_free(&errors);
     if (error || !find_accounts(d) || storage_choose(d))
         return X4_ECONFIG;
+    d->seed = conf_str(&d->node, "seed");
     name = conf_str(&d->node, "node-name");
     if (name)
         snprintf(d->name, sizeof(d->name), "%s", name);

@@ -14,6 +14,7 @@ enum { DAEMON_TEXT = CONF_ERROR_TEXT };
 struct daemon {
     struct conf_object node;
     const char *config; /* path of the node file */
+    const char *seed;   /* path of the site file; NULL: the node file names none */
     char name[128];     /* this node */
     gid_t group;        /* of the control socket; (gid_t)-1: none */
     uid_t console;      /* the user of x400-admin; (uid_t)-1: none */
@@ -43,9 +44,6 @@ struct daemon {
 
 /* Reads the node file; errors go to stderr. X4_OK, X4_ECONFIG, X4_ENOMEM. */
 int x400d_load(struct daemon *d, const char *path);
-/* Says whether it would start: checks what the store is configured with, or, as long as that is
- * nothing, the site file that the node file names. */
-int preflight_run(struct daemon *d);
 /* Runs until SIGTERM. */
 int x400d_run(struct daemon *d);
 void x400d_unload(struct daemon *d);

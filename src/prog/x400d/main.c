@@ -5,6 +5,7 @@
 #include "base/error.h"
 #include "base/heap.h"
 #include "daemon/daemon.h"
+#include "prog/x400d/preflight.h"
 #include "prog/x400d/recovery.h"
 #include "prog/x400d/store_copy.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "prog/x400d/preflight_database.h"
+#include "prog/x400d/preflight.h"
 
 #include "base/units.h"
 #include "clock/clock.h"

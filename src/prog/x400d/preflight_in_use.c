@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "prog/x400d/preflight_in_use.h"
+#include "prog/x400d/preflight.h"
 
 #include "base/error.h"
 #include "io/server_socket.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "prog/x400d/preflight_paths.h"
+#include "prog/x400d/preflight.h"
 
 #include "base/error.h"
 
@@ -157,7 +157,7 @@ int preflight_paths(const struct daemon *d)
 
 /* ---- keys ------------------------------------------------------------------------------------ */
 
-static void look_at_key(const struct daemon *d, const char *path, preflight_warn_fn *tell)
+static void look_at_key(const struct daemon *d, const char *path, preflight_warn_fn *warn)
 {
     char text[DAEMON_TEXT];
     struct stat st;
@@ -169,16 +169,16 @@ static void look_at_key(const struct daemon *d, const char *path, preflight_warn
         text, sizeof(text),
         "%s: has a private key, but %s can read it; give it to the user of x400d, with mode 600",
         path, st.st_mode & S_IROTH ? "everybody" : "the group of the control socket");
-    tell(d, text);
+    warn(d, text);
 }
 
 void preflight_find_exposed_keys(const struct daemon *d, const struct directory *directory,
-                                 preflight_warn_fn *tell)
+                                 preflight_warn_fn *warn)
 {
     for (const struct conf_object *o = NULL; (o = directory_next(directory, CONF_STACK, o));) {
         const char *key = conf_str(o, "private-key"), *other = conf_str(o, "client-private-key");
 
-        look_at_key(d, key ? key : conf_str(o, "certificate"), tell);
-        look_at_key(d, other ? other : conf_str(o, "client-certificate"), tell);
+        look_at_key(d, key ? key : conf_str(o, "certificate"), warn);
+        look_at_key(d, other ? other : conf_str(o, "client-certificate"), warn);
     }
 }

@@ -1,13 +1,24 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The configuration that a start finds: the directory in the store, or the site file that fills an
- * empty one. */
+/* Finds the configuration with which x400d starts. That is the directory in the store. Only while
+ * the store has none is the site file read, which the node file names as its "seed". */
 #pragma once
 
 #include "prog/x400d/daemon.h"
 
-/* The directory to start with; d->seeded tells that it comes from the site file. On an error d->why
- * says more. */
+/* Sets d->seeded if the directory comes from the site file. After an error d->why says more. */
 int start_config_load(struct daemon *d, struct directory **out);
-/* Puts it into the store. To be called when it has proved good: what is kept there is what every
- * later start has to do with. */
+/* Puts a seeded directory into the store. Call it only when the directory has proved good, because
+ * every later start has to live with what is stored. */
 int start_config_save(struct daemon *d, const struct directory *directory);
+
+/* The steps of start_config_load(), which x400d -t takes too. */
+/* Returns X4_ENOTFOUND if the store has no directory with a server, so that no MTA can ever have
+ * run with it. */
+int start_config_read_stored(struct daemon *d, struct store *store, struct directory **out);
+/* If the node file names no site file, d->why says so. */
+bool start_config_has_seed(struct daemon *d);
+/* Makes a directory of the site file alone, and prints its errors. */
+int start_config_read_seed(struct daemon *d, struct directory **out);
+/* Merges the site file into a directory. The caller frees errors. */
+int start_config_apply_seed(const struct daemon *d, const struct directory *from,
+                            struct directory **out, struct conf_errors *errors);

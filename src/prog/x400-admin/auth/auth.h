@@ -9,8 +9,6 @@ void auth_sign_in(struct request *request);
 void auth_sign_out(struct request *request);
 /* A person has acted. Only the page can tell: it also asks for much by itself. */
 void auth_note_activity(struct request *request);
-/* Console.Session for this request. */
-json_t *identity_session_json(const struct request *request);
 
 void auth_list_sessions(struct request *request);
 void auth_end_session(struct request *request);

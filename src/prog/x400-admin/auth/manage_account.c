@@ -2,8 +2,6 @@
 /* Sessions and passwords: one's own, and for an administrator everybody's. One's own second
  * factor and preferences. */
 #include "api/client/client.h"
-#include "base/json_member.h"
-#include "clock/clock.h"
 #include "conf/directory.h"
 #include "prog/x400-admin/accounts/secret.h"
 #include "prog/x400-admin/accounts/sessions.h"
@@ -12,8 +10,8 @@
 #include "prog/x400-admin/auth/totp.h"
 #include "prog/x400-admin/common/http_syntax.h"
 #include "prog/x400-admin/common/limiter.h"
+#include "prog/x400-admin/http/identity.h"
 #include "prog/x400-admin/proxy/proxy.h"
-#include "prog/x400-admin/upstream/account_sync.h"
 #include "prog/x400-admin/upstream/upstream.h"
 
 #include <microhttpd.h>

@@ -2,8 +2,6 @@
 /* Signing in and out. */
 #include "prog/x400-admin/auth/auth.h"
 
-#include "base/json_member.h"
-#include "clock/clock.h"
 #include "prog/x400-admin/accounts/secret.h"
 #include "prog/x400-admin/accounts/sessions.h"
 #include "prog/x400-admin/accounts/state_file.h"
@@ -13,73 +11,11 @@
 #include "prog/x400-admin/common/http_syntax.h"
 #include "prog/x400-admin/common/limiter.h"
 #include "prog/x400-admin/http/identity.h"
-#include "prog/x400-admin/upstream/account_sync.h"
-#include "prog/x400-admin/upstream/live_feed.h"
 #include "prog/x400-admin/upstream/upstream.h"
 
 #include <inttypes.h>
 #include <microhttpd.h>
 #include <stdio.h>
-
-static json_t *person_json(struct console *c, const struct person *p)
-{
-    json_t *account = accounts_by_name(c->accounts, p->account, clock_wall_ms());
-    json_t *rights = json_array(), *person;
-
-    for (unsigned right = API_VIEW; right <= API_CONFIGURE; right <<= 1) {
-        if (p->rights & right)
-            json_array_append_new(rights, json_string(api_right_name((enum api_right)right)));
-    }
-    person = json_pack("{s:s, s:s, s:s, s:b, s:o, s:b, s:o*}", "account", p->account, "name",
-                       p->name, "role", p->role, "contents", p->rights & API_CONTENTS, "rights",
-                       rights, "totp", !member_is(account, "totp-secret", ""), "preferences",
-                       json_deep_copy(json_object_get(account, "preferences")));
-    json_decref(account);
-    return person;
-}
-
-static bool mail_flows(struct feed *feed)
-{
-    json_t *link = feed_copy(feed, "link"), *attention = feed_copy(feed, "attention");
-    const bool flows =
-        member_true(link, "up") && !member_is(json_array_get(attention, 0), "level", "stopped");
-
-    json_decref(link);
-    json_decref(attention);
-    return flows;
-}
-
-static json_t *peer_urls(const struct conf_console *conf)
-{
-    json_t *urls = json_object();
-
-    for (const struct conf_object *p = conf->peers; p < conf->peers + conf->peer_count; p++)
-        json_object_set_new(urls, conf_str(p, "name"), json_string(conf_str(p, "url")));
-    return urls;
-}
-
-json_t *identity_session_json(const struct request *r)
-{
-    struct console *c = r->console;
-    const bool in = r->person.rights != 0;
-    const bool may_know = in || conf_bool(&c->conf.top, "public-status");
-    json_t *status = may_know ? feed_copy(c->feed, "status") : NULL;
-    json_t *certified = identity_by_certificate(r), *peers = json_array(), *answer;
-
-    for (size_t i = 0; in && i < c->conf.peer_count; i++)
-        json_array_append_new(peers, json_string(conf_str(&c->conf.peers[i], "name")));
-    answer = json_pack(
-        "{s:o?, s:O?, s:o?, s:o, s:b, s:o?}", "account", in ? person_json(c, &r->person) : NULL,
-        "mta-name", json_object_get(status, "mta-name"), "flows",
-        may_know ? json_boolean(mail_flows(c->feed)) : NULL, "peers", peers, "certificate",
-        certified != NULL, "first-account", account_sync_first_account_hint(c));
-    json_object_set_new(answer, "totp", json_boolean(accounts_have(c->accounts, "totp-secret")));
-    if (in)
-        json_object_set_new(answer, "peer-urls", peer_urls(&c->conf));
-    json_decref(certified);
-    json_decref(status);
-    return answer;
-}
 
 static void begin_session(struct request *r, const json_t *account, const char *method)
 {

@@ -2,9 +2,7 @@
 #include "prog/x400-admin/common/audit.h"
 
 #include "base/error.h"
-#include "clock/clock.h"
 #include "daemon/daemon.h"
-#include "prog/x400-admin/upstream/call.h"
 #include "text/utf8.h"
 
 #include <stdlib.h>
@@ -84,33 +82,29 @@ void audit_event(struct audit *a, enum event_number number, const struct event_f
     pthread_mutex_unlock(&a->lock);
 }
 
-bool audit_deliver(struct console *c)
+json_t *audit_next_portion(struct audit *a)
 {
-    const struct call_params params = {.method = "POST", .target = "/v1/audit", .patience_s = 5};
-    struct call_result result = {.status = 0};
-    struct audit *a = c->audit;
-    json_t *portion = json_array();
-    size_t count, lost;
+    json_t *events = json_array(), *portion = NULL;
 
     pthread_mutex_lock(&a->lock);
-    for (count = 0; count < json_array_size(a->waiting) && count < PORTION; count++)
-        json_array_append(portion, json_array_get(a->waiting, count));
-    lost = a->lost;
+    for (size_t i = 0; i < json_array_size(a->waiting) && i < PORTION; i++)
+        json_array_append(events, json_array_get(a->waiting, i));
+    if (json_array_size(events) > 0)
+        portion = json_pack("{s:O, s:I}", "events", events, "lost", (json_int_t)a->lost);
     pthread_mutex_unlock(&a->lock);
-    if (count > 0)
-        json_decref(call_json(c, &params,
-                              json_pack("{s:O, s:I}", "events", portion, "lost", (json_int_t)lost),
-                              &result));
-    json_decref(portion);
-    /* What is refused as malformed would hold up all the rest for ever. */
-    if (result.status != 200 && result.status != 400)
-        return false;
+    json_decref(events);
+    return portion;
+}
+
+void audit_remove_portion(struct audit *a, const json_t *portion, bool is_stored)
+{
+    const size_t count = json_array_size(json_object_get(portion, "events"));
+
     pthread_mutex_lock(&a->lock);
-    a->lost = result.status == 200 ? a->lost - lost : a->lost + count;
+    a->lost = is_stored ? a->lost - (size_t)member_int(portion, "lost") : a->lost + count;
     for (size_t i = 0; i < count; i++)
         json_array_remove(a->waiting, 0);
     pthread_mutex_unlock(&a->lock);
-    return true;
 }
 
 json_t *audit_export(struct audit *a)

@@ -16,8 +16,11 @@ void audit_event(struct audit *audit, enum event_number number, const struct eve
     audit_event((console)->audit, (number), (const struct event_field[]){__VA_ARGS__},             \
                 sizeof((const struct event_field[]){__VA_ARGS__}) / sizeof(struct event_field))
 
-/* Hands x400d a portion of the waiting events; from one thread only. True: it took some. */
-bool audit_deliver(struct console *console);
+/* Returns the oldest waiting events as the body of POST /v1/audit, or NULL if none waits. They
+ * keep waiting until audit_remove_portion(). Only one thread may call these two. */
+json_t *audit_next_portion(struct audit *audit);
+/* Unless x400d has stored the events, they are counted as lost. */
+void audit_remove_portion(struct audit *audit, const json_t *portion, bool is_stored);
 /* The waiting events. */
 json_t *audit_export(struct audit *audit);
 void audit_import(struct audit *audit, json_t *events);

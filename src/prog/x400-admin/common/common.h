@@ -3,6 +3,7 @@
  * does not order the last reads of one thread before the freeing by another. */
 #pragma once
 
+#include "base/json_member.h"
 #include "clock/clock.h"
 #include "conf/console.h"
 #include "log/event.h"
@@ -16,6 +17,7 @@ struct console {
     const char *state, *page; /* directories */
     char host_name[256];
     char proxy_secret[DIGEST_TEXT]; /* its digest */
+    const struct handler *handlers; /* see http/request.h */
     struct audit *audit;
     struct tls *tls; /* NULL: not needed */
     struct accounts *accounts;
@@ -28,12 +30,6 @@ struct console {
     atomic_size_t held; /* octets of bodies in memory */
     atomic_bool stopping;
 };
-
-/* Both say on standard error what is wrong. X4_ECONFIG and others. */
-int console_configure(struct console *console, const char *file);
-/* only_test: nothing is written. */
-int console_open(struct console *console, bool only_test);
-void console_close(struct console *console);
 
 /* Prints a line on standard error, and returns the error. */
 int console_fail(int error, const char *format, ...) __attribute__((format(printf, 2, 3)));

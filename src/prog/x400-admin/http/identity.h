@@ -19,3 +19,5 @@ json_t *identity_by_proxy(const struct request *request);
 
 /* Adds the cookie to the reply; "" removes it. */
 void identity_set_cookie(struct request *request, const char *token, bool lasting);
+/* Console.Session of web/src/server.d.ts, for whoever has made the request. */
+json_t *identity_session_json(const struct request *request);

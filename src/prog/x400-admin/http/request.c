@@ -12,6 +12,19 @@
 
 enum { STREAM_BLOCK = 16 * 1024, MESSAGE_MAX = 1024 };
 
+const struct handler *handler_find(const struct handler *table, const char *method,
+                                   const char *target)
+{
+    for (const struct handler *h = table; h->path; h++) {
+        const size_t len = strlen(h->path);
+
+        if ((!h->method || strcmp(h->method, method) == 0) && strncmp(h->path, target, len) == 0 &&
+            (h->path[len - 1] == '/' || strcspn(target, "?") == len))
+            return h;
+    }
+    return NULL;
+}
+
 const char *request_header(const struct request *r, const char *name)
 {
     return MHD_lookup_connection_value(r->connection, MHD_HEADER_KIND, name);

@@ -5,9 +5,8 @@
 
 #include "base/buf.h"
 #include "io/io.h"
-#include "prog/x400-admin/common/person.h"
+#include "prog/x400-admin/common/common.h"
 
-#include <jansson.h>
 #include <sys/types.h>
 
 struct request {
@@ -44,7 +43,8 @@ struct handler {
 };
 
 /* NULL: none. */
-const struct handler *handler_find(const char *method, const char *target);
+const struct handler *handler_find(const struct handler *table, const char *method,
+                                   const char *target);
 
 /* NULL: absent. */
 const char *request_header(const struct request *request, const char *name);

@@ -2,11 +2,9 @@
 #include "prog/x400-admin/http/http.h"
 
 #include "api/spec/target.h"
-#include "clock/clock.h"
 #include "prog/x400-admin/common/http_syntax.h"
 #include "prog/x400-admin/http/connection_limits.h"
 #include "prog/x400-admin/http/identity.h"
-#include "prog/x400-admin/http/validate.h"
 #include "prog/x400-admin/https/https.h"
 #include "prog/x400-admin/https/trial_handshake.h"
 #include "prog/x400-admin/upstream/call.h"

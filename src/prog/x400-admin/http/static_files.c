@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "prog/x400-admin/http/static_files.h"
+#include "prog/x400-admin/http/http.h"
 
-#include "prog/x400-admin/common/common.h"
 #include "prog/x400-admin/common/http_syntax.h"
 
 #include <fcntl.h>

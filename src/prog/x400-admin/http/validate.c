@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "prog/x400-admin/http/validate.h"
+#include "prog/x400-admin/http/http.h"
 
 #include "prog/x400-admin/accounts/sessions.h"
 #include "prog/x400-admin/common/http_syntax.h"
 #include "prog/x400-admin/http/identity.h"
-#include "prog/x400-admin/http/static_files.h"
 #include "prog/x400-admin/https/https.h"
 
 #include <inttypes.h>
@@ -104,7 +103,7 @@ bool validate_head(struct request *r)
 {
     if (!is_well_formed(r))
         return false;
-    r->handler = handler_find(r->method, r->target);
+    r->handler = handler_find(r->console->handlers, r->method, r->target);
     if (!r->handler) {
         reply_error(r, MHD_HTTP_METHOD_NOT_ALLOWED, "method",
                     "this path does not allow this method");

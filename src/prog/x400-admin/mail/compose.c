@@ -4,8 +4,6 @@
 #include "prog/x400-admin/mail/mail.h"
 
 #include "api/spec/spec.h"
-#include "base/json_member.h"
-#include "clock/clock.h"
 #include "confine/sandbox.h"
 #include "prog/x400-admin/accounts/secret.h"
 #include "prog/x400-admin/mail/sandbox_job.h"

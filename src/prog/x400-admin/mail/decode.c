@@ -5,9 +5,7 @@
 
 #include "api/client/client.h"
 #include "api/spec/spec.h"
-#include "clock/clock.h"
 #include "confine/sandbox.h"
-#include "prog/x400-admin/common/common.h"
 #include "prog/x400-admin/common/http_syntax.h"
 #include "prog/x400-admin/common/limiter.h"
 #include "prog/x400-admin/mail/sandbox_job.h"

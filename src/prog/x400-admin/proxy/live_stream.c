@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "prog/x400-admin/proxy/live_stream.h"
+#include "prog/x400-admin/proxy/proxy.h"
 
 #include "prog/x400-admin/accounts/sessions.h"
-#include "prog/x400-admin/auth/auth.h"
 #include "prog/x400-admin/common/limiter.h"
+#include "prog/x400-admin/http/identity.h"
 #include "prog/x400-admin/upstream/live_feed.h"
 #include "prog/x400-admin/upstream/upstream.h"
 

@@ -4,8 +4,7 @@
 #include "api/spec/spec.h"
 #include "conf/document.h"
 #include "prog/x400-admin/common/http_syntax.h"
-#include "prog/x400-admin/http/validate.h"
-#include "prog/x400-admin/upstream/account_sync.h"
+#include "prog/x400-admin/http/http.h"
 #include "prog/x400-admin/upstream/upstream.h"
 
 #include <microhttpd.h>

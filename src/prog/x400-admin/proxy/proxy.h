@@ -17,3 +17,5 @@ void proxy_begin(struct request *request);
 void proxy_take(struct request *request, struct slice piece);
 void proxy_end(struct request *request);
 void proxy_to_peer(struct request *request);
+/* The handler of /live. */
+void proxy_live_stream(struct request *request);

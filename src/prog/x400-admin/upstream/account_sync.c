@@ -1,14 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "prog/x400-admin/upstream/account_sync.h"
+#include "prog/x400-admin/upstream/upstream.h"
 
 #include "api/client/client.h"
-#include "base/json_member.h"
-#include "clock/clock.h"
 #include "prog/x400-admin/accounts/sessions.h"
 #include "prog/x400-admin/accounts/state_file.h"
 #include "prog/x400-admin/common/audit.h"
 #include "prog/x400-admin/common/http_syntax.h"
-#include "prog/x400-admin/upstream/upstream.h"
 
 #include <stdio.h>
 

@@ -1,15 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "prog/x400-admin/upstream/event_follower.h"
+#include "prog/x400-admin/upstream/upstream.h"
 
-#include "prog/x400-admin/common/common.h"
-#include "prog/x400-admin/upstream/call.h"
 #include "prog/x400-admin/upstream/live_feed.h"
 
 #include "base/json.h"
-#include "clock/clock.h"
 
 #include <stdlib.h>
-#include <unistd.h>
 
 enum {
     LINE_MAX_OCTETS = 1024 * 1024,
@@ -87,7 +83,8 @@ void *follow_events(void *console)
 {
     struct follower f = {.console = console};
 
-    for (follow(&f); !f.console->stopping; follow(&f))
-        usleep(RETRY_MS * 1000);
+    do
+        follow(&f);
+    while (poller_sleep(f.console->poller, clock_ms() + RETRY_MS));
     return NULL;
 }

@@ -1,29 +1,25 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400-admin/upstream/upstream.h"
 
-#include "base/json_member.h"
-#include "clock/clock.h"
 #include "prog/x400-admin/accounts/state_file.h"
 #include "prog/x400-admin/common/audit.h"
 #include "prog/x400-admin/https/https.h"
-#include "prog/x400-admin/upstream/account_sync.h"
-#include "prog/x400-admin/upstream/event_follower.h"
 #include "prog/x400-admin/upstream/live_feed.h"
-#include "prog/x400-admin/upstream/peer_monitor.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 
-enum { ROUND_MS = 1000, REST_MS = 100, FRESH_WAIT_MS = 2000, PATIENCE_S = 5 };
+enum { ROUND_MS = 1000, REST_MS = 100, FRESH_WAIT_MS = 2000, PATIENCE_S = 5, THREADS = 3 };
 
 struct poller {
     struct console *console;
     pthread_mutex_t lock;
     pthread_cond_t changed;
-    pthread_t threads[2];
+    pthread_t threads[THREADS];
     size_t thread_count;
-    struct peers *peers;
+    json_t *peers;            /* an ObservedPeer for each that has been asked so far */
     uint64_t begun, finished; /* rounds */
     bool hurry;
     atomic_uint readers;
@@ -105,16 +101,45 @@ static void print_link_state(struct poller *w, const char *why)
     json_decref(command);
 }
 
+/* Returns whether events have left the waiting list. */
+static bool deliver_audit(struct console *c)
+{
+    const struct call_params params = {
+        .method = "POST", .target = "/v1/audit", .patience_s = PATIENCE_S};
+    json_t *portion = audit_next_portion(c->audit);
+    struct call_result result = {.status = 0};
+    bool is_done;
+
+    if (portion)
+        json_decref(call_json(c, &params, json_incref(portion), &result));
+    /* A portion that is refused as malformed would hold up all the rest for ever. */
+    is_done = result.status == 200 || result.status == 400;
+    if (is_done)
+        audit_remove_portion(c->audit, portion, result.status == 200);
+    json_decref(portion);
+    return is_done;
+}
+
+static json_t *copy_peers(struct poller *w)
+{
+    json_t *copy;
+
+    pthread_mutex_lock(&w->lock);
+    copy = json_deep_copy(w->peers);
+    pthread_mutex_unlock(&w->lock);
+    return copy;
+}
+
 static void poll_once(struct poller *w)
 {
     struct console *c = w->console;
     json_t *old = feed_state(c->feed), *state = json_copy(old);
-    json_t *peers = peers_observed(w->peers);
+    json_t *peers = copy_peers(w);
     struct call_result result;
     bool up;
 
     account_sync_fetch(c, &result);
-    if (result.status == 200 && audit_deliver(c))
+    if (result.status == 200 && deliver_audit(c))
         state_save(c);
     up = result.status == 200 && post_observations(c, peers, &result) &&
          ask_parts(w, state, &result);
@@ -155,23 +180,30 @@ static void *run(void *ctx)
     return NULL;
 }
 
+static bool start_thread(struct poller *w, void *(*function)(void *), void *ctx)
+{
+    assert(w->thread_count < THREADS);
+    if (pthread_create(&w->threads[w->thread_count], NULL, function, ctx))
+        return false;
+    w->thread_count++;
+    return true;
+}
+
 bool poller_start(struct console *c)
 {
     struct poller *w = malloc(sizeof(*w));
 
     if (!w)
         return false;
-    *w = (struct poller){c, PTHREAD_MUTEX_INITIALIZER, PTHREAD_COND_INITIALIZER};
+    *w = (struct poller){c, PTHREAD_MUTEX_INITIALIZER, PTHREAD_COND_INITIALIZER,
+                         .peers = json_array()};
     c->poller = w;
-    w->peers = peers_start(c);
-    if (!w->peers)
-        return false;
     feed_set_state(c->feed,
                    json_pack("{s:{}, s:[], s:[]}", "connectors", "associations", "attention"));
-    w->thread_count += pthread_create(&w->threads[w->thread_count], NULL, follow_events, c) == 0;
+    if (!start_thread(w, monitor_peers, c) || !start_thread(w, follow_events, c))
+        return false;
     poll_once(w);
-    w->thread_count += pthread_create(&w->threads[w->thread_count], NULL, run, w) == 0;
-    return w->thread_count == 2;
+    return start_thread(w, run, w);
 }
 
 void poller_stop(struct poller **poller)
@@ -181,7 +213,7 @@ void poller_stop(struct poller **poller)
     poller_hurry(*poller);
     for (size_t i = 0; i < (*poller)->thread_count; i++)
         pthread_join((*poller)->threads[i], NULL);
-    peers_stop(&(*poller)->peers);
+    json_decref((*poller)->peers);
     free(*poller);
     *poller = NULL;
 }
@@ -216,5 +248,25 @@ void poller_add_reader(struct poller *w)
 
 void poller_remove_reader(struct poller *w)
 {
+    assert(w->readers > 0);
     w->readers--;
+}
+
+void poller_set_peer(struct poller *w, size_t index, json_t *observed)
+{
+    pthread_mutex_lock(&w->lock);
+    if (index < json_array_size(w->peers))
+        json_array_set_new(w->peers, index, observed);
+    else
+        json_array_append_new(w->peers, observed);
+    pthread_mutex_unlock(&w->lock);
+}
+
+bool poller_sleep(struct poller *w, int64_t until_ms)
+{
+    pthread_mutex_lock(&w->lock);
+    while (!w->console->stopping && clock_wait(&w->changed, &w->lock, until_ms))
+        continue;
+    pthread_mutex_unlock(&w->lock);
+    return !w->console->stopping;
 }

@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Makes the parts of x400-admin from its configuration, and frees them. The functions that can fail
+ * say why on standard error, and return X4_ECONFIG or another error. */
+#pragma once
+
+#include "prog/x400-admin/http/request.h"
+
+/* The paths that x400-admin answers (handlers.c). */
+extern const struct handler console_handlers[];
+
+/* Reads the configuration. If file is NULL it reads the default one, which need not exist. */
+int console_configure(struct console *console, const char *file);
+/* With only_test it tries the files that the configuration names, and writes nothing. */
+int console_open(struct console *console, bool only_test);
+void console_close(struct console *console);

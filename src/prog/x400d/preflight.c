@@ -1,0 +1,232 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The course of x400d -t: checks the node file, the configuration that a start would use, and its
+ * certificates, and prints what it has found and what it could not check. */
+#include "prog/x400d/preflight.h"
+
+#include "base/error.h"
+#include "confine/privileges.h"
+#include "prog/x400d/start_config.h"
+#include "store/sqlite/wal_audit.h"
+
+#include <limits.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+static bool has_passwords(const struct directory *directory)
+{
+    json_t *shown = directory_json(directory, true);
+    json_t *hidden = directory_json(directory, false);
+    bool differ = shown && hidden && !json_equal(shown, hidden);
+
+    json_decref(shown);
+    json_decref(hidden);
+    return differ;
+}
+
+static void warn_if_readable(const char *path, const struct directory *directory)
+{
+    struct stat st;
+
+    if (stat(path, &st) == 0 && st.st_mode & S_IROTH && has_passwords(directory))
+        printf("%s: contains passwords, but everybody can read it\n", path);
+}
+
+/* Root becomes the user of the node file, as at a start. Anybody else cannot try that user's
+ * rights. */
+static int test_as_user(struct daemon *d)
+{
+    const char *user = conf_str(&d->node, "user");
+
+    if (geteuid() == 0 && privileges_drop(user, d->why, sizeof(d->why))) {
+        fprintf(stderr, "%s: %s\n", d->config, d->why);
+        return X4_EDENIED;
+    }
+    if (!user && geteuid() == 0)
+        printf("%s: names no user, so only the rights of root are checked; if x400d is started as "
+               "another user, run the test as that one\n",
+               d->config);
+    if (!user || geteuid() == privileges_user(user))
+        return preflight_paths(d) ? X4_ECONFIG : preflight_files_in_use(d);
+    printf("%s: store, socket and log are not checked; run the test as root or as %s\n", d->config,
+           user);
+    return X4_OK;
+}
+
+/* Opening would replace the index of the log, which the start needs to find and repair the damage.
+ * If the files cannot be read, opening says so. */
+static bool has_damaged_log(const struct daemon *d)
+{
+    char path[PATH_MAX];
+    struct log_audit audit = {.files = &files_system, .database = path};
+
+    snprintf(path, sizeof(path), "%s/store.db", d->storage.name);
+    return d->storage.engine == &engine_sqlite && log_audit_look(&audit) == 0 && audit.damaged;
+}
+
+/* The directory of a store that may be in use. X4_ENOTFOUND: no store, or nothing in it. */
+static int look_into_store(struct daemon *d, struct directory **out)
+{
+    const struct store_params params = {.engine = d->storage.engine,
+                                        .directory = conf_str(&d->node, "store"),
+                                        .database =
+                                            &(struct database_params){.must_allow_start = true},
+                                        .read_only = true};
+    struct store *store;
+    int error;
+
+    *out = NULL;
+    if (has_damaged_log(d)) {
+        snprintf(d->why, sizeof(d->why),
+                 "its write-ahead log is damaged; --check says what a start will make of that");
+        return X4_ESTATE;
+    }
+    error = store_open(&params, &store, d->why, sizeof(d->why));
+    if (!error) {
+        error = start_config_read_stored(d, store, out);
+        store_close(&store);
+    }
+    return error;
+}
+
+/* A start upgrades an old store, recovers one and makes room in it. A look may not do that. */
+static bool is_for_the_start(int error)
+{
+    return error == X4_ESTATE || error == X4_EREADONLY || error == X4_EFULL || error == X4_EBUSY;
+}
+
+static int test_server(struct daemon *d, struct directory *directory)
+{
+    const char *dn = conf_str(&d->node, "server");
+    const struct conf_object *server = mta_pick_server(directory, dn, d->why, sizeof(d->why));
+    int error;
+
+    if (!server) {
+        fprintf(stderr, "%s: server: %s\n", d->config, d->why);
+        return X4_ECONFIG;
+    }
+    error = x400_try_directory(directory, dn, d->why, sizeof(d->why));
+    if (error) {
+        fprintf(stderr, "%s\n", error == X4_ECONFIG ? d->why : x4_strerror(error));
+        return error;
+    }
+    printf("%s: in order\n", d->config);
+    preflight_ports_in_use(d, directory, server);
+    return X4_OK;
+}
+
+static void print_line(const struct daemon *d, const char *text)
+{
+    (void)d;
+    puts(text);
+}
+
+static int test_certificates(struct daemon *d, const struct directory *directory)
+{
+    const struct conf_object *server =
+        mta_pick_server(directory, conf_str(&d->node, "server"), d->why, sizeof(d->why));
+    struct io *io;
+    json_t *files, *file;
+
+    preflight_find_exposed_keys(d, directory, print_line);
+    io = io_uv_new();
+    if (!io)
+        return X4_ENOMEM;
+    files = trust_try_files(io, NULL, directory, server, NULL);
+    for (size_t i = 0; (file = json_array_get(files, i)) != NULL; i++) {
+        const char *path = "", *attribute = "", *object = "", *problem = NULL, *remark = "in order";
+
+        json_unpack(file, "{s:s, s:s, s:s, s?s, s?s}", "file", &path, "attribute", &attribute,
+                    "object", &object, "problem", &problem, "remark", &remark);
+        fprintf(problem ? stderr : stdout, "%s: %s of %s: %s\n", path, attribute,
+                conf_dn_leaf(object), problem ? problem : remark);
+        d->impaired = d->impaired || problem;
+    }
+    json_decref(files);
+    io_uv_free(&io);
+    return X4_OK;
+}
+
+static int test_first_seed(struct daemon *d)
+{
+    struct directory *directory;
+    int error = start_config_read_seed(d, &directory);
+
+    if (!error)
+        error = test_server(d, directory);
+    if (!error) {
+        printf("%s: in order, %zu objects\n", d->seed, directory_size(directory));
+        warn_if_readable(d->seed, directory);
+        error = test_certificates(d, directory);
+    }
+    directory_unref(&directory);
+    return error;
+}
+
+/* A site file that has done its work may be gone, or wrong: no start depends on it. */
+static void test_old_seed(const struct daemon *d, const struct directory *present)
+{
+    struct directory *after;
+    struct conf_errors errors;
+    json_t *diff = NULL;
+
+    if (start_config_apply_seed(d, present, &after, &errors) == X4_OK) {
+        diff = directory_diff_json(present, after);
+        warn_if_readable(d->seed, after);
+    }
+    conf_errors_print(&errors);
+    printf("%s: %s; it is not read again, because the store has its configuration%s\n", d->seed,
+           errors.count ? "wrong" : "in order",
+           json_array_size(diff) ? ", which differs: see x400ctl apply --dry-run" : "");
+    json_decref(diff);
+    conf_errors_free(&errors);
+    directory_unref(&after);
+}
+
+/* error: why there is no configuration from the store. */
+static int test_without_store(struct daemon *d, int error)
+{
+    const bool is_file = d->storage.engine == &engine_sqlite;
+
+    if (error == X4_ENOTFOUND && start_config_has_seed(d))
+        return test_first_seed(d);
+    if (error == X4_ENOTFOUND) {
+        fprintf(stderr, "%s\n", d->why);
+        return X4_ECONFIG;
+    }
+    if (!is_file || !(error == X4_EDENIED || is_for_the_start(error))) {
+        fprintf(stderr, "%s: %s\n", d->storage.name, d->why);
+        return error;
+    }
+    printf("%s: its configuration is not checked: %s\n", d->storage.name, d->why);
+    if (error == X4_EDENIED && d->seed && access(d->seed, F_OK) == 0)
+        return test_first_seed(d); /* it may be empty */
+    return X4_OK;
+}
+
+int preflight_run(struct daemon *d)
+{
+    const bool has_seed = d->seed && access(d->seed, F_OK) == 0;
+    struct directory *present;
+    int error = test_as_user(d);
+
+    if (error)
+        return error;
+    if (d->storage.engine != &engine_sqlite)
+        preflight_database_files(d);
+    error = look_into_store(d, &present);
+    if (d->storage.engine != &engine_sqlite && (!error || error == X4_ENOTFOUND))
+        printf("%s: not checked: whether node-name is free\n", d->storage.name);
+    if (error)
+        return test_without_store(d, error);
+    error = test_server(d, present);
+    if (!error)
+        printf("%s: in order, %zu objects\n", d->storage.name, directory_size(present));
+    if (!error)
+        printf("%s: the queue is not checked; --check reads it\n", d->storage.name);
+    if (has_seed)
+        test_old_seed(d, present);
+    if (!error)
+        error = test_certificates(d, present);
+    directory_unref(&present);
+    return error;
+}
