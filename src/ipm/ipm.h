@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Interpersonal messages and notifications (X.420): content types P2 (1984) and P22 (1988).
  *
- * This is what programs use: write a message or a notification from a plain struct, print one for
- * people. Contents are read with ipm/open/open.h, and their body parts taken out with
- * ipm/show/extract.h. The ASN.1 types and their tables are in ipm/types/types.h, character sets in
- * text/. Contents that need not fit into memory are written with ipm/write/write.h.
+ * These are the plain structs in which programs describe a message. ipm/write makes a content of
+ * them, ipm/open reads a content, ipm/convert changes one for a peer, and ipm/show presents one
+ * to people.
  *
  * Text goes in and comes out as UTF-8. Arguments are borrowed for the call. Results are valid as
  * long as the content and the arena. */
@@ -165,15 +164,6 @@ struct ipm_message {
     size_t part_count;
 };
 
-/* Appends the content (the TLV of InformationObject) to out. Errors: X4_EINVAL a field is not
- * writable as its type wants it, X4_EBOUNDS, X4_EMISSING no this_ipm, X4_ESYNTAX an address
- * cannot be read, X4_ENOMEM. After an error out holds what it held before. */
-int ipm_compose(const struct ipm_message *message, struct buf *out);
-
-/* P22 is needed when the message uses what P2 does not have (extended body parts, extensions).
- * Names are not looked at. */
-int ipm_content_type(const struct ipm_message *message);
-
 enum ipm_notification_kind {
     IPM_NOTIFY_NON_RECEIPT = 1,
     IPM_NOTIFY_RECEIPT = 2,
@@ -196,7 +186,6 @@ struct ipm_notification {
     const char *supplementary;           /* RECEIPT: PrintableString, at most 256; NULL: none */
     const struct mts_eits *converted;    /* conversion-eits; NULL: none */
 };
-int ipm_compose_notification(const struct ipm_notification *notification, struct buf *out);
 
 /* What a body part that has been opened says of itself. */
 struct ipm_part {
@@ -213,28 +202,3 @@ struct ipm_part {
     struct ipm_strings fields;               /* FILE: rfc-822-field-list, unchecked */
     const char *problem;                     /* NULL, or why parts of it could not be read */
 };
-
-/* The encoded information types of a content, each once: X.411's names of the built-in ones
- * ("ia5-text", "unknown"), dotted object identifiers of the others. Includes forwarded messages. */
-enum { IPM_INFORMATION_TYPES_MAX = 64 };
-struct ipm_information_types {
-    const char *names[IPM_INFORMATION_TYPES_MAX];
-    size_t count;
-};
-/* Errors: those of ipm_open(), X4_ELIMIT there are more. */
-int ipm_information_types(struct slice content, struct arena *arena,
-                          struct ipm_information_types *out);
-
-enum { IPM_SHOW_HEADINGS = 1, IPM_SHOW_TEXT = 2, IPM_SHOW_ALL = 3 };
-/* Appends the content in a form for people: headings, texts, a line per attachment; forwarded
- * messages indented. now_ms decides the century of its times. Errors: those of ipm_open(),
- * X4_ENOMEM. */
-int ipm_show(struct slice content, unsigned what, int64_t now_ms, struct buf *out);
-
-/* Appends every field with its ASN.1 name, extended body parts and extensions resolved, for
- * x400dump. Never fails on bad input: says what is wrong and where. now_ms as above. */
-void ipm_dump(struct slice content, unsigned indent, int64_t now_ms, struct buf *out);
-
-/* Appends a well-formed content with those heading fields and body parts that are complete in the
- * beginning of a message. Errors: X4_ESYNTAX it does not begin like one, those of the buffer. */
-int ipm_salvage(struct slice beginning, struct buf *out);

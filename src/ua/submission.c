@@ -4,6 +4,7 @@
 #include "base/ascii.h"
 #include "base/error.h"
 #include "ipm/open/interchange.h"
+#include "ipm/open/open.h"
 #include "ipm/write/write.h"
 #include "text/ascii_text.h"
 #include "text/utf8.h"

@@ -13,6 +13,7 @@
 #include "mutate.h"
 
 #include "base/error.h"
+#include "ipm/show/show.h"
 
 #include <stdlib.h>
 

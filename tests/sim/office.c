@@ -3,6 +3,7 @@
 
 #include "base/error.h"
 #include "ipm/types/types.h"
+#include "ipm/write/write.h"
 #include "memory_store/reads.h"
 #include "mta/receipt/receipt.h"
 #include "mta/retain/archive.h"

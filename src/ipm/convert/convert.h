@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* An interpersonal content in the form that a peer takes: its kinds of text and attachment, its
- * character sets, and type 2 (P2) instead of 22. Forwarded messages are converted too.
+/* Converts an interpersonal content into the form that a peer accepts: its kinds of text and
+ * attachment, its character sets, and type 2 (P2) instead of 22. Forwarded messages are
+ * converted too.
  *
- * The result is a list of pieces, which are made from the source whenever they are read. The same
- * source and target always give the same octets. */
+ * The work is done in small steps, so that the event loop can do other things in between. The
+ * result is a list of pieces, which are made from the source whenever they are read. The same
+ * source and target always give the same octets, because a peer recognises a repeated message by
+ * them. Begin with convert.c. */
 #pragma once
 
 #include "ipm/source/pieces.h"

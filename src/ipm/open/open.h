@@ -1,6 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reading a content of any size where it lies. Heading and parameters are decoded into the arena;
- * the data of each body part is a source, which needs the arena and what the content reads from. */
+/* Reads an interpersonal content of any size without copying it. This is the one reader of
+ * contents, so every program understands a message alike.
+ *
+ * The heading and the parameters of the body parts are decoded into the arena. The data of each
+ * body part is a source, which needs the arena and whatever the content reads from. A malformed
+ * body part does not fail the whole: it is marked with its problem. Begin with open.c. */
 #pragma once
 
 #include "ipm/ipm.h"
@@ -50,3 +54,18 @@ int ipm_open_slice(struct slice content, struct arena *arena, struct ipm_opened 
 int ipm_open_beginning(struct slice beginning, struct arena *arena, struct ipm_opened *out);
 /* Opens the TLV of one BodyPart. What is malformed within it is no error, but its problem. */
 int ipm_open_body_part(struct slice tlv, struct arena *arena, struct ipm_opened_part *out);
+
+/* The encoded information types of a content, each once: X.411's names of the built-in ones
+ * ("ia5-text", "unknown"), dotted object identifiers of the others. Includes forwarded messages. */
+enum { IPM_INFORMATION_TYPES_MAX = 64 };
+struct ipm_information_types {
+    const char *names[IPM_INFORMATION_TYPES_MAX];
+    size_t count;
+};
+/* Errors: those of ipm_open(), X4_ELIMIT there are more. */
+int ipm_information_types(struct slice content, struct arena *arena,
+                          struct ipm_information_types *out);
+
+/* Appends a well-formed content with those heading fields and body parts that are complete in the
+ * beginning of a message. Errors: X4_ESYNTAX it does not begin like one, those of the buffer. */
+int ipm_salvage(struct slice beginning, struct buf *out);

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What can be read of a message whose end is missing. */
-#include "ipm/ipm.h"
 
 #include "base/error.h"
 #include "ber/walk.h"
+#include "ipm/open/open.h"
 
 /* The complete TLVs at the start of the walk's next node. */
 static struct slice take_complete(struct ber_walk *walk)

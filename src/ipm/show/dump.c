@@ -6,6 +6,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "ber/walk.h"
+#include "ipm/show/show.h"
 #include "mts/time.h"
 
 enum { STEP = 2, OID_TEXT = 256 };

@@ -8,6 +8,7 @@
 #include "base/ascii.h"
 #include "base/error.h"
 #include "base/limits.h"
+#include "ipm/show/show.h"
 #include "mts/time.h"
 #include "text/encoded_word.h"
 

@@ -6,31 +6,7 @@
  */
 #pragma once
 
-#include "base/arena.h"
-
-#include <stdint.h>
-
-/* The other content. read: as many octets from offset as there are, at most len; X4_*. */
-struct ipm_source {
-    int (*read)(void *ctx, uint64_t offset, void *to, size_t len, size_t *got);
-    void *ctx;
-    uint64_t len;
-};
-
-/* Of octets in memory. It borrows them and the slice, */
-struct ipm_source ipm_source_of(struct slice *octets);
-/* or only them. */
-int ipm_source_borrow(struct slice octets, struct arena *arena, struct ipm_source *out);
-/* Of a run of another source; out may be whole. */
-int ipm_source_run(const struct ipm_source *whole, uint64_t from, uint64_t len, struct arena *arena,
-                   struct ipm_source *out);
-/* Exactly len octets, or X4_ETRUNC. */
-int ipm_source_read(const struct ipm_source *source, uint64_t offset, void *to, size_t len);
-/* Appends all of it. After an error out has its old length. */
-int ipm_source_append(const struct ipm_source *source, struct buf *out);
-/* All of it, in the arena; X4_ELIMIT: it has more than max octets. */
-int ipm_source_load(const struct ipm_source *source, size_t max, struct arena *arena,
-                    struct slice *out);
+#include "ipm/source/source.h"
 
 struct ipm_piece;
 

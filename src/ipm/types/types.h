@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The ASN.1 types of X.420 as C structs with their tables: heading, body parts, notifications. The
- * members are those of the Recommendation, in its order. For ordinary use see ipm/ipm.h. */
+/* The ASN.1 types of X.420 as C structs with their tables: heading, body parts, notifications.
+ * The members are those of the Recommendation, in its order. This room holds only descriptions,
+ * with the object identifiers in names.h; ber/ decodes and encodes by them. For ordinary use see
+ * ipm/ipm.h. */
 #pragma once
 
 #include "ber/ber.h"

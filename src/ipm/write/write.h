@@ -1,6 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Writing a message of any size. The content is not copied together: it is a source that reads the
- * data of the body parts when their turn comes. Texts are also read here, to learn their length. */
+/* Writes interpersonal messages and notifications from the structs of ipm/ipm.h, and says which
+ * content type and information types the envelope must declare.
+ *
+ * A message may be of any size. Its content is not copied together, but is a source that reads
+ * the data of each body part when its turn comes. Texts are also read once beforehand, to learn
+ * their length. Begin with compose.c. */
 #pragma once
 
 #include "ipm/convert/convert.h"
@@ -30,3 +34,15 @@ int ipm_choose_set(const struct ipm_source *utf8, unsigned sets, enum charset *s
                    struct spelling_cost *cost);
 /* Is it fit to be the data of IPM_PART_OTHER without an oid? X4_EINVAL: no. */
 int ipm_check_part(const struct ipm_source *tlv);
+
+/* Appends the content (the TLV of InformationObject) to out. Errors: X4_EINVAL a field is not
+ * writable as its type wants it, X4_EBOUNDS, X4_EMISSING no this_ipm, X4_ESYNTAX an address
+ * cannot be read, X4_ENOMEM. After an error out holds what it held before. */
+int ipm_compose(const struct ipm_message *message, struct buf *out);
+
+/* P22 is needed when the message uses what P2 does not have (extended body parts, extensions).
+ * Names are not looked at. */
+int ipm_content_type(const struct ipm_message *message);
+
+/* Appends an RN or NRN. */
+int ipm_compose_notification(const struct ipm_notification *notification, struct buf *out);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A message disposition notification becomes an interpersonal notification (RFC 8098 8.2). */
 #include "base/limits.h"
+#include "ipm/write/write.h"
 #include "mixer/addresses.h"
 #include "mixer/date.h"
 #include "mixer/identifier.h"

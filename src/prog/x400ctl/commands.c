@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The table of commands: what each takes, and what its help says. */
-#include "prog/x400ctl/options/options.h"
+#include "prog/x400ctl/commands.h"
 
 #include "api/spec/columns.h"
+#include "prog/x400ctl/config/config.h"
+#include "prog/x400ctl/mail/mail.h"
+#include "prog/x400ctl/operate/operate.h"
 
 #define NONE                                                                                       \
     {                                                                                              \

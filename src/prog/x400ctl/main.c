@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* x400ctl: the administrator's command line. */
-#include "prog/x400ctl/options/options.h"
+#include "prog/x400ctl/commands.h"
 
 #include "terminal/terminal.h"
 
@@ -16,6 +16,7 @@ int main(int argc, char **argv)
     int status;
 
     terminal_guard();
+    ctl.args.commands = commands;
     ctl.socket = socket && *socket ? socket : DEFAULT_SOCKET;
     if (!args_parse(&ctl, argc, argv))
         return EXIT_USAGE;

@@ -4,6 +4,7 @@
 #include "base/error.h"
 #include "clock/clock.h"
 #include "ipm/open/open.h"
+#include "ipm/show/show.h"
 #include "mts/content_type.h"
 #include "mts/extension.h"
 #include "mts/time.h"

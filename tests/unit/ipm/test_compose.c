@@ -2,6 +2,7 @@
 /* Writing contents, and reading back what was written. */
 #include "base/error.h"
 #include "ipm/open/open.h"
+#include "ipm/write/write.h"
 #include "text/charset.h"
 
 #include <setjmp.h>

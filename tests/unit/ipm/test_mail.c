@@ -2,6 +2,8 @@
 /* What readers take from the field list of a message that was Internet mail. */
 #include "base/error.h"
 #include "ipm/show/internet_mail.h"
+#include "ipm/show/show.h"
+#include "ipm/write/write.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -2,6 +2,8 @@
 /* Reading, showing, dumping and taking apart contents, good and bad. */
 #include "base/error.h"
 #include "ipm/show/extract.h"
+#include "ipm/show/show.h"
+#include "ipm/write/write.h"
 #include "text/charset.h"
 
 #include <setjmp.h>

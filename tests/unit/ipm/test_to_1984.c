@@ -3,6 +3,7 @@
 #include "base/error.h"
 #include "ipm/convert/convert.h"
 #include "ipm/open/open.h"
+#include "ipm/write/write.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -2,6 +2,7 @@
 /* Writing contents as sources, and opening them again. */
 #include "sources.h"
 
+#include "ipm/show/show.h"
 #include "ipm/source/filter.h"
 #include "ipm/write/write.h"
 

@@ -6,7 +6,7 @@
 #include "api/spec/rights.h"
 #include "ask.h"
 #include "base/limits.h"
-#include "ipm/ipm.h"
+#include "ipm/write/write.h"
 #include "lists.h"
 #include "management/control.h"
 #include "mixer/address/message_id.h"

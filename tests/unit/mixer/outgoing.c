@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "outgoing.h"
 #include "ber/strict.h"
+#include "ipm/write/write.h"
 
 enum { ROOM = 1 << 26 };
 

@@ -5,6 +5,7 @@
 #include "base/limits.h"
 #include "ber/strict.h"
 #include "ipm/open/open.h"
+#include "ipm/write/write.h"
 #include "mixer/date.h"
 #include "mixer/identifier.h"
 

@@ -3,6 +3,8 @@
 #include "outgoing.h"
 
 #include "base/limits.h"
+#include "ipm/show/show.h"
+#include "ipm/write/write.h"
 #include "mixer/body_types.h"
 #include "mixer/to_internet/message.h"
 

@@ -2,6 +2,8 @@
 /* MDNs and interpersonal notifications. */
 #include "notices.h"
 
+#include "ipm/write/write.h"
+
 static void mdn_vectors(void **state)
 {
     static const char *const names[] = {"mdn-01-displayed", "mdn-02-automatic",

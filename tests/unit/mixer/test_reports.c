@@ -4,6 +4,7 @@
 
 #include "base/limits.h"
 #include "ber/strict.h"
+#include "ipm/write/write.h"
 #include "mixer/date.h"
 #include "mixer/notice/codes.h"
 #include "mixer/notice/forwarded.h"

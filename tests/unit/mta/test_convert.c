@@ -11,6 +11,7 @@
 #include "mta/convert/rules.h"
 
 #include "../mts/ber_text.h"
+#include "ipm/write/write.h"
 
 #define IA5_ONLY   "{\"body-parts\": [\"ia5-text\"]}"
 #define TELETEX    "{\"body-parts\": [\"teletex\"]}"

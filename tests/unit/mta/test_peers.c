@@ -7,6 +7,7 @@
 #include "mta/queue/queue.h"
 
 #include "../mts/ber_text.h"
+#include "ipm/write/write.h"
 
 #define INTERNAL_TRACE_TYPE          "\x80\x01\x26"
 #define INTERNAL_TRACE_TYPE_EXPLICIT "\xa0\x03\x02\x01\x26"

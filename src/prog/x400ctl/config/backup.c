@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A backup to a file: what was there stays until the new one is whole and on the disk. */
-#include "prog/x400ctl/options/options.h"
+#include "prog/x400ctl/config/config.h"
 
 #include "terminal/terminal.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* status, apply, export, show, delete. */
-#include "prog/x400ctl/options/options.h"
+#include "prog/x400ctl/config/config.h"
 
 #include "conf/directory.h"
 #include "terminal/terminal.h"
@@ -64,13 +64,6 @@ static void show_certificates(const json_t *status)
             warn_of_file(file, "file of", text_member(file, "object"),
                          in_use && !has_ended ? "what was read before is in use: " : "");
     }
-}
-
-int64_t free_mib(const json_t *status)
-{
-    const int64_t mib = int_member(json_object_get(status, "disk"), "free-mib");
-
-    return mib < INT64_MAX / 1024 / 1024 ? mib : -1;
 }
 
 static void show_status(const json_t *json)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* x400ctl list: the distribution lists, or what one expands to. */
-#include "prog/x400ctl/options/options.h"
+#include "prog/x400ctl/config/config.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* x400ctl gateway map, gateway import. */
-#include "prog/x400ctl/options/options.h"
+#include "prog/x400ctl/config/config.h"
 
 #include "base/limits.h"
 #include "conf/gateway.h"

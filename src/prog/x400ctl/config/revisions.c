@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Differences, and revisions: list, show, compare, revert. */
-#include "prog/x400ctl/options/options.h"
+#include "prog/x400ctl/config/config.h"
 
 #include "conf/directory.h"
 

@@ -3,6 +3,7 @@
 #include "prog/x400ctl/request/paging.h"
 
 #include "conf/directory.h"
+#include "prog/x400ctl/mail/mail.h"
 
 #include <errno.h>
 #include <limits.h>

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* mailbox read: a message or report as its reader wants it, or with all of its envelope. */
-#include "prog/x400ctl/options/options.h"
+#include "prog/x400ctl/mail/mail.h"
 
 #include "base/error.h"
 #include "clock/clock.h"
 #include "ipm/show/internet_mail.h"
+#include "ipm/show/show.h"
 #include "oraddr/oraddr.h"
 
 #include <inttypes.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* remains list, export, give, delete: the entries of mailboxes that were removed. */
-#include "prog/x400ctl/options/options.h"
+#include "prog/x400ctl/mail/mail.h"
 
 /* The path of the command's first word, between these two. False after a message. */
 static bool path_of(const struct ctl *ctl, const char *before, const char *behind,

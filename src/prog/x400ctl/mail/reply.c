@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* mailbox confirm, reply. A reply is a send whose other options come from the message. */
-#include "prog/x400ctl/options/options.h"
+#include "prog/x400ctl/mail/mail.h"
 
 #include "base/error.h"
 #include "base/limits.h"

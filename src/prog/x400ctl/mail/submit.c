@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* send, probe. */
-#include "prog/x400ctl/options/options.h"
+#include "prog/x400ctl/mail/mail.h"
 
 #include "base/error.h"
 #include "ua/submission.h"

@@ -2,6 +2,8 @@
 /* events: list, follow, acknowledge, explain. */
 #include "prog/x400ctl/request/paging.h"
 
+#include "prog/x400ctl/operate/operate.h"
+
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* node: list, ready, drain, resume, forget. */
-#include "prog/x400ctl/options/options.h"
+#include "prog/x400ctl/operate/operate.h"
 
 #include "clock/clock.h"
 #include "conf/directory.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* queue: its list, and orders. */
-#include "prog/x400ctl/options/options.h"
+#include "prog/x400ctl/operate/operate.h"
 
 #include "api/spec/columns.h"
 

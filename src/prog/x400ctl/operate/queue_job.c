@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Orders about queued items that the MTA carries out as a job: preview, start, wait. */
-#include "prog/x400ctl/options/options.h"
+#include "prog/x400ctl/operate/operate.h"
 
 #include "api/spec/refusals.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* top: whether mail flows, what needs attention, and the connectors, anew every second. */
-#include "prog/x400ctl/options/options.h"
+#include "prog/x400ctl/operate/operate.h"
 
 #include "base/units.h"
 #include "conf/directory.h"

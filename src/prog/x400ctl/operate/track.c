@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* track: what happened to a message, or who sent what to whom. */
-#include "prog/x400ctl/options/options.h"
+#include "prog/x400ctl/operate/operate.h"
 
 #include "base/error.h"
 #include "base/limits.h"

@@ -36,20 +36,20 @@ static bool is_of_group(const struct command *command, const char *group)
 }
 
 /* Is name the first word of commands of two words? */
-static bool is_group(const char *name)
+static bool is_group(const struct args *args, const char *name)
 {
-    for (const struct command *c = commands; c->name; c++)
+    for (const struct command *c = args->commands; c->name; c++)
         if (is_of_group(c, name))
             return true;
     return false;
 }
 
 /* group: the first word of some; NULL: all. */
-static void help_commands(const char *group)
+static void help_commands(const struct args *args, const char *group)
 {
     printf("usage: x400ctl [--socket PATH] [--json] %s%sCOMMAND ...\n\ncommands:\n",
            group ? group : "", group ? " " : "");
-    for (const struct command *c = commands; c->name; c++) {
+    for (const struct command *c = args->commands; c->name; c++) {
         char left[64];
 
         if (group && !is_of_group(c, group))
@@ -91,7 +91,7 @@ static const struct command *find_command(const struct args *args, size_t *used)
 
     if (args->word_count >= 2)
         snprintf(two, sizeof(two), "%s %s", args->word[0], args->word[1]);
-    for (const struct command *c = commands; args->word_count > 0 && c->name; c++) {
+    for (const struct command *c = args->commands; args->word_count > 0 && c->name; c++) {
         *used = strcmp(c->name, args->word[0]) == 0 ? 1 : 2;
         if (*used == 1 || strcmp(c->name, two) == 0)
             return c;
@@ -204,13 +204,13 @@ static bool check_words(struct args *args, const struct command *command, size_t
 }
 
 /* "queue: list, show, hold" */
-static void complain_of_group(const char *group, const char *second)
+static void complain_of_group(const struct args *args, const char *group, const char *second)
 {
     const size_t len = strlen(group);
     struct buf list;
 
     buf_init(&list, LIMIT_EVENT_TEXT);
-    for (const struct command *c = commands; c->name; c++)
+    for (const struct command *c = args->commands; c->name; c++)
         if (is_of_group(c, group))
             buf_printf(&list, "%s%s", list.len ? ", " : "", c->name + len + 1);
     complain(0, "%s%s%s: no such command; there is %s %s", group, second ? " " : "",
@@ -222,8 +222,8 @@ static bool no_command(const struct args *args)
 {
     if (args->word_count == 0)
         complain(0, "no command; x400ctl --help lists them");
-    else if (is_group(args->word[0]))
-        complain_of_group(args->word[0], args->word_count > 1 ? args->word[1] : NULL);
+    else if (is_group(args, args->word[0]))
+        complain_of_group(args, args->word[0], args->word_count > 1 ? args->word[1] : NULL);
     else
         complain(0, "%s: no such command; x400ctl --help lists them", args->word[0]);
     return false;
@@ -245,9 +245,9 @@ static bool help(const struct args *args, const struct command *command)
     if (command)
         help_command(command);
     else if (args->word_count == 0)
-        help_commands(NULL);
-    else if (is_group(args->word[0]))
-        help_commands(args->word[0]);
+        help_commands(args, NULL);
+    else if (is_group(args, args->word[0]))
+        help_commands(args, args->word[0]);
     else
         return no_command(args);
     return true;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400ctl/output/full_screen.h"
 
-#include "prog/x400ctl/options/options.h"
+#include "prog/x400ctl/output/output.h"
 #include "terminal/terminal.h"
 #include "text/utf8.h"
 

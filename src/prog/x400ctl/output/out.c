@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Output for people. */
-#include "prog/x400ctl/options/options.h"
+#include "prog/x400ctl/output/output.h"
 
 #include "terminal/terminal.h"
 
@@ -216,31 +216,6 @@ void print_json(const json_t *json)
     putchar('\n');
 }
 
-int finish(struct ctl *ctl, const json_t *json, void (*show)(const json_t *json))
-{
-    if (ctl->json)
-        print_json(json);
-    else
-        show(json);
-    return EXIT_DONE;
-}
-
-int get_and_show(struct ctl *ctl, const char *path, void (*show)(const json_t *json))
-{
-    struct answer answer;
-    char request[8192];
-    int status;
-
-    snprintf(request, sizeof(request), "GET %s", path);
-    status = api(ctl, request, NULL, &answer);
-    if (status == EXIT_DONE)
-        status = finish(ctl, answer.json, show);
-    if (answer.incomplete)
-        complain(0, "this is incomplete: not all nodes could be asked; see x400ctl node list");
-    answer_free(&answer);
-    return status;
-}
-
 bool read_file(const char *path, struct buf *out)
 {
     bool is_stdin = strcmp(path, "-") == 0;
@@ -264,4 +239,11 @@ bool read_file(const char *path, struct buf *out)
     if (!is_stdin)
         fclose(file);
     return good;
+}
+
+int64_t free_mib(const json_t *status)
+{
+    const int64_t mib = int_member(json_object_get(status, "disk"), "free-mib");
+
+    return mib < INT64_MAX / 1024 / 1024 ? mib : -1;
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Tables for people: whole for programs that read them, fitted to the width of a terminal. */
-#include "prog/x400ctl/options/options.h"
+#include "prog/x400ctl/output/output.h"
 
 #include "clock/clock.h"
 #include "conf/directory.h"

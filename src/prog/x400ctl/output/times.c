@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Times for people: local ones, and on a terminal with their zone. Programs that read what is
  * printed have the forms that they know. */
-#include "prog/x400ctl/options/options.h"
+#include "prog/x400ctl/output/output.h"
 
 #include <string.h>
 #include <time.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Requests to the daemon over its control socket, with a message and an exit status for each way in
  * which they can fail. */
-#include "prog/x400ctl/options/options.h"
+#include "prog/x400ctl/request/request.h"
 
 #include "base/json.h"
 #include "base/units.h"
@@ -255,4 +255,29 @@ int api_follow(struct ctl *ctl, const char *path,
 void path_dn(struct buf *path, const char *dn)
 {
     api_escape(path, slice_str(dn), "/=");
+}
+
+int finish(struct ctl *ctl, const json_t *json, void (*show)(const json_t *json))
+{
+    if (ctl->json)
+        print_json(json);
+    else
+        show(json);
+    return EXIT_DONE;
+}
+
+int get_and_show(struct ctl *ctl, const char *path, void (*show)(const json_t *json))
+{
+    struct answer answer;
+    char request[8192];
+    int status;
+
+    snprintf(request, sizeof(request), "GET %s", path);
+    status = api(ctl, request, NULL, &answer);
+    if (status == EXIT_DONE)
+        status = finish(ctl, answer.json, show);
+    if (answer.incomplete)
+        complain(0, "this is incomplete: not all nodes could be asked; see x400ctl node list");
+    answer_free(&answer);
+    return status;
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Which object a short name means. */
-#include "prog/x400ctl/options/options.h"
+#include "prog/x400ctl/request/request.h"
 
 #include "conf/search.h"
 #include "terminal/terminal.h"

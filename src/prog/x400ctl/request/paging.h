@@ -3,7 +3,7 @@
  * searched long enough; only its member "next" says whether the list goes on. */
 #pragma once
 
-#include "prog/x400ctl/options/options.h"
+#include "prog/x400ctl/request/request.h"
 
 #define SEARCH_ALL SIZE_MAX /* as a limit: all rows, in pages of the route's own size */
 

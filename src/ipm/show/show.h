@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Turns opened contents into what people see and keep: a printed message (show.c), every field
+ * by its name (dump.c), the text or file of a body part (extract.h, fax.h), and the letter that
+ * a mail gateway has packed into a message (internet_mail.h).
+ *
+ * Nothing here changes a content or does I/O. What is malformed is said in the output, and never
+ * hides the rest of the message. */
+#pragma once
+
+#include "ipm/ipm.h"
+
+enum { IPM_SHOW_HEADINGS = 1, IPM_SHOW_TEXT = 2, IPM_SHOW_ALL = 3 };
+/* Appends the content in a form for people: headings, texts, a line per attachment; forwarded
+ * messages indented. now_ms decides the century of its times. Errors: those of ipm_open(),
+ * X4_ENOMEM. */
+int ipm_show(struct slice content, unsigned what, int64_t now_ms, struct buf *out);
+
+/* Appends every field with its ASN.1 name, extended body parts and extensions resolved, for
+ * x400dump. Never fails on bad input: says what is wrong and where. now_ms as above. */
+void ipm_dump(struct slice content, unsigned indent, int64_t now_ms, struct buf *out);
