@@ -5,6 +5,7 @@
 /* words: src/prog/x400-admin/handlers.c src/prog/x400-admin/common/http_syntax.c
  * src/api/spec/routes/queue.inc
  */
+#include "api/client/client.h"
 #include "api/spec/spec.h"
 #include "prog/x400-admin/common/http_syntax.h"
 #include "prog/x400-admin/setup.h"
@@ -39,7 +40,7 @@ static void check_path(const char *method, char *target, const char *path)
     target[strcspn(target, "?")] = '\0';
     require(MHD_http_unescape(target) == strlen(path) && strcmp(target, path) == 0);
     buf_init(&escaped, TARGET_MAX);
-    syntax_escape(&escaped, path);
+    api_escape(&escaped, slice_str(path), "/");
     again = buf_cstr(&escaped) ? syntax_path(buf_cstr(&escaped)) : NULL;
     require(escaped.error || (again && strcmp(again, path) == 0));
     free(again);

@@ -6,6 +6,7 @@
 /* slow: 4 */
 /* words: src/prog/x400-admin/http/validate.c src/prog/x400-admin/proxy/proxy.c
  * src/api/spec/routes/queue.inc */
+#include "api/client/client.h"
 #include "api/spec/spec.h"
 #include "clock/clock.h"
 #include "prog/x400-admin/accounts/secret.h"
@@ -14,7 +15,6 @@
 #include "prog/x400-admin/setup.h"
 #include "prog/x400-admin/upstream/upstream.h"
 
-#include <curl/curl.h>
 #include <errno.h>
 #include <ftw.h>
 #include <microhttpd.h>
@@ -214,7 +214,7 @@ static void stop(void)
     shutdown(mta_socket, SHUT_RDWR);
     pthread_join(mta, NULL);
     console_close(&console);
-    curl_global_cleanup();
+    api_client_stop();
     nftw(directory, remove_one, 1, FTW_DEPTH | FTW_PHYS);
 }
 
@@ -224,7 +224,7 @@ static void start(void)
     FILE *file;
 
     signal(SIGPIPE, SIG_IGN);
-    require(mkdtemp(directory) && !curl_global_init(CURL_GLOBAL_DEFAULT), "there is a directory");
+    require(mkdtemp(directory) && !api_client_start(), "there is a directory");
     snprintf(path, sizeof(path), "%s/admin.yaml", directory);
     file = fopen(path, "we");
     require(file, "there is a file");

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "ipm/ipm.h"
+#include "ipm/show/show.h"
 
 /* Does the dump mark anything in this content, as malformed or as outside its constraints? */
 static inline bool has_marks(struct slice content)
