@@ -30,11 +30,11 @@ static void polled(void *ctx, const struct store_poll *poll)
         return;
     for (size_t i = 0; i < poll->node_count; i++) {
         if (poll->nodes[i].dead && cluster_living_node(c, poll->nodes[i].epoch))
-            control_alerts_doubt(c); /* its last news may be lost */
+            control_alerts_invalidate(c); /* its last news may be lost */
     }
     cluster_view_update(c->cluster_view, poll);
     reload_follow(c->reload, poll->directory);
-    control_alerts_review(c);
+    control_alerts_refresh(c);
     if (c->admin && poll->last_event != l->last_event) {
         l->last_event = poll->last_event;
         admin_events_changed(c->admin);
@@ -51,8 +51,8 @@ static void notified(void *ctx, const struct store_notification *notification, s
             reload_follow(c->reload, n->id);
         if (n->kind == STORE_NOTIFY_MISSED ||
             (n->kind == STORE_NOTIFY_NOTE && n->about == ALERT_NOTIFICATION)) {
-            control_alerts_doubt(c);
-            control_alerts_review(c);
+            control_alerts_invalidate(c);
+            control_alerts_refresh(c);
         }
     }
 }
@@ -63,7 +63,7 @@ static void publish(void *ctx)
     json_t *node;
     char *text;
 
-    census_refresh(l->c->census);
+    queue_statistics_refresh(l->c->census);
     node = control_own_node(l->c);
     text = json_equal(node, l->published) ? NULL : json_dumps(node, JSON_COMPACT);
     if (text && mta_node_set_json(l->c->p.mta, slice_str(text)) == X4_OK) {

@@ -54,10 +54,10 @@ struct control *control_new(const struct control_params *params)
     list_init(&c->keyed);
     list_init(&c->jobs);
     c->recorder = event_recorder_new(c);
-    c->census = census_new(params->mta);
-    c->usage = usage_new(c);
+    c->census = queue_statistics_new(params->mta);
+    c->disk_usage = disk_usage_new(c);
     c->dead_letters = dead_letters_new(c);
-    if (!c->recorder || !c->census || !c->usage || !c->dead_letters ||
+    if (!c->recorder || !c->census || !c->disk_usage || !c->dead_letters ||
         (store_is_shared(control_store(c)) && !join(c)))
         control_free(&c);
     return c;
@@ -67,8 +67,8 @@ int control_watch(struct control *c)
 {
     c->attention = attention_new(c);
     c->series = series_new(c);
-    census_refresh(c->census);
-    usage_keep_fresh(c->usage);
+    queue_statistics_refresh(c->census);
+    disk_usage_keep_fresh(c->disk_usage);
     dead_letters_recount(c->dead_letters);
     if (c->link)
         cluster_link_start(c->link);
@@ -88,19 +88,19 @@ void control_free(struct control **handle)
     *handle = NULL;
     if (!c)
         return;
-    control_end_orders(c);
+    control_end_jobs(c);
     if (c->cluster_view)
         control_end_change(c);
     event_recorder_free(&c->recorder);
     task_free(c->alerts);
-    control_overdue_free(c);
+    overdue_reports_free(c);
     attention_free(&c->attention);
     series_free(&c->series);
     cluster_link_free(&c->link);
     cluster_view_free(&c->cluster_view);
     reload_free(&c->reload);
-    census_free(&c->census);
-    task_free(c->usage);
+    queue_statistics_free(&c->census);
+    task_free(c->disk_usage);
     task_free(c->dead_letters);
     queue_cache_forget(c);
     free(c);
@@ -112,7 +112,7 @@ void control_set_admin(struct control *c, struct admin *admin)
     if (admin)
         return;
     control_end_submissions(c);
-    control_end_orders(c);
+    control_end_jobs(c);
     control_end_change(c);
     control_flush_events(c);
 }

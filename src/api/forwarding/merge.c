@@ -23,7 +23,7 @@ json_t *merge_sums(json_t *answers, const json_t *request)
     const char *node;
 
     (void)request;
-    json_object_foreach(answers, node, answer) control_add_up(sum, answer);
+    json_object_foreach(answers, node, answer) control_add_figures(sum, answer);
     return sum;
 }
 
@@ -140,7 +140,7 @@ json_t *merge_pages(json_t *answers, const json_t *request)
 /* Of items that are named by their ids, each node misses those that the others have. */
 json_t *merge_previews(json_t *answers, const json_t *request)
 {
-    const char *missing = control_order_refusal(NULL, X4_ENOTFOUND), *why;
+    const char *missing = queue_command_refusal(NULL, X4_ENOTFOUND), *why;
     const json_int_t nodes = (json_int_t)json_object_size(answers);
     json_t *sum = merge_sums(answers, request), *skipped = json_object_get(sum, "skipped"), *count;
     json_int_t judged = member_int(sum, "matched"), nowhere;

@@ -19,8 +19,8 @@
 #include <stdlib.h>
 
 enum {
-    LOOK_MS = 30 * 1000, /* while nobody asks */
-    FADE_MS = 60 * 1000,
+    EVALUATION_MS = 30 * 1000, /* while nobody asks */
+    SOLVED_SHOWN_MS = 60 * 1000,
     RETURN_MS = 5 * 60 * 1000, /* for a stored matter to show again after a start */
     OBSERVED_S = 60,           /* for which the word of a console counts */
     CONSOLES_MAX = 8,
@@ -41,7 +41,7 @@ struct matter {
     json_t *note;      /* {id, owner, comment}, or NULL */
     /* Of several nodes: the look since which its note is still to be read; or 0. */
     unsigned unread_since;
-    bool untold; /* it is logged as new, unless it has a note */
+    bool is_unlogged; /* it is logged as new, unless it has a note */
     char id[];
 };
 
@@ -51,7 +51,7 @@ struct attention {
     struct io_timer *timer;
     struct arena arenas[2]; /* texts of the last look, and of the next one */
     json_t *consoles;       /* their observations, each with a monotonic "until" */
-    unsigned looks;
+    unsigned evaluations;
     struct list fetches; /* of notes */
     size_t count;
     struct matter *by_id[MATTERS_MAX];
@@ -169,12 +169,12 @@ static void load_notes(struct attention *a)
     json_decref(by_id);
 }
 
-static void tell_new(const struct attention *a, struct matter *m)
+static void log_if_new(const struct attention *a, struct matter *m)
 {
-    if (m->untold)
+    if (m->is_unlogged)
         CONTROL_EVENT(a->c, EVENT_ATTENTION, EV_STR("level", levels[m->finding.level]),
                       EV_STR("matter", m->finding.headline), EV_STR("detail", m->finding.text));
-    m->untold = false;
+    m->is_unlogged = false;
 }
 
 static void found(void *ctx, const struct finding *f)
@@ -192,15 +192,15 @@ static void found(void *ctx, const struct finding *f)
         return;
     if (!m->since_ms) {
         m->since_ms = f->since_ms ? f->since_ms : mta_wall(mta);
-        m->unread_since = a->c->cluster_view ? a->looks : 0;
-        m->untold = !f->event;
+        m->unread_since = a->c->cluster_view ? a->evaluations : 0;
+        m->is_unlogged = !f->event;
     }
     m->finding = *f;
     if (!m->unread_since)
-        tell_new(a, m);
+        log_if_new(a, m);
     if (own)
         m->finding.text =
-            arena_printf(&a->arenas[a->looks % 2], "On %s: %s", a->c->p.node, f->text);
+            arena_printf(&a->arenas[a->evaluations % 2], "On %s: %s", a->c->p.node, f->text);
     m->found = true;
     m->solved_ms = 0;
 }
@@ -211,7 +211,7 @@ static const char *copy(struct arena *arena, const char *text)
 }
 
 /* Keeps what is still shown of a matter that was not found. False: it is to be forgotten. */
-static bool fade(struct attention *a, struct matter *m, struct arena *arena)
+static bool keep_as_solved(struct attention *a, struct matter *m, struct arena *arena)
 {
     const struct finding last = m->finding;
     const int64_t now = control_now(a->c);
@@ -225,7 +225,7 @@ static bool fade(struct attention *a, struct matter *m, struct arena *arena)
         return false;
     if (last.text && !m->solved_ms) {
         m->solved_ms = mta_wall(a->c->p.mta);
-        m->forget_at = now + FADE_MS;
+        m->forget_at = now + SOLVED_SHOWN_MS;
     }
     m->finding = (struct finding){
         .rule = last.rule,
@@ -255,10 +255,10 @@ static void forget(struct attention *a, struct matter *m)
     free(m);
 }
 
-static void look(struct attention *a)
+static void evaluate(struct attention *a)
 {
-    struct arena *old = &a->arenas[a->looks++ % 2];
-    struct arena *arena = &a->arenas[a->looks % 2];
+    struct arena *old = &a->arenas[a->evaluations++ % 2];
+    struct arena *arena = &a->arenas[a->evaluations % 2];
     size_t kept = 0;
 
     for (size_t i = 0; i < a->count; i++)
@@ -269,7 +269,7 @@ static void look(struct attention *a)
     for (size_t i = 0; i < a->count; i++) {
         struct matter *m = a->by_id[i];
 
-        if (m->found || fade(a, m, arena))
+        if (m->found || keep_as_solved(a, m, arena))
             a->by_id[kept++] = m;
         else
             forget(a, m);
@@ -277,7 +277,7 @@ static void look(struct attention *a)
     a->count = kept;
     arena_free(old);
     arena_init(old, CONTROL_ARENA);
-    a->io->ops->timer_set(a->timer, LOOK_MS);
+    a->io->ops->timer_set(a->timer, EVALUATION_MS);
 }
 
 /* ---- the list -------------------------------------------------------------------------------- */
@@ -351,7 +351,7 @@ struct note_fetch {
     struct task task; /* its reply, if it has one, waits for the list */
     struct list link;
     struct attention *a; /* NULL: it has been freed */
-    unsigned look;       /* the last one before it */
+    unsigned evaluate;   /* the last one before it */
     json_t *by_id;
 };
 
@@ -370,12 +370,12 @@ static void notes_fetched(void *ctx, int result)
         struct matter *m = f->a->by_id[i];
         const json_t *stored = json_object_get(f->by_id, m->id);
 
-        if (!m->unread_since || m->unread_since > f->look)
+        if (!m->unread_since || m->unread_since > f->evaluate)
             continue;
         if (stored && !m->note)
             adopt_note(m, stored);
-        m->untold &= !stored;
-        tell_new(f->a, m);
+        m->is_unlogged &= !stored;
+        log_if_new(f->a, m);
         if (!result)
             m->unread_since = 0;
     }
@@ -402,21 +402,21 @@ static bool fetch_notes(struct attention *a, struct admin_reply *reply)
         return false;
     f->task.reply = reply;
     f->a = a;
-    f->look = a->looks;
+    f->evaluate = a->evaluations;
     f->by_id = json_object();
     list_push_back(&a->fetches, &f->link);
     task_try_read(f, read_notes, notes_fetched);
     return true;
 }
 
-static void look_unasked(void *ctx)
+static void evaluate_on_timer(void *ctx)
 {
     struct attention *a = ctx;
 
-    look(a);
+    evaluate(a);
     fetch_notes(a, NULL);
     /* The status answers from memory, and its first reader should not get old figures. */
-    usage_keep_fresh(a->c->usage);
+    disk_usage_keep_fresh(a->c->disk_usage);
     dead_letters_count(a->c->dead_letters);
 }
 
@@ -426,7 +426,7 @@ void control_attention(void *ctx, const struct admin_query *query, struct admin_
     const bool may_wait = mta_node_state(a->c->p.mta) < MTA_NODE_FROZEN;
 
     (void)query;
-    look(a);
+    evaluate(a);
     if (!fetch_notes(a, may_wait ? reply : NULL) || !may_wait)
         reply_list(a, reply);
 }
@@ -434,7 +434,7 @@ void control_attention(void *ctx, const struct admin_query *query, struct admin_
 /* ---- owners and comments --------------------------------------------------------------------- */
 
 /* The note is in force even if the disk refuses it: a full disk is a matter that people take. */
-static void keep_note(struct attention *a, const struct matter *m, struct admin_reply *reply)
+static void commit_note(struct attention *a, const struct matter *m, struct admin_reply *reply)
 {
     const int64_t until_ms = a->c->cluster_view ? mta_wall(a->c->p.mta) + NOTE_MS : INT64_MAX;
     struct task *t = task_with_answer(a->c, reply, json_incref(m->note));
@@ -481,7 +481,7 @@ void control_attend(void *ctx, const struct admin_query *query, struct admin_rep
     m->note = json_pack("{s:s, s:s*, s:s*}", "id", id, "owner", owner, "comment",
                         *comment ? comment : NULL);
     json_decref(before);
-    keep_note(c->attention, m, reply);
+    commit_note(c->attention, m, reply);
 }
 
 struct attention *attention_new(struct control *c)
@@ -492,7 +492,7 @@ struct attention *attention_new(struct control *c)
         return NULL;
     a->c = c;
     a->io = mta_io(c->p.mta);
-    a->timer = a->io->ops->timer_new(a->io, look_unasked, a);
+    a->timer = a->io->ops->timer_new(a->io, evaluate_on_timer, a);
     if (!a->timer) {
         free(a);
         return NULL;
@@ -503,7 +503,7 @@ struct attention *attention_new(struct control *c)
     arena_init(&a->arenas[1], CONTROL_ARENA);
     if (!c->cluster_view)
         load_notes(a);
-    a->io->ops->timer_set(a->timer, LOOK_MS);
+    a->io->ops->timer_set(a->timer, EVALUATION_MS);
     return a;
 }
 

@@ -97,7 +97,7 @@ static bool does_not_listen(const struct subject *s, struct finding *f)
 
 static bool report_overdue(const struct subject *s, struct finding *f)
 {
-    const struct control_overdue overdue = control_overdue(s->c);
+    const struct overdue_reports overdue = overdue_reports(s->c);
 
     f->count = overdue.count;
     f->since_ms = overdue.since_ms;
@@ -559,7 +559,7 @@ void attention_find(struct control *c, const json_t *consoles, struct arena *are
     json_t *problems = control_problems(c);
     json_t *files = x400_certificate_files(c->p.x400);
 
-    census_refresh(c->census);
+    queue_statistics_refresh(c->census);
     for (size_t i = 0; (s.problem = json_array_get(problems, i)) != NULL; i++)
         test_rules(&s, EACH_PROBLEM);
     json_decref(problems);

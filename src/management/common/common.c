@@ -63,7 +63,7 @@ json_t *control_address(const struct or_address *address)
     return out;
 }
 
-void control_add_up(json_t *sum, const json_t *more)
+void control_add_figures(json_t *sum, const json_t *more)
 {
     const char *name;
     json_t *value;
@@ -77,7 +77,7 @@ void control_add_up(json_t *sum, const json_t *more)
         if (!own || json_is_null(own))
             json_object_set_new(sum, name, json_deep_copy(value));
         else if (json_is_object(own))
-            control_add_up(own, value);
+            control_add_figures(own, value);
         else if (json_is_integer(value) &&
                  (strcmp(name, "oldest-ms") == 0 || !__builtin_add_overflow(a, b, &both)))
             json_integer_set(own, both);

@@ -57,4 +57,4 @@ json_t *control_id(int64_t id);
 int64_t control_read_id(const json_t *text);
 /* Adds the figures of one node to those of the same name in sum, at any depth. Of two members
  * "oldest-ms" the earlier one stays. */
-void control_add_up(json_t *sum, const json_t *more);
+void control_add_figures(json_t *sum, const json_t *more);

@@ -16,9 +16,9 @@ struct control {
     int64_t refused;               /* the newest version that this node could not put in force */
     char refusal[CONF_ERROR_TEXT]; /* why it could not */
 
-    struct report_watch *reports;      /* tracking/ */
+    struct overdue_watch *reports;     /* tracking/ */
     struct dead_letters *dead_letters; /* mailbox/ */
-    struct usage *usage;               /* storage/ */
+    struct disk_usage *disk_usage;     /* storage/ */
     struct event_recorder *recorder;   /* events/ */
     struct alerts *alerts;
     struct list jobs; /* queue/ */

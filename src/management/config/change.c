@@ -32,13 +32,13 @@ enum { NODES_WAIT_MS = 5000, NODES_POLL_MS = 50 };
 
 /* What a thread prepares for a change. */
 struct prepared {
-    const struct admin_change *order; /* while it is prepared */
+    const struct admin_change *request; /* while it is prepared */
     struct mta_settings *settings;
     struct store_txn *txn; /* NULL: a dry run */
     int error;             /* of the transaction */
     unsigned count[DIRECTORY_REMOVED + 1];
     int64_t revision_part; /* of struct control, once it is committed */
-    bool needs_survey;     /* a dry run that may alter routes */
+    bool needs_preview;    /* a dry run that may alter routes */
     json_t *files;         /* with certificates, that it names newly */
     struct trust_read_ahead *large_files;
 };
@@ -66,17 +66,17 @@ static void put_change(void *ctx, enum directory_change change, const struct con
 
     p->count[change]++;
     if (before)
-        mta_former_holder_note(p->txn, p->order->before, before, after, p->order->time_ms);
+        mta_former_holder_note(p->txn, p->request->before, before, after, p->request->time_ms);
     if (change == DIRECTORY_REMOVED && before->class_->id == CONF_ACCOUNT)
         control_forget_account(p->txn, before->dn);
     if (change == DIRECTORY_REMOVED && before->class_->id == CONF_MAILBOX)
-        remains_removed(p->txn, p->order, before->dn);
+        remains_set_aside(p->txn, p->request, before->dn);
     if (change == DIRECTORY_ADDED && after->class_->id == CONF_MAILBOX)
-        remains_added(p->txn, p->order, after->dn);
+        remains_settle_for_new_mailbox(p->txn, p->request, after->dn);
     if (change == DIRECTORY_REMOVED && has_records(before))
-        namesakes_note(p->txn, p->order, before->dn, true);
+        name_history_record(p->txn, p->request, before->dn, true);
     if (change == DIRECTORY_ADDED && has_records(after))
-        namesakes_note(p->txn, p->order, after->dn, false);
+        name_history_record(p->txn, p->request, after->dn, false);
     if (change == DIRECTORY_REMOVED)
         store_delete_entry(p->txn, slice_str(before->dn));
     else if (!p->error)
@@ -95,7 +95,7 @@ int control_prepare(void *ctx, struct admin_change *change, char *text, size_t s
             store_expect(p->txn, c->version);
             store_notify(p->txn, STORE_NOTIFY_DIRECTORY, c->version + 1, 0);
             mta_identifiers_note(p->txn, c->p.mta, p->settings, change->time_ms);
-            p->order = change;
+            p->request = change;
             directory_diff(change->before, change->after, put_change, p);
         }
         error = p->txn ? p->error : X4_ENOMEM;
@@ -107,7 +107,7 @@ int control_prepare(void *ctx, struct admin_change *change, char *text, size_t s
         prepared_free(p);
     if (error)
         return error;
-    p->needs_survey = change->dry_run && route_survey_is_needed(change->diff);
+    p->needs_preview = change->dry_run && reroute_preview_is_needed(change->diff);
     p->files = trust_try_files(mta_io(c->p.mta), change->before, change->after,
                                mta_settings_server(p->settings), &p->large_files);
     change->prepared = p;
@@ -122,14 +122,14 @@ struct change {
     struct prepared *prepared;
     bool dry_run;
     bool committing;
-    bool abandoned;         /* the MTA has begun to stop while mailboxes were being counted */
-    int64_t wait_until;     /* for other nodes, once it is in force here; monotonic */
-    json_t *changes;        /* removed objects come first */
-    json_t *warnings;       /* texts */
-    json_t *stranded;       /* names of removed connectors that have a queue */
-    size_t looked_at;       /* of the changes */
-    struct tallies removed; /* mailboxes whose entries are being counted */
-    struct route_survey *survey;
+    bool abandoned;              /* the MTA has begun to stop while mailboxes were being counted */
+    int64_t wait_until;          /* for other nodes, once it is in force here; monotonic */
+    json_t *changes;             /* removed objects come first */
+    json_t *warnings;            /* texts */
+    json_t *stranded;            /* names of removed connectors that have a queue */
+    size_t checked;              /* of the changes */
+    struct entry_counts removed; /* mailboxes whose entries are being counted */
+    struct reroute_preview *preview;
     json_t *queued;       /* its result */
     json_t *not_reverted; /* of a revert */
     int64_t reverts;
@@ -158,7 +158,7 @@ static void clear_change(void *ctx)
 
     if (ch->task.c->changing == ch)
         ch->task.c->changing = NULL;
-    route_survey_free(&ch->survey);
+    reroute_preview_free(&ch->preview);
     if (ch->timer)
         ops->timer_free(&ch->timer);
     if (ch->prepared)
@@ -240,7 +240,7 @@ static void answer(struct change *ch)
 /* ---- when it is durable ---------------------------------------------------------------------- */
 
 /* Logged before the change is in force: afterwards, the messages have been rerouted. */
-static void tell_stranded(const struct change *ch)
+static void log_stranded(const struct change *ch)
 {
     const struct mta *mta = ch->task.c->p.mta;
     size_t i;
@@ -256,7 +256,7 @@ static void tell_stranded(const struct change *ch)
     }
 }
 
-static bool holds(const json_t *array, const json_t *value)
+static bool contains(const json_t *array, const json_t *value)
 {
     size_t i;
     json_t *item;
@@ -289,14 +289,14 @@ static void put_in_force(struct change *ch)
     after = control_problems(ch->task.c);
     json_array_foreach(after, i, problem)
     {
-        if (!holds(before, problem))
+        if (!contains(before, problem))
             warn_of(ch->warnings, problem);
     }
     json_decref(before);
     json_decref(after);
 }
 
-static void tell_applied(const struct change *ch)
+static void log_applied(const struct change *ch)
 {
     const unsigned *count = ch->prepared->count;
     struct buf objects;
@@ -348,9 +348,9 @@ static void change_done(void *ctx, int result)
         return;
     }
     ch->task.c->revision_part = ch->prepared->revision_part;
-    tell_stranded(ch);
+    log_stranded(ch);
     put_in_force(ch);
-    tell_applied(ch);
+    log_applied(ch);
     if (ch->task.c->cluster_view)
         control_set_version(ch->task.c, ch->task.c->version + 1);
     ch->wait_until = io->ops->now(io) + NODES_WAIT_MS;
@@ -359,7 +359,7 @@ static void change_done(void *ctx, int result)
 
 /* ---- what would be left behind --------------------------------------------------------------- */
 
-static void look_at_connector(struct change *ch, const char *dn)
+static void warn_of_connector(struct change *ch, const char *dn)
 {
     const struct mta_queue *q = mta_find_queue(ch->task.c->p.mta, dn);
 
@@ -373,15 +373,15 @@ static void look_at_connector(struct change *ch, const char *dn)
                                            mta_queue_length(q) == 1 ? "message" : "messages"));
 }
 
-static void look_on(void *ctx);
+static void continue_change(void *ctx);
 
 /* The numbers are only for the warnings. Mail that arrives before the commit is safe all the same,
  * because the transaction moves whatever the mailbox has then (remains.h). So a damaged mailbox,
  * which cannot be counted, can be removed too. */
-static int read_tallies(struct store *reader, void *ctx)
+static int count_entries(struct store *reader, void *ctx)
 {
     struct change *ch = ctx;
-    const int error = tallies_count_on(&ch->removed, reader);
+    const int error = entry_counts_read(&ch->removed, reader);
 
     if (error)
         ch->removed.complete = ch->removed.count;
@@ -397,7 +397,7 @@ static void warn_of_entries(void *ctx)
         return;
     }
     if (ch->removed.complete < ch->removed.count) {
-        task_read(ch, read_tallies, warn_of_entries);
+        task_read(ch, count_entries, warn_of_entries);
         return;
     }
     for (size_t i = 0; i < ch->removed.count; i++) {
@@ -410,12 +410,12 @@ static void warn_of_entries(void *ctx)
                              SLICE_ARG(ch->removed.mailbox[i]), entries,
                              entries == 1 ? "entry" : "entries"));
     }
-    ch->removed = (struct tallies){.count = 0};
-    look_on(ch);
+    ch->removed = (struct entry_counts){.count = 0};
+    continue_change(ch);
 }
 
 /* No reason to refuse the change: the file may be installed afterwards. */
-static void look_at_files(struct change *ch)
+static void warn_of_files(struct change *ch)
 {
     size_t i;
     json_t *file;
@@ -438,9 +438,9 @@ static void look_at_files(struct change *ch)
 }
 
 /* Checks the next removed object. False: there are no more. */
-static bool look_at_next(struct change *ch)
+static bool check_next_removal(struct change *ch)
 {
-    const json_t *item = json_array_get(ch->changes, ch->looked_at);
+    const json_t *item = json_array_get(ch->changes, ch->checked);
     const char *change = x4_json_text(item, "change");
     const char *class_name = x4_json_text(item, "class");
     const char *dn = x4_json_text(item, "object");
@@ -448,24 +448,24 @@ static bool look_at_next(struct change *ch)
     if (!change || strcmp(change, "removed") != 0)
         return false;
     if (strcmp(class_name, conf_class(CONF_CONNECTOR)->name) == 0)
-        look_at_connector(ch, dn);
+        warn_of_connector(ch, dn);
     else if (strcmp(class_name, conf_class(CONF_MAILBOX)->name) == 0)
-        tallies_add(&ch->removed, slice_str(dn));
-    ch->looked_at++;
+        entry_counts_add(&ch->removed, slice_str(dn));
+    ch->checked++;
     return true;
 }
 
-static void survey_routes(struct change *ch)
+static void preview_rerouting(struct change *ch)
 {
-    if (!ch->survey)
-        ch->survey = route_survey_new(ch->task.c, ch->prepared->settings);
-    if (!ch->survey || route_survey_step(ch->survey, ch->timer, &ch->queued))
+    if (!ch->preview)
+        ch->preview = reroute_preview_new(ch->task.c, ch->prepared->settings);
+    if (!ch->preview || reroute_preview_step(ch->preview, ch->timer, &ch->queued))
         refuse_change(ch, X4_ENOMEM);
     else if (ch->queued)
         answer(ch);
 }
 
-static void look_on(void *ctx)
+static void continue_change(void *ctx)
 {
     struct change *ch = ctx;
 
@@ -474,18 +474,18 @@ static void look_on(void *ctx)
         return;
     }
     for (unsigned n = 0; n < CONTROL_ROWS_AT_ONCE; n++) {
-        if (ch->removed.count < TALLIES_MAX && look_at_next(ch))
+        if (ch->removed.count < ENTRY_COUNTS_MAX && check_next_removal(ch))
             continue;
         if (ch->removed.count) {
-            task_read(ch, read_tallies, warn_of_entries);
+            task_read(ch, count_entries, warn_of_entries);
             return;
         }
         ch->committing = !ch->dry_run;
         if (ch->committing)
             store_commit(&ch->prepared->txn, change_done, ch);
-        else if (ch->prepared->needs_survey &&
+        else if (ch->prepared->needs_preview &&
                  (ch->task.c->cluster_view || mta_item_count(ch->task.c->p.mta) > 0))
-            survey_routes(ch);
+            preview_rerouting(ch);
         else
             answer(ch);
         return;
@@ -503,13 +503,13 @@ void control_end_change(struct control *c)
         refuse_change(c->changing, X4_EBUSY);
 }
 
-void control_change(void *ctx, const struct admin_change *order, struct admin_reply *reply)
+void control_change(void *ctx, const struct admin_change *request, struct admin_reply *reply)
 {
     struct control *c = ctx;
     struct io *io = mta_io(c->p.mta);
-    struct admin_change prepared = *order;
+    struct admin_change prepared = *request;
     char text[CONTROL_TEXT] = "";
-    int error = c->changing || order->before != mta_directory(c->p.mta) ? X4_EBUSY : X4_OK;
+    int error = c->changing || request->before != mta_directory(c->p.mta) ? X4_EBUSY : X4_OK;
     struct change *ch;
 
     if (!error && !prepared.prepared) {
@@ -527,18 +527,18 @@ void control_change(void *ctx, const struct admin_change *order, struct admin_re
     }
     *ch = (struct change){.task = ch->task,
                           .prepared = prepared.prepared,
-                          .dry_run = order->dry_run,
-                          .changes = json_incref(order->diff),
-                          .not_reverted = json_incref(order->not_reverted),
-                          .reverts = order->reverts,
-                          .comment = order->comment ? order->comment : "",
+                          .dry_run = request->dry_run,
+                          .changes = json_incref(request->diff),
+                          .not_reverted = json_incref(request->not_reverted),
+                          .reverts = request->reverts,
+                          .comment = request->comment ? request->comment : "",
                           .warnings = json_array(),
                           .stranded = json_array(),
-                          .timer = io->ops->timer_new(io, look_on, ch)};
+                          .timer = io->ops->timer_new(io, continue_change, ch)};
     c->changing = ch;
-    look_at_files(ch);
+    warn_of_files(ch);
     if (ch->timer && ch->warnings && ch->stranded)
-        look_on(ch);
+        continue_change(ch);
     else
         refuse_change(ch, X4_ENOMEM);
 }

@@ -184,7 +184,8 @@ static void window_init(struct revision_window *w)
 }
 
 /* Makes the window begin at that number, unless it has it. */
-static int aim(struct revision_reader *r, struct revision_window *w, int64_t number, bool backward)
+static int load_window(struct revision_reader *r, struct revision_window *w, int64_t number,
+                       bool backward)
 {
     char first[KEY_SIZE], last[KEY_SIZE];
     struct store_note_range range = {.topic = slice_str(w == &r->parts ? PARTS : RECORDS),
@@ -266,7 +267,8 @@ void revision_reader_free(struct revision_reader *r)
 int revision_find(struct revision_reader *r, int64_t revision, json_t **record,
                   struct admin_difference *difference)
 {
-    const int error = revision < 0 ? X4_ENOTFOUND : aim(r, &r->records, revision, r->backward);
+    const int error =
+        revision < 0 ? X4_ENOTFOUND : load_window(r, &r->records, revision, r->backward);
     const struct found f = error ? (struct found){.error = error}
                                  : newest_in(&r->records, r->backward ? 0 : revision, revision);
     const int64_t first = x4_json_int(f.json, "first"), end = x4_json_int(f.json, "end");
@@ -289,7 +291,7 @@ int revision_read_part(struct revision_reader *r, struct admin_difference *d)
     struct found f = {.json = NULL};
 
     if (d->next < d->end) {
-        f.error = aim(r, &r->parts, d->next, r->backward && !d->changes);
+        f.error = load_window(r, &r->parts, d->next, r->backward && !d->changes);
         if (!f.error)
             f = newest_in(&r->parts, d->next, d->next);
         d->next += numbers_used(f.octets);
@@ -333,7 +335,7 @@ void revision_explain(const struct revision_reader *r, int64_t revision, int err
 
 /* ---- for a revert ---------------------------------------------------------------------------- */
 
-struct reverting {
+struct difference_read {
     struct task task;
     struct revision_reader reader;
     struct admin_difference *difference;
@@ -345,7 +347,7 @@ struct reverting {
 /* Gives all parts of one window as one. */
 static int read_parts(struct store *store, void *ctx)
 {
-    struct reverting *v = ctx;
+    struct difference_read *v = ctx;
     struct admin_difference *d = v->difference;
     json_t *all;
     int error;
@@ -365,7 +367,7 @@ static int read_parts(struct store *store, void *ctx)
 
 static void parts_fetched(void *ctx, int result)
 {
-    struct reverting *v = ctx;
+    struct difference_read *v = ctx;
     const int error = result == X4_ESTATE ? X4_EBUSY : result;
     char why[CONTROL_TEXT] = "";
 
@@ -379,7 +381,7 @@ static void parts_fetched(void *ctx, int result)
 void control_difference(void *ctx, struct admin_difference *d, admin_difference_fn *done,
                         void *done_ctx)
 {
-    struct reverting *v = task_new(ctx, NULL, sizeof(*v), NULL);
+    struct difference_read *v = task_new(ctx, NULL, sizeof(*v), NULL);
 
     if (!v) {
         done(done_ctx, X4_ENOMEM, "out of memory");

@@ -20,11 +20,11 @@ enum { SPARE_DAYS = 365 };
 
 enum { SKIPPED_MOST = 64 }; /* events between two that are named; after more, a new scan begins */
 
-enum act { ACKNOWLEDGE, TAKE, GIVE_BACK };
+enum action { ACKNOWLEDGE, TAKE, GIVE_BACK };
 
-struct act_order {
+struct operator_action {
     struct task task;
-    enum act act;
+    enum action action;
     json_t *note;       /* {user, time-ms, comment} */
     json_t *rows;       /* the newest event that was named, by group */
     json_int_t quiet_s; /* negative: as it is */
@@ -38,7 +38,7 @@ struct act_order {
 
 static void clear(void *ctx)
 {
-    struct act_order *o = ctx;
+    struct operator_action *o = ctx;
 
     event_batch_clear(&o->found);
     json_decref(o->note);
@@ -47,7 +47,7 @@ static void clear(void *ctx)
 
 /* ---- the request: false after it is refused ------------------------------------------------- */
 
-static bool refuse(struct act_order *o, const char *why)
+static bool refuse(struct operator_action *o, const char *why)
 {
     task_refuse(o, X4_EINVAL, "%s", why);
     return false;
@@ -61,10 +61,10 @@ static int compare_numbers(const void *first, const void *second)
 }
 
 /* quiet-s of an acknowledgement, or take. */
-static bool read_option(struct act_order *o, const json_t *value)
+static bool read_option(struct operator_action *o, const json_t *value)
 {
-    if (o->act != ACKNOWLEDGE) {
-        o->act = json_is_true(value) ? TAKE : GIVE_BACK;
+    if (o->action != ACKNOWLEDGE) {
+        o->action = json_is_true(value) ? TAKE : GIVE_BACK;
         return json_is_boolean(value) || refuse(o, "take: must be true or false");
     }
     o->quiet_s = json_is_integer(value) ? json_integer_value(value) : -1;
@@ -72,14 +72,14 @@ static bool read_option(struct act_order *o, const json_t *value)
            refuse(o, "quiet-s: must be 0 to 604800, a week");
 }
 
-static bool read_body(struct act_order *o, json_t *body)
+static bool read_body(struct operator_action *o, json_t *body)
 {
     json_t *events, *option = NULL;
     const char *comment = "";
     json_error_t why;
 
     if (json_unpack_ex(body, &why, JSON_STRICT, "{s:o, s?s, s?o}", "events", &events, "comment",
-                       &comment, o->act == ACKNOWLEDGE ? "quiet-s" : "take", &option))
+                       &comment, o->action == ACKNOWLEDGE ? "quiet-s" : "take", &option))
         return refuse(o, why.text);
     if (json_array_size(events) == 0 || json_array_size(events) > EVENTS_MOST)
         return refuse(o, "events: must be a list of 1 to 100");
@@ -102,7 +102,7 @@ static bool read_body(struct act_order *o, json_t *body)
 /* They are mostly close to each other, so that one scan finds many. */
 static bool take_event(void *ctx, const struct store_event *event)
 {
-    struct act_order *o = ctx;
+    struct operator_action *o = ctx;
 
     for (; o->next < o->count && o->named[o->next] <= event->seq; o->next++) {
         if (o->named[o->next] == event->seq)
@@ -113,7 +113,7 @@ static bool take_event(void *ctx, const struct store_event *event)
 
 static int read_events(struct store *reader, void *ctx)
 {
-    struct act_order *o = ctx;
+    struct operator_action *o = ctx;
 
     while (o->next < o->count) {
         const size_t first = o->next;
@@ -130,7 +130,7 @@ static int read_events(struct store *reader, void *ctx)
 }
 
 /* event: the first that was found from seq on. False: the request has been refused. */
-static bool choose_event(struct act_order *o, json_int_t seq, const struct store_event *event)
+static bool choose_event(struct operator_action *o, json_int_t seq, const struct store_event *event)
 {
     char group[EVENT_GROUP_MAX];
 
@@ -152,11 +152,11 @@ static bool choose_event(struct act_order *o, json_int_t seq, const struct store
 
 /* ---- its effect ------------------------------------------------------------------------------ */
 
-static struct alert_change change_of(const struct act_order *o, const char *group,
+static struct alert_change change_of(const struct operator_action *o, const char *group,
                                      const json_t *row)
 {
     /* Who acknowledged an event first stays on record. */
-    const bool first = o->act == ACKNOWLEDGE && !json_object_get(row, "acknowledged");
+    const bool first = o->action == ACKNOWLEDGE && !json_object_get(row, "acknowledged");
     const bool sets_quiet =
         o->quiet_s > 0 || (o->quiet_s == 0 && json_object_get(row, "quiet-until-ms"));
 
@@ -164,18 +164,19 @@ static struct alert_change change_of(const struct act_order *o, const char *grou
         .group = group,
         .up_to = first ? x4_json_int(row, "seq") : 0,
         .quiet_until_ms = sets_quiet ? x4_json_int(o->note, "time-ms") + o->quiet_s * 1000 : 0,
-        .taken = o->act == TAKE ? o->note : NULL,
-        .is_given_back = first || o->act == GIVE_BACK};
+        .taken = o->action == TAKE ? o->note : NULL,
+        .is_given_back = first || o->action == GIVE_BACK};
 }
 
-static int64_t notes_expire_ms(const struct act_order *o)
+static int64_t notes_expire_ms(const struct operator_action *o)
 {
     const int64_t days = conf_int(mta_server(o->task.c->p.mta), "event-retention") + SPARE_DAYS;
 
     return x4_json_int(o->note, "time-ms") + days * DAY_MS;
 }
 
-static void acknowledge_losses(const struct act_order *o, struct store_txn *txn, int64_t up_to)
+static void acknowledge_losses(const struct operator_action *o, struct store_txn *txn,
+                               int64_t up_to)
 {
     char seq[sizeof("-9223372036854775808")];
 
@@ -184,7 +185,7 @@ static void acknowledge_losses(const struct act_order *o, struct store_txn *txn,
                                              slice_str(seq), notes_expire_ms(o), SLICE_LIT("{}")});
 }
 
-static void put_note(const struct act_order *o, struct store_txn *txn,
+static void put_note(const struct operator_action *o, struct store_txn *txn,
                      const struct alert_change *change, enum event_note kind)
 {
     json_t *note = json_copy(o->note);
@@ -196,7 +197,7 @@ static void put_note(const struct act_order *o, struct store_txn *txn,
     event_group_put(txn, change->group, kind, note, notes_expire_ms(o));
 }
 
-static void put_notes(const struct act_order *o, struct store_txn *txn, const char *group,
+static void put_notes(const struct operator_action *o, struct store_txn *txn, const char *group,
                       const json_t *row)
 {
     const struct alert_change change = change_of(o, group, row);
@@ -213,7 +214,7 @@ static void put_notes(const struct act_order *o, struct store_txn *txn, const ch
         put_note(o, txn, &change, EVENT_NOTE_QUIET);
 }
 
-static void audit(const struct act_order *o, const json_t *row)
+static void log_action(const struct operator_action *o, const json_t *row)
 {
     const char *connector = event_row_field(row, "connector");
     const char *comment = x4_json_text(o->note, "comment");
@@ -222,9 +223,9 @@ static void audit(const struct act_order *o, const json_t *row)
 
     snprintf(events, sizeof(events), "%lld%s%s up to #%lld", x4_json_int(row, "number"),
              connector ? " of " : "", connector ? connector : "", x4_json_int(row, "seq"));
-    if (o->act != ACKNOWLEDGE)
+    if (o->action != ACKNOWLEDGE)
         CONTROL_EVENT(o->task.c, EVENT_ALERT_TAKEN, EV_STR("events", events),
-                      EV_STR("action", o->act == TAKE ? "taken" : "given back"),
+                      EV_STR("action", o->action == TAKE ? "taken" : "given back"),
                       EV_STR("user", user), EV_STR("comment", comment));
     else if (o->quiet_s >= 0)
         CONTROL_EVENT(o->task.c, EVENT_ALERT_SILENCED, EV_STR("events", events),
@@ -237,7 +238,7 @@ static void audit(const struct act_order *o, const json_t *row)
 
 static void stored(void *ctx)
 {
-    struct act_order *o = ctx;
+    struct operator_action *o = ctx;
     const char *group;
     json_t *row;
 
@@ -246,14 +247,14 @@ static void stored(void *ctx)
         const struct alert_change change = change_of(o, group, row);
 
         control_alert_changed(o->task.c, &change);
-        audit(o, row);
+        log_action(o, row);
     }
     task_answer(o, json_pack("{s:i}", "groups", (int)json_object_size(o->rows)));
 }
 
 static void act_on_events(void *ctx)
 {
-    struct act_order *o = ctx;
+    struct operator_action *o = ctx;
     struct store_txn *txn;
     const char *group;
     json_t *row;
@@ -275,13 +276,13 @@ static void act_on_events(void *ctx)
     task_commit(o, &txn, stored);
 }
 
-static void begin(struct control *c, enum act act, json_t *body, struct admin_reply *reply)
+static void begin(struct control *c, enum action action, json_t *body, struct admin_reply *reply)
 {
-    struct act_order *o = task_new(c, reply, sizeof(*o), clear);
+    struct operator_action *o = task_new(c, reply, sizeof(*o), clear);
 
     if (!o)
         return;
-    o->act = act;
+    o->action = action;
     o->rows = json_object();
     o->quiet_s = -1;
     event_batch_init(&o->found, true);

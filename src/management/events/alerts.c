@@ -20,7 +20,7 @@ enum {
     LOSS_AWAITED_MS = 30 * 1000, /* none comes if it was acknowledged at a node of version 0.2.0 */
 };
 
-struct tally {
+struct event_count {
     int64_t count;
     int64_t first_seq, first_ms, last_seq, last_ms;
 };
@@ -29,22 +29,23 @@ struct group {
     const struct event_entry *entry;
     struct event_mark mark;
     int64_t seen; /* events up to this one have been counted */
-    struct tally counted;
-    struct tally shown; /* stays while the group is counted again, so that no alert flickers */
+    struct event_count counted;
+    struct event_count
+        shown; /* stays while the group is counted again, so that no alert flickers */
     bool recounting;
-    bool doubted;            /* mark and taken may be out of date */
+    bool stale;              /* mark and taken may be out of date */
     json_t *taken;           /* the note of who has; or NULL */
     struct store_event last; /* that was counted, or else the first that was seen; owns its JSON */
-    json_t *words;           /* {text, connector, peer, mta-name} of the last event shown */
+    json_t *description;     /* {text, connector, peer, mta-name} of the last event shown */
     char key[];
 };
 
 /* What one fetch reads. */
 struct portion {
     struct event_batch batch;
-    size_t doubted; /* the first so many events only stand for groups whose notes are wanted */
-    bool follows;   /* the others come from the log, */
-    int64_t after;  /* after this one */
+    size_t stale;  /* the first so many events only stand for groups whose notes are wanted */
+    bool follows;  /* the others come from the log, */
+    int64_t after; /* after this one */
     bool finds_oldest;
     int64_t oldest; /* event in the store */
 };
@@ -83,14 +84,14 @@ static struct group *find(const struct alerts *a, const char *key, size_t *at)
 
 static void free_group(struct group *g)
 {
-    json_decref(g->words);
+    json_decref(g->description);
     json_decref(g->taken);
     free((void *)(uintptr_t)g->last.json.p);
     free(g);
 }
 
 /* Groups without an alert only save reading their marks again. */
-static void make_room(struct alerts *a)
+static void evict_idle_groups(struct alerts *a)
 {
     size_t kept = 0;
 
@@ -130,7 +131,7 @@ static struct group *group_of(struct alerts *a, const struct store_event *event)
     size_t at;
 
     if (a->count == GROUPS_MOST && !a->omitted)
-        make_room(a);
+        evict_idle_groups(a);
     event_group_of(event, key);
     g = find(a, key, &at);
     if (g || a->count == GROUPS_MOST)
@@ -143,7 +144,7 @@ static struct group *group_of(struct alerts *a, const struct store_event *event)
     keep_as_last(g, event);
     g->mark = event_notes_mark(&a->portion.batch.notes, event);
     set_taken(g, event_notes_latest(&a->portion.batch.notes, event, EVENT_NOTE_TAKEN));
-    g->doubted = a->notes_changed;
+    g->stale = a->notes_changed;
     for (size_t i = a->count++; i > at; i--)
         a->groups[i] = a->groups[i - 1];
     a->groups[at] = g;
@@ -178,12 +179,12 @@ static void count_event(struct alerts *a, const struct store_event *event)
     a->after = event->seq;
 }
 
-static void find_words(struct group *g)
+static void describe_last(struct group *g)
 {
     json_t *row = event_row_plain(&g->last);
 
-    json_decref(g->words);
-    g->words =
+    json_decref(g->description);
+    g->description =
         json_pack("{s:O, s:s*, s:s*, s:s*}", "text", json_object_get(row, "text"), "connector",
                   event_row_field(row, "connector"), "peer", event_row_field(row, "peer"),
                   "mta-name", event_row_field(row, "mta-name"));
@@ -202,11 +203,11 @@ static void show_counts(struct alerts *a, bool complete)
         g->shown = g->counted;
         a->has_shown_loss |= g->shown.count && g->entry->number == EVENT_DATABASE_FORGETFUL;
         if (newer)
-            find_words(g);
+            describe_last(g);
     }
 }
 
-static void go_back(struct alerts *a, int64_t after)
+static void rewind_to(struct alerts *a, int64_t after)
 {
     if (after < a->after)
         a->after = after;
@@ -218,15 +219,15 @@ static void recount(struct alerts *a, struct group *g)
     const struct store_event last = {.seq = g->shown.last_seq, .time_ms = g->shown.last_ms};
 
     if (!g->recounting && event_mark_covers(&g->mark, &last)) {
-        g->shown = (struct tally){.count = 0};
+        g->shown = (struct event_count){.count = 0};
     } else {
         g->recounting = true;
         g->seen = g->mark.up_to;
-        go_back(a, g->seen);
+        rewind_to(a, g->seen);
     }
-    g->counted = (struct tally){.count = 0};
+    g->counted = (struct event_count){.count = 0};
     if (a->omitted)
-        go_back(a, a->omitted - 1);
+        rewind_to(a, a->omitted - 1);
     a->omitted = 0;
 }
 
@@ -253,7 +254,7 @@ static bool take_event(void *ctx, const struct store_event *event)
     struct portion *p = ctx;
 
     event_batch_add(&p->batch, event);
-    return !p->batch.error && p->batch.count - p->doubted < CONTROL_ROWS_AT_ONCE;
+    return !p->batch.error && p->batch.count - p->stale < CONTROL_ROWS_AT_ONCE;
 }
 
 static int read_portion(struct store *reader, void *ctx)
@@ -271,11 +272,11 @@ static int read_portion(struct store *reader, void *ctx)
 }
 
 /* A group that is doubted again has changed since it was read. After a failure all stay so. */
-static void review_groups(struct alerts *a, int result)
+static void update_stale_groups(struct alerts *a, int result)
 {
     const struct portion *p = &a->portion;
 
-    for (size_t i = 0; i < p->doubted; i++) {
+    for (size_t i = 0; i < p->stale; i++) {
         const struct store_event *event = p->batch.events[i];
         char key[EVENT_GROUP_MAX];
         struct group *g;
@@ -284,8 +285,8 @@ static void review_groups(struct alerts *a, int result)
         event_group_of(event, key);
         g = find(a, key, &at);
         if (g && result)
-            g->doubted = true;
-        if (!g || g->doubted)
+            g->stale = true;
+        if (!g || g->stale)
             continue;
         set_taken(g, event_notes_latest(&p->batch.notes, event, EVENT_NOTE_TAKEN));
         set_mark(a, g, event_notes_mark(&p->batch.notes, event));
@@ -304,11 +305,11 @@ static void forget_expired(struct alerts *a, int64_t oldest)
 static void count_portion(struct alerts *a)
 {
     const struct portion *p = &a->portion;
-    const bool is_last = p->batch.count - p->doubted < CONTROL_ROWS_AT_ONCE;
+    const bool is_last = p->batch.count - p->stale < CONTROL_ROWS_AT_ONCE;
 
     if (!p->follows || a->after != p->after)
         return;
-    for (size_t i = p->doubted; i < p->batch.count; i++)
+    for (size_t i = p->stale; i < p->batch.count; i++)
         count_event(a, p->batch.events[i]);
     show_counts(a, is_last);
     a->is_behind |= !is_last;
@@ -320,7 +321,7 @@ static void portion_fetched(void *ctx, int result)
 {
     struct alerts *a = ctx;
 
-    review_groups(a, result);
+    update_stale_groups(a, result);
     if (!result) {
         count_portion(a);
         forget_expired(a, a->portion.oldest);
@@ -344,14 +345,14 @@ static void fetch_portion(struct alerts *a)
     for (size_t i = 0; i < a->count && p->batch.count < GROUPS_AT_ONCE; i++) {
         struct group *g = a->groups[i];
 
-        if (!g->doubted)
+        if (!g->stale)
             continue;
         event_batch_add(&p->batch, &g->last);
-        g->doubted = p->batch.error != X4_OK;
+        g->stale = p->batch.error != X4_OK;
     }
-    p->doubted = p->batch.count;
+    p->stale = p->batch.count;
     a->is_behind = a->expiry_is_due = a->notes_changed = false;
-    if (p->doubted || p->follows || p->finds_oldest)
+    if (p->stale || p->follows || p->finds_oldest)
         task_try_read(a, read_portion, portion_fetched);
 }
 
@@ -400,20 +401,20 @@ void control_alert_changed(struct control *c, const struct alert_change *change)
     if (change->taken || change->is_given_back)
         set_taken(g, change->taken);
     set_mark(a, g, mark);
-    g->doubted = true;
+    g->stale = true;
     fetch_portion(a);
 }
 
-void control_alerts_doubt(struct control *c)
+void control_alerts_invalidate(struct control *c)
 {
     if (!c->alerts)
         return;
     c->alerts->notes_changed = true;
     for (size_t i = 0; i < c->alerts->count; i++)
-        c->alerts->groups[i]->doubted = true;
+        c->alerts->groups[i]->stale = true;
 }
 
-void control_alerts_review(struct control *c)
+void control_alerts_refresh(struct control *c)
 {
     if (c->alerts)
         fetch_portion(c->alerts);
@@ -434,14 +435,14 @@ static struct control_alert alert_of(const struct group *g)
 {
     return (struct control_alert){
         .entry = g->entry,
-        .connector = x4_json_text(g->words, "connector"),
+        .connector = x4_json_text(g->description, "connector"),
         .count = g->shown.count,
         .first_ms = g->shown.first_ms,
         .last_ms = g->shown.last_ms,
         .last_seq = g->shown.last_seq,
-        .text = g->words ? x4_json_text(g->words, "text") : g->entry->name,
-        .peer = x4_json_text(g->words, "peer"),
-        .mta_name = x4_json_text(g->words, "mta-name"),
+        .text = g->description ? x4_json_text(g->description, "text") : g->entry->name,
+        .peer = x4_json_text(g->description, "peer"),
+        .mta_name = x4_json_text(g->description, "mta-name"),
         .owner = x4_json_text(g->taken, "user"),
         .comment = x4_json_text(g->taken, "comment"),
     };

@@ -39,7 +39,7 @@ struct alert_change {
 void control_alert_changed(struct control *c, const struct alert_change *change);
 /* Another node may have changed some notes. The next review reads them again. */
 enum { ALERT_NOTIFICATION = 1 }; /* store_notification.about of such a STORE_NOTIFY_NOTE */
-void control_alerts_doubt(struct control *c);
-void control_alerts_review(struct control *c);
+void control_alerts_invalidate(struct control *c);
+void control_alerts_refresh(struct control *c);
 /* The attribute to check, of the connector that nearly fitted; "": none; NULL: it is no refusal. */
 const char *control_alert_refusal(const struct control_alert *alert);

@@ -63,7 +63,7 @@ json_t *event_row(const struct store_event *event, const struct event_notes *not
     return row;
 }
 
-struct wanted {
+struct event_request {
     struct task task;
     struct store *reader;
     int64_t seq, now_ms;
@@ -72,7 +72,7 @@ struct wanted {
 
 static bool take_event(void *ctx, const struct store_event *event)
 {
-    struct wanted *w = ctx;
+    struct event_request *w = ctx;
     struct event_notes notes = {.for_rows = true};
 
     if (event->seq != w->seq)
@@ -84,9 +84,9 @@ static bool take_event(void *ctx, const struct store_event *event)
     return false;
 }
 
-static int read_wanted(struct store *reader, void *ctx)
+static int read_event(struct store *reader, void *ctx)
 {
-    struct wanted *w = ctx;
+    struct event_request *w = ctx;
     int error;
 
     w->reader = reader;
@@ -99,9 +99,9 @@ const char *event_row_field(const json_t *row, const char *name)
     return x4_json_text(json_object_get(row, "fields"), name);
 }
 
-static void show_wanted(void *ctx)
+static void show_event(void *ctx)
 {
-    struct wanted *w = ctx;
+    struct event_request *w = ctx;
 
     if (w->task.answer)
         task_finish(w, X4_OK);
@@ -111,13 +111,13 @@ static void show_wanted(void *ctx)
 
 void control_event_show(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    struct wanted *w = task_new(ctx, reply, sizeof(*w), NULL);
+    struct event_request *w = task_new(ctx, reply, sizeof(*w), NULL);
 
     if (!w)
         return;
     w->seq = query->id;
     w->now_ms = mta_wall(control_mta(ctx));
-    task_read(w, read_wanted, show_wanted);
+    task_read(w, read_event, show_event);
 }
 
 void control_event_catalogue(void *ctx, const struct admin_query *query, struct admin_reply *reply)

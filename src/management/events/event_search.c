@@ -464,7 +464,7 @@ void control_event_groups(void *ctx, const struct admin_query *query, struct adm
     if (!e)
         return;
     e->search.pass = &counting;
-    e->search.room = INT64_MAX;
+    e->search.rows_left = INT64_MAX;
     e->groups = arena_array(&e->search.arena, GROUPS_MOST, sizeof(*e->groups));
     e->places = json_object();
     search_check(&e->search, e->groups && e->places ? X4_OK : X4_ENOMEM);
@@ -474,7 +474,8 @@ void control_event_groups(void *ctx, const struct admin_query *query, struct adm
 /* Without a cursor the store begins with the oldest of the newest so many. */
 static int scan_forward(struct search *s, struct store *reader)
 {
-    const struct store_event_filter range = {s->cursor, (unsigned)s->room, events_of(s)->least};
+    const struct store_event_filter range = {s->cursor, (unsigned)s->rows_left,
+                                             events_of(s)->least};
 
     return store_scan_events_of(reader, &range, take_event, s);
 }
@@ -500,7 +501,7 @@ void control_events(void *ctx, const struct admin_query *query, struct admin_rep
     e->least = least;
     e->search.pass = &pass;
     e->search.cursor = admin_query_int(query, "after", 0);
-    e->search.room = admin_query_int(query, "limit", ADMIN_PAGE_ROWS);
+    e->search.rows_left = admin_query_int(query, "limit", ADMIN_PAGE_ROWS);
     e->search.opening = "[";
     search_answer(&e->search, reply);
 }

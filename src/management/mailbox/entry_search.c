@@ -214,7 +214,7 @@ static const struct search_pass *go_on_to_count(struct search *s)
                                                 count_entry};
 
     entries_of(s)->next = s->next;
-    s->room = INT64_MAX;
+    s->rows_left = INT64_MAX;
     s->goes_to_end = true;
     return entries_of(s)->total < 0 ? NULL : &counting;
 }
@@ -276,7 +276,7 @@ void control_list_entries(struct control *c, const char *dn, const struct entry_
         return;
     e->oldest_first = !range->last;
     s->cursor = range->last ? 0 : range->after;
-    s->room = range->last ? 1 : range->limit ? range->limit : INT64_MAX;
+    s->rows_left = range->last ? 1 : range->limit ? range->limit : INT64_MAX;
     s->opening = "[";
     search_answer(s, reply);
 }

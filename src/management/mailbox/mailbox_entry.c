@@ -41,7 +41,7 @@ static void show_receipt(const struct lookup *q, json_t *out)
     json_object_set_new(out, "receipt", state);
 }
 
-static void tell_damage(const struct lookup *q)
+static void report_damage(const struct lookup *q)
 {
     char what[sizeof("entry -9223372036854775808 has lost its envelope and content")];
 
@@ -57,7 +57,7 @@ static void show_entry(struct lookup *q)
     const int64_t recipient = mailbox_recipient_of(q->entry.envelope);
     json_t *out = q->description ? json_incref(q->description) : json_object();
 
-    tell_damage(q);
+    report_damage(q);
     control_entry_put_times(out, &q->entry);
     show_receipt(q, out);
     control_entry_hide_results(out, control_is_dead_letter_mailbox(q->c, q->dn));
@@ -117,7 +117,7 @@ static void put_change(const struct lookup *q, struct store_txn *txn)
         store_fail(txn, error);
 }
 
-struct changing {
+struct entry_change {
     struct task task;
     bool deletes_dead_letter;
 };
@@ -126,7 +126,7 @@ struct changing {
  * outcome is the same as if this change had come first, so it counts as done. */
 static void changed(void *ctx, int result)
 {
-    struct changing *ch = ctx;
+    struct entry_change *ch = ctx;
 
     if (ch->deletes_dead_letter)
         dead_letters_recount(ch->task.c->dead_letters);
@@ -135,7 +135,7 @@ static void changed(void *ctx, int result)
 
 static void change_entry(struct lookup *q)
 {
-    struct changing *ch = task_new(q->c, q->reply, sizeof(*ch), NULL);
+    struct entry_change *ch = task_new(q->c, q->reply, sizeof(*ch), NULL);
     struct store_txn *txn = ch ? task_begin(ch) : NULL;
 
     if (!txn)

@@ -80,9 +80,9 @@ static int scan_directory(struct search *s, struct store *reader)
 static int count_entries(struct search *s, struct store *reader, void **rows, size_t count)
 {
     struct slice names[SEARCH_LOADED_AT_ONCE];
-    struct store_tally tallies[SEARCH_LOADED_AT_ONCE];
+    struct store_tally entry_counts[SEARCH_LOADED_AT_ONCE];
     struct ranked *open[SEARCH_LOADED_AT_ONCE];
-    struct store_tallies_wanted wanted = {names, tallies, 0, SEARCH_TALLIED_AT_ONCE};
+    struct store_tallies_wanted wanted = {names, entry_counts, 0, SEARCH_TALLIED_AT_ONCE};
     int error;
 
     for (size_t i = 0; i < count; i++) {
@@ -92,12 +92,13 @@ static int count_entries(struct search *s, struct store *reader, void **rows, si
             continue;
         open[wanted.count] = row;
         names[wanted.count] = slice_str(((const struct conf_object *)row->row)->dn);
-        tallies[wanted.count++] = row->tally;
+        entry_counts[wanted.count++] = row->tally;
     }
     error = store_tally_mailboxes(reader, &wanted);
     for (size_t i = 0; i < wanted.count; i++) {
-        s->work += (size_t)(tallies[i].entries - open[i]->tally.entries) / SEARCH_TALLIED_PER_WORK;
-        open[i]->tally = tallies[i];
+        s->work +=
+            (size_t)(entry_counts[i].entries - open[i]->tally.entries) / SEARCH_TALLIED_PER_WORK;
+        open[i]->tally = entry_counts[i];
     }
     return error;
 }

@@ -20,7 +20,7 @@ static json_t *state_of(struct control *c, const char *dn)
     const struct mta_queue *q = mta_find_queue(c->p.mta, dn);
 
     if (state && q->count)
-        json_object_set_new(state, "priorities", census_json(&q->census));
+        json_object_set_new(state, "priorities", queue_statistics_json(&q->census));
     if (state && c->cluster_view) {
         const struct cluster_node *home = cluster_living_node(c, mta_queue_home(q));
 
@@ -40,7 +40,7 @@ void control_connectors(void *ctx, const struct admin_query *query, struct admin
     struct control *c = ctx;
 
     (void)query;
-    census_refresh(c->census);
+    queue_statistics_refresh(c->census);
     control_list_objects(c, CONF_CONNECTOR, connector_json, reply);
 }
 
@@ -50,7 +50,7 @@ void control_connector(void *ctx, const struct admin_query *query, struct admin_
     const char *dn = query->object->dn;
     json_t *body;
 
-    census_refresh(c->census);
+    queue_statistics_refresh(c->census);
     body = state_of(c, dn);
     if (body)
         admin_reply_json(reply, body);

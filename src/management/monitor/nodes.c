@@ -186,7 +186,7 @@ void control_add_other_nodes(const struct control *c, json_t *status)
     {
         json_object_set(states, x4_json_text_or(node, "node", ""), json_object_get(node, "state"));
         if (!x4_json_flag(node, "self"))
-            control_add_up(status, json_object_get(node, "counts"));
+            control_add_figures(status, json_object_get(node, "counts"));
     }
     for (struct mta_queue *q = mta_next_queue(c->p.mta, NULL); q; q = mta_next_queue(c->p.mta, q))
         queued += mta_queue_length(q); /* also while it changes its home */

@@ -45,7 +45,7 @@ struct subject {
     struct series_row last;        /* counters and levels as they were read, */
     int64_t last_s;                /* at this time */
     int64_t revision;      /* of the directory, when the history of its name was read; or 0 */
-    int64_t held_ms;       /* when the name last changed hands */
+    int64_t reassigned_ms; /* when the name last changed hands */
     bool changed, unsaved; /* since the blocks were stored: something happened; they have grown */
     struct series_block *block[SERIES_STORED];  /* NULL while all is zero */
     struct series_block *recent[RECENT_BLOCKS]; /* likewise; a ring by their numbers */
@@ -325,20 +325,21 @@ static int read_names(struct store *reader, void *ctx)
 {
     const struct names *n = ctx;
 
-    return namesakes_read_many(reader, n->dns, n->count, n->histories);
+    return name_history_read(reader, n->dns, n->count, n->histories);
 }
 
 /* A block is of one holder of the name, so that a reader can tell by the time of its opening. */
 static void follow_name(struct series *s, struct subject *subject, const struct names *n)
 {
-    const int64_t held_ms = namesakes_last_ms(json_object_get(n->histories, subject->queue->dn));
+    const int64_t reassigned_ms =
+        name_history_last_ms(json_object_get(n->histories, subject->queue->dn));
 
-    if (subject->revision && held_ms != subject->held_ms) {
+    if (subject->revision && reassigned_ms != subject->reassigned_ms) {
         save(s, subject);
         free_blocks(subject);
     }
     subject->revision = n->revision;
-    subject->held_ms = held_ms;
+    subject->reassigned_ms = reassigned_ms;
 }
 
 /* After a failure, the next round tries again. */

@@ -66,7 +66,7 @@ static bool add_note(void *ctx, const struct store_note *note)
     snprintf(r->next, sizeof(r->next), "%.*s~", SLICE_ARG(slice_sub(note->key, 0, SERIES_KEY - 1)));
     block = (int32_t)strtol(strchr(r->next + 2, '/') + 1, &end, 10); /* it begins like r->last */
     opened_ms = *end ? strtoll(end + 1, NULL, 10) : 0;
-    if (namesakes_removal(json_object_get(r->histories, r->dn), opened_ms))
+    if (name_history_removal(json_object_get(r->histories, r->dn), opened_ms))
         json_array_clear(rows);
     for (size_t i = 0; i < json_array_size(rows); i++) {
         struct series_row row;
@@ -209,10 +209,10 @@ static int read_past(struct store *reader, void *ctx)
 {
     struct reading *r = ctx;
     const char *dn = r->dn;
-    const int error = *dn ? namesakes_read_many(reader, &dn, 1, r->histories) : X4_OK;
+    const int error = *dn ? name_history_read(reader, &dn, 1, r->histories) : X4_OK;
     char first[SERIES_KEY], last[SERIES_KEY];
 
-    r->in_memory &= r->from_s > namesakes_last_ms(json_object_get(r->histories, dn)) / SECOND_MS;
+    r->in_memory &= r->from_s > name_history_last_ms(json_object_get(r->histories, dn)) / SECOND_MS;
     if (error || !r->in_memory || r->from_s * SECOND_MS >= r->started_ms)
         return error;
     series_key(SERIES_MINUTES, r->dn, r->from_s / HOUR_S, 0, first);

@@ -92,7 +92,7 @@ static void add_store_problems(const struct control *c, json_t *list)
     const struct log_audit *audit = store_log_audit(store);
     char largest[CONTROL_TEXT];
 
-    usage_name_largest(c->usage, largest, sizeof(largest));
+    disk_usage_name_largest(c->disk_usage, largest, sizeof(largest));
     add_conditions(c, list, 0, DATABASE_FIRST_WARNING);
     if (trouble && !store_reports_as_condition(store, error))
         add_store_problem(c, list,
@@ -174,7 +174,7 @@ static void add_machine(const struct control *c, json_t *body)
                         (json_int_t)now, "zone", zone_json(now), "disk", "free-mib",
                         (json_int_t)(store_free_space(control_store(c)) / MIB), "limit-mib",
                         (json_int_t)conf_int(server, "minimum-free-disk")));
-    usage_describe(c->usage, json_object_get(body, "disk"));
+    disk_usage_describe(c->disk_usage, json_object_get(body, "disk"));
 }
 
 static void add_certificates(const struct control *c, json_t *body)
@@ -211,11 +211,12 @@ json_t *control_counts(const struct control *c)
         {"duplicates", (json_int_t)n->duplicates},
         {"quarantined", (json_int_t)n->quarantined},
         {"quarantine", (json_int_t)mta_quarantine_count(mta)},
-        {"expiring", (json_int_t)census_total(c->census)->expiring},
+        {"expiring", (json_int_t)queue_statistics_total(c->census)->expiring},
     };
     for (size_t i = 0; i < sizeof(numbers) / sizeof(*numbers); i++)
         json_object_set_new(body, numbers[i].name, json_integer(numbers[i].value));
-    json_object_set_new(body, "priorities", census_json(census_total(c->census)));
+    json_object_set_new(body, "priorities",
+                        queue_statistics_json(queue_statistics_total(c->census)));
     return body;
 }
 
@@ -224,7 +225,7 @@ static void reply_status(struct control *c, struct admin_reply *reply)
     struct mta *mta = c->p.mta;
     json_t *body;
 
-    usage_refresh(c->usage);
+    disk_usage_refresh(c->disk_usage);
     body = json_pack("{s:s, s:s, s:s, s:s, s:o, s:o, s:o}", "mta-name",
                      conf_str(mta_server(mta), "mta-name"), "version", c->p.version, "node",
                      c->p.node, "store", c->p.store_path, "calls", x400_calls(c->p.x400),
@@ -239,10 +240,10 @@ static void reply_status(struct control *c, struct admin_reply *reply)
                                      "store-pending",
                                      (json_int_t)store_pending(control_store(c)) +
                                          (json_int_t)store_bulk_pending(control_store(c))));
-    census_refresh(c->census);
+    queue_statistics_refresh(c->census);
     json_object_update_new(body, control_counts(c));
-    if (census_time(c->census))
-        json_object_set_new(body, "counted-ms", json_integer(census_time(c->census)));
+    if (queue_statistics_time(c->census))
+        json_object_set_new(body, "counted-ms", json_integer(queue_statistics_time(c->census)));
     json_object_set_new(body, "dead-letters",
                         json_integer((json_int_t)dead_letters_count(c->dead_letters)));
     json_object_set_new(body, "unacknowledged", control_unacknowledged(c));

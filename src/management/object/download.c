@@ -13,7 +13,7 @@
 
 #include <stdlib.h>
 
-struct reading {
+struct download {
     struct task task;
     int64_t object_id;
     struct buf head; /* what comes before the content */
@@ -27,16 +27,16 @@ enum part { ENVELOPE, CONTENT, WHOLE };
 
 static void clear(void *ctx)
 {
-    buf_free(&((struct reading *)ctx)->head);
+    buf_free(&((struct download *)ctx)->head);
 }
 
 /* NULL after an error reply. */
-static struct reading *reading_new(const struct lookup *q, enum part part)
+static struct download *download_new(const struct lookup *q, enum part part)
 {
     const struct store_object *o = &q->object;
     /* a probe only states a length */
     const uint64_t content_len = part == ENVELOPE || o->kind == STORE_PROBE ? 0 : o->content_len;
-    struct reading *r = task_new(q->c, q->reply, sizeof(*r), clear);
+    struct download *r = task_new(q->c, q->reply, sizeof(*r), clear);
 
     if (!r)
         return NULL;
@@ -56,7 +56,7 @@ static struct reading *reading_new(const struct lookup *q, enum part part)
 
 static int read_octets(struct store *reader, void *ctx, uint64_t offset, uint8_t *to, size_t len)
 {
-    const struct reading *r = ctx;
+    const struct download *r = ctx;
     const struct slice head =
         offset < r->head.len ? slice_sub(buf_view(&r->head), (size_t)offset, len) : SLICE_LIT("");
     size_t got = 0;
@@ -72,7 +72,7 @@ static int read_octets(struct store *reader, void *ctx, uint64_t offset, uint8_t
 
 static void report_damage(void *ctx)
 {
-    const struct reading *r = ctx;
+    const struct download *r = ctx;
 
     mta_damage_found(control_mta(r->task.c), r->object_id, "it is not shown");
 }
@@ -82,7 +82,7 @@ static void report_damage(void *ctx)
 /* Other errors may pass; if not, they break off the answer. */
 static int check_portion(struct store *reader, void *ctx)
 {
-    struct reading *r = ctx;
+    struct download *r = ctx;
     const uint64_t end =
         r->end - r->from < CONTROL_OCTETS_AT_ONCE ? r->end : r->from + CONTROL_OCTETS_AT_ONCE;
     const int error = store_check_content(reader, r->object_id, r->from, end);
@@ -94,7 +94,7 @@ static int check_portion(struct store *reader, void *ctx)
 
 static void check_or_send(void *ctx)
 {
-    struct reading *r = ctx;
+    struct download *r = ctx;
 
     if (r->is_damaged) {
         report_damage(r);
@@ -109,7 +109,7 @@ static void check_or_send(void *ctx)
 
 /* An answer that has begun can only be broken off, without a reason. So what it will have is read
  * once before. Of a database that is one portion only. */
-static void check_and_send(struct reading *r)
+static void check_and_send(struct download *r)
 {
     uint64_t end;
     const uint64_t start = admin_reply_range(r->task.reply, r->length, &end);
@@ -127,7 +127,7 @@ static void send_part(const struct lookup *q, enum part part)
 {
     static const char *const names[] = {"envelope", "content", "envelope and content"};
     struct mta *mta = control_mta(q->c);
-    struct reading *r = q->object_error ? NULL : reading_new(q, part);
+    struct download *r = q->object_error ? NULL : download_new(q, part);
 
     if (r) {
         CONTROL_EVENT(q->c, EVENT_CONTENT_READ, EV_SLICE("mts-id", q->object.mts_id),

@@ -10,7 +10,7 @@
 
 #include <stdlib.h>
 
-struct looking {
+struct lookup_task {
     struct task task;
     struct lookup q;
     struct arena arena;
@@ -35,7 +35,7 @@ void lookup_reply_not_found(const struct lookup *q)
         admin_reply_error(q->reply, X4_ENOTFOUND, "no item %lld in the queue", (long long)q->id);
 }
 
-bool lookup_is_void(const struct store_delivery *entry)
+bool lookup_is_dangling(const struct store_delivery *entry)
 {
     return entry->object_id < 0;
 }
@@ -45,25 +45,25 @@ struct mta_entry lookup_entry(const struct lookup *q)
     const struct store_delivery *d = &q->entry;
 
     return (struct mta_entry){d->id, d->object_id, q->dn,
-                              lookup_is_void(d) ? -1 : mailbox_recipient_of(d->envelope)};
+                              lookup_is_dangling(d) ? -1 : mailbox_recipient_of(d->envelope)};
 }
 
 /* ---- on the reading thread ------------------------------------------------------------------- */
 
 /* A void entry may be listed in one mailbox and name another, so it can be deleted from any. */
-static int read_entry(struct store *reader, struct looking *l)
+static int read_entry(struct store *reader, struct lookup_task *l)
 {
     struct lookup *q = &l->q;
     const int error = store_get_delivery(reader, q->id, &l->arena, &q->entry);
 
     l->found = !error && (slice_eq_nocase(q->entry.mailbox, slice_str(q->dn)) ||
-                          (q->change == LOOKUP_DELETE && lookup_is_void(&q->entry)));
+                          (q->change == LOOKUP_DELETE && lookup_is_dangling(&q->entry)));
     q->object_id = q->entry.object_id;
     return error == X4_ENOTFOUND ? X4_OK : error;
 }
 
 /* An item that is in memory is shown even if its row is damaged. */
-static int read_item(struct store *reader, struct looking *l)
+static int read_item(struct store *reader, struct lookup_task *l)
 {
     struct lookup *q = &l->q;
     const bool is_in_memory = q->object_id != 0;
@@ -78,7 +78,7 @@ static int read_item(struct store *reader, struct looking *l)
 }
 
 /* An object is deleted only with its last row. So it is lost only if the row is still there. */
-static int see_if_gone(struct store *reader, struct looking *l)
+static int check_row_again(struct store *reader, struct lookup_task *l)
 {
     struct store_item item;
     int error;
@@ -90,7 +90,7 @@ static int see_if_gone(struct store *reader, struct looking *l)
     return control_is_unanswered(error) ? error : X4_OK;
 }
 
-static int read_receipt(struct store *reader, struct looking *l)
+static int read_receipt(struct store *reader, struct lookup_task *l)
 {
     struct lookup *q = &l->q;
     size_t count = 1;
@@ -102,7 +102,7 @@ static int read_receipt(struct store *reader, struct looking *l)
 
 static int read_subject(struct store *reader, void *ctx)
 {
-    struct looking *l = ctx;
+    struct lookup_task *l = ctx;
     struct lookup *q = &l->q;
     int error = q->dn ? read_entry(reader, l) : read_item(reader, l);
 
@@ -112,7 +112,7 @@ static int read_subject(struct store *reader, void *ctx)
         return error;
     q->object_error = store_get_object(reader, q->object_id, &l->arena, &q->object);
     if (q->object_error == X4_ENOTFOUND)
-        return see_if_gone(reader, l);
+        return check_row_again(reader, l);
     if (!q->object_error && q->depth == LOOKUP_DESCRIPTION)
         q->object_error = control_object_describe(&q->object, l->now_ms, &q->description);
     return control_is_unanswered(q->object_error) ? q->object_error : X4_OK;
@@ -122,7 +122,7 @@ static int read_subject(struct store *reader, void *ctx)
 
 static void clear(void *ctx)
 {
-    struct looking *l = ctx;
+    struct lookup_task *l = ctx;
 
     json_decref(l->q.description);
     mta_mail_clear(&l->mail);
@@ -131,7 +131,7 @@ static void clear(void *ctx)
 
 static void run(void *ctx)
 {
-    struct looking *l = ctx;
+    struct lookup_task *l = ctx;
 
     if (l->found)
         l->q.run(&l->q);
@@ -145,7 +145,7 @@ void control_look_up(const struct lookup *q)
     struct mta *mta = control_mta(q->c);
     const struct mta_item *item = q->dn ? NULL : mta_find_item(mta, q->id);
     const size_t dn_size = q->dn ? strlen(q->dn) + 1 : 0;
-    struct looking *l = task_new(q->c, q->reply, sizeof(*l) + dn_size, clear);
+    struct lookup_task *l = task_new(q->c, q->reply, sizeof(*l) + dn_size, clear);
 
     if (!l)
         return;

@@ -35,5 +35,5 @@ void control_look_up(const struct lookup *lookup);
 const char *lookup_place(const struct lookup *lookup);
 void lookup_reply_not_found(const struct lookup *lookup);
 /* The store says so if the row's reference to its message or to its mailbox is damaged. */
-bool lookup_is_void(const struct store_delivery *entry);
+bool lookup_is_dangling(const struct store_delivery *entry);
 struct mta_entry lookup_entry(const struct lookup *lookup);

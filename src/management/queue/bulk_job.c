@@ -121,10 +121,11 @@ static bool resume(struct job *job)
 static void select_item(void *ctx, const struct mta_item *item)
 {
     struct job *job = ctx;
-    const int obstacle = job->selected ? control_order_obstacle(job->c, &job->order, item) : X4_OK;
+    const int obstacle =
+        job->selected ? queue_command_obstacle(job->c, &job->command, item) : X4_OK;
 
     if (obstacle) {
-        count_one(job->skipped, control_order_refusal(&job->order, obstacle));
+        count_one(job->skipped, queue_command_refusal(&job->command, obstacle));
         return;
     }
     buf_append(&job->items, &(struct job_item){item->id}, sizeof(struct job_item));
@@ -160,8 +161,8 @@ static void search_ended(void *ctx, int error)
 {
     struct job *job = ctx;
 
-    if (job->order.filter.value[QUEUE_BY_FILTER])
-        job->filter = strdup(search_filter_in_public(job->search));
+    if (job->command.filter.value[QUEUE_BY_FILTER])
+        job->filter = strdup(search_redacted_filter(job->search));
     job->search = NULL;
     if (!error) {
         end_selection(job);
@@ -191,7 +192,7 @@ static void select_named(struct job *job, const json_t *ids)
         if (item)
             select_item(job, item);
         else
-            count_one(job->skipped, control_order_refusal(&job->order, X4_ENOTFOUND));
+            count_one(job->skipped, queue_command_refusal(&job->command, X4_ENOTFOUND));
     }
     free(named);
     end_selection(job);
@@ -204,7 +205,7 @@ void job_select(struct job *job, const json_t *ids)
         return;
     }
     job->search =
-        queue_select(job->c, &job->order.filter,
+        queue_select(job->c, &job->command.filter,
                      &(struct queue_selector){select_item, search_ended, job}, job->reply);
     if (!job->search)
         job_drop(job);
@@ -221,7 +222,7 @@ static void count_refusal(struct job *job, const char *why)
 static void count_result(struct job *job, int result)
 {
     if (result)
-        count_refusal(job, control_order_refusal(&job->order, result));
+        count_refusal(job, queue_command_refusal(&job->command, result));
     else
         job->done++;
 }
@@ -288,8 +289,9 @@ static bool treat(struct job *job, struct job_item *entry)
         entry->held = false; /* or stopping would count it again */
         return false;
     }
-    job->order.item = entry->id;
-    error = control_order(job->c, &job->order, (struct mta_done){on_carried_out, job, job->user});
+    job->command.item = entry->id;
+    error =
+        queue_command_run(job->c, &job->command, (struct mta_done){on_carried_out, job, job->user});
     if (error && !mta_is_stalled(mta))
         count_result(job, error);
     return !error;
@@ -319,7 +321,7 @@ static void treat_portion(struct job *job, size_t count)
     }
 }
 
-/* The job outlasts a store that is away. At a stop, control_end_orders() ends it. */
+/* The job outlasts a store that is away. At a stop, control_end_jobs() ends it. */
 static void portion_fetched(void *ctx, int result, size_t count)
 {
     struct job *job = ctx;
@@ -402,7 +404,7 @@ void job_run(struct job *job)
 {
     if (job->count || !job->c->cluster_view)
         CONTROL_EVENT(job->c, EVENT_ORDER_GIVEN, EV_STR("user", job->user),
-                      EV_STR("action", job_action_name(job->order.action)),
+                      EV_STR("action", job_action_name(job->command.action)),
                       EV_INT("count", job->count), EV_STR("filter", job->filter),
                       EV_STR("comment", x4_json_text(job->request, "comment")));
     enter(job, job->delay_ms ? JOB_HOLDING : JOB_RUNNING);
@@ -434,7 +436,7 @@ struct job *job_find(const struct control *c, int64_t id)
 }
 
 /* Drops the oldest job at rest if there are too many. */
-static bool make_room(struct control *c)
+static bool evict_oldest_job(struct control *c)
 {
     struct job *oldest = NULL;
     size_t count = 0;
@@ -453,11 +455,11 @@ static bool make_room(struct control *c)
     return true;
 }
 
-struct job *job_new(struct control *c, const struct admin_queue_order *order,
+struct job *job_new(struct control *c, const struct admin_queue_order *command,
                     struct admin_reply *reply)
 {
     struct io *io = mta_io(control_mta(c));
-    struct job *job = make_room(c) ? malloc(sizeof(*job)) : NULL;
+    struct job *job = evict_oldest_job(c) ? malloc(sizeof(*job)) : NULL;
 
     if (!job) {
         admin_reply_error(reply, X4_EBUSY,
@@ -468,7 +470,7 @@ struct job *job_new(struct control *c, const struct admin_queue_order *order,
      * new one. */
     *job = (struct job){.c = c,
                         .id = store_new_id(control_store(c)),
-                        .order = *order,
+                        .command = *command,
                         .reply = reply,
                         .by_connector = json_object(),
                         .by_priority = json_object(),
@@ -484,7 +486,7 @@ struct job *job_new(struct control *c, const struct admin_queue_order *order,
     return NULL;
 }
 
-void control_end_orders(struct control *c)
+void control_end_jobs(struct control *c)
 {
     LIST_EACH_SAFE(it, &c->jobs)
     {

@@ -22,7 +22,7 @@ struct job {
     struct control *c;
     int64_t id;
     enum job_state state;
-    struct admin_queue_order order;
+    struct admin_queue_order command;
     json_t *request; /* holds the texts of the order */
     char user[CONTROL_TEXT];
     int64_t delay_ms, due_ms; /* items are held for so long first, until then */
@@ -45,7 +45,7 @@ struct job {
 };
 
 /* NULL after an error reply. */
-struct job *job_new(struct control *c, const struct admin_queue_order *order,
+struct job *job_new(struct control *c, const struct admin_queue_order *command,
                     struct admin_reply *reply);
 /* Selects the items of order.filter, or those with these ids (texts). */
 void job_select(struct job *job, const json_t *ids);

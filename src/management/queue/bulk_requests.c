@@ -19,7 +19,7 @@ static json_t *job_json(const struct job *job)
     const bool is_part = job->c->cluster_view && job->state > JOB_SELECTED;
 
     return json_pack("{s:o, s:s, s:s, s:s, s:I, s:I, s:o, s:o?, s:O*}", "job", control_id(job->id),
-                     "action", job_action_name(job->order.action), "user", job->user, "state",
+                     "action", job_action_name(job->command.action), "user", job->user, "state",
                      states[job->state], "done", (json_int_t)job->done, "of",
                      (json_int_t)job->count, "refused", json_deep_copy(job->refused), "due-ms",
                      job->due_ms ? json_integer(job->due_ms) : NULL, "whole",
@@ -63,8 +63,8 @@ static void answer_and_run(struct job *job)
 
 /* ---- reading an order ------------------------------------------------------------------------ */
 
-struct wish {
-    struct admin_queue_order order;
+struct job_request {
+    struct admin_queue_order command;
     const char *action, *priority, *comment;
     json_t *ids, *selection;
     json_int_t delay_s, reason, diagnostic;
@@ -80,15 +80,16 @@ static bool are_ids(const json_t *ids)
 }
 
 /* NULL: nothing is wrong. */
-static const char *complete_order(const struct control *c, struct wish *w)
+static const char *complete_command(const struct control *c, struct job_request *w)
 {
-    struct admin_queue_order *order = &w->order;
-    const char *const *by = order->filter.value;
-    const struct mta_queue *to = order->to ? mta_find_queue(control_mta(c), order->to) : NULL;
+    struct admin_queue_order *command = &w->command;
+    const char *const *by = command->filter.value;
+    const struct mta_queue *to = command->to ? mta_find_queue(control_mta(c), command->to) : NULL;
 
-    while (job_action_name(order->action) && strcmp(job_action_name(order->action), w->action) != 0)
-        order->action++;
-    if (!job_action_name(order->action))
+    while (job_action_name(command->action) &&
+           strcmp(job_action_name(command->action), w->action) != 0)
+        command->action++;
+    if (!job_action_name(command->action))
         return "action: must be hold, release, delete, return, reroute or priority";
     if (!!w->ids + !!w->selection +
             (by[QUEUE_BY_FILTER] || by[QUEUE_BY_CONNECTOR] || by[QUEUE_BY_STATE]) !=
@@ -96,33 +97,33 @@ static const char *complete_order(const struct control *c, struct wish *w)
         return "give either ids, a filter or a selection";
     if (w->ids && !are_ids(w->ids))
         return "ids: must be a list of at most 10000 ids, each as text";
-    if (order->to && (!to || !to->ops || *to->dn != '/'))
+    if (command->to && (!to || !to->ops || *to->dn != '/'))
         return "to: no connector of this server has this name";
-    order->rank = words_index(CONTROL_RANKS, w->priority);
-    if (order->action == ADMIN_QUEUE_PRIORITY && order->rank < 0)
+    command->rank = words_index(CONTROL_RANKS, w->priority);
+    if (command->action == ADMIN_QUEUE_PRIORITY && command->rank < 0)
         return "priority: must be urgent, normal or non-urgent";
     if (w->delay_s < 0 || w->delay_s > DELAY_MAX_S ||
-        (w->delay_s && order->action != ADMIN_QUEUE_DELETE))
+        (w->delay_s && command->action != ADMIN_QUEUE_DELETE))
         return "delay-s: only delete takes a delay, of at most 3600 seconds";
     if (w->reason < 0 || w->reason > INT16_MAX || w->diagnostic < -1 || w->diagnostic > INT16_MAX)
         return "reason, diagnostic: must be codes of X.411";
-    order->reason = (int)w->reason;
-    order->diagnostic = (int)w->diagnostic;
+    command->reason = (int)w->reason;
+    command->diagnostic = (int)w->diagnostic;
     return strlen(w->comment) > COMMENT_MAX ? "comment: at most 1000 octets" : NULL;
 }
 
 /* An unknown member is an error: a misspelt filter must not widen an order. False after an error
  * reply. */
-static bool read_wish(const struct control *c, json_t *body, struct wish *w,
-                      struct admin_reply *reply)
+static bool read_job_request(const struct control *c, json_t *body, struct job_request *w,
+                             struct admin_reply *reply)
 {
-    const char **by = w->order.filter.value;
+    const char **by = w->command.filter.value;
     json_error_t error;
     const char *wrong = error.text;
     int now = 0, in_doubt = 0;
     json_int_t count;
 
-    *w = (struct wish){
+    *w = (struct job_request){
         .priority = "", .comment = "", .reason = MTS_UNABLE_TO_TRANSFER, .diagnostic = -1};
     if (json_unpack_ex(
             body, &error, JSON_STRICT,
@@ -130,31 +131,31 @@ static bool read_wish(const struct control *c, json_t *body, struct wish *w,
             &w->action, "filter", &by[QUEUE_BY_FILTER], "connector", &by[QUEUE_BY_CONNECTOR],
             "state", &by[QUEUE_BY_STATE], "ids", &w->ids, "selection", &w->selection, "count",
             &count, "comment", &w->comment, "delay-s", &w->delay_s, "reason", &w->reason,
-            "diagnostic", &w->diagnostic, "now", &now, "to", &w->order.to, "in-doubt", &in_doubt,
+            "diagnostic", &w->diagnostic, "now", &now, "to", &w->command.to, "in-doubt", &in_doubt,
             "priority", &w->priority) == 0)
-        wrong = complete_order(c, w);
-    w->order.now = now;
-    w->order.in_doubt = in_doubt;
+        wrong = complete_command(c, w);
+    w->command.now = now;
+    w->command.in_doubt = in_doubt;
     if (wrong)
         admin_reply_error(reply, X4_EINVAL, "%s", wrong);
-    return !wrong && control_order_check_codes(&w->order, reply);
+    return !wrong && queue_command_check_codes(&w->command, reply);
 }
 
-static void adopt(struct job *job, const struct wish *w, json_t *body)
+static void adopt(struct job *job, const struct job_request *w, json_t *body)
 {
     json_decref(job->request);
     job->request = json_incref(body);
-    job->order = w->order;
+    job->command = w->command;
     job->delay_ms = w->delay_s * SECOND_MS;
 }
 
 /* A selection runs once: repeating the request only returns its job. */
-static void run_selection(struct control *c, const struct wish *w, json_t *body,
+static void run_selection(struct control *c, const struct job_request *w, json_t *body,
                           struct admin_reply *reply)
 {
     struct job *job = job_find(c, control_read_id(w->selection));
 
-    if (!job || job->order.action != w->order.action ||
+    if (!job || job->command.action != w->command.action ||
         strcmp(job->user, admin_reply_user(reply)) != 0) {
         admin_reply_error(reply, X4_ENOTFOUND,
                           "selection: it has expired, or was made for another action or user; ask "
@@ -183,16 +184,16 @@ void control_orders(void *ctx, const struct admin_query *query, struct admin_rep
 {
     const bool dry_run = admin_query_flag(query, "dry-run");
     struct job *job;
-    struct wish w;
+    struct job_request w;
 
-    if (!read_wish(ctx, query->body, &w, reply))
+    if (!read_job_request(ctx, query->body, &w, reply))
         return;
     if (w.selection && dry_run) {
         admin_reply_error(reply, X4_EINVAL,
                           "a dry run takes ids or a filter, and returns the selection");
     } else if (w.selection) {
         run_selection(ctx, &w, query->body, reply);
-    } else if ((job = job_new(ctx, &w.order, reply))) {
+    } else if ((job = job_new(ctx, &w.command, reply))) {
         if (query->id)
             make_part_of(job, query->id);
         adopt(job, &w, query->body);
@@ -241,7 +242,7 @@ void control_stop_job(void *ctx, const struct admin_query *query, struct admin_r
     }
     if (job)
         CONTROL_EVENT(ctx, EVENT_ORDER_STOPPED, EV_STR("user", admin_reply_user(reply)),
-                      EV_STR("action", job_action_name(job->order.action)),
+                      EV_STR("action", job_action_name(job->command.action)),
                       EV_INT("count", job->count));
     control_job(ctx, query, reply);
 }

@@ -26,7 +26,7 @@ static void command_one(struct control *c, const struct admin_query *query,
 
     if (!command.item)
         admin_reply_error(reply, X4_ENOTFOUND, "there is no item 0");
-    else if (control_order_check_codes(&command, reply))
+    else if (queue_command_check_codes(&command, reply))
         control_queue_do(c, &command, reply);
 }
 
@@ -43,7 +43,7 @@ static void command_many(struct control *c, const struct admin_query *query,
         selects |= values[i] && values[i][strspn(values[i], " \t\r\n")];
     if (!selects) {
         admin_reply_error(reply, X4_EMISSING, "a filter or all must be given");
-    } else if (control_order_check_codes(&command, reply) && (job = job_new(c, &command, reply))) {
+    } else if (queue_command_check_codes(&command, reply) && (job = job_new(c, &command, reply))) {
         job->request = json_incref(query->params);
         job_select(job, NULL);
     }

@@ -57,7 +57,7 @@ static void wait_for_connector(const struct mta_item *item, const json_t *connec
     snprintf(w->text, sizeof(w->text), "%s %s", conf_dn_leaf(item->queue->dn), what);
 }
 
-static void find_out(const struct mta_item *item, const json_t *connector, struct waiting *w)
+static void explain_wait(const struct mta_item *item, const json_t *connector, struct waiting *w)
 {
     const char *state = x4_json_text(connector, "state");
     struct connector_figures figures;
@@ -173,7 +173,7 @@ static void put_columns(struct shown *q, json_t *out)
 {
     json_t *connector = x400_connectors(q->c->p.x400, q->item->queue->dn);
 
-    find_out(q->item, connector, &q->waits);
+    explain_wait(q->item, connector, &q->waits);
     if (mta_is_inquiry(control_mta(q->c)) && q->item->place != MTA_PLACE_HELD)
         q->waits = (struct waiting){.text = "the end of the inquiry", .why = ""};
 #define PUT(name, value, title, cell) put(q, out, name, value);

@@ -14,11 +14,11 @@
 
 /* An order in progress. What its event says about the message is read before, because the item may
  * be gone afterwards. The event is logged when the result is durable. */
-struct ordered {
+struct running_command {
     struct control *c;
     mta_done_fn *done; /* called at the end */
     void *ctx;
-    struct admin_queue_order order;
+    struct admin_queue_order command;
     struct arena arena;
     const char *mts_id;
     const char *connector; /* NULL: there is no such item */
@@ -26,9 +26,9 @@ struct ordered {
     char user[CONTROL_TEXT];
 };
 
-static void find_subject(struct ordered *o)
+static void find_subject(struct running_command *o)
 {
-    const struct mta_item *item = mta_find_item(control_mta(o->c), o->order.item);
+    const struct mta_item *item = mta_find_item(control_mta(o->c), o->command.item);
     struct store_queued rows;
     int error;
 
@@ -39,19 +39,19 @@ static void find_subject(struct ordered *o)
     o->mts_id = arena_str(&o->arena, rows.object.mts_id);
     if (error)
         return;
-    o->people = mta_item_correspondents(control_mta(o->c), o->order.item, &o->arena);
+    o->people = mta_item_correspondents(control_mta(o->c), o->command.item, &o->arena);
 }
 
 /* An order about one item; NULL: out of memory. */
-static struct ordered *ordered_new(struct control *c, const struct admin_queue_order *order,
-                                   struct mta_done done)
+static struct running_command *
+command_new(struct control *c, const struct admin_queue_order *command, struct mta_done done)
 {
-    struct ordered *o = calloc(1, sizeof(*o));
+    struct running_command *o = calloc(1, sizeof(*o));
 
     if (!o)
         return NULL;
     o->c = c;
-    o->order = *order;
+    o->command = *command;
     o->done = done.fn;
     o->ctx = done.ctx;
     arena_init(&o->arena, CONTROL_ARENA);
@@ -60,13 +60,13 @@ static struct ordered *ordered_new(struct control *c, const struct admin_queue_o
     return o;
 }
 
-static void ordered_free(struct ordered *o)
+static void command_free(struct running_command *o)
 {
     arena_free(&o->arena);
     free(o);
 }
 
-static void tell(const struct ordered *o)
+static void log_command(const struct running_command *o)
 {
     static const enum event_number events[] = {[ADMIN_QUEUE_HOLD] = EVENT_QUEUE_HELD,
                                                [ADMIN_QUEUE_RELEASE] = EVENT_QUEUE_RELEASED,
@@ -74,60 +74,60 @@ static void tell(const struct ordered *o)
                                                [ADMIN_QUEUE_RETURN] = EVENT_QUEUE_RETURNED,
                                                [ADMIN_QUEUE_REROUTE] = EVENT_QUEUE_REROUTED,
                                                [ADMIN_QUEUE_PRIORITY] = EVENT_QUEUE_REORDERED};
-    const struct admin_queue_order *order = &o->order;
-    bool returned = order->action == ADMIN_QUEUE_RETURN;
+    const struct admin_queue_order *command = &o->command;
+    bool returned = command->action == ADMIN_QUEUE_RETURN;
 
-    CONTROL_EVENT(o->c, events[order->action], EV_STR("mts-id", o->mts_id),
+    CONTROL_EVENT(o->c, events[command->action], EV_STR("mts-id", o->mts_id),
                   EV_STR("originator", o->people.originator), EV_STR("to", o->people.recipients),
                   EV_STR("connector", o->connector), EV_STR("user", o->user),
-                  EV_STR("priority", order->action == ADMIN_QUEUE_PRIORITY
-                                         ? control_rank_name((enum mta_rank)order->rank)
+                  EV_STR("priority", command->action == ADMIN_QUEUE_PRIORITY
+                                         ? control_rank_name((enum mta_rank)command->rank)
                                          : NULL),
-                  EV_STR("reason", returned ? mts_reason_text(order->reason) : NULL),
-                  EV_STR("diagnostic", returned ? mts_diagnostic_text(order->diagnostic) : NULL));
+                  EV_STR("reason", returned ? mts_reason_text(command->reason) : NULL),
+                  EV_STR("diagnostic", returned ? mts_diagnostic_text(command->diagnostic) : NULL));
 }
 
 static void carried_out(void *ctx, int result)
 {
-    struct ordered *o = ctx;
+    struct running_command *o = ctx;
 
     if (result == X4_OK)
-        tell(o);
+        log_command(o);
     o->done(o->ctx, result);
-    ordered_free(o);
+    command_free(o);
 }
 
-static int reroute_obstacle(const struct admin_queue_order *order, const struct mta_item *item)
+static int reroute_obstacle(const struct admin_queue_order *command, const struct mta_item *item)
 {
     if (item->place == MTA_PLACE_HELD || *item->queue->dn != '/')
         return X4_EUNSUPP;
-    if (order->to && conf_dn_equal(order->to, item->queue->dn))
+    if (command->to && conf_dn_equal(command->to, item->queue->dn))
         return X4_EEXIST;
-    return item->in_doubt && !order->in_doubt ? X4_EDUP : X4_OK;
+    return item->in_doubt && !command->in_doubt ? X4_EDUP : X4_OK;
 }
 
-int control_order_obstacle(const struct control *c, const struct admin_queue_order *order,
+int queue_command_obstacle(const struct control *c, const struct admin_queue_order *command,
                            const struct mta_item *item)
 {
     if (item->place == MTA_PLACE_TAKEN)
         return X4_ESTATE;
     if (mta_is_inquiry(control_mta(c)) &&
-        (order->action == ADMIN_QUEUE_RELEASE || order->action == ADMIN_QUEUE_RETURN))
+        (command->action == ADMIN_QUEUE_RELEASE || command->action == ADMIN_QUEUE_RETURN))
         return X4_EDENIED;
-    if (order->action == ADMIN_QUEUE_RELEASE && !order->now && *item->queue->dn != '/' &&
+    if (command->action == ADMIN_QUEUE_RELEASE && !command->now && *item->queue->dn != '/' &&
         item->place == MTA_PLACE_WAITING && item->next_ms > mta_wall(control_mta(c)) &&
         item->kind != STORE_QUARANTINE)
         return X4_EAGAIN;
-    return order->action == ADMIN_QUEUE_REROUTE ? reroute_obstacle(order, item) : X4_OK;
+    return command->action == ADMIN_QUEUE_REROUTE ? reroute_obstacle(command, item) : X4_OK;
 }
 
-const char *control_order_refusal(const struct admin_queue_order *order, int error)
+const char *queue_command_refusal(const struct admin_queue_order *command, int error)
 {
     switch (error) {
     case X4_ENOTFOUND: return "it is not in the queue";
     case X4_ESTATE: return "it is being transferred right now";
     case X4_ESYNTAX:
-        return order->action == ADMIN_QUEUE_RETURN
+        return command->action == ADMIN_QUEUE_RETURN
                    ? "its originator cannot be decoded, so it cannot be returned, only deleted"
                    : "it is too damaged to be processed; return it to its originator, or delete it";
     case X4_EAGAIN: return "it waits for its deferred delivery time; only \"now\" sends it earlier";
@@ -140,51 +140,52 @@ const char *control_order_refusal(const struct admin_queue_order *order, int err
 }
 
 /* Calls carried_out() later, unless it returns an error. */
-static int begin_order(struct ordered *o)
+static int begin_command(struct running_command *o)
 {
     const struct mta_done done = {.fn = carried_out, .ctx = o, .user = o->user};
-    const struct admin_queue_order *order = &o->order;
+    const struct admin_queue_order *command = &o->command;
     struct mta *mta = control_mta(o->c);
-    const struct mta_item *item = mta_find_item(mta, order->item);
-    const int obstacle = item ? control_order_obstacle(o->c, order, item) : X4_ENOTFOUND;
+    const struct mta_item *item = mta_find_item(mta, command->item);
+    const int obstacle = item ? queue_command_obstacle(o->c, command, item) : X4_ENOTFOUND;
 
     if (obstacle)
         return obstacle;
-    switch (order->action) {
-    case ADMIN_QUEUE_REROUTE: return mta_reroute(mta, order->item, order->to, done);
+    switch (command->action) {
+    case ADMIN_QUEUE_REROUTE: return mta_reroute(mta, command->item, command->to, done);
     case ADMIN_QUEUE_PRIORITY:
-        return mta_set_rank(mta, order->item, (enum mta_rank)order->rank, done);
-    case ADMIN_QUEUE_HOLD: return mta_hold(mta, order->item, NULL, done);
-    case ADMIN_QUEUE_RELEASE: return mta_release(mta, order->item, order->now, done);
-    case ADMIN_QUEUE_DELETE: return mta_delete(mta, order->item, done);
+        return mta_set_rank(mta, command->item, (enum mta_rank)command->rank, done);
+    case ADMIN_QUEUE_HOLD: return mta_hold(mta, command->item, NULL, done);
+    case ADMIN_QUEUE_RELEASE: return mta_release(mta, command->item, command->now, done);
+    case ADMIN_QUEUE_DELETE: return mta_delete(mta, command->item, done);
     case ADMIN_QUEUE_RETURN:
-        return mta_return(mta, order->item, order->reason, order->diagnostic, done);
+        return mta_return(mta, command->item, command->reason, command->diagnostic, done);
     }
     return X4_EINVAL;
 }
 
-int control_order(struct control *c, const struct admin_queue_order *order, struct mta_done done)
+int queue_command_run(struct control *c, const struct admin_queue_order *command,
+                      struct mta_done done)
 {
-    struct ordered *o = ordered_new(c, order, done);
-    int error = o ? begin_order(o) : X4_ENOMEM;
+    struct running_command *o = command_new(c, command, done);
+    int error = o ? begin_command(o) : X4_ENOMEM;
 
     if (error && o)
-        ordered_free(o);
+        command_free(o);
     return error;
 }
 
 /* A request that waits until its item is at hand. */
-struct single_order {
+struct command_request {
     struct task task;
-    struct admin_queue_order order;
+    struct admin_queue_order command;
 };
 
 static void item_fetched(void *ctx, int result, size_t count)
 {
-    struct single_order *r = ctx;
-    const struct admin_queue_order *order = &r->order;
+    struct command_request *r = ctx;
+    const struct admin_queue_order *command = &r->command;
     const struct mta_done done = {task_finish, r, admin_reply_user(r->task.reply)};
-    const int error = result ? X4_OK : control_order(r->task.c, order, done);
+    const int error = result ? X4_OK : queue_command_run(r->task.c, command, done);
 
     (void)count;
     if (result) {
@@ -193,35 +194,36 @@ static void item_fetched(void *ctx, int result, size_t count)
     } else if (error) {
         task_refuse(
             r, error == X4_EAGAIN || error == X4_ESYNTAX || error == X4_EDENIED ? X4_ESTATE : error,
-            "item %lld: %s", (long long)order->item, control_order_refusal(order, error));
+            "item %lld: %s", (long long)command->item, queue_command_refusal(command, error));
     }
 }
 
-void control_queue_do(struct control *c, const struct admin_queue_order *order,
+void control_queue_do(struct control *c, const struct admin_queue_order *command,
                       struct admin_reply *reply)
 {
-    struct single_order *r = task_new(c, reply, sizeof(*r), NULL);
+    struct command_request *r = task_new(c, reply, sizeof(*r), NULL);
     const struct mta_items_wanted wanted = {
-        .ids = &order->item, .count = 1, .done = item_fetched, .ctx = r};
+        .ids = &command->item, .count = 1, .done = item_fetched, .ctx = r};
 
     if (!r)
         return;
-    r->order = *order;
+    r->command = *command;
     r->task.answer =
-        json_pack("{s:o, s:I}", "id", control_id(order->item), "item", (json_int_t)order->item);
+        json_pack("{s:o, s:I}", "id", control_id(command->item), "item", (json_int_t)command->item);
     if (mta_request_items(control_mta(c), &wanted, NULL))
         task_finish(r, X4_ENOMEM);
 }
 
 /* Accepts only codes that X.411 defines, because the originator has to understand them. */
-bool control_order_check_codes(const struct admin_queue_order *order, struct admin_reply *reply)
+bool queue_command_check_codes(const struct admin_queue_order *command, struct admin_reply *reply)
 {
-    if (order->action != ADMIN_QUEUE_RETURN)
+    if (command->action != ADMIN_QUEUE_RETURN)
         return true;
-    if (!mts_reason_text(order->reason))
-        admin_reply_error(reply, X4_EINVAL, "reason: X.411 has no code %d", order->reason);
-    else if (order->diagnostic >= 0 && !mts_diagnostic_text(order->diagnostic))
-        admin_reply_error(reply, X4_EINVAL, "diagnostic: X.411 has no code %d", order->diagnostic);
+    if (!mts_reason_text(command->reason))
+        admin_reply_error(reply, X4_EINVAL, "reason: X.411 has no code %d", command->reason);
+    else if (command->diagnostic >= 0 && !mts_diagnostic_text(command->diagnostic))
+        admin_reply_error(reply, X4_EINVAL, "diagnostic: X.411 has no code %d",
+                          command->diagnostic);
     else
         return true;
     return false;

@@ -166,7 +166,8 @@ static bool read_cursor(struct page *p, const char *text)
 }
 
 /* False after an error reply. */
-static bool read_order(struct page *p, const struct admin_query *query, struct admin_reply *reply)
+static bool read_sort_and_cursor(struct page *p, const struct admin_query *query,
+                                 struct admin_reply *reply)
 {
     const char *cursor = admin_query_text(query, "cursor");
     const int sort = search_read_sort(admin_query_text(query, "sort"), SORTS, &p->reversed, reply);
@@ -201,7 +202,7 @@ void control_queue(void *ctx, const struct admin_query *query, struct admin_repl
     p->after = admin_query_int(query, "after", 0);
     s->rest = end_page;
     search_check(s, ranking_init(&p->ranking, limit, &s->arena));
-    if (read_order(p, query, reply))
+    if (read_sort_and_cursor(p, query, reply))
         search_answer(s, reply);
     else
         task_free(s);

@@ -155,8 +155,8 @@ static void copy_portion(struct search *s)
         return;
     buf_reset(&q->copies);
     q->judged = 0;
-    while (!q->is_walked && !s->error && q->copies.len < COPIES * sizeof(struct queue_row))
-        q->is_walked = !mta_item_scan_step(control_mta(s->task.c), &q->walk);
+    while (!q->is_scanned && !s->error && q->copies.len < COPIES * sizeof(struct queue_row))
+        q->is_scanned = !mta_item_scan_step(control_mta(s->task.c), &q->scan);
 }
 
 static void collect(struct search *s)
@@ -165,7 +165,7 @@ static void collect(struct search *s)
         queue_of(s)->collect(queue_of(s));
 }
 
-static const struct search_pass *hand_on(struct search *s)
+static const struct search_pass *next_pass(struct search *s)
 {
     return queue_of(s)->next ? queue_of(s)->next(queue_of(s)) : NULL;
 }
@@ -221,16 +221,16 @@ static int scan_copies(struct search *s, struct store *reader)
             buf_append(&q->unread, row, sizeof(*row));
         s->work++;
     }
-    s->scan_goes_on = q->judged < count || !q->is_walked;
+    s->scan_goes_on = q->judged < count || !q->is_scanned;
     return q->unread.error;
 }
 
 static const struct search_pass *go_on_to_unread(struct search *s)
 {
     static const struct search_pass reading = {
-        scan_unread, search_load_stored, test, count_match, NULL, collect, hand_on};
+        scan_unread, search_load_stored, test, count_match, NULL, collect, next_pass};
 
-    return queue_of(s)->unread.len ? &reading : hand_on(s);
+    return queue_of(s)->unread.len ? &reading : next_pass(s);
 }
 
 void *queue_search_new(struct control *c, const struct search_source *source,
@@ -249,7 +249,7 @@ void *queue_search_new(struct control *c, const struct search_source *source,
     q->search.offer_stored = offer_item;
     q->connector = search_copy(&q->search, filter->value[QUEUE_BY_CONNECTOR], &q->search.arena);
     q->state = search_copy(&q->search, filter->value[QUEUE_BY_STATE], &q->search.arena);
-    q->walk = (struct mta_item_scan){.each = copy_item, .ctx = q};
+    q->scan = (struct mta_item_scan){.each = copy_item, .ctx = q};
     q->connectors = json_object();
     buf_init(&q->copies, CONTROL_ARENA);
     buf_init(&q->unread, SIZE_MAX / 2); /* less than the items themselves take */

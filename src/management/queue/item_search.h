@@ -30,8 +30,8 @@ struct queue_search {
     size_t by_place[MTA_PLACE_TAKEN + 1]; /* matching items, whatever state is wanted */
 
     const char *connector, *state; /* that are wanted; NULL: any */
-    struct mta_item_scan walk;
-    bool is_walked;
+    struct mta_item_scan scan;
+    bool is_scanned;
     json_t *connectors; /* the DNs that rows point to */
     const char *last_connector;
     struct buf copies; /* struct queue_row, */

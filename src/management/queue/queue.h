@@ -62,19 +62,20 @@ json_t *control_item_json(struct control *c, const struct mta_item *item,
 
 /* Carries out an order about one item that is at hand (mta/spool/row_fetch.h), in the name of
  * done.user. Calls done later, unless it returns an error. */
-int control_order(struct control *c, const struct admin_queue_order *order, struct mta_done done);
+int queue_command_run(struct control *c, const struct admin_queue_order *command,
+                      struct mta_done done);
 /* The error that it would return, as far as that is known without reading the item. */
-int control_order_obstacle(const struct control *c, const struct admin_queue_order *order,
+int queue_command_obstacle(const struct control *c, const struct admin_queue_order *command,
                            const struct mta_item *item);
 /* Why it failed, and what the operator can do instead. */
-const char *control_order_refusal(const struct admin_queue_order *order, int error);
+const char *queue_command_refusal(const struct admin_queue_order *command, int error);
 /* False after an error reply. */
-bool control_order_check_codes(const struct admin_queue_order *order, struct admin_reply *reply);
+bool queue_command_check_codes(const struct admin_queue_order *command, struct admin_reply *reply);
 /* Fetches the item, carries out the command, and answers when the result is durable. */
-void control_queue_do(struct control *c, const struct admin_queue_order *order,
+void control_queue_do(struct control *c, const struct admin_queue_order *command,
                       struct admin_reply *reply);
 
 /* ---- bulk_job.c ------------------------------------------------------------------------------ */
 
 /* The MTA stops: ends all jobs. What they have not carried out stays as it is. */
-void control_end_orders(struct control *c);
+void control_end_jobs(struct control *c);

@@ -16,8 +16,8 @@ enum {
 struct census {
     struct mta *mta;
     struct io_timer *timer;
-    struct mta_item_scan walk;
-    bool walking;
+    struct mta_item_scan scan;
+    bool is_scanning;
     int64_t began_ms, ended_ms;
     int64_t held_ms; /* age from which a held item counts; 0: none */
     struct mta_census total;
@@ -64,15 +64,15 @@ static void count_item(void *ctx, const struct mta_item *item)
     n->rank[item->rank].oldest_ms = earlier(n->rank[item->rank].oldest_ms, item->arrival_ms);
 }
 
-static void stop_walk(struct census *c)
+static void stop_scan(struct census *c)
 {
-    c->walking = false;
+    c->is_scanning = false;
     mta_io(c->mta)->ops->timer_set(c->timer, -1);
 }
 
 static void begin(struct census *c)
 {
-    stop_walk(c);
+    stop_scan(c);
     c->began_ms = mta_wall(c->mta);
     c->held_ms = conf_int(mta_server(c->mta), "held-alarm") * MINUTE_MS;
     for (struct mta_queue *q = mta_next_queue(c->mta, NULL); q; q = mta_next_queue(c->mta, q))
@@ -83,7 +83,7 @@ static void publish(struct census *c)
 {
     struct mta_census *total = &c->total;
 
-    stop_walk(c);
+    stop_scan(c);
     *total = (struct mta_census){.has_limits = false};
     for (struct mta_queue *q = mta_next_queue(c->mta, NULL); q; q = mta_next_queue(c->mta, q)) {
         q->census = q->counting;
@@ -121,11 +121,11 @@ static void count_at_once(struct census *c)
     publish(c);
 }
 
-static void begin_walk(struct census *c)
+static void begin_scan(struct census *c)
 {
     begin(c);
-    c->walk = (struct mta_item_scan){.each = count_item, .ctx = c};
-    c->walking = true;
+    c->scan = (struct mta_item_scan){.each = count_item, .ctx = c};
+    c->is_scanning = true;
     mta_io(c->mta)->ops->timer_set(c->timer, 0);
 }
 
@@ -135,32 +135,32 @@ static void count_portion(void *ctx)
     bool more = true;
 
     for (int i = 0; i < STEPS_AT_ONCE && more; i++)
-        more = mta_item_scan_step(c->mta, &c->walk);
+        more = mta_item_scan_step(c->mta, &c->scan);
     if (more)
         mta_io(c->mta)->ops->timer_set(c->timer, PACE_MS);
     else
         publish(c);
 }
 
-void census_refresh(struct census *c)
+void queue_statistics_refresh(struct census *c)
 {
     if (mta_item_count(c->mta) <= FEW_ITEMS)
         count_at_once(c);
-    else if (!c->walking)
-        begin_walk(c);
+    else if (!c->is_scanning)
+        begin_scan(c);
 }
 
-int64_t census_time(const struct census *c)
+int64_t queue_statistics_time(const struct census *c)
 {
     return c->ended_ms;
 }
 
-const struct mta_census *census_total(const struct census *c)
+const struct mta_census *queue_statistics_total(const struct census *c)
 {
     return &c->total;
 }
 
-json_t *census_json(const struct mta_census *n)
+json_t *queue_statistics_json(const struct mta_census *n)
 {
     json_t *out = json_object();
 
@@ -173,7 +173,7 @@ json_t *census_json(const struct mta_census *n)
     return out;
 }
 
-struct census *census_new(struct mta *mta)
+struct census *queue_statistics_new(struct mta *mta)
 {
     struct census *c = calloc(1, sizeof(*c));
     struct io *io = mta_io(mta);
@@ -188,7 +188,7 @@ struct census *census_new(struct mta *mta)
     return NULL;
 }
 
-void census_free(struct census **handle)
+void queue_statistics_free(struct census **handle)
 {
     struct census *c = *handle;
 

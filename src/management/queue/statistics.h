@@ -8,14 +8,14 @@
 
 struct census;
 
-struct census *census_new(struct mta *mta); /* NULL: out of memory */
-void census_free(struct census **census);
+struct census *queue_statistics_new(struct mta *mta); /* NULL: out of memory */
+void queue_statistics_free(struct census **census);
 /* Counts, or begins to. */
-void census_refresh(struct census *census);
+void queue_statistics_refresh(struct census *census);
 /* When the last count ended; 0: none has. */
-int64_t census_time(const struct census *census);
+int64_t queue_statistics_time(const struct census *census);
 /* Of all queues together. */
-const struct mta_census *census_total(const struct census *census);
+const struct mta_census *queue_statistics_total(const struct census *census);
 
 /* A ByPriority of the API. */
-json_t *census_json(const struct mta_census *counts);
+json_t *queue_statistics_json(const struct mta_census *counts);

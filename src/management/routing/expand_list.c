@@ -33,7 +33,7 @@ struct level {
     size_t asked; /* the quotas of the members up to here are known */
 };
 
-struct walk {
+struct expansion {
     struct mta *mta;
     struct admin_reply *reply;   /* NULL: it has ended while we waited */
     struct mta_lookups lookups;  /* for one portion of members */
@@ -57,12 +57,12 @@ struct walk {
     int error;
 };
 
-static const struct mts_envelope *sent_as(const struct walk *w, const struct level *at)
+static const struct mts_envelope *sent_as(const struct expansion *w, const struct level *at)
 {
     return w->has_originator ? &at->envelope : NULL;
 }
 
-static int descend(struct walk *w, struct level *at, const struct conf_object *list)
+static int descend(struct expansion *w, struct level *at, const struct conf_object *list)
 {
     struct level *below = arena_alloc(&w->arena, sizeof(*below));
 
@@ -75,7 +75,7 @@ static int descend(struct walk *w, struct level *at, const struct conf_object *l
                            &w->arena);
 }
 
-static struct row enter(struct walk *w, struct level *at, const struct conf_object *list)
+static struct row enter(struct expansion *w, struct level *at, const struct conf_object *list)
 {
     const struct mta_list_refusal r =
         mta_list_refusal(w->mta, list, sent_as(w, at), w->size, at->depth);
@@ -84,7 +84,7 @@ static struct row enter(struct walk *w, struct level *at, const struct conf_obje
     return (struct row){r.why ? FAILS : LIST, list->dn, r.why};
 }
 
-static struct row route(struct walk *w, const struct level *at, const struct or_address *to,
+static struct row route(struct expansion *w, const struct level *at, const struct or_address *to,
                         struct arena *arena)
 {
     const struct mta_route_question q = {.to = to,
@@ -110,7 +110,7 @@ static struct row route(struct walk *w, const struct level *at, const struct or_
     return e->list ? (struct row){LIST, e->list, why} : (struct row){MAILBOX, e->mailbox, why};
 }
 
-static struct row decide(struct walk *w, struct level *at, const struct mta_party *party,
+static struct row decide(struct expansion *w, struct level *at, const struct mta_party *party,
                          struct arena *arena)
 {
     const char *server = x4_json_text(w->served, party->key);
@@ -131,7 +131,7 @@ static struct row decide(struct walk *w, struct level *at, const struct mta_part
     return row;
 }
 
-static void print_row(struct walk *w, struct level *at, const struct mta_party *party,
+static void print_row(struct expansion *w, struct level *at, const struct mta_party *party,
                       struct arena *arena, struct buf *out)
 {
     const struct row row = decide(w, at, party, arena);
@@ -150,7 +150,7 @@ static void print_row(struct walk *w, struct level *at, const struct mta_party *
 
 /* ---- quotas ---------------------------------------------------------------------------------- */
 
-static void walk_free(struct walk *w)
+static void expansion_free(struct expansion *w)
 {
     mta_lookups_free(&w->lookups);
     json_decref(w->served);
@@ -159,19 +159,19 @@ static void walk_free(struct walk *w)
     free(w);
 }
 
-static void fetched(void *walk, int error)
+static void fetched(void *expansion, int error)
 {
-    struct walk *w = walk;
+    struct expansion *w = expansion;
 
     w->error = error;
     w->is_waiting = false;
     if (w->reply)
         admin_reply_resume(w->reply);
     else
-        walk_free(w);
+        expansion_free(w);
 }
 
-static void ask_about(struct walk *w, const struct level *at, const struct mta_party *party,
+static void ask_about(struct expansion *w, const struct level *at, const struct mta_party *party,
                       struct arena *arena)
 {
     const struct conf_object *o = party->object;
@@ -182,7 +182,7 @@ static void ask_about(struct walk *w, const struct level *at, const struct mta_p
 
 /* A row cannot be taken back, so the next portion of members is first routed on trial, to learn
  * which mailboxes have to be counted. False: that is being done. */
-static bool knows_quotas(struct walk *w, struct level *at)
+static bool knows_quotas(struct expansion *w, struct level *at)
 {
     const size_t count = at->list ? conf_count(at->list, "members") : 1;
     const size_t end =
@@ -217,7 +217,7 @@ static bool knows_quotas(struct walk *w, struct level *at)
 
 /* ---- the answer ------------------------------------------------------------------------------ */
 
-static void print_member(struct walk *w, struct arena *arena, struct buf *out)
+static void print_member(struct expansion *w, struct arena *arena, struct buf *out)
 {
     struct level *at = w->current ? w->current : LIST_ITEM(w->levels.next, struct level, link);
     struct mta_party member;
@@ -239,7 +239,7 @@ static void print_member(struct walk *w, struct arena *arena, struct buf *out)
 
 static bool print_some(void *ctx, struct buf *out)
 {
-    struct walk *w = ctx;
+    struct expansion *w = ctx;
 
     if (w->is_waiting)
         return true;
@@ -272,16 +272,16 @@ static bool print_some(void *ctx, struct buf *out)
     return false;
 }
 
-static void end_walk(void *walk)
+static void end_expansion(void *expansion)
 {
-    struct walk *w = walk;
+    struct expansion *w = expansion;
 
     w->reply = NULL;
     if (!w->is_waiting)
-        walk_free(w);
+        expansion_free(w);
 }
 
-static int read_name(struct walk *w, const char *what, const char *text, struct or_name *name,
+static int read_name(struct expansion *w, const char *what, const char *text, struct or_name *name,
                      struct buf *why)
 {
     const char *kept = arena_str(&w->arena, slice_str(text));
@@ -293,7 +293,7 @@ static int read_name(struct walk *w, const char *what, const char *text, struct 
     return or_name_check(slice_str(kept), &w->arena, name, why) ? X4_ESYNTAX : X4_OK;
 }
 
-static int read_question(struct walk *w, const struct admin_query *query, struct buf *why)
+static int read_question(struct expansion *w, const struct admin_query *query, struct buf *why)
 {
     const char *address = admin_query_text(query, "address");
     const char *originator = admin_query_text(query, "originator");
@@ -316,7 +316,7 @@ static int read_question(struct walk *w, const struct admin_query *query, struct
 
 void control_expansion(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    struct walk *w = calloc(1, sizeof(*w));
+    struct expansion *w = calloc(1, sizeof(*w));
     struct buf why;
     int error;
 
@@ -324,13 +324,13 @@ void control_expansion(void *ctx, const struct admin_query *query, struct admin_
         admin_reply_error(reply, X4_ENOMEM, "out of memory");
         return;
     }
-    *w = (struct walk){.mta = control_mta(ctx),
-                       .reply = reply,
-                       .directory = directory_ref(mta_directory(control_mta(ctx))),
-                       .size = (uint64_t)admin_query_int(query, "size", 0),
-                       .rows_left = admin_query_int(query, "limit", INT64_MAX),
-                       .only_failing = admin_query_flag(query, "failing"),
-                       .served = json_object()};
+    *w = (struct expansion){.mta = control_mta(ctx),
+                            .reply = reply,
+                            .directory = directory_ref(mta_directory(control_mta(ctx))),
+                            .size = (uint64_t)admin_query_int(query, "size", 0),
+                            .rows_left = admin_query_int(query, "limit", INT64_MAX),
+                            .only_failing = admin_query_flag(query, "failing"),
+                            .served = json_object()};
     mta_lookups_init(&w->lookups, w->mta);
     list_init(&w->levels);
     arena_init(&w->arena, CONTROL_ARENA);
@@ -338,10 +338,10 @@ void control_expansion(void *ctx, const struct admin_query *query, struct admin_
     error = read_question(w, query, &why);
     if (error) {
         admin_reply_error(reply, error, "%.*s", SLICE_ARG(buf_view(&why)));
-        walk_free(w);
+        expansion_free(w);
     } else {
-        admin_reply_pieces(reply,
-                           &(struct admin_pieces){"application/json", print_some, end_walk, w});
+        admin_reply_pieces(
+            reply, &(struct admin_pieces){"application/json", print_some, end_expansion, w});
     }
     buf_free(&why);
 }

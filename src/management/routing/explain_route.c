@@ -66,7 +66,7 @@ static bool is_connector(struct mta *mta, const char *dn)
 }
 
 /* It waits for the store if a mailbox on the way has a quota. */
-struct inquiry {
+struct route_request {
     struct task task;
     struct arena arena;
     const char *address;
@@ -76,17 +76,17 @@ struct inquiry {
     struct mta_lookups lookups;
 };
 
-static void clear(void *inquiry)
+static void clear(void *route_request)
 {
-    struct inquiry *q = inquiry;
+    struct route_request *q = route_request;
 
     mta_lookups_free(&q->lookups);
     arena_free(&q->arena);
 }
 
-static void answer(void *inquiry, int error)
+static void answer(void *route_request, int error)
 {
-    struct inquiry *q = inquiry;
+    struct route_request *q = route_request;
     struct mta_route_resolved followed;
 
     mta_lookups_begin(&q->lookups);
@@ -104,7 +104,7 @@ static void answer(void *inquiry, int error)
 }
 
 /* False: the reply has been finished. */
-static bool read_query(struct inquiry *q, const struct admin_query *query, struct buf *why)
+static bool read_query(struct route_request *q, const struct admin_query *query, struct buf *why)
 {
     const char *from = admin_query_text(query, "originator"),
                *via = admin_query_text(query, "source");
@@ -129,7 +129,7 @@ static bool read_query(struct inquiry *q, const struct admin_query *query, struc
 
 void control_route(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    struct inquiry *q = task_new(ctx, reply, sizeof(*q), clear);
+    struct route_request *q = task_new(ctx, reply, sizeof(*q), clear);
     struct buf why;
 
     if (!q)

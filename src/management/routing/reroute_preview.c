@@ -20,10 +20,10 @@ enum {
     ITEMS_AT_ONCE = 128,
 };
 
-struct route_survey {
+struct reroute_preview {
     struct control *c;
     struct mta_settings *settings;
-    struct mta_item_scan walk;
+    struct mta_item_scan scan;
     int64_t *ids;
     size_t count, total; /* of ids; of all routed items */
     bool searching;
@@ -39,7 +39,7 @@ struct route_survey {
     bool failed; /* out of memory */
 };
 
-bool route_survey_is_needed(const json_t *diff)
+bool reroute_preview_is_needed(const json_t *diff)
 {
     static const char *const deciding[] = {
         "address-spaces", "addresses", "share-address-space", "stack",
@@ -57,14 +57,14 @@ bool route_survey_is_needed(const json_t *diff)
 
 static void collect(void *ctx, const struct mta_item *item)
 {
-    struct route_survey *s = ctx;
+    struct reroute_preview *s = ctx;
 
     if (mta_queue_is_loaded(item->queue) && mta_item_is_routed(control_mta(s->c), item) &&
         s->total++ < EXAMINED)
         s->ids[s->count++] = item->id;
 }
 
-static void go_on(const struct route_survey *s)
+static void go_on(const struct reroute_preview *s)
 {
     mta_io(control_mta(s->c))->ops->timer_set(s->timer, 0);
 }
@@ -85,7 +85,7 @@ static json_t *other_queues(const struct control *c)
 
 struct page {
     struct task task;
-    struct route_survey *survey;
+    struct reroute_preview *preview;
     char dn[CONF_DN_MAX + 1];
     struct store_place after;
     int64_t ids[PAGE];
@@ -110,13 +110,13 @@ static int read_page(struct store *reader, void *ctx)
 }
 
 /* What was cut short counts as not examined, by the length that its home has told. */
-static void end_other(struct route_survey *s, bool cut_short)
+static void end_other(struct reroute_preview *s, bool cut_short)
 {
     const struct mta_queue *q =
         mta_find_queue(control_mta(s->c), json_string_value(json_array_get(s->others, s->other++)));
-    const size_t told = q ? mta_queue_length(q) : 0;
+    const size_t published = q ? mta_queue_length(q) : 0;
 
-    s->total += cut_short && told > s->of_other ? told : s->of_other;
+    s->total += cut_short && published > s->of_other ? published : s->of_other;
     s->after = (struct store_place){.id = 0};
     s->of_other = 0;
 }
@@ -124,7 +124,7 @@ static void end_other(struct route_survey *s, bool cut_short)
 static void page_fetched(void *ctx, int result)
 {
     struct page *p = ctx;
-    struct route_survey *s = p->survey;
+    struct reroute_preview *s = p->preview;
 
     for (size_t i = 0; i < p->count && s->count < EXAMINED; i++)
         s->ids[s->count++] = p->ids[i];
@@ -137,7 +137,7 @@ static void page_fetched(void *ctx, int result)
     task_free(p);
 }
 
-static void collect_other(struct route_survey *s)
+static void collect_other(struct reroute_preview *s)
 {
     struct page *p = s->count < EXAMINED ? task_new(s->c, NULL, sizeof(*p), NULL) : NULL;
 
@@ -145,7 +145,7 @@ static void collect_other(struct route_survey *s)
         end_other(s, true);
         return;
     }
-    p->survey = s;
+    p->preview = s;
     p->after = s->after;
     snprintf(p->dn, sizeof(p->dn), "%s", json_string_value(json_array_get(s->others, s->other)));
     s->page = p;
@@ -154,27 +154,27 @@ static void collect_other(struct route_survey *s)
 
 /* ---- the survey ------------------------------------------------------------------------------ */
 
-struct route_survey *route_survey_new(struct control *c, struct mta_settings *settings)
+struct reroute_preview *reroute_preview_new(struct control *c, struct mta_settings *settings)
 {
-    struct route_survey *s = calloc(1, sizeof(*s));
+    struct reroute_preview *s = calloc(1, sizeof(*s));
 
     if (!s)
         return NULL;
-    *s = (struct route_survey){
-        .c = c, .settings = settings, .walk = {.each = collect, .ctx = s}, .searching = true};
+    *s = (struct reroute_preview){
+        .c = c, .settings = settings, .scan = {.each = collect, .ctx = s}, .searching = true};
     s->others = other_queues(c);
     s->ids = calloc(EXAMINED, sizeof(*s->ids));
     s->result = json_pack("{s:i, s:i, s:[]}", "count", 0, "not-examined", 0, "routes");
     if (!s->result || !s->ids || !s->others)
-        route_survey_free(&s);
+        reroute_preview_free(&s);
     return s;
 }
 
-void route_survey_free(struct route_survey **survey)
+void reroute_preview_free(struct reroute_preview **preview)
 {
-    struct route_survey *s = *survey;
+    struct reroute_preview *s = *preview;
 
-    *survey = NULL;
+    *preview = NULL;
     if (!s)
         return;
     task_free(s->page);
@@ -200,7 +200,7 @@ static bool names(const json_t *route, const char *member, const char *dn)
 }
 
 /* NULL: there are too many. */
-static json_t *route_of(struct route_survey *s, const char *from, const char *to)
+static json_t *route_of(struct reroute_preview *s, const char *from, const char *to)
 {
     json_t *routes = json_object_get(s->result, "routes"), *route;
     size_t i;
@@ -219,7 +219,7 @@ static json_t *route_of(struct route_survey *s, const char *from, const char *to
 
 static void note_change(void *ctx, const struct mta_route_change *change)
 {
-    struct route_survey *s = ctx;
+    struct reroute_preview *s = ctx;
     json_t *route = route_of(s, change->item->queue->dn, change->to);
     json_t *sample = json_object_get(route, "sample");
 
@@ -239,7 +239,7 @@ static void note_change(void *ctx, const struct mta_route_change *change)
 /* If the store does not answer, the rest is not examined: other changes wait for this one. */
 static void examine_portion(void *ctx, int result, size_t count)
 {
-    struct route_survey *s = ctx;
+    struct reroute_preview *s = ctx;
     struct mta_preview foresight = {.settings = s->settings, .changed = note_change, .ctx = s};
 
     if (result) {
@@ -253,7 +253,7 @@ static void examine_portion(void *ctx, int result, size_t count)
     go_on(s);
 }
 
-static void fetch_portion(struct route_survey *s)
+static void fetch_portion(struct reroute_preview *s)
 {
     const size_t left = s->count - s->at;
     const struct mta_items_wanted wanted = {.ids = s->ids + s->at,
@@ -264,12 +264,12 @@ static void fetch_portion(struct route_survey *s)
     s->failed |= mta_request_items(control_mta(s->c), &wanted, &s->portion) != X4_OK;
 }
 
-int route_survey_step(struct route_survey *s, struct io_timer *timer, json_t **result)
+int reroute_preview_step(struct reroute_preview *s, struct io_timer *timer, json_t **result)
 {
     *result = NULL;
     s->timer = timer;
     if (s->searching) {
-        s->searching = mta_item_scan_step(control_mta(s->c), &s->walk);
+        s->searching = mta_item_scan_step(control_mta(s->c), &s->scan);
     } else if (s->other < json_array_size(s->others)) {
         collect_other(s);
     } else if (s->at < s->count) {

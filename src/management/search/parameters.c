@@ -67,7 +67,7 @@ static const struct filter_term *next_about_contents(const struct search *s, con
     return first;
 }
 
-const char *search_filter_in_public(struct search *s)
+const char *search_redacted_filter(struct search *s)
 {
     struct slice rest = slice_str(s->filter_text);
     const char *text = "";
@@ -86,7 +86,7 @@ const char *search_filter_in_public(struct search *s)
 void search_read_page(struct search *s, const struct admin_query *query)
 {
     s->cursor = admin_query_int(query, "cursor", 0);
-    s->room = admin_query_int(query, "limit", ADMIN_PAGE_ROWS);
+    s->rows_left = admin_query_int(query, "limit", ADMIN_PAGE_ROWS);
     s->goes_to_end = false;
 }
 

@@ -175,8 +175,8 @@ bool search_take(struct search *s, int64_t position, void *kept)
         p->positions[p->count - 1] = position;
     p->scanned = position;
     s->work += SEARCH_WORK_OF_A_ROW;
-    s->scan_goes_on =
-        s->error || s->work >= SEARCH_PORTION || p->count == ROWS_AT_ONCE || p->certain > s->room;
+    s->scan_goes_on = s->error || s->work >= SEARCH_PORTION || p->count == ROWS_AT_ONCE ||
+                      p->certain > s->rows_left;
     return !s->scan_goes_on;
 }
 
@@ -202,7 +202,7 @@ bool search_offer(struct search *s)
     void *row = p->rows[p->at];
 
     if (!s->error && search_judge(s, row) == SEARCH_YES)
-        p->is_full = s->room == 0 || !s->pass->found(s, row);
+        p->is_full = s->rows_left == 0 || !s->pass->found(s, row);
     return !p->is_full && search_skip(s);
 }
 
@@ -233,7 +233,7 @@ bool search_print(struct search *s, json_t *row)
 
     control_print(row, &s->task.any, &s->text);
     search_charge(s, s->text.len - before);
-    s->room--;
+    s->rows_left--;
     return true;
 }
 
@@ -311,7 +311,7 @@ static bool end_pass(struct search *s)
     const bool is_exhausted = is_between_scans && !s->scan_goes_on;
 
     p->work += s->work > WORK_OF_A_PORTION_AT_LEAST ? s->work : WORK_OF_A_PORTION_AT_LEAST;
-    if (!is_exhausted && !p->is_full && s->room > 0 &&
+    if (!is_exhausted && !p->is_full && s->rows_left > 0 &&
         (s->goes_to_end || !is_between_scans || p->work < WORK_OF_A_PAGE))
         return false;
     s->next = is_exhausted ? 0 : s->cursor;
@@ -426,7 +426,7 @@ void *search_new(struct control *c, const struct search_source *source, const ch
                          .source = source,
                          .directory = directory_ref(mta_directory(control_mta(c))),
                          .now_ms = mta_wall(control_mta(c)),
-                         .room = INT64_MAX,
+                         .rows_left = INT64_MAX,
                          .goes_to_end = true,
                          .opening = "{\"items\":[",
                          .progress = (void *)((char *)s + source->size)};

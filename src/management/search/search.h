@@ -74,7 +74,7 @@ struct search {
     /* The source sets these before the search begins, and between passes. */
     const struct search_pass *pass;
     int64_t cursor;
-    int64_t room;        /* for rows in the answer */
+    int64_t rows_left;   /* for rows in the answer */
     bool goes_to_end;    /* it has no cursor to offer, so it must not end for having taken long */
     const char *opening; /* of the answer; by default a page, {"items":[ */
     /* Gives the members after the list, on the loop. NULL if the opening is just [ or {. */
@@ -114,7 +114,7 @@ void search_answer(struct search *s, struct admin_reply *reply);
 void search_run(struct search *s, void (*ended)(void *ctx, int error), void *ctx);
 /* The filter as an event may show it to people who may not read contents: without the values of
  * the terms that name a field of the contents. */
-const char *search_filter_in_public(struct search *s);
+const char *search_redacted_filter(struct search *s);
 /* Answers with the fields that this user can search, as a list of FilterField. */
 void search_answer_fields(const struct filter_field *fields, struct admin_reply *reply);
 /* The index of "name" or "-name" in "a|b|c"; 0 if text is NULL. Negative after an error reply. */

@@ -155,8 +155,8 @@ static bool offer(struct search *s, void *ctx, const struct store_row *stored)
     struct row *row = ctx;
     const int error = read_mail(a, stored);
     const int64_t removal =
-        namesakes_removal(row->mailbox ? json_object_get(a->histories, row->mailbox) : NULL,
-                          row->delivery.delivered_ms);
+        name_history_removal(row->mailbox ? json_object_get(a->histories, row->mailbox) : NULL,
+                             row->delivery.delivered_ms);
     bool goes_on;
 
     if (error == X4_ENOTFOUND) /* it has expired while a long heading was read */
@@ -316,7 +316,7 @@ static int load(struct search *s, struct store *reader, void **rows, size_t coun
         named += dns[named] != NULL;
     }
     archive_of(s)->reader = reader;
-    error = namesakes_read_many(reader, dns, named, archive_of(s)->histories);
+    error = name_history_read(reader, dns, named, archive_of(s)->histories);
     return error ? error : load_runs(s, reader, rows, count);
 }
 
@@ -357,7 +357,7 @@ void control_archive_search(void *ctx, const struct admin_query *query, struct a
     a->histories = json_object();
     LOG_EVENT(mta_log(control_mta(ctx)), s->now_ms, EVENT_ARCHIVE_SEARCHED,
               EV_STR("user", admin_reply_user(reply)),
-              EV_STR("filter", *s->filter_text ? search_filter_in_public(s) : "everything"));
+              EV_STR("filter", *s->filter_text ? search_redacted_filter(s) : "everything"));
     search_answer(s, reply);
 }
 

@@ -21,10 +21,10 @@ enum {
     REST_FACTOR = 100,
 };
 
-enum holder { QUEUE, MAILBOXES, ARCHIVE, RECORDS, HOLDERS };
+enum category { QUEUE, MAILBOXES, ARCHIVE, RECORDS, CATEGORIES };
 static const struct {
     const char *member, *holds;
-} holders[HOLDERS] = {
+} categories[CATEGORIES] = {
     [QUEUE] = {"queue-mib", "the queue holds"},
     [MAILBOXES] = {"mailboxes-mib", "mailboxes hold"},
     [ARCHIVE] = {"archive-mib", "the archive holds"},
@@ -32,13 +32,13 @@ static const struct {
 };
 
 struct count {
-    int64_t octets[HOLDERS];
+    int64_t octets[CATEGORIES];
     int64_t all_objects; /* octets */
     int64_t after;       /* the last object so far */
     unsigned portions, in_portion;
 };
 
-struct usage {
+struct disk_usage {
     struct task task;
     struct count last;
     int64_t counted_ms;            /* of that; 0: there is none */
@@ -63,7 +63,7 @@ static bool count_object(void *ctx, const struct store_object_summary *kept)
     n->all_objects += octets;
     if (kept->queued || slice_eq(kept->first_mailbox, SLICE_LIT(MTA_DISCARD_COPIES)))
         n->octets[QUEUE] += octets;
-    if (begins_with(kept->last_mailbox, "/") || begins_with(kept->last_mailbox, REMAINS_SHELF))
+    if (begins_with(kept->last_mailbox, "/") || begins_with(kept->last_mailbox, REMAINS_PREFIX))
         n->octets[MAILBOXES] += octets;
     if (slice_eq(kept->first_mailbox, SLICE_LIT(MTA_ARCHIVE)))
         n->octets[ARCHIVE] += octets;
@@ -73,19 +73,19 @@ static bool count_object(void *ctx, const struct store_object_summary *kept)
 
 static int count_portion(struct store *reader, void *ctx)
 {
-    struct count *n = &((struct usage *)ctx)->running;
+    struct count *n = &((struct disk_usage *)ctx)->running;
 
     n->in_portion = 0;
     n->portions++;
     return store_scan_objects(reader, n->after, count_object, n);
 }
 
-static bool is_cheap(const struct usage *u)
+static bool is_cheap(const struct disk_usage *u)
 {
     return !u->is_large && !store_is_shared(control_store(u->task.c));
 }
 
-static void end_count(struct usage *u, int error)
+static void end_count(struct disk_usage *u, int error)
 {
     const int64_t records = store_used_space(control_store(u->task.c)) - u->running.all_objects;
     const int64_t rest_ms =
@@ -103,7 +103,7 @@ static void end_count(struct usage *u, int error)
 /* Only the first portion shows that a store is large. Then the count goes on only for who asks. */
 static void portion_counted(void *ctx, int result)
 {
-    struct usage *u = ctx;
+    struct disk_usage *u = ctx;
     const bool is_last = result || u->running.in_portion < CONTROL_ROWS_AT_ONCE;
 
     u->is_large = !is_last || u->running.portions > 1;
@@ -113,7 +113,7 @@ static void portion_counted(void *ctx, int result)
         task_try_read(u, count_portion, portion_counted);
 }
 
-static void begin_count(struct usage *u)
+static void begin_count(struct disk_usage *u)
 {
     if (u->task.is_reading || (control_now(u->task.c) < u->rests_until && !u->outdated) ||
         mta_node_state(control_mta(u->task.c)) > MTA_NODE_DRAINING)
@@ -125,22 +125,22 @@ static void begin_count(struct usage *u)
     task_try_read(u, count_portion, portion_counted);
 }
 
-void usage_refresh(struct usage *u)
+void disk_usage_refresh(struct disk_usage *u)
 {
     begin_count(u);
     u->is_asked = true;
 }
 
-void usage_keep_fresh(struct usage *u)
+void disk_usage_keep_fresh(struct disk_usage *u)
 {
     if (is_cheap(u))
         begin_count(u);
 }
 
-void usage_outdate(struct usage *u)
+void disk_usage_invalidate(struct disk_usage *u)
 {
     u->outdated = true;
-    usage_keep_fresh(u);
+    disk_usage_keep_fresh(u);
 }
 
 static json_int_t mib_of(int64_t octets)
@@ -148,7 +148,7 @@ static json_int_t mib_of(int64_t octets)
     return (octets + MIB / 2) / MIB;
 }
 
-void usage_describe(const struct usage *u, json_t *disk)
+void disk_usage_describe(const struct disk_usage *u, json_t *disk)
 {
     json_t *used;
 
@@ -157,29 +157,30 @@ void usage_describe(const struct usage *u, json_t *disk)
     if (!u->counted_ms)
         return;
     used = json_object();
-    for (int i = 0; i < HOLDERS; i++) {
+    for (int i = 0; i < CATEGORIES; i++) {
         if (i != RECORDS || !store_is_shared(control_store(u->task.c)))
-            json_object_set_new(used, holders[i].member, json_integer(mib_of(u->last.octets[i])));
+            json_object_set_new(used, categories[i].member,
+                                json_integer(mib_of(u->last.octets[i])));
     }
     json_object_set_new(used, "counted-ms", json_integer(u->counted_ms));
     json_object_set_new(disk, "used", used);
 }
 
-void usage_name_largest(const struct usage *u, char *text, size_t size)
+void disk_usage_name_largest(const struct disk_usage *u, char *text, size_t size)
 {
     const int64_t *octets = u->last.octets;
     int largest = 0;
 
-    for (int i = 1; i < HOLDERS; i++) {
+    for (int i = 1; i < CATEGORIES; i++) {
         if (octets[i] >= octets[largest])
             largest = i;
     }
     *text = '\0';
     if (mib_of(octets[largest]) > 0)
-        snprintf(text, size, "; %s %lld MiB", holders[largest].holds, mib_of(octets[largest]));
+        snprintf(text, size, "; %s %lld MiB", categories[largest].holds, mib_of(octets[largest]));
 }
 
-struct usage *usage_new(struct control *c)
+struct disk_usage *disk_usage_new(struct control *c)
 {
-    return task_new(c, NULL, sizeof(struct usage), NULL);
+    return task_new(c, NULL, sizeof(struct disk_usage), NULL);
 }

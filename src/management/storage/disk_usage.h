@@ -5,17 +5,17 @@
 
 #include "management/common/common.h"
 
-struct usage;
+struct disk_usage;
 
 /* It is a task, which task_free() ends. NULL: out of memory. */
-struct usage *usage_new(struct control *c);
+struct disk_usage *disk_usage_new(struct control *c);
 /* Begins to count, unless the figures are new enough. */
-void usage_refresh(struct usage *usage);
+void disk_usage_refresh(struct disk_usage *disk_usage);
 /* The same while nobody asks, if the objects are few. */
-void usage_keep_fresh(struct usage *usage);
+void disk_usage_keep_fresh(struct disk_usage *disk_usage);
 /* Much has been removed, so the figures are too old. */
-void usage_outdate(struct usage *usage);
+void disk_usage_invalidate(struct disk_usage *disk_usage);
 /* Adds "used" and "counting" to the disk of a Status. */
-void usage_describe(const struct usage *usage, json_t *disk);
+void disk_usage_describe(const struct disk_usage *disk_usage, json_t *disk);
 /* Writes "; the archive holds 12 MiB" of what holds most, or "". */
-void usage_name_largest(const struct usage *usage, char *text, size_t size);
+void disk_usage_name_largest(const struct disk_usage *disk_usage, char *text, size_t size);

@@ -139,7 +139,7 @@ static void deleted(void *ctx)
 
     CONTROL_EVENT(k->task.c, EVENT_ARCHIVE_DELETED, EV_STR("user", admin_reply_user(k->task.reply)),
                   EV_INT("entry", k->entry));
-    usage_outdate(k->task.c->usage);
+    disk_usage_invalidate(k->task.c->disk_usage);
     task_answer(k, json_pack("{s:o}", "id", control_id(k->entry)));
 }
 
@@ -203,7 +203,7 @@ void control_advise_on_entry(const struct store_delivery *entry, FILE *to)
 
     if (begins_with(entry->mailbox, MTA_ARCHIVE))
         fprintf(to, "to remove it: x400ctl archive delete %lld\n", id);
-    else if (begins_with(entry->mailbox, REMAINS_SHELF))
+    else if (begins_with(entry->mailbox, REMAINS_PREFIX))
         fprintf(to, "to remove all that its mailbox has left: x400ctl remains delete %lld\n", id);
     if (!begins_with(entry->mailbox, "/"))
         return;

@@ -24,8 +24,8 @@ static struct slice key_of(const char *dn, int64_t revision, char key[KEY_MAX])
     return slice_str(key);
 }
 
-void namesakes_note(struct store_txn *txn, const struct admin_change *change, const char *dn,
-                    bool is_removed)
+void name_history_record(struct store_txn *txn, const struct admin_change *change, const char *dn,
+                         bool is_removed)
 {
     const int64_t revision = directory_revision(change->after);
     char key[KEY_MAX], json[JSON_MAX];
@@ -53,8 +53,7 @@ static void take_note_of(void *ctx, size_t index, const struct store_note *note)
         json_array_append_new(r->history, x4_json_parse(note->json));
 }
 
-int namesakes_read_many(struct store *store, const char *const *dns, size_t count,
-                        json_t *histories)
+int name_history_read(struct store *store, const char *const *dns, size_t count, json_t *histories)
 {
     struct store_notes_wanted wanted = {.most = INT64_MAX};
     struct store_note_range *ranges;
@@ -92,7 +91,7 @@ static int64_t member(const json_t *history, size_t i, const char *name)
     return x4_json_int(json_array_get(history, i), name);
 }
 
-int64_t namesakes_removal(const json_t *history, int64_t time_ms)
+int64_t name_history_removal(const json_t *history, int64_t time_ms)
 {
     int64_t removal = 0;
 
@@ -105,7 +104,7 @@ int64_t namesakes_removal(const json_t *history, int64_t time_ms)
     return removal;
 }
 
-int64_t namesakes_last_ms(const json_t *history)
+int64_t name_history_last_ms(const json_t *history)
 {
     return member(history, json_array_size(history) - 1, "time-ms");
 }

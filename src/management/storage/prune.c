@@ -36,18 +36,18 @@ struct pruning {
     struct {
         int64_t id, object_id;
     } removal[CONTROL_ROWS_AT_ONCE];
-    char shelf[];
+    char stored_name[];
 };
 
-static void tell(const struct pruning *p)
+static void log_removal(const struct pruning *p)
 {
     const time_t seconds = (time_t)(p->before_ms / SECOND_MS);
     char before[32] = "";
     struct tm tm;
 
-    if (strcmp(p->shelf, MTA_ARCHIVE) != 0) {
+    if (strcmp(p->stored_name, MTA_ARCHIVE) != 0) {
         CONTROL_EVENT(p->task.c, EVENT_REMAINS_DELETED, EV_STR("user", p->user),
-                      EV_INT("count", p->removed), EV_STR("from", p->shelf));
+                      EV_INT("count", p->removed), EV_STR("from", p->stored_name));
         return;
     }
     if (gmtime_r(&seconds, &tm))
@@ -62,8 +62,8 @@ static void end(void *ctx)
     struct pruning *p = ctx;
 
     if (p->removed && !p->dry_run) {
-        tell(p);
-        usage_outdate(p->task.c->usage);
+        log_removal(p);
+        disk_usage_invalidate(p->task.c->disk_usage);
     }
 }
 
@@ -117,9 +117,9 @@ static int read_portion(struct store *reader, void *ctx)
 {
     struct pruning *p = ctx;
     const int error =
-        store_scan_deliveries_after(reader, slice_str(p->shelf), p->after, take_row, p);
+        store_scan_deliveries_after(reader, slice_str(p->stored_name), p->after, take_row, p);
 
-    return error || *p->shelf != '/' ? error : store_directory_version(reader, &p->directory);
+    return error || *p->stored_name != '/' ? error : store_directory_version(reader, &p->directory);
 }
 
 /* Remains may lie under a DN. If a mailbox of that name has been made meanwhile, the rows may be
@@ -129,7 +129,7 @@ static void remove_portion(void *ctx)
     struct pruning *p = ctx;
     struct store_txn *txn;
 
-    if (*p->shelf == '/' && !remains_are_under(p->task.c, p->shelf, p->directory)) {
+    if (*p->stored_name == '/' && !remains_are_under(p->task.c, p->stored_name, p->directory)) {
         task_finish(p, X4_ESTALE);
         return;
     }
@@ -153,15 +153,14 @@ static void fetch_portion(struct pruning *p)
     task_read(p, read_portion, remove_portion);
 }
 
-void control_prune(struct control *c, const struct control_pruning *order,
-                   struct admin_reply *reply)
+void control_prune(struct control *c, const struct prune_request *order, struct admin_reply *reply)
 {
-    const size_t name_size = strlen(order->shelf) + 1;
+    const size_t name_size = strlen(order->stored_name) + 1;
     struct pruning *p = task_new(c, reply, sizeof(*p) + name_size, end);
 
     if (!p)
         return;
-    memcpy(p->shelf, order->shelf, name_size);
+    memcpy(p->stored_name, order->stored_name, name_size);
     p->before_ms = order->before_ms;
     p->dry_run = order->dry_run;
     p->after = order->after;
@@ -172,10 +171,10 @@ void control_prune(struct control *c, const struct control_pruning *order,
 
 void control_archive_prune(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    const struct control_pruning order = {.shelf = MTA_ARCHIVE,
-                                          .before_ms = admin_query_int(query, "before", 0),
-                                          .after = admin_query_int(query, "cursor", 1) - 1,
-                                          .dry_run = admin_query_flag(query, "dry-run")};
+    const struct prune_request order = {.stored_name = MTA_ARCHIVE,
+                                        .before_ms = admin_query_int(query, "before", 0),
+                                        .after = admin_query_int(query, "cursor", 1) - 1,
+                                        .dry_run = admin_query_flag(query, "dry-run")};
 
     if (!order.before_ms || order.before_ms > mta_wall(control_mta(ctx)))
         admin_reply_error(reply, X4_EINVAL, "before: must be a time that has passed");

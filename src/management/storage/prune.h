@@ -4,12 +4,11 @@
 
 #include "management/common/common.h"
 
-struct control_pruning {
-    const char *shelf;
+struct prune_request {
+    const char *stored_name;
     int64_t before_ms;
     int64_t after; /* rows up to this one were looked at before */
     bool dry_run;
 };
 /* Some thousands at a time. Leaves an event, and answers with a Pruned. */
-void control_prune(struct control *c, const struct control_pruning *order,
-                   struct admin_reply *reply);
+void control_prune(struct control *c, const struct prune_request *order, struct admin_reply *reply);

@@ -19,39 +19,43 @@
 #include <stdlib.h>
 
 enum {
-    SHELF_MAX = CONF_DN_MAX + sizeof(REMAINS_SHELF "before 9223372036854775807)"),
-    NAMES_AT_ONCE = TALLIES_MAX
+    STORED_NAME_MAX = CONF_DN_MAX + sizeof(REMAINS_PREFIX "before 9223372036854775807)"),
+    NAMES_AT_ONCE = ENTRY_COUNTS_MAX
 };
-_Static_assert((int)SHELF_MAX <= (int)LIMIT_ORADDR_TEXT, "the store takes the name of a shelf");
+_Static_assert((int)STORED_NAME_MAX <= (int)LIMIT_ORADDR_TEXT,
+               "the store takes the name of a shelf");
 
 /* ---- changes of the directory ---------------------------------------------------------------- */
 
-static struct slice shelf_of(const char *when, int64_t revision, const char *dn,
-                             char out[SHELF_MAX])
+static struct slice stored_name_of(const char *when, int64_t revision, const char *dn,
+                                   char out[STORED_NAME_MAX])
 {
-    snprintf(out, SHELF_MAX, REMAINS_SHELF "%s %lld)%s", when, (long long)revision, dn);
+    snprintf(out, STORED_NAME_MAX, REMAINS_PREFIX "%s %lld)%s", when, (long long)revision, dn);
     return slice_str(out);
 }
 
-void remains_removed(struct store_txn *txn, const struct admin_change *change, const char *dn)
+void remains_set_aside(struct store_txn *txn, const struct admin_change *change, const char *dn)
 {
-    char shelf[SHELF_MAX];
+    char stored_name[STORED_NAME_MAX];
 
     store_move_deliveries(txn, slice_str(dn),
-                          shelf_of("in", directory_revision(change->after), dn, shelf));
+                          stored_name_of("in", directory_revision(change->after), dn, stored_name));
 }
 
 /* Entries under a name without a mailbox were left by an older version, or were being delivered
  * while it was removed. */
-void remains_added(struct store_txn *txn, const struct admin_change *change, const char *dn)
+void remains_settle_for_new_mailbox(struct store_txn *txn, const struct admin_change *change,
+                                    const char *dn)
 {
-    char shelf[SHELF_MAX];
+    char stored_name[STORED_NAME_MAX];
 
     if (change->reverts)
-        store_move_deliveries(txn, shelf_of("in", change->reverts, dn, shelf), slice_str(dn));
+        store_move_deliveries(txn, stored_name_of("in", change->reverts, dn, stored_name),
+                              slice_str(dn));
     else
-        store_move_deliveries(txn, slice_str(dn),
-                              shelf_of("before", directory_revision(change->after), dn, shelf));
+        store_move_deliveries(
+            txn, slice_str(dn),
+            stored_name_of("before", directory_revision(change->after), dn, stored_name));
 }
 
 /* ---- finding them ---------------------------------------------------------------------------- */
@@ -61,7 +65,7 @@ static const char *former_dn(const struct directory *directory, const char *name
 {
     const struct conf_object *o;
 
-    if (strncmp(name, REMAINS_SHELF, strlen(REMAINS_SHELF)) == 0)
+    if (strncmp(name, REMAINS_PREFIX, strlen(REMAINS_PREFIX)) == 0)
         return strchr(name, '/');
     if (*name != '/')
         return NULL;
@@ -75,20 +79,20 @@ bool remains_are_under(const struct control *c, const char *name, int64_t direct
 }
 
 /* A request that names an entry, which stands for all that its mailbox has left. */
-struct finding {
+struct remains_request {
     struct task task;
-    void (*run)(struct finding *f); /* ends the task */
+    void (*run)(struct remains_request *f); /* ends the task */
     int64_t entry;
     struct entry_range range;
     char to[CONF_DN_MAX + 1];
 
-    char shelf[SHELF_MAX]; /* "": there is no such entry */
+    char stored_name[STORED_NAME_MAX]; /* "": there is no such entry */
     int64_t directory;
 };
 
-static int read_shelf(struct store *reader, void *ctx)
+static int read_stored_name(struct store *reader, void *ctx)
 {
-    struct finding *f = ctx;
+    struct remains_request *f = ctx;
     struct store_delivery row;
     struct arena arena;
     int error;
@@ -96,7 +100,7 @@ static int read_shelf(struct store *reader, void *ctx)
     arena_init(&arena, CONTROL_ARENA);
     error = store_get_delivery(reader, f->entry, &arena, &row);
     if (!error) {
-        snprintf(f->shelf, sizeof(f->shelf), "%.*s", SLICE_ARG(row.mailbox));
+        snprintf(f->stored_name, sizeof(f->stored_name), "%.*s", SLICE_ARG(row.mailbox));
         error = store_directory_version(reader, &f->directory);
     }
     arena_free(&arena);
@@ -105,9 +109,9 @@ static int read_shelf(struct store *reader, void *ctx)
 
 static void run_if_found(void *ctx)
 {
-    struct finding *f = ctx;
+    struct remains_request *f = ctx;
 
-    if (remains_are_under(f->task.c, f->shelf, f->directory))
+    if (remains_are_under(f->task.c, f->stored_name, f->directory))
         f->run(f);
     else
         task_refuse(f, X4_ENOTFOUND, "no removed mailbox has left an entry %lld",
@@ -116,16 +120,17 @@ static void run_if_found(void *ctx)
 
 /* Returns the request, whose read has begun; NULL after an error reply. The read uses only entry,
  * so the caller may still fill in range and to. */
-static struct finding *find(struct control *c, const struct admin_query *query,
-                            struct admin_reply *reply, void (*run)(struct finding *f))
+static struct remains_request *find(struct control *c, const struct admin_query *query,
+                                    struct admin_reply *reply,
+                                    void (*run)(struct remains_request *f))
 {
-    struct finding *f = task_new(c, reply, sizeof(*f), NULL);
+    struct remains_request *f = task_new(c, reply, sizeof(*f), NULL);
 
     if (!f)
         return NULL;
     f->run = run;
     f->entry = query->id;
-    task_read(f, read_shelf, run_if_found);
+    task_read(f, read_stored_name, run_if_found);
     return f;
 }
 
@@ -134,12 +139,12 @@ static struct finding *find(struct control *c, const struct admin_query *query,
 struct listing {
     struct task task;
     struct directory *directory;
-    char after[SHELF_MAX];
+    char after[STORED_NAME_MAX];
 
     /* The portion: so many names were seen, and these are of remains. */
     size_t seen;
-    char names[NAMES_AT_ONCE][SHELF_MAX];
-    struct tallies tallies;
+    char names[NAMES_AT_ONCE][STORED_NAME_MAX];
+    struct entry_counts entry_counts;
 };
 
 static void take_name(void *ctx, struct slice name)
@@ -150,36 +155,36 @@ static void take_name(void *ctx, struct slice name)
     snprintf(l->after, sizeof(l->after), "%.*s", SLICE_ARG(name));
     if (!former_dn(l->directory, l->after))
         return;
-    memcpy(l->names[l->tallies.count], l->after, sizeof(l->after));
-    tallies_add(&l->tallies, slice_str(l->names[l->tallies.count]));
+    memcpy(l->names[l->entry_counts.count], l->after, sizeof(l->after));
+    entry_counts_add(&l->entry_counts, slice_str(l->names[l->entry_counts.count]));
 }
 
 static bool is_counted(const struct listing *l)
 {
-    return l->tallies.complete == l->tallies.count;
+    return l->entry_counts.complete == l->entry_counts.count;
 }
 
 static int read_some(struct store *reader, void *ctx)
 {
     struct listing *l = ctx;
-    char after[SHELF_MAX];
+    char after[STORED_NAME_MAX];
     int error = X4_OK;
 
     if (is_counted(l)) {
         l->seen = 0;
-        l->tallies = (struct tallies){.count = 0};
+        l->entry_counts = (struct entry_counts){.count = 0};
         memcpy(after, l->after, sizeof(after));
         error = store_scan_mailboxes(reader, slice_str(after), NAMES_AT_ONCE, take_name, l);
     }
-    return error ? error : tallies_count_on(&l->tallies, reader);
+    return error ? error : entry_counts_read(&l->entry_counts, reader);
 }
 
 static json_t *remains_json(const struct listing *l, size_t i)
 {
-    static const char in[] = REMAINS_SHELF "in ";
+    static const char in[] = REMAINS_PREFIX "in ";
     const char *name = l->names[i];
     const bool has_revision = strncmp(name, in, strlen(in)) == 0;
-    const struct store_tally *tally = &l->tallies.tally[i];
+    const struct store_tally *tally = &l->entry_counts.tally[i];
 
     return json_pack("{s:o, s:s, s:o*, s:I, s:I}", "id", control_id(tally->last), "mailbox",
                      former_dn(l->directory, name), "revision",
@@ -193,8 +198,8 @@ static bool print_some(void *ctx, struct buf *out)
 
     if (!is_counted(l))
         return true;
-    for (size_t i = 0; i < l->tallies.count; i++) {
-        if (l->tallies.tally[i].entries)
+    for (size_t i = 0; i < l->entry_counts.count; i++) {
+        if (l->entry_counts.tally[i].entries)
             control_print(remains_json(l, i), &l->task.any, out);
     }
     if (l->seen < NAMES_AT_ONCE)
@@ -220,24 +225,24 @@ void control_remains(void *ctx, const struct admin_query *query, struct admin_re
 
 /* ---- their entries --------------------------------------------------------------------------- */
 
-static void list_entries(struct finding *f)
+static void list_entries(struct remains_request *f)
 {
-    control_list_entries(f->task.c, f->shelf, &f->range, f->task.reply);
+    control_list_entries(f->task.c, f->stored_name, &f->range, f->task.reply);
     task_free(f);
 }
 
 void control_remains_entries(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    struct finding *f = find(ctx, query, reply, list_entries);
+    struct remains_request *f = find(ctx, query, reply, list_entries);
 
     if (f)
         f->range = (struct entry_range){.after = admin_query_int(query, "after", 0),
                                         .limit = admin_query_int(query, "limit", 0)};
 }
 
-static void send_content(struct finding *f)
+static void send_content(struct remains_request *f)
 {
-    control_download_entry(f->task.c, f->shelf, f->entry, f->task.reply);
+    control_download_entry(f->task.c, f->stored_name, f->entry, f->task.reply);
     task_free(f);
 }
 
@@ -250,11 +255,11 @@ void control_remains_content(void *ctx, const struct admin_query *query, struct 
 
 static void given(void *ctx)
 {
-    struct finding *f = ctx;
+    struct remains_request *f = ctx;
 
     dead_letters_recount(f->task.c->dead_letters);
     CONTROL_EVENT(f->task.c, EVENT_REMAINS_GIVEN, EV_STR("user", admin_reply_user(f->task.reply)),
-                  EV_STR("from", f->shelf), EV_STR("mailbox", f->to));
+                  EV_STR("from", f->stored_name), EV_STR("mailbox", f->to));
     task_answer(f, json_pack("{s:s}", "mailbox", f->to));
 }
 
@@ -272,7 +277,7 @@ static const struct conf_object *find_receiver(const struct control *c, const ch
 }
 
 /* The receiver may have been removed while the entry was read. */
-static void give(struct finding *f)
+static void give(struct remains_request *f)
 {
     const struct conf_object *receiver = find_receiver(f->task.c, f->to, f->task.reply);
     struct store_txn *txn;
@@ -281,7 +286,7 @@ static void give(struct finding *f)
         task_free(f);
     } else if ((txn = task_begin(f))) {
         snprintf(f->to, sizeof(f->to), "%s", receiver->dn);
-        store_move_deliveries(txn, slice_str(f->shelf), slice_str(f->to));
+        store_move_deliveries(txn, slice_str(f->stored_name), slice_str(f->to));
         task_commit(f, &txn, given);
     }
 }
@@ -289,15 +294,16 @@ static void give(struct finding *f)
 void control_remains_give(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     const struct conf_object *receiver = find_receiver(ctx, admin_query_text(query, "to"), reply);
-    struct finding *f = receiver ? find(ctx, query, reply, give) : NULL;
+    struct remains_request *f = receiver ? find(ctx, query, reply, give) : NULL;
 
     if (f)
         snprintf(f->to, sizeof(f->to), "%s", receiver->dn);
 }
 
-static void prune(struct finding *f)
+static void prune(struct remains_request *f)
 {
-    control_prune(f->task.c, &(struct control_pruning){.shelf = f->shelf, .before_ms = INT64_MAX},
+    control_prune(f->task.c,
+                  &(struct prune_request){.stored_name = f->stored_name, .before_ms = INT64_MAX},
                   f->task.reply);
     task_free(f);
 }

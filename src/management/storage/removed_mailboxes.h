@@ -6,11 +6,12 @@
 
 #include "management/common/common.h"
 
-#define REMAINS_SHELF "(removed "
+#define REMAINS_PREFIX "(removed "
 
 /* Adds to the transaction of a change what it means for the entries of this mailbox. */
-void remains_removed(struct store_txn *txn, const struct admin_change *change, const char *dn);
-void remains_added(struct store_txn *txn, const struct admin_change *change, const char *dn);
+void remains_set_aside(struct store_txn *txn, const struct admin_change *change, const char *dn);
+void remains_settle_for_new_mailbox(struct store_txn *txn, const struct admin_change *change,
+                                    const char *dn);
 
 /* Are the entries under this name remains, and not the mail of a mailbox? directory: the version
  * that the store had after they were read, because another node may be ahead of this one. */

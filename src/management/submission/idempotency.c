@@ -21,7 +21,7 @@ enum {
     NOTE_MAX = 1024,
 };
 
-struct once {
+struct keyed_submission {
     struct list link; /* in control.keyed */
     struct control *c;
     struct admin_reply *reply;
@@ -37,8 +37,8 @@ struct once {
 
     json_t *first; /* the note of the first request, once it has been found */
     struct store_fetch fetch;
-    void (*then)(struct once *o, int error); /* of the fetch in hand; or NULL */
-    json_t *found;                           /* by that fetch */
+    void (*then)(struct keyed_submission *o, int error); /* of the fetch in hand; or NULL */
+    json_t *found;                                       /* by that fetch */
 };
 
 /* Of note and claim. Keys belong to a user. */
@@ -50,17 +50,17 @@ static const char *name_of(const struct admin_reply *reply, char name[NAME_SIZE]
 
 /* ---- looking the key up ---------------------------------------------------------------------- */
 
-static bool parse_note(void *once, const struct store_note *note)
+static bool parse_note(void *keyed_submission, const struct store_note *note)
 {
-    struct once *o = once;
+    struct keyed_submission *o = keyed_submission;
 
     o->found = x4_json_parse(note->json);
     return false;
 }
 
-static int read_note(struct store *reader, void *once)
+static int read_note(struct store *reader, void *keyed_submission)
 {
-    struct once *o = once;
+    struct keyed_submission *o = keyed_submission;
     const struct store_note_range range = {SLICE_LIT(TOPIC), slice_str(o->name), slice_str(o->name),
                                            false};
     int error;
@@ -70,10 +70,10 @@ static int read_note(struct store *reader, void *once)
     return o->found ? error : X4_ENOMEM;
 }
 
-static void note_fetched(void *once, int result)
+static void note_fetched(void *keyed_submission, int result)
 {
-    struct once *o = once;
-    void (*const then)(struct once * o, int error) = o->then;
+    struct keyed_submission *o = keyed_submission;
+    void (*const then)(struct keyed_submission * o, int error) = o->then;
 
     json_decref(o->first);
     o->first = json_is_null(o->found) ? NULL : o->found;
@@ -82,7 +82,7 @@ static void note_fetched(void *once, int result)
     then(o, result == X4_ESTATE ? X4_EBUSY : result);
 }
 
-static void look_up(struct once *o, void (*then)(struct once *o, int error))
+static void look_up(struct keyed_submission *o, void (*then)(struct keyed_submission *o, int error))
 {
     o->then = then;
     o->fetch = (struct store_fetch){STORE_FETCH_MAIL, read_note, note_fetched, o};
@@ -92,7 +92,7 @@ static void look_up(struct once *o, void (*then)(struct once *o, int error))
 /* ---- answering ------------------------------------------------------------------------------- */
 
 /* Frees o. */
-static void answer(struct once *o, const json_t *first, int error)
+static void answer(struct keyed_submission *o, const json_t *first, int error)
 {
     if (error && *o->why)
         admin_reply_error(o->reply, error, "%s", o->why);
@@ -111,22 +111,22 @@ static void answer(struct once *o, const json_t *first, int error)
     free(o);
 }
 
-static void answer_as_first(struct once *o, int error)
+static void answer_as_first(struct keyed_submission *o, int error)
 {
     answer(o, o->first, error || !o->first ? X4_EBUSY : X4_OK);
 }
 
-static void secured(void *once, int result)
+static void replicated(void *keyed_submission, int result)
 {
     if (result)
-        answer(once, NULL, X4_EBUSY);
+        answer(keyed_submission, NULL, X4_EBUSY);
     else
-        look_up(once, answer_as_first);
+        look_up(keyed_submission, answer_as_first);
 }
 
 /* What was only read may be lost when the database fails over. A commit of our own takes it to the
  * standby. */
-static void repeat(struct once *o)
+static void repeat(struct keyed_submission *o)
 {
     struct store *store = control_store(o->c);
     struct store_txn *txn = store_is_shared(store) ? store_begin(store) : NULL;
@@ -134,14 +134,14 @@ static void repeat(struct once *o)
     *o->why = '\0';
     mta_in_drop(&o->in);
     if (txn)
-        store_commit(&txn, secured, o);
+        store_commit(&txn, replicated, o);
     else
         answer_as_first(o, store_is_shared(store) ? X4_ENOMEM : X4_OK);
 }
 
 /* Of a request that has failed. A repetition needs neither room nor an envelope that is still
  * valid. */
-static void repeat_or_refuse(struct once *o, int error)
+static void repeat_or_refuse(struct keyed_submission *o, int error)
 {
     if (o->first) {
         repeat(o);
@@ -156,7 +156,7 @@ static void repeat_or_refuse(struct once *o, int error)
 /* ---- submitting ------------------------------------------------------------------------------ */
 
 /* Goes on when the MTA has finished and no fetch is in hand. */
-static void conclude(struct once *o, int error)
+static void go_on_when_idle(struct keyed_submission *o, int error)
 {
     (void)error; /* a failure is followed by another look */
     if (!o->ended || o->then)
@@ -167,20 +167,20 @@ static void conclude(struct once *o, int error)
         answer(o, o->note, X4_OK);
 }
 
-static void ended(void *once, int result)
+static void ended(void *keyed_submission, int result)
 {
-    struct once *o = once;
+    struct keyed_submission *o = keyed_submission;
 
     o->ended = true;
     o->result = result;
-    conclude(o, X4_OK);
+    go_on_when_idle(o, X4_OK);
 }
 
 /* The MTA tries again when it has lost any claim. If that is the one on the key, the note of the
  * winner is found meanwhile, and ends the attempts. */
-static int record(void *once, struct store_txn *txn)
+static int record(void *keyed_submission, struct store_txn *txn)
 {
-    struct once *o = once;
+    struct keyed_submission *o = keyed_submission;
     const int64_t until_ms = mta_wall(control_mta(o->c)) + KEEP_MS;
     char text[NOTE_MAX];
     const size_t len = json_dumpb(o->note, text, sizeof(text), JSON_COMPACT);
@@ -190,7 +190,7 @@ static int record(void *once, struct store_txn *txn)
     if (o->first)
         return X4_EEXIST;
     if (o->attempts++ && !o->then)
-        look_up(o, conclude);
+        look_up(o, go_on_when_idle);
     store_claim_digest(txn, slice_str(o->name), until_ms);
     store_put_note(txn, &(struct store_note){SLICE_LIT(TOPIC), slice_str(o->name),
                                              until_ms + GRACE_MS, slice_make(text, len)});
@@ -198,11 +198,11 @@ static int record(void *once, struct store_txn *txn)
 }
 
 /* Repetitions must not pile up behind a store that is slow. */
-static bool is_under_way(const struct once *o)
+static bool is_under_way(const struct keyed_submission *o)
 {
     LIST_EACH(it, &o->c->keyed)
     {
-        const struct once *other = LIST_ITEM(it, struct once, link);
+        const struct keyed_submission *other = LIST_ITEM(it, struct keyed_submission, link);
 
         if (other != o && other->is_submitted && strcmp(other->name, o->name) == 0)
             return true;
@@ -210,7 +210,7 @@ static bool is_under_way(const struct once *o)
     return false;
 }
 
-static void submit_or_repeat(struct once *o, int error)
+static void submit_or_repeat(struct keyed_submission *o, int error)
 {
     if (o->first) {
         repeat(o);
@@ -226,9 +226,10 @@ static void submit_or_repeat(struct once *o, int error)
 }
 
 /* NULL after an error reply. */
-static struct once *once_new(struct control *c, struct admin_reply *reply, const char *mts_id)
+static struct keyed_submission *submission_new(struct control *c, struct admin_reply *reply,
+                                               const char *mts_id)
 {
-    struct once *o = malloc(sizeof(*o));
+    struct keyed_submission *o = malloc(sizeof(*o));
     json_t *note =
         json_pack("{s:I, s:s*}", "digest", (json_int_t)admin_reply_digest(reply), "mts-id", mts_id);
 
@@ -238,15 +239,15 @@ static struct once *once_new(struct control *c, struct admin_reply *reply, const
         admin_reply_error(reply, X4_ENOMEM, "out of memory");
         return NULL;
     }
-    *o = (struct once){.c = c, .reply = reply, .note = note};
+    *o = (struct keyed_submission){.c = c, .reply = reply, .note = note};
     name_of(reply, o->name);
     list_push_back(&c->keyed, &o->link);
     return o;
 }
 
-void once_submit(struct control *c, struct mta_in **in, struct admin_reply *reply)
+void idempotency_submit(struct control *c, struct mta_in **in, struct admin_reply *reply)
 {
-    struct once *o = once_new(c, reply, mta_in_mts_id(*in));
+    struct keyed_submission *o = submission_new(c, reply, mta_in_mts_id(*in));
 
     if (!o)
         return;
@@ -256,9 +257,9 @@ void once_submit(struct control *c, struct mta_in **in, struct admin_reply *repl
     look_up(o, submit_or_repeat);
 }
 
-void once_refuse(struct control *c, int error, const char *why, struct admin_reply *reply)
+void idempotency_refuse(struct control *c, int error, const char *why, struct admin_reply *reply)
 {
-    struct once *o = once_new(c, reply, NULL);
+    struct keyed_submission *o = submission_new(c, reply, NULL);
 
     if (!o)
         return;

@@ -7,6 +7,6 @@
 #include "mta/accept/inbound.h"
 
 /* Ends a submission that has a key, and replies. If *in is not consumed, the caller drops it. */
-void once_submit(struct control *c, struct mta_in **in, struct admin_reply *reply);
+void idempotency_submit(struct control *c, struct mta_in **in, struct admin_reply *reply);
 /* The same for one that cannot be accepted: it gets this error only if its key is new. */
-void once_refuse(struct control *c, int error, const char *why, struct admin_reply *reply);
+void idempotency_refuse(struct control *c, int error, const char *why, struct admin_reply *reply);

@@ -92,11 +92,11 @@ static void end_without_key(struct submission *s)
 static void end(struct submission *s)
 {
     if (s->error && admin_reply_key(s->reply))
-        once_refuse(s->c, s->error, s->why, s->reply);
+        idempotency_refuse(s->c, s->error, s->why, s->reply);
     else if (s->error)
         admin_reply_error(s->reply, s->error, "%s", s->why);
     else if (admin_reply_key(s->reply))
-        once_submit(s->c, &s->in, s->reply);
+        idempotency_submit(s->c, &s->in, s->reply);
     else
         end_without_key(s);
     submission_free(s);

@@ -15,8 +15,8 @@ enum {
     WATCHED_MS = 24 * 3600 * 1000,
 };
 
-struct report_watch {
-    struct control_overdue result;
+struct overdue_watch {
+    struct overdue_reports result;
     int64_t begun_ms;
     json_t *awaited;     /* MTS identifiers as keys */
     int64_t seen;        /* the newest record of the last round */
@@ -29,14 +29,14 @@ struct round {
     json_t *awaited; /* for the next */
     int64_t seen, newest;
     struct slice previous; /* taken by this scan: many recipients make several records in a row */
-    struct control_overdue counted;
+    struct overdue_reports counted;
 };
 
 static bool count_message(struct search *s, void *row)
 {
     struct round *r = (struct round *)s;
     const struct tracked_row *tracked = row;
-    const struct track_message *m = tracked->message;
+    const struct tracked_message *m = tracked->message;
     const char *mts_id = arena_str(&s->batch, tracked->mts_id);
 
     if (!mts_id || !m->awaits_report || json_object_get(r->awaited, mts_id) ||
@@ -48,7 +48,7 @@ static bool count_message(struct search *s, void *row)
     return json_object_size(r->awaited) < AWAITED_MOST;
 }
 
-static bool look_at(void *ctx, const struct store_track *t)
+static bool take_if_relevant(void *ctx, const struct store_track *t)
 {
     struct round *r = ctx;
     struct search *s = ctx;
@@ -71,7 +71,8 @@ static int scan(struct search *s, struct store *reader)
 
     r->previous = SLICE_NONE;
     if (json_object_size(r->again) == 0)
-        return store_scan_track_before(reader, s->cursor ? s->cursor : INT64_MAX, look_at, r);
+        return store_scan_track_before(reader, s->cursor ? s->cursor : INT64_MAX, take_if_relevant,
+                                       r);
     for (bool goes_on = true;
          goes_on && (mts_id = json_object_iter_key(json_object_iter(r->again)));) {
         goes_on = tracking_take(s, 0, slice_str(mts_id));
@@ -91,7 +92,7 @@ static void clear(struct search *s)
 /* After an error the last result stands, and the next round goes over the same records. */
 static void end_round(void *ctx, int error)
 {
-    struct report_watch *w = ctx;
+    struct overdue_watch *w = ctx;
 
     if (!error) {
         w->result = w->round->counted;
@@ -102,7 +103,7 @@ static void end_round(void *ctx, int error)
     w->round = NULL;
 }
 
-static void begin_round(struct control *c, struct report_watch *w)
+static void begin_round(struct control *c, struct overdue_watch *w)
 {
     static const struct search_source source = {sizeof(struct round), search_no_fields, clear};
     static const struct search_pass pass = {scan, tracking_load, NULL, count_message};
@@ -120,20 +121,20 @@ static void begin_round(struct control *c, struct report_watch *w)
     search_run(&r->tracking.search, end_round, w);
 }
 
-struct control_overdue control_overdue(struct control *c)
+struct overdue_reports overdue_reports(struct control *c)
 {
     if (!c->reports)
         c->reports = calloc(1, sizeof(*c->reports));
     if (!c->reports)
-        return (struct control_overdue){.count = 0};
+        return (struct overdue_reports){.count = 0};
     if (!c->reports->round && llabs(mta_wall(c->p.mta) - c->reports->begun_ms) >= ROUND_MS)
         begin_round(c, c->reports);
     return c->reports->result;
 }
 
-void control_overdue_free(struct control *c)
+void overdue_reports_free(struct control *c)
 {
-    struct report_watch *w = c->reports;
+    struct overdue_watch *w = c->reports;
 
     c->reports = NULL;
     if (!w)

@@ -4,12 +4,12 @@
 
 #include "management/common/common.h"
 
-struct control_overdue {
+struct overdue_reports {
     size_t count;
     int64_t since_ms;
 };
 
 /* The result of the last count. If that is old, a new one begins in the background: so nothing is
  * done while nobody asks. */
-struct control_overdue control_overdue(struct control *c);
-void control_overdue_free(struct control *c);
+struct overdue_reports overdue_reports(struct control *c);
+void overdue_reports_free(struct control *c);

@@ -74,7 +74,7 @@ static void copy_member(json_t *to, const char *name, json_t *value)
 }
 
 /* Its member of by_address. */
-static json_t *find_recipient(const struct track_message *m, const json_t *name)
+static json_t *find_recipient(const struct tracked_message *m, const json_t *name)
 {
     const char *address = json_string_value(name);
 
@@ -115,7 +115,7 @@ static const char *redirected_to(const json_t *known)
 }
 
 /* The new recipient takes the place of the intended one, of whom no report will come. */
-static void add_redirection(struct track_message *m, const struct store_track *t,
+static void add_redirection(struct tracked_message *m, const struct store_track *t,
                             const json_t *detail)
 {
     static const struct meaning elsewhere = {NULL, "redirected", RANK_FINAL, {"to"}};
@@ -139,7 +139,7 @@ static void add_redirection(struct track_message *m, const struct store_track *t
     }
 }
 
-static void add_outcome(struct track_message *m, const struct meaning *meaning,
+static void add_outcome(struct tracked_message *m, const struct meaning *meaning,
                         const struct store_track *t, const json_t *detail)
 {
     const json_t *names = json_object_get(detail, "recipients");
@@ -161,7 +161,8 @@ static void add_outcome(struct track_message *m, const struct meaning *meaning,
     }
 }
 
-static void add_arrival(struct track_message *m, const struct store_track *t, const json_t *detail)
+static void add_arrival(struct tracked_message *m, const struct store_track *t,
+                        const json_t *detail)
 {
     static const char *const copied[] = {"kind",       "originator",     "from",
                                          "user",       "content-length", "priority",
@@ -187,7 +188,8 @@ static void add_arrival(struct track_message *m, const struct store_track *t, co
 }
 
 /* The time runs from the transfer: a message that is still here is late itself, or deferred. */
-void track_message_finish(struct track_message *m, const struct conf_object *server, int64_t now_ms)
+void tracked_message_finish(struct tracked_message *m, const struct conf_object *server,
+                            int64_t now_ms)
 {
     const char *priority = x4_json_text_or(m->json, "priority", "");
     const char *limit = strcmp(priority, "urgent") == 0       ? "report-overdue-urgent"
@@ -214,7 +216,7 @@ void track_message_finish(struct track_message *m, const struct conf_object *ser
     }
 }
 
-void track_message_add(struct track_message *m, const struct store_track *t)
+void tracked_message_add(struct tracked_message *m, const struct store_track *t)
 {
     const struct meaning *meaning = meaning_of(t->action);
     json_t *detail = meaning || track_is_arrival(t) ? x4_json_parse(t->detail) : NULL;
@@ -226,9 +228,9 @@ void track_message_add(struct track_message *m, const struct store_track *t)
     json_decref(detail);
 }
 
-int track_message_begin(struct track_message *m, struct slice mts_id)
+int tracked_message_begin(struct tracked_message *m, struct slice mts_id)
 {
-    *m = (struct track_message){
+    *m = (struct tracked_message){
         .json = json_pack("{s:o, s:s, s:[]}", "mts-id", control_text(mts_id), "priority", "normal",
                           "recipients"),
         .by_address = json_object(),
@@ -237,9 +239,9 @@ int track_message_begin(struct track_message *m, struct slice mts_id)
     return m->json && m->by_address ? X4_OK : X4_ENOMEM;
 }
 
-void track_message_end(struct track_message *m)
+void tracked_message_end(struct tracked_message *m)
 {
     json_decref(m->json);
     json_decref(m->by_address);
-    *m = (struct track_message){.json = NULL};
+    *m = (struct tracked_message){.json = NULL};
 }

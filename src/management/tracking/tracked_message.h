@@ -5,7 +5,7 @@
 
 #include "management/common/common.h"
 
-struct track_message {
+struct tracked_message {
     json_t *json;       /* NULL: not begun */
     json_t *recipients; /* its member */
     json_t *by_address; /* [recipient, rank of its outcome]: there may be 32767 */
@@ -15,13 +15,13 @@ struct track_message {
 };
 
 /* X4_ENOMEM; it has to be ended in either case. */
-int track_message_begin(struct track_message *m, struct slice mts_id);
+int tracked_message_begin(struct tracked_message *m, struct slice mts_id);
 /* Its records in their order. */
-void track_message_add(struct track_message *m, const struct store_track *record);
+void tracked_message_add(struct tracked_message *m, const struct store_track *record);
 /* server: has the times after which a report is overdue. */
-void track_message_finish(struct track_message *m, const struct conf_object *server,
-                          int64_t now_ms);
-void track_message_end(struct track_message *m);
+void tracked_message_finish(struct tracked_message *m, const struct conf_object *server,
+                            int64_t now_ms);
+void tracked_message_end(struct tracked_message *m);
 
 bool track_is_arrival(const struct store_track *record);
 /* Of a submission that asked for a delivery report. */

@@ -166,7 +166,7 @@ struct scan {
 
 /* The arrival of a message to thousands is hundreds of adjacent records. They become one row, with
  * the number of the earliest that may match. */
-static bool look_at(void *ctx, const struct store_track *record)
+static bool take_if_relevant(void *ctx, const struct store_track *record)
 {
     struct scan *scan = ctx;
     struct search *s = scan->s;
@@ -197,9 +197,9 @@ static int scan_arrivals(struct search *s, struct store *reader)
     int error;
 
     if (key)
-        return store_scan_track_after(reader, slice_str(key), s->cursor, look_at, &scan);
+        return store_scan_track_after(reader, slice_str(key), s->cursor, take_if_relevant, &scan);
     error = before ? X4_OK : store_find_track_since(reader, s->until_ms, &before);
-    return error ? error : store_scan_track_before(reader, before, look_at, &scan);
+    return error ? error : store_scan_track_before(reader, before, take_if_relevant, &scan);
 }
 
 /* ---- loading --------------------------------------------------------------------------------- */
@@ -232,9 +232,9 @@ static void add_record(struct tracking_search *t, struct tracked_row *row,
     if (t->is_listed_elsewhere || !slice_eq(record->mts_id, row->mts_id))
         return;
     t->is_listed_elsewhere = is_earlier_match(s, row, record);
-    if (!t->message.json && !search_check(s, track_message_begin(&t->message, row->mts_id)))
+    if (!t->message.json && !search_check(s, tracked_message_begin(&t->message, row->mts_id)))
         return;
-    track_message_add(&t->message, record);
+    tracked_message_add(&t->message, record);
     search_charge(s, record->detail.len);
     if (track_is_arrival(record) && !row->heading.local && !row->heading.subject &&
         search_uses_contents(s))
@@ -250,10 +250,10 @@ static void offer_message(struct loading *l)
     if (t->is_listed_elsewhere || !json_object_get(t->message.json, "time-ms")) {
         l->goes_on = search_skip(&t->search); /* or its records have just expired */
     } else {
-        track_message_finish(&t->message, t->server, t->search.now_ms);
+        tracked_message_finish(&t->message, t->server, t->search.now_ms);
         l->goes_on = search_offer(&t->search);
     }
-    track_message_end(&t->message);
+    tracked_message_end(&t->message);
     arena_reset(&t->texts);
     t->after = 0;
     t->is_listed_elsewhere = false;
@@ -318,7 +318,7 @@ static void cut_recipients(struct search *s, json_t *recipients, size_t most)
 static bool show(struct search *s, void *ctx)
 {
     const struct tracked_row *row = ctx;
-    const struct track_message *m = row->message;
+    const struct tracked_message *m = row->message;
     const size_t most = tracking_of(s)->recipients_most;
     const size_t count = json_array_size(m->recipients);
 
@@ -334,7 +334,7 @@ static bool show(struct search *s, void *ctx)
 
 void tracking_clear(struct search *s)
 {
-    track_message_end(&tracking_of(s)->message);
+    tracked_message_end(&tracking_of(s)->message);
     arena_free(&tracking_of(s)->texts);
 }
 

@@ -14,7 +14,7 @@ struct tracked_row {
     json_t *detail;
     bool has_heading;
     /* While the message is offered: */
-    struct track_message *message;
+    struct tracked_message *message;
 
     struct heading heading;
 };
@@ -28,7 +28,7 @@ struct tracking_search {
     size_t recipients_most;       /* in a row of the answer */
 
     /* The message that is being read, which may take several portions. */
-    struct track_message message;
+    struct tracked_message message;
     int64_t after; /* its last record so far */
     bool is_listed_elsewhere;
     struct arena texts; /* of headings */

@@ -538,9 +538,9 @@ static size_t overdue_after_a_round(unsigned faults)
     for (int n = 0; n < NODES; n++)
         trio_fault(n, faults);
     trio_advance(31000);
-    control_overdue(nodes[0].control);
+    overdue_reports(nodes[0].control);
     trio_advance(100);
-    return control_overdue(nodes[0].control).count;
+    return overdue_reports(nodes[0].control).count;
 }
 
 static void test_a_report_stays_overdue_through_an_outage(void **state)

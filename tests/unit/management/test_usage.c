@@ -26,13 +26,13 @@ int __wrap_store_scan_objects(struct store *store, int64_t after, store_object_s
     return X4_OK;
 }
 
-static bool is_counted(struct bench *b, const struct usage *usage)
+static bool is_counted(struct bench *b, const struct disk_usage *disk_usage)
 {
     json_t *disk = json_object();
     bool is;
 
     bench_advance(b, 100);
-    usage_describe(usage, disk);
+    disk_usage_describe(disk_usage, disk);
     assert_null(json_object_get(disk, "counting"));
     is = json_object_get(disk, "used") != NULL;
     json_decref(disk);
@@ -43,13 +43,13 @@ static void few_objects_are_counted_unasked(void **state)
 {
     struct bench *b = bench_new("");
     struct control c = {.p.mta = b->mta};
-    struct usage *usage = usage_new(&c);
+    struct disk_usage *disk_usage = disk_usage_new(&c);
 
     (void)state;
     objects = 3;
-    usage_keep_fresh(usage);
-    assert_true(is_counted(b, usage));
-    task_free(usage);
+    disk_usage_keep_fresh(disk_usage);
+    assert_true(is_counted(b, disk_usage));
+    task_free(disk_usage);
     bench_free(&b);
 }
 
@@ -57,21 +57,21 @@ static void many_are_counted_only_for_who_asks(void **state)
 {
     struct bench *b = bench_new("");
     struct control c = {.p.mta = b->mta};
-    struct usage *usage = usage_new(&c);
+    struct disk_usage *disk_usage = disk_usage_new(&c);
 
     (void)state;
     objects = 1000;
-    usage_keep_fresh(usage);
-    assert_false(is_counted(b, usage));
-    usage_refresh(usage);
-    assert_true(is_counted(b, usage));
-    task_free(usage);
+    disk_usage_keep_fresh(disk_usage);
+    assert_false(is_counted(b, disk_usage));
+    disk_usage_refresh(disk_usage);
+    assert_true(is_counted(b, disk_usage));
+    task_free(disk_usage);
 
-    usage = usage_new(&c);
-    usage_keep_fresh(usage);
-    usage_refresh(usage); /* while the first portion is read */
-    assert_true(is_counted(b, usage));
-    task_free(usage);
+    disk_usage = disk_usage_new(&c);
+    disk_usage_keep_fresh(disk_usage);
+    disk_usage_refresh(disk_usage); /* while the first portion is read */
+    assert_true(is_counted(b, disk_usage));
+    task_free(disk_usage);
     bench_free(&b);
 }
 

@@ -97,7 +97,7 @@ static bool is_address(const char *text)
     return is;
 }
 
-static int track_message(struct ctl *ctl)
+static int tracked_message(struct ctl *ctl)
 {
     struct answer answer;
     struct buf request;
@@ -294,5 +294,5 @@ int cmd_track(struct ctl *ctl)
         if (args_option(args, searching[i]))
             return complain(EXIT_USAGE, "--%s cannot be used with an identifier", searching[i]);
     }
-    return track_message(ctl);
+    return tracked_message(ctl);
 }
