@@ -188,13 +188,13 @@ static void test_turn_is_kept_for_what_has_just_been_read(void **state)
     (void)state;
     site_send(&p->b, &letter);
     pair_settle(p);
-    c->queue->supply.request = (void *)p; /* stands for one that is under way */
+    c->queue->prefetch.request = (void *)p; /* stands for one that is under way */
     c->queue->pending_io++;
     assert_int_equal(x400_collect_now(p->a.x400, p->a.connector), X4_OK);
     pair_advance(p, SECOND);
     assert_int_equal(site_associations(&p->b), 1);
     assert_int_equal(site_messages(&p->a), 0);
-    c->queue->supply.request = NULL;
+    c->queue->prefetch.request = NULL;
     c->queue->pending_io--;
     link_wake(&LIST_ITEM(c->associations.next, struct x400_assoc, in_connector)->line);
     pair_advance(p, MINUTE);
