@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Listens to a shared store on behalf of the management. It follows what other nodes change
+ * (configuration, events, alerts), and regularly puts this node's figures into its row, where the
+ * others read them. */
 #include "management/cluster_link.h"
 
 #include "base/error.h"
@@ -30,7 +33,7 @@ static void polled(void *ctx, const struct store_poll *poll)
         return;
     for (size_t i = 0; i < poll->node_count; i++) {
         if (poll->nodes[i].dead && cluster_living_node(c, poll->nodes[i].epoch))
-            control_alerts_invalidate(c); /* its last news may be lost */
+            control_alerts_invalidate(c); /* its last notifications may be lost */
     }
     cluster_view_update(c->cluster_view, poll);
     reload_follow(c->reload, poll->directory);
@@ -92,10 +95,7 @@ struct cluster_link *cluster_link_new(struct control *c)
     struct cluster_link *l = calloc(1, sizeof(*l));
     struct io *io = mta_io(c->p.mta);
 
-    if (!l)
-        return NULL;
-    l->timer = io->ops->timer_new(io, publish, l);
-    if (!l->timer) {
+    if (!l || !(l->timer = io->ops->timer_new(io, publish, l))) {
         free(l);
         return NULL;
     }

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The engine-independent part of a shared store: listeners and the lease. */
+/* The part of a store for several nodes that is the same for every engine. It hands polls and
+ * notifications to the listeners, sends heartbeats, and works out from commits and polls how long
+ * this node's lease lasts. The other functions of shared.h it passes on to the engine. */
 #include "store/shared.h"
 
 #include "store/bulk.h"
@@ -74,9 +76,9 @@ bool store_reports_as_condition(const struct store *store, int error)
     return has_conditions(store) && (error == X4_ELOST || error == X4_EFULL || error == X4_EIO);
 }
 
-/* ---- looks and news -------------------------------------------------------------------------- */
+/* ---- polls and notifications ----------------------------------------------------------------- */
 
-/* The pointer to it, or the one at the end of the chain. */
+/* Returns the pointer that leads to the listener, or the one at the end of the chain. */
 static struct store_listener **link_to(struct store *store, const struct store_listener *listener)
 {
     struct store_listener **link = &store->sharing.listeners;
@@ -111,6 +113,7 @@ void store_ask_poll(struct store *store)
     ops_of(store)->ask_poll(store->engine);
 }
 
+/* Remembers when polls have shown our own row, for unseen_until(). */
 static void note_own_row(struct sharing *s, const struct store_node *row)
 {
     const struct heartbeat *last = &s->sightings[0].heartbeat;
@@ -166,7 +169,8 @@ int64_t store_lease(const struct store *store)
     return ops_of(store) ? store->sharing.lease : INT64_MAX;
 }
 
-/* Further ids would be those of the node that joined next. A new start brings a new epoch. */
+/* The epoch is the high half of each id, so further ids would be those of the node that joined
+ * next. The node ends as if fenced, and its next start brings a new epoch. */
 static bool is_out_of_ids(const struct store *store)
 {
     return store_epoch_of(store->last_id) != store_epoch(store);
@@ -187,10 +191,11 @@ static void renew_lease(struct sharing *s, int64_t from_ms)
         s->lease = from_ms + STORE_LEASE_MS;
 }
 
-/* The latest moment at which no other node can have seen the beat of this transaction yet. That is
- * its handing over, or a later poll that still showed the row as it found it; never its completion,
- * which may come at any time afterwards. The session proves that the poll went to the writer's
- * server: a former primary has an older one, and a standby is never connected to. */
+/* Returns the latest moment at which no other node can have seen the heartbeat of this transaction.
+ * That is when it was handed over, or when a later poll was asked for that still showed our row as
+ * the commit found it. It is never the completion, which may come at any time after the commit
+ * became visible. The session proves that the poll went to the writer's server: a former primary
+ * has an older one, and a standby is never connected to. */
 static int64_t unseen_until(const struct sharing *s, const struct store_txn *txn)
 {
     int64_t until_ms = txn->handed_ms;
@@ -238,6 +243,8 @@ void store_heartbeat(struct store *store)
     if (!s->now || s->fenced)
         return;
     now = s->now(s->now_ctx);
+    /* If the last heartbeat is still waiting behind a group that fails, the writer makes empty
+     * commits between its attempts, and these renew the lease. */
     renew_lease(s, writer_ask_heartbeat(&store->main.writer,
                                         s->heartbeat_pending ? now : WRITER_NO_HEARTBEAT));
     if (s->heartbeat_pending || store_lease(store) > now + STORE_LEASE_MS - STORE_HEARTBEAT_MS)

@@ -1,44 +1,47 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a store offers when several nodes have it open at once (docs/internals/active.md).
+/* What a store offers when several nodes have it open at once: rows for nodes and queues, polls,
+ * notifications, and the lease (docs/internals/active.md).
  *
- * store_open() joins: it adds a row for this start of the node, named params.owner, under a new
- * epoch. store_close() marks that row dead if it can. A read-only opening has no row.
+ * store_open() joins the cluster: it adds a row for this start of the node, named params.owner,
+ * under a new epoch. store_close() marks that row dead if it can. A read-only opening has no row.
  *
- * Every group of commits ends with the fence, which advances the row's beat, or fails with
- * X4_EFENCED if the row is dead. So do all later commits: the process must end. A group
- * whose line was lost may have been stored before that.
+ * Every group of commits ends with the fence, a statement that advances the heartbeat in that row.
+ * If the row is dead, the group fails with X4_EFENCED. So do all later commits, and the process
+ * must end. A group whose connection was lost may have been stored before that.
  *
- * While the line to the store is lost, commits wait and reads fail with X4_EAGAIN. Only
+ * While the connection to the store is lost, commits wait and reads fail with X4_EAGAIN. Only
  * store_flush() and store_close() give up: then all commits end with X4_ELOST for good, and it is
  * unknown whether the oldest were stored.
  *
- * Functions marked "any store" also work on one that is not shared; others yield X4_EUNSUPP. */
+ * Functions marked "any store" also work on one that is not shared; the others yield X4_EUNSUPP. */
 #pragma once
 
 #include "store/store.h"
 
-/* By monotonic clocks. */
+/* These are measured by monotonic clocks. */
 enum {
     STORE_POLL_MS = 200,
     STORE_HEARTBEAT_MS = 400,
-    STORE_LEASE_MS = 1200,       /* from a moment before a successful commit showed to anybody */
-    STORE_DEAD_MS = 1600,        /* in which a beat stood still although looks were answered */
+    /* The lease counts from a moment at which a successful commit was not yet visible. */
+    STORE_LEASE_MS = 1200,
+    /* A node is dead if its heartbeat stands still for so long, although polls are answered. */
+    STORE_DEAD_MS = 1600,
     STORE_SLOW_COMMIT_MS = 5000, /* commits that take up to this are slow, but no trouble */
 };
 
 bool store_is_shared(const struct store *store); /* any store */
 int64_t store_epoch(const struct store *store);  /* any store */
-/* Who has made an id. */
+/* The epoch of the node that has made an id. */
 static inline int64_t store_epoch_of(int64_t id)
 {
     return id >> 32;
 }
-/* Any store: transactions whose completions have not run. */
+/* Any store. The number of transactions whose completions have not run yet. */
 uint64_t store_commits_in_flight(const struct store *store);
 
 /* ---- what is kept ---------------------------------------------------------------------------- */
 
-/* What a node says about itself; opaque to the store. At first zero and empty. */
+/* What a node publishes about itself. The store does not interpret it, and begins with zeros. */
 struct store_node_state {
     int64_t directory; /* the version that is in force there */
     int flags;
@@ -50,14 +53,14 @@ struct store_node_state {
 struct store_node {
     int64_t epoch;
     struct slice name;
-    int64_t session;   /* grows when its line is made anew */
+    int64_t session;   /* grows with each new connection of its writer */
     int64_t heartbeat; /* grows with each group */
     bool dead;         /* for good */
     int speaks;        /* the highest schema that its program knows */
     struct store_node_state state;
 };
 
-/* What a home says about a queue; opaque to the store. At first zero and empty. */
+/* What a home publishes about a queue. The store does not interpret it, and begins with zeros. */
 struct store_queue_state {
     int activation;
     bool open_retry;
@@ -73,13 +76,14 @@ struct store_queue {
     struct store_queue_state state;
 };
 
-/* Leave for one incoming association. store_epoch_of(id) has it. */
+/* One incoming association, counted against its connector's limit. It is at the node
+ * store_epoch_of(id). */
 struct store_call {
     int64_t id;
     struct slice queue;
 };
 
-/* A request of store_epoch_of(id) to another node. */
+/* A request of the API that the node store_epoch_of(id) has forwarded to another. */
 struct store_request {
     int64_t id;
     int64_t to;
@@ -87,7 +91,7 @@ struct store_request {
     struct slice answer; /* JSON; absent: not done yet */
 };
 
-/* ---- looks and news -------------------------------------------------------------------------- */
+/* ---- polls and notifications ----------------------------------------------------------------- */
 
 /* The cluster at one moment between store_ask_poll() and the answer. So it may be older than a
  * commit whose completion has run, and newer than one whose completion has not. */
@@ -104,37 +108,40 @@ struct store_poll {
     bool has_requests;  /* store_scan_requests() would find some */
 };
 
+/* Nodes of different releases exchange these numbers, so none may change. */
 enum store_notification_kind {
-    STORE_NOTIFY_MISSED,    /* by the store: it listens again, or there was too much to tell */
-    STORE_NOTIFY_ITEM,      /* there is a new one */
-    STORE_NOTIFY_DELIVERY,  /* a mailbox has changed */
-    STORE_NOTIFY_HOMES,     /* a look is worth while */
-    STORE_NOTIFY_DIRECTORY, /* it has a new version */
-    STORE_NOTIFY_REQUEST,   /* there is a new one, or an answer */
-    STORE_NOTIFY_NOTE,      /* one has changed */
-    STORE_NOTIFY_MTA,       /* anything else that MTAs tell each other */
+    STORE_NOTIFY_MISSED,    /* from the store: notifications may have been lost */
+    STORE_NOTIFY_ITEM,      /* there is a new item */
+    STORE_NOTIFY_DELIVERY,  /* not used */
+    STORE_NOTIFY_HOMES,     /* nodes or homes have changed, so poll now */
+    STORE_NOTIFY_DIRECTORY, /* the directory has a new version */
+    STORE_NOTIFY_REQUEST,   /* there is a new request, or an answer */
+    STORE_NOTIFY_NOTE,      /* a note has changed */
+    STORE_NOTIFY_MTA,       /* not used */
     STORE_NOTIFY_WANTED,    /* a peer waits for its queue at this node */
-    STORE_NOTIFY_CALLED,    /* a peer that its home cannot reach is up */
-    STORE_NOTIFY_CROWDED,   /* a peer finds no free call */
-    STORE_NOTIFY_PEER,      /* it has shown what it can read */
-    STORE_NOTIFY_RECEIPT,   /* one is to be sent */
+    STORE_NOTIFY_CALLED,    /* a peer that its home cannot reach has called */
+    STORE_NOTIFY_CROWDED,   /* a peer has reached its limit of associations */
+    STORE_NOTIFY_PEER,      /* a peer has shown what it can read */
+    STORE_NOTIFY_RECEIPT,   /* a receipt is to be sent */
     STORE_NOTIFY_KINDS
 };
 
-/* The numbers are opaque to the store. */
+/* The store does not interpret the two numbers. */
 struct store_notification {
     enum store_notification_kind kind;
     int64_t id;
-    int64_t about; /* lets those whom it does not concern skip it: a queue's id, a hash, an epoch */
+    /* Lets those whom it does not concern skip it: the hash of a queue's name, an epoch, or a topic
+     * of notes. */
+    int64_t about;
 };
 
 /* Called by store_dispatch(); each may be NULL. Arguments are valid during the call. */
 struct store_listener {
     struct store_listener *next; /* the store's */
-    /* look is NULL if the store did not answer. */
+    /* poll is NULL if the store did not answer. */
     void (*polled)(void *ctx, const struct store_poll *poll);
     void (*notified)(void *ctx, const struct store_notification *notification, size_t count);
-    /* Once, before the first completion with X4_EFENCED. */
+    /* This is called once, before the first completion with X4_EFENCED. */
     void (*fenced)(void *ctx);
     void *ctx;
 };
@@ -142,24 +149,25 @@ struct store_listener {
 /* Any store. All listeners get everything, in the order in which they were added. */
 void store_listen(struct store *store, struct store_listener *listener);
 void store_unlisten(struct store *store, struct store_listener *listener);
-/* Leads to one call of looked(). Does nothing while a look is under way. */
+/* Leads to one call of polled(). It does nothing while a poll is under way. */
 void store_ask_poll(struct store *store);
-/* A look that the caller waits for, as at the start. Listeners do not get it. */
+/* A poll that the caller waits for, as at the start. Listeners do not get it. */
 int store_poll_now(struct store *store, struct arena *arena, struct store_poll *out);
-/* Any store. Tells all other nodes after the commit. News may be late or come twice. They are lost
- * only if the teller dies or is fenced, or if STORE_NOTIFY_MISSED follows. */
+/* Any store. Notifies all other nodes after the commit. A notification may be late or come twice.
+ * It is lost only if the sender dies or is fenced, or if STORE_NOTIFY_MISSED follows. */
 void store_notify(struct store_txn *txn, enum store_notification_kind kind, int64_t id,
                   int64_t about);
 
 /* ---- the lease ------------------------------------------------------------------------------- */
 
-/* The monotonic clock of the lease, in ms; NULL takes it away. */
+/* Sets the monotonic clock, in ms, by which the lease is measured. NULL takes it away. */
 void store_set_clock(struct store *store, int64_t (*now)(void *ctx), void *ctx);
-/* Any store: until when no other node takes this one for dead. INT64_MAX: not shared. INT64_MIN:
- * fenced, or nothing was committed since the clock was set. */
+/* Any store. Returns the time until which no other node can take this one for dead. That is
+ * INT64_MAX if the store is not shared, and INT64_MIN if the node is fenced or has committed
+ * nothing since the clock was set. */
 int64_t store_lease(const struct store *store);
-/* Call it each STORE_POLL_MS: commits an empty transaction if the lease is STORE_HEARTBEAT_MS old.
- */
+/* Commits an empty transaction if the lease is STORE_HEARTBEAT_MS old. The caller does this every
+ * STORE_POLL_MS. */
 void store_heartbeat(struct store *store);
 
 /* ---- writing --------------------------------------------------------------------------------- */
@@ -168,14 +176,15 @@ void store_heartbeat(struct store *store);
  * X4_ENOTFOUND if it is gone: somebody else has decided about it. */
 void store_set_item(struct store_txn *txn, const struct store_item *item);
 void store_end_item(struct store_txn *txn, int64_t item_id, int64_t object_id);
-/* Any store. A shared one advances the directory's version, which begins at 0, by one; X4_ESTALE:
- * it is not this one. */
+/* Any store. A shared one advances the directory's version, which begins at 0, by one. The commit
+ * fails with X4_ESTALE if the version was not the given one. */
 void store_expect(struct store_txn *txn, int64_t directory);
 
 void store_set_node(struct store_txn *txn, const struct store_node_state *state); /* this one's */
-/* Marks another node dead, and deletes its calls, the orders from it, and the chunks it has put
- * that belong to neither an object nor a partial. Its queues are for store_move_queue(). X4_ESTALE:
- * it is dead, not as seen, or our connection was lost meanwhile. X4_EBUSY: it is committing. */
+/* Marks another node dead. It deletes that node's calls, the requests from it, and the chunks that
+ * it has put and that belong to neither an object nor a partial. Its queues stay until
+ * store_move_queue() moves them. X4_ESTALE: it is dead, not as seen, or our connection was lost
+ * meanwhile. X4_EBUSY: it is committing. */
 void store_take_node(struct store_txn *txn, const struct store_node *seen);
 /* Deletes the row if it is dead. */
 void store_forget_node(struct store_txn *txn, int64_t epoch);
@@ -185,7 +194,7 @@ void store_add_queue(struct store_txn *txn, struct slice dn);
 /* Gives or takes a queue; to may be 0. X4_ESTALE: dn, id and moves are not as seen. It is for the
  * caller to move only its own queues and those without a living home. */
 void store_move_queue(struct store_txn *txn, const struct store_queue *seen, int64_t to);
-/* These two do nothing unless this node is the home; the second, nor if the queue has items. */
+/* These two do nothing unless this node is the home. A queue that has items is not dropped. */
 void store_set_queue(struct store_txn *txn, struct slice dn, const struct store_queue_state *state);
 void store_drop_queue(struct store_txn *txn, struct slice dn);
 
@@ -193,9 +202,9 @@ void store_drop_queue(struct store_txn *txn, struct slice dn);
 void store_take_call(struct store_txn *txn, const struct store_call *call, int limit);
 void store_end_call(struct store_txn *txn, int64_t id);
 
-/* order->id is from store_new_id(). The first two tell STORE_NOTIFY_REQUEST, about the epoch that
- * it is for. Answering or deleting one that is gone does nothing. */
-void store_put_request(struct store_txn *txn, const struct store_request *order);
+/* request->id is from store_new_id(). The first two send STORE_NOTIFY_REQUEST, about the epoch that
+ * is to act next. Answering or deleting a request that is gone does nothing. */
+void store_put_request(struct store_txn *txn, const struct store_request *request);
 void store_answer_request(struct store_txn *txn, int64_t id, struct slice answer);
 void store_delete_request(struct store_txn *txn, int64_t id);
 
@@ -228,8 +237,8 @@ int store_scan_ids(struct store *store, const int64_t *ids, size_t count, store_
 /* Each DN that items have, with or without a row, and how many they are; in any order. */
 typedef bool store_length_fn(void *ctx, struct slice queue, int64_t items);
 int store_scan_lengths(struct store *store, store_length_fn *each, void *ctx);
-/* Orders to this node without an answer, and from it with one; by id. */
-typedef bool store_request_fn(void *ctx, const struct store_request *order);
+/* The requests to this node that have no answer, and those from it that have one, by id. */
+typedef bool store_request_fn(void *ctx, const struct store_request *request);
 int store_scan_requests(struct store *store, store_request_fn *each, void *ctx);
 /* Any store; 0 if it is not shared. Read it before store_scan_entries(), which gives that version
  * or a later one. */

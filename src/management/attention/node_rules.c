@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The rules about nodes. */
+/* The rules that put nodes on the operator's attention list: this node is not ready, it keeps an
+ * old configuration, or another node has died. Only the node with the upkeep raises the last, so
+ * that it is listed once. */
 #include "management/attention/attention.h"
 
 #include "management/common/cluster_view.h"

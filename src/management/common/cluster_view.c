@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Keeps a copy of the last poll of a shared store, and answers the API's questions about the other
+ * nodes from it. */
 #include "management/common/cluster_view.h"
 
 #include "management/common/context.h"
@@ -8,17 +10,11 @@
 
 #include <stdlib.h>
 
-struct cluster_view {
-    struct cluster_snapshot view;
-    struct arena arenas[2]; /* of the view, and for the next one */
-    unsigned polls;
-};
-
 const struct cluster_snapshot *cluster_snapshot(const struct control *c)
 {
     static const struct cluster_snapshot none;
 
-    return c->cluster_view ? &c->cluster_view->view : &none;
+    return c->cluster_view ? c->cluster_view : &none;
 }
 
 const struct cluster_node *cluster_living_node(const struct control *c, int64_t epoch)
@@ -50,64 +46,58 @@ bool cluster_node_is_silent(const struct control *c, const struct cluster_node *
            mta_node_silence_ms(c->p.mta, node->epoch) > STORE_LEASE_MS;
 }
 
-/* Otherwise memory has run out. */
-static bool is_whole(const struct cluster_snapshot *view)
+/* False: out of memory. */
+static bool copy_poll(struct cluster_snapshot *view, const struct store_poll *poll)
 {
-    bool whole = view->nodes && view->queues;
+    struct arena *arena = &view->arena;
 
-    for (size_t i = 0; whole && i < view->node_count; i++)
-        whole = view->nodes[i].name != NULL;
-    for (size_t i = 0; whole && i < view->queue_count; i++)
-        whole = view->queues[i] != NULL;
-    return whole;
-}
-
-void cluster_view_update(struct cluster_view *r, const struct store_poll *poll)
-{
-    struct arena *arena = &r->arenas[r->polls % 2];
-    struct cluster_snapshot view = {.node_count = poll->node_count,
-                                    .queue_count = poll->queue_count};
-
-    arena_reset(arena);
-    view.nodes = arena_array(arena, view.node_count, sizeof(*view.nodes));
-    view.queues = arena_array(arena, view.queue_count, sizeof(*view.queues));
-    for (size_t i = 0; view.nodes && i < view.node_count; i++) {
+    view->nodes = arena_array(arena, view->node_count, sizeof(*view->nodes));
+    view->queues = arena_array(arena, view->queue_count, sizeof(*view->queues));
+    if (!view->nodes || !view->queues)
+        return false;
+    for (size_t i = 0; i < view->node_count; i++) {
         const struct store_node *n = &poll->nodes[i];
 
-        view.nodes[i] = (struct cluster_node){.epoch = n->epoch,
-                                              .name = arena_str(arena, n->name),
-                                              .dead = n->dead,
-                                              .flags = n->state.flags,
-                                              .version = n->state.directory,
-                                              .figures = arena_dup(arena, n->state.json)};
+        view->nodes[i] = (struct cluster_node){.epoch = n->epoch,
+                                               .name = arena_str(arena, n->name),
+                                               .dead = n->dead,
+                                               .flags = n->state.flags,
+                                               .version = n->state.directory,
+                                               .figures = arena_dup(arena, n->state.json)};
+        if (!view->nodes[i].name)
+            return false;
     }
-    for (size_t i = 0; view.queues && i < view.queue_count; i++)
-        view.queues[i] = arena_str(arena, poll->queues[i].dn);
-    if (!is_whole(&view))
-        return;
-    r->view = view;
-    r->polls++;
+    for (size_t i = 0; i < view->queue_count; i++) {
+        view->queues[i] = arena_str(arena, poll->queues[i].dn);
+        if (!view->queues[i])
+            return false;
+    }
+    return true;
 }
 
-struct cluster_view *cluster_view_new(void)
+void cluster_view_update(struct cluster_snapshot *view, const struct store_poll *poll)
 {
-    struct cluster_view *r = calloc(1, sizeof(*r));
+    struct cluster_snapshot next = {.node_count = poll->node_count,
+                                    .queue_count = poll->queue_count};
 
-    if (!r)
-        return NULL;
-    arena_init(&r->arenas[0], CONTROL_ARENA);
-    arena_init(&r->arenas[1], CONTROL_ARENA);
-    return r;
+    arena_init(&next.arena, CONTROL_ARENA);
+    if (!copy_poll(&next, poll)) {
+        arena_free(&next.arena);
+        return;
+    }
+    arena_free(&view->arena);
+    *view = next;
 }
 
-void cluster_view_free(struct cluster_view **handle)
+struct cluster_snapshot *cluster_view_new(void)
 {
-    struct cluster_view *r = *handle;
+    return calloc(1, sizeof(struct cluster_snapshot));
+}
 
-    *handle = NULL;
-    if (!r)
-        return;
-    arena_free(&r->arenas[0]);
-    arena_free(&r->arenas[1]);
-    free(r);
+void cluster_view_free(struct cluster_snapshot **view)
+{
+    if (*view)
+        arena_free(&(*view)->arena);
+    free(*view);
+    *view = NULL;
 }

@@ -9,7 +9,7 @@
 struct control {
     struct control_params p;
     struct admin *admin; /* the API's server; NULL before it opens, and once the MTA stops */
-    struct cluster_view *cluster_view; /* NULL unless the store is shared */
+    struct cluster_snapshot *cluster_view; /* NULL unless the store is shared */
 
     /* Where this node stands in the history of the configuration. Only config/ changes these. */
     int64_t version;               /* of the directory in force, as a shared store counts them */

@@ -484,7 +484,8 @@ static void continue_change(void *ctx)
         if (ch->committing)
             store_commit(&ch->prepared->txn, change_done, ch);
         else if (ch->prepared->needs_preview &&
-                 (ch->task.c->cluster_view || mta_item_count(ch->task.c->p.mta) > 0))
+                 (mta_node_ops(control_mta(ch->task.c))->shares_queues ||
+                  mta_item_count(ch->task.c->p.mta) > 0))
             preview_rerouting(ch);
         else
             answer(ch);

@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Loads the configuration anew when another node of the cluster has changed it. That takes three
+ * steps on three threads: reading, preparing, and putting in force. A version that this node cannot
+ * use is logged and skipped, and the old one stays in force. */
 #include "management/config/reload.h"
 
 #include "api/server/server.h"
@@ -15,11 +18,13 @@
 
 struct reload {
     struct control *c;
-    struct io_timer *timer; /* because the store also calls back while the MTA is taken apart */
+    /* The next step runs from this timer, because the store also completes fetches while the MTA is
+     * being taken apart. */
+    struct io_timer *timer;
     enum { IDLE, READING, PREPARING } state;
     bool with_api;
 
-    /* The threads', while they work. */
+    /* These belong to the other threads while they work. */
     struct store_fetch fetch;
     int error;
     char why[CONF_ERROR_TEXT];
@@ -64,7 +69,7 @@ static void prepare(void *ctx)
         conf_error_print(&errors, 0, r->why);
     if (directory)
         r->error = mta_prepare(mta, directory, &r->settings, r->why, sizeof(r->why));
-    if (r->settings) /* the node that made the change has warned of them */
+    if (r->settings) /* the node that made the change has given the warnings */
         json_decref(trust_try_files(mta_io(mta), mta_directory(mta), directory,
                                     mta_settings_server(r->settings), &r->large_files));
     conf_errors_free(&errors);
@@ -108,7 +113,7 @@ static void put_in_force(struct reload *r)
     r->large_files = NULL;
 }
 
-/* After an error that may pass, the next look is the next attempt. */
+/* After an error that may pass, the next poll brings the next attempt. */
 static void conclude(void *ctx)
 {
     struct reload *r = ctx;
@@ -157,6 +162,8 @@ void reload_start(struct reload *r)
     struct revision_head head;
     int64_t version;
 
+    /* The version is ours only if nobody has changed the directory since we loaded it. Otherwise it
+     * stays 0, and the first poll makes us load the directory again. */
     if (store_directory_version(store, &version) == X4_OK &&
         revision_read_head(store, &head) == X4_OK &&
         head.revision == directory_revision(mta_directory(r->c->p.mta)))

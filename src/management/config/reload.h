@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Follows the changes that other nodes make to the directory. One thread reads it, another prepares
- * it like a change of this node's own, and the loop only puts it in force. */
+/* Lets a node of a cluster follow the changes that other nodes make to the configuration. So that
+ * mail is not held up, a reading thread fetches the directory, the API's thread prepares it like a
+ * change of this node's own, and the event loop only puts it in force. */
 #pragma once
 
 #include "management/config/revision.h"
 
 struct stored_directory {
-    struct directory *loaded; /* not finished */
+    struct directory *loaded; /* directory_finish_after() has yet to check it */
     int64_t version;
     struct revision_head head;
 };
@@ -17,6 +18,7 @@ struct reload *reload_new(struct control *c); /* NULL: out of memory */
 void reload_free(struct reload **reload);
 /* Finds the version of the directory with which the node starts. */
 void reload_start(struct reload *reload);
-/* The store has this version. */
+/* The store has shown this version. If it is newer than ours, this begins to load it. */
 void reload_follow(struct reload *reload, int64_t version);
+/* Notes that this version is in force here, and publishes that to the other nodes. */
 void control_set_version(struct control *c, int64_t version);

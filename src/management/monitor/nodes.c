@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Nodes as operators see them, and draining. A node with a store of its own is the only one. */
+/* Describes the nodes of the MTA for operators, in the API, the status and the metrics, and carries
+ * out the commands to drain, resume and forget a node. A node with a store of its own is shown as
+ * the only one. */
 #include "management/common/cluster_view.h"
 
 #include "base/error.h"
@@ -41,7 +43,8 @@ void control_add_node_problems(const struct control *c, json_t *problems)
                     json_sprintf("keeps an old configuration: %s", control_why_outdated(c)));
 }
 
-/* What a restart, or another node, may do better. Not a full store: only sending empties it. */
+/* Returns a fault that a restart or another node may not have, or NULL. A full store is no such
+ * fault, because only sending empties it. */
 static const char *why_broken(const struct control *c, const json_t *problems)
 {
     json_t *listeners = x400_listeners(c->p.x400);
@@ -66,7 +69,8 @@ static const char *own_state(const struct control *c, bool has_fault)
         !x400_association_count(c->p.x400))
         return "drained";
     if (state == MTA_NODE_READY && !has_fault && control_awaits_loss_alert(c))
-        return "starting"; /* who waits for "ready" and then looks must find the alarm */
+        /* An operator who waits for "ready" must find the alarm about lost commits afterwards. */
+        return "starting";
     return state == MTA_NODE_READY && has_fault ? "broken" : mta_node_state_name(state);
 }
 
@@ -93,7 +97,7 @@ static json_t *queues_of(const struct control *c, int64_t epoch)
     for (struct mta_queue *q = mta_next_queue(c->p.mta, NULL); q; q = mta_next_queue(c->p.mta, q)) {
         const bool exists = *q->dn != '/' || q->ops || mta_queue_length(q);
 
-        if (exists && (!c->cluster_view || mta_queue_home(q) == epoch))
+        if (exists && mta_queue_home(q) == epoch)
             json_array_append_new(list, json_string(q->dn));
     }
     return list;
@@ -108,7 +112,8 @@ static json_t *this_node(const struct control *c)
     return node;
 }
 
-/* NULL: as it says itself. A node that was told to stop leaves its row as draining. */
+/* Returns the state of another node as we see it, or NULL if its own word counts. A node that was
+ * told to stop leaves its row as draining. */
 static const char *seen_state(const struct control *c, const struct cluster_node *n)
 {
     if (n->dead)
@@ -122,19 +127,20 @@ static json_t *other_node(const struct control *c, const struct cluster_node *n)
 {
     json_t *node = json_pack("{s:s, s:s*, s:b, s:o}", "node", n->name, "state", seen_state(c, n),
                              "self", false, "queues", queues_of(c, n->epoch));
-    json_t *told = x4_json_parse(n->figures);
+    json_t *published = x4_json_parse(n->figures);
 
     if (seen_state(c, n)) {
-        json_object_del(told, "why");
-        json_object_del(told, "problems");
+        json_object_del(published, "why");
+        json_object_del(published, "problems");
     }
     if (n->dead)
-        json_object_del(told, "counts");
-    json_object_update_missing_new(node, told);
+        json_object_del(published, "counts");
+    json_object_update_missing_new(node, published);
     return node;
 }
 
-/* Of each name that the list lacks, adds the last start among the dead, or among the living. */
+/* For each name that the list lacks, adds its last start among the dead, or among the living. The
+ * list stays sorted by name. */
 static void add_last_starts(const struct control *c, json_t *list, bool dead)
 {
     const struct cluster_snapshot *view = cluster_snapshot(c);
@@ -189,7 +195,7 @@ void control_add_other_nodes(const struct control *c, json_t *status)
             control_add_figures(status, json_object_get(node, "counts"));
     }
     for (struct mta_queue *q = mta_next_queue(c->p.mta, NULL); q; q = mta_next_queue(c->p.mta, q))
-        queued += mta_queue_length(q); /* also while it changes its home */
+        queued += mta_queue_length(q); /* this counts also while it moves */
     json_object_set_new(status, "queued", json_integer((json_int_t)queued));
     json_object_set_new(status, "nodes", states);
     json_decref(nodes);
@@ -226,7 +232,8 @@ void control_nodes(void *ctx, const struct admin_query *query, struct admin_repl
     admin_reply_json(reply, control_all_nodes(ctx));
 }
 
-/* A request for another node that runs has been sent there. False after an error reply. */
+/* A request for another node has been forwarded if that node runs, so here it is an error. Returns
+ * false after an error reply. */
 static bool is_meant(const struct control *c, const struct admin_query *query,
                      struct admin_reply *reply)
 {
@@ -245,8 +252,8 @@ void control_node(void *ctx, const struct admin_query *query, struct admin_reply
         admin_reply_json(reply, this_node(ctx));
 }
 
-static void tell_order(const struct control *c, const char *node, const char *action,
-                       struct admin_reply *reply)
+static void log_command(const struct control *c, const char *node, const char *action,
+                        struct admin_reply *reply)
 {
     CONTROL_EVENT(c, EVENT_NODE_ORDERED, EV_STR("node", node), EV_STR("action", action),
                   EV_STR("user", admin_reply_user(reply)));
@@ -254,7 +261,7 @@ static void tell_order(const struct control *c, const char *node, const char *ac
 
 static void drain(struct control *c, bool on, struct admin_reply *reply)
 {
-    tell_order(c, c->p.node, on ? "drain" : "resume", reply);
+    log_command(c, c->p.node, on ? "drain" : "resume", reply);
     mta_node_drain(c->p.mta, on);
     admin_reply_json(reply, this_node(c));
 }
@@ -308,8 +315,9 @@ void control_forget_node(void *ctx, const struct admin_query *query, struct admi
         if (strcmp(view->nodes[i].name, name) == 0)
             store_forget_node(txn, view->nodes[i].epoch);
     }
-    store_notify(txn, STORE_NOTIFY_MISSED, 0,
-                 0); /* rule 3, for a node that has never seen the row */
-    tell_order(c, name, "leave the list", reply);
+    /* A node that has never seen the row cannot notice the death, and must read its queues again
+     * all the same (rule 3 of docs/internals/active.md). */
+    store_notify(txn, STORE_NOTIFY_MISSED, 0, 0);
+    log_command(c, name, "leave the list", reply);
     task_commit(t, &txn, NULL);
 }

@@ -6,6 +6,7 @@
 #include "management/common/context.h"
 #include "management/common/task.h"
 #include "management/object/object.h"
+#include "mta/core/node.h"
 #include "mta/retain/archive.h"
 
 #include <stdlib.h>
@@ -16,7 +17,7 @@ struct lookup_task {
     struct arena arena;
     struct mta_mail mail;
     int64_t now_ms;
-    bool is_shared;
+    bool may_be_elsewhere;
     bool found;
     char dn[];
 };
@@ -71,7 +72,7 @@ static int read_item(struct store *reader, struct lookup_task *l)
 
     if (error)
         q->item = (struct store_item){.id = 0};
-    else if (!is_in_memory && l->is_shared) /* its home may be another node */
+    else if (!is_in_memory && l->may_be_elsewhere) /* its home may be another node */
         q->object_id = q->item.object_id;
     l->found = q->object_id != 0;
     return error == X4_ENOTFOUND || (is_in_memory && !control_is_unanswered(error)) ? X4_OK : error;
@@ -151,7 +152,7 @@ void control_look_up(const struct lookup *q)
         return;
     l->q = *q;
     l->now_ms = mta_wall(mta);
-    l->is_shared = q->c->cluster_view != NULL;
+    l->may_be_elsewhere = mta_node_ops(control_mta(q->c))->shares_queues;
     if (q->dn)
         l->q.dn = memcpy(l->dn, q->dn, dn_size);
     l->q.object_id = item ? item->object_id : 0;

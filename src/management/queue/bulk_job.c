@@ -244,8 +244,8 @@ static bool has_moved(const struct job *job, int64_t id)
 {
     const struct mta_queue *queue;
 
-    return job->c->cluster_view && control_find_queue_of(job->c, id, &queue) &&
-           !(queue && mta_queue_is_loaded(queue));
+    return mta_node_ops(control_mta(job->c))->shares_queues &&
+           control_find_queue_of(job->c, id, &queue) && !(queue && mta_queue_is_loaded(queue));
 }
 
 /* The job does not follow an item to another home or through a restart, but this reason does. */

@@ -8,6 +8,7 @@
 #include "management/common/handlers.h"
 #include "management/queue/item_texts.h"
 #include "management/queue/queue.h"
+#include "mta/core/node.h"
 
 #include <stdlib.h>
 
@@ -140,7 +141,8 @@ static void copy_item(void *ctx, const struct mta_item *item)
                                   .rank = item->rank,
                                   .place = item->place,
                                   .is_rewritten =
-                                      item->rewritten || q->search.task.c->cluster_view};
+                                      item->rewritten ||
+                                      mta_node_ops(control_mta(q->search.task.c))->shares_queues};
 
     buf_append(&q->copies, &row, sizeof(row));
     search_check(&q->search, row.connector ? q->copies.error : X4_ENOMEM);

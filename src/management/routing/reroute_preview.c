@@ -75,8 +75,8 @@ static json_t *other_queues(const struct control *c)
 {
     json_t *names = json_array();
 
-    for (const struct mta_queue *q = c->cluster_view ? mta_next_queue(control_mta(c), NULL) : NULL;
-         q; q = mta_next_queue(control_mta(c), q)) {
+    for (const struct mta_queue *q = mta_next_queue(control_mta(c), NULL); q;
+         q = mta_next_queue(control_mta(c), q)) {
         if (*q->dn == '/' && !mta_queue_is_loaded(q))
             json_array_append_new(names, json_string(q->dn));
     }

@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A net below the news: once a minute the store's items are counted, on another thread. A queue
- * cannot have more than it had in memory before, and has got until a while after. */
+/* Nodes notify each other of new queue items. In case a notification is lost, each node counts the
+ * rows of all queues once a minute, on a reading thread, and compares them with the items in
+ * memory. A queue cannot have more rows than it had items before the count, plus those that it has
+ * got until a while after. If it has more, our queues are read again. */
 #include "mta/active/cluster.h"
 
 #include "base/error.h"
 #include "mta/accept/inbound.h"
 
+/* The items that the count has seen may take so long to arrive in memory. */
 enum { NOTIFICATION_WAIT_MS = 15 * 1000 };
 
 static bool note_length(void *lengths, struct slice queue, int64_t items)
@@ -37,7 +40,8 @@ static void counted(void *ctx, int result)
 
 static void begin(struct mta *mta, struct mta_audit *audit)
 {
-    mta_in_refresh_partials(mta, NULL); /* for mta_partials_trim() */
+    /* This also keeps the list of partials fresh, from which those of dead nodes are trimmed. */
+    mta_in_refresh_partials(mta, NULL);
     for (struct mta_queue *q = NULL; (q = mta_next_queue(mta, q)) != NULL;)
         q->ownership.ceiling = q->count + q->ownership.undeleted;
     buf_reset(&audit->lengths);
@@ -78,7 +82,7 @@ void mta_audit_review(struct mta *mta, bool is_continuous)
 {
     struct mta_audit *audit = &mta->cluster->audit;
 
-    if (!is_continuous) /* news and completions are late */
+    if (!is_continuous) /* notifications and completions may be late too */
         audit->next_at = mta->cluster->answered_at + NOTIFICATION_WAIT_MS;
     if (audit->step == MTA_AUDIT_COUNTING || mta->cluster->answered_at < audit->next_at)
         return;

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads the items of this node's queues into memory: queues page by page, and by id those that
- * other nodes have told of. One fetch is under way at a time, so what is told meanwhile shares the
- * next. Others only add items, so a row never changes an item that is in memory. But a row may be
+/* Reads the items of this node's queues from the shared store into memory: a whole queue page by
+ * page when it becomes ours, and single items by id when other nodes notify us of them. One fetch
+ * is under way at a time, so the ids that arrive meanwhile share the next.
+ *
+ * Other nodes only add items, so a row never changes an item that is in memory. But a row may be
  * out of date when it arrives, and is then not used:
  * - if a commit of ours is adding or deleting the item;
- * - if the item has left the memory since the fetch was handed over, perhaps by being sent;
- * - if a queue has come or gone since then, which another home may have served. */
+ * - if the item has left the memory since the fetch began, perhaps by being sent;
+ * - if a queue has come or gone since then, because another home may have served it. */
 #include "mta/active/cluster.h"
 
 #include "base/error.h"
@@ -13,6 +15,7 @@
 #include "mta/receipt/receipt.h"
 #include "store/record.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -41,7 +44,7 @@ struct rows {
 struct mta_item_fetch {
     struct store_fetch fetch;
 
-    /* The reading thread's. */
+    /* These belong to the reading thread while it works. */
     struct store_page page; /* limit 0: none is wanted */
     char dn[CONF_DN_MAX + 1];
     int64_t ids[IDS_AT_ONCE];
@@ -51,7 +54,7 @@ struct mta_item_fetch {
     struct rows of_page, of_ids;
     int64_t directory;
 
-    /* The event loop's. */
+    /* These belong to the event loop. */
     struct mta *mta;
     struct mta_queue *queue; /* of the page, or NULL */
     struct buf departed;     /* ids of the items that have left the memory meanwhile */
@@ -87,7 +90,8 @@ void mta_items_read_again(struct mta *mta)
     mta_receipts_expect(mta->receipts);
 }
 
-/* Its items would be routed anew, which is wrong if they were made under a newer directory. */
+/* The items of such a queue are routed anew, which is wrong if they were queued under a newer
+ * directory than ours. So the directory's version is read with them. */
 static bool lacks_connector(const struct mta_queue *q)
 {
     return *q->dn == '/' && !q->ops;
@@ -95,11 +99,11 @@ static bool lacks_connector(const struct mta_queue *q)
 
 static void want_id(struct mta *mta, int64_t id)
 {
-    struct buf *notified = &mta->cluster->notified;
+    struct buf *ids = &mta->cluster->notified;
 
-    buf_append(notified, &id, sizeof(id));
-    if (notified->error) {
-        buf_reset(notified);
+    buf_append(ids, &id, sizeof(id));
+    if (ids->error) {
+        buf_reset(ids);
         mta_items_read_again(mta);
     }
     read_soon(mta);
@@ -158,7 +162,7 @@ static void end_scan(struct rows *rows, int result)
         rows->error = result;
 }
 
-/* The directory's version comes last, so that it is at least that of any item. */
+/* The directory's version is read last, so that no item was queued under a later one. */
 static int read_items(struct store *reader, void *ctx)
 {
     struct mta_item_fetch *f = ctx;
@@ -244,7 +248,7 @@ static void use_ids(const struct mta_item_fetch *f)
         error = admit(f, q, &rows[i]);
         mta_kick(q);
     }
-    if (error) /* reading the queues finds out which of them has the bad row */
+    if (error) /* reading the queues shows which has the bad row */
         mta_items_read_again(f->mta);
 }
 
@@ -261,7 +265,7 @@ static void end_reading(struct mta *mta, struct mta_queue *q)
     mta_node_notify_observer(mta);
 }
 
-/* Rows before an error count, so that a damaged one holds up only those behind it. */
+/* The rows before an error are used, so that a damaged row holds up only those behind it. */
 static void use_page(const struct mta_item_fetch *f)
 {
     const struct store_queued *rows = (const void *)f->of_page.list.p;
@@ -304,7 +308,7 @@ static bool is_outdated(const struct mta_item_fetch *f)
     return f->outdated || (f->queue && lacks_connector(f->queue) && !f->with_directory);
 }
 
-/* After a failure of the whole fetch the MTA stalls, and the end of that is the next attempt. */
+/* If the whole fetch has failed, the MTA stalls. The next attempt follows when the stall ends. */
 static void fetched(void *ctx, int result)
 {
     struct mta_item_fetch *f = ctx;
@@ -340,7 +344,8 @@ static void rows_init(struct rows *rows)
     buf_init(&rows->list, ROWS_OCTETS_MAX);
 }
 
-/* What earlier homes have counted is read before the first item. */
+/* The failed opens that earlier homes have counted are read with the first page, because the
+ * attempts of each item depend on them. */
 static void ask_for_page(struct mta_item_fetch *f, struct mta_queue *q)
 {
     snprintf(f->dn, sizeof(f->dn), "%s", q->dn);
@@ -352,14 +357,14 @@ static void ask_for_page(struct mta_item_fetch *f, struct mta_queue *q)
     f->with_directory |= lacks_connector(q);
 }
 
-static void ask_for_ids(struct mta_item_fetch *f, struct buf *notified)
+static void ask_for_ids(struct mta_item_fetch *f, struct buf *ids)
 {
-    const size_t len = notified->len < sizeof(f->ids) ? notified->len : sizeof(f->ids);
+    const size_t len = ids->len < sizeof(f->ids) ? ids->len : sizeof(f->ids);
 
-    memcpy(f->ids, notified->p, len);
+    memcpy(f->ids, ids->p, len);
     f->id_count = len / sizeof(f->ids[0]);
-    notified->len -= len;
-    memmove(notified->p, notified->p + len, notified->len);
+    ids->len -= len;
+    memmove(ids->p, ids->p + len, ids->len);
 }
 
 /* False: out of memory. */
@@ -368,6 +373,7 @@ static bool fetch_items(struct mta *mta, struct mta_queue *q)
     struct mta_cluster *c = mta->cluster;
     struct mta_item_fetch *f = calloc(1, sizeof(*f));
 
+    assert(!c->item_fetch);
     if (!f)
         return false;
     f->fetch = (struct store_fetch){STORE_FETCH_MAIL, read_items, fetched, f};
@@ -387,7 +393,8 @@ static bool fetch_items(struct mta *mta, struct mta_queue *q)
     return true;
 }
 
-/* Fewest items in memory first, so that a long queue does not hold up the others. */
+/* The queue with the fewest items in memory is read first, so that a long queue does not hold up
+ * the others. */
 static bool is_read_before(const struct mta_queue *a, const struct mta_queue *b)
 {
     return a->ownership.read_at != b->ownership.read_at
@@ -406,7 +413,7 @@ static struct mta_queue *next_to_read(const struct mta *mta)
     return next;
 }
 
-/* When the ids that were told are to be fetched; INT64_MAX: there are none. */
+/* Returns when the notified ids are to be fetched, or INT64_MAX if there are none. */
 static int64_t ids_due_at(const struct mta_cluster *c, int64_t now)
 {
     if (!c->notified.len)
@@ -414,7 +421,7 @@ static int64_t ids_due_at(const struct mta_cluster *c, int64_t now)
     return c->notified.len >= IDS_AT_ONCE * sizeof(int64_t) ? now : c->gather_until;
 }
 
-/* The end of a fetch or of a stall calls it again. */
+/* It does nothing during a fetch or a stall, whose end calls it again. */
 void mta_items_read(void *ctx)
 {
     struct mta *mta = ctx;

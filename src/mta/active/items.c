@@ -1,14 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps in memory exactly the items of this node's queues, as queues come and go and as our own
- * commits add and delete items. home_fetch.c reads them. */
+/* Keeps exactly the items of this node's queues in memory, while queues come from and go to other
+ * nodes, and while our own commits add and delete items. A new item for another node's queue is
+ * announced to that node instead. item_fetch.c does the reading. */
 #include "mta/active/cluster.h"
 
 #include "mta/convert/content.h"
 #include "mta/receipt/receipt.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
-/* ---- coming and going ------------------------------------------------------------------------ */
+/* ---- queues that come and go ----------------------------------------------------------------- */
 
 static void set_upkeep(struct mta *mta, bool is_ours)
 {
@@ -18,9 +20,10 @@ static void set_upkeep(struct mta *mta, bool is_ours)
 
 void mta_queue_adopt(struct mta *mta, struct mta_queue *q)
 {
+    assert(q->ownership.holding == MTA_AWAY);
     q->ownership.holding = MTA_LOADING;
     q->ownership.last_used = mta->cluster->answered_at;
-    q->ownership.ceiling = SIZE_MAX / 2;
+    q->ownership.ceiling = SIZE_MAX / 2; /* an audit under way has not counted this queue */
     mta_queue_note_limit(mta, q);
     mta_items_note_move(mta);
     mta_items_read_queue(mta, q);
@@ -47,6 +50,7 @@ int64_t mta_queue_unload(struct mta *mta, struct mta_queue *q)
     struct mta_ownership *t = &q->ownership;
     int64_t doubt_until_ms = t->holding == MTA_LOADING ? t->doubt_until_ms : 0;
 
+    assert(mta_is_home(q));
     mta_items_note_move(mta);
     t->length = mta_queue_length(q);
     t->activation = -1;
@@ -77,7 +81,8 @@ void mta_items_announce(struct mta *mta, struct store_txn *txn, struct list *ite
     }
 }
 
-/* If the queue has come here meanwhile, its last home may have sent or changed the item. */
+/* If an announced item's queue has come here during the commit, its last home may have sent or
+ * changed the item. So it is read from the store like any other. */
 void mta_items_committed(struct mta *mta, struct list *items)
 {
     LIST_EACH_SAFE(it, items)
@@ -95,7 +100,8 @@ void mta_items_committed(struct mta *mta, struct list *items)
     }
 }
 
-/* Without memory the item may be read and sent again, as after a crash. */
+/* If there is no memory for the tombstone, the item may be read and sent again, as after a
+ * crash. */
 struct mta_item *mta_tombstone_new(struct mta *mta, const struct mta_item *item)
 {
     struct mta_item *tombstone = calloc(1, sizeof(*tombstone));
@@ -113,6 +119,7 @@ void mta_tombstone_free(struct mta *mta, struct mta_item *tombstone)
 {
     if (!tombstone)
         return;
+    assert(tombstone->queue->ownership.undeleted > 0);
     tombstone->queue->ownership.undeleted--;
     mta_items_note_departure(mta, tombstone->id);
     mta_table_remove(&mta->cluster->unsettled, tombstone);

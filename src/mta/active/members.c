@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Watches the beats of the other nodes, and takes one for dead when its lease must have ended. */
+/* Finds out which nodes of the cluster live. Each poll shows their heartbeats. When one has stood
+ * still for longer than a lease can last, this node marks that node dead in the store, so that its
+ * queues can be given to others. */
 #include "mta/active/cluster.h"
 
 #include "base/error.h"
@@ -9,10 +11,13 @@
 #include <stdlib.h>
 
 enum {
-    STARTING_MS = 60 * 1000, /* a node reads the directory before it beats, and has no queue yet */
-    RECONNECT_MS = 2000,     /* others may need so much longer than we to find the store again */
+    /* A starting node reads the directory before its first heartbeat. It has no queue yet, so the
+     * others can be patient. */
+    STARTING_MS = 60 * 1000,
+    /* After an outage, the others may need so much longer than we to find the store again. */
+    RECONNECT_MS = 2000,
     NAME_MAX_LEN = 256,
-    DEAD_ROWS = 16, /* that stay for operators to see */
+    DEAD_ROWS = 16, /* rows of dead nodes that stay for operators to see */
 };
 
 struct mta_member *mta_member(const struct mta *mta, int64_t epoch)
@@ -70,9 +75,9 @@ static void count_silence_from(struct mta_member *m, int64_t time)
         m->still_since = time;
 }
 
-/* ---- taking ---------------------------------------------------------------------------------- */
+/* ---- taking a node for dead ------------------------------------------------------------------ */
 
-struct taking {
+struct takeover {
     struct mta *mta;
     int64_t epoch;
     size_t queues;
@@ -81,10 +86,11 @@ struct taking {
 
 static void taken(void *ctx, int result)
 {
-    struct taking *t = ctx;
+    struct takeover *t = ctx;
     struct mta_member *m = mta_member(t->mta, t->epoch);
 
-    if (result == X4_EBUSY && m) { /* each further attempt would hold up our own commits */
+    /* It is committing, so it lives. Each further attempt would only hold up our own commits. */
+    if (result == X4_EBUSY && m) {
         m->is_slow = true;
         count_silence_from(m, mta_fresh_now(t->mta));
     }
@@ -99,7 +105,7 @@ static void taken(void *ctx, int result)
 
 static void take(struct mta *mta, const struct store_poll *poll, const struct store_node *node)
 {
-    struct taking *t = mta->cluster->taking ? NULL : calloc(1, sizeof(*t));
+    struct takeover *t = mta->cluster->taking ? NULL : calloc(1, sizeof(*t));
     struct store_txn *txn = t ? store_begin(mta->store) : NULL;
 
     if (!txn) {
@@ -126,8 +132,9 @@ static bool has_started_again(const struct store_poll *poll, size_t n)
     return false;
 }
 
-/* The newest row always stays: by it a node learns of one that came and went between two looks. */
-static void forget_one(struct mta *mta, const struct store_poll *poll)
+/* Deletes the row of a dead node that has started again, or the oldest of too many. The newest row
+ * always stays, because only it shows a node that came and went between two polls. */
+static void forget_dead_node(struct mta *mta, const struct store_poll *poll)
 {
     const bool too_many = poll->node_count > mta->cluster->member_count + DEAD_ROWS;
 
@@ -147,8 +154,8 @@ static void forget_one(struct mta *mta, const struct store_poll *poll)
 
 /* ---- watching -------------------------------------------------------------------------------- */
 
-/* While our own commits are slow, so are probably its. We wait until we have made more of them
- * than it takes for every node to have its turn at a lock. */
+/* While our own commits are slow, the other node's probably are too. So its silence counts only
+ * after we have made more commits than it takes for every node to have its turn at a lock. */
 static bool may_be_as_slow_as_we(const struct mta *mta, const struct mta_member *m,
                                  int64_t our_heartbeat)
 {
@@ -157,6 +164,7 @@ static bool may_be_as_slow_as_we(const struct mta *mta, const struct mta_member 
     return has_lapsed && our_heartbeat - m->our_heartbeat <= (int64_t)mta->cluster->member_count;
 }
 
+/* Returns what is known of a living node after this poll. */
 static struct mta_member watch(const struct mta *mta, const struct store_node *node,
                                int64_t our_heartbeat, bool is_continuous)
 {
@@ -216,17 +224,18 @@ int mta_members_review(struct mta *mta, const struct store_poll *poll, bool is_c
             take(mta, poll, node);
         count++;
     }
-    /* Rule 3: it may have died between a commit and its news. */
+    /* Rule 3: a node that has died may have committed items without notifying their homes. */
     if (survivors < c->member_count || newest > c->newest_epoch)
         mta_items_read_again(mta);
     free(c->members);
     c->members = members;
     c->member_count = count;
     c->newest_epoch = newest;
-    if (mta->inquiry && !mta->node.is_draining &&
-        newest > c->epoch) /* it would never send its share */
+    /* A node that was started for an inquiry sends nothing, so it leaves the queues to any node
+     * that joins later. */
+    if (mta->inquiry && !mta->node.is_draining && newest > c->epoch)
         mta_node_drain(mta, true);
     if (is_continuous && mta_does_upkeep(mta))
-        forget_one(mta, poll);
+        forget_dead_node(mta, poll);
     return X4_OK;
 }

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The state of this node, and the round in which it beats, looks and listens. */
+/* Runs this node as a member of a cluster. A timer sends the heartbeats that keep its lease, and
+ * asks for polls. From those and from notifications this file works out the node's state (ready,
+ * frozen, and so on), and passes them on to the other files of the room. The member's table of
+ * operations is at the end. */
 #include "mta/active/cluster.h"
 
 #include "base/error.h"
@@ -10,13 +13,15 @@
 #include "mta/requeue/batch.h"
 #include "store/database.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 enum {
     SKEW_LOGGED_MS = 500,
     SKEW_WRONG_MS = 5000,
-    SKEW_RIGHT_MS = 4000, /* from wrong back to ready */
-    GAP_MS = 1000, /* between two answers, after which the store counts as having been away */
+    SKEW_RIGHT_MS = 4000, /* a clock that was wrong counts as right again below this */
+    /* If two answers to polls are so far apart, the store counts as having been away. */
+    GAP_MS = 1000,
     TURNS_MIN = 3, /* so that one or two nodes are as patient with a slow commit as three */
     PAGE = 1000,
     TEXT_MAX = 1024 * 1024,
@@ -24,7 +29,6 @@ enum {
     POLL_MEMORY = 64 * 1024 * 1024,
 };
 
-/* The process may have been stopped in the middle of a turn of the loop. */
 int64_t mta_fresh_now(const struct mta *mta)
 {
     if (mta->io->ops->update_now)
@@ -58,8 +62,8 @@ int64_t mta_lease_end(const struct mta *mta)
     return lease == INT64_MIN ? mta->cluster->started_at + STORE_LEASE_MS : lease;
 }
 
-/* Takes up whatever had to wait. */
-static void go_on(struct mta *mta)
+/* Takes up the work that had to wait for another state or for the end of a stall. */
+static void resume_work(struct mta *mta)
 {
     mta_node_notify_observer(mta);
     mta->io->ops->timer_set(mta->batch->timer, 0);
@@ -79,8 +83,9 @@ static int64_t slow_commit_patience_ms(const struct mta_cluster *c)
     return (int64_t)(turns + 1) * STORE_SLOW_COMMIT_MS;
 }
 
-/* The lease has lapsed, but all that is known of the store says that a commit merely takes long.
- * Then only last octets wait; all else that the node does is fenced. */
+/* Has the lease run out only because a commit takes long, as far as we can tell? Then the node need
+ * not freeze. The last octet of a transfer waits for the lease anyway, and all else is a commit,
+ * which fails if the node has been taken for dead. */
 static bool awaits_slow_commit(const struct mta *mta)
 {
     const struct mta_cluster *c = mta->cluster;
@@ -119,7 +124,8 @@ static enum mta_node_state present_state(const struct mta *mta)
     return mta->node.is_draining ? MTA_NODE_DRAINING : MTA_NODE_READY;
 }
 
-/* A database that is too slow freezes the node again and again, and has its own event. */
+/* A database that is merely too slow freezes the node again and again. It has an event of its own,
+ * so those freezes are not logged. */
 static void log_freeze(struct mta *mta)
 {
     struct mta_cluster *c = mta->cluster;
@@ -158,7 +164,7 @@ static void review_state(struct mta *mta)
     }
     log_freeze(mta);
     if (mta->node.state != before)
-        go_on(mta);
+        resume_work(mta);
 }
 
 static void follow_drain(struct mta *mta)
@@ -185,7 +191,8 @@ int64_t mta_node_skew_ms(const struct mta *mta)
     return mta->cluster->skew_ms;
 }
 
-/* The store has read its clock at some moment of the last span_ms. */
+/* The store has read its clock at some moment of the last span_ms, so only a lead beyond that span
+ * proves that ours is ahead. */
 static void compare_clocks(struct mta *mta, int64_t theirs, int64_t span_ms)
 {
     struct mta_cluster *c = mta->cluster;
@@ -202,7 +209,7 @@ static void compare_clocks(struct mta *mta, int64_t theirs, int64_t span_ms)
     c->is_skew_logged = apart;
 }
 
-/* ---- looks and news -------------------------------------------------------------------------- */
+/* ---- polls and notifications ----------------------------------------------------------------- */
 
 void mta_poll_soon(struct mta *mta)
 {
@@ -230,14 +237,16 @@ static void use_poll(struct mta *mta, const struct store_poll *poll)
     mta_audit_review(mta, is_continuous && has_lease(mta));
     if (mta->node.state == MTA_NODE_FROZEN)
         return;
-    /* A database that is quite full cannot even delete, so this does not wait for housekeeping. */
+    /* A full database cannot even delete rows, so new mail must be refused before the next
+     * housekeeping would notice. */
     if (mta->settings && !mta->no_room && store_free_space(mta->store) < mta->settings->min_free)
         mta_check_room(mta);
     mta_published_write(mta, poll);
     mta_placement_review(mta);
 }
 
-/* A lane that mail depends on and whose last fetch had no answer; STORE_FETCH_LANES: none. */
+/* Returns a lane of fetches that mail depends on and whose last fetch had no answer, or
+ * STORE_FETCH_LANES if there is none. */
 static enum store_fetch_lane silent_lane(const struct mta *mta)
 {
     if (!store_lane_answers(mta->store, STORE_FETCH_MAIL))
@@ -254,6 +263,8 @@ static int read_anything(struct store *reader, void *ctx)
     return store_directory_version(reader, &version);
 }
 
+/* The trial fetch has ended. If the store has answered it, and also the last poll, the stall is
+ * over. */
 static void probed(void *ctx, int result)
 {
     struct mta *mta = ctx;
@@ -266,7 +277,7 @@ static void probed(void *ctx, int result)
     mta->node.is_stalled = false;
     mta->cluster->read_outage_ms = 0;
     if (was_stalled)
-        go_on(mta);
+        resume_work(mta);
 }
 
 /* A poll was answered. That says nothing about fetches, which have connections of their own: after
@@ -352,6 +363,8 @@ static void fenced(void *ctx)
     review_state(mta);
 }
 
+/* A node that cannot read sends no heartbeats, so that the others take its queues. Each answered
+ * poll resets the time for which it counts as unable to read. */
 static void tick(void *ctx)
 {
     struct mta *mta = ctx;
@@ -367,7 +380,7 @@ static void tick(void *ctx)
     review_state(mta);
 }
 
-/* ---- life ------------------------------------------------------------------------------------ */
+/* ---- joining and leaving --------------------------------------------------------------------- */
 
 static const struct mta_node_ops member_ops = {
     .has_lease = has_lease,
@@ -396,6 +409,7 @@ int mta_cluster_new(struct mta *mta)
 {
     struct mta_cluster *c = calloc(1, sizeof(*c));
 
+    assert(!mta_next_queue(mta, NULL));
     if (!c)
         return X4_ENOMEM;
     mta->cluster = c;
@@ -420,7 +434,7 @@ static int64_t lease_clock(void *mta)
     return mta_fresh_now(mta);
 }
 
-/* Nothing is routed before the first look. */
+/* The first poll is waited for, because routing needs to know the state of all queues. */
 int mta_cluster_start(struct mta *mta)
 {
     struct mta_cluster *c = mta->cluster;
@@ -432,7 +446,8 @@ int mta_cluster_start(struct mta *mta)
     c->audit.next_at = c->started_at + MTA_AUDIT_MS;
     store_set_clock(mta->store, lease_clock, mta);
     store_listen(mta->store, &c->listener);
-    (void)mta_profile_load(mta); /* if the database is away, the rows will tell nearly the same */
+    /* If the database is away, the rows of the queues will say nearly the same later. */
+    (void)mta_profile_load(mta);
     arena_init(&arena, POLL_MEMORY);
     error = store_poll_now(mta->store, &arena, &poll);
     polled(mta, error ? NULL : &poll);

@@ -1,14 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Who gets which queue. A living home gives; a queue without one is taken by the node that suits it
- * best, which all nodes find from the same rows. If two disagree, the store lets one move pass. */
+/* Decides which node of a cluster serves which queue, and moves queues accordingly. A living home
+ * gives its queue away itself. A queue without one is taken by the node that suits it best, which
+ * all nodes work out from the same rows. If two disagree, the store lets only one of the moves
+ * pass. */
 #include "mta/active/cluster.h"
 
 #include "base/error.h"
 #include "mta/active/active.h"
 
+#include <assert.h>
+
 enum {
-    BALANCE_MS = 1000,     /* between two queues that are given for evenness alone */
-    UNUSED_MS = 60 * 1000, /* until the row of a removed connector goes */
+    BALANCE_MS = 1000,     /* between two queues that are given only to even out the load */
+    UNUSED_MS = 60 * 1000, /* until the row of a removed connector is dropped */
 };
 
 static bool can_call(const struct mta_queue *q, const struct mta_member *m)
@@ -28,7 +32,8 @@ static bool takes_queues(const struct mta *mta, int64_t epoch)
     return m && m->takes_queues;
 }
 
-/* Where the calling address is, then who has the fewest queues, then the oldest. NULL: nobody. */
+/* Prefers a node that has the connector's calling address, then the one with the fewest queues,
+ * then the oldest. NULL: no node takes queues. */
 static struct mta_member *best_home(const struct mta *mta, const struct mta_queue *q)
 {
     struct mta_member *best = NULL;
@@ -49,11 +54,12 @@ static struct mta_member *best_home(const struct mta *mta, const struct mta_queu
 
 /* ---- moving ---------------------------------------------------------------------------------- */
 
-/* Whatever the result, the next look that is new enough says whose it is. */
+/* Whatever the result, the queue is away until a poll that is new enough says whose it is. */
 static void moved(void *ctx, int result)
 {
     struct mta_queue *q = ctx;
 
+    assert(q->ownership.holding == MTA_MOVING);
     q->ownership.holding = MTA_AWAY;
     if (result)
         return;
@@ -85,14 +91,16 @@ static void take(struct mta *mta, struct mta_queue *q)
     store_commit(&txn, moved, q);
 }
 
-/* Rule 6. What the writer still has in hand is committed before the move. */
+/* Rule 6: a queue in use is not given away. Transactions that were handed over earlier need not be
+ * waited for, because they are committed before the move. */
 static bool is_in_use(const struct mta_queue *q)
 {
     return !list_empty(&q->taken) || q->ownership.undeleted ||
            associations_of(q) == MTA_OWN_ASSOCIATION;
 }
 
-/* A row is dropped with a move to ourselves: if it stays for a new item, it is adopted again. */
+/* If this node is its own successor, the queue's row is to be dropped. Should a new item keep the
+ * row alive, the move lets us adopt the queue again. */
 static void give_if_idle(struct mta *mta, struct mta_queue *q)
 {
     struct store_txn *txn;
@@ -107,6 +115,7 @@ static void give_if_idle(struct mta *mta, struct mta_queue *q)
     mta_node_notify_observer(mta);
 }
 
+/* Stops new transfers from the queue, and gives it away as soon as it is idle. */
 static void leave(struct mta *mta, struct mta_queue *q, struct mta_member *successor)
 {
     q->ownership.leaving = true;
@@ -117,6 +126,7 @@ static void leave(struct mta *mta, struct mta_queue *q, struct mta_member *succe
     mta_node_notify_observer(mta);
 }
 
+/* The queue stays after all if its successor no longer takes queues. */
 static void go_on_leaving(struct mta *mta, struct mta_queue *q)
 {
     if (!q->ownership.successor || takes_queues(mta, q->ownership.successor)) {
@@ -174,18 +184,20 @@ void mta_placement_wanted(struct mta *mta, struct mta_queue *q, int64_t by)
 {
     if (mta_is_home(q) && !q->ownership.leaving && !reaches_peer(q) &&
         associations_of(q) != MTA_PEERS_ASSOCIATION)
-        (void)mta_give_queue(mta, q->dn, by); /* it asks again */
+        (void)mta_give_queue(mta, q->dn, by); /* after a failure the node asks again */
 }
 
-/* ---- at each look ---------------------------------------------------------------------------- */
+/* ---- at each poll ---------------------------------------------------------------------------- */
 
-/* A move would forget the retry timer, or be undone by the peer's next call. */
+/* Other queues are not moved to even out the load: that would forget their retry timer, or be
+ * undone by the peer's next call. */
 static bool is_easy_to_move(const struct mta_queue *q)
 {
     return mta_queue_is_loaded(q) && associations_of(q) == MTA_NO_ASSOCIATION &&
            list_empty(&q->taken) && !q->open_retry && mta_queue_activation(q) != MTA_WHEN_CALLED;
 }
 
+/* Decides whether one of our queues should go to another node. */
 static void review(struct mta *mta, struct mta_queue *q, struct mta_member *self)
 {
     struct mta_cluster *c = mta->cluster;
@@ -218,8 +230,9 @@ static struct mta_member *next_home(const struct mta *mta, const struct mta_queu
     return mta_member(mta, t->leaving || t->holding == MTA_MOVING ? t->successor : t->home);
 }
 
-/* Nodes list their queues in different orders, so two may each leave one to the other. But who has
- * the fewest takes its first, and the next look follows at once. */
+/* Takes a queue without a home if this node suits it best. Nodes list their queues in different
+ * orders, so two may each leave a queue to the other. That soon ends, because the node with the
+ * fewest takes its first, and the next poll follows at once. */
 static void place(struct mta *mta, struct mta_queue *q, const struct mta_member *self)
 {
     struct mta_member *best = best_home(mta, q);

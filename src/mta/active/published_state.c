@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The rows of nodes and queues. A node writes its own when a look shows that they are out of date,
- * so a commit that fails needs no repair. */
+/* Reads and writes the rows through which nodes inform each other: one for each node, with its
+ * state, and one for each queue, with its home, its length and what is known of its peer. A node
+ * writes its own rows whenever a poll shows that they are out of date, so a commit that fails needs
+ * no repair. */
 #include "mta/active/cluster.h"
 
 #include "base/error.h"
@@ -16,6 +18,7 @@ enum { LENGTHS_MS = 1000, JSON_MAX = 128 };
 
 /* ---- this node's row ------------------------------------------------------------------------- */
 
+/* The flags of a row are the state plus one, so that 0 is left for a node that is starting. */
 enum mta_node_state mta_node_state_of(int flags)
 {
     return flags > 0 && flags <= MTA_NODE_FENCED ? (enum mta_node_state)(flags - 1)
@@ -64,10 +67,12 @@ bool mta_notification_concerns(const struct store_notification *notification,
     return notification->about == mta_queue_tag(q);
 }
 
-static void told(void *ctx, int result)
+/* A failure does not matter, because the notification is only a hint. But a transaction without a
+ * completion would wait for other commits. */
+static void notification_sent(void *ctx, int result)
 {
     (void)ctx;
-    (void)result; /* only a hint; but without a completion it would wait for other commits */
+    (void)result;
 }
 
 void mta_notify_about(struct mta *mta, const struct mta_queue *q, enum store_notification_kind kind,
@@ -78,10 +83,11 @@ void mta_notify_about(struct mta *mta, const struct mta_queue *q, enum store_not
     if (!txn)
         return;
     store_notify(txn, kind, id, mta_queue_tag(q));
-    store_commit(&txn, told, NULL);
+    store_commit(&txn, notification_sent, NULL);
 }
 
-/* What a peer has shown at any node decides about the octets of its copies, at every later home. */
+/* What a peer has shown at any node decides how its copies are encoded at every later home, so all
+ * nodes have to learn it. */
 static int64_t packed_profile(const struct mta_queue *q)
 {
     return mta_profile_pack(&q->profile);
@@ -125,8 +131,9 @@ static void read_profile(struct mta_queue *q, const struct store_queue *row)
         mta_queue_learn_profile(q, traits);
 }
 
-/* News can be missed. So every node takes from the row what the peer has shown, and a node to which
- * it has shown something tells that again until the home has written it there. */
+/* Notifications can be lost. So every node also takes the profile from the row, and a node to which
+ * the peer has shown something repeats its notification until the home has written that into the
+ * row. */
 static void follow_profile(struct mta_queue *q, const struct store_queue *row)
 {
     struct mta_ownership *t = &q->ownership;
@@ -142,8 +149,10 @@ static void follow_profile(struct mta_queue *q, const struct store_queue *row)
         t->is_profile_unsaved && q->profile.shown && !mta_profile_is_shown(t->row_profile);
 }
 
-/* Cleared items are in doubt, as after a restart, unless the last home has said otherwise. The
- * first home doubts only those from before its own start: the store may be the copy of another. */
+/* Finds out which items an earlier home may have sent. After a takeover that holds for all items
+ * that were cleared for sending, as after a restart. A home that has given the queue away has left
+ * a limit in the row. The first home doubts only the items from before its own start, because the
+ * store may be a copy of another. */
 static void read_handover(struct mta *mta, struct mta_queue *q, const struct store_queue *row)
 {
     const int64_t started_ms = mta_wall(mta) - (mta_fresh_now(mta) - mta->started_ms);
@@ -160,14 +169,12 @@ static struct mta_queue *queue_of(struct mta *mta, const struct store_queue *row
 {
     char dn[CONF_DN_MAX + 1];
 
-    if (row->dn.len > CONF_DN_MAX)
-        return NULL;
-    memcpy(dn, row->dn.p, row->dn.len);
-    dn[row->dn.len] = '\0';
-    return mta_queue_of(mta, dn);
+    snprintf(dn, sizeof(dn), "%.*s", SLICE_ARG(row->dn));
+    return row->dn.len > CONF_DN_MAX ? NULL : mta_queue_of(mta, dn);
 }
 
-/* A home may not have heard yet that its connector is enabled again; that it is not, we see too. */
+/* MTA_NEVER is not taken from the row: the home may not know yet that the connector is enabled
+ * again, and if it is still disabled, our own directory says so too. */
 static int published_activation(const struct store_queue_state *s)
 {
     return s->json.len && s->activation < MTA_NEVER ? s->activation : -1;
@@ -189,7 +196,7 @@ static void read_row(struct mta *mta, struct mta_queue *q, const struct store_qu
     follow_profile(q, row);
     if (t->holding != MTA_AWAY)
         return;
-    if (row->moves < t->moves) /* rule 7 */
+    if (row->moves < t->moves) /* rule 7: the poll is older than our own move */
         return;
     t->home = row->home;
     t->moves = row->moves;
@@ -223,7 +230,7 @@ struct writing {
     struct mta *mta;
     struct store_txn *txn; /* made when first needed */
     bool with_lengths;
-    bool urgent; /* somebody waits for it */
+    bool urgent; /* other nodes wait for this, so they are notified */
 };
 
 static bool begin(struct writing *w)
@@ -295,6 +302,8 @@ static void write_queue(struct writing *w, const struct store_queue *row)
 void mta_published_hand_over(struct store_txn *txn, const struct mta_queue *q,
                              int64_t doubt_until_ms)
 {
+    /* The limit holds only for the next home, which the row shows by its count of moves. Without a
+     * successor that takes two moves: to nobody, and to whoever takes the queue. */
     const int64_t given = q->ownership.moves + (q->ownership.successor ? 1 : 2);
     struct store_queue_state state;
     char json[JSON_MAX];
@@ -306,7 +315,9 @@ void mta_published_hand_over(struct store_txn *txn, const struct mta_queue *q,
     store_set_queue(txn, slice_str(q->dn), &state);
 }
 
-static void make_known(struct writing *w, struct mta_queue *q)
+/* Gives the queue a row if it needs one, and notifies the others of changes in its peer's
+ * profile. */
+static void announce_queue(struct writing *w, struct mta_queue *q)
 {
     if (!q->ownership.row && (q->ops || *q->dn != '/' || q->ownership.needs_row) && begin(w)) {
         store_add_queue(w->txn, slice_str(q->dn));
@@ -352,7 +363,7 @@ void mta_published_write(struct mta *mta, const struct store_poll *poll)
             write_queue(&w, &poll->queues[i]);
     }
     for (struct mta_queue *q = NULL; (q = mta_next_queue(mta, q)) != NULL;)
-        make_known(&w, q);
+        announce_queue(&w, q);
     if (!w.txn)
         return;
     if (w.urgent)
