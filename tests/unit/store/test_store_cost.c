@@ -12,7 +12,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-enum { ARENA_MAX = 64 * 1024 * 1024, SAMPLE = 128 };
+enum { ARENA_MAX = 64 * 1024 * 1024, SAMPLE = 64, SAMPLES = 4 };
 
 #define QUEUE SLICE_LIT("/cn=out")
 
@@ -205,13 +205,11 @@ static void commit_all_kinds(void)
 enum { PARTS = 5 };
 static const char *const parts[PARTS] = {"", "^nodes", "^meta", "^queues", "^events_new"};
 
-/* Pages for a commit and a poll, after so many other commits. */
-static void measure(int commits, int64_t pages[PARTS])
+/* Pages for a commit and a poll. */
+static void sample(int64_t pages[PARTS])
 {
     struct store_poll polled_state;
 
-    for (int i = 0; i < commits; i++)
-        commit_all_kinds();
     for (int p = 0; p < PARTS; p++)
         pages[p] = -pages_read(parts[p]);
     for (int i = 0; i < SAMPLE; i++) {
@@ -225,6 +223,34 @@ static void measure(int commits, int64_t pages[PARTS])
         pages[p] = (pages[p] + pages_read(parts[p])) / SAMPLE;
 }
 
+/* The same after so many other commits. The maintenance thread reads the same tables whenever its
+ * timer fires, and its pages land in one of the samples; a cost that grows would be in all. */
+static void measure(int commits, int64_t pages[PARTS])
+{
+    for (int i = 0; i < commits; i++)
+        commit_all_kinds();
+    sample(pages);
+    for (int round = 1; round < SAMPLES; round++) {
+        int64_t again[PARTS];
+
+        sample(again);
+        for (int p = 0; p < PARTS; p++)
+            pages[p] = again[p] < pages[p] ? again[p] : pages[p];
+    }
+}
+
+/* When autovacuum comes, it offers the space that earlier tests have left in the first pages of a
+ * table. New versions go there, and a search reads the later pages too. That raises the cost by a
+ * fixed step, at a moment that depends on the speed of the machine. */
+static void begin_with_compact_tables(void)
+{
+    server_sql("DO $$DECLARE t TEXT; BEGIN FOR t IN SELECT relname FROM pg_class"
+               " WHERE relnamespace = to_regnamespace('x400') AND relkind = 'r' LOOP"
+               " EXECUTE format('ALTER TABLE %I SET (autovacuum_enabled = false)', t);"
+               " END LOOP; END$$");
+    server_sql("VACUUM FULL meta, nodes, queues, events_new");
+}
+
 /* Indexes get deeper, and a few pages of versions are read; but that does not go on growing. */
 static void an_open_transaction_does_not_raise_the_cost(void **state)
 {
@@ -234,12 +260,13 @@ static void an_open_transaction_does_not_raise_the_cost(void **state)
     struct store_poll polled_state;
 
     (void)state;
+    begin_with_compact_tables();
     store_set_upkeep(f->store, true);
     assert_int_equal(put_message(f, 1, 1, "text"), X4_OK);
     COMMIT_OK(f, store_add_queue(txn, QUEUE));
     assert_int_equal(store_poll_now(f->store, &f->arena, &polled_state), X4_OK);
     COMMIT_OK(f, store_move_queue(txn, &polled_state.queues[0], store_epoch(f->store)));
-    measure(SAMPLE, without);
+    measure(2 * SAMPLE, without);
     open_transaction();
     measure(messages / 5, with);
     for (int p = 0; p < PARTS; p++)
