@@ -1,21 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Asks x400d through its control socket: for objects of the directory, what it would do with a
+ * recipient, and whether it has got a message. */
 #include "gateway/api.h"
 
 #include "api/client/client.h"
 #include "base/json.h"
-#include "base/units.h"
-#include "clock/clock.h"
 
-#include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 enum { PATIENCE_S = 10, URL_MAX = 8 * LIMIT_ORADDR_TEXT, HTTP_OK = 200, HTTP_BAD_REQUEST = 400 };
 
-enum { CONSENTS = 64, CONSENT_MS = SECOND_MS };
+enum { CACHED_ROUTES = 64, CACHE_MS = SECOND_MS };
 
-/* A question to which the answer was API_GOES_ON. */
-struct consent {
+/* A question to which the answer was API_GOES_ON. Refusals are never cached. */
+struct cached_route {
     char *question;
     int64_t until;
 };
@@ -24,14 +23,14 @@ struct api {
     pthread_mutex_t lock;
     const char *socket;
     struct api_connection *connection;
-    pthread_mutex_t consents_lock;     /* unlike the other, it is not held while x400d answers */
-    struct consent consents[CONSENTS]; /* a ring */
+    pthread_mutex_t cache_lock;               /* It is not held while x400d answers. */
+    struct cached_route cache[CACHED_ROUTES]; /* a ring */
     size_t oldest;
 };
 
 int api_open(struct gateway *g, struct why *why)
 {
-    const char *socket = conf_str(&g->node.keys, "control");
+    const char *socket = conf_str(&g->node, "control");
     const char *problem = api_client_start();
     struct api *api;
 
@@ -53,8 +52,8 @@ void api_free(struct api **api)
     if (*api) {
         api_connection_free(&(*api)->connection);
         api_client_stop();
-        for (size_t i = 0; i < CONSENTS; i++)
-            free((*api)->consents[i].question);
+        for (size_t i = 0; i < CACHED_ROUTES; i++)
+            free((*api)->cache[i].question);
     }
     free(*api);
     *api = NULL;
@@ -67,7 +66,8 @@ static int fetch(struct api *api, const char *target, struct buf *body, struct w
     unsigned status;
     int error = X4_OK;
 
-    if (pthread_mutex_clocklock(&api->lock, CLOCK_MONOTONIC, &until)) /* or the waits add up */
+    /* Without a limit here, the timeouts of all waiting threads would add up. */
+    if (pthread_mutex_clocklock(&api->lock, CLOCK_MONOTONIC, &until))
         return why_set(why, X4_ENET, "%s: no answer in time", api->socket);
     call = api_call_open(&(struct api_request){.socket = api->socket,
                                                .connection = api->connection,
@@ -121,7 +121,8 @@ static int get_route(struct api *api, struct route_query q, json_t **answer, str
     return error;
 }
 
-/* With an obstacle that a later x400d names, the mail goes on, and x400d reports. */
+/* A later x400d may name obstacles that are unknown here. The message then goes on, and x400d
+ * reports its failure. */
 static enum api_prospect prospect_of(const json_t *answer)
 {
     static const char *const obstacles[] = {[API_RESTRICTED] = "restricted",
@@ -141,8 +142,8 @@ static enum api_prospect prospect_of(const json_t *answer)
     return API_GOES_ON;
 }
 
-/* x400d takes mail for a list without members and tells only its log, so that is no obstacle to it.
- * The mail goes on if the list cannot be read, as when it has just been renamed. */
+/* x400d accepts a message for a list without members and only logs that, so it names no obstacle.
+ * The message goes on if the list cannot be read, as when it has just been renamed. */
 static bool lacks_members(struct api *api, const json_t *route)
 {
     const char *list = json_string_value(json_object_get(route, "list"));
@@ -167,63 +168,62 @@ static bool lacks_members(struct api *api, const json_t *route)
     return lacks;
 }
 
-static int foresee(struct api *api, struct route_query q, struct why *why)
+static int preview(struct api *api, struct route_query q, struct why *why)
 {
     json_t *answer = NULL, *second = NULL;
     int result = get_route(api, q, &answer, why);
-    const char *stand_in = json_string_value(json_object_get(answer, "default-recipient"));
+    const char *substitute = json_string_value(json_object_get(answer, "default-recipient"));
 
-    if (stand_in) /* what is redirected may go back over the connector */
-        result = get_route(api, (struct route_query){stand_in, q.originator, NULL}, &second, why);
+    if (substitute) /* A redirected message may go back over its connector. */
+        result = get_route(api, (struct route_query){substitute, q.originator, NULL}, &second, why);
     if (!result)
-        result = (int)prospect_of(stand_in ? second : answer);
-    if (result == API_GOES_ON && lacks_members(api, stand_in ? second : answer))
+        result = (int)prospect_of(substitute ? second : answer);
+    if (result == API_GOES_ON && lacks_members(api, substitute ? second : answer))
         result = API_EMPTY_LIST;
     json_decref(answer);
     json_decref(second);
     return result == X4_ESYNTAX ? API_UNKNOWN : result;
 }
 
-static bool has_consent(struct api *api, const char *question)
+static bool is_cached(struct api *api, const char *question)
 {
     const int64_t now = clock_ms();
     bool found = false;
 
-    pthread_mutex_lock(&api->consents_lock);
-    for (const struct consent *c = api->consents; !found && c < api->consents + CONSENTS; c++)
+    pthread_mutex_lock(&api->cache_lock);
+    for (const struct cached_route *c = api->cache; !found && c < api->cache + CACHED_ROUTES; c++)
         found = c->question && now < c->until && strcmp(c->question, question) == 0;
-    pthread_mutex_unlock(&api->consents_lock);
+    pthread_mutex_unlock(&api->cache_lock);
     return found;
 }
 
-/* Takes the question. */
-static void keep_consent(struct api *api, struct consent consent)
+/* Takes the question over. */
+static void add_to_cache(struct api *api, struct cached_route cached)
 {
-    pthread_mutex_lock(&api->consents_lock);
-    free(api->consents[api->oldest].question);
-    api->consents[api->oldest] = consent;
-    api->oldest = (api->oldest + 1) % CONSENTS;
-    pthread_mutex_unlock(&api->consents_lock);
+    pthread_mutex_lock(&api->cache_lock);
+    free(api->cache[api->oldest].question);
+    api->cache[api->oldest] = cached;
+    api->oldest = (api->oldest + 1) % CACHED_ROUTES;
+    pthread_mutex_unlock(&api->cache_lock);
 }
 
-static int recall_or_foresee(struct api *api, struct route_query q, bool may_recall,
-                             struct why *why)
+static int preview_cached(struct api *api, struct route_query q, bool may_recall, struct why *why)
 {
-    struct consent consent = {.until = clock_ms() + CONSENT_MS};
+    struct cached_route cached = {.until = clock_ms() + CACHE_MS};
     int result = API_GOES_ON;
 
-    if (asprintf(&consent.question, "%s\n%s\n%s", q.address, q.originator ? q.originator : "",
+    if (asprintf(&cached.question, "%s\n%s\n%s", q.address, q.originator ? q.originator : "",
                  q.source ? q.source : "") < 0)
         return why_no_memory(why);
-    if ((may_recall && has_consent(api, consent.question)) ||
-        (result = foresee(api, q, why)) != API_GOES_ON)
-        free(consent.question);
+    if ((may_recall && is_cached(api, cached.question)) ||
+        (result = preview(api, q, why)) != API_GOES_ON)
+        free(cached.question);
     else
-        keep_consent(api, consent);
+        add_to_cache(api, cached);
     return result;
 }
 
-int api_foresee(struct api *api, const struct api_question *q, struct why *why)
+int api_preview_route(struct api *api, const struct api_question *q, struct why *why)
 {
     struct buf to, from;
     int result;
@@ -234,11 +234,11 @@ int api_foresee(struct api *api, const struct api_question *q, struct why *why)
         (q->originator && (or_address_print(q->originator, OR_TEXT_B, &from) || !buf_cstr(&from))))
         result = why_no_memory(why);
     else
-        result = recall_or_foresee(api,
-                                   (struct route_query){buf_cstr(&to),
-                                                        q->originator ? buf_cstr(&from) : NULL,
-                                                        q->connector},
-                                   q->may_recall, why);
+        result =
+            preview_cached(api,
+                           (struct route_query){
+                               buf_cstr(&to), q->originator ? buf_cstr(&from) : NULL, q->connector},
+                           q->may_recall, why);
     buf_free(&to);
     buf_free(&from);
     return result;

@@ -1,22 +1,24 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Questions to x400d, over one connection to its control socket. They need the right to view. */
+/* A gateway's questions to x400d. All threads share one connection to its control socket, on which
+ * the gateway needs the right to view. */
 #pragma once
 
 #include "gateway/gateway.h"
 #include "oraddr/oraddr.h"
 
-/* Sets g->api. Call it after sandbox_start(), since it loads libraries. */
+/* Sets g->api. It loads libraries, so call it after sandbox_start(). */
 int api_open(struct gateway *g, struct why *why);
 void api_free(struct api **api);
 
-/* target: "/v1/status". X4_ESYNTAX: x400d finds fault with the question; X4_ENET. */
+/* Gets a target such as "/v1/status". Returns X4_ESYNTAX if x400d finds fault with the question,
+ * and X4_ENET if there is no usable answer. */
 int api_get(struct api *api, const char *target, json_t **answer, struct why *why);
 
 struct api_question {
     const struct or_address *recipient;
-    const struct or_address *originator; /* NULL: delivery restrictions are not looked at */
-    const char *connector;               /* over which the mail comes, or NULL */
-    bool may_recall;                     /* an API_GOES_ON of the last second does for an answer */
+    const struct or_address *originator; /* With NULL, delivery restrictions are ignored. */
+    const char *connector;               /* over which the message comes, or NULL */
+    bool may_recall;                     /* An API_GOES_ON of the last second is answer enough. */
 };
 
 enum api_prospect {
@@ -29,9 +31,9 @@ enum api_prospect {
     API_EMPTY_LIST,
 };
 
-/* What would x400d do now with a message that allows the default recipient? An api_prospect, or
- * an error. */
-int api_foresee(struct api *api, const struct api_question *question, struct why *why);
-/* Has x400d taken a transfer with this MTS identifier, or local part of one? Appends its tracking
- * records of that to an array. X4_ENOTFOUND: no. */
+/* Asks what x400d would do now with a message that allows the default recipient. Returns an enum
+ * api_prospect, or an error. */
+int api_preview_route(struct api *api, const struct api_question *question, struct why *why);
+/* Asks whether x400d has taken a transfer with this MTS identifier, or with this local part of one.
+ * Appends its tracking records of that to an array, or returns X4_ENOTFOUND. */
 int api_find_arrival(struct api *api, struct slice id, json_t *arrivals, struct why *why);

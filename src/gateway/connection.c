@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Opens, reads and writes sockets for a gateway's threads. The sockets do not block; each function
+ * waits in poll(), so that it can keep a deadline and notice that the gateway stops. */
 #include "gateway/connection.h"
 
-#include "clock/clock.h"
 #include "io/io.h"
 
 #include <errno.h>
@@ -12,7 +13,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-struct place {
+struct endpoint {
     union {
         struct sockaddr any;
         struct sockaddr_un path;
@@ -22,9 +23,9 @@ struct place {
     char text[128];
 };
 
-static struct place place_of(const char *address, uint16_t port)
+static struct endpoint endpoint_of(const char *address, uint16_t port)
 {
-    struct place p = {.len = sizeof(p.ip)};
+    struct endpoint p = {.len = sizeof(p.ip)};
 
     if (io_addr_parse(address, port, &p.ip) == X4_OK) {
         io_addr_print(&p.ip, true, p.text);
@@ -50,7 +51,7 @@ static int tune(int fd)
     return fd;
 }
 
-static int give_up(int fd, const struct place *p, struct why *why)
+static int give_up(int fd, const struct endpoint *p, struct why *why)
 {
     const int error = why_errno(why, p->text);
 
@@ -72,15 +73,15 @@ static int wait_for(int fd, short events, int stop, int64_t deadline)
     }
 }
 
-int wire_accept(int listener)
+int connection_accept(int listener)
 {
     const int fd = accept4(listener, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
 
     return fd < 0 ? X4_ENET : tune(fd);
 }
 
-/* False with errno. */
-static bool reach(int fd, const struct place *p, int64_t deadline)
+/* Returns false with errno set. */
+static bool reach(int fd, const struct endpoint *p, int64_t deadline)
 {
     int cause = ETIMEDOUT;
     socklen_t len = sizeof(cause);
@@ -93,14 +94,13 @@ static bool reach(int fd, const struct place *p, int64_t deadline)
     return cause == 0;
 }
 
-int connection_open(const struct conf_listener *to, const char *from, int64_t deadline,
-                    struct why *why)
+int connection_open(struct conf_listener to, const char *from, int64_t deadline, struct why *why)
 {
-    const struct place p = place_of(to->address, to->port);
+    const struct endpoint p = endpoint_of(to.address, to.port);
     const int fd = tune(socket(p.any.sa_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
 
     if (fd >= 0 && from) {
-        const struct place own = place_of(from, 0);
+        const struct endpoint own = endpoint_of(from, 0);
 
         if (own.any.sa_family == p.any.sa_family && bind(fd, &own.any, own.len))
             return give_up(fd, &own, why);

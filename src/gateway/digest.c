@@ -1,17 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Computes the SHA-256 digests that identify a message when its sender repeats it. */
 #include "gateway/digest.h"
 
 #include <openssl/evp.h>
 
 static bool sum_up(EVP_MD_CTX *sum, struct slice envelope, struct run run, struct digest *out)
 {
-    uint8_t room[PIECE];
+    uint8_t buffer[PIECE];
 
     if (!EVP_DigestInit_ex(sum, EVP_sha256(), NULL) ||
         !EVP_DigestUpdate(sum, envelope.p, envelope.len))
         return false;
     while (run.len > 0) {
-        const struct slice piece = run_take(&run, room, sizeof(room));
+        const struct slice piece = run_take(&run, buffer, sizeof(buffer));
 
         if (!piece.p || !EVP_DigestUpdate(sum, piece.p, piece.len))
             return false;

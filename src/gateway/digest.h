@@ -1,17 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* SHA-256, by which a message is known when its sender repeats it. */
+/* SHA-256 digests, by which the gateway recognises a message when its sender repeats it. */
 #pragma once
 
 #include "gateway/spool.h"
-#include "mixer/mixer.h"
+
+enum { DIGEST_OCTETS = 32 };
 
 struct digest {
-    uint8_t octets[MIXER_DIGEST];
+    uint8_t octets[DIGEST_OCTETS];
 };
 
-/* X4_ENOMEM */
+/* Fails only with X4_ENOMEM. */
 int digest_of(struct slice octets, struct digest *out);
-/* Of an envelope and what is spooled with it; this ends the spool. */
+/* Makes the digest of an envelope and the spooled message together. It ends the spool. */
 int digest_make(struct slice envelope, struct spool *spool, struct digest *out, struct why *why);
 
 static inline struct slice digest_view(const struct digest *d)

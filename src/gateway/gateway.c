@@ -1,19 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Helpers that all parts of a gateway use: errors in words, limits from the node file, and access
+ * to the log from several threads. */
 #include "gateway/gateway.h"
 
-#include "base/units.h"
-#include "clock/clock.h"
-
 #include <errno.h>
-#include <pthread.h>
 #include <stdio.h>
-#include <time.h>
 
 static pthread_mutex_t log_lock = PTHREAD_MUTEX_INITIALIZER;
 
 int why_set(struct why *why, int error, const char *format, ...)
 {
-    struct why made; /* the old text may be an argument */
+    struct why made; /* The old text may be one of the arguments. */
     va_list arguments;
 
     va_start(arguments, format);
@@ -37,12 +34,12 @@ int why_no_memory(struct why *why)
 
 int64_t gateway_deadline(const struct gateway *g)
 {
-    return clock_ms() + conf_int(&g->node.keys, "timeout") * SECOND_MS;
+    return clock_ms() + conf_int(&g->node, "timeout") * SECOND_MS;
 }
 
 uint64_t gateway_max_size(const struct gateway *g)
 {
-    return (uint64_t)conf_int(&g->node.keys, "max-message-size") * 1024;
+    return (uint64_t)conf_int(&g->node, "max-message-size") * 1024;
 }
 
 void gateway_event(const struct gateway *g, enum event_number number,

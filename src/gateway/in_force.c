@@ -1,20 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Keeps the gateway's present settings, and replaces them when x400d's directory or the site file
+ * has changed. The last ones are also kept in the state, for a start while x400d is away. */
 #include "gateway/in_force.h"
 
+#include "base/json.h"
 #include "gateway/api.h"
 #include "gateway/state.h"
-#include "prog/x400gw/converter/converter.h"
 
-#include "base/json.h"
-
-#include <pthread.h>
 #include <stdlib.h>
 
+static const struct state_table settings_table = {"settings", STATE_FOREVER};
+
 struct in_force {
-    pthread_mutex_t lock; /* of settings */
+    pthread_mutex_t lock; /* It guards settings. One thread has the other members. */
     struct settings *settings;
-    json_t *version; /* of x400d's directory when it was read last */
-    struct why told; /* the problem of the last event, while it lasts */
+    json_t *version;   /* of x400d's directory when it was read last */
+    struct why logged; /* the present problem, so that it is logged only once */
 };
 
 struct settings *in_force_get(const struct gateway *g, struct why *why)
@@ -45,16 +46,17 @@ static int adopt(const struct gateway *g, json_t *extract, const char *source, s
 {
     char *text = json_dumps(extract, JSON_COMPACT);
     struct settings *s = NULL;
-    int error = text ? settings_make(extract, &s, why) : why_no_memory(why);
+    int error = text ? settings_make(g->program->settings, extract, &s, why) : why_no_memory(why);
 
-    if (s && (error = convert_configure(g, slice_str(text), why)) != X4_OK)
+    if (s && (error = g->program->adopt(g, s, why)) != X4_OK)
         settings_unref(&s);
-    if (s || (error == X4_ENOTFOUND && g->api)) { /* to delete the object is no mistake */
+    /* An operator who deletes the gateway's object in x400d means to stop the mail. */
+    if (s || (error == X4_ENOTFOUND && g->api)) {
         replace(g->in_force, s);
-        state_put(g->state, STATE_SETTINGS, SLICE_NONE, slice_str(text));
+        state_put(g->state, &settings_table, SLICE_NONE, slice_str(text));
     }
     if (s)
-        GATEWAY_EVENT(g, EVENT_GATEWAY_CONFIGURED, EV_STR("domain", s->mixer->domain),
+        GATEWAY_EVENT(g, EVENT_GATEWAY_CONFIGURED, EV_STR("domain", s->name),
                       EV_STR("source", source));
     conf_json_text_free(text);
     return error;
@@ -66,8 +68,8 @@ static int read_anew(const struct gateway *g, struct why *why)
     json_t *extract;
     int error = settings_fetch(g, &extract, why);
 
-    if (!error && (!old || *g->in_force->told.text || !json_equal(extract, old->extract)))
-        error = adopt(g, extract, g->api ? "x400d" : conf_str(&g->node.keys, "directory"), why);
+    if (!error && (!old || *g->in_force->logged.text || !json_equal(extract, old->extract)))
+        error = adopt(g, extract, g->api ? "x400d" : conf_str(&g->node, "directory"), why);
     json_decref(extract);
     return error;
 }
@@ -80,7 +82,7 @@ static void recall(const struct gateway *g)
     struct why why;
 
     arena_init(&arena, CONF_FILE_MAX);
-    if (state_get(g->state, STATE_SETTINGS, SLICE_NONE, &arena, &text) == X4_OK)
+    if (state_get(g->state, &settings_table, SLICE_NONE, &arena, &text) == X4_OK)
         extract = x4_json_parse(text);
     if (extract && settings_add_node(g, extract) == X4_OK)
         adopt(g, extract, "the last run", &why);
@@ -89,7 +91,7 @@ static void recall(const struct gateway *g)
 }
 
 /* The version is read first, so that a change during the reading is noticed the next time. */
-static int look_for_change(const struct gateway *g, bool *changed, struct why *why)
+static int poll_for_change(const struct gateway *g, bool *changed, struct why *why)
 {
     struct in_force *f = g->in_force;
     json_t *status, *version;
@@ -104,25 +106,25 @@ static int look_for_change(const struct gateway *g, bool *changed, struct why *w
     return error;
 }
 
-void in_force_renew(const struct gateway *g, bool asked)
+void in_force_renew(const struct gateway *g, bool reload)
 {
     struct in_force *f = g->in_force;
     struct why why = {""};
     bool changed = false;
-    int error = g->api ? look_for_change(g, &changed, &why) : X4_OK;
+    int error = g->api ? poll_for_change(g, &changed, &why) : X4_OK;
 
-    if (!error && !changed && !asked)
+    if (!error && !changed && !reload)
         return;
     if (!error)
         error = read_anew(g, &why);
     if (error && error != X4_ECONFIG && error != X4_ENOTFOUND)
-        json_array_clear(f->version); /* it may pass: try again */
-    if (error && asked && !f->settings)
+        json_array_clear(f->version); /* The trouble may pass, so the next poll tries again. */
+    if (error && reload && !f->settings)
         recall(g);
-    if (error && (asked || strcmp(why.text, f->told.text) != 0))
+    if (error && (reload || strcmp(why.text, f->logged.text) != 0))
         GATEWAY_EVENT(g, EVENT_GATEWAY_NOT_CONFIGURED, EV_STR("detail", why.text),
                       EV_STR("effect", f->settings ? "the last ones stay in force" : "mail waits"));
-    f->told = why;
+    f->logged = why;
 }
 
 int in_force_open(struct gateway *g, struct why *why)

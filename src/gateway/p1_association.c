@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Sets up a P1 association of the gateway on link/, binds it with the names and passwords of the
+ * node file, and waits for its events on the calling thread. */
 #include "gateway/p1_association.h"
 
-#include "base/units.h"
-#include "clock/clock.h"
-#include "gateway/connection.h"
 #include "mts/time.h"
 #include "p1/p1_bind.h"
 
@@ -13,17 +12,43 @@
 
 enum { CHECKPOINT_KIB = 32, OPEN_MS = 30 * SECOND_MS, BIND_MEMORY = 64 * 1024 };
 
-static struct stack *make_stack(const struct conf_object *keys, bool initiator)
+/* ---- what the link calls --------------------------------------------------------------------- */
+
+static void on_event(void *ctx, const struct stack_event *event)
+{
+    struct p1_association *a = ctx;
+
+    if (a->handle && (a->result = a->handle(a->ctx, event)) != X4_OK)
+        a->handle = NULL;
+    if (a->result < 0) /* The handler's reason is the better one. */
+        return;
+    if (event->type == STACK_EV_REFUSED)
+        why_set(&a->why, X4_ENET, "%s", event->u.refusal.text);
+    else if (event->type == STACK_EV_ABORTED)
+        why_set(&a->why, X4_ENET, "%s", event->u.abort.text);
+    else if (event->type == STACK_EV_CLOSED)
+        why_set(&a->why, X4_ENET, "the association is released");
+}
+
+static void on_ended(void *ctx)
+{
+    ((struct p1_association *)ctx)->over = true;
+}
+
+static const struct link_user link_user = {.event = on_event, .ended = on_ended};
+
+/* ---- life ------------------------------------------------------------------------------------ */
+
+static int start_link(struct p1_association *a, struct io_conn *conn)
 {
     static atomic_uint connections;
+    const struct conf_object *keys = &a->gateway->node;
     uint8_t selector[CONF_SELECTOR_MAX];
     char utctime[MTS_UTCTIME_LEN + 1];
-
-    mts_utctime_print(clock_wall_ms(), utctime);
-    return stack_new(&(struct stack_params){
-        .initiator = initiator,
+    const struct stack_params params = {
+        .initiator = a->initiator,
         .mode = STACK_NORMAL,
-        .called.tsel = initiator ? conf_selector(keys, "mta-t-selector", selector) : SLICE_NONE,
+        .called.tsel = a->initiator ? conf_selector(keys, "mta-t-selector", selector) : SLICE_NONE,
         .max_tpdu = LIMIT_TPDU_DEFAULT,
         .checkpoint_kib = CHECKPOINT_KIB,
         .window = LIMIT_WINDOW,
@@ -32,44 +57,73 @@ static struct stack *make_stack(const struct conf_object *keys, bool initiator)
         .connection_number = ((uint32_t)getpid() << 16) + connections++,
         .user_reference = conf_str(keys, "mta-name"),
         .utctime = utctime,
-    });
+    };
+    const int error = link_init(&a->link, &a->io.io, &link_user, a);
+
+    mts_utctime_print(clock_wall_ms(), utctime);
+    return error ? error : link_accept(&a->link, conn, &params);
 }
 
-struct assoc *assoc_new(const struct gateway *g, int fd, bool initiator)
+struct p1_association *p1_association_new(const struct gateway *g, int fd, bool initiator)
 {
-    struct stack *stack = make_stack(&g->node.keys, initiator);
-    struct assoc *a = stack ? malloc(sizeof(*a)) : NULL;
+    struct p1_association *a = malloc(sizeof(*a));
+    struct io_addr address;
+    socklen_t len = sizeof(address.u);
 
-    if (a) {
-        *a = (struct assoc){.gateway = g, .stack = stack, .fd = fd, .initiator = initiator};
-    } else {
-        stack_free(&stack);
+    if (a)
+        *a = (struct p1_association){.gateway = g, .initiator = initiator, .peer = "-"};
+    if (!a ||
+        start_link(a, blocking_io_init(&a->io, fd, initiator ? CONNECTION_NO_STOP : g->stop))) {
         close(fd);
+        free(a);
+        return NULL;
     }
+    if (getpeername(fd, &address.u.any, &len) == 0)
+        io_addr_print(&address, true, a->peer);
+    if (initiator && p1_association_bind(a))
+        p1_association_free(&a);
     return a;
 }
 
-void assoc_free(struct assoc **a)
+void p1_association_free(struct p1_association **association)
 {
-    struct stack_event event;
-    struct stack *stack = *a ? (*a)->stack : NULL;
+    struct p1_association *a = *association;
 
-    if (!stack)
+    *association = NULL;
+    if (!a)
         return;
-    if (stack_is_open(stack))
-        stack_abort(stack, RT_ABORT_TEMPORARY_PROBLEM, clock_ms());
-    while (stack_next(stack, &event))
-        continue;
-    connection_write((*a)->fd, stack_output(stack), 0);
-    close((*a)->fd);
-    stack_free(&stack);
-    free(*a);
-    *a = NULL;
+    a->io.deadline = 0; /* The peer gets only what the kernel takes at once. */
+    if (!a->over) {
+        if (stack_is_open(a->link.stack))
+            stack_abort(a->link.stack, RT_ABORT_TEMPORARY_PROBLEM, clock_ms());
+        link_wake(&a->link);
+        blocking_io_turn(&a->io);
+    }
+    link_free(&a->link);
+    free(a);
 }
 
-int assoc_bind(struct assoc *a)
+int p1_association_run(struct p1_association *a, p1_handler *handle, void *ctx)
 {
-    const struct conf_object *keys = &a->gateway->node.keys;
+    int error = X4_OK;
+
+    a->handle = handle;
+    a->ctx = ctx;
+    a->result = X4_OK;
+    link_wake(&a->link); /* The caller may have made a request to the stack. */
+    while (!error && a->handle)
+        error = a->over ? X4_ENET : blocking_io_turn(&a->io);
+    a->handle = NULL;
+    if (error && !a->over)
+        why_set(&a->why, error, "no answer in time");
+    return a->result < 0 ? a->result : error;
+}
+
+/* ---- the bind -------------------------------------------------------------------------------- */
+
+int p1_association_bind(struct p1_association *a)
+{
+    const struct conf_object *keys = &a->gateway->node;
     const struct p1_bind bind = {.credentials = P1_CREDENTIALS_IA5,
                                  .mta_name = slice_str(conf_str(keys, "mta-name")),
                                  .password = slice_str(conf_str(keys, "password"))};
@@ -79,14 +133,15 @@ int assoc_bind(struct assoc *a)
     buf_init(&octets, BUF_MIN);
     error = p1_bind_build(&bind, &octets);
     if (!error)
-        error = (a->initiator ? stack_open : stack_accept)(a->stack, buf_view(&octets), clock_ms());
+        error = (a->initiator ? stack_open : stack_accept)(a->link.stack, buf_view(&octets),
+                                                           clock_ms());
     buf_wipe(&octets);
     return error;
 }
 
-int assoc_check_bind(const struct assoc *a, struct slice bind, struct why *why)
+int p1_association_check_bind(struct p1_association *a, struct slice bind)
 {
-    const struct conf_object *keys = &a->gateway->node.keys;
+    const struct conf_object *keys = &a->gateway->node;
     struct p1_bind shown;
     struct arena arena;
     int error = X4_OK;
@@ -94,59 +149,12 @@ int assoc_check_bind(const struct assoc *a, struct slice bind, struct why *why)
     arena_init(&arena, BIND_MEMORY);
     if (p1_bind_parse(bind, &arena, &shown) ||
         (shown.credentials != P1_CREDENTIALS_IA5 && shown.credentials != P1_CREDENTIALS_OCTETS))
-        error = why_set(why, X4_EDENIED, "it shows no name and password");
+        error = why_set(&a->why, X4_EDENIED, "it shows no name and password");
     else if (!p1_name_equal(shown.mta_name, slice_str(conf_str(keys, "remote-mta-name")), false))
-        error = why_set(why, X4_EDENIED, "its name %.*s is not remote-mta-name",
+        error = why_set(&a->why, X4_EDENIED, "its name %.*s is not remote-mta-name",
                         SLICE_ARG(shown.mta_name));
     else if (!p1_password_equal(shown.password, slice_str(conf_str(keys, "remote-password"))))
-        error = why_set(why, X4_EDENIED, "its password is not remote-password");
+        error = why_set(&a->why, X4_EDENIED, "its password is not remote-password");
     arena_wipe(&arena);
     return error;
-}
-
-static void send_output(struct assoc *a, int64_t deadline)
-{
-    const struct slice output = stack_output(a->stack);
-    const int error = connection_write(a->fd, output, deadline);
-
-    stack_sent(a->stack, output.len);
-    if (error)
-        stack_closed(a->stack, clock_ms());
-}
-
-static int await_input(struct assoc *a, int64_t deadline)
-{
-    const int64_t timer = stack_deadline(a->stack);
-    const int got = connection_read(a->fd, a->initiator ? CONNECTION_NO_STOP : a->gateway->stop,
-                                    a->input, timer < deadline ? timer : deadline);
-
-    if (got > 0)
-        stack_input(a->stack, slice_make(a->input, (size_t)got), clock_ms());
-    else if (got == X4_ENET)
-        stack_closed(a->stack, clock_ms());
-    else if (got == X4_ETIMEOUT && timer < deadline)
-        stack_timeout(a->stack, clock_ms());
-    else
-        return got;
-    return X4_OK;
-}
-
-int assoc_next(struct assoc *a, int64_t deadline, struct stack_event *event, struct why *why)
-{
-    int error = X4_OK;
-
-    while (!error && !stack_next(a->stack, event)) {
-        if (stack_output(a->stack).len > 0)
-            send_output(a, deadline);
-        else
-            error = await_input(a, deadline);
-    }
-    if (error)
-        return why_set(why, error, "no answer in time");
-    switch (event->type) {
-    case STACK_EV_REFUSED: return why_set(why, X4_ENET, "%s", event->u.refusal.text);
-    case STACK_EV_ABORTED: return why_set(why, X4_ENET, "%s", event->u.abort.text);
-    case STACK_EV_CLOSED: return why_set(why, X4_ENET, "the association is released");
-    default: return X4_OK;
-    }
 }

@@ -1,142 +1,128 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* An association from the MTA. */
-#include "gateway/server.h"
+/* Answers a P1 association that the MTA opens to the gateway: checks the bind, spools each APDU,
+ * and gives it to the program's struct p1_receiver. */
+#include "gateway/p1_responder.h"
 
-#include "base/units.h"
-#include "clock/clock.h"
-#include "gateway/in_force.h"
 #include "gateway/p1_association.h"
-#include "io/io.h"
 #include "p1/p1_bind.h"
-#include "prog/x400gw/to_internet/to_internet.h"
 
-enum {
-    SMTP_IDLE_MS = 2 * SECOND_MS, /* the connection occupies a process of the mail server */
-    GREETING_MS = 20 * SECOND_MS, /* less than an MTA waits for the answer to its bind */
-};
+#include <stdlib.h>
 
-struct session {
+enum { IDLE_MS = 2 * SECOND_MS, SILENCE_MS = DAY_MS };
+
+struct responder {
     const struct gateway *gateway;
-    struct assoc *assoc;
-    struct smtp_connection smtp_connection;
-    bool receiving;
+    const struct p1_receiver *receiver;
+    void *session;
+    struct p1_association *association;
+    bool active;    /* There has been an event since the receiver was last told that it is idle. */
+    bool receiving; /* apdu and content are in use. */
     struct p1_in apdu;
     struct spool content;
-    struct why why;
 };
 
-static void tell_stranger(const struct session *s)
+static int on_open(struct responder *r, struct slice bind)
 {
-    struct io_addr address;
-    socklen_t len = sizeof(address.u);
-    char peer[IO_ADDR_TEXT] = "-";
+    struct p1_association *a = r->association;
+    struct why why;
 
-    if (getpeername(s->assoc->fd, &address.u.any, &len) == 0)
-        io_addr_print(&address, true, peer);
-    GATEWAY_EVENT(s->gateway, EVENT_GATEWAY_BIND_REFUSED, EV_STR("peer", peer),
-                  EV_STR("detail", s->why.text));
-}
-
-static bool can_pass_mail(struct session *s)
-{
-    struct settings *settings = in_force_get(s->gateway, &s->why);
-    bool can;
-
-    s->smtp_connection.deadline = clock_ms() + GREETING_MS;
-    can = settings && smtp_connection_open(&s->smtp_connection, s->gateway, settings->mixer->domain,
-                                           &s->why) == X4_OK;
-    settings_unref(&settings);
-    return can;
-}
-
-/* Trouble that concerns all messages is shown here, so that the MTA does not offer each of them. */
-static int on_open(struct session *s, struct slice bind)
-{
-    if (assoc_check_bind(s->assoc, bind, &s->why)) {
-        tell_stranger(s);
-        return stack_refuse(s->assoc->stack, P1_BIND_AUTHENTICATION_ERROR, clock_ms());
+    if (p1_association_check_bind(a, bind)) {
+        GATEWAY_EVENT(r->gateway, EVENT_GATEWAY_BIND_REFUSED, EV_STR("peer", a->peer),
+                      EV_STR("detail", a->why.text));
+        return stack_refuse(a->link.stack, P1_BIND_AUTHENTICATION_ERROR, clock_ms());
     }
-    if (!can_pass_mail(s)) {
-        GATEWAY_EVENT(s->gateway, EVENT_GATEWAY_BUSY, EV_STR("detail", s->why.text));
-        return stack_refuse(s->assoc->stack, P1_BIND_BUSY, clock_ms());
+    if (r->receiver->ready(r->gateway, r->session, &why)) {
+        GATEWAY_EVENT(r->gateway, EVENT_GATEWAY_BUSY, EV_STR("detail", why.text));
+        return stack_refuse(a->link.stack, P1_BIND_BUSY, clock_ms());
     }
-    return assoc_bind(s->assoc);
+    return p1_association_bind(a);
 }
 
-/* What is too long is only counted: its envelope is enough for a report. */
+/* Content beyond the limit is only counted, because the envelope is enough for a report. */
 static void take_content(void *ctx, struct slice octets)
 {
-    struct session *s = ctx;
+    struct responder *r = ctx;
 
-    spool_write(&s->content,
-                slice_sub(octets, 0, (size_t)(gateway_max_size(s->gateway) - s->content.len)));
+    spool_write(&r->content,
+                slice_sub(octets, 0, (size_t)(gateway_max_size(r->gateway) - r->content.len)));
 }
 
-static void forget_apdu(struct session *s)
+static void forget_apdu(struct responder *r)
 {
-    if (s->receiving)
-        p1_in_free(&s->apdu);
-    spool_close(&s->content);
-    s->receiving = false;
+    if (r->receiving)
+        p1_in_free(&r->apdu);
+    spool_close(&r->content);
+    r->receiving = false;
 }
 
-static void on_start(struct session *s)
+static void on_start(struct responder *r)
 {
-    forget_apdu(s);
-    s->receiving = true;
-    p1_in_init(&s->apdu, take_content, s);
-    spool_open(&s->content, s->gateway);
+    forget_apdu(r);
+    r->receiving = true;
+    p1_in_init(&r->apdu, take_content, r);
+    spool_open(&r->content, r->gateway);
 }
 
-static int on_end(struct session *s)
+/* A failure is always temporary: what can never pass is reported by the program, and acknowledged.
+ */
+static int on_end(struct responder *r, struct stack *stack)
 {
-    const int error = to_internet_pass(s->gateway, &s->apdu, &s->content, &s->smtp_connection);
+    const int error = r->receiver->pass(r->gateway, r->session, &r->apdu, &r->content);
 
-    forget_apdu(s);
-    if (error) /* never for good: what cannot pass is reported, and acknowledged */
-        return stack_receive_failed(s->assoc->stack, true, clock_ms());
-    return stack_receive_secured(s->assoc->stack, clock_ms());
+    forget_apdu(r);
+    return error ? stack_receive_failed(stack, true, clock_ms())
+                 : stack_receive_secured(stack, clock_ms());
 }
 
-static int on_event(struct session *s, const struct stack_event *event)
+static int handle(struct responder *r, const struct stack_event *event)
 {
-    struct stack *stack = s->assoc->stack;
+    struct stack *stack = r->association->link.stack;
 
     switch (event->type) {
-    case STACK_EV_OPEN_IND: return on_open(s, event->u.open.bind);
+    case STACK_EV_OPEN_IND: return on_open(r, event->u.open.bind);
     case STACK_EV_TURN_PLEASE: return stack_turn_give(stack, clock_ms());
-    case STACK_EV_RECEIVE_START: on_start(s); break;
-    case STACK_EV_RECEIVE_DATA: p1_in_put(&s->apdu, event->u.data); break;
-    case STACK_EV_RECEIVE_CHECKPOINT: /* promises nothing, as no transfer is resumed */
+    case STACK_EV_RECEIVE_START: on_start(r); break;
+    case STACK_EV_RECEIVE_DATA: p1_in_put(&r->apdu, event->u.data); break;
+    case STACK_EV_RECEIVE_CHECKPOINT: /* This promises nothing, because no transfer is resumed. */
         return stack_checkpoint_secured(stack, event->u.checkpoint, clock_ms());
-    case STACK_EV_RECEIVE_END: return on_end(s);
-    case STACK_EV_RECEIVE_DROPPED: forget_apdu(s); break;
+    case STACK_EV_RECEIVE_END: return on_end(r, stack);
+    case STACK_EV_RECEIVE_DROPPED: forget_apdu(r); break;
     default: break;
     }
     return X4_OK;
 }
 
-static int step(struct session *s)
+static int on_event(void *ctx, const struct stack_event *event)
 {
-    const int64_t idle_ms = s->smtp_connection.client ? SMTP_IDLE_MS : DAY_MS;
-    const int64_t deadline = s->receiving ? gateway_deadline(s->gateway) : clock_ms() + idle_ms;
-    struct stack_event event;
-    const int error = assoc_next(s->assoc, deadline, &event, &s->why);
+    struct responder *r = ctx;
+    const int error = handle(r, event);
 
-    if (error == X4_ETIMEOUT && !s->receiving && s->smtp_connection.client) {
-        smtp_connection_close(&s->smtp_connection);
-        return X4_OK;
-    }
-    return error ? error : on_event(s, &event);
+    r->active = true;
+    r->association->io.deadline =
+        r->receiving ? gateway_deadline(r->gateway) : clock_ms() + IDLE_MS;
+    return error;
 }
 
-void serve_p1(const struct gateway *g, int fd)
+/* Returns true when the association has become idle, and false when it is over. */
+static bool run_until_idle(struct responder *r)
 {
-    struct session s = {.gateway = g, .assoc = assoc_new(g, fd, false)};
+    r->active = false;
+    r->association->io.deadline = clock_ms() + SILENCE_MS;
+    return p1_association_run(r->association, on_event, r) == X4_ETIMEOUT && r->active &&
+           !r->receiving;
+}
 
-    while (s.assoc && step(&s) == X4_OK)
-        continue;
-    assoc_free(&s.assoc);
-    forget_apdu(&s);
-    smtp_connection_close(&s.smtp_connection);
+void p1_respond(const struct gateway *g, int fd)
+{
+    const struct p1_receiver *receiver = g->program->receiver;
+    struct responder r = {g, receiver, calloc(1, receiver->session_size),
+                          p1_association_new(g, fd, false)};
+
+    while (r.session && r.association && run_until_idle(&r))
+        receiver->idle(r.session);
+    p1_association_free(&r.association);
+    forget_apdu(&r);
+    if (r.session)
+        receiver->idle(r.session);
+    free(r.session);
 }

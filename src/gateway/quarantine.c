@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Writes messages that cannot be converted into the quarantine directory, whose size is limited so
+ * that bad input cannot fill the disk. */
 #include "gateway/quarantine.h"
 
 #include <dirent.h>
@@ -10,7 +12,7 @@
 
 enum { FILES_MAX = 1000, OCTETS_MAX = 1 << 30, NAME_OCTETS = 12 };
 
-static bool has_room(DIR *directory)
+static bool has_space(DIR *directory)
 {
     const struct dirent *entry;
     int64_t files = 0, octets = 0;
@@ -30,12 +32,12 @@ static bool write_copy(FILE *file, struct slice head, struct spool *input)
 {
     const struct ipm_source source = spool_source(input);
     struct run run = {&source, 0, source.len};
-    uint8_t room[PIECE];
+    uint8_t buffer[PIECE];
 
     if (head.len)
         fwrite(head.p, 1, head.len, file);
     while (run.len > 0) {
-        const struct slice piece = run_take(&run, room, sizeof(room));
+        const struct slice piece = run_take(&run, buffer, sizeof(buffer));
 
         if (!piece.p)
             return false;
@@ -44,7 +46,7 @@ static bool write_copy(FILE *file, struct slice head, struct spool *input)
     return fflush(file) == 0 && !ferror(file) && fsync(fileno(file)) == 0;
 }
 
-/* Also the directory's own name, which may be new. */
+/* The directory may be new, so its own name is flushed too. */
 static bool flush_names(DIR *directory)
 {
     const int parent = openat(dirfd(directory), "..", O_RDONLY | O_CLOEXEC);
@@ -55,11 +57,11 @@ static bool flush_names(DIR *directory)
     return flushed;
 }
 
-/* Returns errno. */
+/* Returns 0, or the errno of what has failed. */
 static int keep(const char *folder, const char *path, struct slice head, struct spool *input)
 {
     DIR *directory = mkdir(folder, 0700) == 0 || errno == EEXIST ? opendir(folder) : NULL;
-    FILE *file = directory && has_room(directory) ? fopen(path, "we") : NULL;
+    FILE *file = directory && has_space(directory) ? fopen(path, "we") : NULL;
     const int cause = file && write_copy(file, head, input) && flush_names(directory) ? 0 : errno;
 
     if (file)
@@ -71,23 +73,23 @@ static int keep(const char *folder, const char *path, struct slice head, struct 
     return cause;
 }
 
-bool quarantine(const struct conversion *c, struct slice head, const char *extension)
+bool quarantine(const struct gateway *g, const struct quarantine_copy *copy, const char *reason)
 {
     char folder[PATH_MAX];
     struct buf path;
     int cause;
 
-    snprintf(folder, sizeof(folder), "%s/quarantine", conf_str(&c->gateway->node.keys, "state"));
+    snprintf(folder, sizeof(folder), "%s/quarantine", conf_str(&g->node, "state"));
     buf_init(&path, PATH_MAX);
     buf_printf(&path, "%s/", folder);
-    buf_hex(&path, slice_make(c->digest.octets, NAME_OCTETS));
-    buf_text(&path, extension);
-    cause = buf_cstr(&path) ? keep(folder, (const char *)path.p, head, c->input) : ENOMEM;
+    buf_hex(&path, slice_make(copy->digest->octets, NAME_OCTETS));
+    buf_text(&path, copy->extension);
+    cause = buf_cstr(&path) ? keep(folder, (const char *)path.p, copy->head, copy->rest) : ENOMEM;
     if (cause)
-        GATEWAY_EVENT(c->gateway, EVENT_GATEWAY_NOT_QUARANTINED, EV_STR("detail", c->why.text),
+        GATEWAY_EVENT(g, EVENT_GATEWAY_NOT_QUARANTINED, EV_STR("detail", reason),
                       EV_STR("directory", folder), EV_STR("cause", strerror(cause)));
     else
-        GATEWAY_EVENT(c->gateway, EVENT_GATEWAY_QUARANTINED, EV_STR("detail", c->why.text),
+        GATEWAY_EVENT(g, EVENT_GATEWAY_QUARANTINED, EV_STR("detail", reason),
                       EV_SLICE("file", buf_view(&path)));
     buf_free(&path);
     return cause == 0;

@@ -1,13 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The listeners, and a thread for each connection. */
+/* The threads of a running gateway: one for each connection, and one that does the periodic
+ * work. */
 #pragma once
 
-#include "gateway/gateway.h"
+#include "gateway/run.h"
 
-/* Until a signal. Call daemon_prepare_threads() before any thread is started. */
-int serve(struct gateway *g, struct why *why);
-
-/* One connection each, which they close. */
-void serve_lmtp(const struct gateway *g, int fd);
-void serve_policy(const struct gateway *g, int fd);
-void serve_p1(const struct gateway *g, int fd);
+/* Opens the program's listeners and the one for the MTA, and serves them until a signal says to
+ * stop. It returns when all threads have ended; if that takes too long, it ends the process. */
+int server_run(struct gateway *g, const struct gateway_listener *own,
+               const struct gateway_listener *p1, struct why *why);

@@ -1,17 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Extracts the objects that concern a gateway from x400d's directory or from a site file, and has
+ * the program derive its settings from that extract. */
 #include "gateway/settings.h"
 
-#include "conf/directory.h"
-#include "conf/gateway.h"
+#include "base/json.h"
+#include "conf/document.h"
 #include "gateway/api.h"
-#include "mixer/configured/configured.h"
 #include "p1/p1_bind.h"
 
 #include <stdlib.h>
-
-static const char *const classes[] = {"organization", "site",    "gateway",
-                                      "alias",        "mapping", "connector"};
-enum { CLASSES = sizeof(classes) / sizeof(classes[0]) };
 
 static const char *text_of(const json_t *object, const char *key)
 {
@@ -42,10 +39,11 @@ static int make_directory(const struct conf_document *document, struct directory
 
 /* ---- the extract ----------------------------------------------------------------------------- */
 
-/* Of a site only the domain is taken: its other attributes name objects that are left out. */
+/* Of a site only the domain is taken, because its other attributes name objects that are left out.
+ * Returns false if there is no memory. */
 static bool take_object(const struct gateway *g, json_t *extract, const char *dn, json_t *object)
 {
-    const struct slice name = slice_str(conf_str(&g->node.keys, "mta-name"));
+    const struct slice name = slice_str(conf_str(&g->node, "mta-name"));
     const struct slice class_ = slice_str(text_of(object, "class"));
     json_t *objects = json_object_get(json_object_get(extract, "document"), "objects");
 
@@ -55,14 +53,14 @@ static bool take_object(const struct gateway *g, json_t *extract, const char *dn
     if (slice_eq(class_, SLICE_LIT("site")))
         return json_object_set_new(objects, dn,
                                    json_pack("{s:O*}", "gdi", json_object_get(object, "gdi"))) == 0;
-    for (size_t i = 0; i < CLASSES; i++) {
-        if (slice_eq(class_, slice_str(classes[i])))
+    for (const char *const *wanted = g->program->settings->classes; *wanted; wanted++) {
+        if (slice_eq(class_, slice_str(*wanted)))
             return json_object_set(objects, dn, object) == 0;
     }
     return true;
 }
 
-/* Frees the list. */
+/* Takes the list over. */
 static int take_list(const struct gateway *g, json_t *extract, json_t *list, struct why *why)
 {
     json_t *objects = json_object_get(list, "objects"), *object;
@@ -81,11 +79,11 @@ static int take_from_api(const struct gateway *g, json_t *extract, struct why *w
 {
     int error = X4_OK;
 
-    for (size_t i = 0; !error && i < CLASSES; i++) {
+    for (const char *const *c = g->program->settings->classes; !error && *c; c++) {
         char target[64];
         json_t *list;
 
-        snprintf(target, sizeof(target), "/v1/objects?class=%s", classes[i]);
+        snprintf(target, sizeof(target), "/v1/objects?class=%s", *c);
         error = api_get(g->api, target, &list, why);
         if (!error)
             error = take_list(g, extract, list, why);
@@ -100,7 +98,7 @@ static int take_from_file(const struct gateway *g, json_t *extract, struct why *
     struct conf_errors errors;
     int error;
 
-    conf_errors_init(&errors, conf_str(&g->node.keys, "directory"));
+    conf_errors_init(&errors, conf_str(&g->node, "directory"));
     if (conf_document_load(errors.file, &document, &errors) ||
         make_directory(&document, &directory, &errors))
         error = first_of(&errors, why);
@@ -113,7 +111,7 @@ static int take_from_file(const struct gateway *g, json_t *extract, struct why *
 
 int settings_add_node(const struct gateway *g, json_t *extract)
 {
-    const struct conf_object *keys = &g->node.keys;
+    const struct conf_object *keys = &g->node;
     json_t *node =
         json_pack("{s:s?, s:s, s:I}", "gateway", conf_str(keys, "gateway"), "mta-name",
                   conf_str(keys, "mta-name"), "max-content", (json_int_t)gateway_max_size(g));
@@ -136,27 +134,8 @@ int settings_fetch(const struct gateway *g, json_t **extract, struct why *why)
 
 /* ---- the settings ---------------------------------------------------------------------------- */
 
-static int make_mixer(struct settings *s, struct directory *directory, struct why *why)
-{
-    const struct conf_object *object;
-    struct buf text;
-    int error = X4_OK;
-
-    buf_init(&text, LIMIT_EVENT_TEXT);
-    object = conf_gateway_find(directory, text_of(s->extract, "gateway"), &text);
-    if (object && mixer_settings_make(directory, object, &s->mixer, &text) == X4_OK) {
-        s->mixer->own.mta_name = slice_str(text_of(s->extract, "mta-name"));
-        s->mixer->max_content =
-            (uint64_t)json_integer_value(json_object_get(s->extract, "max-content"));
-    } else {
-        error = directory_next(directory, CONF_GATEWAY, NULL) ? X4_ECONFIG : X4_ENOTFOUND;
-        why_set(why, error, "%.*s", SLICE_ARG(buf_view(&text)));
-    }
-    buf_free(&text);
-    return error;
-}
-
-int settings_make(json_t *extract, struct settings **out, struct why *why)
+int settings_make(const struct settings_type *type, json_t *extract, struct settings **out,
+                  struct why *why)
 {
     const struct conf_document document = {.root = json_object_get(extract, "document")};
     struct settings *s = *out = malloc(sizeof(*s));
@@ -166,7 +145,7 @@ int settings_make(json_t *extract, struct settings **out, struct why *why)
 
     if (!s)
         return why_no_memory(why);
-    *s = (struct settings){1, json_incref(extract), NULL, text_of(extract, "connector")};
+    *s = (struct settings){1, type, json_incref(extract), text_of(extract, "connector")};
     s->text = json_dumps(extract, JSON_COMPACT);
     conf_errors_init(&errors, NULL);
     if (!s->text || digest_of(slice_str(s->text), &s->version))
@@ -174,11 +153,23 @@ int settings_make(json_t *extract, struct settings **out, struct why *why)
     else if (make_directory(&document, &directory, &errors))
         error = first_of(&errors, why);
     else
-        error = make_mixer(s, directory, why);
+        error = type->derive(s, directory, why);
     directory_unref(&directory);
     if (error)
         settings_unref(out);
     return error;
+}
+
+struct settings *settings_parse(const struct settings_type *type, struct slice text)
+{
+    json_t *extract = x4_json_parse(text);
+    struct settings *s = NULL;
+    struct why why;
+
+    if (extract)
+        settings_make(type, extract, &s, &why);
+    json_decref(extract);
+    return s;
 }
 
 void settings_unref(struct settings **settings)
@@ -188,7 +179,7 @@ void settings_unref(struct settings **settings)
     *settings = NULL;
     if (!s || atomic_fetch_sub(&s->refs, 1) > 1)
         return;
-    mixer_settings_free(&s->mixer);
+    s->type->release(s->derived);
     json_decref(s->extract);
     conf_json_text_free(s->text);
     free(s);

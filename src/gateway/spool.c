@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Holds a message while it passes through the gateway: in memory while it is short, and then in a
+ * file without a name, which vanishes with the process. */
 #include "gateway/spool.h"
-
-#include "base/units.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -28,8 +28,8 @@ static int open_nameless(const char *directory)
 
 void spool_open(struct spool *s, const struct gateway *g)
 {
-    *s = (struct spool){.directory = conf_str(&g->node.keys, "state"), .in_memory = true, .fd = -1};
-    s->reserve = (uint64_t)conf_int(&g->node.keys, "minimum-free-disk") * MIB;
+    *s = (struct spool){.directory = conf_str(&g->node, "state"), .in_memory = true, .fd = -1};
+    s->reserve = (uint64_t)conf_int(&g->node, "minimum-free-disk") * MIB;
     buf_init(&s->held, HELD_MAX);
 }
 
@@ -58,7 +58,8 @@ static bool is_near_full(const struct spool *s)
     return fstatvfs(s->fd, &disk) == 0 && (uint64_t)disk.f_bavail * disk.f_frsize < s->reserve;
 }
 
-/* Both queues may be on this disk. The first MiB is always written, so that they can drain. */
+/* The queues of both neighbours may be on this disk, so the spool leaves them some space. Its first
+ * MiB is always written, so that those queues can drain when the disk is nearly full. */
 void spool_write(struct spool *s, struct slice octets)
 {
     if (!s->cause && s->in_memory && s->len + octets.len > HELD_MAX)
@@ -113,13 +114,13 @@ void spool_close(struct spool *s)
     *s = (struct spool){.fd = -1};
 }
 
-struct slice run_take(struct run *run, uint8_t *room, size_t max)
+struct slice run_take(struct run *run, uint8_t *buffer, size_t max)
 {
     const size_t len = run->len < max ? (size_t)run->len : max;
 
-    if (ipm_source_read(run->source, run->offset, room, len))
+    if (ipm_source_read(run->source, run->offset, buffer, len))
         return SLICE_NONE;
     run->offset += len;
     run->len -= len;
-    return slice_make(room, len);
+    return slice_make(buffer, len);
 }

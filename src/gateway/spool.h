@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A message on its way through: in memory while it is short, then a file without a name, which is
- * never flushed to the disk, because its sender still has the message. The first error stays until
- * spool_end(). */
+/* Holds a message on its way through the gateway. It is never flushed to the disk, because the
+ * sender has the message until the gateway answers. As with a buffer the first error stays, and
+ * spool_end() returns it. */
 #pragma once
 
 #include "gateway/gateway.h"
@@ -12,26 +12,26 @@
 struct spool {
     const char *directory;
     bool in_memory;
-    struct buf held; /* while it is */
-    FILE *file;      /* afterwards */
-    int fd;          /* of that file, which never holds another message; else -1 */
+    struct buf held; /* the message, while it is in memory */
+    FILE *file;      /* the message, once it has become too long */
+    int fd;          /* of that file, or -1. It never holds another message. */
     uint64_t len;
     uint64_t reserve; /* octets of the disk that it leaves free */
-    int cause;        /* errno */
+    int cause;        /* errno of the first error */
 };
 
 void spool_open(struct spool *s, const struct gateway *g);
 void spool_write(struct spool *s, struct slice octets);
-/* From now on it can be read. */
+/* Ends the writing. From now on the message can be read. */
 int spool_end(struct spool *s, struct why *why);
 struct ipm_source spool_source(struct spool *s);
-/* Also for a struct of zeros. */
+/* A struct of zeros may be closed too. */
 void spool_close(struct spool *s);
 
-/* What remains to be read of a run of a source. */
+/* A stretch of octets in a source, which shrinks as it is read. */
 struct run {
     const struct ipm_source *source;
     uint64_t offset, len;
 };
-/* Takes up to max octets off its start. Absent: they cannot be read. */
-struct slice run_take(struct run *run, uint8_t *room, size_t max);
+/* Reads up to max octets off its start into the buffer. The slice is absent after an error. */
+struct slice run_take(struct run *run, uint8_t *buffer, size_t max);

@@ -1,41 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Keeps the gateway's state in one SQLite table, whose column "kind" tells the tables of state.h
+ * apart. All threads share one connection under a lock. */
 #include "gateway/state.h"
-
-#include "base/units.h"
-#include "clock/clock.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
-#include <pthread.h>
 #include <sqlite3.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define DAYS(n) ((int64_t)(n)*DAY_MS)
-#define FOREVER (INT64_MAX / 2)
-
-/* Of the table and of all its rows, also those of mixer/rows.h. It is SQLite's user_version; a file
- * without one, where that is 0, has version 1. */
+/* The version covers the SQL table and the form of all its rows, the program's included. It is
+ * SQLite's user_version. A file in which that is 0 has version 1 too. */
 enum { STATE_VERSION = 1 };
 
-static const struct table {
-    const char *name;
-    int64_t keep_ms;
-} tables[STATE_TABLES] = {
-    [MIXER_IDS] = {"ids", DAYS(MIXER_IDS_DAYS)},
-    [MIXER_SENT] = {"sent", DAYS(MIXER_SENT_DAYS)},
-    [MIXER_ALIASES] = {"aliases", FOREVER},
-    [STATE_DONE] = {"done", DAYS(14)}, /* longer than an MTA repeats a message */
-    [STATE_ATTEMPTS] = {"attempts", DAYS(14)},
-    [STATE_OFFERS] = {"offers", DAYS(14)},
-    [STATE_VERSIONS] = {"versions", DAYS(15)}, /* renewed daily while in use */
-    [STATE_FAILURES] = {"failures", DAYS(14)},
-    [STATE_RATES] = {"rates", (int64_t)60 * SECOND_MS},
-    [STATE_SETTINGS] = {"settings", FOREVER},
-};
+/* For statements that concern no particular table. */
+static const struct state_table no_table = {"", 0};
 
 static const char schema[] =
     "PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL;"
@@ -80,12 +62,13 @@ struct state {
     const struct gateway *gateway;
     pthread_mutex_t lock;
     sqlite3 *db;
-    int wal; /* its write-ahead log, which stays while db is open */
+    int wal; /* the write-ahead log, which exists while db is open */
     sqlite3_stmt *statements[STATEMENTS];
-    int64_t silent_until; /* about failures */
+    int64_t silent_until; /* No further failure is logged before this time. */
 };
 
-/* Writes nothing. From this reading on the file is locked, so its version cannot change. */
+/* This writes nothing, but locks the file for good, so that its version cannot change
+ * afterwards. */
 static int read_version(sqlite3 *db, int *version)
 {
     sqlite3_stmt *q = NULL;
@@ -98,7 +81,8 @@ static int read_version(sqlite3 *db, int *version)
     return result ? result : sqlite3_finalize(q);
 }
 
-/* Closing would move what a killed gateway has left in the log into the file. */
+/* A file that we refuse or only check must stay as it is. But closing it would move into it what a
+ * killed gateway has left in the write-ahead log. */
 static void keep_log(sqlite3 *db)
 {
     struct stat wal;
@@ -107,17 +91,17 @@ static void keep_log(sqlite3 *db)
         sqlite3_db_config(db, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, NULL);
 }
 
-static int refuse_version(const char *path, int version, struct why *why)
+static int refuse_version(const struct gateway *g, const char *path, int version, struct why *why)
 {
     if (version < 0)
         return why_set(why, X4_EUNSUPP,
-                       "%s has version %d, which no x400gw writes; restore a copy of it, or see "
-                       "FILES in x400gw(8)",
-                       path, version);
+                       "%s has version %d, which no %s writes; restore a copy of it, or see "
+                       "FILES in %s(8)",
+                       path, version, g->program->name, g->program->name);
     return why_set(why, X4_EUNSUPP,
-                   "%s has version %d, and this program knows %d; run the later x400gw that wrote "
+                   "%s has version %d, and this program knows %d; run the later %s that wrote "
                    "it, or restore a copy from before the upgrade",
-                   path, version, STATE_VERSION);
+                   path, version, STATE_VERSION, g->program->name);
 }
 
 /* A failure, as on a full disk, does no harm: without the number the file has version 1 too. */
@@ -129,7 +113,7 @@ static void write_version(sqlite3 *db)
 
 int state_open(struct gateway *g, struct why *why)
 {
-    const char *directory = conf_str(&g->node.keys, "state");
+    const char *directory = conf_str(&g->node, "state");
     struct state *s = g->state = malloc(sizeof(*s));
     char path[PATH_MAX];
     int result, version = 0;
@@ -145,7 +129,7 @@ int state_open(struct gateway *g, struct why *why)
         result = read_version(s->db, &version);
     if (version < 0 || version > STATE_VERSION) {
         keep_log(s->db);
-        return refuse_version(path, version, why);
+        return refuse_version(g, path, version, why);
     }
     if (!result)
         result = sqlite3_exec(s->db, schema, NULL, NULL, NULL);
@@ -161,20 +145,20 @@ int state_open(struct gateway *g, struct why *why)
     return s->wal < 0 ? why_errno(why, path) : X4_OK;
 }
 
-/* It opens the file as a start does, because a killed gateway may have left the version in the log.
- * But that log is not moved into the file, and one that is made here is removed. */
+/* The file is opened for writing, as at a start, because a killed gateway may have left the version
+ * in the write-ahead log. That log is kept; one that is created here is removed again. */
 int state_check(const struct gateway *g, struct why *why)
 {
     char path[PATH_MAX];
     sqlite3 *db = NULL;
     int result, version = 0, error = X4_OK;
 
-    snprintf(path, sizeof(path), "%s/state.db", conf_str(&g->node.keys, "state"));
+    snprintf(path, sizeof(path), "%s/state.db", conf_str(&g->node, "state"));
     result = sqlite3_open_v2(path, &db, SQLITE_OPEN_READWRITE, NULL);
     if (!result)
         result = read_version(db, &version);
     if (version < 0 || version > STATE_VERSION)
-        error = refuse_version(path, version, why);
+        error = refuse_version(g, path, version, why);
     else if (result == SQLITE_NOTADB || result == SQLITE_CORRUPT)
         error = why_set(why, X4_EIO, "%s: %s", path, sqlite3_errmsg(db));
     if (!result)
@@ -203,20 +187,22 @@ static void bind_octets(sqlite3_stmt *q, enum parameter at, struct slice octets)
 }
 
 /* A statement ignores the parameters that it does not have. */
-static sqlite3_stmt *bound(struct state *s, enum statement which, unsigned table, struct slice key)
+static sqlite3_stmt *bound(struct state *s, enum statement which, const struct state_table *table,
+                           struct slice key)
 {
     sqlite3_stmt *q = s->statements[which];
     const int64_t now = clock_wall_ms();
 
     sqlite3_bind_int64(q, NOW, now);
-    sqlite3_bind_text(q, KIND, tables[table].name, -1, SQLITE_STATIC);
+    sqlite3_bind_text(q, KIND, table->name, -1, SQLITE_STATIC);
     bind_octets(q, KEY, key);
-    sqlite3_bind_int64(q, EXPIRES, now + tables[table].keep_ms);
+    sqlite3_bind_int64(q, EXPIRES, now + table->keep_ms);
     return q;
 }
 
-/* Takes the lock. */
-static sqlite3_stmt *begin(struct state *s, enum statement which, unsigned table, struct slice key)
+/* Takes the lock, which end() releases. */
+static sqlite3_stmt *begin(struct state *s, enum statement which, const struct state_table *table,
+                           struct slice key)
 {
     pthread_mutex_lock(&s->lock);
     return bound(s, which, table, key);
@@ -233,7 +219,7 @@ static int unlock(struct state *s, int result)
     return result ? X4_EIO : X4_OK;
 }
 
-/* Releases the lock. Returns the result of the statement's step. */
+/* Releases the lock, and returns the result of the statement's step. */
 static int end(struct state *s, sqlite3_stmt *q)
 {
     return unlock(s, sqlite3_reset(q));
@@ -245,8 +231,8 @@ static int run(sqlite3_stmt *q)
     return sqlite3_reset(q);
 }
 
-int state_get(struct state *s, unsigned table, struct slice key, struct arena *arena,
-              struct slice *value)
+int state_get(struct state *s, const struct state_table *table, struct slice key,
+              struct arena *arena, struct slice *value)
 {
     sqlite3_stmt *q = begin(s, GET, table, key);
     int error = X4_ENOTFOUND;
@@ -261,7 +247,8 @@ int state_get(struct state *s, unsigned table, struct slice key, struct arena *a
     return end(s, q) ? X4_EIO : error;
 }
 
-int state_put(struct state *s, unsigned table, struct slice key, struct slice value)
+int state_put(struct state *s, const struct state_table *table, struct slice key,
+              struct slice value)
 {
     return state_put_all(s, &(struct state_row){table, key, value}, 1);
 }
@@ -280,13 +267,13 @@ int state_put_all(struct state *s, const struct state_row *rows, size_t count)
     }
     if (!result)
         result = run(s->statements[COMMIT]);
-    if (!sqlite3_get_autocommit(s->db)) /* after some errors SQLite has done so itself */
+    if (!sqlite3_get_autocommit(s->db)) /* After some errors SQLite has rolled back itself. */
         run(s->statements[ROLLBACK]);
     return unlock(s, result);
 }
 
-/* This is all that "synchronous = FULL" would add. Without the lock, threads share their flushes.
- */
+/* Flushing the write-ahead log is all that "synchronous = FULL" would add. It is done here without
+ * the lock, so that threads can share a flush. */
 int state_flush(struct state *s)
 {
     if (fdatasync(s->wal) == 0)
@@ -295,7 +282,8 @@ int state_flush(struct state *s)
     return X4_EIO;
 }
 
-int64_t state_append(struct state *s, unsigned table, struct slice key, const struct buf *entry)
+int64_t state_append(struct state *s, const struct state_table *table, struct slice key,
+                     const struct buf *entry)
 {
     sqlite3_stmt *q;
     int64_t number;
@@ -311,14 +299,14 @@ int64_t state_append(struct state *s, unsigned table, struct slice key, const st
 
 void state_withdraw(struct state *s, int64_t entry)
 {
-    sqlite3_stmt *q = begin(s, WITHDRAW, 0, SLICE_NONE);
+    sqlite3_stmt *q = begin(s, WITHDRAW, &no_table, SLICE_NONE);
 
     sqlite3_bind_int64(q, VALUE, entry);
     sqlite3_step(q);
     end(s, q);
 }
 
-int state_list(struct state *s, unsigned table, struct slice key, struct buf *out)
+int state_list(struct state *s, const struct state_table *table, struct slice key, struct buf *out)
 {
     sqlite3_stmt *q = begin(s, LIST, table, key);
 
@@ -331,7 +319,8 @@ int state_list(struct state *s, unsigned table, struct slice key, struct buf *ou
     return end(s, q) ? X4_EIO : out->error;
 }
 
-int64_t state_add(struct state *s, unsigned table, struct slice key, int64_t amount)
+int64_t state_add(struct state *s, const struct state_table *table, struct slice key,
+                  int64_t amount)
 {
     sqlite3_stmt *q = begin(s, ADD, table, key);
     int64_t sum = 0;
@@ -344,7 +333,7 @@ int64_t state_add(struct state *s, unsigned table, struct slice key, int64_t amo
 
 void state_sweep(struct state *s)
 {
-    sqlite3_stmt *q = begin(s, SWEEP, 0, SLICE_NONE);
+    sqlite3_stmt *q = begin(s, SWEEP, &no_table, SLICE_NONE);
 
     sqlite3_step(q);
     end(s, q);
@@ -353,20 +342,4 @@ void state_sweep(struct state *s)
 int why_no_state(struct why *why)
 {
     return why_set(why, X4_EIO, "the gateway's state cannot be used");
-}
-
-static int memory_get(void *ctx, enum mixer_table table, struct slice key, struct arena *arena,
-                      struct slice *value)
-{
-    return state_get(ctx, table, key, arena, value);
-}
-
-static int memory_put(void *ctx, enum mixer_table table, struct slice key, struct slice value)
-{
-    return state_put(ctx, table, key, value);
-}
-
-struct mixer_memory state_memory(struct state *s)
-{
-    return (struct mixer_memory){.get = memory_get, .put = memory_put, .ctx = s};
 }

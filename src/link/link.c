@@ -242,7 +242,8 @@ static void on_closed(void *ctx, int error, const char *text)
     struct link *l = ctx;
 
     l->conn = NULL; /* already closed */
-    l->user->closed(l->ctx, error, text ? text : x4_strerror(error));
+    if (l->user->closed)
+        l->user->closed(l->ctx, error, text ? text : x4_strerror(error));
     if (l->stack)
         stack_closed(l->stack, now(l));
     else

@@ -23,7 +23,8 @@ struct link_user {
     /* All events are handled: makes requests that depend on the state or the clock. Returns when it
      * must be called again at the latest, monotonic. May be NULL. */
     int64_t (*look)(void *ctx);
-    /* The connection has ended, or failed to open. Events that result from this follow. */
+    /* The connection has ended, or failed to open. Events that result from this follow. May be
+     * NULL. */
     void (*closed)(void *ctx, int error, const char *text);
     /* The last callback. The user frees the link, or connects again if it was not opened. */
     void (*ended)(void *ctx);
@@ -57,7 +58,8 @@ int link_init(struct link *l, struct io *io, const struct link_user *user, void 
 int link_connect(struct link *l, const struct io_connect_params *params);
 /* In connected(): opens an association with the TLV of MTABindArgument. */
 int link_open(struct link *l, const struct stack_params *params, struct slice bind);
-/* In io_listen_params.on_incoming. X4_ENOMEM. */
+/* In io_listen_params.on_incoming. An initiator that has opened the connection by other means may
+ * call it too, and then calls stack_open() itself. X4_ENOMEM. */
 int link_accept(struct link *l, struct io_conn *conn, const struct stack_params *params);
 /* In connected() or greeted(). The handshake counts toward the stack's time to open; if TLS fails,
  * the stack sees the end of the connection. X4_ENOMEM. */

@@ -1,20 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* x400gw: the gateway between X.400 and Internet mail. */
+/* x400gw, the gateway between X.400 and Internet mail. This file gives gateway/ what is particular
+ * to it: the keys of its node file, its listeners for the mail server, and the two directions. */
+#include "conf/keys.h"
 #include "confine/privileges.h"
 #include "daemon/daemon.h"
-#include "daemon/listener.h"
-#include "gateway/api.h"
-#include "gateway/in_force.h"
-#include "gateway/p1_pool.h"
-#include "gateway/server.h"
-#include "gateway/state.h"
+#include "gateway/node.h"
+#include "gateway/run.h"
+#include "prog/x400gw/converter/converter.h"
 #include "prog/x400gw/converter/pool.h"
 #include "prog/x400gw/converter/process.h"
+#include "prog/x400gw/to_internet/to_internet.h"
+#include "prog/x400gw/to_x400/to_x400.h"
 
-#include <stdio.h>
+#include <stdlib.h>
 #include <sys/stat.h>
 
-enum { OPEN_FILES = 4096 };
+enum { OPEN_FILES = 4096, CONVERTER_IDLE_MS = 2 * SECOND_MS };
 
 static const char usage[] =
     "usage: x400gw [-c FILE] [-t]\n"
@@ -31,92 +32,98 @@ static const char usage[] =
     "and reads the gateway object again.\n"
     "Exit status: 0 success, 1 failure, 2 wrong usage, 78 wrong configuration.\n";
 
-static int load(struct gateway *g, const char *path, struct why *why)
+#define NODE_MTA_NAME "\"X400GW\""
+#define NODE_STATE    "\"/var/lib/x400gw\""
+static const struct conf_attribute keys[] = {
+    NODE_SOCKET("lmtp", "\"/run/x400gw/lmtp\""),
+    KEY("socket-mode", MODE, 0, 0, "\"0660\"", ""),
+    KEY("socket-group", TEXT, 1, 64, NULL, ""),
+    NODE_SOCKET("smtp", "\"/var/spool/postfix/public/x400in\""),
+    KEY("policy", PATH, 1, 107, NULL, ""),
+    KEY("rate-limit", INT, 0, 1000000, "0", ""),
+    KEY("partial-timeout", INT, 1, 604800, "86400", "s"),
+    KEY("messages-per-converter", INT, 1, 10000, "100", ""),
+#include "gateway/node_keys.inc"
+};
+static const struct conf_class node_keys = CLASS("x400gw", keys);
+
+static void log_started(const struct gateway *g)
 {
-    struct conf_errors errors;
-    const char *group;
+    GATEWAY_EVENT(g, EVENT_GATEWAY_STARTED, EV_STR("version", X400D_VERSION),
+                  EV_STR("lmtp", conf_str(&g->node, "lmtp")),
+                  EV_STR("local", conf_str(&g->node, "p1-listen")));
+}
+
+static void log_stopped(const struct gateway *g)
+{
+    GATEWAY_EVENT(g, EVENT_GATEWAY_STOPPED, EV_STR("version", X400D_VERSION));
+}
+
+/* Without the policy socket, mail from within the organization and to the Internet still flows. */
+static void log_no_policy(const struct gateway *g, const char *why)
+{
+    GATEWAY_EVENT(g, EVENT_GATEWAY_NO_POLICY, EV_STR("detail", why));
+}
+
+static void keep_house(const struct gateway *g)
+{
+    converter_pool_release(g->context, CONVERTER_IDLE_MS);
+}
+
+static const struct gateway_program program = {
+    .name = "x400gw",
+    .node_keys = &node_keys,
+    .sockets = (const struct node_socket[]){{"lmtp", NODE_LOCAL_SOCKET},
+                                            {"smtp", NODE_ANY_SOCKET},
+                                            {NULL}},
+    .receiver = &to_internet_receiver,
+    .settings = &mapping_settings,
+    .adopt = convert_configure,
+    .started = log_started,
+    .stopped = log_stopped,
+    .keep_house = keep_house,
+};
+
+static int test_or_run(struct gateway *g, const struct daemon_command *command, struct why *why)
+{
+    const char *group = conf_str(&g->node, "socket-group");
+    struct daemon_listener socket = {node_address(g, "lmtp"), IO_DUAL_STACK,
+                                     (mode_t)strtoul(conf_str(&g->node, "socket-mode"), NULL, 8),
+                                     group};
+    struct gateway_listener listeners[3] = {{socket, serve_lmtp}};
+    struct converter_pool *converters;
     int error;
 
-    conf_errors_init(&errors, path);
-    error = conf_gateway_node_load(path, &g->node, &errors);
-    conf_errors_print(&errors);
-    conf_errors_free(&errors);
-    if (error)
-        return why_set(why, X4_ECONFIG, "see x400gw.conf(5)");
-    group = conf_str(&g->node.keys, "socket-group");
     if (group && privileges_group(group) == (gid_t)-1)
-        return why_set(why, X4_ECONFIG, "%s: socket-group: this machine has no group %s", path,
-                       group);
-    return conf_str(&g->node.keys, "directory") ? X4_OK : api_open(g, why);
-}
-
-static int test(const struct gateway *g, struct why *why)
-{
-    struct settings *s = NULL;
-    json_t *extract;
-    int error = state_check(g, why);
-
-    if (error)
-        return error;
-    daemon_test_listener("x400gw", &(struct daemon_listener){.at = g->node.lmtp});
-    daemon_test_listener("x400gw", &(struct daemon_listener){.at = g->node.p1});
-    error = settings_fetch(g, &extract, why);
-    if (error == X4_ENET) { /* the gateway would start, and wait for x400d */
-        printf("the node file is valid; the gateway object is not checked: %s\n", why->text);
-        return X4_OK;
-    }
-    if (!error)
-        error = settings_make(extract, &s, why);
-    if (s && g->api && !s->connector)
-        error = why_set(why, X4_ECONFIG, "x400d has no connector with remote-mta-name %s",
-                        conf_str(&g->node.keys, "mta-name"));
-    else if (s)
-        printf("the configuration of the gateway %s is valid\n", s->mixer->domain);
-    settings_unref(&s);
-    json_decref(extract);
-    return error;
-}
-
-static int run(struct gateway *g, struct why *why)
-{
-    int error = daemon_open_log("x400gw", &g->node.keys, &g->log, why->text, sizeof(why->text));
-
-    if (!error)
-        error = state_open(g, why);
-    if (!error) {
-        g->converters = converter_pool_new(g, &converter_sandbox);
-        error = g->converters ? in_force_open(g, why) : why_no_memory(why);
-    }
-    if (!error) {
-        g->pool = p1_pool_new(g);
-        error = g->pool ? serve(g, why) : why_no_memory(why);
-    }
-    p1_pool_free(&g->pool);
-    in_force_close(&g->in_force);
-    converter_pool_free(&g->converters);
-    state_close(&g->state);
-    log_free(&g->log);
+        return why_set(why, X4_ECONFIG, "%s: socket-group: this machine has no group %s",
+                       command->config, group);
+    if (find_policy_socket(g, &socket.at))
+        listeners[1] = (struct gateway_listener){socket, serve_policy, log_no_policy};
+    if (command->test)
+        return gateway_test(g, listeners, why);
+    g->context = converters = converter_pool_new(g, &converter_sandbox);
+    error = converters ? gateway_run(g, listeners, why) : why_no_memory(why);
+    converter_pool_free(&converters);
     return error;
 }
 
 int main(int argc, char **argv)
 {
     struct daemon_command command = {.program = "x400gw", .usage = usage, .config = DEFAULT_CONFIG};
-    struct gateway g = {.stop = -1};
+    struct gateway g = {.program = &program};
     struct why why = {""};
     int error = X4_OK;
 
     daemon_begin(&command, argc, argv);
     umask(0027);
-    /* This comes before the node file is read, so that no converter has its passwords. */
+    /* This comes before any file is read, so that no converter has a password or a key. */
     if (!command.test && !daemon_prepare_threads(OPEN_FILES, &converter_sandbox))
         error = why_errno(&why, "cannot start a process");
     if (!error)
-        error = load(&g, command.config, &why);
+        error = gateway_load(&g, command.config, &why);
     if (!error)
-        error = command.test ? test(&g, &why) : run(&g, &why);
-    api_free(&g.api);
-    conf_node_free(&g.node.keys);
+        error = test_or_run(&g, &command, &why);
+    gateway_free(&g);
     if (error)
         fprintf(stderr, "x400gw: %s\n", why.text);
     return daemon_exit_status(daemon_blame_configuration(error));

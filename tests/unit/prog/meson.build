@@ -10,8 +10,8 @@ test('console', executable('test_console', 'test_console.c',
     dependencies: [dep_lib_console, dep_cmocka]), suite: 'unit')
 test('gateway', executable('test_gateway', 'test_gateway.c', link_args: '-Wl,--wrap=clock_wall_ms',
     c_args: dep_seccomp.found() and get_option('b_sanitize') == 'none' ? ['-DFILTERS_CALLS'] : [],
-    dependencies: [dep_lib_gateway, dep_cmocka]), suite: 'unit')
+    dependencies: [dep_lib_x400gw, dep_cmocka]), suite: 'unit')
 test('converter', executable('test_converter', 'test_converter.c',
     link_args: ['-Wl,--wrap=clock_wall_ms', '-Wl,--wrap=state_get'],
     c_args: get_option('b_sanitize') == 'none' ? ['-DPLAIN_HEAP'] : [],
-    dependencies: [dep_lib_gateway, dep_cmocka]), suite: 'unit')
+    dependencies: [dep_lib_x400gw, dep_cmocka]), suite: 'unit')

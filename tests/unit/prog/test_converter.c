@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The real converters of x400gw: what one has seen before has no effect on what it makes. */
 #include "clock/clock.h"
+#include "conf/keys.h"
+#include "gateway/node.h"
 #include "gateway/settings.h"
 #include "gateway/state.h"
 #include "mts/amend.h"
@@ -41,8 +43,22 @@ static const char *const MAILS[] = {
 /* Each mail is converted under the present settings and under earlier ones. */
 enum { MAIL_COUNT = sizeof(MAILS) / sizeof(MAILS[0]), JOBS = 2 * MAIL_COUNT };
 
+#define NODE_MTA_NAME "\"TEST\""
+#define NODE_STATE    NULL
+static const struct conf_attribute keys[] = {
+    KEY("messages-per-converter", INT, 1, 10000, NULL, ""),
+#include "gateway/node_keys.inc"
+};
+static const struct gateway_program program = {
+    .name = "test",
+    .node_keys = &(const struct conf_class)CLASS("test", keys),
+    .sockets = &(const struct node_socket){NULL},
+    .settings = &mapping_settings,
+};
+
 static char directory[] = "/tmp/x400gw-XXXXXX";
-static struct gateway gateway;
+static struct gateway gateway = {.program = &program};
+static struct converter_pool *pool;
 static struct digest versions[2]; /* the earlier one first */
 static struct digest expected[JOBS];
 static pid_t doomed; /* is killed when a converter asks for a row */
@@ -54,8 +70,8 @@ int64_t __wrap_clock_wall_ms(void)
 }
 
 __typeof__(state_get) __real_state_get, __wrap_state_get;
-int __wrap_state_get(struct state *s, unsigned table, struct slice key, struct arena *arena,
-                     struct slice *value)
+int __wrap_state_get(struct state *s, const struct state_table *table, struct slice key,
+                     struct arena *arena, struct slice *value)
 {
     if (doomed)
         assert_int_equal(kill(doomed, SIGKILL), 0);
@@ -89,14 +105,15 @@ static void configure(const char *domain, struct digest *version)
             "    {domain: %s, or-address: 'O=Gate; P=Test; A=Net; C=XA'}\n",
             domain);
     fclose(file);
-    if (settings_fetch(&gateway, &extract, &why) || settings_make(extract, &s, &why) ||
-        convert_configure(&gateway, slice_str(s->text), &why)) {
+    if (settings_fetch(&gateway, &extract, &why) ||
+        settings_make(&mapping_settings, extract, &s, &why) ||
+        convert_configure(&gateway, s, &why)) {
         fail_msg("%s", why.text);
         return;
     }
     *version = s->version;
     assert_int_equal(
-        state_put(gateway.state, STATE_VERSIONS, digest_view(version), slice_str(s->text)), X4_OK);
+        state_put(gateway.state, &versions_table, digest_view(version), slice_str(s->text)), X4_OK);
     settings_unref(&s);
     json_decref(extract);
 }
@@ -104,7 +121,6 @@ static void configure(const char *domain, struct digest *version)
 static int set_up(void **unused)
 {
     FILE *file = mkdtemp(directory) ? fopen(file_named("node"), "we") : NULL;
-    struct conf_errors errors;
     struct why why;
 
     (void)unused;
@@ -115,12 +131,10 @@ static int set_up(void **unused)
             " messages-per-converter: 10000}",
             directory, file_named("site"));
     fclose(file);
-    conf_errors_init(&errors, NULL);
     gateway.log = log_new();
-    if (conf_gateway_node_load(file_named("node"), &gateway.node, &errors) ||
-        state_open(&gateway, &why))
+    if (node_load(&gateway, file_named("node"), &why) || state_open(&gateway, &why))
         return -1;
-    gateway.converters = converter_pool_new(&gateway, &converter_sandbox);
+    gateway.context = pool = converter_pool_new(&gateway, &converter_sandbox);
     configure("old.example.com", &versions[0]);
     configure("x400.example.com", &versions[1]);
     return 0;
@@ -129,10 +143,10 @@ static int set_up(void **unused)
 static int tear_down(void **unused)
 {
     (void)unused;
-    converter_pool_free(&gateway.converters);
+    converter_pool_free(&pool);
     state_close(&gateway.state);
     log_free(&gateway.log);
-    conf_node_free(&gateway.node.keys);
+    conf_node_free(&gateway.node);
     return unlink(file_named("node")) || unlink(file_named("site")) ||
            unlink(file_named("state.db")) || rmdir(directory);
 }
@@ -141,7 +155,7 @@ static int tear_down(void **unused)
 
 static void assert_unblamed(const struct conversion *c)
 {
-    assert_int_equal(state_add(gateway.state, STATE_FAILURES, digest_view(&c->digest), 0), 0);
+    assert_int_equal(state_add(gateway.state, &failures_table, digest_view(&c->digest), 0), 0);
 }
 
 static void take_content(void *spool, struct slice octets)
@@ -307,7 +321,7 @@ static void used_converters_make_the_octets_of_fresh_ones(void **unused)
 
     (void)unused;
     for (size_t job = 0; job < JOBS; job++) {
-        converter_pool_retire(gateway.converters);
+        converter_pool_retire(pool);
         expected[job] = there_and_back(job);
     }
     used = the_two();

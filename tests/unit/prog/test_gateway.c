@@ -1,12 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The state of x400gw under a clock of the test, and its front against converters that lie. */
+#include "conf/keys.h"
+#include "gateway/node.h"
 #include "gateway/state.h"
 #include "prog/x400gw/converter/converter.h"
 #include "prog/x400gw/converter/pool.h"
+#include "prog/x400gw/to_internet/to_internet.h"
 
 #include <errno.h>
 #include <setjmp.h>
 #include <signal.h>
+#include <sqlite3.h>
 #include <stdarg.h>
 #include <stdlib.h>
 #include <sys/resource.h>
@@ -15,8 +19,22 @@
 
 #include <cmocka.h>
 
+#define NODE_MTA_NAME "\"TEST\""
+#define NODE_STATE    NULL
+static const struct conf_attribute keys[] = {
+    KEY("messages-per-converter", INT, 1, 10000, NULL, ""),
+#include "gateway/node_keys.inc"
+};
+static const struct gateway_program program = {
+    .name = "test",
+    .node_keys = &(const struct conf_class)CLASS("test", keys),
+    .sockets = &(const struct node_socket){NULL},
+    .settings = &mapping_settings,
+};
+
 static char directory[] = "/tmp/x400gw-XXXXXX";
-static struct gateway gateway;
+static struct gateway gateway = {.program = &program};
+static struct converter_pool *converters;
 static int64_t now = 1;
 
 int64_t __wrap_clock_wall_ms(void);
@@ -45,7 +63,6 @@ static const struct sandbox_params params = {.serve = converter,
 static int set_up(void **unused)
 {
     FILE *file = mkdtemp(directory) ? fopen(file_named("node"), "we") : NULL;
-    struct conf_errors errors;
     struct why why;
 
     (void)unused;
@@ -54,27 +71,26 @@ static int set_up(void **unused)
     fprintf(file, "{remote-mta-name: a, remote-password: b, state: %s, messages-per-converter: 3}",
             directory);
     fclose(file);
-    conf_errors_init(&errors, NULL);
     gateway.log = log_new();
-    if (conf_gateway_node_load(file_named("node"), &gateway.node, &errors))
+    if (node_load(&gateway, file_named("node"), &why))
         return -1;
-    gateway.converters = converter_pool_new(&gateway, &params);
+    gateway.context = converters = converter_pool_new(&gateway, &params);
     return state_open(&gateway, &why);
 }
 
 static int tear_down(void **unused)
 {
     (void)unused;
-    converter_pool_free(&gateway.converters);
+    converter_pool_free(&converters);
     state_close(&gateway.state);
     log_free(&gateway.log);
-    conf_node_free(&gateway.node.keys);
+    conf_node_free(&gateway.node);
     return unlink(file_named("node")) || unlink(file_named("state.db")) || rmdir(directory);
 }
 
 /* ---- the state ------------------------------------------------------------------------------- */
 
-static bool has_row(unsigned table)
+static bool has_row(const struct state_table *table)
 {
     struct arena arena;
     struct slice value;
@@ -92,24 +108,28 @@ static void rows_expire_by_their_table(void **unused)
 
     (void)unused;
     for (unsigned table = 0; table < MIXER_TABLES; table++)
-        assert_int_equal(state_put(gateway.state, table, SLICE_LIT("key"), SLICE_NONE), X4_OK);
+        assert_int_equal(
+            state_put(gateway.state, &mapping_tables[table], SLICE_LIT("key"), SLICE_NONE), X4_OK);
     now += (int64_t)MIXER_SENT_DAYS * DAY_MS;
-    assert_true(!has_row(MIXER_SENT) && has_row(MIXER_IDS));
+    assert_true(!has_row(&mapping_tables[MIXER_SENT]) && has_row(&mapping_tables[MIXER_IDS]));
     now += (int64_t)36500 * DAY_MS;
     state_sweep(gateway.state);
     now = start; /* what was only hidden would be back */
-    assert_true(!has_row(MIXER_SENT) && !has_row(MIXER_IDS) && has_row(MIXER_ALIASES));
+    assert_true(!has_row(&mapping_tables[MIXER_SENT]) && !has_row(&mapping_tables[MIXER_IDS]) &&
+                has_row(&mapping_tables[MIXER_ALIASES]));
 }
 
 static void a_rate_starts_anew_a_minute_after_its_first_count(void **unused)
 {
     (void)unused;
-    assert_int_equal(state_add(gateway.state, STATE_RATES, SLICE_LIT("ann"), 2), 2);
+    assert_int_equal(state_add(gateway.state, &rates_table, SLICE_LIT("ann"), 2), 2);
     now += 59999;
-    assert_int_equal(state_add(gateway.state, STATE_RATES, SLICE_LIT("ann"), 3), 5);
+    assert_int_equal(state_add(gateway.state, &rates_table, SLICE_LIT("ann"), 3), 5);
     now++;
-    assert_int_equal(state_add(gateway.state, STATE_RATES, SLICE_LIT("ann"), 1), 1);
+    assert_int_equal(state_add(gateway.state, &rates_table, SLICE_LIT("ann"), 1), 1);
 }
+
+static const struct state_table lists = {"lists", STATE_FOREVER};
 
 static int64_t append(struct slice key, struct slice octets)
 {
@@ -118,7 +138,7 @@ static int64_t append(struct slice key, struct slice octets)
 
     buf_init(&entry, PIECE);
     buf_slice(&entry, octets);
-    number = state_append(gateway.state, STATE_DONE, key, &entry);
+    number = state_append(gateway.state, &lists, key, &entry);
     buf_free(&entry);
     assert_true(number >= 0);
     return number;
@@ -139,7 +159,7 @@ static void a_list_keeps_its_order_under_a_key_of_any_octets(void **unused)
         state_withdraw(gateway.state, withdrawn);
     }
     buf_init(&list, PIECE);
-    assert_int_equal(state_list(gateway.state, STATE_DONE, key, &list), X4_OK);
+    assert_int_equal(state_list(gateway.state, &lists, key, &list), X4_OK);
     assert_true(slice_eq(buf_view(&list), text));
     buf_free(&list);
 }
@@ -147,8 +167,9 @@ static void a_list_keeps_its_order_under_a_key_of_any_octets(void **unused)
 static void rows_are_put_together_or_not_at_all(void **unused)
 {
     static const uint8_t octets[256 * 1024];
-    const struct state_row rows[] = {{STATE_VERSIONS, SLICE_LIT("key"), SLICE_LIT("short")},
-                                     {STATE_VERSIONS, SLICE_LIT("long"), {octets, sizeof(octets)}}};
+    const struct state_row rows[] = {
+        {&versions_table, SLICE_LIT("key"), SLICE_LIT("short")},
+        {&versions_table, SLICE_LIT("long"), {octets, sizeof(octets)}}};
     struct rlimit usual;
     int error;
 
@@ -159,9 +180,9 @@ static void rows_are_put_together_or_not_at_all(void **unused)
     error = state_put_all(gateway.state, rows, 2);
     setrlimit(RLIMIT_FSIZE, &usual);
     assert_int_equal(error, X4_EIO);
-    assert_false(has_row(STATE_VERSIONS));
+    assert_false(has_row(&versions_table));
     assert_int_equal(state_put_all(gateway.state, rows, 2), X4_OK);
-    assert_true(has_row(STATE_VERSIONS));
+    assert_true(has_row(&versions_table));
 }
 
 /* ---- the spool ------------------------------------------------------------------------------- */
@@ -249,8 +270,8 @@ static uint8_t next_lie(int fd, struct buf *body)
 
 static void answer(int fd, uint8_t lie, const struct smtp_reply *verdict, struct buf *body)
 {
-    pack_number(body, lie == OTHER_TABLE ? (int)STATE_SETTINGS : (int)MIXER_IDS);
-    pack_octets(body, SLICE_LIT("key"));
+    pack_number(body, lie == OTHER_TABLE ? MIXER_TABLES : MIXER_IDS);
+    pack_octets(body, lie == OTHER_TABLE ? SLICE_LIT("lie") : SLICE_LIT("key"));
     frame_flush(fd, FRAME_PUT, body);
     if (lie == DATA_FIRST)
         frame_write(fd, FRAME_DATA, SLICE_LIT("data"));
@@ -301,7 +322,7 @@ static int convert_padded(uint8_t lie, size_t padding, struct smtp_reply *verdic
     if (!error) /* nothing is left of what another converter has made */
         assert_true(c.products.next == c.products.prev && c.output.len == strlen("data"));
     if (lie == NO_LIE)
-        assert_int_equal(state_add(gateway.state, STATE_FAILURES, digest_view(&c.digest), 0), 0);
+        assert_int_equal(state_add(gateway.state, &failures_table, digest_view(&c.digest), 0), 0);
     conversion_free(&c);
     spool_close(&input);
     return error;
@@ -322,22 +343,44 @@ static unsigned turn_of(uint8_t lie, size_t padding)
     return verdict.status.detail;
 }
 
+/* In any table. The gateway locks its file, so it has to close it meanwhile. */
+static int rows_with_key(const char *key)
+{
+    sqlite3_stmt *q;
+    struct why why;
+    sqlite3 *db;
+    int count;
+
+    state_close(&gateway.state);
+    assert_int_equal(sqlite3_open(file_named("state.db"), &db), SQLITE_OK);
+    assert_int_equal(
+        sqlite3_prepare_v2(db, "SELECT count(*) FROM kept WHERE key = ?", -1, &q, NULL), SQLITE_OK);
+    sqlite3_bind_blob(q, 1, key, (int)strlen(key), SQLITE_STATIC);
+    assert_int_equal(sqlite3_step(q), SQLITE_ROW);
+    count = sqlite3_column_int(q, 0);
+    sqlite3_finalize(q);
+    sqlite3_close(db);
+    assert_int_equal(state_open(&gateway, &why), X4_OK);
+    return count;
+}
+
 /* Once, though a used converter is asked first. */
 static void a_lie_counts_as_a_crash(void **unused)
 {
     struct smtp_reply verdict;
 
     (void)unused;
-    assert_false(has_row(MIXER_IDS));
+    assert_false(has_row(&mapping_tables[MIXER_IDS]));
     assert_int_equal(convert_with(REFUSAL, &verdict), X4_OK);
     assert_string_equal(verdict.text, "no??250 yes");
-    assert_true(has_row(MIXER_IDS));
+    assert_true(has_row(&mapping_tables[MIXER_IDS]));
     for (unsigned lie = OTHER_TABLE; lie < LIES; lie++) {
         assert_int_equal(turn_of(NO_LIE, 0), 1);
         assert_int_equal(convert_with((uint8_t)lie, &verdict), X4_EPROTO);
         assert_int_equal(convert_with((uint8_t)lie, &verdict), X4_EUNSUPP);
     }
-    assert_false(has_row(STATE_SETTINGS));
+    assert_int_equal(rows_with_key("lie"), 0);
+    assert_int_not_equal(rows_with_key("key"), 0);
 }
 
 /* ---- converters that serve several messages -------------------------------------------------- */
@@ -345,7 +388,7 @@ static void a_lie_counts_as_a_crash(void **unused)
 static int end_converters(void **unused)
 {
     (void)unused;
-    converter_pool_retire(gateway.converters);
+    converter_pool_retire(converters);
     return 0;
 }
 
@@ -373,9 +416,9 @@ static void directions_share_no_converter(void **unused)
 
     (void)unused;
     assert_int_equal(turn_of(NO_LIE, 0), 1);
-    assert_int_equal(converter_pool_take(gateway.converters, other, &converter_handle), X4_OK);
+    assert_int_equal(converter_pool_take(converters, other, &converter_handle), X4_OK);
     assert_int_equal(converter_handle.served, 0);
-    converter_pool_give_back(gateway.converters, &converter_handle, true);
+    converter_pool_give_back(converters, &converter_handle, true);
     assert_int_equal(turn_of(NO_LIE, 0), 1);
 }
 
@@ -383,9 +426,9 @@ static void an_idle_converter_ends(void **unused)
 {
     (void)unused;
     assert_int_equal(turn_of(NO_LIE, 0), 1);
-    converter_pool_release(gateway.converters, DAY_MS);
+    converter_pool_release(converters, DAY_MS);
     assert_int_equal(turn_of(NO_LIE, 0), 2);
-    converter_pool_release(gateway.converters, 0);
+    converter_pool_release(converters, 0);
     assert_int_equal(turn_of(NO_LIE, 0), 1);
 }
 
@@ -396,9 +439,9 @@ static void one_that_works_while_the_settings_change_is_not_kept(void **unused)
 
     (void)unused;
     assert_int_equal(turn_of(NO_LIE, 0), 1);
-    assert_int_equal(converter_pool_take(gateway.converters, needs, &converter_handle), X4_OK);
-    converter_pool_retire(gateway.converters);
-    converter_pool_give_back(gateway.converters, &converter_handle, true);
+    assert_int_equal(converter_pool_take(converters, needs, &converter_handle), X4_OK);
+    converter_pool_retire(converters);
+    converter_pool_give_back(converters, &converter_handle, true);
     assert_int_equal(turn_of(NO_LIE, 0), 1);
 }
 

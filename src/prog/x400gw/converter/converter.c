@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The main process's side of a conversion: sends the request to a confined converter, answers its
+ * questions from the state, checks its frames, and spools its products. */
 #include "prog/x400gw/converter/converter.h"
 
-#include "clock/clock.h"
-#include "gateway/state.h"
 #include "prog/x400gw/converter/pool.h"
 
 #include <unistd.h>
@@ -12,15 +12,17 @@
 enum { REMEMBERED_MAX = 4 * FRAME_MAX, ATTEMPTS = 2, FAILED = X4_EPROTO };
 enum { ROWS_AT_ONCE = 32 };
 
+const struct state_table failures_table = {"failures", STATE_DAYS(14)};
+
 struct request {
     enum frame_kind kind;
     struct buf body;
-    /* Takes the verdicts or outcomes into results. True: the message ends here for somebody. */
+    /* Unpacks the verdicts or outcomes. Returns whether any recipient is refused. */
     bool (*take_results)(struct cursor *in, void *results, size_t count);
     void *results;
 };
 
-/* With one converter. */
+/* One request to one converter, until its result. */
 struct exchange {
     struct conversion *c;
     const struct request *request;
@@ -56,208 +58,211 @@ void conversion_free(struct conversion *c)
     arena_free(&c->arena);
 }
 
-/* Idle converters end before, since the process that makes them may be waiting for room; and those
- * that it has made meanwhile, with the old settings, afterwards. */
-int convert_configure(const struct gateway *g, struct slice extract, struct why *why)
+/* The converters are retired twice. The process that makes them may be waiting for one to end
+ * before it listens to us, and until it has the new settings it may make further ones with the
+ * old. */
+int convert_configure(const struct gateway *g, const struct settings *settings, struct why *why)
 {
     struct buf nothing;
     bool taken;
     int fd;
 
-    converter_pool_retire(g->converters);
+    converter_pool_retire(g->context);
     fd = sandbox_prepare();
     buf_init(&nothing, 0);
-    taken = fd >= 0 && frame_write(fd, FRAME_SETTINGS, extract) &&
+    taken = fd >= 0 && frame_write(fd, FRAME_SETTINGS, slice_str(settings->text)) &&
             frame_read(fd, &nothing) == FRAME_RESULT;
     if (fd >= 0)
         close(fd);
-    converter_pool_retire(g->converters);
+    converter_pool_retire(g->context);
     return taken ? X4_OK : why_set(why, X4_EIO, "the converters do not take the settings");
 }
 
 /* ---- what a converter says ------------------------------------------------------------------- */
 
-static int failed(struct exchange *t, const char *how)
+static int failed(struct exchange *x, const char *how)
 {
-    return why_set(&t->c->why, FAILED, "the converter %s", how);
+    return why_set(&x->c->why, FAILED, "the converter %s", how);
 }
 
-static int malformed(struct exchange *t)
+static int malformed(struct exchange *x)
 {
-    return failed(t, "has given a malformed answer");
+    return failed(x, "has given a malformed answer");
 }
 
-/* Before the converter can ask for them, and before its products go on. */
-static int write_rows(struct exchange *t)
+/* Rows are collected to save writes, but must be in the state before the converter can ask for
+ * them, and before its products go on. */
+static int write_rows(struct exchange *x)
 {
     const int error =
-        t->row_count ? state_put_all(t->c->gateway->state, t->rows, t->row_count) : X4_OK;
+        x->row_count ? state_put_all(x->c->gateway->state, x->rows, x->row_count) : X4_OK;
 
-    t->row_count = 0;
-    arena_reset(&t->row_octets);
+    x->row_count = 0;
+    arena_reset(&x->row_octets);
     return error;
 }
 
-static int add_row(struct exchange *t, unsigned table, struct slice key, struct slice value)
+static int add_row(struct exchange *x, const struct state_table *table, struct slice key,
+                   struct slice value)
 {
-    const struct state_row row = {table, arena_dup(&t->row_octets, key),
-                                  arena_dup(&t->row_octets, value)};
+    const struct state_row row = {table, arena_dup(&x->row_octets, key),
+                                  arena_dup(&x->row_octets, value)};
 
     if (row.key.len != key.len || row.value.len != value.len)
         return X4_ENOMEM;
-    t->rows[t->row_count++] = row;
-    return t->row_count == ROWS_AT_ONCE || t->body.len > PIECE ? write_rows(t) : X4_OK;
+    x->rows[x->row_count++] = row;
+    return x->row_count == ROWS_AT_ONCE || x->body.len > PIECE ? write_rows(x) : X4_OK;
 }
 
 /* If the converter has gone, the next frame shows it. */
-static int answer_get(struct exchange *t, unsigned table, struct slice key)
+static int answer_get(struct exchange *x, const struct state_table *table, struct slice key)
 {
     struct slice value = SLICE_NONE;
     struct arena arena;
-    int error = write_rows(t);
+    int error = write_rows(x);
 
     if (error)
         return error;
     arena_init(&arena, FRAME_MAX);
-    error = state_get(t->c->gateway->state, table, key, &arena, &value);
-    frame_write(t->converter.fd, error ? FRAME_NO_VALUE : FRAME_VALUE, value);
+    error = state_get(x->c->gateway->state, table, key, &arena, &value);
+    frame_write(x->converter.fd, error ? FRAME_NO_VALUE : FRAME_VALUE, value);
     arena_free(&arena);
     return error == X4_ENOTFOUND ? X4_OK : error;
 }
 
-static int on_memory(struct exchange *t, enum frame_kind kind)
+static int on_memory(struct exchange *x, enum frame_kind kind)
 {
-    const unsigned table = kind == FRAME_GET_SETTINGS
-                               ? STATE_VERSIONS
-                               : (unsigned)unpack_number(&t->in, 0, MIXER_TABLES - 1);
-    const struct slice key = unpack_octets(&t->in);
+    const struct state_table *table =
+        kind == FRAME_GET_SETTINGS ? &versions_table
+                                   : &mapping_tables[unpack_number(&x->in, 0, MIXER_TABLES - 1)];
+    const struct slice key = unpack_octets(&x->in);
     int error;
 
-    t->remembered += t->body.len;
-    if (t->in.error || t->remembered > REMEMBERED_MAX)
-        return malformed(t);
+    x->remembered += x->body.len;
+    if (x->in.error || x->remembered > REMEMBERED_MAX)
+        return malformed(x);
     if (kind != FRAME_PUT)
-        error = answer_get(t, table, key);
+        error = answer_get(x, table, key);
     else
-        error = add_row(t, table, key, cursor_rest(&t->in));
-    return error ? why_no_state(&t->c->why) : X4_OK;
+        error = add_row(x, table, key, cursor_rest(&x->in));
+    return error ? why_no_state(&x->c->why) : X4_OK;
 }
 
-static int on_begin(struct exchange *t)
+static int on_begin(struct exchange *x)
 {
-    struct conversion *c = t->c;
-    struct cursor in = cursor_make(arena_dup(&c->product_memory, buf_view(&t->body)));
+    struct conversion *c = x->c;
+    struct cursor in = cursor_make(arena_dup(&c->product_memory, buf_view(&x->body)));
     struct product p = {.id = unpack_text(&in), .octets = {&c->source, c->output.len, 0}};
 
     p.cover_count = (size_t)unpack_number(&in, 0, (int64_t)c->count);
     p.covers = arena_array(&c->product_memory, p.cover_count, sizeof(*p.covers));
-    t->product = arena_alloc(&c->product_memory, sizeof(p));
-    if (!p.covers || !t->product)
-        return failed(t, "makes too many copies");
+    x->product = arena_alloc(&c->product_memory, sizeof(p));
+    if (!p.covers || !x->product)
+        return failed(x, "makes too many copies");
     for (size_t i = 0; i < p.cover_count; i++)
         p.covers[i] = (size_t)unpack_number(&in, 0, (int64_t)c->count - 1);
-    if (t->request->kind == FRAME_OBJECT) {
+    if (x->request->kind == FRAME_OBJECT) {
         unpack_envelope(&in, &c->product_memory, &p.envelope);
         if (p.envelope.recipient_count != p.cover_count)
-            return malformed(t);
+            return malformed(x);
     }
-    *t->product = p;
-    list_push_back(&c->products, &t->product->link);
-    return in.error || !p.id ? malformed(t) : X4_OK;
+    *x->product = p;
+    list_push_back(&c->products, &x->product->link);
+    return in.error || !p.id ? malformed(x) : X4_OK;
 }
 
-static int on_data(struct exchange *t)
+static int on_data(struct exchange *x)
 {
-    spool_write(&t->c->output, buf_view(&t->body));
-    t->product->octets.len += t->body.len;
-    if (t->c->output.cause)
-        return spool_end(&t->c->output, &t->c->why);
-    return t->c->output.len > OUTPUT_MAX ? failed(t, "makes more than 4 GiB of copies") : X4_OK;
+    spool_write(&x->c->output, buf_view(&x->body));
+    x->product->octets.len += x->body.len;
+    if (x->c->output.cause)
+        return spool_end(&x->c->output, &x->c->why);
+    return x->c->output.len > OUTPUT_MAX ? failed(x, "makes more than 4 GiB of copies") : X4_OK;
 }
 
-static int on_cancel(struct exchange *t)
+static int on_cancel(struct exchange *x)
 {
-    list_remove(&t->product->link);
-    t->product = NULL;
+    list_remove(&x->product->link);
+    x->product = NULL;
     return X4_OK;
 }
 
-static int on_result(struct exchange *t)
+static int on_result(struct exchange *x)
 {
-    t->refused = t->request->take_results(&t->in, t->request->results, t->c->count);
-    if (t->in.error)
-        return malformed(t);
-    if (t->refused && t->converter.served > 0)
-        return failed(t, "may have been spoilt by an earlier message");
-    return write_rows(t) ? why_no_state(&t->c->why) : spool_end(&t->c->output, &t->c->why);
+    x->refused = x->request->take_results(&x->in, x->request->results, x->c->count);
+    if (x->in.error)
+        return malformed(x);
+    if (x->refused && x->converter.served > 0)
+        return failed(x, "may have been spoilt by an earlier message");
+    return write_rows(x) ? why_no_state(&x->c->why) : spool_end(&x->c->output, &x->c->why);
 }
 
-static int on_frame(struct exchange *t, enum frame_kind kind)
+static int on_frame(struct exchange *x, enum frame_kind kind)
 {
-    t->in = cursor_make(buf_view(&t->body));
+    x->in = cursor_make(buf_view(&x->body));
     switch (kind) {
     case FRAME_GET_SETTINGS:
     case FRAME_GET:
-    case FRAME_PUT: return on_memory(t, kind);
-    case FRAME_BEGIN: return on_begin(t);
-    case FRAME_DATA: return t->product ? on_data(t) : malformed(t);
-    case FRAME_CANCEL: return t->product ? on_cancel(t) : malformed(t);
-    case FRAME_RESULT: return on_result(t);
+    case FRAME_PUT: return on_memory(x, kind);
+    case FRAME_BEGIN: return on_begin(x);
+    case FRAME_DATA: return x->product ? on_data(x) : malformed(x);
+    case FRAME_CANCEL: return x->product ? on_cancel(x) : malformed(x);
+    case FRAME_RESULT: return on_result(x);
     case FRAME_ERROR:
-        return why_set(&t->c->why, FAILED, "the converter has failed: %.*s", SLICE_ARG(t->in.in));
-    case FRAME_NONE: return failed(t, "has crashed, or has reached a limit of time or memory");
-    default: return malformed(t);
+        return why_set(&x->c->why, FAILED, "the converter has failed: %.*s", SLICE_ARG(x->in.in));
+    case FRAME_NONE: return failed(x, "has crashed, or has reached a limit of time or memory");
+    default: return malformed(x);
     }
 }
 
 /* ---- a conversion ---------------------------------------------------------------------------- */
 
-static int exchange_until_result(struct exchange *t)
+static int exchange_until_result(struct exchange *x)
 {
-    const int fd = t->converter.fd;
+    const int fd = x->converter.fd;
     enum frame_kind kind;
     int error;
 
-    frame_write(fd, t->request->kind, buf_view(&t->request->body));
+    frame_write(fd, x->request->kind, buf_view(&x->request->body));
     do {
-        kind = frame_read(fd, &t->body);
-        error = on_frame(t, kind);
+        kind = frame_read(fd, &x->body);
+        error = on_frame(x, kind);
     } while (!error && kind != FRAME_RESULT);
     return error;
 }
 
-/* *was_used: the converter had seen other messages. It sees further ones only if this one was short
- * and has given no trouble. */
+/* Sets *was_used if the converter had seen other messages. It gets further ones only if this one
+ * was short and has given no trouble. */
 static int ask_converter(struct conversion *c, const struct request *request, bool fresh,
                          bool *was_used)
 {
-    struct converter_pool *pool = c->gateway->converters;
+    struct converter_pool *pool = c->gateway->context;
     const bool is_short = c->input->in_memory;
     const struct converter_needs needs = {request->kind, fresh || !is_short,
                                           is_short ? SANDBOX_NO_FILE : c->input->fd};
-    struct exchange t = {.c = c, .request = request};
+    struct exchange x = {.c = c, .request = request};
     int error = request->body.error;
 
     if (!error)
-        error = converter_pool_take(pool, needs, &t.converter);
-    *was_used = t.converter.served > 0;
+        error = converter_pool_take(pool, needs, &x.converter);
+    *was_used = x.converter.served > 0;
     if (error)
         return why_set(&c->why, error, "no converter can be started");
-    buf_init(&t.body, FRAME_MAX);
-    arena_init(&t.row_octets, REMEMBERED_MAX);
+    buf_init(&x.body, FRAME_MAX);
+    arena_init(&x.row_octets, REMEMBERED_MAX);
     spool_open(&c->output, c->gateway);
-    error = exchange_until_result(&t);
-    converter_pool_give_back(pool, &t.converter,
-                             !error && !t.refused && is_short && c->output.in_memory);
+    error = exchange_until_result(&x);
+    converter_pool_give_back(pool, &x.converter,
+                             !error && !x.refused && is_short && c->output.in_memory);
     c->source = spool_source(&c->output);
-    buf_free(&t.body);
-    arena_free(&t.row_octets);
+    buf_free(&x.body);
+    arena_free(&x.row_octets);
     return error;
 }
 
 /* A used converter may have been killed while it waited, or damaged by an earlier message, and has
- * spent some of its time and memory. So only what a fresh one says counts against a message; and
- * its first failure may be the machine's fault. Frees the request. */
+ * spent some of its time and memory. So only what a fresh one says counts against a message. Even
+ * its first failure may be the machine's fault, so only the second is final. Frees the request. */
 static int convert(struct conversion *c, struct request *request)
 {
     bool was_used;
@@ -269,7 +274,7 @@ static int convert(struct conversion *c, struct request *request)
     }
     buf_free(&request->body);
     if (error == FAILED &&
-        state_add(c->gateway->state, STATE_FAILURES, digest_view(&c->digest), 1) >= ATTEMPTS)
+        state_add(c->gateway->state, &failures_table, digest_view(&c->digest), 1) >= ATTEMPTS)
         return X4_EUNSUPP;
     return error;
 }
@@ -316,7 +321,7 @@ static bool take_outcomes(struct cursor *in, void *results, size_t count)
     bool refused = false;
 
     for (size_t i = 0; i < count; i++) {
-        outcomes[i] = unpack_outcome(in);
+        unpack_outcome(in, &outcomes[i]);
         refused |= outcomes[i].fate == MIXER_FAILED || outcomes[i].fate == MIXER_DROPPED;
     }
     return refused;

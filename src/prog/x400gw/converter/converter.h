@@ -1,40 +1,50 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Has a message converted in a confined process, and collects what that makes. */
+/* Converts messages in confined processes, because the parsers of foreign formats must not be able
+ * to reach the gateway's passwords, keys or state.
+ *
+ * This file is the side of the main process: a thread hands a spooled message to a converter,
+ * waits, and collects the products. Nothing that a converter says is trusted in its form. pool.h
+ * keeps the processes, frame.h is the protocol, process.c runs in them, and mapping.h gives both
+ * sides the settings. The context of the struct gateway must be the pool. */
 #pragma once
 
 #include "base/list.h"
-#include "gateway/digest.h"
+#include "prog/x400gw/converter/mapping.h"
 
-/* An APDU, or an SMTP transaction. */
+/* An APDU or an SMTP transaction that a converter has made. */
 struct product {
     struct list link;
-    const char *id; /* MTS identifier, Message-ID */
-    size_t *covers; /* indices of verdicts or outcomes */
+    const char *id; /* its MTS identifier or Message-ID */
+    size_t *covers; /* the recipients that it is for, as indices of verdicts or outcomes */
     size_t cover_count;
-    struct smtp_envelope envelope; /* of a transaction: a recipient for each that it covers */
+    struct smtp_envelope envelope; /* of a transaction, with those recipients in the same order */
     struct run octets;
 };
 
 struct conversion {
     const struct gateway *gateway;
     struct spool *input;
-    struct digest digest; /* set by the caller */
+    struct digest digest; /* The caller sets it. */
     struct arena arena;
     struct list products;
     struct arena product_memory;
-    struct spool output;      /* all of them */
+    struct spool output;      /* the octets of all products */
     struct ipm_source source; /* of output */
     size_t count;             /* of verdicts or outcomes */
     struct why why;
 };
 
+/* Counts how often converters have failed on a message, by its digest. */
+extern const struct state_table failures_table;
+
 void conversion_init(struct conversion *c, const struct gateway *g, struct spool *input);
 void conversion_free(struct conversion *c);
 
-/* For all later conversions. */
-int convert_configure(const struct gateway *g, struct slice extract, struct why *why);
-/* X4_EUNSUPP: the converter has failed on this message, and not for the first time. After other
- * errors it is to be tried again. version: of the settings, a key of STATE_VERSIONS. */
+/* Gives the converters the settings for all later conversions. */
+int convert_configure(const struct gateway *g, const struct settings *settings, struct why *why);
+/* These two return X4_EUNSUPP if a converter has failed on this message, and not for the first
+ * time. After other errors the message is to be tried again. version names the settings to use, as
+ * a key of versions_table. */
 int convert_mail(struct conversion *c, struct slice version, const struct smtp_envelope *envelope,
                  struct smtp_reply *verdicts);
 int convert_object(struct conversion *c, const struct mixer_object *object,

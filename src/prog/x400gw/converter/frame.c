@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Reads and writes the frames that x400gw's main process and its converters exchange, and packs the
+ * SMTP envelopes, verdicts and outcomes that they carry. */
 #include "prog/x400gw/converter/frame.h"
 
 #include "confine/sandbox.h"
@@ -11,7 +13,8 @@ struct header {
 
 bool frame_write(int fd, enum frame_kind kind, struct slice body)
 {
-    /* The beginning goes with the header, so that a letter wakes its reader once. */
+    /* The body begins in the same write as the header, so that a short one wakes its reader
+     * once. */
     struct {
         struct header header;
         uint8_t start[16 * 1024];
@@ -57,48 +60,6 @@ enum frame_kind frame_read(int fd, struct buf *body)
 }
 
 /* ---- values ---------------------------------------------------------------------------------- */
-
-void pack_number(struct buf *out, int64_t number)
-{
-    buf_be32(out, (uint32_t)((uint64_t)number >> 32));
-    buf_be32(out, (uint32_t)number);
-}
-
-int64_t unpack_number(struct cursor *in, int64_t min, int64_t max)
-{
-    uint64_t bits = 0;
-
-    for (size_t i = 0; i < sizeof(bits); i++)
-        bits = bits << 8 | cursor_u8(in);
-    if ((int64_t)bits < min || (int64_t)bits > max)
-        cursor_fail(in, X4_EBOUNDS);
-    return in->error ? min : (int64_t)bits;
-}
-
-void pack_octets(struct buf *out, struct slice octets)
-{
-    pack_number(out, (int64_t)octets.len);
-    buf_slice(out, octets);
-}
-
-struct slice unpack_octets(struct cursor *in)
-{
-    return cursor_take(in, (size_t)unpack_number(in, 0, FRAME_MAX));
-}
-
-void pack_text(struct buf *out, const char *text)
-{
-    pack_octets(out, slice_make(text, text ? strlen(text) + 1 : 0));
-}
-
-const char *unpack_text(struct cursor *in)
-{
-    const struct slice text = unpack_octets(in);
-
-    if (text.p && text.len && text.p[text.len - 1] != '\0')
-        cursor_fail(in, X4_ESYNTAX);
-    return text.len && !in->error ? (const char *)text.p : NULL;
-}
 
 static const char *unpack_required_text(struct cursor *in)
 {
@@ -165,21 +126,22 @@ struct smtp_reply unpack_verdict(struct cursor *in)
     return verdict;
 }
 
-void pack_outcome(struct buf *out, const struct mixer_outcome *outcome)
+void pack_outcome(struct buf *out, const void *outcome)
 {
-    pack_number(out, outcome->fate);
-    pack_number(out, outcome->reason);
-    pack_number(out, outcome->diagnostic);
-    pack_text(out, outcome->text);
+    const struct mixer_outcome *o = outcome;
+
+    pack_number(out, o->fate);
+    pack_number(out, o->reason);
+    pack_number(out, o->diagnostic);
+    pack_text(out, o->text);
 }
 
-struct mixer_outcome unpack_outcome(struct cursor *in)
+void unpack_outcome(struct cursor *in, void *outcome)
 {
-    struct mixer_outcome outcome;
+    struct mixer_outcome *o = outcome;
 
-    outcome.fate = (enum mixer_fate)unpack_number(in, MIXER_NOT_OURS, MIXER_DROPPED);
-    outcome.reason = (int)unpack_number(in, 0, INT16_MAX);
-    outcome.diagnostic = (int)unpack_number(in, MTS_NO_DIAGNOSTIC, INT16_MAX);
-    snprintf(outcome.text, sizeof(outcome.text), "%s", unpack_required_text(in));
-    return outcome;
+    o->fate = (enum mixer_fate)unpack_number(in, MIXER_NOT_OURS, MIXER_DROPPED);
+    o->reason = (int)unpack_number(in, 0, INT16_MAX);
+    o->diagnostic = (int)unpack_number(in, MTS_NO_DIAGNOSTIC, INT16_MAX);
+    snprintf(o->text, sizeof(o->text), "%s", unpack_required_text(in));
 }

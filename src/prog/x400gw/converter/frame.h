@@ -1,55 +1,49 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the front and a converter say to each other. A converter may have been taken over by the
- * message that it reads, so all that is taken from a frame is checked. */
+/* The protocol between x400gw's main process and a converter: frames with a kind and a body of
+ * packed values. A converter may have been taken over by the message that it reads, so everything
+ * that is unpacked from a frame is checked. */
 #pragma once
 
-#include "base/cursor.h"
-#include "base/limits.h"
+#include "gateway/pack.h"
 #include "mixer/mixer.h"
 
-/* The input of a request is a flag and, if that is set, the octets of a short message; otherwise
- * the length of the converter's file. */
+/* The comments list what a body holds. The input of a request is a flag that says whether the
+ * message is short, and then either its octets or the length of the converter's file. */
 enum frame_kind {
-    FRAME_NONE, /* the other end has gone */
-    /* from the front */
-    FRAME_SETTINGS, /* their extract */
+    FRAME_NONE, /* The other end has gone. */
+    /* from the main process */
+    FRAME_SETTINGS, /* the text of the settings */
     FRAME_MAIL,     /* time, input, version of the settings, digest, envelope */
-    FRAME_OBJECT,   /* time, input, whether it is a content, stored form */
-    FRAME_VALUE,
+    FRAME_OBJECT,   /* time, input, whether the input is a content, the APDU without its content */
+    FRAME_VALUE,    /* the row that FRAME_GET or FRAME_GET_SETTINGS has asked for */
     FRAME_NO_VALUE,
     /* from the converter */
     FRAME_GET_SETTINGS, /* their version */
     FRAME_GET,          /* table, key */
-    FRAME_PUT,          /* table, key, value; has no answer */
-    FRAME_BEGIN, /* of a product: identifier, what it covers; of a transaction, its envelope */
-    FRAME_DATA,
-    FRAME_CANCEL, /* forget this product */
-    FRAME_RESULT, /* verdicts, or outcomes */
-    FRAME_ERROR,  /* in words */
+    FRAME_PUT,          /* table, key, value. It has no answer. */
+    FRAME_BEGIN,        /* a product's identifier and recipients, and for SMTP its envelope */
+    FRAME_DATA,         /* octets of that product */
+    FRAME_CANCEL,       /* That product is to be forgotten. */
+    FRAME_RESULT,       /* a verdict or an outcome for each recipient */
+    FRAME_ERROR,        /* the error in words */
 };
 
-enum { FRAME_MAX = 4 * LIMIT_ENVELOPE };
+enum { FRAME_MAX = PACKED_MAX };
 
 bool frame_write(int fd, enum frame_kind kind, struct slice body);
-/* The same, and empties the buffer. */
+/* Writes the buffer as a frame, and empties it. */
 bool frame_flush(int fd, enum frame_kind kind, struct buf *body);
 /* Moves the body, as a frame, to the end of those that are to be written together. */
 void frame_queue(struct buf *frames, enum frame_kind kind, struct buf *body);
 enum frame_kind frame_read(int fd, struct buf *body);
 
-/* Values within a body. What is taken borrows the body; errors are the cursor's. */
-void pack_number(struct buf *out, int64_t number);
-int64_t unpack_number(struct cursor *in, int64_t min, int64_t max);
-void pack_octets(struct buf *out, struct slice octets);
-struct slice unpack_octets(struct cursor *in);
-/* NULL stays NULL. */
-void pack_text(struct buf *out, const char *text);
-const char *unpack_text(struct cursor *in);
-/* This form is also stored, in STATE_ATTEMPTS. */
+/* These add to gateway/pack.h. Envelopes and outcomes are also stored in the state, so their forms
+ * must not change. */
 void pack_envelope(struct buf *out, const struct smtp_envelope *envelope);
 void unpack_envelope(struct cursor *in, struct arena *arena, struct smtp_envelope *out);
 void pack_verdict(struct buf *out, const struct smtp_reply *verdict);
 struct smtp_reply unpack_verdict(struct cursor *in);
-/* This form is also stored, in STATE_DONE. */
-void pack_outcome(struct buf *out, const struct mixer_outcome *outcome);
-struct mixer_outcome unpack_outcome(struct cursor *in);
+/* The pointers are to a struct mixer_outcome. They have no type so as to fit struct
+ * outcome_type. */
+void pack_outcome(struct buf *out, const void *outcome);
+void unpack_outcome(struct cursor *in, void *outcome);

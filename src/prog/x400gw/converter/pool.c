@@ -1,15 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Lends x400gw's converter processes to its threads, keeps those that may be used again, and ends
+ * them when they are old, idle or in the way. */
 #include "prog/x400gw/converter/pool.h"
 
-#include "base/units.h"
-#include "clock/clock.h"
-
-#include <pthread.h>
+#include <assert.h>
 #include <stdlib.h>
 #include <unistd.h>
 
 /* The process that makes converters waits while at_once of them are alive, be they idle or not. So
- * they are counted here too, where an idle one can be ended to make room. */
+ * they are counted here too, where an idle one can be ended to free its place. */
 struct converter_pool {
     pthread_mutex_t lock;
     pthread_cond_t returned;
@@ -31,7 +30,7 @@ struct converter_pool *converter_pool_new(const struct gateway *g,
             .lock = PTHREAD_MUTEX_INITIALIZER,
             .returned = PTHREAD_COND_INITIALIZER,
             .at_once = at_once,
-            .uses_max = conf_int(&g->node.keys, "messages-per-converter"),
+            .uses_max = conf_int(&g->node, "messages-per-converter"),
             .patience_ms = (int64_t)params->silence_s * SECOND_MS,
         };
     return pool;
@@ -47,12 +46,11 @@ void converter_pool_free(struct converter_pool **pool)
 
 static struct converter_handle remove_idle(struct converter_pool *pool, size_t at)
 {
-    const struct converter_handle converter_handle = pool->idle[at];
+    const struct converter_handle handle = pool->idle[at];
 
     pool->idle_count--;
-    memmove(&pool->idle[at], &pool->idle[at + 1],
-            (pool->idle_count - at) * sizeof(converter_handle));
-    return converter_handle;
+    memmove(&pool->idle[at], &pool->idle[at + 1], (pool->idle_count - at) * sizeof(handle));
+    return handle;
 }
 
 static void end_longest_idle(struct converter_pool *pool)
@@ -60,7 +58,7 @@ static void end_longest_idle(struct converter_pool *pool)
     close(remove_idle(pool, 0).fd);
 }
 
-/* The one that worked last, so that those which the load does not need grow old. */
+/* Takes the one that worked last, so that those which the load does not need stay idle and end. */
 static bool take_idle(struct converter_pool *pool, enum frame_kind direction,
                       struct converter_handle *out)
 {
@@ -73,7 +71,8 @@ static bool take_idle(struct converter_pool *pool, enum frame_kind direction,
     return false;
 }
 
-/* False: all have been at work for too long. Otherwise out is an idle one, or the room for one. */
+/* Returns false if all have been at work for too long. Otherwise out is an idle converter, or the
+ * caller may make a new one. */
 static bool take_place(struct converter_pool *pool, struct converter_needs needs,
                        struct converter_handle *out)
 {
@@ -113,13 +112,14 @@ int converter_pool_take(struct converter_pool *pool, struct converter_needs need
     return out->fd;
 }
 
-void converter_pool_give_back(struct converter_pool *pool,
-                              const struct converter_handle *converter_handle, bool fit)
+void converter_pool_give_back(struct converter_pool *pool, const struct converter_handle *handle,
+                              bool fit)
 {
-    struct converter_handle kept = *converter_handle;
+    struct converter_handle kept = *handle;
 
     kept.served++;
     pthread_mutex_lock(&pool->lock);
+    assert(pool->busy_count > 0 && pool->busy_count + pool->idle_count <= pool->at_once);
     kept.idle_since_ms = clock_ms();
     if (fit && kept.served < pool->uses_max && kept.generation == pool->generation)
         pool->idle[pool->idle_count++] = kept;

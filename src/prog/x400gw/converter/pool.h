@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The converters that are alive. Making one costs more than converting a letter, so one that has
- * done well waits a moment for the next. */
+/* The converter processes that are alive. Making one costs more than converting a short message, so
+ * one that has done well waits a moment for the next. */
 #pragma once
 
 #include "confine/sandbox.h"
@@ -12,31 +12,30 @@ struct converter_handle {
     enum frame_kind direction; /* the one kind of request that it gets */
     int fd;
     int64_t served;      /* messages before this one */
-    uint64_t generation; /* the pool's when it was made */
+    uint64_t generation; /* of the pool, when the converter was made */
     int64_t idle_since_ms;
 };
 
-/* params: those with which the sandboxes were started. */
+/* params are those with which the sandboxes were started. */
 struct converter_pool *converter_pool_new(const struct gateway *g,
                                           const struct sandbox_params *params);
 void converter_pool_free(struct converter_pool **pool);
 
-/* What a message needs. */
 struct converter_needs {
     enum frame_kind direction;
-    bool fresh; /* none that has seen another message */
-    int file;   /* for sandbox_open(); only a fresh one can get it */
+    bool fresh; /* It must not have seen another message. */
+    int file;   /* for sandbox_open(). Only a fresh converter can get one. */
 };
 
-/* Waits while too many are at work. One that has served before may have died meanwhile. X4_EBUSY,
- * X4_EIO. */
+/* Waits while too many are at work, and returns X4_EBUSY if that lasts too long. A converter that
+ * has served before may have died meanwhile. */
 int converter_pool_take(struct converter_pool *pool, struct converter_needs needs,
                         struct converter_handle *out);
-/* It ends unless it is fit for another message, and may have one. */
-void converter_pool_give_back(struct converter_pool *pool,
-                              const struct converter_handle *converter_handle, bool fit);
+/* The converter ends, unless it is fit for another message and has not had its share yet. */
+void converter_pool_give_back(struct converter_pool *pool, const struct converter_handle *handle,
+                              bool fit);
 
 /* Ends those that have waited so long. */
 void converter_pool_release(struct converter_pool *pool, int64_t idle_ms);
-/* None that is alive now gets another message. */
+/* Sees to it that no converter that is alive now gets another message. */
 void converter_pool_retire(struct converter_pool *pool);

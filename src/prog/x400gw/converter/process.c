@@ -1,14 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One of these processes converts a long message, or short ones in turn. Nothing of a message may
- * stay for the next: all that is made for it hangs on struct converter. */
+/* What runs in x400gw's confined converter processes. Each converts one long message, or short ones
+ * in turn, with mixer/, and sends the products to the main process. Nothing of a message may stay
+ * for the next, so all that is made for it belongs to struct converter. */
 #include "prog/x400gw/converter/process.h"
 
-#include "base/json.h"
-#include "gateway/settings.h"
-#include "gateway/spool.h"
 #include "mime/read/read.h"
 #include "p1/p1_whole.h"
 #include "prog/x400gw/converter/frame.h"
+#include "prog/x400gw/converter/mapping.h"
 
 #include <malloc.h>
 #include <openssl/sha.h>
@@ -24,7 +23,7 @@ struct converter {
     struct settings *earlier; /* another version than the inherited one, if the mail names it */
     struct slice held;        /* a short message */
     struct spool file;        /* a long one */
-    struct ipm_source input;  /* either */
+    struct ipm_source input;  /* whichever of the two it is */
     struct buf body;          /* of the next frame */
     struct buf data;          /* of the product, until it is worth a frame */
     struct buf frames;        /* that have not been written yet */
@@ -38,8 +37,9 @@ static int write_frames(struct converter *c)
     return written ? X4_OK : X4_EIO;
 }
 
-/* Each write wakes the front. So what needs no answer waits for more, unless it is long. */
-static int tell(struct converter *c, enum frame_kind kind, struct buf *body)
+/* Each write wakes the main process, so a frame that needs no answer waits for more, unless it is
+ * long. */
+static int queue_frame(struct converter *c, enum frame_kind kind, struct buf *body)
 {
     if (!body->error && body->len >= PIECE)
         return write_frames(c) == X4_OK && frame_flush(c->fd, kind, body) ? X4_OK : X4_EIO;
@@ -47,27 +47,22 @@ static int tell(struct converter *c, enum frame_kind kind, struct buf *body)
     return c->frames.error || c->frames.len >= PIECE ? write_frames(c) : X4_OK;
 }
 
-static int say(struct converter *c, enum frame_kind kind)
+static int send_frame(struct converter *c, enum frame_kind kind)
 {
-    const int error = tell(c, kind, &c->body);
+    const int error = queue_frame(c, kind, &c->body);
 
     return error ? error : write_frames(c);
 }
 
-/* From the next frame; or NULL. */
+/* Returns NULL unless the next frame is of that kind and holds valid settings. */
 static struct settings *take_settings(int fd, enum frame_kind kind)
 {
     struct settings *made = NULL;
-    json_t *extract = NULL;
     struct buf text;
-    struct why why;
 
     buf_init(&text, FRAME_MAX);
     if (frame_read(fd, &text) == kind)
-        extract = x4_json_parse(buf_view(&text));
-    if (extract)
-        settings_make(extract, &made, &why);
-    json_decref(extract);
+        made = settings_parse(&mapping_settings, buf_view(&text));
     buf_free(&text);
     return made;
 }
@@ -78,10 +73,10 @@ static void use_settings(struct converter *c, struct slice version)
     if (slice_eq(version, digest_view(&settings->version)))
         return;
     pack_octets(&c->body, version);
-    if (say(c, FRAME_GET_SETTINGS) == X4_OK)
+    if (send_frame(c, FRAME_GET_SETTINGS) == X4_OK)
         c->earlier = take_settings(c->fd, FRAME_VALUE);
     if (c->earlier)
-        c->mixer.settings = c->earlier->mixer;
+        c->mixer.settings = c->earlier->derived;
 }
 
 /* ---- the memory ------------------------------------------------------------------------------ */
@@ -94,7 +89,7 @@ static int get(void *ctx, enum mixer_table table, struct slice key, struct arena
 
     pack_number(&c->body, table);
     pack_octets(&c->body, key);
-    answer = say(c, FRAME_GET) ? FRAME_NONE : frame_read(c->fd, &c->body);
+    answer = send_frame(c, FRAME_GET) ? FRAME_NONE : frame_read(c->fd, &c->body);
     if (answer != FRAME_VALUE)
         return answer == FRAME_NO_VALUE ? X4_ENOTFOUND : X4_EIO;
     *value = arena_dup(arena, buf_view(&c->body));
@@ -109,7 +104,7 @@ static int put(void *ctx, enum mixer_table table, struct slice key, struct slice
     pack_number(&c->body, table);
     pack_octets(&c->body, key);
     buf_slice(&c->body, value);
-    return tell(c, FRAME_PUT, &c->body);
+    return queue_frame(c, FRAME_PUT, &c->body);
 }
 
 /* ---- products -------------------------------------------------------------------------------- */
@@ -127,14 +122,14 @@ static int write_data(void *ctx, struct slice data)
     struct converter *c = ctx;
 
     buf_slice(&c->data, data);
-    return c->data.len < PIECE ? X4_OK : tell(c, FRAME_DATA, &c->data);
+    return c->data.len < PIECE ? X4_OK : queue_frame(c, FRAME_DATA, &c->data);
 }
 
 static int end_product(void *ctx, bool complete)
 {
     struct converter *c = ctx;
 
-    return tell(c, complete ? FRAME_DATA : FRAME_CANCEL, &c->data);
+    return queue_frame(c, complete ? FRAME_DATA : FRAME_CANCEL, &c->data);
 }
 
 static int begin_transaction(void *ctx, const struct mixer_transaction *t)
@@ -143,7 +138,7 @@ static int begin_transaction(void *ctx, const struct mixer_transaction *t)
 
     put_head(c, t->message_id, t->covers, t->envelope->recipient_count);
     pack_envelope(&c->body, t->envelope);
-    return tell(c, FRAME_BEGIN, &c->body);
+    return queue_frame(c, FRAME_BEGIN, &c->body);
 }
 
 static int begin_apdu(struct converter *c, const struct mixer_apdu *apdu)
@@ -156,20 +151,20 @@ static int begin_apdu(struct converter *c, const struct mixer_apdu *apdu)
     mts_identifier_print(mts_apdu_identifier(&decoded), &c->data);
     put_head(c, buf_cstr(&c->data), apdu->covers, apdu->cover_count);
     buf_reset(&c->data);
-    return tell(c, FRAME_BEGIN, &c->body);
+    return queue_frame(c, FRAME_BEGIN, &c->body);
 }
 
 static int take_apdu(void *ctx, const struct mixer_apdu *apdu)
 {
     struct converter *c = ctx;
     struct run content = {apdu->content, 0, apdu->content ? apdu->content->len : 0};
-    uint8_t room[PIECE];
+    uint8_t buffer[PIECE];
     int error = begin_apdu(c, apdu);
 
     if (!error)
         error = p1_whole_prefix(apdu->stored, content.len, &c->data);
     while (!error && content.len > 0) {
-        const struct slice piece = run_take(&content, room, sizeof(room));
+        const struct slice piece = run_take(&content, buffer, sizeof(buffer));
 
         error = piece.p ? write_data(c, piece) : X4_EIO;
     }
@@ -232,10 +227,10 @@ static int to_internet(struct converter *c, struct cursor *request)
     return error;
 }
 
-/* Between short messages the heap keeps its pages, since to get them anew costs more than the work.
- * And malloc overwrites what it takes back and hands out, except the few small blocks that it
- * caches, so that a fault finds little of earlier messages. For a long one that would only touch
- * pages. */
+/* Between short messages the heap keeps its pages, because getting them anew costs more than the
+ * conversion. So that a fault finds little of earlier messages there, malloc overwrites what it
+ * takes back and hands out, except the few small blocks that it caches. A long message has a
+ * process of its own, and needs neither. */
 static void tune_heap(void)
 {
     static bool tuned;
@@ -273,13 +268,13 @@ static int convert(int fd, enum frame_kind kind, struct cursor request)
     buf_init(&c.data, FRAME_MAX);
     buf_init(&c.frames, FRAME_MAX);
     c.mixer =
-        (struct mixer){settings->mixer, &memory, &arena, unpack_number(&request, 0, INT64_MAX)};
+        (struct mixer){settings->derived, &memory, &arena, unpack_number(&request, 0, INT64_MAX)};
     take_input(&c, &request);
     error = kind == FRAME_MAIL ? to_x400(&c, &request) : to_internet(&c, &request);
     if (error)
         frame_write(fd, FRAME_ERROR, slice_str(x4_strerror(error)));
     else
-        error = say(&c, FRAME_RESULT);
+        error = send_frame(&c, FRAME_RESULT);
     buf_free(&c.frames);
     buf_free(&c.data);
     buf_free(&c.body);
@@ -288,7 +283,7 @@ static int convert(int fd, enum frame_kind kind, struct cursor request)
     return error;
 }
 
-/* The front decides how many it gets, and then closes the connection. */
+/* The main process decides how many messages a converter gets, and then closes the connection. */
 static void serve(int fd)
 {
     struct buf asked;
@@ -305,7 +300,8 @@ static void serve(int fd)
 
 /* ---- in the process that makes the converters ------------------------------------------------ */
 
-/* GMime sets up each of its classes when it meets the first object. */
+/* GMime sets up each of its classes when it meets the first object of it. Doing that here once
+ * saves each converter the work. */
 static void read_sample(void)
 {
     struct mime_entity *sample = NULL;
@@ -320,7 +316,7 @@ static void read_sample(void)
     mime_read_free(&sample);
 }
 
-/* They open files when they are first used, which a converter cannot. */
+/* These libraries open files when they are first used, which a converter may not do. */
 static void load_libraries(void)
 {
     uint8_t digest[SHA256_DIGEST_LENGTH];

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The processes that convert; convert.h is the front's side. */
+/* The entry points and limits of x400gw's converter processes, for confine/sandbox.h. converter.h
+ * is the side of the main process. */
 #pragma once
 
 #include "confine/sandbox.h"

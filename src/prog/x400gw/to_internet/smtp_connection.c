@@ -1,116 +1,118 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Drives the SMTP client of smtp/, which has no I/O of its own, over a socket to the mail
+ * server. */
 #include "prog/x400gw/to_internet/smtp_connection.h"
 
-#include "base/units.h"
-#include "clock/clock.h"
 #include "gateway/connection.h"
+#include "gateway/node.h"
 
 #include <unistd.h>
 
-static void hang_up(struct smtp_connection *m)
+static void hang_up(struct smtp_connection *c)
 {
-    if (m->client)
-        close(m->fd);
-    smtp_client_free(&m->client);
+    if (c->client)
+        close(c->fd);
+    smtp_client_free(&c->client);
 }
 
-static int lost(struct smtp_connection *m, struct why *why)
+static int lost(struct smtp_connection *c, struct why *why)
 {
-    hang_up(m);
+    hang_up(c);
     return why_set(why, X4_ENET, "the mail server is not available: %s", why->text);
 }
 
-static int send_and_receive(struct smtp_connection *m)
+static int send_and_receive(struct smtp_connection *c)
 {
-    uint8_t room[PIECE];
-    const int error = connection_flush(m->fd, smtp_client_output(m->client), m->deadline);
-    const int got = error ? error : connection_read(m->fd, CONNECTION_NO_STOP, room, m->deadline);
+    uint8_t buffer[PIECE];
+    const int error = connection_flush(c->fd, smtp_client_output(c->client), c->deadline);
+    const int got = error ? error : connection_read(c->fd, CONNECTION_NO_STOP, buffer, c->deadline);
 
     if (got < 0)
         return got;
-    smtp_client_feed(m->client, slice_make(room, (size_t)got));
+    smtp_client_feed(c->client, slice_make(buffer, (size_t)got));
     return X4_OK;
 }
 
-static int send_data(struct smtp_connection *m, struct run data)
+static int send_data(struct smtp_connection *c, struct run data)
 {
-    uint8_t room[PIECE];
+    uint8_t buffer[PIECE];
 
     while (data.len > 0) {
-        const struct slice piece = run_take(&data, room, sizeof(room));
+        const struct slice piece = run_take(&data, buffer, sizeof(buffer));
         const int error =
-            piece.p ? connection_flush(m->fd, smtp_client_output(m->client), m->deadline) : X4_EIO;
+            piece.p ? connection_flush(c->fd, smtp_client_output(c->client), c->deadline) : X4_EIO;
 
         if (error)
             return error;
-        smtp_client_data(m->client, piece);
+        smtp_client_data(c->client, piece);
     }
-    smtp_client_end(m->client);
+    smtp_client_end(c->client);
     return X4_OK;
 }
 
-static int run_until(struct smtp_connection *m, enum smtp_client_event wanted, struct run data,
+static int run_until(struct smtp_connection *c, enum smtp_client_event wanted, struct run data,
                      struct why *why)
 {
     enum smtp_client_event event;
     int error = X4_OK;
 
-    while (!error && (event = smtp_client_next(m->client)) != wanted) {
+    while (!error && (event = smtp_client_next(c->client)) != wanted) {
         if (event == SMTP_CLIENT_CLOSE)
-            return why_set(why, X4_ENET, "%s", smtp_client_reason(m->client)->text);
-        error = event == SMTP_CLIENT_SEND ? send_data(m, data) : send_and_receive(m);
+            return why_set(why, X4_ENET, "%s", smtp_client_reason(c->client)->text);
+        error = event == SMTP_CLIENT_SEND ? send_data(c, data) : send_and_receive(c);
     }
     if (error == X4_ENET)
         return why_set(why, error, "it has closed the connection");
     return error ? why_set(why, error, "%s", x4_strerror(error)) : X4_OK;
 }
 
-/* Not at the end of a transaction, whose result counts even if the connection ends after it. */
-static int get_ready(struct smtp_connection *m, struct why *why)
+/* This is done before a transaction and not at the end of the last one, whose result counts even if
+ * the connection ends after it. */
+static int get_ready(struct smtp_connection *c, struct why *why)
 {
-    const int error = m->ready ? X4_OK : run_until(m, SMTP_CLIENT_READY, (struct run){NULL}, why);
+    const int error = c->ready ? X4_OK : run_until(c, SMTP_CLIENT_READY, (struct run){NULL}, why);
 
-    m->ready = !error;
+    c->ready = !error;
     return error;
 }
 
-int smtp_connection_open(struct smtp_connection *m, const struct gateway *g, const char *name,
+int smtp_connection_open(struct smtp_connection *c, const struct gateway *g, const char *name,
                          struct why *why)
 {
-    if (m->client && get_ready(m, why) == X4_OK && connection_is_quiet(m->fd, 0))
+    if (c->client && get_ready(c, why) == X4_OK && connection_is_quiet(c->fd, 0))
         return X4_OK;
-    hang_up(m);
-    m->ready = false;
-    m->fd = connection_open(&g->node.smtp, NULL, m->deadline, why);
-    if (m->fd < 0)
-        return lost(m, why);
-    m->client = smtp_client_new(name);
-    if (!m->client) {
-        close(m->fd);
+    hang_up(c);
+    c->ready = false;
+    c->fd = connection_open(node_address(g, "smtp"), NULL, c->deadline, why);
+    if (c->fd < 0)
+        return lost(c, why);
+    c->client = smtp_client_new(name);
+    if (!c->client) {
+        close(c->fd);
         return why_no_memory(why);
     }
-    return get_ready(m, why) ? lost(m, why) : X4_OK;
+    return get_ready(c, why) ? lost(c, why) : X4_OK;
 }
 
-int smtp_connection_send(struct smtp_connection *m, const struct smtp_envelope *envelope,
+int smtp_connection_send(struct smtp_connection *c, const struct smtp_envelope *envelope,
                          struct run data, struct why *why)
 {
-    const int error = smtp_client_begin(m->client, envelope);
+    const int error = smtp_client_begin(c->client, envelope);
 
-    m->ready = false;
+    c->ready = false;
     if (error)
         why_set(why, error, "%s", x4_strerror(error));
-    return error || run_until(m, SMTP_CLIENT_DONE, data, why) ? lost(m, why) : X4_OK;
+    return error || run_until(c, SMTP_CLIENT_DONE, data, why) ? lost(c, why) : X4_OK;
 }
 
-void smtp_connection_close(struct smtp_connection *m)
+void smtp_connection_close(struct smtp_connection *c)
 {
     struct why why;
 
-    m->deadline = clock_ms() + SECOND_MS;
-    if (m->client && get_ready(m, &why) == X4_OK) {
-        smtp_client_quit(m->client);
-        run_until(m, SMTP_CLIENT_CLOSE, (struct run){NULL}, &why);
+    c->deadline = clock_ms() + SECOND_MS;
+    if (c->client && get_ready(c, &why) == X4_OK) {
+        smtp_client_quit(c->client);
+        run_until(c, SMTP_CLIENT_CLOSE, (struct run){NULL}, &why);
     }
-    hang_up(m);
+    hang_up(c);
 }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* An SMTP connection to the mail server. A struct of zeros is a closed one. */
+/* An SMTP connection from x400gw to the mail server, on which a thread waits for each transaction.
+ * A struct of zeros is a closed one. */
 #pragma once
 
 #include "gateway/spool.h"
@@ -9,13 +10,14 @@ struct smtp_connection {
     struct smtp_client *client;
     int fd;
     bool ready;       /* for a transaction */
-    int64_t deadline; /* set by the user */
+    int64_t deadline; /* The user sets it. */
 };
 
-/* Unless it is open. name: ours. */
-int smtp_connection_open(struct smtp_connection *m, const struct gateway *g, const char *name,
+/* Connects and greets the server with our name, unless the connection is still open. */
+int smtp_connection_open(struct smtp_connection *c, const struct gateway *g, const char *name,
                          struct why *why);
-/* X4_OK: smtp_client_result() has the replies. After an error it is closed. */
-int smtp_connection_send(struct smtp_connection *m, const struct smtp_envelope *envelope,
+/* Makes a transaction, after which smtp_client_result() has the replies. An error closes the
+ * connection. */
+int smtp_connection_send(struct smtp_connection *c, const struct smtp_envelope *envelope,
                          struct run data, struct why *why);
-void smtp_connection_close(struct smtp_connection *m);
+void smtp_connection_close(struct smtp_connection *c);

@@ -1,99 +1,68 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Passes an APDU from the MTA on to the mail server, and reports the recipients that fail. P1 has
+ * one answer for all recipients, so this also decides what happens when only some of them have to
+ * wait. */
 #include "prog/x400gw/to_internet/to_internet.h"
 
-#include "base/units.h"
-#include "clock/clock.h"
 #include "gateway/in_force.h"
 #include "gateway/p1_pool.h"
 #include "gateway/progress.h"
 #include "gateway/quarantine.h"
-#include "gateway/state.h"
 #include "mixer/result.h"
 #include "p1/p1_whole.h"
+#include "prog/x400gw/converter/converter.h"
 #include "prog/x400gw/converter/frame.h"
+#include "prog/x400gw/to_internet/smtp_connection.h"
 
-#include <pthread.h>
 #include <stdlib.h>
 
 enum {
     BATCH = 100, /* recipients that every server takes at once, RFC 5321 4.5.3.1.8 */
     LAST_CHANCE_MS = 300 * SECOND_MS, /* more than lies between two transfers by default */
+    GREETING_MS = 20 * SECOND_MS,     /* less than an MTA waits for the answer to its bind */
 };
 
+const struct state_table rates_table = {"rates", MINUTE_MS};
+static const struct outcome_type outcome_type = {sizeof(struct mixer_outcome), pack_outcome,
+                                                 unpack_outcome};
+
+/* One APDU on its way to the mail server. */
 struct passage {
-    struct list link; /* in under_way */
     const struct gateway *gateway;
     struct settings *settings;
-    struct smtp_connection *smtp_connection;
+    struct smtp_connection *smtp;
     struct conversion c;
     struct p1_in_result received;
     struct mts_apdu apdu;
     struct ipm_source content;
     struct mixer_object object;
-    size_t count; /* of outcomes; 0: too little could be decoded */
+    size_t count; /* of outcomes; 0 if too little could be decoded */
     struct progress progress;
-    bool forgetful; /* some of it is not on the disk */
-    bool overfull;  /* the last transaction had too many recipients, and some are settled */
+    struct mixer_outcome *outcomes; /* those of progress */
+    bool unrecorded;                /* Some of the progress could not be written. */
+    bool overfull; /* The last transaction had too many recipients, but settled some. */
     struct buf id;
     struct buf originator; /* its key, if its rate is limited */
 };
-
-/* ---- one at a time --------------------------------------------------------------------------- */
-
-/* An MTA that has lost its association repeats the APDU, perhaps while we are still giving the
- * first copy to the mail server. The second one waits, and then finds what is done. */
-static struct list under_way = {&under_way, &under_way};
-static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
-static pthread_cond_t ended = PTHREAD_COND_INITIALIZER;
-
-static bool is_under_way(const struct digest *digest)
-{
-    LIST_EACH(it, &under_way)
-    {
-        if (memcmp(&LIST_ITEM(it, struct passage, link)->c.digest, digest, sizeof(*digest)) == 0)
-            return true;
-    }
-    return false;
-}
-
-static void enter(struct passage *p)
-{
-    pthread_mutex_lock(&lock);
-    if (is_under_way(&p->c.digest))
-        GATEWAY_EVENT(p->gateway, EVENT_GATEWAY_REPEATED, EV_SLICE("mts-id", buf_view(&p->id)),
-                      EV_STR("detail", "the first copy is still being passed on"));
-    while (is_under_way(&p->c.digest))
-        pthread_cond_wait(&ended, &lock);
-    list_push_back(&under_way, &p->link);
-    pthread_mutex_unlock(&lock);
-}
-
-static void leave(struct passage *p)
-{
-    pthread_mutex_lock(&lock);
-    list_remove(&p->link);
-    pthread_cond_broadcast(&ended);
-    pthread_mutex_unlock(&lock);
-}
 
 /* ---- SMTP transactions ----------------------------------------------------------------------- */
 
 static int check_rate(struct passage *p)
 {
-    const int64_t limit = conf_int(&p->gateway->node.keys, "rate-limit");
+    const int64_t limit = conf_int(&p->gateway->node, "rate-limit");
 
     if (limit == 0 || mts_apdu_kind(&p->apdu) != MTS_MESSAGE)
         return X4_OK;
     or_address_key(&p->apdu.message.envelope.originator.address, &p->originator);
     if (!p->progress.since_ms &&
-        state_add(p->gateway->state, STATE_RATES, buf_view(&p->originator), 0) >= limit)
+        state_add(p->gateway->state, &rates_table, buf_view(&p->originator), 0) >= limit)
         return why_set(&p->c.why, X4_EBUSY, "its originator has reached rate-limit");
     return X4_OK;
 }
 
-/* The server takes no more recipients in this transaction. Old ones say so with 552 (RFC 5321
- * 4.5.3.1.10), which also refuses a full mailbox or a long message, and never means it of the
- * first. */
+/* Says whether a reply means that the server takes no more recipients in this transaction. Old
+ * servers use 552 for that (RFC 5321 4.5.3.1.10), which also refuses a full mailbox or a long
+ * message. The first recipient is never one too many. */
 static bool is_one_too_many(const struct smtp_client *client, size_t i)
 {
     const struct smtp_reply *r = smtp_client_result(client, i);
@@ -106,19 +75,19 @@ static bool is_one_too_many(const struct smtp_client *client, size_t i)
            smtp_client_result(client, 0)->code != r->code;
 }
 
-/* X4_EBUSY: some have to wait. */
+/* Returns X4_EBUSY if some recipients have to wait. */
 static int read_replies(struct passage *p, const struct product *t)
 {
     static const struct mixer_outcome relayed = {.fate = MIXER_DELIVERABLE,
                                                  .text = "relayed, no further report"};
-    const struct smtp_client *client = p->smtp_connection->client;
+    const struct smtp_client *client = p->smtp->client;
     const char *queued = NULL;
     int64_t taken = 0, settled = 0;
     int error = X4_OK;
 
     for (size_t i = 0; i < t->cover_count; i++) {
         const struct smtp_reply *r = smtp_client_result(client, i);
-        struct mixer_outcome *outcome = &p->progress.outcomes[t->covers[i]];
+        struct mixer_outcome *outcome = &p->outcomes[t->covers[i]];
 
         p->overfull |= settled && is_one_too_many(client, i);
         if (smtp_reply_permanent(r) && !is_one_too_many(client, i)) {
@@ -135,26 +104,26 @@ static int read_replies(struct passage *p, const struct product *t)
         progress_settle(&p->progress, t->covers[i]);
         settled++;
     }
-    p->forgetful |= progress_flush(&p->progress) != X4_OK;
+    p->unrecorded |= progress_flush(&p->progress) != X4_OK;
     if (taken)
         GATEWAY_EVENT(p->gateway, EVENT_GATEWAY_TO_INTERNET, EV_SLICE("mts-id", buf_view(&p->id)),
                       EV_STR("message-id", t->id), EV_INT("recipients", taken),
                       EV_INT("size", t->octets.len), EV_STR("reply", queued));
     if (p->originator.len)
-        state_add(p->gateway->state, STATE_RATES, buf_view(&p->originator), settled);
+        state_add(p->gateway->state, &rates_table, buf_view(&p->originator), settled);
     return error;
 }
 
-/* Each has the whole timeout: to give up just before the reply 250 would double the mail. */
+/* Each transaction has the whole timeout, because giving up just before the reply 250 would double
+ * the mail. */
 static int transact(struct passage *p, const struct product *t)
 {
     int error;
 
-    p->smtp_connection->deadline = gateway_deadline(p->gateway);
-    error =
-        smtp_connection_open(p->smtp_connection, p->gateway, p->settings->mixer->domain, &p->c.why);
+    p->smtp->deadline = gateway_deadline(p->gateway);
+    error = smtp_connection_open(p->smtp, p->gateway, p->settings->name, &p->c.why);
     if (!error)
-        error = smtp_connection_send(p->smtp_connection, &t->envelope, t->octets, &p->c.why);
+        error = smtp_connection_send(p->smtp, &t->envelope, t->octets, &p->c.why);
     return error ? error : read_replies(p, t);
 }
 
@@ -174,7 +143,7 @@ static struct product next_batch(const struct passage *p, struct product *rest)
     return batch;
 }
 
-/* Those for whom there was no room follow at once. */
+/* Recipients that were too many for one transaction follow at once in another. */
 static int send_batch(struct passage *p, struct product batch)
 {
     for (;;) {
@@ -231,7 +200,7 @@ static void log_outcome(const struct passage *p, size_t index)
     const struct mts_recipient *recipients = envelope ? envelope->recipients.items : NULL;
     const struct or_name *name =
         recipients ? &recipients[index].name : &p->apdu.report.envelope.destination;
-    const struct mixer_outcome *o = &p->progress.outcomes[index];
+    const struct mixer_outcome *o = &p->outcomes[index];
     struct buf text;
 
     if (o->fate != MIXER_FAILED && o->fate != MIXER_DROPPED)
@@ -248,9 +217,9 @@ static void log_outcome(const struct passage *p, size_t index)
 
 static int report(struct passage *p)
 {
-    const struct mixer m = {p->settings->mixer, NULL, &p->c.arena, clock_wall_ms()};
-    const int error = mixer_report(&m, &p->object, p->progress.outcomes,
-                                   &(struct mixer_apdu_sink){send_report, p});
+    const struct mixer m = {p->settings->derived, NULL, &p->c.arena, clock_wall_ms()};
+    const int error =
+        mixer_report(&m, &p->object, p->outcomes, &(struct mixer_apdu_sink){send_report, p});
 
     if (error)
         return why_set(&p->c.why, error, "its report cannot be sent: %s",
@@ -260,26 +229,26 @@ static int report(struct passage *p)
     return X4_OK;
 }
 
-/* Of a message or probe, all recipients that have no result yet; the text is their own, or c.why.
- */
+/* Fails all recipients of a message or probe that have no result yet. Each keeps the text that it
+ * has; the others get that of c.why. */
 static void fail_rest(struct passage *p, enum mts_reason reason, enum mts_diagnostic diagnostic)
 {
     const struct mts_recipient *recipients = mts_apdu_envelope(&p->apdu)->recipients.items;
 
     for (size_t i = 0; i < p->count; i++) {
-        const struct mixer_outcome was = p->progress.outcomes[i];
+        const struct mixer_outcome was = p->outcomes[i];
 
         if (p->progress.settled[i] || !mts_responsible(&recipients[i]) ||
             (was.fate != MIXER_NOT_OURS && was.fate != MIXER_PASSED))
             continue;
-        mixer_fail(&p->progress.outcomes[i], (int)reason, diagnostic, "%s",
+        mixer_fail(&p->outcomes[i], (int)reason, diagnostic, "%s",
                    *was.text ? was.text : p->c.why.text);
         progress_settle(&p->progress, i);
     }
     progress_flush(&p->progress);
 }
 
-static int give_back(struct passage *p, enum mts_reason reason, enum mts_diagnostic diagnostic)
+static int return_message(struct passage *p, enum mts_reason reason, enum mts_diagnostic diagnostic)
 {
     fail_rest(p, reason, diagnostic);
     p->object.content = NULL;
@@ -288,25 +257,26 @@ static int give_back(struct passage *p, enum mts_reason reason, enum mts_diagnos
 
 /* ---- when only some recipients have to wait -------------------------------------------------- */
 
-/* An MTA that gives a message up reports failure for all its recipients, so we do it before, for
- * the right ones. And without a record, each repetition would go to all again. */
+/* An MTA that gives a message up reports failure for all its recipients, also for those who have
+ * it. So the gateway gives up first, and reports the right ones. It also gives up if the progress
+ * could not be written, because each repetition would then go to everybody again. */
 static bool is_last_chance(const struct passage *p)
 {
     const int64_t now = clock_wall_ms();
     const int64_t latest = mts_latest_delivery_time(mts_apdu_envelope(&p->apdu), now);
 
-    return p->forgetful || (latest != MTS_NO_TIME && latest - now < LAST_CHANCE_MS) ||
-           now - p->progress.since_ms >=
-               conf_int(&p->gateway->node.keys, "partial-timeout") * SECOND_MS;
+    return p->unrecorded || (latest != MTS_NO_TIME && latest - now < LAST_CHANCE_MS) ||
+           now - p->progress.since_ms >= conf_int(&p->gateway->node, "partial-timeout") * SECOND_MS;
 }
 
-/* The report on the others does not wait, and is not made again. */
+/* Reports the settled recipients now, and marks them so that a repetition does not report them
+ * again. */
 static void report_so_far(struct passage *p)
 {
     if (report(p))
         return;
     for (size_t i = 0; i < p->count; i++) {
-        struct mixer_outcome *o = &p->progress.outcomes[i];
+        struct mixer_outcome *o = &p->outcomes[i];
 
         if (o->fate != MIXER_NOT_OURS && o->fate != MIXER_PASSED) {
             *o = (struct mixer_outcome){.fate = MIXER_PASSED};
@@ -316,7 +286,7 @@ static void report_so_far(struct passage *p)
     progress_flush(&p->progress);
 }
 
-static int put_off(struct passage *p, int cause)
+static int defer(struct passage *p, int cause)
 {
     if (!p->progress.since_ms || !mts_apdu_envelope(&p->apdu))
         return cause;
@@ -330,9 +300,10 @@ static int put_off(struct passage *p, int cause)
 
 /* ---- an APDU --------------------------------------------------------------------------------- */
 
-/* Where nobody can be told, the copy in the quarantine is the only one. */
-static int give_up(struct passage *p, struct slice head, enum mts_reason reason,
-                   enum mts_diagnostic diagnostic)
+/* If no report can be made, the copy in the quarantine is the only one, so the APDU is acknowledged
+ * only if that copy exists. */
+static int quarantine_apdu(struct passage *p, struct slice head, enum mts_reason reason,
+                           enum mts_diagnostic diagnostic)
 {
     struct buf prefix;
     bool kept;
@@ -341,10 +312,11 @@ static int give_up(struct passage *p, struct slice head, enum mts_reason reason,
     if (p->received.stored.p &&
         p1_whole_prefix(p->received.stored, p->content.len, &prefix) == X4_OK)
         head = buf_view(&prefix);
-    kept = quarantine(&p->c, head, ".p1");
+    kept = quarantine(p->gateway, &(struct quarantine_copy){&p->c.digest, ".p1", head, p->c.input},
+                      p->c.why.text);
     buf_free(&prefix);
     if (p->count && mts_apdu_envelope(&p->apdu))
-        return give_back(p, reason, diagnostic);
+        return return_message(p, reason, diagnostic);
     return kept ? X4_OK : X4_EFULL;
 }
 
@@ -375,42 +347,39 @@ static int convert(struct passage *p)
     error = convert_object(&p->c, &p->object, outcomes);
     for (size_t i = 0; !error && i < p->count; i++) {
         if (!p->progress.settled[i])
-            p->progress.outcomes[i] = outcomes[i];
+            p->outcomes[i] = outcomes[i];
     }
     free(outcomes);
     return error;
 }
 
-static int pass_alone(struct passage *p, struct p1_in *in, int fault)
+/* fault is the error of decoding the APDU, if there was one. */
+static int pass_decoded(struct passage *p, struct p1_in *in, int fault)
 {
     const bool too_long = p->received.content_len > gateway_max_size(p->gateway);
-    int error = p->count ? progress_recall(&p->progress, &p->c, p->count) : X4_OK;
+    int error;
 
-    if (error)
-        return error;
-    if (p->progress.since_ms)
-        GATEWAY_EVENT(p->gateway, EVENT_GATEWAY_REPEATED, EV_SLICE("mts-id", buf_view(&p->id)),
-                      EV_STR("detail", "nobody gets it a second time"));
     p->content = spool_source(p->c.input);
     p->object =
         (struct mixer_object){&p->apdu, p->received.has_content && !too_long ? &p->content : NULL};
     if (fault) {
         why_set(&p->c.why, fault, "an APDU cannot be decoded: %s", x4_strerror(fault));
-        return give_up(p, p1_in_head(in), MTS_UNABLE_TO_TRANSFER, MTS_PROTOCOL_VIOLATION);
+        return quarantine_apdu(p, p1_in_head(in), MTS_UNABLE_TO_TRANSFER, MTS_PROTOCOL_VIOLATION);
     }
     if (too_long && p->received.kind == MTS_MESSAGE) {
         why_set(&p->c.why, X4_ELIMIT, "the gateway takes at most %llu KiB",
                 (unsigned long long)gateway_max_size(p->gateway) / 1024);
-        return give_back(p, MTS_UNABLE_TO_TRANSFER, MTS_CONTENT_TOO_LONG);
+        return return_message(p, MTS_UNABLE_TO_TRANSFER, MTS_CONTENT_TOO_LONG);
     }
     error = check_rate(p);
     if (!error)
         error = convert(p);
     if (error == X4_EUNSUPP)
-        return give_up(p, p1_in_head(in), MTS_CONVERSION_NOT_PERFORMED, MTS_CONVERSION_IMPRACTICAL);
+        return quarantine_apdu(p, p1_in_head(in), MTS_CONVERSION_NOT_PERFORMED,
+                               MTS_CONVERSION_IMPRACTICAL);
     if (!error)
         error = send_all(p);
-    return error ? put_off(p, error) : report(p);
+    return error ? defer(p, error) : report(p);
 }
 
 static int pass(struct passage *p, struct p1_in *in)
@@ -420,16 +389,39 @@ static int pass(struct passage *p, struct p1_in *in)
 
     if (error || fault == X4_ENOMEM)
         return error ? error : why_no_memory(&p->c.why);
-    enter(p);
-    error = pass_alone(p, in, fault);
-    leave(p);
+    p->progress = (struct progress){p->gateway, &outcome_type, p->c.digest, p->count};
+    error = progress_begin(&p->progress, buf_view(&p->id), &p->c.arena, &p->c.why);
+    p->outcomes = p->progress.outcomes;
+    if (!error)
+        error = pass_decoded(p, in, fault);
+    progress_end(&p->progress);
     return error;
 }
 
-int to_internet_pass(const struct gateway *g, struct p1_in *apdu, struct spool *content,
-                     struct smtp_connection *smtp_connection)
+/* ---- what gateway/ calls; the session of an association is its SMTP connection --------------- */
+
+static int on_bind(const struct gateway *g, void *session, struct why *why)
 {
-    struct passage p = {.gateway = g, .smtp_connection = smtp_connection};
+    struct smtp_connection *smtp = session;
+    struct settings *settings = in_force_get(g, why);
+    int error;
+
+    smtp->deadline = clock_ms() + GREETING_MS;
+    error = settings ? smtp_connection_open(smtp, g, settings->name, why) : X4_ECONFIG;
+    settings_unref(&settings);
+    return error;
+}
+
+/* An open connection occupies a process of the mail server. */
+static void on_idle(void *session)
+{
+    smtp_connection_close(session);
+}
+
+static int on_apdu(const struct gateway *g, void *session, struct p1_in *apdu,
+                   struct spool *content)
+{
+    struct passage p = {.gateway = g, .smtp = session};
     int error;
 
     conversion_init(&p.c, g, content);
@@ -446,3 +438,6 @@ int to_internet_pass(const struct gateway *g, struct p1_in *apdu, struct spool *
     conversion_free(&p.c);
     return error;
 }
+
+const struct p1_receiver to_internet_receiver = {sizeof(struct smtp_connection), on_bind, on_apdu,
+                                                 on_idle};

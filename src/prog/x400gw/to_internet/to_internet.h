@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* From X.400 to the Internet. */
+/* The direction from X.400 to the Internet. Each APDU from the MTA is converted and given to the
+ * mail server by SMTP, and what that refuses is reported to the MTA. Only then is the APDU
+ * acknowledged. All of it runs on the thread of the MTA's association. Read to_internet.c from its
+ * end. */
 #pragma once
 
-#include "p1/p1_in.h"
-#include "prog/x400gw/to_internet/smtp_connection.h"
+#include "gateway/p1_responder.h"
+#include "gateway/state.h"
 
-/* Converts an APDU that has been received, gives it to the mail server, and reports to the MTA what
- * is refused. X4_OK: it may be acknowledged. Else the MTA is to repeat it later. */
-int to_internet_pass(const struct gateway *g, struct p1_in *apdu, struct spool *content,
-                     struct smtp_connection *smtp_connection);
+extern const struct p1_receiver to_internet_receiver;
+
+/* Counts the Internet recipients of each originator, for rate-limit. */
+extern const struct state_table rates_table;

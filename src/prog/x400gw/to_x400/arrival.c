@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Finds out from x400d's tracking records which recipients of an earlier attempt have got a mail,
+ * so that a repetition does not bring it to them again. */
 #include "prog/x400gw/to_x400/arrival.h"
 
-#include "base/json.h"
-#include "clock/clock.h"
 #include "gateway/api.h"
 #include "gateway/in_force.h"
-#include "gateway/state.h"
 #include "mixer/identifier.h"
 #include "prog/x400gw/converter/frame.h"
+
+static const struct state_table offers_table = {"offers", STATE_DAYS(14)};
 
 struct search {
     const struct gateway *gateway;
@@ -19,18 +20,15 @@ struct search {
     struct why *why;
 };
 
-/* Those that the attempt was converted with; like a converter, else the present ones. */
+/* Returns the settings that the attempt was converted with. If they are gone, the present ones
+ * serve, as they do for a converter. */
 static struct settings *settings_of(const struct search *s, struct arena *arena)
 {
     struct settings *settings = NULL;
-    json_t *extract = NULL;
     struct slice text;
 
-    if (state_get(s->gateway->state, STATE_VERSIONS, s->attempt->version, arena, &text) == X4_OK)
-        extract = x4_json_parse(text);
-    if (extract)
-        settings_make(extract, &settings, s->why);
-    json_decref(extract);
+    if (state_get(s->gateway->state, &versions_table, s->attempt->version, arena, &text) == X4_OK)
+        settings = settings_parse(&mapping_settings, text);
     return settings ? settings : in_force_get(s->gateway, s->why);
 }
 
@@ -118,7 +116,8 @@ static int find_messages(struct search *s)
 
 /* ---- reports --------------------------------------------------------------------------------- */
 
-/* Only mail without a sender becomes reports, whose identifiers are digests of what they say. */
+/* The identifier of a report is a digest of what it says, so it cannot be derived from the attempt.
+ * Only mail without a sender becomes reports. */
 int arrival_prepare(struct conversion *c, const struct smtp_envelope *envelope)
 {
     struct buf entry;
@@ -132,7 +131,7 @@ int arrival_prepare(struct conversion *c, const struct smtp_envelope *envelope)
         pack_text(&entry, LIST_ITEM(it, struct product, link)->id);
     }
     pack_text(&entry, NULL);
-    number = state_append(c->gateway->state, STATE_OFFERS, digest_view(&c->digest), &entry);
+    number = state_append(c->gateway->state, &offers_table, digest_view(&c->digest), &entry);
     buf_free(&entry);
     return number < 0 ? why_no_state(&c->why) : X4_OK;
 }
@@ -146,7 +145,7 @@ static int find_offers(struct search *s)
     int error = X4_OK;
 
     buf_init(&stored, FRAME_MAX);
-    if (state_list(s->gateway->state, STATE_OFFERS, digest_view(&s->digest), &stored))
+    if (state_list(s->gateway->state, &offers_table, digest_view(&s->digest), &stored))
         error = why_no_state(s->why);
     for (in = cursor_make(buf_view(&stored)); !error && cursor_left(&in) > 0;) {
         const char *id = unpack_text(&in);
@@ -167,7 +166,7 @@ static int find_offers(struct search *s)
 int arrival_find(struct arrival *out, const struct attempts *all, const struct attempt *a,
                  struct why *why)
 {
-    const struct mixer_memory memory = state_memory(all->gateway->state);
+    const struct mixer_memory memory = mapping_memory(all->gateway->state);
     struct search s = {all->gateway, a, .out = out, .why = why};
     struct settings *settings;
     struct arena arena;
@@ -184,7 +183,7 @@ int arrival_find(struct arrival *out, const struct attempts *all, const struct a
             : out->records && s.names ? attempt_digest(all, a, &s.digest, why)
                                       : why_no_memory(why);
     if (settings && !error) {
-        s.mixer = (struct mixer){settings->mixer, &memory, &arena, clock_wall_ms()};
+        s.mixer = (struct mixer){settings->derived, &memory, &arena, clock_wall_ms()};
         error = find_messages(&s);
     }
     if (!error && json_array_size(out->records) == 0)

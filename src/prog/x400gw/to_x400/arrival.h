@@ -15,7 +15,8 @@ struct arrival {
     json_t *records; /* of the APDUs that the MTA has */
 };
 
-/* Nothing is found beside another MTA. X4_ENET: x400d does not say. Free it also after an error. */
+/* Finds nothing if the MTA is not x400d, and returns X4_ENET if x400d does not answer.
+ * arrival_free() must follow, also after an error. */
 int arrival_find(struct arrival *out, const struct attempts *all, const struct attempt *a,
                  struct why *why);
 void arrival_free(struct arrival *arrival);
@@ -24,5 +25,6 @@ void arrival_free(struct arrival *arrival);
 void arrival_log(const struct arrival *arrival, const struct gateway *g, const char *reverse_path);
 /* Would this APDU bring somebody the mail again, or use an identifier again? */
 bool arrival_overlaps(const struct arrival *arrival, const struct product *p);
-/* Before the APDUs of an attempt are sent: writes down the identifiers that cannot be derived. */
+/* Writes down the identifiers that cannot be derived. Call it before the APDUs of an attempt are
+ * sent. */
 int arrival_prepare(struct conversion *c, const struct smtp_envelope *envelope);

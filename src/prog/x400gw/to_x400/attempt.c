@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Records with which settings and recipients a mail was offered to the MTA, so that a repetition of
+ * the mail is converted to the same octets. */
 #include "prog/x400gw/to_x400/attempt.h"
 
-#include "base/units.h"
-#include "clock/clock.h"
-#include "gateway/state.h"
 #include "prog/x400gw/converter/frame.h"
+#include "prog/x400gw/converter/mapping.h"
+
+static const struct state_table attempts_table = {"attempts", STATE_DAYS(14)};
 
 int attempts_open(struct attempts *all, const struct gateway *g,
                   const struct smtp_envelope *envelope, struct spool *data, struct why *why)
@@ -22,7 +24,7 @@ int attempts_open(struct attempts *all, const struct gateway *g,
     error =
         octets.error ? why_no_memory(why) : digest_make(buf_view(&octets), data, &all->mail, why);
     buf_free(&octets);
-    if (!error && state_list(g->state, STATE_ATTEMPTS, digest_view(&all->mail), &all->stored))
+    if (!error && state_list(g->state, &attempts_table, digest_view(&all->mail), &all->stored))
         error = why_no_state(why);
     return error;
 }
@@ -63,7 +65,7 @@ static int keep_version(struct state *state, struct settings *s)
 
     if (now - s->stored_ms < DAY_MS)
         return X4_OK;
-    error = state_put(state, STATE_VERSIONS, digest_view(&s->version), slice_str(s->text));
+    error = state_put(state, &versions_table, digest_view(&s->version), slice_str(s->text));
     if (!error)
         s->stored_ms = now;
     return error;
@@ -76,7 +78,7 @@ int64_t attempts_add(struct attempts *all, struct settings *settings,
     struct buf entry = joined(&settings->version, envelope);
     const int error = keep_version(state, settings);
     const int64_t number =
-        error ? error : state_append(state, STATE_ATTEMPTS, digest_view(&all->mail), &entry);
+        error ? error : state_append(state, &attempts_table, digest_view(&all->mail), &entry);
 
     buf_free(&entry);
     return number < 0 ? why_no_state(why) : number;

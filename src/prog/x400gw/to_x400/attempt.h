@@ -1,18 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* How a mail was offered to the MTA. The MTA recognizes a repetition only by its octets, which
- * depend on the settings and on the other recipients. Both may have changed when the mail server
- * tries again, so they are written down first, and the attempt is repeated as it was, unless
- * the MTA is found to have it (arrival.h). */
+/* An attempt is how a mail was offered to the MTA. The MTA recognises a repetition only by its
+ * octets, which depend on the settings and on the other recipients. Both may have changed when the
+ * mail server tries again. So they are written down first, and the attempt is repeated as it was,
+ * unless the MTA is found to have it already (arrival.h). */
 #pragma once
 
 #include "gateway/settings.h"
+#include "smtp/envelope.h"
 
 struct attempt {
     struct slice version; /* of the settings */
     struct smtp_envelope envelope;
 };
 
-/* The earlier ones of a mail. */
+/* The earlier attempts of one mail. */
 struct attempts {
     const struct gateway *gateway;
     struct digest mail; /* of its sender and its data */
@@ -21,15 +22,16 @@ struct attempts {
     struct arena arena;
 };
 
-/* Ends the spool. Close them also after an error. */
+/* Reads them from the state, and ends the spool. attempts_close() must follow, also after an
+ * error. */
 int attempts_open(struct attempts *all, const struct gateway *g,
                   const struct smtp_envelope *envelope, struct spool *data, struct why *why);
 void attempts_close(struct attempts *all);
-/* Oldest first; valid until the next call. */
+/* Gives the attempts one by one, oldest first. Each is valid until the next call. */
 bool attempts_next(struct attempts *all, struct attempt *out);
 /* Returns a number for state_withdraw(), or an error. */
 int64_t attempts_add(struct attempts *all, struct settings *settings,
                      const struct smtp_envelope *envelope, struct why *why);
-/* From which its identifiers are made. */
+/* Makes the digest from which the attempt's MTS identifiers are derived. */
 int attempt_digest(const struct attempts *all, const struct attempt *a, struct digest *out,
                    struct why *why);

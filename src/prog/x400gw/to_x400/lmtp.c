@@ -1,13 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A connection from the mail server. */
-#include "gateway/server.h"
+/* Serves a connection on which the mail server hands over mail for X.400. It drives the LMTP server
+ * of smtp/, spools each mail, and answers for each recipient. */
+#include "prog/x400gw/to_x400/to_x400.h"
 
-#include "base/units.h"
-#include "clock/clock.h"
 #include "gateway/connection.h"
 #include "gateway/in_force.h"
 #include "mime/guard.h"
-#include "prog/x400gw/to_x400/to_x400.h"
 #include "smtp/server.h"
 
 #include <stdlib.h>
@@ -21,7 +19,7 @@ struct session {
     struct smtp_server *server;
     struct spool data;
     struct mime_guard *guard;
-    struct smtp_reply refusal;  /* of the whole transaction; code 0: none */
+    struct smtp_reply refusal;  /* of the whole transaction, if its code is set */
     struct smtp_reply *put_off; /* refusals that wait for the data, by recipient; or NULL */
     enum mail_stage stage;
 };
@@ -72,7 +70,8 @@ static struct smtp_reply reply_to_last_recipient(struct session *s, const struct
     return smtp_reply_make(250, "2.1.5", "ok");
 }
 
-/* If one has to wait, all do: an MTA that does not answer is not asked a thousand times. */
+/* If one recipient has to wait, all do, so that an MTA that does not answer is not asked a thousand
+ * times. */
 static void on_recipient(struct session *s)
 {
     const struct smtp_envelope *e = smtp_server_envelope(s->server);
@@ -138,11 +137,11 @@ static bool send_replies(struct session *s)
 
 static bool await_input(struct session *s)
 {
-    uint8_t room[PIECE];
-    const int got = connection_read(s->fd, s->gateway->stop, room, clock_ms() + SILENCE_MS);
+    uint8_t buffer[PIECE];
+    const int got = connection_read(s->fd, s->gateway->stop, buffer, clock_ms() + SILENCE_MS);
 
     if (got > 0) {
-        smtp_server_feed(s->server, slice_make(room, (size_t)got));
+        smtp_server_feed(s->server, slice_make(buffer, (size_t)got));
     } else if (got != X4_ENET) {
         const struct smtp_reply last =
             got == X4_ETIMEOUT ? smtp_reply_make(421, "4.4.2", "timeout")
@@ -153,7 +152,7 @@ static bool await_input(struct session *s)
     return got != X4_ENET;
 }
 
-/* False: the session is over. */
+/* Returns false when the session is over. */
 static bool step(struct session *s)
 {
     struct slice data;
@@ -178,7 +177,7 @@ void serve_lmtp(const struct gateway *g, int fd)
     struct settings *settings = in_force_get(g, &why);
 
     s.server = smtp_server_new(&(struct smtp_server_settings){
-        .name = settings ? settings->mixer->domain : "localhost",
+        .name = settings ? settings->name : "localhost",
         .max_size = gateway_max_size(g),
     });
     settings_unref(&settings);

@@ -1,22 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A connection over which Postfix asks about a recipient while the sender is still waiting for its
- * reply (SMTPD_POLICY_README). Whom LMTP refuses later, Postfix can only tell by a bounce, and that
- * goes to an address which anybody may have claimed.
+/* Answers Postfix's policy requests (SMTPD_POLICY_README), by which it asks about a recipient while
+ * the sender is still waiting for its reply. A refusal that comes later, over LMTP, would become a
+ * bounce, and that goes to an address which anybody may have claimed.
  *
- * A request is lines of name=value and an empty one; the reply is a result of access(5). */
-#include "gateway/server.h"
+ * A request is lines of name=value and an empty line. The reply is a result of access(5). */
+#include "prog/x400gw/to_x400/to_x400.h"
 
-#include "base/units.h"
-#include "clock/clock.h"
 #include "gateway/connection.h"
 #include "mixer/address/address.h"
-#include "prog/x400gw/to_x400/to_x400.h"
 
 #include <unistd.h>
 
 enum { SILENCE_MS = 100 * SECOND_MS, REQUEST_MAX = 100000 };
 
-/* SLICE_NONE: the request has no such line. name: with its "=". */
+/* Returns SLICE_NONE if the request has no such line. The name includes its "=". */
 static struct slice value_of(struct slice request, const char *name)
 {
     const size_t len = strlen(name);
@@ -93,11 +90,11 @@ static void answer(const struct gateway *g, struct slice request, struct buf *ou
     buf_text(out, "\n\n");
 }
 
-/* False: the connection is over. */
+/* Returns false when the connection is over. */
 static bool step(const struct gateway *g, int fd, struct buf *input, struct buf *output)
 {
     const uint8_t *end = input->len ? memmem(input->p, input->len, "\n\n", 2) : NULL;
-    uint8_t room[PIECE];
+    uint8_t buffer[PIECE];
     int got;
 
     if (end) {
@@ -107,9 +104,9 @@ static bool step(const struct gateway *g, int fd, struct buf *input, struct buf 
         buf_consume(input, len);
         return connection_flush(fd, output, clock_ms() + SILENCE_MS) == X4_OK;
     }
-    got = connection_read(fd, g->stop, room, clock_ms() + SILENCE_MS);
+    got = connection_read(fd, g->stop, buffer, clock_ms() + SILENCE_MS);
     if (got > 0)
-        buf_append(input, room, (size_t)got);
+        buf_append(input, buffer, (size_t)got);
     return got > 0 && !input->error;
 }
 
@@ -124,4 +121,27 @@ void serve_policy(const struct gateway *g, int fd)
     buf_free(&input);
     buf_free(&output);
     close(fd);
+}
+
+static bool fits(int len)
+{
+    return len > 0 && (size_t)len < sizeof((struct conf_listener){.port = 0}.address);
+}
+
+/* An smtpd in a chroot sees only Postfix's queue directory. So x400gw-postfix makes a directory
+ * x400gw there, beside the directory "public" in which our smtp socket lies. */
+bool find_policy_socket(const struct gateway *g, struct conf_listener *out)
+{
+    const char *given = conf_str(&g->node, "policy"), *smtp = conf_str(&g->node, "smtp");
+    const char *name = strrchr(smtp, '/');
+    const int queue = name ? (int)(name - smtp) - (int)strlen("/public") : 0;
+    char directory[sizeof(out->address)];
+
+    out->port = 0;
+    if (given)
+        return fits(snprintf(out->address, sizeof(out->address), "%s", given));
+    return queue > 0 && strncmp(smtp + queue, "/public/", strlen("/public/")) == 0 &&
+           fits(snprintf(directory, sizeof(directory), "%.*s/x400gw", queue, smtp)) &&
+           access(directory, F_OK) == 0 &&
+           fits(snprintf(out->address, sizeof(out->address), "%s/policy", directory));
 }

@@ -1,149 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Converts a mail and hands its APDUs to the MTA. The mail server may repeat a mail that has
+ * already arrived, so earlier attempts are looked up and finished before a new one is made. */
 #include "prog/x400gw/to_x400/to_x400.h"
 
-#include "clock/clock.h"
-#include "gateway/api.h"
 #include "gateway/in_force.h"
 #include "gateway/p1_pool.h"
 #include "gateway/quarantine.h"
-#include "gateway/state.h"
-#include "mixer/addresses.h"
 #include "prog/x400gw/to_x400/arrival.h"
 
-enum { ADDRESS_MEMORY = 1024 * 1024 };
-
-struct smtp_reply to_x400_check_sender(const struct gateway *g, const char *reverse_path)
-{
-    const struct mixer_memory memory = state_memory(g->state);
-    struct smtp_reply reply;
-    struct arena arena;
-    struct why why;
-    struct settings *s = in_force_get(g, &why);
-    int error;
-
-    if (!s)
-        return smtp_reply_make(451, "4.3.5", "%s", why.text);
-    arena_init(&arena, ADDRESS_MEMORY);
-    error = mixer_check_sender(&(struct mixer){s->mixer, &memory, &arena, clock_wall_ms()},
-                               reverse_path, &reply);
-    if (error)
-        reply = smtp_reply_make(451, "4.3.0", "%s", x4_strerror(error));
-    arena_free(&arena);
-    settings_unref(&s);
-    return reply;
-}
-
-/* A stranger reads this, so it names no deputy and no other setting. */
-static struct smtp_reply reply_for(enum api_prospect prospect, const struct or_address *recipient)
-{
-    static const struct {
-        const char *status, *text;
-    } refusals[] = {
-        [API_UNKNOWN] = {"5.1.1", "no such X.400 recipient"},
-        [API_RESTRICTED] = {"5.7.1", "this sender may not write to the X.400 recipient"},
-        [API_DISABLED] = {"5.2.1", "the X.400 mailbox is disabled"},
-        [API_FULL] = {"5.2.2", "the X.400 mailbox is full"},
-        [API_CIRCLE] = {"5.4.6", "mail for the X.400 recipient is redirected in a circle"},
-        [API_EMPTY_LIST] = {"5.2.4", "nobody gets the mail of the X.400 recipient"},
-    };
-    struct smtp_reply reply;
-    struct buf text;
-
-    if (prospect == API_GOES_ON)
-        return smtp_reply_make(250, "2.1.5", "ok");
-    buf_init(&text, LIMIT_ORADDR_TEXT);
-    or_address_print(recipient, OR_TEXT_B, &text);
-    reply = smtp_reply_make(550, refusals[prospect].status, "%s: %.*s", refusals[prospect].text,
-                            SLICE_ARG(buf_view(&text)));
-    buf_free(&text);
-    return reply;
-}
-
-static struct recipient_answer at_once(struct smtp_reply reply)
-{
-    return (struct recipient_answer){.reply = reply};
-}
-
-/* The null sender is held neither to restrictions nor to quotas: it gets no bounce, its mail may
- * become a report, which passes both, and a mail server verifies addresses for everybody with it.
- */
-static struct recipient_answer ask_mta(const struct gateway *g, const struct mixer *m,
-                                       const char *reverse_path, struct api_question question,
-                                       enum mail_stage stage)
-{
-    struct address_result from;
-    struct why why;
-    int prospect;
-
-    if (*reverse_path) {
-        const int error = mixer_address_to_x400(m, reverse_path, ADDRESS_ORIGINATOR, &from);
-
-        if (error)
-            return at_once(smtp_reply_make(451, "4.3.0", "%s", x4_strerror(error)));
-        question.originator = &from.x400.address;
-    }
-    /* A busy mail server has often asked just now. It has accepted the mail, so a refusal would
-     * be a bounce just as x400d's report is. */
-    question.may_recall = stage == MAIL_BACKLOGGED;
-    prospect = api_foresee(g->api, &question, &why);
-    if (prospect < 0)
-        return at_once(
-            smtp_reply_make(451, "4.4.1", "the X.400 MTA is not available: %s", why.text));
-    if (prospect == API_FULL && !*reverse_path)
-        prospect = API_GOES_ON;
-    return (struct recipient_answer){reply_for((enum api_prospect)prospect, question.recipient),
-                                     .after_data = stage != MAIL_OFFERED && *reverse_path &&
-                                                   prospect != API_GOES_ON &&
-                                                   prospect != API_UNKNOWN};
-}
-
-/* An address that leads nowhere by now still takes notices, but only from the null sender: any
- * other mail would be refused after its data, and bounce. */
-struct recipient_answer to_x400_check_recipient(const struct gateway *g, const char *reverse_path,
-                                                const char *recipient, enum mail_stage stage)
-{
-    const struct mixer_memory memory = state_memory(g->state);
-    struct recipient_answer answer = {.after_data = false};
-    struct or_name name;
-    struct arena arena;
-    struct mixer m;
-    bool awaits = false;
-    struct why why;
-    struct settings *s = in_force_get(g, &why);
-    int error;
-
-    if (!s)
-        return at_once(smtp_reply_make(451, "4.3.5", "%s", why.text));
-    arena_init(&arena, ADDRESS_MEMORY);
-    m = (struct mixer){s->mixer, &memory, &arena, clock_wall_ms()};
-    error = mixer_check_recipient(&m, reverse_path, recipient, &name, &answer.reply);
-    if (!error && smtp_reply_positive(&answer.reply) && g->api && !or_address_absent(&name.address))
-        answer = ask_mta(
-            g, &m, reverse_path,
-            (struct api_question){.recipient = &name.address, .connector = s->connector}, stage);
-    if (!error && smtp_reply_permanent(&answer.reply) && !*reverse_path)
-        error = mixer_awaits_notices(&m, recipient, &awaits);
-    if (error)
-        answer.reply = smtp_reply_make(451, "4.3.0", "%s", x4_strerror(error));
-    else if (awaits)
-        answer.reply =
-            smtp_reply_make(250, "2.1.5", "ok, for notices about mail from this address");
-    arena_free(&arena);
-    settings_unref(&s);
-    return answer;
-}
-
-/* ---- the message ----------------------------------------------------------------------------- */
-
+/* One mail on its way to the MTA. */
 struct passage {
     const struct gateway *gateway;
     const struct smtp_envelope *envelope;
     struct spool *data;
-    struct smtp_reply *verdicts; /* code 0: none yet */
+    struct smtp_reply *verdicts; /* The code is 0 while there is none. */
     int64_t deadline;
     struct attempts attempts;
     struct arrival arrival; /* of the attempt that is being made */
-    bool offered;           /* the MTA may have something of the last attempt */
+    bool offered;           /* The MTA may have something of the last attempt. */
     struct why why;
 };
 
@@ -154,7 +28,8 @@ static int hand_over(struct passage *in, struct conversion *c, const struct smtp
 
     if (arrival_prepare(c, envelope))
         return X4_EIO;
-    if (state_flush(c->gateway->state)) /* the attempt, and what its reports will be matched with */
+    /* The attempt, and the rows that reports will be matched with, must be durable first. */
+    if (state_flush(c->gateway->state))
         return why_no_state(&c->why);
     LIST_EACH(it, &c->products)
     {
@@ -193,8 +68,8 @@ static struct smtp_reply reply_to(int error, const struct why *why)
     }
 }
 
-/* -1: it is not in the attempt. */
-static int place_of(const struct attempt *a, const struct smtp_recipient *r)
+/* Returns the recipient's index in the attempt, or -1. */
+static int index_in(const struct attempt *a, const struct smtp_recipient *r)
 {
     for (size_t i = 0; i < a->envelope.recipient_count; i++) {
         const struct smtp_recipient *other = &a->envelope.recipients[i];
@@ -206,23 +81,24 @@ static int place_of(const struct attempt *a, const struct smtp_recipient *r)
     return -1;
 }
 
-/* The same, and -1 if the recipient has a verdict. */
-static int place_in(const struct attempt *a, const struct passage *p, size_t recipient)
+/* The same for a recipient of the mail, but -1 also if it has its verdict already. */
+static int open_index_in(const struct attempt *a, const struct passage *p, size_t recipient)
 {
-    return p->verdicts[recipient].code ? -1 : place_of(a, &p->envelope->recipients[recipient]);
+    return p->verdicts[recipient].code ? -1 : index_in(a, &p->envelope->recipients[recipient]);
 }
 
 static bool is_wanted(const struct attempt *a, const struct passage *p)
 {
     for (size_t i = 0; i < p->envelope->recipient_count; i++) {
-        if (place_in(a, p, i) >= 0)
+        if (open_index_in(a, p, i) >= 0)
             return true;
     }
     return false;
 }
 
-/* If they are grouped otherwise than the first time, those who still lack the mail are left without
- * a verdict, and get an attempt of their own. */
+/* Drops the APDUs that would bring somebody the mail again. Another release may have grouped the
+ * recipients differently; those who still lack the mail then lose their verdict, and get an attempt
+ * of their own. */
 static void drop_overlapping(const struct arrival *arrival, struct conversion *c,
                              struct smtp_reply *verdicts)
 {
@@ -253,16 +129,17 @@ static int make_attempt(struct passage *p, const struct attempt *a)
     if (!error)
         error = convert_mail(&c, a->version, &a->envelope, verdicts);
     if (error == X4_EUNSUPP)
-        quarantine(&c, SLICE_NONE, ".eml");
+        quarantine(p->gateway, &(struct quarantine_copy){&c.digest, ".eml", SLICE_NONE, p->data},
+                   c.why.text);
     if (!error) {
         drop_overlapping(&p->arrival, &c, verdicts);
         error = hand_over(p, &c, &a->envelope, verdicts);
     }
     for (size_t i = 0; !error && i < p->envelope->recipient_count; i++) {
-        const int place = place_in(a, p, i);
+        const int index = open_index_in(a, p, i);
 
-        if (place >= 0)
-            p->verdicts[i] = verdicts[place];
+        if (index >= 0)
+            p->verdicts[i] = verdicts[index];
     }
     p->why = c.why;
     conversion_free(&c);
@@ -275,12 +152,12 @@ static int recall_attempt(struct passage *p, const struct attempt *a)
     bool any = false;
 
     for (size_t i = 0; !error && i < p->envelope->recipient_count; i++) {
-        const int place = place_in(a, p, i);
+        const int index = open_index_in(a, p, i);
 
-        if (place < 0 || !p->arrival.served[place])
+        if (index < 0 || !p->arrival.served[index])
             continue;
         p->verdicts[i] =
-            smtp_reply_make(250, "2.0.0", "transferred as %s", p->arrival.served[place]);
+            smtp_reply_make(250, "2.0.0", "transferred as %s", p->arrival.served[index]);
         any = true;
     }
     if (any)
@@ -293,15 +170,15 @@ static int repeat_attempt(struct passage *p, const struct attempt *a)
     const int error = recall_attempt(p, a);
 
     for (size_t i = 0; !error && i < p->envelope->recipient_count; i++) {
-        const int place = place_of(a, &p->envelope->recipients[i]);
+        const int index = index_in(a, &p->envelope->recipients[i]);
 
-        if (place >= 0 && smtp_reply_positive(&p->verdicts[i]) && !p->arrival.served[place])
-            p->arrival.served[place] = "that of another attempt";
+        if (index >= 0 && smtp_reply_positive(&p->verdicts[i]) && !p->arrival.served[index])
+            p->arrival.served[index] = "that of another attempt";
     }
     return error || !is_wanted(a, p) ? error : make_attempt(p, a);
 }
 
-/* Those that have a recipient without a verdict. */
+/* Visits the earlier attempts that have a recipient without a verdict. */
 static int each_attempt(struct passage *p, int (*visit)(struct passage *, const struct attempt *))
 {
     struct attempt earlier;
@@ -315,8 +192,9 @@ static int each_attempt(struct passage *p, int (*visit)(struct passage *, const 
     return error;
 }
 
-/* For the recipients that no earlier one has. If nothing of it can have reached the MTA, it is
- * forgotten, so that mail which waits gets the benefit of corrected settings. */
+/* Makes an attempt for the recipients that no earlier one has. If nothing of it can have reached
+ * the MTA, it is forgotten again, so that mail which waits gets the benefit of corrected
+ * settings. */
 static int make_new_attempt(struct passage *p)
 {
     struct smtp_recipient rest[LIMIT_SMTP_RECIPIENTS];

@@ -1,29 +1,39 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* From the Internet to X.400: what to answer to MAIL, to RCPT, and after the data. */
+/* The direction from the Internet to X.400. The mail server connects by LMTP (lmtp.c), and Postfix
+ * asks about recipients beforehand (postfix_policy.c). admission.c judges the addresses, and
+ * to_x400.c gives the mail to the MTA. A recipient is answered with 250 only after the MTA has
+ * acknowledged. All of it runs on the thread of the mail server's connection. Read lmtp.c first. */
 #pragma once
 
+#include "conf/listener.h"
 #include "gateway/spool.h"
 #include "smtp/envelope.h"
 
-enum mail_stage {
-    MAIL_OFFERED,    /* the mail is only being offered to the mail server */
-    MAIL_QUEUED,     /* it is in that server's queue */
-    MAIL_BACKLOGGED, /* and follows another one over the same connection */
-};
+/* Each of these serves one connection from the mail server, and closes it. */
+void serve_lmtp(const struct gateway *g, int fd);
+void serve_policy(const struct gateway *g, int fd);
+/* Says where Postfix expects the policy service. Returns false if it will not ask. */
+bool find_policy_socket(const struct gateway *g, struct conf_listener *out);
 
-struct smtp_reply to_x400_check_sender(const struct gateway *g, const char *reverse_path);
+enum mail_stage {
+    MAIL_OFFERED,    /* The mail is only being offered to the mail server. */
+    MAIL_QUEUED,     /* It is in that server's queue. */
+    MAIL_BACKLOGGED, /* It is queued, and follows another one over the same connection. */
+};
 
 struct recipient_answer {
     struct smtp_reply reply;
-    /* It is a refusal, but a queued mail may be a repetition that the recipient got while that was
-     * still possible. Only its data tell, so the reply is for to_x400_pass(). */
+    /* The reply is a refusal, but must wait for to_x400_pass(). A queued mail may be a repetition
+     * that the recipient got while that was still possible, and only its data tell. */
     bool after_data;
 };
 
-/* It also refuses a sender whom to_x400_check_sender() would. */
+struct smtp_reply to_x400_check_sender(const struct gateway *g, const char *reverse_path);
+/* This also refuses a sender whom to_x400_check_sender() would refuse. */
 struct recipient_answer to_x400_check_recipient(const struct gateway *g, const char *reverse_path,
                                                 const char *recipient, enum mail_stage stage);
-/* Converts the message and gives it to the MTA. verdicts: one for each recipient, all zeros.
- * refusals: NULL, or as many; one with a code is the verdict unless the mail is a repetition. */
+/* Converts the mail and gives it to the MTA. verdicts has an entry for each recipient, all zeros at
+ * first. refusals is NULL or has as many entries; one with a code becomes the verdict, unless the
+ * recipient has got the mail before. */
 void to_x400_pass(const struct gateway *g, const struct smtp_envelope *envelope, struct spool *data,
                   const struct smtp_reply *refusals, struct smtp_reply *verdicts);

@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The half of a gateway that makes it the neighbour of an X.400 MTA. It knows nothing of the other
+ * side's protocol or of how messages are converted; the program gives that as a struct
+ * gateway_program and its listeners. HACKING.md has the recipe, and prog/x400gw/main.c is an
+ * example.
+ *
+ * A gateway has no queue. It acknowledges a message to one side only after the other side has taken
+ * it. Each connection has a thread, in which every function waits for its result, so the order of
+ * the calls is the order in which responsibility passes.
+ *
+ * The rooms, from the bottom: core/ has struct gateway and the node file, state/ what is kept on
+ * the disk, settings/ what comes from x400d's directory, and p1/ the associations with the MTA. */
+#pragma once
+
+#include "daemon/listener.h"
+#include "gateway/gateway.h"
+
+/* A socket on which the program listens. A list of them ends with one that has no serve(). */
+struct gateway_listener {
+    struct daemon_listener socket;
+    /* Serves a connection to its end on a thread of its own, and closes it. It must return soon
+     * after g->stop has become readable. */
+    void (*serve)(const struct gateway *g, int fd);
+    /* If this is set, the gateway calls it and goes on when the socket cannot be opened. */
+    void (*on_failure)(const struct gateway *g, const char *why);
+};
+
+/* Reads the node file of a gateway of which only the program is set. gateway_free() must follow.
+ * Start sandboxes before, so that they do not inherit its passwords. */
+int gateway_load(struct gateway *g, const char *path, struct why *why);
+/* For the option -t: tries what a start would need, and says the result on standard output. */
+int gateway_test(const struct gateway *g, const struct gateway_listener *listeners,
+                 struct why *why);
+/* Confines the process, and serves the listeners and the MTA until a signal says to stop. It needs
+ * daemon_prepare_threads(). */
+int gateway_run(struct gateway *g, const struct gateway_listener *listeners, struct why *why);
+void gateway_free(struct gateway *g);

@@ -1,0 +1,133 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Decides from the addresses alone whether x400gw takes a mail, before its data arrive. The mapping
+ * must find O/R addresses for sender and recipient, and x400d must be able to deliver. */
+#include "prog/x400gw/to_x400/to_x400.h"
+
+#include "gateway/api.h"
+#include "gateway/in_force.h"
+#include "mixer/addresses.h"
+#include "prog/x400gw/converter/mapping.h"
+
+enum { ADDRESS_MEMORY = 1024 * 1024 };
+
+struct smtp_reply to_x400_check_sender(const struct gateway *g, const char *reverse_path)
+{
+    const struct mixer_memory memory = mapping_memory(g->state);
+    struct smtp_reply reply;
+    struct arena arena;
+    struct why why;
+    struct settings *s = in_force_get(g, &why);
+    int error;
+
+    if (!s)
+        return smtp_reply_make(451, "4.3.5", "%s", why.text);
+    arena_init(&arena, ADDRESS_MEMORY);
+    error = mixer_check_sender(&(struct mixer){s->derived, &memory, &arena, clock_wall_ms()},
+                               reverse_path, &reply);
+    if (error)
+        reply = smtp_reply_make(451, "4.3.0", "%s", x4_strerror(error));
+    arena_free(&arena);
+    settings_unref(&s);
+    return reply;
+}
+
+/* A stranger reads the reply, so it names no deputy and reveals no other setting. */
+static struct smtp_reply reply_for(enum api_prospect prospect, const struct or_address *recipient)
+{
+    static const struct {
+        const char *status, *text;
+    } refusals[] = {
+        [API_UNKNOWN] = {"5.1.1", "no such X.400 recipient"},
+        [API_RESTRICTED] = {"5.7.1", "this sender may not write to the X.400 recipient"},
+        [API_DISABLED] = {"5.2.1", "the X.400 mailbox is disabled"},
+        [API_FULL] = {"5.2.2", "the X.400 mailbox is full"},
+        [API_CIRCLE] = {"5.4.6", "mail for the X.400 recipient is redirected in a circle"},
+        [API_EMPTY_LIST] = {"5.2.4", "nobody gets the mail of the X.400 recipient"},
+    };
+    struct smtp_reply reply;
+    struct buf text;
+
+    if (prospect == API_GOES_ON)
+        return smtp_reply_make(250, "2.1.5", "ok");
+    buf_init(&text, LIMIT_ORADDR_TEXT);
+    or_address_print(recipient, OR_TEXT_B, &text);
+    reply = smtp_reply_make(550, refusals[prospect].status, "%s: %.*s", refusals[prospect].text,
+                            SLICE_ARG(buf_view(&text)));
+    buf_free(&text);
+    return reply;
+}
+
+static struct recipient_answer at_once(struct smtp_reply reply)
+{
+    return (struct recipient_answer){.reply = reply};
+}
+
+/* The null sender is held neither to restrictions nor to quotas. It gets no bounce; its mail may
+ * become a report, to which neither applies; and a mail server that verifies an address with the
+ * null sender uses the answer for all senders. */
+static struct recipient_answer ask_mta(const struct gateway *g, const struct mixer *m,
+                                       const char *reverse_path, struct api_question question,
+                                       enum mail_stage stage)
+{
+    struct address_result from;
+    struct why why;
+    int prospect;
+
+    if (*reverse_path) {
+        const int error = mixer_address_to_x400(m, reverse_path, ADDRESS_ORIGINATOR, &from);
+
+        if (error)
+            return at_once(smtp_reply_make(451, "4.3.0", "%s", x4_strerror(error)));
+        question.originator = &from.x400.address;
+    }
+    /* A busy mail server has often asked the same just now, and a stale yes does no harm here: it
+     * has accepted the mail, so the sender gets a bounce whether we refuse or x400d reports. */
+    question.may_recall = stage == MAIL_BACKLOGGED;
+    prospect = api_preview_route(g->api, &question, &why);
+    if (prospect < 0)
+        return at_once(
+            smtp_reply_make(451, "4.4.1", "the X.400 MTA is not available: %s", why.text));
+    if (prospect == API_FULL && !*reverse_path)
+        prospect = API_GOES_ON;
+    return (struct recipient_answer){reply_for((enum api_prospect)prospect, question.recipient),
+                                     .after_data = stage != MAIL_OFFERED && *reverse_path &&
+                                                   prospect != API_GOES_ON &&
+                                                   prospect != API_UNKNOWN};
+}
+
+/* An address that no longer leads anywhere still takes notices about mail that it has sent. That
+ * holds only for the null sender, because any other mail would be refused after its data, and
+ * bounce. */
+struct recipient_answer to_x400_check_recipient(const struct gateway *g, const char *reverse_path,
+                                                const char *recipient, enum mail_stage stage)
+{
+    const struct mixer_memory memory = mapping_memory(g->state);
+    struct recipient_answer answer = {.after_data = false};
+    struct or_name name;
+    struct arena arena;
+    struct mixer m;
+    bool awaits = false;
+    struct why why;
+    struct settings *s = in_force_get(g, &why);
+    int error;
+
+    if (!s)
+        return at_once(smtp_reply_make(451, "4.3.5", "%s", why.text));
+    arena_init(&arena, ADDRESS_MEMORY);
+    m = (struct mixer){s->derived, &memory, &arena, clock_wall_ms()};
+    error = mixer_check_recipient(&m, reverse_path, recipient, &name, &answer.reply);
+    if (!error && smtp_reply_positive(&answer.reply) && g->api && !or_address_absent(&name.address))
+        answer = ask_mta(
+            g, &m, reverse_path,
+            (struct api_question){.recipient = &name.address, .connector = s->connector}, stage);
+    if (!error && smtp_reply_permanent(&answer.reply) && !*reverse_path)
+        error = mixer_awaits_notices(&m, recipient, &awaits);
+    if (error)
+        answer.reply = smtp_reply_make(451, "4.3.0", "%s", x4_strerror(error));
+    else if (awaits)
+        answer.reply =
+            smtp_reply_make(250, "2.1.5", "ok, for notices about mail from this address");
+    arena_free(&arena);
+    settings_unref(&s);
+    return answer;
+}
