@@ -1,58 +1,81 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Helpers that all parts of a gateway use: errors in words, limits from the node file, and access
- * to the log from several threads. */
+/* The life of a gateway: loads its configuration, tests it, or opens its parts in the right order
+ * and has them serve. */
 #include "gateway/gateway.h"
 
-#include <errno.h>
-#include <stdio.h>
+#include "daemon/daemon.h"
+#include "gateway/core/node.h"
+#include "gateway/p1/p1.h"
+#include "gateway/p1/pool.h"
+#include "gateway/server.h"
+#include "gateway/settings/api.h"
+#include "gateway/settings/in_force.h"
+#include "gateway/state/state.h"
 
-static pthread_mutex_t log_lock = PTHREAD_MUTEX_INITIALIZER;
-
-int why_set(struct why *why, int error, const char *format, ...)
+static struct gateway_listener p1_listener(const struct gateway *g)
 {
-    struct why made; /* The old text may be one of the arguments. */
-    va_list arguments;
+    return (struct gateway_listener){{node_address(g, "p1-listen"), IO_DUAL_STACK}, p1_respond};
+}
 
-    va_start(arguments, format);
-    vsnprintf(made.text, sizeof(made.text), format, arguments);
-    va_end(arguments);
-    *why = made;
+int gateway_load(struct gateway *g, const char *path, struct why *why)
+{
+    const int error = node_load(g, path, why);
+
+    return error || conf_str(&g->node, "directory") ? error : api_open(g, why);
+}
+
+int gateway_test(const struct gateway *g, const struct gateway_listener *listeners, struct why *why)
+{
+    const struct gateway_listener p1 = p1_listener(g);
+    struct settings *s = NULL;
+    json_t *extract;
+    int error = state_check(g, why);
+
+    if (error)
+        return error;
+    for (const struct gateway_listener *l = listeners; l->serve; l++) {
+        if (!l->on_failure)
+            daemon_test_listener(g->program->name, &l->socket);
+    }
+    daemon_test_listener(g->program->name, &p1.socket);
+    error = settings_fetch(g, &extract, why);
+    if (error == X4_ENET) { /* The gateway would start, and wait for x400d. */
+        printf("the node file is valid; the gateway object is not checked: %s\n", why->text);
+        return X4_OK;
+    }
+    if (!error)
+        error = settings_make(g->program->settings, extract, &s, why);
+    if (s && g->api && !s->connector)
+        error = why_set(why, X4_ECONFIG, "x400d has no connector with remote-mta-name %s",
+                        conf_str(&g->node, "mta-name"));
+    else if (s)
+        printf("the configuration of the gateway %s is valid\n", s->name);
+    settings_unref(&s);
+    json_decref(extract);
     return error;
 }
 
-int why_errno(struct why *why, const char *subject)
+int gateway_run(struct gateway *g, const struct gateway_listener *listeners, struct why *why)
 {
-    const int cause = errno;
+    const struct gateway_listener p1 = p1_listener(g);
+    int error = daemon_open_log(g->program->name, &g->node, &g->log, why->text, sizeof(why->text));
 
-    return why_set(why, x4_error_of_errno(cause), "%s: %s", subject, strerror(cause));
+    if (!error)
+        error = state_open(g, why);
+    if (!error)
+        error = in_force_open(g, why);
+    if (error)
+        return error;
+    g->pool = p1_pool_new(g);
+    return g->pool ? server_run(g, listeners, &p1, why) : why_no_memory(why);
 }
 
-int why_no_memory(struct why *why)
+void gateway_free(struct gateway *g)
 {
-    return why_set(why, X4_ENOMEM, "out of memory");
-}
-
-int64_t gateway_deadline(const struct gateway *g)
-{
-    return clock_ms() + conf_int(&g->node, "timeout") * SECOND_MS;
-}
-
-uint64_t gateway_max_size(const struct gateway *g)
-{
-    return (uint64_t)conf_int(&g->node, "max-message-size") * 1024;
-}
-
-void gateway_event(const struct gateway *g, enum event_number number,
-                   const struct event_field *fields, size_t count)
-{
-    pthread_mutex_lock(&log_lock);
-    log_event(g->log, clock_wall_ms(), number, fields, count);
-    pthread_mutex_unlock(&log_lock);
-}
-
-void gateway_reopen_log(const struct gateway *g)
-{
-    pthread_mutex_lock(&log_lock);
-    log_reopen(g->log);
-    pthread_mutex_unlock(&log_lock);
+    p1_pool_free(&g->pool);
+    in_force_close(&g->in_force);
+    state_close(&g->state);
+    log_free(&g->log);
+    api_free(&g->api);
+    conf_node_free(&g->node);
 }

@@ -1,69 +1,37 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What all parts of a gateway share: struct gateway, what the program gives to it, errors in words,
- * and the log. The room also has the node file (node.h), and connections on which a thread waits
- * (connection.h). Any thread may call its functions. Read this file first. */
+/* The half of a gateway that makes it the neighbour of an X.400 MTA. It knows nothing of the other
+ * side's protocol or of how messages are converted; the program gives that as a struct
+ * gateway_program and its listeners. HACKING.md has the recipe, and prog/x400gw/main.c is an
+ * example.
+ *
+ * A gateway has no queue. It acknowledges a message to one side only after the other side has taken
+ * it. Each connection has a thread, in which every function waits for its result, so the order of
+ * the calls is the order in which responsibility passes.
+ *
+ * The rooms, from the bottom: core/ has struct gateway and the node file, state/ what is kept on
+ * the disk, settings/ what comes from x400d's directory, and p1/ the associations with the MTA. */
 #pragma once
 
-#include "base/error.h"
-#include "base/limits.h"
-#include "base/units.h"
-#include "clock/clock.h"
-#include "conf/directory.h"
-#include "log/event.h"
+#include "daemon/listener.h"
+#include "gateway/core/core.h"
 
-enum { PIECE = 64 * KIB }; /* Messages are read and written in pieces of at most this size. */
-
-/* The members do not change while there are threads. What they point to has its own lock. */
-struct gateway {
-    const struct gateway_program *program;
-    void *context; /* the program's own */
-    struct conf_object node;
-    struct log *log;
-    struct state *state;
-    struct api *api; /* NULL if the settings come from a site file instead of x400d */
-    struct in_force *in_force;
-    struct p1_pool *pool;
-    int stop; /* This descriptor becomes readable when the gateway is to stop. */
+/* A socket on which the program listens. A list of them ends with one that has no serve(). */
+struct gateway_listener {
+    struct daemon_listener socket;
+    /* Serves a connection to its end on a thread of its own, and closes it. It must return soon
+     * after g->stop has become readable. */
+    void (*serve)(const struct gateway *g, int fd);
+    /* If this is set, the gateway calls it and goes on when the socket cannot be opened. */
+    void (*on_failure)(const struct gateway *g, const char *why);
 };
 
-/* The reason for an error, in words for the log or for a sender. */
-struct why {
-    char text[400];
-};
-
-struct settings;
-
-/* What makes one gateway differ from another, apart from its listeners. All members are needed. */
-struct gateway_program {
-    const char *name;
-    const struct conf_class *node_keys; /* its own and those of node_keys.inc */
-    const struct node_socket *sockets;  /* its own keys that name a socket; the last has no key */
-    const struct p1_receiver *receiver; /* takes the APDUs of the MTA */
-    const struct settings_type *settings;
-    /* New settings are about to come into force. After an error they do not. */
-    int (*adopt)(const struct gateway *g, const struct settings *settings, struct why *why);
-    /* These two log the program's events. */
-    void (*started)(const struct gateway *g);
-    void (*stopped)(const struct gateway *g);
-    /* Is called once a second, always on the same thread. */
-    void (*keep_house)(const struct gateway *g);
-};
-
-/* These set the text, and return the error. */
-int why_set(struct why *why, int error, const char *format, ...)
-    __attribute__((format(printf, 3, 4)));
-/* The text is "subject: what errno says". */
-int why_errno(struct why *why, const char *subject);
-int why_no_memory(struct why *why);
-
-/* When a step that begins now must have ended. Like all deadlines, it is a time of clock_ms(). */
-int64_t gateway_deadline(const struct gateway *g);
-/* In octets. */
-uint64_t gateway_max_size(const struct gateway *g);
-
-void gateway_event(const struct gateway *g, enum event_number number,
-                   const struct event_field *fields, size_t count);
-#define GATEWAY_EVENT(g, number, ...)                                                              \
-    gateway_event((g), (number), (const struct event_field[]){__VA_ARGS__},                        \
-                  sizeof((const struct event_field[]){__VA_ARGS__}) / sizeof(struct event_field))
-void gateway_reopen_log(const struct gateway *g);
+/* Reads the node file of a gateway of which only the program is set. gateway_free() must follow.
+ * Start sandboxes before, so that they do not inherit its passwords. */
+int gateway_load(struct gateway *g, const char *path, struct why *why);
+/* For the option -t: tries what a start would need, and says the result on standard output. */
+int gateway_test(const struct gateway *g, const struct gateway_listener *listeners,
+                 struct why *why);
+/* Confines the process, and serves the listeners and the MTA until a signal says to stop. It needs
+ * daemon_prepare_threads(). */
+int gateway_run(struct gateway *g, const struct gateway_listener *listeners, struct why *why);
+void gateway_free(struct gateway *g);

@@ -1,8 +1,11 @@
 gateway_deps = [dep_lib_api_client, dep_lib_daemon, dep_lib_ipm, dep_lib_link, dep_lib_p1, dep_crypto,
   dep_sqlite, dep_threads]
 lib_gateway = static_library('gateway',
-  ['api.c', 'blocking_io.c', 'connection.c', 'digest.c', 'gateway.c', 'in_force.c', 'node.c',
-   'p1_association.c', 'p1_pool.c', 'p1_responder.c', 'pack.c', 'progress.c', 'quarantine.c', 'run.c',
-   'server.c', 'settings.c', 'spool.c', 'state.c'],
+  ['gateway.c', 'server.c',
+   'core/connection.c', 'core/core.c', 'core/node.c',
+   'p1/association.c', 'p1/blocking_io.c', 'p1/pool.c', 'p1/responder.c',
+   'settings/api.c', 'settings/in_force.c', 'settings/settings.c',
+   'state/digest.c', 'state/pack.c', 'state/progress.c', 'state/quarantine.c', 'state/spool.c',
+   'state/state.c'],
   c_args: seldom_run, dependencies: gateway_deps)
 dep_lib_gateway = declare_dependency(link_with: lib_gateway, dependencies: gateway_deps)

@@ -4,10 +4,10 @@
 #include "gateway/server.h"
 
 #include "daemon/daemon.h"
-#include "gateway/connection.h"
-#include "gateway/in_force.h"
-#include "gateway/p1_pool.h"
-#include "gateway/state.h"
+#include "gateway/core/connection.h"
+#include "gateway/p1/pool.h"
+#include "gateway/settings/in_force.h"
+#include "gateway/state/state.h"
 
 #include <errno.h>
 #include <poll.h>

@@ -3,7 +3,7 @@
  * work. */
 #pragma once
 
-#include "gateway/run.h"
+#include "gateway/gateway.h"
 
 /* Opens the program's listeners and the one for the MTA, and serves them until a signal says to
  * stop. It returns when all threads have ended; if that takes too long, it ends the process. */

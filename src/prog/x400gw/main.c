@@ -4,8 +4,8 @@
 #include "conf/keys.h"
 #include "confine/privileges.h"
 #include "daemon/daemon.h"
-#include "gateway/node.h"
-#include "gateway/run.h"
+#include "gateway/core/node.h"
+#include "gateway/gateway.h"
 #include "prog/x400gw/converter/converter.h"
 #include "prog/x400gw/converter/pool.h"
 #include "prog/x400gw/converter/process.h"
@@ -43,7 +43,7 @@ static const struct conf_attribute keys[] = {
     KEY("rate-limit", INT, 0, 1000000, "0", ""),
     KEY("partial-timeout", INT, 1, 604800, "86400", "s"),
     KEY("messages-per-converter", INT, 1, 10000, "100", ""),
-#include "gateway/node_keys.inc"
+#include "gateway/core/node_keys.inc"
 };
 static const struct conf_class node_keys = CLASS("x400gw", keys);
 

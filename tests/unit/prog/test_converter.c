@@ -2,9 +2,9 @@
 /* The real converters of x400gw: what one has seen before has no effect on what it makes. */
 #include "clock/clock.h"
 #include "conf/keys.h"
-#include "gateway/node.h"
-#include "gateway/settings.h"
-#include "gateway/state.h"
+#include "gateway/core/node.h"
+#include "gateway/settings/settings.h"
+#include "gateway/state/state.h"
 #include "mts/amend.h"
 #include "p1/p1_in.h"
 #include "prog/x400gw/converter/converter.h"
@@ -47,7 +47,7 @@ enum { MAIL_COUNT = sizeof(MAILS) / sizeof(MAILS[0]), JOBS = 2 * MAIL_COUNT };
 #define NODE_STATE    NULL
 static const struct conf_attribute keys[] = {
     KEY("messages-per-converter", INT, 1, 10000, NULL, ""),
-#include "gateway/node_keys.inc"
+#include "gateway/core/node_keys.inc"
 };
 static const struct gateway_program program = {
     .name = "test",

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The state of x400gw under a clock of the test, and its front against converters that lie. */
 #include "conf/keys.h"
-#include "gateway/node.h"
-#include "gateway/state.h"
+#include "gateway/core/node.h"
+#include "gateway/state/state.h"
 #include "prog/x400gw/converter/converter.h"
 #include "prog/x400gw/converter/pool.h"
 #include "prog/x400gw/to_internet/to_internet.h"
@@ -23,7 +23,7 @@
 #define NODE_STATE    NULL
 static const struct conf_attribute keys[] = {
     KEY("messages-per-converter", INT, 1, 10000, NULL, ""),
-#include "gateway/node_keys.inc"
+#include "gateway/core/node_keys.inc"
 };
 static const struct gateway_program program = {
     .name = "test",

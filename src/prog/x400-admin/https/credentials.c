@@ -3,9 +3,9 @@
 
 #include "base/error.h"
 #include "base/units.h"
+#include "daemon/certificate_file.h"
 #include "prog/x400-admin/accounts/secret.h"
 #include "prog/x400-admin/common/audit.h"
-#include "prog/x400-admin/https/certificate_file.h"
 #include "prog/x400-admin/https/self_signed.h"
 #include "prog/x400-admin/https/trial_handshake.h"
 #include "tls/export.h"

@@ -4,7 +4,7 @@
  * that is unpacked from a frame is checked. */
 #pragma once
 
-#include "gateway/pack.h"
+#include "gateway/state/pack.h"
 #include "mixer/mixer.h"
 
 /* The comments list what a body holds. The input of a request is a flag that says whether the
@@ -37,8 +37,8 @@ bool frame_flush(int fd, enum frame_kind kind, struct buf *body);
 void frame_queue(struct buf *frames, enum frame_kind kind, struct buf *body);
 enum frame_kind frame_read(int fd, struct buf *body);
 
-/* These add to gateway/pack.h. Envelopes and outcomes are also stored in the state, so their forms
- * must not change. */
+/* These add to gateway/state/pack.h. Envelopes and outcomes are also stored in the state, so their
+ * forms must not change. */
 void pack_envelope(struct buf *out, const struct smtp_envelope *envelope);
 void unpack_envelope(struct cursor *in, struct arena *arena, struct smtp_envelope *out);
 void pack_verdict(struct buf *out, const struct smtp_reply *verdict);

@@ -3,8 +3,8 @@
  * the directory, and in which tables of the state the mapping keeps its memory. */
 #pragma once
 
-#include "gateway/settings.h"
-#include "gateway/state.h"
+#include "gateway/settings/settings.h"
+#include "gateway/state/state.h"
 #include "mixer/mixer.h"
 
 /* In settings of this type, derived is a struct mixer_settings, and name is the gateway's

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "confine/sandbox.h"
-#include "gateway/gateway.h"
+#include "gateway/core/core.h"
 #include "prog/x400gw/converter/frame.h"
 
 /* A converter, while a thread has it or while it waits. */

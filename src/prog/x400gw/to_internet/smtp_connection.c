@@ -3,8 +3,8 @@
  * server. */
 #include "prog/x400gw/to_internet/smtp_connection.h"
 
-#include "gateway/connection.h"
-#include "gateway/node.h"
+#include "gateway/core/connection.h"
+#include "gateway/core/node.h"
 
 #include <unistd.h>
 

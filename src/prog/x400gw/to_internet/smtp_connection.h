@@ -3,7 +3,7 @@
  * A struct of zeros is a closed one. */
 #pragma once
 
-#include "gateway/spool.h"
+#include "gateway/state/spool.h"
 #include "smtp/client.h"
 
 struct smtp_connection {

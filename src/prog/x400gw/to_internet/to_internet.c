@@ -4,10 +4,10 @@
  * wait. */
 #include "prog/x400gw/to_internet/to_internet.h"
 
-#include "gateway/in_force.h"
-#include "gateway/p1_pool.h"
-#include "gateway/progress.h"
-#include "gateway/quarantine.h"
+#include "gateway/p1/pool.h"
+#include "gateway/settings/in_force.h"
+#include "gateway/state/progress.h"
+#include "gateway/state/quarantine.h"
 #include "mixer/result.h"
 #include "p1/p1_whole.h"
 #include "prog/x400gw/converter/converter.h"

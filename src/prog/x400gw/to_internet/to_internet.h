@@ -5,8 +5,8 @@
  * end. */
 #pragma once
 
-#include "gateway/p1_responder.h"
-#include "gateway/state.h"
+#include "gateway/p1/p1.h"
+#include "gateway/state/state.h"
 
 extern const struct p1_receiver to_internet_receiver;
 

@@ -3,8 +3,8 @@
  * must find O/R addresses for sender and recipient, and x400d must be able to deliver. */
 #include "prog/x400gw/to_x400/to_x400.h"
 
-#include "gateway/api.h"
-#include "gateway/in_force.h"
+#include "gateway/settings/api.h"
+#include "gateway/settings/in_force.h"
 #include "mixer/addresses.h"
 #include "prog/x400gw/converter/mapping.h"
 

@@ -3,8 +3,8 @@
  * so that a repetition does not bring it to them again. */
 #include "prog/x400gw/to_x400/arrival.h"
 
-#include "gateway/api.h"
-#include "gateway/in_force.h"
+#include "gateway/settings/api.h"
+#include "gateway/settings/in_force.h"
 #include "mixer/identifier.h"
 #include "prog/x400gw/converter/frame.h"
 

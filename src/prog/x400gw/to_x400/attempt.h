@@ -5,7 +5,7 @@
  * unless the MTA is found to have it already (arrival.h). */
 #pragma once
 
-#include "gateway/settings.h"
+#include "gateway/settings/settings.h"
 #include "smtp/envelope.h"
 
 struct attempt {

@@ -3,8 +3,8 @@
  * of smtp/, spools each mail, and answers for each recipient. */
 #include "prog/x400gw/to_x400/to_x400.h"
 
-#include "gateway/connection.h"
-#include "gateway/in_force.h"
+#include "gateway/core/connection.h"
+#include "gateway/settings/in_force.h"
 #include "mime/guard.h"
 #include "smtp/server.h"
 

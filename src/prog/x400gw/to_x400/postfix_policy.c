@@ -6,7 +6,7 @@
  * A request is lines of name=value and an empty line. The reply is a result of access(5). */
 #include "prog/x400gw/to_x400/to_x400.h"
 
-#include "gateway/connection.h"
+#include "gateway/core/connection.h"
 #include "mixer/address/address.h"
 
 #include <unistd.h>

@@ -3,9 +3,9 @@
  * already arrived, so earlier attempts are looked up and finished before a new one is made. */
 #include "prog/x400gw/to_x400/to_x400.h"
 
-#include "gateway/in_force.h"
-#include "gateway/p1_pool.h"
-#include "gateway/quarantine.h"
+#include "gateway/p1/pool.h"
+#include "gateway/settings/in_force.h"
+#include "gateway/state/quarantine.h"
 #include "prog/x400gw/to_x400/arrival.h"
 
 /* One mail on its way to the MTA. */

@@ -6,7 +6,7 @@
 #pragma once
 
 #include "conf/listener.h"
-#include "gateway/spool.h"
+#include "gateway/state/spool.h"
 #include "smtp/envelope.h"
 
 /* Each of these serves one connection from the mail server, and closes it. */

@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Connections, Unix or TCP, on which a thread waits until a deadline. A function that makes one
+ * returns its descriptor, or an error. */
+#pragma once
+
+#include "conf/listener.h"
+#include "gateway/core/core.h"
+
+enum { CONNECTION_NO_STOP = -1 };
+
+int connection_accept(int listener);
+/* from is the host address that we call from, or NULL for any. */
+int connection_open(struct conf_listener to, const char *from, int64_t deadline, struct why *why);
+/* Returns the number of octets, X4_ENET at the end of the connection, X4_ETIMEOUT, or X4_ESTATE if
+ * the descriptor stop has become readable. */
+int connection_read(int fd, int stop, uint8_t to[PIECE], int64_t deadline);
+/* Writes all the octets, or returns X4_ENET or X4_ETIMEOUT. */
+int connection_write(int fd, struct slice octets, int64_t deadline);
+/* Writes the buffer in the same way, and empties it. */
+int connection_flush(int fd, struct buf *output, int64_t deadline);
+/* Says whether nothing has come by the deadline, not even the end. With 0 it does not wait. */
+bool connection_is_quiet(int fd, int64_t deadline);

@@ -1,0 +1,69 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What all parts of a gateway share: struct gateway, what the program gives to it, errors in words,
+ * and the log. The room also has the node file (node.h), and connections on which a thread waits
+ * (connection.h). Any thread may call its functions. Read this file first. */
+#pragma once
+
+#include "base/error.h"
+#include "base/limits.h"
+#include "base/units.h"
+#include "clock/clock.h"
+#include "conf/directory.h"
+#include "log/event.h"
+
+enum { PIECE = 64 * KIB }; /* Messages are read and written in pieces of at most this size. */
+
+/* The members do not change while there are threads. What they point to has its own lock. */
+struct gateway {
+    const struct gateway_program *program;
+    void *context; /* the program's own */
+    struct conf_object node;
+    struct log *log;
+    struct state *state;
+    struct api *api; /* NULL if the settings come from a site file instead of x400d */
+    struct in_force *in_force;
+    struct p1_pool *pool;
+    int stop; /* This descriptor becomes readable when the gateway is to stop. */
+};
+
+/* The reason for an error, in words for the log or for a sender. */
+struct why {
+    char text[400];
+};
+
+struct settings;
+
+/* What makes one gateway differ from another, apart from its listeners. All members are needed. */
+struct gateway_program {
+    const char *name;
+    const struct conf_class *node_keys; /* its own and those of node_keys.inc */
+    const struct node_socket *sockets;  /* its own keys that name a socket; the last has no key */
+    const struct p1_receiver *receiver; /* takes the APDUs of the MTA */
+    const struct settings_type *settings;
+    /* New settings are about to come into force. After an error they do not. */
+    int (*adopt)(const struct gateway *g, const struct settings *settings, struct why *why);
+    /* These two log the program's events. */
+    void (*started)(const struct gateway *g);
+    void (*stopped)(const struct gateway *g);
+    /* Is called once a second, always on the same thread. */
+    void (*keep_house)(const struct gateway *g);
+};
+
+/* These set the text, and return the error. */
+int why_set(struct why *why, int error, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+/* The text is "subject: what errno says". */
+int why_errno(struct why *why, const char *subject);
+int why_no_memory(struct why *why);
+
+/* When a step that begins now must have ended. Like all deadlines, it is a time of clock_ms(). */
+int64_t gateway_deadline(const struct gateway *g);
+/* In octets. */
+uint64_t gateway_max_size(const struct gateway *g);
+
+void gateway_event(const struct gateway *g, enum event_number number,
+                   const struct event_field *fields, size_t count);
+#define GATEWAY_EVENT(g, number, ...)                                                              \
+    gateway_event((g), (number), (const struct event_field[]){__VA_ARGS__},                        \
+                  sizeof((const struct event_field[]){__VA_ARGS__}) / sizeof(struct event_field))
+void gateway_reopen_log(const struct gateway *g);

@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Reads a gateway's node file, which says where its neighbours are and how it binds to the MTA. The
+ * file is read once, at the start. Its keys are those of node_keys.inc and the program's own. */
+#pragma once
+
+#include "conf/listener.h"
+#include "gateway/core/core.h"
+
+/* Like the macros of conf/keys.h, this makes the row of a key whose value is an IP address with a
+ * port, or the path of a Unix socket. */
+#define NODE_SOCKET(name, default_) KEY(name, IA5, 1, 107, default_, "")
+
+/* Such a key, and the values that it may have. */
+struct node_socket {
+    const char *key;
+    enum { NODE_ANY_SOCKET, NODE_LOCAL_SOCKET, NODE_TCP_SOCKET } rule;
+};
+
+/* Sets g->node, which needs conf_node_free() in any case. Prints what is wrong with the file on
+ * standard error, and returns X4_ECONFIG then. */
+int node_load(struct gateway *g, const char *path, struct why *why);
+/* The value of a key that names a socket. */
+struct conf_listener node_address(const struct gateway *g, const char *key);

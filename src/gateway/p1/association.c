@@ -1,0 +1,160 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Sets up a P1 association of the gateway on link/, binds it with the names and passwords of the
+ * node file, and waits for its events on the calling thread. */
+#include "gateway/p1/association.h"
+
+#include "mts/time.h"
+#include "p1/p1_bind.h"
+
+#include <stdatomic.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+enum { CHECKPOINT_KIB = 32, OPEN_MS = 30 * SECOND_MS, BIND_MEMORY = 64 * 1024 };
+
+/* ---- what the link calls --------------------------------------------------------------------- */
+
+static void on_event(void *ctx, const struct stack_event *event)
+{
+    struct p1_association *a = ctx;
+
+    if (a->handle && (a->result = a->handle(a->ctx, event)) != X4_OK)
+        a->handle = NULL;
+    if (a->result < 0) /* The handler's reason is the better one. */
+        return;
+    if (event->type == STACK_EV_REFUSED)
+        why_set(&a->why, X4_ENET, "%s", event->u.refusal.text);
+    else if (event->type == STACK_EV_ABORTED)
+        why_set(&a->why, X4_ENET, "%s", event->u.abort.text);
+    else if (event->type == STACK_EV_CLOSED)
+        why_set(&a->why, X4_ENET, "the association is released");
+}
+
+static void on_ended(void *ctx)
+{
+    ((struct p1_association *)ctx)->over = true;
+}
+
+static const struct link_user link_user = {.event = on_event, .ended = on_ended};
+
+/* ---- life ------------------------------------------------------------------------------------ */
+
+static int start_link(struct p1_association *a, struct io_conn *conn)
+{
+    static atomic_uint connections;
+    const struct conf_object *keys = &a->gateway->node;
+    uint8_t selector[CONF_SELECTOR_MAX];
+    char utctime[MTS_UTCTIME_LEN + 1];
+    const struct stack_params params = {
+        .initiator = a->initiator,
+        .mode = STACK_NORMAL,
+        .called.tsel = a->initiator ? conf_selector(keys, "mta-t-selector", selector) : SLICE_NONE,
+        .max_tpdu = LIMIT_TPDU_DEFAULT,
+        .checkpoint_kib = CHECKPOINT_KIB,
+        .window = LIMIT_WINDOW,
+        .open_timeout_ms = OPEN_MS,
+        .answer_timeout_ms = (uint32_t)conf_int(keys, "timeout") * SECOND_MS,
+        .connection_number = ((uint32_t)getpid() << 16) + connections++,
+        .user_reference = conf_str(keys, "mta-name"),
+        .utctime = utctime,
+    };
+    const int error = link_init(&a->link, &a->io.io, &link_user, a);
+
+    mts_utctime_print(clock_wall_ms(), utctime);
+    return error ? error : link_accept(&a->link, conn, &params);
+}
+
+struct p1_association *p1_association_new(const struct gateway *g, int fd, bool initiator)
+{
+    struct p1_association *a = malloc(sizeof(*a));
+    struct io_addr address;
+    socklen_t len = sizeof(address.u);
+
+    if (a)
+        *a = (struct p1_association){.gateway = g, .initiator = initiator, .peer = "-"};
+    if (!a ||
+        start_link(a, blocking_io_init(&a->io, fd, initiator ? CONNECTION_NO_STOP : g->stop))) {
+        close(fd);
+        free(a);
+        return NULL;
+    }
+    if (getpeername(fd, &address.u.any, &len) == 0)
+        io_addr_print(&address, true, a->peer);
+    if (initiator && p1_association_bind(a))
+        p1_association_free(&a);
+    return a;
+}
+
+void p1_association_free(struct p1_association **association)
+{
+    struct p1_association *a = *association;
+
+    *association = NULL;
+    if (!a)
+        return;
+    a->io.deadline = 0; /* The peer gets only what the kernel takes at once. */
+    if (!a->over) {
+        if (stack_is_open(a->link.stack))
+            stack_abort(a->link.stack, RT_ABORT_TEMPORARY_PROBLEM, clock_ms());
+        link_wake(&a->link);
+        blocking_io_turn(&a->io);
+    }
+    link_free(&a->link);
+    free(a);
+}
+
+int p1_association_run(struct p1_association *a, p1_handler *handle, void *ctx)
+{
+    int error = X4_OK;
+
+    a->handle = handle;
+    a->ctx = ctx;
+    a->result = X4_OK;
+    link_wake(&a->link); /* The caller may have made a request to the stack. */
+    while (!error && a->handle)
+        error = a->over ? X4_ENET : blocking_io_turn(&a->io);
+    a->handle = NULL;
+    if (error && !a->over)
+        why_set(&a->why, error, "no answer in time");
+    return a->result < 0 ? a->result : error;
+}
+
+/* ---- the bind -------------------------------------------------------------------------------- */
+
+int p1_association_bind(struct p1_association *a)
+{
+    const struct conf_object *keys = &a->gateway->node;
+    const struct p1_bind bind = {.credentials = P1_CREDENTIALS_IA5,
+                                 .mta_name = slice_str(conf_str(keys, "mta-name")),
+                                 .password = slice_str(conf_str(keys, "password"))};
+    struct buf octets;
+    int error;
+
+    buf_init(&octets, BUF_MIN);
+    error = p1_bind_build(&bind, &octets);
+    if (!error)
+        error = (a->initiator ? stack_open : stack_accept)(a->link.stack, buf_view(&octets),
+                                                           clock_ms());
+    buf_wipe(&octets);
+    return error;
+}
+
+int p1_association_check_bind(struct p1_association *a, struct slice bind)
+{
+    const struct conf_object *keys = &a->gateway->node;
+    struct p1_bind shown;
+    struct arena arena;
+    int error = X4_OK;
+
+    arena_init(&arena, BIND_MEMORY);
+    if (p1_bind_parse(bind, &arena, &shown) ||
+        (shown.credentials != P1_CREDENTIALS_IA5 && shown.credentials != P1_CREDENTIALS_OCTETS))
+        error = why_set(&a->why, X4_EDENIED, "it shows no name and password");
+    else if (!p1_name_equal(shown.mta_name, slice_str(conf_str(keys, "remote-mta-name")), false))
+        error = why_set(&a->why, X4_EDENIED, "its name %.*s is not remote-mta-name",
+                        SLICE_ARG(shown.mta_name));
+    else if (!p1_password_equal(shown.password, slice_str(conf_str(keys, "remote-password"))))
+        error = why_set(&a->why, X4_EDENIED, "its password is not remote-password");
+    arena_wipe(&arena);
+    return error;
+}

@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* An io/io.h for a thread that waits, with one open connection and one timer. It lets link/ drive a
+ * gateway's associations as it drives those of x400d, but without an event loop.
+ *
+ * A write waits until the kernel has taken everything. So no output is ever pending, and link/
+ * never has a reason to pause the connection. Only the operations that link/ then calls are
+ * provided. */
+#pragma once
+
+#include "gateway/core/connection.h"
+#include "io/io.h"
+
+struct blocking_io {
+    struct io io;     /* A pointer to this struct also serves as its timer and its connection. */
+    int fd;           /* The connection's socket, or -1 once that is closed. */
+    int stop;         /* as for connection_read() */
+    int64_t deadline; /* No read or write waits longer. The user sets it. */
+    const struct io_conn_cb *callbacks;
+    void (*fire)(void *ctx);
+    void *ctx; /* of both the callbacks and the timer */
+    int64_t fire_at;
+};
+
+/* Takes over a connected socket, and returns its handle for the operations of io.h. */
+struct io_conn *blocking_io_init(struct blocking_io *b, int fd, int stop);
+/* Waits for octets, for the end of the connection or for the timer, and calls back once. Returns
+ * X4_ETIMEOUT if the deadline comes first, and X4_ESTATE if stop becomes readable. */
+int blocking_io_turn(struct blocking_io *b);

@@ -1,0 +1,128 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Answers a P1 association that the MTA opens to the gateway: checks the bind, spools each APDU,
+ * and gives it to the program's struct p1_receiver. */
+#include "gateway/p1/p1.h"
+
+#include "gateway/p1/association.h"
+#include "p1/p1_bind.h"
+
+#include <stdlib.h>
+
+enum { IDLE_MS = 2 * SECOND_MS, SILENCE_MS = DAY_MS };
+
+struct responder {
+    const struct gateway *gateway;
+    const struct p1_receiver *receiver;
+    void *session;
+    struct p1_association *association;
+    bool active;    /* There has been an event since the receiver was last told that it is idle. */
+    bool receiving; /* apdu and content are in use. */
+    struct p1_in apdu;
+    struct spool content;
+};
+
+static int on_open(struct responder *r, struct slice bind)
+{
+    struct p1_association *a = r->association;
+    struct why why;
+
+    if (p1_association_check_bind(a, bind)) {
+        GATEWAY_EVENT(r->gateway, EVENT_GATEWAY_BIND_REFUSED, EV_STR("peer", a->peer),
+                      EV_STR("detail", a->why.text));
+        return stack_refuse(a->link.stack, P1_BIND_AUTHENTICATION_ERROR, clock_ms());
+    }
+    if (r->receiver->ready(r->gateway, r->session, &why)) {
+        GATEWAY_EVENT(r->gateway, EVENT_GATEWAY_BUSY, EV_STR("detail", why.text));
+        return stack_refuse(a->link.stack, P1_BIND_BUSY, clock_ms());
+    }
+    return p1_association_bind(a);
+}
+
+/* Content beyond the limit is only counted, because the envelope is enough for a report. */
+static void take_content(void *ctx, struct slice octets)
+{
+    struct responder *r = ctx;
+
+    spool_write(&r->content,
+                slice_sub(octets, 0, (size_t)(gateway_max_size(r->gateway) - r->content.len)));
+}
+
+static void forget_apdu(struct responder *r)
+{
+    if (r->receiving)
+        p1_in_free(&r->apdu);
+    spool_close(&r->content);
+    r->receiving = false;
+}
+
+static void on_start(struct responder *r)
+{
+    forget_apdu(r);
+    r->receiving = true;
+    p1_in_init(&r->apdu, take_content, r);
+    spool_open(&r->content, r->gateway);
+}
+
+/* A failure is always temporary: what can never pass is reported by the program, and acknowledged.
+ */
+static int on_end(struct responder *r, struct stack *stack)
+{
+    const int error = r->receiver->pass(r->gateway, r->session, &r->apdu, &r->content);
+
+    forget_apdu(r);
+    return error ? stack_receive_failed(stack, true, clock_ms())
+                 : stack_receive_secured(stack, clock_ms());
+}
+
+static int handle(struct responder *r, const struct stack_event *event)
+{
+    struct stack *stack = r->association->link.stack;
+
+    switch (event->type) {
+    case STACK_EV_OPEN_IND: return on_open(r, event->u.open.bind);
+    case STACK_EV_TURN_PLEASE: return stack_turn_give(stack, clock_ms());
+    case STACK_EV_RECEIVE_START: on_start(r); break;
+    case STACK_EV_RECEIVE_DATA: p1_in_put(&r->apdu, event->u.data); break;
+    case STACK_EV_RECEIVE_CHECKPOINT: /* This promises nothing, because no transfer is resumed. */
+        return stack_checkpoint_secured(stack, event->u.checkpoint, clock_ms());
+    case STACK_EV_RECEIVE_END: return on_end(r, stack);
+    case STACK_EV_RECEIVE_DROPPED: forget_apdu(r); break;
+    default: break;
+    }
+    return X4_OK;
+}
+
+static int on_event(void *ctx, const struct stack_event *event)
+{
+    struct responder *r = ctx;
+    const int error = handle(r, event);
+
+    r->active = true;
+    r->association->io.deadline =
+        r->receiving ? gateway_deadline(r->gateway) : clock_ms() + IDLE_MS;
+    return error;
+}
+
+/* Returns true when the association has become idle, and false when it is over. */
+static bool run_until_idle(struct responder *r)
+{
+    r->active = false;
+    r->association->io.deadline = clock_ms() + SILENCE_MS;
+    return p1_association_run(r->association, on_event, r) == X4_ETIMEOUT && r->active &&
+           !r->receiving;
+}
+
+void p1_respond(const struct gateway *g, int fd)
+{
+    const struct p1_receiver *receiver = g->program->receiver;
+    struct responder r = {g, receiver, calloc(1, receiver->session_size),
+                          p1_association_new(g, fd, false)};
+
+    while (r.session && r.association && run_until_idle(&r))
+        receiver->idle(r.session);
+    p1_association_free(&r.association);
+    forget_apdu(&r);
+    if (r.session)
+        receiver->idle(r.session);
+    free(r.session);
+}

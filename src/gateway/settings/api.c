@@ -1,0 +1,275 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Asks x400d through its control socket: for objects of the directory, what it would do with a
+ * recipient, and whether it has got a message. */
+#include "gateway/settings/api.h"
+
+#include "api/client/client.h"
+#include "base/json.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+enum { PATIENCE_S = 10, URL_MAX = 8 * LIMIT_ORADDR_TEXT, HTTP_OK = 200, HTTP_BAD_REQUEST = 400 };
+
+enum { CACHED_ROUTES = 64, CACHE_MS = SECOND_MS };
+
+/* A question to which the answer was API_GOES_ON. Refusals are never cached. */
+struct cached_route {
+    char *question;
+    int64_t until;
+};
+
+struct api {
+    pthread_mutex_t lock;
+    const char *socket;
+    struct api_connection *connection;
+    pthread_mutex_t cache_lock;               /* It is not held while x400d answers. */
+    struct cached_route cache[CACHED_ROUTES]; /* a ring */
+    size_t oldest;
+};
+
+int api_open(struct gateway *g, struct why *why)
+{
+    const char *socket = conf_str(&g->node, "control");
+    const char *problem = api_client_start();
+    struct api *api;
+
+    if (problem)
+        return why_set(why, X4_EIO, "libcurl is needed to ask x400d: %s", problem);
+    api = malloc(sizeof(*api));
+    if (!api)
+        return why_no_memory(why);
+    *api = (struct api){PTHREAD_MUTEX_INITIALIZER, socket, api_connection_new(),
+                        PTHREAD_MUTEX_INITIALIZER};
+    if (!api->connection)
+        api_free(&api);
+    g->api = api;
+    return api ? X4_OK : why_no_memory(why);
+}
+
+void api_free(struct api **api)
+{
+    if (*api) {
+        api_connection_free(&(*api)->connection);
+        api_client_stop();
+        for (size_t i = 0; i < CACHED_ROUTES; i++)
+            free((*api)->cache[i].question);
+    }
+    free(*api);
+    *api = NULL;
+}
+
+static int fetch(struct api *api, const char *target, struct buf *body, struct why *why)
+{
+    const struct timespec until = clock_timespec(clock_ms() + (int64_t)PATIENCE_S * SECOND_MS);
+    struct api_call *call;
+    unsigned status;
+    int error = X4_OK;
+
+    /* Without a limit here, the timeouts of all waiting threads would add up. */
+    if (pthread_mutex_clocklock(&api->lock, CLOCK_MONOTONIC, &until))
+        return why_set(why, X4_ENET, "%s: no answer in time", api->socket);
+    call = api_call_open(&(struct api_request){.socket = api->socket,
+                                               .connection = api->connection,
+                                               .method = "GET",
+                                               .target = target,
+                                               .patience_s = PATIENCE_S});
+    status = call ? api_call_status(call) : 0;
+    if (!call)
+        error = why_no_memory(why);
+    else if (!status || !api_call_read_all(call, body))
+        error = why_set(why, X4_ENET, "%s: %s", api->socket, api_call_error(call));
+    else if (status != HTTP_OK)
+        error = why_set(why, status == HTTP_BAD_REQUEST ? X4_ESYNTAX : X4_ENET,
+                        "x400d answers %u %.*s", status, SLICE_ARG(buf_view(body)));
+    api_call_close(&call);
+    pthread_mutex_unlock(&api->lock);
+    return error;
+}
+
+int api_get(struct api *api, const char *target, json_t **answer, struct why *why)
+{
+    struct buf body;
+    int error;
+
+    buf_init(&body, CONF_FILE_MAX);
+    error = fetch(api, target, &body, why);
+    *answer = error ? NULL : x4_json_parse(buf_view(&body));
+    buf_free(&body);
+    return error || *answer ? error : why_set(why, X4_ENET, "the answer of x400d is no JSON");
+}
+
+struct route_query {
+    const char *address, *originator, *source; /* the last two may be NULL */
+};
+
+static int get_route(struct api *api, struct route_query q, json_t **answer, struct why *why)
+{
+    struct buf target;
+    int error;
+
+    buf_init(&target, URL_MAX);
+    buf_text(&target, "/v1/route");
+    api_add_parameter(&target, "address", q.address);
+    api_add_parameter(&target, "originator", q.originator);
+    api_add_parameter(&target, "source", q.source);
+    error = buf_cstr(&target) ? api_get(api, buf_cstr(&target), answer, why) : why_no_memory(why);
+    buf_free(&target);
+    /* If x400d cannot read the originator as text, that is no fault of the recipient. */
+    if (error == X4_ESYNTAX && q.originator)
+        return get_route(api, (struct route_query){q.address, NULL, q.source}, answer, why);
+    return error;
+}
+
+/* A later x400d may name obstacles that are unknown here. The message then goes on, and x400d
+ * reports its failure. */
+static enum api_prospect prospect_of(const json_t *answer)
+{
+    static const char *const obstacles[] = {[API_RESTRICTED] = "restricted",
+                                            [API_DISABLED] = "disabled",
+                                            [API_FULL] = "full",
+                                            [API_CIRCLE] = "circle",
+                                            [API_EMPTY_LIST] = "empty-list"};
+    const char *obstacle = json_string_value(json_object_get(answer, "obstacle"));
+
+    for (enum api_prospect p = API_RESTRICTED; obstacle && p <= API_EMPTY_LIST; p++) {
+        if (strcmp(obstacle, obstacles[p]) == 0)
+            return p;
+    }
+    if (json_is_true(json_object_get(answer, "unknown")) &&
+        !json_object_get(answer, "default-recipient"))
+        return API_UNKNOWN;
+    return API_GOES_ON;
+}
+
+/* x400d accepts a message for a list without members and only logs that, so it names no obstacle.
+ * The message goes on if the list cannot be read, as when it has just been renamed. */
+static bool lacks_members(struct api *api, const json_t *route)
+{
+    const char *list = json_string_value(json_object_get(route, "list"));
+    const json_t *object, *members;
+    json_t *answer = NULL;
+    struct buf target;
+    struct why why;
+    bool lacks;
+
+    if (!list)
+        return false;
+    buf_init(&target, URL_MAX);
+    buf_text(&target, "/v1/objects/");
+    api_escape(&target, slice_from(slice_str(list), *list == '/' ? 1 : 0), "");
+    if (buf_cstr(&target))
+        (void)api_get(api, buf_cstr(&target), &answer, &why);
+    object = json_object_get(answer, "object");
+    members = json_object_get(object, "members");
+    lacks = object && (!members || (json_is_array(members) && !json_array_size(members)));
+    json_decref(answer);
+    buf_free(&target);
+    return lacks;
+}
+
+static int preview(struct api *api, struct route_query q, struct why *why)
+{
+    json_t *answer = NULL, *second = NULL;
+    int result = get_route(api, q, &answer, why);
+    const char *substitute = json_string_value(json_object_get(answer, "default-recipient"));
+
+    if (substitute) /* A redirected message may go back over its connector. */
+        result = get_route(api, (struct route_query){substitute, q.originator, NULL}, &second, why);
+    if (!result)
+        result = (int)prospect_of(substitute ? second : answer);
+    if (result == API_GOES_ON && lacks_members(api, substitute ? second : answer))
+        result = API_EMPTY_LIST;
+    json_decref(answer);
+    json_decref(second);
+    return result == X4_ESYNTAX ? API_UNKNOWN : result;
+}
+
+static bool is_cached(struct api *api, const char *question)
+{
+    const int64_t now = clock_ms();
+    bool found = false;
+
+    pthread_mutex_lock(&api->cache_lock);
+    for (const struct cached_route *c = api->cache; !found && c < api->cache + CACHED_ROUTES; c++)
+        found = c->question && now < c->until && strcmp(c->question, question) == 0;
+    pthread_mutex_unlock(&api->cache_lock);
+    return found;
+}
+
+/* Takes the question over. */
+static void add_to_cache(struct api *api, struct cached_route cached)
+{
+    pthread_mutex_lock(&api->cache_lock);
+    free(api->cache[api->oldest].question);
+    api->cache[api->oldest] = cached;
+    api->oldest = (api->oldest + 1) % CACHED_ROUTES;
+    pthread_mutex_unlock(&api->cache_lock);
+}
+
+static int preview_cached(struct api *api, struct route_query q, bool may_recall, struct why *why)
+{
+    struct cached_route cached = {.until = clock_ms() + CACHE_MS};
+    int result = API_GOES_ON;
+
+    if (asprintf(&cached.question, "%s\n%s\n%s", q.address, q.originator ? q.originator : "",
+                 q.source ? q.source : "") < 0)
+        return why_no_memory(why);
+    if ((may_recall && is_cached(api, cached.question)) ||
+        (result = preview(api, q, why)) != API_GOES_ON)
+        free(cached.question);
+    else
+        add_to_cache(api, cached);
+    return result;
+}
+
+int api_preview_route(struct api *api, const struct api_question *q, struct why *why)
+{
+    struct buf to, from;
+    int result;
+
+    buf_init(&to, LIMIT_ORADDR_TEXT);
+    buf_init(&from, LIMIT_ORADDR_TEXT);
+    if (or_address_print(q->recipient, OR_TEXT_B, &to) || !buf_cstr(&to) ||
+        (q->originator && (or_address_print(q->originator, OR_TEXT_B, &from) || !buf_cstr(&from))))
+        result = why_no_memory(why);
+    else
+        result =
+            preview_cached(api,
+                           (struct route_query){
+                               buf_cstr(&to), q->originator ? buf_cstr(&from) : NULL, q->connector},
+                           q->may_recall, why);
+    buf_free(&to);
+    buf_free(&from);
+    return result;
+}
+
+int api_find_arrival(struct api *api, struct slice id, json_t *arrivals, struct why *why)
+{
+    json_t *records = NULL;
+    bool found = false;
+    struct buf target;
+    int error;
+
+    buf_init(&target, URL_MAX);
+    buf_text(&target, "/v1/track?mts-id=");
+    api_escape(&target, id, "");
+    error = buf_cstr(&target) ? api_get(api, buf_cstr(&target), &records, why) : X4_ENOMEM;
+    for (size_t i = 0; !error && i < json_array_size(records); i++) {
+        json_t *record = json_array_get(records, i);
+        const char *action = json_string_value(json_object_get(record, "action"));
+
+        if (!action || strcmp(action, "transfer-in") != 0 ||
+            !json_is_string(json_object_get(record, "mts-id")))
+            continue;
+        found = true;
+        error = json_array_append(arrivals, record) ? X4_ENOMEM : X4_OK;
+    }
+    json_decref(records);
+    buf_free(&target);
+    if (error == X4_ENOMEM)
+        return why_no_memory(why);
+    if (error)
+        return why_set(why, X4_ENET, "the X.400 MTA is not available: %s", why->text);
+    return found ? X4_OK : X4_ENOTFOUND;
+}

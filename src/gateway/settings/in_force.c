@@ -1,0 +1,150 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Keeps the gateway's present settings, and replaces them when x400d's directory or the site file
+ * has changed. The last ones are also kept in the state, for a start while x400d is away. */
+#include "gateway/settings/in_force.h"
+
+#include "base/json.h"
+#include "gateway/settings/api.h"
+#include "gateway/state/state.h"
+
+#include <stdlib.h>
+
+static const struct state_table settings_table = {"settings", STATE_FOREVER};
+
+struct in_force {
+    pthread_mutex_t lock; /* It guards settings. One thread has the other members. */
+    struct settings *settings;
+    json_t *version;   /* of x400d's directory when it was read last */
+    struct why logged; /* the present problem, so that it is logged only once */
+};
+
+struct settings *in_force_get(const struct gateway *g, struct why *why)
+{
+    struct settings *s;
+
+    pthread_mutex_lock(&g->in_force->lock);
+    s = g->in_force->settings;
+    if (s)
+        s->refs++;
+    pthread_mutex_unlock(&g->in_force->lock);
+    if (!s)
+        why_set(why, X4_ECONFIG, "the gateway has no settings from x400d; its log says why");
+    return s;
+}
+
+static void replace(struct in_force *f, struct settings *settings)
+{
+    struct settings *old = f->settings;
+
+    pthread_mutex_lock(&f->lock);
+    f->settings = settings;
+    pthread_mutex_unlock(&f->lock);
+    settings_unref(&old);
+}
+
+static int adopt(const struct gateway *g, json_t *extract, const char *source, struct why *why)
+{
+    char *text = json_dumps(extract, JSON_COMPACT);
+    struct settings *s = NULL;
+    int error = text ? settings_make(g->program->settings, extract, &s, why) : why_no_memory(why);
+
+    if (s && (error = g->program->adopt(g, s, why)) != X4_OK)
+        settings_unref(&s);
+    /* An operator who deletes the gateway's object in x400d means to stop the mail. */
+    if (s || (error == X4_ENOTFOUND && g->api)) {
+        replace(g->in_force, s);
+        state_put(g->state, &settings_table, SLICE_NONE, slice_str(text));
+    }
+    if (s)
+        GATEWAY_EVENT(g, EVENT_GATEWAY_CONFIGURED, EV_STR("domain", s->name),
+                      EV_STR("source", source));
+    conf_json_text_free(text);
+    return error;
+}
+
+static int read_anew(const struct gateway *g, struct why *why)
+{
+    const struct settings *old = g->in_force->settings;
+    json_t *extract;
+    int error = settings_fetch(g, &extract, why);
+
+    if (!error && (!old || *g->in_force->logged.text || !json_equal(extract, old->extract)))
+        error = adopt(g, extract, g->api ? "x400d" : conf_str(&g->node, "directory"), why);
+    json_decref(extract);
+    return error;
+}
+
+static void recall(const struct gateway *g)
+{
+    json_t *extract = NULL;
+    struct arena arena;
+    struct slice text;
+    struct why why;
+
+    arena_init(&arena, CONF_FILE_MAX);
+    if (state_get(g->state, &settings_table, SLICE_NONE, &arena, &text) == X4_OK)
+        extract = x4_json_parse(text);
+    if (extract && settings_add_node(g, extract) == X4_OK)
+        adopt(g, extract, "the last run", &why);
+    json_decref(extract);
+    arena_free(&arena);
+}
+
+/* The version is read first, so that a change during the reading is noticed the next time. */
+static int poll_for_change(const struct gateway *g, bool *changed, struct why *why)
+{
+    struct in_force *f = g->in_force;
+    json_t *status, *version;
+    const int error = api_get(g->api, "/v1/status", &status, why);
+
+    version = json_pack("[O?, O?]", json_object_get(status, "started-ms"),
+                        json_object_get(status, "revision"));
+    *changed = !json_equal(version, f->version);
+    json_decref(f->version);
+    f->version = version;
+    json_decref(status);
+    return error;
+}
+
+void in_force_renew(const struct gateway *g, bool reload)
+{
+    struct in_force *f = g->in_force;
+    struct why why = {""};
+    bool changed = false;
+    int error = g->api ? poll_for_change(g, &changed, &why) : X4_OK;
+
+    if (!error && !changed && !reload)
+        return;
+    if (!error)
+        error = read_anew(g, &why);
+    if (error && error != X4_ECONFIG && error != X4_ENOTFOUND)
+        json_array_clear(f->version); /* The trouble may pass, so the next poll tries again. */
+    if (error && reload && !f->settings)
+        recall(g);
+    if (error && (reload || strcmp(why.text, f->logged.text) != 0))
+        GATEWAY_EVENT(g, EVENT_GATEWAY_NOT_CONFIGURED, EV_STR("detail", why.text),
+                      EV_STR("effect", f->settings ? "the last ones stay in force" : "mail waits"));
+    f->logged = why;
+}
+
+int in_force_open(struct gateway *g, struct why *why)
+{
+    g->in_force = malloc(sizeof(*g->in_force));
+    if (!g->in_force)
+        return why_no_memory(why);
+    *g->in_force = (struct in_force){.lock = PTHREAD_MUTEX_INITIALIZER};
+    if (!g->api)
+        return read_anew(g, why);
+    in_force_renew(g, true);
+    return X4_OK;
+}
+
+void in_force_close(struct in_force **in_force)
+{
+    if (!*in_force)
+        return;
+    replace(*in_force, NULL);
+    json_decref((*in_force)->version);
+    free(*in_force);
+    *in_force = NULL;
+}

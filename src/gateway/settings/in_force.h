@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The settings that are in force. They follow x400d's directory within a second, or the site file
+ * at a reload. A message keeps the version that it began with. */
+#pragma once
+
+#include "gateway/settings/settings.h"
+
+/* Sets g->in_force. A wrong site file is an error. If x400d is away, the settings of the last run
+ * serve until it is back. */
+int in_force_open(struct gateway *g, struct why *why);
+void in_force_close(struct in_force **in_force);
+/* Takes over what has changed in x400d. With reload set it reads the settings in any case, also
+ * from a site file. Only one thread may call it. */
+void in_force_renew(const struct gateway *g, bool reload);
+/* Returns a reference for settings_unref(), or NULL if there are no settings and mail has to wait.
+ */
+struct settings *in_force_get(const struct gateway *g, struct why *why);

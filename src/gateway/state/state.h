@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The gateway's memory from one message to the next: keys and values of octets in an SQLite file,
+ * state.db, which expire by their table. Any thread may call these functions. A failure is logged
+ * here, and returned as X4_EIO. */
+#pragma once
+
+#include "base/arena.h"
+#include "gateway/core/core.h"
+
+#define STATE_DAYS(n) ((int64_t)(n)*DAY_MS)
+#define STATE_FOREVER (INT64_MAX / 2)
+
+/* A table is a constant of the file that uses it, and needs no registration. The names "done" and
+ * "settings" are taken by gateway/. */
+struct state_table {
+    const char *name;
+    int64_t keep_ms; /* A row expires so long after it was written. */
+};
+
+struct state_row {
+    const struct state_table *table;
+    struct slice key, value;
+};
+
+/* Sets g->state. Returns X4_EBUSY if another gateway has the file, and X4_EUNSUPP if it has a
+ * version that this release cannot read; the file then stays as it is. */
+int state_open(struct gateway *g, struct why *why);
+/* Returns an error if the file's version or damage would keep the gateway from starting. A file
+ * that is missing, in use, or not readable by this user passes. */
+int state_check(const struct gateway *g, struct why *why);
+void state_close(struct state **state);
+
+/* Returns X4_ENOTFOUND if there is no such row. */
+int state_get(struct state *s, const struct state_table *table, struct slice key,
+              struct arena *arena, struct slice *value);
+/* Adds or replaces a row. It survives the death of the process, but a power failure only after
+ * state_flush(). */
+int state_put(struct state *s, const struct state_table *table, struct slice key,
+              struct slice value);
+/* Puts all the rows or none, which also writes less to the disk than putting them one by one. */
+int state_put_all(struct state *s, const struct state_row *rows, size_t count);
+int state_flush(struct state *s);
+
+/* A table can hold a list under each key, provided that all its keys have the same length. This
+ * adds an entry, and returns its number for state_withdraw(), or an error. */
+int64_t state_append(struct state *s, const struct state_table *table, struct slice key,
+                     const struct buf *entry);
+void state_withdraw(struct state *s, int64_t entry);
+/* Appends all entries of a list to out, oldest first. */
+int state_list(struct state *s, const struct state_table *table, struct slice key, struct buf *out);
+
+/* Adds to a counter, which starts at 0 and expires as counted from its first addition. Returns the
+ * sum, or an error. */
+int64_t state_add(struct state *s, const struct state_table *table, struct slice key,
+                  int64_t amount);
+/* Deletes a portion of the rows that have expired. */
+void state_sweep(struct state *s);
+/* Puts a failure of the state into words for a sender, and returns X4_EIO. */
+int why_no_state(struct why *why);
