@@ -4,6 +4,8 @@
  * for an error, never for an empty list. */
 #pragma once
 
+#include "base/buf.h"
+#include "base/error.h"
 #include "base/slice.h"
 
 #include <jansson.h>
@@ -51,4 +53,25 @@ static inline json_int_t x4_json_int(const json_t *object, const char *name)
 static inline bool x4_json_flag(const json_t *object, const char *name)
 {
     return json_is_true(json_object_get(object, name));
+}
+
+static inline int x4_json_append(const char *text, size_t len, void *out)
+{
+    buf_append(out, text, len);
+    return ((struct buf *)out)->error;
+}
+
+/* Appends a value in compact form. NULL, as from a constructor that has failed, is X4_ENOMEM. */
+static inline void x4_json_print(const json_t *value, struct buf *out)
+{
+    if (json_dump_callback(value, x4_json_append, out, JSON_COMPACT | JSON_ENCODE_ANY) &&
+        !out->error)
+        out->error = X4_ENOMEM;
+}
+
+/* The same, but takes the reference. */
+static inline void x4_json_print_new(json_t *value, struct buf *out)
+{
+    x4_json_print(value, out);
+    json_decref(value);
 }

@@ -3,6 +3,7 @@
 
 #include "base/ascii.h"
 #include "base/error.h"
+#include "base/json.h"
 #include "ipm/open/interchange.h"
 #include "ipm/open/open.h"
 #include "ipm/write/write.h"
@@ -136,7 +137,7 @@ int ua_compose(const struct ipm_message *message, const struct ipm_person *blind
 int ua_envelope_line(json_t *envelope, int64_t length, struct buf *out)
 {
     json_object_set_new(envelope, "content-length", json_integer(length));
-    ua_put_json(envelope, out);
+    x4_json_print(envelope, out);
     buf_u8(out, '\n');
     return out->error;
 }

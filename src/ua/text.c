@@ -36,17 +36,3 @@ json_t *ua_address(const struct or_name *name)
     or_address_print(&name->address, OR_TEXT_B, &text);
     return ua_take_text(&text);
 }
-
-static int append(const char *text, size_t len, void *ctx)
-{
-    struct buf *out = ctx;
-
-    buf_append(out, text, len);
-    return out->error ? -1 : 0;
-}
-
-void ua_put_json(const json_t *json, struct buf *out)
-{
-    if (json_dump_callback(json, append, out, JSON_COMPACT) != 0 && !out->error)
-        out->error = X4_ENOMEM;
-}

@@ -14,6 +14,3 @@ json_t *ua_text(struct slice utf8);
 json_t *ua_take_text(struct buf *utf8);
 /* In the form of the API. */
 json_t *ua_address(const struct or_name *name);
-
-/* Appends it in one line. NULL sets the buffer's error. */
-void ua_put_json(const json_t *json, struct buf *out);

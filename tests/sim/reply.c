@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reply.h"
 
-#include "api/server/server.h"
 #include "api/server/idempotency.h"
+#include "api/server/server.h"
 #include "api/spec/rights.h"
 #include "base/error.h"
 
@@ -175,17 +175,18 @@ void admin_metric_value(struct admin_metrics *out, const char *label, const char
     (void)value;
 }
 
-void admin_aside(struct admin *admin, void (*run)(void *ctx), void *ctx)
+void admin_work(struct admin *admin, void (*run)(void *ctx), void (*done)(void *ctx), void *ctx)
 {
     (void)admin;
     run(ctx);
+    if (done)
+        done(ctx);
 }
 
 bool admin_work_alone(struct admin *admin, void (*run)(void *ctx), void (*done)(void *ctx),
                       void *ctx)
 {
-    admin_aside(admin, run, ctx);
-    done(ctx);
+    admin_work(admin, run, done, ctx);
     return true;
 }
 

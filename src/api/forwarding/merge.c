@@ -4,6 +4,7 @@
 #include "base/error.h"
 #include "base/json_member.h"
 #include "base/words.h"
+#include "management/attention/attention.h"
 #include "management/common/cluster_view.h"
 #include "management/queue/queue.h"
 
@@ -224,11 +225,12 @@ json_t *merge_connectors(json_t *answers, const json_t *request)
 /* In the order that each node has given its own. */
 static int rank_of(const json_t *matter)
 {
-    const int level =
-        words_index("stopped|late|refused|look|soon|solved", member_text(matter, "level"));
+    int level = ATTENTION_SOLVED;
 
     if (strcmp(member_text(matter, "id"), "more") == 0)
         return INT_MAX;
+    while (level >= 0 && !member_is(matter, "level", attention_levels[level]))
+        level--;
     return 4 * level + 2 * !!json_object_get(matter, "event") + !json_object_get(matter, "urgent");
 }
 

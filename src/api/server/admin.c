@@ -248,9 +248,9 @@ void admin_run(struct admin *admin)
     run_waiting(admin);
 }
 
-void admin_aside(struct admin *admin, void (*run)(void *ctx), void *ctx)
+int64_t admin_wall_ms(const struct admin *admin)
 {
-    background_run(admin->background, run, NULL, ctx);
+    return admin->params.wall ? admin->params.wall(admin->params.wall_ctx) : 0;
 }
 
 void admin_events_changed(struct admin *admin)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Between the files of admin/. A request is the connection's current HTTP request and, to the
+/* Between the files of this room. A request is the connection's current HTTP request and, to the
  * backend, the reply. MHD has it freed (admin_completed()) when the answer has left or the client
  * has gone, which cannot happen while it is suspended: so a late answer always finds it. */
 #pragma once
@@ -40,7 +40,7 @@ extern const char admin_schemas[];
 /* What a handler is in the middle of. */
 struct admin_reply {
     struct admin *admin;
-    struct MHD_Connection *connection; /* NULL: see inner.h */
+    struct MHD_Connection *connection; /* NULL: see forwarded.h */
     struct MHD_Response *response;     /* the answer, when finished */
     unsigned status;
     bool finished;
@@ -107,6 +107,8 @@ struct admin {
     bool stopping;
 };
 
+/* The time for events, in milliseconds since 1970. */
+int64_t admin_wall_ms(const struct admin *admin);
 /* Resumes a connection and makes the loop come by. */
 void admin_resume(struct admin *admin, struct MHD_Connection *connection);
 
@@ -170,7 +172,7 @@ void admin_reply_errors(struct admin_reply *reply, const struct conf_errors *err
 void admin_reply_status(struct admin_reply *reply, unsigned status, const char *error,
                         const char *message);
 
-/* ---- inner.c --------------------------------------------------------------------------------- */
+/* ---- forwarded.c ----------------------------------------------------------------------------- */
 
 /* With pieces, or else with text. */
 void admin_inner_finish(struct admin_reply *reply, unsigned status, const char *text,
@@ -181,15 +183,19 @@ void admin_inner_run(struct admin *admin);
 
 /* ---- change.c -------------------------------------------------------------------------------- */
 
+/* True: another change runs. The request waits, and its handler is called again afterwards. */
+bool admin_change_must_wait(struct request *request);
 /* The change that ran is answered: the next one may. */
 void admin_change_ended(struct request *request);
 
-/* ---- object.c -------------------------------------------------------------------------------- */
+/* ---- etag.c ---------------------------------------------------------------------------------- */
 
 /* The snapshot in force. */
 struct directory *request_directory(const struct request *request);
 /* The object that the path names, of the class that the route wants. NULL after 404. */
 const struct conf_object *request_find_object(struct request *request);
+/* The class in the parameter "class", or NULL if there is none. False after an error reply. */
+bool request_class(struct request *request, const struct conf_class **class_);
 /* If-Match and If-None-Match, about the object of the path or else the directory. False after 412.
  */
 bool request_conditions_hold(struct request *request);

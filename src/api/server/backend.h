@@ -64,10 +64,6 @@ unsigned admin_reply_rights(const struct admin_reply *reply);
  * offered again every few milliseconds. */
 void admin_reply_resume(struct admin_reply *reply);
 
-/* Calls run(ctx) on the API's thread: it frees what would take long. */
-struct admin;
-void admin_aside(struct admin *admin, void (*run)(void *ctx), void *ctx);
-
 /* What /metrics answers with, as it grows. */
 struct admin_metrics;
 enum admin_metric_type { ADMIN_COUNTER, ADMIN_GAUGE };

@@ -3,13 +3,13 @@
  * The cursor is the last DN of a page, so changes between two pages lose nothing. */
 #include "api/server/admin_internal.h"
 #include "base/error.h"
+#include "base/json.h"
 #include "conf/search.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
 enum {
-    LIMIT_DEFAULT = 100,
     LIMIT_MOST = 1000,
     EFFORT_AT_ONCE = 2048, /* objects looked at in one portion */
     EFFORT_TO_PRINT = 16,  /* printing one takes as long as looking at so many */
@@ -27,19 +27,6 @@ struct walk {
     size_t effort; /* in this portion */
     bool begun, more;
 };
-
-/* Takes the reference. */
-static void print_json(json_t *json, struct buf *out)
-{
-    char *text = json_dumps(json, JSON_COMPACT | JSON_ENCODE_ANY);
-
-    if (text)
-        buf_text(out, text);
-    else
-        out->error = X4_ENOMEM;
-    conf_json_text_free(text);
-    json_decref(json);
-}
 
 /* What a table shows of it; NULL: it has none. */
 static json_t *address_of(const json_t *object)
@@ -63,11 +50,12 @@ static void found(struct walk *w, const char *dn, const struct conf_object *obje
     if (w->more)
         return;
     buf_text(out, w->printed++ ? "," : "");
-    print_json(json_pack("{s:s, s:s, s:s?, s:b, s:O*, s:O*}", "dn", dn, "name", conf_dn_leaf(dn),
-                         "class", object ? object->class_->name : NULL, "has-children",
-                         w->at && conf_dn_is_below(w->at->dn, dn), "display-name",
-                         json_object_get(own, "display-name"), "address", address_of(own)),
-               out);
+    x4_json_print_new(json_pack("{s:s, s:s, s:s?, s:b, s:O*, s:O*}", "dn", dn, "name",
+                                conf_dn_leaf(dn), "class", object ? object->class_->name : NULL,
+                                "has-children", w->at && conf_dn_is_below(w->at->dn, dn),
+                                "display-name", json_object_get(own, "display-name"), "address",
+                                address_of(own)),
+                      out);
     snprintf(w->cursor, sizeof(w->cursor), "%s", dn);
     w->effort += EFFORT_TO_PRINT;
 }
@@ -118,7 +106,7 @@ static bool walk_on(void *ctx, struct buf *out)
             next_child(w, out);
     }
     buf_printf(out, "],\"total\":%lld,\"next\":", (long long)w->total);
-    print_json(w->more ? json_string(w->cursor) : json_null(), out);
+    x4_json_print_new(w->more ? json_string(w->cursor) : json_null(), out);
     buf_u8(out, '}');
     return false;
 }
@@ -144,17 +132,11 @@ static bool take_text(struct request *request, const char *name, char to[TEXT_SI
 
 static bool take_params(struct request *request, struct walk *w)
 {
-    const char *class_name = request_param(request, "class");
-
-    w->class_ = class_name ? conf_class_find(class_name) : NULL;
     w->by_name = request_param(request, "name") != NULL;
-    w->limit = LIMIT_DEFAULT;
-    if (class_name && !w->class_) {
-        admin_reply_error(&request->reply, X4_EINVAL, "class: '%.64s' is not a class", class_name);
-        return false;
-    }
-    return take_text(request, "parent", w->parent) && take_text(request, "search", w->search) &&
-           take_text(request, "name", w->name) && take_text(request, "cursor", w->cursor) &&
+    w->limit = ADMIN_PAGE_ROWS;
+    return request_class(request, &w->class_) && take_text(request, "parent", w->parent) &&
+           take_text(request, "search", w->search) && take_text(request, "name", w->name) &&
+           take_text(request, "cursor", w->cursor) &&
            request_int(request, "limit", &w->limit, 1, LIMIT_MOST);
 }
 

@@ -59,6 +59,15 @@ static bool take_params(struct request *request, json_t *params)
     return !request->reply.finished;
 }
 
+/* Finds the object of the path, if there is one and it is not known yet. False after 404. */
+static bool take_object(struct request *request, struct admin_query *query)
+{
+    if (*request->match.dn && !query->object)
+        query->object = request_find_object(request);
+    return !request->reply.finished;
+}
+
+/* A route that wants a certain class reports a missing object before a wrong parameter. */
 static void call(struct request *request, admin_call_fn *answer)
 {
     struct admin_query query = {.id = request->match.id, .params = json_object()};
@@ -66,8 +75,8 @@ static void call(struct request *request, admin_call_fn *answer)
     if (!answer || !query.params)
         admin_reply_error(&request->reply, answer ? X4_ENOMEM : X4_EUNSUPP, "%s",
                           x4_strerror(answer ? X4_ENOMEM : X4_EUNSUPP));
-    else if (take_params(request, query.params) &&
-             (!*request->match.dn || (query.object = request_find_object(request))) &&
+    else if ((!request->route->class_name || take_object(request, &query)) &&
+             take_params(request, query.params) && take_object(request, &query) &&
              (request->route->body != API_BODY_JSON || (query.body = request_json_object(request))))
         answer(request->reply.admin->params.backend_ctx, &query, &request->reply);
     json_decref(query.params);

@@ -33,8 +33,7 @@ void admin_change_ended(struct request *request)
     request->before = request->after = NULL;
 }
 
-/* true: another change runs, and this request has been put in line. */
-static bool must_wait(struct request *request)
+bool admin_change_must_wait(struct request *request)
 {
     struct admin *admin = request->reply.admin;
 
@@ -47,14 +46,13 @@ static bool must_wait(struct request *request)
 static void reply_rejected(struct request *request, int result, const struct conf_errors *errors)
 {
     struct admin *admin = request->reply.admin;
-    int64_t wall = admin->params.wall ? admin->params.wall(admin->params.wall_ctx) : 0;
     char text[CONF_ERROR_TEXT];
 
     if (errors->count > 0) {
         conf_error_print(errors, 0, text);
         if (!request_flag(request, "dry-run"))
-            LOG_EVENT(admin->params.log, wall, EVENT_CONFIG_REJECTED, EV_STR("detail", text),
-                      EV_STR("user", request->reply.user));
+            LOG_EVENT(admin->params.log, admin_wall_ms(admin), EVENT_CONFIG_REJECTED,
+                      EV_STR("detail", text), EV_STR("user", request->reply.user));
         admin_reply_errors(&request->reply, errors);
     } else if (result == X4_ENOTFOUND) {
         admin_reply_error(&request->reply, result, "there is no object %s", request->match.dn);
@@ -190,7 +188,7 @@ static struct proposal *propose(struct request *request, change_fn *fn)
     const char *comment = request_param(request, "comment");
     struct proposal *p;
 
-    if (!comment_is_valid(request, comment) || must_wait(request) ||
+    if (!comment_is_valid(request, comment) || admin_change_must_wait(request) ||
         !request_conditions_hold(request))
         return NULL;
     p = calloc(1, sizeof(*p));
@@ -207,7 +205,7 @@ static struct proposal *propose(struct request *request, change_fn *fn)
                    .dry_run = request_flag(request, "dry-run"),
                    .user = request->reply.user,
                    .comment = comment && *comment ? comment : NULL,
-                   .time_ms = admin->params.wall ? admin->params.wall(admin->params.wall_ctx) : 0},
+                   .time_ms = admin_wall_ms(admin)},
     };
     conf_errors_init(&p->errors, fn ? NULL : request_param(request, "file"));
     request->before = directory_ref(p->change.before);

@@ -27,6 +27,16 @@ const struct conf_object *request_find_object(struct request *request)
     return NULL;
 }
 
+bool request_class(struct request *request, const struct conf_class **class_)
+{
+    const char *name = request_param(request, "class");
+
+    *class_ = name ? conf_class_find(name) : NULL;
+    if (name && !*class_)
+        admin_reply_error(&request->reply, X4_EINVAL, "class: '%.64s' is not a class", name);
+    return !name || *class_;
+}
+
 static void make_etag(int64_t revision, char etag[ETAG_SIZE])
 {
     snprintf(etag, ETAG_SIZE, "\"%lld\"", (long long)revision);

@@ -67,10 +67,8 @@ static void test_draft(struct request *request, json_t *body)
                           "draft: must be an object, with a connector and without a host");
         return;
     }
-    if (admin->changing) { /* directories are made one after the other */
-        list_push_back(&admin->waiting, &request->link);
+    if (admin_change_must_wait(request))
         return;
-    }
     d = calloc(1, sizeof(*d));
     if (!d) {
         admin_reply_error(&request->reply, X4_ENOMEM, "out of memory");

@@ -151,13 +151,13 @@ static bool may(struct admin_reply *reply, unsigned rights, char *why, size_t si
 
 bool request_admit(struct request *request, unsigned rights, const char *method, const char *path)
 {
-    const struct admin_params *params = &request->reply.admin->params;
+    const struct admin *admin = request->reply.admin;
     const unsigned secrets = request_flag(request, "secrets") ? API_CONFIGURE : 0;
     char why[2 * ADMIN_USER_MAX];
 
     if (may(&request->reply, rights | secrets, why, sizeof(why)))
         return true;
-    LOG_EVENT(params->log, params->wall ? params->wall(params->wall_ctx) : 0, EVENT_ADMIN_DENIED,
+    LOG_EVENT(admin->params.log, admin_wall_ms(admin), EVENT_ADMIN_DENIED,
               EV_STR("user", request->reply.user), EV_STR("method", method), EV_STR("path", path));
     admin_reply_error(&request->reply, X4_EDENIED, "permission denied: %s", why);
     return false;

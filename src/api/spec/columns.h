@@ -10,6 +10,11 @@
  * The order is that of the table, and of x400ctl's "show". */
 #pragma once
 
+/* The values of "priority" and "state", as lists for base/words.h. The index of a priority is its
+ * enum mta_rank. */
+#define API_PRIORITIES  "urgent|normal|non-urgent"
+#define API_ITEM_STATES "ready|held|deferred|sending"
+
 #define JSON_NUMBER(n) json_integer((json_int_t)(n))
 
 /* Values: management/queue/item_columns.c, with q, a struct shown. */
@@ -49,8 +54,8 @@
 #define QUEUE_FILTERS(X)                                                                           \
     X("connector", "CONNECTOR", NULL, "only items of the connector with this name",                \
       QUEUE_BY_CONNECTOR)                                                                          \
-    X("state", "STATE", "ready|held|deferred|sending",                                             \
-      "only items that are ready, held, deferred or sending", QUEUE_BY_STATE)                      \
+    X("state", "STATE", API_ITEM_STATES, "only items that are ready, held, deferred or sending",   \
+      QUEUE_BY_STATE)                                                                              \
     X("filter", "FILTER", NULL, "only items that match, as in 'to:smith priority:urgent age>10m'", \
       QUEUE_BY_FILTER)
 

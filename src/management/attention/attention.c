@@ -58,7 +58,7 @@ struct attention {
     const struct matter *by_rank[MATTERS_MAX];
 };
 
-static const char *const levels[] = {
+const char *const attention_levels[] = {
     [ATTENTION_STOPPED] = "stopped", [ATTENTION_LATE] = "late", [ATTENTION_REFUSED] = "refused",
     [ATTENTION_LOOK] = "look",       [ATTENTION_SOON] = "soon", [ATTENTION_SOLVED] = "solved"};
 
@@ -172,7 +172,7 @@ static void load_notes(struct attention *a)
 static void log_if_new(const struct attention *a, struct matter *m)
 {
     if (m->is_unlogged)
-        CONTROL_EVENT(a->c, EVENT_ATTENTION, EV_STR("level", levels[m->finding.level]),
+        CONTROL_EVENT(a->c, EVENT_ATTENTION, EV_STR("level", attention_levels[m->finding.level]),
                       EV_STR("matter", m->finding.headline), EV_STR("detail", m->finding.text));
     m->is_unlogged = false;
 }
@@ -311,8 +311,8 @@ static json_t *matter_json(const struct matter *m)
                                                 "with", f->offers[i].with));
     return json_pack(
         "{s:s, s:s, s:s, s:s*, s:s, s:s, s:I, s:o*, s:I, s:b, s:o, s:s*, s:s*, s:o*, s:o*}", "id",
-        m->id, "rule", f->rule, "level", levels[f->level], "object", f->object, "headline",
-        f->headline, "text", f->text, "since-ms", (json_int_t)m->since_ms, "solved-ms",
+        m->id, "rule", f->rule, "level", attention_levels[f->level], "object", f->object,
+        "headline", f->headline, "text", f->text, "since-ms", (json_int_t)m->since_ms, "solved-ms",
         m->solved_ms ? json_integer(m->solved_ms) : NULL, "count", (json_int_t)f->count, "alarm",
         f->alarm, "offers", offers, "owner", x4_json_text_or(m->note, "owner", f->owner), "comment",
         x4_json_text_or(m->note, "comment", f->comment), "event", event, "urgent",
@@ -323,7 +323,7 @@ static json_t *matter_json(const struct matter *m)
 static json_t *rest_json(const struct matter *first, size_t count)
 {
     return json_pack("{s:s, s:s, s:s, s:s, s:o, s:I, s:I, s:b, s:[]}", "id", "more", "rule", "more",
-                     "level", levels[first->finding.level], "headline", "More", "text",
+                     "level", attention_levels[first->finding.level], "headline", "More", "text",
                      json_sprintf("and %zu more", count), "since-ms", (json_int_t)first->since_ms,
                      "count", (json_int_t)count, "alarm", false, "offers");
 }

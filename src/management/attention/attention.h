@@ -13,6 +13,7 @@ enum attention_level {
     ATTENTION_SOON,
     ATTENTION_SOLVED
 };
+extern const char *const attention_levels[ATTENTION_SOLVED + 1]; /* their names in the API */
 enum { ATTENTION_OFFERS = 3 };
 
 struct finding {

@@ -3,6 +3,7 @@
 
 #include "management/common/printing.h"
 #include "base/error.h"
+#include "base/json.h"
 #include "management/common/context.h"
 #include "management/common/task.h"
 
@@ -10,17 +11,9 @@
 
 void control_print(json_t *element, bool *any, struct buf *out)
 {
-    char *text = element ? json_dumps(element, JSON_COMPACT | JSON_ENCODE_ANY) : NULL;
-
-    json_decref(element);
-    if (!text) {
-        out->error = X4_ENOMEM;
-        return;
-    }
     buf_text(out, *any ? "," : "");
-    buf_text(out, text);
+    x4_json_print_new(element, out);
     *any = true;
-    conf_json_text_free(text);
 }
 
 struct object_list {

@@ -2,6 +2,7 @@
 /* Changes the directory. A change is prepared on a thread, made durable and put in force. The event
  * loop does its part in portions if that grows with the change. */
 
+#include "api/server/server.h"
 #include "base/error.h"
 #include "base/limits.h"
 #include "management/common/cluster_view.h"
@@ -146,7 +147,7 @@ static void drop_json(void *json)
 static void drop(const struct control *c, void (*free_it)(void *what), void *what)
 {
     if (c->admin)
-        admin_aside(c->admin, free_it, what);
+        admin_work(c->admin, free_it, NULL, what);
     else
         free_it(what);
 }

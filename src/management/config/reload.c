@@ -103,8 +103,8 @@ static void put_in_force(struct reload *r)
     CONTROL_EVENT(c, EVENT_CONFIG_FOLLOWED, EV_INT("revision", r->stored.head.revision),
                   EV_STR("node", c->p.node));
     if (c->admin) {
-        admin_aside(c->admin, free_settings, r->settings);
-        admin_aside(c->admin, free_files, r->large_files);
+        admin_work(c->admin, free_settings, NULL, r->settings);
+        admin_work(c->admin, free_files, NULL, r->large_files);
     } else {
         free_settings(r->settings);
         free_files(r->large_files);

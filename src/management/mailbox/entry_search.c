@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The entries of a mailbox: a page of them and then their number, all of them, or the beginnings
  * of their contents. */
+#include "api/spec/columns.h"
 #include "base/ascii.h"
 #include "base/error.h"
 #include "management/common/handlers.h"
@@ -20,7 +21,7 @@ static const struct filter_field fields[] = {
     [SINCE] = {"since", FILTER_SINCE, NULL, "delivered at or after this time"},
     [UNTIL] = {"until", FILTER_UNTIL, NULL, "delivered before this time"},
     [KIND] = {"kind", FILTER_WORD, "message|report", "kind of entry"},
-    [PRIORITY] = {"priority", FILTER_WORD, "urgent|normal|non-urgent", "priority of a message"},
+    [PRIORITY] = {"priority", FILTER_WORD, API_PRIORITIES, "priority of a message"},
     [SIZE] = {"size", FILTER_SIZE, NULL, "length of the content"},
     [OUTCOME] = {"outcome", FILTER_WORD, "delivered|not-delivered", "what a report says"},
     [FROM] = {"from", FILTER_TEXT, NULL, "originator, or a recipient that a report is about"},

@@ -2,6 +2,7 @@
 /* Requests about jobs: an order with its preview, progress, stopping. */
 #include "management/queue/queue.h"
 
+#include "api/spec/columns.h"
 #include "base/error.h"
 #include "base/units.h"
 #include "base/words.h"
@@ -99,7 +100,7 @@ static const char *complete_command(const struct control *c, struct job_request 
         return "ids: must be a list of at most 10000 ids, each as text";
     if (command->to && (!to || !to->ops || *to->dn != '/'))
         return "to: no connector of this server has this name";
-    command->rank = words_index(CONTROL_RANKS, w->priority);
+    command->rank = words_index(API_PRIORITIES, w->priority);
     if (command->action == ADMIN_QUEUE_PRIORITY && command->rank < 0)
         return "priority: must be urgent, normal or non-urgent";
     if (w->delay_s < 0 || w->delay_s > DELAY_MAX_S ||

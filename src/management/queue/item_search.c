@@ -4,6 +4,7 @@
  * in the store. */
 #include "management/queue/item_search.h"
 
+#include "api/spec/columns.h"
 #include "base/error.h"
 #include "management/common/handlers.h"
 #include "management/queue/item_texts.h"
@@ -40,8 +41,8 @@ enum {
 
 /* Orders act on what matches, so a word has to select the same items for every user. */
 const struct filter_field queue_fields[] = {
-    [STATE] = {"state", FILTER_WORD, "ready|held|deferred|sending", "state of the item"},
-    [PRIORITY] = {"priority", FILTER_WORD, CONTROL_RANKS, "its place in the queue"},
+    [STATE] = {"state", FILTER_WORD, API_ITEM_STATES, "state of the item"},
+    [PRIORITY] = {"priority", FILTER_WORD, API_PRIORITIES, "its place in the queue"},
     [KIND] = {"kind", FILTER_WORD, "message|report|probe|quarantine", "what it is"},
     [AGE] = {"age", FILTER_DURATION, NULL, "time since it arrived"},
     [EXPIRES] = {"expires", FILTER_DURATION, NULL, "time until its lifetime ends"},

@@ -44,7 +44,6 @@ struct admin_queue_order {
 
 /* "ready", "held", "deferred", "sending" */
 const char *control_place_name(enum mta_place place);
-#define CONTROL_RANKS "urgent|normal|non-urgent"
 const char *control_rank_name(enum mta_rank rank);
 /* The filter in the parameters of a request. Its texts are those of the query. */
 struct admin_queue_filter control_queue_filter(const struct admin_query *query);

@@ -2,6 +2,7 @@
 /* The archive as a source of the search (search.h): its entries, newest first. */
 #include "mta/retain/archive.h"
 
+#include "api/spec/columns.h"
 #include "base/error.h"
 #include "management/common/handlers.h"
 #include "management/object/object.h"
@@ -37,7 +38,7 @@ static const struct filter_field fields[] = {
     [FORMER] = {"former", FILTER_TEXT, NULL, "the same, of a mailbox that has been removed"},
     [USER] = {"user", FILTER_TEXT, NULL, "who submitted it"},
     [KIND] = {"kind", FILTER_WORD, "message|notification|report", "kind of entry"},
-    [PRIORITY] = {"priority", FILTER_WORD, "urgent|normal|non-urgent", "priority of a message"},
+    [PRIORITY] = {"priority", FILTER_WORD, API_PRIORITIES, "priority of a message"},
     [SIZE] = {"size", FILTER_SIZE, NULL, "length of the content"},
     [ID] = {"id", FILTER_TEXT, NULL, "MTS identifier, also the one that a report is about"},
     [IPM] = {"ipm", FILTER_TEXT, NULL, "IPM identifier, also the one that a notification is about",

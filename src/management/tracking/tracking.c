@@ -5,6 +5,7 @@
  */
 #include "management/tracking/tracking.h"
 
+#include "api/spec/columns.h"
 #include "base/error.h"
 #include "base/json.h"
 #include "base/limits.h"
@@ -34,7 +35,7 @@ static const struct filter_field fields[] = {
     [OVERDUE] = {"overdue", FILTER_WORD, "yes|no",
                  "a requested delivery report has not come in time"},
     [KIND] = {"kind", FILTER_WORD, "message|probe", "message or probe"},
-    [PRIORITY] = {"priority", FILTER_WORD, "urgent|normal|non-urgent", "priority of the envelope"},
+    [PRIORITY] = {"priority", FILTER_WORD, API_PRIORITIES, "priority of the envelope"},
     [CONTENT_ID] = {"content-id", FILTER_TEXT, NULL, "content identifier"},
     [FROM] = {"from", FILTER_TEXT, NULL, "O/R address of the originator"},
     [TO] = {"to", FILTER_TEXT, NULL, "O/R address of any recipient"},

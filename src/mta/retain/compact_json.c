@@ -2,23 +2,9 @@
 #include "mta/retain/compact_json.h"
 
 #include "base/decimal.h"
-#include "base/error.h"
-
-static int append(const char *text, size_t len, void *ctx)
-{
-    struct buf *out = ctx;
-
-    buf_append(out, text, len);
-    return out->error;
-}
+#include "base/json.h"
 
 /* Whatever is rare is left to the library, which so remains the only one to know about escapes. */
-static void print_by_library(const json_t *value, struct buf *out)
-{
-    if (json_dump_callback(value, append, out, JSON_COMPACT | JSON_ENCODE_ANY) && !out->error)
-        out->error = X4_ENOMEM;
-}
-
 static bool needs_escape(struct slice text)
 {
     for (size_t i = 0; i < text.len; i++) {
@@ -33,7 +19,7 @@ static void print_string(struct slice text, struct buf *out)
     if (needs_escape(text)) {
         json_t *string = json_stringn((const char *)text.p, text.len);
 
-        print_by_library(string, out);
+        x4_json_print(string, out);
         json_decref(string);
         return;
     }
@@ -79,5 +65,5 @@ void compact_json_print(json_t *value, struct buf *out)
     else if (json_is_array(value))
         print_array(value, out);
     else
-        print_by_library(value, out);
+        x4_json_print(value, out);
 }

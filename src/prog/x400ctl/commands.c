@@ -51,8 +51,7 @@
          NULL},                                                                                    \
         {"no-redirection", NULL, "return it rather than give it to a deputy", NULL},               \
         {"no-lists", NULL, "return it rather than expand a distribution list", NULL},              \
-        {"priority", "PRIORITY", "urgent, normal (default) or non-urgent",                         \
-         "urgent|normal|non-urgent"},                                                              \
+        {"priority", "PRIORITY", "urgent, normal (default) or non-urgent", API_PRIORITIES},        \
         {"report", "KIND",                                                                         \
          "report to request: none, non-delivery (default) or delivery (default of a probe)",       \
          "none|non-delivery|delivery"},                                                            \
@@ -241,8 +240,7 @@ const struct command commands[] = {
      cmd_queue_priority,
      "Change the place of items in the queue",
      "x400ctl queue priority --priority urgent 42",
-     {{"priority", "PRIORITY", "urgent, normal or non-urgent", "urgent|normal|non-urgent"},
-      SOME_ITEMS}},
+     {{"priority", "PRIORITY", "urgent, normal or non-urgent", API_PRIORITIES}, SOME_ITEMS}},
     {"queue delete",
      "[ITEM...]",
      0,
@@ -399,8 +397,7 @@ const struct command commands[] = {
       {"text", "TEXT", "text body; may be repeated", NULL},
       {"text-file", "FILE", "text body from a file (UTF-8); may be repeated", NULL},
       {"attach", "FILE", "file attachment; may be repeated", NULL},
-      {"priority", "PRIORITY", "urgent, normal (default) or non-urgent",
-       "urgent|normal|non-urgent"},
+      {"priority", "PRIORITY", "urgent, normal (default) or non-urgent", API_PRIORITIES},
       {"report", "KIND", "report to request: none, non-delivery (default) or delivery",
        "none|non-delivery|delivery"},
       {"receipt", NULL, "ask every recipient for a receipt notification", NULL}}},

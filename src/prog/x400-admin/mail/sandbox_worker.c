@@ -27,7 +27,7 @@ static void send_json(int fd, json_t *json)
     struct buf text;
 
     buf_init(&text, OUTPUT_MAX);
-    ua_put_json(json, &text);
+    x4_json_print(json, &text);
     send_result(fd, (struct job_result){.error = text.error ? X4_ENOMEM : X4_OK}, "",
                 buf_view(&text));
     buf_free(&text);
