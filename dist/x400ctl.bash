@@ -19,7 +19,7 @@ _x400ctl_values() { # PLACEHOLDER DOC
     GATEWAY) _x400ctl_names gateway ;;
     NAME) _x400ctl_names ;;
     CLASS) printf '%s\n' organization site mta-defaults server stack connector mailbox list \
-        gateway alias mapping ;;
+        account gateway alias mapping ;;
     NODE) "${_x400ctl[@]}" --json node list 2>/dev/null | sed -n 's/^ *"node": "\(.*\)".*/\1/p' ;;
     ENTRY) printf '%s\n' first last ;;
     ITEM) "${_x400ctl[@]}" --json queue list 2>/dev/null | sed -n 's/^ *"item": \([0-9]*\).*/\1/p' ;;

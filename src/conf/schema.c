@@ -525,40 +525,42 @@ static const struct conf_attribute node_attributes[] = {
       "Destinations of events, each with its minimum severity"),
 };
 
-#define CLASS(i, n, s, list, text)                                                                 \
+#define NAME(id, name) static const char name_##id[] = name;
+CONF_CLASSES(NAME)
+NAME(CONF_NODE, "node")
+
+#define CLASS(i, s, list, text)                                                                    \
     [i] = {.id = (i),                                                                              \
-           .name = (n),                                                                            \
+           .name = name_##i,                                                                       \
            .shape = (s),                                                                           \
            .doc = (text),                                                                          \
            .attributes = (list),                                                                   \
            .count = sizeof(list) / sizeof((list)[0])}
 
 static const struct conf_class classes[CONF_CLASS_COUNT] = {
-    CLASS(CONF_ORGANIZATION, "organization", "/o=*", organization_attributes, "The organization"),
-    CLASS(CONF_SITE, "site", "/o=*/ou=*", site_attributes,
+    CLASS(CONF_ORGANIZATION, "/o=*", organization_attributes, "The organization"),
+    CLASS(CONF_SITE, "/o=*/ou=*", site_attributes,
           "A site: servers that share connectors, recipients and defaults"),
-    CLASS(CONF_MTA_DEFAULTS, "mta-defaults", "/o=*/ou=*/cn=Configuration/cn=*", defaults_attributes,
+    CLASS(CONF_MTA_DEFAULTS, "/o=*/ou=*/cn=Configuration/cn=*", defaults_attributes,
           "Defaults for the connectors of the site"),
-    CLASS(CONF_SERVER, "server", "/o=*/ou=*/cn=Configuration/cn=Servers/cn=*", server_attributes,
-          "An MTA"),
-    CLASS(CONF_STACK, "stack", "/o=*/ou=*/cn=Configuration/cn=Servers/cn=*/cn=*", stack_attributes,
+    CLASS(CONF_SERVER, "/o=*/ou=*/cn=Configuration/cn=Servers/cn=*", server_attributes, "An MTA"),
+    CLASS(CONF_STACK, "/o=*/ou=*/cn=Configuration/cn=Servers/cn=*/cn=*", stack_attributes,
           "A TCP/IP transport stack: the address and selectors of a server (RFC 1006)"),
-    CLASS(CONF_CONNECTOR, "connector", "/o=*/ou=*/cn=Configuration/cn=Connections/cn=*",
-          connector_attributes,
+    CLASS(CONF_CONNECTOR, "/o=*/ou=*/cn=Configuration/cn=Connections/cn=*", connector_attributes,
           "An X.400 connector: the connection to another MTA, with its routes"),
-    CLASS(CONF_MAILBOX, "mailbox", "/o=*/ou=*/cn=Recipients/cn=*", mailbox_attributes,
+    CLASS(CONF_MAILBOX, "/o=*/ou=*/cn=Recipients/cn=*", mailbox_attributes,
           "A local recipient with a mailbox in the store"),
-    CLASS(CONF_LIST, "list", "/o=*/ou=*/cn=Distribution Lists/cn=*", list_attributes,
+    CLASS(CONF_LIST, "/o=*/ou=*/cn=Distribution Lists/cn=*", list_attributes,
           "A distribution list: an address that stands for its members"),
-    CLASS(CONF_ACCOUNT, "account", "/o=*/cn=Administrators/cn=*", account_attributes,
+    CLASS(CONF_ACCOUNT, "/o=*/cn=Administrators/cn=*", account_attributes,
           "Somebody who may sign in to the Administrator"),
-    CLASS(CONF_GATEWAY, "gateway", GATEWAY_SHAPE, gateway_attributes,
+    CLASS(CONF_GATEWAY, GATEWAY_SHAPE, gateway_attributes,
           "A gateway to Internet mail: how x400gw maps addresses and messages (RFC 2156)"),
-    CLASS(CONF_ALIAS, "alias", GATEWAY_SHAPE "/cn=Aliases/cn=*", alias_attributes,
+    CLASS(CONF_ALIAS, GATEWAY_SHAPE "/cn=Aliases/cn=*", alias_attributes,
           "An Internet address that stands for an O/R address; it comes before all mappings"),
-    CLASS(CONF_MAPPING, "mapping", GATEWAY_SHAPE "/cn=Mappings/cn=*", mapping_attributes,
+    CLASS(CONF_MAPPING, GATEWAY_SHAPE "/cn=Mappings/cn=*", mapping_attributes,
           "An Internet domain that stands for the upper attributes of O/R addresses"),
-    CLASS(CONF_NODE, "node", "", node_attributes, "The node file"),
+    CLASS(CONF_NODE, "", node_attributes, "The node file"),
 };
 
 const struct conf_class *conf_class(enum conf_class_id id)

@@ -14,20 +14,24 @@
 #include <stddef.h>
 #include <stdint.h>
 
+/* The classes of the directory, with their names. */
+#define CONF_CLASSES(X)                                                                            \
+    X(CONF_ORGANIZATION, "organization")                                                           \
+    X(CONF_SITE, "site")                                                                           \
+    X(CONF_MTA_DEFAULTS, "mta-defaults")                                                           \
+    X(CONF_SERVER, "server")                                                                       \
+    X(CONF_STACK, "stack")                                                                         \
+    X(CONF_CONNECTOR, "connector")                                                                 \
+    X(CONF_MAILBOX, "mailbox")                                                                     \
+    X(CONF_LIST, "list")                                                                           \
+    X(CONF_ACCOUNT, "account")                                                                     \
+    X(CONF_GATEWAY, "gateway")                                                                     \
+    X(CONF_ALIAS, "alias")                                                                         \
+    X(CONF_MAPPING, "mapping")
+
+#define CONF_CLASS_ID(id, name) id,
 enum conf_class_id {
-    CONF_ORGANIZATION,
-    CONF_SITE,
-    CONF_MTA_DEFAULTS,
-    CONF_SERVER,
-    CONF_STACK,
-    CONF_CONNECTOR,
-    CONF_MAILBOX,
-    CONF_LIST,
-    CONF_ACCOUNT,
-    CONF_GATEWAY,
-    CONF_ALIAS,
-    CONF_MAPPING,
-    CONF_NODE, /* the node file; not in the directory */
+    CONF_CLASSES(CONF_CLASS_ID) CONF_NODE, /* the node file; not in the directory */
     CONF_CLASS_COUNT
 };
 

@@ -3,6 +3,7 @@
 #include "prog/x400ctl/commands.h"
 
 #include "api/spec/columns.h"
+#include "conf/schema.h"
 #include "prog/x400ctl/config/config.h"
 #include "prog/x400ctl/mail/mail.h"
 #include "prog/x400ctl/operate/operate.h"
@@ -13,10 +14,11 @@
             .name = NULL                                                                           \
         }                                                                                          \
     }
+/* Makes "|organization|site|...", whose first character is then skipped. */
+#define CLASS_WORD(id, name) "|" name
 #define CLASS(doc)                                                                                 \
     {                                                                                              \
-        "class", "CLASS", (doc),                                                                   \
-            "organization|site|mta-defaults|server|stack|connector|mailbox|list"                   \
+        "class", "CLASS", (doc), &CONF_CLASSES(CLASS_WORD)[1]                                      \
     }
 #define DRY_RUN                                                                                    \
     {                                                                                              \

@@ -195,6 +195,8 @@ static void commands_ask_and_show(void **state)
          {"refused:", "password", "authentication-error"}},
         {{"show"}, 0, NULL, {"connector     " PARIS, "organization  /o=Acme"}},
         {{"show", "--class", "server"}, 0, NULL, {"cn=EX1"}},
+        {{"show", "--class", "organization"}, 0, NULL, {"o=Acme"}},
+        {{"show", "--class", "mapping"}, 0, NULL, {"no objects"}},
         {{"show", PARIS},
          0,
          NULL,
