@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Reads a file with certificates for x400-admin or a gateway, notices when it is replaced, and keeps
+ * what is in use if the new contents would do worse. */
 #include "daemon/certificate_file.h"
 
 #include "clock/clock.h"

@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What all our daemons do alike: the command line, exit statuses, signals, the log, confinement and
- * the reports to the service manager. daemon/listener.h adds their sockets.
+ * the reports to the service manager. daemon/listener.h adds their sockets, and
+ * daemon/certificate_file.h the files for TLS of those that have no event loop.
  *
  * The daemon keeps its main(), and calls these functions from its main thread in the order in which
  * they are declared here. The order matters: sandboxes are forked before the process knows a
  * secret, signals are blocked before it has threads, and the filter of system calls comes after the
  * calls that it forbids. A daemon stays in the foreground. SIGTERM and SIGINT stop it, and SIGHUP
- * makes it reopen its log. prog/x400gw/main.c is the shortest example. */
+ * makes it reopen its log. prog/x400-admin/main.c is an example. */
 #pragma once
 
 #include "conf/schema.h"

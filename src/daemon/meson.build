@@ -1,6 +1,7 @@
 daemon_deps = [dep_lib_ber, dep_lib_conf, dep_lib_confine, dep_lib_io, dep_lib_log, dep_lib_terminal,
-  dep_systemd]
-lib_daemon = static_library('daemon', ['command.c', 'listener.c', 'log.c', 'notify.c', 'process.c'],
+  dep_lib_tls, dep_systemd]
+lib_daemon = static_library('daemon',
+  ['certificate_file.c', 'command.c', 'listener.c', 'log.c', 'notify.c', 'process.c'],
   c_args: ['-DX400D_VERSION="@0@"'.format(meson.project_version()),
     dep_systemd.found() ? ['-DHAVE_SYSTEMD'] : []],
   dependencies: daemon_deps)

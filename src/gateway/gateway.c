@@ -6,7 +6,6 @@
 #include "daemon/daemon.h"
 #include "gateway/core/node.h"
 #include "gateway/p1/p1.h"
-#include "gateway/p1/pool.h"
 #include "gateway/server.h"
 #include "gateway/settings/api.h"
 #include "gateway/settings/in_force.h"

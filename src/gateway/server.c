@@ -5,7 +5,7 @@
 
 #include "daemon/daemon.h"
 #include "gateway/core/connection.h"
-#include "gateway/p1/pool.h"
+#include "gateway/p1/p1.h"
 #include "gateway/settings/in_force.h"
 #include "gateway/state/state.h"
 

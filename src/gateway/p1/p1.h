@@ -1,10 +1,29 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The receiving half of the gateway's P1 endpoint. It answers an association from the MTA, collects
- * each APDU, and acknowledges it only after the program has passed it on. */
+/* The gateway's P1 endpoint, which has one peer: the MTA. Both sides prove themselves with a name
+ * and a password, and with certificates if the node file requires TLS.
+ *
+ * An APDU counts as passed in either direction only with its acknowledgement, and a broken transfer
+ * is never resumed. pool.c sends and responder.c receives; both stand on association.h, which is
+ * the file to read first. Any thread may call these functions, and they wait for their results. */
 #pragma once
 
 #include "gateway/state/spool.h"
 #include "p1/p1_in.h"
+
+/* ---- sending --------------------------------------------------------------------------------- */
+
+/* All threads share a few associations, which are opened when they are needed. Returns NULL if
+ * there is no memory. */
+struct p1_pool *p1_pool_new(const struct gateway *g);
+void p1_pool_free(struct p1_pool **pool);
+/* Transfers the APDU that consists of head and rest. With X4_OK the MTA is responsible for it, and
+ * with X4_EBUSY it certainly is not. After any other error the MTA may or may not have taken it. */
+int p1_pool_send(struct p1_pool *pool, struct slice head, struct run rest, int64_t deadline,
+                 struct why *why);
+/* Releases the associations that have been unused for so long. */
+void p1_pool_release(struct p1_pool *pool, int64_t idle_ms);
+
+/* ---- receiving ------------------------------------------------------------------------------- */
 
 /* What the program does with the MTA's APDUs. The functions run on the association's thread, and
  * may wait. session is session_size octets for each association, which are zero at first. */

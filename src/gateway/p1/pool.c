@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Calls the MTA and transfers APDUs to it, over a pool of associations that all threads share. */
-#include "gateway/p1/pool.h"
+#include "gateway/p1/p1.h"
 
 #include "gateway/core/node.h"
 #include "gateway/p1/association.h"

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One version of a gateway's settings, which come from x400d's directory or from a site file.
+/* What a gateway learns from x400d: its settings, which may also come from a site file, and the
+ * answers to the questions of api.h. in_force.h has the present settings; this file is one version
+ * of them.
  *
- * They exist in two forms. The extract is JSON without secrets: the objects that concern the
+ * Settings exist in two forms. The extract is JSON without secrets: the objects that concern the
  * gateway, and a few keys of its node file. In that form settings are compared, stored, and passed
  * to other processes. From the extract the program derives the form that it works with. */
 #pragma once

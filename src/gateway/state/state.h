@@ -1,7 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The gateway's memory from one message to the next: keys and values of octets in an SQLite file,
- * state.db, which expire by their table. Any thread may call these functions. A failure is logged
- * here, and returned as X4_EIO. */
+/* What a gateway keeps on its disk. None of it is a queue, because a sender keeps its message until
+ * the gateway has answered. spool.h holds a message while it passes, digest.h recognises it when it
+ * comes again, progress.h remembers who has got it, and quarantine.h keeps what cannot be
+ * converted.
+ *
+ * This file, to be read first, is the memory from one message to the next: keys and values of
+ * octets in an SQLite file, state.db, which expire by their table. Any thread may call its
+ * functions. A failure is logged here, and returned as X4_EIO. */
 #pragma once
 
 #include "base/arena.h"

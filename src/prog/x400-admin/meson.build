@@ -6,7 +6,6 @@ console_deps = [dep_lib_api, dep_lib_daemon, dep_lib_tls, dep_lib_ua,
 # Apart from main(), so that it can be tested.
 lib_console = static_library('console',
   ['account_commands.c', 'handlers.c', 'setup.c',
-   '../../daemon/certificate_file.c',
    'accounts/accounts.c', 'accounts/secret.c', 'accounts/sessions.c', 'accounts/state_file.c',
    'auth/manage_account.c', 'auth/sign_in.c', 'auth/throttle.c', 'auth/totp.c',
    'common/audit.c', 'common/common.c', 'common/http_syntax.c', 'common/limiter.c',

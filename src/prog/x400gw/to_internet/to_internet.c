@@ -4,7 +4,6 @@
  * wait. */
 #include "prog/x400gw/to_internet/to_internet.h"
 
-#include "gateway/p1/pool.h"
 #include "gateway/settings/in_force.h"
 #include "gateway/state/progress.h"
 #include "gateway/state/quarantine.h"

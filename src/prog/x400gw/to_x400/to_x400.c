@@ -3,7 +3,7 @@
  * already arrived, so earlier attempts are looked up and finished before a new one is made. */
 #include "prog/x400gw/to_x400/to_x400.h"
 
-#include "gateway/p1/pool.h"
+#include "gateway/p1/p1.h"
 #include "gateway/settings/in_force.h"
 #include "gateway/state/quarantine.h"
 #include "prog/x400gw/to_x400/arrival.h"
