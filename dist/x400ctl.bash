@@ -18,8 +18,8 @@ _x400ctl_values() { # PLACEHOLDER DOC
     LIST) _x400ctl_names list ;;
     GATEWAY) _x400ctl_names gateway ;;
     NAME) _x400ctl_names ;;
-    CLASS) printf '%s\n' organization site mta-defaults server stack connector mailbox list \
-        account gateway alias mapping ;;
+    CLASS) # The complaint about a wrong class lists all.
+        "${_x400ctl[@]}" show --class '?' 2>&1 | sed 's/.* is not //; s/, /\n/g; s/ or /\n/' ;;
     NODE) "${_x400ctl[@]}" --json node list 2>/dev/null | sed -n 's/^ *"node": "\(.*\)".*/\1/p' ;;
     ENTRY) printf '%s\n' first last ;;
     ITEM) "${_x400ctl[@]}" --json queue list 2>/dev/null | sed -n 's/^ *"item": \([0-9]*\).*/\1/p' ;;

@@ -190,11 +190,18 @@ static bool take_all(struct args *args, int argc, char **argv)
 
 static bool check_words(struct args *args, const struct command *command, size_t used)
 {
+    size_t least = 0, most = 0;
+
+    for (const char *word = command->words; *word; word += strspn(word, " ")) {
+        least += *word != '[';
+        most++;
+        word += strcspn(word, " ");
+    }
     args->word_count -= used;
     memmove(args->word, args->word + used, args->word_count * sizeof(args->word[0]));
-    if (args->word_count >= command->least && args->word_count <= command->most)
+    if (args->word_count >= least && (args->word_count <= most || strstr(command->words, "...")))
         return true;
-    if (command->most == 0)
+    if (most == 0)
         complain(0, "%s takes no argument '%s'; see x400ctl %s --help", command->name,
                  args->word[0], command->name);
     else

@@ -42,9 +42,8 @@ struct ctl {
 typedef int command_fn(struct ctl *ctl);
 enum { COMMAND_OPTIONS = 40 };
 struct command {
-    const char *name;   /* "queue list" */
-    const char *words;  /* "ITEM...", for the help */
-    size_t least, most; /* number of words */
+    const char *name;  /* "queue list" */
+    const char *words; /* "MAILBOX [ENTRY...]": [ ] may be left out, ... may be repeated */
     command_fn *run;
     const char *doc;
     const char *example; /* a command line */
