@@ -1,6 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Sends API requests to other nodes as rows of the shared store, and answers the rows that they
+ * send to this node. channel.h describes the rows. The first half of the file is the side that
+ * asks, the second the side that answers, and the end reads the rows for both. */
 #include "api/forwarding/channel.h"
 
+#include "api/forwarding/rules.h"
 #include "api/server/forwarded.h"
 #include "base/error.h"
 #include "base/hash.h"
@@ -12,6 +16,7 @@
 #include "store/record.h"
 #include "store/shared.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <stdlib.h>
 
@@ -19,66 +24,67 @@ enum {
     ANSWER_MAX = 64 * 1024 * 1024,
     SLICE_MAX = 256 * 1024,
     MORE = '+',
-    VALID_MS = 15000,
-    KEPT_MS = 15000, /* an answer that no order asks for */
-    SERVED_MAX = 1024,
-    FETCH_OCTETS = 16 * 1024 * 1024, /* after which further orders are left for the next fetch */
+    VALID_MS = 15000,  /* a command that reaches its node later than this is refused */
+    KEPT_MS = 15000,   /* for so long an answer is kept although no row asks for it */
+    SERVED_MAX = 1024, /* requests of other nodes at one time; further ones wait in the store */
+    FETCH_OCTETS = 16 * 1024 * 1024, /* after so many, the other rows are left for the next fetch */
 };
 
-struct post {
+struct channel {
     struct mta *mta;
     struct control *control;
     struct admin *admin;
-    bool (*accepts)(const json_t *request);
     struct store_listener listener;
     struct io_timer *timer;
-    struct list letters;
-    struct list served;
+    struct list calls;  /* that wait for their answers */
+    struct list served; /* struct exchange, for the requests of other nodes */
     size_t served_count;
     bool stopped;
 
-    struct store_fetch fetch; /* of the orders; what follows it is the reading thread's meanwhile */
+    /* The read of the rows that concern this node. While it runs, these are the reading thread's.
+     */
+    struct store_fetch fetch;
     struct arena arena;
-    struct buf orders; /* struct store_request */
-    bool is_cut_short;
+    struct buf rows;   /* struct store_request */
+    bool is_cut_short; /* there are more rows than these */
 
     bool fetching;
-    bool fetch_again;  /* there is news that the fetch may have missed */
-    bool has_answered; /* since it was handed over: it may show an order as open that is not */
+    bool fetch_again;  /* a notification came that the running fetch may have missed */
+    bool has_answered; /* since the fetch began, so it may show a row as open that is not */
 };
 
-/* A request that is being stored or handled. */
-struct errand {
-    struct list link; /* in served, if it is another node's */
-    struct post *post;
+/* A request that this node is storing for another node, or is answering for any node. */
+struct exchange {
+    struct list link; /* in served, if another node has asked */
+    struct channel *channel;
     int64_t id;
-    uint32_t share;
+    uint32_t coverage;
 
-    /* Of another node's: */
-    bool busy; /* a callback follows */
+    /* The rest is used only if another node has asked. */
+    bool busy; /* the handler or a commit will call back */
     struct buf answer;
-    size_t stored;    /* octets of it */
-    int64_t asked_at; /* when its order was last seen; monotonic */
+    size_t stored;    /* so many octets of the answer are in the store */
+    int64_t asked_at; /* when its row was last seen, by the monotonic clock */
 };
 
-static int64_t now_of(const struct post *p)
+static int64_t now_of(const struct channel *ch)
 {
-    return mta_io(p->mta)->ops->now(mta_io(p->mta));
+    return mta_io(ch->mta)->ops->now(mta_io(ch->mta));
 }
 
-/* The store's, so that a node with a wrong clock can give and take orders. */
-static int64_t common_time(const struct post *p)
+/* The time of the database, so that nodes whose clocks differ agree on deadlines. */
+static int64_t database_time(const struct channel *ch)
 {
-    return mta_wall(p->mta) - mta_node_skew_ms(p->mta);
+    return mta_wall(ch->mta) - mta_node_skew_ms(ch->mta);
 }
 
-static uint32_t share_of(const struct post *p, bool all)
+static uint32_t coverage_of(const struct channel *ch, bool all)
 {
-    const struct cluster_snapshot *view = cluster_snapshot(p->control);
+    const struct cluster_snapshot *view = cluster_snapshot(ch->control);
     uint32_t sum = 0;
 
     for (size_t i = 0; i < view->queue_count; i++) {
-        const struct mta_queue *q = mta_find_queue(p->mta, view->queues[i]);
+        const struct mta_queue *q = mta_find_queue(ch->mta, view->queues[i]);
 
         if (all || (q && mta_queue_is_loaded(q)))
             sum += hash32(slice_str(view->queues[i]));
@@ -86,54 +92,57 @@ static uint32_t share_of(const struct post *p, bool all)
     return sum;
 }
 
-uint32_t post_all_shares(const struct post *p)
+uint32_t channel_full_coverage(const struct channel *ch)
 {
-    return share_of(p, true);
+    return coverage_of(ch, true);
 }
 
-static struct errand *errand_new(struct post *p, int64_t id)
+static struct exchange *exchange_new(struct channel *ch, int64_t id)
 {
-    struct errand *e = malloc(sizeof(*e));
+    struct exchange *e = malloc(sizeof(*e));
 
     if (e) {
-        *e = (struct errand){.post = p, .id = id, .share = share_of(p, false)};
+        *e = (struct exchange){.channel = ch, .id = id, .coverage = coverage_of(ch, false)};
         list_init(&e->link);
     }
     return e;
 }
 
-static void print_answer(const struct errand *e, unsigned status, struct slice body,
+/* If the queues of this node have changed since the request began, the coverage is spoilt on
+ * purpose, so that the sum comes out wrong. */
+static void print_answer(const struct exchange *e, unsigned status, struct slice body,
                          struct buf *out)
 {
-    const uint32_t share = share_of(e->post, false) == e->share ? e->share : ~e->share;
+    const uint32_t coverage =
+        coverage_of(e->channel, false) == e->coverage ? e->coverage : ~e->coverage;
 
-    buf_printf(out, "[%u,%" PRIu32 ",", status, share);
+    buf_printf(out, "[%u,%" PRIu32 ",", status, coverage);
     buf_slice(out, body);
     buf_u8(out, ']');
 }
 
 /* ---- asking ---------------------------------------------------------------------------------- */
 
-static struct letter *find_letter(const struct post *p, int64_t id)
+static struct channel_call *find_call(const struct channel *ch, int64_t id)
 {
-    LIST_EACH(it, &p->letters)
+    LIST_EACH(it, &ch->calls)
     {
-        if (LIST_ITEM(it, struct letter, link)->id == id)
-            return LIST_ITEM(it, struct letter, link);
+        if (LIST_ITEM(it, struct channel_call, link)->id == id)
+            return LIST_ITEM(it, struct channel_call, link);
     }
     return NULL;
 }
 
-static void end_letter(struct letter *l)
+static void end_call(struct channel_call *call)
 {
-    list_remove(&l->link);
-    l->id = 0;
-    l->ended(l->ctx);
+    list_remove(&call->link);
+    call->id = 0;
+    call->ended(call->ctx);
 }
 
-static void delete_order(const struct post *p, int64_t id)
+static void delete_row(const struct channel *ch, int64_t id)
 {
-    struct store_txn *txn = store_begin(mta_store(p->mta));
+    struct store_txn *txn = store_begin(mta_store(ch->mta));
 
     if (txn) {
         store_delete_request(txn, id);
@@ -141,37 +150,38 @@ static void delete_order(const struct post *p, int64_t id)
     }
 }
 
+/* The call may have been cancelled meanwhile, so it is looked up by its id. */
 static void answered_here(void *ctx, unsigned status, struct slice body)
 {
-    struct errand *e = ctx;
-    struct letter *l = find_letter(e->post, e->id);
+    struct exchange *e = ctx;
+    struct channel_call *call = find_call(e->channel, e->id);
 
-    if (l) {
-        print_answer(e, status, body, &l->answer);
-        end_letter(l);
+    if (call) {
+        print_answer(e, status, body, &call->answer);
+        end_call(call);
     }
     free(e);
 }
 
-static void order_stored(void *ctx, int result)
+static void row_stored(void *ctx, int result)
 {
-    struct errand *e = ctx;
-    struct letter *l = result ? find_letter(e->post, e->id) : NULL;
+    struct exchange *e = ctx;
+    struct channel_call *call = result ? find_call(e->channel, e->id) : NULL;
 
-    if (l) {
-        l->error = result;
-        end_letter(l);
+    if (call) {
+        call->error = result;
+        end_call(call);
     }
     free(e);
 }
 
-static bool put_order(struct errand *e, int64_t to, json_t *request)
+static bool put_row(struct exchange *e, int64_t to, json_t *request)
 {
-    const struct mta *mta = e->post->mta;
+    const struct mta *mta = e->channel->mta;
     struct store_txn *txn;
     char *text;
 
-    json_object_set_new(request, "until-ms", json_integer(common_time(e->post) + VALID_MS));
+    json_object_set_new(request, "until-ms", json_integer(database_time(e->channel) + VALID_MS));
     text = json_dumps(request, JSON_COMPACT);
     txn = text ? store_begin(mta_store(mta)) : NULL;
     if (txn)
@@ -180,87 +190,89 @@ static bool put_order(struct errand *e, int64_t to, json_t *request)
     conf_json_text_free(text);
     if (!txn)
         return false;
-    store_commit(&txn, order_stored, e);
+    store_commit(&txn, row_stored, e);
     return true;
 }
 
-static void send_letter(struct post *p, struct letter *l, json_t *request)
+static void send_call(struct channel *ch, struct channel_call *call, json_t *request)
 {
-    struct store *store = mta_store(p->mta);
+    struct store *store = mta_store(ch->mta);
     const int64_t id = store_new_id(store);
-    struct errand *e = errand_new(p, id);
+    struct exchange *e = exchange_new(ch, id);
 
-    if (e && (l->to == store_epoch(store) ? admin_perform(p->admin, request, answered_here, e)
-                                          : put_order(e, l->to, request))) {
-        l->id = id;
-        list_push_back(&p->letters, &l->link);
+    if (e && (call->to == store_epoch(store) ? admin_perform(ch->admin, request, answered_here, e)
+                                             : put_row(e, call->to, request))) {
+        call->id = id;
+        list_push_back(&ch->calls, &call->link);
     } else {
-        l->error = X4_ENOMEM;
+        call->error = X4_ENOMEM;
         free(e);
     }
 }
 
-void post_send(struct post *p, struct letter *l, json_t *request)
+void channel_send(struct channel *ch, struct channel_call *call, json_t *request)
 {
-    buf_init(&l->answer, ANSWER_MAX);
-    send_letter(p, l, request);
+    buf_init(&call->answer, ANSWER_MAX);
+    send_call(ch, call, request);
 }
 
-static void take_slice(struct post *p, struct letter *l, struct slice slice)
+/* Adds a slice to the answer, and asks for the next one or ends the call. */
+static void take_slice(struct channel *ch, struct channel_call *call, struct slice slice)
 {
     const bool more = slice.len && slice.p[slice.len - 1] == MORE;
-    json_t *rest = more ? json_pack("{s:I}", "rest-of", (json_int_t)l->id) : NULL;
+    json_t *rest = more ? json_pack("{s:I}", "rest-of", (json_int_t)call->id) : NULL;
 
-    buf_slice(&l->answer, slice_sub(slice, 0, slice.len - more));
-    list_remove(&l->link);
-    l->id = 0;
-    l->error = l->answer.error;
-    if (rest && !l->error)
-        send_letter(p, l, rest);
+    buf_slice(&call->answer, slice_sub(slice, 0, slice.len - more));
+    list_remove(&call->link);
+    call->id = 0;
+    call->error = call->answer.error;
+    if (rest && !call->error)
+        send_call(ch, call, rest);
     json_decref(rest);
-    if (!l->id)
-        l->ended(l->ctx);
+    if (!call->id)
+        call->ended(call->ctx);
 }
 
-void post_recall(struct post *p, struct letter *l)
+void channel_cancel(struct channel *ch, struct channel_call *call)
 {
-    if (!l->id)
+    if (!call->id)
         return;
-    if (l->to != store_epoch(mta_store(p->mta)))
-        delete_order(p, l->id);
-    list_remove(&l->link);
-    l->id = 0;
+    if (call->to != store_epoch(mta_store(ch->mta)))
+        delete_row(ch, call->id);
+    list_remove(&call->link);
+    call->id = 0;
 }
 
 /* ---- answering ------------------------------------------------------------------------------- */
 
-static void forget(struct errand *e)
+static void forget(struct exchange *e)
 {
-    e->post->served_count--;
+    e->channel->served_count--;
     list_remove(&e->link);
     buf_free(&e->answer);
     free(e);
 }
 
-static bool is_at_last_slice(const struct errand *e)
+static bool is_at_last_slice(const struct exchange *e)
 {
     return e->answer.len - e->stored <= SLICE_MAX;
 }
 
-/* After an error the order is still there, and the next reading of it is the next attempt. */
+/* After an error the row is still unanswered, and the next fetch of it makes another attempt. */
 static void slice_stored(void *ctx, int result)
 {
-    struct errand *e = ctx;
+    struct exchange *e = ctx;
 
+    assert(e->busy);
     e->busy = false;
-    e->post->has_answered = true;
+    e->channel->has_answered = true;
     if (result == X4_OK && is_at_last_slice(e))
         forget(e);
     else if (result == X4_OK)
         e->stored += SLICE_MAX;
 }
 
-static void store_slice(struct errand *e)
+static void store_slice(struct exchange *e)
 {
     const bool last = is_at_last_slice(e);
     struct store_txn *txn;
@@ -271,7 +283,7 @@ static void store_slice(struct errand *e)
                                 last ? e->answer.len - e->stored : SLICE_MAX));
     if (!last)
         buf_u8(&slice, MORE);
-    txn = e->post->stopped || slice.error ? NULL : store_begin(mta_store(e->post->mta));
+    txn = e->channel->stopped || slice.error ? NULL : store_begin(mta_store(e->channel->mta));
     e->busy = txn != NULL;
     if (txn) {
         store_answer_request(txn, e->id, buf_view(&slice));
@@ -280,20 +292,21 @@ static void store_slice(struct errand *e)
     buf_free(&slice);
 }
 
-static void answer_order(void *ctx, unsigned status, struct slice body)
+static void answer_row(void *ctx, unsigned status, struct slice body)
 {
-    struct errand *e = ctx;
+    struct exchange *e = ctx;
 
+    assert(e->busy && e->answer.len == 0);
     print_answer(e, status, body, &e->answer);
     store_slice(e);
 }
 
-static struct errand *find_served(const struct post *p, int64_t id)
+static struct exchange *find_served(const struct channel *ch, int64_t id)
 {
-    LIST_EACH(it, &p->served)
+    LIST_EACH(it, &ch->served)
     {
-        if (LIST_ITEM(it, struct errand, link)->id == id)
-            return LIST_ITEM(it, struct errand, link);
+        if (LIST_ITEM(it, struct exchange, link)->id == id)
+            return LIST_ITEM(it, struct exchange, link);
     }
     return NULL;
 }
@@ -301,201 +314,200 @@ static struct errand *find_served(const struct post *p, int64_t id)
 #define REFUSAL(error, message)                                                                    \
     SLICE_LIT("{\"error\":\"" error "\",\"message\":\"" message "\",\"where\":\"\"}")
 
-static void begin_errand(struct post *p, int64_t id, json_t *request)
+static void begin_serving(struct channel *ch, int64_t id, json_t *request)
 {
     enum { NOT_IMPLEMENTED = 501, UNAVAILABLE = 503 };
-    struct errand *e = errand_new(p, id);
+    struct exchange *e = exchange_new(ch, id);
 
     if (!e)
         return;
     e->busy = true;
-    e->asked_at = now_of(p);
+    e->asked_at = now_of(ch);
     buf_init(&e->answer, ANSWER_MAX);
-    list_push_back(&p->served, &e->link);
-    p->served_count++;
-    if (!p->accepts(request))
-        answer_order(e, NOT_IMPLEMENTED,
-                     REFUSAL("unsupported", "a node does not know this request"));
-    else if (member_int(request, "until-ms") < common_time(p) &&
+    list_push_back(&ch->served, &e->link);
+    ch->served_count++;
+    if (!rule_of_request(request))
+        answer_row(e, NOT_IMPLEMENTED, REFUSAL("unsupported", "a node does not know this request"));
+    else if (member_int(request, "until-ms") < database_time(ch) &&
              !json_object_get(request, "harmless"))
-        answer_order(
+        answer_row(
             e, UNAVAILABLE,
             REFUSAL("busy", "the request reached its node too late; nothing was done there"));
-    else if (!admin_perform(p->admin, request, answer_order, e))
+    else if (!admin_perform(ch->admin, request, answer_row, e))
         forget(e);
 }
 
-/* A rest that is forgotten is refused like any unknown request, which leaves the answer unreadable.
- */
-static void serve(struct post *p, const struct store_request *order)
+/* A row is a request that is known already, asks for the next slice of an answer, or is new. If the
+ * rest of an answer has been forgotten, the row is refused like an unknown request. The asking node
+ * then cannot parse the whole, and takes it for no answer. */
+static void serve(struct channel *ch, const struct store_request *row)
 {
-    struct errand *e = find_served(p, order->id);
-    json_t *request = e ? NULL : x4_json_parse(order->what);
+    struct exchange *e = find_served(ch, row->id);
+    json_t *request = e ? NULL : x4_json_parse(row->what);
 
     if (!e)
-        e = find_served(p, member_int(request, "rest-of"));
+        e = find_served(ch, member_int(request, "rest-of"));
     if (e) {
-        e->id = order->id;
-        e->asked_at = now_of(p);
+        e->id = row->id;
+        e->asked_at = now_of(ch);
         if (!e->busy)
             store_slice(e);
-    } else if (p->served_count < SERVED_MAX) {
-        begin_errand(p, order->id, request);
+    } else if (ch->served_count < SERVED_MAX) {
+        begin_serving(ch, row->id, request);
     }
     json_decref(request);
 }
 
-/* ---- the orders in the store ----------------------------------------------------------------- */
+/* ---- reading the rows ------------------------------------------------------------------------ */
 
-static bool keep_order(void *ctx, const struct store_request *order)
+static bool keep_row(void *ctx, const struct store_request *row)
 {
-    struct post *p = ctx;
+    struct channel *ch = ctx;
     struct store_request copy;
 
-    p->is_cut_short =
-        p->arena.used > FETCH_OCTETS || record_copy(&record_request, &p->arena, order, &copy);
-    if (!p->is_cut_short)
-        buf_append(&p->orders, &copy, sizeof(copy));
-    return !p->is_cut_short;
+    ch->is_cut_short =
+        ch->arena.used > FETCH_OCTETS || record_copy(&record_request, &ch->arena, row, &copy);
+    if (!ch->is_cut_short)
+        buf_append(&ch->rows, &copy, sizeof(copy));
+    return !ch->is_cut_short;
 }
 
-static int read_orders(struct store *reader, void *ctx)
+static int read_rows(struct store *reader, void *ctx)
 {
-    struct post *p = ctx;
-    const int error = store_scan_requests(reader, keep_order, p);
+    struct channel *ch = ctx;
+    const int error = store_scan_requests(reader, keep_row, ch);
 
-    return error ? error : p->orders.error;
+    return error ? error : ch->rows.error;
 }
 
-/* An order that we have just answered would be carried out again, so the next fetch decides. */
-static void take_order(struct post *p, const struct store_request *order)
+/* A row that has an answer is one of ours. An open one is not trusted if we have stored an answer
+ * during the fetch: it may be that very row, whose request would then be carried out twice. */
+static void take_row(struct channel *ch, const struct store_request *row)
 {
-    struct letter *l = find_letter(p, order->id);
+    struct channel_call *call = find_call(ch, row->id);
 
-    if (slice_present(order->answer)) {
-        delete_order(p, order->id);
-        if (l)
-            take_slice(p, l, order->answer);
-    } else if (p->has_answered) {
-        p->fetch_again = true;
+    if (slice_present(row->answer)) {
+        delete_row(ch, row->id);
+        if (call)
+            take_slice(ch, call, row->answer);
+    } else if (ch->has_answered) {
+        ch->fetch_again = true;
     } else {
-        serve(p, order);
+        serve(ch, row);
     }
 }
 
-/* Forgets answers that nobody has asked for lately. Only right when we have just seen all orders
- * for us, or that there are none. */
-static void forget_unwanted(struct post *p)
+/* Forgets answers that nobody has asked for lately. This is right only just after we have seen all
+ * rows for this node, or that there are none. */
+static void forget_unwanted(struct channel *ch)
 {
-    const int64_t now = now_of(p);
+    const int64_t now = now_of(ch);
 
-    LIST_EACH_SAFE(it, &p->served)
+    LIST_EACH_SAFE(it, &ch->served)
     {
-        struct errand *e = LIST_ITEM(it, struct errand, link);
+        struct exchange *e = LIST_ITEM(it, struct exchange, link);
 
         if (!e->busy && e->asked_at < now - KEPT_MS)
             forget(e);
     }
 }
 
-static void fetch_soon(const struct post *p)
+static void fetch_soon(const struct channel *ch)
 {
-    mta_io(p->mta)->ops->timer_set(p->timer, 0);
+    mta_io(ch->mta)->ops->timer_set(ch->timer, 0);
 }
 
-/* After a failure, the next look is the next attempt. */
-static void orders_read(void *ctx, int result)
+/* After a failure, the next poll of the store leads to another attempt. */
+static void rows_read(void *ctx, int result)
 {
-    struct post *p = ctx;
-    const struct store_request *orders = (const void *)p->orders.p;
-    const bool usable = !result && !p->stopped;
+    struct channel *ch = ctx;
+    const struct store_request *rows = (const void *)ch->rows.p;
+    const bool usable = !result && !ch->stopped;
 
-    for (size_t i = 0; usable && i < p->orders.len / sizeof(*orders); i++)
-        take_order(p, &orders[i]);
-    if (usable && !p->has_answered && !p->is_cut_short)
-        forget_unwanted(p);
-    arena_free(&p->arena);
-    buf_free(&p->orders);
-    p->fetching = false;
-    if (usable && p->fetch_again)
-        fetch_soon(p);
+    for (size_t i = 0; usable && i < ch->rows.len / sizeof(*rows); i++)
+        take_row(ch, &rows[i]);
+    if (usable && !ch->has_answered && !ch->is_cut_short)
+        forget_unwanted(ch);
+    arena_free(&ch->arena);
+    buf_free(&ch->rows);
+    ch->fetching = false;
+    if (usable && ch->fetch_again)
+        fetch_soon(ch);
 }
 
-static void fetch_orders(void *ctx)
+static void fetch_rows(void *ctx)
 {
-    struct post *p = ctx;
+    struct channel *ch = ctx;
 
-    p->fetch_again = p->fetching;
-    if (p->fetching)
+    ch->fetch_again = ch->fetching;
+    if (ch->fetching)
         return;
-    p->fetching = true;
-    p->has_answered = p->is_cut_short = false;
-    arena_init(&p->arena, FETCH_OCTETS + ANSWER_MAX);
-    buf_init(&p->orders, ANSWER_MAX);
-    store_fetch(mta_store(p->mta), &p->fetch);
+    ch->fetching = true;
+    ch->has_answered = ch->is_cut_short = false;
+    arena_init(&ch->arena, FETCH_OCTETS + ANSWER_MAX);
+    buf_init(&ch->rows, ANSWER_MAX);
+    store_fetch(mta_store(ch->mta), &ch->fetch);
 }
 
-static void polled(void *ctx, const struct store_poll *polled_state)
+static void polled(void *ctx, const struct store_poll *poll)
 {
-    struct post *p = ctx;
+    struct channel *ch = ctx;
 
-    if (polled_state && polled_state->has_requests)
-        fetch_soon(p);
-    else if (polled_state)
-        forget_unwanted(p);
+    if (poll && poll->has_requests)
+        fetch_soon(ch);
+    else if (poll)
+        forget_unwanted(ch);
 }
 
 static void notified(void *ctx, const struct store_notification *notification, size_t count)
 {
-    const struct post *p = ctx;
+    const struct channel *ch = ctx;
 
     for (size_t i = 0; i < count; i++) {
         if (notification[i].kind == STORE_NOTIFY_REQUEST &&
-            notification[i].about == store_epoch(mta_store(p->mta)))
-            fetch_soon(p);
+            notification[i].about == store_epoch(mta_store(ch->mta)))
+            fetch_soon(ch);
     }
 }
 
-struct post *post_new(struct mta *mta, struct control *control, struct admin *admin,
-                      bool (*accepts)(const json_t *request))
+struct channel *channel_new(struct mta *mta, struct control *control, struct admin *admin)
 {
-    struct post *p = malloc(sizeof(*p));
+    struct channel *ch = malloc(sizeof(*ch));
     struct io *io = mta_io(mta);
 
-    if (!p)
+    if (!ch)
         return NULL;
-    *p = (struct post){mta,
-                       control,
-                       admin,
-                       accepts,
-                       {.polled = polled, .notified = notified, .ctx = p},
-                       .timer = io->ops->timer_new(io, fetch_orders, p)};
-    if (!p->timer) {
-        free(p);
+    *ch = (struct channel){mta,
+                           control,
+                           admin,
+                           {.polled = polled, .notified = notified, .ctx = ch},
+                           .timer = io->ops->timer_new(io, fetch_rows, ch)};
+    if (!ch->timer) {
+        free(ch);
         return NULL;
     }
-    p->fetch = (struct store_fetch){STORE_FETCH_ADMIN, read_orders, orders_read, p};
-    list_init(&p->letters);
-    list_init(&p->served);
-    store_listen(mta_store(mta), &p->listener);
-    return p;
+    ch->fetch = (struct store_fetch){STORE_FETCH_ADMIN, read_rows, rows_read, ch};
+    list_init(&ch->calls);
+    list_init(&ch->served);
+    store_listen(mta_store(mta), &ch->listener);
+    return ch;
 }
 
-void post_stop(struct post *p)
+void channel_stop(struct channel *ch)
 {
-    p->stopped = true;
-    store_unlisten(mta_store(p->mta), &p->listener);
-    mta_io(p->mta)->ops->timer_free(&p->timer);
+    ch->stopped = true;
+    store_unlisten(mta_store(ch->mta), &ch->listener);
+    mta_io(ch->mta)->ops->timer_free(&ch->timer);
 }
 
-void post_free(struct post **handle)
+void channel_free(struct channel **handle)
 {
-    struct post *p = *handle;
+    struct channel *ch = *handle;
 
     *handle = NULL;
-    LIST_EACH_SAFE(it, &p->served)
+    LIST_EACH_SAFE(it, &ch->served)
     {
-        forget(LIST_ITEM(it, struct errand, link));
+        forget(LIST_ITEM(it, struct exchange, link));
     }
-    free(p);
+    free(ch);
 }

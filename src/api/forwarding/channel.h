@@ -1,36 +1,45 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Carries requests to other nodes and their answers back, as orders in the store.
- *     what    a request (api/server/forwarded.h) with until-ms, after which it is begun only if
- * "harmless" answer  [HTTP status, share, body] A long answer comes in slices, so that neither a
- * commit nor a read takes long. All but the last end with an added '+', and the next is asked for
- * by {"rest-of": id of the last order}. */
+/* Carries requests to other nodes, and their answers back, through rows of the shared store. The
+ * node that asks inserts a row, the other node writes its answer into it, and the first one deletes
+ * it. Notifications make this quick, and the polls of the store make it certain.
+ *
+ * Nodes of different releases meet here during an upgrade, so the contents of a row are fixed:
+ *
+ *   what    The request in the form of admin_describe(), with two more members. After "until-ms" it
+ *           is not begun any more, unless "harmless" says that it changes nothing.
+ *   answer  [HTTP status, coverage, body]; see channel_full_coverage().
+ *
+ * A long answer travels in slices, so that no commit and no read takes long. All slices but the
+ * last end with an added '+'. The next one is asked for by a new row {"rest-of": id of the row
+ * before}. */
 #pragma once
 
-#include "management/control.h"
+#include "management/common/common.h"
 
-/* One request to one node, which may be this one. */
-struct letter {
-    int64_t to;
+/* One request to one node, which may be this one. The caller owns it, and sets the first three. */
+struct channel_call {
+    int64_t to; /* the epoch of the node */
     void (*ended)(void *ctx);
     void *ctx;
-    struct buf answer; /* the caller frees it; unless it is JSON, there is none */
-    int error;         /* why it could not be sent */
+    struct buf answer; /* the caller frees it; if it is not valid JSON, no whole answer has come */
+    int error;         /* why the request could not be sent */
 
     struct list link;
-    int64_t id; /* 0: it has ended */
+    int64_t id; /* of its row; 0: the call has ended */
 };
 
-/* accepts: may another node ask for this? NULL: out of memory. */
-struct post *post_new(struct mta *mta, struct control *control, struct admin *admin,
-                      bool (*accepts)(const json_t *request));
-void post_stop(struct post *post);
-void post_free(struct post **post);
+/* From now on this node also answers the requests of others. NULL: out of memory. */
+struct channel *channel_new(struct mta *mta, struct control *control, struct admin *admin);
+void channel_stop(struct channel *channel);
+void channel_free(struct channel **channel);
 
-/* ended() is called later, unless the letter has ended at the return. */
-void post_send(struct post *post, struct letter *letter, json_t *request);
-/* Ends it without a call. The request may be carried out all the same. */
-void post_recall(struct post *post, struct letter *letter);
+/* ended() is called later, unless the call has already ended when this returns. */
+void channel_send(struct channel *channel, struct channel_call *call, json_t *request);
+/* Ends a call without ended(). The other node may carry the request out all the same. */
+void channel_cancel(struct channel *channel, struct channel_call *call);
 
-/* A share is a checksum of the queues that a node had in memory from the request to its answer. If
- * the shares add up to this, the answers cover each queue exactly once. */
-uint32_t post_all_shares(const struct post *post);
+/* Queues can change their homes while a request is under way, so that no node or two nodes answer
+ * for one. To detect this, each answer states its coverage: the sum of the hashes of the queues
+ * that its node had in memory. If the coverages add up to this number, each queue was seen exactly
+ * once. */
+uint32_t channel_full_coverage(const struct channel *channel);

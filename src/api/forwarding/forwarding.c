@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A request goes through rounds: find the nodes, send it, wait, merge. A round is repeated while
- * queues change their homes, if that does no harm. */
+/* Takes the requests that other nodes must answer away from the server, and sees them through. A
+ * round finds the nodes, sends them the request, waits, and merges their answers. Most requests
+ * take one round, and commands about many items two (rounds.h). If no node can answer just now, as
+ * when a queue is moving to another home, the round is repeated for a few seconds, provided that
+ * this cannot carry out a command twice. */
 #include "api/forwarding/forwarding.h"
 
 #include "api/forwarding/channel.h"
@@ -16,15 +19,16 @@
 #include "mta/spool/row_fetch.h"
 #include "store/shared.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 enum {
     TICK_MS = 100,
-    VIEW_MS = 2000,           /* for which a view waits for a node */
-    SETTLE_MS = 5000,         /* for queues to find their homes, or for the store to come back */
-    LONGEST_MS = 600 * 1000,  /* for a node that lives: an order about a million items is slow */
-    MERGED_HERE = 256 * 1024, /* octets; more is for the API's thread */
+    VIEW_MS = 2000,           /* for so long a view waits for a node */
+    SETTLE_MS = 5000,         /* for so long queues may move, or the database be away */
+    LONGEST_MS = 600 * 1000,  /* for a living node; a command on a million items is slow */
+    MERGED_HERE = 256 * 1024, /* octets; more are merged on the API's thread */
     NAME_SIZE = 128,
     FIRST_ERROR = 400, /* of HTTP */
     NOT_FOUND = 404,
@@ -35,73 +39,77 @@ struct forwarding {
     struct mta *mta;
     struct control *control;
     struct admin *admin;
-    struct post *post;
-    struct list inquiries;
+    struct channel *channel;
+    struct list requests;
     bool stopped;
 };
 
+/* What one node is asked in a round, and what it answers. */
 struct part {
-    struct letter letter;
+    struct channel_call call;
     char node[NAME_SIZE];
 };
 
 struct round {
     json_t *request;
     const struct forwarding_rule *rule;
-    struct mta_request *item; /* while it is fetched, to find its home */
-    struct part *parts;       /* NULL: it has not begun */
+    struct mta_request *item; /* the fetch of the item, to find its home */
+    struct part *parts;       /* NULL: nothing has been sent yet */
     size_t count;
-    bool at_home; /* the item was in the store when its home was asked */
+    bool at_home; /* the item existed when its home was asked, so 404 means that it has moved */
 
-    const struct part *missing; /* one without an answer */
+    /* The outcome, as merge() leaves it. */
+    const struct part *missing; /* a node that has not answered */
     bool incomplete;            /* a node was not asked, or its error was passed over */
-    uint32_t shares;            /* less those that are expected */
+    uint32_t coverage;          /* of all answers, less the full coverage: 0 is right */
     unsigned status;
-    char *text;
+    char *text; /* the body; NULL: out of memory */
 };
 
-struct inquiry {
-    struct list link; /* in inquiries, unless it is being merged */
-    struct forwarding *cl;
+/* A client's request, from when it is taken from the server until its reply is finished. */
+struct client_request {
+    struct list link; /* in requests, except while its answers are being merged */
+    struct forwarding *fw;
     struct admin_reply *reply;
     struct io_timer *timer;
     json_t *request;
-    json_t *first; /* the answer of the first of two rounds */
-    int64_t began;
-    int64_t online_age; /* when this node last had its lease */
-    int64_t job_id;     /* if it makes one */
+    json_t *first;      /* the answer of the first of two rounds */
+    int64_t began;      /* by the monotonic clock; the second round begins anew */
+    int64_t online_age; /* the age at which this node last had its lease */
+    int64_t job_id;     /* the id at all nodes, should the request begin a job */
     struct round round;
 };
 
-static int64_t age_of(const struct inquiry *q)
+static int64_t age_of(const struct client_request *q)
 {
-    struct io *io = mta_io(q->cl->mta);
+    struct io *io = mta_io(q->fw->mta);
 
     return io->ops->now(io) - q->began;
 }
 
-static void continue_in(const struct inquiry *q, int64_t ms)
+static void continue_in(const struct client_request *q, int64_t ms)
 {
-    mta_io(q->cl->mta)->ops->timer_set(q->timer, ms);
+    mta_io(q->fw->mta)->ops->timer_set(q->timer, ms);
 }
 
-static bool is_cut_off(const struct forwarding *cl)
+/* This node has no lease, so it can neither reach other nodes nor trust its view of them. */
+static bool is_cut_off(const struct forwarding *fw)
 {
-    return mta_node_state(cl->mta) >= MTA_NODE_FROZEN;
+    return mta_node_state(fw->mta) >= MTA_NODE_FROZEN;
 }
 
-static int64_t own_epoch(const struct forwarding *cl)
+static int64_t own_epoch(const struct forwarding *fw)
 {
-    return store_epoch(mta_store(cl->mta));
+    return store_epoch(mta_store(fw->mta));
 }
 
-static void end_round(struct inquiry *q)
+static void end_round(struct client_request *q)
 {
     struct round *r = &q->round;
 
     for (size_t i = 0; i < r->count; i++) {
-        post_recall(q->cl->post, &r->parts[i].letter);
-        buf_free(&r->parts[i].letter.answer);
+        channel_cancel(q->fw->channel, &r->parts[i].call);
+        buf_free(&r->parts[i].call.answer);
     }
     mta_request_cancel(&r->item);
     free(r->parts);
@@ -110,23 +118,24 @@ static void end_round(struct inquiry *q)
     *r = (struct round){.parts = NULL};
 }
 
-static void end(struct inquiry *q)
+static void end(struct client_request *q)
 {
     end_round(q);
     list_remove(&q->link);
-    mta_io(q->cl->mta)->ops->timer_free(&q->timer);
+    mta_io(q->fw->mta)->ops->timer_free(&q->timer);
     json_decref(q->request);
     json_decref(q->first);
     free(q);
 }
 
-static void fail(struct inquiry *q, int error, const char *why)
+static void fail(struct client_request *q, int error, const char *why)
 {
     admin_reply_error(q->reply, error, "%s", why);
     end(q);
 }
 
-static void repeat(struct inquiry *q, const char *why)
+/* Tries the round again shortly. If the time for that is over, why becomes the answer. */
+static void repeat(struct client_request *q, const char *why)
 {
     if (age_of(q) >= SETTLE_MS) {
         fail(q, X4_EBUSY, why);
@@ -137,43 +146,46 @@ static void repeat(struct inquiry *q, const char *why)
 }
 
 /* ---- who is asked ---------------------------------------------------------------------------- */
-/* These return NULL, or why it cannot be done now. */
+/* These add parts to the round. They return NULL, or the reason why the nodes cannot be asked now.
+ */
 
 static const char NO_STORE[] = "the database does not answer";
 static const char MOVING[] = "a queue is between two homes, or no node is ready; try again";
 
-static void letter_ended(void *ctx)
+static void call_ended(void *ctx)
 {
     continue_in(ctx, 0);
 }
 
-static const char *ask(struct inquiry *q, int64_t epoch)
+static const char *ask(struct client_request *q, int64_t epoch)
 {
-    const struct cluster_node *node = cluster_living_node(q->cl->control, epoch);
-    const bool here = epoch == own_epoch(q->cl);
+    const struct cluster_node *node = cluster_living_node(q->fw->control, epoch);
+    const bool here = epoch == own_epoch(q->fw);
     struct part *part = &q->round.parts[q->round.count];
 
-    if (!here && is_cut_off(q->cl))
+    assert(q->round.count <= cluster_snapshot(q->fw->control)->node_count);
+    if (!here && is_cut_off(q->fw))
         return NO_STORE;
-    if (!here && (!node || cluster_node_is_silent(q->cl->control, node)))
+    if (!here && (!node || cluster_node_is_silent(q->fw->control, node)))
         return "a node does not answer; try again";
-    part->letter = (struct letter){.to = epoch, .ended = letter_ended, .ctx = q};
+    part->call = (struct channel_call){.to = epoch, .ended = call_ended, .ctx = q};
     snprintf(part->node, sizeof(part->node), "%s",
-             here ? control_node_name(q->cl->control) : node->name);
+             here ? control_node_name(q->fw->control) : node->name);
     q->round.count++;
     return NULL;
 }
 
-static const char *ask_all(struct inquiry *q)
+/* A node without figures is still starting, and has no queues or jobs yet. */
+static const char *ask_all(struct client_request *q)
 {
-    const struct cluster_snapshot *view = cluster_snapshot(q->cl->control);
-    const char *trouble = ask(q, own_epoch(q->cl));
+    const struct cluster_snapshot *view = cluster_snapshot(q->fw->control);
+    const char *trouble = ask(q, own_epoch(q->fw));
 
     if (!view->queue_count && q->round.rule->audience != TO_AVAILABLE_NODES)
         return NO_STORE;
     for (size_t i = 0; i < view->node_count; i++) {
         const struct cluster_node *n = &view->nodes[i];
-        const bool other = !n->dead && n->figures.len && n->epoch != own_epoch(q->cl);
+        const bool other = !n->dead && n->figures.len && n->epoch != own_epoch(q->fw);
         const char *why = other ? ask(q, n->epoch) : NULL;
 
         q->round.incomplete |= why != NULL;
@@ -188,36 +200,38 @@ static int64_t home_of(const struct mta_queue *queue)
     return queue ? mta_queue_home(queue) : 0;
 }
 
-/* The item is at hand, wherever its home is. */
-static const char *ask_item_home(struct inquiry *q)
+/* The item has been fetched from the store. If it does not exist, this node can say so itself. */
+static const char *ask_item_home(struct client_request *q)
 {
     const struct mta_queue *queue;
-    const bool exists = control_find_queue_of(q->cl->control, member_int(q->request, "id"), &queue);
-    const int64_t home = exists ? home_of(queue) : own_epoch(q->cl);
+    const bool exists = control_find_queue_of(q->fw->control, member_int(q->request, "id"), &queue);
+    const int64_t home = exists ? home_of(queue) : own_epoch(q->fw);
 
     q->round.at_home = exists;
     return home ? ask(q, home) : MOVING;
 }
 
-static const char *ask_home(struct inquiry *q, const char *dn, const char *otherwise)
+static const char *ask_home(struct client_request *q, const char *dn, const char *otherwise)
 {
-    const int64_t home = home_of(mta_find_queue(q->cl->mta, *dn ? dn : otherwise));
+    const int64_t home = home_of(mta_find_queue(q->fw->mta, *dn ? dn : otherwise));
 
-    return ask(q, home ? home : own_epoch(q->cl));
+    return ask(q, home ? home : own_epoch(q->fw));
 }
 
-static const char *ask_named(struct inquiry *q, const char *name)
+/* A name can have several rows after restarts, of which the newest counts. Of a node that is not
+ * running, this node tells what the store has. */
+static const char *ask_named(struct client_request *q, const char *name)
 {
-    const struct cluster_snapshot *view = cluster_snapshot(q->cl->control);
+    const struct cluster_snapshot *view = cluster_snapshot(q->fw->control);
 
     for (size_t i = view->node_count; i-- > 0;) {
         if (!view->nodes[i].dead && strcmp(view->nodes[i].name, name) == 0)
             return ask(q, view->nodes[i].epoch);
     }
-    return ask(q, own_epoch(q->cl));
+    return ask(q, own_epoch(q->fw));
 }
 
-static const char *choose_nodes(struct inquiry *q)
+static const char *choose_nodes(struct client_request *q)
 {
     const json_t *params = json_object_get(q->request, "params");
     const json_t *body = json_object_get(q->request, "body");
@@ -232,13 +246,13 @@ static const char *choose_nodes(struct inquiry *q)
     }
 }
 
-static void send_round(struct inquiry *q)
+static void send_round(struct client_request *q)
 {
-    struct forwarding *cl = q->cl;
+    struct forwarding *fw = q->fw;
     struct round *r = &q->round;
     const char *why;
 
-    r->parts = calloc(cluster_snapshot(cl->control)->node_count + 1, sizeof(*r->parts));
+    r->parts = calloc(cluster_snapshot(fw->control)->node_count + 1, sizeof(*r->parts));
     if (!r->parts) {
         fail(q, X4_ENOMEM, "out of memory");
         return;
@@ -251,7 +265,7 @@ static void send_round(struct inquiry *q)
     if (r->rule->is_repeatable)
         json_object_set_new(r->request, "harmless", json_true());
     for (size_t i = 0; i < r->count; i++)
-        post_send(cl->post, &r->parts[i].letter, r->request);
+        channel_send(fw->channel, &r->parts[i].call, r->request);
     continue_in(q, TICK_MS);
 }
 
@@ -264,25 +278,26 @@ static void item_fetched(void *ctx, int result, size_t count)
         send_round(ctx);
 }
 
-static void begin_round(struct inquiry *q)
+static void begin_round(struct client_request *q)
 {
     struct round *r = &q->round;
     const int64_t item = member_int(q->request, "id");
     const struct mta_items_wanted wanted = {
         .ids = &item, .count = 1, .done = item_fetched, .ctx = q};
 
+    assert(!r->request && !r->parts);
     r->request = q->first ? rounds_second_request(q->request, q->first)
                           : rounds_first_request(q->request, q->job_id);
     r->rule = r->request ? rule_of_request(r->request) : NULL;
     if (r->rule && r->rule->audience != TO_ITEM_HOME)
         send_round(q);
-    else if (!r->rule || mta_request_items(q->cl->mta, &wanted, &r->item))
+    else if (!r->rule || mta_request_items(q->fw->mta, &wanted, &r->item))
         fail(q, X4_ENOMEM, "out of memory");
 }
 
 /* ---- what they have said --------------------------------------------------------------------- */
 
-/* Does this error of one node count although others have answered well? */
+/* Whether this error of one node is the answer, although other nodes have succeeded. */
 static bool prevails(const struct forwarding_rule *rule, unsigned status)
 {
     if (rule->audience == TO_ALL_NODES)
@@ -296,7 +311,7 @@ static bool is_worse(const struct forwarding_rule *rule, unsigned status, unsign
                                                                   : status > than;
 }
 
-static void blame(json_t *error, const char *node, const struct forwarding_rule *rule)
+static void name_failed_node(json_t *error, const char *node, const struct forwarding_rule *rule)
 {
     json_object_set_new(
         error, "message",
@@ -304,27 +319,28 @@ static void blame(json_t *error, const char *node, const struct forwarding_rule 
                      rule->is_repeatable ? "" : "; other nodes have carried out their part"));
 }
 
-/* On any thread. */
+/* Makes the outcome of the round from the answers: the merged bodies, or the worst error. It
+ * touches only the round, so it may run on any thread. */
 static void merge(void *ctx)
 {
-    struct round *r = &((struct inquiry *)ctx)->round;
+    struct round *r = &((struct client_request *)ctx)->round;
     json_t *good = json_object(), *bad = NULL, *merged;
-    const char *culprit = "";
+    const char *failed_node = "";
     unsigned worst = 0;
 
     for (const struct part *p = r->parts; p < r->parts + r->count; p++) {
-        json_t *answer = x4_json_parse(buf_view(&p->letter.answer));
+        json_t *answer = x4_json_parse(buf_view(&p->call.answer));
         json_t *body = json_array_get(answer, 2);
         const unsigned status = (unsigned)json_integer_value(json_array_get(answer, 0));
 
-        r->shares += (uint32_t)json_integer_value(json_array_get(answer, 1));
+        r->coverage += (uint32_t)json_integer_value(json_array_get(answer, 1));
         if (!body) {
             r->missing = p;
         } else if (status < FIRST_ERROR) {
             r->status = status;
             json_object_set_nocheck(good, p->node, body);
         } else if (is_worse(r->rule, status, worst)) {
-            culprit = p->node;
+            failed_node = p->node;
             worst = status;
             json_decref(bad);
             bad = json_incref(body);
@@ -333,7 +349,7 @@ static void merge(void *ctx)
     }
     if (!json_object_size(good) || (bad && prevails(r->rule, worst))) {
         if (json_object_size(good))
-            blame(bad, culprit, r->rule);
+            name_failed_node(bad, failed_node, r->rule);
         r->status = worst;
         merged = json_incref(bad);
     } else {
@@ -346,27 +362,27 @@ static void merge(void *ctx)
     json_decref(bad);
 }
 
-static void tell_missing(struct inquiry *q)
+static void handle_missing(struct client_request *q)
 {
     const struct part *part = q->round.missing;
     char why[CONTROL_TEXT];
 
-    if (part->letter.error)
+    if (part->call.error)
         snprintf(why, sizeof(why), "node %s cannot be asked: %s%s", part->node,
-                 x4_strerror(part->letter.error),
+                 x4_strerror(part->call.error),
                  q->round.rule->is_repeatable || q->round.count == 1
                      ? ""
                      : "; other nodes may have carried out their part");
     else
         snprintf(why, sizeof(why), "node %s has not answered%s", part->node,
                  q->round.rule->is_repeatable ? "" : "; it may have carried out the order or not");
-    if (q->round.rule->is_repeatable && !part->letter.error)
+    if (q->round.rule->is_repeatable && !part->call.error)
         repeat(q, why);
     else
         fail(q, X4_EBUSY, why);
 }
 
-static void begin_second_round(struct inquiry *q)
+static void begin_second_round(struct client_request *q)
 {
     json_int_t found;
 
@@ -385,23 +401,24 @@ static void begin_second_round(struct inquiry *q)
     }
 }
 
+/* Decides what follows from the outcome of a round: an answer, a repetition or the second round. */
 static void conclude(void *ctx)
 {
-    struct inquiry *q = ctx;
+    struct client_request *q = ctx;
     const struct round *r = &q->round;
-    const bool partial =
-        r->rule->audience == TO_ALL_QUEUES && r->status < FIRST_ERROR && r->shares != 0;
+    const bool misses_queue =
+        r->rule->audience == TO_ALL_QUEUES && r->status < FIRST_ERROR && r->coverage != 0;
 
-    list_push_back(&q->cl->inquiries, &q->link);
-    if (q->cl->stopped) {
+    list_push_back(&q->fw->requests, &q->link);
+    if (q->fw->stopped) {
         fail(q, X4_EBUSY, "the MTA is stopping");
     } else if (r->missing && (r->rule->audience != TO_AVAILABLE_NODES || !r->status)) {
-        tell_missing(q);
+        handle_missing(q);
     } else if (!r->text) {
         fail(q, X4_ENOMEM, "out of memory");
-    } else if ((partial && r->rule->is_repeatable) || (r->at_home && r->status == NOT_FOUND)) {
+    } else if ((misses_queue && r->rule->is_repeatable) || (r->at_home && r->status == NOT_FOUND)) {
         repeat(q, MOVING);
-    } else if (partial) {
+    } else if (misses_queue) {
         fail(q, X4_EBUSY,
              "a queue has moved meanwhile, and may have been left out; repeat the order");
     } else if (r->status < FIRST_ERROR && !q->first && rounds_are_two(q->request)) {
@@ -412,47 +429,48 @@ static void conclude(void *ctx)
     }
 }
 
-static bool is_worth_waiting(const struct inquiry *q, int64_t epoch)
+static bool is_worth_waiting(const struct client_request *q, int64_t epoch)
 {
-    const struct cluster_node *node = cluster_living_node(q->cl->control, epoch);
+    const struct cluster_node *node = cluster_living_node(q->fw->control, epoch);
 
     if (q->round.rule->audience != TO_AVAILABLE_NODES)
-        return (node || epoch == own_epoch(q->cl)) && age_of(q) < LONGEST_MS &&
+        return (node || epoch == own_epoch(q->fw)) && age_of(q) < LONGEST_MS &&
                age_of(q) < q->online_age + SETTLE_MS;
-    return epoch == own_epoch(q->cl) || (node && !cluster_node_is_silent(q->cl->control, node) &&
-                                         !is_cut_off(q->cl) && age_of(q) < VIEW_MS);
+    return epoch == own_epoch(q->fw) || (node && !cluster_node_is_silent(q->fw->control, node) &&
+                                         !is_cut_off(q->fw) && age_of(q) < VIEW_MS);
 }
 
-static void await_answers(struct inquiry *q)
+static void await_answers(struct client_request *q)
 {
     struct round *r = &q->round;
     size_t octets = 0;
 
     for (size_t i = 0; i < r->count; i++) {
-        struct letter *letter = &r->parts[i].letter;
+        struct channel_call *call = &r->parts[i].call;
 
-        if (letter->id && is_worth_waiting(q, letter->to)) {
+        if (call->id && is_worth_waiting(q, call->to)) {
             continue_in(q, TICK_MS);
             return;
         }
-        post_recall(q->cl->post, letter);
-        octets += letter->answer.len;
+        channel_cancel(q->fw->channel, call);
+        octets += call->answer.len;
     }
-    r->shares -= post_all_shares(q->cl->post);
+    r->coverage -= channel_full_coverage(q->fw->channel);
     list_remove(&q->link);
     if (octets > MERGED_HERE) {
-        admin_work(q->cl->admin, merge, conclude, q);
+        admin_work(q->fw->admin, merge, conclude, q);
     } else {
         merge(q);
         conclude(q);
     }
 }
 
+/* The timer of a request. It also fires as soon as a node has answered. */
 static void step(void *ctx)
 {
-    struct inquiry *q = ctx;
+    struct client_request *q = ctx;
 
-    if (!is_cut_off(q->cl))
+    if (!is_cut_off(q->fw))
         q->online_age = age_of(q);
     if (q->round.parts)
         await_answers(q);
@@ -462,10 +480,10 @@ static void step(void *ctx)
 
 /* ---- the whole ------------------------------------------------------------------------------- */
 
-static void inquire(struct forwarding *cl, json_t *request, struct admin_reply *reply)
+static void forward(struct forwarding *fw, json_t *request, struct admin_reply *reply)
 {
-    struct io *io = mta_io(cl->mta);
-    struct inquiry *q = malloc(sizeof(*q));
+    struct io *io = mta_io(fw->mta);
+    struct client_request *q = malloc(sizeof(*q));
     struct io_timer *timer = q ? io->ops->timer_new(io, step, q) : NULL;
 
     if (!timer) {
@@ -473,29 +491,30 @@ static void inquire(struct forwarding *cl, json_t *request, struct admin_reply *
         admin_reply_error(reply, X4_ENOMEM, "out of memory");
         return;
     }
-    *q = (struct inquiry){.cl = cl,
-                          .reply = reply,
-                          .timer = timer,
-                          .request = json_incref(request),
-                          .job_id = store_new_id(mta_store(cl->mta)),
-                          .began = io->ops->now(io)};
-    list_push_back(&cl->inquiries, &q->link);
+    *q = (struct client_request){.fw = fw,
+                                 .reply = reply,
+                                 .timer = timer,
+                                 .request = json_incref(request),
+                                 .job_id = store_new_id(mta_store(fw->mta)),
+                                 .began = io->ops->now(io)};
+    list_push_back(&fw->requests, &q->link);
     begin_round(q);
 }
 
-/* A database that is locked, or waits for its standby, can still be read. */
-static bool is_hopeless(const struct forwarding *cl, const struct forwarding_rule *rule)
+/* Whether the request would only wait for the database. One that is locked, or that waits for its
+ * standby, takes no commits but can still be read. */
+static bool is_hopeless(const struct forwarding *fw, const struct forwarding_rule *rule)
 {
-    return rule->needs_store && ((!rule->is_repeatable && control_commits_wait(cl->control)) ||
-                                 (is_cut_off(cl) && mta_is_stalled(cl->mta)));
+    return rule->needs_store && ((!rule->is_repeatable && control_commits_wait(fw->control)) ||
+                                 (is_cut_off(fw) && mta_is_stalled(fw->mta)));
 }
 
 static bool divert(void *ctx, const struct api_route *route, struct admin_reply *reply)
 {
-    struct forwarding *cl = ctx;
+    struct forwarding *fw = ctx;
     json_t *request;
 
-    if (is_hopeless(cl, rule_of_route(route))) {
+    if (is_hopeless(fw, rule_of_route(route))) {
         admin_reply_error(reply, X4_EBUSY, "%s", NO_STORE);
         return true;
     }
@@ -503,49 +522,45 @@ static bool divert(void *ctx, const struct api_route *route, struct admin_reply 
         return false;
     request = admin_describe(reply);
     if (request)
-        inquire(cl, request, reply);
+        forward(fw, request, reply);
     json_decref(request);
     return true;
 }
 
-static bool has_rule(const json_t *request)
-{
-    return rule_of_request(request) != NULL;
-}
-
 struct forwarding *forwarding_new(struct mta *mta, struct control *control, struct admin *admin)
 {
-    struct forwarding *cl = malloc(sizeof(*cl));
+    struct forwarding *fw = malloc(sizeof(*fw));
 
-    if (!cl)
+    if (!fw)
         return NULL;
-    *cl = (struct forwarding){mta, control, admin, .post = post_new(mta, control, admin, has_rule)};
-    if (!cl->post) {
-        free(cl);
+    *fw = (struct forwarding){mta, control, admin, .channel = channel_new(mta, control, admin)};
+    if (!fw->channel) {
+        free(fw);
         return NULL;
     }
-    list_init(&cl->inquiries);
-    admin_divert(admin, divert, cl);
-    return cl;
+    list_init(&fw->requests);
+    admin_divert(admin, divert, fw);
+    return fw;
 }
 
-void forwarding_stop(struct forwarding *cl)
+void forwarding_stop(struct forwarding *fw)
 {
-    cl->stopped = true;
-    admin_divert(cl->admin, NULL, NULL);
-    LIST_EACH_SAFE(it, &cl->inquiries)
+    fw->stopped = true;
+    admin_divert(fw->admin, NULL, NULL);
+    LIST_EACH_SAFE(it, &fw->requests)
     {
-        fail(LIST_ITEM(it, struct inquiry, link), X4_EBUSY, "the MTA is stopping");
+        fail(LIST_ITEM(it, struct client_request, link), X4_EBUSY, "the MTA is stopping");
     }
-    post_stop(cl->post);
+    channel_stop(fw->channel);
 }
 
 void forwarding_free(struct forwarding **handle)
 {
-    struct forwarding *cl = *handle;
+    struct forwarding *fw = *handle;
 
     *handle = NULL;
-    if (cl)
-        post_free(&cl->post);
-    free(cl);
+    assert(!fw || list_empty(&fw->requests));
+    if (fw)
+        channel_free(&fw->channel);
+    free(fw);
 }

@@ -1,20 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Merges the JSON answers of several nodes into the one that a single node with all queues would
+ * have given. There are three general ways, and then those that know the answer of one route. */
 #include "api/forwarding/merge.h"
 
 #include "base/error.h"
 #include "base/json_member.h"
 #include "base/words.h"
 #include "management/attention/attention.h"
-#include "management/common/cluster_view.h"
 #include "management/queue/queue.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
-#define ORDER(a, b) (((a) > (b)) - ((a) < (b)))
+#define COMPARE(a, b) (((a) > (b)) - ((a) < (b)))
 
 json_t *merge_first(json_t *answers, const json_t *request)
 {
     (void)request;
+    assert(json_object_size(answers) > 0);
     return json_incref(json_object_iter_value(json_object_iter(answers)));
 }
 
@@ -45,7 +48,8 @@ json_t *merge_lists(json_t *answers, const json_t *request)
     return all;
 }
 
-/* Of lists: merges the elements that have the same key. */
+/* Each answer is a list. Elements that have the same value of the member key are merged into one.
+ */
 static json_t *merge_by(json_t *answers, const char *key, merge_fn *merge)
 {
     json_t *groups = json_object(), *all = json_array(), *value;
@@ -66,7 +70,7 @@ static json_t *merge_by(json_t *answers, const char *key, merge_fn *merge)
     return all;
 }
 
-/* Takes the reference. */
+/* Returns a sorted copy of the list, and takes the reference of the original. */
 static json_t *sorted(json_t *list, int (*compare)(const void *, const void *))
 {
     const size_t count = json_array_size(list);
@@ -86,6 +90,7 @@ static json_t *sorted(json_t *list, int (*compare)(const void *, const void *))
 
 /* ---- the queue ------------------------------------------------------------------------------- */
 
+/* A cursor is "KEY_ID", the sort key and the id of a row (management/queue/item_page.c). */
 static int compare_cursors(const char *a, const char *b)
 {
     char *rest_a, *rest_b;
@@ -95,7 +100,7 @@ static int compare_cursors(const char *a, const char *b)
         x = strtoll(rest_a + 1, NULL, 10);
         y = strtoll(rest_b + 1, NULL, 10);
     }
-    return ORDER(x, y);
+    return COMPARE(x, y);
 }
 
 static int by_cursor(const void *a, const void *b)
@@ -104,7 +109,8 @@ static int by_cursor(const void *a, const void *b)
                            member_text(*(json_t *const *)b, "cursor"));
 }
 
-/* A page ends where that of any node does, even a short one: its next rows may come first. */
+/* Each node has sent its own first page. The merged page must end no later than the earliest of
+ * them, because the rows that this node has not sent yet may come before those of the others. */
 json_t *merge_pages(json_t *answers, const json_t *request)
 {
     const char *given = member_text(json_object_get(request, "params"), "limit");
@@ -138,7 +144,8 @@ json_t *merge_pages(json_t *answers, const json_t *request)
     return page;
 }
 
-/* Of items that are named by their ids, each node misses those that the others have. */
+/* If the command names items by their ids, each node reports as missing those that other nodes
+ * have. They are taken off again, which leaves the items that no node has. */
 json_t *merge_previews(json_t *answers, const json_t *request)
 {
     const char *missing = queue_command_refusal(NULL, X4_ENOTFOUND), *why;
@@ -155,13 +162,15 @@ json_t *merge_previews(json_t *answers, const json_t *request)
     return sum;
 }
 
+/* The states of a job, from the least advanced to the most. */
 static int progress_of(const json_t *job)
 {
     return words_index("selected|holding|waiting|running|undoing|stopped|done",
                        member_text(job, "state"));
 }
 
-/* It is as far as its slowest part. Each part knows the size of the whole. */
+/* A job is as far as its slowest part. Each part knows the size of the whole job, so the items of a
+ * node that has died show as the difference. */
 json_t *merge_job(json_t *answers, const json_t *request)
 {
     json_t *job = merge_sums(answers, request), *part, *slowest = NULL;
@@ -194,7 +203,8 @@ json_t *merge_jobs(json_t *answers, const json_t *request)
 
 /* ---- connectors ------------------------------------------------------------------------------ */
 
-/* The home knows its state, but its peer may call any node. */
+/* The state of a connector is that at its home. But its peer may call any node, so the counters of
+ * all nodes are added up. */
 json_t *merge_connector(json_t *answers, const json_t *request)
 {
     static const char *const added[] = {"associations", "sent", "received", "refused"};
@@ -222,7 +232,8 @@ json_t *merge_connectors(json_t *answers, const json_t *request)
 
 /* ---- attention ------------------------------------------------------------------------------- */
 
-/* In the order that each node has given its own. */
+/* This must sort like worst_first() in management/attention/attention.c, by which each node has
+ * sorted its own list. The entry "more" stands for those that a list had no room for. */
 static int rank_of(const json_t *matter)
 {
     int level = ATTENTION_SOLVED;
@@ -237,10 +248,10 @@ static int rank_of(const json_t *matter)
 static int worst_first(const void *x, const void *y)
 {
     const json_t *a = *(json_t *const *)x, *b = *(json_t *const *)y;
-    int order = ORDER(rank_of(a), rank_of(b));
+    int order = COMPARE(rank_of(a), rank_of(b));
 
     if (!order)
-        order = ORDER(member_int(a, "since-ms"), member_int(b, "since-ms"));
+        order = COMPARE(member_int(a, "since-ms"), member_int(b, "since-ms"));
     return order ? order : strcmp(member_text(a, "id"), member_text(b, "id"));
 }
 

@@ -1,14 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Makes one answer of those that several nodes gave to the same request. Runs on any thread. */
+/* Makes one answer of those that several nodes have given to the same request. The row of a route
+ * names its function, as in AT(ALL_QUEUES, sums, ...). They touch nothing but their arguments, so
+ * they may run on any thread. */
 #pragma once
 
 #include <jansson.h>
 
-/* answers: {node: body}, at least one; the bodies may be changed. NULL: out of memory. */
+/* answers is {node name: body}, with at least one member; the bodies may be changed. Returns a new
+ * reference, or NULL if memory is short. */
 typedef json_t *merge_fn(json_t *answers, const json_t *request);
 
-merge_fn merge_first; /* they say the same */
-merge_fn merge_sums;
-merge_fn merge_lists; /* each element gets its node */
-merge_fn merge_pages; /* of the queue */
-merge_fn merge_previews, merge_job, merge_jobs, merge_connector, merge_connectors, merge_attention;
+merge_fn merge_first;    /* for one node, or for nodes that all say the same */
+merge_fn merge_sums;     /* adds up the numbers of the same name, at any depth */
+merge_fn merge_lists;    /* joins arrays of objects, and gives each object a member "node" */
+merge_fn merge_pages;    /* of the queue: makes one page of the same order and size */
+merge_fn merge_previews; /* the dry run of a command about many items */
+merge_fn merge_job, merge_jobs, merge_connector, merge_connectors, merge_attention;

@@ -134,7 +134,7 @@ int admin_new(const struct admin_params *params, struct admin **out, char *text,
     admin->epoll = -1;
     list_init(&admin->waiting);
     list_init(&admin->stalled);
-    list_init(&admin->inner);
+    list_init(&admin->local_requests);
     list_init(&admin->followers);
     list_init(&admin->clients);
     admin->socket = strdup(params->socket);
@@ -184,8 +184,8 @@ void admin_free(struct admin **admin)
     admin_retry_uploads(a, true);
     admin_follow_run(a, true);
     background_free(&a->background);
-    while (!list_empty(&a->inner))
-        admin_inner_run(a);
+    while (!list_empty(&a->local_requests))
+        admin_local_run(a);
     MHD_run(a->daemon);
     release(a);
 }
@@ -218,7 +218,7 @@ int admin_timeout_ms(const struct admin *admin)
         least = sooner(least, admin->next_poll_ms);
     if (!list_empty(&admin->stalled))
         least = sooner(least, admin->next_retry_ms);
-    if ((!admin->changing && !list_empty(&admin->waiting)) || !list_empty(&admin->inner))
+    if ((!admin->changing && !list_empty(&admin->waiting)) || !list_empty(&admin->local_requests))
         least = 0;
     return least == INT64_MAX ? -1 : (int)least;
 }
@@ -243,7 +243,7 @@ void admin_run(struct admin *admin)
     admin_clients_check(admin);
     admin_follow_run(admin, false);
     admin_retry_uploads(admin, false);
-    admin_inner_run(admin);
+    admin_local_run(admin);
     MHD_run(admin->daemon);
     run_waiting(admin);
 }

@@ -40,7 +40,7 @@ extern const char admin_schemas[];
 /* What a handler is in the middle of. */
 struct admin_reply {
     struct admin *admin;
-    struct MHD_Connection *connection; /* NULL: see forwarded.h */
+    struct MHD_Connection *connection; /* NULL: a local request, see forwarded.c */
     struct MHD_Response *response;     /* the answer, when finished */
     unsigned status;
     bool finished;
@@ -61,7 +61,7 @@ struct request {
     const struct api_route *route;
     admin_handler *handler; /* called again if the request had to wait for another change */
     struct route_match match;
-    json_t *described; /* what one without a connection is made from */
+    json_t *described; /* what a local request was made from */
     struct buf body;
     struct upload upload;
     uint64_t digest; /* of envelope and content: see idempotency.c */
@@ -101,7 +101,7 @@ struct admin {
     unsigned connected; /* all clients */
     struct list followers;
     int64_t next_poll_ms;
-    struct list inner; /* requests without a connection whose answers can go on */
+    struct list local_requests; /* those whose answers can go on */
     admin_divert_fn *divert;
     void *divert_ctx;
     bool stopping;
@@ -174,12 +174,12 @@ void admin_reply_status(struct admin_reply *reply, unsigned status, const char *
 
 /* ---- forwarded.c ----------------------------------------------------------------------------- */
 
-/* With pieces, or else with text. */
-void admin_inner_finish(struct admin_reply *reply, unsigned status, const char *text,
+/* Finishes the reply of a request without a connection: with pieces, or else with text. */
+void admin_local_finish(struct admin_reply *reply, unsigned status, const char *text,
                         const struct admin_pieces *pieces);
-void admin_inner_resume(struct admin_reply *reply);
-/* One step of one answer. */
-void admin_inner_run(struct admin *admin);
+void admin_local_resume(struct admin_reply *reply);
+/* Moves one such request on by one step, so that a long answer does not hold up the loop. */
+void admin_local_run(struct admin *admin);
 
 /* ---- change.c -------------------------------------------------------------------------------- */
 
@@ -208,9 +208,9 @@ void admin_upload_abandon(struct request *request);
 
 /* ---- idempotency.c --------------------------------------------------------------------------- */
 
-/* False: the request has been refused. */
-bool admin_key_note_envelope(struct request *request, const json_t *envelope);
-void admin_key_note_content(struct request *request, struct slice octets);
+/* Checks the header Idempotency-Key, and begins the digest. False after an error reply. */
+bool admin_digest_envelope(struct request *request, const json_t *envelope);
+void admin_digest_content(struct request *request, struct slice octets);
 
 /* ---- follow.c -------------------------------------------------------------------------------- */
 

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* GET /v1/directory: the children of a node, or the objects that a search finds, a page at a time.
- * The cursor is the last DN of a page, so changes between two pages lose nothing. */
+/* GET /v1/directory, by which the console's tree and x400ctl's short names find objects of the
+ * configuration: a page of the children of one name, or of the objects below it that fit a search.
+ * The cursor is the last DN of a page, so no object is missed if the configuration changes between
+ * two pages. The directory is walked in portions while the client reads, also beyond the page,
+ * because the answer has the total. */
 #include "api/server/admin_internal.h"
 #include "base/error.h"
 #include "base/json.h"
@@ -24,11 +27,11 @@ struct walk {
     char cursor[TEXT_SIZE];
     bool by_name;
     int64_t limit, printed, total;
-    size_t effort; /* in this portion */
+    size_t effort; /* spent in this portion */
     bool begun, more;
 };
 
-/* What a table shows of it; NULL: it has none. */
+/* The address that a list shows for the object; NULL if it has none. */
 static json_t *address_of(const json_t *object)
 {
     json_t *address = json_array_get(json_object_get(object, "addresses"), 0);
@@ -38,7 +41,8 @@ static json_t *address_of(const json_t *object)
     return address ? address : json_object_get(object, "domain");
 }
 
-/* object NULL: a container. The walk has gone on to the first object after the node itself. */
+/* Counts an entry, and prints it if it belongs on this page. object is NULL for a container, which
+ * is only a step in the names of others. w->at is already past the entry itself. */
 static void found(struct walk *w, const char *dn, const struct conf_object *object, struct buf *out)
 {
     const json_t *own = object ? object->json : NULL;
@@ -68,6 +72,7 @@ static const struct conf_object *advance(struct walk *w)
     return object;
 }
 
+/* Finds the child of the parent on the way to the next object, and skips all that is below it. */
 static void next_child(struct walk *w, struct buf *out)
 {
     const char *end = strchrnul(w->at->dn + strlen(w->parent) + 1, '/');

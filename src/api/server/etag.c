@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One object with its ETag, and changes on the condition that it is still the same (RFC
- * 9110, 13.1). The ETag is the revision in which the object was last changed. */
+/* Looks up objects of the configuration for requests, serves one object with its ETag, and checks
+ * the headers If-Match and If-None-Match (RFC 9110, 13.1). With them a client makes sure that it
+ * does not overwrite a change that it has not seen. The ETag of an object is the revision in which
+ * it was last changed. */
 #include "api/server/admin_internal.h"
 #include "base/error.h"
 
@@ -63,7 +65,8 @@ void admin_get_object(struct request *request)
         MHD_add_response_header(request->reply.response, MHD_HTTP_HEADER_ETAG, etag);
 }
 
-/* Is the revision in this list of ETags? Revision 0: the object does not exist. */
+/* Whether the revision is in this list of ETags. Revision 0 means that the object does not exist.
+ */
 static bool is_listed(const char *list, int64_t revision)
 {
     char etag[ETAG_SIZE];
@@ -79,7 +82,7 @@ static bool is_listed(const char *list, int64_t revision)
     return false;
 }
 
-/* NULL: the conditions hold. */
+/* Returns the end of a sentence about what is wrong, or NULL if the conditions hold. */
 static const char *broken_condition(const struct request *request, int64_t revision)
 {
     struct MHD_Connection *connection = request->reply.connection;

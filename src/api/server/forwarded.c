@@ -1,22 +1,29 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Turns an HTTP request into a JSON value that can be sent to another node, and performs such a
+ * value there. It then is a local request: a struct request without a connection, which passes
+ * through the same handler as any other, and whose answer is collected in a buffer.
+ *
+ * Work that must not overlap with a change of the configuration waits in the same list as changes
+ * do, so admin_work_alone() makes a local request too. */
 #include "api/server/forwarded.h"
 
 #include "api/server/admin_internal.h"
 #include "base/error.h"
 #include "base/json_member.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/eventfd.h>
 
 enum { ANSWER_MAX = 32 * 1024 * 1024 };
 
-struct inner {
-    struct request request; /* first, to be cast; in admin->inner while it can go on */
-    struct admin_pieces pieces;
+struct local_request {
+    struct request request;     /* first, so that a reply can be cast to this struct */
+    struct admin_pieces pieces; /* if the answer is made in pieces */
     struct buf answer;
     admin_answer_fn *answered;
-    void (*run)(void *ctx), (*done)(void *ctx); /* of admin_work_alone() */
+    void (*run)(void *ctx), (*done)(void *ctx); /* instead, for admin_work_alone() */
     void *ctx;
 };
 
@@ -77,105 +84,110 @@ bool admin_described_flag(const json_t *request, const char *name)
 
 /* ---- its answer ------------------------------------------------------------------------------ */
 
-void admin_inner_resume(struct admin_reply *reply)
+/* Puts the request at the end of those that admin_local_run() moves on, and wakes the loop. */
+void admin_local_resume(struct admin_reply *reply)
 {
     struct request *request = (struct request *)(void *)reply;
 
     list_remove(&request->link);
-    list_push_back(&reply->admin->inner, &request->link);
+    list_push_back(&reply->admin->local_requests, &request->link);
     (void)eventfd_write(reply->admin->wake, 1);
 }
 
-void admin_inner_finish(struct admin_reply *reply, unsigned status, const char *text,
+void admin_local_finish(struct admin_reply *reply, unsigned status, const char *text,
                         const struct admin_pieces *pieces)
 {
-    struct inner *in = (struct inner *)(void *)reply;
+    struct local_request *local = (struct local_request *)(void *)reply;
 
+    assert(!reply->connection);
     reply->status = status;
     reply->finished = true;
     if (pieces)
-        in->pieces = *pieces;
+        local->pieces = *pieces;
     else if (text)
-        buf_text(&in->answer, text);
+        buf_text(&local->answer, text);
     else
-        in->answer.error = X4_ENOMEM;
-    admin_inner_resume(reply);
+        local->answer.error = X4_ENOMEM;
+    admin_local_resume(reply);
 }
 
-/* False: it was the last one. */
-static bool add_piece(struct inner *in)
+/* Appends the next piece of a long answer. Returns false if that was the last one. If the handler
+ * had nothing yet, it calls admin_reply_resume() later. */
+static bool add_piece(struct local_request *local)
 {
-    const size_t before = in->answer.len;
+    const size_t before = local->answer.len;
 
-    if (in->request.reply.admin->stopping)
-        in->answer.error = X4_EBUSY;
-    if (in->answer.error || !in->pieces.more(in->pieces.ctx, &in->answer) || in->answer.error) {
-        in->pieces.done(in->pieces.ctx);
+    if (local->request.reply.admin->stopping)
+        local->answer.error = X4_EBUSY;
+    if (local->answer.error || !local->pieces.more(local->pieces.ctx, &local->answer) ||
+        local->answer.error) {
+        local->pieces.done(local->pieces.ctx);
         return false;
     }
-    if (in->answer.len > before)
-        admin_inner_resume(&in->request.reply);
+    if (local->answer.len > before)
+        admin_local_resume(&local->request.reply);
     return true;
 }
 
-static void end(struct inner *in)
+/* Hands the answer over and frees the request. An answer that broke off is replaced by an error. */
+static void end(struct local_request *local)
 {
-    if (in->answer.error) {
-        const int error = in->answer.error;
+    if (local->answer.error) {
+        const int error = local->answer.error;
 
-        buf_free(&in->answer);
-        buf_init(&in->answer, ANSWER_MAX);
-        admin_reply_error(&in->request.reply, error, "the answer cannot be completed: %s",
+        buf_free(&local->answer);
+        buf_init(&local->answer, ANSWER_MAX);
+        admin_reply_error(&local->request.reply, error, "the answer cannot be completed: %s",
                           x4_strerror(error));
     }
-    if (in->answered)
-        in->answered(in->ctx, in->request.reply.status, buf_view(&in->answer));
+    if (local->answered)
+        local->answered(local->ctx, local->request.reply.status, buf_view(&local->answer));
     else
-        in->done(in->ctx);
-    buf_free(&in->answer);
-    json_decref(in->request.described);
-    admin_request_free(&in->request);
+        local->done(local->ctx);
+    buf_free(&local->answer);
+    json_decref(local->request.described);
+    admin_request_free(&local->request);
 }
 
-void admin_inner_run(struct admin *admin)
+void admin_local_run(struct admin *admin)
 {
-    struct inner *in;
+    struct local_request *local;
 
-    if (list_empty(&admin->inner))
+    if (list_empty(&admin->local_requests))
         return;
-    in = LIST_ITEM(admin->inner.next, struct inner, request.link);
-    list_remove(&in->request.link);
-    if (!in->pieces.more || !add_piece(in))
-        end(in);
+    local = LIST_ITEM(admin->local_requests.next, struct local_request, request.link);
+    list_remove(&local->request.link);
+    if (!local->pieces.more || !add_piece(local))
+        end(local);
 }
 
 /* ---- handling it ----------------------------------------------------------------------------- */
 
-static struct inner *inner_new(struct admin *admin, void *ctx)
+static struct local_request *local_request_new(struct admin *admin, void *ctx)
 {
-    struct inner *in = calloc(1, sizeof(*in));
+    struct local_request *local = calloc(1, sizeof(*local));
 
-    if (!in)
+    if (!local)
         return NULL;
-    in->request.reply.admin = admin;
-    in->ctx = ctx;
-    list_init(&in->request.link);
-    buf_init(&in->answer, ANSWER_MAX);
-    return in;
+    local->request.reply.admin = admin;
+    local->ctx = ctx;
+    list_init(&local->request.link);
+    buf_init(&local->answer, ANSWER_MAX);
+    return local;
 }
 
 bool admin_perform(struct admin *admin, json_t *described, admin_answer_fn *done, void *ctx)
 {
-    struct inner *in = inner_new(admin, ctx);
+    struct local_request *local = local_request_new(admin, ctx);
     const char *method = "", *path = "", *dn = "", *user = "";
     struct request *request;
     json_int_t id = 0;
     int rights = 0;
 
-    if (!in)
+    if (!local)
         return false;
-    request = &in->request;
-    in->answered = done;
+    request = &local->request;
+    local->answered = done;
     request->described = json_incref(described);
     if (json_unpack(described, "{s:s, s:s, s:s, s:I, s:s, s:i}", "method", &method, "route", &path,
                     "dn", &dn, "id", &id, "user", &user, "rights", &rights) == 0)
@@ -201,21 +213,22 @@ void admin_work(struct admin *admin, void (*run)(void *ctx), void (*done)(void *
 
 static void run_alone(void *ctx)
 {
-    const struct inner *in = ctx;
+    const struct local_request *local = ctx;
 
-    in->run(in->ctx);
+    local->run(local->ctx);
 }
 
 static void end_alone(void *ctx)
 {
-    struct inner *in = ctx;
+    struct local_request *local = ctx;
 
-    in->request.reply.admin->changing = NULL;
-    end(in);
+    local->request.reply.admin->changing = NULL;
+    end(local);
 }
 
 static void begin_alone(struct request *request)
 {
+    assert(!request->reply.admin->changing);
     request->reply.admin->changing = request;
     background_run(request->reply.admin->background, run_alone, end_alone, request);
 }
@@ -223,14 +236,14 @@ static void begin_alone(struct request *request)
 bool admin_work_alone(struct admin *admin, void (*run)(void *ctx), void (*done)(void *ctx),
                       void *ctx)
 {
-    struct inner *in = inner_new(admin, ctx);
+    struct local_request *local = local_request_new(admin, ctx);
 
-    if (!in)
+    if (!local)
         return false;
-    in->run = run;
-    in->done = done;
-    in->request.handler = begin_alone;
-    list_push_front(&admin->waiting, &in->request.link);
+    local->run = run;
+    local->done = done;
+    local->request.handler = begin_alone;
+    list_push_front(&admin->waiting, &local->request.link);
     (void)eventfd_write(admin->wake, 1);
     return true;
 }

@@ -14,10 +14,10 @@
 typedef bool admin_divert_fn(void *ctx, const struct api_route *route, struct admin_reply *reply);
 void admin_divert(struct admin *admin, admin_divert_fn *divert, void *ctx);
 
-/* Returns the request as {method, route, dn, id, params, body, user, rights}, or NULL after an error
- * reply. "route" is the path pattern of its row. "params" has the parameters unchecked, as text, or
- * as null for a flag without a value. Nodes of different releases exchange this form during an
- * upgrade, so it must stay compatible. */
+/* Returns the request as {method, route, dn, id, params, body, user, rights}, or NULL after an
+ * error reply. "route" is the path pattern of its row. "params" has the parameters unchecked, as
+ * text, or as null for a flag without a value. Nodes of different releases exchange this form
+ * during an upgrade, so it must stay compatible. */
 json_t *admin_describe(struct admin_reply *reply);
 /* NULL: this release has no such route. */
 const struct api_route *admin_described_route(const json_t *request);

@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Computes the digest of a submission or probe that has the header Idempotency-Key. The backend
+ * stores it with the key. By it, a repeated request can be told from another message that wrongly
+ * has the same key. */
 #include "api/server/idempotency.h"
 
 #include "api/server/admin_internal.h"
@@ -15,7 +18,7 @@ uint64_t admin_reply_digest(const struct admin_reply *reply)
     return ((const struct request *)(const void *)reply)->digest;
 }
 
-/* The digest only has to notice a client's mistake. */
+/* The hash need not be cryptographic, because it only has to notice a mistake of the client. */
 static int add_to_digest(const char *text, size_t len, void *ctx)
 {
     uint64_t *digest = ctx;
@@ -24,13 +27,13 @@ static int add_to_digest(const char *text, size_t len, void *ctx)
     return 0;
 }
 
-bool admin_key_note_envelope(struct request *request, const json_t *envelope)
+bool admin_digest_envelope(struct request *request, const json_t *envelope)
 {
     const char *key = admin_reply_key(&request->reply);
 
     if (!key)
         return true;
-    /* A probe is not its message. */
+    /* The path is included, so that a probe differs from a message with the same envelope. */
     request->digest = HASH_START;
     add_to_digest(request->route->path, strlen(request->route->path), &request->digest);
     if (!*key || strlen(key) > ADMIN_KEY_MAX)
@@ -41,7 +44,7 @@ bool admin_key_note_envelope(struct request *request, const json_t *envelope)
     return !request->reply.finished;
 }
 
-void admin_key_note_content(struct request *request, struct slice octets)
+void admin_digest_content(struct request *request, struct slice octets)
 {
     if (admin_reply_key(&request->reply))
         add_to_digest((const char *)octets.p, octets.len, &request->digest);

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Test binds. A draft is checked like a change of the directory, aside, and never put in force. */
+/* POST /v1/ping, which tests a connector or host by binding to it. The backend makes the test. This
+ * file checks the rights that depend on the body, and prepares a draft: attributes of a connector
+ * that an administrator wants to try before saving them. They are applied to a copy of the
+ * configuration on the API's thread, checked like a real change, and never put in force. */
 #include "api/server/admin_internal.h"
 #include "base/error.h"
 

@@ -93,7 +93,7 @@ static void reply_json(struct admin_reply *reply, unsigned status, json_t *body)
     if (reply->connection)
         admin_reply_response(reply, status, response, "application/json");
     else
-        admin_inner_finish(reply, status, text, NULL);
+        admin_local_finish(reply, status, text, NULL);
     if (!response)
         conf_json_text_free(text);
 }
@@ -203,7 +203,7 @@ void admin_reply_pieces(struct admin_reply *reply, const struct admin_pieces *pi
     struct pieces *p;
 
     if (!reply->connection) {
-        admin_inner_finish(reply, MHD_HTTP_OK, NULL, pieces);
+        admin_local_finish(reply, MHD_HTTP_OK, NULL, pieces);
         return;
     }
     p = calloc(1, sizeof(*p));

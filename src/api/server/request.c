@@ -329,7 +329,7 @@ void admin_reply_resume(struct admin_reply *reply)
     struct request *request = (struct request *)(void *)reply;
 
     if (!reply->connection)
-        admin_inner_resume(reply);
+        admin_local_resume(reply);
     if ((request->upload.waiting || reply->finished) && reply->suspended) {
         list_remove(&request->link);
         reply->suspended = false;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Answers of octets, whole or one range of them (RFC 9110 14). */
+/* Sends downloads, such as the content of a message or a backup, as the backend reads them piece by
+ * piece. If the backend allows it, a client can ask for one range of the octets (RFC 9110, 14). */
 #include "api/server/admin_internal.h"
 #include "base/ascii.h"
 #include "base/error.h"
@@ -14,7 +15,8 @@ struct range {
     uint64_t start, end; /* start >= end: none of it exists */
 };
 
-/* Too large a number is the largest. False, and *number is unchanged, if there is none. */
+/* A number that is too large becomes UINT64_MAX. Returns false, and leaves *number, if there is
+ * none. */
 static bool take_number(const char **text, uint64_t *number)
 {
     char *end;
@@ -78,7 +80,7 @@ static ssize_t read_stream(void *ctx, uint64_t position, char *to, size_t max)
         return 0;
     }
     if (error || !got)
-        return MHD_CONTENT_READER_END_WITH_ERROR; /* before its end: the client must see it */
+        return MHD_CONTENT_READER_END_WITH_ERROR; /* so that the client sees that it is cut short */
     return (ssize_t)got;
 }
 

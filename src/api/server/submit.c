@@ -26,7 +26,7 @@ static void begin_submission(struct request *request, const json_t *envelope)
         admin_reply_error(&request->reply, X4_ESYNTAX, "the envelope must be a JSON object");
         return;
     }
-    if (admin_key_note_envelope(request, envelope))
+    if (admin_digest_envelope(request, envelope))
         request->upload.submission =
             backend(request)->submit_begin(backend_ctx(request), envelope, &request->reply);
 }
@@ -62,7 +62,7 @@ static void give_content(struct request *request, struct slice octets, size_t *l
         *left = octets.len;
         request->upload.waiting = true;
     } else if (result == X4_OK) {
-        admin_key_note_content(request, octets);
+        admin_digest_content(request, octets);
     } else {
         admin_upload_abandon(request);
         admin_reply_error(&request->reply, result, "the content was not accepted: %s",
@@ -158,7 +158,7 @@ void admin_post_probe(struct request *request)
 {
     json_t *envelope = request_json_object(request);
 
-    if (envelope && admin_key_note_envelope(request, envelope))
+    if (envelope && admin_digest_envelope(request, envelope))
         backend(request)->probe(backend_ctx(request), envelope, &request->reply);
     json_decref(envelope);
 }

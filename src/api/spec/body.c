@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Parses the JSON body of a request, after a quick estimate of the memory that its tree would take,
+ * so that a client cannot exhaust the server's memory with a short text. */
 #include "api/spec/body.h"
 
 #include "base/json.h"
 
 #include <stdio.h>
 
-/* What jansson takes, in octets, and what a text may cost. A list of six-digit numbers, the densest
- * that the API knows, costs nine times its length. */
+/* The first four are the octets that jansson allocates for each. A tree may take ALWAYS octets, and
+ * TIMES the length of its text. The densest real request, a list of six-digit numbers, takes nine
+ * times its length. */
 enum { OBJECT = 240, ARRAY = 128, MEMBER = 96, ELEMENT = 64, ALWAYS = 8 << 20, TIMES = 16 };
 
 static size_t size_of_tree(struct slice text)

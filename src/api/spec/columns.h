@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the API's lists have and x400ctl prints, by one row for each column:
+/* The columns of the lists of queued items and of connectors, and the filters of the queue. x400d
+ * makes its JSON from these rows and x400ctl its tables and options, so the two cannot disagree.
  *
  * X(name, value, title, cell)
  *   name   of the member in JSON
- *   value  makes its json_t; NULL: not known. Only the file named below reads this
+ *   value  makes its json_t; NULL: not known. Only the file that is named above the list
+ *          expands this
  *   title  in x400ctl's table, behind the sign of its width (enum table_kind); NULL: JSON only
  *   cell   x400ctl's function that prints it (prog/x400ctl/options/options.h)
  *
@@ -43,7 +45,7 @@
     X("recipients", q->listed ? JSON_NUMBER(mta_recipients_count(q->row->recipients)) : NULL,      \
       NULL, NULL)
 
-/* Which items are listed, or an order is about: parameters of the API and options of x400ctl.
+/* Which items are listed, or a command is about: parameters of the API and options of x400ctl.
  *
  * X(name, placeholder, words, doc, index)
  *   placeholder  "N", "TIME"... (prog/x400ctl/options/values.c); CONNECTOR: x400ctl takes short

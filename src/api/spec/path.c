@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Matches the path of a request against the pattern of a route, and takes the DN and the id out of
+ * it. A DN keeps its slashes, so it is recognised by the '=' in each of its steps. */
 #include "api/spec/path.h"
 
 #include "base/ascii.h"

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Matches the path of a request against that of a route. */
+/* Matches the path of a request, such as /v1/mailboxes/o=Acme/cn=ann/7, against the pattern of a
+ * route, such as /v1/mailboxes{dn}/{id}. */
 #pragma once
 
 #include <stdbool.h>

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Which rights each role of an account has, and how a right is named in refusals and in the OpenAPI
+ * document. */
 #include "api/spec/rights.h"
 
 #include <string.h>

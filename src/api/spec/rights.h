@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Rights and roles. A route names the rights that it needs; x400-admin and x400d both check them.
- */
+/* Rights and roles in the API. A route names the rights that it needs, and an account has a role
+ * that stands for a set of them. x400-admin and x400d both check them. */
 #pragma once
 
 #include <stdbool.h>

@@ -15,10 +15,10 @@
  * answer    enum api_answer, without the prefix
  * cluster   who answers when several nodes share a database:
  *             HERE(when)              the node that is asked
- *             AT(nodes, merge, when)  the nodes that have the subject in their memory. "nodes" is
- *                                     an enum audience (api/forwarding/rules.h), and "merge" names
- *                                     a function of api/forwarding/merge.h, both without the prefix.
- *                                     Only routes that answer in JSON can be forwarded.
+ *             AT(nodes, merge, when)  the nodes that have the subject in their memory. This is
+ *                                     only for routes that answer in JSON.
+ *           "nodes" is an enum audience (api/forwarding/rules.h) without TO_, and "merge" is a
+ *           function of api/forwarding/merge.h without merge_.
  *           "when" is STORE if the request is to be refused at once, with 503, while the database
  *           is away. It is ALWAYS if the request is to be attempted even then.
  * options   in any order:

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Enforces the limits on the length of a URL and on the number of its parameters, before
+ * libmicrohttpd parses it. */
 #include "api/spec/target.h"
 
 #include <string.h>

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The limits of a request's target, for the servers of x400d and x400-admin. */
+/* Limits on the target of an HTTP request, which is its path and query. The servers of x400d and
+ * x400-admin both apply them, so that an overlong URL gets a proper error. */
 #pragma once
 
 #include <stdbool.h>

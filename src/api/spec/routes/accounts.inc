@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What x400-admin needs for itself. Rows of api/spec/routes.inc. */
+/* What x400-admin needs for itself. Routes of the API, as ../routes.inc explains them. */
 
 CALL(GET, "/v1/accounts", CONSOLE, NONE, JSON, accounts, HERE(ALWAYS),
      "Accounts with the hashes of their passwords")

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Connectors and routes. Rows of api/spec/routes.inc. */
+/* Connectors and routes. Routes of the API, as ../routes.inc explains them. */
 
 CALL(GET, "/v1/connectors", VIEW, NONE, JSON, connectors, AT(AVAILABLE_NODES, connectors, ALWAYS),
      "Connectors with their state")

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The configuration. Rows of api/spec/routes.inc. */
+/* The configuration. Routes of the API, as ../routes.inc explains them. */
 
 #define DRY_RUN {"dry-run", "boolean", "only return what would change"}
 #define REVISION_COMMENT {"comment", "string", "why; kept with the revision"}

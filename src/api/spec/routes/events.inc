@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Tracking and events. Rows of api/spec/routes.inc. */
+/* Tracking and events. Routes of the API, as ../routes.inc explains them. */
 
 CALL(GET, "/v1/track", VIEW, NONE, JSON, track, HERE(STORE),
      "Tracking records of a message; without mts-id a search for messages, newest first", LENIENT,

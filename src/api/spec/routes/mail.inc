@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Submission, mailboxes and contents. Rows of api/spec/routes.inc. */
+/* Submission, mailboxes and contents. Routes of the API, as ../routes.inc explains them. */
 
 ROUTE(POST, "/v1/messages", OPERATE, SUBMISSION, JSON, admin_upload_end, HERE(ALWAYS),
       "Submit a message; the answer comes when it is on stable storage")

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The queue. Rows of api/spec/routes.inc. */
+/* The queue. Routes of the API, as ../routes.inc explains them. */
 
 #define QUEUE_PARAMETER(name, placeholder, words, doc, fits) {name, "string", doc, 0, 0, words},
 #define SOME_ITEMS \

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The MTA as a whole. Rows of api/spec/routes.inc. */
+/* The MTA as a whole. Routes of the API, as ../routes.inc explains them. */
 
 CALL(GET, "/v1/status", VIEW, NONE, JSON, status, HERE(ALWAYS),
      "State of the MTA: version, uptime, listeners, counts")
