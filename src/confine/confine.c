@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Sets the limits of a daemon's process for core dumps and open files, and makes sure that its
+ * standard descriptors are open. */
 #include "confine/confine.h"
 
 #include <fcntl.h>
@@ -10,7 +12,7 @@ void confine_memory(bool shown)
 {
     struct rlimit limit = {0, 0};
 
-    if (shown) { /* service managers start with a soft limit of 0 */
+    if (shown) { /* Service managers start us with a soft limit of 0. */
         getrlimit(RLIMIT_CORE, &limit);
         limit.rlim_cur = limit.rlim_max;
     }

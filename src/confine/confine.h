@@ -1,25 +1,25 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Restricts the process, permanently and in all threads. */
+/* Restrictions that a daemon puts on its own process, for good and in all threads, so that an
+ * intruder gains little from it. daemon/ applies them in the right order. */
 #pragma once
 
 #include <stdbool.h>
 #include <stddef.h>
 
-/* Unless it is to be shown, nobody but root may look into the process's memory, which holds
- * passwords, and no core of it is written; else a core may be as large as the hard limit lets it.
- * Call after privileges_drop(), which decides otherwise.
- */
+/* The process's memory holds passwords. So unless shown is set, nobody but root may look into it,
+ * and no core is written. With shown, a core may be as large as the hard limit allows. Call it
+ * after privileges_drop(), because changing the user resets this. */
 void confine_memory(bool shown);
 
-/* Where whoever started it has closed the standard descriptors, files and sockets would get their
- * numbers, and what is said on standard error would go there. */
+/* Opens /dev/null for any standard descriptor that is closed. Otherwise a file or socket would get
+ * its number, and messages for standard error would go there. */
 void confine_standard_files(void);
 
 /* Raises the soft limit of open files toward wanted, as far as the hard limit lets it. */
 void confine_files(unsigned long wanted);
 
-/* Only the system calls of our daemons (confine_calls.inc). Others fail with EPERM; one that only
- * an intruder makes, such as execve(2), is not made: a line on stderr names it, and SIGSYS ends the
- * process. X4_OK; X4_EUNSUPP: built without libseccomp; X4_EDENIED: the kernel refuses, text says
- * why. */
+/* Allows only the system calls of our daemons (syscall_filter.inc). Others fail with EPERM. One
+ * that only an intruder would make, such as execve(2), is named on standard error, and SIGSYS ends
+ * the process. Returns X4_EUNSUPP if built without libseccomp, or X4_EDENIED if the kernel refuses;
+ * text then says why. */
 int confine_calls(const char *program, char *text, size_t size);

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Drops the privileges of root: changes to the daemon's user, and keeps only the capability to
+ * listen on ports below 1024. */
 #include "confine/privileges.h"
 
 #include "base/error.h"
@@ -27,7 +29,7 @@ uid_t privileges_user(const char *name)
     return user ? user->pw_uid : (uid_t)-1;
 }
 
-/* Of what the process has, only the one right that is needed later stays. */
+/* Of the capabilities that the process has, only the one for low ports stays. */
 static int keep_bind_service(void)
 {
     struct __user_cap_header_struct header = {.version = _LINUX_CAPABILITY_VERSION_3};
@@ -44,7 +46,7 @@ static int keep_bind_service(void)
     return (int)syscall(SYS_capset, &header, data);
 }
 
-/* Needs CAP_SETPCAP: while it is still root. */
+/* This needs CAP_SETPCAP, so it comes while the process is still root. */
 static void empty_bounding_set(void)
 {
     for (unsigned long cap = 0; prctl(PR_CAPBSET_READ, cap, 0, 0, 0) >= 0; cap++)

@@ -1,19 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The user that the daemon runs as. Changed before anything is opened and before any thread is
- * started. The right to open ports below 1024 is kept, and no other: stacks open and close
- * listeners whenever the configuration changes, so dropping it after the first ones would cost live
- * changes. */
+/* Makes a daemon that root has started run as its own user. That happens before anything is opened
+ * and before any thread is started. Only the right to open ports below 1024 is kept, because
+ * listeners are opened whenever the configuration changes, and not only at the start. */
 #pragma once
 
 #include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
 
-/* gid of a group; (gid_t)-1 when name is NULL or unknown. */
+/* Returns (gid_t)-1 if name is NULL, or if this machine has no such group. */
 gid_t privileges_group(const char *name);
-/* (uid_t)-1: this machine has no such user. */
+/* Returns (uid_t)-1 if this machine has no such user. */
 uid_t privileges_user(const char *name);
-/* Becomes the user, with its groups, for good; gives up every capability but that one if the
- * process is not root's afterwards, and the chance to gain others by execve(2). NULL: the user
- * stays. X4_EDENIED: not possible; text (size octets) says why. */
+/* Becomes the user with its groups, for good; if user is NULL, the user stays. Unless the process
+ * is then root, it gives up every capability but that for low ports. It can never gain others by
+ * execve(2). After X4_EDENIED, text says why that was not possible. */
 int privileges_drop(const char *user, char *text, size_t size);

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The fork server, which makes a confined child process for each request to parse untrusted input,
+ * and the program's end of the connections to those sandboxes. */
 #include "confine/sandbox.h"
 
 #include "base/error.h"
@@ -31,7 +33,7 @@ enum purpose { SERVE, PREPARE };
 
 static struct sandbox_params rules;
 static bool keeps_stderr;
-static int fork_server = -1; /* gets one end of each connection */
+static int fork_server = -1; /* the socket over which it gets one end of each connection */
 
 /* ---- in the other processes ------------------------------------------------------------------ */
 
@@ -53,9 +55,10 @@ static bool set_limit(unsigned resource, rlim_t value)
 #ifdef HAVE_SECCOMP
 enum { INSTRUCTIONS_MAX = 256 };
 
-/* libseccomp's program follows a first instruction whose result it does not use. When a filter is
- * loaded, the kernel runs it for every system call there is, to remember the verdicts; that takes
- * longer than all the calls of a short life. It gives up where an argument is read. */
+/* The first instruction is ours, and only saves time. When a filter is loaded, the kernel runs it
+ * for every system call there is in order to cache the verdicts, which takes longer than all the
+ * calls of a short-lived sandbox. It gives that up if the filter reads an argument. The program of
+ * libseccomp follows. */
 static struct sock_filter instructions[INSTRUCTIONS_MAX] = {
     BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, args))};
 static struct sock_fprog program = {0, instructions}; /* the kernel refuses an empty one */
@@ -76,7 +79,7 @@ static void export_filter(scmp_filter_ctx filter)
     close(ends[1]);
 }
 
-/* Once, for all sandboxes. After a failure none of them starts. */
+/* The filter is compiled once for all sandboxes. After a failure none of them starts. */
 static void compile_filter(void)
 {
     static const char *const allowed[] = {"read",  "pread64",   "send",      "sendto", "brk",
@@ -120,7 +123,7 @@ static bool confine(void)
                              set_limit(RLIMIT_DATA, rules.memory) && filter_calls());
 }
 
-/* Its first octet says that it is confined and ready. */
+/* The first octet that a sandbox writes says that it is confined and ready. */
 static _Noreturn void run_confined(int fd, int file)
 {
     keep_only(fd, file);
@@ -130,7 +133,7 @@ static _Noreturn void run_confined(int fd, int file)
     _exit(0);
 }
 
-/* A message that carries an order, a connection, and perhaps a file. */
+/* A request to the fork server: its purpose, one end of a connection, and perhaps a file. */
 struct fd_message {
     struct msghdr message;
     struct iovec data;
@@ -161,8 +164,8 @@ static void fork_sandbox(int fd, int file)
     running += child > 0;
 }
 
-/* Ends with the program, whose end of the connection closes then. Signals to the whole group are
- * meant for the program, which may have work to finish. */
+/* The fork server ends when the program closes its end of the connection. It ignores signals to the
+ * whole process group, because the program may still have work to finish. */
 static _Noreturn void run_fork_server(int from)
 {
     keep_only(from, SANDBOX_NO_FILE);
@@ -279,7 +282,7 @@ bool sandbox_read(int fd, void *to, size_t len)
     for (size_t at = 0; at < len;) {
         const ssize_t got = read(fd, (char *)to + at, len - at);
 
-        if (got < 0 && errno == EINTR) /* after SIGSTOP, because the socket has a timeout */
+        if (got < 0 && errno == EINTR) /* SIGSTOP causes this on a socket with a timeout. */
             continue;
         if (got <= 0)
             return false;

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Processes for work on the octets of strangers. Each serves one connection, knows no key and no
- * password, can open no file or socket, and has limits on time and memory for its whole life. */
+/* Sandboxes: child processes for parsing what strangers have sent. Each serves one connection to
+ * the program, knows no key or password, can open no file or socket, and has limits on time and
+ * memory for its whole life. They are forked by a fork server, which is itself forked before the
+ * program has threads or secrets. */
 #pragma once
 
 #include "base/slice.h"
@@ -8,9 +10,9 @@
 enum { SANDBOX_NO_FILE = -1, SANDBOX_FILE = 3 };
 
 struct sandbox_params {
-    void (*serve)(int fd);   /* runs in each of them */
+    void (*serve)(int fd);   /* runs in each sandbox */
     void (*prepare)(int fd); /* see sandbox_prepare(); may be NULL */
-    int at_once;             /* further ones wait */
+    int at_once;             /* how many may run; further ones wait */
     unsigned cpu_s, life_s, silence_s;
     size_t memory;
 };
@@ -18,14 +20,15 @@ struct sandbox_params {
 /* For tests, before sandbox_start(): the processes may write to stderr, so that the text of a
  * failed assertion is not lost. */
 void sandbox_keep_stderr(void);
-/* Starts the process that makes the others. Call it before there are threads or secrets. False with
- * errno. */
+/* Starts the fork server. Call it before there are threads or secrets. Returns false with errno. */
 bool sandbox_start(const struct sandbox_params *params);
-/* The connection to a new one, which ends when this is closed; X4_EBUSY, X4_EIO. It can read the
- * file with pread(SANDBOX_FILE). */
+/* Returns the connection to a new sandbox, which ends when that is closed, or X4_EBUSY or X4_EIO.
+ * The sandbox can read the given file with pread(SANDBOX_FILE). */
 int sandbox_open(int file);
-/* Likewise to prepare(), which is not confined: all later sandboxes inherit what it sets up. */
+/* Returns a connection to prepare(), which runs in the fork server and is not confined. All later
+ * sandboxes inherit what it sets up. */
 int sandbox_prepare(void);
-/* All of the octets, at either end. False: the other end has gone, or is silent for too long. */
+/* These transfer all of the octets, at either end. They return false if the other end has gone, or
+ * is silent for too long. */
 bool sandbox_write(int fd, struct slice octets);
 bool sandbox_read(int fd, void *to, size_t len);

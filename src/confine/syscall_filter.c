@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The filter of system calls, by libseccomp. */
+/* Installs the seccomp filter of our daemons, which allows only the system calls that they need
+ * (syscall_filter.inc) and ends the process at one that only an intruder would make. */
 #include "base/error.h"
 #include "confine/confine.h"
 
@@ -18,7 +19,7 @@
 
 /* ---- the end of an intruder ------------------------------------------------------------------ */
 
-static char head[64]; /* of the last line */
+static char head[64]; /* the beginning of the message with which the process ends */
 
 static size_t put_number(char *at, unsigned number)
 {
@@ -33,8 +34,8 @@ static size_t put_number(char *at, unsigned number)
     return n;
 }
 
-/* In a signal handler nothing of stdio may be used. The return from it ends the process: the signal
- * is unblocked then, and has its default action. */
+/* A signal handler may use nothing of stdio. Returning from this one ends the process, because the
+ * signal is then unblocked and has its default action. */
 static void forbidden(int signum, siginfo_t *info, void *context)
 {
     static const char tail[] = " (scmp_sys_resolver shows its name)\n";
@@ -76,7 +77,7 @@ static const struct rule rules[] = {
 #undef ALLOW
 #undef FATAL
 
-/* Adds up failures, so that the caller asks once. */
+/* Remembers the first failure, so that the caller need check only once. */
 struct filter {
     scmp_filter_ctx context;
     int error;
@@ -105,7 +106,8 @@ static void add_sockets(struct filter *f)
     add_when(f, SCMP_ACT_ALLOW, SCMP_SYS(socketpair), SCMP_A0(SCMP_CMP_EQ, AF_UNIX));
 }
 
-/* Of terminals only what stdio asks: nothing is typed into the terminal of who started us. */
+/* Of the requests to terminals only those of stdio are allowed, so that an intruder cannot type
+ * into the terminal of whoever started us. */
 static void add_ioctls(struct filter *f)
 {
     static const unsigned requests[] = {FIONBIO, FIONREAD, FIOCLEX, FIONCLEX, TCGETS, TIOCGWINSZ};
@@ -127,8 +129,8 @@ static void add_memory(struct filter *f)
     add_when(f, SCMP_ACT_ALLOW, SCMP_SYS(mprotect), not_executed);
 }
 
-/* Threads, not processes. The arguments of clone3 are out of a filter's sight: libc is told that
- * there is no such call, and takes clone. Likewise libuv with io_uring. */
+/* Threads are allowed, and processes are not. A filter cannot see the arguments of clone3, so libc
+ * is told that there is no such call, and uses clone. libuv is told the same of io_uring. */
 static void add_threads(struct filter *f)
 {
     add_when(f, SCMP_ACT_ALLOW, SCMP_SYS(clone),

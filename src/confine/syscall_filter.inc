@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The system calls of our daemons, by what they serve. ALLOW: with any arguments. FATAL: nothing
- * in them makes it, nor may a library on its behalf; what is in neither list fails with EPERM.
- * The list is what the system tests were seen to use, and what the same functions of libc use on
- * other machines. Some with restricted arguments are in confine.c. */
+/* The system calls of our daemons, grouped by what they serve. ALLOW permits a call with any
+ * arguments. FATAL ends the process, because neither our code nor a library on its behalf ever
+ * makes that call. A call in neither list fails with EPERM. The list is what the system tests were
+ * seen to use, and what the same functions of libc use on other machines. The calls whose arguments
+ * are restricted are in syscall_filter.c. */
 
 /* clang-format off */
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* No filter of system calls: built without libseccomp. */
+/* Stands in for the filter of system calls in a build without libseccomp, and reports that there is
+ * none. */
 #include "base/error.h"
 #include "confine/confine.h"
 

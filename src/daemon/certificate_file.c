@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads a file with certificates for x400-admin or a gateway, notices when it is replaced, and keeps
- * what is in use if the new contents would do worse. */
+/* Reads a file with certificates for x400-admin or a gateway, notices when it is replaced, and
+ * keeps what is in use if the new contents would do worse. */
 #include "daemon/certificate_file.h"
 
 #include "clock/clock.h"
@@ -62,8 +62,8 @@ static struct tls_bundle *read_bundle(struct certificate_file *f)
     if (!why)
         return tls_texts_parse(&texts, f->problem);
     snprintf(f->problem, sizeof(f->problem), "%s", why);
-    f->due_ms =
-        clock_wall_ms() + READ_AGAIN_MS; /* the cause may pass while the file stays as it is */
+    /* The cause may pass while the file stays as it is. */
+    f->due_ms = clock_wall_ms() + READ_AGAIN_MS;
     return NULL;
 }
 
@@ -79,7 +79,7 @@ struct tls_bundle *certificate_file_offer(struct certificate_file *f, struct tls
     tls_bundle_free(&preferred);
     if (outcome.finding >= TLS_UNFIT)
         snprintf(f->problem, sizeof(f->problem), "%s", outcome.text);
-    /* A certificate that has ended must not lock people out: a browser lets them decide. */
+    /* An expired certificate is still better than none, because a browser lets its user decide. */
     if (outcome.finding != TLS_HELD_BACK || !f->in_use)
         return offered;
     f->due_ms = tls_bundle_next_date(offered, trial.now_ms);

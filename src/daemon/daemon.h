@@ -43,8 +43,8 @@ _Noreturn void daemon_refuse_usage(const struct daemon_command *command);
 /* ---- the start ------------------------------------------------------------------------------- */
 
 /* Prepares a daemon that has a thread for each connection: it hides the process's memory, raises
- * the limit of open files, blocks the signals for daemon_wait_signal(), and starts the maker of the
- * sandboxes unless that is NULL. Returns false with errno if the maker cannot be started. */
+ * the limit of open files, and blocks the signals for daemon_wait_signal(). Unless sandboxes is
+ * NULL it also starts their fork server, and returns false with errno if that fails. */
 bool daemon_prepare_threads(unsigned long open_files, const struct sandbox_params *sandboxes);
 /* For such a daemon, a descriptor that is readable while daemon_wait_signal() has a signal. */
 int daemon_signal_fd(void);
@@ -72,8 +72,8 @@ void daemon_notify_ready(void);
 void daemon_notify_status(const char *text);
 void daemon_notify_stopping(void);
 
-/* Returns SIGTERM (also for SIGINT), SIGHUP, SIGCHLD if the maker of the sandboxes has ended, or 0
- * if no signal has come within the time. */
+/* Returns SIGTERM (also for SIGINT), SIGHUP, SIGCHLD if the fork server of the sandboxes has ended,
+ * or 0 if no signal has come within the time. */
 int daemon_wait_signal(int seconds);
 
 /* A path that is missing or forbidden is a fault of the configuration, which a restart does not

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Runs long tasks of the event loop on one background thread, and hands each finished task back to
+ * the loop. */
 #include "io/background.h"
 
 #include "base/list.h"
@@ -7,7 +9,7 @@
 #include <stdlib.h>
 
 struct task {
-    struct list link; /* of the waiting ones, or of those that have been done */
+    struct list link; /* in the list waiting or ended */
     void (*run)(void *ctx);
     void (*done)(void *ctx);
     void *ctx;
@@ -15,14 +17,14 @@ struct task {
 
 struct background {
     pthread_t thread;
-    pthread_mutex_t lock; /* of the lists, and of ending */
+    pthread_mutex_t lock; /* protects the lists and ending */
     pthread_cond_t more;
     struct list waiting;
     struct list ended;
     void (*wake)(void *ctx);
     void *wake_ctx;
     bool threaded;
-    bool started; /* the thread, with the first task */
+    bool started; /* The thread is started with the first task. */
     bool ending;
 };
 
@@ -97,7 +99,7 @@ void background_free(struct background **background)
     pthread_mutex_unlock(&a->lock);
     if (a->started)
         pthread_join(a->thread, NULL);
-    a->started = a->threaded = false; /* what is to be done now is done at once */
+    a->started = a->threaded = false; /* From now on a task is done at once. */
     background_dispatch(a);
     pthread_cond_destroy(&a->more);
     pthread_mutex_destroy(&a->lock);

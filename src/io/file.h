@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* file_stamp() and file_read() of io.h, for programs without an event loop. */
+/* Reads small files such as certificates, and notices when they change. These are file_stamp() and
+ * file_read() of io.h, for programs without an event loop. */
 #pragma once
 
 #include "base/buf.h"

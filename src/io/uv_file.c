@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Small files that are replaced while the daemon runs. */
+/* Reads small files that are replaced while a daemon runs, such as certificates, and gives each a
+ * stamp that shows when it has changed. */
 #include "io/file.h"
 #include "io/uv_internal.h"
 
@@ -10,7 +11,8 @@
 
 enum { SECOND_NS = 1000 * 1000 * 1000, MIXER = 1000003 };
 
-/* The time of the inode changes with the contents, and with owner and mode, too. */
+/* The stamp uses the inode's ctime, which changes with the contents and also with owner and
+ * mode. */
 uint64_t io_file_stamp(const char *path)
 {
     struct stat st;

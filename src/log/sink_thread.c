@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The thread and buffer that each sink of the log gets, so that a blocked journal, pipe or disk
+ * delays neither mail nor the other sinks. */
 #include "log/sink_thread.h"
 
 #include "base/buf.h"
@@ -14,9 +16,9 @@ struct sink_thread {
     log_write_fn *write;
     void *ctx;
     pthread_t thread;
-    pthread_mutex_t lock; /* of all below */
-    pthread_cond_t more;  /* for the thread: there are lines, or it is to end */
-    pthread_cond_t less;  /* for who waits for the end: a block has been written */
+    pthread_mutex_t lock; /* protects all members below */
+    pthread_cond_t more;  /* wakes the thread: there are lines, or it is to end */
+    pthread_cond_t less;  /* wakes whoever waits for the end: a block was written */
     struct buf waiting;
     int64_t waiting_since; /* when its first line came, in monotonic nanoseconds */
     int64_t writing_since; /* the same of the block that is being written */
@@ -26,10 +28,11 @@ struct sink_thread {
     bool is_idle; /* the thread sleeps until it is told of more */
     bool ending;
     bool ended;
-    void (*left)(void *ctx); /* nobody waits for the end any more: to be told of it */
+    void (*left)(void *ctx); /* called at the end, if nobody waits for it any more */
 };
 
-/* Lines come in groups, and a thread that is woken for each costs more than the line. */
+/* Lets lines collect for a moment, because waking the thread for each would cost more than writing
+ * it. */
 static void gather(void)
 {
     const struct timespec pause = clock_timespec(LOG_GATHER_MS);
@@ -37,7 +40,7 @@ static void gather(void)
     nanosleep(&pause, NULL);
 }
 
-/* The lock is held, also after it. */
+/* The caller holds the lock, which is released while the sink is written. */
 static void write_block(struct sink_thread *b)
 {
     struct buf block = b->waiting;
@@ -116,7 +119,7 @@ struct sink_thread *sink_thread_new(log_write_fn *write, void *ctx)
     return b;
 }
 
-/* As long as something is written there is hope. */
+/* Waits as long as the sink makes progress. Returns whether the thread has ended. */
 static bool wait_for_end(struct sink_thread *b)
 {
     uint64_t blocks = b->blocks;
@@ -169,7 +172,7 @@ bool sink_thread_put(struct sink_thread *b, struct slice line)
         buf_slice(&b->waiting, line);
     else
         b->lost++;
-    b->waiting.error = X4_OK; /* for want of memory one line is lost, and not all that follow */
+    b->waiting.error = X4_OK; /* Without memory one line is lost, not all that follow. */
     is_idle = b->is_idle;
     pthread_mutex_unlock(&b->lock);
     if (is_idle)

@@ -19,16 +19,16 @@ struct sink_thread;
 /* Writes whole lines; runs on the thread and may block. Returns how many it could not write. */
 typedef uint64_t log_write_fn(void *ctx, struct slice lines);
 
-/* NULL: there is no memory or no thread. */
+/* Returns NULL if there is no memory or no thread. */
 struct sink_thread *sink_thread_new(log_write_fn *write, void *ctx);
-/* Flushes and frees the buffer. False: the sink is blocked and its thread is still running; ctx
- * must stay valid until the thread calls done(ctx), which may never happen. */
+/* Flushes and frees the buffer. Returns false if the sink is blocked and its thread still runs.
+ * Then ctx must stay valid until the thread calls done(ctx), which may never happen. */
 bool sink_thread_free(struct sink_thread **thread, void (*done)(void *ctx));
-/* False: the buffer is full. */
+/* Returns false if the buffer is full. */
 bool sink_thread_put(struct sink_thread *thread, struct slice line);
 /* Has most of the buffer been written since it was full? */
 bool sink_thread_has_caught_up(struct sink_thread *thread);
-/* Seconds that the oldest line has waited which is not written yet. */
+/* Returns for how many seconds the oldest unwritten line has waited. */
 double sink_thread_delay(struct sink_thread *thread);
 /* Lines that could not be written so far. */
 uint64_t sink_thread_lost(struct sink_thread *thread);

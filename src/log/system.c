@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The machine's own log: every event in the form that the journal takes and in that of syslog(3),
- * because which of them is there may change while events wait. */
+/* The sink for the machine's own log, which is the journal if there is one, and else syslog(3).
+ * Each event is buffered in both forms, because the journal may come or go while events wait. */
 #include "log/log_internal.h"
 
 #include <string.h>

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Built without libsystemd: there is only syslog(3). */
+/* Stands in for the journal in a build without libsystemd, so that the system log is always
+ * syslog(3). */
 #include "log/log_internal.h"
 
 bool log_journal_is_there(void)

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The shell commands of x400-admin that make the first account, set a password, or remove a second
+ * factor. Each changes the account's object through the API of x400d. */
 #include "prog/x400-admin/account_commands.h"
 
 #include "base/error.h"
 #include "conf/directory.h"
 #include "prog/x400-admin/accounts/secret.h"
-#include "prog/x400-admin/common/http_syntax.h"
 #include "prog/x400-admin/upstream/call.h"
 
 #include <stdio.h>
@@ -13,14 +14,15 @@
 
 enum { LINE_MAX_OCTETS = 1024 };
 
-/* NULL after a line on standard error. */
-static json_t *ask(struct console *c, const char *method, const char *target, json_t *body)
+/* Returns the answer, or NULL after a message on standard error. */
+static json_t *ask(struct console *c, struct call_params params, json_t *body)
 {
     static const struct person caller = {.name = ""};
-    const struct call_params params = {.method = method, .target = target, .as = &caller};
     struct call_result result;
-    json_t *answer = call_json(c, &params, body, &result);
+    json_t *answer;
 
+    params.as = &caller;
+    answer = call_json(c, &params, body, &result);
     if (!result.status)
         console_fail(X4_ENET, "x400d does not answer at %s: %s", conf_str(&c->conf.top, "control"),
                      result.why);
@@ -58,21 +60,15 @@ static int read_password(char hash[PASSWORD_HASH_TEXT])
 /* Takes the reference of the attributes. */
 static int write_object(struct console *c, const char *method, const char *dn, json_t *attributes)
 {
-    struct buf target;
-    json_t *answer;
+    json_t *answer = ask(c, (struct call_params){method, "/v1/objects", dn}, attributes);
 
-    buf_init(&target, TARGET_MAX);
-    buf_text(&target, "/v1/objects");
-    api_escape(&target, slice_str(dn), "/");
-    answer = ask(c, method, buf_cstr(&target), attributes);
-    buf_free(&target);
     if (!answer)
         return X4_EINVAL;
     json_decref(answer);
     return X4_OK;
 }
 
-/* The same, and adds the password to them. */
+/* Like write_object(), but asks for a password and adds its hash to the attributes. */
 static int write_account(struct console *c, const char *method, const char *dn, json_t *attributes)
 {
     char hash[PASSWORD_HASH_TEXT];
@@ -87,7 +83,8 @@ static int write_account(struct console *c, const char *method, const char *dn, 
     return error;
 }
 
-/* The DN of the account with this name, or else, if wanted, of any administrator. */
+/* Returns the DN of the account with this name or, if or_administrator is set, of any
+ * administrator. */
 static const char *find(json_t *listing, const char *name, bool or_administrator)
 {
     const char *dn;
@@ -104,7 +101,7 @@ static const char *find(json_t *listing, const char *name, bool or_administrator
 
 static int make_administrator(struct console *c, const char *name)
 {
-    json_t *listing = ask(c, "GET", "/v1/objects?class=organization", NULL);
+    json_t *listing = ask(c, (struct call_params){"GET", "/v1/objects?class=organization"}, NULL);
     const char *organization =
         json_object_iter_key(json_object_iter(json_object_get(listing, "objects")));
     char dn[2 * CONF_DN_MAX];
@@ -125,7 +122,7 @@ int account_make_first(struct console *c, const char *name)
 
     if (!*name || strchr(name, '/'))
         return console_fail(X4_EINVAL, "a name must not be empty or contain a slash");
-    listing = ask(c, "GET", "/v1/objects?class=account", NULL);
+    listing = ask(c, (struct call_params){"GET", "/v1/objects?class=account"}, NULL);
     other = find(listing, name, true);
     if (other)
         error = console_fail(X4_EEXIST,
@@ -154,7 +151,7 @@ static int remove_totp(struct console *c, const char *dn)
 static int change_account(struct console *c, const char *name,
                           int (*change)(struct console *, const char *dn))
 {
-    json_t *listing = ask(c, "GET", "/v1/objects?class=account", NULL);
+    json_t *listing = ask(c, (struct call_params){"GET", "/v1/objects?class=account"}, NULL);
     const char *dn = find(listing, name, false);
     int error = X4_ENET;
 

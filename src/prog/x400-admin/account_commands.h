@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* --first-account, --password and --remove-totp, with the rights of who runs them. */
+/* The options --first-account, --password and --remove-totp, with which an administrator gets into
+ * the console from the shell. They ask x400d with the rights of the user who runs them. */
 #pragma once
 
 #include "prog/x400-admin/common/common.h"
 
-/* Both read the password from the terminal or standard input, and print the outcome. */
+/* These two read the password from the terminal or standard input. All three print the outcome. */
 int account_make_first(struct console *console, const char *name);
 int account_set_password(struct console *console, const char *name);
 

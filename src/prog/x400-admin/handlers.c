@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* All that x400-admin answers. The first row that fits counts. */
+/* The table of all paths that x400-admin answers, each with the rights that it needs, the limit of
+ * its body, and its handler. The first row that fits a request counts. */
 #include "prog/x400-admin/auth/auth.h"
 #include "prog/x400-admin/http/http.h"
 #include "prog/x400-admin/mail/mail.h"

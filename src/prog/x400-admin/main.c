@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* x400-admin: serves the Administrator's page, and asks x400d on behalf of those who sign in. */
+/* x400-admin, the web console: serves the Administrator's page over HTTPS, signs people in, and
+ * asks x400d on their behalf. This file starts and stops it, and does the housekeeping once a
+ * second. */
 #include "api/client/client.h"
 #include "base/error.h"
 #include "daemon/daemon.h"
@@ -43,9 +45,9 @@ static const struct sandbox_params sandboxes = {
     .serve = job_serve,
     .at_once = 3,
     .cpu_s = 3,
-    .life_s = 600, /* it lives while x400d takes the copies of a new message */
+    .life_s = 600, /* It lives while x400d takes the copies of a new message. */
     .silence_s = 30,
-    .memory = 160 << 20, /* joining segments and forwarding copy a content several times */
+    .memory = 160 << 20, /* Joining segments and forwarding copy a content several times. */
 };
 
 /* The options that mend an account from the shell. Each names that account. */
@@ -101,7 +103,7 @@ static int serve(struct console *c)
 
     if (!daemon_prepare_threads(OPEN_FILES, &sandboxes))
         return console_fail(X4_ENOMEM, "cannot start a process");
-    error = state_check(c); /* after the sandbox has parted, which must not have seen the secrets */
+    error = state_check(c); /* The sandboxes are forked by now, and cannot see its secrets. */
     if (!error)
         error = console_open(c, false);
     if (error)

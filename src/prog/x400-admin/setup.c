@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Reads the configuration of x400-admin, and makes the parts that its threads share, each with its
+ * limits. */
 #include "prog/x400-admin/setup.h"
 
 #include "base/error.h"
@@ -20,13 +22,14 @@
 
 enum { SECRET_MIN = 16 };
 
-/* A hash takes 16 MiB. One for each address, so that the throttle sees every failure in time. */
+/* Hashing a password takes 16 MiB. One address gets one hash at a time, so that the throttle knows
+ * of each failure before the next attempt. */
 static const struct limiter_params hashing = {.slots = 2, .per_owner = 1, .wait_ms = 10000};
-/* x400d has 64 connections, and x400ctl must always get one. */
+/* x400d takes 64 connections, and x400ctl must always get one. */
 static const struct limiter_params mta_calls = {.slots = 24, .per_owner = 8, .wait_ms = 10000};
 static const struct limiter_params peer_calls = {.slots = 64, .per_owner = 4, .wait_ms = 10000};
 static const struct limiter_params streams = {.slots = 192, .per_owner = SESSIONS_PER_ACCOUNT};
-/* Each holds up to 32 MiB. Nobody waits for a place, because a sandbox would wait with them. */
+/* Each download holds up to 32 MiB. Nobody waits for a slot, because a sandbox would wait too. */
 static const struct limiter_params downloads = {.slots = 8, .per_owner = 4};
 
 static int read_file(struct console *c)
@@ -90,7 +93,7 @@ static int make_parts(struct console *c)
                                conf_int(&c->conf.session, "longest") * MINUTE_MS);
     c->throttle = throttle_new();
     c->clients = clients_new(conf_int(&c->conf.top, "request-timeout") * 1000);
-    c->feed = feed_new((uint64_t)clock_wall_ms() * 1000); /* above the numbers of earlier runs */
+    c->feed = feed_new((uint64_t)clock_wall_ms() * 1000); /* above the ids of earlier runs */
     c->hashing = limiter_new(&hashing);
     c->mta_calls = limiter_new(&mta_calls);
     c->peer_calls = limiter_new(&peer_calls);

@@ -52,8 +52,8 @@ static int test_as_user(struct daemon *d)
     return X4_OK;
 }
 
-/* Opening would replace the index of the log, which the start needs to find and repair the damage.
- * If the files cannot be read, opening says so. */
+/* Opening the store would replace the index of its write-ahead log, which the start needs to find
+ * and repair the damage. If the files cannot be read, opening says so. */
 static bool has_damaged_log(const struct daemon *d)
 {
     char path[PATH_MAX];
@@ -63,7 +63,8 @@ static bool has_damaged_log(const struct daemon *d)
     return d->storage.engine == &engine_sqlite && log_audit_look(&audit) == 0 && audit.damaged;
 }
 
-/* The directory of a store that may be in use. X4_ENOTFOUND: no store, or nothing in it. */
+/* Reads the directory from a store that may be in use. Returns X4_ENOTFOUND if there is no store,
+ * or nothing in it. */
 static int look_into_store(struct daemon *d, struct directory **out)
 {
     const struct store_params params = {.engine = d->storage.engine,
@@ -88,7 +89,8 @@ static int look_into_store(struct daemon *d, struct directory **out)
     return error;
 }
 
-/* A start upgrades an old store, recovers one and makes room in it. A look may not do that. */
+/* Would a start cure this error? It upgrades an old store, recovers one after a crash and frees
+ * space in it, none of which the test may do. */
 static bool is_for_the_start(int error)
 {
     return error == X4_ESTATE || error == X4_EREADONLY || error == X4_EFULL || error == X4_EBUSY;
@@ -162,7 +164,8 @@ static int test_first_seed(struct daemon *d)
     return error;
 }
 
-/* A site file that has done its work may be gone, or wrong: no start depends on it. */
+/* Once the store has a configuration no start depends on the site file, so it is no fault if the
+ * file is wrong. */
 static void test_old_seed(const struct daemon *d, const struct directory *present)
 {
     struct directory *after;
@@ -182,7 +185,7 @@ static void test_old_seed(const struct daemon *d, const struct directory *presen
     directory_unref(&after);
 }
 
-/* error: why there is no configuration from the store. */
+/* error says why the store has given no configuration. */
 static int test_without_store(struct daemon *d, int error)
 {
     const bool is_file = d->storage.engine == &engine_sqlite;
@@ -199,7 +202,7 @@ static int test_without_store(struct daemon *d, int error)
     }
     printf("%s: its configuration is not checked: %s\n", d->storage.name, d->why);
     if (error == X4_EDENIED && d->seed && access(d->seed, F_OK) == 0)
-        return test_first_seed(d); /* it may be empty */
+        return test_first_seed(d); /* The store may be empty. */
     return X4_OK;
 }
 

@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The part of x400d -t that checks the password and certificate files which libpq would read. A
+ * successful connection does not prove them: libpq passes over a missing file, goes on without TLS
+ * unless sslmode forbids that, and today's server may not ask for what its standby will. */
 #include "prog/x400d/preflight.h"
 
 #include "base/units.h"
@@ -16,7 +19,7 @@
 
 enum { FILE_MAX = 64 * 1024 * 1024 };
 
-/* False: it has no value. */
+/* Finds a parameter of the connection to the database. Returns false if it has no value. */
 static bool look_up(const struct daemon *d, const char *keyword, char value[PATH_MAX])
 {
     char why[DAEMON_TEXT];
@@ -28,7 +31,7 @@ static bool look_up(const struct daemon *d, const char *keyword, char value[PATH
     return *value;
 }
 
-/* why NULL: it is in order. */
+/* Prints the verdict on a file. why is NULL if it is in order. */
 static void tell(struct daemon *d, const char *keyword, const char *path, const char *why)
 {
     fprintf(why ? stderr : stdout, "%s: %s of the store: %s\n", path, keyword,
@@ -60,14 +63,14 @@ static const char *why_not_pem(const struct buf *text, enum tls_content content)
     return memmem(text->p, text->len, label, strlen(label)) ? NULL : "libpq reads only PEM";
 }
 
-/* The reason may be in outcome. */
+/* The result may point into outcome. */
 static const char *why_unfit(enum tls_content content, const struct tls_files *files,
                              struct tls_outcome *outcome)
 {
     const struct tls_trial trial = {.now_ms = clock_wall_ms()};
     struct tls_bundle *offered = tls_bundle_parse(content, files, outcome->text), *taken;
 
-    if (!offered) /* the reader's advice is for stacks */
+    if (!offered) /* That advice names an attribute of stacks, not of libpq. */
         return strstr(outcome->text, "passphrase-file") ? "its key needs sslpassword"
                                                         : outcome->text;
     taken = tls_renew(offered, NULL, &trial, outcome);
@@ -78,7 +81,7 @@ static const char *why_unfit(enum tls_content content, const struct tls_files *f
 
 /* ---- the test -------------------------------------------------------------------------------- */
 
-/* files has the key and passphrase of an identity. */
+/* If the file is our own certificate, files has its key and passphrase. */
 static void test_file(struct daemon *d, const char *keyword, enum tls_content content,
                       struct tls_files files)
 {

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The part of x400d -t that checks what only one process can have: the lock of the store, the
+ * control socket, and the ports. */
 #include "prog/x400d/preflight.h"
 
 #include "base/error.h"

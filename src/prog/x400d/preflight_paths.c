@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The part of x400d -t that checks the rights to files and directories, without making or changing
+ * any: whether x400d could write its store, socket and logs, and whether others can read its
+ * private keys. */
 #include "prog/x400d/preflight.h"
 
 #include "base/error.h"
@@ -63,7 +66,7 @@ static const char *why_not_own_file(const char *path)
     return why_no_access(path, R_OK | W_OK);
 }
 
-/* One that is in use is no fault: the test is also made before a restart. */
+/* A socket that is in use is no fault, because the test is also run before a restart. */
 static const char *why_no_socket(const struct daemon *d, const char *path)
 {
     char copy[PATH_MAX];
@@ -94,7 +97,8 @@ static bool is_below_any(const char *path, const char *const *directories)
     return false;
 }
 
-/* The test does not run within the unit, and cannot know whether that will start x400d. */
+/* The test runs outside the systemd unit, and cannot know whether the unit will be used. So it only
+ * remarks on a directory that the unit would not let x400d write. */
 static void tell_of_unit(const char *directory)
 {
     static const char *const writable[] = {"/var/lib/x400d", "/var/log/x400d", "/run/x400d",

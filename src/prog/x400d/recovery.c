@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* x400d --check, which reads a whole store and lists what is damaged, and x400d --restore, which
+ * makes a store from a backup and checks it in the same way. */
 #include "prog/x400d/recovery.h"
 
 #include "base/error.h"
@@ -23,7 +25,7 @@ int recovery_fail(int error, const char *subject, const char *text)
     return error;
 }
 
-/* Files that root made in the store would keep the daemon out. */
+/* Root must not make files in the store, because the daemon's user could not open them. */
 int recovery_become_user(struct daemon *d)
 {
     const int error =
@@ -37,13 +39,14 @@ int recovery_become_user(struct daemon *d)
 
 enum { ADVISED_MAX = 100000, OBJECTS_AT_ONCE = 64 };
 
-/* One object, taken out of its scan: a long read within that would keep the log from shrinking. */
+/* What a scan has said of one object. Its content is read after the scan, because a long read
+ * within it would keep the write-ahead log from shrinking. */
 struct examined {
     int64_t object_id;
     uint64_t content_len;
     char name[DAEMON_TEXT];
     int error;      /* of reading its envelope */
-    uint64_t sound; /* so much of its content has been checked with that */
+    uint64_t sound; /* how much of its content was checked with the envelope */
 };
 
 struct portion {
@@ -64,7 +67,7 @@ static bool take_object(void *portion, const struct store_object_summary *kept)
              kept->queued ? ", in the queue" : "", kept->first_mailbox.len ? ", in " : "",
              SLICE_ARG(kept->first_mailbox), one ? "" : " ... ",
              one ? 0 : (int)kept->last_mailbox.len, one ? "" : (const char *)kept->last_mailbox.p);
-    for (char *c = e->name; *c; c++) { /* a peer has chosen the identifier */
+    for (char *c = e->name; *c; c++) { /* A peer has chosen the identifier. */
         if ((unsigned char)*c < ' ' || *c == '\x7f')
             *c = '?';
     }
@@ -227,8 +230,8 @@ static int open_and_check(struct daemon *d, const struct store_params *params,
                  : check(&store, found);
 }
 
-/* False: the store must not be opened, because that would replace the index of a log whose damage
- * the next start has to find. */
+/* Looks for damage in the write-ahead log. Returns false if the store must not be opened, because
+ * that would replace the log's index, which the next start needs to find the damage. */
 static bool check_log(const char *name, int *error)
 {
     char path[PATH_MAX];

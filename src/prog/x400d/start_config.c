@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Loads the configuration at a start of x400d: from the store or, the first time, from the site
+ * file, which it then saves in the store. It warns if the site file was edited later, because that
+ * has no effect. */
 #include "prog/x400d/start_config.h"
 
 #include "base/error.h"
@@ -11,7 +14,7 @@
 #include <stdio.h>
 #include <sys/stat.h>
 
-/* The first errors on stderr, and the very first in d->why. */
+/* Prints the first errors on standard error, and keeps the very first in d->why. */
 static void tell_errors(struct daemon *d, struct conf_errors *errors)
 {
     conf_errors_print(errors);
@@ -73,7 +76,8 @@ int start_config_read_stored(struct daemon *d, struct store *store, struct direc
 
 /* ---- a site file that is not read any more --------------------------------------------------- */
 
-/* Was it written after the store had been made? Where the file system does not know that: no. */
+/* Was the site file written after the store was made? If the file system does not know, the answer
+ * is no. */
 static bool is_edited(const struct daemon *d)
 {
     struct statx store, seed;
@@ -85,7 +89,8 @@ static bool is_edited(const struct daemon *d)
            seed.stx_mtime.tv_sec > store.stx_btime.tv_sec;
 }
 
-/* What applying the site file would change, in one line; "": nothing. */
+/* Describes in one line what applying the site file would change; it stays empty if nothing
+ * would. */
 static void describe_seed(const struct daemon *d, const struct directory *present, struct buf *out)
 {
     struct directory *after;
@@ -104,7 +109,8 @@ static void describe_seed(const struct daemon *d, const struct directory *presen
     directory_unref(&after);
 }
 
-/* Whoever edits the file and starts anew expects something to happen. */
+/* Whoever edits the site file and restarts expects an effect, so an event says that there is
+ * none. */
 static void tell_edited(const struct daemon *d, const struct directory *present)
 {
     struct buf changes;
@@ -148,7 +154,7 @@ static void kept(void *ctx, int result)
     *(int *)ctx = result;
 }
 
-/* What a start without a server may have left. */
+/* Deletes the objects that an earlier start may have stored although they included no server. */
 static void delete_remains(struct store *store, struct store_txn *txn)
 {
     struct directory *old = NULL;

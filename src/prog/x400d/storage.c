@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Opens the store of x400d, in files or in PostgreSQL, connects it to the event loop, and raises
+ * the events for its faults and for the conditions of the database. */
 #include "prog/x400d/daemon.h"
 
 #include "base/error.h"
@@ -33,8 +35,8 @@ int storage_choose_for(const struct daemon *d, const char *place, const char *se
         fprintf(stderr, "%s: %s\n", setting, s->address);
         return X4_ECONFIG;
     }
-    /* Else libpq looks for certificates in the home of who started us, and gives up TLS when it may
-     * not. */
+    /* Otherwise libpq looks for certificates in the home of whoever started us, and gives up TLS if
+     * it may not read there. */
     if (conf_str(&d->node, "user"))
         unsetenv("HOME");
     /* The default of libpq is 1.2, and would replace the machine's minimum. */
@@ -119,7 +121,8 @@ static void on_condition(void *ctx, enum database_condition condition, const cha
     s->since_ms[condition] = now;
 }
 
-/* Nothing repairs a memory that is out of date: the service manager starts a new process. */
+/* The other nodes have taken this one for dead, so what it has in memory is out of date. It ends,
+ * and the service manager starts a new process. */
 static void on_fenced(void *ctx)
 {
     struct daemon *d = ctx;
@@ -130,7 +133,7 @@ static void on_fenced(void *ctx)
 
 /* ---- opening --------------------------------------------------------------------------------- */
 
-/* Of a database, that the start has failed says it all. */
+/* For a database, the event of the failed start says it all. */
 static void tell_not_opened(struct daemon *d, int error)
 {
     if (d->storage.engine == &engine_sqlite)
@@ -178,8 +181,9 @@ static int test_for_inquiry(struct daemon *d)
     return error;
 }
 
-/* With a database the node file names no directory, but the service manager does. NULL: there is no
- * such file. */
+/* Makes the file in which the node records its commits, so that it notices a database that has lost
+ * some. With a database the node file names no directory, but the service manager does. Returns
+ * NULL if there is no such file. */
 static const char *make_history(struct daemon *d, char path[PATH_MAX])
 {
     const char *directories = getenv("STATE_DIRECTORY");

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The daemon's store: which kind it is, opening it, and what it has to report. */
+/* The store of x400d as the node file names it: chooses SQLite or PostgreSQL, opens it, and turns
+ * what it reports into events. */
 #pragma once
 
 #include "store/database.h"
@@ -13,12 +14,13 @@ struct storage {
     char address[256];
     struct store_listener listener;
     int64_t since_ms[DATABASE_CONDITIONS];
-    bool fenced; /* the event loop was stopped for that */
+    bool fenced; /* The event loop was stopped because this node has lost its lease. */
 };
 
-/* By the node file, and before the process is confined. X4_ECONFIG: stderr has the reason. */
+/* Chooses the engine by the node file. Call it before the process is confined. After X4_ECONFIG,
+ * standard error has the reason. */
 int storage_choose(struct daemon *d);
-/* The same for another place; setting says where that was given. */
+/* Does the same for another store. setting says for the error message where the place was given. */
 int storage_choose_for(const struct daemon *d, const char *place, const char *setting,
                        struct storage *s);
 int storage_open(struct daemon *d);

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The command x400d --copy-from: opens a stopped store and a new one, has store/copy fill and
+ * verify the new one, and tells the operator how it went. */
 #include "prog/x400d/store_copy.h"
 
 #include "base/error.h"
@@ -9,7 +11,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#define OWNER "(copy)" /* what x400d says who has the store, meanwhile */
+#define OWNER "(copy)" /* is named as the holder of the store during the copy */
 
 struct end {
     struct storage storage;
@@ -39,7 +41,8 @@ int copy_refuse_unfinished(struct daemon *d, struct store *store)
     return error == X4_ESTATE ? X4_ECONFIG : error;
 }
 
-/* Opening for writing would make a store where there is none, and would join running nodes. */
+/* A store is first tried without writing, because opening it for writing would make one where there
+ * is none, and would join running nodes. */
 static int open_end(struct daemon *d, struct end *end, bool must_exist)
 {
     struct store_params params = {.engine = end->storage.engine,
@@ -112,7 +115,8 @@ static int copy_between(const struct end *from, const struct end *to)
     return error;
 }
 
-/* What the log has lost would be told by an event of the start, which the copy has replaced. */
+/* If the write-ahead log has lost commits, a start would raise an event. A copy has no log of
+ * events, so it stops and says so. */
 static int check_log(const struct end *from)
 {
     const struct log_audit *audit = store_log_audit(from->store);

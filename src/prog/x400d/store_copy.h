@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* x400d --copy-from: how a site moves from SQLite to PostgreSQL, or back. */
+/* x400d --copy-from, with which a site moves its store from SQLite to PostgreSQL, or back. */
 #pragma once
 
 #include "prog/x400d/daemon.h"
 
-/* Fills the store of the node file with all that the store at that place keeps. Results go to
- * stdout, errors to stderr. X4_EDAMAGED: the original is. */
+/* Fills the store of the node file with all that the store at that place has. Results go to
+ * standard output, and errors to standard error. Returns X4_EDAMAGED if the original is damaged. */
 int copy_from(struct daemon *d, const char *place);
-/* X4_ECONFIG: the store is an unfinished copy; d->why says what to do. */
+/* Returns X4_ECONFIG if the store is an unfinished copy; d->why then says what to do. */
 int copy_refuse_unfinished(struct daemon *d, struct store *store);

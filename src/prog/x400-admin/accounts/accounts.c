@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Holds the list of accounts that x400d sent last, and finds the account of a name or of a client
+ * certificate. */
 #include "prog/x400-admin/accounts/accounts.h"
 
 #include "base/ascii.h"
@@ -121,7 +123,7 @@ json_t *accounts_by_name(struct accounts *a, const char *name, int64_t wall_ms)
     return find(a, has_name, name, wall_ms);
 }
 
-/* Tools print it in either case, with and without colons. */
+/* Tools print a fingerprint in either case, and with or without colons. */
 static bool is_fingerprint(struct slice text, const char *fingerprint)
 {
     for (size_t i = 0; i < text.len; i++) {

@@ -1,5 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The accounts as x400d last told them: Api.Account of api/spec/types/accounts.d.ts. No I/O. */
+/* Who may sign in, and who is signed in: the accounts, the sessions (sessions.h), the secrets that
+ * protect them (secret.h), and the file that keeps both across a restart (state_file.h).
+ *
+ * The accounts belong to the configuration of x400d. This room holds the copy that x400d sent last,
+ * so that people can sign in while it is down. It never asks x400d itself; upstream/account_sync.c
+ * does. Any thread may call it. An account is the JSON of Api.Account in
+ * api/spec/types/accounts.d.ts. Read sessions.h next. */
 #pragma once
 
 #include "prog/x400-admin/common/person.h"
@@ -8,27 +14,29 @@
 
 struct client_certificate {
     char fingerprint[DIGEST_TEXT];
-    char subject[512]; /* "": client-ca does not vouch for it */
+    char subject[512]; /* empty unless client-ca vouches for the certificate */
 };
 
 struct accounts *accounts_new(void);
 void accounts_free(struct accounts **accounts);
-/* Drawn before x400d is asked, so that a slow answer does not replace a later one. */
+/* Take a ticket before asking x400d and give it with the answer, so that a slow answer does not
+ * replace a later one. */
 uint64_t accounts_ticket(struct accounts *accounts);
-/* Takes the reference of list. True: it has changed something. */
+/* Takes the reference of list. Returns whether anything has changed. */
 bool accounts_set(struct accounts *accounts, json_t *list, uint64_t ticket);
-/* A copy; NULL: not known yet. */
+/* Returns a copy of the list, or NULL if none is known yet. */
 json_t *accounts_all(struct accounts *accounts);
-/* Whether any has this attribute, which is a text. */
+/* Has any account a value for this attribute, which must be of type text? */
 bool accounts_have(struct accounts *accounts, const char *attribute);
 
-/* The one account that fits and may sign in now, as a copy, or NULL. A name may be a DN.
- */
+/* These return a copy of the account that fits and may sign in now, or NULL if there is not exactly
+ * one. A name may be a DN. */
 json_t *accounts_by_name(struct accounts *accounts, const char *name, int64_t wall_ms);
 json_t *accounts_by_certificate(struct accounts *accounts,
                                 const struct client_certificate *certificate, int64_t wall_ms);
 
 void account_person(const json_t *account, struct person *out);
-/* Changes with all that ends the sessions of an account. */
+/* A digest of the credentials and rights of an account. Its sessions end when that changes. */
 void account_stamp(const json_t *account, char stamp[DIGEST_TEXT]);
+/* Is the address that of a wall screen of the account? A session from there does not time out. */
 bool account_has_wall_screen(const json_t *account, const char *address);

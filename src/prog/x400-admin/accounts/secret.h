@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Tokens, digests and passwords. */
+/* The cryptography of signing in: random tokens, SHA-256 digests, and password hashes. */
 #pragma once
 
 #include "base/slice.h"
@@ -8,15 +8,16 @@
 enum { PASSWORD_HASH_TEXT = 384 };
 
 void secret_random(uint8_t *octets, size_t count);
-/* 256 bits as hex digits: random ones, and SHA-256. */
+/* Both give 256 bits as hex digits: the first random ones, the second the SHA-256 of the octets. */
 void secret_token(char token[DIGEST_TEXT]);
 void secret_digest(struct slice octets, char digest[DIGEST_TEXT]);
-/* Its time does not tell where they differ. */
+/* Compares in constant time, so that the duration does not show where the texts differ. */
 bool secret_equal(const char *a, const char *b);
 
-/* Why this cannot be a new password; NULL: it can. */
+/* Returns why this cannot be a new password, or NULL if it can. */
 const char *password_objection(const char *password);
-/* yescrypt with a new salt. False: out of memory. */
+/* Hashes with yescrypt and a new salt. Returns false if there is no memory. */
 bool password_hash(const char *password, char hash[PASSWORD_HASH_TEXT]);
-/* Takes as long without a usable hash as with one. */
+/* Takes as long without a usable hash as with one, so that the duration does not show whether an
+ * account exists. */
 bool password_fits(const char *password, const char *hash);

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The table of sign-in sessions in memory: begins and ends them, and decides when one has timed out
+ * or lost its account. */
 #include "prog/x400-admin/accounts/sessions.h"
 
 #include "base/json_member.h"

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Who is signed in. A session is a JSON object: Console.OpenSession of web/src/server.d.ts, with
- * the account's stamp and confirmed-ms. Its key is the digest of the cookie, so that neither memory
- * nor the file gives a cookie away. Times are of the wall clock. No I/O. */
+/* The sessions of those who are signed in, with each account's last sign-in and the one-time codes
+ * that are used up.
+ *
+ * A session is the JSON of Console.OpenSession in web/src/server.d.ts, with the members "stamp"
+ * (see account_stamp()) and "confirmed-ms" added. Its key is the digest of the cookie, so that
+ * neither memory nor the state file gives a cookie away. Times are those of the wall clock. */
 #pragma once
 
 #include "prog/x400-admin/accounts/accounts.h"
@@ -16,15 +19,16 @@ struct sign_in {
     const char *from, *method;
     int64_t now_ms;
 };
-/* Beyond the limit of its account, it replaces that account's stalest one. False: no room. */
+/* If the account has too many sessions, the one that was used longest ago ends. Returns false if
+ * there are too many in all. */
 bool sessions_begin(struct sessions *sessions, const char *key, const struct sign_in *sign_in);
-/* A copy; NULL: there is none. */
+/* Returns a copy, or NULL if there is no such session. */
 json_t *sessions_get(struct sessions *sessions, const char *key);
 /* Sets "used-ms" or "confirmed-ms". */
 void sessions_note(struct sessions *sessions, const char *key, const char *member, int64_t now_ms);
-/* False: there was none. */
+/* Returns false if there was no such session. */
 bool sessions_end(struct sessions *sessions, const char *key);
-/* Why a session is over; NULL: it is not. account NULL: it may not sign in. */
+/* Returns why a session is over, or NULL if it is not. account is NULL if it may not sign in. */
 const char *sessions_why_over(const struct sessions *sessions, const json_t *session,
                               const json_t *account, int64_t now_ms);
 
@@ -32,10 +36,11 @@ const char *sessions_why_over(const struct sessions *sessions, const json_t *ses
  * removed one does not show it as its own. */
 void sessions_forget_removed(struct sessions *sessions, const json_t *accounts);
 
-/* Uses up the one-time codes of a secret up to this step. False: they were already. */
+/* Uses up the one-time codes of a secret up to this step. Returns false if they were used up
+ * already. */
 bool sessions_spend_code(struct sessions *sessions, const char *secret, int64_t step);
 
-/* A copy of all: {sessions: {KEY: session}, last-sign-in: {DN: {time-ms, from}},
+/* Returns a copy of everything: {sessions: {KEY: session}, last-sign-in: {DN: {time-ms, from}},
  * spent-codes: {DIGEST OF SECRET: step}}. */
 json_t *sessions_export(struct sessions *sessions);
 void sessions_import(struct sessions *sessions, const json_t *all);

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Loads and saves state.json, the accounts, sessions and undelivered events of x400-admin, and
+ * leaves alone a file that a later release has written. */
 #include "prog/x400-admin/accounts/state_file.h"
 
 #include "base/error.h"
@@ -14,7 +16,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-/* Of state.json. A file without the member "version" has version 1. */
+/* A file without the member "version" has version 1. */
 enum { STATE_VERSION = 1 };
 enum { WHY_MAX = 200 };
 
@@ -42,8 +44,9 @@ static const char *path_of(const struct console *c, char path[PATH_MAX])
     return path;
 }
 
-/* Must the file be left alone? A missing or damaged one need not. Numbers are read as reals, so
- * that one which fits no integer does not make the file look damaged. */
+/* Returns true if the file has a version that we cannot read, so that it must be left alone. A
+ * missing or damaged file has none. Numbers are read as reals, so that one which is too large for
+ * an integer does not make the file look damaged. */
 static bool is_foreign(const char *path, char why[WHY_MAX])
 {
     json_t *all = x4_json_parse_file(path, true);
@@ -102,8 +105,8 @@ static char *state_text(struct console *c)
 
 enum saving { SAVED, FAILED, LEFT_ALONE };
 
-/* Consoles of two releases may share the directory, so the version is read before each writing. An
- * outcome is told only if it differs from the one before. */
+/* Consoles of two releases may share the directory, so the version is read before each write. A
+ * failure is logged only if the outcome before was a different one. */
 static enum saving save(struct console *c, const char *text, enum saving before)
 {
     char path[PATH_MAX], why[WHY_MAX];
@@ -117,7 +120,7 @@ static enum saving save(struct console *c, const char *text, enum saving before)
         return SAVED;
     if (before != FAILED) {
         AUDIT(c, EVENT_CONSOLE_FILE, EV_STR("file", path), EV_STR("detail", strerror(errno)));
-        unlink(path); /* or a restart would bring ended sessions back */
+        unlink(path); /* A restart would otherwise bring ended sessions back. */
     }
     return FAILED;
 }

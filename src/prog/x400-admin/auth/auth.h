@@ -1,5 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Handlers for sessions and accounts; web/src/server.d.ts has their bodies and answers. */
+/* The handlers for signing in and out, and for managing sessions, passwords, second factors and
+ * preferences. web/src/server.d.ts has their bodies and answers.
+ *
+ * A refused sign-in does not show whether the account exists, and guessing is slowed down
+ * (throttle.h). The handlers run on the thread of the browser's connection. Read sign_in.c
+ * first. */
 #pragma once
 
 #include "prog/x400-admin/http/request.h"
@@ -7,7 +12,8 @@
 void auth_show_session(struct request *request);
 void auth_sign_in(struct request *request);
 void auth_sign_out(struct request *request);
-/* A person has acted. Only the page can tell: it also asks for much by itself. */
+/* Restarts the session's idle time. The page calls it when its user acts; other requests do not
+ * count, because the page makes many by itself. */
 void auth_note_activity(struct request *request);
 
 void auth_list_sessions(struct request *request);

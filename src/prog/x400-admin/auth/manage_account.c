@@ -1,14 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Sessions and passwords: one's own, and for an administrator everybody's. One's own second
- * factor and preferences. */
-#include "api/client/client.h"
+/* The handlers with which people list and end their sessions, and set their password, second factor
+ * and preferences. An administrator may also do that with the sessions and passwords of others. */
 #include "conf/directory.h"
 #include "prog/x400-admin/accounts/secret.h"
 #include "prog/x400-admin/accounts/sessions.h"
 #include "prog/x400-admin/accounts/state_file.h"
 #include "prog/x400-admin/auth/auth.h"
 #include "prog/x400-admin/auth/totp.h"
-#include "prog/x400-admin/common/http_syntax.h"
 #include "prog/x400-admin/common/limiter.h"
 #include "prog/x400-admin/http/identity.h"
 #include "prog/x400-admin/proxy/proxy.h"
@@ -22,7 +20,7 @@ static bool may_manage(const struct request *r, const char *account)
     return (r->person.rights & API_CONFIGURE) || conf_dn_equal(account, r->person.account);
 }
 
-/* The key serves as id: the cookie cannot be made from it. */
+/* A session's key can serve as its id, because the cookie cannot be made from it. */
 void auth_list_sessions(struct request *r)
 {
     json_t *all = sessions_export(r->console->sessions);
@@ -65,7 +63,7 @@ void auth_end_session(struct request *r)
     json_decref(session);
 }
 
-/* False after a reply. */
+/* Returns false after it has replied that we are busy. */
 static bool hash_in_turn(struct request *r, const char *password, char hash[PASSWORD_HASH_TEXT])
 {
     bool good = limiter_acquire(r->console->hashing, r->person.account);
@@ -79,27 +77,21 @@ static bool hash_in_turn(struct request *r, const char *password, char hash[PASS
     return good;
 }
 
-/* x400d asks for the old password first, as for every change of an account. The value needs no
- * escapes in JSON. */
+/* x400d refuses this unless the person has lately given the password again, as it does with every
+ * change of an account. The value must need no escapes in JSON. */
 static void store_secret(struct request *r, const char *account, const char *name,
                          const char *value)
 {
-    struct call_params params = {.method = "PATCH"};
+    struct call_params params = {.method = "PATCH", .target = "/v1/objects", .dn = account};
     char body[2 * PASSWORD_HASH_TEXT];
-    struct buf target;
 
-    buf_init(&target, TARGET_MAX);
-    buf_text(&target, "/v1/objects");
-    api_escape(&target, slice_str(account), "/");
-    params.target = buf_cstr(&target);
     params.length = snprintf(body, sizeof(body), "{\"%s\":\"%s\"}", name, value);
-    /* Lent for this one attribute, which the caller has allowed. */
+    /* The role is lent for this one attribute, whose change the caller has allowed. */
     snprintf(r->person.role, sizeof(r->person.role), "administrator");
-    if (params.target && proxy_open(r, &params)) {
+    if (proxy_open(r, &params)) {
         api_call_write(r->call, slice_str(body));
         proxy_answer_change(r);
     }
-    buf_free(&target);
 }
 
 void auth_set_password(struct request *r)
@@ -108,7 +100,7 @@ void auth_set_password(struct request *r)
     const char *account = member_text(form, "account"), *password = member_text(form, "password");
     const char *objection = password_objection(password);
     json_t *own = accounts_by_name(r->console->accounts, r->person.account, clock_wall_ms());
-    /* Who is meant to come by certificate or proxy must not open another way in. */
+    /* Somebody who is meant to sign in by certificate or proxy must not open another way in. */
     const bool allowed = may_manage(r, account) && !member_is(own, "password-hash", "");
     char hash[PASSWORD_HASH_TEXT];
     struct route_match match;
@@ -123,7 +115,8 @@ void auth_set_password(struct request *r)
     json_decref(form);
 }
 
-/* False after a reply. Whoever has a session and the password still cannot replace the factor. */
+/* Returns false after a refusal. Not even a session and the password together can replace a second
+ * factor. */
 static bool may_enrol(struct request *r)
 {
     json_t *own = accounts_by_name(r->console->accounts, r->person.account, clock_wall_ms());
@@ -159,7 +152,7 @@ void auth_set_totp(struct request *r)
     const int64_t step = totp_step(secret, member_text(form, "code"), clock_wall_ms());
 
     if (step) {
-        /* If it is used up already, an attempt to store the secret is being repeated. */
+        /* If the code is used up already, this only repeats an attempt to store the secret. */
         (void)account_sync_spend_code(r->console, r->person.account, secret, step);
         store_secret(r, r->person.account, "totp-secret", secret);
     } else if (form) {

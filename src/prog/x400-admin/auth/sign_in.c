@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Signing in and out. */
+/* Signs people in to the console, by password and one-time code, client certificate or reverse
+ * proxy, and signs them out. */
 #include "prog/x400-admin/auth/auth.h"
 
 #include "prog/x400-admin/accounts/secret.h"
@@ -50,7 +51,7 @@ void auth_show_session(struct request *r)
     json_decref(account);
 }
 
-/* False after a reply. */
+/* Returns false, after a reply, while the throttle makes this name or source wait. */
 static bool may_try(struct request *r, const char *source, const char *name)
 {
     const int64_t wait_ms = throttle_wait_ms(r->console->throttle, source, name, clock_ms());
@@ -65,13 +66,15 @@ static bool may_try(struct request *r, const char *source, const char *name)
     return false;
 }
 
-/* The password is given again within a session, which begins no new one. */
+/* Is the password being given again within a session, as before a sensitive change? That begins no
+ * new session. */
 static bool is_confirmation(const struct request *r, const json_t *account)
 {
     return *r->session && member_is(account, "account", r->person.account);
 }
 
-/* For the audit; NULL: password and code are right. A wrong password uses up no code. */
+/* Returns the reason for the audit log, or NULL if password and code are right. A wrong password
+ * uses up no code. */
 static const char *why_refused(struct request *r, const json_t *account, const json_t *form)
 {
     const char *secret = member_text(account, "totp-secret");
@@ -89,7 +92,8 @@ static const char *why_refused(struct request *r, const json_t *account, const j
     return NULL;
 }
 
-/* It depends neither on the account nor on the cause. */
+/* The text for the browser depends neither on the account nor on the cause, so that it gives
+ * nothing away. */
 static const char *refusal(const struct request *r)
 {
     return !*r->session && accounts_have(r->console->accounts, "totp-secret")
@@ -97,8 +101,8 @@ static const char *refusal(const struct request *r)
                : "the name or the password is wrong";
 }
 
-/* Returns the account; NULL after a reply. An unknown name is not logged: it is often a password
- * in the wrong field. */
+/* Returns the account, or NULL after a reply. An unknown name is not logged, because it is often a
+ * password that was typed into the wrong field. */
 static json_t *check(struct request *r, const char *source, const json_t *form)
 {
     const bool by_certificate = member_true(form, "certificate");
@@ -145,7 +149,7 @@ static json_t *check_in_turn(struct request *r, const json_t *form)
     return account;
 }
 
-/* False after a reply. */
+/* Returns false, after a reply, if x400d has never sent the accounts. */
 static bool knows_accounts(struct request *r)
 {
     json_t *list = accounts_all(r->console->accounts);

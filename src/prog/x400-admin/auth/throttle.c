@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Counts failed sign-ins in a table of fixed size, and makes the wait before the next attempt
+ * double with each further failure. */
 #include "prog/x400-admin/auth/throttle.h"
 
 #include "base/ascii.h"
@@ -42,7 +44,8 @@ void throttle_free(struct throttle **throttle)
     *throttle = NULL;
 }
 
-/* name NULL: the source as a whole. An account's name and its DN count together. */
+/* If name is NULL, the key is that of the source as a whole. An account's name and its DN give the
+ * same key. */
 static uint64_t key_of(const char *source, const char *name)
 {
     char text[2 * PERSON_NAME_MAX], digest[DIGEST_TEXT];
@@ -55,7 +58,8 @@ static uint64_t key_of(const char *source, const char *name)
     return strtoull(digest, NULL, 16);
 }
 
-/* The entry of the key, or else the one that is missed least. */
+/* Returns the entry of the key or, if there is none, the one whose wait ends first, to be
+ * replaced. */
 static struct entry *place_of(struct throttle *t, uint64_t key)
 {
     struct entry *least = t->entries;

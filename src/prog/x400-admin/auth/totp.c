@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Makes secrets for authenticator apps, and checks the six-digit codes that they show (RFC
+ * 6238). */
 #include "prog/x400-admin/auth/totp.h"
 
 #include "prog/x400-admin/accounts/secret.h"
@@ -21,7 +23,7 @@ void totp_new_secret(char secret[TOTP_SECRET_TEXT])
     secret[sizeof(octets)] = '\0';
 }
 
-/* Returns the length; 0: not base 32, or too long. */
+/* Returns the length of the key, or 0 if the secret is not base 32 or is too long. */
 static size_t decode(const char *secret, uint8_t key[KEY_MOST])
 {
     unsigned bits = 0, count = 0;
@@ -64,7 +66,7 @@ int64_t totp_step(const char *secret, const char *typed, int64_t wall_ms)
     const int64_t now = wall_ms / STEP_MS;
     uint8_t key[KEY_MOST] = {0};
     const size_t len = decode(secret, key);
-    char digits[DIGITS + 2] = ""; /* with room for one too many */
+    char digits[DIGITS + 2] = ""; /* One digit too many must fit, to be refused. */
     int64_t found = 0;
 
     for (size_t count = 0; *typed && count <= DIGITS; typed++) {

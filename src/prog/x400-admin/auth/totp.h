@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One-time codes (RFC 6238) as every authenticator makes them: HMAC-SHA-1, 30 s, six digits.
- * Secrets are in base 32 (RFC 4648, 6). No I/O. */
+/* Time-based one-time codes (RFC 6238), the second factor of signing in, as every authenticator
+ * makes them: HMAC-SHA-1, 30 s, six digits. Secrets are in base 32 (RFC 4648, 6). It does no
+ * I/O. */
 #pragma once
 
 #include <stdint.h>
@@ -11,5 +12,6 @@ enum {
 };
 
 void totp_new_secret(char secret[TOTP_SECRET_TEXT]);
-/* The time step whose code was typed, spaces aside; 0: none that counts now, or a bad secret. */
+/* Returns the time step whose code was typed; spaces are ignored. Returns 0 if the code is not
+ * valid now, or if the secret is unusable. */
 int64_t totp_step(const char *secret, const char *typed, int64_t wall_ms);

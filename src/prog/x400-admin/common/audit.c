@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Writes the events of x400-admin to its own log, and keeps a bounded list of those that x400d has
+ * not stored yet. */
 #include "prog/x400-admin/common/audit.h"
 
 #include "base/error.h"
@@ -10,7 +12,7 @@
 enum {
     PORTION = 100,
     WAITING_MAX = 2000,
-    /* Strangers can cause warnings; these must not crowd out who signed in. */
+    /* Anybody can cause warnings, and these must not crowd out the record of who signed in. */
     WAITING_WARNINGS_MAX = WAITING_MAX / 2,
     VALUE_MAX = 300,
 };

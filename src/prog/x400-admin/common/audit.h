@@ -1,15 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Events of x400-admin. They go to its own log at once, and to x400d's when that answers. */
+/* The audit log of x400-admin: who has signed in, who was refused, and its other events. They go to
+ * its own log at once. They also wait in memory until x400d has stored them, so that they appear
+ * among the MTA's events even if it was down at the time. */
 #pragma once
 
 #include "prog/x400-admin/common/common.h"
 
-/* Sets console->audit, or says on standard error why not. */
+/* Sets console->audit, or says on standard error why it cannot. */
 int audit_open(struct console *console);
 void audit_free(struct audit **audit);
 void audit_reopen(struct audit *audit);
 
-/* Fields are text. */
+/* All fields must be text. */
 void audit_event(struct audit *audit, enum event_number number, const struct event_field *fields,
                  size_t count);
 #define AUDIT(console, number, ...)                                                                \
@@ -21,6 +23,6 @@ void audit_event(struct audit *audit, enum event_number number, const struct eve
 json_t *audit_next_portion(struct audit *audit);
 /* Unless x400d has stored the events, they are counted as lost. */
 void audit_remove_portion(struct audit *audit, const json_t *portion, bool is_stored);
-/* The waiting events. */
+/* These carry the waiting events across a restart, by way of the state file. */
 json_t *audit_export(struct audit *audit);
 void audit_import(struct audit *audit, json_t *events);

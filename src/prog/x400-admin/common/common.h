@@ -1,6 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The parts of x400-admin. Each has its own lock, and hands out copies of its JSON values: jansson
- * does not order the last reads of one thread before the freeing by another. */
+/* What all rooms of x400-admin share: struct console, which leads to every part of the program, the
+ * audit log, the limiters, and small parsers for HTTP.
+ *
+ * Any thread may use any part, because each has a lock of its own. A part hands out copies of its
+ * JSON values and never references, since jansson does not order the last reads of one thread
+ * before the freeing by another. The other members of struct console do not change while there are
+ * threads, unless they are atomic. setup.c makes the parts. */
 #pragma once
 
 #include "base/json_member.h"
@@ -16,10 +21,10 @@ struct console {
     struct conf_console conf;
     const char *state, *page; /* directories */
     char host_name[256];
-    char proxy_secret[DIGEST_TEXT]; /* its digest */
+    char proxy_secret[DIGEST_TEXT]; /* the digest of the reverse proxy's secret */
     const struct handler *handlers; /* see http/request.h */
     struct audit *audit;
-    struct tls *tls; /* NULL: not needed */
+    struct tls *tls; /* NULL if there is neither TLS nor a peer */
     struct accounts *accounts;
     struct sessions *sessions;
     struct throttle *throttle;
@@ -27,7 +32,7 @@ struct console {
     struct feed *feed;
     struct poller *poller;
     struct limiter *hashing, *mta_calls, *peer_calls, *streams, *downloads;
-    atomic_size_t held; /* octets of bodies in memory */
+    atomic_size_t held; /* the octets of all request bodies that are in memory */
     atomic_bool stopping;
 };
 

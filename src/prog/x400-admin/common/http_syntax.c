@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Strict parsers for the path of a request and for the headers Host, Origin and X-Forwarded-For, on
+ * which the checks against forged requests rest. */
 #include "prog/x400-admin/common/http_syntax.h"
 
 #include "api/spec/target.h"

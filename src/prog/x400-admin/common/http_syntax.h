@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads and writes the parts of a request that HTTP leaves to us. No I/O. */
+/* Parses those parts of an HTTP request that libmicrohttpd leaves to us: the path, and the headers
+ * that name a host, an origin or a client's address. It does no I/O. */
 #pragma once
 
 #include "base/buf.h"
@@ -9,19 +10,21 @@
 
 enum { TARGET_MAX = 16 * 1024, HOST_TEXT = 256 };
 
-/* The decoded path of "/a%20b?c", to be free()d. NULL: the target is malformed, or the path has
- * control characters or a step "..". */
+/* Returns the decoded path of a target like "/a%20b?c", which the caller frees. Returns NULL if the
+ * target is malformed, or if the path has control characters or a step "..". */
 char *syntax_path(const char *target);
-/* The name or address of a Host header, without port and brackets. False: malformed. */
+/* Finds the name or address in a Host header, without port and brackets. Returns false if the
+ * header is malformed. */
 bool syntax_host(const char *header, char host[HOST_TEXT]);
 /* Was the request made by our own page, or by no browser at all? The arguments are the headers
  * Host, Origin and Sec-Fetch-Site; the last two may be NULL. */
 bool syntax_same_origin(const char *host, const char *origin, const char *site);
-/* The address that the nearest proxy added to X-Forwarded-For. False: there is none. */
+/* Finds the address that the nearest proxy has added to X-Forwarded-For, if there is one. */
 bool syntax_forwarded_for(const char *header, char address[IO_ADDR_TEXT]);
 /* Is the IP address in the array, however it is spelt there? */
 bool syntax_is_among(const char *address, const json_t *addresses);
-/* What counts as one source: an IPv4 address, the /64 of an IPv6 address, other text as it is. */
+/* Reduces an address to what counts as one client for limits. That is the /64 of an IPv6 address,
+ * because a host may choose any address in it. Anything else stays as it is. */
 void syntax_source(const char *address, char source[IO_ADDR_TEXT]);
-/* Has the file the bundler's hash in its name, "main-7QZ2K4XA.js", so that it never changes? */
+/* Does the name contain the bundler's hash, like "main-7QZ2K4XA.js"? Such a file never changes. */
 bool syntax_is_hashed(const char *path);

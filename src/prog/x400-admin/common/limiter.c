@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Limits how many threads do something at once, in all and for each owner, and lets the others wait
+ * for a while. */
 #include "prog/x400-admin/common/limiter.h"
 
 #include "clock/clock.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -58,8 +61,9 @@ void limiter_release(struct limiter *limiter, const char *owner)
     size_t i = 0;
 
     pthread_mutex_lock(&limiter->lock);
-    while (limiter->owners[i] != owner)
+    while (i < limiter->taken && limiter->owners[i] != owner)
         i++;
+    assert(i < limiter->taken);
     limiter->owners[i] = limiter->owners[--limiter->taken];
     pthread_cond_broadcast(&limiter->freed);
     pthread_mutex_unlock(&limiter->lock);

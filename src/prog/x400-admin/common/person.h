@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Who asks. */
+/* The person on whose behalf a request is made: an account with its role and rights. */
 #pragma once
 
 #include "api/spec/path.h"
@@ -12,5 +12,5 @@ struct person {
     char name[PERSON_NAME_MAX + 1];
     char role[16];
     unsigned rights; /* enum api_right; 0: nobody has signed in */
-    bool confirmed;  /* has lately given the password again, or has none */
+    bool confirmed;  /* has lately given the password again, or has no password */
 };

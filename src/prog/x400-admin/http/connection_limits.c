@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Closes HTTP connections that are too slow, and the oldest anonymous one when there are too many
+ * from one address or in all. */
 #include "prog/x400-admin/http/connection_limits.h"
 
 #include <pthread.h>
@@ -27,14 +29,14 @@ void clients_free(struct clients **clients)
     *clients = NULL;
 }
 
-/* Its thread notices the end, and closes. */
+/* The connection's own thread notices the end, and closes the socket. */
 static void hang_up(struct client *client)
 {
     shutdown(client->fd, SHUT_RDWR);
     list_remove(&client->link);
 }
 
-/* source NULL: of all sources. */
+/* If source is NULL, the connections of all sources count. */
 static void limit_anonymous(struct clients *c, const char *source, size_t max)
 {
     struct client *oldest = NULL;

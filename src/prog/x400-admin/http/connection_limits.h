@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Open connections. Slow ones are closed, and strangers (who have shown no session) cannot take
- * the places of those who are signed in. */
+/* The list of open HTTP connections, which keeps anybody from using them all up. Slow ones are
+ * closed, and anonymous ones, which have shown no session yet, cannot crowd out those of people who
+ * are signed in. */
 #pragma once
 
 #include "base/list.h"
@@ -15,14 +16,15 @@ struct client {
     int fd;
     char source[IO_ADDR_TEXT];
     atomic_bool signed_in;
-    /* Since when it owes us a request, or the rest of one; INT64_MAX: it is our turn. */
+    /* Since when we wait for a request, or the rest of one. INT64_MAX: the client waits for us. */
     _Atomic int64_t awaited_since_ms;
     struct credentials *credentials;
 };
 
 struct clients *clients_new(int64_t patience_ms);
 void clients_free(struct clients **clients);
-/* With too many strangers the oldest is closed: a newcomer always gets its chance. */
+/* If there are too many anonymous connections, the oldest is closed, so that a newcomer always gets
+ * a chance to sign in. */
 void clients_add(struct clients *clients, struct client *client);
 void clients_remove(struct clients *clients, struct client *client);
 void clients_close_slow(struct clients *clients, int64_t now_ms);

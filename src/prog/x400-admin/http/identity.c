@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Authenticates each request by its cookie, client certificate or reverse proxy, sets the session
+ * cookie, and describes the session to the page. */
 #include "prog/x400-admin/http/identity.h"
 
 #include "prog/x400-admin/accounts/secret.h"
@@ -50,7 +52,7 @@ static bool is_proxy(const struct request *r)
     return secret_equal(digest, r->console->proxy_secret);
 }
 
-/* Of several such headers the last is the proxy's own. */
+/* Each header overwrites the one before, because the last is the one that our proxy has added. */
 static enum MHD_Result take_forwarded(void *ctx, enum MHD_ValueKind kind, const char *name,
                                       const char *value)
 {
@@ -79,7 +81,8 @@ json_t *identity_by_certificate(const struct request *r)
     return accounts_by_certificate(r->console->accounts, &certificate, clock_wall_ms());
 }
 
-/* Only after a password is the cookie enough; other proofs must come with every request. */
+/* The cookie alone is enough only if the session began with a password. A certificate or the
+ * proxy's header must come with every request. */
 static json_t *account_of(const struct request *r, const json_t *session)
 {
     if (member_true(session, "wall") && !member_is(session, "from", r->from))
@@ -106,7 +109,8 @@ static void find_session(struct request *r, const char *token)
         memcpy(r->session, key, sizeof(key));
         account_person(account, &r->person);
         r->person.confirmed |= member_int(session, "confirmed-ms") > now - SESSION_CONFIRMED_MS;
-        /* Nobody touches a wall screen, but it must not be displaced as the stalest session. */
+        /* Nobody touches a wall screen, but its session must not be displaced as the one that was
+         * used longest ago. */
         if (member_true(session, "wall"))
             sessions_note(sessions, key, "used-ms", now);
     }
@@ -114,7 +118,7 @@ static void find_session(struct request *r, const char *token)
     json_decref(session);
 }
 
-/* A program with a certificate, such as a peer, needs no session to look. */
+/* A program with a certificate, such as the console of a peer, may view without a session. */
 static void find_program(struct request *r)
 {
     json_t *account = identity_by_certificate(r);

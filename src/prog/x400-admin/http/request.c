@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Reads the headers, parameters and body of a browser's request, and makes the replies to it, on
+ * top of libmicrohttpd. */
 #include "prog/x400-admin/http/request.h"
 
 #include "api/spec/body.h"
@@ -76,7 +78,8 @@ bool request_may(struct request *r, unsigned rights)
     return !lacking;
 }
 
-/* Without a response (out of memory) the connection is closed. */
+/* Keeps the first reply to a request. If there was no memory for the response, the connection is
+ * closed. */
 static void settle(struct request *r, unsigned status, const char *type,
                    struct MHD_Response *response)
 {

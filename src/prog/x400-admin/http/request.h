@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A browser's request, as a handler sees it. Each connection has a thread, so a handler may wait.
- * It answers with one reply_*(); of several the first counts. */
+/* A browser's request as a handler sees it, and the functions with which the handler replies. If it
+ * replies more than once, the first reply counts. */
 #pragma once
 
 #include "base/buf.h"
@@ -16,10 +16,10 @@ struct request {
     char *path;   /* decoded */
     struct buf body;
     struct person person;
-    char session[DIGEST_TEXT]; /* its key; "": none */
+    char session[DIGEST_TEXT]; /* the key of its session; "": none */
     char from[IO_ADDR_TEXT];   /* the browser's address */
-    bool by_proxy;             /* it came through a proxy that is believed */
-    struct api_call *call;     /* is ended with the request */
+    bool by_proxy;             /* It came through a reverse proxy that we trust. */
+    struct api_call *call;     /* a call to x400d or a peer, which ends with the request */
 
     const struct handler *handler;
     const struct api_route *route; /* below /api */
@@ -27,7 +27,7 @@ struct request {
     struct MHD_Response *response;
     unsigned status;   /* 0: not answered yet */
     uint64_t received; /* octets of the body */
-    size_t held;       /* those of them that count as being in memory */
+    size_t held;       /* how many of them count toward console->held */
 };
 
 /* A row of handlers.c. */
@@ -37,32 +37,34 @@ struct handler {
     unsigned rights;    /* 0: also before sign-in */
     uint64_t body_max;
     void (*answer)(struct request *request); /* when the body is there */
-    /* Both or none: the body is not kept, but passed on as it comes. */
+    /* A handler has both of these or neither. With them the body is not collected, but passed on as
+     * it comes. */
     void (*begin)(struct request *request);
     void (*take)(struct request *request, struct slice piece);
 };
 
-/* NULL: none. */
+/* Returns the first row that fits, or NULL. The table ends with a row that has no path. */
 const struct handler *handler_find(const struct handler *table, const char *method,
                                    const char *target);
 
-/* NULL: absent. */
+/* These return NULL for what the request does not have. */
 const char *request_header(const struct request *request, const char *name);
 const char *request_parameter(const struct request *request, const char *name);
 const char *request_cookie(const struct request *request, const char *name);
-/* Content-Length; -1: the body comes in chunks. */
+/* Returns Content-Length, or -1 if the body comes in chunks. */
 int64_t request_length(const struct request *request);
-/* The body as an object, a new reference. NULL after a reply. */
+/* Returns the body as a new JSON object. If it is none, this replies with an error and returns
+ * NULL. */
 json_t *request_json(struct request *request);
-/* False after a reply and an event. */
+/* If the person lacks the rights, this replies with a refusal and returns false. */
 bool request_may(struct request *request, unsigned rights);
 
 /* Takes the reference of body. */
 void reply_json(struct request *request, unsigned status, json_t *body);
-/* {error, message}, as x400d's. */
+/* Replies with {error, message}, the form that errors of x400d have. */
 void reply_error(struct request *request, unsigned status, const char *error, const char *format,
                  ...) __attribute__((format(printf, 4, 5)));
-/* 429: too much of something at once. */
+/* Replies with 429, because there are too many of something at once. */
 void reply_busy(struct request *request, const char *what);
 void reply_octets(struct request *request, unsigned status, const char *type, struct slice octets);
 /* Takes over fd. */
@@ -70,12 +72,12 @@ void reply_file(struct request *request, const char *type, int fd, uint64_t size
 
 struct reply_stream {
     int64_t length; /* -1: not known */
-    /* Waits for octets and returns their number; 0: the end; negative: broken off. */
+    /* Waits for octets and returns their number, 0 at the end, or less after a failure. */
     ssize_t (*read)(void *ctx, void *to, size_t max);
     void (*end)(void *ctx);
     void *ctx;
 };
 void reply_stream(struct request *request, unsigned status, const char *type,
                   const struct reply_stream *stream);
-/* After one of the above. */
+/* Adds a header to the reply that one of the functions above has made. */
 void reply_header(struct request *request, const char *name, const char *value);

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The callbacks of libmicrohttpd: they take each request of a browser through validation to its
+ * handler, pass on or collect its body, and add the security headers to the answer. */
 #include "prog/x400-admin/http/http.h"
 
 #include "api/spec/target.h"
@@ -15,9 +17,10 @@
 enum {
     HEAD_MAX = 48 * 1024,
     STACK = 1024 * 1024,
-    UNREAD_S = 150,    /* for a browser that takes nothing of an answer */
+    UNREAD_S = 150,    /* how long a browser may take nothing of an answer */
     OCTETS_PER_MS = 4, /* the least rate of a body */
-    /* A refused body is read and dropped up to here; closing at once may lose the refusal. */
+    /* A refused body is read and dropped up to this length, because closing at once may lose the
+     * refusal. */
     DRAIN_MAX = 1024 * 1024,
     HELD_MAX = 128 * 1024 * 1024,
 };
@@ -36,7 +39,8 @@ static const struct {
     {"Cache-Control", "no-store"},
 };
 
-/* A request belongs to its connection: libmicrohttpd does not tell the end of a malformed one. */
+/* A request belongs to its connection and is freed with it, because libmicrohttpd does not report
+ * the end of a malformed one. */
 struct connection {
     struct client client;
     struct request request;
@@ -94,7 +98,7 @@ static void connection_changed(void *ctx, struct MHD_Connection *connection, voi
     }
 }
 
-/* The only place where the target is seen as it was sent. */
+/* Only this callback sees the target as it was sent. */
 static void *request_began(void *ctx, const char *target, struct MHD_Connection *connection)
 {
     struct connection *c = ours(connection);
@@ -169,7 +173,7 @@ static enum MHD_Result take_body(struct connection *c, struct slice piece)
     int64_t late_ms = clock_ms() - c->client.awaited_since_ms;
 
     r->received += piece.len;
-    if (r->status) /* dropped, for as long as our patience lasts */
+    if (r->status) /* The body of a refused request is dropped, and earns no more time. */
         return MHD_YES;
     c->client.awaited_since_ms = INT64_MAX;
     if (validate_length(r, r->handler->body_max) && validate_session(r))
@@ -200,8 +204,9 @@ static enum MHD_Result handle(void *ctx, struct MHD_Connection *connection, cons
     if (piece.len > 0)
         return take_body(c, piece);
     c->client.awaited_since_ms = INT64_MAX;
-    /* The end of a body in chunks comes apart from its last piece. Any other may have been acted
-     * upon by now, and may itself have ended the session. */
+    /* The end of a chunked body comes apart from its last piece, so the session is checked once
+     * more. Any other body may have been acted upon by now, and may itself have ended the
+     * session. */
     if (!c->request.status && (request_length(&c->request) >= 0 || validate_session(&c->request)))
         c->request.handler->answer(&c->request);
     return send_reply(&c->request);

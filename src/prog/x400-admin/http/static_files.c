@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Serves the static files of the Administrator's page (HTML, scripts, styles and images) from the
+ * directory in which they are installed. */
 #include "prog/x400-admin/http/http.h"
 
 #include "prog/x400-admin/common/http_syntax.h"

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Refuses a request before its handler sees it if it is malformed, forged by another site, too
+ * long, or made by somebody who lacks the rights. */
 #include "prog/x400-admin/http/http.h"
 
 #include "prog/x400-admin/accounts/sessions.h"
@@ -42,7 +44,8 @@ static bool is_well_formed(struct request *r)
     return !r->status;
 }
 
-/* A stranger's name that resolves to us would make the stranger's page our own origin. */
+/* This stops DNS rebinding: an attacker's name that resolves to our address would give the
+ * attacker's page our origin. */
 static bool is_our_name(const struct console *c, const char *host)
 {
     struct io_addr addr;
@@ -65,7 +68,7 @@ static bool is_not_forged(struct request *r)
     else if (!is_our_name(r->console, host))
         reply_error(r, MHD_HTTP_MISDIRECTED_REQUEST, "forged",
                     "%s is not a name of this server; see names in x400-admin.conf(5)", host);
-    else if (r->handler->answer == page_serve) /* other sites may link to the page */
+    else if (r->handler->answer == page_serve) /* Other sites may link to the page. */
         return true;
     else if (!syntax_same_origin(header, request_header(r, "Origin"),
                                  request_header(r, "Sec-Fetch-Site")))

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Turns the certificate files of x400-admin into credentials for GnuTLS, replaces them when a file
+ * changes, and lends them to the connections of browsers and to calls to peers. */
 #include "prog/x400-admin/https/https.h"
 
 #include "base/error.h"
@@ -27,7 +29,7 @@ struct credentials {
 };
 
 struct tls {
-    pthread_mutex_t lock; /* of present */
+    pthread_mutex_t lock; /* protects present */
     struct credentials *present;
     struct tls_trial trial;
     struct certificate_file own, client_ca; /* only the main thread uses these */
@@ -67,7 +69,7 @@ static gnutls_datum_t datum_of(const struct buf *pem)
     return (gnutls_datum_t){pem->p, (unsigned)pem->len};
 }
 
-/* This and the next return an error of GnuTLS, which is negative. */
+/* This function and the next return an error of GnuTLS, which is negative. */
 static int set_identity(struct credentials *c, const struct tls_bundle *identity)
 {
     gnutls_datum_t chain, key, der;
@@ -106,7 +108,8 @@ static int set_authorities(struct credentials *c, const struct tls_bundle *autho
     return result ? result : GNUTLS_E_NO_CERTIFICATE_FOUND;
 }
 
-/* New connections get these from now on; authorities may be NULL. Returns why not, or NULL. */
+/* Makes the credentials that new connections get from now on. authorities may be NULL. Returns why
+ * that failed, or NULL. */
 static const char *install(struct tls *tls, const struct tls_bundle *identity,
                            const struct tls_bundle *authorities)
 {
@@ -134,7 +137,8 @@ static const char *install(struct tls *tls, const struct tls_bundle *identity,
 
 /* ---- taking files into use ------------------------------------------------------------------- */
 
-/* False: what was in use stays, and f has the problem. */
+/* Reads a file and takes it into use. After false, what was in use stays, and f->problem says
+ * why. */
 static bool take(struct tls *tls, struct certificate_file *f)
 {
     struct tls_bundle *offered = certificate_file_offer(f, tls->trial);
@@ -207,7 +211,8 @@ int https_test(struct console *c)
     return error ? error : take_own_first(c->tls);
 }
 
-/* The files of peers are left to the first call: a peer may not have made its own yet. */
+/* The file of a peer is read only at the first call, because the peer may not have made its
+ * certificate yet. */
 int https_open(struct console *c)
 {
     const int error = begin(c);
@@ -261,7 +266,7 @@ static void audit_problem(struct console *c, const struct certificate_file *f)
     AUDIT(c, EVENT_CONSOLE_FILE, EV_STR("file", f->blamed), EV_STR("detail", f->problem));
 }
 
-/* A file that cannot be read is tried again and again, but its problem is told once. */
+/* A file that cannot be read is tried again and again, but its problem is logged only once. */
 static bool take_or_warn(struct console *c, struct certificate_file *f)
 {
     const struct certificate_file before = *f;
@@ -366,7 +371,8 @@ struct credentials *https_attach(struct console *console, gnutls_session_t sessi
     struct credentials *c = hold_present(console->tls);
 
     gnutls_credentials_set(session, GNUTLS_CRD_CERTIFICATE, c->gnutls);
-    /* Only if it can be of use: browsers put the question to their user. */
+    /* A browser asks its user to choose a certificate, so we request one only if some account has
+     * one. */
     if (accounts_have(console->accounts, "certificates"))
         gnutls_certificate_server_set_request(session, GNUTLS_CERT_REQUEST);
     return c;

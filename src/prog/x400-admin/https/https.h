@@ -1,5 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The credentials for TLS. A connection keeps those that it began with. */
+/* The certificates of x400-admin: its own, the authorities of client certificates, and those of the
+ * peers. GnuTLS serves the browsers, because libmicrohttpd brings it, but the files are read and
+ * judged by src/tls, by the same rules as those of x400d.
+ *
+ * A file that changes is taken into use without a restart, unless it would work worse than the
+ * present one. A connection keeps the credentials with which it began. Testing, opening, renewing
+ * and freeing are for the main thread; the rest is for any. Read credentials.c first. */
 #pragma once
 
 #include "prog/x400-admin/accounts/accounts.h"
@@ -15,22 +21,24 @@ struct https_pem {
 
 /* For x400-admin -t: tries every file that the configuration names, and writes none. */
 int https_test(struct console *console);
-/* Sets console->tls and prints the fingerprint, or says on standard error why not. */
+/* Sets console->tls and prints the fingerprint, or says on standard error why it cannot. */
 int https_open(struct console *console);
 void https_free(struct tls **tls);
-/* Once a second: reads files that have changed, and warns before the certificate ends. */
+/* Call it once a second. It reads the files that have changed, and warns before the certificate
+ * expires. */
 void https_renew(struct console *console);
 
 const char *https_certificate_file(const struct tls *tls);
-/* On the main thread; it holds until https_renew(). */
+/* Only for the main thread. The result is valid until https_renew(). */
 const struct https_pem *https_own_pem(const struct tls *tls);
 int64_t https_expiry_ms(struct tls *tls);
 bool https_has_name(struct tls *tls, const char *host);
 
-/* Before the handshake. The result is released after the session's end. */
+/* Gives a new connection the present credentials, before its handshake. Release the result after
+ * the connection has ended. */
 struct credentials *https_attach(struct console *console, gnutls_session_t session);
 void https_release(struct credentials *credentials);
-/* False: the client has shown none that is valid today. */
+/* Returns false if the client has shown no certificate that is valid today. */
 bool https_client_certificate(gnutls_session_t session, struct client_certificate *out);
 
 /* What a call to a peer needs. */
@@ -42,8 +50,8 @@ struct https_caller {
     char problem[2 * TLS_TEXT];
     struct credentials *held;
 };
-/* peer: one of console->conf.peers; its file is read if it has changed. False: see problem.
- * Otherwise https_caller_end() must follow. */
+/* peer is one of console->conf.peers; its file is read again if it has changed. After false,
+ * out->problem says why; after true, https_caller_end() must follow. */
 bool https_caller_begin(struct console *console, const struct conf_object *peer,
                         struct https_caller *out);
 void https_caller_end(struct https_caller *caller);

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Makes a key and a self-signed certificate for the names and addresses of the console, when its
+ * configuration names no certificate. */
 #include "prog/x400-admin/https/self_signed.h"
 
 #include "base/units.h"
@@ -40,11 +42,11 @@ static bool add_names(gnutls_x509_crt_t crt, const struct console *c)
     return good;
 }
 
-/* It also serves as client certificate toward peers. */
+/* The certificate is also the one that we show to peers, so it is valid for clients too. */
 static bool sign(gnutls_x509_crt_t crt, gnutls_x509_privkey_t key)
 {
     const time_t now = time(NULL);
-    uint8_t serial[16] = {1}; /* positive */
+    uint8_t serial[16] = {1}; /* The first octet makes it positive. */
 
     return !gnutls_rnd(GNUTLS_RND_NONCE, serial + 1, sizeof(serial) - 1) &&
            !gnutls_x509_crt_set_version(crt, 3) &&

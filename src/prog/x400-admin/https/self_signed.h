@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The certificate of a console that has been given none. */
+/* A self-signed certificate, so that a console whose configuration names none still speaks
+ * HTTPS. */
 #pragma once
 
 #include "prog/x400-admin/common/common.h"

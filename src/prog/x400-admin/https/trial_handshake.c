@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Runs a GnuTLS client and server against each other in memory, to try a new certificate before it
+ * is taken into use. */
 #include "prog/x400-admin/https/trial_handshake.h"
 
 #include "base/buf.h"
@@ -97,7 +99,7 @@ int handshake_try(gnutls_certificate_credentials_t credentials)
     }
     end(&client);
     end(&server);
-    /* A side that still waits has only been left by the other. */
+    /* A side that still waits is not at fault: the other has given up. */
     return server.result && server.result != GNUTLS_E_AGAIN ? server.result
            : client.result                                  ? client.result
                                                             : server.result;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* /compose: a form becomes submissions. A sandbox writes them, because a message that is forwarded
- * has to be decoded. */
+/* The handler of /compose: turns the page's form for a new message into submissions to x400d. A
+ * sandbox encodes them, because a forwarded message has to be decoded first. */
 #include "prog/x400-admin/mail/mail.h"
 
 #include "api/spec/spec.h"
@@ -22,7 +22,7 @@ static bool refuse(struct request *request, const char *field, const char *why)
     return false;
 }
 
-/* Nobody sends in the name of an address that is not a mailbox here. */
+/* Nobody may send in the name of an address that is not a mailbox of this MTA. */
 static bool find_originator(struct request *request, const json_t *form, struct job *job)
 {
     const char *address = NULL;
@@ -85,7 +85,7 @@ static bool give_input(struct request *request, int fd, const json_t *form)
     const json_t *forward = json_object_get(form, "forward");
     struct job job;
 
-    memset(&job, 0, sizeof(job)); /* its padding leaves the process too */
+    memset(&job, 0, sizeof(job)); /* The padding leaves the process too. */
     job.kind = JOB_COMPOSE;
     job.now_ms = clock_wall_ms();
     choose_identifier(request, job.identifier);
@@ -122,8 +122,8 @@ static bool pass_octets(struct sending *s)
     return true;
 }
 
-/* The status of x400d's answer, which is in request->call; 0: none. Each copy has a key of its own,
- * so a repeated request sends only those that are missing. */
+/* Returns the status of x400d's answer, which is in request->call, or 0 if there is none. Each copy
+ * has an idempotency key of its own, so a repeated request sends only those that are missing. */
 static unsigned submit_copy(struct sending *s)
 {
     struct request *request = s->request;
@@ -166,7 +166,7 @@ static json_t *why_stopped(struct sending *s, unsigned status)
     return why;
 }
 
-/* Once a copy has left, the answer is no error: the form would be sent again. */
+/* Once a copy has been sent the reply is not an error, or the user would send the form again. */
 static void submit_all(struct sending *s)
 {
     unsigned status;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* /decode: octets pass from x400d to a sandbox, piece by piece. Its result waits in memory, so
- * that a slow browser does not occupy one of the few sandboxes. */
+/* The handlers of /decode, which show a message in the browser. They pass its content from x400d to
+ * a sandbox, piece by piece. The result then waits in memory, so that a slow browser does not
+ * occupy one of the few sandboxes. */
 #include "prog/x400-admin/mail/mail.h"
 
 #include "api/client/client.h"
@@ -13,11 +14,12 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-enum { BEGINNING = 1024 * 1024 /* is decoded of what exceeds JOB_INPUT_MAX */, TEXT_MAX = 4096 };
+/* Of a content that exceeds JOB_INPUT_MAX, only the beginning is decoded. */
+enum { BEGINNING = 1024 * 1024, TEXT_MAX = 4096 };
 enum { SHORT_RESULT = 320 * 1024 }; /* a message with the longest text that is shown */
 
 struct download {
-    struct limiter *limiter; /* in which it has a place; NULL: it is short */
+    struct limiter *limiter; /* in which it holds a slot; NULL for a short one */
     char owner[ROUTE_DN_MAX + 1];
     struct slice unsent;
     uint8_t octets[];
@@ -54,7 +56,7 @@ static void end_download(void *ctx)
     free(d);
 }
 
-/* NULL: there is no room for it now. */
+/* Returns NULL if there is no memory or no slot for it now. */
 static struct download *new_download(const struct request *request, size_t length)
 {
     struct download *d = malloc(sizeof(*d) + length);
@@ -70,7 +72,8 @@ static struct download *new_download(const struct request *request, size_t lengt
     return NULL;
 }
 
-/* RFC 6266. Escaped here, so that not even a sandbox that was taken over can write a header. */
+/* Names the file (RFC 6266). The name is escaped here, so that not even a sandbox that was taken
+ * over can write a header. */
 static void name_download(struct request *request, const char *name)
 {
     struct buf value;
@@ -122,7 +125,7 @@ static void decode(struct request *request, enum job_kind kind, const char *argu
     fd = job_open(request);
     if (fd < 0)
         return;
-    memset(&job, 0, sizeof(job)); /* its padding leaves the process too */
+    memset(&job, 0, sizeof(job)); /* The padding leaves the process too. */
     job.kind = kind;
     job.now_ms = clock_wall_ms();
     snprintf(job.argument, sizeof(job.argument), "%s", argument ? argument : "");

@@ -1,5 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The handlers of /decode and /compose; web/src/mail.d.ts describes them. */
+/* The handlers of /decode and /compose, with which the page reads and writes messages without
+ * knowing ASN.1. web/src/mail.d.ts describes them.
+ *
+ * Contents come from strangers, so the process that holds keys and sessions never parses them. A
+ * handler runs on the thread of the browser's connection, and only moves octets between x400d and a
+ * sandbox, in which src/ua does the work. Read sandbox_job.h first. */
 #pragma once
 
 #include "prog/x400-admin/http/request.h"

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The handler's end of a job in a sandbox: starts the sandbox, passes it a content from x400d, and
+ * reads its results without trusting them. */
 #include "prog/x400-admin/mail/sandbox_job.h"
 
 #include "api/client/client.h"
@@ -56,7 +58,7 @@ uint64_t job_fetched_length(struct request *request)
     return text ? strtoull(text, NULL, 10) : 0;
 }
 
-/* A sandbox that takes no more shows in its result. */
+/* If the sandbox stops reading, that is no failure here; its result will show why. */
 bool job_pass_input(struct request *request, int fd, uint64_t max)
 {
     uint8_t piece[JOB_PIECE];

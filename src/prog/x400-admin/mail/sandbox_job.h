@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a sandbox is asked and what it answers. It reads a struct task, then its input to the end.
- * It writes a struct job_result followed by octets; for JOB_COMPOSE one for each submission. */
+/* The protocol between a handler and the sandbox that decodes or composes a message for it. The
+ * sandbox reads a struct job, and then its input up to the end. It writes a struct job_result
+ * followed by octets; for JOB_COMPOSE it does so once for each submission. */
 #pragma once
 
 #include "base/limits.h"
@@ -27,15 +28,16 @@ struct job_result {
 /* Stands for the result of a sandbox that has met one of its limits. */
 extern const struct job_result job_over_limit;
 
-/* In the sandbox (job_serve.c). */
+/* This runs in the sandbox (sandbox_worker.c). */
 void job_serve(int fd);
 
-/* In a handler (task.c). Those that take the request fail after a reply. */
-/* A connection to a sandbox, or -1. */
+/* The rest runs in a handler (sandbox_job.c). A function that takes the request has replied to it
+ * when it fails. */
+/* Returns the connection to a new sandbox, or -1. */
 int job_open(struct request *request);
-/* GET in x400d as request->call. path is not yet escaped; suffix is, and may be a query. */
+/* Opens a GET to x400d as request->call. path is not escaped yet; suffix is, and may be a query. */
 bool job_fetch(struct request *request, const char *path, const char *suffix);
-/* The Content-Length of that answer; 0: it has none. */
+/* Returns the Content-Length of that answer, or 0 if it has none. */
 uint64_t job_fetched_length(struct request *request);
 /* Passes at most max octets of that answer to the sandbox. */
 bool job_pass_input(struct request *request, int fd, uint64_t max);

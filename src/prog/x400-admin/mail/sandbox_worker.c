@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What runs in a sandbox. */
+/* The code that runs inside a sandbox of x400-admin: reads one job, decodes or composes a message
+ * with src/ua, and writes the results back. */
 #include "prog/x400-admin/mail/sandbox_job.h"
 
 #include "base/ascii.h"
@@ -67,7 +68,8 @@ static json_t *subjects_json(struct slice in)
     return heads;
 }
 
-/* A piece at a time, since a sandbox has no memory for a second copy of the content. */
+/* The file is sent piece by piece, because a sandbox has no memory for a second copy of the
+ * content. */
 static void send_file(int fd, const char *name, const struct ipm_source *file)
 {
     struct job_result result = {.length = file->len};

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The handler of /live: streams the MTA's state and events to one browser as server-sent events,
+ * for as long as its session lasts. */
 #include "prog/x400-admin/proxy/proxy.h"
 
 #include "prog/x400-admin/accounts/sessions.h"
@@ -14,7 +16,7 @@ enum { UNSENT_MAX = 64 * 1024 * 1024, WAIT_MS = 500 };
 
 struct reader {
     struct console *console;
-    struct request *request; /* while it reads */
+    struct request *request; /* valid in read_frames(), but not in end_frames() */
     struct person person;
     uint64_t id;
     struct buf unsent;
@@ -56,7 +58,7 @@ static ssize_t read_frames(void *ctx, void *to, size_t max)
     piece = slice_sub(buf_view(&reader->unsent), 0, max);
     memcpy(to, piece.p, piece.len);
     buf_consume(&reader->unsent, piece.len);
-    if (reader->unsent.len == 0) { /* the room of a snapshot is not needed again */
+    if (reader->unsent.len == 0) { /* Only the first snapshot needs much memory. */
         buf_free(&reader->unsent);
         buf_init(&reader->unsent, UNSENT_MAX);
     }
@@ -90,5 +92,5 @@ void proxy_live_stream(struct request *r)
     buf_text(&reader->unsent, "retry: 1000\n\n");
     reply_stream(r, MHD_HTTP_OK, "text/event-stream",
                  &(struct reply_stream){-1, read_frames, end_frames, reader});
-    reply_header(r, "X-Accel-Buffering", "no"); /* for nginx */
+    reply_header(r, "X-Accel-Buffering", "no"); /* Otherwise nginx would hold the stream back. */
 }

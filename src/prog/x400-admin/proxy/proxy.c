@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The reverse proxy of x400-admin: passes a browser's API request on to x400d or to the console of
+ * a peer, and streams the answer back. */
 #include "prog/x400-admin/proxy/proxy.h"
 
 #include "api/spec/spec.h"
@@ -39,7 +41,8 @@ static void end_call(void *ctx)
     api_call_close(&call);
 }
 
-/* Whatever a message or a peer says it is, no browser must run or render it. NULL: a download. */
+/* No browser may run or render what comes from a message or a peer, whatever type it claims.
+ * Returns the type if it is a harmless one, or NULL if the answer has to be a download. */
 static const char *harmless_type(const char *type)
 {
     static const char *const types[] = {"application/json", "text/plain; charset=utf-8", NULL};
@@ -92,7 +95,7 @@ void proxy_answer_change(struct request *r)
     proxy_answer(r);
 }
 
-/* NULL after a reply. */
+/* Returns NULL after it has replied with a refusal. */
 static const struct api_route *find_route(struct request *r, const char *target)
 {
     char *path = syntax_path(target);
@@ -104,7 +107,7 @@ static const struct api_route *find_route(struct request *r, const char *target)
     free(path);
     if (route && route->answer != API_ANSWER_EVENTS)
         return route;
-    if (route) /* each would keep one of x400d's few connections */
+    if (route) /* Each stream would occupy one of the few connections of x400d. */
         reply_error(r, MHD_HTTP_NOT_FOUND, "not-found", "events are streamed at /live");
     else if (other_method)
         reply_error(r, MHD_HTTP_METHOD_NOT_ALLOWED, "method",
@@ -153,7 +156,7 @@ void proxy_end(struct request *r)
         proxy_answer(r);
 }
 
-/* step: "/NAME", percent-encoded. */
+/* step is "/NAME", percent-encoded. */
 static const struct conf_object *find_peer(const struct conf_console *conf, struct slice step)
 {
     char *encoded = slice_strdup(step), *name = encoded ? syntax_path(encoded) : NULL;

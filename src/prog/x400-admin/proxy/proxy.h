@@ -1,18 +1,26 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Asks x400d on behalf of the person of a request. */
+/* Lets a browser use the API of x400d (/api/), view that of a peer (/peers/), and follow the MTA's
+ * state (/live).
+ *
+ * A request is passed on only if the table of the API's routes gives the person the right to it;
+ * x400d then checks that again. Bodies are streamed in both directions, and no answer gets a type
+ * that a browser would run or render. All of it runs on the thread of the browser's connection.
+ * Read proxy.c first. */
 #pragma once
 
 #include "prog/x400-admin/http/request.h"
 #include "prog/x400-admin/upstream/call.h"
 
-/* Opens request->call, and closes an earlier one. False after a reply. */
+/* Opens request->call in the name of the request's person, and closes an earlier one. Returns false
+ * after it has replied with a refusal. */
 bool proxy_open(struct request *request, const struct call_params *params);
-/* Replies with the answer of request->call, whatever it is; 503 if there is none. */
+/* Replies with the answer to request->call, whatever it is, or with 503 if there is none. */
 void proxy_answer(struct request *request);
-/* The same after a change of the directory: what it did to accounts holds before the reply. */
+/* Like proxy_answer(), for a change of the configuration: what it has done to accounts is in force
+ * before the reply. */
 void proxy_answer_change(struct request *request);
 
-/* Handlers of /api/ and /peers/. */
+/* The handlers of /api/ and /peers/. */
 void proxy_begin(struct request *request);
 void proxy_take(struct request *request, struct slice piece);
 void proxy_end(struct request *request);

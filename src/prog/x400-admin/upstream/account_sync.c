@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Keeps the console's copy of the accounts in step with x400d, ends the sessions that have timed
+ * out or whose account has changed, and stores in x400d what the console notes about an account. */
 #include "prog/x400-admin/upstream/upstream.h"
 
-#include "api/client/client.h"
 #include "prog/x400-admin/accounts/sessions.h"
 #include "prog/x400-admin/accounts/state_file.h"
 #include "prog/x400-admin/common/audit.h"
-#include "prog/x400-admin/common/http_syntax.h"
 
 #include <stdio.h>
 
@@ -54,22 +54,14 @@ void account_sync_fetch(struct console *c, struct call_result *result)
 void account_sync_put_notes(struct console *c, const char *dn, json_t *notes,
                             struct call_result *result)
 {
-    struct call_params params = {.method = "PATCH", .patience_s = 5};
-    struct buf target;
+    const struct call_params params = {
+        .method = "PATCH", .target = "/v1/accounts", .dn = dn, .patience_s = 5};
 
-    buf_init(&target, TARGET_MAX);
-    buf_text(&target, "/v1/accounts");
-    api_escape(&target, slice_str(dn), "/");
-    params.target = buf_cstr(&target);
-    *result = (struct call_result){.why = "out of memory"};
-    if (params.target)
-        json_decref(call_json(c, &params, json_incref(notes), result));
-    json_decref(notes);
-    buf_free(&target);
+    json_decref(call_json(c, &params, notes, result));
 }
 
-/* One must be able to sign in while x400d is down or its disk is full, so our own record decides.
- */
+/* People must be able to sign in while x400d is down or its disk is full, so our own record
+ * decides. */
 bool account_sync_spend_code(struct console *c, const char *dn, const char *secret, int64_t step)
 {
     struct call_result ignored;

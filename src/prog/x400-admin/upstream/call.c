@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Opens the calls of x400-admin to x400d and to the consoles of peers. It says on whose behalf a
+ * call is made, and limits how many one person or peer has under way. */
 #include "prog/x400-admin/upstream/call.h"
 
 #include "base/json_member.h"
@@ -11,41 +13,40 @@
 
 enum { PATIENCE_S = 120 };
 
-/* A call's place among those that may be under way at once. */
-struct place {
+/* A call's slot among those that may be under way at once. */
+struct slot {
     struct limiter *limiter;
     char owner[ROUTE_DN_MAX + 1];
 };
 
-static void leave_place(void *ctx)
+static void release_slot(void *ctx)
 {
-    struct place *place = ctx;
+    struct slot *slot = ctx;
 
-    if (place)
-        limiter_release(place->limiter, place->owner);
-    free(place);
+    if (slot)
+        limiter_release(slot->limiter, slot->owner);
+    free(slot);
 }
 
-/* What x400-admin asks for itself is little, and needs no place, so it never waits behind people.
- */
-static bool take_place(struct console *console, const struct call_params *params, void **taken)
+/* What x400-admin asks for itself is little and needs no slot, so it never waits behind people. */
+static bool acquire_slot(struct console *console, const struct call_params *params, void **taken)
 {
     struct limiter *limiter = params->peer ? console->peer_calls : console->mta_calls;
-    struct place *place;
+    struct slot *slot;
 
     if (!params->as || !limiter)
         return true;
-    place = malloc(sizeof(*place));
-    if (!place)
+    slot = malloc(sizeof(*slot));
+    if (!slot)
         return false;
-    place->limiter = limiter;
-    snprintf(place->owner, sizeof(place->owner), "%s",
+    slot->limiter = limiter;
+    snprintf(slot->owner, sizeof(slot->owner), "%s",
              params->peer ? conf_str(params->peer, "name") : params->as->account);
-    if (!limiter_acquire(limiter, place->owner)) {
-        free(place);
+    if (!limiter_acquire(limiter, slot->owner)) {
+        free(slot);
         return false;
     }
-    *taken = place;
+    *taken = slot;
     return true;
 }
 
@@ -98,21 +99,27 @@ static struct api_call *call_peer(struct console *console, const struct conf_obj
 struct api_call *call_open(struct console *console, const struct call_params *params)
 {
     struct api_request request = {.method = params->method,
-                                  .target = params->target,
                                   .length = params->length,
                                   .patience_s =
                                       params->patience_s ? params->patience_s : PATIENCE_S,
                                   .stopping = &console->stopping,
-                                  .closed = leave_place};
-    struct api_call *call;
+                                  .closed = release_slot};
+    struct api_call *call = NULL;
+    struct buf target;
 
-    if (!take_place(console, params, &request.ctx))
+    if (!acquire_slot(console, params, &request.ctx))
         return NULL;
+    buf_init(&target, 2 * TARGET_MAX);
+    buf_text(&target, params->target);
+    api_escape(&target, slice_str(params->dn), "/");
+    request.target = buf_cstr(&target);
     memcpy(request.headers, params->headers, sizeof(params->headers));
-    call = params->peer ? call_peer(console, params->peer, request)
-                        : call_mta(console, params->as, request);
+    if (request.target)
+        call = params->peer ? call_peer(console, params->peer, request)
+                            : call_mta(console, params->as, request);
+    buf_free(&target);
     if (!call)
-        leave_place(request.ctx);
+        release_slot(request.ctx);
     return call;
 }
 

@@ -13,21 +13,22 @@ enum { CALL_HEADERS = API_HEADERS - 1 };
 struct call_params {
     const char *method;
     const char *target; /* "/v1/queue?limit=5", percent-encoded */
+    const char *dn;     /* is percent-encoded and appended to the target; may be NULL */
     struct api_header headers[CALL_HEADERS];
     int64_t length;                 /* of the body; -1: not known */
     const struct person *as;        /* NULL: x400-admin itself; without a name: our uid */
     const struct conf_object *peer; /* NULL: x400d */
-    int patience_s;                 /* with silence; 0: two minutes */
+    int patience_s;                 /* how long silence is borne; 0: two minutes */
 };
 
-/* NULL: too many calls are under way, or out of memory. */
+/* Returns NULL if too many calls are under way, or if there is no memory. */
 struct api_call *call_open(struct console *console, const struct call_params *params);
 
 struct call_result {
     unsigned status; /* 0: no answer */
-    char why[512];   /* unless it is 200 */
+    char why[512];   /* what went wrong, unless the status is 200 */
 };
-/* A whole call with JSON in both directions; takes the reference of body, which may be NULL. NULL
- * unless it is 200. */
+/* Makes a whole call with JSON in both directions. Takes the reference of body, which may be NULL.
+ * Returns the answer if its status is 200, and else NULL. */
 json_t *call_json(struct console *console, const struct call_params *params, json_t *body,
                   struct call_result *result);

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* A thread that follows the event stream of x400d and copies each event into the feed for the
+ * browsers, so that x400d has one such connection however many browsers there are. */
 #include "prog/x400-admin/upstream/upstream.h"
 
 #include "prog/x400-admin/upstream/live_feed.h"
@@ -10,7 +12,7 @@
 enum {
     LINE_MAX_OCTETS = 1024 * 1024,
     RETRY_MS = 250,
-    PER_SECOND = 250, /* more would only flood the browsers; the lists have all */
+    PER_SECOND = 250, /* More would flood the browsers, which can still list them all. */
 };
 
 struct follower {
@@ -59,8 +61,8 @@ static void take_lines(struct follower *f, struct buf *text)
     }
 }
 
-/* Always from now on: x400d may have come back with another store, in which the last number means
- * nothing. */
+/* The stream is never resumed from the last event, because x400d may have come back with another
+ * store, in which that number means nothing. */
 static void follow(struct follower *f)
 {
     const struct call_params params = {.method = "GET", .target = "/v1/events/stream"};

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* A ring buffer of the server-sent events for all browsers, and the merge patches between one state
+ * of the MTA and the next. */
 #include "prog/x400-admin/upstream/live_feed.h"
 
 #include "clock/clock.h"
@@ -15,7 +17,7 @@ struct feed {
     pthread_mutex_t lock;
     pthread_cond_t appended;
     json_t *state;
-    uint64_t dropped, last; /* frames with ids above the first, up to the second, are kept */
+    uint64_t dropped, last; /* The frames with dropped < id <= last are kept. */
     size_t octets;
     char *frames[FEED_FRAMES];
 };
@@ -63,7 +65,7 @@ static void add_frame(struct feed *f, const char *kind, struct slice data)
     if (data.p && asprintf(&frame, FRAME, f->last + 1, kind, SLICE_ARG(data)) >= 0) {
         f->frames[++f->last % FEED_FRAMES] = frame;
         f->octets += strlen(frame);
-    } else { /* out of memory: all readers start from a snapshot */
+    } else { /* There is no memory, so all readers start again from a snapshot. */
         drop_all(f);
         f->dropped = ++f->last;
     }

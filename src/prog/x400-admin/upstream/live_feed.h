@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The news for all browsers, as server-sent events: the MTA's state, changes of it as merge patches
- * (RFC 7396), and events. Each is written once, however many read it. No I/O. */
+/* The buffer of server-sent events that all browsers read: a snapshot of the MTA's state, its
+ * changes as merge patches (RFC 7396), and the MTA's events. Each frame is formatted once, however
+ * many browsers read it. It does no I/O. */
 #pragma once
 
 #include "base/buf.h"
@@ -13,12 +14,12 @@ struct feed *feed_new(uint64_t first_id);
 void feed_free(struct feed **feed);
 /* Takes the reference of state, which nobody may change afterwards. */
 void feed_set_state(struct feed *feed, json_t *state);
-/* A new reference, for the thread that sets the state. */
+/* Returns a new reference. Only the thread that sets the state may call it. */
 json_t *feed_state(struct feed *feed);
-/* A copy of one of its members, for any thread. */
+/* Returns a copy of one member of the state. Any thread may call it. */
 json_t *feed_copy(struct feed *feed, const char *member);
-/* json is one line. */
+/* json must not contain a line end. */
 void feed_add_event(struct feed *feed, struct slice json);
-/* Appends what follows *id, and advances that; a snapshot if it is no longer kept, or *id is 0.
- * Waits up to wait_ms for news. */
+/* Appends the frames after *id, and advances *id. If they are no longer kept, or *id is 0, it
+ * appends a snapshot instead. If there are none yet, it waits up to wait_ms. */
 void feed_read(struct feed *feed, uint64_t *id, struct buf *out, int wait_ms);

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* A thread that asks the console of each peer every 10 s whether it is there, and what time it has,
+ * so that x400d can warn of a missing peer or a wrong clock. */
 #include "prog/x400-admin/upstream/upstream.h"
 
 enum { ROUND_MS = 10000, PATIENCE_S = 5 };
@@ -8,10 +10,12 @@ static json_t *why_missing(struct api_call *call, unsigned status)
     json_t *why =
         status ? json_sprintf("HTTP status %u", status) : json_string(api_call_error(call));
 
-    return why ? why : json_string("no answer"); /* the error may quote what is not UTF-8 */
+    return why ? why : json_string("no answer"); /* The error may not be UTF-8. */
 }
 
-/* /session and the header Date need neither an account nor x400d; a standby may have neither. */
+/* Returns an ObservedPeer, or NULL if no call could be made or the console stops. It asks for
+ * /session, which needs neither an account nor a running x400d, because a standby node may have
+ * neither. */
 static json_t *observe(struct console *c, const struct conf_object *peer)
 {
     const struct call_params params = {

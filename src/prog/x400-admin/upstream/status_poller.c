@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The thread that polls x400d once a second. It fetches the accounts and the state for the
+ * browsers, and delivers the console's audit events and observations. This file also starts and
+ * stops the other background threads. */
 #include "prog/x400-admin/upstream/upstream.h"
 
 #include "prog/x400-admin/accounts/state_file.h"
@@ -20,11 +23,11 @@ struct poller {
     pthread_t threads[THREADS];
     size_t thread_count;
     json_t *peers;            /* an ObservedPeer for each that has been asked so far */
-    uint64_t begun, finished; /* rounds */
+    uint64_t begun, finished; /* counts of polls */
     bool hurry;
     atomic_uint readers;
     atomic_bool up;
-    int64_t since_ms; /* of up; 0: before the first round */
+    int64_t since_ms; /* when up last changed; 0: before the first poll */
 };
 
 static json_t *by_name(json_t *connectors)
@@ -51,7 +54,7 @@ static const struct part {
     {"associations", "/v1/associations", true},
 };
 
-/* What is not answered keeps its last known value. False: x400d is gone. */
+/* A part that is not answered keeps its last known value. Returns false if x400d is gone. */
 static bool ask_parts(struct poller *w, json_t *state, struct call_result *result)
 {
     for (const struct part *p = parts; p < parts + sizeof(parts) / sizeof(parts[0]); p++) {
@@ -70,14 +73,15 @@ static bool ask_parts(struct poller *w, json_t *state, struct call_result *resul
     return true;
 }
 
-/* x400d judges these facts, so that its matters have owners and events, and x400ctl shows them.
- * False: x400d is gone. */
+/* Sends x400d the expiry of our certificate and the state of the peers. It is x400d that judges
+ * them, so that the warnings have events and owners like any other, and x400ctl shows them. Returns
+ * false if x400d is gone. */
 static bool post_observations(struct console *c, json_t *peers, struct call_result *result)
 {
     const struct call_params params = {
         .method = "POST", .target = "/v1/observations", .patience_s = PATIENCE_S};
 
-    if (!c->tls) /* then there are no peers either */
+    if (!c->tls) /* Then there are no peers either. */
         return true;
     json_decref(
         call_json(c, &params,
@@ -164,7 +168,7 @@ static void *run(void *ctx)
     while (!w->console->stopping) {
         const int64_t next = clock_ms() + ROUND_MS;
 
-        usleep(REST_MS * 1000); /* however often it is hurried */
+        usleep(REST_MS * 1000); /* It rests however often it is hurried. */
         pthread_mutex_lock(&w->lock);
         while (!w->hurry && clock_wait(&w->changed, &w->lock, next))
             continue;
