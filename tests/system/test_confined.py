@@ -178,3 +178,15 @@ def test_the_service_manager_is_told(world, tmp_path, monkeypatch):
         hear(s, b'READY=1')
         mta.stop()
         hear(s, b'STOPPING=1')
+
+
+@pytest.mark.needs('libsystemd')
+def test_the_console_tells_the_service_manager_too(consoles, tmp_path, monkeypatch):
+    console = consoles(tls=False)
+    console.stop()
+    with listen(tmp_path / 'notify') as s:
+        monkeypatch.setenv('NOTIFY_SOCKET', str(tmp_path / 'notify'))
+        console.start()
+        hear(s, b'READY=1')
+        console.stop()
+        hear(s, b'STOPPING=1')
