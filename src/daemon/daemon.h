@@ -7,7 +7,7 @@
  * they are declared here. The order matters: sandboxes are forked before the process knows a
  * secret, signals are blocked before it has threads, and the filter of system calls comes after the
  * calls that it forbids. A daemon stays in the foreground. SIGTERM and SIGINT stop it, and SIGHUP
- * makes it reopen its log. prog/x400-admin/main.c is an example. */
+ * makes it reopen its log. prog/x400-admin/main.c shows the whole sequence. */
 #pragma once
 
 #include "conf/schema.h"
