@@ -15,6 +15,10 @@ enum {
 };
 enum { CHECKSUM_OCTETS = 8 }; /* in the database */
 
+/* Both engines keep the sums in notes of these topics, under the id of the object or partial. */
+#define SQL_OBJECT_SUMS  "sums"
+#define SQL_PARTIAL_SUMS "partial-sums"
+
 struct checksummer; /* for one thread at a time */
 
 struct checksummer *checksummer_new(void); /* NULL: out of memory */

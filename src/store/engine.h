@@ -17,6 +17,7 @@ enum {
     ENGINE_TEXT = 256,                  /* room for an error's text */
     TXN_OCTETS_MAX = 192 * 1024 * 1024, /* all operations of one transaction, with their octets */
     EXPIRE_PORTION = 2000,              /* rows of a table deleted at a time */
+    SQL_GRAVE = 2,                      /* events of this severity and above have an index */
 };
 
 /* The operations, in the order of the functions in store.h. */
@@ -43,7 +44,7 @@ enum op_kind {
     OP_DELETE_NOTE,
     OP_EXPIRE,
     OP_BACKUP,
-    /* Those of copy.h: */
+    /* Those for a copy, see txn.h: */
     OP_COPY_TRACK,    /* track */
     OP_COPY_EVENT,    /* event */
     OP_NUMBER_EVENTS, /* nothing */
@@ -141,7 +142,7 @@ struct op {
         struct store_entry entry; /* OP_DELETE_ENTRY: dn only */
         struct store_note note;   /* OP_DELETE_NOTE: topic and key only */
         struct op_expire expire;
-        struct store_backup *backup;
+        struct store_snapshot *snapshot;
         struct store_notification notification;
         struct store_node node;
         struct store_queue queue;
@@ -163,14 +164,14 @@ struct store_txn {
     struct op *first;
     struct op **last;
     struct op *first_addition;
-    struct content_buffer *content; /* has the octets of a chunk, see content.h; or NULL */
+    struct content_buffer *content; /* has the octets of a chunk, see content_buffer.h; or NULL */
     uint64_t number;                /* in the order of store_commit(), within its lane */
     int64_t handed_ms;              /* shared: when, for the lease */
     struct heartbeat heartbeat;     /* shared: as its commit has found the node's row */
     int result;                     /* while it is built: the first error of adding an operation */
     bool lazy;                      /* no caller waits for it */
     bool bulk;                      /* see bulk.h */
-    bool is_culprit;                /* see blame() */
+    bool is_culprit;                /* see find_culprits() */
     void (*done)(void *ctx, int result);
     void *ctx;
 };
@@ -276,6 +277,8 @@ struct engine_shared_ops {
                       size_t size);
 };
 
+typedef bool store_digest_fn(void *ctx, struct slice digest, int64_t until_ms);
+
 struct engine_ops {
     const struct engine_shared_ops *shared; /* NULL: one node has the store for itself */
     /* text: ENGINE_TEXT octets, filled on failure. */
@@ -313,36 +316,39 @@ struct engine_ops {
     int (*scan_partials)(struct engine *engine, store_partial_fn *each, void *ctx);
     int (*get_item)(struct engine *engine, int64_t id, struct arena *arena, struct store_item *out);
     void (*read_together)(struct engine *engine, void (*read)(void *ctx), void *ctx); /* or NULL */
-    int (*scan_items)(struct engine *engine,
-                      bool (*each)(void *ctx, const struct store_queued *queued), void *ctx);
+    int (*scan_items)(struct engine *engine, store_queued_fn *each, void *ctx);
     int (*scan_deliveries)(struct engine *engine, const struct delivery_range *range,
-                           bool (*each)(void *ctx, const struct store_delivery *delivery),
-                           void *ctx);
+                           store_delivery_fn *each, void *ctx);
     int (*get_delivery)(struct engine *engine, int64_t id, struct arena *arena,
                         struct store_delivery *out);
     int (*scan_track)(struct engine *engine, struct slice local_id, int64_t after,
-                      bool (*each)(void *ctx, const struct store_track *track), void *ctx);
-    int (*scan_track_before)(struct engine *engine, int64_t before,
-                             bool (*each)(void *ctx, const struct store_track *track), void *ctx);
+                      store_track_fn *each, void *ctx);
+    int (*scan_track_before)(struct engine *engine, int64_t before, store_track_fn *each,
+                             void *ctx);
     int (*scan_events)(struct engine *engine, const struct store_event_filter *range,
-                       bool (*each)(void *ctx, const struct store_event *event), void *ctx);
-    int (*scan_entries)(struct engine *engine,
-                        bool (*each)(void *ctx, const struct store_entry *entry), void *ctx);
+                       store_event_fn *each, void *ctx);
+    int (*scan_entries)(struct engine *engine, store_entry_fn *each, void *ctx);
     /* range->last is present. */
     int (*scan_notes)(struct engine *engine, const struct store_note_range *range,
-                      bool (*each)(void *ctx, const struct store_note *note), void *ctx);
+                      store_note_fn *each, void *ctx);
     const struct engine_batch_ops *batch; /* see batch.h; NULL: the following two serve instead */
     int (*has_digest)(struct engine *engine, struct slice digest, bool *out);
     /* Adds up to STORE_TALLY_STEP of those after out->last. */
     int (*tally_deliveries)(struct engine *engine, struct slice mailbox, struct store_tally *out);
     int (*check)(struct engine *engine, char *text, size_t size);
     int64_t (*free_space)(struct engine *engine); /* octets, INT64_MAX: not limited */
-    const struct engine_copy_ops *copy;           /* see copy.h */
-    /* As in inspect.h; each may be NULL. */
+
+    /* -- for a copy of the store, in any order; NULL in an engine that cannot be copied -- */
+    int (*scan_digests)(struct engine *engine, store_digest_fn *each, void *ctx);
+    /* Of all topics but those that the engine keeps for itself. */
+    int (*scan_all_notes)(struct engine *engine, store_note_fn *each, void *ctx);
+    /* May be NULL if it is engine.epoch. No id that the store has given out has a higher epoch. */
+    int (*highest_epoch)(struct engine *engine, int64_t *out);
+
+    /* -- as in inspect.h; the last two may be NULL -- */
     int (*scan_mailboxes)(struct engine *engine, struct slice after, unsigned limit,
                           store_name_fn *each, void *ctx);
-    /* Instead of that: appends the first such name. X4_ENOTFOUND. */
-    int (*next_mailbox)(struct engine *engine, struct slice after, struct buf *out);
+
     int (*scan_objects)(struct engine *engine, int64_t after, store_object_summary_fn *each,
                         void *ctx);
     int64_t (*used_space)(struct engine *engine);

@@ -16,42 +16,15 @@ int store_scan_objects(struct store *store, int64_t after, store_object_summary_
                              : X4_EUNSUPP;
 }
 
-static int next_mailbox(struct store *store, struct slice after, struct buf *out)
-{
-    const struct engine_ops *ops = store->engine->ops;
-    const int rc =
-        ops->next_mailbox ? ops->next_mailbox(engine_to_read(store), after, out) : X4_EUNSUPP;
-
-    return rc ? rc : out->error;
-}
-
 int store_scan_mailboxes(struct store *store, struct slice after, unsigned limit,
                          store_name_fn *each, void *ctx)
 {
-    struct buf names[2];
-    int rc = X4_OK;
-
-    if (store->engine->ops->scan_mailboxes)
-        return store->engine->ops->scan_mailboxes(engine_to_read(store), after, limit, each, ctx);
-    buf_init(&names[0], LIMIT_ORADDR_TEXT);
-    buf_init(&names[1], LIMIT_ORADDR_TEXT);
-    for (unsigned i = 0; i < limit && !rc; i++) {
-        struct buf *name = &names[i % 2];
-
-        buf_reset(name);
-        rc = next_mailbox(store, after, name);
-        after = buf_view(name);
-        if (!rc)
-            each(ctx, after);
-    }
-    buf_free(&names[0]);
-    buf_free(&names[1]);
-    return rc == X4_ENOTFOUND ? X4_OK : rc;
+    return store->engine->ops->scan_mailboxes(engine_to_read(store), after, limit, each, ctx);
 }
 
 struct delivery_walk {
     struct store *store;
-    bool (*each)(void *ctx, const struct store_delivery *delivery);
+    store_delivery_fn *each;
     void *ctx;
     struct buf last; /* mailbox */
     unsigned names;  /* of this page */
@@ -79,9 +52,7 @@ static void walk_mailbox(void *ctx, struct slice name)
         w->last.error ? w->last.error : store_scan_deliveries(w->store, name, pass_delivery, w);
 }
 
-int store_scan_all_deliveries(struct store *store,
-                              bool (*each)(void *ctx, const struct store_delivery *delivery),
-                              void *ctx)
+int store_scan_all_deliveries(struct store *store, store_delivery_fn *each, void *ctx)
 {
     struct delivery_walk w = {store, each, ctx};
     int rc;

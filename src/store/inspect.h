@@ -17,15 +17,12 @@ typedef bool store_object_summary_fn(void *ctx, const struct store_object_summar
 /* By id. X4_EUNSUPP: the engine cannot. */
 int store_scan_objects(struct store *store, int64_t after, store_object_summary_fn *each,
                        void *ctx);
-/* Up to limit names of mailboxes that have deliveries, from the first after that one. X4_EUNSUPP.
- */
+/* Up to limit names of mailboxes that have deliveries, from the first after that one. */
 typedef void store_name_fn(void *ctx, struct slice name);
 int store_scan_mailboxes(struct store *store, struct slice after, unsigned limit,
                          store_name_fn *each, void *ctx);
-/* Mailbox by mailbox, as store_scan_deliveries(). X4_EUNSUPP. */
-int store_scan_all_deliveries(struct store *store,
-                              bool (*each)(void *ctx, const struct store_delivery *delivery),
-                              void *ctx);
+/* Mailbox by mailbox, as store_scan_deliveries(). */
+int store_scan_all_deliveries(struct store *store, store_delivery_fn *each, void *ctx);
 /* Octets that are in use in the store's files; 0: unknown. */
 int64_t store_used_space(struct store *store);
 

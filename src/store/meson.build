@@ -1,11 +1,11 @@
 lib_store = static_library('store',
   'batch.c', 'checksum.c', 'commit_delay.c', 'content_buffer.c', 'fetcher.c', 'inspect.c',
-   'note_fetch.c', 'record.c', 'shared.c', 'store.c', 'stream.c', 'txn.c', 'writer.c',
+   'note_fetch.c', 'record.c', 'shared.c', 'sql_template.c', 'store.c', 'stream.c', 'txn.c', 'writer.c',
    'backup/backup.c', 'backup/restore.c', 'backup/sha256sums.c',
    'copy/copy.c', 'copy/table.c',
    'disk/contents.c', 'disk/files.c', 'disk/lock.c',
    'sqlite/checksums.c', 'sqlite/index_repair.c', 'sqlite/log_vfs.c', 'sqlite/partials.c',
-   'sqlite/quota.c', 'sqlite/read_for_copy.c', 'sqlite/space.c', 'sqlite/sql.c', 'sqlite/sqlite.c',
+   'sqlite/quota.c',  'sqlite/space.c', 'sqlite/sql.c', 'sqlite/sqlite.c',
    'sqlite/sqlite_conn.c', 'sqlite/sqlite_content.c', 'sqlite/sqlite_read.c',
    'sqlite/sqlite_write.c', 'sqlite/wal.c', 'sqlite/wal_audit.c',
   include_directories: src_inc,
@@ -13,4 +13,4 @@ lib_store = static_library('store',
 dep_lib_store = declare_dependency(link_with: lib_store, include_directories: src_inc,
   dependencies: [dep_lib_base, dep_lib_clock, dep_sqlite, dep_crypto, dep_threads])
 # The PostgreSQL module cannot call into the daemon, so it links its own copy of these.
-store_sources_for_module = files('record.c', 'checksum.c')
+store_sources_for_module = files('checksum.c', 'record.c', 'sql_template.c')

@@ -4,6 +4,7 @@
 #include "base/buf.h"
 #include "base/error.h"
 #include "store/fetch.h"
+#include "store/record.h"
 
 #include <stdlib.h>
 
@@ -18,26 +19,24 @@ struct store_note_fetch {
     struct store_note_range range;
     struct arena texts;
     struct buf notes; /* an array of struct store_note */
-    bool lacks_memory;
+    int error;
 };
 
-static struct slice copy(struct store_note_fetch *f, struct slice text)
-{
-    const struct slice kept = text.len ? arena_dup(&f->texts, text) : SLICE_LIT("");
-
-    f->lacks_memory |= !slice_present(kept);
-    return slice_present(text) ? kept : SLICE_NONE;
-}
+static const struct record_shape range_shape = {
+    sizeof(struct store_note_range),
+    (const struct record_field[]){{RECORD_FIELD(store_note_range, topic)},
+                                  {RECORD_FIELD(store_note_range, first)},
+                                  {RECORD_FIELD(store_note_range, last)},
+                                  {.size = 0}}};
 
 static bool keep_note(void *ctx, const struct store_note *note)
 {
     struct store_note_fetch *f = ctx;
-    const struct store_note kept = {f->range.topic, copy(f, note->key), note->until_ms,
-                                    copy(f, note->json)};
+    struct store_note kept;
 
+    f->error = record_copy(&record_note, &f->texts, note, &kept);
     buf_append(&f->notes, &kept, sizeof(kept));
-    f->lacks_memory |= f->notes.error != X4_OK;
-    return !f->lacks_memory;
+    return !f->error && !f->notes.error;
 }
 
 static int read_notes(struct store *reader, void *ctx)
@@ -45,7 +44,7 @@ static int read_notes(struct store *reader, void *ctx)
     struct store_note_fetch *f = ctx;
     const int error = store_scan_notes(reader, &f->range, keep_note, f);
 
-    if (f->lacks_memory)
+    if (f->error || f->notes.error)
         return X4_ENOMEM;
     return error == X4_ENOTFOUND ? X4_OK : error;
 }
@@ -85,11 +84,7 @@ int store_fetch_notes(struct store *store, const struct store_note_range *range,
     };
     arena_init(&f->texts, NOTES_MEMORY);
     buf_init(&f->notes, NOTES_MEMORY);
-    f->range.topic = copy(f, range->topic);
-    f->range.first = copy(f, range->first);
-    f->range.last = copy(f, range->last);
-    f->range.backward = range->backward;
-    if (f->lacks_memory) {
+    if (record_copy(&range_shape, &f->texts, range, &f->range)) {
         fetch_free(f);
         return X4_ENOMEM;
     }

@@ -5,114 +5,142 @@
 
 #include <stdlib.h>
 
-#define AT(type, member) offsetof(struct type, member)
+/* clang-format off */
 
-const struct record_shape record_object = {
-    .size = sizeof(struct store_object),
-    .slices = {AT(store_object, mts_id), AT(store_object, source), AT(store_object, envelope),
-               AT(store_object, content)},
-    .count = 4,
-};
-const struct record_shape record_partial = {
-    .size = sizeof(struct store_partial),
-    .slices = {AT(store_partial, tail), AT(store_partial, frame), AT(store_partial, state),
-               AT(store_partial, former_state)},
-    .count = 4,
-};
-const struct record_shape record_item = {
-    .size = sizeof(struct store_item),
-    .slices = {AT(store_item, queue), AT(store_item, recipients), AT(store_item, reason)},
-    .count = 3,
-};
-const struct record_shape record_delivery = {
-    .size = sizeof(struct store_delivery),
-    .slices = {AT(store_delivery, mailbox), AT(store_delivery, envelope)},
-    .count = 2,
-};
-const struct record_shape record_addition = {
-    .size = sizeof(struct op_addition),
-    .slices = {AT(op_addition, row.mailbox), AT(op_addition, row.envelope)},
-    .count = 2,
-};
-const struct record_shape record_move = {
-    .size = sizeof(struct op_move),
-    .slices = {AT(op_move, from), AT(op_move, to)},
-    .count = 2,
-};
-const struct record_shape record_digest = {
-    .size = sizeof(struct op_digest),
-    .slices = {AT(op_digest, digest)},
-    .count = 1,
-};
-const struct record_shape record_chunk = {
-    .size = sizeof(struct op_chunk),
-    .slices = {AT(op_chunk, data)},
-    .count = 1,
-};
-const struct record_shape record_track = {
-    .size = sizeof(struct store_track),
-    .slices = {AT(store_track, mts_id), AT(store_track, action), AT(store_track, detail)},
-    .count = 3,
-};
-const struct record_shape record_event = {
-    .size = sizeof(struct store_event),
-    .slices = {AT(store_event, json)},
-    .count = 1,
-};
-const struct record_shape record_note = {
-    .size = sizeof(struct store_note),
-    .slices = {AT(store_note, topic), AT(store_note, key), AT(store_note, json)},
-    .count = 3,
-};
-const struct record_shape record_entry = {
-    .size = sizeof(struct store_entry),
-    .slices = {AT(store_entry, dn), AT(store_entry, class_name), AT(store_entry, json)},
-    .count = 3,
-};
-const struct record_shape record_node = {
-    .size = sizeof(struct store_node),
-    .slices = {AT(store_node, name), AT(store_node, state.addresses), AT(store_node, state.json)},
-    .count = 3,
-};
-const struct record_shape record_queue = {
-    .size = sizeof(struct store_queue),
-    .slices = {AT(store_queue, dn), AT(store_queue, state.json)},
-    .count = 2,
-};
-const struct record_shape record_call = {
-    .size = sizeof(struct op_call),
-    .slices = {AT(op_call, queue)},
-    .count = 1,
-};
-const struct record_shape record_request = {
-    .size = sizeof(struct store_request),
-    .slices = {AT(store_request, what), AT(store_request, answer)},
-    .count = 2,
-};
+#define COLUMN_AS(type, member, name) RECORD_FIELD(type, member), RECORD_COLUMN, name
+#define COLUMN(type, member)          COLUMN_AS(type, member, #member)
+#define KEY(type, member)             RECORD_FIELD(type, member), RECORD_KEY
+#define MEMBER(type, member)          RECORD_FIELD(type, member), RECORD_MEMBER
+#define FIELDS(...)                   (const struct record_field[]){__VA_ARGS__, {.size = 0}}
 
-static struct slice get_slice(const void *record, size_t offset)
+/* ---- the tables; HACKING.md says how to add a column ----------------------------------------- */
+
+/* The table of items repeats these columns, so that a scan of the queue reads no envelopes. */
+const struct record_shape record_object = {sizeof(struct store_object), FIELDS(
+    {COLUMN(store_object, kind)},
+    {COLUMN(store_object, priority)},
+    {COLUMN(store_object, arrival_ms)},
+    {COLUMN(store_object, content_len)},
+    {COLUMN(store_object, mts_id)},
+    {COLUMN(store_object, source)},
+    {MEMBER(store_object, id)}, {MEMBER(store_object, envelope)}, {MEMBER(store_object, content)}
+), "object"};
+
+const struct record_shape record_item = {sizeof(struct store_item), FIELDS(
+    {KEY(store_item, id)}, {KEY(store_item, object_id)},
+    {COLUMN(store_item, state)},
+    {COLUMN(store_item, attempts)},
+    {COLUMN(store_item, next_ms)},
+    {COLUMN(store_item, expires_ms)},
+    {COLUMN(store_item, queue)},
+    {COLUMN(store_item, recipients), .is_binary = true},
+    {COLUMN(store_item, reason)}
+), "item"};
+
+static const struct record_field delivery_fields[] = {
+    {KEY(store_delivery, id)}, {KEY(store_delivery, object_id)},
+    {COLUMN(store_delivery, mailbox)},
+    {COLUMN(store_delivery, delivered_ms)},
+    {COLUMN_AS(store_delivery, read, "seen")},
+    {COLUMN(store_delivery, envelope), .is_binary = true},
+    {.size = 0}};
+const struct record_shape record_delivery = {sizeof(struct store_delivery), delivery_fields, "delivery"};
+
+const struct record_shape record_track = {sizeof(struct store_track), FIELDS(
+    {KEY(store_track, number)},
+    {COLUMN(store_track, time_ms)},
+    {COLUMN(store_track, mts_id)},
+    {COLUMN(store_track, action)},
+    {COLUMN(store_track, detail)}
+), "track"};
+
+const struct record_shape record_event = {sizeof(struct store_event), FIELDS(
+    {KEY(store_event, seq)},
+    {COLUMN(store_event, time_ms)},
+    {COLUMN(store_event, number)},
+    {COLUMN(store_event, severity)},
+    {COLUMN(store_event, json)}
+), "event"};
+
+const struct record_shape record_entry = {sizeof(struct store_entry), FIELDS(
+    {KEY(store_entry, dn)},
+    {COLUMN(store_entry, class_name)},
+    {COLUMN(store_entry, json)}
+), "entry"};
+
+const struct record_shape record_note = {sizeof(struct store_note), FIELDS(
+    {KEY(store_note, topic)}, {KEY(store_note, key)},
+    {COLUMN(store_note, until_ms)},
+    {COLUMN(store_note, json)}
+), "note"};
+
+/* ---- records whose statements name their columns themselves ---------------------------------- */
+
+/* These list their slices, and the numbers that a copy of the store has to verify. */
+const struct record_shape record_partial = {sizeof(struct store_partial), FIELDS(
+    {MEMBER(store_partial, object_id)}, {MEMBER(store_partial, chunks)}, {MEMBER(store_partial, tail)},
+    {MEMBER(store_partial, frame)}, {MEMBER(store_partial, state)}, {MEMBER(store_partial, former_state)})};
+const struct record_shape record_digest = {sizeof(struct op_digest), FIELDS(
+    {MEMBER(op_digest, digest)}, {MEMBER(op_digest, until_ms)})};
+const struct record_shape record_addition = {sizeof(struct op_addition), delivery_fields};
+const struct record_shape record_move = {sizeof(struct op_move), FIELDS(
+    {MEMBER(op_move, from)}, {MEMBER(op_move, to)})};
+const struct record_shape record_chunk = {sizeof(struct op_chunk), FIELDS({MEMBER(op_chunk, data)})};
+const struct record_shape record_node = {sizeof(struct store_node), FIELDS(
+    {MEMBER(store_node, name)}, {MEMBER(store_node, state.addresses)}, {MEMBER(store_node, state.json)})};
+const struct record_shape record_queue = {sizeof(struct store_queue), FIELDS(
+    {MEMBER(store_queue, dn)}, {MEMBER(store_queue, state.json)})};
+const struct record_shape record_call = {sizeof(struct op_call), FIELDS({MEMBER(op_call, queue)})};
+const struct record_shape record_request = {sizeof(struct store_request), FIELDS(
+    {MEMBER(store_request, what)}, {MEMBER(store_request, answer)})};
+
+/* clang-format on */
+
+/* ---- fields ---------------------------------------------------------------------------------- */
+
+struct slice record_slice(const struct record_field *field, const void *record)
 {
-    struct slice s;
-
-    memcpy(&s, (const char *)record + offset, sizeof(s));
-    return s;
+    return *(const struct slice *)(const void *)((const char *)record + field->offset);
 }
 
-static void set_slice(void *record, size_t offset, struct slice s)
+void record_set_slice(const struct record_field *field, void *record, struct slice value)
 {
-    memcpy((char *)record + offset, &s, sizeof(s));
+    memcpy((char *)record + field->offset, &value, sizeof(value));
 }
+
+int64_t record_number(const struct record_field *field, const void *record)
+{
+    const void *at = (const char *)record + field->offset;
+
+    switch (field->size) {
+    case sizeof(bool): return *(const bool *)at;
+    case sizeof(int): return *(const int *)at;
+    default: return *(const int64_t *)at;
+    }
+}
+
+void record_set_number(const struct record_field *field, void *record, int64_t value)
+{
+    void *at = (char *)record + field->offset;
+
+    switch (field->size) {
+    case sizeof(bool): *(bool *)at = value != 0; break;
+    case sizeof(int): *(int *)at = (int)value; break;
+    default: *(int64_t *)at = value;
+    }
+}
+
+/* ---- deep copies ----------------------------------------------------------------------------- */
 
 int record_copy(const struct record_shape *shape, struct arena *arena, const void *from, void *to)
 {
     memmove(to, from, shape->size);
-    for (unsigned i = 0; i < shape->count; i++) {
-        struct slice s = get_slice(from, shape->slices[i]);
-        struct slice copy = arena_dup(arena, s);
-
-        if (slice_present(s) && !slice_present(copy))
+    for (const struct record_field *f = shape->fields; f->size; f++) {
+        if (!f->is_slice || !slice_present(record_slice(f, from)))
+            continue;
+        record_set_slice(f, to, arena_dup(arena, record_slice(f, from)));
+        if (!slice_present(record_slice(f, to)))
             return X4_ENOMEM;
-        set_slice(to, shape->slices[i], copy);
     }
     return X4_OK;
 }
@@ -122,21 +150,21 @@ void *record_clone(const struct record_shape *shape, const void *from)
     size_t size = shape->size;
     uint8_t *copy;
 
-    for (unsigned i = 0; i < shape->count; i++)
-        size += get_slice(from, shape->slices[i]).len;
+    for (const struct record_field *f = shape->fields; f->size; f++)
+        size += f->is_slice ? record_slice(f, from).len : 0;
     copy = malloc(size);
     if (!copy)
         return NULL;
     memcpy(copy, from, shape->size);
     size = shape->size;
-    for (unsigned i = 0; i < shape->count; i++) {
-        struct slice s = get_slice(from, shape->slices[i]);
+    for (const struct record_field *f = shape->fields; f->size; f++) {
+        const struct slice s = f->is_slice ? record_slice(f, from) : SLICE_NONE;
 
         if (!slice_present(s))
             continue;
         if (s.len)
             memcpy(copy + size, s.p, s.len);
-        set_slice(copy, shape->slices[i], slice_make(copy + size, s.len));
+        record_set_slice(f, copy, slice_make(copy + size, s.len));
         size += s.len;
     }
     return copy;

@@ -1,16 +1,47 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Deep copies of the records of store.h. A table says where each record has its slices, so that one
- * function copies them all. */
+/* Describes the records of store.h field by field (record.c), so that one function can do the same
+ * for all of them: copy a record, bind it to a statement, read it from a row, or hash it. This is
+ * the only list of a table's columns; sql_template.h puts it into the statements of both engines.
+ */
 #pragma once
 
 #include "base/arena.h"
 
-enum { RECORD_SLICES_MAX = 5 };
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+enum record_use {
+    RECORD_COLUMN, /* named, bound and read by way of this list */
+    RECORD_KEY,    /* each statement names and binds it itself; a row begins with the keys */
+    RECORD_MEMBER, /* only copied and hashed: the engines store it in ways of their own, if at all
+                    */
+};
+
+/* A bool, an int or enum, a 64-bit integer, or a struct slice. */
+struct record_field {
+    size_t offset;
+    size_t size; /* 0 ends a list */
+    bool is_slice;
+    enum record_use use;
+    const char *column;
+    bool is_binary; /* SQLite stores the slice as a BLOB instead of as TEXT */
+    /* The version of the PostgreSQL schema that has added the column. Until the database has
+     * reached it, the column is not written, and reads as 0 or empty. */
+    int since;
+};
+
+/* The beginning of a field's initializer. The size of a number must be one of the above. */
+#define RECORD_FIELD(type, member)                                                                 \
+    offsetof(struct type, member), sizeof(((struct type *)0)->member),                             \
+        _Generic(((struct type *)0)->member, struct slice                                          \
+                 : true, default                                                                   \
+                 : false)
 
 struct record_shape {
     size_t size;
-    size_t slices[RECORD_SLICES_MAX]; /* offsets */
-    unsigned count;
+    const struct record_field *fields;
+    const char *name; /* in templates of statements */
 };
 
 extern const struct record_shape record_object;
@@ -29,6 +60,11 @@ extern const struct record_shape record_node;
 extern const struct record_shape record_queue;
 extern const struct record_shape record_call; /* struct op_call */
 extern const struct record_shape record_request;
+
+struct slice record_slice(const struct record_field *field, const void *record);
+void record_set_slice(const struct record_field *field, void *record, struct slice value);
+int64_t record_number(const struct record_field *field, const void *record);
+void record_set_number(const struct record_field *field, void *record, int64_t value);
 
 /* Copies the record at from to to (both of the shape's size), its octets into the arena.
  * X4_ENOMEM. */

@@ -214,8 +214,6 @@ void store_set_upkeep(struct store *store, bool ours);
 
 /* ---- reading, as in store.h ------------------------------------------------------------------ */
 
-typedef bool store_queued_fn(void *ctx, const struct store_queued *queued);
-
 /* A place in the order of store_scan_items(); zeros: before the first. */
 struct store_place {
     int rank; /* 0 urgent, 1 normal, 2 non-urgent */

@@ -285,21 +285,19 @@ void store_read_together(struct store *store, void (*read)(void *ctx), void *ctx
         read(ctx);
 }
 
-int store_scan_items(struct store *store,
-                     bool (*each)(void *ctx, const struct store_queued *queued), void *ctx)
+int store_scan_items(struct store *store, store_queued_fn *each, void *ctx)
 {
     return store->engine->ops->scan_items(engine_to_read(store), each, ctx);
 }
 
-int store_scan_deliveries(struct store *store, struct slice mailbox,
-                          bool (*each)(void *ctx, const struct store_delivery *delivery), void *ctx)
+int store_scan_deliveries(struct store *store, struct slice mailbox, store_delivery_fn *each,
+                          void *ctx)
 {
     return store_scan_deliveries_after(store, mailbox, 0, each, ctx);
 }
 
 int store_scan_deliveries_after(struct store *store, struct slice mailbox, int64_t after,
-                                bool (*each)(void *ctx, const struct store_delivery *delivery),
-                                void *ctx)
+                                store_delivery_fn *each, void *ctx)
 {
     const struct delivery_range range = {mailbox, .after = after};
 
@@ -307,8 +305,7 @@ int store_scan_deliveries_after(struct store *store, struct slice mailbox, int64
 }
 
 int store_scan_deliveries_before(struct store *store, struct slice mailbox, int64_t before,
-                                 bool (*each)(void *ctx, const struct store_delivery *delivery),
-                                 void *ctx)
+                                 store_delivery_fn *each, void *ctx)
 {
     const struct delivery_range range = {mailbox, .before = before};
 
@@ -328,27 +325,25 @@ struct slice store_local_id(struct slice mts_id)
     return end ? slice_from(mts_id, (size_t)(end - mts_id.p) + 1) : mts_id;
 }
 
-int store_scan_track(struct store *store, struct slice mts_id,
-                     bool (*each)(void *ctx, const struct store_track *track), void *ctx)
+int store_scan_track(struct store *store, struct slice mts_id, store_track_fn *each, void *ctx)
 {
     return store_scan_track_after(store, mts_id, 0, each, ctx);
 }
 
 int store_scan_track_after(struct store *store, struct slice mts_id, int64_t after,
-                           bool (*each)(void *ctx, const struct store_track *track), void *ctx)
+                           store_track_fn *each, void *ctx)
 {
     return store->engine->ops->scan_track(engine_to_read(store), store_local_id(mts_id), after,
                                           each, ctx);
 }
 
-int store_scan_track_before(struct store *store, int64_t before,
-                            bool (*each)(void *ctx, const struct store_track *track), void *ctx)
+int store_scan_track_before(struct store *store, int64_t before, store_track_fn *each, void *ctx)
 {
     return store->engine->ops->scan_track_before(engine_to_read(store), before, each, ctx);
 }
 
-int store_scan_events(struct store *store, int64_t after, unsigned limit,
-                      bool (*each)(void *ctx, const struct store_event *event), void *ctx)
+int store_scan_events(struct store *store, int64_t after, unsigned limit, store_event_fn *each,
+                      void *ctx)
 {
     const struct store_event_filter all = {.after = after, .limit = limit};
 
@@ -356,13 +351,13 @@ int store_scan_events(struct store *store, int64_t after, unsigned limit,
 }
 
 int store_scan_events_of(struct store *store, const struct store_event_filter *filter,
-                         bool (*each)(void *ctx, const struct store_event *event), void *ctx)
+                         store_event_fn *each, void *ctx)
 {
     return store->engine->ops->scan_events(engine_to_read(store), filter, each, ctx);
 }
 
-int store_scan_notes(struct store *store, const struct store_note_range *range,
-                     bool (*each)(void *ctx, const struct store_note *note), void *ctx)
+int store_scan_notes(struct store *store, const struct store_note_range *range, store_note_fn *each,
+                     void *ctx)
 {
     struct store_note_range closed = *range;
 
@@ -371,8 +366,7 @@ int store_scan_notes(struct store *store, const struct store_note_range *range,
     return store->engine->ops->scan_notes(engine_to_read(store), &closed, each, ctx);
 }
 
-int store_scan_entries(struct store *store,
-                       bool (*each)(void *ctx, const struct store_entry *entry), void *ctx)
+int store_scan_entries(struct store *store, store_entry_fn *each, void *ctx)
 {
     return store->engine->ops->scan_entries(engine_to_read(store), each, ctx);
 }

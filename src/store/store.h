@@ -251,6 +251,14 @@ void store_abandon(struct store_txn **txn);
 /* Slices in results are in the arena, or valid during the callback. A callback that returns false
  * ends the scan; it may read and commit, but must not call store_dispatch() or store_flush().
  * Results: X4_OK, X4_ENOTFOUND, X4_EIO, X4_ENOMEM. */
+typedef bool store_partial_fn(void *ctx, const struct store_partial *partial);
+typedef bool store_queued_fn(void *ctx, const struct store_queued *queued);
+typedef bool store_delivery_fn(void *ctx, const struct store_delivery *delivery);
+typedef bool store_track_fn(void *ctx, const struct store_track *track);
+typedef bool store_event_fn(void *ctx, const struct store_event *event);
+typedef bool store_entry_fn(void *ctx, const struct store_entry *entry);
+typedef bool store_note_fn(void *ctx, const struct store_note *note);
+
 /* X4_EDAMAGED: the envelope is not what was put; *out is filled all the same, to name it. */
 int store_get_object(struct store *store, int64_t id, struct arena *arena,
                      struct store_object *out);
@@ -263,27 +271,22 @@ int store_get_partial(struct store *store, int64_t object_id, struct arena *aren
 /* Reads chunk seq of a partial into LIMIT_CHUNK octets; the tail follows the last chunk. */
 int store_read_partial(struct store *store, int64_t object_id, uint32_t seq, void *to, size_t *got);
 /* By id, without tail and frame. */
-typedef bool store_partial_fn(void *ctx, const struct store_partial *partial);
 int store_scan_partials(struct store *store, store_partial_fn *each, void *ctx);
 int store_get_item(struct store *store, int64_t id, struct arena *arena, struct store_item *out);
 /* Calls read(), which may do what the callback of a scan may. Its lookups share one lock of the
  * database, which costs more than a lookup does. */
 void store_read_together(struct store *store, void (*read)(void *ctx), void *ctx);
 /* Urgent first, then normal, then non-urgent; within each by arrival. */
-int store_scan_items(struct store *store,
-                     bool (*each)(void *ctx, const struct store_queued *queued), void *ctx);
+int store_scan_items(struct store *store, store_queued_fn *each, void *ctx);
 /* Oldest id first. */
-int store_scan_deliveries(struct store *store, struct slice mailbox,
-                          bool (*each)(void *ctx, const struct store_delivery *delivery),
+int store_scan_deliveries(struct store *store, struct slice mailbox, store_delivery_fn *each,
                           void *ctx);
 /* The same, for ids greater than after. */
 int store_scan_deliveries_after(struct store *store, struct slice mailbox, int64_t after,
-                                bool (*each)(void *ctx, const struct store_delivery *delivery),
-                                void *ctx);
+                                store_delivery_fn *each, void *ctx);
 /* Newest first, for ids less than before, which is above 0. */
 int store_scan_deliveries_before(struct store *store, struct slice mailbox, int64_t before,
-                                 bool (*each)(void *ctx, const struct store_delivery *delivery),
-                                 void *ctx);
+                                 store_delivery_fn *each, void *ctx);
 int store_get_delivery(struct store *store, int64_t id, struct arena *arena,
                        struct store_delivery *out);
 /* The part after the first ';' of an MTS identifier in text form, "EX1.1]"; the whole text if there
@@ -291,17 +294,15 @@ int store_get_delivery(struct store *store, int64_t id, struct arena *arena,
 struct slice store_local_id(struct slice mts_id);
 /* Records of all messages whose identifiers have the same local part as mts_id, in the order in
  * which they were put. */
-int store_scan_track(struct store *store, struct slice mts_id,
-                     bool (*each)(void *ctx, const struct store_track *track), void *ctx);
+int store_scan_track(struct store *store, struct slice mts_id, store_track_fn *each, void *ctx);
 /* The same, for numbers greater than after. */
 int store_scan_track_after(struct store *store, struct slice mts_id, int64_t after,
-                           bool (*each)(void *ctx, const struct store_track *track), void *ctx);
+                           store_track_fn *each, void *ctx);
 /* Records of all messages with number < before, newest first. */
-int store_scan_track_before(struct store *store, int64_t before,
-                            bool (*each)(void *ctx, const struct store_track *track), void *ctx);
+int store_scan_track_before(struct store *store, int64_t before, store_track_fn *each, void *ctx);
 /* Events with seq > after, oldest first; with after 0 the newest limit events. */
-int store_scan_events(struct store *store, int64_t after, unsigned limit,
-                      bool (*each)(void *ctx, const struct store_event *event), void *ctx);
+int store_scan_events(struct store *store, int64_t after, unsigned limit, store_event_fn *each,
+                      void *ctx);
 /* The same for events of at least that severity. */
 struct store_event_filter {
     int64_t after;
@@ -310,37 +311,17 @@ struct store_event_filter {
     int64_t before; /* not 0: instead those with seq < before, newest first */
 };
 int store_scan_events_of(struct store *store, const struct store_event_filter *filter,
-                         bool (*each)(void *ctx, const struct store_event *event), void *ctx);
+                         store_event_fn *each, void *ctx);
 /* Ordered by the octets of the DN: parents come before children. */
-int store_scan_entries(struct store *store,
-                       bool (*each)(void *ctx, const struct store_entry *entry), void *ctx);
+int store_scan_entries(struct store *store, store_entry_fn *each, void *ctx);
 /* Notes of a topic with first <= key <= last, in the order of the keys' octets or backward. */
 struct store_note_range {
     struct slice topic;
     struct slice first, last; /* absent: no limit */
     bool backward;
 };
-int store_scan_notes(struct store *store, const struct store_note_range *range,
-                     bool (*each)(void *ctx, const struct store_note *note), void *ctx);
-
-/* ---- backups --------------------------------------------------------------------------------- */
-
-/* A backup of the whole store as it is when a transaction ends, while others continue: a tar
- * archive of the files of its directory, to be unpacked into an empty one. Only one at a time.
- * Until it ends, the store grows by everything that it writes; without disk space for that, reading
- * the backup fails. */
-struct store_backup;
-struct store_backup *store_backup_new(void); /* NULL: out of memory */
-/* The commit fails with X4_EBUSY if another backup exists, and with X4_EUNSUPP if the engine has no
- * files. */
-void store_put_backup(struct store_txn *txn, struct store_backup *backup);
-/* After the transaction has succeeded. read: up to len octets from offset on; X4_EIO: the backup is
- * no longer valid. It ends with checksums: X4_EINVAL there, unless it has been read in order. */
-uint64_t store_backup_size(const struct store_backup *backup);
-int store_backup_read(struct store_backup *backup, uint64_t offset, void *to, size_t len,
-                      size_t *got);
-/* Call it before the store is closed, but not while the transaction is pending. */
-void store_backup_end(struct store_backup **backup);
+int store_scan_notes(struct store *store, const struct store_note_range *range, store_note_fn *each,
+                     void *ctx);
 
 /* ---- the disk -------------------------------------------------------------------------------- */
 

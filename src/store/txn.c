@@ -3,7 +3,6 @@
  * the error becomes the result of the commit. */
 #include "base/limits.h"
 #include "store/content_buffer.h"
-#include "store/copy/copy.h"
 #include "store/deliver.h"
 #include "store/engine.h"
 #include "store/record.h"
@@ -39,15 +38,10 @@ void store_abandon(struct store_txn **txn)
     *txn = NULL;
 }
 
-static void fail_txn(struct store_txn *txn, int error)
+void store_fail(struct store_txn *txn, int error)
 {
     if (!txn->result)
         txn->result = error;
-}
-
-void store_fail(struct store_txn *txn, int error)
-{
-    fail_txn(txn, error);
 }
 
 /* A new operation, not yet part of the transaction, or NULL. */
@@ -58,7 +52,7 @@ static struct op *new_op(struct store_txn *txn, enum op_kind kind)
     if (op)
         op->kind = kind;
     else
-        fail_txn(txn, X4_ENOMEM);
+        store_fail(txn, X4_ENOMEM);
     return op;
 }
 
@@ -66,6 +60,17 @@ static void add(struct store_txn *txn, struct op *op)
 {
     *txn->last = op;
     txn->last = &op->next;
+}
+
+/* Adds an operation whose argument has no octets to copy. */
+static void add_plain(struct store_txn *txn, const struct op *plain)
+{
+    struct op *op = new_op(txn, plain->kind);
+
+    if (!op)
+        return;
+    op->u = plain->u;
+    add(txn, op);
 }
 
 /* Adds an operation whose argument is a record. */
@@ -77,7 +82,7 @@ static void add_record(struct store_txn *txn, enum op_kind kind, const struct re
     if (!op)
         return;
     if (record_copy(shape, &txn->arena, record, &op->u))
-        fail_txn(txn, X4_ENOMEM);
+        store_fail(txn, X4_ENOMEM);
     else
         add(txn, op);
 }
@@ -85,7 +90,7 @@ static void add_record(struct store_txn *txn, enum op_kind kind, const struct re
 static bool check_id(struct store_txn *txn, int64_t id)
 {
     if (id <= 0)
-        fail_txn(txn, X4_EINVAL);
+        store_fail(txn, X4_EINVAL);
     return id > 0;
 }
 
@@ -93,24 +98,22 @@ static bool check_id(struct store_txn *txn, int64_t id)
 static bool check_key(struct store_txn *txn, struct slice key)
 {
     if (key.len > LIMIT_ORADDR_TEXT)
-        fail_txn(txn, X4_ELIMIT);
+        store_fail(txn, X4_ELIMIT);
     return key.len <= LIMIT_ORADDR_TEXT;
 }
 
 void store_put_object(struct store_txn *txn, const struct store_object *object)
 {
+    const struct slice content = object->content;
+
     if (!check_id(txn, object->id) || !check_key(txn, object->mts_id))
         return;
-    if (object->content_len > INT64_MAX) {
-        fail_txn(txn, X4_EINVAL);
-        return;
-    }
-    if (slice_present(object->content) &&
-        (object->content.len > LIMIT_CHUNK || object->content.len != object->content_len)) {
-        fail_txn(txn, X4_EINVAL);
-        return;
-    }
-    add_record(txn, OP_PUT_OBJECT, &record_object, object);
+    if (object->content_len > INT64_MAX ||
+        (slice_present(content) &&
+         (content.len > LIMIT_CHUNK || content.len != object->content_len)))
+        store_fail(txn, X4_EINVAL);
+    else
+        add_record(txn, OP_PUT_OBJECT, &record_object, object);
 }
 
 void store_put_chunk(struct store_txn *txn, int64_t object_id, uint32_t seq, struct slice data)
@@ -118,7 +121,7 @@ void store_put_chunk(struct store_txn *txn, int64_t object_id, uint32_t seq, str
     const struct op_chunk chunk = {.object_id = object_id, .seq = seq, .data = data};
 
     if (data.len == 0 || data.len > LIMIT_CHUNK)
-        fail_txn(txn, X4_EINVAL);
+        store_fail(txn, X4_EINVAL);
     else if (check_id(txn, object_id))
         add_record(txn, OP_PUT_CHUNK, &record_chunk, &chunk);
 }
@@ -128,7 +131,7 @@ void store_give_chunk(struct store_txn *txn, int64_t object_id, uint32_t seq, st
     struct op *op = NULL;
 
     if (data->len == 0 || data->len > LIMIT_CHUNK)
-        fail_txn(txn, X4_EINVAL);
+        store_fail(txn, X4_EINVAL);
     else if (check_id(txn, object_id))
         op = new_op(txn, OP_PUT_CHUNK);
     if (!op)
@@ -139,7 +142,7 @@ void store_give_chunk(struct store_txn *txn, int64_t object_id, uint32_t seq, st
     if (slice_present(op->u.chunk.data))
         add(txn, op);
     else
-        fail_txn(txn, X4_ENOMEM);
+        store_fail(txn, X4_ENOMEM);
 }
 
 void store_lend_chunk(struct store_txn *txn, int64_t object_id, uint32_t seq,
@@ -165,7 +168,7 @@ void store_drop_chunks(struct store_txn *txn, int64_t object_id)
 void store_put_partial(struct store_txn *txn, const struct store_partial *partial)
 {
     if (partial->tail.len > LIMIT_CHUNK)
-        fail_txn(txn, X4_EINVAL);
+        store_fail(txn, X4_EINVAL);
     else if (check_id(txn, partial->object_id))
         add_record(txn, OP_PUT_PARTIAL, &record_partial, partial);
 }
@@ -177,14 +180,10 @@ void store_delete_partial(struct store_txn *txn, int64_t object_id)
 
 void store_share_content(struct store_txn *txn, int64_t from, int64_t to)
 {
-    struct op *op = new_op(txn, OP_SHARE_CONTENT);
-
     if (from == to)
-        fail_txn(txn, X4_EINVAL);
-    if (!op || from == to || !check_id(txn, to))
-        return;
-    op->u.share = (struct op_share){.from = from, .to = to};
-    add(txn, op);
+        store_fail(txn, X4_EINVAL);
+    else if (check_id(txn, to))
+        add_plain(txn, &(struct op){.kind = OP_SHARE_CONTENT, .u.share = {from, to}});
 }
 
 void store_put_item(struct store_txn *txn, const struct store_item *item)
@@ -226,12 +225,7 @@ void store_deliver_unordered(struct store_txn *txn, const struct store_delivery 
 
 static void add_delete(struct store_txn *txn, enum op_kind kind, int64_t id, int64_t object_id)
 {
-    struct op *op = new_op(txn, kind);
-
-    if (!op)
-        return;
-    op->u.gone = (struct op_delete){.id = id, .object_id = object_id};
-    add(txn, op);
+    add_plain(txn, &(struct op){.kind = kind, .u.gone = {id, object_id}});
 }
 
 void store_delete_item(struct store_txn *txn, int64_t item_id, int64_t object_id)
@@ -252,12 +246,7 @@ void store_move_deliveries(struct store_txn *txn, struct slice from, struct slic
 
 void store_set_read(struct store_txn *txn, int64_t delivery_id, bool read)
 {
-    struct op *op = new_op(txn, OP_SET_READ);
-
-    if (!op)
-        return;
-    op->u.flag = (struct op_read){.id = delivery_id, .read = read};
-    add(txn, op);
+    add_plain(txn, &(struct op){.kind = OP_SET_READ, .u.flag = {delivery_id, read}});
 }
 
 static void add_digest(struct store_txn *txn, const struct op_digest *digest)
@@ -286,7 +275,7 @@ void store_expect_absent(struct store_txn *txn, struct store_digests digests)
     if (slice_present(op->u.digests.octets))
         add(txn, op);
     else
-        fail_txn(txn, X4_ENOMEM);
+        store_fail(txn, X4_ENOMEM);
 }
 
 void store_put_track(struct store_txn *txn, const struct store_track *track)
@@ -331,23 +320,14 @@ void store_delete_note(struct store_txn *txn, struct slice topic, struct slice k
 void store_expire(struct store_txn *txn, int64_t track_before_ms, int64_t events_before_ms,
                   int64_t now_ms)
 {
-    struct op *op = new_op(txn, OP_EXPIRE);
+    const struct op_expire expire = {track_before_ms, events_before_ms, now_ms};
 
-    if (!op)
-        return;
-    op->u.expire = (struct op_expire){
-        .track_before_ms = track_before_ms, .events_before_ms = events_before_ms, .now_ms = now_ms};
-    add(txn, op);
+    add_plain(txn, &(struct op){.kind = OP_EXPIRE, .u.expire = expire});
 }
 
-void store_put_backup(struct store_txn *txn, struct store_backup *backup)
+void store_take_snapshot(struct store_txn *txn, struct store_snapshot *snapshot)
 {
-    struct op *op = new_op(txn, OP_BACKUP);
-
-    if (!op)
-        return;
-    op->u.backup = backup;
-    add(txn, op);
+    add_plain(txn, &(struct op){.kind = OP_BACKUP, .u.snapshot = snapshot});
 }
 
 /* ---- shared stores --------------------------------------------------------------------------- */
@@ -358,22 +338,22 @@ static void add_shared(struct store_txn *txn, enum op_kind kind, const struct re
     if (store_is_shared(txn->store))
         add_record(txn, kind, shape, record);
     else
-        fail_txn(txn, X4_EUNSUPP);
+        store_fail(txn, X4_EUNSUPP);
 }
 
 static void add_number(struct store_txn *txn, enum op_kind kind, int64_t number)
 {
-    add_shared(txn, kind, &(struct record_shape){.size = sizeof(number)}, &number);
+    if (store_is_shared(txn->store))
+        add_plain(txn, &(struct op){.kind = kind, .u.number = number});
+    else
+        store_fail(txn, X4_EUNSUPP);
 }
 
 void store_notify(struct store_txn *txn, enum store_notification_kind kind, int64_t id,
                   int64_t about)
 {
-    const struct store_notification notification = {kind, id, about};
-
     if (store_is_shared(txn->store))
-        add_record(txn, OP_NOTIFY, &(struct record_shape){.size = sizeof(notification)},
-                   &notification);
+        add_plain(txn, &(struct op){.kind = OP_NOTIFY, .u.notification = {kind, id, about}});
 }
 
 void store_set_item(struct store_txn *txn, const struct store_item *item)
@@ -405,7 +385,7 @@ void store_take_node(struct store_txn *txn, const struct store_node *seen)
         .epoch = seen->epoch, .session = seen->session, .heartbeat = seen->heartbeat};
 
     if (seen->epoch == store_epoch(txn->store))
-        fail_txn(txn, X4_EINVAL);
+        store_fail(txn, X4_EINVAL);
     add_shared(txn, OP_TAKE_NODE, &record_node, &node);
 }
 
@@ -463,7 +443,7 @@ void store_put_request(struct store_txn *txn, const struct store_request *order)
 void store_answer_request(struct store_txn *txn, int64_t id, struct slice answer)
 {
     if (!slice_present(answer))
-        fail_txn(txn, X4_EINVAL);
+        store_fail(txn, X4_EINVAL);
     add_shared(txn, OP_ANSWER_REQUEST, &record_request,
                &(struct store_request){id, .answer = answer});
     store_notify(txn, STORE_NOTIFY_REQUEST, id, store_epoch_of(id));
@@ -474,7 +454,7 @@ void store_delete_request(struct store_txn *txn, int64_t id)
     add_number(txn, OP_DELETE_REQUEST, id);
 }
 
-/* ---- for copy.h ------------------------------------------------------------------------------ */
+/* ---- for a copy of the store ----------------------------------------------------------------- */
 
 void store_copy_track(struct store_txn *txn, const struct store_track *track)
 {
@@ -493,7 +473,7 @@ void store_number_events(struct store_txn *txn)
 
 void store_raise_ids(struct store_txn *txn, int64_t epoch)
 {
-    add_record(txn, OP_RAISE_IDS, &(struct record_shape){.size = sizeof(epoch)}, &epoch);
+    add_plain(txn, &(struct op){.kind = OP_RAISE_IDS, .u.number = epoch});
 }
 
 void store_visit_puts(const struct store_txn *txn, const struct store_put_visitor *visitor,

@@ -39,3 +39,20 @@ void store_visit_puts(const struct store_txn *txn, const struct store_put_visito
  * store/bulk.h have no number. */
 uint64_t store_next_commit(const struct store *store);
 bool store_has_completed(const struct store *store, uint64_t commit);
+
+/* ---- for a copy of a whole store (store/copy/copy.h) ----------------------------------------- */
+
+/* As store_put_track() and store_put_event(), but they keep their numbers. */
+void store_copy_track(struct store_txn *txn, const struct store_track *track);
+void store_copy_event(struct store_txn *txn, const struct store_event *event);
+/* A shared store of which this node does the upkeep numbers a portion of its new events. */
+void store_number_events(struct store_txn *txn);
+/* From the next opening on, all new ids are of epochs above this one. */
+void store_raise_ids(struct store_txn *txn, int64_t epoch);
+
+/* ---- for a backup (store/backup/backup.h) ---------------------------------------------------- */
+
+/* The commit fills in the snapshot (store/disk/disk.h). It fails with X4_EBUSY if another snapshot
+ * exists, and with X4_EUNSUPP if the engine has no files. */
+struct store_snapshot;
+void store_take_snapshot(struct store_txn *txn, struct store_snapshot *snapshot);

@@ -11,7 +11,7 @@
 #include "base/limits.h"
 #include "server_cpu.h"
 #include "store/bulk.h"
-#include "store/postgresql/node/node.h"
+#include "store/postgresql/postgresql.h"
 
 #include <inttypes.h>
 #include <stdio.h>

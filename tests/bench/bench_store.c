@@ -12,7 +12,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "server_cpu.h"
-#include "store/postgresql/node/node.h"
+#include "store/postgresql/postgresql.h"
 
 #include <fcntl.h>
 #include <semaphore.h>

@@ -112,26 +112,24 @@ int memory_get_object(struct engine *engine, int64_t id, struct arena *arena,
                       struct store_object *out);
 int memory_read_content(struct engine *engine, int64_t object_id, struct content_span *span);
 int memory_get_item(struct engine *engine, int64_t id, struct arena *arena, struct store_item *out);
-int memory_scan_items(struct engine *engine,
-                      bool (*each)(void *ctx, const struct store_queued *queued), void *ctx);
+int memory_scan_items(struct engine *engine, store_queued_fn *each, void *ctx);
 int memory_has_digest(struct engine *engine, struct slice digest, bool *out);
 int memory_scan_deliveries(struct engine *engine, const struct delivery_range *range,
-                           bool (*each)(void *ctx, const struct store_delivery *delivery),
-                           void *ctx);
-int memory_next_mailbox(struct engine *engine, struct slice after, struct buf *out);
+                           store_delivery_fn *each, void *ctx);
+int memory_scan_mailboxes(struct engine *engine, struct slice after, unsigned limit,
+                          store_name_fn *each, void *ctx);
 int memory_tally_deliveries(struct engine *engine, struct slice mailbox, struct store_tally *out);
 int memory_get_delivery(struct engine *engine, int64_t id, struct arena *arena,
                         struct store_delivery *out);
 int memory_scan_track(struct engine *engine, struct slice local_id, int64_t after,
-                      bool (*each)(void *ctx, const struct store_track *track), void *ctx);
-int memory_scan_track_before(struct engine *engine, int64_t before,
-                             bool (*each)(void *ctx, const struct store_track *track), void *ctx);
+                      store_track_fn *each, void *ctx);
+int memory_scan_track_before(struct engine *engine, int64_t before, store_track_fn *each,
+                             void *ctx);
 int memory_scan_events(struct engine *engine, const struct store_event_filter *range,
-                       bool (*each)(void *ctx, const struct store_event *event), void *ctx);
+                       store_event_fn *each, void *ctx);
 int memory_scan_notes(struct engine *engine, const struct store_note_range *range,
-                      bool (*each)(void *ctx, const struct store_note *note), void *ctx);
-int memory_scan_entries(struct engine *engine,
-                        bool (*each)(void *ctx, const struct store_entry *entry), void *ctx);
+                      store_note_fn *each, void *ctx);
+int memory_scan_entries(struct engine *engine, store_entry_fn *each, void *ctx);
 int memory_check(struct engine *engine, char *text, size_t size);
 /* The number of the content that an object has, or is receiving, in chunks; 0: none. */
 int64_t memory_content(const struct engine_memory *e, int64_t object_id);

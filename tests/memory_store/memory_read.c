@@ -146,8 +146,7 @@ int memory_read_content(struct engine *engine, int64_t object_id, struct content
 
 /* ---- scans ----------------------------------------------------------------------------------- */
 
-int memory_scan_items(struct engine *engine,
-                      bool (*each)(void *ctx, const struct store_queued *queued), void *ctx)
+int memory_scan_items(struct engine *engine, store_queued_fn *each, void *ctx)
 {
     struct engine_memory *e = memory_of(engine);
     struct kv_entry at = {.value = NULL};
@@ -168,8 +167,7 @@ int memory_scan_items(struct engine *engine,
 }
 
 int memory_scan_deliveries(struct engine *engine, const struct delivery_range *range,
-                           bool (*each)(void *ctx, const struct store_delivery *delivery),
-                           void *ctx)
+                           store_delivery_fn *each, void *ctx)
 {
     struct engine_memory *e = memory_of(engine);
     struct kv_entry at = {.value = NULL};
@@ -208,7 +206,7 @@ static bool is_before(struct slice a, struct slice b)
 }
 
 /* The index of mailboxes is in order of their lengths, so all deliveries are looked at. */
-int memory_next_mailbox(struct engine *engine, struct slice after, struct buf *out)
+static int next_mailbox(struct engine *engine, struct slice after, struct buf *out)
 {
     struct engine_memory *e = memory_of(engine);
     const struct store_delivery *first = NULL;
@@ -225,7 +223,29 @@ int memory_next_mailbox(struct engine *engine, struct slice after, struct buf *o
     }
     if (first)
         buf_slice(out, first->mailbox);
-    return unlock(e, first ? X4_OK : X4_ENOTFOUND);
+    return unlock(e, first ? out->error : X4_ENOTFOUND);
+}
+
+int memory_scan_mailboxes(struct engine *engine, struct slice after, unsigned limit,
+                          store_name_fn *each, void *ctx)
+{
+    struct buf names[2];
+    int rc = X4_OK;
+
+    buf_init(&names[0], LIMIT_ORADDR_TEXT);
+    buf_init(&names[1], LIMIT_ORADDR_TEXT);
+    for (unsigned i = 0; i < limit && !rc; i++) {
+        struct buf *name = &names[i % 2];
+
+        buf_reset(name);
+        rc = next_mailbox(engine, after, name);
+        after = buf_view(name);
+        if (!rc)
+            each(ctx, after);
+    }
+    buf_free(&names[0]);
+    buf_free(&names[1]);
+    return rc == X4_ENOTFOUND ? X4_OK : rc;
 }
 
 static bool tally(void *ctx, const struct store_delivery *delivery)
@@ -245,7 +265,7 @@ int memory_tally_deliveries(struct engine *engine, struct slice mailbox, struct 
 }
 
 int memory_scan_track(struct engine *engine, struct slice local_id, int64_t after,
-                      bool (*each)(void *ctx, const struct store_track *track), void *ctx)
+                      store_track_fn *each, void *ctx)
 {
     struct engine_memory *e = memory_of(engine);
     struct kv_entry at = {.value = NULL};
@@ -264,8 +284,7 @@ int memory_scan_track(struct engine *engine, struct slice local_id, int64_t afte
     return unlock(e, X4_OK);
 }
 
-int memory_scan_track_before(struct engine *engine, int64_t before,
-                             bool (*each)(void *ctx, const struct store_track *track), void *ctx)
+int memory_scan_track_before(struct engine *engine, int64_t before, store_track_fn *each, void *ctx)
 {
     struct engine_memory *e = memory_of(engine);
     bool go_on = true;
@@ -297,7 +316,7 @@ static int64_t before_newest(const struct engine_memory *e, const struct store_e
 }
 
 static int scan_events_before(struct engine_memory *e, const struct store_event_filter *range,
-                              bool (*each)(void *ctx, const struct store_event *event), void *ctx)
+                              store_event_fn *each, void *ctx)
 {
     bool go_on = true;
 
@@ -313,7 +332,7 @@ static int scan_events_before(struct engine_memory *e, const struct store_event_
 }
 
 int memory_scan_events(struct engine *engine, const struct store_event_filter *range,
-                       bool (*each)(void *ctx, const struct store_event *event), void *ctx)
+                       store_event_fn *each, void *ctx)
 {
     struct engine_memory *e = memory_of(engine);
     struct kv_entry at = {.value = NULL};
@@ -346,7 +365,7 @@ static bool is_after(struct slice a, struct slice b)
 
 /* The map has no way back, so the notes are collected first. */
 int memory_scan_notes(struct engine *engine, const struct store_note_range *range,
-                      bool (*each)(void *ctx, const struct store_note *note), void *ctx)
+                      store_note_fn *each, void *ctx)
 {
     const struct memory_key topic = memory_key_of_note(range->topic, SLICE_NONE);
     struct engine_memory *e = memory_of(engine);
@@ -373,8 +392,7 @@ int memory_scan_notes(struct engine *engine, const struct store_note_range *rang
     return unlock(e, rc);
 }
 
-int memory_scan_entries(struct engine *engine,
-                        bool (*each)(void *ctx, const struct store_entry *entry), void *ctx)
+int memory_scan_entries(struct engine *engine, store_entry_fn *each, void *ctx)
 {
     struct engine_memory *e = memory_of(engine);
     struct kv_entry at = {.value = NULL};

@@ -84,15 +84,15 @@ static int has_digest(struct engine *engine, struct slice digest, bool *out)
 }
 
 static int scan_deliveries(struct engine *engine, const struct delivery_range *range,
-                           bool (*each)(void *ctx, const struct store_delivery *delivery),
-                           void *ctx)
+                           store_delivery_fn *each, void *ctx)
 {
     PASS_ON(memory_scan_deliveries, range, each, ctx);
 }
 
-static int next_mailbox(struct engine *engine, struct slice after, struct buf *out)
+static int scan_mailboxes(struct engine *engine, struct slice after, unsigned limit,
+                          store_name_fn *each, void *ctx)
 {
-    PASS_ON(memory_next_mailbox, after, out);
+    PASS_ON(memory_scan_mailboxes, after, limit, each, ctx);
 }
 
 static int tally_deliveries(struct engine *engine, struct slice mailbox, struct store_tally *out)
@@ -107,31 +107,29 @@ static int get_delivery(struct engine *engine, int64_t id, struct arena *arena,
 }
 
 static int scan_track(struct engine *engine, struct slice local_id, int64_t after,
-                      bool (*each)(void *ctx, const struct store_track *track), void *ctx)
+                      store_track_fn *each, void *ctx)
 {
     PASS_ON(memory_scan_track, local_id, after, each, ctx);
 }
 
-static int scan_track_before(struct engine *engine, int64_t before,
-                             bool (*each)(void *ctx, const struct store_track *track), void *ctx)
+static int scan_track_before(struct engine *engine, int64_t before, store_track_fn *each, void *ctx)
 {
     PASS_ON(memory_scan_track_before, before, each, ctx);
 }
 
 static int scan_events(struct engine *engine, const struct store_event_filter *range,
-                       bool (*each)(void *ctx, const struct store_event *event), void *ctx)
+                       store_event_fn *each, void *ctx)
 {
     PASS_ON(memory_scan_events, range, each, ctx);
 }
 
 static int scan_notes(struct engine *engine, const struct store_note_range *range,
-                      bool (*each)(void *ctx, const struct store_note *note), void *ctx)
+                      store_note_fn *each, void *ctx)
 {
     PASS_ON(memory_scan_notes, range, each, ctx);
 }
 
-static int scan_entries(struct engine *engine,
-                        bool (*each)(void *ctx, const struct store_entry *entry), void *ctx)
+static int scan_entries(struct engine *engine, store_entry_fn *each, void *ctx)
 {
     PASS_ON(memory_scan_entries, each, ctx);
 }
@@ -344,7 +342,7 @@ void member_add_reads(struct engine_ops *ops, struct engine_shared_ops *shared)
     ops->scan_items = scan_items;
     ops->has_digest = has_digest;
     ops->scan_deliveries = scan_deliveries;
-    ops->next_mailbox = next_mailbox;
+    ops->scan_mailboxes = scan_mailboxes;
     ops->tally_deliveries = tally_deliveries;
     ops->get_delivery = get_delivery;
     ops->scan_track = scan_track;

@@ -226,7 +226,8 @@ static int change_own_queue(struct engine_memory *e, int64_t self, const struct 
 /* ---- calls and orders ------------------------------------------------------------------------ */
 
 const struct record_shape member_call = {
-    sizeof(struct store_call), {offsetof(struct store_call, queue)}, 1};
+    sizeof(struct store_call),
+    (const struct record_field[]){{RECORD_FIELD(store_call, queue), RECORD_MEMBER}, {.size = 0}}};
 
 static int take_call(struct engine_memory *e, int64_t self, const struct op *op)
 {

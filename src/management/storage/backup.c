@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Backup of the running MTA: the state of the store at one moment, sent while it is read. */
 
+#include "store/backup/backup.h"
 #include "base/error.h"
 #include "management/common/handlers.h"
 #include "management/common/octet_stream.h"

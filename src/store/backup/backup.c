@@ -3,6 +3,7 @@
 #include "store/backup/backup.h"
 
 #include "base/error.h"
+#include "store/backup/sha256sums.h"
 #include "store/backup/tar.h"
 #include "store/engine.h"
 
@@ -10,6 +11,13 @@
 #include <stdlib.h>
 #include <time.h>
 #include <unistd.h>
+
+struct store_backup {
+    struct store_snapshot snapshot;
+    long owner, group;
+    int64_t time_s;
+    struct backup_sums sums; /* of what has been read */
+};
 
 struct store_backup *store_backup_new(void)
 {
@@ -23,15 +31,20 @@ struct store_backup *store_backup_new(void)
     return b;
 }
 
+void store_put_backup(struct store_txn *txn, struct store_backup *backup)
+{
+    store_take_snapshot(txn, &backup->snapshot);
+}
+
 void store_backup_end(struct store_backup **backup)
 {
     struct store_backup *b = *backup;
 
     *backup = NULL;
-    if (b && b->hold) {
-        if (b->file[1].file >= 0)
-            b->files->close(b->files->ctx, b->file[1].file);
-        atomic_store(b->hold, BACKUP_NONE);
+    if (b && b->snapshot.hold) {
+        if (b->snapshot.file[1].file >= 0)
+            b->snapshot.files->close(b->snapshot.files->ctx, b->snapshot.file[1].file);
+        atomic_store(b->snapshot.hold, BACKUP_NONE);
     }
     if (b)
         backup_sums_free(&b->sums);
@@ -51,9 +64,9 @@ static struct backup_file member_of(const struct store_backup *b, int member)
     struct backup_file sums = {.name = BACKUP_SUMS_NAME, .file = -1};
 
     if (member < BACKUP_FILES)
-        return b->file[member];
+        return b->snapshot.file[member];
     for (int i = 0; i < BACKUP_FILES; i++)
-        sums.size += (int64_t)backup_sums_line_len(b->file[i].name);
+        sums.size += (int64_t)backup_sums_line_len(b->snapshot.file[i].name);
     return sums;
 }
 
@@ -110,13 +123,13 @@ static size_t read_header(const struct store_backup *b, const struct backup_file
 /* The data is valid only if the files were still held after reading. */
 static int read_file(struct store_backup *b, int member, struct content_span *span)
 {
-    const struct backup_file *f = &b->file[member];
+    const struct backup_file *f = &b->snapshot.file[member];
     const int64_t at = (int64_t)span->offset, left = f->size - at;
     const size_t len = (int64_t)span->len < left ? span->len : (size_t)left;
-    const int64_t n = b->files->read(b->files->ctx, f->file, span->to, len, at);
+    const int64_t n = b->snapshot.files->read(b->snapshot.files->ctx, f->file, span->to, len, at);
 
     span->got = len;
-    if (n != (int64_t)len || atomic_load(b->hold) != BACKUP_HELD)
+    if (n != (int64_t)len || atomic_load(b->snapshot.hold) != BACKUP_HELD)
         return X4_EIO;
     if (at == b->sums.octets[member] &&
         !backup_sums_add(&b->sums, member, slice_make(span->to, len)))
@@ -130,9 +143,9 @@ static int read_sums(struct store_backup *b, struct content_span *span)
     size_t len = 0;
 
     for (int i = 0; i < BACKUP_FILES; i++) {
-        if (b->sums.octets[i] != b->file[i].size)
+        if (b->sums.octets[i] != b->snapshot.file[i].size)
             return X4_EINVAL;
-        if (!backup_sums_line(&b->sums, i, b->file[i].name, text + len))
+        if (!backup_sums_line(&b->sums, i, b->snapshot.file[i].name, text + len))
             return X4_ENOMEM;
         len += strlen(text + len);
     }

@@ -3,13 +3,13 @@
  * database has no checksums of its own for most of what it holds, such as the configuration. */
 #pragma once
 
-#include "base/slice.h"
+#include "store/disk/disk.h"
 
 #include <openssl/types.h>
 
 #define BACKUP_SUMS_NAME "SHA256SUMS"
 
-enum { BACKUP_FILES = 3, BACKUP_SUM_LINE = 128 };
+enum { BACKUP_SUM_LINE = 128 };
 
 /* Begins as all zeros. */
 struct backup_sums {

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A copy takes many commits. So the first puts a mark into the new store, which keeps every MTA
  * from starting on it, and the last takes the mark away when all has been read back. */
-#include "store/copy/table.h"
-
 #include "base/limits.h"
+#include "store/copy/table.h"
 #include "store/state.h"
 
 #include <stdio.h>
@@ -133,11 +132,11 @@ static int begin(struct store_copy *copy)
 {
     struct engine *from = copy->from->engine;
     struct store_txn *txn;
-    int64_t epoch = 0;
-    int rc = fail(copy, copy->from, from->ops->copy->highest_epoch(from, &epoch), NULL);
+    int64_t epoch = from->epoch;
+    int rc = from->ops->highest_epoch ? from->ops->highest_epoch(from, &epoch) : X4_OK;
 
     if (rc)
-        return rc;
+        return fail(copy, copy->from, rc, NULL);
     txn = store_begin(copy->to);
     if (txn) {
         store_put_note(txn, &MARK);

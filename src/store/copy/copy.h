@@ -36,25 +36,3 @@ struct store_copy {
 int store_copy(struct store_copy *copy);
 /* X4_ESTATE: the store is a copy that has not been completed, so no MTA may run on it. */
 int store_check_copy_finished(struct store *store);
-
-/* ---- for engines ----------------------------------------------------------------------------- */
-
-typedef bool store_digest_fn(void *ctx, struct slice digest, int64_t until_ms);
-typedef bool store_note_fn(void *ctx, const struct store_note *note);
-
-/* Reads as in store.h, in any order. */
-struct engine_copy_ops {
-    int (*scan_digests)(struct engine *engine, store_digest_fn *each, void *ctx);
-    /* Of all topics but those that the engine keeps for itself. */
-    int (*scan_notes)(struct engine *engine, store_note_fn *each, void *ctx);
-    /* No id that this store has ever given out has a higher epoch. */
-    int (*highest_epoch)(struct engine *engine, int64_t *out);
-};
-
-/* As store_put_track() and store_put_event(), but they keep their numbers. */
-void store_copy_track(struct store_txn *txn, const struct store_track *track);
-void store_copy_event(struct store_txn *txn, const struct store_event *event);
-/* A shared store of which this node does the upkeep numbers a portion of its new events. */
-void store_number_events(struct store_txn *txn);
-/* From the next opening on, all new ids are of epochs above this one. */
-void store_raise_ids(struct store_txn *txn, int64_t epoch);

@@ -3,6 +3,7 @@
 
 #include "base/limits.h"
 #include "store/batch.h"
+#include "store/record.h"
 #include "store/state.h"
 
 #include <openssl/evp.h>
@@ -35,18 +36,16 @@ static void hash_octets(struct walker *w, const void *octets, size_t len)
         goes_on(w, X4_ENOMEM);
 }
 
-static void hash_fields(struct walker *w, const int64_t *numbers, size_t size,
-                        const struct slice *texts, size_t text_count)
+static void hash_record(struct walker *w, const struct record_shape *shape, const void *record)
 {
-    hash_octets(w, numbers, size);
-    for (size_t i = 0; i < text_count; i++) {
-        hash_octets(w, &texts[i].len, sizeof(texts[i].len));
-        hash_octets(w, texts[i].p, texts[i].len);
+    for (const struct record_field *f = shape->fields; f->size; f++) {
+        const struct slice octets = f->is_slice ? record_slice(f, record) : SLICE_NONE;
+        const int64_t number = f->is_slice ? (int64_t)octets.len : record_number(f, record);
+
+        hash_octets(w, &number, sizeof(number));
+        hash_octets(w, octets.p, octets.len);
     }
 }
-
-#define HASH_FIELDS(w, numbers, texts)                                                             \
-    hash_fields(w, numbers, sizeof(numbers), texts, sizeof(texts) / sizeof((texts)[0]))
 
 /* ---- writing --------------------------------------------------------------------------------- */
 
@@ -119,19 +118,15 @@ static bool take_object(void *ctx, const struct store_row *row)
 {
     struct walker *w = ctx;
     struct store_object o = row->object;
-    const int64_t numbers[] = {o.id, o.kind, o.priority, o.arrival_ms, (int64_t)o.content_len};
-    const struct slice texts[] = {o.mts_id, o.source, o.envelope};
 
     w->walk->damaged_object = w->ids[row->index];
     if (!goes_on(w, row->head_is_damaged ? X4_EDAMAGED : row->error))
         return false;
-    HASH_FIELDS(w, numbers, texts);
-    if (o.kind != STORE_PROBE && o.content_len > LIMIT_CHUNK) {
+    if (o.kind != STORE_PROBE && o.content_len > LIMIT_CHUNK)
         take_long_content(w, &o);
-    } else if (o.kind != STORE_PROBE) {
+    else if (o.kind != STORE_PROBE)
         o.content = o.content_len ? row->head : SLICE_LIT("");
-        hash_octets(w, o.content.p, o.content.len);
-    }
+    hash_record(w, &record_object, &o);
     if (writes(w))
         store_put_object(w->txn, &o);
     return end_row(w);
@@ -164,11 +159,10 @@ static int walk_objects(struct walker *w)
 
 static void take_whole_partial(struct walker *w, struct store_partial *p)
 {
-    const int64_t numbers[] = {p->object_id, p->chunks};
-    const struct slice texts[] = {p->tail, p->frame, p->state};
+
     size_t got = 0;
 
-    HASH_FIELDS(w, numbers, texts);
+    hash_record(w, &record_partial, p);
     for (uint32_t seq = 0; seq < p->chunks && !w->error; seq++) {
         if (goes_on(w, store_read_partial(w->walk->from, p->object_id, seq, w->chunk, &got)))
             take_chunk(w, p->object_id, seq, got);
@@ -206,93 +200,74 @@ static bool take_partial(void *ctx, const struct store_partial *listed)
 
 /* ---- the other rows -------------------------------------------------------------------------- */
 
+/* Adds a row to the fingerprint. True: it is also to be put into w->txn. */
+static bool take_row(struct walker *w, const struct record_shape *shape, const void *record)
+{
+    hash_record(w, shape, record);
+    return end_row(w) && writes(w);
+}
+
 static bool take_item(void *ctx, const struct store_queued *queued)
 {
     struct walker *w = ctx;
-    const struct store_item *i = &queued->item;
-    const int64_t numbers[] = {i->id,       i->object_id, i->state,
-                               i->attempts, i->next_ms,   i->expires_ms};
-    const struct slice texts[] = {i->queue, i->recipients, i->reason};
 
-    HASH_FIELDS(w, numbers, texts);
-    if (writes(w))
-        store_put_item(w->txn, i);
-    return end_row(w);
+    if (take_row(w, &record_item, &queued->item))
+        store_put_item(w->txn, &queued->item);
+    return !w->error;
 }
 
 static bool take_delivery(void *ctx, const struct store_delivery *d)
 {
     struct walker *w = ctx;
-    const int64_t numbers[] = {d->id, d->object_id, d->delivered_ms, d->read};
-    const struct slice texts[] = {d->mailbox, d->envelope};
 
-    HASH_FIELDS(w, numbers, texts);
-    if (writes(w))
+    if (take_row(w, &record_delivery, d))
         store_put_delivery(w->txn, d);
-    return end_row(w);
-}
-
-static int walk_deliveries(struct walker *w)
-{
-    return store_scan_all_deliveries(w->walk->from, take_delivery, w);
+    return !w->error;
 }
 
 static bool take_digest(void *ctx, struct slice digest, int64_t until_ms)
 {
     struct walker *w = ctx;
 
-    hash_fields(w, &until_ms, sizeof(until_ms), &digest, 1);
-    if (writes(w))
+    if (take_row(w, &record_digest, &(struct op_digest){digest, until_ms}))
         store_put_digest(w->txn, digest, until_ms);
-    return end_row(w);
+    return !w->error;
 }
 
 static bool take_track(void *ctx, const struct store_track *t)
 {
     struct walker *w = ctx;
-    const int64_t numbers[] = {t->number, t->time_ms};
-    const struct slice texts[] = {t->mts_id, t->action, t->detail};
 
-    HASH_FIELDS(w, numbers, texts);
-    if (writes(w))
+    if (take_row(w, &record_track, t))
         store_copy_track(w->txn, t);
-    return end_row(w);
+    return !w->error;
 }
 
 static bool take_event(void *ctx, const struct store_event *e)
 {
     struct walker *w = ctx;
-    const int64_t numbers[] = {e->seq, e->time_ms, e->number, e->severity};
 
-    hash_fields(w, numbers, sizeof(numbers), &e->json, 1);
-    if (writes(w))
+    if (take_row(w, &record_event, e))
         store_copy_event(w->txn, e);
-    return end_row(w);
+    return !w->error;
 }
 
 static bool take_note(void *ctx, const struct store_note *n)
 {
     struct walker *w = ctx;
-    const int64_t numbers[] = {n->until_ms};
-    const struct slice texts[] = {n->topic, n->key, n->json};
 
-    if (slice_eq(n->topic, SLICE_LIT(COPY_MARK_TOPIC)))
-        return true;
-    HASH_FIELDS(w, numbers, texts);
-    if (writes(w))
+    if (!slice_eq(n->topic, SLICE_LIT(COPY_MARK_TOPIC)) && take_row(w, &record_note, n))
         store_put_note(w->txn, n);
-    return end_row(w);
+    return !w->error;
 }
 
 static bool take_entry(void *ctx, const struct store_entry *e)
 {
     struct walker *w = ctx;
-    const struct slice texts[] = {e->dn, e->class_name, e->json};
 
-    hash_fields(w, NULL, 0, texts, sizeof(texts) / sizeof(texts[0]));
-    if (writes(w))
+    if (take_row(w, &record_entry, e))
         store_put_entry(w->txn, e);
-    return end_row(w);
+    return !w->error;
 }
 
 /* ---- a table --------------------------------------------------------------------------------- */
@@ -301,17 +276,17 @@ static int read_table(struct walker *w, enum store_table table)
 {
     const struct store_event_filter all_events = {.limit = 0};
     struct store *from = w->walk->from;
-    const struct engine_copy_ops *ops = from->engine->ops->copy;
+    const struct engine_ops *ops = from->engine->ops;
 
     switch (table) {
     case STORE_TABLE_OBJECTS: return walk_objects(w);
     case STORE_TABLE_ITEMS: return store_scan_items(from, take_item, w);
-    case STORE_TABLE_DELIVERIES: return walk_deliveries(w);
+    case STORE_TABLE_DELIVERIES: return store_scan_all_deliveries(from, take_delivery, w);
     case STORE_TABLE_PARTIALS: return store_scan_partials(from, take_partial, w);
     case STORE_TABLE_DIGESTS: return ops->scan_digests(from->engine, take_digest, w);
     case STORE_TABLE_TRACK: return store_scan_track_before(from, INT64_MAX, take_track, w);
     case STORE_TABLE_EVENTS: return store_scan_events_of(from, &all_events, take_event, w);
-    case STORE_TABLE_NOTES: return ops->scan_notes(from->engine, take_note, w);
+    case STORE_TABLE_NOTES: return ops->scan_all_notes(from->engine, take_note, w);
     case STORE_TABLE_ENTRIES: return store_scan_entries(from, take_entry, w);
     case STORE_TABLES: break;
     }

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Opening and closing, what the threads have in common, and the tables of functions. */
-#include "store/postgresql/read/read.h"
-
 #include "clock/clock.h"
+#include "store/postgresql/postgresql.h"
+#include "store/postgresql/read/read.h"
+#include "store/postgresql/write/write.h"
 
-#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/eventfd.h>
@@ -16,32 +16,6 @@ enum {
     READER_STOPPING_MS = 1000,
     OWN_CONNECTIONS = 2, /* of those that check_unused() counts */
 };
-
-/* ---- for all threads ------------------------------------------------------------------------- */
-
-void pg_wake_caller(const struct engine_pg *e)
-{
-    if (e->wake)
-        e->wake(e->wake_ctx);
-}
-
-void pg_wake_thread(const struct pg_thread *thread)
-{
-    (void)eventfd_write(thread->wakeup_fd, 1);
-}
-
-void pg_sleep(struct pg_thread *thread, int ms)
-{
-    struct pollfd fds[] = {{thread->wakeup_fd, POLLIN, 0}, {PQsocket(thread->conn.pq), POLLIN, 0}};
-    eventfd_t rings;
-
-    if (poll(fds, 2, ms) <= 0)
-        return;
-    if (fds[0].revents)
-        (void)eventfd_read(thread->wakeup_fd, &rings);
-    if (fds[1].revents)
-        (void)pg_receive(&thread->conn);
-}
 
 /* ---- opening and closing --------------------------------------------------------------------- */
 
@@ -81,7 +55,7 @@ static void engine_close(struct engine **engine)
     checksummer_free(&e->writer.group.checksummer);
     checksummer_free(&e->bulk.group.checksummer);
     checksummer_free(&e->reader.checksummer);
-    buf_free(&e->writer.notification);
+    buf_free(&e->writer.notifications);
     buf_free(&e->exchange.to_send);
     buf_free(&e->exchange.notified);
     PQclear(e->exchange.poll_result);
@@ -140,7 +114,7 @@ static void init(struct engine_pg *e, const struct store_params *params)
     e->writer.group.checksummer = checksummer_new();
     e->bulk.group.checksummer = checksummer_new();
     e->reader.checksummer = checksummer_new();
-    buf_init(&e->writer.notification, PG_NOTIFICATIONS_MAX);
+    buf_init(&e->writer.notifications, PG_NOTIFICATIONS_MAX);
     buf_init(&e->exchange.to_send, PG_NOTIFICATIONS_MAX);
     buf_init(&e->exchange.notified, PG_NOTIFICATIONS_MAX);
     pthread_mutex_init(&e->exchange.lock, NULL);
@@ -351,7 +325,9 @@ static const struct engine_ops ops = {
     .scan_entries = pg_scan_entries,
     .scan_notes = pg_scan_notes,
     .check = pg_check,
-    .copy = &pg_copy_ops,
+    .scan_digests = pg_scan_digests,
+    .scan_all_notes = pg_scan_all_notes,
+    .highest_epoch = pg_highest_epoch,
     .scan_mailboxes = pg_scan_mailboxes,
     .scan_objects = pg_scan_objects,
     .free_space = pg_free_space,

@@ -2,7 +2,7 @@
 /* The thread that gets space back and upgrades the schema. None of it needs the fence: it is right
  * whoever does it. */
 #include "clock/clock.h"
-#include "store/postgresql/node/node.h"
+#include "store/postgresql/postgresql.h"
 #include "store/postgresql/sql/completeness.h"
 
 #include <stdio.h>
@@ -15,20 +15,6 @@ enum {
     SUMS_SWEEP_MS = 60 * 60 * 1000,
     MEASURING_SHARE = 50, /* it takes no more than this part of the time */
 };
-
-/* A living node loses nothing by it: it settles its line and goes on. */
-int pg_end_stalled(struct pg_connection *conn)
-{
-    static const struct pg_statement end = {
-        "", "SELECT pg_terminate_backend(pid) FROM pg_stat_activity"
-            " WHERE datname = current_database() AND usename = current_user"
-            " AND starts_with(application_name, " PG_SITE " || ' ')"
-            " AND state_change < now() - INTERVAL '200 ms'"
-            " AND (wait_event = 'ClientRead' AND xact_start IS NOT NULL"
-            "  OR wait_event = 'ClientWrite' AND application_name !~ '^[^ ]+ reader ')"};
-
-    return pg_run(conn, &end, NULL, NULL);
-}
 
 /* ---- space ----------------------------------------------------------------------------------- */
 

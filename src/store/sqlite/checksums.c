@@ -116,7 +116,6 @@ static int find_cut_objects(struct engine_sqlite *e, int64_t size)
     struct query q = query_begin(&e->writer, SQL_SCAN_PLACES);
     struct store_truncated *cut = &e->base.cut;
     int failed = X4_OK;
-    int rc;
 
     while (!failed && query_row(&q)) {
         const struct placed_content content = {SQL_OBJECT_SUMS, query_get_int(&q, 0),
@@ -129,8 +128,7 @@ static int find_cut_objects(struct engine_sqlite *e, int64_t size)
         cut->count++;
         failed = mark_cut(&e->writer, &content, size);
     }
-    rc = query_end(&q);
-    return rc ? rc : failed;
+    return query_end_with(&q, failed);
 }
 
 static int restore_sums(struct engine_sqlite *e, int64_t object_id)
@@ -146,7 +144,6 @@ static int open_partials(struct engine_sqlite *e, int64_t size)
 {
     struct query q = query_begin(&e->writer, SQL_SCAN_PARTIALS);
     int failed = X4_OK;
-    int rc;
 
     while (!failed && query_row(&q)) {
         const struct slice blocks = query_get(&q, 2);
@@ -158,8 +155,7 @@ static int open_partials(struct engine_sqlite *e, int64_t size)
         if (!failed)
             failed = restore_sums(e, content.object_id);
     }
-    rc = query_end(&q);
-    return rc ? rc : failed;
+    return query_end_with(&q, failed);
 }
 
 /* The transaction writes nothing if the file is whole. */

@@ -41,9 +41,8 @@ int index_repair_rebuild(struct engine_sqlite *e)
 /* Leaves *id as it is if there is no row. */
 static int next_id(struct engine_sqlite *e, enum sql_id statement, int64_t *id)
 {
-    struct query q = query_begin(&e->writer, statement);
+    struct query q = query_begin_id(&e->writer, statement, *id);
 
-    query_int(&q, *id);
     if (query_row(&q))
         *id = query_get_int(&q, 0);
     return query_end(&q);

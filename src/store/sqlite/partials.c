@@ -11,10 +11,9 @@ enum { TAILS_WORTH_FREEING = 1024 * 1024 };
 
 static int replace_frame(struct conn *c, int64_t object_id, uint32_t start, struct slice octets)
 {
-    struct query q = query_begin(c, SQL_CUT_FRAME);
+    struct query q = query_begin_id(c, SQL_CUT_FRAME, object_id);
     int rc;
 
-    query_int(&q, object_id);
     query_int(&q, start);
     rc = query_run(&q);
     if (rc || octets.len == 0)
@@ -38,9 +37,8 @@ int partial_put(struct engine_sqlite *e, const struct op *op)
     buf_init(&blocks, CONTENTS_BLOCKS_OCTETS);
     rc = content_keep_error(e, contents_keep(&e->contents, p->object_id, p->chunks, &blocks));
     if (!rc) {
-        struct query q = query_begin(&e->writer, SQL_PUT_PARTIAL);
+        struct query q = query_begin_id(&e->writer, SQL_PUT_PARTIAL, p->object_id);
 
-        query_int(&q, p->object_id);
         query_blob(&q, p->state);
         query_blob(&q, buf_view(&blocks));
         query_blob(&q, p->tail);
@@ -109,19 +107,16 @@ static int check_tail(struct engine_sqlite *e, const struct query *q)
 /* X4_EIO also if the pieces do not follow each other. */
 static int join_frame(struct conn *c, int64_t object_id, struct buf *frame)
 {
-    struct query q = query_begin(c, SQL_GET_FRAME);
+    struct query q = query_begin_id(c, SQL_GET_FRAME, object_id);
     int failed = X4_OK;
-    int rc;
 
-    query_int(&q, object_id);
     while (!failed && query_row(&q)) {
         const bool follows = query_get_int(&q, 0) == (int64_t)frame->len;
 
         buf_slice(frame, query_get(&q, 1));
         failed = follows ? frame->error : X4_EIO;
     }
-    rc = query_end(&q);
-    return rc ? rc : failed;
+    return query_end_with(&q, failed);
 }
 
 int sqlite_get_partial(struct engine *engine, int64_t object_id, struct arena *arena,
@@ -130,7 +125,6 @@ int sqlite_get_partial(struct engine *engine, int64_t object_id, struct arena *a
     struct query q = query_begin(&sqlite_of(engine)->reader, SQL_GET_PARTIAL);
     struct buf frame;
     int failed;
-    int rc;
 
     buf_init(&frame, arena->max);
     query_int(&q, object_id);
@@ -144,8 +138,7 @@ int sqlite_get_partial(struct engine *engine, int64_t object_id, struct arena *a
         failed = record_copy(&record_partial, arena, out, out);
     }
     buf_free(&frame);
-    rc = query_end(&q);
-    return rc ? rc : failed;
+    return query_end_with(&q, failed);
 }
 
 /* The statement stays open while the block is read, see contents_commit(). */
@@ -153,11 +146,9 @@ int sqlite_read_partial(struct engine *engine, int64_t object_id, uint32_t seq, 
                         size_t *got)
 {
     struct engine_sqlite *e = sqlite_of(engine);
-    struct query q = query_begin(&e->reader, SQL_GET_PARTIAL);
+    struct query q = query_begin_id(&e->reader, SQL_GET_PARTIAL, object_id);
     int failed = X4_OK;
-    int rc;
 
-    query_int(&q, object_id);
     if (!query_row(&q) || seq > partial_of(&q).chunks) {
         failed = X4_ENOTFOUND;
     } else if (seq < partial_of(&q).chunks) {
@@ -175,8 +166,7 @@ int sqlite_read_partial(struct engine *engine, int64_t object_id, uint32_t seq, 
         failed = check_tail(e, &q);
         *got = failed ? 0 : tail.len;
     }
-    rc = query_end(&q);
-    return rc ? rc : failed;
+    return query_end_with(&q, failed);
 }
 
 int sqlite_scan_partials(struct engine *engine, store_partial_fn *each, void *ctx)

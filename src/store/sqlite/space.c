@@ -25,14 +25,6 @@ static int64_t free_on_disk(const struct engine_sqlite *e)
     return e->files->free_space(e->files->ctx, e->path);
 }
 
-static int ask(struct engine_sqlite *e, enum sql_id id, int64_t *value)
-{
-    struct query q = query_begin(&e->writer, id);
-
-    *value = query_row(&q) ? query_get_int(&q, 0) : 0;
-    return query_end(&q);
-}
-
 /* ---- the database ---------------------------------------------------------------------------- */
 
 /* Allocates the file's blocks up to end, if the disk has so many. */
@@ -64,10 +56,10 @@ int space_open(struct engine_sqlite *e)
 {
     const struct store_files *files = e->files;
     int64_t pages = 0;
-    int rc = ask(e, SQL_PAGE_SIZE, &e->page_size);
+    int rc = conn_ask(&e->writer, SQL_PAGE_SIZE, &e->page_size);
 
     if (!rc)
-        rc = ask(e, SQL_PAGE_COUNT, &pages);
+        rc = conn_ask(&e->writer, SQL_PAGE_COUNT, &pages);
     if (rc)
         return rc;
     e->allocated = files->size(files->ctx, e->file);
@@ -84,10 +76,10 @@ int space_reserve(struct engine_sqlite *e)
 {
     int64_t pages;
     int64_t unused = 0;
-    int rc = ask(e, SQL_PAGE_COUNT, &pages);
+    int rc = conn_ask(&e->writer, SQL_PAGE_COUNT, &pages);
 
     if (!rc)
-        rc = ask(e, SQL_FREE_PAGES, &unused);
+        rc = conn_ask(&e->writer, SQL_FREE_PAGES, &unused);
     if (rc)
         return rc;
     take_ahead(e, pages * e->page_size);

@@ -1,9 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "store/sqlite/sql.h"
 
+#include "store/checksum.h"
+
 #include <stddef.h>
 
 /* ---- schema ---------------------------------------------------------------------------------- */
+
+#define KEY " INTEGER PRIMARY KEY"
 
 /* The local part of an MTS identifier's text, "EX1.1]", which is often all that people know of it;
  * the whole text if it has no ';'. See store_local_id(). */
@@ -25,7 +29,7 @@
      " json TEXT NOT NULL, PRIMARY KEY (topic, name))")
 #define NOTES_BY_TIME "CREATE INDEX notes_by_time ON notes (until_ms)"
 #define PARTIALS                                                                                   \
-    ("CREATE TABLE partials (object_id @KEY, state BYTEA NOT NULL, blocks BYTEA NOT NULL,"         \
+    ("CREATE TABLE partials (object_id" KEY ", state BYTEA NOT NULL, blocks BYTEA NOT NULL,"       \
      " tail BYTEA NOT NULL)")
 #define FRAMES                                                                                     \
     ("CREATE TABLE frames (object_id BIGINT NOT NULL, start BIGINT NOT NULL,"                      \
@@ -42,12 +46,12 @@
  * track, events: numbered in the order in which they were put. */
 const char *const sql_schema[] = {
     "CREATE TABLE meta (name TEXT NOT NULL PRIMARY KEY, value BIGINT NOT NULL)",
-    "CREATE TABLE objects (id @KEY, kind INTEGER NOT NULL, priority INTEGER NOT NULL,"
+    "CREATE TABLE objects (id" KEY ", kind INTEGER NOT NULL, priority INTEGER NOT NULL,"
     " arrival_ms BIGINT NOT NULL, content_len BIGINT NOT NULL, mts_id TEXT NOT NULL,"
     " source TEXT NOT NULL, envelope BYTEA NOT NULL, content BYTEA)",
-    "CREATE TABLE places (object_id @KEY, length BIGINT NOT NULL, blocks BYTEA NOT NULL)",
+    "CREATE TABLE places (object_id" KEY ", length BIGINT NOT NULL, blocks BYTEA NOT NULL)",
     PLACES_BY_CONTENT,
-    "CREATE TABLE items (id @KEY, object_id BIGINT NOT NULL, state INTEGER NOT NULL,"
+    "CREATE TABLE items (id" KEY ", object_id BIGINT NOT NULL, state INTEGER NOT NULL,"
     " attempts INTEGER NOT NULL, next_ms BIGINT NOT NULL, expires_ms BIGINT NOT NULL,"
     " queue TEXT NOT NULL, recipients BYTEA NOT NULL, reason TEXT NOT NULL,"
     " kind INTEGER NOT NULL, priority INTEGER NOT NULL, rank INTEGER NOT NULL,"
@@ -55,17 +59,18 @@ const char *const sql_schema[] = {
     " source TEXT NOT NULL)",
     "CREATE INDEX items_by_rank ON items (rank, arrival_ms, id)",
     "CREATE INDEX items_by_object ON items (object_id)",
-    "CREATE TABLE deliveries (id @KEY, object_id BIGINT NOT NULL, mailbox TEXT NOT NULL,"
+    "CREATE TABLE deliveries (id" KEY ", object_id BIGINT NOT NULL, mailbox TEXT NOT NULL,"
     " delivered_ms BIGINT NOT NULL, seen INTEGER NOT NULL, envelope BYTEA NOT NULL)",
     "CREATE INDEX deliveries_by_mailbox ON deliveries (mailbox, id)",
     "CREATE INDEX deliveries_by_object ON deliveries (object_id)",
     DELIVERIES_UNREAD,
-    "CREATE TABLE digests (digest BYTEA NOT NULL PRIMARY KEY, until_ms BIGINT NOT NULL)@CLUSTERED",
+    "CREATE TABLE digests (digest BYTEA NOT NULL PRIMARY KEY, until_ms BIGINT NOT NULL)"
+    " WITHOUT ROWID",
     "CREATE INDEX digests_by_time ON digests (until_ms)",
-    "CREATE TABLE track (id @KEY, time_ms BIGINT NOT NULL, mts_id TEXT NOT NULL,"
+    "CREATE TABLE track (id" KEY ", time_ms BIGINT NOT NULL, mts_id TEXT NOT NULL,"
     " action TEXT NOT NULL, detail TEXT NOT NULL)",
     TRACK_BY_LOCAL_ID,
-    "CREATE TABLE events (seq @KEY, time_ms BIGINT NOT NULL, number INTEGER NOT NULL,"
+    "CREATE TABLE events (seq" KEY ", time_ms BIGINT NOT NULL, number INTEGER NOT NULL,"
     " severity INTEGER NOT NULL, json TEXT NOT NULL)",
     EVENTS_GRAVE,
     "CREATE TABLE entries (dn TEXT NOT NULL PRIMARY KEY, class_name TEXT NOT NULL,"
@@ -102,9 +107,7 @@ const char *const *const sql_steps[SQL_SCHEMA_VERSION] = {[2] = from_2, [3] = fr
 /* SQLite treats $1 as a name and numbers names in the order of their first use, so these must be in
  * order. */
 
-#define RANK         "CASE priority WHEN 2 THEN 0 WHEN 0 THEN 1 ELSE 2 END"
-#define ITEM_STATE   "state, attempts, next_ms, expires_ms, queue, recipients, reason"
-#define ITEM_COLUMNS "id, object_id, " ITEM_STATE
+#define RANK "CASE priority WHEN 2 THEN 0 WHEN 0 THEN 1 ELSE 2 END"
 
 /* A changed octet in a reference could show or send somebody else's message. The indexes have a
  * second copy of each, so a row r that one of them contradicts is given an id that no object has.
@@ -117,28 +120,21 @@ const char *const *const sql_steps[SQL_SCHEMA_VERSION] = {[2] = from_2, [3] = fr
 #define ITEM_OBJECT          OBJECT_IF(ITEM_CONFIRMED)
 #define OBJECT_CONFIRMED     CONFIRMED_BY("deliveries", "deliveries_by_object", "object_id")
 #define MAILBOX_CONFIRMED    CONFIRMED_BY("deliveries", "deliveries_by_mailbox", "mailbox")
-#define DELIVERY_REST        ", mailbox, delivered_ms, seen, envelope FROM deliveries AS r"
+#define DELIVERY_REST        ", {delivery} FROM deliveries AS r"
 #define DELIVERIES_WITH(mailbox_confirmed)                                                         \
     "SELECT id, " OBJECT_IF(OBJECT_CONFIRMED " AND " mailbox_confirmed) DELIVERY_REST
 /* A scan has the name from the index, so it asks the table. */
 #define DELIVERIES_OF_MAILBOX                                                                      \
     DELIVERIES_WITH("$1 = (SELECT mailbox FROM deliveries WHERE id = r.id)") " WHERE mailbox = $1"
 #define NOTES_IN_RANGE                                                                             \
-    "SELECT name, until_ms, json FROM notes WHERE topic = $1 AND name >= $2 AND name <= $3"
-
-/* Columns of objects that items repeat, each with a comma before it. */
-#define REPEATED(X)          X(kind) X(priority) X(arrival_ms) X(content_len) X(mts_id) X(source)
-#define NAMED(column)        ", " #column
-#define TAKEN(column)        ", " #column " = excluded." #column
-#define CONTRADICTED(column) " OR i." #column " <> o." #column
-#define REPEATED_COLUMNS     REPEATED(NAMED)
+    "SELECT topic, name, {note} FROM notes WHERE topic = $1 AND name >= $2 AND name <= $3"
 
 #define INTO_ITEMS                                                                                 \
-    " INTO items (" ITEM_COLUMNS ", rank" REPEATED_COLUMNS ")"                                     \
-    " SELECT $1, id, $2, $3, $4, $5, $6, $7, $8, " RANK REPEATED_COLUMNS                           \
-    " FROM objects WHERE id = $9"
+    " INTO items (id, object_id, rank, {item}, {object})"                                          \
+    " SELECT $1, $2, " RANK ", {item:$#}, {object} FROM objects WHERE id = $2"
+#define EVENTS "SELECT seq, {event} FROM events"
 
-/* A list of sums begins with the 8 octets of the envelope's, see sum.h. */
+/* A list of sums begins with the 8 octets of the envelope's, see store/checksum.h. */
 #define SUMS_NAMED " WHERE topic = '" SQL_OBJECT_SUMS "' AND name = "
 #define PUT_SUMS                                                                                   \
     "INSERT INTO notes (topic, name, until_ms, json)"                                              \
@@ -158,15 +154,13 @@ const char *const sql_text[SQL_COUNT] = {
     [SQL_LAST_EVENT] = "SELECT COALESCE(MAX(seq), 0) FROM events",
     [SQL_LAST_TRACK] = "SELECT COALESCE(MAX(id), 0) FROM track",
 
-    [SQL_INSERT_OBJECT] =
-        "INSERT INTO objects (kind, priority, arrival_ms, content_len, mts_id, source, envelope,"
-        " id, content) VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9) ON CONFLICT DO NOTHING",
-    [SQL_UPDATE_OBJECT] =
-        "UPDATE objects SET kind = $1, priority = $2, arrival_ms = $3, content_len = $4,"
-        " mts_id = $5, source = $6, envelope = $7 WHERE id = $8",
-    [SQL_UPDATE_ITEMS_OF_OBJECT] =
-        "UPDATE items SET (rank" REPEATED_COLUMNS ") = (SELECT " RANK REPEATED_COLUMNS
-        " FROM objects WHERE id = $1) WHERE object_id = $1",
+    [SQL_INSERT_OBJECT] = "INSERT INTO objects (id, envelope, content, {object})"
+                          " VALUES ($1, $2, $3, {object:$#}) ON CONFLICT DO NOTHING",
+    [SQL_UPDATE_OBJECT] = "INSERT INTO objects (id, envelope, content, {object})"
+                          " VALUES ($1, $2, $3, {object:$#})"
+                          " ON CONFLICT (id) DO UPDATE SET envelope = $2, {object:# = $#}",
+    [SQL_UPDATE_ITEMS_OF_OBJECT] = "UPDATE items SET (rank, {object}) = (SELECT " RANK ", {object}"
+                                   " FROM objects WHERE id = $1) WHERE object_id = $1",
     [SQL_PUT_PLACES] = "INSERT INTO places (object_id, length, blocks) VALUES ($1, $2, $3)",
     [SQL_HAS_PLACES] = "SELECT 1 FROM places WHERE object_id = $1",
     [SQL_SHARE_INSIDE] = "UPDATE objects SET content = (SELECT content FROM objects WHERE id = $1)"
@@ -221,25 +215,21 @@ const char *const sql_text[SQL_COUNT] = {
     /* For a statement that could fail halfway, SQLite saves each page before it changes it. That
      * doubles the cost of SQL_PUT_ITEM, so a new item goes without. */
     [SQL_INSERT_ITEM] = "INSERT OR IGNORE" INTO_ITEMS,
-    [SQL_PUT_ITEM] =
-        "INSERT" INTO_ITEMS
-        " ON CONFLICT (id) DO UPDATE SET object_id = excluded.object_id, state = excluded.state,"
-        " attempts = excluded.attempts, next_ms = excluded.next_ms,"
-        " expires_ms = excluded.expires_ms, queue = excluded.queue,"
-        " recipients = excluded.recipients, reason = excluded.reason,"
-        " rank = excluded.rank" REPEATED(TAKEN),
+    [SQL_PUT_ITEM] = "INSERT" INTO_ITEMS " ON CONFLICT (id) DO UPDATE SET object_id = $2,"
+                     " rank = excluded.rank, {item:# = $#}, {object:# = excluded.#}",
     [SQL_DELETE_ITEM] = "DELETE FROM items WHERE id = $1",
-    [SQL_PUT_DELIVERY] =
-        "INSERT INTO deliveries (id, object_id, mailbox, delivered_ms, seen, envelope)"
-        " SELECT $1, id, $2, $3, $4, $5 FROM objects WHERE id = $6"
-        " ON CONFLICT (id) DO UPDATE SET object_id = excluded.object_id,"
-        " mailbox = excluded.mailbox, delivered_ms = excluded.delivered_ms,"
-        " seen = excluded.seen, envelope = excluded.envelope",
+    [SQL_PUT_DELIVERY] = "INSERT INTO deliveries (id, object_id, {delivery})"
+                         " SELECT $1, $2, {delivery:$#} FROM objects WHERE id = $2"
+                         " ON CONFLICT (id) DO UPDATE SET object_id = $2, {delivery:# = $#}",
     [SQL_DELETE_DELIVERY] = "DELETE FROM deliveries WHERE id = $1",
     [SQL_SET_READ] = "UPDATE deliveries SET seen = $1 WHERE id = $2",
     [SQL_MOVE_DELIVERIES] = "UPDATE deliveries SET mailbox = $1 WHERE mailbox = $2",
-    [SQL_NEXT_MAILBOX] =
-        "SELECT mailbox FROM deliveries WHERE mailbox > $1 ORDER BY mailbox LIMIT 1",
+    /* The recursion jumps from name to name in the index, where DISTINCT would read every row. */
+    [SQL_SCAN_MAILBOXES] =
+        "WITH RECURSIVE names (name, n) AS (SELECT $1, 0 UNION ALL"
+        " SELECT (SELECT mailbox FROM deliveries WHERE mailbox > name ORDER BY mailbox LIMIT 1),"
+        " n + 1 FROM names WHERE name IS NOT NULL AND n < $2)"
+        " SELECT name FROM names WHERE n > 0 AND name IS NOT NULL ORDER BY n",
     [SQL_ANY_REFERENCE_BELOW] = "SELECT id FROM items WHERE object_id < $1"
                                 " UNION ALL SELECT id FROM deliveries WHERE object_id < $1 LIMIT 1",
     /* Asks the tables, and SQL_UNUSED_OBJECT the indexes. Kind 3, quarantine, needs no reference.
@@ -253,17 +243,13 @@ const char *const sql_text[SQL_COUNT] = {
                        " ON CONFLICT (digest) DO UPDATE SET until_ms = excluded.until_ms",
     [SQL_CLAIM_DIGEST] = "INSERT INTO digests (digest, until_ms) VALUES ($1, $2)"
                          " ON CONFLICT DO NOTHING",
-    [SQL_PUT_TRACK] = "INSERT INTO track (id, time_ms, mts_id, action, detail)"
-                      " VALUES ($1, $2, $3, $4, $5)",
-    [SQL_PUT_EVENT] = "INSERT INTO events (seq, time_ms, number, severity, json)"
-                      " VALUES ($1, $2, $3, $4, $5)",
-    [SQL_PUT_ENTRY] = "INSERT INTO entries (dn, class_name, json) VALUES ($1, $2, $3)"
-                      " ON CONFLICT (dn) DO UPDATE SET class_name = excluded.class_name,"
-                      " json = excluded.json",
+    [SQL_PUT_TRACK] = "INSERT INTO track (id, {track}) VALUES ($1, {track:$#})",
+    [SQL_PUT_EVENT] = "INSERT INTO events (seq, {event}) VALUES ($1, {event:$#})",
+    [SQL_PUT_ENTRY] = "INSERT INTO entries (dn, {entry}) VALUES ($1, {entry:$#})"
+                      " ON CONFLICT (dn) DO UPDATE SET {entry:# = $#}",
     [SQL_DELETE_ENTRY] = "DELETE FROM entries WHERE dn = $1",
-    [SQL_PUT_NOTE] = "INSERT INTO notes (topic, name, until_ms, json) VALUES ($1, $2, $3, $4)"
-                     " ON CONFLICT (topic, name) DO UPDATE SET until_ms = excluded.until_ms,"
-                     " json = excluded.json",
+    [SQL_PUT_NOTE] = "INSERT INTO notes (topic, name, {note}) VALUES ($1, $2, {note:$#})"
+                     " ON CONFLICT (topic, name) DO UPDATE SET {note:# = $#}",
     [SQL_DELETE_NOTE] = "DELETE FROM notes WHERE topic = $1 AND name = $2",
     [SQL_EXPIRE_NOTES] = "DELETE FROM notes WHERE (topic, name) IN"
                          " (SELECT topic, name FROM notes WHERE until_ms < $1 LIMIT $2)",
@@ -279,14 +265,14 @@ const char *const sql_text[SQL_COUNT] = {
 
     [SQL_GET_OBJECT] =
         "SELECT (SELECT SUBSTR(json, 1, 8) FROM notes" SUMS_NAMED "CAST($1 AS TEXT)),"
-        " envelope" REPEATED_COLUMNS " FROM objects WHERE id = $1",
+        " envelope, {object} FROM objects WHERE id = $1",
     [SQL_GET_CONTENT] =
         "SELECT o.content_len, o.content, p.length, SUBSTR(p.blocks, $1, $2),"
         " (SELECT SUBSTR(json, 2 * $1 + 7, 2 * $2) FROM notes" SUMS_NAMED "CAST($3 AS TEXT))"
         " FROM objects AS o LEFT JOIN places AS p ON p.object_id = o.id WHERE o.id = $3",
-    [SQL_GET_ITEM] = "SELECT id, " ITEM_OBJECT ", " ITEM_STATE " FROM items AS r WHERE id = $1",
+    [SQL_GET_ITEM] = "SELECT id, " ITEM_OBJECT ", {item} FROM items AS r WHERE id = $1",
     [SQL_SCAN_ITEMS] =
-        "SELECT " ITEM_COLUMNS REPEATED_COLUMNS " FROM items ORDER BY rank, arrival_ms, id",
+        "SELECT id, object_id, {item}, {object} FROM items ORDER BY rank, arrival_ms, id",
     [SQL_HAS_DIGEST] = "SELECT 1 FROM digests WHERE digest = $1",
     [SQL_SCAN_DELIVERIES] = DELIVERIES_OF_MAILBOX " AND id > $2 ORDER BY id",
     [SQL_SCAN_DELIVERIES_BEFORE] = DELIVERIES_OF_MAILBOX " AND id < $2 ORDER BY id DESC",
@@ -298,30 +284,21 @@ const char *const sql_text[SQL_COUNT] = {
     [SQL_COUNT_DELIVERIES] =
         "SELECT COUNT(*) FROM (SELECT 1 FROM deliveries WHERE mailbox = $1 LIMIT $2) AS some",
     [SQL_GET_DELIVERY] = DELIVERIES_WITH(MAILBOX_CONFIRMED) " WHERE id = $1",
-    [SQL_SCAN_TRACK] = "SELECT id, time_ms, mts_id, action, detail FROM track"
-                       " WHERE " LOCAL_ID " = $1 AND id > $2 ORDER BY id",
-    [SQL_SCAN_TRACK_BEFORE] = "SELECT id, time_ms, mts_id, action, detail FROM track"
-                              " WHERE id < $1 ORDER BY id DESC",
-    [SQL_SCAN_EVENTS_AFTER] = "SELECT seq, time_ms, number, severity, json FROM events"
-                              " WHERE seq > $1 ORDER BY seq",
-    [SQL_SCAN_EVENTS_LAST] =
-        "SELECT seq, time_ms, number, severity, json FROM"
-        " (SELECT seq, time_ms, number, severity, json FROM events ORDER BY seq DESC LIMIT $1)"
-        " AS newest ORDER BY seq",
-    [SQL_SCAN_GRAVE_AFTER] = "SELECT seq, time_ms, number, severity, json FROM events"
-                             " WHERE " GRAVE " AND severity >= $1 AND seq > $2 ORDER BY seq",
-    [SQL_SCAN_GRAVE_LAST] =
-        "SELECT seq, time_ms, number, severity, json FROM"
-        " (SELECT seq, time_ms, number, severity, json FROM events"
-        " WHERE " GRAVE " AND severity >= $1 ORDER BY seq DESC LIMIT $2) AS newest ORDER BY seq",
-    [SQL_SCAN_EVENTS_BEFORE] = "SELECT seq, time_ms, number, severity, json FROM events"
-                               " WHERE seq < $1 ORDER BY seq DESC",
-    [SQL_SCAN_GRAVE_BEFORE] = "SELECT seq, time_ms, number, severity, json FROM events"
-                              " WHERE " GRAVE " AND severity >= $1 AND seq < $2 ORDER BY seq DESC",
-    [SQL_SCAN_ENTRIES] = "SELECT dn, class_name, json FROM entries ORDER BY dn",
+    [SQL_SCAN_TRACK] =
+        "SELECT id, {track} FROM track WHERE " LOCAL_ID " = $1 AND id > $2 ORDER BY id",
+    [SQL_SCAN_TRACK_BEFORE] = "SELECT id, {track} FROM track WHERE id < $1 ORDER BY id DESC",
+    [SQL_SCAN_EVENTS_AFTER] = EVENTS " WHERE seq > $1 ORDER BY seq",
+    [SQL_SCAN_EVENTS_LAST] = "SELECT * FROM (" EVENTS " ORDER BY seq DESC LIMIT $1) ORDER BY seq",
+    [SQL_SCAN_GRAVE_AFTER] = EVENTS " WHERE " GRAVE " AND severity >= $1 AND seq > $2 ORDER BY seq",
+    [SQL_SCAN_GRAVE_LAST] = "SELECT * FROM (" EVENTS " WHERE " GRAVE
+                            " AND severity >= $1 ORDER BY seq DESC LIMIT $2) ORDER BY seq",
+    [SQL_SCAN_EVENTS_BEFORE] = EVENTS " WHERE seq < $1 ORDER BY seq DESC",
+    [SQL_SCAN_GRAVE_BEFORE] =
+        EVENTS " WHERE " GRAVE " AND severity >= $1 AND seq < $2 ORDER BY seq DESC",
+    [SQL_SCAN_ENTRIES] = "SELECT dn, {entry} FROM entries ORDER BY dn",
     [SQL_SCAN_NOTES] = NOTES_IN_RANGE " ORDER BY name",
     [SQL_SCAN_NOTES_BACKWARD] = NOTES_IN_RANGE " ORDER BY name DESC",
-    [SQL_SCAN_ALL_NOTES] = "SELECT topic, name, until_ms, json FROM notes"
+    [SQL_SCAN_ALL_NOTES] = "SELECT topic, name, {note} FROM notes"
                            " WHERE topic NOT IN ('" SQL_OBJECT_SUMS "', '" SQL_PARTIAL_SUMS "')",
     [SQL_SCAN_DIGESTS] = "SELECT digest, until_ms FROM digests",
 
@@ -350,7 +327,7 @@ const struct sql_check sql_checks[SQL_CHECKS] = {
      "SELECT id FROM deliveries WHERE object_id NOT IN (SELECT id FROM objects) LIMIT 1"},
     {"item that contradicts its object",
      "SELECT i.id FROM items AS i JOIN objects AS o ON o.id = i.object_id"
-     " WHERE FALSE" REPEATED(CONTRADICTED) " LIMIT 1"},
+     " WHERE ({object:i.#}) <> ({object:o.#}) LIMIT 1"},
     /* kind 3 is quarantine, which needs no reference */
     {"object that nothing refers to",
      "SELECT id FROM objects WHERE kind <> 3 AND id NOT IN (SELECT object_id FROM items)"

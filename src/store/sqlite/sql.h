@@ -1,12 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* SQLite's schema and statements: parameters are $1, $2 ... in the order of their first use, text
- * is compared by octets, and rows are found only by declared keys. */
+ * is compared by octets, and rows are found only by declared keys. Lists of columns in
+ * braces are explained in store/sql_template.h. */
 #pragma once
-
-/* In schema statements: a 64-bit integer primary key, and the clause for a table that is stored in
- * the order of its key. */
-#define SQL_MARK_KEY       "@KEY"
-#define SQL_MARK_CLUSTERED "@CLUSTERED"
 
 enum { SQL_SCHEMA_VERSION = 5, SQL_OLDEST_VERSION = 2, SQL_PARTIALS_VERSION = 5 };
 
@@ -14,13 +10,6 @@ enum { SQL_SCHEMA_VERSION = 5, SQL_OLDEST_VERSION = 2, SQL_PARTIALS_VERSION = 5 
  * by one version. */
 extern const char *const sql_schema[];
 extern const char *const *const sql_steps[SQL_SCHEMA_VERSION];
-
-/* Topics of the notes that the engine keeps for itself, see sqlite_sums.c. */
-#define SQL_OBJECT_SUMS  "sums"
-#define SQL_PARTIAL_SUMS "partial-sums"
-
-/* Events of that severity and above have an index of their own. */
-enum { SQL_GRAVE = 2 };
 
 enum sql_id {
     SQL_BEGIN,
@@ -70,7 +59,7 @@ enum sql_id {
     SQL_DELETE_DELIVERY,
     SQL_SET_READ,
     SQL_MOVE_DELIVERIES,
-    SQL_NEXT_MAILBOX,
+    SQL_SCAN_MAILBOXES,
     SQL_ANY_REFERENCE_BELOW,
     SQL_NEXT_ORPHAN,
     /* the rest */

@@ -75,15 +75,12 @@ static int make_file(struct engine_sqlite *e, const char *directory, char *text)
 static int get_meta(struct conn *c, const char *name, int64_t *value)
 {
     struct query q = query_begin(c, SQL_GET_META);
-    bool found;
-    int rc;
 
     query_text(&q, slice_str(name));
-    found = query_row(&q);
-    if (found)
-        *value = query_get_int(&q, 0);
-    rc = query_end(&q);
-    return rc ? rc : found ? X4_OK : X4_ENOTFOUND;
+    if (!query_row(&q))
+        return query_end_with(&q, X4_ENOTFOUND);
+    *value = query_get_int(&q, 0);
+    return query_end(&q);
 }
 
 static int set_meta(struct conn *c, const char *name, int64_t value)
@@ -107,34 +104,6 @@ static int schema_version(struct conn *c, int64_t *version)
     return get_meta(c, "schema", version);
 }
 
-/* Runs a schema statement after replacing the marks by SQLite's words. */
-static int run_schema(struct conn *c, const char *statement)
-{
-    static const struct {
-        const char *mark;
-        const char *spelt;
-    } marks[] = {{SQL_MARK_KEY, "INTEGER PRIMARY KEY"}, {SQL_MARK_CLUSTERED, " WITHOUT ROWID"}};
-    char text[2048];
-    size_t len = 0;
-
-    while (*statement && len < sizeof(text) - 1) {
-        const char *add = NULL;
-
-        for (size_t i = 0; i < sizeof(marks) / sizeof(marks[0]) && !add; i++) {
-            if (strncmp(statement, marks[i].mark, strlen(marks[i].mark)) != 0)
-                continue;
-            add = marks[i].spelt;
-            statement += strlen(marks[i].mark);
-        }
-        if (add)
-            len += (size_t)snprintf(text + len, sizeof(text) - len, "%s", add);
-        else
-            text[len++] = *statement++;
-    }
-    text[len < sizeof(text) ? len : sizeof(text) - 1] = 0;
-    return conn_exec(c, text);
-}
-
 /* X4_ESTATE: only a reader cannot use it, because the writer has not brought it up to date. */
 static int refuse_version(int64_t version, const char *path, char *text)
 {
@@ -154,7 +123,7 @@ static int run_schemas(struct conn *c, const char *const *statements)
     int rc = X4_OK;
 
     for (; *statements && !rc; statements++)
-        rc = run_schema(c, *statements);
+        rc = conn_exec(c, *statements);
     return rc;
 }
 
@@ -175,14 +144,6 @@ static int upgrade(struct conn *c, int64_t version)
     return rc;
 }
 
-static int query_one(struct conn *c, enum sql_id id, int64_t *value)
-{
-    struct query q = query_begin(c, id);
-
-    *value = query_row(&q) ? query_get_int(&q, 0) : 0;
-    return query_end(&q);
-}
-
 static int64_t clock_epoch(int64_t now_ms)
 {
     int64_t epoch = now_ms / 1000 - EPOCH_START_S;
@@ -200,7 +161,7 @@ static int start_epoch(struct engine_sqlite *e, int64_t now_ms)
     if (!rc)
         rc = get_meta(c, "epoch", &stored);
     if (!rc)
-        rc = query_one(c, SQL_MAX_ID, &top);
+        rc = conn_ask(c, SQL_MAX_ID, &top);
     e->base.epoch = (stored > top >> 32 ? stored : top >> 32) + 1;
     if (e->base.epoch < clock_epoch(now_ms))
         e->base.epoch = clock_epoch(now_ms);
@@ -460,9 +421,9 @@ static int engine_begin(struct engine *engine)
     if (!rc)
         rc = conn_run(&e->writer, SQL_BEGIN);
     if (!rc && !e->numbers_known) {
-        rc = query_one(&e->writer, SQL_LAST_EVENT, &e->last_event);
+        rc = conn_ask(&e->writer, SQL_LAST_EVENT, &e->last_event);
         if (!rc)
-            rc = query_one(&e->writer, SQL_LAST_TRACK, &e->last_track);
+            rc = conn_ask(&e->writer, SQL_LAST_TRACK, &e->last_track);
         e->numbers_known = !rc;
     }
     if (rc)
@@ -475,11 +436,9 @@ static int engine_commit(struct engine *engine)
 {
     struct engine_sqlite *e = sqlite_of(engine);
     const bool sync = e->adopted || contents_are_due(&e->contents);
-    int rc = sync ? contents_sync(&e->contents) : X4_OK;
+    int rc = sync ? content_keep_error(e, contents_sync(&e->contents)) : X4_OK;
 
-    if (rc)
-        snprintf(e->writer.text, sizeof(e->writer.text), "%s", e->contents.text);
-    else
+    if (!rc)
         rc = space_reserve(e);
     if (!rc)
         rc = conn_run(&e->writer, SQL_COMMIT);
@@ -586,8 +545,9 @@ const struct engine_ops engine_sqlite = {
     .scan_notes = sqlite_scan_notes,
     .scan_entries = sqlite_scan_entries,
     .check = sqlite_check,
-    .copy = &sqlite_copy_ops,
-    .next_mailbox = sqlite_next_mailbox,
+    .scan_digests = sqlite_scan_digests,
+    .scan_all_notes = sqlite_scan_all_notes,
+    .scan_mailboxes = sqlite_scan_mailboxes,
     .scan_objects = sqlite_scan_objects,
     .free_space = sqlite_free_space,
     .used_space = sqlite_used_space,

@@ -5,8 +5,8 @@
  * compares checksums. */
 #pragma once
 
-#include "store/backup/backup.h"
 #include "store/disk/contents.h"
+#include "store/disk/disk.h"
 #include "store/disk/lock.h"
 #include "store/sqlite/log_vfs.h"
 #include "store/sqlite/sqlite_conn.h"
@@ -53,14 +53,14 @@ struct engine_sqlite {
     /* room, in octets */
     int file; /* the database, beside SQLite; closed after it, as locks go with it */
     int64_t page_size;
-    int64_t allocated;           /* of the database's file */
-    int64_t pages;               /* of the database, at the last commit */
-    int64_t unused;              /* in the database's pages */
-    int64_t wal_commits;         /* that this process has made since the log began anew */
-    int64_t log_extended;        /* space_extend_log() has nothing to do before this offset */
-    int64_t log_limit;           /* as set in SQLite */
-    struct store_backup *backup; /* the backup that the transaction begins */
-    atomic_int hold;             /* enum backup_hold of the backup that is being read */
+    int64_t allocated;             /* of the database's file */
+    int64_t pages;                 /* of the database, at the last commit */
+    int64_t unused;                /* in the database's pages */
+    int64_t wal_commits;           /* that this process has made since the log began anew */
+    int64_t log_extended;          /* space_extend_log() has nothing to do before this offset */
+    int64_t log_limit;             /* as set in SQLite */
+    struct store_snapshot *backup; /* the backup that the transaction begins */
+    atomic_int hold;               /* enum backup_hold of the backup that is being read */
     bool secret; /* an entry has changed: its old value, perhaps a password, may still be in the log
                   */
     uint64_t tails;                  /* octets of partials that may be in the writer's cache */
@@ -194,31 +194,28 @@ int sqlite_get_object(struct engine *engine, int64_t id, struct arena *arena,
 int sqlite_read_content(struct engine *engine, int64_t object_id, struct content_span *span);
 void sqlite_read_together(struct engine *engine, void (*read)(void *ctx), void *ctx);
 int sqlite_get_item(struct engine *engine, int64_t id, struct arena *arena, struct store_item *out);
-int sqlite_scan_items(struct engine *engine,
-                      bool (*each)(void *ctx, const struct store_queued *queued), void *ctx);
+int sqlite_scan_items(struct engine *engine, store_queued_fn *each, void *ctx);
 int sqlite_has_digest(struct engine *engine, struct slice digest, bool *out);
 int sqlite_scan_deliveries(struct engine *engine, const struct delivery_range *range,
-                           bool (*each)(void *ctx, const struct store_delivery *delivery),
-                           void *ctx);
+                           store_delivery_fn *each, void *ctx);
 int sqlite_tally_deliveries(struct engine *engine, struct slice mailbox, struct store_tally *out);
 int sqlite_get_delivery(struct engine *engine, int64_t id, struct arena *arena,
                         struct store_delivery *out);
 int sqlite_scan_track(struct engine *engine, struct slice local_id, int64_t after,
-                      bool (*each)(void *ctx, const struct store_track *track), void *ctx);
-int sqlite_scan_track_before(struct engine *engine, int64_t before,
-                             bool (*each)(void *ctx, const struct store_track *track), void *ctx);
+                      store_track_fn *each, void *ctx);
+int sqlite_scan_track_before(struct engine *engine, int64_t before, store_track_fn *each,
+                             void *ctx);
 int sqlite_scan_events(struct engine *engine, const struct store_event_filter *range,
-                       bool (*each)(void *ctx, const struct store_event *event), void *ctx);
+                       store_event_fn *each, void *ctx);
 int sqlite_scan_notes(struct engine *engine, const struct store_note_range *range,
-                      bool (*each)(void *ctx, const struct store_note *note), void *ctx);
-int sqlite_scan_entries(struct engine *engine,
-                        bool (*each)(void *ctx, const struct store_entry *entry), void *ctx);
+                      store_note_fn *each, void *ctx);
+int sqlite_scan_entries(struct engine *engine, store_entry_fn *each, void *ctx);
 int sqlite_check(struct engine *engine, char *text, size_t size);
-int sqlite_next_mailbox(struct engine *engine, struct slice after, struct buf *out);
+int sqlite_scan_mailboxes(struct engine *engine, struct slice after, unsigned limit,
+                          store_name_fn *each, void *ctx);
+int sqlite_scan_digests(struct engine *engine, store_digest_fn *each, void *ctx);
+int sqlite_scan_all_notes(struct engine *engine, store_note_fn *each, void *ctx);
 int sqlite_scan_objects(struct engine *engine, int64_t after, store_object_summary_fn *each,
                         void *ctx);
 int64_t sqlite_free_space(struct engine *engine);
 int64_t sqlite_used_space(struct engine *engine);
-
-/* ---- sqlite_copy.c ---- */
-extern const struct engine_copy_ops sqlite_copy_ops;

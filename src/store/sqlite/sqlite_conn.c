@@ -1,8 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "store/sqlite/sqlite_conn.h"
 
+#include "store/sql_template.h"
+
 #include <errno.h>
+#include <limits.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 static int map_error(int extended)
 {
@@ -110,6 +114,19 @@ int conn_changes(const struct conn *c)
     return sqlite3_changes(c->db);
 }
 
+int conn_prepare(struct conn *c, const char *sql, unsigned flags, sqlite3_stmt **out)
+{
+    char *text = sql_template_expand(&(struct sql_template){sql, .schema = INT_MAX});
+    int rc = X4_OK;
+
+    if (!text)
+        rc = conn_file_error(c, SQLITE_NOMEM);
+    else if (sqlite3_prepare_v3(c->db, text, -1, flags, out, NULL) != SQLITE_OK)
+        rc = conn_error(c);
+    free(text);
+    return rc;
+}
+
 int conn_run(struct conn *c, enum sql_id id)
 {
     struct query q = query_begin(c, id);
@@ -119,10 +136,17 @@ int conn_run(struct conn *c, enum sql_id id)
 
 int conn_run_id(struct conn *c, enum sql_id id, int64_t value)
 {
+    struct query q = query_begin_id(c, id, value);
+
+    return query_run(&q);
+}
+
+int conn_ask(struct conn *c, enum sql_id id, int64_t *value)
+{
     struct query q = query_begin(c, id);
 
-    query_int(&q, value);
-    return query_run(&q);
+    *value = query_row(&q) ? query_get_int(&q, 0) : 0;
+    return query_end(&q);
 }
 
 int conn_refuse(struct conn *c, int error, const char *what, int64_t id)
@@ -179,9 +203,16 @@ struct query query_begin(struct conn *c, enum sql_id id)
     c->cached[id] = NULL;
     if (c->running++ == 0 && c->readers)
         c->readers->state++;
-    if (!q.stmt && sqlite3_prepare_v3(c->db, sql_text[id], -1, SQLITE_PREPARE_PERSISTENT, &q.stmt,
-                                      NULL) != SQLITE_OK)
-        q.error = conn_error(c);
+    if (!q.stmt)
+        q.error = conn_prepare(c, sql_text[id], SQLITE_PREPARE_PERSISTENT, &q.stmt);
+    return q;
+}
+
+struct query query_begin_id(struct conn *c, enum sql_id id, int64_t value)
+{
+    struct query q = query_begin(c, id);
+
+    query_int(&q, value);
     return q;
 }
 
@@ -219,6 +250,16 @@ void query_null(struct query *q)
         note(q, sqlite3_bind_null(q->stmt, ++q->bound));
 }
 
+void query_columns(struct query *q, const struct record_shape *shape, const void *record)
+{
+    for (const struct record_field *f = shape->fields; f->size; f++) {
+        if (f->use == RECORD_COLUMN && f->is_slice)
+            (f->is_binary ? query_blob : query_text)(q, record_slice(f, record));
+        else if (f->use == RECORD_COLUMN)
+            query_int(q, record_number(f, record));
+    }
+}
+
 bool query_row(struct query *q)
 {
     int rc = q->error ? SQLITE_DONE : sqlite3_step(q->stmt);
@@ -243,6 +284,18 @@ struct slice query_get(const struct query *q, int column)
     return slice_make(p, p ? (size_t)len : 0);
 }
 
+int query_get_record(const struct query *q, int column, const struct record_shape *shape,
+                     void *record)
+{
+    for (const struct record_field *f = shape->fields; f->size; f++) {
+        if (f->use != RECORD_MEMBER && f->is_slice)
+            record_set_slice(f, record, query_get(q, column++));
+        else if (f->use != RECORD_MEMBER)
+            record_set_number(f, record, query_get_int(q, column++));
+    }
+    return column;
+}
+
 int query_end(struct query *q)
 {
     struct conn *c = q->conn;
@@ -256,6 +309,18 @@ int query_end(struct query *q)
     if (--c->running == 0 && c->readers)
         end_reading(c->readers);
     return q->error;
+}
+
+int query_end_with(struct query *q, int result)
+{
+    const int rc = query_end(q);
+
+    return rc ? rc : result;
+}
+
+int query_find(struct query *q)
+{
+    return query_end_with(q, query_row(q) ? X4_OK : X4_ENOTFOUND);
 }
 
 int query_run(struct query *q)

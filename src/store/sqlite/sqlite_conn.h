@@ -3,6 +3,7 @@
 #pragma once
 
 #include "store/engine.h"
+#include "store/record.h"
 #include "store/sqlite/sql.h"
 
 #include <sqlite3.h>
@@ -41,10 +42,15 @@ int conn_exec(struct conn *c, const char *sql);
 void conn_rollback(struct conn *c);
 /* Rows the last statement has inserted, changed or deleted. */
 int conn_changes(const struct conn *c);
+/* Prepares a statement, which may be a template (store/sql_template.h). flags: SQLITE_PREPARE_...
+ */
+int conn_prepare(struct conn *c, const char *sql, unsigned flags, sqlite3_stmt **out);
 /* Runs a statement without parameters. */
 int conn_run(struct conn *c, enum sql_id id);
 /* Runs a statement whose only parameter is an id. */
 int conn_run_id(struct conn *c, enum sql_id id, int64_t value);
+/* Asks for one number, with a statement without parameters; 0 if there is no row. */
+int conn_ask(struct conn *c, enum sql_id id, int64_t *value);
 /* Sets the error text to "what id" and returns error. */
 int conn_refuse(struct conn *c, int error, const char *what, int64_t id);
 
@@ -58,16 +64,27 @@ struct query {
     int error;
 };
 struct query query_begin(struct conn *c, enum sql_id id);
+/* The same, and binds an id as the first parameter. */
+struct query query_begin_id(struct conn *c, enum sql_id id, int64_t value);
 void query_int(struct query *q, int64_t value);
 void query_text(struct query *q, struct slice value); /* absent: "" */
 void query_blob(struct query *q, struct slice value); /* absent: empty */
 void query_null(struct query *q);
+/* Binds the columns of a record, but not its keys. */
+void query_columns(struct query *q, const struct record_shape *shape, const void *record);
 /* True when there is a (next) row; false at the end and after an error. */
 bool query_row(struct query *q);
 int64_t query_get_int(const struct query *q, int column);
 /* Valid until the next query_row() or query_end(); never absent, but for NULL. */
 struct slice query_get(const struct query *q, int column);
+/* Fills the keys and columns of a record from that column on, and returns the next one. */
+int query_get_record(const struct query *q, int column, const struct record_shape *shape,
+                     void *record);
 /* Ends the execution; the error, if there was one. */
 int query_end(struct query *q);
+/* The same, but without an error of its own it returns that result. */
+int query_end_with(struct query *q, int result);
+/* Runs a statement and ends the execution. X4_ENOTFOUND: it gives no row. */
+int query_find(struct query *q);
 /* Runs a statement that gives no rows, and ends the execution. */
 int query_run(struct query *q);

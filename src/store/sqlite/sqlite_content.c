@@ -23,21 +23,17 @@ int content_put_chunk(struct engine_sqlite *e, const struct op *op)
 {
     const struct op_chunk *chunk = &op->u.chunk;
     const struct reception *r = contents_reception(&e->contents, chunk->object_id);
-    bool there = r && chunk->seq < r->kept;
+    int there = r && chunk->seq < r->kept ? X4_OK : X4_ENOTFOUND;
 
     if (!r) {
-        struct query q = query_begin(&e->writer, SQL_HAS_PLACES);
-        int rc;
+        struct query q = query_begin_id(&e->writer, SQL_HAS_PLACES, chunk->object_id);
 
-        query_int(&q, chunk->object_id);
-        there = query_row(&q);
-        rc = query_end(&q);
-        if (rc)
-            return rc;
+        there = query_find(&q);
     }
-    return there ? refuse_second(e, chunk->object_id)
-                 : content_keep_error(
-                       e, contents_put(&e->contents, chunk->object_id, chunk->seq, chunk->data));
+    if (there != X4_ENOTFOUND)
+        return there ? there : refuse_second(e, chunk->object_id);
+    return content_keep_error(
+        e, contents_put(&e->contents, chunk->object_id, chunk->seq, chunk->data));
 }
 
 int content_drop_chunks(struct engine_sqlite *e, const struct op *op)
@@ -50,21 +46,16 @@ int content_drop_chunks(struct engine_sqlite *e, const struct op *op)
 /* X4_ENOTFOUND: no such object. */
 static int object_size(struct conn *c, int64_t id, struct content_size *size)
 {
-    struct query q = query_begin(c, SQL_OBJECT_SIZE);
-    bool found;
-    int rc;
+    struct query q = query_begin_id(c, SQL_OBJECT_SIZE, id);
 
-    query_int(&q, id);
-    found = query_row(&q);
-    if (found) {
-        size->kind = (enum store_kind)query_get_int(&q, 0);
-        size->stated = (uint64_t)query_get_int(&q, 1);
-        size->is_inside = slice_present(query_get(&q, 2));
-        size->inside = (uint64_t)query_get_int(&q, 2);
-        size->sum = size->end = (uint64_t)query_get_int(&q, 3);
-    }
-    rc = query_end(&q);
-    return rc ? rc : found ? X4_OK : X4_ENOTFOUND;
+    if (!query_row(&q))
+        return query_end_with(&q, X4_ENOTFOUND);
+    size->kind = (enum store_kind)query_get_int(&q, 0);
+    size->stated = (uint64_t)query_get_int(&q, 1);
+    size->is_inside = slice_present(query_get(&q, 2));
+    size->inside = (uint64_t)query_get_int(&q, 2);
+    size->sum = size->end = (uint64_t)query_get_int(&q, 3);
+    return query_end(&q);
 }
 
 static int put_places(struct engine_sqlite *e, int64_t object_id, uint64_t len, struct slice blocks)
@@ -118,39 +109,33 @@ int content_settle(struct engine_sqlite *e, int64_t object_id)
 static int free_blocks(struct engine_sqlite *e, struct slice blocks)
 {
     struct query q = query_begin(&e->writer, SQL_ANY_OWNER);
-    bool shared;
     int rc;
 
     query_blob(&q, slice_sub(blocks, 0, CONTENTS_NUMBER));
-    shared = query_row(&q);
-    rc = query_end(&q);
-    return rc || shared ? rc : content_keep_error(e, contents_free(&e->contents, blocks));
+    rc = query_find(&q);
+    return rc != X4_ENOTFOUND ? rc : content_keep_error(e, contents_free(&e->contents, blocks));
 }
 
 /* Frees the blocks of the object, and chunks received for it. */
 static int free_places(struct engine_sqlite *e, int64_t object_id)
 {
-    struct query q = query_begin(&e->writer, SQL_TAKE_PLACES);
+    struct query q = query_begin_id(&e->writer, SQL_TAKE_PLACES, object_id);
     int failed = X4_OK;
     int rc;
 
-    query_int(&q, object_id);
     while (query_row(&q))
         failed = free_blocks(e, query_get(&q, 0));
-    rc = query_end(&q);
-    if (!rc)
-        rc = failed;
+    rc = query_end_with(&q, failed);
     return rc ? rc : content_keep_error(e, contents_drop(&e->contents, object_id));
 }
 
 int content_settle_delete(struct engine_sqlite *e, int64_t object_id)
 {
     struct conn *c = &e->writer;
-    struct query q = query_begin(c, SQL_UNUSED_OBJECT);
+    struct query q = query_begin_id(c, SQL_UNUSED_OBJECT, object_id);
     bool unused, placed;
     int rc;
 
-    query_int(&q, object_id);
     unused = query_row(&q);
     placed = unused && query_get_int(&q, 0) != 0;
     rc = query_end(&q);

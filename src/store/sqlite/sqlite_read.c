@@ -5,27 +5,19 @@
 
 #include <stdio.h>
 
-/* A lookup by id: the row is read into a record, then copied into the caller's arena. */
-struct lookup {
-    enum sql_id id;
-    const struct record_shape *shape;
-    void (*fill)(const struct query *q, void *record);
-};
-
-static int look_up(struct engine *engine, const struct lookup *how, int64_t id, struct arena *arena,
-                   void *out)
+/* Reads the record with that id, and copies it into the caller's arena. */
+static int look_up(struct query q, const struct record_shape *shape, struct arena *arena, void *out)
 {
-    struct query q = query_begin(&sqlite_of(engine)->reader, how->id);
-    int found = X4_ENOTFOUND;
-    int rc;
+    if (!query_row(&q))
+        return query_end_with(&q, X4_ENOTFOUND);
+    query_get_record(&q, 0, shape, out);
+    return query_end_with(&q, record_copy(shape, arena, out, out));
+}
 
-    query_int(&q, id);
-    if (query_row(&q)) {
-        how->fill(&q, out);
-        found = record_copy(how->shape, arena, out, out);
-    }
-    rc = query_end(&q);
-    return rc ? rc : found;
+/* Reads the next row of a scan, if there is one. */
+static bool next_record(struct query *q, const struct record_shape *shape, void *out)
+{
+    return query_row(q) && query_get_record(q, 0, shape, out);
 }
 
 /* SQLite keeps its lock while any statement is open. If this one fails, each takes its own. */
@@ -40,36 +32,22 @@ void sqlite_read_together(struct engine *engine, void (*read)(void *ctx), void *
 
 /* ---- objects and contents -------------------------------------------------------------------- */
 
-/* The columns that items repeat, in the order of sql.c. */
-static void fill_repeated(const struct query *q, int first, struct store_object *object)
-{
-    object->kind = (enum store_kind)query_get_int(q, first);
-    object->priority = (int)query_get_int(q, first + 1);
-    object->arrival_ms = query_get_int(q, first + 2);
-    object->content_len = (uint64_t)query_get_int(q, first + 3);
-    object->mts_id = query_get(q, first + 4);
-    object->source = query_get(q, first + 5);
-}
-
 int sqlite_get_object(struct engine *engine, int64_t id, struct arena *arena,
                       struct store_object *out)
 {
     struct engine_sqlite *e = sqlite_of(engine);
-    struct query q = query_begin(&e->reader, SQL_GET_OBJECT);
+    struct query q = query_begin_id(&e->reader, SQL_GET_OBJECT, id);
     int found = X4_ENOTFOUND;
-    int rc;
 
-    query_int(&q, id);
     if (query_row(&q)) {
         *out = (struct store_object){.id = id, .envelope = query_get(&q, 1)};
-        fill_repeated(&q, 2, out);
+        query_get_record(&q, 2, &record_object, out);
         found = record_copy(&record_object, arena, out, out);
         if (!found &&
             !checksum_matches_envelope(e->checksummer, out, checksum_at(query_get(&q, 0), 0)))
             found = X4_EDAMAGED;
     }
-    rc = query_end(&q);
-    return rc ? rc : found;
+    return query_end_with(&q, found);
 }
 
 /* The columns of SQL_GET_CONTENT. Blocks and sums are those from the first chunk of the span on. */
@@ -115,14 +93,9 @@ static int read_blocks(struct engine_sqlite *e, const struct query *q, struct co
  * exists. */
 static int check_still_there(struct conn *c, int64_t object_id)
 {
-    struct query q = query_begin(c, SQL_HAS_PLACES);
-    bool found;
-    int rc;
+    struct query q = query_begin_id(c, SQL_HAS_PLACES, object_id);
 
-    query_int(&q, object_id);
-    found = query_row(&q);
-    rc = query_end(&q);
-    return rc ? rc : found ? X4_OK : X4_ENOTFOUND;
+    return query_find(&q);
 }
 
 /* The statement stays open while blocks are read, so that they are not reused, see
@@ -157,10 +130,9 @@ int sqlite_read_content(struct engine *engine, int64_t object_id, struct content
 int sqlite_scan_objects(struct engine *engine, int64_t after, store_object_summary_fn *each,
                         void *ctx)
 {
-    struct query q = query_begin(&sqlite_of(engine)->reader, SQL_SCAN_OBJECTS);
+    struct query q = query_begin_id(&sqlite_of(engine)->reader, SQL_SCAN_OBJECTS, after);
     bool go_on = true;
 
-    query_int(&q, after);
     while (go_on && query_row(&q)) {
         const struct store_object_summary kept = {.object_id = query_get_int(&q, 0),
                                                   .content_len = (uint64_t)query_get_int(&q, 1),
@@ -177,41 +149,23 @@ int sqlite_scan_objects(struct engine *engine, int64_t after, store_object_summa
 
 /* ---- items ----------------------------------------------------------------------------------- */
 
-enum { ITEM_COLUMNS = 9 };
-
-static void fill_item(const struct query *q, void *record)
-{
-    struct store_item *item = record;
-
-    item->id = query_get_int(q, 0);
-    item->object_id = query_get_int(q, 1);
-    item->state = (enum store_item_state)query_get_int(q, 2);
-    item->attempts = (int)query_get_int(q, 3);
-    item->next_ms = query_get_int(q, 4);
-    item->expires_ms = query_get_int(q, 5);
-    item->queue = query_get(q, 6);
-    item->recipients = query_get(q, 7);
-    item->reason = query_get(q, 8);
-}
-
 int sqlite_get_item(struct engine *engine, int64_t id, struct arena *arena, struct store_item *out)
 {
-    static const struct lookup how = {SQL_GET_ITEM, &record_item, fill_item};
-
-    return look_up(engine, &how, id, arena, out);
+    return look_up(query_begin_id(&sqlite_of(engine)->reader, SQL_GET_ITEM, id), &record_item,
+                   arena, out);
 }
 
-int sqlite_scan_items(struct engine *engine,
-                      bool (*each)(void *ctx, const struct store_queued *queued), void *ctx)
+int sqlite_scan_items(struct engine *engine, store_queued_fn *each, void *ctx)
 {
     struct query q = query_begin(&sqlite_of(engine)->reader, SQL_SCAN_ITEMS);
     struct store_queued queued;
     bool go_on = true;
 
     while (go_on && query_row(&q)) {
-        fill_item(&q, &queued.item);
+        const int column = query_get_record(&q, 0, &record_item, &queued.item);
+
         queued.object = (struct store_object){.id = queued.item.object_id};
-        fill_repeated(&q, ITEM_COLUMNS, &queued.object);
+        query_get_record(&q, column, &record_object, &queued.object);
         go_on = each(ctx, &queued);
     }
     return query_end(&q);
@@ -219,41 +173,24 @@ int sqlite_scan_items(struct engine *engine,
 
 /* ---- deliveries ------------------------------------------------------------------------------ */
 
-static void fill_delivery(const struct query *q, void *record)
-{
-    struct store_delivery *delivery = record;
-
-    delivery->id = query_get_int(q, 0);
-    delivery->object_id = query_get_int(q, 1);
-    delivery->mailbox = query_get(q, 2);
-    delivery->delivered_ms = query_get_int(q, 3);
-    delivery->read = query_get_int(q, 4) != 0;
-    delivery->envelope = query_get(q, 5);
-}
-
 int sqlite_get_delivery(struct engine *engine, int64_t id, struct arena *arena,
                         struct store_delivery *out)
 {
-    static const struct lookup how = {SQL_GET_DELIVERY, &record_delivery, fill_delivery};
-
-    return look_up(engine, &how, id, arena, out);
+    return look_up(query_begin_id(&sqlite_of(engine)->reader, SQL_GET_DELIVERY, id),
+                   &record_delivery, arena, out);
 }
 
 int sqlite_scan_deliveries(struct engine *engine, const struct delivery_range *range,
-                           bool (*each)(void *ctx, const struct store_delivery *delivery),
-                           void *ctx)
+                           store_delivery_fn *each, void *ctx)
 {
     struct query q = query_begin(&sqlite_of(engine)->reader,
                                  range->before ? SQL_SCAN_DELIVERIES_BEFORE : SQL_SCAN_DELIVERIES);
     struct store_delivery delivery;
-    bool go_on = true;
 
     query_text(&q, range->mailbox);
     query_int(&q, range->before ? range->before : range->after);
-    while (go_on && query_row(&q)) {
-        fill_delivery(&q, &delivery);
-        go_on = each(ctx, &delivery);
-    }
+    while (next_record(&q, &record_delivery, &delivery) && each(ctx, &delivery))
+        ;
     return query_end(&q);
 }
 
@@ -272,18 +209,16 @@ int sqlite_tally_deliveries(struct engine *engine, struct slice mailbox, struct 
     return query_end(&q);
 }
 
-int sqlite_next_mailbox(struct engine *engine, struct slice after, struct buf *out)
+int sqlite_scan_mailboxes(struct engine *engine, struct slice after, unsigned limit,
+                          store_name_fn *each, void *ctx)
 {
-    struct query q = query_begin(&sqlite_of(engine)->reader, SQL_NEXT_MAILBOX);
-    bool found;
-    int rc;
+    struct query q = query_begin(&sqlite_of(engine)->reader, SQL_SCAN_MAILBOXES);
 
     query_text(&q, after);
-    found = query_row(&q);
-    if (found)
-        buf_slice(out, query_get(&q, 0));
-    rc = query_end(&q);
-    return rc || found ? rc : X4_ENOTFOUND;
+    query_int(&q, limit);
+    while (query_row(&q))
+        each(ctx, query_get(&q, 0));
+    return query_end(&q);
 }
 
 /* ---- digests, tracking, events, directory ---------------------------------------------------- */
@@ -297,25 +232,26 @@ int sqlite_has_digest(struct engine *engine, struct slice digest, bool *out)
     return query_end(&q);
 }
 
-static int read_track(struct query *q, bool (*each)(void *ctx, const struct store_track *track),
-                      void *ctx)
+int sqlite_scan_digests(struct engine *engine, store_digest_fn *each, void *ctx)
 {
-    bool go_on = true;
+    struct query q = query_begin(&sqlite_of(engine)->reader, SQL_SCAN_DIGESTS);
 
-    while (go_on && query_row(q)) {
-        const struct store_track track = {.number = query_get_int(q, 0),
-                                          .time_ms = query_get_int(q, 1),
-                                          .mts_id = query_get(q, 2),
-                                          .action = query_get(q, 3),
-                                          .detail = query_get(q, 4)};
+    while (query_row(&q) && each(ctx, query_get(&q, 0), query_get_int(&q, 1)))
+        ;
+    return query_end(&q);
+}
 
-        go_on = each(ctx, &track);
-    }
+static int read_track(struct query *q, store_track_fn *each, void *ctx)
+{
+    struct store_track track;
+
+    while (next_record(q, &record_track, &track) && each(ctx, &track))
+        ;
     return query_end(q);
 }
 
 int sqlite_scan_track(struct engine *engine, struct slice local_id, int64_t after,
-                      bool (*each)(void *ctx, const struct store_track *track), void *ctx)
+                      store_track_fn *each, void *ctx)
 {
     struct query q = query_begin(&sqlite_of(engine)->reader, SQL_SCAN_TRACK);
 
@@ -324,17 +260,15 @@ int sqlite_scan_track(struct engine *engine, struct slice local_id, int64_t afte
     return read_track(&q, each, ctx);
 }
 
-int sqlite_scan_track_before(struct engine *engine, int64_t before,
-                             bool (*each)(void *ctx, const struct store_track *track), void *ctx)
+int sqlite_scan_track_before(struct engine *engine, int64_t before, store_track_fn *each, void *ctx)
 {
-    struct query q = query_begin(&sqlite_of(engine)->reader, SQL_SCAN_TRACK_BEFORE);
+    struct query q = query_begin_id(&sqlite_of(engine)->reader, SQL_SCAN_TRACK_BEFORE, before);
 
-    query_int(&q, before);
     return read_track(&q, each, ctx);
 }
 
 int sqlite_scan_events(struct engine *engine, const struct store_event_filter *range,
-                       bool (*each)(void *ctx, const struct store_event *event), void *ctx)
+                       store_event_fn *each, void *ctx)
 {
     enum { AFTER, LAST, BEFORE, WAYS };
     const int way = range->before ? BEFORE : range->after == 0 && range->limit > 0 ? LAST : AFTER;
@@ -344,56 +278,51 @@ int sqlite_scan_events(struct engine *engine, const struct store_event_filter *r
         {SQL_SCAN_EVENTS_AFTER, SQL_SCAN_EVENTS_LAST, SQL_SCAN_EVENTS_BEFORE},
         {SQL_SCAN_GRAVE_AFTER, SQL_SCAN_GRAVE_LAST, SQL_SCAN_GRAVE_BEFORE}};
     struct query q = query_begin(&sqlite_of(engine)->reader, statements[grave][way]);
-    bool go_on = true;
+    struct store_event event;
 
     if (grave)
         query_int(&q, range->least);
     query_int(&q, bounds[way]);
-    while (go_on && query_row(&q)) {
-        const struct store_event event = {.seq = query_get_int(&q, 0),
-                                          .time_ms = query_get_int(&q, 1),
-                                          .number = (int)query_get_int(&q, 2),
-                                          .severity = (int)query_get_int(&q, 3),
-                                          .json = query_get(&q, 4)};
-
-        go_on = each(ctx, &event);
-    }
+    while (next_record(&q, &record_event, &event) && each(ctx, &event))
+        ;
     return query_end(&q);
 }
 
+static int read_notes(struct query *q, store_note_fn *each, void *ctx)
+{
+    struct store_note note;
+
+    while (next_record(q, &record_note, &note) && each(ctx, &note))
+        ;
+    return query_end(q);
+}
+
 int sqlite_scan_notes(struct engine *engine, const struct store_note_range *range,
-                      bool (*each)(void *ctx, const struct store_note *note), void *ctx)
+                      store_note_fn *each, void *ctx)
 {
     struct query q = query_begin(&sqlite_of(engine)->reader,
                                  range->backward ? SQL_SCAN_NOTES_BACKWARD : SQL_SCAN_NOTES);
-    bool go_on = true;
 
     query_text(&q, range->topic);
     query_text(&q, range->first);
     query_text(&q, range->last);
-    while (go_on && query_row(&q)) {
-        const struct store_note note = {.topic = range->topic,
-                                        .key = query_get(&q, 0),
-                                        .until_ms = query_get_int(&q, 1),
-                                        .json = query_get(&q, 2)};
-
-        go_on = each(ctx, &note);
-    }
-    return query_end(&q);
+    return read_notes(&q, each, ctx);
 }
 
-int sqlite_scan_entries(struct engine *engine,
-                        bool (*each)(void *ctx, const struct store_entry *entry), void *ctx)
+int sqlite_scan_all_notes(struct engine *engine, store_note_fn *each, void *ctx)
+{
+    struct query q = query_begin(&sqlite_of(engine)->reader, SQL_SCAN_ALL_NOTES);
+
+    return read_notes(&q, each, ctx);
+}
+
+int sqlite_scan_entries(struct engine *engine, store_entry_fn *each, void *ctx)
 {
     struct query q = query_begin(&sqlite_of(engine)->reader, SQL_SCAN_ENTRIES);
-    bool go_on = true;
+    struct store_entry entry;
 
-    while (go_on && query_row(&q)) {
-        const struct store_entry entry = {
-            .dn = query_get(&q, 0), .class_name = query_get(&q, 1), .json = query_get(&q, 2)};
-
-        go_on = each(ctx, &entry);
-    }
+    while (next_record(&q, &record_entry, &entry) && each(ctx, &entry))
+        ;
     return query_end(&q);
 }
 
@@ -404,10 +333,11 @@ int sqlite_scan_entries(struct engine *engine,
 static int run_check(struct conn *c, const char *statement, char *text, size_t size, bool *found)
 {
     sqlite3_stmt *stmt = NULL;
-    int rc = sqlite3_prepare_v2(c->db, statement, -1, &stmt, NULL);
+    int rc = conn_prepare(c, statement, 0, &stmt);
 
-    if (rc == SQLITE_OK)
-        rc = sqlite3_step(stmt);
+    if (rc)
+        return rc;
+    rc = sqlite3_step(stmt);
     *found = rc == SQLITE_ROW;
     if (*found)
         snprintf(text, size, "%s", (const char *)sqlite3_column_text(stmt, 0));

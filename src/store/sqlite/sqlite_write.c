@@ -5,30 +5,26 @@
 
 /* ---- objects -------------------------------------------------------------------- */
 
-static struct query write_object(struct conn *c, enum sql_id id, const struct store_object *object)
+static int write_object(struct conn *c, enum sql_id id, const struct store_object *object)
 {
-    struct query q = query_begin(c, id);
+    struct query q = query_begin_id(c, id, object->id);
 
-    query_int(&q, object->kind);
-    query_int(&q, object->priority);
-    query_int(&q, object->arrival_ms);
-    query_int(&q, (int64_t)object->content_len);
-    query_text(&q, object->mts_id);
-    query_text(&q, object->source);
     query_blob(&q, object->envelope);
-    query_int(&q, object->id);
-    return q;
+    if (slice_present(object->content))
+        query_blob(&q, object->content);
+    else
+        query_null(&q);
+    query_columns(&q, &record_object, object);
+    return query_run(&q);
 }
 
 static int change_object(struct conn *c, const struct store_object *object)
 {
-    struct query q;
     int rc;
 
     if (slice_present(object->content))
         return conn_refuse(c, X4_EEXIST, "content is there already: object", object->id);
-    q = write_object(c, SQL_UPDATE_OBJECT, object);
-    rc = query_run(&q);
+    rc = write_object(c, SQL_UPDATE_OBJECT, object);
     return rc ? rc : conn_run_id(c, SQL_UPDATE_ITEMS_OF_OBJECT, object->id);
 }
 
@@ -36,14 +32,8 @@ static int put_object(struct engine_sqlite *e, const struct op *op)
 {
     const struct store_object *object = &op->u.object;
     struct conn *c = &e->writer;
-    struct query q = write_object(c, SQL_INSERT_OBJECT, object);
-    int rc;
+    int rc = write_object(c, SQL_INSERT_OBJECT, object);
 
-    if (slice_present(object->content))
-        query_blob(&q, object->content);
-    else
-        query_null(&q);
-    rc = query_run(&q);
     if (!rc && conn_changes(c) == 0)
         rc = change_object(c, object);
     return rc ? rc : sums_put_object(e, object);
@@ -53,17 +43,10 @@ static int put_object(struct engine_sqlite *e, const struct op *op)
 
 static int write_item(struct conn *c, enum sql_id id, const struct store_item *item)
 {
-    struct query q = query_begin(c, id);
+    struct query q = query_begin_id(c, id, item->id);
 
-    query_int(&q, item->id);
-    query_int(&q, item->state);
-    query_int(&q, item->attempts);
-    query_int(&q, item->next_ms);
-    query_int(&q, item->expires_ms);
-    query_text(&q, item->queue);
-    query_blob(&q, item->recipients);
-    query_text(&q, item->reason);
     query_int(&q, item->object_id);
+    query_columns(&q, &record_item, item);
     return query_run(&q);
 }
 
@@ -88,16 +71,12 @@ static int delete_item(struct engine_sqlite *e, const struct op *op)
 static int put_delivery(struct engine_sqlite *e, const struct op *op)
 {
     const struct store_delivery *delivery = &op->u.delivery;
-    struct query q = query_begin(&e->writer, SQL_PUT_DELIVERY);
+    struct query q = query_begin_id(&e->writer, SQL_PUT_DELIVERY, delivery->id);
     int rc;
 
     quota_note_delivery(&e->quotas, delivery->mailbox);
-    query_int(&q, delivery->id);
-    query_text(&q, delivery->mailbox);
-    query_int(&q, delivery->delivered_ms);
-    query_int(&q, delivery->read);
-    query_blob(&q, delivery->envelope);
     query_int(&q, delivery->object_id);
+    query_columns(&q, &record_delivery, delivery);
     rc = query_run(&q);
     if (!rc && conn_changes(&e->writer) == 0)
         rc = conn_refuse(&e->writer, X4_ENOTFOUND,
@@ -156,13 +135,13 @@ static int put_digest(struct engine_sqlite *e, const struct op *op)
 static int check_absent(struct conn *c, struct slice digest)
 {
     struct query q = query_begin(c, SQL_HAS_DIGEST);
-    bool is_stored;
     int rc;
 
     query_blob(&q, digest);
-    is_stored = query_row(&q);
-    rc = query_end(&q);
-    return rc || !is_stored ? rc : conn_refuse(c, X4_EEXIST, "duplicate; digests known:", 1);
+    rc = query_find(&q);
+    if (!rc)
+        return conn_refuse(c, X4_EEXIST, "duplicate; digests known:", 1);
+    return rc == X4_ENOTFOUND ? X4_OK : rc;
 }
 
 static int expect_absent(struct engine_sqlite *e, const struct op *op)
@@ -180,10 +159,7 @@ static int put_track(struct engine_sqlite *e, const struct op *op)
     struct query q = query_begin(&e->writer, SQL_PUT_TRACK);
 
     query_int(&q, op->kind == OP_COPY_TRACK ? track->number : ++e->last_track);
-    query_int(&q, track->time_ms);
-    query_text(&q, track->mts_id);
-    query_text(&q, track->action);
-    query_text(&q, track->detail);
+    query_columns(&q, &record_track, track);
     return query_run(&q);
 }
 
@@ -193,10 +169,7 @@ static int put_event(struct engine_sqlite *e, const struct op *op)
     struct query q = query_begin(&e->writer, SQL_PUT_EVENT);
 
     query_int(&q, op->kind == OP_COPY_EVENT ? event->seq : ++e->last_event);
-    query_int(&q, event->time_ms);
-    query_int(&q, event->number);
-    query_int(&q, event->severity);
-    query_text(&q, event->json);
+    query_columns(&q, &record_event, event);
     return query_run(&q);
 }
 
@@ -205,8 +178,7 @@ static int put_entry(struct engine_sqlite *e, const struct op *op)
     struct query q = query_begin(&e->writer, SQL_PUT_ENTRY);
 
     query_text(&q, op->u.entry.dn);
-    query_text(&q, op->u.entry.class_name);
-    query_text(&q, op->u.entry.json);
+    query_columns(&q, &record_entry, &op->u.entry);
     return query_run(&q);
 }
 
@@ -224,8 +196,7 @@ static int put_note(struct engine_sqlite *e, const struct op *op)
 
     query_text(&q, op->u.note.topic);
     query_text(&q, op->u.note.key);
-    query_int(&q, op->u.note.until_ms);
-    query_text(&q, op->u.note.json);
+    query_columns(&q, &record_note, &op->u.note);
     return query_run(&q);
 }
 
@@ -242,10 +213,9 @@ static int delete_note(struct engine_sqlite *e, const struct op *op)
 
 static int expire_table(struct engine_sqlite *e, enum sql_id id, int64_t before)
 {
-    struct query q = query_begin(&e->writer, id);
+    struct query q = query_begin_id(&e->writer, id, before);
     int rc;
 
-    query_int(&q, before);
     query_int(&q, EXPIRE_PORTION);
     rc = query_run(&q);
     if (!rc && conn_changes(&e->writer) == EXPIRE_PORTION)
@@ -282,7 +252,7 @@ static int begin_backup(struct engine_sqlite *e, const struct op *op)
         snprintf(e->writer.text, sizeof(e->writer.text), "another backup is being made");
         return X4_EBUSY;
     }
-    e->backup = op->u.backup;
+    e->backup = op->u.snapshot;
     return X4_OK;
 }
 

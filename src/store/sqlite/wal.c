@@ -2,7 +2,6 @@
 /* The write-ahead log and checkpoints. Frames that SQLite regards as moved into the database must
  * be on disk there, because the log, their only other copy, is soon overwritten. */
 #include "store/sqlite/sqlite.h"
-
 #include "store/state.h"
 
 #include <errno.h>
@@ -182,7 +181,7 @@ bool log_is_held(struct engine_sqlite *e)
 void log_hold(struct engine_sqlite *e)
 {
     const struct store_files *files = e->files;
-    struct store_backup *b = e->backup;
+    struct store_snapshot *b = e->backup;
     const int64_t contents = files->size(files->ctx, e->contents.file);
     const int64_t end = (int64_t)e->contents.end * LIMIT_CHUNK;
     char path[PATH_MAX];

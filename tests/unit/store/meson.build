@@ -8,7 +8,8 @@ dep_store_test = declare_dependency(link_with: store_fixture,
 released_store = meson.project_source_root() / 'tests/upgrade/0.1.0/store.tar.xz'
 store_tests = {}
 threaded_tests = []
-foreach name : ['kv', 'linger', 'store_content', 'store_queue', 'store_tables', 'store_txn', 'store_sqlite',
+foreach name : ['kv', 'commit_delay', 'store_columns', 'store_content', 'store_queue', 'store_tables',
+                'store_txn', 'store_sqlite',
                 'store_faults', 'store_kill', 'log_vfs', 'store_model', 'store_threads', 'store_writer',
                 'store_fetch', 'store_shared', 'store_sums', 'store_lookup', 'store_batch']
   store_tests += {name: executable('test_' + name, 'test_' + name + '.c',
@@ -28,7 +29,7 @@ on_server += executable('test_store_connections', 'test_store_connections.c',
 foreach name : ['test_store_numbers', 'test_store_cost']
   on_server += executable(name, name + '.c', dependencies: [dep_store_test])
 endforeach
-foreach name : ['content', 'sums', 'queue', 'tables', 'lookup', 'batch', 'txn', 'model', 'kill']
+foreach name : ['columns', 'content', 'sums', 'queue', 'tables', 'lookup', 'batch', 'txn', 'model', 'kill']
   on_server += store_tests['store_' + name]
 endforeach
 test('store-postgresql', find_program('with-postgresql'), args: on_server, suite: 'postgresql',

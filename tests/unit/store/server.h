@@ -2,7 +2,8 @@
 /* The database that ./with-postgresql provides. */
 #pragma once
 
-#include "store/postgresql/node/node.h"
+#include "store/postgresql/postgresql.h"
+#include "store/postgresql/write/write.h"
 
 const char *server_address(void); /* NULL: there is none */
 /* Empties the database, and sets engine and directory. */

@@ -4,6 +4,7 @@
  * the simulated disk itself: does it lose, tear and lie as it says? */
 #include "disk.h"
 #include "fixture.h"
+#include "store/backup/backup.h"
 #include "store/disk/files.h"
 #include "store/sqlite/wal_audit.h"
 

@@ -446,6 +446,55 @@ static void the_schema_advances_when_all_nodes_know_it(void **state)
     server_sql("DROP SCHEMA x400 CASCADE");
 }
 
+struct novel_item {
+    int64_t novelty;
+    int attempts;
+};
+
+/* Sets both columns of the only item, and returns what the database then says of the new one. */
+static int64_t write_novelty(struct pg_connection *conn, int64_t novelty)
+{
+    static const struct record_field fields[] = {
+        {RECORD_FIELD(novel_item, novelty), RECORD_COLUMN, "novelty", .since = INT16_MAX},
+        {RECORD_FIELD(novel_item, attempts), RECORD_COLUMN, "attempts"},
+        {.size = 0}};
+    static const struct record_shape shape = {sizeof(struct novel_item), fields, "novel"};
+    static const struct pg_statement update = {
+        "r", "UPDATE items SET {novel:# = $#} RETURNING {novel*}", {&shape}};
+    struct novel_item item = {novelty, 7}, got = {-1, -1};
+    union pg_value values[PG_VALUES_MAX];
+    PGresult *rows;
+
+    pg_values_of(&shape, &item, values);
+    assert_int_equal(pg_run(conn, &update, values, &rows), X4_OK);
+    pg_record(&(struct pg_row){.rows = rows}, &shape, &got);
+    PQclear(rows);
+    assert_int_equal(got.attempts, 7);
+    return got.novelty;
+}
+
+static void a_new_column_is_used_once_the_schema_has_it(void **state)
+{
+    _Atomic int64_t version = 0;
+    struct pg_connection conn = {.timeout_ms = PG_TIMEOUT_MS, .schema_version = &version};
+    int64_t found;
+
+    (void)state;
+    COMMIT_OK(a, put_messages(txn, 1, 1));
+    assert_int_equal(pg_open(&conn, server_address(), "next", NULL), X4_OK);
+    assert_int_equal(pg_check_schema(&conn, &pg_schema, &found), X4_OK);
+    assert_int_equal(version, pg_schema.version);
+    assert_int_equal(engine_of(a)->schema_version, pg_schema.version);
+    assert_int_equal(write_novelty(&conn, 5), 0);
+    server_sql("ALTER TABLE items ADD novelty BIGINT NOT NULL DEFAULT 0");
+    version = INT16_MAX;
+    assert_int_equal(write_novelty(&conn, 5), 5);
+    server_sql("ALTER TABLE items DROP novelty"); /* as by a restore */
+    version = pg_schema.version;
+    assert_int_equal(write_novelty(&conn, 5), 0);
+    pg_close(&conn);
+}
+
 static void create(struct store_params *params)
 {
     server_new_store(params);
@@ -473,6 +522,7 @@ int main(int argc, char **argv)
         ON_SERVER(an_old_snapshot_is_told_once),
         ON_SERVER(a_shared_content_stays_for_its_other_object),
         ON_SERVER(plans_made_for_empty_tables_suit_full_ones),
+        ON_SERVER(a_new_column_is_used_once_the_schema_has_it),
         ON_SERVER(the_schema_advances_when_all_nodes_know_it),
     };
 

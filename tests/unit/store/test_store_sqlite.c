@@ -4,7 +4,7 @@
 #include "fixture.h"
 
 #include "store/inspect.h"
-#include "store/sqlite/sql.h"
+#include "store/sqlite/sqlite_conn.h"
 
 #include <sqlite3.h>
 #include <stdio.h>
@@ -469,7 +469,7 @@ static void parameters_are_numbered_in_the_order_of_their_use(void **state)
         sqlite3_stmt *stmt = NULL;
 
         assert_non_null(sql_text[id]);
-        assert_int_equal(sqlite3_prepare_v2(db, sql_text[id], -1, &stmt, NULL), SQLITE_OK);
+        assert_int_equal(conn_prepare(&(struct conn){db}, sql_text[id], 0, &stmt), X4_OK);
         for (int i = 1; i <= sqlite3_bind_parameter_count(stmt); i++) {
             char want[16];
 

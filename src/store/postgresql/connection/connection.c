@@ -60,6 +60,12 @@ static void keep_text(struct pg_connection *conn, const char *text)
     }
 }
 
+int pg_fail(struct pg_connection *conn, int error, const char *text)
+{
+    snprintf(conn->text, sizeof(conn->text), "%s", text ? text : x4_strerror(error));
+    return error;
+}
+
 int pg_drop(struct pg_connection *conn, const char *why)
 {
     keep_text(conn, why ? why : PQerrorMessage(conn->pq));
@@ -183,14 +189,45 @@ static void check_session(struct pg_connection *conn)
     count_command(conn, PQsendQueryParams(conn->pq, sql, 0, NULL, NULL, NULL, NULL, BINARY));
 }
 
+/* Statements that were prepared for another version of the tables have other columns. They stay in
+ * the session unused, which is a few dozen for each upgrade. */
+static void follow_schema(struct pg_connection *conn)
+{
+    const int version = conn->schema_version ? (int)*conn->schema_version : 0;
+
+    if (version == conn->prepared_for)
+        return;
+    conn->prepared_for = version;
+    conn->prepared_count = 0;
+    conn->generation++;
+}
+
 /* VACUUM has to be alone in its transaction, and does no harm in any session. */
 static void begin_statement(struct pg_connection *conn, const char *sql)
 {
     if (conn->sent != conn->answered)
         return;
     pg_close_if_wrong_server(conn);
+    follow_schema(conn);
     if (conn->behind_pooler && strncmp(sql, "VACUUM", strlen("VACUUM")) != 0)
         check_session(conn);
+}
+
+size_t pg_parameter_types(const struct pg_statement *statement, char types[PG_VALUES_MAX + 1])
+{
+    size_t count = strcspn(statement->types, "rR");
+    const char *record = statement->types + count;
+
+    memcpy(types, statement->types, count);
+    for (size_t i = 0; i < SQL_TEMPLATE_RECORDS && record[i]; i++) {
+        for (const struct record_field *f = statement->records[i]->fields; f->size; f++) {
+            assert(count < PG_VALUES_MAX);
+            if (f->use == RECORD_COLUMN)
+                types[count++] = (record[i] == 'R' ? "IB" : "ib")[f->is_slice];
+        }
+    }
+    types[count] = '\0';
+    return count;
 }
 
 static Oid oid_of(char type)
@@ -203,25 +240,32 @@ static Oid oid_of(char type)
     }
 }
 
-static void prepare(struct pg_connection *conn, const struct pg_statement *statement, char *name,
-                    size_t size)
+static void prepare(struct pg_connection *conn, const struct pg_statement *statement,
+                    const char *types, char *name, size_t size)
 {
-    Oid types[PG_VALUES_MAX] = {0};
+    Oid oids[PG_VALUES_MAX] = {0};
     unsigned at = 0;
     int count = 0;
+    char *sql;
 
     while (at < conn->prepared_count && conn->prepared[at].statement != statement)
         at++;
-    snprintf(name, size, "x%s_%u", conn->session, at);
+    snprintf(name, size, "x%s_%u_%u", conn->session, conn->generation, at);
     if (at < conn->prepared_count)
         return;
     assert(at < PG_PREPARED_MAX);
-    for (; statement->types[count]; count++)
-        types[count] = oid_of(statement->types[count]);
+    for (; types[count]; count++)
+        oids[count] = oid_of(types[count]);
     conn->prepared[at].statement = statement;
     conn->prepared[at].command = conn->sent;
     conn->prepared_count++;
-    count_command(conn, PQsendPrepare(conn->pq, name, statement->sql, count, types));
+    sql = sql_template_expand(
+        &(struct sql_template){statement->sql, conn->prepared_for, statement->records});
+    if (sql)
+        count_command(conn, PQsendPrepare(conn->pq, name, sql, count, oids));
+    else
+        pg_drop(conn, x4_strerror(X4_ENOMEM));
+    free(sql);
 }
 
 void pg_send(struct pg_connection *conn, const struct pg_statement *statement,
@@ -231,16 +275,17 @@ void pg_send(struct pg_connection *conn, const struct pg_statement *statement,
     const char *octets[PG_VALUES_MAX] = {NULL};
     int lengths[PG_VALUES_MAX] = {0};
     int formats[PG_VALUES_MAX] = {0};
-    char name[32];
+    char types[PG_VALUES_MAX + 1], name[48];
     int n = 0;
 
     begin_statement(conn, statement->sql);
     if (!conn->pq)
         return;
-    for (; values && statement->types[n]; n++) {
+    pg_parameter_types(statement, types);
+    for (; values && types[n]; n++) {
         struct slice s = slice_make(&numbers[n], sizeof(numbers[n]));
 
-        if (statement->types[n] == 'i')
+        if (types[n] == 'i')
             numbers[n] = htobe64((uint64_t)values[n].i);
         else
             s = values[n].b;
@@ -248,7 +293,7 @@ void pg_send(struct pg_connection *conn, const struct pg_statement *statement,
         lengths[n] = (int)s.len;
         formats[n] = BINARY;
     }
-    prepare(conn, statement, name, sizeof(name));
+    prepare(conn, statement, types, name, sizeof(name));
     count_command(conn, PQsendQueryPrepared(conn->pq, name, n, octets, lengths, formats, BINARY));
 }
 
@@ -353,6 +398,16 @@ int pg_run_int(struct pg_connection *conn, const struct pg_statement *statement,
     return rc;
 }
 
+/* If its wait for the standby is cancelled, a commit succeeds with a mere warning. */
+int pg_run_durably(struct pg_connection *conn, const struct pg_statement *statement,
+                   const union pg_value *values, int64_t *out)
+{
+    const int rc = pg_run_int(conn, statement, values, out);
+
+    return !rc && conn->warned ? pg_fail(conn, X4_ELOST, "the wait for the standby was cancelled")
+                               : rc;
+}
+
 /* ---- values ---------------------------------------------------------------------------------- */
 
 struct slice pg_octets(struct pg_row *row)
@@ -375,6 +430,29 @@ int64_t pg_int(struct pg_row *row)
     for (size_t i = 0; i < s.len; i++)
         value = value << 8 | s.p[i];
     return (int64_t)value;
+}
+
+void pg_record(struct pg_row *row, const struct record_shape *shape, void *out)
+{
+    for (const struct record_field *f = shape->fields; f->size; f++) {
+        if (f->use != RECORD_MEMBER && f->is_slice)
+            record_set_slice(f, out, pg_octets(row));
+        else if (f->use != RECORD_MEMBER)
+            record_set_number(f, out, pg_int(row));
+    }
+}
+
+size_t pg_values_of(const struct record_shape *shape, const void *record, union pg_value *values)
+{
+    size_t count = 0;
+
+    for (const struct record_field *f = shape->fields; f->size; f++) {
+        if (f->use == RECORD_COLUMN && f->is_slice)
+            values[count++].b = record_slice(f, record);
+        else if (f->use == RECORD_COLUMN)
+            values[count++].i = record_number(f, record);
+    }
+    return count;
 }
 
 void pg_array_begin(struct buf *array, char type, size_t count)

@@ -6,12 +6,13 @@
 
 #include "store/engine.h"
 #include "store/postgresql/connection/address.h"
+#include "store/sql_template.h"
 
 #include <libpq-fe.h>
 #include <stdatomic.h>
 
 enum {
-    PG_VALUES_MAX = 20,
+    PG_VALUES_MAX = 32,
     PG_PREPARED_MAX = 96,
     PG_TIMEOUT_MS = 10 * 1000,
     PG_POLL_MS = 100,
@@ -26,9 +27,14 @@ enum {
 #define PG_SESSION_SETTING "x400.session"
 
 struct pg_statement {
-    const char *types; /* of the parameters: i BIGINT, b BYTEA; I, B: arrays of them */
-    const char *sql;
+    /* The types of the parameters: i BIGINT, b BYTEA; I and B are arrays of them. At the end, r
+     * stands for the columns of the next of the records, and R for arrays of them. */
+    const char *types;
+    const char *sql; /* a template, see store/sql_template.h */
+    const struct record_shape *records[SQL_TEMPLATE_RECORDS];
 };
+/* Writes the types with a letter for each parameter, and returns how many these are. */
+size_t pg_parameter_types(const struct pg_statement *statement, char types[PG_VALUES_MAX + 1]);
 
 union pg_value {
     int64_t i;
@@ -53,6 +59,9 @@ struct pg_connection {
     int stopping_ms;
     /* May be NULL. The connection is closed rather than used while its server has another. */
     const _Atomic int64_t *wanted_identity;
+    /* May be NULL. The version of the tables, which pg_check_schema() sets for all connections of a
+     * node. Statements use the columns that this version has. */
+    _Atomic int64_t *schema_version;
     uint64_t sent, answered; /* commands */
     /* of the last opening that succeeded */
     struct pg_server server;
@@ -74,6 +83,8 @@ struct pg_connection {
         uint64_t command;
     } prepared[PG_PREPARED_MAX];
     unsigned prepared_count;
+    int prepared_for;       /* that version of the tables */
+    unsigned generation;    /* counts its changes, and is part of the names of statements */
     char text[ENGINE_TEXT]; /* of the last error */
 };
 
@@ -84,6 +95,8 @@ int pg_open(struct pg_connection *conn, const char *address, const char *name,
 void pg_close(struct pg_connection *conn);
 /* Closes it, and returns X4_ELOST. why NULL: libpq knows. */
 int pg_drop(struct pg_connection *conn, const char *why);
+/* Sets the text of the last error, and returns the error. text NULL: the error's own. */
+int pg_fail(struct pg_connection *conn, int error, const char *text);
 /* Closes it if its server is not the wanted one. */
 void pg_close_if_wrong_server(struct pg_connection *conn);
 /* Is it time to stop waiting for a server that has been silent for so long? */
@@ -104,6 +117,9 @@ int pg_run(struct pg_connection *conn, const struct pg_statement *statement,
 /* The same for a single number, which is 0 if there is no row. */
 int pg_run_int(struct pg_connection *conn, const struct pg_statement *statement,
                const union pg_value *values, int64_t *out);
+/* The same for a commit that must have reached the synchronous standby, if there is one. */
+int pg_run_durably(struct pg_connection *conn, const struct pg_statement *statement,
+                   const union pg_value *values, int64_t *out);
 /* Takes what has come unasked. X4_ELOST. */
 int pg_receive(struct pg_connection *conn);
 
@@ -115,6 +131,10 @@ struct pg_row {
 };
 int64_t pg_int(struct pg_row *row);
 struct slice pg_octets(struct pg_row *row);
+/* Takes the keys and columns of a record, as "id, {item*}" selects them. */
+void pg_record(struct pg_row *row, const struct record_shape *shape, void *out);
+/* Writes the columns of a record, but not its keys, as values. Returns how many. */
+size_t pg_values_of(const struct record_shape *shape, const void *record, union pg_value *values);
 
 /* An array of type I or B in its binary form: the head, then each of count values. */
 void pg_array_begin(struct buf *array, char type, size_t count);

@@ -3,9 +3,8 @@
  * finds out whether a server has all our commits. The others follow once it has seen that the
  * tables there are whole: in half a copy a reader would take good mail for damaged, and the keeper
  * would remove contents whose owners have not arrived yet. */
-#include "store/postgresql/node/node.h"
-
 #include "clock/clock.h"
+#include "store/postgresql/node/node.h"
 
 #include <stdio.h>
 
@@ -26,6 +25,7 @@ void pg_set_role(struct engine_pg *e, enum pg_role role, struct pg_connection *c
 {
     conn->observe = pg_observe;
     conn->observer = e;
+    conn->schema_version = &e->schema_version;
     conn->role = (int)role;
     conn->wanted_identity = chooses(e, conn->role) ? NULL : &e->identity;
 }

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What the watcher asks the server about itself, once a second. Our role has no special rights, so
  * much of what other roles do is hidden. */
-#include "store/postgresql/node/node.h"
-
 #include "clock/clock.h"
+#include "store/postgresql/node/node.h"
 
 enum {
     OLD_SNAPSHOT_MS = 60 * 1000,
@@ -96,6 +95,20 @@ int pg_check_health(struct engine_pg *e, struct pg_connection *conn)
     PQclear(rows);
     measure(e, conn);
     return X4_OK;
+}
+
+/* A living node loses nothing by it: it settles its line and goes on. */
+int pg_end_stalled(struct pg_connection *conn)
+{
+    static const struct pg_statement end = {
+        "", "SELECT pg_terminate_backend(pid) FROM pg_stat_activity"
+            " WHERE datname = current_database() AND usename = current_user"
+            " AND starts_with(application_name, " PG_SITE " || ' ')"
+            " AND state_change < now() - INTERVAL '200 ms'"
+            " AND (wait_event = 'ClientRead' AND xact_start IS NOT NULL"
+            "  OR wait_event = 'ClientWrite' AND application_name !~ '^[^ ]+ reader ')"};
+
+    return pg_run(conn, &end, NULL, NULL);
 }
 
 /* Only a server that answers can have got better. */

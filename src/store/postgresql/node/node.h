@@ -8,13 +8,10 @@
 #include "store/database.h"
 #include "store/fetch.h"
 #include "store/postgresql/node/lost_commits.h"
-#include "store/postgresql/sql/checksums.h"
 #include "store/postgresql/sql/group.h"
 #include "store/postgresql/sql/schema.h"
 
 #include <pthread.h>
-
-extern const struct database_module database_postgresql __attribute__((visibility("default")));
 
 enum {
     PG_NOTIFICATIONS_MAX =
@@ -58,7 +55,7 @@ struct pg_writer {
     bool tables_checked;   /* its tables have been checked since the connection was made */
     /* of the group under way */
     struct pg_group group;
-    struct buf notification;
+    struct buf notifications;
     int64_t counter; /* of its latest delivery */
     int64_t made;    /* its latest new object, which needs no lock */
     bool has_events, takes_node, expires;
@@ -150,7 +147,8 @@ struct engine_pg {
         int64_t saved_ms;
         uint64_t hash; /* of what is in it */
     } history_file;
-    _Atomic int64_t identity; /* of exchange.server */
+    _Atomic int64_t identity;       /* of exchange.server */
+    _Atomic int64_t schema_version; /* see pg_connection */
     atomic_bool stop, stop_reading;
     _Atomic uint32_t contents_drawn; /* by both writers */
     atomic_bool upkeep;              /* is this node's */
@@ -163,84 +161,55 @@ static inline struct engine_pg *pg_of(struct engine *engine)
     return (struct engine_pg *)engine;
 }
 
-/* ---- engine.c ---- */
+/* ---- threads.c ---- */
 void pg_wake_caller(const struct engine_pg *e);
 void pg_wake_thread(const struct pg_thread *thread);
-/* Until its bell rings, its line has something, or that time has passed. */
+/* Sleeps until the thread is woken, its connection has input, or that time has passed. */
 void pg_sleep(struct pg_thread *thread, int ms);
 
-/* ---- follow.c ---- */
-/* Gives a line its role, once; from then on its failures become conditions. */
+/* ---- failover.c ---- */
+/* Gives a connection its role, once. From then on its failures become conditions. */
 void pg_set_role(struct engine_pg *e, enum pg_role role, struct pg_connection *conn);
 /* Opens it unless it is open: the writer's at any server, the others at the writer's. X4_ELOST. */
 int pg_connect(struct pg_connection *conn);
-/* Where the others are to follow the writer. NULL: nowhere, for now. */
+/* Says which server the other connections are to use. NULL: none, for now. */
 void pg_publish_server(struct engine_pg *e, const struct pg_server *server);
 bool pg_writer_is_disconnected(struct engine_pg *e);
-/* Makes conditions of the failures of pg_connect(), or ends them. */
+/* Begins or ends the conditions that follow from the failures of pg_connect(). */
 void pg_review_failures(struct engine_pg *e);
 
 /* ---- conditions.c ---- */
-/* text NULL: there is no sign of it. */
+/* Records a sign of the condition, or with text NULL that there is none. */
 void pg_set_condition(struct engine_pg *e, enum database_condition condition, const char *text);
 /* The same while the lock of the exchange is held. */
 void pg_set_condition_locked(struct engine_pg *e, enum database_condition condition,
                              const char *text);
 bool pg_condition(struct engine *engine, enum database_condition condition, char *text,
                   size_t size);
-void pg_note_lock_wait(struct engine_pg *e,
-                       int waited_ms); /* a commit has waited for other nodes */
+/* A commit has waited so long for those of other nodes. */
+void pg_note_lock_wait(struct engine_pg *e, int waited_ms);
+/* On the caller's thread: passes the changes on to database_params.condition. */
 void pg_report_conditions(struct engine_pg *e);
 void pg_observe(void *engine, const struct pg_connection *conn, int result); /* see pg_connection */
 
-/* ---- operations.c ---- */
-int pg_apply(struct engine *engine, const struct op *op);
-int pg_settle(struct engine *engine, const struct op *op);
-/* For both lines that write. False: it concerns neither a chunk nor a partial. */
-bool pg_add_reception(struct engine_pg *e, struct pg_group *group, const struct op *op);
-void pg_number_events(struct engine_pg *e); /* with the group under way, if that is due */
-
-/* ---- write.c ---- */
-int pg_begin(struct engine *engine);
-int pg_commit_group(struct engine *engine);
-void pg_rollback(struct engine *engine);
-int pg_reconnect_writer(struct engine *engine, bool *committed);
-int pg_expire_more(struct engine *engine, bool *more);
-void pg_leave(struct engine_pg *e);
-int pg_fail(struct pg_connection *conn, int error, const char *text); /* text may be NULL */
-int pg_run_durably(struct pg_connection *conn, const struct pg_statement *statement,
-                   const union pg_value *values, int64_t *out);
-int pg_unless_fenced(struct pg_connection *conn, int64_t epoch, int error);
-
-/* ---- sequences.c ---- */
-/* Raises each sequence that is behind its table. counter_floor may be NULL; else it gets the
- * highest value that a counter of deliveries is known to have had. */
-int pg_repair_sequences(struct pg_connection *conn, int64_t *counter_floor);
-/* Was the connection's last X4_EEXIST due to a sequence, and not to what the transaction says? */
-bool pg_drew_used_number(const struct pg_connection *conn);
-
-/* ---- blame.c, bulk.c ---- */
-void pg_find_culprits(struct engine *engine, int error, struct list *from, const struct list *to);
-struct engine *pg_bulk(struct engine *engine);
-
 /* ---- health.c ---- */
+/* Asks the server about its settings, standbys, snapshots and size, and sets the conditions. */
 int pg_check_health(struct engine_pg *e, struct pg_connection *conn);
+/* The watcher's check of each second. It also checks the tables, and ends conditions. */
 void pg_review_conditions(struct engine_pg *e);
-
-/* ---- watcher.c ---- */
-int pg_listen(struct engine_pg *e);
-void *pg_watcher_main(void *engine);
-void pg_notify(struct engine_pg *e, const struct buf *notification);
-void pg_ask_poll(struct engine *engine);
-void pg_deliver_results(struct engine *engine, const struct store_listener *to);
-
-/* ---- keeper.c ---- */
-void *pg_maintenance_main(void *engine);
-/* Ends connections of nodes that hold locks and have stopped talking. */
+/* Ends the connections of nodes that hold locks and have stopped talking to the server. */
 int pg_end_stalled(struct pg_connection *conn);
-int64_t pg_free_space(struct engine *engine);
 
-/* ---- look.c ---- */
-extern const struct pg_statement pg_poll_cluster; /* takes the epoch */
-int pg_poll_of(const PGresult *rows, struct arena *arena, struct store_poll *out);
-int pg_poll_now(struct engine *engine, struct arena *arena, struct store_poll *out);
+/* ---- notifications.c ---- */
+/* On any thread: hands an array of struct store_notification to the watcher. */
+void pg_notify(struct engine_pg *e, const struct buf *notifications);
+/* Empties a list of the exchange. The caller frees the result. */
+struct buf pg_take_notifications(struct engine_pg *e, struct buf *list);
+/* A list that has overflowed counts as one STORE_NOTIFY_MISSED. */
+const struct store_notification *pg_notifications_of(const struct buf *list, size_t *count);
+/* The others use the watcher's connection. Listening again also reports STORE_NOTIFY_MISSED. */
+int pg_listen(struct engine_pg *e);
+void pg_listen_again(struct engine_pg *e);
+/* Sends unless it is too early. Returns how long the watcher may sleep, at most longest_ms. */
+int pg_send_notifications(struct engine_pg *e, int64_t *next_ms, int longest_ms);
+void pg_receive_notifications(struct engine_pg *e);

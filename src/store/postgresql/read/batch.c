@@ -76,11 +76,7 @@ int pg_scan_ids(struct engine *engine, const int64_t *ids, size_t count, store_q
     for (size_t n = 0; n < count; n++)
         keys_add(&keys, PG_VALUES({ids[n]}));
     c = keys_cursor(engine, &keys, NULL);
-    for (bool go_on = true; go_on && pg_next(&c);) {
-        const struct store_queued queued = pg_queued_of(&c.row);
-
-        go_on = each(ctx, &queued);
-    }
+    pg_each_queued(&c, each, ctx);
     return keys_end(&keys, &c);
 }
 
@@ -88,7 +84,7 @@ int pg_scan_ids(struct engine *engine, const int64_t *ids, size_t count, store_q
 /* The answer ends with the row that takes it to $1 octets; taking the length of a value does not
  * read it. $2 is the length of a chunk, and $4 has numbers of enum store_part. */
 #define ROWS(columns, table, own_octets)                                                           \
-    "SELECT " columns ", oid, kind, priority, arrival_ms, content_len, mts_id, source, stored,"    \
+    "SELECT " columns ", oid, {object*}, stored,"                                                     \
     " CASE WHEN oid IS NOT NULL THEN" PG_SUMS("oid", "1", "16") " END, CASE WHEN has_head THEN"    \
     "  COALESCE(inside, (SELECT data FROM chunks WHERE content = chunked AND seq = 0)) END"        \
     " FROM (SELECT n, r.*, o.*, SUM(COALESCE(" own_octets ", 0) + COALESCE(length(stored), 0)"     \
@@ -96,7 +92,7 @@ int pg_scan_ids(struct engine *engine, const int64_t *ids, size_t count, store_q
     "   OVER (ORDER BY n ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING) AS earlier"             \
     "  FROM unnest($3, $4) WITH ORDINALITY u (wanted, part, n)"                                    \
     "  LEFT JOIN LATERAL (SELECT " columns " FROM " table " WHERE id = wanted OFFSET 0) r ON TRUE" \
-    "  LEFT JOIN LATERAL (SELECT id AS oid, " PG_REPEATED ", envelope AS stored, chunked,"         \
+    "  LEFT JOIN LATERAL (SELECT id AS oid, {object*}, envelope AS stored, chunked,"               \
     "   content AS inside, kind <> 2 AND (part = 1 OR part = 2 AND content_len <= $2) AS has_head" \
     "   FROM objects WHERE id = r.object_id AND part <> 3 OFFSET 0) o ON TRUE) found"              \
     " WHERE COALESCE(earlier, 0) < $1 ORDER BY n"
@@ -122,12 +118,13 @@ static struct store_row row_of(struct pg_cursor *c, const struct store_rows_want
     struct slice sums;
 
     if (wanted->table == STORE_OF_ITEMS)
-        row.item = pg_item_of(&c->row);
+        pg_record(&c->row, &record_item, &row.item);
     else if (wanted->table == STORE_OF_DELIVERIES)
-        row.delivery = pg_delivery_of(&c->row);
+        pg_record(&c->row, &record_delivery, &row.delivery);
     else
         (void)pg_int(&c->row);
-    row.object = pg_object_of(&c->row, pg_int(&c->row));
+    row.object.id = pg_int(&c->row);
+    pg_record(&c->row, &record_object, &row.object);
     row.object.envelope = pg_octets(&c->row);
     sums = pg_octets(&c->row);
     row.head = pg_octets(&c->row);
@@ -210,6 +207,7 @@ static int scan_tracks(struct engine *engine, const struct store_tracks_wanted *
         .keys = 2,
         .page_max = RECORDS_AT_ONCE,
         .is_long = true};
+    struct store_track track;
     struct pg_cursor c;
     struct keys keys;
 
@@ -217,11 +215,9 @@ static int scan_tracks(struct engine *engine, const struct store_tracks_wanted *
     for (size_t n = 0; n < wanted->count; n++)
         keys_add(&keys, PG_VALUES({.b = wanted->mts_ids[n]}));
     c = keys_cursor(engine, &keys, PG_VALUES({1}, {wanted->after}));
-    for (bool go_on = true; go_on && pg_next(&c);) {
-        const struct store_track track = pg_track_of(&c.row);
-
-        go_on = each(ctx, (size_t)pg_int(&c.row) - 1, &track);
-    }
+    while (pg_next_record(&c, &record_track, &track) &&
+           each(ctx, (size_t)pg_int(&c.row) - 1, &track))
+        ;
     return keys_end(&keys, &c);
 }
 
@@ -299,7 +295,7 @@ static int count_deliveries(struct engine *engine, struct store_count *counts, s
 /* ---- notes ----------------------------------------------------------------------------------- */
 
 #define NOTES(backward, order)                                                                     \
-    "(SELECT name, until_ms, json FROM notes WHERE backward = " backward " AND topic = wanted"     \
+    "(SELECT " PG_NOTE " FROM notes WHERE backward = " backward " AND topic = wanted"              \
     " AND name BETWEEN low AND high ORDER BY name " order " LIMIT $1)"
 
 static int scan_note_ranges(struct engine *engine, const struct store_notes_wanted *wanted,
@@ -307,11 +303,12 @@ static int scan_note_ranges(struct engine *engine, const struct store_notes_want
 {
     /* clang-format off */
     static const struct pg_scan scan = {
-        {"iBBBI", "SELECT n, name, until_ms, json"
+        {"iBBBI", "SELECT found.*, n"
                   " FROM unnest($2, $3, $4, $5) WITH ORDINALITY u (wanted, low, high, backward, n),"
                   " LATERAL (" NOTES("0", "ASC") " UNION ALL " NOTES("1", "DESC") ") found"
                   " ORDER BY n, CASE backward WHEN 0 THEN name END, name DESC"}};
     /* clang-format on */
+    struct store_note note;
     struct pg_cursor c;
     struct keys keys;
 
@@ -319,14 +316,8 @@ static int scan_note_ranges(struct engine *engine, const struct store_notes_want
     for (const struct store_note_range *r = wanted->ranges; r < wanted->ranges + wanted->count; r++)
         keys_add(&keys, PG_VALUES({.b = r->topic}, {.b = r->first}, {.b = r->last}, {r->backward}));
     c = keys_cursor(engine, &keys, PG_VALUES({wanted->most}));
-    while (pg_next(&c)) {
-        const size_t index = (size_t)pg_int(&c.row) - 1;
-        struct store_note note = {.topic = wanted->ranges[index].topic, .key = pg_octets(&c.row)};
-
-        note.until_ms = pg_int(&c.row);
-        note.json = pg_octets(&c.row);
-        each(ctx, index, &note);
-    }
+    while (pg_next_record(&c, &record_note, &note))
+        each(ctx, (size_t)pg_int(&c.row) - 1, &note);
     return keys_end(&keys, &c);
 }
 

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "store/postgresql/read/read.h"
-
 #include "clock/clock.h"
+#include "store/postgresql/read/read.h"
 
 enum {
     /* Many callers want only the first rows. */
@@ -86,6 +85,14 @@ bool pg_next(struct pg_cursor *c)
     c->row = (struct pg_row){.rows = c->page};
     PQclear(before);
     return PQntuples(c->page) > 0;
+}
+
+bool pg_next_record(struct pg_cursor *c, const struct record_shape *shape, void *out)
+{
+    if (!pg_next(c))
+        return false;
+    pg_record(&c->row, shape, out);
+    return true;
 }
 
 int pg_end(struct pg_cursor *c)

@@ -37,13 +37,21 @@ int pg_end(struct pg_cursor *c);
 /* For a statement of one row: as pg_next(), but without a row the error is X4_ENOTFOUND. */
 bool pg_find(struct pg_cursor *c);
 
-/* Takes the columns PG_QUEUED. */
-struct store_queued pg_queued_of(struct pg_row *row);
-/* Likewise PG_ITEM, PG_REPEATED, PG_DELIVERY and PG_TRACK. */
-struct store_item pg_item_of(struct pg_row *row);
-struct store_object pg_object_of(struct pg_row *row, int64_t id);
-struct store_delivery pg_delivery_of(struct pg_row *row);
-struct store_track pg_track_of(struct pg_row *row);
+/* As pg_next(), and takes a record from the beginning of the row. */
+bool pg_next_record(struct pg_cursor *c, const struct record_shape *shape, void *out);
+
+/* What a statement selects for pg_record(), and for pg_each_queued(). */
+#define PG_ITEM     "id, object_id, {item*}"
+#define PG_QUEUED   PG_ITEM ", {object*}"
+#define PG_DELIVERY "id, object_id, {delivery*}"
+#define PG_TRACK    "id, {track*}"
+#define PG_NOTE     "topic, name, {note*}"
+void pg_each_queued(struct pg_cursor *c, store_queued_fn *each, void *ctx);
+
+/* ---- poll.c ---- */
+extern const struct pg_statement pg_poll_cluster; /* takes the epoch */
+int pg_poll_of(const PGresult *rows, struct arena *arena, struct store_poll *out);
+int pg_poll_now(struct engine *engine, struct arena *arena, struct store_poll *out);
 
 extern const struct engine_batch_ops pg_batch_ops; /* read_batch.c */
 
@@ -65,21 +73,21 @@ int pg_scan_lengths(struct engine *engine, store_length_fn *each, void *ctx);
 int pg_get_delivery(struct engine *engine, int64_t id, struct arena *arena,
                     struct store_delivery *out);
 int pg_scan_deliveries(struct engine *engine, const struct delivery_range *range,
-                       bool (*each)(void *ctx, const struct store_delivery *delivery), void *ctx);
-int pg_scan_track(struct engine *engine, struct slice local_id, int64_t after,
-                  bool (*each)(void *ctx, const struct store_track *track), void *ctx);
-int pg_scan_track_before(struct engine *engine, int64_t before,
-                         bool (*each)(void *ctx, const struct store_track *track), void *ctx);
+                       store_delivery_fn *each, void *ctx);
+int pg_scan_track(struct engine *engine, struct slice local_id, int64_t after, store_track_fn *each,
+                  void *ctx);
+int pg_scan_track_before(struct engine *engine, int64_t before, store_track_fn *each, void *ctx);
 int pg_scan_events(struct engine *engine, const struct store_event_filter *range,
-                   bool (*each)(void *ctx, const struct store_event *event), void *ctx);
-int pg_scan_entries(struct engine *engine, bool (*each)(void *ctx, const struct store_entry *entry),
-                    void *ctx);
-int pg_scan_notes(struct engine *engine, const struct store_note_range *range,
-                  bool (*each)(void *ctx, const struct store_note *note), void *ctx);
+                   store_event_fn *each, void *ctx);
+int pg_scan_entries(struct engine *engine, store_entry_fn *each, void *ctx);
+int pg_scan_notes(struct engine *engine, const struct store_note_range *range, store_note_fn *each,
+                  void *ctx);
 int pg_scan_requests(struct engine *engine, store_request_fn *each, void *ctx);
 int pg_directory_version(struct engine *engine, int64_t *out);
 int pg_scan_mailboxes(struct engine *engine, struct slice after, unsigned limit,
                       store_name_fn *each, void *ctx);
 int pg_scan_objects(struct engine *engine, int64_t after, store_object_summary_fn *each, void *ctx);
-extern const struct engine_copy_ops pg_copy_ops;
+int pg_scan_digests(struct engine *engine, store_digest_fn *each, void *ctx);
+int pg_scan_all_notes(struct engine *engine, store_note_fn *each, void *ctx);
+int pg_highest_epoch(struct engine *engine, int64_t *out);
 int pg_check(struct engine *engine, char *text, size_t size);

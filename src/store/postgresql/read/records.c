@@ -2,35 +2,27 @@
 /* The statements that read, and their rows as records. "id + 0" names an index, see schema.c. */
 #include "store/postgresql/read/read.h"
 #include "store/record.h"
-#include "store/sqlite/sql.h"
 
 #include <stdio.h>
 
-enum { PAGE = 1000, PAGE_OF_LARGE = 128, CHECK_TIMEOUT_MS = 24 * 3600 * 1000 };
+enum {
+    PAGE = 1000,
+    PAGE_OF_LARGE = 128,
+    PAGE_OF_DIGESTS = 10000,
+    CHECK_TIMEOUT_MS = 24 * 3600 * 1000
+};
 
 /* ---- objects and items ----------------------------------------------------------------------- */
 
-struct store_object pg_object_of(struct pg_row *row, int64_t id)
-{
-    struct store_object o = {.id = id};
-
-    o.kind = (enum store_kind)pg_int(row);
-    o.priority = (int)pg_int(row);
-    o.arrival_ms = pg_int(row);
-    o.content_len = (uint64_t)pg_int(row);
-    o.mts_id = pg_octets(row);
-    o.source = pg_octets(row);
-    return o;
-}
-
 int pg_get_object(struct engine *engine, int64_t id, struct arena *arena, struct store_object *out)
 {
-    static const struct pg_scan get = {{"i", "SELECT " PG_REPEATED ", envelope," PG_SUMS(
-                                                 "$1", "1", "8") " FROM objects WHERE id = $1"}};
+    static const struct pg_scan get = {
+        {"i", "SELECT {object*}, envelope," PG_SUMS("$1", "1", "8") " FROM objects WHERE id = $1"}};
     struct pg_cursor c = pg_cursor(engine, &get, PG_VALUES({id}));
 
     if (pg_find(&c)) {
-        *out = pg_object_of(&c.row, id);
+        *out = (struct store_object){.id = id};
+        pg_record(&c.row, &record_object, out);
         out->envelope = pg_octets(&c.row);
         c.error = record_copy(&record_object, arena, out, out);
         if (!c.error && !checksum_matches_envelope(pg_of(engine)->reader.checksummer, out,
@@ -40,49 +32,32 @@ int pg_get_object(struct engine *engine, int64_t id, struct arena *arena, struct
     return pg_end(&c);
 }
 
-struct store_item pg_item_of(struct pg_row *row)
+static int get_record(struct pg_cursor c, const struct record_shape *shape, struct arena *arena,
+                      void *out)
 {
-    struct store_item item = {.id = pg_int(row)};
-
-    item.object_id = pg_int(row);
-    item.state = (enum store_item_state)pg_int(row);
-    item.attempts = (int)pg_int(row);
-    item.next_ms = pg_int(row);
-    item.expires_ms = pg_int(row);
-    item.queue = pg_octets(row);
-    item.recipients = pg_octets(row);
-    item.reason = pg_octets(row);
-    return item;
+    if (pg_find(&c)) {
+        pg_record(&c.row, shape, out);
+        c.error = record_copy(shape, arena, out, out);
+    }
+    return pg_end(&c);
 }
 
 int pg_get_item(struct engine *engine, int64_t id, struct arena *arena, struct store_item *out)
 {
     static const struct pg_scan get = {{"i", "SELECT " PG_ITEM " FROM items WHERE id = $1"}};
-    struct pg_cursor c = pg_cursor(engine, &get, PG_VALUES({id}));
 
-    if (pg_find(&c)) {
-        *out = pg_item_of(&c.row);
-        c.error = record_copy(&record_item, arena, out, out);
-    }
-    return pg_end(&c);
+    return get_record(pg_cursor(engine, &get, PG_VALUES({id})), &record_item, arena, out);
 }
 
-struct store_queued pg_queued_of(struct pg_row *row)
+void pg_each_queued(struct pg_cursor *c, store_queued_fn *each, void *ctx)
 {
-    struct store_queued queued = {.item = pg_item_of(row)};
+    struct store_queued queued;
 
-    queued.object = pg_object_of(row, queued.item.object_id);
-    return queued;
-}
-
-static int give_queued(struct pg_cursor c, store_queued_fn *each, void *ctx)
-{
-    for (bool go_on = true; go_on && pg_next(&c);) {
-        const struct store_queued queued = pg_queued_of(&c.row);
-
+    for (bool go_on = true; go_on && pg_next_record(c, &record_item, &queued.item);) {
+        queued.object = (struct store_object){.id = queued.item.object_id};
+        pg_record(&c->row, &record_object, &queued.object);
         go_on = each(ctx, &queued);
     }
-    return pg_end(&c);
 }
 
 #define PAGE_OF(queue)                                                                             \
@@ -100,8 +75,10 @@ int pg_scan_items(struct engine *engine, store_queued_fn *each, void *ctx)
          " LATERAL (SELECT *" PAGE_OF("dn") ") i ORDER BY rank, arrival_ms, id LIMIT $1"},
         .keys = 3,
         .page_max = PAGE};
+    struct pg_cursor c = pg_cursor(engine, &scan, PG_VALUES({-1}));
 
-    return give_queued(pg_cursor(engine, &scan, PG_VALUES({-1})), each, ctx);
+    pg_each_queued(&c, each, ctx);
+    return pg_end(&c);
 }
 
 int pg_scan_queue(struct engine *engine, const struct store_page *page, store_queued_fn *each,
@@ -111,8 +88,10 @@ int pg_scan_queue(struct engine *engine, const struct store_page *page, store_qu
     const struct store_place *after = &page->after;
     const union pg_value *values = PG_VALUES({page->limit}, {after->rank}, {after->arrival_ms},
                                              {after->id}, {.b = page->queue});
+    struct pg_cursor c = pg_cursor(engine, &scan, values);
 
-    return give_queued(pg_cursor(engine, &scan, values), each, ctx);
+    pg_each_queued(&c, each, ctx);
+    return pg_end(&c);
 }
 
 int pg_scan_lengths(struct engine *engine, store_length_fn *each, void *ctx)
@@ -130,38 +109,21 @@ int pg_scan_lengths(struct engine *engine, store_length_fn *each, void *ctx)
 
 /* ---- deliveries ------------------------------------------------------------------------------ */
 
-struct store_delivery pg_delivery_of(struct pg_row *row)
-{
-    struct store_delivery d = {.object_id = pg_int(row)};
-
-    d.mailbox = pg_octets(row);
-    d.delivered_ms = pg_int(row);
-    d.read = pg_int(row);
-    d.envelope = pg_octets(row);
-    d.id = pg_int(row);
-    return d;
-}
-
 int pg_get_delivery(struct engine *engine, int64_t id, struct arena *arena,
                     struct store_delivery *out)
 {
     static const struct pg_scan get = {
         {"i", "SELECT " PG_DELIVERY " FROM deliveries WHERE id = $1"}};
-    struct pg_cursor c = pg_cursor(engine, &get, PG_VALUES({id}));
 
-    if (pg_find(&c)) {
-        *out = pg_delivery_of(&c.row);
-        c.error = record_copy(&record_delivery, arena, out, out);
-    }
-    return pg_end(&c);
+    return get_record(pg_cursor(engine, &get, PG_VALUES({id})), &record_delivery, arena, out);
 }
 
 #define IN_MAILBOX(beyond, order)                                                                  \
-    " FROM deliveries WHERE mailbox = $3 AND id + 0 " beyond " $2 ORDER BY id + 0 " order          \
+    ", id FROM deliveries WHERE mailbox = $3 AND id + 0 " beyond " $2 ORDER BY id + 0 " order      \
     " LIMIT $1"
 
 int pg_scan_deliveries(struct engine *engine, const struct delivery_range *range,
-                       bool (*each)(void *ctx, const struct store_delivery *delivery), void *ctx)
+                       store_delivery_fn *each, void *ctx)
 {
     static const struct pg_scan scans[] = {
         {{"iib", "SELECT " PG_DELIVERY IN_MAILBOX(">", "ASC")}, 1, PAGE_OF_LARGE, true},
@@ -169,55 +131,40 @@ int pg_scan_deliveries(struct engine *engine, const struct delivery_range *range
     const int64_t from = range->before ? range->before : range->after;
     struct pg_cursor c =
         pg_cursor(engine, &scans[range->before != 0], PG_VALUES({from}, {.b = range->mailbox}));
+    struct store_delivery delivery;
 
-    for (bool go_on = true; go_on && pg_next(&c);) {
-        const struct store_delivery delivery = pg_delivery_of(&c.row);
-
-        go_on = each(ctx, &delivery);
-    }
+    while (pg_next_record(&c, &record_delivery, &delivery) && each(ctx, &delivery))
+        ;
     return pg_end(&c);
 }
 
 /* ---- tracking, events ------------------------------------------------------------------------ */
 
-struct store_track pg_track_of(struct pg_row *row)
+static int give_track(struct pg_cursor c, store_track_fn *each, void *ctx)
 {
-    struct store_track track = {.time_ms = pg_int(row)};
+    struct store_track track;
 
-    track.mts_id = pg_octets(row);
-    track.action = pg_octets(row);
-    track.detail = pg_octets(row);
-    track.number = pg_int(row);
-    return track;
-}
-
-static int give_track(struct pg_cursor c, bool (*each)(void *ctx, const struct store_track *track),
-                      void *ctx)
-{
-    for (bool go_on = true; go_on && pg_next(&c);) {
-        const struct store_track track = pg_track_of(&c.row);
-
-        go_on = each(ctx, &track);
-    }
+    while (pg_next_record(&c, &record_track, &track) && each(ctx, &track))
+        ;
     return pg_end(&c);
 }
 
-int pg_scan_track(struct engine *engine, struct slice local_id, int64_t after,
-                  bool (*each)(void *ctx, const struct store_track *track), void *ctx)
+int pg_scan_track(struct engine *engine, struct slice local_id, int64_t after, store_track_fn *each,
+                  void *ctx)
 {
-    static const struct pg_scan scan = {{"iib", "SELECT " PG_TRACK " FROM track WHERE " PG_LOCAL_ID
-                                                " = $3 AND id + 0 > $2 ORDER BY id + 0 LIMIT $1"},
+    static const struct pg_scan scan = {{"iib",
+                                         "SELECT " PG_TRACK ", id FROM track WHERE " PG_LOCAL_ID
+                                         " = $3 AND id + 0 > $2 ORDER BY id + 0 LIMIT $1"},
                                         1,
                                         PAGE};
 
     return give_track(pg_cursor(engine, &scan, PG_VALUES({after}, {.b = local_id})), each, ctx);
 }
 
-int pg_scan_track_before(struct engine *engine, int64_t before,
-                         bool (*each)(void *ctx, const struct store_track *track), void *ctx)
+int pg_scan_track_before(struct engine *engine, int64_t before, store_track_fn *each, void *ctx)
 {
     static const struct pg_scan scan = {
-        {"ii", "SELECT " PG_TRACK " FROM track WHERE id < $2 ORDER BY id DESC LIMIT $1"},
+        {"ii", "SELECT " PG_TRACK ", id FROM track WHERE id < $2 ORDER BY id DESC LIMIT $1"},
         1,
         PAGE,
         true};
@@ -225,11 +172,11 @@ int pg_scan_track_before(struct engine *engine, int64_t before,
     return give_track(pg_cursor(engine, &scan, PG_VALUES({before})), each, ctx);
 }
 
-#define EVENTS "SELECT time_ms, number, severity, json, seq FROM events WHERE "
+#define EVENTS "SELECT seq, {event*}, seq AS last FROM events WHERE "
 #define GRAVE  "severity >= 2 AND severity >= $3"
 
 int pg_scan_events(struct engine *engine, const struct store_event_filter *range,
-                   bool (*each)(void *ctx, const struct store_event *event), void *ctx)
+                   store_event_fn *each, void *ctx)
 {
     enum { AFTER, BEFORE, LAST, WAYS };
     static const struct pg_scan scans[2][WAYS] = {
@@ -244,16 +191,10 @@ int pg_scan_events(struct engine *engine, const struct store_event_filter *range
     const int64_t bounds[WAYS] = {range->after, range->before, range->limit};
     struct pg_cursor c = pg_cursor(engine, &scans[range->least >= SQL_GRAVE][way],
                                    PG_VALUES({bounds[way]}, {range->least}));
+    struct store_event event;
 
-    for (bool go_on = true; go_on && pg_next(&c);) {
-        struct store_event event = {.time_ms = pg_int(&c.row)};
-
-        event.number = (int)pg_int(&c.row);
-        event.severity = (int)pg_int(&c.row);
-        event.json = pg_octets(&c.row);
-        event.seq = pg_int(&c.row);
-        go_on = each(ctx, &event);
-    }
+    while (pg_next_record(&c, &record_event, &event) && each(ctx, &event))
+        ;
     return pg_end(&c);
 }
 
@@ -269,47 +210,42 @@ int pg_directory_version(struct engine *engine, int64_t *out)
 }
 
 /* Not in pages, which might be of different versions. */
-int pg_scan_entries(struct engine *engine, bool (*each)(void *ctx, const struct store_entry *entry),
-                    void *ctx)
+int pg_scan_entries(struct engine *engine, store_entry_fn *each, void *ctx)
 {
-    static const struct pg_scan scan = {
-        {"", "SELECT dn, class_name, json FROM entries ORDER BY dn"}};
+    static const struct pg_scan scan = {{"", "SELECT dn, {entry*} FROM entries ORDER BY dn"}};
     struct pg_cursor c = pg_cursor(engine, &scan, NULL);
+    struct store_entry entry;
 
-    for (bool go_on = true; go_on && pg_next(&c);) {
-        struct store_entry entry = {.dn = pg_octets(&c.row)};
+    while (pg_next_record(&c, &record_entry, &entry) && each(ctx, &entry))
+        ;
+    return pg_end(&c);
+}
 
-        entry.class_name = pg_octets(&c.row);
-        entry.json = pg_octets(&c.row);
-        go_on = each(ctx, &entry);
-    }
+static int give_notes(struct pg_cursor c, store_note_fn *each, void *ctx)
+{
+    struct store_note note;
+
+    while (pg_next_record(&c, &record_note, &note) && each(ctx, &note))
+        ;
     return pg_end(&c);
 }
 
 /* The first page includes its bound; the others, for which $3 is 1, do not. */
 #define NOTES(between, order)                                                                      \
-    "SELECT until_ms, json, name, 1 FROM notes WHERE topic = $5 AND name BETWEEN " between         \
+    "SELECT " PG_NOTE ", name, 1 FROM notes WHERE topic = $5 AND name BETWEEN " between            \
     " AND ($3 = 0 OR name <> $2) ORDER BY name " order " LIMIT $1"
 
-int pg_scan_notes(struct engine *engine, const struct store_note_range *range,
-                  bool (*each)(void *ctx, const struct store_note *note), void *ctx)
+int pg_scan_notes(struct engine *engine, const struct store_note_range *range, store_note_fn *each,
+                  void *ctx)
 {
     static const struct pg_scan scans[] = {
         {{"ibibb", NOTES("$2 AND $4", "ASC")}, 2, PAGE_OF_LARGE},
         {{"ibibb", NOTES("$4 AND $2", "DESC")}, 2, PAGE_OF_LARGE}};
     const struct slice from = range->backward ? range->last : range->first;
     const struct slice to = range->backward ? range->first : range->last;
-    struct pg_cursor c = pg_cursor(engine, &scans[range->backward],
-                                   PG_VALUES({.b = from}, {0}, {.b = to}, {.b = range->topic}));
+    const union pg_value *values = PG_VALUES({.b = from}, {0}, {.b = to}, {.b = range->topic});
 
-    for (bool go_on = true; go_on && pg_next(&c);) {
-        struct store_note note = {.topic = range->topic, .until_ms = pg_int(&c.row)};
-
-        note.json = pg_octets(&c.row);
-        note.key = pg_octets(&c.row);
-        go_on = each(ctx, &note);
-    }
-    return pg_end(&c);
+    return give_notes(pg_cursor(engine, &scans[range->backward], values), each, ctx);
 }
 
 int pg_scan_requests(struct engine *engine, store_request_fn *each, void *ctx)
@@ -326,6 +262,49 @@ int pg_scan_requests(struct engine *engine, store_request_fn *each, void *ctx)
         order.answer = pg_octets(&c.row);
         go_on = each(ctx, &order);
     }
+    return pg_end(&c);
+}
+
+/* ---- for a copy of the store ----------------------------------------------------------------- */
+
+int pg_scan_digests(struct engine *engine, store_digest_fn *each, void *ctx)
+{
+    static const struct pg_scan scan = {
+        {"ib", "SELECT until_ms, digest FROM digests WHERE digest > $2 ORDER BY digest LIMIT $1"},
+        1,
+        PAGE_OF_DIGESTS};
+    struct pg_cursor c = pg_cursor(engine, &scan, NULL);
+
+    for (bool go_on = true; go_on && pg_next(&c);) {
+        const int64_t until_ms = pg_int(&c.row);
+
+        go_on = each(ctx, pg_octets(&c.row), until_ms);
+    }
+    return pg_end(&c);
+}
+
+int pg_scan_all_notes(struct engine *engine, store_note_fn *each, void *ctx)
+{
+    static const struct pg_scan scan = {
+        {"ibb", "SELECT " PG_NOTE ", topic, name FROM notes WHERE (topic, name) > ($2, $3)"
+                " AND topic NOT IN (" PG_SUMS_TOPIC ", " PG_CHUNK_TOPIC ", " PG_TAIL_TOPIC ")"
+                " ORDER BY topic, name LIMIT $1"},
+        2,
+        PAGE_OF_LARGE};
+
+    return give_notes(pg_cursor(engine, &scan, NULL), each, ctx);
+}
+
+/* The id of a delivery is the value of a counter, followed by 12 bits. */
+int pg_highest_epoch(struct engine *engine, int64_t *out)
+{
+    static const struct pg_scan get = {
+        {"i", "SELECT GREATEST($1, (SELECT MAX(id) >> 32 FROM deliveries),"
+              " (SELECT MAX(value) >> 20 FROM meta WHERE name LIKE 'counter %'))"}};
+    struct pg_cursor c = pg_cursor(engine, &get, PG_VALUES({engine->epoch}));
+
+    if (pg_find(&c))
+        *out = pg_int(&c.row);
     return pg_end(&c);
 }
 
@@ -387,24 +366,23 @@ int pg_scan_objects(struct engine *engine, int64_t after, store_object_summary_f
 int pg_check(struct engine *engine, char *text, size_t size)
 {
     static const struct pg_scan check = {
-        {"",
-         "SELECT 'item without its object', id FROM items"
-         "  WHERE NOT EXISTS (SELECT FROM objects WHERE id = object_id)"
-         " UNION ALL SELECT 'delivery without its object', id FROM deliveries"
-         "  WHERE NOT EXISTS (SELECT FROM objects WHERE id = object_id)"
-         " UNION ALL SELECT 'item that contradicts its object', id FROM items"
-         "  WHERE (" PG_REPEATED ") <> (SELECT " PG_REPEATED " FROM objects WHERE id = object_id)"
-         " UNION ALL SELECT 'content that is incomplete, or there twice', id FROM objects o"
-         "  WHERE kind <> 2 AND content_len <> COALESCE(length(content), 0)"
-         "  + (SELECT COALESCE(SUM(length(data)), 0) FROM chunks WHERE content = chunked)"
-         " UNION ALL SELECT 'frame without its partial', object_id FROM frames"
-         "  WHERE object_id NOT IN (SELECT object_id FROM partials)"
-         " UNION ALL SELECT 'content that nothing owns', content FROM chunks c"
-         "  WHERE NOT EXISTS (SELECT FROM objects WHERE chunked = c.content)"
-         "  AND content NOT IN (SELECT content FROM loose UNION ALL SELECT content FROM doomed)"
-         " UNION ALL SELECT 'object that nothing refers to', id FROM objects o WHERE kind <> 3"
-         "  AND NOT EXISTS (SELECT FROM items WHERE object_id = o.id)"
-         "  AND NOT EXISTS (SELECT FROM deliveries WHERE object_id = o.id) LIMIT 1"}};
+        {"", "SELECT 'item without its object', id FROM items"
+             "  WHERE NOT EXISTS (SELECT FROM objects WHERE id = object_id)"
+             " UNION ALL SELECT 'delivery without its object', id FROM deliveries"
+             "  WHERE NOT EXISTS (SELECT FROM objects WHERE id = object_id)"
+             " UNION ALL SELECT 'item that contradicts its object', id FROM items"
+             "  WHERE ({object}) <> (SELECT {object} FROM objects WHERE id = object_id)"
+             " UNION ALL SELECT 'content that is incomplete, or there twice', id FROM objects o"
+             "  WHERE kind <> 2 AND content_len <> COALESCE(length(content), 0)"
+             "  + (SELECT COALESCE(SUM(length(data)), 0) FROM chunks WHERE content = chunked)"
+             " UNION ALL SELECT 'frame without its partial', object_id FROM frames"
+             "  WHERE object_id NOT IN (SELECT object_id FROM partials)"
+             " UNION ALL SELECT 'content that nothing owns', content FROM chunks c"
+             "  WHERE NOT EXISTS (SELECT FROM objects WHERE chunked = c.content)"
+             "  AND content NOT IN (SELECT content FROM loose UNION ALL SELECT content FROM doomed)"
+             " UNION ALL SELECT 'object that nothing refers to', id FROM objects o WHERE kind <> 3"
+             "  AND NOT EXISTS (SELECT FROM items WHERE object_id = o.id)"
+             "  AND NOT EXISTS (SELECT FROM deliveries WHERE object_id = o.id) LIMIT 1"}};
     struct pg_cursor c = pg_cursor(engine, &check, NULL);
     struct pg_connection *conn = &pg_of(engine)->reader.conn;
     const int timeout_ms = conn->timeout_ms;

@@ -5,7 +5,6 @@
 #pragma once
 
 #include "store/checksum.h"
-#include "store/sqlite/sql.h"
 
 /* clang-format off */
 

@@ -2,8 +2,6 @@
 #include "store/postgresql/sql/completeness.h"
 
 #include "base/limits.h"
-#include "store/postgresql/sql/checksums.h"
-#include "store/postgresql/sql/schema.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -5,7 +5,7 @@
  */
 #pragma once
 
-#include "store/postgresql/connection/connection.h"
+#include "store/postgresql/sql/sql.h"
 
 /* Have the rows been copied since a node last marked them, or has none ever done so? */
 #define PG_IS_COPIED                                                                               \

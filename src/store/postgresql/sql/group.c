@@ -31,9 +31,9 @@ void pg_group_clear(struct pg_group *group)
     next_round(group);
 }
 
-static uint64_t place_of(const struct pg_group *group, enum pg_statement_id step)
+static uint64_t place_of(const struct pg_group *group, enum pg_statement_id id)
 {
-    return group->round * STMT_COUNT + step;
+    return group->round * STMT_COUNT + id;
 }
 
 uint64_t pg_hash(int kind, struct slice s)
@@ -59,17 +59,17 @@ static struct pg_mark *find_mark(struct pg_group *group, uint64_t key)
     return &group->marks[at];
 }
 
-static uint64_t find_place(struct pg_group *group, enum pg_statement_id step,
+static uint64_t find_place(struct pg_group *group, enum pg_statement_id id,
                            const union pg_value *values)
 {
-    const char *letters = pg_write_statements[step].keys;
+    const char *letters = pg_write_statements[id].keys;
     uint64_t keys[KEYS_MAX];
-    uint64_t place = place_of(group, step);
+    uint64_t place = place_of(group, id);
     bool fits = letters && group->marked < PG_MARKS / 2;
     unsigned count = 0;
 
-    if (step <= STMT_LOCK_COUNTERS) /* before all rounds */
-        return step;
+    if (id <= STMT_LOCK_COUNTERS) /* before all rounds */
+        return id;
     for (; letters && count < KEYS_MAX && letters[count]; count++) {
         uint64_t last;
 
@@ -79,7 +79,7 @@ static uint64_t find_place(struct pg_group *group, enum pg_statement_id step,
     }
     if (!fits)
         next_round(group);
-    place = place_of(group, step);
+    place = place_of(group, id);
     for (unsigned i = 0; i < count; i++)
         *find_mark(group, keys[i]) = (struct pg_mark){keys[i], place};
     group->marked += count;
@@ -88,27 +88,29 @@ static uint64_t find_place(struct pg_group *group, enum pg_statement_id step,
     return place;
 }
 
-static union pg_value *values_of(const struct pg_group *group)
+size_t pg_group_add(struct pg_group *group, enum pg_statement_id id, const union pg_value *values,
+                    const void *record)
 {
-    return (void *)group->values.p;
-}
-
-size_t pg_group_add(struct pg_group *group, enum pg_statement_id step, const union pg_value *values)
-{
-    const struct row row = {.place = find_place(group, step, values),
+    const struct pg_statement *statement = &pg_write_statements[id].statement;
+    const struct row row = {.place = find_place(group, id, values),
                             .order = group->rows.len,
                             .at = group->values.len / sizeof(*values)};
+    union pg_value columns[PG_VALUES_MAX];
+    char types[PG_VALUES_MAX + 1];
+    const size_t count =
+        record ? pg_values_of(statement->records[statement->records[1] != NULL], record, columns)
+               : 0;
 
     buf_append(&group->rows, &row, sizeof(row));
     buf_append(&group->values, values,
-               strlen(pg_write_statements[step].statement.types) * sizeof(*values));
+               (pg_parameter_types(statement, types) - count) * sizeof(*values));
+    buf_append(&group->values, columns, count * sizeof(*columns));
     return row.at;
 }
 
-void pg_group_amend(struct pg_group *group, size_t at, const union pg_value *values, size_t count)
+union pg_value *pg_group_values(const struct pg_group *group, size_t at)
 {
-    if (!group->values.error)
-        memcpy(values_of(group) + at, values, count * sizeof(*values));
+    return group->values.error ? NULL : (union pg_value *)(void *)group->values.p + at;
 }
 
 /* ---- sending --------------------------------------------------------------------------------- */
@@ -126,7 +128,8 @@ static int by_place(const void *left, const void *right)
 static int send_arrays(struct pg_connection *conn, const struct pg_statement *statement,
                        const union pg_value *values, const struct row *rows, size_t count)
 {
-    const size_t columns = strlen(statement->types);
+    char types[PG_VALUES_MAX + 1];
+    const size_t columns = pg_parameter_types(statement, types);
     union pg_value arrays[PG_VALUES_MAX] = {{0}};
     size_t ends[PG_VALUES_MAX + 1] = {0};
     struct buf all;
@@ -134,9 +137,9 @@ static int send_arrays(struct pg_connection *conn, const struct pg_statement *st
 
     buf_init(&all, OCTETS_MAX);
     for (size_t c = 0; c < columns; c++) {
-        pg_array_begin(&all, statement->types[c], count);
+        pg_array_begin(&all, types[c], count);
         for (size_t r = 0; r < count; r++)
-            pg_array_add(&all, statement->types[c], values[rows[r].at + c]);
+            pg_array_add(&all, types[c], values[rows[r].at + c]);
         ends[c + 1] = all.len;
     }
     for (size_t c = 0; c < columns; c++)
@@ -153,16 +156,16 @@ int pg_group_send(struct pg_group *group, struct pg_connection *conn)
 {
     struct row *rows = (void *)group->rows.p;
     const size_t count = group->rows.len / sizeof(*rows);
-    const union pg_value *values = values_of(group);
+    const union pg_value *values = (const void *)group->values.p;
     int rc = group->rows.error ? group->rows.error : group->values.error;
 
     if (count)
         qsort(rows, count, sizeof(*rows), by_place);
     for (size_t first = 0, end = 1; first < count && !rc; first = end++) {
-        const struct pg_write_statement *step =
+        const struct pg_write_statement *write =
             &pg_write_statements[rows[first].place % STMT_COUNT];
-        const struct pg_statement *statement = &step->statement;
-        const size_t most = step->rows_max ? step->rows_max : count;
+        const struct pg_statement *statement = &write->statement;
+        const size_t most = write->rows_max ? write->rows_max : count;
 
         if (!isupper(statement->types[0])) {
             pg_send(conn, statement, &values[rows[first].at]);

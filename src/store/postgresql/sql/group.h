@@ -22,12 +22,13 @@ struct pg_group {
 
 /* Empties it; a zeroed one is ready afterwards. */
 void pg_group_clear(struct pg_group *group);
-/* values: from PG_VALUES(); their octets are not copied. Returns the place of the row's first one.
- */
-size_t pg_group_add(struct pg_group *group, enum pg_statement_id step,
-                    const union pg_value *values);
-/* Replaces so many values of a row, from that place on. */
-void pg_group_amend(struct pg_group *group, size_t at, const union pg_value *values, size_t count);
+/* Adds a row, and returns the place of its first value. values: the statement's own parameters,
+ * from PG_VALUES(). record: what fills the columns of its last record; else NULL. No octets are
+ * copied. */
+size_t pg_group_add(struct pg_group *group, enum pg_statement_id id, const union pg_value *values,
+                    const void *record);
+/* The values from that place on, so that a row can be amended. NULL: memory has run out. */
+union pg_value *pg_group_values(const struct pg_group *group, size_t at);
 /* May be repeated. X4_ENOMEM: the line is closed if a part was sent. */
 int pg_group_send(struct pg_group *group, struct pg_connection *conn);
 /* Must not change: nodes of all versions find the counter of a mailbox by it. */

@@ -146,6 +146,12 @@ static int check_parts(struct pg_connection *conn, const struct pg_schema *schem
     return rc;
 }
 
+static void note_version(const struct pg_connection *conn, int64_t version)
+{
+    if (conn->schema_version)
+        *conn->schema_version = version;
+}
+
 /* As pg_check_schema(), once meta is known to exist. */
 static int check_tables(struct pg_connection *conn, const struct pg_schema *schema,
                         int64_t *version)
@@ -175,6 +181,7 @@ static int check_tables(struct pg_connection *conn, const struct pg_schema *sche
                  schema->version);
         return X4_EUNSUPP;
     }
+    note_version(conn, *version);
     rc = check_parts(conn, schema, *version);
     return rc || !is_copied ? rc : pg_check_copy(conn);
 }
@@ -262,6 +269,8 @@ static int create(struct pg_connection *conn, const struct pg_schema *schema, bo
         pg_send_once(conn, "ROLLBACK");
         (void)pg_commit(conn, NULL);
     }
+    if (!rc && for_good)
+        note_version(conn, schema->version);
     if (!rc || pg_check_schema(conn, schema, &version) == X4_OK)
         return X4_OK;
     if (*advice)

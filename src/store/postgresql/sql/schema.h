@@ -2,52 +2,7 @@
 /* The tables, and how a node joins those who use them. */
 #pragma once
 
-#include "store/postgresql/connection/connection.h"
-#include "store/postgresql/sql/dead_rows.h"
-
-/* An expression that is true, or else fails the transaction with one of the errors below. Results
- * come only after the commit, so a statement has to prove itself. */
-#define PG_UNLESS(condition, error, text, id)                                                      \
-    " CASE WHEN " condition " THEN refuse(" error ", '" text "', " id ") ELSE TRUE END "
-#define PG_EUNSUPP   "-8"
-#define PG_EMISSING  "-9"
-#define PG_ENOTFOUND "-12"
-#define PG_EEXIST    "-13"
-#define PG_EBUSY     "-16"
-#define PG_ETIMEOUT  "-19"
-#define PG_EFENCED   "-24"
-#define PG_ESTALE    "-25"
-
-/* Sites share a database by having a schema each; ours is the whole search path. */
-#define PG_SCHEMA_NAME "current_setting('search_path')"
-#define PG_NAMESPACE   "to_regnamespace(" PG_SCHEMA_NAME ")"
-/* The first word in the names of a site's connections, and its channel for notifications: "x400d"
- * for the default schema, else "x400d/SCHEMA". */
-#define PG_SITE "split_part(current_setting('application_name'), ' ', 1)"
-
-/* Takes a lock of that name until the end of the transaction. Only later statements see what its
- * last holder has done. For the default schema it is the lock that version 0.2.0 takes. */
-#define PG_ADVISORY_LOCK(name)                                                                     \
-    "SELECT pg_advisory_xact_lock(CASE " PG_SCHEMA_NAME " WHEN '" PG_DEFAULT_SCHEMA "' THEN 400"   \
-    " ELSE hashtext(" PG_SCHEMA_NAME ") END, hashtext(" name "))"
-
-/* Of a row of pg_stat_activity: another backend in this database runs a statement, and needs
- * nothing from its client for that. */
-#define PG_IS_AT_WORK                                                                              \
-    " datname = current_database() AND pid <> pg_backend_pid() AND state = 'active'"               \
-    " AND wait_event_type IS DISTINCT FROM 'Client'"
-
-/* Columns; items repeat some of their objects'. */
-#define PG_REPEATED "kind, priority, arrival_ms, content_len, mts_id, source"
-#define PG_ITEM     "id, object_id, state, attempts, next_ms, expires_ms, queue, recipients, reason"
-#define PG_QUEUED   PG_ITEM ", " PG_REPEATED
-#define PG_DELIVERY "object_id, mailbox, delivered_ms, seen, envelope, id"
-#define PG_TRACK    "time_ms, mts_id, action, detail, id"
-/* See store_local_id(). */
-#define PG_LOCAL_ID "substr(mts_id, position(';'::BYTEA IN mts_id) + 1)"
-/* See store_scan_requests(); $1 is the epoch. */
-#define PG_OUR_REQUESTS                                                                            \
-    " FROM orders WHERE $1 = CASE WHEN answer IS NULL THEN node ELSE id >> 32 END"
+#include "store/postgresql/sql/sql.h"
 
 /* steps[n] leads from version n to n + 1; each ends with NULL. A step only adds, because running
  * programs go on with their statements. */
@@ -71,3 +26,9 @@ int pg_try_creating_tables(struct pg_connection *conn, const struct pg_schema *s
 int pg_upgrade(struct pg_connection *conn, const struct pg_schema *schema);
 /* Gives tables that version 0.2.0 has made the key that versions.h describes, if it can. */
 int pg_widen_key_of_nodes(struct pg_connection *conn);
+
+/* Raises each sequence that is behind its table (sequences.c). Unless counter_floor is NULL, it
+ * gets the highest value that a counter of deliveries is known to have had. */
+int pg_repair_sequences(struct pg_connection *conn, int64_t *counter_floor);
+/* Was the connection's last X4_EEXIST due to a sequence, and not to what the transaction says? */
+bool pg_drew_used_number(const struct pg_connection *conn);

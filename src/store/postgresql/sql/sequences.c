@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Logical replication copies no sequences, and operators set them by hand. So none is trusted: one
  * that is behind the numbers in use is raised. */
-#include "store/postgresql/node/node.h"
+#include "store/postgresql/sql/schema.h"
 
 /* clang-format off */
 

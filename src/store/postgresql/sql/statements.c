@@ -1,9 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "store/postgresql/sql/statements.h"
 
-#include "store/postgresql/sql/checksums.h"
-#include "store/postgresql/sql/schema.h"
-
 /* OFFSET 0 keeps a subquery from becoming a join, which might read a whole table. The frequent
  * steps call unnest() in the list of columns, because in FROM it first copies each array into a
  * table. */
@@ -49,8 +46,7 @@ enum { CHUNKS_AT_ONCE = 4 };
     "(DELETE FROM " table " WHERE ctid = ANY (ARRAY(SELECT ctid FROM " table                       \
     " WHERE until_ms >= " EXPIRED_TO(n) " AND until_ms < $3 ORDER BY until_ms LIMIT $4"            \
     " FOR UPDATE SKIP LOCKED)) RETURNING until_ms AS key)"
-/* Columns of objects, as STMT_NEW_OBJECTS has them. */
-#define NEW_REPEATED "unnest($2), unnest($3), unnest($4), unnest($5), unnest($6), unnest($7)"
+#define INTO_ITEMS "INSERT INTO items (id, object_id, {item}, {object}, rank)"
 #define NEW_SUMS(id, envelope, content)                                                            \
     "INSERT INTO notes SELECT " PG_SUMS_TOPIC ", " PG_SUMS_NAME(id) ", 9223372036854775807,"       \
     " int8send(" envelope ") || COALESCE(int8send(NULLIF(" content ", 0)), '')"
@@ -118,22 +114,22 @@ const struct pg_write_statement pg_write_statements[STMT_COUNT] = {
 
     /* ---- objects ---- */
     /* Those with a short content, each with its sums and its first item. */
-    [STMT_NEW_OBJECTS] = {"O", {"IIIIIBBBB" "II" "IIIIIBBB",
-        "WITH o AS (INSERT INTO objects (id, " PG_REPEATED ", envelope, content)"
-        "  SELECT unnest($1), " NEW_REPEATED ", unnest($8), unnest($9)),"
+    [STMT_NEW_OBJECTS] = {"O", {"IBBIIIRR",
+        "WITH o AS (INSERT INTO objects (id, envelope, content, {object})"
+        "  SELECT unnest($1), unnest($2), unnest($3), {object:unnest($#)}),"
         " s AS (" NEW_SUMS("id", "envelope", "content")
-        "  FROM (SELECT unnest($1), unnest($10), unnest($11)) n (id, envelope, content)),"
-        " i AS (INSERT INTO items SELECT *, " RANK("priority") " FROM (SELECT unnest($12), unnest($1), unnest($13),"
-        "  unnest($14), unnest($15), unnest($16), unnest($17), unnest($18), unnest($19), " NEW_REPEATED ")"
-        "  n (" PG_QUEUED ") WHERE id > 0)"
-        " SELECT" COMPLETE_UNLESS("TRUE", "object_id") "FROM loose WHERE object_id = ANY ($1)"}},
-    [STMT_PUT_OBJECT] = {"o", {"iiiiibbbi",
-        "WITH i AS (UPDATE items SET (" PG_REPEATED ", rank) = ($2, $3, $4, $5, $6, $7, " RANK("$3") ")"
-        "  WHERE object_id = $1),"
-        " s AS (" NEW_SUMS("$1", "$9", "0::BIGINT")
+        "  FROM (SELECT unnest($1), unnest($4), unnest($5)) n (id, envelope, content)),"
+        " i AS (" INTO_ITEMS " SELECT *, " RANK("priority")
+        "  FROM (SELECT unnest($6), unnest($1), {item:unnest($#)}, {object:unnest($#)})"
+        "  n (id, object_id, {item}, {object}) WHERE id > 0)"
+        " SELECT" COMPLETE_UNLESS("TRUE", "object_id") "FROM loose WHERE object_id = ANY ($1)",
+        {&record_item, &record_object}}},
+    [STMT_PUT_OBJECT] = {"o", {"ibiir",
+        "WITH i AS (UPDATE items SET {object:# = $#}, rank = " RANK("$4") " WHERE object_id = $1),"
+        " s AS (" NEW_SUMS("$1", "$3", "0::BIGINT")
         "  ON CONFLICT (topic, name) DO UPDATE SET json = overlay(notes.json PLACING excluded.json FROM 1))"
-        " INSERT INTO objects (id, " PG_REPEATED ", envelope) VALUES ($1, $2, $3, $4, $5, $6, $7, $8)"
-        " ON CONFLICT (id) DO UPDATE SET (" PG_REPEATED ", envelope) = ($2, $3, $4, $5, $6, $7, $8)"}},
+        " INSERT INTO objects (id, envelope, {object}) VALUES ($1, $2, {object:$#})"
+        " ON CONFLICT (id) DO UPDATE SET envelope = $2, {object:# = $#}", {&record_object}}},
     /* As content_is_complete(). */
     [STMT_ADOPT] = {"o", {"ii",
         "WITH o AS (SELECT kind, content_len, length(content) AS inside, chunked_len"
@@ -173,71 +169,64 @@ const struct pg_write_statement pg_write_statements[STMT_COUNT] = {
         " INSERT INTO doomed (content) SELECT chunked FROM g WHERE chunked IS NOT NULL"}},
 
     /* ---- items and deliveries ---- */
-    [STMT_SET_ITEMS] = {"Io", {"IIIIIIBBB", ALL_OF(
-        "UPDATE items SET (" PG_QUEUED ", rank) = (SELECT n.id, n.object_id, n.state, n.attempts, n.next_ms,"
-        "  n.expires_ms, n.queue, n.recipients, n.reason, " PG_REPEATED ", " RANK("priority")
-        "  FROM objects WHERE id = n.object_id)"
-        " FROM (SELECT unnest($1), unnest($2), unnest($3), unnest($4), unnest($5), unnest($6), unnest($7),"
-        "  unnest($8), unnest($9)) n (" PG_ITEM ")"
+    [STMT_SET_ITEMS] = {"Io", {"IIR", ALL_OF(
+        "UPDATE items SET (id, object_id, {item}, {object}, rank) ="
+        " (SELECT n.id, n.object_id, {item:n.#}, {object}, " RANK("priority") " FROM objects WHERE id = n.object_id)"
+        " FROM (SELECT unnest($1), unnest($2), {item:unnest($#)}) n (id, object_id, {item})"
         " WHERE items.ctid = (SELECT ctid FROM items WHERE id = n.id"
-        "  AND EXISTS (SELECT FROM objects WHERE id = n.object_id)) RETURNING 1")}},
+        "  AND EXISTS (SELECT FROM objects WHERE id = n.object_id)) RETURNING 1"), {&record_item}}},
     [STMT_END_ITEMS] = {"Io", {"I", ALL_OF("DELETE FROM items WHERE id = ANY ($1) RETURNING 1")}},
     [STMT_DELETE_ITEMS] = {"io", {"I", "DELETE FROM items WHERE id = ANY ($1)"}},
-    [STMT_PUT_ITEMS] = {"Io", {"IIIIIIBBB",
-        "INSERT INTO items SELECT *, " RANK("priority")
-        " FROM unnest($1, $2, $3, $4, $5, $6, $7, $8, $9) n (id, object_id)"
-        " LEFT JOIN LATERAL (SELECT " PG_REPEATED " FROM objects WHERE id = object_id OFFSET 0) o ON TRUE"
+    [STMT_PUT_ITEMS] = {"Io", {"IIR",
+        INTO_ITEMS " SELECT *, " RANK("priority") " FROM unnest($1, $2, {item:$#}) n (id, object_id)"
+        " LEFT JOIN LATERAL (SELECT {object} FROM objects WHERE id = object_id OFFSET 0) o ON TRUE"
         " WHERE" PG_UNLESS("kind IS NULL", PG_ENOTFOUND, "item for an object that is not there:", "object_id")
-        "ON CONFLICT (id) DO UPDATE SET object_id = excluded.object_id, state = excluded.state,"
-        " attempts = excluded.attempts, next_ms = excluded.next_ms, expires_ms = excluded.expires_ms,"
-        " queue = excluded.queue, recipients = excluded.recipients, reason = excluded.reason,"
-        " kind = excluded.kind, priority = excluded.priority, arrival_ms = excluded.arrival_ms,"
-        " content_len = excluded.content_len, mts_id = excluded.mts_id, source = excluded.source,"
-        " rank = excluded.rank"}},
-    [STMT_PUT_DELIVERIES] = {"Do", {"IIBIIB",
-        "INSERT INTO deliveries SELECT * FROM unnest($1, $2, $3, $4, $5, $6) n (id, object_id) WHERE" HAS_OBJECT
-        "ON CONFLICT (id) DO UPDATE SET object_id = excluded.object_id, mailbox = excluded.mailbox,"
-        " delivered_ms = excluded.delivered_ms, seen = excluded.seen, envelope = excluded.envelope"}},
+        "ON CONFLICT (id) DO UPDATE SET object_id = excluded.object_id, rank = excluded.rank,"
+        " {item:# = excluded.#}, {object:# = excluded.#}", {&record_item}}},
+    [STMT_PUT_DELIVERIES] = {"Do", {"IIR",
+        "INSERT INTO deliveries (id, object_id, {delivery})"
+        " SELECT * FROM unnest($1, $2, {delivery:$#}) n (id, object_id) WHERE" HAS_OBJECT
+        "ON CONFLICT (id) DO UPDATE SET object_id = excluded.object_id, {delivery:# = excluded.#}",
+        {&record_delivery}}},
     /* All parts see mailboxes as they were before. room: how many entries a mailbox may have had, if
      * each new one is to be within its quota. A counter keeps up with the clock, so that a restored
-     * database does not reuse ids, and with $9, which is what the stored ids have reached. */
-    [STMT_ADD_DELIVERIES] = {"o", {"IBIIBIIII",
+     * database does not reuse ids, and with $5, which is what the stored ids have reached. */
+    [STMT_ADD_DELIVERIES] = {"o", {"IIIIIR",
         "WITH n AS (SELECT *, COUNT(NULLIF(attached, 1)) OVER (PARTITION BY counter ORDER BY place) AS nth,"
         "  quota - ROW_NUMBER() OVER (PARTITION BY mailbox ORDER BY place) AS room"
-        "  FROM unnest($1, $2, $3, $4, $5, $6, $7, $8) WITH ORDINALITY"
-        "  u (object_id, mailbox, delivered_ms, seen, envelope, counter, attached, quota, place)),"
+        "  FROM unnest($1, $2, $3, $4, {delivery:$#}) WITH ORDINALITY"
+        "  u (object_id, counter, attached, quota, {delivery}, place)),"
         " c AS MATERIALIZED (SELECT counter, MAX(nth) AS drawn,"
         "  (SELECT ctid FROM meta" PG_NEWEST("name", COUNTER) ") AS at FROM n GROUP BY counter),"
-        " l AS (UPDATE meta SET value = drawn + GREATEST(value, ($9)[1],"
+        " l AS (UPDATE meta SET value = drawn + GREATEST(value, ($5)[1],"
         "   (LEAST(EXTRACT(EPOCH FROM now()), 4e9) * 512000)::BIGINT)"
         "  FROM c WHERE ctid = at RETURNING counter, value - drawn AS before),"
-        " d AS (INSERT INTO deliveries SELECT (((SELECT jsonb_object_agg(counter, before) FROM l)"
+        " d AS (INSERT INTO deliveries (id, object_id, {delivery}) SELECT (((SELECT jsonb_object_agg(counter, before) FROM l)"
         "   ->> counter::TEXT)::BIGINT + nth) * 4096 + counter * 2 + attached,"
-        "  object_id, mailbox, delivered_ms, seen, envelope FROM n WHERE" HAS_OBJECT ")"
+        "  object_id, {delivery} FROM n WHERE" HAS_OBJECT ")"
         " SELECT" PG_UNLESS("MIN(room) < (SELECT COUNT(*) FROM deliveries WHERE mailbox = n.mailbox)",
                             PG_EEXIST, "a mailbox has reached its quota of", "MIN(quota)")
-        "FROM n WHERE quota > 0 GROUP BY mailbox"}},
+        "FROM n WHERE quota > 0 GROUP BY mailbox", {&record_delivery}}},
     [STMT_SET_READ] = {"d", {"ii", "UPDATE deliveries SET seen = $2 WHERE id = $1"}},
     [STMT_DELETE_DELIVERIES] = {"do", {"I", "DELETE FROM deliveries WHERE id = ANY ($1)"}},
     [STMT_MOVE_DELIVERIES] = {"", {"bb", "UPDATE deliveries SET mailbox = $2 WHERE mailbox = $1"}},
 
     /* ---- tracking, events, directory, digests ---- */
-    [STMT_PUT_TRACK] = {"", {"IBBB",
-        "INSERT INTO track (time_ms, mts_id, action, detail) SELECT unnest($1), unnest($2), unnest($3), unnest($4)"}},
-    [STMT_PUT_EVENTS] = {"", {"IIIB",
-        "INSERT INTO events_new (time_ms, number, severity, json) SELECT unnest($1), unnest($2), unnest($3), unnest($4)"}},
-    [STMT_COPY_TRACK] = {"", {"IIBBB",
-        "INSERT INTO track (id, time_ms, mts_id, action, detail) OVERRIDING SYSTEM VALUE"
-        " SELECT * FROM unnest($1, $2, $3, $4, $5)"}},
-    [STMT_COPY_EVENTS] = {"", {"IIIIB", "INSERT INTO events SELECT * FROM unnest($1, $2, $3, $4, $5)"}},
+    [STMT_PUT_TRACK] = {"", {"R", "INSERT INTO track ({track}) SELECT {track:unnest($#)}", {&record_track}}},
+    [STMT_PUT_EVENTS] = {"", {"R", "INSERT INTO events_new ({event}) SELECT {event:unnest($#)}", {&record_event}}},
+    [STMT_COPY_TRACK] = {"", {"IR",
+        "INSERT INTO track (id, {track}) OVERRIDING SYSTEM VALUE SELECT * FROM unnest($1, {track:$#})",
+        {&record_track}}},
+    [STMT_COPY_EVENTS] = {"", {"IR",
+        "INSERT INTO events (seq, {event}) SELECT * FROM unnest($1, {event:$#})", {&record_event}}},
     [STMT_RAISE_EPOCH] = {"", {"i", "UPDATE meta SET value = GREATEST(value, $1) WHERE name = 'epoch'"}},
-    [STMT_PUT_ENTRIES] = {"E", {"BBB",
-        "INSERT INTO entries SELECT * FROM unnest($1, $2, $3)"
-        " ON CONFLICT (dn) DO UPDATE SET class_name = excluded.class_name, json = excluded.json"}},
+    [STMT_PUT_ENTRIES] = {"E", {"BR",
+        "INSERT INTO entries (dn, {entry}) SELECT * FROM unnest($1, {entry:$#})"
+        " ON CONFLICT (dn) DO UPDATE SET {entry:# = excluded.#}", {&record_entry}}},
     [STMT_DELETE_ENTRY] = {"e", {"b", "DELETE FROM entries WHERE dn = $1"}},
-    [STMT_PUT_NOTE] = {"n", {"bbib",
-        "INSERT INTO notes VALUES ($1, $2, $3, $4)"
-        " ON CONFLICT (topic, name) DO UPDATE SET until_ms = $3, json = $4"}},
+    [STMT_PUT_NOTE] = {"n", {"bbr",
+        "INSERT INTO notes (topic, name, {note}) VALUES ($1, $2, {note:$#})"
+        " ON CONFLICT (topic, name) DO UPDATE SET {note:# = $#}", {&record_note}}},
     [STMT_DELETE_NOTE] = {"n", {"bb", "DELETE FROM notes WHERE topic = $1 AND name = $2"}},
     [STMT_PUT_DIGESTS] = {"G", {"BI",
         "INSERT INTO digests SELECT * FROM unnest($1, $2) ORDER BY 1"
@@ -252,8 +241,8 @@ const struct pg_write_statement pg_write_statements[STMT_COUNT] = {
     [STMT_NUMBER_EVENTS] = {NULL, {"i",
         "WITH n AS (DELETE FROM events_new WHERE id = ANY (ARRAY(SELECT id FROM events_new"
         "  WHERE id > " PG_LAST_TAKEN("x400.numbered") " - $1 ORDER BY id LIMIT 20000)) RETURNING *),"
-        " e AS (INSERT INTO events SELECT (SELECT COALESCE(MAX(seq), 0) FROM events)"
-        "  + ROW_NUMBER() OVER (ORDER BY id), time_ms, number, severity, json FROM n)"
+        " e AS (INSERT INTO events (seq, {event}) SELECT (SELECT COALESCE(MAX(seq), 0) FROM events)"
+        "  + ROW_NUMBER() OVER (ORDER BY id), {event} FROM n)"
         " SELECT " PG_SET_TAKEN("x400.numbered", "MAX(id)") " FROM n HAVING COUNT(*) > 0"}},
     /* The session remembers whether there may be more. */
     [STMT_EXPIRE] = {NULL, {"iiiii",

@@ -2,7 +2,7 @@
 /* The statements that write. An operation becomes one or more rows of values, each for a step. */
 #pragma once
 
-#include "store/postgresql/connection/connection.h"
+#include "store/postgresql/sql/sql.h"
 
 /* Changes a row of the node whose epoch is $1, or fails. Yields the beat. */
 #define PG_FENCE(change, heartbeat)                                                                \
@@ -73,8 +73,9 @@ enum pg_statement_id {
     STMT_COUNT
 };
 
-/* The values of STMT_NEW_OBJECTS end with those of an item, whose id is 0 if there is none. */
-enum { PG_NEW_ITEM_AT = 11, PG_NEW_ITEM_VALUES = 8 };
+/* The values of STMT_NEW_OBJECTS include those of an item, whose id is 0 if there is none. Its id
+ * is at this place, and its columns follow. */
+enum { PG_NEW_ITEM_AT = 5 };
 
 struct pg_write_statement {
     /* What each of the first values names: o object, i item, d delivery, g digest, e entry, n note,

@@ -2,7 +2,7 @@
 /* The line for chunks and partials (store/bulk.h). It is fenced and settled like the writer's, but
  * by a row of its own, because the node's row would stay locked while megabytes are flushed. The
  * line begins as a lost one: so the first long content opens it, and makes the row. */
-#include "store/postgresql/node/node.h"
+#include "store/postgresql/write/write.h"
 
 /* The row's value is the session, and the beat in its low bits. */
 #define HEARTBEAT_BITS "40"

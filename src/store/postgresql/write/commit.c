@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The commit of a group: its steps and the fence, locks in its way, and a lost connection. */
 #include "clock/clock.h"
-#include "store/postgresql/node/node.h"
 #include "store/postgresql/sql/completeness.h"
+#include "store/postgresql/write/write.h"
 
 #include <stdio.h>
 
@@ -14,17 +14,11 @@ enum {
         PG_LOCK_WAIT_MS + 2000, /* of a node's statement; a missing standby has been told by then */
 };
 
-int pg_fail(struct pg_connection *conn, int error, const char *text)
-{
-    snprintf(conn->text, sizeof(conn->text), "%s", text ? text : x4_strerror(error));
-    return error;
-}
-
 int pg_begin(struct engine *engine)
 {
     struct pg_writer *w = &pg_of(engine)->writer;
 
-    buf_reset(&w->notification);
+    buf_reset(&w->notifications);
     w->made = 0;
     w->txn.begun = w->txn.has_bare_object = false;
     w->has_events = w->takes_node = w->expires = false;
@@ -34,16 +28,6 @@ int pg_begin(struct engine *engine)
 void pg_rollback(struct engine *engine)
 {
     pg_group_clear(&pg_of(engine)->writer.group);
-}
-
-/* If its wait for the standby is cancelled, a commit succeeds with a mere warning. */
-int pg_run_durably(struct pg_connection *conn, const struct pg_statement *statement,
-                   const union pg_value *values, int64_t *out)
-{
-    const int rc = pg_run_int(conn, statement, values, out);
-
-    return !rc && conn->warned ? pg_fail(conn, X4_ELOST, "the wait for the standby was cancelled")
-                               : rc;
 }
 
 #define FENCE(change, condition)                                                                   \
@@ -82,7 +66,7 @@ static void note_stored(struct engine_pg *e)
     e->base.heartbeat = (struct heartbeat){e->writer.session, e->writer.heartbeat};
     e->writer.heartbeat++;
     e->writer.expiring |= e->writer.expires;
-    pg_notify(e, &e->writer.notification);
+    pg_notify(e, &e->writer.notifications);
 }
 
 /* The group has failed before its fence, perhaps because of what a successor has done. */

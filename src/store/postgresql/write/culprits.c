@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Names the transactions for which a group has failed, so that the others run again as one. */
-#include "store/postgresql/node/node.h"
+#include "store/postgresql/write/write.h"
 
 /* Of a digest, or of a place in a mailbox. */
 struct claim {

@@ -2,12 +2,13 @@
 /* The operations of a transaction become rows of steps, which write.c commits. */
 #include "base/limits.h"
 #include "clock/clock.h"
-#include "store/postgresql/node/node.h"
+#include "store/postgresql/write/write.h"
 
 enum { NUMBERING_MS = 100 };
 
-#define ADD_TO(group, step, ...) pg_group_add(group, step, PG_VALUES(__VA_ARGS__))
-#define ADD(w, step, ...)        ADD_TO(&(w)->group, step, __VA_ARGS__)
+#define ADD_TO(group, id, ...)         pg_group_add(group, id, PG_VALUES(__VA_ARGS__), NULL)
+#define ADD(w, id, ...)                ADD_TO(&(w)->group, id, __VA_ARGS__)
+#define ADD_RECORD(w, id, record, ...) pg_group_add(&(w)->group, id, PG_VALUES(__VA_ARGS__), record)
 
 static void lock_object(struct pg_writer *w, int64_t id)
 {
@@ -28,16 +29,11 @@ static void put_object(struct pg_writer *w, const struct store_object *o)
     if (w->txn.has_bare_object) {
         w->made = o->id;
         lock_object(w, o->id);
-        w->txn.object_at =
-            ADD(w, STMT_NEW_OBJECTS, {o->id}, {o->kind}, {o->priority}, {o->arrival_ms},
-                {(int64_t)o->content_len}, {.b = o->mts_id}, {.b = o->source}, {.b = o->envelope},
-                {.b = o->content}, {sum}, {sum_value(&w->group, o->content)}, {0}, {0}, {0}, {0},
-                {0}, {.b = SLICE_NONE}, {.b = SLICE_NONE}, {.b = SLICE_NONE});
+        w->txn.object_at = ADD_RECORD(w, STMT_NEW_OBJECTS, o, {o->id}, {.b = o->envelope},
+                                      {.b = o->content}, {sum}, {sum_value(&w->group, o->content)});
     } else {
         lock_object(w, o->id);
-        ADD(w, STMT_PUT_OBJECT, {o->id}, {o->kind}, {o->priority}, {o->arrival_ms},
-            {(int64_t)o->content_len}, {.b = o->mts_id}, {.b = o->source}, {.b = o->envelope},
-            {sum});
+        ADD_RECORD(w, STMT_PUT_OBJECT, o, {o->id}, {.b = o->envelope}, {sum}, {o->priority});
     }
 }
 
@@ -108,31 +104,33 @@ static bool name_item(struct pg_writer *w, int64_t epoch, int64_t id)
     return is_new;
 }
 
-static void add_item(struct pg_writer *w, enum pg_statement_id step, const struct store_item *i)
+static void add_item(struct pg_writer *w, enum pg_statement_id statement,
+                     const struct store_item *i)
 {
     lock_object(w, i->object_id);
-    ADD(w, step, {i->id}, {i->object_id}, {i->state}, {i->attempts}, {i->next_ms}, {i->expires_ms},
-        {.b = i->queue}, {.b = i->recipients}, {.b = i->reason});
+    ADD_RECORD(w, statement, i, {i->id}, {i->object_id});
 }
 
 static void put_item(struct pg_writer *w, int64_t epoch, const struct store_item *i)
 {
+    union pg_value *values;
+
     if (!name_item(w, epoch, i->id) || !w->txn.has_bare_object || i->object_id != w->made) {
         add_item(w, STMT_PUT_ITEMS, i);
         return;
     }
     w->txn.has_bare_object = false;
-    pg_group_amend(&w->group, w->txn.object_at + PG_NEW_ITEM_AT,
-                   PG_VALUES({i->id}, {i->state}, {i->attempts}, {i->next_ms}, {i->expires_ms},
-                             {.b = i->queue}, {.b = i->recipients}, {.b = i->reason}),
-                   PG_NEW_ITEM_VALUES);
+    values = pg_group_values(&w->group, w->txn.object_at + PG_NEW_ITEM_AT);
+    if (values) {
+        values[0].i = i->id;
+        pg_values_of(&record_item, i, &values[1]);
+    }
 }
 
 static void put_delivery(struct pg_writer *w, const struct store_delivery *d)
 {
     lock_object(w, d->object_id);
-    ADD(w, STMT_PUT_DELIVERIES, {d->id}, {d->object_id}, {.b = d->mailbox}, {d->delivered_ms},
-        {d->read}, {.b = d->envelope});
+    ADD_RECORD(w, STMT_PUT_DELIVERIES, d, {d->id}, {d->object_id});
 }
 
 /* A counter for ids is locked until the commit. Mailboxes are spread over the first COUNTERS,
@@ -148,25 +146,25 @@ static void add_delivery(struct pg_writer *w, int64_t epoch, const struct op_add
         w->counter = COUNTERS + epoch % COUNTERS;
     lock_object(w, d->object_id);
     ADD(w, STMT_LOCK_COUNTERS, {w->counter});
-    ADD(w, STMT_ADD_DELIVERIES, {d->object_id}, {.b = d->mailbox}, {d->delivered_ms}, {d->read},
-        {.b = d->envelope}, {w->counter}, {a->how == ADD_ATTACHED}, {a->quota}, {w->counter_floor});
+    ADD_RECORD(w, STMT_ADD_DELIVERIES, d, {d->object_id}, {w->counter}, {a->how == ADD_ATTACHED},
+               {a->quota}, {w->counter_floor});
 }
 
-static void end_reference(struct pg_writer *w, enum pg_statement_id step,
+static void end_reference(struct pg_writer *w, enum pg_statement_id statement,
                           const struct op_delete *gone)
 {
     lock_object(w, gone->object_id);
-    ADD(w, step, {gone->id}, {gone->object_id});
+    ADD(w, statement, {gone->id}, {gone->object_id});
 }
 
 static void delete_item(struct pg_writer *w, int64_t epoch, const struct op *op)
 {
-    const enum pg_statement_id step = op->kind == OP_END_ITEM    ? STMT_END_ITEMS
-                                      : w->txn.only_deletes_item ? STMT_DELETE_SENT
-                                                                 : STMT_DELETE_ITEMS;
+    const enum pg_statement_id statement = op->kind == OP_END_ITEM    ? STMT_END_ITEMS
+                                           : w->txn.only_deletes_item ? STMT_DELETE_SENT
+                                                                      : STMT_DELETE_ITEMS;
 
     (void)name_item(w, epoch, op->u.gone.id);
-    end_reference(w, step, &op->u.gone);
+    end_reference(w, statement, &op->u.gone);
 }
 
 /* Of a transaction, from its first operation on. */
@@ -192,8 +190,7 @@ static bool only_deletes_item(const struct op *op)
 static void put_event(struct pg_writer *w, const struct store_event *event)
 {
     w->has_events = true;
-    ADD(w, STMT_PUT_EVENTS, {event->time_ms}, {event->number}, {event->severity},
-        {.b = event->json});
+    ADD_RECORD(w, STMT_PUT_EVENTS, event, {0});
 }
 
 /* Numbers without gaps need a lock until the commit, so only one node gives them. */
@@ -227,14 +224,8 @@ static int apply_copy(struct pg_writer *w, const struct op *op)
     const struct store_event *e = &op->u.event;
 
     switch (op->kind) {
-    case OP_COPY_TRACK:
-        ADD(w, STMT_COPY_TRACK, {t->number}, {t->time_ms}, {.b = t->mts_id}, {.b = t->action},
-            {.b = t->detail});
-        break;
-    case OP_COPY_EVENT:
-        ADD(w, STMT_COPY_EVENTS, {e->seq}, {e->time_ms}, {e->number}, {e->severity},
-            {.b = e->json});
-        break;
+    case OP_COPY_TRACK: ADD_RECORD(w, STMT_COPY_TRACK, t, {t->number}); break;
+    case OP_COPY_EVENT: ADD_RECORD(w, STMT_COPY_EVENTS, e, {e->seq}); break;
     case OP_NUMBER_EVENTS: w->has_events = true; break;
     case OP_RAISE_IDS: ADD(w, STMT_RAISE_EPOCH, {op->u.number}); break;
     default: return pg_fail(&w->conn, X4_EUNSUPP, NULL);
@@ -250,7 +241,7 @@ static int apply_shared(struct pg_writer *w, int64_t epoch, const struct op *op)
 
     switch (op->kind) {
     case OP_NOTIFY:
-        buf_append(&w->notification, &op->u.notification, sizeof(op->u.notification));
+        buf_append(&w->notifications, &op->u.notification, sizeof(op->u.notification));
         break;
     case OP_SET_ITEM:
         (void)name_item(w, epoch, op->u.item.id);
@@ -299,7 +290,6 @@ static int apply_shared(struct pg_writer *w, int64_t epoch, const struct op *op)
 int pg_apply(struct engine *engine, const struct op *op)
 {
     struct pg_writer *w = &pg_of(engine)->writer;
-    const struct store_track *t = &op->u.track;
     const struct store_entry *entry = &op->u.entry;
     const struct store_note *n = &op->u.note;
 
@@ -327,17 +317,11 @@ int pg_apply(struct engine *engine, const struct op *op)
         for (size_t i = 0; i < store_digests_count(op->u.digests); i++)
             ADD(w, STMT_EXPECT_ABSENT, {.b = store_digests_at(op->u.digests, i)});
         break;
-    case OP_PUT_TRACK:
-        ADD(w, STMT_PUT_TRACK, {t->time_ms}, {.b = t->mts_id}, {.b = t->action}, {.b = t->detail});
-        break;
+    case OP_PUT_TRACK: ADD_RECORD(w, STMT_PUT_TRACK, &op->u.track, {0}); break;
     case OP_PUT_EVENT: put_event(w, &op->u.event); break;
-    case OP_PUT_ENTRY:
-        ADD(w, STMT_PUT_ENTRIES, {.b = entry->dn}, {.b = entry->class_name}, {.b = entry->json});
-        break;
+    case OP_PUT_ENTRY: ADD_RECORD(w, STMT_PUT_ENTRIES, entry, {.b = entry->dn}); break;
     case OP_DELETE_ENTRY: ADD(w, STMT_DELETE_ENTRY, {.b = entry->dn}); break;
-    case OP_PUT_NOTE:
-        ADD(w, STMT_PUT_NOTE, {.b = n->topic}, {.b = n->key}, {n->until_ms}, {.b = n->json});
-        break;
+    case OP_PUT_NOTE: ADD_RECORD(w, STMT_PUT_NOTE, n, {.b = n->topic}, {.b = n->key}); break;
     case OP_DELETE_NOTE: ADD(w, STMT_DELETE_NOTE, {.b = n->topic}, {.b = n->key}); break;
     case OP_EXPIRE: expire(pg_of(engine), &op->u.expire); break;
     case OP_BACKUP: return pg_fail(&w->conn, X4_EUNSUPP, "a database is saved with its own tools");

@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The engine that keeps the store in a PostgreSQL database, which several nodes may share
+ * (docs/internals/postgresql.md). It keeps the contracts of store/store.h and store/shared.h.
+ *
+ * It is built as a module, which the daemon loads only if it needs it (store/database.h). Its rooms
+ * are, from the bottom: connection/ (one connection), sql/ (tables and statements), node/ (what the
+ * threads of a node share), read/ and write/. This folder puts them together: engine.c, which is
+ * the file to read first, opens the engine and starts the two threads that it has of its own. */
+#pragma once
+
+#include "store/postgresql/node/node.h"
+
+extern const struct database_module database_postgresql __attribute__((visibility("default")));
+
+/* ---- watcher.c ---- */
+void *pg_watcher_main(void *engine);
+void pg_ask_poll(struct engine *engine);
+void pg_deliver_results(struct engine *engine, const struct store_listener *to);
+
+/* ---- maintenance.c ---- */
+void *pg_maintenance_main(void *engine);
+int64_t pg_free_space(struct engine *engine);

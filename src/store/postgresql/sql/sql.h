@@ -1,0 +1,53 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The SQL of the PostgreSQL engine: its tables and their upgrades (schema.h), the statements that
+ * write (statements.h), and how a group of transactions becomes few statements (group.h).
+ *
+ * The functions here work on one connection that the caller has opened, on the caller's thread, and
+ * know nothing of a node's other connections. Nodes of the previous release use the same tables at
+ * the same time, so no name, lock or stored value here may change its meaning. Read schema.c first,
+ * then statements.c.
+ *
+ * This header has the fragments of SQL that several files use. */
+#pragma once
+
+#include "store/postgresql/connection/connection.h"
+#include "store/postgresql/sql/checksums.h"
+#include "store/postgresql/sql/dead_rows.h"
+
+/* An expression that is true, or else fails the transaction with one of the errors below. Results
+ * come only after the commit, so a statement has to prove itself. */
+#define PG_UNLESS(condition, error, text, id)                                                      \
+    " CASE WHEN " condition " THEN refuse(" error ", '" text "', " id ") ELSE TRUE END "
+#define PG_EUNSUPP   "-8"
+#define PG_EMISSING  "-9"
+#define PG_ENOTFOUND "-12"
+#define PG_EEXIST    "-13"
+#define PG_EBUSY     "-16"
+#define PG_ETIMEOUT  "-19"
+#define PG_EFENCED   "-24"
+#define PG_ESTALE    "-25"
+
+/* Sites share a database by having a schema each; ours is the whole search path. */
+#define PG_SCHEMA_NAME "current_setting('search_path')"
+#define PG_NAMESPACE   "to_regnamespace(" PG_SCHEMA_NAME ")"
+/* The first word in the names of a site's connections, and its channel for notifications: "x400d"
+ * for the default schema, else "x400d/SCHEMA". */
+#define PG_SITE "split_part(current_setting('application_name'), ' ', 1)"
+
+/* Takes a lock of that name until the end of the transaction. Only later statements see what its
+ * last holder has done. For the default schema it is the lock that version 0.2.0 takes. */
+#define PG_ADVISORY_LOCK(name)                                                                     \
+    "SELECT pg_advisory_xact_lock(CASE " PG_SCHEMA_NAME " WHEN '" PG_DEFAULT_SCHEMA "' THEN 400"   \
+    " ELSE hashtext(" PG_SCHEMA_NAME ") END, hashtext(" name "))"
+
+/* Of a row of pg_stat_activity: another backend in this database runs a statement, and needs
+ * nothing from its client for that. */
+#define PG_IS_AT_WORK                                                                              \
+    " datname = current_database() AND pid <> pg_backend_pid() AND state = 'active'"               \
+    " AND wait_event_type IS DISTINCT FROM 'Client'"
+
+/* See store_local_id(). */
+#define PG_LOCAL_ID "substr(mts_id, position(';'::BYTEA IN mts_id) + 1)"
+/* See store_scan_requests(); $1 is the epoch. */
+#define PG_OUR_REQUESTS                                                                            \
+    " FROM orders WHERE $1 = CASE WHEN answer IS NULL THEN node ELSE id >> 32 END"

@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The writing half of the PostgreSQL engine: the functions that store/writer.c calls to execute a
+ * group of transactions (store/engine.h).
+ *
+ * Operations are only collected (operations.c). The commit sends them all, followed by the fence
+ * that proves that the node is still alive, in one round trip (commit.c). So errors of operations
+ * come from the commit, and after X4_ELOST only a new connection can tell whether it was stored.
+ *
+ * It runs on the store's writer thread, and bulk.c on the store's second one. Read commit.c first.
+ */
+#pragma once
+
+#include "store/postgresql/node/node.h"
+
+/* ---- operations.c ---- */
+int pg_apply(struct engine *engine, const struct op *op);
+int pg_settle(struct engine *engine, const struct op *op);
+/* For both connections that write. False: the operation concerns neither a chunk nor a partial. */
+bool pg_add_reception(struct engine_pg *e, struct pg_group *group, const struct op *op);
+/* If it is due, lets the current group give numbers to new events. */
+void pg_number_events(struct engine_pg *e);
+
+/* ---- commit.c ---- */
+int pg_begin(struct engine *engine);
+int pg_commit_group(struct engine *engine);
+void pg_rollback(struct engine *engine);
+int pg_reconnect_writer(struct engine *engine, bool *committed);
+int pg_expire_more(struct engine *engine, bool *more);
+/* Marks the node's row as dead, so that the others take over its queues at once. */
+void pg_leave(struct engine_pg *e);
+/* Returns the error of a failed commit, or X4_EFENCED if the node has been taken for dead. */
+int pg_unless_fenced(struct pg_connection *conn, int64_t epoch, int error);
+
+/* ---- culprits.c, bulk.c ---- */
+void pg_find_culprits(struct engine *engine, int error, struct list *from, const struct list *to);
+struct engine *pg_bulk(struct engine *engine);

@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Puts the columns of a record (record.c) into the text of an SQL statement, so that no statement
+ * of either engine has a list of its own. An engine expands a statement once, when it prepares it.
+ *
+ *     {item}                 state, attempts, ...
+ *     {item:# = excluded.#}  state = excluded.state, attempts = excluded.attempts, ...
+ *     {item:$#}              $3, $4, ...   (numbered after the statement's own $1 and $2)
+ *     {item*}                as {item}, for reading: a column that the database does not have yet
+ *                            is not left out, but gives an empty value
+ */
+#pragma once
+
+#include "store/record.h"
+
+enum { SQL_TEMPLATE_RECORDS = 2 };
+
+struct sql_template {
+    const char *sql;
+    int schema; /* columns that a later version of the schema adds are left out */
+    /* May be NULL, unless two records have parameters: they are numbered in this order. */
+    const struct record_shape *const
+        *records; /* SQL_TEMPLATE_RECORDS of them, or NULL after the last */
+};
+
+/* Returns the statement, for free(). NULL: out of memory. */
+char *sql_template_expand(const struct sql_template *template);
