@@ -5,7 +5,6 @@
 
 #include "base/error.h"
 #include "mta/core/state.h"
-#include "mta/queue/queue.h"
 
 const struct mta_node_ops *mta_node_ops(const struct mta *mta)
 {
@@ -28,15 +27,6 @@ const char *mta_node_state_name(enum mta_node_state state)
     return names[state];
 }
 
-void mta_node_drain(struct mta *mta, bool drain)
-{
-    if (drain != mta->node.is_draining)
-        LOG_EVENT(mta->log, mta_wall(mta), drain ? EVENT_NODE_DRAINS : EVENT_NODE_RESUMES,
-                  EV_INT("count", mta->queues->items.count));
-    mta->node.is_draining = drain;
-    mta->node.ops->follow_drain(mta);
-}
-
 void mta_node_observe(struct mta *mta, void (*changed)(void *ctx), void *ctx)
 {
     mta->node.changed = changed;
@@ -54,12 +44,6 @@ void mta_node_notify_observer(struct mta *mta)
 bool mta_has_lease(const struct mta *mta)
 {
     return mta->node.ops->has_lease(mta);
-}
-
-bool mta_may_send(const struct mta *mta, const struct mta_queue *q)
-{
-    return mta->node.state == MTA_NODE_READY && !mta->inquiry && !mta->node.is_stalled &&
-           mta_is_home(q) && !q->ownership.leaving;
 }
 
 bool mta_is_halted(const struct mta *mta)

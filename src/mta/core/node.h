@@ -36,7 +36,7 @@ struct mta_node_ops {
     bool (*trusts_clock)(const struct mta *mta);
     /* Does this result of a read mean only that the store has to be asked again later? */
     bool (*is_outage)(const struct mta *mta, int result);
-    /* Brings the state up to date after a command to drain or to resume. */
+    /* Brings the state up to date after mta_node_drain(). */
     void (*follow_drain)(struct mta *mta);
 
     /* ---- who serves what ---- */
@@ -107,16 +107,12 @@ const struct mta_node_ops *mta_node_ops(const struct mta *mta);
 enum mta_node_state mta_node_state(const struct mta *mta);
 /* "ready", "draining", "wrong-clock", "frozen", "fenced" */
 const char *mta_node_state_name(enum mta_node_state state);
-/* Begins or ends draining. Listeners stay open, and transfers may finish within stop-timeout. */
-void mta_node_drain(struct mta *mta, bool drain);
 /* changed() is called after the state of the node has changed, or the home of a queue. There can be
  * only one observer. */
 void mta_node_observe(struct mta *mta, void (*changed)(void *ctx), void *ctx);
 void mta_node_notify_observer(struct mta *mta);
 
 bool mta_has_lease(const struct mta *mta);
-/* May a transfer of the queue's items begin here? */
-bool mta_may_send(const struct mta *mta, const struct mta_queue *queue);
 /* Must the MTA leave its items alone for now? */
 bool mta_is_halted(const struct mta *mta);
 /* Does this node do the work that only one may do, such as expiring records? */

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Answers questions about a queue wherever it is served: from memory if this node is its home, and
- * otherwise from what its home has last published. */
+ * otherwise from what its home has last published. Draining, by which a node stops serving all its
+ * queues, begins here too. */
 #include "mta/queue/ownership.h"
 
+#include "mta/core/state.h"
 #include "mta/queue/queue.h"
 
 bool mta_is_home(const struct mta_queue *q)
@@ -37,4 +39,19 @@ void mta_queue_spell(struct mta_queue *q, struct slice dn)
 {
     if (q->ownership.holding == MTA_AWAY && !q->ownership.row && dn.len == strlen(q->dn))
         memcpy(q->dn, dn.p, dn.len);
+}
+
+bool mta_may_send(const struct mta *mta, const struct mta_queue *q)
+{
+    return mta->node.state == MTA_NODE_READY && !mta->inquiry && !mta->node.is_stalled &&
+           mta_is_home(q) && !q->ownership.leaving;
+}
+
+void mta_node_drain(struct mta *mta, bool drain)
+{
+    if (drain != mta->node.is_draining)
+        LOG_EVENT(mta->log, mta_wall(mta), drain ? EVENT_NODE_DRAINS : EVENT_NODE_RESUMES,
+                  EV_INT("count", mta_item_count(mta)));
+    mta->node.is_draining = drain;
+    mta->node.ops->follow_drain(mta);
 }

@@ -58,3 +58,9 @@ int64_t mta_queue_home(const struct mta_queue *queue);
 /* A shared store tells upper from lower case in names, so all nodes must spell a queue alike. A
  * queue without a row takes the spelling of this DN; one with a row keeps that of the row. */
 void mta_queue_spell(struct mta_queue *queue, struct slice dn);
+
+/* May a transfer of the queue's items begin here? */
+bool mta_may_send(const struct mta *mta, const struct mta_queue *queue);
+/* Begins or ends draining, in which the node serves no queue. Listeners stay open, and transfers
+ * may finish within stop-timeout. */
+void mta_node_drain(struct mta *mta, bool drain);
