@@ -57,6 +57,11 @@ static inline struct slice slice_sub(struct slice s, size_t offset, size_t len)
     return (struct slice){.p = s.p ? s.p + offset : NULL, .len = len};
 }
 
+static inline bool slice_has_prefix(struct slice s, const char *prefix)
+{
+    return slice_eq(slice_sub(s, 0, strlen(prefix)), slice_str(prefix));
+}
+
 static inline struct slice slice_from(struct slice s, size_t offset)
 {
     return slice_sub(s, offset, s.len);

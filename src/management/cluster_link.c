@@ -7,6 +7,7 @@
 #include "base/error.h"
 #include "management/common/cluster_view.h"
 #include "management/common/context.h"
+#include "management/common/task.h"
 #include "management/config/reload.h"
 #include "management/events/alerts.h"
 #include "management/monitor/monitor.h"
@@ -14,12 +15,9 @@
 #include "mta/active/active.h"
 #include "store/shared.h"
 
-#include <stdlib.h>
-
 struct cluster_link {
-    struct control *c;
+    struct task task;
     struct store_listener listener;
-    struct io_timer *timer;
     int64_t last_event;
     json_t *published;
 };
@@ -27,7 +25,7 @@ struct cluster_link {
 static void polled(void *ctx, const struct store_poll *poll)
 {
     struct cluster_link *l = ctx;
-    struct control *c = l->c;
+    struct control *c = l->task.c;
 
     if (!poll)
         return;
@@ -47,7 +45,7 @@ static void polled(void *ctx, const struct store_poll *poll)
 
 static void notified(void *ctx, const struct store_notification *notification, size_t count)
 {
-    struct control *c = ((struct cluster_link *)ctx)->c;
+    struct control *c = ((struct task *)ctx)->c;
 
     for (const struct store_notification *n = notification; n < notification + count; n++) {
         if (n->kind == STORE_NOTIFY_DIRECTORY)
@@ -66,16 +64,16 @@ static void publish(void *ctx)
     json_t *node;
     char *text;
 
-    queue_statistics_refresh(l->c->census);
-    node = control_own_node(l->c);
+    queue_statistics_refresh(l->task.c->statistics);
+    node = control_own_node(l->task.c);
     text = json_equal(node, l->published) ? NULL : json_dumps(node, JSON_COMPACT);
-    if (text && mta_node_set_json(l->c->p.mta, slice_str(text)) == X4_OK) {
+    if (text && mta_node_set_json(l->task.c->p.mta, slice_str(text)) == X4_OK) {
         json_decref(l->published);
         l->published = json_incref(node);
     }
     conf_json_text_free(text);
     json_decref(node);
-    mta_io(l->c->p.mta)->ops->timer_set(l->timer, STORE_HEARTBEAT_MS);
+    task_wake_in(l, STORE_HEARTBEAT_MS);
 }
 
 void cluster_link_start(struct cluster_link *l)
@@ -84,35 +82,24 @@ void cluster_link_start(struct cluster_link *l)
     struct arena arena;
 
     arena_init(&arena, CONTROL_ARENA);
-    if (store_poll_now(control_store(l->c), &arena, &poll) == X4_OK)
-        cluster_view_update(l->c->cluster_view, &poll);
+    if (store_poll_now(control_store(l->task.c), &arena, &poll) == X4_OK)
+        cluster_view_update(l->task.c->cluster_view, &poll);
     arena_free(&arena);
     publish(l);
 }
 
+static void clear(void *ctx)
+{
+    json_decref(((struct cluster_link *)ctx)->published);
+}
+
 struct cluster_link *cluster_link_new(struct control *c)
 {
-    struct cluster_link *l = calloc(1, sizeof(*l));
-    struct io *io = mta_io(c->p.mta);
+    struct cluster_link *l = task_new_with_timer(c, NULL, sizeof(*l), clear, publish);
 
-    if (!l || !(l->timer = io->ops->timer_new(io, publish, l))) {
-        free(l);
+    if (!l)
         return NULL;
-    }
-    l->c = c;
     l->listener = (struct store_listener){.polled = polled, .notified = notified, .ctx = l};
     store_listen(control_store(c), &l->listener);
     return l;
-}
-
-void cluster_link_free(struct cluster_link **handle)
-{
-    struct cluster_link *l = *handle;
-
-    *handle = NULL;
-    if (!l)
-        return;
-    mta_io(l->c->p.mta)->ops->timer_free(&l->timer);
-    json_decref(l->published);
-    free(l);
 }

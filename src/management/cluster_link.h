@@ -6,7 +6,7 @@
 
 #include "management/common/common.h"
 
-struct cluster_link *cluster_link_new(struct control *c); /* NULL: out of memory */
-void cluster_link_free(struct cluster_link **link);       /* after the store is closed */
+/* It is a task, which task_free() ends after the store is closed. NULL: out of memory. */
+struct cluster_link *cluster_link_new(struct control *c);
 /* Begins to tell the others this node's figures. */
 void cluster_link_start(struct cluster_link *link);

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-
 #include "management/control.h"
+
 #include "base/error.h"
-#include "base/limits.h"
 #include "management/attention/attention.h"
 #include "management/cluster_link.h"
 #include "management/common/cluster_view.h"
@@ -11,7 +10,6 @@
 #include "management/config/config.h"
 #include "management/config/reload.h"
 #include "management/config/revision.h"
-#include "management/events/alerts.h"
 #include "management/events/events.h"
 #include "management/mailbox/dead_letters.h"
 #include "management/monitor/series.h"
@@ -20,10 +18,8 @@
 #include "management/queue/statistics.h"
 #include "management/storage/disk_usage.h"
 #include "management/submission/submission.h"
-#include "management/tracking/overdue_reports.h"
 #include "store/shared.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 
 static struct directory *directory(void *ctx)
@@ -54,10 +50,10 @@ struct control *control_new(const struct control_params *params)
     list_init(&c->keyed);
     list_init(&c->jobs);
     c->recorder = event_recorder_new(c);
-    c->census = queue_statistics_new(params->mta);
+    c->statistics = queue_statistics_new(c);
     c->disk_usage = disk_usage_new(c);
     c->dead_letters = dead_letters_new(c);
-    if (!c->recorder || !c->census || !c->disk_usage || !c->dead_letters ||
+    if (!c->recorder || !c->statistics || !c->disk_usage || !c->dead_letters ||
         (store_is_shared(control_store(c)) && !join(c)))
         control_free(&c);
     return c;
@@ -67,7 +63,7 @@ int control_watch(struct control *c)
 {
     c->attention = attention_new(c);
     c->series = series_new(c);
-    queue_statistics_refresh(c->census);
+    queue_statistics_refresh(c->statistics);
     disk_usage_keep_fresh(c->disk_usage);
     dead_letters_recount(c->dead_letters);
     if (c->link)
@@ -91,15 +87,15 @@ void control_free(struct control **handle)
     control_end_jobs(c);
     if (c->cluster_view)
         control_end_change(c);
-    event_recorder_free(&c->recorder);
+    task_free(c->recorder);
     task_free(c->alerts);
-    overdue_reports_free(c);
-    attention_free(&c->attention);
-    series_free(&c->series);
-    cluster_link_free(&c->link);
+    task_free(c->reports);
+    task_free(c->attention);
+    task_free(c->series);
+    task_free(c->link);
     cluster_view_free(&c->cluster_view);
     reload_free(&c->reload);
-    queue_statistics_free(&c->census);
+    task_free(c->statistics);
     task_free(c->disk_usage);
     task_free(c->dead_letters);
     queue_cache_forget(c);

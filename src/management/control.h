@@ -7,6 +7,7 @@
 #include "management/config/config.h"
 #include "management/events/events.h"
 #include "management/monitor/monitor.h"
+#include "management/submission/submission.h"
 
 /* NULL: out of memory, or the store cannot be read. */
 struct control *control_new(const struct control_params *params);

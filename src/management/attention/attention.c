@@ -13,7 +13,6 @@
 #include "management/mailbox/dead_letters.h"
 #include "management/storage/disk_usage.h"
 #include "mta/core/node.h"
-#include "store/fetch.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -46,9 +45,7 @@ struct matter {
 };
 
 struct attention {
-    struct control *c;
-    struct io *io;
-    struct io_timer *timer;
+    struct task task;
     struct arena arenas[2]; /* texts of the last look, and of the next one */
     json_t *consoles;       /* their observations, each with a monotonic "until" */
     unsigned evaluations;
@@ -102,7 +99,7 @@ static void drop_observations(struct attention *a, const json_t *certificate)
     for (size_t i = json_array_size(a->consoles); i-- > 0;) {
         const json_t *o = json_array_get(a->consoles, i);
 
-        if (x4_json_int(o, "until") <= control_now(a->c) ||
+        if (x4_json_int(o, "until") <= control_now(a->task.c) ||
             json_equal(json_object_get(o, "certificate"), certificate))
             json_array_remove(a->consoles, i);
     }
@@ -137,7 +134,7 @@ void control_observe(void *ctx, const struct admin_query *query, struct admin_re
         json_array_remove(a->consoles, 0);
     kept = json_deep_copy(query->body);
     json_object_set_new(kept, "until",
-                        json_integer(control_now(a->c) + OBSERVED_S * INT64_C(1000)));
+                        json_integer(control_now(a->task.c) + OBSERVED_S * INT64_C(1000)));
     json_array_append_new(a->consoles, kept);
     admin_reply_json(reply, json_pack("{s:i}", "valid-s", OBSERVED_S));
 }
@@ -156,14 +153,14 @@ static void load_notes(struct attention *a)
     json_t *by_id = json_object(), *stored;
     const char *id;
 
-    control_read_notes(control_store(a->c), TOPIC, by_id);
+    control_read_notes(control_store(a->task.c), TOPIC, by_id);
     json_object_foreach(by_id, id, stored)
     {
         struct matter *m = json_object_get(stored, "note") ? find_or_add(a, id) : NULL;
 
         if (m) {
             adopt_note(m, stored);
-            m->forget_at = control_now(a->c) + RETURN_MS;
+            m->forget_at = control_now(a->task.c) + RETURN_MS;
         }
     }
     json_decref(by_id);
@@ -172,7 +169,8 @@ static void load_notes(struct attention *a)
 static void log_if_new(const struct attention *a, struct matter *m)
 {
     if (m->is_unlogged)
-        CONTROL_EVENT(a->c, EVENT_ATTENTION, EV_STR("level", attention_levels[m->finding.level]),
+        CONTROL_EVENT(a->task.c, EVENT_ATTENTION,
+                      EV_STR("level", attention_levels[m->finding.level]),
                       EV_STR("matter", m->finding.headline), EV_STR("detail", m->finding.text));
     m->is_unlogged = false;
 }
@@ -180,19 +178,19 @@ static void log_if_new(const struct attention *a, struct matter *m)
 static void found(void *ctx, const struct finding *f)
 {
     struct attention *a = ctx;
-    struct mta *mta = a->c->p.mta;
-    const bool own = a->c->cluster_view && !f->duty;
+    struct mta *mta = a->task.c->p.mta;
+    const bool own = a->task.c->cluster_view && !f->duty;
     char id[ID_MAX];
     struct matter *m;
 
-    snprintf(id, sizeof(id), "%s%s%s:%s%s", f->rule, own ? "@" : "", own ? a->c->p.node : "",
+    snprintf(id, sizeof(id), "%s%s%s:%s%s", f->rule, own ? "@" : "", own ? a->task.c->p.node : "",
              f->part ? f->part : "", f->object ? f->object : "");
     m = find_or_add(a, id);
     if (!m || m->found)
         return;
     if (!m->since_ms) {
         m->since_ms = f->since_ms ? f->since_ms : mta_wall(mta);
-        m->unread_since = a->c->cluster_view ? a->evaluations : 0;
+        m->unread_since = a->task.c->cluster_view ? a->evaluations : 0;
         m->is_unlogged = !f->event;
     }
     m->finding = *f;
@@ -200,7 +198,7 @@ static void found(void *ctx, const struct finding *f)
         log_if_new(a, m);
     if (own)
         m->finding.text =
-            arena_printf(&a->arenas[a->evaluations % 2], "On %s: %s", a->c->p.node, f->text);
+            arena_printf(&a->arenas[a->evaluations % 2], "On %s: %s", a->task.c->p.node, f->text);
     m->found = true;
     m->solved_ms = 0;
 }
@@ -214,7 +212,7 @@ static const char *copy(struct arena *arena, const char *text)
 static bool keep_as_solved(struct attention *a, struct matter *m, struct arena *arena)
 {
     const struct finding last = m->finding;
-    const int64_t now = control_now(a->c);
+    const int64_t now = control_now(a->task.c);
 
     if (last.duty && !mta_is_home(last.duty) && !m->solved_ms) { /* another node goes on with it */
         json_decref(m->note);
@@ -224,7 +222,7 @@ static bool keep_as_solved(struct attention *a, struct matter *m, struct arena *
     if (last.event)
         return false;
     if (last.text && !m->solved_ms) {
-        m->solved_ms = mta_wall(a->c->p.mta);
+        m->solved_ms = mta_wall(a->task.c->p.mta);
         m->forget_at = now + SOLVED_SHOWN_MS;
     }
     m->finding = (struct finding){
@@ -241,11 +239,11 @@ static bool keep_as_solved(struct attention *a, struct matter *m, struct arena *
 /* The end is logged only now, so that a matter that comes and goes does not fill the log. */
 static void forget(struct attention *a, struct matter *m)
 {
-    struct mta *mta = a->c->p.mta;
+    struct mta *mta = a->task.c->p.mta;
     struct store_txn *txn = m->note ? store_begin(mta_store(mta)) : NULL;
 
     if (m->solved_ms)
-        CONTROL_EVENT(a->c, EVENT_ATTENTION_SOLVED, EV_STR("matter", m->finding.headline),
+        CONTROL_EVENT(a->task.c, EVENT_ATTENTION_SOLVED, EV_STR("matter", m->finding.headline),
                       EV_INT("seconds", (m->solved_ms - m->since_ms) / 1000));
     if (txn) {
         store_delete_note(txn, SLICE_LIT(TOPIC), slice_str(m->id));
@@ -264,8 +262,8 @@ static void evaluate(struct attention *a)
     for (size_t i = 0; i < a->count; i++)
         a->by_id[i]->found = false;
     drop_observations(a, NULL);
-    attention_find(a->c, a->consoles, arena, found, a);
-    attention_find_nodes(a->c, arena, found, a);
+    attention_find(a->task.c, a->consoles, arena, found, a);
+    attention_find_nodes(a->task.c, arena, found, a);
     for (size_t i = 0; i < a->count; i++) {
         struct matter *m = a->by_id[i];
 
@@ -277,7 +275,7 @@ static void evaluate(struct attention *a)
     a->count = kept;
     arena_free(old);
     arena_init(old, CONTROL_ARENA);
-    a->io->ops->timer_set(a->timer, EVALUATION_MS);
+    task_wake_in(a, EVALUATION_MS);
 }
 
 /* ---- the list -------------------------------------------------------------------------------- */
@@ -396,7 +394,7 @@ static bool fetch_notes(struct attention *a, struct admin_reply *reply)
 
     for (size_t i = 0; i < a->count; i++)
         needed |= a->by_id[i]->unread_since != 0;
-    f = needed && (reply || list_empty(&a->fetches)) ? task_new(a->c, NULL, sizeof(*f), NULL)
+    f = needed && (reply || list_empty(&a->fetches)) ? task_new(a->task.c, NULL, sizeof(*f), NULL)
                                                      : NULL;
     if (!f)
         return false;
@@ -416,14 +414,14 @@ static void evaluate_on_timer(void *ctx)
     evaluate(a);
     fetch_notes(a, NULL);
     /* The status answers from memory, and its first reader should not get old figures. */
-    disk_usage_keep_fresh(a->c->disk_usage);
-    dead_letters_count(a->c->dead_letters);
+    disk_usage_keep_fresh(a->task.c->disk_usage);
+    dead_letters_count(a->task.c->dead_letters);
 }
 
 void control_attention(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     struct attention *a = ((struct control *)ctx)->attention;
-    const bool may_wait = mta_node_state(a->c->p.mta) < MTA_NODE_FROZEN;
+    const bool may_wait = mta_node_state(a->task.c->p.mta) < MTA_NODE_FROZEN;
 
     (void)query;
     evaluate(a);
@@ -436,8 +434,9 @@ void control_attention(void *ctx, const struct admin_query *query, struct admin_
 /* The note is in force even if the disk refuses it: a full disk is a matter that people take. */
 static void commit_note(struct attention *a, const struct matter *m, struct admin_reply *reply)
 {
-    const int64_t until_ms = a->c->cluster_view ? mta_wall(a->c->p.mta) + NOTE_MS : INT64_MAX;
-    struct task *t = task_with_answer(a->c, reply, json_incref(m->note));
+    const int64_t until_ms =
+        a->task.c->cluster_view ? mta_wall(a->task.c->p.mta) + NOTE_MS : INT64_MAX;
+    struct task *t = task_with_answer(a->task.c, reply, json_incref(m->note));
     struct store_txn *txn = t ? task_begin(t) : NULL;
 
     if (!txn)
@@ -484,36 +483,10 @@ void control_attend(void *ctx, const struct admin_query *query, struct admin_rep
     commit_note(c->attention, m, reply);
 }
 
-struct attention *attention_new(struct control *c)
+static void clear(void *ctx)
 {
-    struct attention *a = calloc(1, sizeof(*a));
+    struct attention *a = ctx;
 
-    if (!a)
-        return NULL;
-    a->c = c;
-    a->io = mta_io(c->p.mta);
-    a->timer = a->io->ops->timer_new(a->io, evaluate_on_timer, a);
-    if (!a->timer) {
-        free(a);
-        return NULL;
-    }
-    list_init(&a->fetches);
-    a->consoles = json_array();
-    arena_init(&a->arenas[0], CONTROL_ARENA);
-    arena_init(&a->arenas[1], CONTROL_ARENA);
-    if (!c->cluster_view)
-        load_notes(a);
-    a->io->ops->timer_set(a->timer, EVALUATION_MS);
-    return a;
-}
-
-void attention_free(struct attention **handle)
-{
-    struct attention *a = *handle;
-
-    *handle = NULL;
-    if (!a)
-        return;
     for (size_t i = 0; i < a->count; i++) {
         json_decref(a->by_id[i]->note);
         free(a->by_id[i]);
@@ -526,6 +499,20 @@ void attention_free(struct attention **handle)
     json_decref(a->consoles);
     arena_free(&a->arenas[0]);
     arena_free(&a->arenas[1]);
-    a->io->ops->timer_free(&a->timer);
-    free(a);
+}
+
+struct attention *attention_new(struct control *c)
+{
+    struct attention *a = task_new_with_timer(c, NULL, sizeof(*a), clear, evaluate_on_timer);
+
+    if (!a)
+        return NULL;
+    list_init(&a->fetches);
+    a->consoles = json_array();
+    arena_init(&a->arenas[0], CONTROL_ARENA);
+    arena_init(&a->arenas[1], CONTROL_ARENA);
+    if (!c->cluster_view)
+        load_notes(a);
+    task_wake_in(a, EVALUATION_MS);
+    return a;
 }

@@ -43,6 +43,5 @@ void attention_find(struct control *c, const json_t *consoles, struct arena *are
 /* Those about nodes. */
 void attention_find_nodes(struct control *c, struct arena *arena, finding_fn *found, void *ctx);
 
-struct attention;
-struct attention *attention_new(struct control *c); /* NULL: out of memory */
-void attention_free(struct attention **attention);
+/* It is a task, which task_free() ends. NULL: out of memory. */
+struct attention *attention_new(struct control *c);

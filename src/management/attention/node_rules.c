@@ -3,7 +3,6 @@
  * old configuration, or another node has died. Only the node with the upkeep raises the last, so
  * that it is listed once. */
 #include "management/attention/attention.h"
-
 #include "management/common/cluster_view.h"
 #include "management/common/context.h"
 #include "management/monitor/monitor.h"

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The rules by which something needs an operator. They run every second while somebody looks on, so
  * they read counters only, never the items. */
-#include "management/attention/attention.h"
-
 #include "base/units.h"
+#include "management/attention/attention.h"
 #include "management/common/context.h"
 #include "management/events/alerts.h"
 #include "management/mailbox/dead_letters.h"
@@ -12,7 +11,6 @@
 #include "management/queue/statistics.h"
 #include "management/tracking/overdue_reports.h"
 #include "mta/active/active.h"
-#include "mta/core/node.h"
 
 #include <stdio.h>
 
@@ -559,7 +557,7 @@ void attention_find(struct control *c, const json_t *consoles, struct arena *are
     json_t *problems = control_problems(c);
     json_t *files = x400_certificate_files(c->p.x400);
 
-    queue_statistics_refresh(c->census);
+    queue_statistics_refresh(c->statistics);
     for (size_t i = 0; (s.problem = json_array_get(problems, i)) != NULL; i++)
         test_rules(&s, EACH_PROBLEM);
     json_decref(problems);

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The parts of the context that others may see, and the spelling of addresses, texts and ids that
  * all answers of the API share. */
-#include "management/common/context.h"
-
 #include "base/limits.h"
+#include "management/common/context.h"
 
 #include <stdlib.h>
 

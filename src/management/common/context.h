@@ -22,7 +22,7 @@ struct control {
     struct event_recorder *recorder;   /* events/ */
     struct alerts *alerts;
     struct list jobs; /* queue/ */
-    struct census *census;
+    struct queue_statistics *statistics;
     struct queue_cache *queue_cache;
     struct list submissions;     /* submission/: the uploads in progress */
     struct list keyed;           /* the submissions with an Idempotency-Key that are being stored */

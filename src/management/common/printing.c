@@ -2,12 +2,10 @@
 /* Lists that are generated while the client reads them. */
 
 #include "management/common/printing.h"
+
 #include "base/error.h"
 #include "base/json.h"
-#include "management/common/context.h"
 #include "management/common/task.h"
-
-#include <stdlib.h>
 
 void control_print(json_t *element, bool *any, struct buf *out)
 {

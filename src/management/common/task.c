@@ -33,6 +33,28 @@ void *task_new(struct control *c, struct admin_reply *reply, size_t size, task_f
     return t;
 }
 
+void *task_new_with_timer(struct control *c, struct admin_reply *reply, size_t size, task_fn *clear,
+                          task_fn *wake)
+{
+    struct io *io = mta_io(control_mta(c));
+    struct task *t = task_new(c, reply, size, clear);
+
+    if (!t || (t->timer = io->ops->timer_new(io, wake, t)))
+        return t;
+    if (reply)
+        control_reply_unread(reply, X4_ENOMEM);
+    free(t);
+    return NULL;
+}
+
+void task_wake_in(void *task, int64_t ms)
+{
+    const struct task *t = task;
+
+    assert(t->timer);
+    mta_io(control_mta(t->c))->ops->timer_set(t->timer, ms);
+}
+
 struct task *task_with_answer(struct control *c, struct admin_reply *reply, json_t *answer)
 {
     struct task *t = task_new(c, reply, sizeof(*t), NULL);
@@ -50,6 +72,8 @@ void task_free(void *task)
 
     if (!t)
         return;
+    if (t->timer)
+        mta_io(control_mta(t->c))->ops->timer_free(&t->timer);
     t->is_abandoned = true;
     if (t->is_reading)
         return;

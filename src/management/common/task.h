@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A task is work that outlives the call which began it, because it waits for a reading thread, for
- * a commit or for a slow client. Most tasks answer a request. One without a reply runs in the
+ * a commit, a timer or a slow client. Most tasks answer a request. One without a reply runs in the
  * background.
  *
  * The owner's struct begins with a struct task, and every callback is given that struct. A task
@@ -36,6 +36,7 @@ struct task {
     task_result_fn *done;
     task_print_fn *print;
     const char *opening; /* of the answer, until it has been printed */
+    struct io_timer *timer;
     struct store_fetch fetch;
     int result;        /* of the portion that waits to be printed */
     bool has_portion;  /* there is one */
@@ -45,11 +46,17 @@ struct task {
 /* Allocates the owner's struct, filled with zeros. clear() frees what else it holds; it may be
  * NULL, and so may reply. Returns NULL after an error reply. */
 void *task_new(struct control *c, struct admin_reply *reply, size_t size, task_fn *clear);
+/* The same for a task that has a timer, which calls wake(). It must be freed before the MTA. */
+void *task_new_with_timer(struct control *c, struct admin_reply *reply, size_t size, task_fn *clear,
+                          task_fn *wake);
 /* A task that only waits for task_finish() to send this answer. Takes the reference. */
 struct task *task_with_answer(struct control *c, struct admin_reply *reply, json_t *answer);
 /* Takes NULL. During a read the task is freed when that returns, and its next step is not called.
  * By then its struct control may be gone. */
 void task_free(void *task);
+
+/* Sets the timer. 0 lets the loop do other work first, and -1 stops it. */
+void task_wake_in(void *task, int64_t ms);
 
 /* Each of these finishes the reply and frees the task. */
 void task_answer(void *task, json_t *body);

@@ -10,8 +10,6 @@
 #include "management/common/task.h"
 #include "management/config/config.h"
 
-#include <stdlib.h>
-
 enum { NOTE_MAX = 1024, ACCOUNTS_LOGGED_MAX = 100 };
 
 static bool is_preferences(json_t *object)

@@ -6,7 +6,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "management/common/cluster_view.h"
-#include "management/common/handlers.h"
+#include "management/common/context.h"
 #include "management/common/printing.h"
 #include "management/common/task.h"
 #include "management/config/config.h"
@@ -18,14 +18,10 @@
 #include "management/storage/name_history.h"
 #include "management/storage/removed_mailboxes.h"
 #include "mta/config/identifiers.h"
-#include "mta/core/node.h"
 #include "mta/routing/former_holder.h"
-#include "store/deliver.h"
 #include "store/shared.h"
 
-#include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 enum { NODES_WAIT_MS = 5000, NODES_POLL_MS = 50 };
 
@@ -135,7 +131,6 @@ struct change {
     json_t *not_reverted; /* of a revert */
     int64_t reverts;
     const char *comment; /* lives as long as the reply */
-    struct io_timer *timer;
 };
 
 static void drop_json(void *json)
@@ -155,13 +150,10 @@ static void drop(const struct control *c, void (*free_it)(void *what), void *wha
 static void clear_change(void *ctx)
 {
     struct change *ch = ctx;
-    const struct io_ops *ops = mta_io(ch->task.c->p.mta)->ops;
 
     if (ch->task.c->changing == ch)
         ch->task.c->changing = NULL;
-    reroute_preview_free(&ch->preview);
-    if (ch->timer)
-        ops->timer_free(&ch->timer);
+    task_free(ch->preview);
     if (ch->prepared)
         drop(ch->task.c, prepared_free, ch->prepared);
     drop(ch->task.c, drop_json, ch->changes);
@@ -322,15 +314,14 @@ static void wait_for_nodes(struct change *ch)
 {
     const struct control *c = ch->task.c;
     const struct cluster_snapshot *view = cluster_snapshot(c);
-    struct io *io = mta_io(c->p.mta);
 
     for (size_t i = 0; i < view->node_count; i++) {
         const struct cluster_node *n = &view->nodes[i];
 
         if (n->dead || n->version >= c->version || n->epoch == store_epoch(control_store(c)))
             continue;
-        if (io->ops->now(io) < ch->wait_until) {
-            io->ops->timer_set(ch->timer, NODES_POLL_MS);
+        if (control_now(ch->task.c) < ch->wait_until) {
+            task_wake_in(ch, NODES_POLL_MS);
             return;
         }
         json_array_append_new(
@@ -342,7 +333,6 @@ static void wait_for_nodes(struct change *ch)
 static void change_done(void *ctx, int result)
 {
     struct change *ch = ctx;
-    struct io *io = mta_io(ch->task.c->p.mta);
 
     if (result) {
         refuse_change(ch, result);
@@ -354,7 +344,7 @@ static void change_done(void *ctx, int result)
     log_applied(ch);
     if (ch->task.c->cluster_view)
         control_set_version(ch->task.c, ch->task.c->version + 1);
-    ch->wait_until = io->ops->now(io) + NODES_WAIT_MS;
+    ch->wait_until = control_now(ch->task.c) + NODES_WAIT_MS;
     wait_for_nodes(ch);
 }
 
@@ -459,8 +449,8 @@ static bool check_next_removal(struct change *ch)
 static void preview_rerouting(struct change *ch)
 {
     if (!ch->preview)
-        ch->preview = reroute_preview_new(ch->task.c, ch->prepared->settings);
-    if (!ch->preview || reroute_preview_step(ch->preview, ch->timer, &ch->queued))
+        ch->preview = reroute_preview_new(&ch->task, ch->prepared->settings);
+    if (!ch->preview || reroute_preview_step(ch->preview, &ch->queued))
         refuse_change(ch, X4_ENOMEM);
     else if (ch->queued)
         answer(ch);
@@ -492,7 +482,7 @@ static void continue_change(void *ctx)
             answer(ch);
         return;
     }
-    mta_io(ch->task.c->p.mta)->ops->timer_set(ch->timer, 0);
+    task_wake_in(ch, 0);
 }
 
 void control_end_change(struct control *c)
@@ -508,7 +498,6 @@ void control_end_change(struct control *c)
 void control_change(void *ctx, const struct admin_change *request, struct admin_reply *reply)
 {
     struct control *c = ctx;
-    struct io *io = mta_io(c->p.mta);
     struct admin_change prepared = *request;
     char text[CONTROL_TEXT] = "";
     int error = c->changing || request->before != mta_directory(c->p.mta) ? X4_EBUSY : X4_OK;
@@ -521,7 +510,7 @@ void control_change(void *ctx, const struct admin_change *request, struct admin_
     }
     if (error)
         admin_reply_error(reply, error, "%s", *text ? text : x4_strerror(error));
-    ch = error ? NULL : task_new(c, reply, sizeof(*ch), clear_change);
+    ch = error ? NULL : task_new_with_timer(c, reply, sizeof(*ch), clear_change, continue_change);
     if (!ch) {
         if (prepared.prepared)
             drop(c, prepared.drop, prepared.prepared);
@@ -535,11 +524,10 @@ void control_change(void *ctx, const struct admin_change *request, struct admin_
                           .reverts = request->reverts,
                           .comment = request->comment ? request->comment : "",
                           .warnings = json_array(),
-                          .stranded = json_array(),
-                          .timer = io->ops->timer_new(io, continue_change, ch)};
+                          .stranded = json_array()};
     c->changing = ch;
     warn_of_files(ch);
-    if (ch->timer && ch->warnings && ch->stranded)
+    if (ch->warnings && ch->stranded)
         continue_change(ch);
     else
         refuse_change(ch, X4_ENOMEM);

@@ -36,3 +36,9 @@ void control_forget_account(struct store_txn *txn, const char *dn);
 /* Logs an event for each account in a difference of directories, at most 100. The revision has all.
  */
 void control_audit_accounts(const struct control *c, const json_t *diff, const char *user);
+
+/* For struct admin_backend, which says what they do. ctx is the struct control. */
+int control_prepare(void *ctx, struct admin_change *change, char *text, size_t size);
+void control_change(void *ctx, const struct admin_change *order, struct admin_reply *reply);
+void control_difference(void *ctx, struct admin_difference *d, admin_difference_fn *done,
+                        void *done_ctx);

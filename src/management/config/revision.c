@@ -3,10 +3,10 @@
 
 #include "base/error.h"
 #include "base/json.h"
-#include "management/common/handlers.h"
+#include "management/common/context.h"
 #include "management/common/notes.h"
 #include "management/common/task.h"
-#include "store/fetch.h"
+#include "management/config/config.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,15 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Lists, shows and compares revisions. The reading thread makes the text of an answer, in steps of
  * one part of a difference; the event loop passes it on. */
-#include "management/config/revision.h"
-
 #include "base/error.h"
 #include "conf/history.h"
 #include "management/common/handlers.h"
 #include "management/common/printing.h"
 #include "management/common/task.h"
-
-#include <stdlib.h>
+#include "management/config/revision.h"
 
 enum { LISTED = 50, CHANGES_LISTED = 3, OBJECTS_COMPARED = 2000 };
 

@@ -9,7 +9,6 @@
 #include "management/events/event_batch.h"
 #include "management/events/event_row.h"
 #include "store/database.h"
-#include "store/fetch.h"
 
 #include <stdlib.h>
 

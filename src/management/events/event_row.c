@@ -7,7 +7,6 @@
 #include "management/common/task.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 
 static void add_notes(const struct store_event *event, const struct event_notes *notes,
                       int64_t now_ms, json_t *row)

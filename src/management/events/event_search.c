@@ -452,7 +452,7 @@ void control_event_search(void *ctx, const struct admin_query *query, struct adm
         return;
     e->search.pass = &listing;
     e->notes.for_rows = true;
-    search_answer(&e->search, reply);
+    search_answer(&e->search);
 }
 
 void control_event_groups(void *ctx, const struct admin_query *query, struct admin_reply *reply)
@@ -468,7 +468,7 @@ void control_event_groups(void *ctx, const struct admin_query *query, struct adm
     e->groups = arena_array(&e->search.arena, GROUPS_MOST, sizeof(*e->groups));
     e->places = json_object();
     search_check(&e->search, e->groups && e->places ? X4_OK : X4_ENOMEM);
-    search_answer(&e->search, reply);
+    search_answer(&e->search);
 }
 
 /* Without a cursor the store begins with the oldest of the newest so many. */
@@ -503,12 +503,7 @@ void control_events(void *ctx, const struct admin_query *query, struct admin_rep
     e->search.cursor = admin_query_int(query, "after", 0);
     e->search.rows_left = admin_query_int(query, "limit", ADMIN_PAGE_ROWS);
     e->search.opening = "[";
-    search_answer(&e->search, reply);
+    search_answer(&e->search);
 }
 
-void control_event_fields(void *ctx, const struct admin_query *query, struct admin_reply *reply)
-{
-    (void)ctx;
-    (void)query;
-    search_answer_fields(fields, reply);
-}
+SEARCH_FIELDS_HANDLER(control_event_fields, fields)

@@ -9,18 +9,19 @@
  * docs/internals/events.md. */
 #pragma once
 
-#include "management/common/common.h"
+#include "management/common/task.h"
 
 struct event_recorder {
-    struct io *io;
-    struct io_timer *timer;
+    struct task task;
     struct store_txn *txn; /* collects events until the timer commits it; NULL: there are none */
 };
 
-struct event_recorder *event_recorder_new(struct control *c); /* NULL: out of memory */
-/* Events that have not been flushed are dropped. */
-void event_recorder_free(struct event_recorder **recorder);
+/* It is a task; task_free() drops the events that have not been flushed. NULL: out of memory. */
+struct event_recorder *event_recorder_new(struct control *c);
 /* A sink of the log: puts the event into the store, where those who follow the log read it. */
 void control_event(void *control, const struct event_record *record);
 /* Commits the events that have been collected. */
-void control_flush_events(void *control);
+void control_flush_events(struct control *c);
+
+/* For struct admin_backend, which says what they do. ctx is the struct control. */
+void control_next_events(void *ctx, int64_t after, const struct admin_event_reader *reader);

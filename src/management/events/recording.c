@@ -2,41 +2,28 @@
 /* Puts events into the store, and reads them for those who follow. */
 
 #include "base/error.h"
-#include "management/common/handlers.h"
+#include "management/common/context.h"
 #include "management/common/printing.h"
 #include "management/common/task.h"
 #include "management/events/alerts.h"
 #include "management/events/events.h"
 #include "management/mailbox/dead_letters.h"
-#include "store/fetch.h"
-
-#include <stdlib.h>
 
 enum { EVENT_DELAY_MS = 100 };
 
-struct event_recorder *event_recorder_new(struct control *c)
+static void clear(void *ctx)
 {
-    struct event_recorder *r = calloc(1, sizeof(*r));
-    struct io *io = mta_io(c->p.mta);
-
-    if (!r || !(r->timer = io->ops->timer_new(io, control_flush_events, c))) {
-        free(r);
-        return NULL;
-    }
-    r->io = io;
-    return r;
+    store_abandon(&((struct event_recorder *)ctx)->txn);
 }
 
-void event_recorder_free(struct event_recorder **recorder)
+static void flush_on_timer(void *ctx)
 {
-    struct event_recorder *r = *recorder;
+    control_flush_events(((struct task *)ctx)->c);
+}
 
-    *recorder = NULL;
-    if (!r)
-        return;
-    store_abandon(&r->txn);
-    r->io->ops->timer_free(&r->timer);
-    free(r);
+struct event_recorder *event_recorder_new(struct control *c)
+{
+    return task_new_with_timer(c, NULL, sizeof(struct event_recorder), clear, flush_on_timer);
 }
 
 static void events_kept(void *ctx, int result)
@@ -49,10 +36,8 @@ static void events_kept(void *ctx, int result)
     dead_letters_follow(c->dead_letters); /* each of them leaves an event */
 }
 
-void control_flush_events(void *ctx)
+void control_flush_events(struct control *c)
 {
-    struct control *c = ctx;
-
     if (!c->recorder->txn)
         return;
     store_set_lazy(c->recorder->txn);
@@ -99,7 +84,7 @@ void control_event(void *ctx, const struct event_record *record)
         return;
     if (!c->recorder->txn) {
         c->recorder->txn = store_begin(control_store(c));
-        c->recorder->io->ops->timer_set(c->recorder->timer, EVENT_DELAY_MS);
+        task_wake_in(c->recorder, EVENT_DELAY_MS);
     }
     event.json = event_json(record);
     if (!c->recorder->txn || !slice_present(event.json))

@@ -3,10 +3,8 @@
 
 #include "management/common/task.h"
 #include "store/batch.h"
-#include "store/fetch.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 
 enum { FRESH_MS = 3000 };
 

@@ -264,7 +264,7 @@ void control_entry_search(void *ctx, const struct admin_query *query, struct adm
     e->search.rest = end_page;
     e->oldest_first = sort && !reversed;
     e->total = admin_query_flag(query, "total") ? 0 : -1;
-    search_answer(&e->search, reply);
+    search_answer(&e->search);
 }
 
 void control_list_entries(struct control *c, const char *dn, const struct entry_range *range,
@@ -279,7 +279,7 @@ void control_list_entries(struct control *c, const char *dn, const struct entry_
     s->cursor = range->last ? 0 : range->after;
     s->rows_left = range->last ? 1 : range->limit ? range->limit : INT64_MAX;
     s->opening = "[";
-    search_answer(s, reply);
+    search_answer(s);
 }
 
 void control_mailbox_entries(void *ctx, const struct admin_query *query, struct admin_reply *reply)
@@ -291,12 +291,7 @@ void control_mailbox_entries(void *ctx, const struct admin_query *query, struct 
     control_list_entries(ctx, query->object->dn, &range, reply);
 }
 
-void control_entry_fields(void *ctx, const struct admin_query *query, struct admin_reply *reply)
-{
-    (void)ctx;
-    (void)query;
-    search_answer_fields(fields, reply);
-}
+SEARCH_FIELDS_HANDLER(control_entry_fields, fields)
 
 /* ---- beginnings of contents ------------------------------------------------------------------ */
 /* A client takes the subjects for a list from them. It is one request so that the audit can tell
@@ -354,9 +349,8 @@ void control_entry_heads(void *ctx, const struct admin_query *query, struct admi
     if (!e)
         return;
     if (!read_ids(ids, e)) {
-        admin_reply_error(reply, X4_EINVAL, "ids: must be 1 to %d numbers, separated by commas",
-                          ADMIN_PAGE_ROWS);
-        task_free(s);
+        task_refuse(s, X4_EINVAL, "ids: must be 1 to %d numbers, separated by commas",
+                    ADMIN_PAGE_ROWS);
         return;
     }
     LOG_EVENT(mta_log(control_mta(ctx)), s->now_ms, EVENT_HEADS_READ,
@@ -366,5 +360,5 @@ void control_entry_heads(void *ctx, const struct admin_query *query, struct admi
     s->offer_stored = offer_head;
     s->pass = &pass;
     s->opening = "{";
-    search_answer(s, reply);
+    search_answer(s);
 }

@@ -1,17 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* One entry of a mailbox, as the API shows and changes it. */
-#include "management/mailbox/mailbox.h"
-
 #include "base/error.h"
 #include "management/common/handlers.h"
 #include "management/common/task.h"
 #include "management/mailbox/dead_letters.h"
+#include "management/mailbox/mailbox.h"
 #include "management/object/lookup.h"
 #include "mta/receipt/receipt.h"
 #include "mta/spool/damage.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 
 /* If disclosure of recipients is prohibited, each one sees only itself (R1.3 bit 0). */
 static void hide_others(json_t *whole, int64_t recipient)

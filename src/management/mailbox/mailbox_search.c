@@ -230,12 +230,10 @@ void control_mailbox_search(void *ctx, const struct admin_query *query, struct a
     m->ends_early = sort == BY_DN && !reversed && m->total < 0;
     m->counts = sort >= BY_ENTRIES || search_uses(s, ENTRIES) || search_uses(s, UNREAD);
     search_check(s, ranking_init(&m->ranking, limit, &s->arena));
-    if (!cursor || !*cursor || read_cursor(m, cursor)) {
-        search_answer(s, reply);
-        return;
-    }
-    admin_reply_error(reply, X4_EINVAL, "cursor: must be next of a page with the same sort");
-    task_free(s);
+    if (!cursor || !*cursor || read_cursor(m, cursor))
+        search_answer(s);
+    else
+        task_refuse(s, X4_EINVAL, "cursor: must be next of a page with the same sort");
 }
 
 void control_mailboxes(void *ctx, const struct admin_query *query, struct admin_reply *reply)
@@ -249,12 +247,7 @@ void control_mailboxes(void *ctx, const struct admin_query *query, struct admin_
     m->search.pass = &listing;
     m->search.opening = "[";
     m->counts = true;
-    search_answer(&m->search, reply);
+    search_answer(&m->search);
 }
 
-void control_mailbox_fields(void *ctx, const struct admin_query *query, struct admin_reply *reply)
-{
-    (void)ctx;
-    (void)query;
-    search_answer_fields(fields, reply);
-}
+SEARCH_FIELDS_HANDLER(control_mailbox_fields, fields)

@@ -6,10 +6,8 @@
 #include "management/common/handlers.h"
 #include "management/common/printing.h"
 #include "management/common/task.h"
+#include "management/monitor/monitor.h"
 #include "management/queue/statistics.h"
-#include "mta/core/node.h"
-
-#include <stdlib.h>
 
 #define PAUSE_MAX_MS (INT64_C(366) * 24 * 3600 * 1000)
 
@@ -40,7 +38,7 @@ void control_connectors(void *ctx, const struct admin_query *query, struct admin
     struct control *c = ctx;
 
     (void)query;
-    queue_statistics_refresh(c->census);
+    queue_statistics_refresh(c->statistics);
     control_list_objects(c, CONF_CONNECTOR, connector_json, reply);
 }
 
@@ -50,7 +48,7 @@ void control_connector(void *ctx, const struct admin_query *query, struct admin_
     const char *dn = query->object->dn;
     json_t *body;
 
-    queue_statistics_refresh(c->census);
+    queue_statistics_refresh(c->statistics);
     body = state_of(c, dn);
     if (body)
         admin_reply_json(reply, body);

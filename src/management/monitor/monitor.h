@@ -28,3 +28,9 @@ json_t *control_all_nodes(const struct control *c);
 void control_add_other_nodes(const struct control *c, json_t *status);
 void control_add_node_problems(const struct control *c, json_t *problems);
 void control_node_metrics(const struct control *c, struct admin_metrics *out);
+
+/* For struct admin_backend, which says what they do. ctx is the struct control. */
+void control_metrics(void *ctx, struct admin_metrics *out);
+void control_ping(void *ctx, const json_t *params, struct admin_reply *reply);
+void control_ping_draft(void *ctx, struct directory *draft, const json_t *params,
+                        struct admin_reply *reply);

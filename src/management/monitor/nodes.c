@@ -2,10 +2,9 @@
 /* Describes the nodes of the MTA for operators, in the API, the status and the metrics, and carries
  * out the commands to drain, resume and forget a node. A node with a store of its own is shown as
  * the only one. */
-#include "management/common/cluster_view.h"
-
 #include "base/error.h"
 #include "base/json.h"
+#include "management/common/cluster_view.h"
 #include "management/common/handlers.h"
 #include "management/common/task.h"
 #include "management/events/alerts.h"

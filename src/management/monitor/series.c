@@ -1,16 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "management/monitor/series.h"
 
-#include "base/ascii.h"
 #include "base/hash.h"
 #include "base/units.h"
-#include "management/common/cluster_view.h"
 #include "management/common/context.h"
 #include "management/common/task.h"
 #include "management/monitor/monitor.h"
 #include "management/storage/name_history.h"
 #include "mta/core/node.h"
-#include "store/fetch.h"
 #include "store/shared.h"
 
 #include <inttypes.h>
@@ -52,9 +49,8 @@ struct subject {
 };
 
 struct series {
-    struct control *c;
+    struct task task;
     struct mta *mta;
-    struct io_timer *timer;
     int64_t started_ms;
     struct subject whole; /* followed by one for each queue, in their order */
     struct subject *tail;
@@ -192,7 +188,7 @@ static void take_own_share(const struct series *s, const struct mta_queue *q,
     } else if (!q) {
         json_t *sum = json_object();
 
-        control_add_other_nodes(s->c, sum);
+        control_add_other_nodes(s->task.c, sum);
         now->column[SERIES_QUEUED] = x4_json_int(sum, "queued");
         now->column[SERIES_ASSOCIATIONS] += x4_json_int(sum, "associations");
         json_decref(sum);
@@ -206,7 +202,7 @@ static bool measure(struct series *s, struct subject *subject, struct series_row
     struct series_row now = subject->queue ? read_connector(subject->queue) : read_whole(s->mta);
     bool any = false;
 
-    if (s->c->cluster_view)
+    if (s->task.c->cluster_view)
         take_own_share(s, subject->queue, &now, row);
     for (size_t i = 0; i < SERIES_KINDS; i++) {
         const enum series_column at = series_kinds[i].column;
@@ -257,7 +253,7 @@ static void record(struct series *s, struct subject *subject, int64_t at_s,
             (*b)->number = number;
             series_key(i, subject->queue ? subject->queue->dn : "", number, mta_wall(s->mta),
                        (*b)->key);
-            if (s->c->cluster_view)
+            if (s->task.c->cluster_view)
                 snprintf(strchr((*b)->key, '\0'), SERIES_KEY - strlen((*b)->key), "/%" PRId64,
                          store_epoch(mta_store(s->mta)));
         }
@@ -282,7 +278,7 @@ static void sample(struct series *s, struct subject *subject)
     record(s, subject, at_s, measure(s, subject, &row) ? &row : NULL);
     subject->last_s = now_s;
     if (now_s / HOUR_S != at_s / HOUR_S ||
-        (subject->changed && (s->c->cluster_view || now_s / MINUTE_S != at_s / MINUTE_S)))
+        (subject->changed && (s->task.c->cluster_view || now_s / MINUTE_S != at_s / MINUTE_S)))
         save(s, subject);
 }
 
@@ -383,7 +379,7 @@ void series_follow_names(struct series *s)
     follow_queues(s);
     n = s->names || !s->tail->queue || s->tail->revision == revision
             ? NULL
-            : task_new(s->c, NULL, sizeof(*n), clear_names);
+            : task_new(s->task.c, NULL, sizeof(*n), clear_names);
     if (!n)
         return;
     n->series = s;
@@ -411,8 +407,7 @@ static void tick(void *ctx)
     }
     for (int i = 0; i < SUBJECTS_AT_ONCE && s->turn; i++, s->turn = s->turn->next)
         sample(s, s->turn);
-    mta_io(s->mta)->ops->timer_set(s->timer,
-                                   s->turn ? 1 : SAMPLE_MS - mta_wall(s->mta) % SAMPLE_MS);
+    task_wake_in(s, s->turn ? 1 : SAMPLE_MS - mta_wall(s->mta) % SAMPLE_MS);
 }
 
 void series_each_open(struct series *s, int scale, const char *dn, series_block_fn *each, void *ctx)
@@ -439,24 +434,29 @@ int64_t series_started_ms(const struct series *s)
     return s->started_ms;
 }
 
+static void clear(void *ctx)
+{
+    struct series *s = ctx;
+
+    task_free(s->names);
+    for (struct subject *subject = &s->whole, *next; subject; subject = next) {
+        next = subject->next;
+        free_blocks(subject);
+        if (subject->queue)
+            free(subject);
+    }
+}
+
 struct series *series_new(struct control *c)
 {
-    struct mta *mta = c->p.mta;
-    struct series *s = calloc(1, sizeof(*s));
-    struct io *io = mta_io(mta);
+    struct series *s = task_new_with_timer(c, NULL, sizeof(*s), clear, tick);
 
     if (!s)
         return NULL;
-    s->c = c;
-    s->mta = mta;
-    s->started_ms = mta_wall(mta);
+    s->mta = control_mta(c);
+    s->started_ms = mta_wall(s->mta);
     s->tail = &s->whole;
-    s->timer = io->ops->timer_new(io, tick, s);
-    if (!s->timer) {
-        free(s);
-        return NULL;
-    }
-    io->ops->timer_set(s->timer, 0);
+    task_wake_in(s, 0);
     return s;
 }
 
@@ -467,22 +467,4 @@ void series_flush(struct series *s)
         sample(s, subject);
         save(s, subject);
     }
-}
-
-void series_free(struct series **handle)
-{
-    struct series *s = *handle;
-
-    *handle = NULL;
-    if (!s)
-        return;
-    task_free(s->names);
-    for (struct subject *subject = &s->whole, *next; subject; subject = next) {
-        next = subject->next;
-        free_blocks(subject);
-        if (subject->queue)
-            free(subject);
-    }
-    mta_io(s->mta)->ops->timer_free(&s->timer);
-    free(s);
 }

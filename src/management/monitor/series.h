@@ -62,12 +62,12 @@ struct series_block {
 };
 
 struct series;
-struct series *series_new(struct control *c); /* NULL: out of memory */
+/* It is a task, which task_free() ends. NULL: out of memory. */
+struct series *series_new(struct control *c);
 /* The directory has changed: a connector may have been made anew. */
 void series_follow_names(struct series *series);
 /* Stores what is only in memory. */
 void series_flush(struct series *series);
-void series_free(struct series **series);
 /* The blocks in memory, up to this moment. Of a stored scale that is the one that is being filled,
  * which is newer than its note. */
 typedef void series_block_fn(void *ctx, const struct series_block *block);

@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Adds the rows of a period up to a few points, some blocks at a time. */
-#include "management/monitor/series.h"
-
 #include "base/error.h"
 #include "base/json.h"
 #include "base/units.h"
 #include "management/common/handlers.h"
 #include "management/common/task.h"
+#include "management/monitor/series.h"
 #include "management/storage/name_history.h"
 
 #include <inttypes.h>

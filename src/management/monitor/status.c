@@ -1,11 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The status of the MTA: figures and problems. */
-#include "management/events/alerts.h"
-
 #include "base/units.h"
-#include "management/common/cluster_view.h"
 #include "management/common/handlers.h"
 #include "management/common/task.h"
+#include "management/events/alerts.h"
 #include "management/mailbox/dead_letters.h"
 #include "management/monitor/monitor.h"
 #include "management/queue/statistics.h"
@@ -14,11 +12,9 @@
 #include "mta/spool/damage.h"
 #include "store/bulk.h"
 #include "store/database.h"
-#include "store/fetch.h"
 #include "store/sqlite/wal_audit.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <time.h>
 
 static void count_places(const struct mta *mta, json_int_t *queued, json_int_t *held,
@@ -211,12 +207,12 @@ json_t *control_counts(const struct control *c)
         {"duplicates", (json_int_t)n->duplicates},
         {"quarantined", (json_int_t)n->quarantined},
         {"quarantine", (json_int_t)mta_quarantine_count(mta)},
-        {"expiring", (json_int_t)queue_statistics_total(c->census)->expiring},
+        {"expiring", (json_int_t)queue_statistics_total(c->statistics)->expiring},
     };
     for (size_t i = 0; i < sizeof(numbers) / sizeof(*numbers); i++)
         json_object_set_new(body, numbers[i].name, json_integer(numbers[i].value));
     json_object_set_new(body, "priorities",
-                        queue_statistics_json(queue_statistics_total(c->census)));
+                        queue_statistics_json(queue_statistics_total(c->statistics)));
     return body;
 }
 
@@ -240,10 +236,10 @@ static void reply_status(struct control *c, struct admin_reply *reply)
                                      "store-pending",
                                      (json_int_t)store_pending(control_store(c)) +
                                          (json_int_t)store_bulk_pending(control_store(c))));
-    queue_statistics_refresh(c->census);
+    queue_statistics_refresh(c->statistics);
     json_object_update_new(body, control_counts(c));
-    if (queue_statistics_time(c->census))
-        json_object_set_new(body, "counted-ms", json_integer(queue_statistics_time(c->census)));
+    if (queue_statistics_time(c->statistics))
+        json_object_set_new(body, "counted-ms", json_integer(queue_statistics_time(c->statistics)));
     json_object_set_new(body, "dead-letters",
                         json_integer((json_int_t)dead_letters_count(c->dead_letters)));
     json_object_set_new(body, "unacknowledged", control_unacknowledged(c));

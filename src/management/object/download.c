@@ -1,17 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Contents and envelopes, octet for octet. Every request for them leaves an event. */
-#include "management/object/lookup.h"
-#include "management/object/object.h"
-
 #include "base/error.h"
 #include "management/common/handlers.h"
 #include "management/common/octet_stream.h"
+#include "management/object/lookup.h"
+#include "management/object/object.h"
 #include "mta/retain/archive.h"
 #include "mta/spool/damage.h"
 #include "p1/p1_whole.h"
 #include "store/inspect.h"
-
-#include <stdlib.h>
 
 struct download {
     struct task task;

@@ -9,8 +9,6 @@
 #include "mta/core/node.h"
 #include "mta/retain/archive.h"
 
-#include <stdlib.h>
-
 struct lookup_task {
     struct task task;
     struct lookup q;

@@ -4,13 +4,13 @@
  *
  *     selecting > selected > (holding > waiting >) running > done
  *                             stopped by the operator: undoing > stopped */
-#include "management/queue/queue.h"
+#include "management/queue/bulk_job.h"
 
 #include "base/error.h"
 #include "management/common/context.h"
 #include "management/common/task.h"
-#include "management/queue/bulk_job.h"
 #include "management/queue/item_search.h"
+#include "management/queue/queue.h"
 #include "mta/core/node.h"
 #include "mta/spool/row_fetch.h"
 

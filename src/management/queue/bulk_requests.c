@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Requests about jobs: an order with its preview, progress, stopping. */
-#include "management/queue/queue.h"
 
 #include "api/spec/columns.h"
 #include "base/error.h"
@@ -8,8 +7,7 @@
 #include "base/words.h"
 #include "management/common/handlers.h"
 #include "management/queue/bulk_job.h"
-
-#include <stdio.h>
+#include "management/queue/queue.h"
 
 enum { ACCEPTED = 202, IDS_MAX = 10000, DELAY_MAX_S = 3600, COMMENT_MAX = 1000, CODES_MAX = 128 };
 

@@ -1,19 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Shows a queued item: what it is, where it is going, and what it waits for. */
-#include "management/queue/queue.h"
-
 #include "base/error.h"
 #include "base/units.h"
-#include "management/common/cluster_view.h"
 #include "management/common/handlers.h"
 #include "management/object/lookup.h"
+#include "management/queue/queue.h"
 #include "mta/spool/damage.h"
 #include "mta/spool/item_record.h"
 #include "mta/spool/row_fetch.h"
 
 #include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 
 enum { RECIPIENTS_SHOWN = 3 };
 

@@ -1,11 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Orders of operators about one queued item. */
-#include "management/queue/queue.h"
-
 #include "api/spec/refusals.h"
 #include "base/error.h"
-#include "management/common/handlers.h"
 #include "management/common/task.h"
+#include "management/queue/queue.h"
 #include "mta/spool/row_fetch.h"
 #include "mta/work/recipients.h"
 

@@ -203,7 +203,7 @@ void control_queue(void *ctx, const struct admin_query *query, struct admin_repl
     s->rest = end_page;
     search_check(s, ranking_init(&p->ranking, limit, &s->arena));
     if (read_sort_and_cursor(p, query, reply))
-        search_answer(s, reply);
+        search_answer(s);
     else
         task_free(s);
 }

@@ -273,12 +273,7 @@ void queue_search_clear(struct search *s)
     queue_cache_release(&q->cache);
 }
 
-void control_queue_fields(void *ctx, const struct admin_query *query, struct admin_reply *reply)
-{
-    (void)ctx;
-    (void)query;
-    search_answer_fields(queue_fields, reply);
-}
+SEARCH_FIELDS_HANDLER(control_queue_fields, queue_fields)
 
 /* ---- the selection for an order -------------------------------------------------------------- */
 

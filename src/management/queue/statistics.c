@@ -2,9 +2,8 @@
 #include "management/queue/statistics.h"
 
 #include "base/units.h"
+#include "management/common/task.h"
 #include "management/queue/queue.h"
-
-#include <stdlib.h>
 
 enum {
     FEW_ITEMS = 2048,
@@ -13,9 +12,9 @@ enum {
     LAST_PART = 10,     /* an item in the last tenth of its lifetime is expiring */
 };
 
-struct census {
+struct queue_statistics {
+    struct task task;
     struct mta *mta;
-    struct io_timer *timer;
     struct mta_item_scan scan;
     bool is_scanning;
     int64_t began_ms, ended_ms;
@@ -30,9 +29,9 @@ static int64_t earlier(int64_t a, int64_t b)
     return a && (!b || a < b) ? a : b;
 }
 
-static void read_limits(const struct census *c, struct mta_queue *q)
+static void read_limits(const struct queue_statistics *s, struct mta_queue *q)
 {
-    const struct conf_object *connector = directory_find(mta_directory(c->mta), q->dn);
+    const struct conf_object *connector = directory_find(mta_directory(s->mta), q->dn);
 
     for (int rank = 0; connector && rank < MTA_RANKS; rank++)
         q->counting.late_ms[rank] = conf_int(connector, limits[rank]) * MINUTE_MS;
@@ -41,22 +40,22 @@ static void read_limits(const struct census *c, struct mta_queue *q)
 
 static void count_item(void *ctx, const struct mta_item *item)
 {
-    const struct census *c = ctx;
-    const int64_t age = c->began_ms - item->arrival_ms;
+    const struct queue_statistics *s = ctx;
+    const int64_t age = s->began_ms - item->arrival_ms;
     struct mta_census *n;
 
     if (!item->queue || *item->queue->dn != '/')
         return; /* deferred, or in quarantine */
     n = &item->queue->counting;
     if (!n->has_limits)
-        read_limits(c, item->queue);
-    if (item->expires_ms - c->began_ms < (item->expires_ms - item->arrival_ms) / LAST_PART) {
+        read_limits(s, item->queue);
+    if (item->expires_ms - s->began_ms < (item->expires_ms - item->arrival_ms) / LAST_PART) {
         n->expiring++;
         if (item->expires_ms > n->expiring_by_ms)
             n->expiring_by_ms = item->expires_ms;
     }
     if (item->place == MTA_PLACE_HELD) {
-        n->held_long += c->held_ms && age > c->held_ms;
+        n->held_long += s->held_ms && age > s->held_ms;
         return;
     }
     n->rank[item->rank].count++;
@@ -64,28 +63,28 @@ static void count_item(void *ctx, const struct mta_item *item)
     n->rank[item->rank].oldest_ms = earlier(n->rank[item->rank].oldest_ms, item->arrival_ms);
 }
 
-static void stop_scan(struct census *c)
+static void stop_scan(struct queue_statistics *s)
 {
-    c->is_scanning = false;
-    mta_io(c->mta)->ops->timer_set(c->timer, -1);
+    s->is_scanning = false;
+    task_wake_in(s, -1);
 }
 
-static void begin(struct census *c)
+static void begin(struct queue_statistics *s)
 {
-    stop_scan(c);
-    c->began_ms = mta_wall(c->mta);
-    c->held_ms = conf_int(mta_server(c->mta), "held-alarm") * MINUTE_MS;
-    for (struct mta_queue *q = mta_next_queue(c->mta, NULL); q; q = mta_next_queue(c->mta, q))
+    stop_scan(s);
+    s->began_ms = mta_wall(s->mta);
+    s->held_ms = conf_int(mta_server(s->mta), "held-alarm") * MINUTE_MS;
+    for (struct mta_queue *q = mta_next_queue(s->mta, NULL); q; q = mta_next_queue(s->mta, q))
         q->counting = (struct mta_census){.has_limits = false};
 }
 
-static void publish(struct census *c)
+static void publish(struct queue_statistics *s)
 {
-    struct mta_census *total = &c->total;
+    struct mta_census *total = &s->total;
 
-    stop_scan(c);
+    stop_scan(s);
     *total = (struct mta_census){.has_limits = false};
-    for (struct mta_queue *q = mta_next_queue(c->mta, NULL); q; q = mta_next_queue(c->mta, q)) {
+    for (struct mta_queue *q = mta_next_queue(s->mta, NULL); q; q = mta_next_queue(s->mta, q)) {
         q->census = q->counting;
         total->held_long += q->census.held_long;
         total->expiring += q->census.expiring;
@@ -96,68 +95,68 @@ static void publish(struct census *c)
                 earlier(total->rank[i].oldest_ms, q->census.rank[i].oldest_ms);
         }
     }
-    c->ended_ms = mta_wall(c->mta);
+    s->ended_ms = mta_wall(s->mta);
 }
 
-static void count_list(struct census *c, const struct list *items)
+static void count_list(struct queue_statistics *s, const struct list *items)
 {
     LIST_EACH(it, items)
     {
-        count_item(c, LIST_ITEM(it, struct mta_item, in_place));
+        count_item(s, LIST_ITEM(it, struct mta_item, in_place));
     }
 }
 
 /* By the lists, because the table that a walk walks stays large after a backlog. */
-static void count_at_once(struct census *c)
+static void count_at_once(struct queue_statistics *s)
 {
-    begin(c);
-    for (struct mta_queue *q = mta_next_queue(c->mta, NULL); q; q = mta_next_queue(c->mta, q)) {
+    begin(s);
+    for (struct mta_queue *q = mta_next_queue(s->mta, NULL); q; q = mta_next_queue(s->mta, q)) {
         for (int rank = 0; rank < MTA_RANKS; rank++)
-            count_list(c, &q->ready[rank]);
-        count_list(c, &q->waiting);
-        count_list(c, &q->held);
-        count_list(c, &q->taken);
+            count_list(s, &q->ready[rank]);
+        count_list(s, &q->waiting);
+        count_list(s, &q->held);
+        count_list(s, &q->taken);
     }
-    publish(c);
+    publish(s);
 }
 
-static void begin_scan(struct census *c)
+static void begin_scan(struct queue_statistics *s)
 {
-    begin(c);
-    c->scan = (struct mta_item_scan){.each = count_item, .ctx = c};
-    c->is_scanning = true;
-    mta_io(c->mta)->ops->timer_set(c->timer, 0);
+    begin(s);
+    s->scan = (struct mta_item_scan){.each = count_item, .ctx = s};
+    s->is_scanning = true;
+    task_wake_in(s, 0);
 }
 
 static void count_portion(void *ctx)
 {
-    struct census *c = ctx;
+    struct queue_statistics *s = ctx;
     bool more = true;
 
     for (int i = 0; i < STEPS_AT_ONCE && more; i++)
-        more = mta_item_scan_step(c->mta, &c->scan);
+        more = mta_item_scan_step(s->mta, &s->scan);
     if (more)
-        mta_io(c->mta)->ops->timer_set(c->timer, PACE_MS);
+        task_wake_in(s, PACE_MS);
     else
-        publish(c);
+        publish(s);
 }
 
-void queue_statistics_refresh(struct census *c)
+void queue_statistics_refresh(struct queue_statistics *s)
 {
-    if (mta_item_count(c->mta) <= FEW_ITEMS)
-        count_at_once(c);
-    else if (!c->is_scanning)
-        begin_scan(c);
+    if (mta_item_count(s->mta) <= FEW_ITEMS)
+        count_at_once(s);
+    else if (!s->is_scanning)
+        begin_scan(s);
 }
 
-int64_t queue_statistics_time(const struct census *c)
+int64_t queue_statistics_time(const struct queue_statistics *s)
 {
-    return c->ended_ms;
+    return s->ended_ms;
 }
 
-const struct mta_census *queue_statistics_total(const struct census *c)
+const struct mta_census *queue_statistics_total(const struct queue_statistics *s)
 {
-    return &c->total;
+    return &s->total;
 }
 
 json_t *queue_statistics_json(const struct mta_census *n)
@@ -173,28 +172,11 @@ json_t *queue_statistics_json(const struct mta_census *n)
     return out;
 }
 
-struct census *queue_statistics_new(struct mta *mta)
+struct queue_statistics *queue_statistics_new(struct control *c)
 {
-    struct census *c = calloc(1, sizeof(*c));
-    struct io *io = mta_io(mta);
+    struct queue_statistics *s = task_new_with_timer(c, NULL, sizeof(*s), NULL, count_portion);
 
-    if (!c)
-        return NULL;
-    c->mta = mta;
-    c->timer = io->ops->timer_new(io, count_portion, c);
-    if (c->timer)
-        return c;
-    free(c);
-    return NULL;
-}
-
-void queue_statistics_free(struct census **handle)
-{
-    struct census *c = *handle;
-
-    *handle = NULL;
-    if (!c)
-        return;
-    mta_io(c->mta)->ops->timer_free(&c->timer);
-    free(c);
+    if (s)
+        s->mta = control_mta(c);
+    return s;
 }

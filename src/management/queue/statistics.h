@@ -4,18 +4,18 @@
  * long the queues are; the figures are then a little older. */
 #pragma once
 
-#include "mta/mta.h"
+#include "management/common/common.h"
 
-struct census;
+struct queue_statistics;
 
-struct census *queue_statistics_new(struct mta *mta); /* NULL: out of memory */
-void queue_statistics_free(struct census **census);
+/* It is a task, which task_free() ends. NULL: out of memory. */
+struct queue_statistics *queue_statistics_new(struct control *c);
 /* Counts, or begins to. */
-void queue_statistics_refresh(struct census *census);
+void queue_statistics_refresh(struct queue_statistics *statistics);
 /* When the last count ended; 0: none has. */
-int64_t queue_statistics_time(const struct census *census);
+int64_t queue_statistics_time(const struct queue_statistics *statistics);
 /* Of all queues together. */
-const struct mta_census *queue_statistics_total(const struct census *census);
+const struct mta_census *queue_statistics_total(const struct queue_statistics *statistics);
 
 /* A ByPriority of the API. */
 json_t *queue_statistics_json(const struct mta_census *counts);

@@ -1,13 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Where a message to an address would go, and why. */
-#include "management/common/task.h"
-
 #include "base/error.h"
 #include "base/limits.h"
 #include "management/common/handlers.h"
+#include "management/common/task.h"
 #include "mta/routing/resolve.h"
-
-#include <stdlib.h>
 
 static json_t *explained_json(const struct mta_route_explained *e)
 {

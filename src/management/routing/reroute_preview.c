@@ -1,10 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "management/routing/routing.h"
-
 #include "base/error.h"
 #include "management/common/context.h"
 #include "management/common/task.h"
-#include "mta/core/node.h"
+#include "management/routing/routing.h"
 #include "mta/routing/preview.h"
 #include "mta/spool/row_fetch.h"
 #include "store/shared.h"
@@ -21,7 +19,8 @@ enum {
 };
 
 struct reroute_preview {
-    struct control *c;
+    struct task task;
+    struct task *owner; /* is woken when the next step is due */
     struct mta_settings *settings;
     struct mta_item_scan scan;
     int64_t *ids;
@@ -34,7 +33,6 @@ struct reroute_preview {
     size_t at;                   /* of ids: examined */
     struct mta_request *portion; /* the next of them, while they are fetched */
     struct page *page;           /* of the other queue, while it is fetched */
-    struct io_timer *timer;
     json_t *result;
     bool failed; /* out of memory */
 };
@@ -59,14 +57,9 @@ static void collect(void *ctx, const struct mta_item *item)
 {
     struct reroute_preview *s = ctx;
 
-    if (mta_queue_is_loaded(item->queue) && mta_item_is_routed(control_mta(s->c), item) &&
+    if (mta_queue_is_loaded(item->queue) && mta_item_is_routed(control_mta(s->task.c), item) &&
         s->total++ < EXAMINED)
         s->ids[s->count++] = item->id;
-}
-
-static void go_on(const struct reroute_preview *s)
-{
-    mta_io(control_mta(s->c))->ops->timer_set(s->timer, 0);
 }
 
 /* ---- queues that have another home ----------------------------------------------------------- */
@@ -112,8 +105,8 @@ static int read_page(struct store *reader, void *ctx)
 /* What was cut short counts as not examined, by the length that its home has told. */
 static void end_other(struct reroute_preview *s, bool cut_short)
 {
-    const struct mta_queue *q =
-        mta_find_queue(control_mta(s->c), json_string_value(json_array_get(s->others, s->other++)));
+    const struct mta_queue *q = mta_find_queue(
+        control_mta(s->task.c), json_string_value(json_array_get(s->others, s->other++)));
     const size_t published = q ? mta_queue_length(q) : 0;
 
     s->total += cut_short && published > s->of_other ? published : s->of_other;
@@ -133,13 +126,13 @@ static void page_fetched(void *ctx, int result)
     s->page = NULL;
     if (result || p->count < PAGE)
         end_other(s, result != X4_OK);
-    go_on(s);
+    task_wake_in(s->owner, 0);
     task_free(p);
 }
 
 static void collect_other(struct reroute_preview *s)
 {
-    struct page *p = s->count < EXAMINED ? task_new(s->c, NULL, sizeof(*p), NULL) : NULL;
+    struct page *p = s->count < EXAMINED ? task_new(s->task.c, NULL, sizeof(*p), NULL) : NULL;
 
     if (!p) {
         end_other(s, true);
@@ -154,35 +147,34 @@ static void collect_other(struct reroute_preview *s)
 
 /* ---- the survey ------------------------------------------------------------------------------ */
 
-struct reroute_preview *reroute_preview_new(struct control *c, struct mta_settings *settings)
+static void clear(void *ctx)
 {
-    struct reroute_preview *s = calloc(1, sizeof(*s));
+    struct reroute_preview *s = ctx;
 
-    if (!s)
-        return NULL;
-    *s = (struct reroute_preview){
-        .c = c, .settings = settings, .scan = {.each = collect, .ctx = s}, .searching = true};
-    s->others = other_queues(c);
-    s->ids = calloc(EXAMINED, sizeof(*s->ids));
-    s->result = json_pack("{s:i, s:i, s:[]}", "count", 0, "not-examined", 0, "routes");
-    if (!s->result || !s->ids || !s->others)
-        reroute_preview_free(&s);
-    return s;
-}
-
-void reroute_preview_free(struct reroute_preview **preview)
-{
-    struct reroute_preview *s = *preview;
-
-    *preview = NULL;
-    if (!s)
-        return;
     task_free(s->page);
     mta_request_cancel(&s->portion);
     json_decref(s->others);
     free(s->ids);
     json_decref(s->result);
-    free(s);
+}
+
+struct reroute_preview *reroute_preview_new(struct task *owner, struct mta_settings *settings)
+{
+    struct reroute_preview *s = task_new(owner->c, NULL, sizeof(*s), clear);
+
+    if (!s)
+        return NULL;
+    s->owner = owner;
+    s->settings = settings;
+    s->scan = (struct mta_item_scan){.each = collect, .ctx = s};
+    s->searching = true;
+    s->others = other_queues(owner->c);
+    s->ids = calloc(EXAMINED, sizeof(*s->ids));
+    s->result = json_pack("{s:i, s:i, s:[]}", "count", 0, "not-examined", 0, "routes");
+    if (s->result && s->ids && s->others)
+        return s;
+    task_free(s);
+    return NULL;
 }
 
 static void count_up(json_t *object, const char *name, size_t by)
@@ -247,10 +239,10 @@ static void examine_portion(void *ctx, int result, size_t count)
         s->at = s->count;
     }
     for (; count > 0 && foresight.octets < CONTROL_DECODED_AT_ONCE; count--) {
-        if (mta_preview_item(control_mta(s->c), s->ids[s->at++], &foresight))
+        if (mta_preview_item(control_mta(s->task.c), s->ids[s->at++], &foresight))
             count_up(s->result, "not-examined", 1);
     }
-    go_on(s);
+    task_wake_in(s->owner, 0);
 }
 
 static void fetch_portion(struct reroute_preview *s)
@@ -261,15 +253,14 @@ static void fetch_portion(struct reroute_preview *s)
                                             .done = examine_portion,
                                             .ctx = s};
 
-    s->failed |= mta_request_items(control_mta(s->c), &wanted, &s->portion) != X4_OK;
+    s->failed |= mta_request_items(control_mta(s->task.c), &wanted, &s->portion) != X4_OK;
 }
 
-int reroute_preview_step(struct reroute_preview *s, struct io_timer *timer, json_t **result)
+int reroute_preview_step(struct reroute_preview *s, json_t **result)
 {
     *result = NULL;
-    s->timer = timer;
     if (s->searching) {
-        s->searching = mta_item_scan_step(control_mta(s->c), &s->scan);
+        s->searching = mta_item_scan_step(control_mta(s->task.c), &s->scan);
     } else if (s->other < json_array_size(s->others)) {
         collect_other(s);
     } else if (s->at < s->count) {
@@ -279,6 +270,6 @@ int reroute_preview_step(struct reroute_preview *s, struct io_timer *timer, json
         *result = s->result;
     }
     if (!*result && !s->page && !s->portion)
-        go_on(s);
+        task_wake_in(s->owner, 0);
     return s->failed ? X4_ENOMEM : X4_OK;
 }

@@ -9,15 +9,15 @@
  * Read explain_route.c first. The functions below are those of reroute_preview.c. */
 #pragma once
 
-#include "management/common/common.h"
+#include "management/common/task.h"
 
 struct reroute_preview;
 
 /* Can this difference alter a route? */
 bool reroute_preview_is_needed(const json_t *diff);
-/* settings: prepared, and borrowed. NULL: out of memory. */
-struct reroute_preview *reroute_preview_new(struct control *c, struct mta_settings *settings);
-/* Does one portion, and has the timer run out when the next is due. *result: ChangedRoutes of the
- * API after the last one, borrowed; NULL before. X4_OK, X4_ENOMEM. */
-int reroute_preview_step(struct reroute_preview *survey, struct io_timer *timer, json_t **result);
-void reroute_preview_free(struct reroute_preview **survey);
+/* Begins a preview of these prepared settings, which it borrows. It is a task, which task_free()
+ * ends. NULL: out of memory. */
+struct reroute_preview *reroute_preview_new(struct task *owner, struct mta_settings *settings);
+/* Does one portion, and wakes the owner when the next is due. After the last one *result is a
+ * borrowed ChangedRoutes of the API; before, it is NULL. X4_OK, X4_ENOMEM. */
+int reroute_preview_step(struct reroute_preview *preview, json_t **result);

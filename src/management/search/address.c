@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The one matcher of addresses. A value of a filter fits an address if it is a part of one of its
  * spellings, or if it means that address. What a value means is found out once for each search. */
-#include "management/search/search.h"
-
 #include "base/ascii.h"
 #include "base/error.h"
 #include "base/limits.h"
 #include "conf/gateway.h"
+#include "management/search/search.h"
 #include "oraddr/attr.h"
 #include "oraddr/charset.h"
 #include "oraddr/readable.h"

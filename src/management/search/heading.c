@@ -155,7 +155,7 @@ static bool has_same_digest(struct slice typed, struct slice ours)
     const uint8_t *at = slice_find(ours, SLICE_LIT("@"));
     const struct slice left = slice_sub(ours, 0, at ? (size_t)(at - ours.p) + 1 : 0);
 
-    return slice_eq(slice_sub(left, 0, strlen(MESSAGE_ID_MADE)), SLICE_LIT(MESSAGE_ID_MADE)) &&
+    return slice_has_prefix(left, MESSAGE_ID_MADE) &&
            slice_eq_nocase(slice_sub(typed, 0, left.len), left);
 }
 

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "management/search/parameters.h"
-
 #include "api/spec/rights.h"
 #include "base/error.h"
 #include "base/words.h"
+#include "management/search/search.h"
 
 enum { BAD_REQUEST = 400 };
 

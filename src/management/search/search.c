@@ -4,12 +4,10 @@
 #include "base/error.h"
 #include "management/common/printing.h"
 #include "management/common/task.h"
-#include "management/search/parameters.h"
 #include "mta/spool/damage.h"
 #include "store/shared.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 
 enum {
     ROWS_AT_ONCE = 4 * SEARCH_LOADED_AT_ONCE, /* that one scan takes */
@@ -367,10 +365,9 @@ static bool print_portion(void *ctx, struct buf *out)
     return more;
 }
 
-void search_answer(struct search *s, struct admin_reply *reply)
+void search_answer(struct search *s)
 {
     prepare(s);
-    s->task.reply = reply;
     task_print(s, s->opening, read_portion, print_portion);
 }
 

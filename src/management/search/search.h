@@ -105,10 +105,12 @@ struct search {
  * after an error reply. filter may be NULL, and then reply too. */
 void *search_new(struct control *c, const struct search_source *source, const char *filter,
                  struct admin_reply *reply);
+/* For search_new(). Returns false after an error reply that points at the wrong term. */
+bool search_read_filter(struct search *s, const char *text, struct admin_reply *reply);
 /* Takes the parameters cursor and limit. */
 void search_read_page(struct search *s, const struct admin_query *query);
 /* Answers with the rows, and frees the search. It ends early if the client goes away. */
-void search_answer(struct search *s, struct admin_reply *reply);
+void search_answer(struct search *s);
 /* Runs a search that has no answer, calls ended(), and frees it. task_free() abandons it: then none
  * of its functions but clear() is called on the loop any more. */
 void search_run(struct search *s, void (*ended)(void *ctx, int error), void *ctx);
@@ -117,6 +119,14 @@ void search_run(struct search *s, void (*ended)(void *ctx, int error), void *ctx
 const char *search_redacted_filter(struct search *s);
 /* Answers with the fields that this user can search, as a list of FilterField. */
 void search_answer_fields(const struct filter_field *fields, struct admin_reply *reply);
+/* Defines the handler of a route .../fields, which does just that. */
+#define SEARCH_FIELDS_HANDLER(name, fields)                                                        \
+    void name(void *ctx, const struct admin_query *query, struct admin_reply *reply)               \
+    {                                                                                              \
+        (void)ctx;                                                                                 \
+        (void)query;                                                                               \
+        search_answer_fields(fields, reply);                                                       \
+    }
 /* The index of "name" or "-name" in "a|b|c"; 0 if text is NULL. Negative after an error reply. */
 int search_read_sort(const char *text, const char *sorts, bool *reversed,
                      struct admin_reply *reply);

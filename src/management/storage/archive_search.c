@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The archive as a source of the search (search.h): its entries, newest first. */
-#include "mta/retain/archive.h"
 
 #include "api/spec/columns.h"
 #include "base/error.h"
@@ -8,6 +7,7 @@
 #include "management/object/object.h"
 #include "management/search/heading.h"
 #include "management/storage/name_history.h"
+#include "mta/retain/archive.h"
 #include "mta/retain/stored_mail.h"
 
 enum { NAMES_SHOWN = 10 };
@@ -359,12 +359,7 @@ void control_archive_search(void *ctx, const struct admin_query *query, struct a
     LOG_EVENT(mta_log(control_mta(ctx)), s->now_ms, EVENT_ARCHIVE_SEARCHED,
               EV_STR("user", admin_reply_user(reply)),
               EV_STR("filter", *s->filter_text ? search_redacted_filter(s) : "everything"));
-    search_answer(s, reply);
+    search_answer(s);
 }
 
-void control_archive_fields(void *ctx, const struct admin_query *query, struct admin_reply *reply)
-{
-    (void)ctx;
-    (void)query;
-    search_answer_fields(fields, reply);
-}
+SEARCH_FIELDS_HANDLER(control_archive_fields, fields)

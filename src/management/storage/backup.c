@@ -6,8 +6,6 @@
 #include "management/common/handlers.h"
 #include "management/common/octet_stream.h"
 
-#include <stdlib.h>
-
 struct backup {
     struct task task;
     struct store_backup *files;

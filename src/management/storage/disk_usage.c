@@ -1,19 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "management/storage/disk_usage.h"
 
-#include "base/error.h"
 #include "base/units.h"
 #include "management/common/task.h"
 #include "management/storage/removed_mailboxes.h"
 #include "mta/core/node.h"
 #include "mta/retain/archive.h"
 #include "mta/send/silent_discard.h"
-#include "store/fetch.h"
 #include "store/inspect.h"
 #include "store/shared.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 
 enum {
     REST_FEW_MS = 1000,
@@ -49,11 +46,6 @@ struct disk_usage {
     struct count running; /* during a read the reading thread has it */
 };
 
-static bool begins_with(struct slice name, const char *text)
-{
-    return slice_eq(slice_sub(name, 0, strlen(text)), slice_str(text));
-}
-
 /* In the order of names the archive is the first; remains, then mailboxes, are the last. */
 static bool count_object(void *ctx, const struct store_object_summary *kept)
 {
@@ -63,7 +55,8 @@ static bool count_object(void *ctx, const struct store_object_summary *kept)
     n->all_objects += octets;
     if (kept->queued || slice_eq(kept->first_mailbox, SLICE_LIT(MTA_DISCARD_COPIES)))
         n->octets[QUEUE] += octets;
-    if (begins_with(kept->last_mailbox, "/") || begins_with(kept->last_mailbox, REMAINS_PREFIX))
+    if (slice_has_prefix(kept->last_mailbox, "/") ||
+        slice_has_prefix(kept->last_mailbox, REMAINS_PREFIX))
         n->octets[MAILBOXES] += octets;
     if (slice_eq(kept->first_mailbox, SLICE_LIT(MTA_ARCHIVE)))
         n->octets[ARCHIVE] += octets;

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Compares envelopes and contents with their checksums, in portions on the store's reading thread:
  * all of them, or those of an entry of the archive that is to be deleted for its damage. */
-#include "management/storage/storage.h"
-
 #include "base/error.h"
 #include "base/limits.h"
 #include "management/common/handlers.h"
@@ -10,11 +8,10 @@
 #include "management/object/lookup.h"
 #include "management/storage/disk_usage.h"
 #include "management/storage/removed_mailboxes.h"
+#include "management/storage/storage.h"
 #include "mta/retain/archive.h"
 #include "mta/spool/damage.h"
 #include "store/batch.h"
-
-#include <stdlib.h>
 
 /* Work is measured in octets read. */
 enum {
@@ -191,21 +188,16 @@ bool control_item_is_damaged(const struct store_item *item)
     return mta_damage_in_recipients(item->recipients);
 }
 
-static bool begins_with(struct slice name, const char *beginning)
-{
-    return slice_eq(slice_sub(name, 0, strlen(beginning)), slice_str(beginning));
-}
-
 /* The MTA empties its other shelves by itself. */
 void control_advise_on_entry(const struct store_delivery *entry, FILE *to)
 {
     const long long id = entry->id;
 
-    if (begins_with(entry->mailbox, MTA_ARCHIVE))
+    if (slice_has_prefix(entry->mailbox, MTA_ARCHIVE))
         fprintf(to, "to remove it: x400ctl archive delete %lld\n", id);
-    else if (begins_with(entry->mailbox, REMAINS_PREFIX))
+    else if (slice_has_prefix(entry->mailbox, REMAINS_PREFIX))
         fprintf(to, "to remove all that its mailbox has left: x400ctl remains delete %lld\n", id);
-    if (!begins_with(entry->mailbox, "/"))
+    if (!slice_has_prefix(entry->mailbox, "/"))
         return;
     fputs("to remove it: x400ctl mailbox delete '", to);
     for (size_t i = 0; i < entry->mailbox.len; i++) { /* quoted for a shell */

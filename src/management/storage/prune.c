@@ -11,7 +11,6 @@
 #include "store/shared.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <time.h>
 
 enum { ROWS_OF_A_REQUEST = 32 * CONTROL_ROWS_AT_ONCE };

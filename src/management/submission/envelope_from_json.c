@@ -5,9 +5,9 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "ber/constraint.h"
+
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 enum { INDICATOR = 0x80 };
 

@@ -5,7 +5,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "management/common/cluster_view.h"
-#include "management/common/handlers.h"
+#include "management/common/context.h"
 #include "management/common/task.h"
 #include "management/submission/envelope_from_json.h"
 #include "management/submission/idempotency.h"

@@ -16,6 +16,7 @@ enum {
 };
 
 struct overdue_watch {
+    struct task task;
     struct overdue_reports result;
     int64_t begun_ms;
     json_t *awaited;     /* MTS identifiers as keys */
@@ -121,25 +122,21 @@ static void begin_round(struct control *c, struct overdue_watch *w)
     search_run(&r->tracking.search, end_round, w);
 }
 
+static void clear_watch(void *ctx)
+{
+    struct overdue_watch *w = ctx;
+
+    task_free(w->round);
+    json_decref(w->awaited);
+}
+
 struct overdue_reports overdue_reports(struct control *c)
 {
     if (!c->reports)
-        c->reports = calloc(1, sizeof(*c->reports));
+        c->reports = task_new(c, NULL, sizeof(*c->reports), clear_watch);
     if (!c->reports)
         return (struct overdue_reports){.count = 0};
     if (!c->reports->round && llabs(mta_wall(c->p.mta) - c->reports->begun_ms) >= ROUND_MS)
         begin_round(c, c->reports);
     return c->reports->result;
-}
-
-void overdue_reports_free(struct control *c)
-{
-    struct overdue_watch *w = c->reports;
-
-    c->reports = NULL;
-    if (!w)
-        return;
-    task_free(w->round);
-    json_decref(w->awaited);
-    free(w);
 }

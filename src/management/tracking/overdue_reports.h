@@ -12,4 +12,3 @@ struct overdue_reports {
 /* The result of the last count. If that is old, a new one begins in the background: so nothing is
  * done while nobody asks. */
 struct overdue_reports overdue_reports(struct control *c);
-void overdue_reports_free(struct control *c);

@@ -54,7 +54,7 @@ static void answer_records(struct control *c, const char *mts_id, struct admin_r
     t->search.pass = &pass;
     t->search.opening = "[";
     if (tracking_read_id(t, mts_id, reply))
-        search_answer(&t->search, reply);
+        search_answer(&t->search);
     else
         task_free(&t->search);
 }
@@ -160,7 +160,7 @@ static void answer_messages(struct control *c, const struct admin_query *query,
     t->search.cursor = admin_query_int(query, "before", 0);
     t->search.opening = "{\"messages\":[";
     t->search.rest = end_page;
-    search_answer(&t->search, reply);
+    search_answer(&t->search);
 }
 
 void control_track(void *ctx, const struct admin_query *query, struct admin_reply *reply)

@@ -4,7 +4,6 @@
 #include "base/error.h"
 #include "base/json.h"
 #include "base/units.h"
-#include "mta/decide/redirect.h"
 #include "mta/routing/resolve.h"
 
 /* ---- records --------------------------------------------------------------------------------- */

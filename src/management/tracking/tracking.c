@@ -408,14 +408,9 @@ void control_track_messages(void *ctx, const struct admin_query *query, struct a
     t->search.rest = end_page;
     t->recipients_most = RECIPIENTS_MOST;
     if (!mts_id || tracking_read_id(t, mts_id, reply))
-        search_answer(&t->search, reply);
+        search_answer(&t->search);
     else
         task_free(&t->search);
 }
 
-void control_track_fields(void *ctx, const struct admin_query *query, struct admin_reply *reply)
-{
-    (void)ctx;
-    (void)query;
-    search_answer_fields(fields, reply);
-}
+SEARCH_FIELDS_HANDLER(control_track_fields, fields)
