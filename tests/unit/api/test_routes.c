@@ -138,13 +138,35 @@ static void openapi_describes_everything(void **state)
     json_decref(api);
 }
 
+/* The types name each route once more, for TypeScript. Without its line there, the answers of a
+ * route would be neither described nor checked. */
+static void routes_and_types_agree(void **state)
+{
+    json_t *types = json_loads(admin_schemas, 0, NULL);
+    size_t typed = 0;
+
+    (void)state;
+    for (const struct api_route *r = api_routes; r < api_routes + API_ROUTE_COUNT; r++) {
+        char name[128];
+        const json_t *shapes;
+
+        snprintf(name, sizeof(name), "%s %s", r->method, r->path);
+        shapes = dig(types, "routes", name);
+        typed += shapes != NULL;
+        if ((r->answer == API_ANSWER_JSON && !json_object_get(shapes, "answer")) ||
+            (r->body == API_BODY_JSON && !json_object_get(shapes, "body")))
+            fail_msg("add %s to interface Routes in src/api/spec/types", name);
+    }
+    assert_int_equal(json_object_size(json_object_get(types, "routes")), typed);
+    json_decref(types);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(paths_are_matched),
-        cmocka_unit_test(long_names_are_refused),
-        cmocka_unit_test(rights_follow_methods),
-        cmocka_unit_test(openapi_describes_everything),
+        cmocka_unit_test(paths_are_matched),      cmocka_unit_test(long_names_are_refused),
+        cmocka_unit_test(rights_follow_methods),  cmocka_unit_test(openapi_describes_everything),
+        cmocka_unit_test(routes_and_types_agree),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
