@@ -71,20 +71,6 @@ struct request {
     struct directory *after;
 };
 
-/* Who follows the events. */
-struct follower {
-    struct list link;
-    struct admin *admin;
-    struct MHD_Connection *connection;
-    struct buf out;
-    int64_t after; /* seq of the last event in out */
-    int64_t spoke_ms;
-    bool suspended;
-    bool reading;              /* the backend has not answered yet */
-    bool may_have_new;         /* there may be events after those in out */
-    struct admin_reply *reply; /* until the answer begins */
-};
-
 struct admin {
     struct admin_params params;
     char *socket;

@@ -54,6 +54,7 @@ struct admin_pieces {
     bool (*more)(void *ctx, struct buf *out);
     void (*done)(void *ctx);
     void *ctx;
+    bool is_endless; /* so it is not cut short when the MTA stops, but has reached its end */
 };
 void admin_reply_pieces(struct admin_reply *reply, const struct admin_pieces *pieces);
 /* Who asks, for the event log: "root", "uid 1000", "ann". Lives as long as the reply. */

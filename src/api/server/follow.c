@@ -9,7 +9,16 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-enum { BLOCK = 16 * 1024 };
+/* Who follows the events. */
+struct follower {
+    struct list link;
+    struct admin_reply *reply;
+    struct buf out;
+    int64_t after; /* seq of the last event in out */
+    int64_t spoke_ms;
+    bool reading;      /* the backend has not answered yet */
+    bool may_have_new; /* there may be events after those in out */
+};
 
 static bool put_event(void *ctx, const struct admin_event *event)
 {
@@ -21,14 +30,6 @@ static bool put_event(void *ctx, const struct admin_event *event)
     f->after = event->seq;
     f->may_have_new = true;
     return f->out.len < ADMIN_FOLLOW_BUFFER / 2;
-}
-
-static void wake(struct follower *f)
-{
-    if (!f->suspended || f->reading)
-        return;
-    f->suspended = false;
-    admin_resume(f->admin, f->connection);
 }
 
 /* After an error the next poll asks again, from the same event on. */
@@ -44,40 +45,29 @@ static void refilled(void *ctx, int error)
         buf_text(&f->out, ": alive\n\n");
     if (f->out.len > 0)
         f->spoke_ms = clock_ms();
-    wake(f);
+    admin_reply_resume(f->reply);
 }
 
 /* The connection stays suspended until the backend has answered, so the follower cannot end. */
 static void refill(struct follower *f)
 {
-    const struct admin_params *params = &f->admin->params;
+    const struct admin_params *params = &f->reply->admin->params;
 
-    buf_reset(&f->out);
     f->reading = true;
     f->may_have_new = false;
     params->backend->next_events(params->backend_ctx, f->after,
                                  &(struct admin_event_reader){put_event, refilled, f});
 }
 
-static ssize_t read_events(void *ctx, uint64_t position, char *to, size_t max)
+static bool give_events(void *ctx, struct buf *out)
 {
     struct follower *f = ctx;
-    size_t len;
 
-    (void)position;
-    if (f->admin->stopping)
-        return MHD_CONTENT_READER_END_OF_STREAM;
     if (f->out.len == 0 && f->may_have_new)
         refill(f);
-    if (f->out.len == 0) {
-        f->suspended = true;
-        MHD_suspend_connection(f->connection);
-        return 0;
-    }
-    len = f->out.len < max ? f->out.len : max;
-    memcpy(to, f->out.p, len);
-    buf_consume(&f->out, len);
-    return (ssize_t)len;
+    buf_slice(out, buf_view(&f->out));
+    buf_reset(&f->out);
+    return true;
 }
 
 static void end_events(void *ctx)
@@ -100,14 +90,10 @@ static bool note_newest(void *ctx, const struct admin_event *event)
 static void begin_stream(void *ctx, int error)
 {
     struct follower *f = ctx;
-    struct admin *admin = f->admin;
-    struct MHD_Response *response =
-        error ? NULL
-              : MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, BLOCK, read_events, f,
-                                                  end_events);
+    struct admin *admin = f->reply->admin;
 
-    if (!response) {
-        admin_reply_error(f->reply, error ? X4_EBUSY : X4_ENOMEM, "the events cannot be read");
+    if (error) {
+        admin_reply_error(f->reply, X4_EBUSY, "the events cannot be read");
         free(f);
         return;
     }
@@ -117,7 +103,8 @@ static void begin_stream(void *ctx, int error)
     if (list_empty(&admin->followers))
         admin->next_poll_ms = clock_ms() + ADMIN_FOLLOW_POLL_MS;
     list_push_back(&admin->followers, &f->link);
-    admin_reply_response(f->reply, MHD_HTTP_OK, response, "text/event-stream");
+    admin_reply_pieces(f->reply, &(struct admin_pieces){"text/event-stream", give_events,
+                                                        end_events, f, .is_endless = true});
 }
 
 void admin_follow_events(struct request *request)
@@ -135,11 +122,8 @@ void admin_follow_events(struct request *request)
         admin_reply_error(&request->reply, X4_ENOMEM, "out of memory");
         return;
     }
-    *f = (struct follower){.admin = request->reply.admin,
-                           .connection = request->reply.connection,
-                           .after = after < 0 ? 0 : after,
-                           .may_have_new = true,
-                           .reply = &request->reply};
+    *f = (struct follower){
+        .after = after < 0 ? 0 : after, .may_have_new = true, .reply = &request->reply};
     if (after < 0)
         params->backend->next_events(params->backend_ctx, -1,
                                      &(struct admin_event_reader){note_newest, begin_stream, f});
@@ -159,6 +143,7 @@ void admin_follow_run(struct admin *admin, bool now)
         struct follower *f = LIST_ITEM(it, struct follower, link);
 
         f->may_have_new = true;
-        wake(f);
+        if (!f->reading)
+            admin_reply_resume(f->reply);
     }
 }

@@ -167,7 +167,7 @@ static ssize_t read_pieces(void *ctx, uint64_t position, char *to, size_t max)
     size_t len;
 
     (void)position;
-    if (p->out.len == 0 && p->ended)
+    if ((p->out.len == 0 && p->ended) || (p->how.is_endless && p->reply->admin->stopping))
         return MHD_CONTENT_READER_END_OF_STREAM;
     if (p->reply->admin->stopping) /* parts that more() asks may be gone */
         return MHD_CONTENT_READER_END_WITH_ERROR;
