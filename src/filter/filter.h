@@ -68,6 +68,7 @@ bool filter_matches(const struct filter *filter, filter_test_fn *test, void *row
 
 /* Whether matching may look at this field. */
 bool filter_uses(const struct filter *filter, size_t field);
-/* No row outside of since <= instant < until matches, so a scan can skip those. */
+/* Gives the period since <= instant < until outside of which no row matches, so that a scan can
+ * skip the rest. */
 void filter_period(const struct filter *filter, int64_t *since_ms, int64_t *until_ms);
 const char *filter_type_name(enum filter_type type);

@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Tests rows against a parsed filter. */
+/* Tests rows against a parsed filter: compares texts with wildcards and without regard to case,
+ * compares numbers, and combines the terms. The caller supplies a row's values through a function,
+ * so this file knows no kind of row. */
 #include "base/ascii.h"
 #include "filter/term.h"
 #include "text/ascii_text.h"
 #include "text/caseless.h"
 
-/* After a mismatch only the last * takes more, so no pattern needs exponential time. A pattern that
- * need not match the whole text has an unwritten * at each end. */
+/* Matches a text against a pattern with wildcards. After a mismatch only the last * takes one more
+ * octet, so no pattern needs exponential time. A pattern that need not match the whole text has an
+ * unwritten * at each end. */
 static bool fits(struct slice pattern, struct slice text, bool whole)
 {
     size_t p = 0, t = 0, star_p = 0, star_t = 0;
@@ -35,8 +38,9 @@ static bool goes_on_from(struct slice pattern, struct slice text)
     return slice_eq_nocase(slice_sub(pattern, 0, text.len), text);
 }
 
-/* The result may have capitals of ASCII, so most texts need no copy. One for whose copy there is no
- * memory is compared as it stands. The caller frees the copy. */
+/* Returns the text with its case folded. Capitals of ASCII may remain, because the comparison
+ * ignores them, so most texts need no copy. If there is no memory for one, the text is compared as
+ * it stands. The caller frees the copy. */
 static struct slice comparable(struct slice text, struct buf *copy)
 {
     buf_init(copy, SIZE_MAX / 2);

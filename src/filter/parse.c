@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads a filter, and says which term is wrong and why. */
+/* Parses the text of a filter (filter.h) into its terms. People type filters by hand, so an error
+ * says which term is wrong and why, and suggests a similar field or word. */
 #include "base/ascii.h"
 #include "base/error.h"
 #include "base/words.h"
@@ -14,7 +15,7 @@
 static const struct {
     const char *name, *expected;
     bool ordered;      /* takes < and > */
-    unsigned relation; /* of ':' */
+    unsigned relation; /* what field:value compares */
 } types[] = {
     [FILTER_TEXT] = {"text", "a text", false, FILTER_EQUAL},
     [FILTER_WORD] = {"word", "a word", false, FILTER_EQUAL},
@@ -63,7 +64,8 @@ __attribute__((format(printf, 2, 3))) static int refuse_term(struct parser *p, c
     return X4_ESYNTAX;
 }
 
-/* typed is none of the words: lists them after the lead, and notes the nearest. */
+/* Refuses a text that is none of the allowed words. The error lists them after the lead, and names
+ * the nearest. */
 static int refuse_word(struct parser *p, const char *lead, const char *words, struct slice typed)
 {
     const struct slice meant = words_nearest(words, typed);
@@ -138,7 +140,8 @@ static int read_field(struct parser *p, struct filter_term *term)
     return X4_OK;
 }
 
-/* Up to a comma or a blank outside of quotes. False: a quote is not closed. */
+/* Copies a value up to a comma or a blank outside of quotes. Returns false if a quote is not
+ * closed. */
 static bool read_text(struct parser *p, char *to)
 {
     bool quoted = false;
@@ -166,7 +169,7 @@ static int read_value(struct parser *p, struct filter_term *term)
         return X4_ENOMEM;
     if (!read_text(p, text))
         return refuse_term(p, "the closing quote is missing");
-    /* An empty value would match everything, and orders act on what matches. */
+    /* An empty value would match everything, and commands act on what matches. */
     if (!*text)
         return refuse_term(p, "%s needs a value", field->name);
     if (++p->values > FILTER_VALUES_MAX)

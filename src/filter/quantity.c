@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Numbers, sizes, durations and instants as people type them. */
+/* Reads the values of a filter that are not texts, as people type them: numbers, sizes such as 5M,
+ * durations such as 10m, and instants such as -2h, yesterday or 2026-12-01. */
 #include "base/ascii.h"
 #include "base/words.h"
 #include "filter/term.h"

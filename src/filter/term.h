@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A parsed filter. */
+/* The parsed form of a filter, for code that has to look into its terms. Those who only test rows
+ * need no more than filter.h. */
 #pragma once
 
 #include "filter/filter.h"

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Makes and frees the state of all rooms, and fills the table through which the API's server calls
+ * them. */
 #include "management/control.h"
 
 #include "base/error.h"

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Matters: findings over time. One begins when a rule first holds, and is forgotten a minute after
- * it has ceased to. Owner and comment are notes in the store, so they outlast a restart. Of
- * several nodes one has the matter, and reads its note when it comes to have it. */
+/* Keeps the list of what needs an operator, and answers the API about it. A matter begins when a
+ * rule first holds, and is forgotten a minute after the rule has ceased to. Its owner and comment
+ * are a note in the store, so they outlast a restart. In a cluster one node at a time reports a
+ * matter, and reads its note when it takes the matter over. */
 #include "management/attention/attention.h"
 
 #include "base/error.h"
@@ -20,33 +21,36 @@
 enum {
     EVALUATION_MS = 30 * 1000, /* while nobody asks */
     SOLVED_SHOWN_MS = 60 * 1000,
-    RETURN_MS = 5 * 60 * 1000, /* for a stored matter to show again after a start */
-    OBSERVED_S = 60,           /* for which the word of a console counts */
+    /* A stored matter is forgotten if no rule finds it this long after a start. */
+    RETURN_MS = 5 * 60 * 1000,
+    OBSERVED_S = 60, /* how long an observation of x400-admin counts */
     CONSOLES_MAX = 8,
     OBSERVATION_MAX = 64 * 1024,
     LISTED_MAX = 100,
     MATTERS_MAX = 8192,
     COMMENT_MAX = 500,
     ID_MAX = CONF_DN_MAX + 256,
-    NOTE_MS = 14 * 24 * 3600 * 1000, /* in a shared store: who should delete it may have died */
+    /* In a shared store notes expire, because the node that should delete one may have died. */
+    NOTE_MS = 14 * 24 * 3600 * 1000,
 };
 #define TOPIC "attention"
 
 struct matter {
-    struct finding finding; /* the last one; without a text: known from the store only */
-    bool found;             /* by the last look */
+    /* The latest finding. If it has no text, the matter is known only from its note. */
+    struct finding finding;
+    bool found; /* by the last evaluation */
     int64_t since_ms, solved_ms;
     int64_t forget_at; /* monotonic; unless it is found again */
     json_t *note;      /* {id, owner, comment}, or NULL */
-    /* Of several nodes: the look since which its note is still to be read; or 0. */
+    /* In a cluster: the evaluation since which its note has been waiting to be read; or 0. */
     unsigned unread_since;
-    bool is_unlogged; /* it is logged as new, unless it has a note */
+    bool is_unlogged; /* It is still to be logged as new, unless it turns out to have a note. */
     char id[];
 };
 
 struct attention {
     struct task task;
-    struct arena arenas[2]; /* texts of the last look, and of the next one */
+    struct arena arenas[2]; /* the texts of the last evaluation, and of the next */
     json_t *consoles;       /* their observations, each with a monotonic "until" */
     unsigned evaluations;
     struct list fetches; /* of notes */
@@ -59,7 +63,7 @@ const char *const attention_levels[] = {
     [ATTENTION_STOPPED] = "stopped", [ATTENTION_LATE] = "late", [ATTENTION_REFUSED] = "refused",
     [ATTENTION_LOOK] = "look",       [ATTENTION_SOON] = "soon", [ATTENTION_SOLVED] = "solved"};
 
-/* *at: where it is, or would be. */
+/* Sets *at to the index that the matter has, or would have. */
 static struct matter *find(const struct attention *a, const char *id, size_t *at)
 {
     size_t end = a->count;
@@ -93,7 +97,7 @@ static struct matter *find_or_add(struct attention *a, const char *id)
 
 /* ---- what consoles observe ------------------------------------------------------------------- */
 
-/* Those that are too old, and that of this certificate unless it is NULL. */
+/* Drops the observations that are too old, and that of this certificate unless it is NULL. */
 static void drop_observations(struct attention *a, const json_t *certificate)
 {
     for (size_t i = json_array_size(a->consoles); i-- > 0;) {
@@ -139,7 +143,7 @@ void control_observe(void *ctx, const struct admin_query *query, struct admin_re
     admin_reply_json(reply, json_pack("{s:i}", "valid-s", OBSERVED_S));
 }
 
-/* ---- looking --------------------------------------------------------------------------------- */
+/* ---- evaluating the rules -------------------------------------------------------------------- */
 
 static void adopt_note(struct matter *m, const json_t *stored)
 {
@@ -208,13 +212,14 @@ static const char *copy(struct arena *arena, const char *text)
     return text ? arena_str(arena, slice_str(text)) : NULL;
 }
 
-/* Keeps what is still shown of a matter that was not found. False: it is to be forgotten. */
+/* A matter that no rule has found is shown as solved for a while, so its texts are copied into the
+ * new arena. Returns false if it is to be forgotten now. */
 static bool keep_as_solved(struct attention *a, struct matter *m, struct arena *arena)
 {
     const struct finding last = m->finding;
     const int64_t now = control_now(a->task.c);
 
-    if (last.duty && !mta_is_home(last.duty) && !m->solved_ms) { /* another node goes on with it */
+    if (last.duty && !mta_is_home(last.duty) && !m->solved_ms) { /* Another node goes on with it. */
         json_decref(m->note);
         m->note = NULL;
         return false;
@@ -317,7 +322,7 @@ static json_t *matter_json(const struct matter *m)
         f->urgent ? json_true() : NULL);
 }
 
-/* Stands for those that are not listed; first is the worst of them. */
+/* One entry stands for all matters that are not listed. first is the worst of them. */
 static json_t *rest_json(const struct matter *first, size_t count)
 {
     return json_pack("{s:s, s:s, s:s, s:s, s:o, s:I, s:I, s:b, s:[]}", "id", "more", "rule", "more",
@@ -348,8 +353,8 @@ static void reply_list(struct attention *a, struct admin_reply *reply)
 struct note_fetch {
     struct task task; /* its reply, if it has one, waits for the list */
     struct list link;
-    struct attention *a; /* NULL: it has been freed */
-    unsigned evaluate;   /* the last one before it */
+    struct attention *a; /* NULL once it has been freed */
+    unsigned evaluation; /* the last evaluation before the fetch began */
     json_t *by_id;
 };
 
@@ -358,8 +363,8 @@ static int read_notes(struct store *reader, void *ctx)
     return control_read_notes(reader, TOPIC, ((struct note_fetch *)ctx)->by_id);
 }
 
-/* After a failure the next look tries again. The list is given all the same: it is most needed when
- * the store is in trouble. */
+/* After a failure the next evaluation tries again. The list is answered all the same, because it is
+ * most needed when the store is in trouble. */
 static void notes_fetched(void *ctx, int result)
 {
     struct note_fetch *f = ctx;
@@ -368,7 +373,7 @@ static void notes_fetched(void *ctx, int result)
         struct matter *m = f->a->by_id[i];
         const json_t *stored = json_object_get(f->by_id, m->id);
 
-        if (!m->unread_since || m->unread_since > f->evaluate)
+        if (!m->unread_since || m->unread_since > f->evaluation)
             continue;
         if (stored && !m->note)
             adopt_note(m, stored);
@@ -386,7 +391,7 @@ static void notes_fetched(void *ctx, int result)
     task_free(f);
 }
 
-/* False: there is no need, or no memory. */
+/* Returns false if no note has to be read, or if there is no memory. */
 static bool fetch_notes(struct attention *a, struct admin_reply *reply)
 {
     struct note_fetch *f;
@@ -400,7 +405,7 @@ static bool fetch_notes(struct attention *a, struct admin_reply *reply)
         return false;
     f->task.reply = reply;
     f->a = a;
-    f->evaluate = a->evaluations;
+    f->evaluation = a->evaluations;
     f->by_id = json_object();
     list_push_back(&a->fetches, &f->link);
     task_try_read(f, read_notes, notes_fetched);
@@ -431,7 +436,8 @@ void control_attention(void *ctx, const struct admin_query *query, struct admin_
 
 /* ---- owners and comments --------------------------------------------------------------------- */
 
-/* The note is in force even if the disk refuses it: a full disk is a matter that people take. */
+/* The note stays in memory even if the commit fails, because a full disk is itself a matter that
+ * people take. */
 static void commit_note(struct attention *a, const struct matter *m, struct admin_reply *reply)
 {
     const int64_t until_ms =

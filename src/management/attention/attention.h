@@ -1,6 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What needs an operator. attention_rules.c finds what is wrong at present; attention.c remembers
- * since when, and who has taken it. */
+/* The list of what needs an operator, which the Administrator and x400ctl top show.
+ *
+ * A rule tests the present state and yields a finding (rules.c, node_rules.c). attention.c runs all
+ * rules for each request and at least every 30 seconds, and follows each finding over time as a
+ * matter: since when it holds, who has taken it, and when it was solved.
+ *
+ * Rules run on the event loop and read only counters, never the store or single items. So the list
+ * is cheap, and it is there when the store is in trouble. Read rules.c first;
+ * docs/internals/attention.md lists the rules. */
 #pragma once
 
 #include "management/common/common.h"
@@ -20,9 +27,10 @@ struct finding {
     const char *rule;
     enum attention_level level;
     bool alarm;
-    const struct event_entry *event; /* that it is about, and so needs none of its own; or NULL */
-    const char *object;              /* DN, or NULL */
-    const char *part; /* tells several findings of one rule and object apart; or NULL */
+    /* The event that it is about, or NULL. With one, the finding logs no event of its own. */
+    const struct event_entry *event;
+    const char *object; /* DN, or NULL */
+    const char *part;   /* tells several findings of one rule and object apart; or NULL */
     const char *headline, *text;
     int64_t since_ms; /* 0: since it was first found */
     size_t count;
@@ -32,15 +40,16 @@ struct finding {
         const char *with;
     } offers[ATTENTION_OFFERS];
     const char *owner, *comment; /* of events that have been taken */
-    /* Of several nodes, the home of this queue looks after it; NULL: it is about this node. */
+    /* In a cluster, the home of this queue reports the finding. NULL: it is about this node. */
     const struct mta_queue *duty;
 };
 
-/* Tests all rules. consoles: their latest observations. Texts are made in the arena. */
+/* Tests all rules. consoles is the list of the latest observations of x400-admin. Texts are made in
+ * the arena. */
 typedef void finding_fn(void *ctx, const struct finding *finding);
 void attention_find(struct control *c, const json_t *consoles, struct arena *arena,
                     finding_fn *found, void *ctx);
-/* Those about nodes. */
+/* Tests the rules about nodes. */
 void attention_find_nodes(struct control *c, struct arena *arena, finding_fn *found, void *ctx);
 
 /* It is a task, which task_free() ends. NULL: out of memory. */

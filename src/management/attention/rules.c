@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The rules by which something needs an operator. They run every second while somebody looks on, so
- * they read counters only, never the items. */
+/* The rules by which something needs an operator: a stopped connector, late mail, a full disk, a
+ * certificate that ends and so on. Each rule is a function and a row of the table at the end. They
+ * run every second while somebody watches, so they read counters only, never the items. */
 #include "base/units.h"
 #include "management/attention/attention.h"
 #include "management/common/context.h"
@@ -17,7 +18,8 @@
 enum { HOUR_MIN = 60 };
 enum { CERTIFICATE_DAYS = 21, CLOCK_TOLERANCE_S = 30 };
 
-/* What a rule looks at. */
+/* What a rule is tested against. The comments name the scope (enum scope) in which a member is
+ * set. */
 struct subject {
     struct control *c;
     struct arena *arena;
@@ -51,7 +53,7 @@ static const char *plural(size_t count)
     return count == 1 ? "" : "s";
 }
 
-/* A filter for this connector, with further terms. */
+/* Returns a filter that selects this connector, with further terms. */
 static const char *filter_of(const struct subject *s, const char *connector, const char *more)
 {
     char quoted[2 * CONF_DN_MAX + 1];
@@ -157,8 +159,8 @@ static const char *ending(const struct subject *s, int64_t days)
                 : "has ended";
 }
 
-/* Lists are issued every few days, so only their last day is worth a word. */
-/* Comes first, because a terminal cuts the text off. */
+/* Names the connectors that are left without a certificate. It begins the text, because a terminal
+ * cuts the end off. */
 static const char *who_lacks_it(const struct subject *s)
 {
     const json_t *connectors = json_object_get(s->file, "connectors");
@@ -172,6 +174,7 @@ static const char *who_lacks_it(const struct subject *s)
                 json_array_size(connectors) - 1);
 }
 
+/* Revocation lists are issued every few days, so they are reported only on their last day. */
 static bool file_needs_renewal(const struct subject *s, struct finding *f)
 {
     const char *attribute = x4_json_text_or(s->file, "attribute", ""),
@@ -269,7 +272,8 @@ static void offer_items(const struct subject *s, struct finding *f, const char *
     offer(f, order, filter);
 }
 
-/* "to Paris" reads on after "Mail"; other names need a word in between. */
+/* Makes "Mail to Paris is late" of a connector named "to Paris", and "Mail for NAME is late" of
+ * others. */
 static const char *mail_is(const struct subject *s, const char *mail, const char *state)
 {
     return TEXT("%s %s%s %s", mail, strncmp(s->name, "to ", 3) == 0 ? "" : "for ", s->name, state);
@@ -419,8 +423,9 @@ static void describe_alert(const struct subject *s, struct finding *f)
     offer(f, "acknowledge", TEXT("%lld", (long long)a->last_seq));
 }
 
-/* What remote-hosts lacks for the last caller, or NULL. Anybody can claim a name, so it is a
- * prefix: that is never called, as an address would be, with our password. */
+/* Returns what remote-hosts lacks for the last caller, or NULL. Anybody can claim an MTA name, so
+ * the suggestion is a prefix and not an address: we would call an address and send it our password,
+ * but we never call a prefix. */
 static const char *missing_host(const struct subject *s, const char *connector)
 {
     const struct control_alert *a = s->alert;

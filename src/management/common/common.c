@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The parts of the context that others may see, and the spelling of addresses, texts and ids that
- * all answers of the API share. */
+/* Gives access to the parts of the context that code outside of management/ may see, and turns
+ * addresses, texts and ids into JSON in the one spelling that all answers of the API use. */
 #include "base/limits.h"
 #include "management/common/context.h"
 

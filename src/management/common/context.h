@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The context that every handler of the API is given. It holds what all rooms need, and the state
- * of each room behind a pointer to a type that only that room knows. control.c makes and frees it.
- */
+ * of each room, whose types only that room knows. control.c makes and frees it. */
 #pragma once
 
 #include "management/common/common.h"

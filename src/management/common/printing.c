@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Lists that are generated while the client reads them. */
-
+/* Prints JSON lists element by element, so that a long answer is made while the client reads it and
+ * is never in memory as a whole. */
 #include "management/common/printing.h"
 
 #include "base/error.h"

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Accounts, as x400-admin needs them to sign people in. What changes in daily use is in notes of
- * the store: they follow a cluster as the directory does, but make no revisions. */
+/* Gives x400-admin the accounts with which it signs people in, and logs changes of accounts. An
+ * account is an object of the directory. What changes in daily use, its preferences and the last
+ * one-time code, is kept in notes of the store instead. Notes reach all nodes as the directory
+ * does, but make no revisions. */
 #include "base/error.h"
 #include "base/json.h"
 #include "base/limits.h"
@@ -31,7 +33,7 @@ static bool is_step(json_t *value)
 }
 
 static const struct note_kind {
-    const char *name; /* of the member, and the topic */
+    const char *name; /* of the JSON member, and the topic of the note */
     bool (*is_valid)(json_t *value);
     const char *rule;
 } kinds[] = {

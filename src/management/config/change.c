@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Changes the directory. A change is prepared on a thread, made durable and put in force. The event
- * loop does its part in portions if that grows with the change. */
-
+/* Carries out a change of the configuration. The API's thread prepares the new settings and the
+ * transaction. The event loop then collects warnings about what the change would leave behind,
+ * commits it, puts it in force, and waits until the other nodes have done so too. A dry run stops
+ * before the commit. Whatever grows with the size of the change is done in portions. */
 #include "api/server/server.h"
 #include "base/error.h"
 #include "base/limits.h"
@@ -21,22 +22,23 @@
 #include "mta/routing/former_holder.h"
 #include "store/shared.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 enum { NODES_WAIT_MS = 5000, NODES_POLL_MS = 50 };
 
 /* ---- on a thread ----------------------------------------------------------------------------- */
 
-/* What a thread prepares for a change. */
+/* What the API's thread prepares for a change. */
 struct prepared {
-    const struct admin_change *request; /* while it is prepared */
+    const struct admin_change *request; /* valid only during the preparation */
     struct mta_settings *settings;
     struct store_txn *txn; /* NULL: a dry run */
     int error;             /* of the transaction */
     unsigned count[DIRECTORY_REMOVED + 1];
     int64_t revision_part; /* of struct control, once it is committed */
-    bool needs_preview;    /* a dry run that may alter routes */
-    json_t *files;         /* with certificates, that it names newly */
+    bool needs_preview;    /* It is a dry run, and may alter routes. */
+    json_t *files;         /* the certificate files that the change names newly */
     struct trust_read_ahead *large_files;
 };
 
@@ -119,16 +121,17 @@ struct change {
     struct prepared *prepared;
     bool dry_run;
     bool committing;
-    bool abandoned;              /* the MTA has begun to stop while mailboxes were being counted */
-    int64_t wait_until;          /* for other nodes, once it is in force here; monotonic */
+    bool abandoned; /* The MTA began to stop while entries were being counted. */
+    /* Once the change is in force here, other nodes are awaited until this monotonic time. */
+    int64_t wait_until;
     json_t *changes;             /* removed objects come first */
     json_t *warnings;            /* texts */
     json_t *stranded;            /* names of removed connectors that have a queue */
-    size_t checked;              /* of the changes */
+    size_t checked;              /* how many of the changes have been checked for removals */
     struct entry_counts removed; /* mailboxes whose entries are being counted */
     struct reroute_preview *preview;
-    json_t *queued;       /* its result */
-    json_t *not_reverted; /* of a revert */
+    json_t *queued;       /* the result of the preview */
+    json_t *not_reverted; /* what a revert could not take back */
     int64_t reverts;
     const char *comment; /* lives as long as the reply */
 };
@@ -178,7 +181,7 @@ enum { LISTS = sizeof(lists) / sizeof(*lists) };
 
 struct printing {
     struct task task;
-    json_t *list[LISTS]; /* the last may be NULL */
+    json_t *list[LISTS]; /* The last may be NULL. */
     json_t *rest;
     size_t which, at;
 };
@@ -232,7 +235,8 @@ static void answer(struct change *ch)
 
 /* ---- when it is durable ---------------------------------------------------------------------- */
 
-/* Logged before the change is in force: afterwards, the messages have been rerouted. */
+/* This is logged before the change is in force, because afterwards the messages have been
+ * rerouted. */
 static void log_stranded(const struct change *ch)
 {
     const struct mta *mta = ch->task.c->p.mta;
@@ -309,7 +313,8 @@ static void log_applied(const struct change *ch)
     control_audit_accounts(ch->task.c, ch->changes, admin_reply_user(ch->task.reply));
 }
 
-/* Whoever has the answer can count on the change at every node, or is told at which not. */
+/* The answer waits for the other nodes, so that a client can count on the change being in force
+ * everywhere. After a few seconds it warns of the nodes that are behind instead. */
 static void wait_for_nodes(struct change *ch)
 {
     const struct control *c = ch->task.c;
@@ -334,6 +339,7 @@ static void change_done(void *ctx, int result)
 {
     struct change *ch = ctx;
 
+    assert(ch->task.c->changing == ch && ch->committing);
     if (result) {
         refuse_change(ch, result);
         return;
@@ -367,8 +373,8 @@ static void warn_of_connector(struct change *ch, const char *dn)
 static void continue_change(void *ctx);
 
 /* The numbers are only for the warnings. Mail that arrives before the commit is safe all the same,
- * because the transaction moves whatever the mailbox has then (remains.h). So a damaged mailbox,
- * which cannot be counted, can be removed too. */
+ * because the transaction moves whatever the mailbox has then (removed_mailboxes.h). So a damaged
+ * mailbox, which cannot be counted, can be removed too. */
 static int count_entries(struct store *reader, void *ctx)
 {
     struct change *ch = ctx;
@@ -405,7 +411,8 @@ static void warn_of_entries(void *ctx)
     continue_change(ch);
 }
 
-/* No reason to refuse the change: the file may be installed afterwards. */
+/* A certificate file that cannot be used is only a warning, because it may be installed
+ * afterwards. */
 static void warn_of_files(struct change *ch)
 {
     size_t i;
@@ -428,7 +435,7 @@ static void warn_of_files(struct change *ch)
     }
 }
 
-/* Checks the next removed object. False: there are no more. */
+/* Checks the next removed object. Returns false if there are no more. */
 static bool check_next_removal(struct change *ch)
 {
     const json_t *item = json_array_get(ch->changes, ch->checked);

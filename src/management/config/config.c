@@ -29,7 +29,7 @@ int control_configure(struct control *c, struct directory *directory, char *text
     return error;
 }
 
-/* As directory_load() takes it. */
+/* The JSON of an object as the store keeps it, and as directory_load() takes it. */
 static char *entry_text(const struct conf_object *o)
 {
     json_t *json = json_object();

@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Stores the history of the configuration in notes, and reads it back. A revision is written in the
+ * transaction of its change. Reading takes a window of many notes at a time, because each read of a
+ * database is a round trip. revision.h describes the stored form. */
 #include "management/config/revision.h"
 
 #include "base/error.h"
@@ -8,15 +11,16 @@
 #include "management/common/task.h"
 #include "management/config/config.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 enum {
     REVISIONS_KEPT = 1000,
-    PART_SIZE = 32 * 1024, /* a part with one larger object uses up several numbers */
+    PART_SIZE = 32 * 1024, /* A part that holds one larger object uses up several numbers. */
     PARTS_KEPT = 2048,
     PARTS_OF_ONE =
-        PARTS_KEPT / 2, /* a larger difference is not kept: it would push out all others */
+        PARTS_KEPT / 2, /* A larger difference is not kept, because it would push out all others. */
     KEY_SIZE = 24,
     WINDOW_NOTES = 64,
     WINDOW_OCTETS = 8 * PART_SIZE,
@@ -52,7 +56,8 @@ static void forget(const struct writer *w, const char *topic, int64_t number)
         store_delete_note(w->txn, slice_str(topic), key_of(number, key));
 }
 
-/* Prints a difference as arrays, one a line. Returns how many numbers they use up. */
+/* Prints a difference as JSON arrays, one for each part and each on its own line. Returns how many
+ * numbers the parts use up. */
 static int64_t print_parts(const json_t *diff, struct buf *out)
 {
     int64_t numbers = 0;
@@ -183,7 +188,7 @@ static void window_init(struct revision_window *w)
     buf_init(&w->notes, CONTROL_ARENA);
 }
 
-/* Makes the window begin at that number, unless it has it. */
+/* Unless the window already has that number, fills it with the notes from there on. */
 static int load_window(struct revision_reader *r, struct revision_window *w, int64_t number,
                        bool backward)
 {
@@ -194,6 +199,7 @@ static int load_window(struct revision_reader *r, struct revision_window *w, int
 
     if (w->low <= number && number <= w->high)
         return X4_OK;
+    assert(r->store);
     buf_reset(&w->notes);
     w->low = backward ? 0 : number;
     w->high = backward ? number : INT64_MAX;
@@ -213,7 +219,7 @@ static struct found parsed(struct slice text)
     return (struct found){json, text.len, json ? X4_OK : X4_EIO};
 }
 
-/* The note with the highest number from least to most. */
+/* Finds the note with the highest number between least and most. */
 static struct found newest_in(const struct revision_window *w, int64_t least, int64_t most)
 {
     struct slice rest = buf_view(&w->notes), best = SLICE_NONE;
@@ -285,7 +291,8 @@ int revision_find(struct revision_reader *r, int64_t revision, json_t **record,
     return f.error;
 }
 
-/* After the first part of a revision come its others, or else those of the older revisions. */
+/* A reader that goes backward mostly needs only the first part of each revision. So for that part
+ * the window is filled backward, and for the others forward. */
 int revision_read_part(struct revision_reader *r, struct admin_difference *d)
 {
     struct found f = {.json = NULL};
@@ -344,7 +351,7 @@ struct difference_read {
     void *ctx;
 };
 
-/* Gives all parts of one window as one. */
+/* Joins all parts of one window, so that a revert needs few reads. */
 static int read_parts(struct store *store, void *ctx)
 {
     struct difference_read *v = ctx;

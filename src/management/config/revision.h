@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Revisions of the directory, as notes in the store. Each has a record (who, when, why) and its
- * difference, in parts that are small enough to be read one at a time. Parts are numbered
- * through all revisions, and each new one removes the oldest: that bounds the size of the history.
- */
+/* The history of the configuration. Each change of the directory is a revision, which is stored as
+ * notes: a record of who made it, when and why, and its difference in parts that are small enough
+ * to be read one at a time. Parts are numbered through all revisions, and each new one removes the
+ * oldest, which bounds the size of the history. */
 #pragma once
 
 #include "management/common/common.h"
 
-/* Where the history goes on. It outlives the revisions, so that no number is used twice. */
+/* The next numbers of the history. This note outlives the revisions, so that no number is used
+ * twice. */
 struct revision_head {
     int64_t revision; /* in force */
     int64_t part;     /* the next free number */
@@ -21,7 +22,7 @@ int revision_put(struct store_txn *txn, const struct admin_change *change, const
 
 /* Notes of one topic that were read together. */
 struct revision_window {
-    int64_t low, high; /* it has all with these numbers */
+    int64_t low, high; /* It has all notes whose numbers lie in this range. */
     struct buf notes;
 };
 
@@ -29,24 +30,24 @@ struct revision_window {
 struct revision_reader {
     struct store *store; /* of the reading thread; set it for each portion */
     size_t work;         /* octets read and parsed; set it to 0 for each portion */
-    bool backward;       /* it goes from newer revisions to older ones */
+    bool backward;       /* It goes from newer revisions to older ones. */
     struct revision_head head;
     struct revision_window records, parts;
 };
 enum { REVISION_PORTION = 512 * 1024 }; /* of work */
 
-/* On the loop. */
+/* Call this on the event loop. The functions that read run on a reading thread. */
 void revision_reader_init(struct revision_reader *r, const struct control *c, bool backward);
 void revision_reader_free(struct revision_reader *r);
 
-/* The record of that revision; going backward, of the newest up to it. *difference is set to read
- * its parts. X4_ENOTFOUND: there is none. */
+/* Finds the record of that revision or, going backward, of the newest one up to it. Sets
+ * *difference so that its parts can be read. X4_ENOTFOUND: there is none. */
 int revision_find(struct revision_reader *r, int64_t revision, json_t **record,
                   struct admin_difference *difference);
 /* Replaces difference->changes by the next part. */
 int revision_read_part(struct revision_reader *r, struct admin_difference *difference);
 /* The same, but first finds the revision if that has not been done. X4_ENOTFOUND: not kept. */
 int revision_read_difference(struct revision_reader *r, struct admin_difference *difference);
-/* Why a revision or its difference cannot be read. */
+/* Says in words why a revision or its difference cannot be read. */
 void revision_explain(const struct revision_reader *r, int64_t revision, int error, char *text,
                       size_t size);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Lists, shows and compares revisions. The reading thread makes the text of an answer, in steps of
- * one part of a difference; the event loop passes it on. */
+/* Answers the API about the history of the configuration: the list of revisions, one revision with
+ * its changes, and the comparison of two. Differences can be large, so the reading thread prints
+ * the answer in steps of one stored part, and the event loop only passes the text on. */
 #include "base/error.h"
 #include "conf/history.h"
 #include "management/common/handlers.h"
@@ -13,7 +14,7 @@ enum { LISTED = 50, CHANGES_LISTED = 3, OBJECTS_COMPARED = 2000 };
 struct reader {
     struct task task;
     struct revision_reader revisions;
-    bool (*step)(struct reader *r, struct buf *out); /* false: that was the last one */
+    bool (*step)(struct reader *r, struct buf *out); /* returns false after the last step */
     struct buf text;                                 /* of the portion */
     bool more;
     struct admin_query query; /* only its params and id */
@@ -90,7 +91,7 @@ static bool is_searched(const struct reader *r)
            strcasestr(x4_json_text_or(r->record, "summary", ""), text);
 }
 
-/* dn NULL: of any object. */
+/* Returns the first few changes of a part that concern this object, or any if dn is NULL. */
 static json_t *first_changes(const json_t *part, const char *dn)
 {
     json_t *changes = json_array();
@@ -105,7 +106,7 @@ static json_t *first_changes(const json_t *part, const char *dn)
     return changes;
 }
 
-/* Prints the revision if it is wanted. False: only a further part can tell. */
+/* Prints the revision if it is wanted. Returns false if only a further part can tell. */
 static bool list_revision(struct reader *r, struct buf *out)
 {
     const char *dn = admin_query_text(&r->query, "object");
@@ -217,7 +218,7 @@ static int add_part(struct reader *r)
         r->incomplete |= added == X4_ELIMIT;
         error = added == X4_ELIMIT ? X4_OK : added;
     }
-    if (error == X4_ENOTFOUND) { /* a sum with a gap would be wrong */
+    if (error == X4_ENOTFOUND) { /* A comparison with a gap would be wrong. */
         json_object_clear(r->sum);
         r->incomplete = true;
         r->left = 0;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Operators acknowledge events, or take them. A request names events that were shown; each stands
- * for the similar ones before it, never for those that have come since. */
+/* Lets operators acknowledge warnings and errors, or take them to show that somebody is at work. A
+ * request names events that the operator has seen. Each stands for the similar events before it,
+ * but never for those that have come since. The result is a note for each group (event_group.h). */
 #include "base/error.h"
 #include "base/units.h"
 #include "management/common/handlers.h"
@@ -18,7 +19,7 @@ enum { EVENTS_MOST = 100, COMMENT_MOST = 1000, QUIET_MOST_S = 7 * 24 * 3600 };
 /* Notes outlive their events, in case event-retention is raised. */
 enum { SPARE_DAYS = 365 };
 
-enum { SKIPPED_MOST = 64 }; /* events between two that are named; after more, a new scan begins */
+enum { SKIPPED_MOST = 64 }; /* If more events lie between two that are named, a new scan begins. */
 
 enum action { ACKNOWLEDGE, TAKE, GIVE_BACK };
 
@@ -26,12 +27,12 @@ struct operator_action {
     struct task task;
     enum action action;
     json_t *note;       /* {user, time-ms, comment} */
-    json_t *rows;       /* the newest event that was named, by group */
-    json_int_t quiet_s; /* negative: as it is */
+    json_t *rows;       /* the newest named event of each group */
+    json_int_t quiet_s; /* negative: it is not changed */
     size_t count;
     int64_t named[EVENTS_MOST]; /* in their order in the log */
 
-    /* of the fetch */
+    /* The reading thread fills in the following. */
     size_t next; /* of named */
     struct event_batch found;
 };
@@ -45,7 +46,7 @@ static void clear(void *ctx)
     json_decref(o->rows);
 }
 
-/* ---- the request: false after it is refused ------------------------------------------------- */
+/* ---- the request; each function returns false after refusing it ------------------------------ */
 
 static bool refuse(struct operator_action *o, const char *why)
 {
@@ -60,7 +61,7 @@ static int compare_numbers(const void *first, const void *second)
     return (a > b) - (a < b);
 }
 
-/* quiet-s of an acknowledgement, or take. */
+/* Reads quiet-s of an acknowledgement, or take. */
 static bool read_option(struct operator_action *o, const json_t *value)
 {
     if (o->action != ACKNOWLEDGE) {
@@ -99,7 +100,7 @@ static bool read_body(struct operator_action *o, json_t *body)
 
 /* ---- the events that it names ---------------------------------------------------------------- */
 
-/* They are mostly close to each other, so that one scan finds many. */
+/* The named events are mostly close to each other, so one scan finds many of them. */
 static bool take_event(void *ctx, const struct store_event *event)
 {
     struct operator_action *o = ctx;
@@ -123,13 +124,13 @@ static int read_events(struct store *reader, void *ctx)
 
         if (error)
             return error;
-        if (o->next == first) /* it is not there, which ends the request */
+        if (o->next == first) /* The event is not there, which ends the request. */
             break;
     }
     return event_batch_read_notes(&o->found, reader);
 }
 
-/* event: the first that was found from seq on. False: the request has been refused. */
+/* event is the first one that was found from seq on. Returns false after refusing the request. */
 static bool choose_event(struct operator_action *o, json_int_t seq, const struct store_event *event)
 {
     char group[EVENT_GROUP_MAX];

@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One reader follows the warnings and errors in the store, from the first on, and counts them into
- * their groups. When a group's notes change, the reader goes back and counts that group again; the
- * others skip what they have seen. So memory never holds anything that the store does not. */
+/* Counts the warnings and errors that nobody has acknowledged, for the status and the list of what
+ * needs attention.
+ *
+ * One reader follows these events in the store, from the first on, and counts each into its group.
+ * When the notes of a group change, the reader goes back and counts that group again, while the
+ * other groups skip the events that they have seen. So memory never holds anything that the store
+ * does not. */
 #include "management/events/alerts.h"
 
 #include "management/common/context.h"
@@ -10,13 +14,16 @@
 #include "management/events/event_row.h"
 #include "store/database.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 enum {
-    GROUPS_MOST = 2048, /* further ones appear when some have been acknowledged */
+    GROUPS_MOST = 2048, /* Further groups appear when some have been acknowledged. */
     GROUPS_AT_ONCE = EVENT_BATCH_MAX - CONTROL_ROWS_AT_ONCE,
     EXPIRY_CHECK_MS = 3600 * 1000,
-    LOSS_AWAITED_MS = 30 * 1000, /* none comes if it was acknowledged at a node of version 0.2.0 */
+    /* After a start, the alert about lost commits is awaited this long. It never comes if a node of
+     * release 0.2.0 has acknowledged it. */
+    LOSS_AWAITED_MS = 30 * 1000,
 };
 
 struct event_count {
@@ -30,23 +37,26 @@ struct group {
     int64_t seen; /* events up to this one have been counted */
     struct event_count counted;
     struct event_count
-        shown; /* stays while the group is counted again, so that no alert flickers */
+        shown; /* It stays while the group is counted again, so that no alert flickers. */
     bool recounting;
-    bool stale;              /* mark and taken may be out of date */
-    json_t *taken;           /* the note of who has; or NULL */
-    struct store_event last; /* that was counted, or else the first that was seen; owns its JSON */
-    json_t *description;     /* {text, connector, peer, mta-name} of the last event shown */
+    bool stale;    /* The mark and the note of who has taken it may be out of date. */
+    json_t *taken; /* the note of who has taken it, or NULL */
+    /* The last event that was counted, or else the first that was seen. It owns its JSON. */
+    struct store_event last;
+    json_t *description; /* {text, connector, peer, mta-name} of the last event shown */
     char key[];
 };
 
 /* What one fetch reads. */
 struct portion {
     struct event_batch batch;
-    size_t stale;  /* the first so many events only stand for groups whose notes are wanted */
-    bool follows;  /* the others come from the log, */
-    int64_t after; /* after this one */
+    /* The first so many events of the batch only stand for stale groups, whose notes are read
+     * again. */
+    size_t stale;
+    bool follows;  /* The other events come from the log. */
+    int64_t after; /* the event after which they begin */
     bool finds_oldest;
-    int64_t oldest; /* event in the store */
+    int64_t oldest; /* the oldest event in the store */
 };
 
 struct alerts {
@@ -54,10 +64,10 @@ struct alerts {
     struct group *groups[GROUPS_MOST]; /* ordered by key */
     size_t count;
     int64_t after;   /* where the reader is */
-    int64_t omitted; /* the first event whose group found no room; or 0 */
+    int64_t omitted; /* the first event whose group did not fit into the table, or 0 */
     int64_t expiry_checked_ms;
-    bool is_behind;     /* the store may have events after the reader */
-    bool expiry_is_due; /* events may have expired */
+    bool is_behind;     /* The store may have events beyond the reader. */
+    bool expiry_is_due; /* Events may have expired. */
     bool notes_changed; /* since the last fetch began */
     bool has_shown_loss;
     struct portion portion;
@@ -65,7 +75,7 @@ struct alerts {
 
 /* ---- the table ------------------------------------------------------------------------------- */
 
-/* *at: where it is, or belongs. */
+/* Sets *at to the index that the group has, or would have. */
 static struct group *find(const struct alerts *a, const char *key, size_t *at)
 {
     size_t end = a->count;
@@ -89,7 +99,8 @@ static void free_group(struct group *g)
     free(g);
 }
 
-/* Groups without an alert only save reading their marks again. */
+/* A group without an alert is kept only to save reading its notes again, so it can go when the
+ * table is full. */
 static void evict_idle_groups(struct alerts *a)
 {
     size_t kept = 0;
@@ -103,7 +114,7 @@ static void evict_idle_groups(struct alerts *a)
     a->count = kept;
 }
 
-/* Without memory the group keeps an earlier event, which only makes its words older. */
+/* Without memory the group keeps an earlier event, which only makes its description older. */
 static void keep_as_last(struct group *g, const struct store_event *event)
 {
     char *json = slice_strdup(event->json);
@@ -122,7 +133,7 @@ static void set_taken(struct group *g, json_t *note)
     g->taken = note;
 }
 
-/* The event is one of the portion. */
+/* Finds or adds the group of an event of the present portion. Returns NULL if the table is full. */
 static struct group *group_of(struct alerts *a, const struct store_event *event)
 {
     char key[EVENT_GROUP_MAX];
@@ -167,7 +178,7 @@ static void count_into(struct group *g, const struct store_event *event)
 
 static void count_event(struct alerts *a, const struct store_event *event)
 {
-    if (event_find(event->number)) { /* a later version may have written others */
+    if (event_find(event->number)) { /* A later release may have written others. */
         struct group *g = group_of(a, event);
 
         if (g)
@@ -259,7 +270,7 @@ static bool take_event(void *ctx, const struct store_event *event)
 static int read_portion(struct store *reader, void *ctx)
 {
     struct portion *p = &((struct alerts *)ctx)->portion;
-    /* After 0 would mean the newest events. */
+    /* To read after 0 would give the newest events, and not the first. */
     const struct store_event_filter grave = {.after = p->after ? p->after : -1,
                                              .limit = CONTROL_ROWS_AT_ONCE,
                                              .least = SEVERITY_WARNING};
@@ -270,7 +281,8 @@ static int read_portion(struct store *reader, void *ctx)
     return error ? error : event_batch_read_notes(&p->batch, reader);
 }
 
-/* A group that is doubted again has changed since it was read. After a failure all stay so. */
+/* Takes over the notes that were read for stale groups. A group that has become stale again during
+ * the read is skipped, and after a failure all stay stale. */
 static void update_stale_groups(struct alerts *a, int result)
 {
     const struct portion *p = &a->portion;
@@ -326,7 +338,7 @@ static void portion_fetched(void *ctx, int result)
         forget_expired(a, a->portion.oldest);
     }
     event_batch_clear(&a->portion.batch);
-    if (result) /* the next event or review is the next attempt */
+    if (result) /* The next event or refresh is the next attempt. */
         a->is_behind |= a->portion.follows;
     else
         fetch_portion(a);
@@ -338,6 +350,7 @@ static void fetch_portion(struct alerts *a)
 
     if (a->task.is_reading || !a->task.c->admin)
         return;
+    assert(p->batch.count == 0);
     *p = (struct portion){
         .follows = a->is_behind, .after = a->after, .finds_oldest = a->expiry_is_due};
     event_batch_init(&p->batch, false);
@@ -369,7 +382,7 @@ static void clear(void *ctx)
 void control_alerts_follow(struct control *c)
 {
     if (!c->admin)
-        return; /* nobody could ask */
+        return; /* Without the API nobody can ask. */
     if (!c->alerts)
         c->alerts = task_new(c, NULL, sizeof(*c->alerts), clear);
     if (!c->alerts)
@@ -378,7 +391,8 @@ void control_alerts_follow(struct control *c)
     fetch_portion(c->alerts);
 }
 
-/* The notes are read again all the same, because another node may have written them last. */
+/* The change is applied at once, but the notes are read again all the same, because another node
+ * may have written them last. */
 void control_alert_changed(struct control *c, const struct alert_change *change)
 {
     struct alerts *a = c->alerts;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Alerts: the warnings and errors that nobody has acknowledged, grouped by number and connector.
- * They are kept in memory, so asking is cheap. After a start they are counted in the background. */
+/* Alerts are the warnings and errors that nobody has acknowledged, grouped by event number and
+ * connector. They are kept in memory, so asking is cheap. After a start they are counted in the
+ * background. */
 #pragma once
 
 #include "management/common/common.h"
@@ -16,17 +17,17 @@ struct control_alert {
     const char *owner, *comment; /* who has taken it; or NULL */
 };
 
-/* In the order of their numbers. The alert is valid during the call. */
+/* Visits the alerts in the order of their numbers. An alert is valid during the call. */
 void control_each_alert(struct control *c,
                         void (*each)(void *ctx, const struct control_alert *alert), void *ctx);
-/* {errors, warnings}: the events of all alerts. */
+/* Returns {errors, warnings}, the numbers of events in all alerts. */
 json_t *control_unacknowledged(struct control *c);
-/* The store knew of lost commits at the start, and their alert has not appeared yet. */
+/* Whether the store knew of lost commits at the start, and their alert has not appeared yet. */
 bool control_awaits_loss_alert(const struct control *c);
-/* The events of the alert about lost commits; 1 while it is awaited. */
+/* The number of events in the alert about lost commits; 1 while that is awaited. */
 int64_t control_count_losses(const struct control *c);
 
-/* Events have been stored. */
+/* Call this when events have been stored, to have them counted. */
 void control_alerts_follow(struct control *c);
 /* What this node has committed about a group (management/events/event_group.h); 0 and NULL: no
  * change. */
@@ -37,9 +38,11 @@ struct alert_change {
     bool is_given_back;
 };
 void control_alert_changed(struct control *c, const struct alert_change *change);
-/* Another node may have changed some notes. The next review reads them again. */
+/* Another node may have changed some notes. control_alerts_invalidate() marks all groups as stale,
+ * and control_alerts_refresh() reads their notes again. */
 enum { ALERT_NOTIFICATION = 1 }; /* store_notification.about of such a STORE_NOTIFY_NOTE */
 void control_alerts_invalidate(struct control *c);
 void control_alerts_refresh(struct control *c);
-/* The attribute to check, of the connector that nearly fitted; "": none; NULL: it is no refusal. */
+/* If the alert is about a refused caller, returns the attribute to check on the connector that
+ * nearly fitted, or "" if there is none. Otherwise NULL. */
 const char *control_alert_refusal(const struct control_alert *alert);

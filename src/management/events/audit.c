@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The audit: events that x400-admin hands in, and changes of accounts. */
+/* Logs the events that x400-admin hands in, such as sign-ins and refusals, so that the MTA's event
+ * log is the one audit trail for both programs. */
 #include "base/error.h"
 #include "management/common/handlers.h"
 
 enum { EVENTS_MAX = 100, FIELDS_MAX = 8, LATE_MS = 5000 };
 
-/* x400-admin cannot pass itself off as the MTA. */
+/* Only these numbers are accepted, so that x400-admin cannot pass itself off as the MTA. */
 static bool is_of_console(json_int_t number)
 {
     static const enum event_number numbers[] = {

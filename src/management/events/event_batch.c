@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Collects copies of stored events on a reading thread, and reads the notes about all of them at
+ * once. A scan's own events are valid only during its callback. */
 #include "management/events/event_batch.h"
 
 #include "base/error.h"

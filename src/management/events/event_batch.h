@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Events that a reading thread hands over, with the notes about them. */
+/* A batch of stored events together with the notes that say who has acknowledged or taken them. A
+ * reading thread fills it, and the event loop uses it afterwards. */
 #pragma once
 
 #include "management/events/event_group.h"
@@ -18,5 +19,6 @@ void event_batch_init(struct event_batch *batch, bool for_rows); /* see struct e
 void event_batch_clear(struct event_batch *batch);
 /* Adds a copy. */
 void event_batch_add(struct event_batch *batch, const struct store_event *event);
-/* When all have been added. The error may be one of adding. */
+/* Call this when all events have been added. It also returns the error of an addition that has
+ * failed. */
 int event_batch_read_notes(struct event_batch *batch, struct store *reader);

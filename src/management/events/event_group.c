@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Writes and reads the notes by which groups of similar events are acknowledged, silenced or taken.
+ * The notes of many events are read in one request to the store, so that a list needs no round trip
+ * for each row. */
 #include "management/events/event_group.h"
 
 #include "base/error.h"
@@ -17,8 +20,8 @@ static const char *const topics[] = {
     [EVENT_NOTE_TAKEN] = "events-taken",
 };
 
-/* Parsing would cost many times as much as reading the event. No text in it can imitate the
- * member, because its quotes are escaped. */
+/* Finds the connector without parsing the JSON, which would cost many times as much as reading the
+ * event. No text in an event can imitate the member, because quotes are escaped there. */
 static struct slice connector_of(struct slice json)
 {
     const struct slice member = SLICE_LIT("\"connector\":\"");
@@ -81,7 +84,7 @@ struct note_request {
     int error;
 };
 
-/* For the first note that reaches up to seq; with seq 0 for the last one. */
+/* Asks for the first note that reaches up to seq, or for the last one if seq is 0. */
 static void ask(struct note_request *r, const char *group, enum event_note kind, int64_t seq,
                 json_t *place)
 {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Similar events: those with the same number and connector. Operators acknowledge such a group up
- * to one of its events, so an acknowledgement is one note in the store however many it covers. */
+/* Events with the same number and connector form a group. Operators acknowledge a group up to one
+ * of its events, so an acknowledgement is one note in the store however many events it covers. */
 #pragma once
 
 #include "management/common/common.h"
@@ -21,7 +21,8 @@ void event_group_put(struct store_txn *txn, const char *group, enum event_note k
                      int64_t until_ms);
 void event_group_give_back(struct store_txn *txn, const char *group);
 
-/* Which events of a group need nobody any more. */
+/* Says which events of a group count as acknowledged: those up to a seq, and those before a
+ * time. */
 struct event_mark {
     int64_t up_to;
     int64_t quiet_until_ms;
@@ -30,10 +31,11 @@ bool event_mark_covers(const struct event_mark *mark, const struct store_event *
 
 /* The notes about some events, which are read together. Begin with zeros. */
 struct event_notes {
-    bool for_rows; /* also which note has acknowledged each event */
+    bool for_rows; /* Also find the note that has acknowledged each event. */
     json_t *by_group, *by_seq;
 };
-/* The functions below then answer for these events. Their results are borrowed; NULL: none. */
+/* Reads the notes about these events, for the functions below. Their results are borrowed, and NULL
+ * if there is no such note. */
 int event_notes_read(struct event_notes *notes, struct store *store,
                      const struct store_event *const *events, size_t count);
 json_t *event_notes_latest(const struct event_notes *notes, const struct store_event *event,

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Turns a stored event into the JSON that the API shows, with its acknowledgement and the advice
+ * from the catalogue. It also answers the requests for one event and for the catalogue. */
 #include "management/events/event_row.h"
 
 #include "base/error.h"

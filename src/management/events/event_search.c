@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Events: newest first, as a list or counted into their groups; or as they were logged. An event
- * has nothing of a content. Its subject is that of the tracked message which it names. */
+/* The event log as a source of the search (search/search.h). Events are listed newest first, or
+ * counted into their groups, or given oldest first as they were logged. An event holds nothing of a
+ * content, so a filter on the subject looks at the tracking record of the message that the event
+ * names. */
 #include "base/error.h"
 #include "base/json.h"
 #include "management/common/handlers.h"
@@ -68,8 +70,8 @@ struct events {
     int64_t after, newest;
     struct event_notes notes;
     struct group *groups; /* NULL: a list */
-    json_t *places;       /* in groups, by group */
-    int64_t next;         /* after the events that are counted in the groups */
+    json_t *places;       /* the index in groups of each group's key */
+    int64_t next;         /* the cursor after the events that were counted */
 };
 
 static struct events *events_of(struct search *s)
@@ -94,7 +96,7 @@ static void forget_parsed(struct row *row)
     row->parsed = NULL;
 }
 
-/* With its length, because a peer may have put a NUL into it. */
+/* Keeps the length of the string, because a peer may have put a NUL into it. */
 static struct slice text_of(const json_t *string)
 {
     return slice_make(json_string_value(string), json_string_length(string));
@@ -116,7 +118,8 @@ static bool fits_whole(const struct filter_term *term, struct slice text)
     return filter_text(&whole, text);
 }
 
-/* Only the whole DN counts: its first steps are the same for all connectors. */
+/* A part of the connector's name fits, but of its DN only the whole, because all DNs begin
+ * alike. */
 static bool fits_connector(const struct filter_term *term, struct slice dn)
 {
     size_t name = dn.len;
@@ -209,7 +212,7 @@ static bool test(struct search *s, void *ctx, size_t field, const struct filter_
     case SEVERITY:
         return search_text_fits(term, event_severity_name((enum event_severity)e->severity));
     case CATEGORY: return entry && search_text_fits(term, event_category_name(entry->category));
-    case ACKED: /* the bare word "no" is looked for in the sentence */
+    case ACKED: /* The bare word "no" is looked for in the sentence, not here. */
         if (term->field != ACKED || e->severity < SEVERITY_WARNING)
             return false;
         return row->is_loaded ? search_text_fits(term, is_acknowledged(s, e) ? "yes" : "no")
@@ -471,7 +474,7 @@ void control_event_groups(void *ctx, const struct admin_query *query, struct adm
     search_answer(&e->search);
 }
 
-/* Without a cursor the store begins with the oldest of the newest so many. */
+/* Without a cursor the store gives the newest so many events, oldest first. */
 static int scan_forward(struct search *s, struct store *reader)
 {
     const struct store_event_filter range = {s->cursor, (unsigned)s->rows_left,

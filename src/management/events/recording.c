@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Puts events into the store, and reads them for those who follow. */
-
+/* Writes the events of the log into the store, many in one transaction, and reads the new ones for
+ * clients that follow the log. */
 #include "base/error.h"
 #include "management/common/context.h"
 #include "management/common/printing.h"
@@ -33,7 +33,7 @@ static void events_kept(void *ctx, int result)
     if (c->admin && result == X4_OK)
         admin_events_changed(c->admin);
     control_alerts_follow(c);
-    dead_letters_follow(c->dead_letters); /* each of them leaves an event */
+    dead_letters_follow(c->dead_letters); /* Each dead letter leaves an event. */
 }
 
 void control_flush_events(struct control *c)
@@ -54,7 +54,7 @@ static bool is_per_message(int number)
            number == EVENT_RECEIPT_SENT || number == EVENT_CONVERTED;
 }
 
-/* All nodes write one log, so each event says whose it is. */
+/* All nodes of a cluster write one log, so each event gets the name of its node. */
 static void put_signed(struct control *c, struct store_event event)
 {
     struct buf json;

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Counts the entries of the dead-letter mailbox in the background, and keeps the number in memory.
+ * The status and the rules of attention show it, and they must not wait for the store. */
 #include "management/mailbox/dead_letters.h"
 
 #include "management/common/task.h"
@@ -12,8 +14,8 @@ struct dead_letters {
     struct task task;
     size_t count;
     int64_t fresh_until; /* monotonic */
-    uint64_t made;       /* by this node, when the count began */
-    bool outdated;       /* is the count that runs */
+    uint64_t made;       /* dead letters that this node had made when the count began */
+    bool outdated;       /* The mailbox has changed since the running count began. */
 
     /* During a count the reading thread has the following. */
     char dn[CONF_DN_MAX + 1];

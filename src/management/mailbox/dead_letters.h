@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* How many entries the dead-letter mailbox has. The number is kept in memory, so that the status
- * needs no store. */
+/* The number of entries in the dead-letter mailbox. It is kept in memory, so that the status needs
+ * no read of the store. */
 #pragma once
 
 #include "management/common/common.h"
@@ -11,9 +11,9 @@ struct dead_letters;
 
 /* It is a task, which task_free() ends. NULL: out of memory. */
 struct dead_letters *dead_letters_new(struct control *c);
-/* The last count. If that is some seconds old, a new one begins. */
+/* Returns the last count. If that is some seconds old, a new one begins. */
 size_t dead_letters_count(struct dead_letters *letters);
-/* The mailbox has changed, or may be another one now. */
+/* Counts again, because the mailbox has changed or may be another one now. */
 void dead_letters_recount(struct dead_letters *letters);
 /* The same, if this node has put letters there since the last count. */
 void dead_letters_follow(struct dead_letters *letters);

@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The entries of some mailboxes, counted in as many fetches as they need. */
+/* Counts the entries of several mailboxes on a reading thread. A mailbox may have millions, so one
+ * call counts only so many, and the caller repeats it until all mailboxes are complete. */
 #pragma once
 
 #include "store/batch.h"
+
+#include <assert.h>
 
 enum { ENTRY_COUNTS_MAX = 64, ENTRY_COUNTS_AT_ONCE = 8 * STORE_TALLY_STEP };
 
@@ -11,11 +14,12 @@ struct entry_counts {
     struct slice mailbox[ENTRY_COUNTS_MAX];
     struct store_tally tally[ENTRY_COUNTS_MAX];
     size_t count;
-    size_t complete; /* the first so many */
+    size_t complete; /* the first so many are counted to their end */
 };
 
 static inline void entry_counts_add(struct entry_counts *t, struct slice mailbox)
 {
+    assert(t->count < ENTRY_COUNTS_MAX);
     t->mailbox[t->count++] = mailbox;
 }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The entries of a mailbox: a page of them and then their number, all of them, or the beginnings
- * of their contents. */
+/* The entries of one mailbox as a source of the search (search/search.h). It gives a filtered page
+ * with its total, the plain list of all entries, or the first octets of some contents, from which a
+ * client shows subjects. */
 #include "api/spec/columns.h"
 #include "base/ascii.h"
 #include "base/error.h"
@@ -12,9 +13,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { HEAD_OCTETS = 8192 }; /* the subject follows the recipients: enough for about 70 */
+/* The subject follows the recipients, and this is enough for about 70 of them. */
+enum { HEAD_OCTETS = 8192 };
 
-/* From KIND on they need the object. */
+/* The fields from KIND on need the object to be loaded. */
 enum { READ, SINCE, UNTIL, KIND, PRIORITY, SIZE, OUTCOME, FROM, ID, SUBJECT, MESSAGE_ID };
 static const struct filter_field fields[] = {
     [READ] = {"read", FILTER_WORD, "yes|no", "whether it is marked as read"},
@@ -46,8 +48,8 @@ struct entries {
     int64_t next;
     int64_t total; /* -1: not wanted */
     struct store_tally tally;
-    int64_t ids[ADMIN_PAGE_ROWS]; /* whose beginnings are wanted, */
-    struct slice head;            /* and that of the one which is offered */
+    int64_t ids[ADMIN_PAGE_ROWS]; /* the entries whose first octets are wanted */
+    struct slice head;            /* the first octets of the entry that is being offered */
     size_t id_count;
 };
 
@@ -123,7 +125,8 @@ static int scan(struct search *s, struct store *reader)
     return scan_mailbox(s, reader, take_entry);
 }
 
-/* NULL: it is damaged; the entry is listed all the same, so that it can be deleted. */
+/* Returns NULL if the object is damaged. The entry is listed all the same, so that it can be
+ * deleted. */
 static json_t *describe(struct search *s, const struct store_row *stored)
 {
     char what[sizeof("entry -9223372036854775808 has lost its envelope and content")];
@@ -193,7 +196,7 @@ static bool count_or_take(void *ctx, const struct store_delivery *d)
     return count_entry(ctx, &row) && search_take(ctx, d->id, NULL);
 }
 
-/* Without a filter the index is enough. */
+/* Without a filter the store can count by its index alone. */
 static int scan_to_count(struct search *s, struct store *reader)
 {
     struct entries *e = entries_of(s);

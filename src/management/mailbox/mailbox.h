@@ -10,14 +10,14 @@
 
 #include "management/common/common.h"
 
-/* The DN in the path. NULL after an error reply: it is no mailbox. */
+/* Returns the DN in the request's path, or NULL after an error reply if it is no mailbox. */
 const char *control_mailbox_of(const struct admin_query *query, struct admin_reply *reply);
 /* {entry, id} */
 json_t *control_entry_id(int64_t id);
-/* Adds these, and what else the row says. */
+/* Adds {entry, id}, the time of delivery, and whether the entry has been read. */
 void control_entry_put_times(json_t *out, const struct store_delivery *d);
 bool control_is_dead_letter_mailbox(const struct control *c, const char *dn);
-/* Takes from the description of a report the results that its originator has not requested. The
+/* Removes from the description of a report the results that its originator has not requested. The
  * dead-letter mailbox shows all. */
 void control_entry_hide_results(json_t *whole, bool shows_all);
 

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One entry of a mailbox, as the API shows and changes it. */
+/* Answers the requests about one entry of a mailbox: shows its envelope, confirms it with a
+ * receipt, marks it as read or unread, and deletes it. Marking and deleting may also cause an
+ * automatic receipt (mta/ decides that). */
 #include "base/error.h"
 #include "management/common/handlers.h"
 #include "management/common/task.h"
@@ -26,7 +28,8 @@ static void hide_others(json_t *whole, int64_t recipient)
 
 /* ---- showing --------------------------------------------------------------------------------- */
 
-/* Nobody need confirm what a rule is about to. */
+/* If a rule will send the receipt as soon as the entry is read, it is shown as automatic, so that
+ * nobody confirms by hand. */
 static void show_receipt(const struct lookup *q, json_t *out)
 {
     json_t *state;

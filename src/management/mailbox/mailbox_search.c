@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Lists of mailboxes. Counting the entries of one is what takes time, so it is done only for those
- * that are shown, unless filter or order need a count. */
+/* The mailboxes of the directory as a source of the search (search/search.h). Counting a mailbox's
+ * entries is what takes time, so it is done only for the rows that are shown, unless the filter or
+ * the sort order needs the counts. */
 #include "base/error.h"
 #include "management/common/handlers.h"
 #include "management/search/ranking.h"
@@ -24,11 +25,13 @@ enum sort { BY_DN, BY_NAME, BY_ENTRIES, BY_UNREAD };
 struct mailboxes {
     struct search search;
     const struct conf_object *next; /* to be scanned */
-    bool counts;                    /* in this pass */
+    bool counts;                    /* Entries are counted in this pass. */
     enum sort sort;
     bool reversed;
-    bool ends_early; /* the directory has the wanted order, and no total is wanted */
-    int64_t total;   /* -1: not wanted */
+    /* The scan may stop after one page, because the directory has the wanted order and no total is
+     * wanted. */
+    bool ends_early;
+    int64_t total; /* -1: not wanted */
     struct rank from;
     struct ranking ranking;
 };
@@ -76,7 +79,8 @@ static int scan_directory(struct search *s, struct store *reader)
     return X4_OK;
 }
 
-/* Goes on with the first row, whose count may have been begun. */
+/* Counts the rows that are not complete. The count of the first may have been begun by an earlier
+ * portion. */
 static int count_entries(struct search *s, struct store *reader, void **rows, size_t count)
 {
     struct slice names[SEARCH_LOADED_AT_ONCE];

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Connectors: their state, orders of operators, test binds. */
-
+/* Answers the API about connectors: their state and associations, the operator's commands to open,
+ * close, pause and collect, and test binds to a peer. */
 #include "base/error.h"
 #include "management/common/cluster_view.h"
 #include "management/common/handlers.h"

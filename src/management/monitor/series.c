@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Records traffic and queue lengths over time, for the plots of the Administrator. Every 10 seconds
+ * it samples the counters of the MTA and of each connector, adds them to the open blocks in memory,
+ * and stores a block when something has changed. series.h describes the stored form. */
 #include "management/monitor/series.h"
 
 #include "base/hash.h"
@@ -17,7 +20,9 @@
 enum {
     SAMPLE_S = 10,
     SAMPLE_MS = SAMPLE_S * SECOND_MS,
-    RECENT_BLOCKS = 8, /* more than an hour, as a client's hour may begin a little earlier */
+    /* This is more than an hour, because the hour that a client asks for may begin a little
+     * earlier. */
+    RECENT_BLOCKS = 8,
     SUBJECTS_AT_ONCE = 16,
     BLOCK_TEXT = 64 * 1024,
 };
@@ -39,13 +44,14 @@ const struct series_scale series_scales[SERIES_SCALES] = {
 struct subject {
     struct subject *next;
     const struct mta_queue *queue; /* NULL: the whole MTA */
-    struct series_row last;        /* counters and levels as they were read, */
-    int64_t last_s;                /* at this time */
+    struct series_row last;        /* the counters and levels of the last sample */
+    int64_t last_s;                /* when that was taken */
     int64_t revision;      /* of the directory, when the history of its name was read; or 0 */
-    int64_t reassigned_ms; /* when the name last changed hands */
-    bool changed, unsaved; /* since the blocks were stored: something happened; they have grown */
+    int64_t reassigned_ms; /* when the name was last given to another connector */
+    /* Since the blocks were last stored: a value has changed; a row has been added to. */
+    bool changed, unsaved;
     struct series_block *block[SERIES_STORED];  /* NULL while all is zero */
-    struct series_block *recent[RECENT_BLOCKS]; /* likewise; a ring by their numbers */
+    struct series_block *recent[RECENT_BLOCKS]; /* likewise; a ring, indexed by block number */
 };
 
 struct series {
@@ -54,8 +60,8 @@ struct series {
     int64_t started_ms;
     struct subject whole; /* followed by one for each queue, in their order */
     struct subject *tail;
-    struct subject *turn; /* the next one of this round */
-    struct names *names;  /* that are being fetched; or NULL */
+    struct subject *turn; /* the next to be sampled in this round */
+    struct names *names;  /* the fetch of their name histories, or NULL */
 };
 
 void series_row_add(struct series_row *to, const struct series_row *row)
@@ -178,6 +184,8 @@ static struct series_row read_connector(const struct mta_queue *q)
     }};
 }
 
+/* In a cluster, every node records its own counts, but levels and seconds must be recorded only
+ * once: a connector's by its home, and those of the MTA by the node that does the upkeep. */
 static void take_own_share(const struct series *s, const struct mta_queue *q,
                            struct series_row *now, struct series_row *row)
 {
@@ -195,8 +203,8 @@ static void take_own_share(const struct series *s, const struct mta_queue *q,
     }
 }
 
-/* Fills the row with what has happened since the last reading. False: all is zero. The disk does
- * not count for that, since other programs change it all the time. */
+/* Fills the row with what has happened since the last sample. Returns false if all is zero. Free
+ * disk space does not count for that, because other programs change it all the time. */
 static bool measure(struct series *s, struct subject *subject, struct series_row *row)
 {
     struct series_row now = subject->queue ? read_connector(subject->queue) : read_whole(s->mta);
@@ -211,7 +219,7 @@ static bool measure(struct series *s, struct subject *subject, struct series_row
         if (series_kinds[i].is_level) {
             row->column[at + SERIES_MIN] = row->column[at + SERIES_MAX] = value;
             row->column[at + SERIES_AREA] = value * row->column[SERIES_SECONDS];
-        } else { /* a connector that is made anew counts from 0 */
+        } else { /* A connector that is made anew counts from 0. */
             row->column[at] = value >= last ? value - last : value;
         }
         any |= at != SERIES_DISK_FREE && row->column[at];
@@ -264,8 +272,8 @@ static void record(struct series *s, struct subject *subject, int64_t at_s,
     remember(subject, at_s, row);
 }
 
-/* Blocks are stored after a minute in which something has changed, else at the end of the hour. For
- * other nodes to see, a change is stored at once. */
+/* Blocks are stored after a minute in which something has changed, and else at the end of the hour.
+ * In a cluster a change is stored at once, so that the other nodes see it. */
 static void sample(struct series *s, struct subject *subject)
 {
     const int64_t now_s = mta_wall(s->mta) / SECOND_MS;
@@ -324,7 +332,8 @@ static int read_names(struct store *reader, void *ctx)
     return name_history_read(reader, n->dns, n->count, n->histories);
 }
 
-/* A block is of one holder of the name, so that a reader can tell by the time of its opening. */
+/* When a name has passed to another connector, new blocks are opened. So each block belongs to one
+ * connector, and a reader can tell which by the time of its opening. */
 static void follow_name(struct series *s, struct subject *subject, const struct names *n)
 {
     const int64_t reassigned_ms =
@@ -370,7 +379,7 @@ static bool list_names(struct names *n, const struct subject *first)
     return n->dns != NULL;
 }
 
-/* The newest subject is the last to be known, so it stands for all. */
+/* The newest subject is the last whose history is read. So if that is up to date, all are. */
 void series_follow_names(struct series *s)
 {
     const int64_t revision = directory_revision(mta_directory(s->mta));

@@ -1,17 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Traffic and queue lengths over time, of the MTA and of each connector. series.c records them,
+/* Traffic and queue lengths over time, of the MTA and of each connector. series.c records them, and
  * series_read.c answers the API.
  *
- * A row covers a minute or an hour. The rows of an hour or a day are a block, which is one note:
- *     key   SCALE/SUBJECT/NUMBER OF THE BLOCK/WHEN IT WAS OPENED
- *     JSON  [[number of the row, its columns without trailing zeros]...]
- * Rows can be added up. So a restart or a changed clock just opens another note for the same block,
- * and recording never reads one. So does a connector that is made anew (namesakes.h).
+ * A row covers a minute or an hour. The rows of an hour or a day are a block, which is stored as
+ * one note. Its key is SCALE/SUBJECT/NUMBER OF THE BLOCK/WHEN IT WAS OPENED, and its JSON is
+ * [[number of the row, its columns without trailing zeros]...].
  *
- * Nodes that share a store each record their own counts, with their epoch after the key. Levels and
- * seconds are recorded by one: a connector's by its home, the MTA's by the node that does upkeep.
+ * Rows can be added up. So after a restart or a change of the clock we just open another note for
+ * the same block, and recording never has to read one. The same happens for a connector that is
+ * made anew (storage/name_history.h).
  *
- * The last hour also has rows of 10 s, whose blocks are only in memory. */
+ * In a cluster each node records its own counts, with its epoch after the key. Levels and seconds
+ * are recorded by only one node: a connector's by its home, and the MTA's by the node that does the
+ * upkeep.
+ *
+ * The last hour also has rows of 10 seconds, whose blocks are only in memory. */
 #pragma once
 
 #include "management/common/common.h"
@@ -21,7 +24,7 @@ enum { SERIES_MIN, SERIES_MAX, SERIES_AREA, SERIES_LEVEL };
 
 /* The order is stored: add at the end. */
 enum series_column {
-    SERIES_SECONDS, /* that the row covers; during the rest all was zero */
+    SERIES_SECONDS, /* that the row covers; for the rest of its time all was zero */
     SERIES_RECEIVED,
     SERIES_SENT,
     SERIES_ASSOCIATIONS,
@@ -68,8 +71,8 @@ struct series *series_new(struct control *c);
 void series_follow_names(struct series *series);
 /* Stores what is only in memory. */
 void series_flush(struct series *series);
-/* The blocks in memory, up to this moment. Of a stored scale that is the one that is being filled,
- * which is newer than its note. */
+/* Visits the blocks in memory, after bringing them up to this moment. For a stored scale that is
+ * the block being filled, which is newer than its note. */
 typedef void series_block_fn(void *ctx, const struct series_block *block);
 void series_each_open(struct series *series, int scale, const char *dn, series_block_fn *each,
                       void *ctx);

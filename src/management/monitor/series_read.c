@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Adds the rows of a period up to a few points, some blocks at a time. */
+/* Answers /v1/series: chooses the finest scale that has the wanted period, reads its blocks from
+ * the store and from memory, and adds their rows up to the few hundred points of a plot. */
 #include "base/error.h"
 #include "base/json.h"
 #include "base/units.h"
@@ -13,7 +14,7 @@
 #include <stdlib.h>
 
 enum { PERIOD_S = 6 * 3600, POINTS = 300, BLOCKS_AT_ONCE = 100, SLACK_S = 2 };
-#define VALUE_MAX (INT64_C(1) << 44) /* more can only be damage, and might overflow */
+#define VALUE_MAX (INT64_C(1) << 44) /* More can only be damage, and might overflow. */
 
 struct period {
     int scale;
@@ -63,7 +64,8 @@ static bool add_note(void *ctx, const struct store_note *note)
     char *end;
 
     snprintf(r->next, sizeof(r->next), "%.*s~", SLICE_ARG(slice_sub(note->key, 0, SERIES_KEY - 1)));
-    block = (int32_t)strtol(strchr(r->next + 2, '/') + 1, &end, 10); /* it begins like r->last */
+    /* The key is in range, so it begins like r->last. */
+    block = (int32_t)strtol(strchr(r->next + 2, '/') + 1, &end, 10);
     opened_ms = *end ? strtoll(end + 1, NULL, 10) : 0;
     if (name_history_removal(json_object_get(r->histories, r->dn), opened_ms))
         json_array_clear(rows);
@@ -78,7 +80,7 @@ static bool add_note(void *ctx, const struct store_note *note)
     return --r->left > 0;
 }
 
-/* In the time that no row covers, a level was zero; of the disk nothing is known then. */
+/* A level was zero during the time that no row covers. Free disk space is unknown for that time. */
 static void print_level(const struct reading *r, int64_t at, enum series_column column, int part,
                         struct buf *out)
 {
@@ -160,7 +162,7 @@ static bool print_when_read(void *ctx, struct buf *out)
     return false;
 }
 
-/* A divisor or a multiple of an hour, or of a day. */
+/* Rounds a step up to a divisor or a multiple of a block, which is an hour or a day. */
 static int64_t round_step(const struct series_scale *scale, int64_t least_s)
 {
     int64_t rows = (least_s - 1) / scale->row_s + 1;
@@ -175,7 +177,7 @@ static bool scale_fits(int scale, int coarser, int64_t age_s, int64_t step_s)
     return age_s <= series_scales[scale].kept_s && step_s <= series_scales[coarser].row_s / 2;
 }
 
-/* False: no part of the period is kept. */
+/* Returns false if no part of the period is kept. */
 static bool read_period(const struct admin_query *query, struct reading *r)
 {
     const int64_t kept_s = series_scales[SERIES_HOURS].kept_s;
@@ -236,7 +238,7 @@ static struct period choose_period(const struct reading *r)
     return p;
 }
 
-/* 0: a name is not known. */
+/* Turns a list of names into bits. Returns 0 if a name is not known. */
 static unsigned choose_kinds(const char *names, bool whole)
 {
     unsigned kinds = 0;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The status of the MTA: figures and problems. */
+/* Answers /v1/status, /v1/cluster and /metrics with the figures of the running MTA, and collects
+ * its present problems, such as a full disk or a database that does not answer. */
 #include "base/units.h"
 #include "management/common/handlers.h"
 #include "management/common/task.h"
@@ -115,7 +116,7 @@ static void add_store_problems(const struct control *c, json_t *list)
                 "has messages that are damaged or missing: see event 20101, and x400d --check"));
 }
 
-/* No repair ends this, only somebody who has seen to it. */
+/* No repair ends this problem. It ends when an operator acknowledges its events. */
 static void add_lost_commits(const struct control *c, json_t *list)
 {
     const int64_t count = control_count_losses(c);
@@ -249,7 +250,8 @@ static void reply_status(struct control *c, struct admin_reply *reply)
     admin_reply_json(reply, body);
 }
 
-/* Who has just deleted the last damaged message expects the problem to be gone. */
+/* Whoever has just deleted the last damaged message expects the problem to be gone. So while damage
+ * is known, the status first checks whether it is still there. */
 struct status_request {
     struct task task;
     struct mta_damage_review review;
@@ -264,14 +266,14 @@ static void reply_after_review(void *ctx, int result)
 {
     struct status_request *r = ctx;
 
-    (void)result; /* without an answer, the problem stays as it is */
+    (void)result; /* Without an answer the problem stays as it is. */
     mta_damage_end_review(r->task.c->p.mta, &r->review);
     reply_status(r->task.c, r->task.reply);
     task_free(r);
 }
 
-/* The status never waits for a database, which may be away: there the review serves the next one.
- */
+/* The status never waits for a database, which may be away. There the check runs in the background,
+ * and the next status shows its result. */
 void control_status(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     struct control *c = ctx;
@@ -289,9 +291,8 @@ void control_status(void *ctx, const struct admin_query *query, struct admin_rep
     task_try_read(r, review_damage, reply_after_review);
 }
 
-/* x400d does not run without the lock of a store of its own, so whoever answers has had it since
- * its start.
- */
+/* x400d does not run without the lock on a store of its own, so the node that answers has owned the
+ * store since its start. */
 void control_cluster(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     const struct control *c = ctx;
@@ -371,7 +372,7 @@ void control_metrics(void *ctx, struct admin_metrics *out)
     control_node_metrics(c, out);
     admin_metric(out, ADMIN_GAUGE, "x400d_queue_length", "Items in a queue");
     for (struct mta_queue *q = mta_next_queue(c->p.mta, NULL); q; q = mta_next_queue(c->p.mta, q)) {
-        /* Each queue at one node, so that sums are right. */
+        /* Only one node reports each queue, so that sums over the nodes are right. */
         if (mta_is_home(q) || (!mta_queue_home(q) && mta_does_upkeep(c->p.mta)))
             admin_metric_value(out, "queue", q->dn, (double)mta_queue_length(q));
     }

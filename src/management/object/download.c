@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Contents and envelopes, octet for octet. Every request for them leaves an event. */
+/* Sends the stored octets of a content, an envelope or a whole APDU to a client. They are checked
+ * against their checksums first, so that damage gets an error status. Every download leaves an
+ * event, because it shows somebody's mail. */
 #include "base/error.h"
 #include "management/common/handlers.h"
 #include "management/common/octet_stream.h"
@@ -14,7 +16,7 @@ struct download {
     struct task task;
     int64_t object_id;
     struct buf head; /* what comes before the content */
-    uint64_t length; /* of both */
+    uint64_t length; /* of head and content together */
 
     uint64_t from, end; /* the part of the content that is still to be checked */
     bool is_damaged;
@@ -31,7 +33,7 @@ static void clear(void *ctx)
 static struct download *download_new(const struct lookup *q, enum part part)
 {
     const struct store_object *o = &q->object;
-    /* a probe only states a length */
+    /* A probe only states a length, and has no content. */
     const uint64_t content_len = part == ENVELOPE || o->kind == STORE_PROBE ? 0 : o->content_len;
     struct download *r = task_new(q->c, q->reply, sizeof(*r), clear);
 
@@ -76,7 +78,7 @@ static void report_damage(void *ctx)
 
 /* ---- checking first -------------------------------------------------------------------------- */
 
-/* Other errors may pass; if not, they break off the answer. */
+/* An error other than damage may be temporary. If it is not, it breaks off the answer later. */
 static int check_portion(struct store *reader, void *ctx)
 {
     struct download *r = ctx;
@@ -104,8 +106,9 @@ static void check_or_send(void *ctx)
     }
 }
 
-/* An answer that has begun can only be broken off, without a reason. So what it will have is read
- * once before. Of a database that is one portion only. */
+/* An answer that has begun can only be broken off, without a reason. So the octets are read and
+ * checked once before it begins. With a database that would double the traffic, so only the first
+ * portion is checked. */
 static void check_and_send(struct download *r)
 {
     uint64_t end;

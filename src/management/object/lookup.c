@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Reads the queued item or the mailbox entry that a request names, and as much of its object as the
+ * request needs, on a reading thread. It answers "not found" itself, so that each handler deals
+ * only with a row that exists. */
 #include "management/object/lookup.h"
 
 #include "base/error.h"
@@ -49,7 +52,7 @@ struct mta_entry lookup_entry(const struct lookup *q)
 
 /* ---- on the reading thread ------------------------------------------------------------------- */
 
-/* A void entry may be listed in one mailbox and name another, so it can be deleted from any. */
+/* A dangling entry may be listed in one mailbox and name another, so it can be deleted from any. */
 static int read_entry(struct store *reader, struct lookup_task *l)
 {
     struct lookup *q = &l->q;
@@ -70,13 +73,14 @@ static int read_item(struct store *reader, struct lookup_task *l)
 
     if (error)
         q->item = (struct store_item){.id = 0};
-    else if (!is_in_memory && l->may_be_elsewhere) /* its home may be another node */
+    else if (!is_in_memory && l->may_be_elsewhere) /* Its home may be another node. */
         q->object_id = q->item.object_id;
     l->found = q->object_id != 0;
     return error == X4_ENOTFOUND || (is_in_memory && !control_is_unanswered(error)) ? X4_OK : error;
 }
 
-/* An object is deleted only with its last row. So it is lost only if the row is still there. */
+/* The object is missing. It is deleted together with its last row, so it is lost only if the row is
+ * still there. Otherwise it was deleted between the two reads. */
 static int check_row_again(struct store *reader, struct lookup_task *l)
 {
     struct store_item item;

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A request about one queued item or one entry of a mailbox: fetches it, then runs. */
+/* The first step of every request about one queued item or one entry of a mailbox. The handler
+ * fills in a struct lookup; control_look_up() reads the row from the store and then calls run() on
+ * the event loop. */
 #pragma once
 
 #include "management/common/common.h"
@@ -10,14 +12,16 @@ enum lookup_depth { LOOKUP_ROW, LOOKUP_OBJECT, LOOKUP_DESCRIPTION };
 struct lookup {
     struct control *c;
     struct admin_reply *reply;
-    /* Is called only if the item or entry exists. It may have gone since it was read. */
+    /* It is called only if the item or entry exists, and finishes the reply. The row may have gone
+     * since it was read. */
     void (*run)(struct lookup *lookup);
     int64_t id;
-    const char *dn; /* of the mailbox or shelf; NULL: id is an item */
+    const char *dn; /* of the mailbox or system mailbox; NULL: id is an item */
     enum lookup_depth depth;
     enum { LOOKUP_KEEP, LOOKUP_MARK_READ, LOOKUP_MARK_UNREAD, LOOKUP_DELETE } change;
 
-    bool with_receipt; /* of a mailbox's entry; for a deletion only the note is read */
+    /* Also read the state of the entry's receipt. For a deletion only its note is read. */
+    bool with_receipt;
 
     /* What has been read, valid during run(). */
     struct store_delivery entry;
@@ -31,9 +35,9 @@ struct lookup {
 
 /* The caller fills the members up to with_receipt. */
 void control_look_up(const struct lookup *lookup);
-/* Where its item or entry is, for people. */
+/* Says in words where the item or entry is. */
 const char *lookup_place(const struct lookup *lookup);
 void lookup_reply_not_found(const struct lookup *lookup);
-/* The store says so if the row's reference to its message or to its mailbox is damaged. */
+/* Whether the row's reference to its message or to its mailbox is damaged. */
 bool lookup_is_dangling(const struct store_delivery *entry);
 struct mta_entry lookup_entry(const struct lookup *lookup);

@@ -4,7 +4,7 @@
  *
  * lookup.h finds the item or entry that a request names and reads its object on a reading thread.
  * object.c describes an envelope as JSON, and download.c sends the stored octets. An object that is
- * damaged is reported to the MTA (mta/damage.h), and never shown as if it were whole.
+ * damaged is reported to the MTA (mta/spool/damage.h), and never shown as if it were whole.
  *
  * The functions below may run on any thread. Read lookup.h first. */
 #pragma once

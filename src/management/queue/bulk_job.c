@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Carries out an order about many items: in portions, so that other events are handled in between
- * and the disk can catch up.
+/* Carries out an operator's command about many queued items, such as to delete all that match a
+ * filter. A job selects the items first and then treats them in portions, so that the event loop
+ * handles other work in between and the disk can catch up. A deletion with a delay holds the items
+ * first, so that it can still be undone.
  *
- *     selecting > selected > (holding > waiting >) running > done
- *                             stopped by the operator: undoing > stopped */
+ * Its states are selecting, selected, (holding, waiting,) running and done. A job that the operator
+ * stops goes on to undoing and stopped. */
 #include "management/queue/bulk_job.h"
 
 #include "base/error.h"
@@ -14,17 +16,20 @@
 #include "mta/core/node.h"
 #include "mta/spool/row_fetch.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 enum {
     JOBS_MAX = 32,
-    PENDING_MAX = 4 * 1024 * 1024, /* pause while more octets wait for the disk */
+    /* The job pauses while more octets than this wait for the disk. */
+    PENDING_MAX = 4 * 1024 * 1024,
     ITEMS_AT_ONCE = 64,
-    SHARED_WAITING_MAX = 2 * ITEMS_AT_ONCE, /* commits; the node's beat waits behind them */
+    /* It also pauses while more commits wait, because the node's heartbeat waits behind them. */
+    SHARED_WAITING_MAX = 2 * ITEMS_AT_ONCE,
     BEHIND_MS = 20,
     UNANSWERED_MS = 200,
-    KEPT_MS = 5 * 60 * 1000, /* a selection, or a job that has ended */
+    KEPT_MS = 5 * 60 * 1000, /* how long a selection or an ended job is kept */
 };
 
 struct job_item {
@@ -104,9 +109,10 @@ static void abandon(struct job *job, int error, const char *why)
     job_drop(job);
 }
 
-/* One thing less waits for the disk. False: the job has been dropped meanwhile. */
+/* Notes that one commit has ended. Returns false if the job has been dropped meanwhile. */
 static bool resume(struct job *job)
 {
+    assert(job->waiting > 0);
     job->waiting--;
     if (job->dropped) {
         job_drop(job);
@@ -148,7 +154,8 @@ static void end_selection(struct job *job)
         abandon(job, X4_ENOMEM, "out of memory");
         return;
     }
-    if (job->count) /* what is released or rerouted keeps its order */
+    /* Items are treated by id, so that what is released or rerouted keeps its order. */
+    if (job->count)
         qsort(job->items.p, job->count, sizeof(struct job_item), compare_items);
     enter(job, JOB_SELECTED);
     if (job->selected)
@@ -235,11 +242,12 @@ static void on_carried_out(void *ctx, int result)
 
 static void on_moved(void *ctx, int result)
 {
-    (void)result; /* in memory it is where it belongs */
+    (void)result; /* Even after an error the item is where it belongs in memory. */
     resume(ctx);
 }
 
-/* Of an item that is not in memory. */
+/* For an item that is not in memory: whether it still exists, in a queue that another node
+ * serves. */
 static bool has_moved(const struct job *job, int64_t id)
 {
     const struct mta_queue *queue;
@@ -248,7 +256,8 @@ static bool has_moved(const struct job *job, int64_t id)
            control_find_queue_of(job->c, id, &queue) && !(queue && mta_queue_is_loaded(queue));
 }
 
-/* The job does not follow an item to another home or through a restart, but this reason does. */
+/* A job ends with a restart, and does not follow an item to another home. The reason is stored with
+ * the item, so an operator can then still see why it is held. */
 static bool hold(const struct job *job, int64_t id, struct mta_done done)
 {
     char reason[2 * CONTROL_TEXT];
@@ -266,7 +275,8 @@ static bool put_back(struct job *job, int64_t id, struct mta_done done)
     return mta_undo_hold(mta, id, done) == X4_OK;
 }
 
-/* True: a callback follows. Nothing is done or counted if that stalls the MTA. */
+/* Treats one item. Returns true if a callback follows. If the MTA stalls, nothing is done or
+ * counted, and the item is tried again. */
 static bool treat(struct job *job, struct job_item *entry)
 {
     struct mta *mta = control_mta(job->c);
@@ -280,13 +290,13 @@ static bool treat(struct job *job, struct job_item *entry)
     }
     if (job->state == JOB_UNDOING)
         return entry->held && put_back(job, entry->id, moved);
-    if (job->delay_ms && item && item->place != MTA_PLACE_HELD) { /* a later release prevails */
+    if (job->delay_ms && item && item->place != MTA_PLACE_HELD) { /* A later release prevails. */
         count_refusal(job, "it was not held when the delay ended");
         return false;
     }
     if (!item && has_moved(job, entry->id)) {
         count_refusal(job, "its queue has moved to another node; repeat the order");
-        entry->held = false; /* or stopping would count it again */
+        entry->held = false; /* Otherwise stopping would count it again. */
         return false;
     }
     job->command.item = entry->id;
@@ -321,7 +331,7 @@ static void treat_portion(struct job *job, size_t count)
     }
 }
 
-/* The job outlasts a store that is away. At a stop, control_end_jobs() ends it. */
+/* A job waits for a store that does not answer. When the MTA stops, control_end_jobs() ends it. */
 static void portion_fetched(void *ctx, int result, size_t count)
 {
     struct job *job = ctx;
@@ -332,7 +342,7 @@ static void portion_fetched(void *ctx, int result, size_t count)
         continue_in(job, UNANSWERED_MS);
         return;
     }
-    if (result) { /* the next attempt begins after this item, so the job comes to an end */
+    if (result) { /* The next attempt begins after this item, so the job comes to an end. */
         count_refusal(job, "it cannot be read");
         job->at++;
     }
@@ -356,6 +366,7 @@ static void end_pass(struct job *job)
     static const enum job_state next[] = {
         [JOB_HOLDING] = JOB_WAITING, [JOB_RUNNING] = JOB_DONE, [JOB_UNDOING] = JOB_STOPPED};
 
+    assert(job->at == job->count && !job->waiting);
     enter(job, next[job->state]);
     if (!job->reply)
         return;
@@ -397,11 +408,13 @@ static void on_timer(void *ctx)
     };
     struct job *job = ctx;
 
+    assert(job->state != JOB_SELECTING);
     steps[job->state](job);
 }
 
 void job_run(struct job *job)
 {
+    assert(job->state == JOB_SELECTED);
     if (job->count || !job->c->cluster_view)
         CONTROL_EVENT(job->c, EVENT_ORDER_GIVEN, EV_STR("user", job->user),
                       EV_STR("action", job_action_name(job->command.action)),

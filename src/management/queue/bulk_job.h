@@ -16,30 +16,32 @@ enum job_state {
     JOB_STOPPED
 };
 
-/* An order about many items. The set is fixed before the first item is touched. */
+/* The set of items is fixed before the first one is touched. */
 struct job {
     struct list link; /* in control.jobs */
     struct control *c;
     int64_t id;
     enum job_state state;
     struct admin_queue_order command;
-    json_t *request; /* holds the texts of the order */
+    json_t *request; /* holds the texts to which the command points */
     char user[CONTROL_TEXT];
-    int64_t delay_ms, due_ms; /* items are held for so long first, until then */
+    int64_t delay_ms, due_ms; /* how long the items are held first, and until when */
 
-    struct admin_reply *reply;         /* not answered yet, or NULL */
-    void (*selected)(struct job *job); /* answers; NULL: it runs at once, and answers at its end */
-    struct search *search;             /* while it selects by a filter */
-    char *filter;                      /* as the event shows it; may be NULL */
-    struct buf items;                  /* struct job_item */
+    struct admin_reply *reply; /* not answered yet, or NULL */
+    /* Answers when the items are selected. If it is NULL, the job runs at once and answers at its
+     * end. */
+    void (*selected)(struct job *job);
+    struct search *search; /* while it selects by a filter */
+    char *filter;          /* as the event shows it; may be NULL */
+    struct buf items;      /* struct job_item */
     size_t count;
     json_t *by_connector, *by_priority; /* {name: count} of the selection */
-    json_t *skipped, *refused;          /* {why: count} when selected; when carried out */
+    json_t *skipped, *refused;          /* {why: count} during selection; during the run */
     int64_t oldest_ms;
 
     struct io_timer *timer;
     size_t at, done, failed;
-    size_t waiting;              /* orders and reads that wait for the disk */
+    size_t waiting;              /* commands that wait for the disk */
     struct mta_request *portion; /* the next items, while they are fetched */
     bool dropped;                /* to be freed when nothing waits */
 };
@@ -47,10 +49,10 @@ struct job {
 /* NULL after an error reply. */
 struct job *job_new(struct control *c, const struct admin_queue_order *command,
                     struct admin_reply *reply);
-/* Selects the items of order.filter, or those with these ids (texts). */
+/* Selects the items that fit the command's filter, or those with these ids, which are texts. */
 void job_select(struct job *job, const json_t *ids);
 void job_run(struct job *job);
-/* What has not been carried out stays as it was. False: it has ended already. */
+/* What has not been carried out stays as it was. Returns false if the job is not running. */
 bool job_stop(struct job *job);
 void job_drop(struct job *job);
 struct job *job_find(const struct control *c, int64_t id);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Requests about jobs: an order with its preview, progress, stopping. */
-
+/* Answers /v1/queue/orders and /v1/jobs. It reads and checks a command about many items, previews
+ * which items it would touch, starts it as a job (bulk_job.c), shows its progress, and stops it. */
 #include "api/spec/columns.h"
 #include "base/error.h"
 #include "base/units.h"
@@ -36,7 +36,8 @@ static void answer_preview(struct job *job)
     job->reply = NULL;
 }
 
-/* False after an error reply. With several nodes it is the sum of their parts, checked before. */
+/* Checks the number of items that the client expects, and returns false after an error reply. In a
+ * cluster that number is the sum over all nodes, which the forwarding node has checked. */
 static bool has_count(const struct job *job, const json_t *request, struct admin_reply *reply)
 {
     const json_t *count = json_object_get(request, "count");
@@ -60,7 +61,7 @@ static void answer_and_run(struct job *job)
     admin_reply_json_status(reply, ACCEPTED, job_json(job));
 }
 
-/* ---- reading an order ------------------------------------------------------------------------ */
+/* ---- reading a command ----------------------------------------------------------------------- */
 
 struct job_request {
     struct admin_queue_order command;
@@ -78,7 +79,7 @@ static bool are_ids(const json_t *ids)
     return json_is_array(ids) && json_array_size(ids) <= IDS_MAX;
 }
 
-/* NULL: nothing is wrong. */
+/* Completes the command from the request. Returns what is wrong with it, or NULL. */
 static const char *complete_command(const struct control *c, struct job_request *w)
 {
     struct admin_queue_order *command = &w->command;
@@ -111,8 +112,8 @@ static const char *complete_command(const struct control *c, struct job_request 
     return strlen(w->comment) > COMMENT_MAX ? "comment: at most 1000 octets" : NULL;
 }
 
-/* An unknown member is an error: a misspelt filter must not widen an order. False after an error
- * reply. */
+/* An unknown member is an error, because a misspelt filter must not widen a command. Returns false
+ * after an error reply. */
 static bool read_job_request(const struct control *c, json_t *body, struct job_request *w,
                              struct admin_reply *reply)
 {
@@ -168,8 +169,8 @@ static void run_selection(struct control *c, const struct job_request *w, json_t
     }
 }
 
-/* The parts of a job have the same id at all nodes. A selection that is repeated replaces the last.
- */
+/* In a cluster each node runs its part of a job under the same id. A repeated preview replaces the
+ * earlier selection. */
 static void make_part_of(struct job *job, int64_t id)
 {
     struct job *earlier = job_find(job->c, id);

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Shows a queued item: what it is, where it is going, and what it waits for. */
+/* Shows one queued item as the API does: what it is, where it is going, what it waits for, and when
+ * it will expire. The columns are listed in api/spec/columns.h, and this file has the functions
+ * that give their values. */
 #include "base/error.h"
 #include "base/units.h"
 #include "management/common/handlers.h"
@@ -17,9 +19,11 @@ enum { RECIPIENTS_SHOWN = 3 };
 
 struct waiting {
     char text[CONTROL_TEXT];
-    const char *why;   /* details, or "" */
-    int64_t until;     /* wall clock, 0: not known */
-    int64_t next_open; /* the next that counts, if the connector could not be opened; else 0 */
+    const char *why; /* details, or "" */
+    int64_t until;   /* wall clock, 0: not known */
+    /* If the connector could not be opened, the next attempt that counts against max-open-retries;
+     * else 0. */
+    int64_t next_open;
 };
 
 /* Why the connector has not sent the item yet. */
@@ -124,7 +128,7 @@ static json_t *priority_of(const struct shown *q)
 
     if (priority)
         return priority;
-    if (!q->envelope && q->item->rank != MTA_RANK_URGENT) /* the row still knows */
+    if (!q->envelope && q->item->rank != MTA_RANK_URGENT) /* The item still has its rank. */
         return json_string(
             mta_priority_name(q->item->rank == MTA_RANK_NORMAL ? MTS_NORMAL : MTS_NON_URGENT));
     return json_string(

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Orders of operators about one queued item. */
+/* Carries out an operator's command about one queued item: hold, release, delete, return, reroute
+ * or change the priority. It says why a command is refused, and logs each one that has become
+ * durable. Jobs use it for each of their items. */
 #include "api/spec/refusals.h"
 #include "base/error.h"
 #include "management/common/task.h"
@@ -10,7 +12,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* An order in progress. What its event says about the message is read before, because the item may
+/* A command in progress. What its event says about the message is read first, because the item may
  * be gone afterwards. The event is logged when the result is durable. */
 struct running_command {
     struct control *c;
@@ -40,7 +42,7 @@ static void find_subject(struct running_command *o)
     o->people = mta_item_correspondents(control_mta(o->c), o->command.item, &o->arena);
 }
 
-/* An order about one item; NULL: out of memory. */
+/* Returns NULL if there is no memory. */
 static struct running_command *
 command_new(struct control *c, const struct admin_queue_order *command, struct mta_done done)
 {
@@ -172,7 +174,7 @@ int queue_command_run(struct control *c, const struct admin_queue_order *command
     return error;
 }
 
-/* A request that waits until its item is at hand. */
+/* A request that waits until the rows of its item have been fetched. */
 struct command_request {
     struct task task;
     struct admin_queue_order command;

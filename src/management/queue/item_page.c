@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A page of the queue. The reading thread describes the envelopes of its items, and the loop adds
- * what they wait for. A cursor is the sort key and the id of the last row. */
+/* Answers /v1/queue with one page of items. The search ranks all matching items by the wanted
+ * order. Then the reading thread describes the envelopes of the page, and the event loop adds what
+ * each item waits for. A cursor is the sort key and the id of the last row. */
 #include "base/error.h"
 #include "management/common/handlers.h"
 #include "management/object/object.h"
@@ -8,13 +9,15 @@
 #include "management/queue/queue.h"
 #include "management/search/ranking.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <stdlib.h>
 
 #define SORTS "number|priority|age|size|expires"
 enum sort { BY_NUMBER, BY_PRIORITY, BY_AGE, BY_SIZE, BY_EXPIRY };
 
-/* The loop's share of the work for a row, which keeps its turns at a few milliseconds. */
+/* What the event loop has to do for a row. Counting it keeps the loop's turns at a few
+ * milliseconds. */
 enum { WORK_OF_COLUMNS = 100 };
 
 struct described {
@@ -87,6 +90,7 @@ static bool describe(struct search *s, void *row, const struct store_row *stored
     struct described *d = &p->described[p->count];
     int error = stored->error;
 
+    assert(p->count < sizeof(p->described) / sizeof(*p->described));
     *d = (struct described){row, stored->item};
     d->item.queue = search_keep_text(s, stored->item.queue);
     d->item.recipients = search_keep_text(s, stored->item.recipients);
@@ -99,7 +103,7 @@ static bool describe(struct search *s, void *row, const struct store_row *stored
     else if (error != X4_EMISSING)
         search_check(s, error);
     s->work += WORK_OF_COLUMNS;
-    /* It is the loop that prints it, so the portion stays short also with a database. */
+    /* The event loop prints these rows, so the portion must stay short even with a database. */
     return search_skip(s) && s->work < SEARCH_PORTION;
 }
 
@@ -118,7 +122,7 @@ static void print_described(struct search *s)
         const struct mta_item *item = mta_find_item(control_mta(s->task.c), d->item.id);
         json_t *row = item ? control_item_json(s->task.c, item, &d->item, d->envelope) : NULL;
 
-        if (row && s->task.c->cluster_view) /* the pages of all nodes are merged by it */
+        if (row && s->task.c->cluster_view) /* The pages of all nodes are merged by it. */
             json_object_set_new(row, "cursor", cursor_json(d->rank));
         if (item)
             search_print(s, row);
@@ -160,7 +164,7 @@ static bool read_cursor(struct page *p, const char *text)
     if (*end != '_')
         return false;
     p->from.id = strtoll(end + 1, &end, 10);
-    p->from.id += p->from.id < INT64_MAX; /* the page begins after that row */
+    p->from.id += p->from.id < INT64_MAX; /* The page begins after that row. */
     p->ranking.from = &p->from;
     return *end == '\0';
 }

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds the queued items that a request selects. The first pass decides what it can by the copies
- * and the cache. The second reads the remaining items, in the order of their ids, in which they lie
- * in the store. */
+/* The queued items as a source of the search (search/search.h), for a page of the queue or for the
+ * selection of a job.
+ *
+ * The first pass decides what it can from copies of the items in memory and from the cache of their
+ * texts. The second pass reads the remaining items from the store, in the order of their ids, which
+ * is how they lie there. */
 #include "management/queue/item_search.h"
 
 #include "api/spec/columns.h"
@@ -20,7 +23,7 @@ static struct queue_search *queue_of(struct search *s)
 
 /* ---- the filter ------------------------------------------------------------------------------ */
 
-/* From REASON on they need the store. */
+/* The fields from REASON on need the store. */
 enum {
     STATE,
     PRIORITY,
@@ -39,7 +42,8 @@ enum {
     MESSAGE_ID
 };
 
-/* Orders act on what matches, so a word has to select the same items for every user. */
+/* Commands act on what matches, so a word without a field must select the same items whatever the
+ * user's rights. That is why the contents are searched only by name. */
 const struct filter_field queue_fields[] = {
     [STATE] = {"state", FILTER_WORD, API_ITEM_STATES, "state of the item"},
     [PRIORITY] = {"priority", FILTER_WORD, API_PRIORITIES, "its place in the queue"},
@@ -117,7 +121,8 @@ static bool count_match(struct search *s, void *ctx)
 
 /* ---- on the loop ----------------------------------------------------------------------------- */
 
-/* The queue may be gone before the row is judged. NULL: out of memory. */
+/* Keeps a copy of the DN, because the queue may be gone before the row is judged. NULL: out of
+ * memory. */
 static const char *keep_connector(struct queue_search *q, const char *dn)
 {
     if (q->last_connector && strcmp(q->last_connector, dn) == 0)
@@ -128,7 +133,8 @@ static const char *keep_connector(struct queue_search *q, const char *dn)
     return q->last_connector;
 }
 
-/* With several nodes, another may have rewritten the item while it was the home. */
+/* In a cluster, another node may have rewritten the item while it was the home, so the cached
+ * reason is never trusted there. */
 static void copy_item(void *ctx, const struct mta_item *item)
 {
     struct queue_search *q = ctx;
@@ -255,7 +261,7 @@ void *queue_search_new(struct control *c, const struct search_source *source,
     q->scan = (struct mta_item_scan){.each = copy_item, .ctx = q};
     q->connectors = json_object();
     buf_init(&q->copies, CONTROL_ARENA);
-    buf_init(&q->unread, SIZE_MAX / 2); /* less than the items themselves take */
+    buf_init(&q->unread, SIZE_MAX / 2); /* The rows take less memory than the items themselves. */
     arena_init(&q->texts, CONTROL_ARENA);
     for (size_t field = REASON; queue_fields[field].name && !q->cache; field++)
         q->cache = search_uses(&q->search, field) ? queue_cache_hold(c) : NULL;
@@ -275,7 +281,7 @@ void queue_search_clear(struct search *s)
 
 SEARCH_FIELDS_HANDLER(control_queue_fields, queue_fields)
 
-/* ---- the selection for an order -------------------------------------------------------------- */
+/* ---- the selection for a job ----------------------------------------------------------------- */
 
 struct selection {
     struct queue_search queue;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Queued items as rows. Their state is in the loop's memory, so the loop copies that of some
- * thousand items for each portion. Items that come or go during a search may be found or not. */
+/* Searches the queued items. Their state is in the event loop's memory, which a reading thread must
+ * not touch, so the loop copies some thousand items for each portion. Items that come or go during
+ * a search may be found or not. */
 #pragma once
 
 #include "management/queue/queue.h"
@@ -14,12 +15,12 @@ struct queue_row {
     const char *connector; /* DN */
     int attempts;
     uint8_t kind, rank, place;
-    bool is_rewritten;               /* the reason in the cache may be out of date */
-    bool is_read;                    /* the texts are from the store */
-    const struct queue_texts *texts; /* while it is judged; NULL: not at hand */
+    bool is_rewritten;               /* The reason in the cache may be out of date. */
+    bool is_read;                    /* The texts have just been read from the store. */
+    const struct queue_texts *texts; /* set while it is judged; NULL: not known yet */
 };
 
-/* The first member of the struct of a search of the queue: for a page, or for an order. */
+/* A search of the queue, for a page or for a job, has this as the first member of its struct. */
 struct queue_search {
     struct search search;
     /* On the reading thread, for each item that matches, in any order. */
@@ -34,8 +35,8 @@ struct queue_search {
     bool is_scanned;
     json_t *connectors; /* the DNs that rows point to */
     const char *last_connector;
-    struct buf copies; /* struct queue_row, */
-    size_t judged;     /* of which so many have been judged */
+    struct buf copies; /* the struct queue_row of this portion */
+    size_t judged;     /* how many of them have been judged */
     struct buf unread; /* those that need the store */
     struct queue_cache *cache;
     struct arena texts;
@@ -48,8 +49,8 @@ void *queue_search_new(struct control *c, const struct search_source *source,
                        const struct admin_queue_filter *filter, struct admin_reply *reply);
 void queue_search_clear(struct search *s);
 
-/* The selection for an order. Both functions are called on the loop; ended() also after an error,
- * unless the search has been abandoned. */
+/* Receives the selection for a job. Both functions are called on the event loop. ended() is also
+ * called after an error, but not if the search has been abandoned. */
 struct queue_selector {
     void (*found)(void *ctx, const struct mta_item *item);
     void (*ended)(void *ctx, int error);

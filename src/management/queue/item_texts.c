@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Decodes the envelope of a queued item into the texts that filters test, such as addresses and the
+ * subject, and caches them for the next search. item_texts.h says why. */
 #include "management/queue/item_texts.h"
 
 #include "base/error.h"
@@ -6,17 +8,18 @@
 #include "mta/spool/damage.h"
 #include "mta/spool/item_record.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 enum {
-    CACHE_OCTETS = 64 * 1024 * 1024, /* items beyond that are read each time */
+    CACHE_OCTETS = 64 * 1024 * 1024, /* Items beyond that are read each time. */
     CACHE_MS = 10 * 60 * 1000,
     CACHE_RECIPIENTS = 16, /* of one item */
     CACHE_BUCKETS = 65521, /* a prime, because ids come in regular steps */
 };
 
 struct queue_cache {
-    unsigned holders; /* these two are the loop's */
+    unsigned holders; /* Only the event loop uses this and the timer. */
     struct io_timer *timer;
     struct arena arena;
     struct queue_texts *bucket[CACHE_BUCKETS];
@@ -37,6 +40,7 @@ static struct queue_texts *texts_new(struct arena *arena, int64_t id, size_t cou
 
 void queue_cache_release(struct queue_cache **cache)
 {
+    assert(!*cache || (*cache)->holders > 0);
     if (*cache && --(*cache)->holders == 0) {
         arena_free(&(*cache)->arena);
         free(*cache);
@@ -135,7 +139,8 @@ static void cache_add(struct queue_cache *cache, const struct queue_texts *t)
 
 /* ---- reading --------------------------------------------------------------------------------- */
 
-/* A report lists no recipients, nor does an item in quarantine, which is known by its first. */
+/* The item of a report lists no recipients, so its destination stands in. An item in quarantine
+ * lists none either, and is known by the first recipient of its envelope. */
 static struct queue_texts *texts_of(struct search *s, const struct mts_apdu *apdu,
                                     const struct store_item *row, struct arena *arena)
 {

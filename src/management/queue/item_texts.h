@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The texts of a queued item that filters test, and a cache of them. An operator refines a filter,
- * turns pages and previews an order, and browsers poll; each time all items are tested. So what a
- * search has read is kept for a while. Only searches fill the cache, and it is freed as a whole:
- * relaying does nothing for it. */
+ * turns pages and previews a command, and browsers poll. Each time all items are tested, so what a
+ * search has read is kept for a while. Only searches fill the cache, and it is freed as a whole, so
+ * it costs the relaying of mail nothing. */
 #pragma once
 
 #include "management/search/heading.h"
@@ -19,16 +19,17 @@ struct queue_texts {
     const char *recipients[];
 };
 
-/* On the loop: a search holds the cache for its life. queue_cache_hold() returns NULL if memory is
- * short, which does as a cache that keeps nothing. */
+/* A search holds the cache for as long as it runs; call these on the event loop. If memory is short
+ * the result is NULL, which works as a cache that keeps nothing. */
 struct queue_cache *queue_cache_hold(struct control *c);
 void queue_cache_release(struct queue_cache **cache);
 /* Searches that begin from now on get a new one. */
 void queue_cache_forget(struct control *c);
 
-/* Its contents belong to the one thread on which searches run. NULL: they have to be read. */
+/* Only the thread on which searches run may use the cache's contents. Returns NULL if the item's
+ * texts have to be read. */
 const struct queue_texts *queue_cache_find(const struct queue_cache *cache, int64_t id);
-/* Makes them in the arena, and caches a copy. NULL: the envelope cannot be decoded, or the search
- * has an error. */
+/* Makes the texts in the arena, and caches a copy. Returns NULL if the envelope cannot be decoded,
+ * or if the search has an error. */
 const struct queue_texts *queue_texts_make(struct search *s, struct queue_cache *cache,
                                            const struct store_row *stored, struct arena *arena);

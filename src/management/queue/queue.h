@@ -50,8 +50,9 @@ struct admin_queue_filter control_queue_filter(const struct admin_query *query);
 
 /* ---- item_columns.c -------------------------------------------------------------------------- */
 
-/* For an item at hand (mta/spool/row_fetch.h), also of another home. False: it is gone. *out NULL:
- * this node knows no such queue. */
+/* Finds the queue of an item whose rows have been fetched (mta/spool/row_fetch.h), even if another
+ * node serves it. Returns false if the item is gone. *out is NULL if this node knows no such
+ * queue. */
 bool control_find_queue_of(const struct control *c, int64_t item, const struct mta_queue **out);
 /* A row of the list. envelope: from control_object_describe(); NULL if it is damaged. */
 json_t *control_item_json(struct control *c, const struct mta_item *item,
@@ -59,14 +60,15 @@ json_t *control_item_json(struct control *c, const struct mta_item *item,
 
 /* ---- item_command.c -------------------------------------------------------------------------- */
 
-/* Carries out an order about one item that is at hand (mta/spool/row_fetch.h), in the name of
- * done.user. Calls done later, unless it returns an error. */
+/* Carries out a command about one item whose rows have been fetched, in the name of done.user.
+ * Calls done later, unless it returns an error. */
 int queue_command_run(struct control *c, const struct admin_queue_order *command,
                       struct mta_done done);
-/* The error that it would return, as far as that is known without reading the item. */
+/* The error that queue_command_run() would return, as far as that is known without reading the
+ * item. */
 int queue_command_obstacle(const struct control *c, const struct admin_queue_order *command,
                            const struct mta_item *item);
-/* Why it failed, and what the operator can do instead. */
+/* Says why a command has failed, and what the operator can do instead. */
 const char *queue_command_refusal(const struct admin_queue_order *command, int error);
 /* False after an error reply. */
 bool queue_command_check_codes(const struct admin_queue_order *command, struct admin_reply *reply);

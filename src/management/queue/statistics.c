@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Counts the queued items by priority, and finds those that are late, held for long or about to
+ * expire. The status and the rules of attention read these figures. A long queue is counted in
+ * small timed steps, so that it never holds up the mail. */
 #include "management/queue/statistics.h"
 
 #include "base/units.h"
@@ -7,9 +10,9 @@
 
 enum {
     FEW_ITEMS = 2048,
-    STEPS_AT_ONCE = 32, /* of mta_item_scan_step(): about as many items, */
-    PACE_MS = 80,       /* this often */
-    LAST_PART = 10,     /* an item in the last tenth of its lifetime is expiring */
+    STEPS_AT_ONCE = 32, /* steps of the scan in one portion, each about 64 items */
+    PACE_MS = 80,       /* the time between two portions */
+    LAST_PART = 10,     /* An item in the last tenth of its lifetime is expiring. */
 };
 
 struct queue_statistics {
@@ -45,7 +48,7 @@ static void count_item(void *ctx, const struct mta_item *item)
     struct mta_census *n;
 
     if (!item->queue || *item->queue->dn != '/')
-        return; /* deferred, or in quarantine */
+        return; /* It is deferred, or in quarantine. */
     n = &item->queue->counting;
     if (!n->has_limits)
         read_limits(s, item->queue);
@@ -106,7 +109,8 @@ static void count_list(struct queue_statistics *s, const struct list *items)
     }
 }
 
-/* By the lists, because the table that a walk walks stays large after a backlog. */
+/* Goes through the lists of the queues, because the hash table that a scan goes through stays large
+ * after a backlog. */
 static void count_at_once(struct queue_statistics *s)
 {
     begin(s);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Distribution lists: which there are, and what an address expands to. Members are taken in the
- * order of mta/decide/expand.c, so each shows under the list that would serve it. */
-
+/* Answers the API about distribution lists: which lists there are, and whom a message to an address
+ * would reach once all nested lists are expanded. Members are taken in the same order as in a real
+ * expansion, so each is shown under the list that would serve it. */
 #include "base/error.h"
 #include "management/common/handlers.h"
 #include "management/common/printing.h"
@@ -27,17 +27,17 @@ struct row {
 struct level {
     struct list link;
     const struct level *above;
-    const struct conf_object *list; /* NULL: the question itself */
-    struct mts_envelope envelope;   /* as far as restrictions read it */
+    const struct conf_object *list; /* NULL: the address that was asked about */
+    struct mts_envelope envelope;   /* only the members that restrictions look at */
     size_t depth, next;
-    size_t asked; /* the quotas of the members up to here are known */
+    size_t asked; /* The quotas of the members up to this one are known. */
 };
 
 struct expansion {
     struct mta *mta;
-    struct admin_reply *reply;   /* NULL: it has ended while we waited */
+    struct admin_reply *reply;   /* NULL if the answer has ended while we waited */
     struct mta_lookups lookups;  /* for one portion of members */
-    bool is_waiting, has_waited; /* for these */
+    bool is_waiting, has_waited; /* for these lookups */
     struct directory *directory; /* a snapshot of the lists */
     struct arena arena;
     struct mta_party asked;
@@ -49,8 +49,8 @@ struct expansion {
     struct list levels;
     struct level *current;         /* NULL: between two portions of members */
     struct arena portion;          /* lasts for the rows that are printed at once */
-    struct mta_choices choices;    /* in that arena, */
-    const struct level *chosen_at; /* for the members of this list */
+    struct mta_choices choices;    /* the routes chosen so far, in that arena */
+    const struct level *chosen_at; /* the list for whose members they were chosen */
     json_t *served;                /* key of a party: name of the list that serves it */
     int64_t count[OUTCOMES];
     bool any;
@@ -70,7 +70,8 @@ static int descend(struct expansion *w, struct level *at, const struct conf_obje
         return X4_ENOMEM;
     *below =
         (struct level){.above = at, .list = list, .envelope = at->envelope, .depth = at->depth + 1};
-    list_push_back(at->list ? &at->link : &w->levels, &below->link); /* before the rest of it */
+    /* It is expanded before the rest of the list above. */
+    list_push_back(at->list ? &at->link : &w->levels, &below->link);
     return mta_list_record(list, mta_wall(w->mta), (struct ber_list){.count = 0}, &below->envelope,
                            &w->arena);
 }
@@ -124,7 +125,7 @@ static struct row decide(struct expansion *w, struct level *at, const struct mta
     if (server)
         return (struct row){REPEATED, NULL, arena_printf(arena, "already a member of %s", server)};
     row = is_list ? enter(w, at, party->object) : route(w, at, &party->name.address, arena);
-    /* a list that refuses one list may accept another */
+    /* A list that refuses mail from one list may accept it from another. */
     if (at->list && !(is_list && row.outcome == FAILS) &&
         json_object_set_new_nocheck(w->served, party->key, json_string(conf_dn_leaf(at->list->dn))))
         w->error = X4_ENOMEM;
@@ -180,8 +181,9 @@ static void ask_about(struct expansion *w, const struct level *at, const struct 
         (void)route(w, at, &party->name.address, arena);
 }
 
-/* A row cannot be taken back, so the next portion of members is first routed on trial, to learn
- * which mailboxes have to be counted. False: that is being done. */
+/* A row that has been printed cannot be taken back. So the next portion of members is first routed
+ * on trial, to learn which mailboxes have a quota and must be counted. Returns false while the
+ * store counts them. */
 static bool knows_quotas(struct expansion *w, struct level *at)
 {
     const size_t count = at->list ? conf_count(at->list, "members") : 1;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Where a message to an address would go, and why. */
+/* Answers /v1/route: where a message to an address would go and why, with every connector that was
+ * considered and every redirection on the way. Nothing is sent. */
 #include "base/error.h"
 #include "base/limits.h"
 #include "management/common/handlers.h"
@@ -23,7 +24,7 @@ static json_t *explained_json(const struct mta_route_explained *e)
     return list;
 }
 
-/* NULL: none. */
+/* Returns NULL if there are none. */
 static json_t *redirections_json(const struct mta_route_resolved *f)
 {
     json_t *list = f->count ? json_array() : NULL;
@@ -62,7 +63,7 @@ static bool is_connector(struct mta *mta, const char *dn)
     return o && o->class_->id == CONF_CONNECTOR;
 }
 
-/* It waits for the store if a mailbox on the way has a quota. */
+/* The request waits for the store if a mailbox on the way has a quota. */
 struct route_request {
     struct task task;
     struct arena arena;
@@ -100,7 +101,7 @@ static void answer(void *route_request, int error)
     task_free(q);
 }
 
-/* False: the reply has been finished. */
+/* Returns false after an error reply. */
 static bool read_query(struct route_request *q, const struct admin_query *query, struct buf *why)
 {
     const char *from = admin_query_text(query, "originator"),

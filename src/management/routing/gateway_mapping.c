@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a gateway to Internet mail makes of an address. */
-
+/* Answers the API's question how a gateway to Internet mail would map an address, in either
+ * direction. It uses the gateway's own rules from the configuration, so x400gw need not be
+ * running. */
 #include "base/limits.h"
 #include "conf/gateway.h"
 #include "management/common/handlers.h"

@@ -1,4 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* For the dry run of a change of the configuration, finds the queued messages that the new settings
+ * would route differently. It collects the ids of the items, from memory or, for queues that
+ * another node serves, from the store. Then it routes them in portions under the new settings, and
+ * counts them by old and new connector. */
 #include "base/error.h"
 #include "management/common/context.h"
 #include "management/common/task.h"
@@ -7,11 +11,12 @@
 #include "mta/spool/row_fetch.h"
 #include "store/shared.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 enum {
-    EXAMINED = 20000, /* other changes wait meanwhile */
+    EXAMINED = 20000, /* at most so many, because other changes wait meanwhile */
     ROUTES_SHOWN = 100,
     SAMPLE = 5,
     PAGE = 1000,
@@ -27,11 +32,11 @@ struct reroute_preview {
     size_t count, total; /* of ids; of all routed items */
     bool searching;
     json_t *others;              /* DNs of the queues that have another home */
-    size_t other;                /* the next of the queues to look for in the store, */
-    struct store_place after;    /* from here */
-    size_t of_other;             /* ids so far */
-    size_t at;                   /* of ids: examined */
-    struct mta_request *portion; /* the next of them, while they are fetched */
+    size_t other;                /* the one of them that is being read from the store */
+    struct store_place after;    /* how far it has been read */
+    size_t of_other;             /* how many of its items have been seen */
+    size_t at;                   /* how many of the ids have been examined */
+    struct mta_request *portion; /* the next items, while they are fetched */
     struct page *page;           /* of the other queue, while it is fetched */
     json_t *result;
     bool failed; /* out of memory */
@@ -102,7 +107,8 @@ static int read_page(struct store *reader, void *ctx)
                             collect_stored, p);
 }
 
-/* What was cut short counts as not examined, by the length that its home has told. */
+/* If a queue was not read to its end, the rest counts as not examined. Its length is then the one
+ * that its home has published. */
 static void end_other(struct reroute_preview *s, bool cut_short)
 {
     const struct mta_queue *q = mta_find_queue(
@@ -145,7 +151,7 @@ static void collect_other(struct reroute_preview *s)
     task_try_read(p, read_page, page_fetched);
 }
 
-/* ---- the survey ------------------------------------------------------------------------------ */
+/* ---- the preview ----------------------------------------------------------------------------- */
 
 static void clear(void *ctx)
 {
@@ -191,7 +197,7 @@ static bool names(const json_t *route, const char *member, const char *dn)
     return text && dn ? conf_dn_equal(text, dn) : text == dn;
 }
 
-/* NULL: there are too many. */
+/* Finds or adds the entry for this pair of connectors. Returns NULL if there are too many. */
 static json_t *route_of(struct reroute_preview *s, const char *from, const char *to)
 {
     json_t *routes = json_object_get(s->result, "routes"), *route;
@@ -228,7 +234,8 @@ static void note_change(void *ctx, const struct mta_route_change *change)
                                         "recipient", control_address(change->recipient)));
 }
 
-/* If the store does not answer, the rest is not examined: other changes wait for this one. */
+/* If the store does not answer, the rest is not examined, because other changes wait for this
+ * one. */
 static void examine_portion(void *ctx, int result, size_t count)
 {
     struct reroute_preview *s = ctx;
@@ -258,6 +265,7 @@ static void fetch_portion(struct reroute_preview *s)
 
 int reroute_preview_step(struct reroute_preview *s, json_t **result)
 {
+    assert(!s->page && !s->portion);
     *result = NULL;
     if (s->searching) {
         s->searching = mta_item_scan_step(control_mta(s->task.c), &s->scan);

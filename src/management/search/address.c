@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The one matcher of addresses. A value of a filter fits an address if it is a part of one of its
- * spellings, or if it means that address. What a value means is found out once for each search. */
+/* Decides whether a value of a filter fits an O/R address. All searches use it, so they agree. A
+ * value fits if it is a part of one of the address's spellings, or if it means that address: as
+ * some of its attributes, as an Internet address, or as the name of a mailbox. What a value means
+ * is worked out once for each search. */
 #include "base/ascii.h"
 #include "base/error.h"
 #include "base/limits.h"
@@ -12,6 +14,7 @@
 #include "text/ascii_text.h"
 #include "text/caseless.h"
 
+#include <assert.h>
 #include <strings.h>
 
 enum { WORK_OF_PARSING = 4 };
@@ -21,8 +24,9 @@ enum { WORK_OF_PARSING = 4 };
 struct address_pattern {
     struct address_pattern *next;
     struct or_attributes attributes; /* folded */
-    bool is_whole;                   /* the address has no others */
-    const char *clue; /* letters that such an address contains, to rule out most without parsing */
+    bool is_whole;                   /* The address must have no other attributes. */
+    /* Letters that such an address contains. They rule out most addresses without parsing. */
+    const char *clue;
 };
 
 /* An address that is being tested. */
@@ -37,7 +41,8 @@ struct candidate {
 
 /* ---- attributes ------------------------------------------------------------------------------ */
 
-/* Leaves out a blank ADMD, which the parser adds if there is none. */
+/* Brings attributes into the form in which they are compared. A blank ADMD is left out, because the
+ * parser adds one if there is none. */
 static int fold(struct or_attributes *all, struct arena *arena)
 {
     size_t count = 0;
@@ -92,7 +97,8 @@ static bool has_all(const struct or_attributes *address, const struct or_attribu
 
 /* ---- what a value means ---------------------------------------------------------------------- */
 
-/* The first letters of the most specific attribute, which no spelling of it in ASCII changes. */
+/* The clue is the first letters of the most specific attribute, which are the same in every
+ * spelling in ASCII. */
 static const char *clue_of(const struct or_attributes *all, struct arena *arena)
 {
     const struct or_attribute *last = &all->items[all->count - 1];
@@ -196,7 +202,8 @@ static struct slice without_display_name(struct slice text)
     return open && text.p[text.len - 1] == '>' ? slice_sub(text, from, text.len - from - 1) : text;
 }
 
-/* It is carried in a domain-defined attribute, or a gateway maps it to other attributes. */
+/* An Internet address is either carried in a domain-defined attribute, or mapped to other
+ * attributes by a gateway. */
 static void add_internet(struct search *s, struct address_pattern **list, struct slice internet)
 {
     struct or_attribute *carried = arena_alloc(&s->arena, sizeof(*carried));
@@ -244,6 +251,7 @@ static const struct address_pattern *patterns_of(struct search *s, const struct 
 {
     struct address_pattern **list = &s->addresses[value->index];
 
+    assert(value->index < FILTER_VALUES_MAX);
     if (*list)
         return *list;
     *list = arena_alloc(&s->arena, sizeof(**list));
@@ -259,7 +267,7 @@ static const struct address_pattern *patterns_of(struct search *s, const struct 
     return *list;
 }
 
-/* False: it is no address that can be read. */
+/* Parses the candidate once. Returns false if it is no address that can be read. */
 static bool parse(struct candidate *a)
 {
     int error;
@@ -277,7 +285,8 @@ static bool parse(struct candidate *a)
     return !error && a->attributes.count > 0;
 }
 
-/* Other letters may be folded to those of the clue, as in "Strasse". */
+/* An address that is not ASCII always passes, because its letters may be folded to those of the
+ * clue, as in "Strasse". */
 static bool has_clue(const struct candidate *a, const struct address_pattern *p)
 {
     return p->clue && (strcasestr(a->text, p->clue) || !text_is_ascii(slice_str(a->text)));

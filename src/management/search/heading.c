@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Takes the subject and the identifier out of an interpersonal message, and matches filters against
+ * them. An identifier may be typed as an Internet Message-ID or as this-IPM of X.420, and both find
+ * the same message. */
 #include "management/search/heading.h"
 
 #include "base/error.h"
@@ -14,8 +17,9 @@ enum { WORK_OF_A_HEADING = 10 };
 
 /* ---- reading --------------------------------------------------------------------------------- */
 
-/* A Message-ID that was too long for X.400 cannot be told from its digest; it is found by what the
- * typed one becomes. */
+/* Returns the Message-ID that a gateway makes of this identifier. If the identifier is only the
+ * digest of a long Message-ID, that cannot be recovered and the result is NULL. Such a message is
+ * found by mapping the typed Message-ID instead. */
 static const char *message_id_of(struct search *s, const struct ipm_identifier *id,
                                  struct arena *arena)
 {
@@ -104,7 +108,8 @@ struct id_pattern {
     struct or_address *user; /* NULL: it has none */
 };
 
-/* "LOCAL of ADDRESS" as x400ctl prints it; "LOCAL*ADDRESS@MHS" as any gateway may spell it. */
+/* Reads "LOCAL of ADDRESS" as x400ctl prints it, or "LOCAL*ADDRESS@MHS" as any gateway may spell
+ * it. */
 static bool read_x400_born(struct search *s, struct slice text, struct id_pattern *out)
 {
     const uint8_t *of = slice_find(text, SLICE_LIT(" of "));

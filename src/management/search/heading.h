@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a search knows of a content: its subject and its identifier. */
+/* The two things that a search can see of a content: the subject and the identifier of an
+ * interpersonal message. Only users who may read contents can search by them. */
 #pragma once
 
 #include "ipm/open/open.h"

@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Reads what a request says about its search: filter, page and sort order. It also enforces that
+ * only users who may read contents search by them, keeps such terms out of the event log, and lists
+ * the fields that a user can search. */
 #include "api/spec/rights.h"
 #include "base/error.h"
 #include "base/words.h"
@@ -53,7 +56,8 @@ bool search_read_filter(struct search *s, const char *text, struct admin_reply *
     return !error && has_rights(s, reply);
 }
 
-/* Terms are kept in the order of their fields. This gives the next in the order of the text. */
+/* Finds the next term about contents in the order of the text. The filter keeps its terms in the
+ * order of their fields. */
 static const struct filter_term *next_about_contents(const struct search *s, const uint8_t *from)
 {
     const struct filter_term *first = NULL;

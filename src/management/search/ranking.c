@@ -1,14 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Selects one sorted page out of any number of rows, with memory for only two pages. Rows are added
+ * as they come; whenever the array is full it is sorted, and all but the first page are dropped. */
 #include "management/search/ranking.h"
 
 #include "base/error.h"
 #include "conf/directory.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <strings.h>
 
-/* Two pages, so that sorting is rare. */
-static size_t room_for(size_t limit)
+/* The array holds two pages, so that sorting is rare. */
+static size_t capacity_for(size_t limit)
 {
     return 2 * (limit + 1);
 }
@@ -38,7 +41,7 @@ static void keep_best(struct ranking *r)
 int ranking_init(struct ranking *r, size_t limit, struct arena *arena)
 {
     *r = (struct ranking){.limit = limit,
-                          .best = arena_array(arena, room_for(limit), sizeof(*r->best))};
+                          .best = arena_array(arena, capacity_for(limit), sizeof(*r->best))};
     return r->best ? X4_OK : X4_ENOMEM;
 }
 
@@ -47,8 +50,9 @@ void ranking_add(struct ranking *r, const struct ranked *row)
     if ((r->from && compare_ranks(&row->rank, r->from) < 0) ||
         (r->has_more && compare_ranks(&row->rank, &r->best[r->limit].rank) > 0))
         return;
+    assert(r->count < capacity_for(r->limit));
     r->best[r->count++] = *row;
-    if (r->count == room_for(r->limit))
+    if (r->count == capacity_for(r->limit))
         keep_best(r);
 }
 

@@ -7,12 +7,12 @@
 #include "base/arena.h"
 #include "store/batch.h"
 
-/* Places are compared by key, name, DN and id. */
+/* The place of a row in the order. Ranks are compared by key, name, DN and id. */
 struct rank {
     int64_t id; /* first, for search_load_stored() */
     int64_t key;
-    const char *name, *dn; /* each may be NULL, but then it is in all places */
-    bool reversed;         /* the same in all places */
+    const char *name, *dn; /* Each may be NULL, but then in all ranks of the list. */
+    bool reversed;         /* It is the same in all ranks of the list. */
 };
 
 struct ranked {
@@ -28,7 +28,7 @@ struct ranking {
     struct ranked *best;
 };
 
-/* X4_ENOMEM. */
+/* Returns X4_OK or X4_ENOMEM. */
 int ranking_init(struct ranking *r, size_t limit, struct arena *arena);
 void ranking_add(struct ranking *r, const struct ranked *row);
 /* Afterwards the first count of best are the page. */

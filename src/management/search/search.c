@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The driver of every search. It scans, loads, filters and prints the rows of a source in portions
+ * on a reading thread, measures the work that it has done, and ends a page when that is full or has
+ * taken too long. search.h explains the design. */
 #include "management/search/search.h"
 
 #include "base/error.h"
@@ -7,6 +10,7 @@
 #include "mta/spool/damage.h"
 #include "store/shared.h"
 
+#include <assert.h>
 #include <stdio.h>
 
 enum {
@@ -33,11 +37,11 @@ struct search_progress {
     void *rows[ROWS_AT_ONCE];
     int64_t positions[ROWS_AT_ONCE];
     size_t at, count;
-    int64_t certain; /* of them: those that match whatever is loaded */
+    int64_t certain; /* how many of them match whatever is loaded later */
     int64_t scanned; /* position of the last row that the scan has seen */
 
-    bool undecided; /* the term that is being tested */
-    bool is_full;   /* a row has matched for which the answer has no room */
+    bool undecided; /* The term that is being tested needs more of the row. */
+    bool is_full;   /* A row has matched for which the page has no space. */
     size_t work;    /* of the pass */
     struct buf damage;
 
@@ -167,6 +171,7 @@ bool search_take(struct search *s, int64_t position, void *kept)
 {
     struct search_progress *p = s->progress;
 
+    assert(!kept || p->count < ROWS_AT_ONCE);
     if (kept)
         p->rows[p->count++] = kept;
     if (p->count)
@@ -189,6 +194,7 @@ int search_take_array(struct search *s, void *rows, size_t count, size_t size)
 
 bool search_skip(struct search *s)
 {
+    assert(s->progress->at < s->progress->count);
     s->cursor = s->progress->positions[s->progress->at++];
     s->work += SEARCH_WORK_OF_A_ROW;
     return !s->error && s->work < s->work_most;
@@ -249,6 +255,7 @@ static void scan(struct search *s, struct store *reader)
 {
     struct search_progress *p = s->progress;
 
+    assert(p->at == p->count);
     arena_reset(&s->batch);
     p->at = p->count = 0;
     p->certain = 0;
@@ -301,7 +308,8 @@ static void report_damage(struct search *s)
     buf_reset(list);
 }
 
-/* Ends the pass if its rows, its room or its time have run out. False: it goes on. */
+/* Ends the pass if there are no more rows, the page is full or its time is up. Returns false if it
+ * goes on. */
 static bool end_pass(struct search *s)
 {
     struct search_progress *p = s->progress;
@@ -325,9 +333,10 @@ static void prepare(struct search *s)
         s->pass->prepare(s);
 }
 
-/* True: a further portion is to be read. */
+/* Does the event loop's part after a portion. Returns true if a further portion is to be read. */
 static bool follow_portion(struct search *s)
 {
+    assert(!s->task.is_reading);
     report_damage(s);
     if (s->pass->collect)
         s->pass->collect(s);
@@ -359,7 +368,7 @@ static bool print_portion(void *ctx, struct buf *out)
     buf_slice(out, buf_view(&s->text));
     buf_reset(&s->text);
     if (s->error)
-        out->error = s->error; /* or the client would take the list for complete */
+        out->error = s->error; /* Otherwise the client would take the list for complete. */
     else if (!more)
         print_end(s, out);
     return more;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The one search. Tracking, events, queue, mailboxes and archive are sources of rows; this driver
- * filters and pages them on the store's reading thread, one portion after the other.
+/* The one search. Tracking, events, queue, mailboxes and archive are sources of rows, which lie in
+ * the rooms of their subjects. This room filters and pages them on the store's reading thread, one
+ * portion after the other, and knows no source.
  *
  * A search makes one or more passes over rows. In a pass, scan() goes through what is cheap to
  * read, and takes the rows that the filter does not rule out. Then load() reads the rest of many
@@ -12,7 +13,8 @@
  * (ranking.h), and shows them in the next.
  *
  * While a portion is being read, the search belongs to the reading thread, and else to the event
- * loop. Only functions that are said to run on the loop may use the MTA. */
+ * loop. Only functions that are said to run on the loop may use the MTA. Read on here;
+ * mailbox/mailbox_search.c is a short source. */
 #pragma once
 
 #include "filter/term.h"
@@ -43,7 +45,7 @@ struct search_pass {
     /* As filter_test_fn. If the answer is not loaded yet, it returns search_undecided(). NULL: all
      * rows match. */
     bool (*test)(struct search *s, void *row, size_t field, const struct filter_term *term);
-    /* False: the answer has no room for it. */
+    /* Returns false if the page has no space for the row. */
     bool (*found)(struct search *s, void *row);
     /* These run on the loop, and may be NULL: before a scan; after each portion; and at the end of
      * the pass, to name the next one or NULL. */
@@ -69,13 +71,14 @@ struct search {
     const struct filter *filter;
     const char *filter_text;
     int64_t since_ms, until_ms; /* no row outside of this period matches */
-    bool sees_contents;         /* the user may, and the filter has terms */
+    bool sees_contents;         /* The user may read contents, and the filter has terms. */
 
     /* The source sets these before the search begins, and between passes. */
     const struct search_pass *pass;
     int64_t cursor;
-    int64_t rows_left;   /* for rows in the answer */
-    bool goes_to_end;    /* it has no cursor to offer, so it must not end for having taken long */
+    int64_t rows_left; /* how many more rows the answer takes */
+    /* The answer has no cursor, so the pass must not end for having taken long. */
+    bool goes_to_end;
     const char *opening; /* of the answer; by default a page, {"items":[ */
     /* Gives the members after the list, on the loop. NULL if the opening is just [ or {. */
     json_t *(*rest)(struct search *s);
@@ -85,9 +88,9 @@ struct search {
     bool (*offer_stored)(struct search *s, void *row, const struct store_row *stored);
 
     int64_t next;       /* after a pass: the cursor for the next page; 0: there is none */
-    bool scan_goes_on;  /* a scan that stops by itself sets this */
+    bool scan_goes_on;  /* A scan that stops by itself sets this if rows are left. */
     size_t work;        /* of this portion */
-    size_t work_most;   /* at which a load that has begun stops */
+    size_t work_most;   /* the work at which a load that has begun stops */
     int error;          /* the first one ends the search */
     struct arena batch; /* for rows that are taken, until the next scan */
     struct buf text;    /* of the answer, from this portion */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The archive as a source of the search (search.h): its entries, newest first. */
-
+/* The archive of sent and received mail as a source of the search (search/search.h), newest entry
+ * first. Time, direction and mailbox are in an entry's label; for the other fields its envelope and
+ * heading are loaded. Every search of the archive leaves an event. */
 #include "api/spec/columns.h"
 #include "base/error.h"
 #include "management/common/handlers.h"
@@ -12,7 +13,7 @@
 
 enum { NAMES_SHOWN = 10 };
 
-/* From KIND on they need the object. */
+/* The fields from KIND on need the object to be loaded. */
 enum {
     SINCE,
     UNTIL,
@@ -160,7 +161,7 @@ static bool offer(struct search *s, void *ctx, const struct store_row *stored)
                              row->delivery.delivered_ms);
     bool goes_on;
 
-    if (error == X4_ENOTFOUND) /* it has expired while a long heading was read */
+    if (error == X4_ENOTFOUND) /* It has expired while a long heading was read. */
         return search_skip(s);
     row->is_loaded = true;
     row->has_no_envelope = error == X4_EDAMAGED || error == X4_EMISSING;
@@ -215,7 +216,7 @@ static bool test(struct search *s, void *ctx, size_t field, const struct filter_
         return search_undecided(s);
     if (row->has_no_envelope ? field >= KIND
                              : fields[field].reach == FILTER_CONTENTS && a->mail.damaged)
-        return !term->negated; /* it may be the one that is sought */
+        return !term->negated; /* A damaged entry may be the one that is sought. */
     switch (field) {
     case SINCE:
     case UNTIL: return filter_number(term, row->delivery.delivered_ms);

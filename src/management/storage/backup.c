@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Backup of the running MTA: the state of the store at one moment, sent while it is read. */
-
+/* Answers /v1/backup with a tar archive of the running MTA's SQLite store. A transaction fixes the
+ * moment that the backup shows, and the archive is then sent while it is read, without a copy on
+ * disk. */
 #include "store/backup/backup.h"
 #include "base/error.h"
 #include "management/common/handlers.h"
@@ -11,7 +12,7 @@ struct backup {
     struct store_backup *files;
 };
 
-/* The backup has its own files, and needs only the thread. */
+/* The backup reads its own files, so it needs only the thread and not the reader. */
 static int read_backup(struct store *reader, void *ctx, uint64_t offset, uint8_t *to, size_t len)
 {
     const struct backup *b = ctx;

@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Finds out what fills the store: queue, mailboxes, archive or records. The status shows that, so
+ * that an operator with a full disk knows what to remove. It has to scan all objects, so it runs in
+ * the background and rests long between counts of a large store. */
 #include "management/storage/disk_usage.h"
 
 #include "base/units.h"
@@ -38,15 +41,16 @@ struct count {
 struct disk_usage {
     struct task task;
     struct count last;
-    int64_t counted_ms;            /* of that; 0: there is none */
+    int64_t counted_ms;            /* when that ended; 0: there is none */
     int64_t began_ms, rests_until; /* monotonic */
     bool outdated;
-    bool is_large;        /* the store, at the last count: it had more than one portion */
-    bool is_asked;        /* somebody wants the count that runs */
+    bool is_large;        /* At the last count the store had more than one portion of objects. */
+    bool is_asked;        /* Somebody wants the count that is running. */
     struct count running; /* during a read the reading thread has it */
 };
 
-/* In the order of names the archive is the first; remains, then mailboxes, are the last. */
+/* The store gives the first and the last of an object's mailboxes by name. The archive sorts first,
+ * and remains and real mailboxes sort last. */
 static bool count_object(void *ctx, const struct store_object_summary *kept)
 {
     struct count *n = ctx;
@@ -93,7 +97,8 @@ static void end_count(struct disk_usage *u, int error)
     u->counted_ms = mta_wall(control_mta(u->task.c));
 }
 
-/* Only the first portion shows that a store is large. Then the count goes on only for who asks. */
+/* Only the first portion shows that a store is large. The count of a large store goes on only if
+ * somebody has asked for it. */
 static void portion_counted(void *ctx, int result)
 {
     struct disk_usage *u = ctx;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What fills the store. A reading thread counts it when somebody has asked, who gets the figures of
- * the count before. Many objects are counted for at most a hundredth of the time. */
+/* How much of the store is taken by queue, mailboxes, archive and records. A reading thread counts
+ * that when somebody asks, and the one who asks gets the figures of the count before. A large store
+ * is counted for at most a hundredth of the time. */
 #pragma once
 
 #include "management/common/common.h"
@@ -11,7 +12,7 @@ struct disk_usage;
 struct disk_usage *disk_usage_new(struct control *c);
 /* Begins to count, unless the figures are new enough. */
 void disk_usage_refresh(struct disk_usage *disk_usage);
-/* The same while nobody asks, if the objects are few. */
+/* The same although nobody asks, but only if the store is small. */
 void disk_usage_keep_fresh(struct disk_usage *disk_usage);
 /* Much has been removed, so the figures are too old. */
 void disk_usage_invalidate(struct disk_usage *disk_usage);

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Compares envelopes and contents with their checksums, in portions on the store's reading thread:
- * all of them, or those of an entry of the archive that is to be deleted for its damage. */
+/* Finds damage in the store by comparing envelopes and contents with their checksums, in portions
+ * on a reading thread. It checks all objects for /v1/store/check, or the object of one archive
+ * entry, which may be deleted early only if it is damaged. It also has the helpers of x400d
+ * --check. */
 #include "base/error.h"
 #include "base/limits.h"
 #include "management/common/handlers.h"
@@ -13,11 +15,13 @@
 #include "mta/spool/damage.h"
 #include "store/batch.h"
 
+#include <assert.h>
+
 /* Work is measured in octets read. */
 enum {
     WORK_OF_AN_OBJECT = 8 * 1024,
-    WORK_OF_A_PORTION = 16 * LIMIT_CHUNK, /* other requests share that thread */
-    PORTIONS = 64, /* of one answer, which still ends only between two objects */
+    WORK_OF_A_PORTION = 16 * LIMIT_CHUNK, /* Other requests share the reading thread. */
+    PORTIONS = 64, /* An answer ends after so many portions, but only between two objects. */
 };
 
 struct check {
@@ -27,7 +31,7 @@ struct check {
     json_int_t damaged;
 
     int64_t object_id; /* that is being checked, or was last */
-    bool within;       /* its content is checked up to offset */
+    bool within;       /* Its content has been checked only up to offset. */
     uint64_t offset, content_len;
     int result;  /* for that object */
     bool at_end; /* no object is left */
@@ -66,7 +70,7 @@ static bool begin_object(void *portion, const struct store_row *row)
     return !k->within && (!k->result || k->result == X4_ENOTFOUND);
 }
 
-/* Damage and absence are what the check is looking for, and no errors. */
+/* Damage and a missing object are findings of the check, not errors. */
 static int check_portion(struct portion *p)
 {
     const struct store_rows_wanted wanted = {STORE_OF_OBJECTS, p->ids, p->count, STORE_PART_HEAD};
@@ -86,6 +90,7 @@ static bool take_id(void *portion, const struct store_object_summary *kept)
 {
     struct portion *p = portion;
 
+    assert(p->count < sizeof(p->ids) / sizeof(*p->ids));
     p->ids[p->count++] = kept->object_id;
     p->work += WORK_OF_AN_OBJECT + kept->envelope_len + kept->content_len;
     return p->work < WORK_OF_A_PORTION;
@@ -188,7 +193,7 @@ bool control_item_is_damaged(const struct store_item *item)
     return mta_damage_in_recipients(item->recipients);
 }
 
-/* The MTA empties its other shelves by itself. */
+/* The other system mailboxes need no advice, because the MTA empties them by itself. */
 void control_advise_on_entry(const struct store_delivery *entry, FILE *to)
 {
     const long long id = entry->id;

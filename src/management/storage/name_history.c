@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A note has the key "DN|REVISION", and the JSON {"time-ms", "removed" or "reverts": revision}. */
+/* Records and reads when the name of a mailbox or connector has passed from one object to another.
+ * Each such moment is a note with the key "DN|REVISION" and the JSON {"time-ms", "removed" or
+ * "reverts": revision}. name_history.h says what this is for. */
 #include "management/storage/name_history.h"
 
 #include "base/ascii.h"
@@ -42,7 +44,7 @@ void name_history_record(struct store_txn *txn, const struct admin_change *chang
 
 struct reading {
     json_t *history;
-    size_t key_len; /* a longer DN may lie in the range too */
+    size_t key_len; /* The key of a longer DN may lie in the range too. */
 };
 
 static void take_note_of(void *ctx, size_t index, const struct store_note *note)

@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Deletes the old entries of the archive, or all that a removed mailbox has left, at an operator's
+ * request. One request deletes some thousand entries in small transactions, and answers with a
+ * cursor at which the client goes on. */
 #include "management/storage/prune.h"
 
 #include "base/error.h"
@@ -10,6 +13,7 @@
 #include "mta/retain/archive.h"
 #include "store/shared.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <time.h>
 
@@ -19,17 +23,17 @@ struct pruning {
     struct task task;
     int64_t before_ms;
     bool dry_run;
-    char user[CONTROL_TEXT]; /* for the event, which may outlive the reply */
+    char user[CONTROL_TEXT]; /* a copy for the event, which may outlive the reply */
     int64_t after;           /* the last row that is settled */
-    int64_t removed;         /* up to that */
+    int64_t removed;         /* how many were removed up to that row */
     unsigned rows;           /* that were looked at */
     unsigned portion;
     bool more;
-    int64_t next; /* then the first row that was not looked at */
+    int64_t next; /* if there are more: the first row that was not looked at */
 
-    /* of the portion */
+    /* The following are about the present portion. */
     int64_t now_ms;
-    int64_t directory; /* its version, after the rows were read */
+    int64_t directory; /* the version of the directory after the rows were read */
     int64_t last;
     unsigned seen, removals;
     struct {
@@ -66,7 +70,8 @@ static void end(void *ctx)
     }
 }
 
-/* A row from the future is of a clock that was ahead: older ones may follow. */
+/* Rows come in the order of their arrival, so the first one that is too young ends the scan. But a
+ * row from the future was written by a clock that was ahead, and older ones may follow it. */
 static bool take_row(void *ctx, const struct store_delivery *row)
 {
     struct pruning *p = ctx;
@@ -76,6 +81,7 @@ static bool take_row(void *ctx, const struct store_delivery *row)
     if (p->more)
         return false;
     if (row->delivered_ms < p->before_ms) {
+        assert(p->removals < CONTROL_ROWS_AT_ONCE);
         p->removal[p->removals].id = row->id;
         p->removal[p->removals++].object_id = row->object_id;
     } else if (row->delivered_ms <= p->now_ms) {
@@ -88,7 +94,8 @@ static bool take_row(void *ctx, const struct store_delivery *row)
 
 static void fetch_portion(struct pruning *p);
 
-/* Deleted pages are overwritten, by way of the log: on a full disk only a few may fit at a time. */
+/* SQLite overwrites deleted pages by way of its write-ahead log, so deleting needs space. On a full
+ * disk only a few rows may fit at a time, and the portion is halved. */
 static void committed(void *ctx, int result)
 {
     struct pruning *p = ctx;
@@ -121,8 +128,8 @@ static int read_portion(struct store *reader, void *ctx)
     return error || *p->stored_name != '/' ? error : store_directory_version(reader, &p->directory);
 }
 
-/* Remains may lie under a DN. If a mailbox of that name has been made meanwhile, the rows may be
- * its mail. */
+/* Remains may lie under a plain DN. If a mailbox of that name has been made meanwhile, the rows may
+ * be its mail and must stay. */
 static void remove_portion(void *ctx)
 {
     struct pruning *p = ctx;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Removes the old rows of a shelf, oldest first, a portion at a time. */
+/* Deletes the entries of a system mailbox that are older than a given time, oldest first. The
+ * archive and the remains of removed mailboxes are emptied this way. */
 #pragma once
 
 #include "management/common/common.h"
@@ -10,5 +11,5 @@ struct prune_request {
     int64_t after; /* rows up to this one were looked at before */
     bool dry_run;
 };
-/* Some thousands at a time. Leaves an event, and answers with a Pruned. */
+/* Deletes some thousand entries, leaves an event, and answers with a Pruned of the API. */
 void control_prune(struct control *c, const struct prune_request *order, struct admin_reply *reply);

@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Keeps the mail of a mailbox that is removed from the configuration, so that it is neither lost
+ * nor inherited by a new mailbox of that name. It also answers /v1/remains, by which operators
+ * list, read and delete that mail, or give it to another mailbox. */
 #include "management/storage/removed_mailboxes.h"
 
 #include "base/error.h"
@@ -42,8 +45,9 @@ void remains_set_aside(struct store_txn *txn, const struct admin_change *change,
                           stored_name_of("in", directory_revision(change->after), dn, stored_name));
 }
 
-/* Entries under a name without a mailbox were left by an older version, or were being delivered
- * while it was removed. */
+/* A revert brings a mailbox's own entries back. Any other new mailbox must start empty, although
+ * there may be entries under its name: an older release left them there, or they were being
+ * delivered while the earlier mailbox was removed. */
 void remains_settle_for_new_mailbox(struct store_txn *txn, const struct admin_change *change,
                                     const char *dn)
 {
@@ -60,7 +64,8 @@ void remains_settle_for_new_mailbox(struct store_txn *txn, const struct admin_ch
 
 /* ---- finding them ---------------------------------------------------------------------------- */
 
-/* The DN that the mailbox had; NULL: name is a mailbox of today, or another shelf. */
+/* Returns the DN that the removed mailbox had, or NULL if name is an existing mailbox or another
+ * system mailbox. */
 static const char *former_dn(const struct directory *directory, const char *name)
 {
     const struct conf_object *o;
@@ -141,7 +146,7 @@ struct listing {
     struct directory *directory;
     char after[STORED_NAME_MAX];
 
-    /* The portion: so many names were seen, and these are of remains. */
+    /* The present portion: how many names were seen, and those of them that hold remains. */
     size_t seen;
     char names[NAMES_AT_ONCE][STORED_NAME_MAX];
     struct entry_counts entry_counts;

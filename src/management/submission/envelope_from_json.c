@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Converts the envelope of a submission from JSON to the form that the MTA accepts. */
+/* Checks the JSON envelope of a submission, and encodes it as the envelope of X.411 that the MTA
+ * accepts. Every error names the member that is wrong. */
 #include "management/submission/envelope_from_json.h"
 
 #include "base/error.h"
@@ -19,7 +20,7 @@ struct control_envelope {
     struct mts_submission s;
     struct mts_submit_recipient *recipients; /* those of s */
     struct or_name originator;
-    bool begun;        /* everything but the recipients has been read */
+    bool begun;        /* Everything but the recipients has been read. */
     struct buf stored; /* the result */
     char why[CONTROL_TEXT];
 };

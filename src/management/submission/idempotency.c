@@ -1,4 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Makes a submission with an Idempotency-Key safe to repeat. The transaction that accepts the
+ * message also claims the key, and stores a note with the request's digest and the MTS identifier.
+ * A later request with that key finds the note and gets the same answer, or an error if its
+ * envelope or content differs. */
 #include "management/submission/idempotency.h"
 
 #include "api/server/idempotency.h"
@@ -9,6 +13,7 @@
 #include "store/fetch.h"
 #include "store/shared.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -16,7 +21,9 @@
 
 enum {
     KEEP_MS = 24 * 3600 * 1000,
-    GRACE_MS = 3600 * 1000, /* a claim without its note would only make the key busy */
+    /* A note outlives its claim by this, because a claim without its note would only make the key
+     * busy. */
+    GRACE_MS = 3600 * 1000,
     NAME_SIZE = 512 + ADMIN_KEY_MAX,
     NOTE_MAX = 1024,
 };
@@ -28,20 +35,22 @@ struct keyed_submission {
     json_t *note; /* of this request */
     char name[NAME_SIZE];
     struct mta_in *in;      /* until it is handed to the MTA */
-    bool is_submitted;      /* it has been */
+    bool is_submitted;      /* It has been handed to the MTA. */
     unsigned attempts;      /* to commit it */
-    bool was_under_way;     /* another request with this key, when this one came */
-    bool ended;             /* the MTA has finished with it, or never gets it: */
-    int result;             /* with this, */
-    char why[CONTROL_TEXT]; /* and these words, or none */
+    bool was_under_way;     /* Another request with this key was running when this one came. */
+    bool ended;             /* The MTA has finished with it, or never gets it. */
+    int result;             /* how it has ended */
+    char why[CONTROL_TEXT]; /* the text of that error, or "" */
 
     json_t *first; /* the note of the first request, once it has been found */
     struct store_fetch fetch;
-    void (*then)(struct keyed_submission *o, int error); /* of the fetch in hand; or NULL */
-    json_t *found;                                       /* by that fetch */
+    /* what follows the running fetch; NULL: none runs */
+    void (*then)(struct keyed_submission *o, int error);
+    json_t *found; /* by that fetch */
 };
 
-/* Of note and claim. Keys belong to a user. */
+/* Makes the name of the note and of the claim. It includes the user, so that users cannot
+ * collide. */
 static const char *name_of(const struct admin_reply *reply, char name[NAME_SIZE])
 {
     snprintf(name, NAME_SIZE, TOPIC "\n%s\n%s", admin_reply_user(reply), admin_reply_key(reply));
@@ -84,6 +93,7 @@ static void note_fetched(void *keyed_submission, int result)
 
 static void look_up(struct keyed_submission *o, void (*then)(struct keyed_submission *o, int error))
 {
+    assert(!o->then);
     o->then = then;
     o->fetch = (struct store_fetch){STORE_FETCH_MAIL, read_note, note_fetched, o};
     store_fetch(control_store(o->c), &o->fetch);
@@ -91,9 +101,10 @@ static void look_up(struct keyed_submission *o, void (*then)(struct keyed_submis
 
 /* ---- answering ------------------------------------------------------------------------------- */
 
-/* Frees o. */
+/* Answers the request, and frees it. */
 static void answer(struct keyed_submission *o, const json_t *first, int error)
 {
+    assert(!o->then);
     if (error && *o->why)
         admin_reply_error(o->reply, error, "%s", o->why);
     else if (error)
@@ -124,8 +135,9 @@ static void replicated(void *keyed_submission, int result)
         look_up(keyed_submission, answer_as_first);
 }
 
-/* What was only read may be lost when the database fails over. A commit of our own takes it to the
- * standby. */
+/* Answers a repetition. In a database, a note that we have read may not have reached the standby
+ * yet, and would be lost in a failover. So we first commit an empty transaction, which waits for
+ * the standby, and read the note again. */
 static void repeat(struct keyed_submission *o)
 {
     struct store *store = control_store(o->c);
@@ -139,13 +151,14 @@ static void repeat(struct keyed_submission *o)
         answer_as_first(o, store_is_shared(store) ? X4_ENOMEM : X4_OK);
 }
 
-/* Of a request that has failed. A repetition needs neither room nor an envelope that is still
- * valid. */
+/* Ends a request that has failed. If it is a repetition it succeeds all the same, because that
+ * needs neither free space nor an envelope that is still valid. */
 static void repeat_or_refuse(struct keyed_submission *o, int error)
 {
     if (o->first) {
         repeat(o);
-    } else if (error && o->result != X4_ELOST) { /* it is unknown whether it was sent before */
+        /* It is unknown whether the message was sent before. */
+    } else if (error && o->result != X4_ELOST) {
         *o->why = '\0';
         answer(o, NULL, error);
     } else {
@@ -155,10 +168,10 @@ static void repeat_or_refuse(struct keyed_submission *o, int error)
 
 /* ---- submitting ------------------------------------------------------------------------------ */
 
-/* Goes on when the MTA has finished and no fetch is in hand. */
+/* Goes on when the MTA has finished and no fetch is running. */
 static void go_on_when_idle(struct keyed_submission *o, int error)
 {
-    (void)error; /* a failure is followed by another look */
+    (void)error; /* If the submission has failed, the key is looked up again anyway. */
     if (!o->ended || o->then)
         return;
     if (o->result)
@@ -176,8 +189,9 @@ static void ended(void *keyed_submission, int result)
     go_on_when_idle(o, X4_OK);
 }
 
-/* The MTA tries again when it has lost any claim. If that is the one on the key, the note of the
- * winner is found meanwhile, and ends the attempts. */
+/* Adds the claim and the note to the transaction of the message. The MTA tries again whenever it
+ * has lost a claim. If that was the claim on the key, the winner's note is found meanwhile and ends
+ * the attempts. */
 static int record(void *keyed_submission, struct store_txn *txn)
 {
     struct keyed_submission *o = keyed_submission;
@@ -197,7 +211,8 @@ static int record(void *keyed_submission, struct store_txn *txn)
     return X4_OK;
 }
 
-/* Repetitions must not pile up behind a store that is slow. */
+/* Whether another request with this key is being stored. A repetition is then refused, so that
+ * repetitions do not pile up behind a slow store. */
 static bool is_under_way(const struct keyed_submission *o)
 {
     LIST_EACH(it, &o->c->keyed)

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Submissions with an Idempotency-Key. One that is repeated, at any node, gets the first answer and
+/* Submissions with an Idempotency-Key. A client that has lost its connection does not know whether
+ * its message was accepted, so it repeats the request. At any node that gets the first answer and
  * sends nothing, because the key is claimed in the transaction of the message. */
 #pragma once
 

@@ -1,16 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A round is a search: it looks again at the messages that awaited a report, then at the tracking
- * records that are new since the last round. */
+/* Counts the messages whose delivery report is overdue, for the list of what needs attention. It
+ * does so in rounds, each of which is a search in the background. A round looks again at the
+ * messages that still awaited a report, and then at the tracking records that are new since the
+ * last round. */
 #include "management/tracking/overdue_reports.h"
 
 #include "base/error.h"
 #include "management/common/context.h"
 #include "management/tracking/tracking.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 enum {
-    AWAITED_MOST = 1000, /* further ones are found only by a search */
+    AWAITED_MOST = 1000, /* Further ones are found only by an operator's search. */
     ROUND_MS = 30 * 1000,
     WATCHED_MS = 24 * 3600 * 1000,
 };
@@ -29,7 +32,9 @@ struct round {
     json_t *again;   /* those of the last round that are still to be read */
     json_t *awaited; /* for the next */
     int64_t seen, newest;
-    struct slice previous; /* taken by this scan: many recipients make several records in a row */
+    /* The message that this scan took last. One with many recipients has several records in a
+     * row. */
+    struct slice previous;
     struct overdue_reports counted;
 };
 
@@ -110,6 +115,7 @@ static void begin_round(struct control *c, struct overdue_watch *w)
     static const struct search_pass pass = {scan, tracking_load, NULL, count_message};
     struct round *r = tracking_new(c, &source, NULL, NULL);
 
+    assert(!w->round);
     w->begun_ms = mta_wall(c->p.mta);
     w->round = r;
     if (!r)

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Messages that were submitted here within the last day and whose delivery report is overdue. */
+/* How many messages, of those submitted here within the last day, still lack a delivery report that
+ * should have come by now. */
 #pragma once
 
 #include "management/common/common.h"
@@ -9,6 +10,6 @@ struct overdue_reports {
     int64_t since_ms;
 };
 
-/* The result of the last count. If that is old, a new one begins in the background: so nothing is
- * done while nobody asks. */
+/* Returns the result of the last count. If that is old, a new one begins in the background. So
+ * nothing is done while nobody asks. */
 struct overdue_reports overdue_reports(struct control *c);

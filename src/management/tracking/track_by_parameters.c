@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The route /v1/track: the records of one message, or the search of tracking.c with parameters in
- * the place of a filter. */
+/* Answers /v1/track, which takes parameters instead of a filter. With an MTS identifier it lists
+ * the raw tracking records of that message. Otherwise it spells originator and recipient as a
+ * filter, and runs the search of tracking.c. */
 #include "base/error.h"
 #include "base/json.h"
 #include "base/limits.h"
@@ -30,7 +31,8 @@ static int scan_records(struct search *s, struct store *reader)
                                   take_record, s);
 }
 
-/* Parsing drops what a detail has of the content, see mta/retain/track.c. */
+/* A detail may hold an excerpt of the content under a repeated member. Parsing drops it, so it is
+ * never shown (docs/internals/search.md). */
 static bool show_record(struct search *s, void *row)
 {
     const struct store_track *t = row;
@@ -61,7 +63,7 @@ static void answer_records(struct control *c, const char *mts_id, struct admin_r
 
 /* ---- messages by originator, recipient and time ---------------------------------------------- */
 
-/* Its local part may be a whole O/R address. */
+/* Whether the text is an Internet address. Its local part may be a whole O/R address. */
 static bool ends_in_domain(const char *text)
 {
     const char *at = strrchr(text, '@');
@@ -81,7 +83,8 @@ static int read_attributes(struct slice text, struct arena *arena, struct or_att
     return or_attributes_parse(text, OR_PARSE_ADDRESS, arena, out, why);
 }
 
-/* A parameter S=Smith does not find Smithson, and neither does the filter's "/S=Smith/". */
+/* The parameter S=Smith must not find Smithson. So it becomes "/S=Smith/", which as a filter does
+ * not either. */
 static int put_between_slashes(struct slice text, struct buf *out, struct buf *why)
 {
     struct or_attributes all = {.count = 0};

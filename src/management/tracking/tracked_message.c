@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Adds up the tracking records of one message to its present state: its envelope, the outcome for
+ * each recipient, and whether a delivery report is overdue. The store has only the single steps,
+ * such as "submitted", "transfer-out" and "delivered". */
 #include "management/tracking/tracked_message.h"
 
 #include "base/error.h"
@@ -72,7 +75,7 @@ static void copy_member(json_t *to, const char *name, json_t *value)
         json_object_set(to, name, value);
 }
 
-/* Its member of by_address. */
+/* Returns the recipient's member of by_address, and adds it if it is new. */
 static json_t *find_recipient(const struct tracked_message *m, const json_t *name)
 {
     const char *address = json_string_value(name);
@@ -179,14 +182,15 @@ static void add_arrival(struct tracked_message *m, const struct store_track *t,
                             json_true());
     }
     if (json_object_get(m->json, "time-ms"))
-        return; /* a further copy, or more recipients */
+        return; /* It is a further copy, or has more recipients. */
     json_object_set_new(m->json, "time-ms", json_integer((json_int_t)t->time_ms));
     for (i = 0; i < sizeof(copied) / sizeof(copied[0]); i++)
         copy_member(m->json, copied[i], json_object_get(detail, copied[i]));
     copy_member(m->json, "source", json_object_get(detail, "from")); /* name in release 0.1.0 */
 }
 
-/* The time runs from the transfer: a message that is still here is late itself, or deferred. */
+/* A report becomes overdue some time after the transfer. A message that is still here awaits none
+ * yet, because it is late itself or deferred. */
 void tracked_message_finish(struct tracked_message *m, const struct conf_object *server,
                             int64_t now_ms)
 {

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Tracked messages, newest first. An index by address would be paid for by every relayed message,
- * so the scan reads the arrivals of its period. Only where one may match are the other records of
- * that message loaded. Any arrival may match a recipient, because lists and redirections add some.
- */
+/* Tracked messages as a source of the search (search/search.h), newest first.
+ *
+ * There is no index by address, because every relayed message would pay for it. So the scan reads
+ * the arrival records of the period, and the other records of a message are loaded only if its
+ * arrival may match. Any arrival may match a recipient, because lists and redirections add
+ * recipients later. */
 #include "management/tracking/tracking.h"
 
 #include "api/spec/columns.h"
@@ -122,7 +124,7 @@ static bool test(struct search *s, void *ctx, size_t field, const struct filter_
     if (row->arrival)
         return test_arrival(s, row, field, term);
     if (field == SINCE || field == UNTIL)
-        return !term->negated; /* the arrival has decided */
+        return !term->negated; /* The arrival has decided that already. */
     if (field == OVERDUE)
         return search_text_fits(term, row->message->overdue_ms ? "yes" : "no");
     return test_envelope(s, row->message->json, field, term);
@@ -249,7 +251,8 @@ static void offer_message(struct loading *l)
 
     row->message = &t->message;
     if (t->is_listed_elsewhere || !json_object_get(t->message.json, "time-ms")) {
-        l->goes_on = search_skip(&t->search); /* or its records have just expired */
+        /* It is listed at another arrival, or its records have just expired. */
+        l->goes_on = search_skip(&t->search);
     } else {
         tracked_message_finish(&t->message, t->server, t->search.now_ms);
         l->goes_on = search_offer(&t->search);
@@ -303,7 +306,8 @@ static bool is_sought(struct search *s, const json_t *recipient)
     return false;
 }
 
-/* The last ones go first, but up to half of the room is for those whom the filter names. */
+/* Cuts a long list of recipients from its end, but keeps those that the filter names in up to half
+ * of the places. */
 static void cut_recipients(struct search *s, json_t *recipients, size_t most)
 {
     size_t sought = 0;
@@ -372,7 +376,7 @@ bool tracking_read_id(struct tracking_search *t, const char *text, struct admin_
     return !error;
 }
 
-/* Rows have their subjects only if the filter looks at them, and then the audit knows of it. */
+/* Rows show their subjects only if the filter looks at them, and that is logged for the audit. */
 struct tracking_search *tracking_begin(struct control *c, const char *filter,
                                        struct admin_reply *reply)
 {

@@ -1,5 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Tracked messages as rows, for a source that finds them in its own way. */
+/* Message tracking as operators ask for it: what has become of a message, found by its identifier,
+ * addresses, subject or time.
+ *
+ * The MTA writes a tracking record for each step of a message. This room only reads them, on a
+ * reading thread, and adds them up to one row for each message (tracked_message.h). A message
+ * appears once in a result, whatever the pages are.
+ *
+ * Read tracking.c first. The functions below let the other files of the room find messages in their
+ * own way. */
 #pragma once
 
 #include "management/search/heading.h"
@@ -23,8 +31,8 @@ struct tracked_row {
 struct tracking_search {
     struct search search;
     const struct conf_object *server;
-    struct mts_identifier wanted; /* the parameter mts-id, */
-    const char *key;              /* and its text; NULL: none */
+    struct mts_identifier wanted; /* the parameter mts-id */
+    const char *key;              /* its text; NULL: there is none */
     size_t recipients_most;       /* in a row of the answer */
 
     /* The message that is being read, which may take several portions. */
