@@ -50,7 +50,7 @@ def given(source):
     """The fields that every call gives an event. Only the source tells those that its sentence omits."""
     fields_of = {}
     for path in source.rglob('*.c'):
-        for call in re.split(r'\b(?:LOG_EVENT|MTA_WORK_EVENT|GATEWAY_EVENT|AUDIT)\(', path.read_text())[1:]:
+        for call in re.split(r'\b(?:(?:LOG|MTA_WORK|GATEWAY|CONTROL)_EVENT|AUDIT)\(', path.read_text())[1:]:
             call = call.split(');')[0]
             found = set(re.findall(r'EV_\w+\(\s*"([a-z0-9-]+)"', call))
             for name in re.findall(r'\bEVENT_(\w+)', call):
