@@ -45,6 +45,11 @@ static inline const char *x4_json_text_or(const json_t *object, const char *name
     return x4_json_text(object, name) ? x4_json_text(object, name) : otherwise;
 }
 
+static inline bool x4_json_text_is(const json_t *object, const char *name, const char *text)
+{
+    return slice_eq(slice_str(x4_json_text_or(object, name, "")), slice_str(text));
+}
+
 static inline json_int_t x4_json_int(const json_t *object, const char *name)
 {
     return json_integer_value(json_object_get(object, name));

@@ -9,7 +9,6 @@
 #include "base/error.h"
 #include "base/hash.h"
 #include "base/json.h"
-#include "base/json_member.h"
 #include "management/common/cluster_view.h"
 #include "mta/active/active.h"
 #include "store/fetch.h"
@@ -328,7 +327,7 @@ static void begin_serving(struct channel *ch, int64_t id, json_t *request)
     ch->served_count++;
     if (!rule_of_request(request))
         answer_row(e, NOT_IMPLEMENTED, REFUSAL("unsupported", "a node does not know this request"));
-    else if (member_int(request, "until-ms") < database_time(ch) &&
+    else if (x4_json_int(request, "until-ms") < database_time(ch) &&
              !json_object_get(request, "harmless"))
         answer_row(
             e, UNAVAILABLE,
@@ -346,7 +345,7 @@ static void serve(struct channel *ch, const struct store_request *row)
     json_t *request = e ? NULL : x4_json_parse(row->what);
 
     if (!e)
-        e = find_served(ch, member_int(request, "rest-of"));
+        e = find_served(ch, x4_json_int(request, "rest-of"));
     if (e) {
         e->id = row->id;
         e->asked_at = now_of(ch);

@@ -12,7 +12,6 @@
 #include "api/server/forwarded.h"
 #include "base/error.h"
 #include "base/json.h"
-#include "base/json_member.h"
 #include "management/common/cluster_view.h"
 #include "management/queue/queue.h"
 #include "mta/core/node.h"
@@ -204,7 +203,8 @@ static int64_t home_of(const struct mta_queue *queue)
 static const char *ask_item_home(struct client_request *q)
 {
     const struct mta_queue *queue;
-    const bool exists = control_find_queue_of(q->fw->control, member_int(q->request, "id"), &queue);
+    const bool exists =
+        control_find_queue_of(q->fw->control, x4_json_int(q->request, "id"), &queue);
     const int64_t home = exists ? home_of(queue) : own_epoch(q->fw);
 
     q->round.at_home = exists;
@@ -239,9 +239,10 @@ static const char *choose_nodes(struct client_request *q)
     switch (q->round.rule->audience) {
     case TO_ITEM_HOME: return ask_item_home(q);
     case TO_CONNECTOR_HOME:
-        return ask_home(q, member_text(q->request, "dn"), member_text(body, "connector"));
-    case TO_SERIES_HOME: return ask_home(q, member_text(params, "connector"), "(upkeep)");
-    case TO_NAMED_NODE: return ask_named(q, member_text(params, "node"));
+        return ask_home(q, x4_json_text_or(q->request, "dn", ""),
+                        x4_json_text_or(body, "connector", ""));
+    case TO_SERIES_HOME: return ask_home(q, x4_json_text_or(params, "connector", ""), "(upkeep)");
+    case TO_NAMED_NODE: return ask_named(q, x4_json_text_or(params, "node", ""));
     default: return ask_all(q);
     }
 }
@@ -281,7 +282,7 @@ static void item_fetched(void *ctx, int result, size_t count)
 static void begin_round(struct client_request *q)
 {
     struct round *r = &q->round;
-    const int64_t item = member_int(q->request, "id");
+    const int64_t item = x4_json_int(q->request, "id");
     const struct mta_items_wanted wanted = {
         .ids = &item, .count = 1, .done = item_fetched, .ctx = q};
 
@@ -315,7 +316,7 @@ static void name_failed_node(json_t *error, const char *node, const struct forwa
 {
     json_object_set_new(
         error, "message",
-        json_sprintf("node %s: %s%s", node, member_text(error, "message"),
+        json_sprintf("node %s: %s%s", node, x4_json_text_or(error, "message", ""),
                      rule->is_repeatable ? "" : "; other nodes have carried out their part"));
 }
 

@@ -4,7 +4,7 @@
 #include "api/forwarding/merge.h"
 
 #include "base/error.h"
-#include "base/json_member.h"
+#include "base/json.h"
 #include "base/words.h"
 #include "management/attention/attention.h"
 #include "management/queue/queue.h"
@@ -60,9 +60,10 @@ static json_t *merge_by(json_t *answers, const char *key, merge_fn *merge)
         for (size_t i = 0; i < json_array_size(value); i++) {
             json_t *element = json_array_get(value, i);
 
-            if (!json_object_get(groups, member_text(element, key)))
-                json_object_set_new(groups, member_text(element, key), json_object());
-            json_object_set(json_object_get(groups, member_text(element, key)), name, element);
+            if (!json_object_get(groups, x4_json_text_or(element, key, "")))
+                json_object_set_new(groups, x4_json_text_or(element, key, ""), json_object());
+            json_object_set(json_object_get(groups, x4_json_text_or(element, key, "")), name,
+                            element);
         }
     }
     json_object_foreach(groups, name, value) json_array_append_new(all, merge(value, NULL));
@@ -105,22 +106,22 @@ static int compare_cursors(const char *a, const char *b)
 
 static int by_cursor(const void *a, const void *b)
 {
-    return compare_cursors(member_text(*(json_t *const *)a, "cursor"),
-                           member_text(*(json_t *const *)b, "cursor"));
+    return compare_cursors(x4_json_text_or(*(json_t *const *)a, "cursor", ""),
+                           x4_json_text_or(*(json_t *const *)b, "cursor", ""));
 }
 
 /* Each node has sent its own first page. The merged page must end no later than the earliest of
  * them, because the rows that this node has not sent yet may come before those of the others. */
 json_t *merge_pages(json_t *answers, const json_t *request)
 {
-    const char *given = member_text(json_object_get(request, "params"), "limit");
+    const char *given = x4_json_text_or(json_object_get(request, "params"), "limit", "");
     const size_t limit = *given ? strtoul(given, NULL, 10) : ADMIN_PAGE_ROWS;
     json_t *rows = json_array(), *shown = json_array(), *page;
     const char *node, *end = "";
 
     json_object_foreach(answers, node, page)
     {
-        const char *next = member_text(page, "next");
+        const char *next = x4_json_text_or(page, "next", "");
 
         append_from(rows, json_object_get(page, "items"), node);
         json_object_del(page, "items");
@@ -129,7 +130,7 @@ json_t *merge_pages(json_t *answers, const json_t *request)
     }
     rows = sorted(rows, by_cursor);
     for (size_t i = 0; i < json_array_size(rows); i++) {
-        const char *cursor = member_text(json_array_get(rows, i), "cursor");
+        const char *cursor = x4_json_text_or(json_array_get(rows, i), "cursor", "");
 
         if (*end && compare_cursors(cursor, end) > 0)
             break;
@@ -151,10 +152,10 @@ json_t *merge_previews(json_t *answers, const json_t *request)
     const char *missing = queue_command_refusal(NULL, X4_ENOTFOUND), *why;
     const json_int_t nodes = (json_int_t)json_object_size(answers);
     json_t *sum = merge_sums(answers, request), *skipped = json_object_get(sum, "skipped"), *count;
-    json_int_t judged = member_int(sum, "matched"), nowhere;
+    json_int_t judged = x4_json_int(sum, "matched"), nowhere;
 
     json_object_foreach(skipped, why, count) judged += json_integer_value(count);
-    nowhere = member_int(skipped, missing) - judged / nodes * (nodes - 1);
+    nowhere = x4_json_int(skipped, missing) - judged / nodes * (nodes - 1);
     if (nowhere > 0)
         json_object_set_new(skipped, missing, json_integer(nowhere));
     else
@@ -166,7 +167,7 @@ json_t *merge_previews(json_t *answers, const json_t *request)
 static int progress_of(const json_t *job)
 {
     return words_index("selected|holding|waiting|running|undoing|stopped|done",
-                       member_text(job, "state"));
+                       x4_json_text_or(job, "state", ""));
 }
 
 /* A job is as far as its slowest part. Each part knows the size of the whole job, so the items of a
@@ -185,7 +186,7 @@ json_t *merge_job(json_t *answers, const json_t *request)
     json_object_set(job, "state", json_object_get(slowest, "state"));
     json_object_set(job, "due-ms", json_object_get(slowest, "due-ms"));
     json_object_del(job, "whole");
-    lost = member_int(slowest, "whole") - member_int(job, "of");
+    lost = x4_json_int(slowest, "whole") - x4_json_int(job, "of");
     if (lost > 0) {
         json_object_set(job, "of", json_object_get(slowest, "whole"));
         json_object_set_new(json_object_get(job, "refused"),
@@ -213,12 +214,12 @@ json_t *merge_connector(json_t *answers, const json_t *request)
 
     json_object_foreach(answers, node, row)
     {
-        if (!home || strcmp(member_text(row, "home"), node) == 0)
+        if (!home || x4_json_text_is(row, "home", node))
             home = row;
     }
     for (size_t i = 0; i < sizeof(added) / sizeof(*added); i++)
         json_object_set(home, added[i], json_object_get(sum, added[i]));
-    if (member_int(home, "associations") && strcmp(member_text(home, "state"), "idle") == 0)
+    if (x4_json_int(home, "associations") && x4_json_text_is(home, "state", "idle"))
         json_object_set_new(home, "state", json_string("connected"));
     json_decref(sum);
     return json_incref(home);
@@ -238,9 +239,9 @@ static int rank_of(const json_t *matter)
 {
     int level = ATTENTION_SOLVED;
 
-    if (strcmp(member_text(matter, "id"), "more") == 0)
+    if (x4_json_text_is(matter, "id", "more"))
         return INT_MAX;
-    while (level >= 0 && !member_is(matter, "level", attention_levels[level]))
+    while (level >= 0 && !x4_json_text_is(matter, "level", attention_levels[level]))
         level--;
     return 4 * level + 2 * !!json_object_get(matter, "event") + !json_object_get(matter, "urgent");
 }
@@ -251,8 +252,8 @@ static int worst_first(const void *x, const void *y)
     int order = COMPARE(rank_of(a), rank_of(b));
 
     if (!order)
-        order = COMPARE(member_int(a, "since-ms"), member_int(b, "since-ms"));
-    return order ? order : strcmp(member_text(a, "id"), member_text(b, "id"));
+        order = COMPARE(x4_json_int(a, "since-ms"), x4_json_int(b, "since-ms"));
+    return order ? order : strcmp(x4_json_text_or(a, "id", ""), x4_json_text_or(b, "id", ""));
 }
 
 static json_t *merge_matter(json_t *answers, const json_t *request)
@@ -261,9 +262,9 @@ static json_t *merge_matter(json_t *answers, const json_t *request)
     json_int_t count = 0;
     const char *node;
 
-    if (strcmp(member_text(matter, "id"), "more") != 0)
+    if (!x4_json_text_is(matter, "id", "more"))
         return matter;
-    json_object_foreach(answers, node, other) count += member_int(other, "count");
+    json_object_foreach(answers, node, other) count += x4_json_int(other, "count");
     json_object_set_new(matter, "count", json_integer(count));
     json_object_set_new(matter, "text", json_sprintf("and %lld more", count));
     return matter;

@@ -5,7 +5,7 @@
 
 #include "api/forwarding/rules.h"
 #include "api/server/forwarded.h"
-#include "base/json_member.h"
+#include "base/json.h"
 #include "management/common/common.h"
 
 bool rounds_are_two(const json_t *request)
@@ -49,7 +49,7 @@ json_t *rounds_first_request(json_t *request, json_int_t new_id)
 /* The first answer is a job if the client has named a selection, and else a preview. */
 static json_int_t count_of(const json_t *first_answer)
 {
-    return member_int(first_answer, json_object_get(first_answer, "job") ? "of" : "matched");
+    return x4_json_int(first_answer, json_object_get(first_answer, "job") ? "of" : "matched");
 }
 
 bool rounds_count_differs(const json_t *request, const json_t *first_answer, json_int_t *found)
@@ -67,7 +67,7 @@ json_t *rounds_second_request(json_t *request, const json_t *first_answer)
     json_t *selection = json_object_get(first_answer, "selection"), *body;
 
     if (route == API_ROUTE(stop_job))
-        return reading_job(request, member_int(request, "id"));
+        return reading_job(request, x4_json_int(request, "id"));
     if (route != API_ROUTE(orders))
         return json_copy(request);
     body = json_copy(json_object_get(request, "body"));

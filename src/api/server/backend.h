@@ -11,6 +11,7 @@
 #pragma once
 
 #include "base/buf.h"
+#include "base/json.h"
 #include "base/slice.h"
 #include "conf/directory.h"
 
@@ -120,12 +121,12 @@ typedef void admin_call_fn(void *ctx, const struct admin_query *query, struct ad
 /* NULL: not given. */
 static inline const char *admin_query_text(const struct admin_query *query, const char *name)
 {
-    return json_string_value(json_object_get(query->params, name));
+    return x4_json_text(query->params, name);
 }
 
 static inline bool admin_query_flag(const struct admin_query *query, const char *name)
 {
-    return json_is_true(json_object_get(query->params, name));
+    return x4_json_flag(query->params, name);
 }
 
 static inline int64_t admin_query_int(const struct admin_query *query, const char *name,

@@ -9,7 +9,7 @@
 
 #include "api/server/admin_internal.h"
 #include "base/error.h"
-#include "base/json_member.h"
+#include "base/json.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -72,7 +72,8 @@ json_t *admin_describe(struct admin_reply *reply)
 
 const struct api_route *admin_described_route(const json_t *request)
 {
-    return api_route_named(member_text(request, "method"), member_text(request, "route"));
+    return api_route_named(x4_json_text_or(request, "method", ""),
+                           x4_json_text_or(request, "route", ""));
 }
 
 bool admin_described_flag(const json_t *request, const char *name)

@@ -93,7 +93,7 @@ static const char *find(json_t *listing, const char *name, bool or_administrator
     json_object_foreach(json_object_get(listing, "objects"), dn, account)
     {
         if (conf_dn_equal(*name == '/' ? dn : conf_dn_leaf(dn), name) ||
-            (or_administrator && member_is(account, "role", "administrator")))
+            (or_administrator && x4_json_text_is(account, "role", "administrator")))
             return dn;
     }
     return NULL;

@@ -2,7 +2,7 @@
 /* One MTA through the API of each of its nodes. */
 #include "api/forwarding/merge.h"
 #include "api/server/forwarded.h"
-#include "base/json_member.h"
+#include "base/json.h"
 #include "management/tracking/overdue_reports.h"
 #include "mta/active/active.h"
 #include "network.h"
@@ -16,8 +16,9 @@
 
 #define ORDERS                             "POST /v1/queue/orders"
 #define ANN                                "/S=Ann/PRMD=ACME/ADMD= /C=GB/"
-#define assert_number(object, name, value) assert_int_equal(member_int(object, name), value)
-#define assert_text(object, name, value)   assert_string_equal(member_text(object, name), value)
+#define assert_number(object, name, value) assert_int_equal(x4_json_int(object, name), value)
+#define assert_text(object, name, value)                                                           \
+    assert_string_equal(x4_json_text_or(object, name, ""), value)
 
 static json_t *ask(int node, const char *request, const char *body, int status)
 {
@@ -34,14 +35,14 @@ static const char *column(const json_t *list, const char *name)
     const char *all = "";
 
     for (size_t i = 0; i < json_array_size(list); i++)
-        all = TEXT("%s%s ", all, member_text(json_array_get(list, i), name));
+        all = TEXT("%s%s ", all, x4_json_text_or(json_array_get(list, i), name, ""));
     return all;
 }
 
 static json_t *row_with(const json_t *list, const char *name, const char *value)
 {
     for (size_t i = 0; i < json_array_size(list); i++) {
-        if (strcmp(member_text(json_array_get(list, i), name), value) == 0)
+        if (strcmp(x4_json_text_or(json_array_get(list, i), name, ""), value) == 0)
             return json_array_get(list, i);
     }
     return NULL;
@@ -57,7 +58,7 @@ static const char *submit(int node, const char *to)
             200);
 
     trio_advance(10);
-    return member_text(answer, "mts-id");
+    return x4_json_text_or(answer, "mts-id", "");
 }
 
 /* Nine items, three in each queue; the first is of c0. Returns their MTS identifiers by age. */
@@ -72,7 +73,8 @@ static const char *fill(void)
 
 static const char *item(size_t n)
 {
-    return member_text(json_array_get(json_object_get(get(0, "queue?sort=age"), "items"), n), "id");
+    return x4_json_text_or(json_array_get(json_object_get(get(0, "queue?sort=age"), "items"), n),
+                           "id", "");
 }
 
 static void kill_node(int node)
@@ -98,7 +100,7 @@ static void test_pages_are_those_of_one_queue(void **state)
 
             assert_number(page, "total", 9);
             seen = TEXT("%s%s", seen, column(json_object_get(page, "items"), "mts-id"));
-            next = member_text(page, "next");
+            next = x4_json_text_or(page, "next", "");
         } while (++pages < 20 && *next);
         assert_string_equal(seen, expected);
         assert_int_equal(pages, (9 + limit - 1) / limit);
@@ -162,7 +164,7 @@ static void test_a_job_is_counted_as_a_whole(void **state)
                   TEXT("{'action':'delete','ids':['%s','%s','7']}", item(1), item(2)), 200);
     assert_number(preview, "matched", 2);
     assert_number(json_object_get(preview, "skipped"), "it is not in the queue", 1);
-    id = member_text(preview, "selection");
+    id = x4_json_text_or(preview, "selection", "");
     ask(1, ORDERS, TEXT("{'action':'delete','selection':'%s','count':1}", id), 409);
     ask(1, ORDERS, TEXT("{'action':'hold','selection':'%s'}", id), 404);
     assert_number(get(0, "queue"), "total", 9);
@@ -171,7 +173,8 @@ static void test_a_job_is_counted_as_a_whole(void **state)
 
     job = ask(2, ORDERS, "{'action':'delete','filter':'','count':7,'delay-s':5}", 202);
     assert_number(get(0, "queue?state=held"), "total", 7);
-    assert_number(ask(0, TEXT("DELETE /v1/jobs/%s", member_text(job, "job")), NULL, 200), "of", 7);
+    assert_number(ask(0, TEXT("DELETE /v1/jobs/%s", x4_json_text_or(job, "job", "")), NULL, 200),
+                  "of", 7);
     trio_advance(6000);
     assert_string_equal(column(get(1, "jobs"), "state"), "done stopped ");
     assert_number(get(0, "queue?state=ready"), "total", 7);
@@ -184,7 +187,7 @@ static void test_a_listing_is_whole_while_a_queue_moves(void **state)
 
     (void)state;
     fill();
-    job = member_text(ask(0, ORDERS, "{'action':'release','filter':''}", 202), "job");
+    job = x4_json_text_or(ask(0, ORDERS, "{'action':'release','filter':''}", 202), "job", "");
     sim_host_address(nodes[1].io, "10.0.0.12");
     trio_advance(1500);
     trio_fault(1, MEMORY_LATE_POLLS); /* it does not learn what it is given */
@@ -381,7 +384,7 @@ static void test_an_acknowledgement_counts_at_all_nodes(void **state)
     trio_advance(1000);
     assert_number(json_object_get(get(2, "status"), "unacknowledged"), "errors", 1);
     event = json_array_get(get(1, "events?severity=error"), 0);
-    ask(1, "POST /v1/events/ack", TEXT("{'events':[%lld]}", (long long)member_int(event, "seq")),
+    ask(1, "POST /v1/events/ack", TEXT("{'events':[%lld]}", (long long)x4_json_int(event, "seq")),
         200);
     assert_number(json_object_get(get(2, "status"), "unacknowledged"), "errors", 0);
 }
@@ -458,8 +461,8 @@ static void test_the_refusal_of_one_node_is_told(void **state)
 
     (void)state;
     fill();
-    selection = member_text(ask(0, ORDERS "?dry-run", "{'action':'reroute','filter':''}", 200),
-                            "selection");
+    selection = x4_json_text_or(ask(0, ORDERS "?dry-run", "{'action':'reroute','filter':''}", 200),
+                                "selection", "");
     mta_find_queue(nodes[2].mta, CONNECTOR "0")->ops = NULL; /* as with an old configuration */
     assert_text(ask(0, ORDERS,
                     TEXT("{'action':'reroute','to':'" CONNECTOR "0','selection':'%s'}", selection),
@@ -565,9 +568,9 @@ static void test_a_report_stays_overdue_through_an_outage(void **state)
 static const char *delete_all_soon(void)
 {
     fill();
-    return TEXT(
-        "jobs/%s",
-        member_text(ask(0, ORDERS, "{'action':'delete','filter':'','delay-s':5}", 202), "job"));
+    return TEXT("jobs/%s",
+                x4_json_text_or(ask(0, ORDERS, "{'action':'delete','filter':'','delay-s':5}", 202),
+                                "job", ""));
 }
 
 static void test_a_job_outlasts_an_outage(void **state)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* One set of mailboxes: nothing is missed or doubled, whichever nodes a client uses. */
-#include "base/json_member.h"
+#include "base/json.h"
 #include "store/batch.h"
 #include "store/shared.h"
 #include "trio.h"
@@ -40,7 +40,7 @@ static int begin(int node, const char *key, const char *content)
 
 static const char *mts_id(int begun)
 {
-    return member_text(trio_finish(begun, 200), "mts-id");
+    return x4_json_text_or(trio_finish(begun, 200), "mts-id", "");
 }
 
 static size_t count(const char *kind)
@@ -49,13 +49,13 @@ static size_t count(const char *kind)
     size_t found = 0;
 
     for (size_t i = 0; i < json_array_size(all); i++)
-        found += strcmp(member_text(json_array_get(all, i), "kind"), kind) == 0;
+        found += strcmp(x4_json_text_or(json_array_get(all, i), "kind", ""), kind) == 0;
     return found;
 }
 
 static const char *first_entry(void)
 {
-    return member_text(json_array_get(ask(2, "GET " BOX, NULL, 200), 0), "id");
+    return x4_json_text_or(json_array_get(ask(2, "GET " BOX, NULL, 200), 0), "id", "");
 }
 
 /* The requests that have been begun are decided upon before any is stored. */
@@ -83,7 +83,7 @@ static void test_polling_finds_an_entry_that_was_overtaken(void **state)
     expected = mts_id(slow);
     later = ask(2, TEXT("GET " BOX "?after=%s", seen), NULL, 200);
     assert_int_equal(json_array_size(later), 1);
-    assert_string_equal(member_text(json_array_get(later, 0), "mts-id"), expected);
+    assert_string_equal(x4_json_text_or(json_array_get(later, 0), "mts-id", ""), expected);
 }
 
 /* As when each node waits for the commits of the others, at the lock of a mailbox. */
@@ -161,7 +161,8 @@ static void repeat_after(enum memory_fault cut, size_t stored)
     answer = mts_id(begin(1, "k", "one"));
     assert_int_equal(count("message"), 1);
     assert_string_equal(
-        member_text(ask(2, TEXT("GET " BOX "/%s", first_entry()), NULL, 200), "mts-id"), answer);
+        x4_json_text_or(ask(2, TEXT("GET " BOX "/%s", first_entry()), NULL, 200), "mts-id", ""),
+        answer);
 }
 
 static void test_a_key_whose_node_died_after_the_commit(void **state)

@@ -2,7 +2,7 @@
 /* No request makes the event loop read the store. Every route of the API is asked, of a node with a
  * store of its own and of a cluster; a route that this test does not know fails it. */
 #include "api/spec/spec.h"
-#include "base/json_member.h"
+#include "base/json.h"
 #include "store/state.h"
 #include "trio.h"
 
@@ -85,7 +85,7 @@ static const char *letter_to(const char *to)
 
 static const char *submit(const char *to)
 {
-    return member_text(post("/v1/messages", letter_to(to)), "mts-id");
+    return x4_json_text_or(post("/v1/messages", letter_to(to)), "mts-id", "");
 }
 
 /* Of a list, or of a page. */
@@ -96,7 +96,7 @@ static const char *first_id(const char *path)
     if (json_is_object(list))
         list = json_object_get(list, "items");
     assert_true(json_array_size(list) > 0);
-    return member_text(json_array_get(list, 0), "id");
+    return x4_json_text_or(json_array_get(list, 0), "id", "");
 }
 
 static bool is_cluster(void)
@@ -165,9 +165,9 @@ static void ask_about_the_queue(void)
     post(TEXT("/v1/queue/%s/release", item), NULL);
     post(TEXT("/v1/queue/%s/return", item), NULL);
     delete_at(TEXT("/v1/queue/%s", first_id("/v1/queue")));
-    job = member_text(
+    job = x4_json_text_or(
         ask("POST /v1/queue/orders", "{'action':'delete','filter':'to:Bob','delay-s':600}", 202),
-        "job");
+        "job", "");
     let_it_grow_old();
     get(TEXT("/v1/jobs/%s", job));
     delete_at(TEXT("/v1/jobs/%s", job));
@@ -179,7 +179,7 @@ static void ask_about_the_queue(void)
 
 static void ask_about_the_directory(void)
 {
-    const json_int_t removal = member_int(delete_at("/v1/objects" EVES), "revision");
+    const json_int_t removal = x4_json_int(delete_at("/v1/objects" EVES), "revision");
     const char *left = first_id("/v1/remains");
 
     get(TEXT("/v1/remains/%s", left));
@@ -217,7 +217,7 @@ static void ask_about_connectors(void)
 static void ask_about_events(void)
 {
     const json_t *warnings = get("/v1/events?severity=warning");
-    const json_int_t seq = member_int(json_array_get(warnings, 0), "seq");
+    const json_int_t seq = x4_json_int(json_array_get(warnings, 0), "seq");
     const int stream = begin("GET /v1/events/stream", NULL);
 
     trio_advance(10);
@@ -236,7 +236,7 @@ static void ask_as_the_console(void)
     trio_role = "console";
     ask("PATCH /v1/accounts" ACCOUNT, "{'totp-step':7}", 200);
     trio_role = "console";
-    assert_int_equal(member_int(json_array_get(get("/v1/accounts"), 0), "totp-step"), 7);
+    assert_int_equal(x4_json_int(json_array_get(get("/v1/accounts"), 0), "totp-step"), 7);
     trio_role = "console";
     post("/v1/audit", TEXT("{'events':[{'number':%d,'user':'otto'}]}", EVENT_SIGNED_IN));
     trio_role = "console";
@@ -297,7 +297,7 @@ static void test_a_store_that_does_not_answer_is_not_empty(void **state)
     (void)state;
     fill();
     status = get("/v1/status");
-    assert_true(member_int(status, "dead-letters") > 0);
+    assert_true(x4_json_int(status, "dead-letters") > 0);
     trio_fault(0, MEMORY_NO_READS);
     for (size_t i = 0; i < READING_REQUESTS; i++)
         ask(TEXT("GET %s", reading_requests[i]), NULL, 503);
@@ -307,8 +307,8 @@ static void test_a_store_that_does_not_answer_is_not_empty(void **state)
     trio_key = "unknown";
     ask("POST /v1/messages", letter_to(ANN), 503);
     let_it_grow_old();
-    assert_int_equal(member_int(get("/v1/status"), "dead-letters"),
-                     member_int(status, "dead-letters"));
+    assert_int_equal(x4_json_int(get("/v1/status"), "dead-letters"),
+                     x4_json_int(status, "dead-letters"));
     get("/metrics");
     get("/v1/attention");
     trio_fault(0, 0);
@@ -342,7 +342,7 @@ static void test_a_stop_ends_the_requests_that_wait(void **state)
     trio_advance(10);
     trio_stop(0);
     for (size_t i = 0; i < READING_REQUESTS; i += 2)
-        assert_string_equal(member_text(trio_finish(clients[i], 503), "message"),
+        assert_string_equal(x4_json_text_or(trio_finish(clients[i], 503), "message", ""),
                             "the MTA is stopping");
 }
 
@@ -361,7 +361,7 @@ static void test_mail_that_comes_while_its_mailbox_is_removed_remains(void **sta
     assert_non_null(strstr(json_string_value(json_array_get(
                                json_object_get(trio_finish(removal, 200), "warnings"), 0)),
                            "3 entries will be left behind"));
-    assert_int_equal(member_int(json_array_get(get("/v1/remains"), 0), "entries"), 4);
+    assert_int_equal(x4_json_int(json_array_get(get("/v1/remains"), 0), "entries"), 4);
 }
 
 static void test_one_key_at_two_nodes_at_once_sends_once(void **state)
@@ -376,10 +376,10 @@ static void test_one_key_at_two_nodes_at_once_sends_once(void **state)
     trio_advance(10);
     store_run_fetches(nodes[0].store); /* the key is new */
     trio_key = "both";
-    first =
-        member_text(trio_finish(trio_begin(1, "POST /v1/messages", letter_to(ANN)), 200), "mts-id");
+    first = x4_json_text_or(trio_finish(trio_begin(1, "POST /v1/messages", letter_to(ANN)), 200),
+                            "mts-id", "");
     nodes[0].holds_fetches = false;
-    assert_string_equal(member_text(trio_finish(late, 200), "mts-id"), first);
+    assert_string_equal(x4_json_text_or(trio_finish(late, 200), "mts-id", ""), first);
     assert_int_equal(
         json_array_size(json_object_get(get(ANNS "/entries?filter=kind:message"), "items")), 1);
 }
@@ -404,13 +404,13 @@ static void test_many_mailboxes_and_revisions(void **state)
         const json_t *revision = json_array_get(json_object_get(page, "items"), i);
 
         assert_string_equal(
-            member_text(json_array_get(json_object_get(revision, "changes"), 0), "object"),
+            x4_json_text_or(json_array_get(json_object_get(revision, "changes"), 0), "object", ""),
             TEXT(EVES "%zu", MANY - 1 - i));
     }
     page = get("/v1/revisions/compare?from=1");
     assert_int_equal(json_array_size(json_object_get(page, "changes")), MANY);
     page = post("/v1/apply?replace", trio_site);
-    removal = member_int(page, "revision");
+    removal = x4_json_int(page, "revision");
     assert_int_equal(json_array_size(json_object_get(page, "warnings")), MANY);
     assert_int_equal(json_array_size(get("/v1/remains")), MANY);
     post(TEXT("/v1/revisions/%lld/revert", removal), NULL);

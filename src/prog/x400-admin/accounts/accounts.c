@@ -4,7 +4,7 @@
 #include "prog/x400-admin/accounts/accounts.h"
 
 #include "base/ascii.h"
-#include "base/json_member.h"
+#include "base/json.h"
 #include "conf/directory.h"
 #include "prog/x400-admin/accounts/secret.h"
 #include "prog/x400-admin/common/http_syntax.h"
@@ -75,20 +75,20 @@ bool accounts_have(struct accounts *a, const char *attribute)
 
     pthread_mutex_lock(&a->lock);
     for (size_t i = 0; !found && i < json_array_size(a->list); i++)
-        found = !member_is(json_array_get(a->list, i), attribute, "");
+        found = !x4_json_text_is(json_array_get(a->list, i), attribute, "");
     pthread_mutex_unlock(&a->lock);
     return found;
 }
 
 static bool may_sign_in(const json_t *account, int64_t wall_ms)
 {
-    const char *last_day = member_text(account, "expires");
+    const char *last_day = x4_json_text_or(account, "expires", "");
     const time_t now = (time_t)(wall_ms / 1000);
     char today[32];
     struct tm tm;
 
     strftime(today, sizeof(today), "%F", gmtime_r(&now, &tm));
-    return member_true(account, "enabled") && (!*last_day || strcmp(today, last_day) <= 0);
+    return x4_json_flag(account, "enabled") && (!*last_day || strcmp(today, last_day) <= 0);
 }
 
 static json_t *find(struct accounts *a, bool (*fits)(const json_t *, const void *),
@@ -115,7 +115,7 @@ static bool has_name(const json_t *account, const void *wanted)
 {
     const char *name = wanted;
 
-    return conf_dn_equal(member_text(account, *name == '/' ? "account" : "name"), name);
+    return conf_dn_equal(x4_json_text_or(account, *name == '/' ? "account" : "name", ""), name);
 }
 
 json_t *accounts_by_name(struct accounts *a, const char *name, int64_t wall_ms)
@@ -136,7 +136,7 @@ static bool is_fingerprint(struct slice text, const char *fingerprint)
 static bool has_certificate(const json_t *account, const void *wanted)
 {
     const struct client_certificate *certificate = wanted;
-    const char *p = member_text(account, "certificates");
+    const char *p = x4_json_text_or(account, "certificates", "");
 
     for (p += strspn(p, "; "); *p; p += strspn(p, "; ")) {
         struct slice item = slice_make(p, strcspn(p, ";"));
@@ -159,21 +159,21 @@ json_t *accounts_by_certificate(struct accounts *a, const struct client_certific
 
 void account_person(const json_t *account, struct person *out)
 {
-    snprintf(out->account, sizeof(out->account), "%s", member_text(account, "account"));
-    snprintf(out->name, sizeof(out->name), "%s", member_text(account, "name"));
-    snprintf(out->role, sizeof(out->role), "%s", member_text(account, "role"));
-    out->rights = api_role_rights(out->role, member_true(account, "contents"));
-    out->confirmed = member_is(account, "password-hash", "");
+    snprintf(out->account, sizeof(out->account), "%s", x4_json_text_or(account, "account", ""));
+    snprintf(out->name, sizeof(out->name), "%s", x4_json_text_or(account, "name", ""));
+    snprintf(out->role, sizeof(out->role), "%s", x4_json_text_or(account, "role", ""));
+    out->rights = api_role_rights(out->role, x4_json_flag(account, "contents"));
+    out->confirmed = x4_json_text_is(account, "password-hash", "");
 }
 
 void account_stamp(const json_t *account, char stamp[DIGEST_TEXT])
 {
     char text[2 * PASSWORD_HASH_TEXT];
 
-    secret_digest(slice_str(member_text(account, "certificates")), stamp);
-    snprintf(text, sizeof(text), "%s %s %d %s%s", stamp, member_text(account, "role"),
-             member_true(account, "contents"), member_text(account, "password-hash"),
-             member_text(account, "totp-secret"));
+    secret_digest(slice_str(x4_json_text_or(account, "certificates", "")), stamp);
+    snprintf(text, sizeof(text), "%s %s %d %s%s", stamp, x4_json_text_or(account, "role", ""),
+             x4_json_flag(account, "contents"), x4_json_text_or(account, "password-hash", ""),
+             x4_json_text_or(account, "totp-secret", ""));
     secret_digest(slice_str(text), stamp);
 }
 

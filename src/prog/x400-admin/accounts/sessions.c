@@ -3,7 +3,7 @@
  * or lost its account. */
 #include "prog/x400-admin/accounts/sessions.h"
 
-#include "base/json_member.h"
+#include "base/json.h"
 #include "prog/x400-admin/accounts/secret.h"
 
 #include <pthread.h>
@@ -51,11 +51,11 @@ static void make_room(struct sessions *s, const char *dn)
 
     json_object_foreach(s->open, key, session)
     {
-        if (!member_is(session, "account", dn))
+        if (!x4_json_text_is(session, "account", dn))
             continue;
         count++;
-        if (member_int(session, "used-ms") < least) {
-            least = member_int(session, "used-ms");
+        if (x4_json_int(session, "used-ms") < least) {
+            least = x4_json_int(session, "used-ms");
             stalest = key;
         }
     }
@@ -65,7 +65,7 @@ static void make_room(struct sessions *s, const char *dn)
 
 bool sessions_begin(struct sessions *s, const char *key, const struct sign_in *in)
 {
-    const char *dn = member_text(in->account, "account");
+    const char *dn = x4_json_text_or(in->account, "account", "");
     const json_int_t now = in->now_ms;
     char stamp[DIGEST_TEXT];
     json_t *session;
@@ -73,8 +73,8 @@ bool sessions_begin(struct sessions *s, const char *key, const struct sign_in *i
 
     account_stamp(in->account, stamp);
     session = json_pack("{s:s, s:s, s:s, s:s, s:I, s:I, s:b, s:s}", "account", dn, "name",
-                        member_text(in->account, "name"), "from", in->from, "method", in->method,
-                        "since-ms", now, "used-ms", now, "wall",
+                        x4_json_text_or(in->account, "name", ""), "from", in->from, "method",
+                        in->method, "since-ms", now, "used-ms", now, "wall",
                         account_has_wall_screen(in->account, in->from), "stamp", stamp);
     pthread_mutex_lock(&s->lock);
     make_room(s, dn);
@@ -121,15 +121,15 @@ const char *sessions_why_over(const struct sessions *s, const json_t *session,
     if (!account)
         return "the account is removed, disabled or expired";
     account_stamp(account, stamp);
-    if (!member_is(session, "stamp", stamp))
+    if (!x4_json_text_is(session, "stamp", stamp))
         return "password, second factor, certificates or rights have changed";
-    if (member_true(session, "wall"))
-        return account_has_wall_screen(account, member_text(session, "from"))
+    if (x4_json_flag(session, "wall"))
+        return account_has_wall_screen(account, x4_json_text_or(session, "from", ""))
                    ? NULL
                    : "no longer a wall screen";
-    if (member_int(session, "since-ms") <= now_ms - s->longest_ms)
+    if (x4_json_int(session, "since-ms") <= now_ms - s->longest_ms)
         return "its time is up";
-    return member_int(session, "used-ms") <= now_ms - s->idle_ms ? "idle for too long" : NULL;
+    return x4_json_int(session, "used-ms") <= now_ms - s->idle_ms ? "idle for too long" : NULL;
 }
 
 void sessions_forget_removed(struct sessions *s, const json_t *accounts)
@@ -140,7 +140,7 @@ void sessions_forget_removed(struct sessions *s, const json_t *accounts)
         return;
     pthread_mutex_lock(&s->lock);
     for (size_t i = 0; i < json_array_size(accounts); i++) {
-        const char *dn = member_text(json_array_get(accounts, i), "account");
+        const char *dn = x4_json_text_or(json_array_get(accounts, i), "account", "");
         json_t *last = json_object_get(s->last, dn);
 
         if (last)
@@ -166,7 +166,7 @@ bool sessions_spend_code(struct sessions *s, const char *secret, int64_t step)
         if (json_integer_value(spent) < step - SPENT_STEPS_KEPT)
             json_object_del(s->spent, key);
     }
-    fresh = step > member_int(s->spent, digest) &&
+    fresh = step > x4_json_int(s->spent, digest) &&
             json_object_set_new(s->spent, digest, json_integer(step)) == 0;
     pthread_mutex_unlock(&s->lock);
     return fresh;

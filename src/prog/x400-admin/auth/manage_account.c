@@ -33,7 +33,7 @@ void auth_list_sessions(struct request *r)
         json_object_del(value, "confirmed-ms");
         json_object_set_new(value, "id", json_string(key));
         json_object_set_new(value, "own", json_boolean(strcmp(key, r->session) == 0));
-        if (may_manage(r, member_text(value, "account")))
+        if (may_manage(r, x4_json_text_or(value, "account", "")))
             json_array_append(open, value);
     }
     json_object_foreach(json_object_get(all, "last-sign-in"), key, value)
@@ -53,7 +53,8 @@ void auth_end_session(struct request *r)
 
     if (!session) {
         reply_error(r, MHD_HTTP_NOT_FOUND, "not-found", "there is no such session");
-    } else if (may_manage(r, member_text(session, "account")) || request_may(r, API_CONFIGURE)) {
+    } else if (may_manage(r, x4_json_text_or(session, "account", "")) ||
+               request_may(r, API_CONFIGURE)) {
         snprintf(why, sizeof(why), "ended by %s", r->person.name);
         account_sync_end_session(r->console, key, why);
         state_save(r->console);
@@ -97,11 +98,12 @@ static void store_secret(struct request *r, const char *account, const char *nam
 void auth_set_password(struct request *r)
 {
     json_t *form = request_json(r);
-    const char *account = member_text(form, "account"), *password = member_text(form, "password");
+    const char *account = x4_json_text_or(form, "account", ""),
+               *password = x4_json_text_or(form, "password", "");
     const char *objection = password_objection(password);
     json_t *own = accounts_by_name(r->console->accounts, r->person.account, clock_wall_ms());
     /* Somebody who is meant to sign in by certificate or proxy must not open another way in. */
-    const bool allowed = may_manage(r, account) && !member_is(own, "password-hash", "");
+    const bool allowed = may_manage(r, account) && !x4_json_text_is(own, "password-hash", "");
     char hash[PASSWORD_HASH_TEXT];
     struct route_match match;
 
@@ -121,10 +123,10 @@ static bool may_enrol(struct request *r)
 {
     json_t *own = accounts_by_name(r->console->accounts, r->person.account, clock_wall_ms());
 
-    if (member_is(own, "password-hash", ""))
+    if (x4_json_text_is(own, "password-hash", ""))
         reply_error(r, MHD_HTTP_CONFLICT, "wrong-state",
                     "codes go with a password, and this account has none");
-    else if (!member_is(own, "totp-secret", ""))
+    else if (!x4_json_text_is(own, "totp-secret", ""))
         reply_error(r, MHD_HTTP_CONFLICT, "wrong-state",
                     "this account has a second factor; an administrator can remove it");
     else if (!r->person.confirmed)
@@ -148,8 +150,8 @@ void auth_offer_totp(struct request *r)
 void auth_set_totp(struct request *r)
 {
     json_t *form = may_enrol(r) ? request_json(r) : NULL;
-    const char *secret = member_text(form, "secret");
-    const int64_t step = totp_step(secret, member_text(form, "code"), clock_wall_ms());
+    const char *secret = x4_json_text_or(form, "secret", "");
+    const int64_t step = totp_step(secret, x4_json_text_or(form, "code", ""), clock_wall_ms());
 
     if (step) {
         /* If the code is used up already, this only repeats an attempt to store the secret. */

@@ -70,24 +70,25 @@ static bool may_try(struct request *r, const char *source, const char *name)
  * new session. */
 static bool is_confirmation(const struct request *r, const json_t *account)
 {
-    return *r->session && member_is(account, "account", r->person.account);
+    return *r->session && x4_json_text_is(account, "account", r->person.account);
 }
 
 /* Returns the reason for the audit log, or NULL if password and code are right. A wrong password
  * uses up no code. */
 static const char *why_refused(struct request *r, const json_t *account, const json_t *form)
 {
-    const char *secret = member_text(account, "totp-secret");
-    const int64_t step = totp_step(secret, member_text(form, "code"), clock_wall_ms());
+    const char *secret = x4_json_text_or(account, "totp-secret", "");
+    const int64_t step = totp_step(secret, x4_json_text_or(form, "code", ""), clock_wall_ms());
 
-    if (!password_fits(member_text(form, "password"), member_text(account, "password-hash")))
+    if (!password_fits(x4_json_text_or(form, "password", ""),
+                       x4_json_text_or(account, "password-hash", "")))
         return "wrong password";
     if (!*secret || is_confirmation(r, account))
         return NULL;
     if (!step)
         return "right password, but a wrong one-time code or none";
-    if (step <= member_int(account, "totp-step") ||
-        !account_sync_spend_code(r->console, member_text(account, "account"), secret, step))
+    if (step <= x4_json_int(account, "totp-step") ||
+        !account_sync_spend_code(r->console, x4_json_text_or(account, "account", ""), secret, step))
         return "right password, but the one-time code is used up";
     return NULL;
 }
@@ -105,8 +106,8 @@ static const char *refusal(const struct request *r)
  * password that was typed into the wrong field. */
 static json_t *check(struct request *r, const char *source, const json_t *form)
 {
-    const bool by_certificate = member_true(form, "certificate");
-    const char *name = member_text(form, "name"), *why;
+    const bool by_certificate = x4_json_flag(form, "certificate");
+    const char *name = x4_json_text_or(form, "name", ""), *why;
     struct console *c = r->console;
     struct call_result ignored;
     json_t *account;
@@ -124,7 +125,7 @@ static json_t *check(struct request *r, const char *source, const json_t *form)
     }
     throttle_failed(c->throttle, source, name, clock_ms());
     AUDIT(c, EVENT_SIGN_IN_REFUSED,
-          EV_STR("user", account ? member_text(account, "name") : "unknown"),
+          EV_STR("user", account ? x4_json_text_or(account, "name", "") : "unknown"),
           EV_STR("from", r->from),
           EV_STR("detail", account ? why : "no such account, or it is disabled or expired"));
     reply_error(r, MHD_HTTP_UNAUTHORIZED, "sign-in", "%s",
@@ -143,7 +144,7 @@ static json_t *check_in_turn(struct request *r, const json_t *form)
         reply_busy(r, "attempts to sign in");
         return NULL;
     }
-    if (may_try(r, source, member_text(form, "name")))
+    if (may_try(r, source, x4_json_text_or(form, "name", "")))
         account = check(r, source, form);
     limiter_release(r->console->hashing, source);
     return account;
@@ -174,7 +175,7 @@ void auth_sign_in(struct request *r)
     json_t *form = request_json(r);
     json_t *account = form && knows_accounts(r) ? check_in_turn(r, form) : NULL;
 
-    if (account && member_true(form, "certificate")) {
+    if (account && x4_json_flag(form, "certificate")) {
         begin_session(r, account, "certificate");
     } else if (account && is_confirmation(r, account)) {
         sessions_note(r->console->sessions, r->session, "confirmed-ms", clock_wall_ms());

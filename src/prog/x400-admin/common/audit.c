@@ -103,7 +103,7 @@ void audit_remove_portion(struct audit *a, const json_t *portion, bool is_stored
     const size_t count = json_array_size(json_object_get(portion, "events"));
 
     pthread_mutex_lock(&a->lock);
-    a->lost = is_stored ? a->lost - (size_t)member_int(portion, "lost") : a->lost + count;
+    a->lost = is_stored ? a->lost - (size_t)x4_json_int(portion, "lost") : a->lost + count;
     for (size_t i = 0; i < count; i++)
         json_array_remove(a->waiting, 0);
     pthread_mutex_unlock(&a->lock);

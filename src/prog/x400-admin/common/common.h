@@ -8,7 +8,7 @@
  * threads, unless they are atomic. setup.c makes the parts. */
 #pragma once
 
-#include "base/json_member.h"
+#include "base/json.h"
 #include "clock/clock.h"
 #include "conf/console.h"
 #include "log/event.h"

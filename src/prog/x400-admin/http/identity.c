@@ -85,13 +85,14 @@ json_t *identity_by_certificate(const struct request *r)
  * proxy's header must come with every request. */
 static json_t *account_of(const struct request *r, const json_t *session)
 {
-    if (member_true(session, "wall") && !member_is(session, "from", r->from))
+    if (x4_json_flag(session, "wall") && !x4_json_text_is(session, "from", r->from))
         return NULL;
-    if (member_is(session, "method", "certificate"))
+    if (x4_json_text_is(session, "method", "certificate"))
         return identity_by_certificate(r);
-    if (member_is(session, "method", "proxy"))
+    if (x4_json_text_is(session, "method", "proxy"))
         return identity_by_proxy(r);
-    return accounts_by_name(r->console->accounts, member_text(session, "account"), clock_wall_ms());
+    return accounts_by_name(r->console->accounts, x4_json_text_or(session, "account", ""),
+                            clock_wall_ms());
 }
 
 static void find_session(struct request *r, const char *token)
@@ -105,13 +106,13 @@ static void find_session(struct request *r, const char *token)
     session = sessions_get(sessions, key);
     account = session ? account_of(r, session) : NULL;
     if (!sessions_why_over(sessions, session, account, now) &&
-        member_is(session, "account", member_text(account, "account"))) {
+        x4_json_text_is(session, "account", x4_json_text_or(account, "account", ""))) {
         memcpy(r->session, key, sizeof(key));
         account_person(account, &r->person);
-        r->person.confirmed |= member_int(session, "confirmed-ms") > now - SESSION_CONFIRMED_MS;
+        r->person.confirmed |= x4_json_int(session, "confirmed-ms") > now - SESSION_CONFIRMED_MS;
         /* Nobody touches a wall screen, but its session must not be displaced as the one that was
          * used longest ago. */
-        if (member_true(session, "wall"))
+        if (x4_json_flag(session, "wall"))
             sessions_note(sessions, key, "used-ms", now);
     }
     json_decref(account);
@@ -174,7 +175,7 @@ static json_t *person_json(struct console *c, const struct person *p)
     }
     person = json_pack("{s:s, s:s, s:s, s:b, s:o, s:b, s:o*}", "account", p->account, "name",
                        p->name, "role", p->role, "contents", p->rights & API_CONTENTS, "rights",
-                       rights, "totp", !member_is(account, "totp-secret", ""), "preferences",
+                       rights, "totp", !x4_json_text_is(account, "totp-secret", ""), "preferences",
                        json_deep_copy(json_object_get(account, "preferences")));
     json_decref(account);
     return person;
@@ -183,8 +184,8 @@ static json_t *person_json(struct console *c, const struct person *p)
 static bool mail_flows(struct feed *feed)
 {
     json_t *link = feed_copy(feed, "link"), *attention = feed_copy(feed, "attention");
-    const bool flows =
-        member_true(link, "up") && !member_is(json_array_get(attention, 0), "level", "stopped");
+    const bool flows = x4_json_flag(link, "up") &&
+                       !x4_json_text_is(json_array_get(attention, 0), "level", "stopped");
 
     json_decref(link);
     json_decref(attention);

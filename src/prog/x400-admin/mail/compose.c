@@ -30,7 +30,7 @@ static bool find_originator(struct request *request, const json_t *form, struct 
     char path[PATH_TEXT];
     json_t *mailbox;
 
-    if (api_path_fits("{dn}", member_text(form, "from"), &match)) {
+    if (api_path_fits("{dn}", x4_json_text_or(form, "from", ""), &match)) {
         snprintf(path, sizeof(path), "/v1/objects%s", match.dn);
         if (!job_fetch(request, path, ""))
             return false;
@@ -49,14 +49,14 @@ static bool fetch_forwarded(struct request *request, const json_t *forward, stru
     char path[PATH_TEXT];
     json_t *entry;
 
-    snprintf(path, sizeof(path), "/v1/mailboxes%s/%s", member_text(forward, "mailbox"),
-             member_text(forward, "id"));
+    snprintf(path, sizeof(path), "/v1/mailboxes%s/%s", x4_json_text_or(forward, "mailbox", ""),
+             x4_json_text_or(forward, "id", ""));
     if (!api_path_fits(API_ROUTE(mailbox_entry)->path, path, &match))
         return refuse(request, "forward", "must name a mailbox and the id of an entry");
     if (!job_fetch(request, path, ""))
         return false;
     entry = api_call_read_json(request->call);
-    job->delivered_ms = member_int(entry, "delivered-ms");
+    job->delivered_ms = x4_json_int(entry, "delivered-ms");
     json_decref(entry);
     if (!job_fetch(request, path, "/content"))
         return false;
@@ -150,16 +150,16 @@ static void note_sent(struct sending *s)
 {
     json_t *answer = api_call_read_json(s->request->call);
 
-    json_array_append_new(s->sent,
-                          json_pack("{s:s, s:o*}", "mts-id", member_text(answer, "mts-id"), "blind",
-                                    *s->result.text ? ua_text(slice_str(s->result.text)) : NULL));
+    json_array_append_new(
+        s->sent, json_pack("{s:s, s:o*}", "mts-id", x4_json_text_or(answer, "mts-id", ""), "blind",
+                           *s->result.text ? ua_text(slice_str(s->result.text)) : NULL));
     json_decref(answer);
 }
 
 static json_t *why_stopped(struct sending *s, unsigned status)
 {
     json_t *answer = status ? api_call_read_json(s->request->call) : NULL;
-    const char *refusal = answer ? member_text(answer, "message") : "x400d does not answer";
+    const char *refusal = answer ? x4_json_text_or(answer, "message", "") : "x400d does not answer";
     json_t *why = ua_text(slice_str(s->result.error ? s->result.text : refusal));
 
     json_decref(answer);
@@ -193,7 +193,7 @@ void compose_and_submit(struct request *request)
 {
     struct slice attachments;
     json_t *form = ua_form_split(buf_view(&request->body), &attachments);
-    struct sending s = {.request = request, .probe = member_true(form, "probe")};
+    struct sending s = {.request = request, .probe = x4_json_flag(form, "probe")};
 
     if (!form) {
         refuse(

@@ -14,8 +14,8 @@ void account_sync_end_session(struct console *c, const char *key, const char *wh
     json_t *session = sessions_get(c->sessions, key);
 
     if (sessions_end(c->sessions, key))
-        AUDIT(c, EVENT_SIGNED_OUT, EV_STR("user", member_text(session, "name")),
-              EV_STR("from", member_text(session, "from")), EV_STR("detail", why));
+        AUDIT(c, EVENT_SIGNED_OUT, EV_STR("user", x4_json_text_or(session, "name", "")),
+              EV_STR("from", x4_json_text_or(session, "from", "")), EV_STR("detail", why));
     json_decref(session);
 }
 
@@ -27,7 +27,8 @@ void account_sync_sweep_sessions(struct console *c)
 
     json_object_foreach(open, key, session)
     {
-        json_t *account = accounts_by_name(c->accounts, member_text(session, "account"), now);
+        json_t *account =
+            accounts_by_name(c->accounts, x4_json_text_or(session, "account", ""), now);
         const char *why = sessions_why_over(c->sessions, session, account, now);
 
         if (why)

@@ -3,7 +3,7 @@
  * call is made, and limits how many one person or peer has under way. */
 #include "prog/x400-admin/upstream/call.h"
 
-#include "base/json_member.h"
+#include "base/json.h"
 #include "prog/x400-admin/common/http_syntax.h"
 #include "prog/x400-admin/common/limiter.h"
 #include "prog/x400-admin/https/https.h"
@@ -140,7 +140,7 @@ json_t *call_json(struct console *console, const struct call_params *params, jso
         answer = api_call_status(call) ? api_call_read_json(call) : NULL;
         result->status = answer ? api_call_status(call) : 0;
         snprintf(result->why, sizeof(result->why), "%s",
-                 answer ? member_text(answer, "message") : api_call_error(call));
+                 answer ? x4_json_text_or(answer, "message", "") : api_call_error(call));
     }
     api_call_close(&call);
     json_decref(body);

@@ -37,7 +37,7 @@ static json_t *by_name(json_t *connectors)
     for (size_t i = 0; i < json_array_size(connectors); i++) {
         json_t *connector = json_array_get(connectors, i);
 
-        json_object_set(map, member_text(connector, "connector"), connector);
+        json_object_set(map, x4_json_text_or(connector, "connector", ""), connector);
     }
     json_decref(connectors);
     return map;
