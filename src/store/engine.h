@@ -286,7 +286,8 @@ struct engine_ops {
     void (*close)(struct engine **engine);
 
     /* -- writing: begin, operations, then commit or rollback. After X4_EIO the next begin() first
-     * makes the storage consistent, see recover(). -- */
+     * makes the storage consistent, see recover(). An engine that needs no begin(), settle()
+     * or recover() leaves them NULL. -- */
     int (*begin)(struct engine *engine);
     int (*apply)(struct engine *engine, const struct op *op);
     /* May be NULL. X4_EEXIST if apply() would now refuse the operation with that; writes nothing.

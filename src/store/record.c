@@ -91,8 +91,15 @@ const struct record_shape record_node = {sizeof(struct store_node), FIELDS(
 const struct record_shape record_queue = {sizeof(struct store_queue), FIELDS(
     {MEMBER(store_queue, dn)}, {MEMBER(store_queue, state.json)})};
 const struct record_shape record_call = {sizeof(struct op_call), FIELDS({MEMBER(op_call, queue)})};
+
+/* These are read in this order. */
 const struct record_shape record_request = {sizeof(struct store_request), FIELDS(
-    {MEMBER(store_request, what)}, {MEMBER(store_request, answer)})};
+    {KEY(store_request, id)}, {KEY(store_request, to)}, {KEY(store_request, what)}, {KEY(store_request, answer)})};
+const struct record_shape record_summary = {sizeof(struct store_object_summary), FIELDS(
+    {KEY(store_object_summary, object_id)}, {KEY(store_object_summary, content_len)},
+    {KEY(store_object_summary, envelope_len)}, {KEY(store_object_summary, mts_id)},
+    {KEY(store_object_summary, queued)}, {KEY(store_object_summary, first_mailbox)},
+    {KEY(store_object_summary, last_mailbox)})};
 
 /* clang-format on */
 

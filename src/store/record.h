@@ -13,7 +13,7 @@
 
 enum record_use {
     RECORD_COLUMN, /* named, bound and read by way of this list */
-    RECORD_KEY,    /* each statement names and binds it itself; a row begins with the keys */
+    RECORD_KEY, /* each statement names and binds it itself, but it is read by way of this list */
     RECORD_MEMBER, /* only copied and hashed: the engines store it in ways of their own, if at all
                     */
 };
@@ -60,6 +60,7 @@ extern const struct record_shape record_node;
 extern const struct record_shape record_queue;
 extern const struct record_shape record_call; /* struct op_call */
 extern const struct record_shape record_request;
+extern const struct record_shape record_summary; /* struct store_object_summary */
 
 struct slice record_slice(const struct record_field *field, const void *record);
 void record_set_slice(const struct record_field *field, void *record, struct slice value);

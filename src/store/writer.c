@@ -36,7 +36,7 @@ static int apply_txn(struct engine *engine, const struct store_txn *txn)
 
     for (const struct op *op = txn->first; op && !rc; op = op->next)
         rc = engine->ops->apply(engine, op);
-    for (const struct op *op = txn->first; op && !rc; op = op->next)
+    for (const struct op *op = txn->first; op && !rc && engine->ops->settle; op = op->next)
         rc = engine->ops->settle(engine, op);
     return rc;
 }
@@ -71,7 +71,7 @@ static void note_trouble(struct writer *w, int rc)
 static int commit_range(struct writer *w, struct list *from, const struct list *to)
 {
     struct engine *engine = w->engine;
-    int rc = engine->ops->begin(engine);
+    int rc = engine->ops->begin ? engine->ops->begin(engine) : X4_OK;
     const bool begun = !rc;
 
     for (struct list *link = from; link != to && !rc; link = link->next) {
@@ -174,7 +174,8 @@ static void fail_on_device(struct writer *w, struct list *from, const struct lis
 {
     note_engine_fault(w, X4_EIO);
     fail_range(w, from, to, X4_EIO);
-    w->engine->ops->recover(w->engine);
+    if (w->engine->ops->recover)
+        w->engine->ops->recover(w->engine);
 }
 
 /* Transactions that failed while they were built; they have no operations. */

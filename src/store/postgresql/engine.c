@@ -253,13 +253,6 @@ static int engine_open(const struct store_params *params, struct engine **out, c
 
 /* ---- the tables ------------------------------------------------------------------------------ */
 
-/* What the server has refused, it has rolled back. */
-static int engine_recover(struct engine *engine)
-{
-    (void)engine;
-    return X4_OK;
-}
-
 static const char *engine_text(const struct engine *engine)
 {
     return ((const struct engine_pg *)engine)->writer.conn.text;
@@ -306,7 +299,7 @@ static const struct engine_ops ops = {
     .settle = pg_settle,
     .commit = pg_commit_group,
     .rollback = pg_rollback,
-    .recover = engine_recover,
+
     .upkeep = pg_expire_more,
     .text = engine_text,
     .get_object = pg_get_object,

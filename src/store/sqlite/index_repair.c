@@ -20,21 +20,18 @@ int index_repair_note_failure(struct engine_sqlite *e, const struct op *op, int 
     }
 }
 
+static int rebuild(struct engine_sqlite *e)
+{
+    return conn_exec(&e->writer, sql_rebuild_indexes);
+}
+
 int index_repair_rebuild(struct engine_sqlite *e)
 {
     int rc;
 
-    e->indexes_wrong = false; /* first, or begin() would call this again */
-    rc = engine_sqlite.begin(&e->base);
-    if (rc)
-        return rc;
-    rc = conn_exec(&e->writer, sql_rebuild_indexes);
-    if (!rc)
-        rc = engine_sqlite.commit(&e->base);
-    if (rc)
-        engine_sqlite.rollback(&e->base);
-    else
-        e->may_have_orphans = true;
+    e->indexes_wrong = false; /* first, or beginning the transaction would call this again */
+    rc = sqlite_run_alone(e, rebuild);
+    e->may_have_orphans |= !rc;
     return rc;
 }
 

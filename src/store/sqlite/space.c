@@ -5,7 +5,6 @@
 #include "store/sqlite/sqlite.h"
 
 #include <errno.h>
-#include <limits.h>
 #include <stdio.h>
 
 enum {
@@ -107,10 +106,7 @@ bool space_is_gone(const struct engine_sqlite *e)
 
 static int open_log_file(const struct engine_sqlite *e)
 {
-    char path[PATH_MAX];
-
-    snprintf(path, sizeof(path), "%s-wal", e->path);
-    return e->files->open(e->files->ctx, path, true);
+    return e->files->open(e->files->ctx, e->log_path, true);
 }
 
 void space_release_spare(struct engine_sqlite *e)

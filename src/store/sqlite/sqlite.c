@@ -299,6 +299,7 @@ static void engine_close(struct engine **engine)
     checksummer_free(&e->checksummer);
     free(e->chunk);
     free(e->path);
+    free(e->log_path);
     free(e->vfs);
     free(e);
     *engine = NULL;
@@ -350,10 +351,12 @@ static int engine_open(const struct store_params *params, struct engine **out, c
     e->lock = (struct lock){.files = e->files, .file = -1};
     if (!params->directory || asprintf(&e->path, "%s/" DATABASE, params->directory) < 0)
         e->path = NULL;
+    if (!e->path || asprintf(&e->log_path, "%s-wal", e->path) < 0)
+        e->log_path = NULL;
     e->vfs = params->vfs ? strdup(params->vfs) : NULL;
     e->checksummer = checksummer_new();
     e->chunk = malloc(LIMIT_CHUNK);
-    if (!e->path || (params->vfs && !e->vfs) || !e->checksummer || !e->chunk) {
+    if (!e->log_path || (params->vfs && !e->vfs) || !e->checksummer || !e->chunk) {
         snprintf(text, ENGINE_TEXT, "%s", params->directory ? "out of memory" : "no directory");
         rc = params->directory ? X4_ENOMEM : X4_EINVAL;
     } else if (!params->read_only) {
@@ -475,13 +478,13 @@ static const char *engine_text(const struct engine *engine)
 
 /* ---- upkeep ---------------------------------------------------------------------------------- */
 
-static int expire_more(struct engine_sqlite *e)
+int sqlite_run_alone(struct engine_sqlite *e, int (*work)(struct engine_sqlite *e))
 {
     int rc = engine_begin(&e->base);
 
     if (rc)
         return rc;
-    rc = sqlite_expire_portion(e);
+    rc = work(e);
     if (!rc)
         rc = engine_commit(&e->base);
     if (rc)
@@ -499,7 +502,7 @@ static int engine_upkeep(struct engine *engine, bool *more)
         return X4_OK;
     partial_free_cache(e);
     if (e->expiring)
-        rc = expire_more(e);
+        rc = sqlite_run_alone(e, sqlite_expire_portion);
     if (!rc && e->secret && !engine->awaited)
         rc = log_wipe(e);
     else if (!rc && log_is_long(e))

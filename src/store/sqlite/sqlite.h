@@ -22,7 +22,7 @@ struct engine_sqlite {
     struct engine base;     /* first */
     struct conn reader;     /* on the caller's thread */
     struct readers readers; /* it, and those of the reading threads */
-    char *path;
+    char *path, *log_path;
     char *vfs;           /* may be NULL */
     struct log_vfs *log; /* the writer's, in front of that */
     const struct store_files *files;
@@ -75,6 +75,9 @@ static inline struct engine_sqlite *sqlite_of(struct engine *engine)
 {
     return (struct engine_sqlite *)engine;
 }
+
+/* Does work of the engine's own in a transaction of its own. */
+int sqlite_run_alone(struct engine_sqlite *e, int (*work)(struct engine_sqlite *e));
 
 /* ---- sqlite_references.c: rows that their indexes contradict */
 /* Returns the error of an operation, or X4_EDAMAGED if new indexes would let it succeed. */

@@ -131,19 +131,10 @@ int sqlite_scan_objects(struct engine *engine, int64_t after, store_object_summa
                         void *ctx)
 {
     struct query q = query_begin_id(&sqlite_of(engine)->reader, SQL_SCAN_OBJECTS, after);
-    bool go_on = true;
+    struct store_object_summary summary;
 
-    while (go_on && query_row(&q)) {
-        const struct store_object_summary kept = {.object_id = query_get_int(&q, 0),
-                                                  .content_len = (uint64_t)query_get_int(&q, 1),
-                                                  .envelope_len = (uint64_t)query_get_int(&q, 2),
-                                                  .mts_id = query_get(&q, 3),
-                                                  .queued = query_get_int(&q, 4) != 0,
-                                                  .first_mailbox = query_get(&q, 5),
-                                                  .last_mailbox = query_get(&q, 6)};
-
-        go_on = each(ctx, &kept);
-    }
+    while (next_record(&q, &record_summary, &summary) && each(ctx, &summary))
+        ;
     return query_end(&q);
 }
 

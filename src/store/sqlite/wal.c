@@ -5,8 +5,6 @@
 #include "store/state.h"
 
 #include <errno.h>
-#include <limits.h>
-#include <stdio.h>
 
 enum {
     /* A checkpoint is due when the log has grown by so many pages (32 MiB): enough that pages which
@@ -14,8 +12,7 @@ enum {
      * short checkpoint. */
     CHECKPOINT_PAGES = 8192,
     REWRITE_OCTETS = 256 * 1024,
-    LOG_HEAD = 32,
-    FRAME_HEAD = 24,
+
     WIPE_WAIT_MS = 100, /* for readers of other processes: the store's own take less time */
 };
 
@@ -32,13 +29,11 @@ enum {
 
 int log_examine(struct engine_sqlite *e, char *text)
 {
-    char path[PATH_MAX];
     int rc;
 
     e->audit = (struct log_audit){.files = e->files, .database = e->path};
     rc = log_audit_settle(&e->audit);
-    snprintf(path, sizeof(path), "%s-wal", e->path);
-    return rc < 0 ? files_error(rc, path, text, ENGINE_TEXT) : X4_OK;
+    return rc < 0 ? files_error(rc, e->log_path, text, ENGINE_TEXT) : X4_OK;
 }
 
 const struct log_audit *store_log_audit(const struct store *store)
@@ -68,23 +63,21 @@ static int rewrite(const struct store_files *files, int file, uint8_t *octets)
 int log_rewrite(struct engine_sqlite *e, char *text)
 {
     const struct store_files *files = e->files;
-    char path[PATH_MAX];
     uint8_t *octets;
     int file;
     int rc;
 
-    snprintf(path, sizeof(path), "%s-wal", e->path);
-    if (files->exists(files->ctx, path) < 0)
+    if (files->exists(files->ctx, e->log_path) < 0)
         return X4_OK;
     octets = sqlite3_malloc(REWRITE_OCTETS); /* there may be passwords in it */
-    file = octets ? files->open(files->ctx, path, true) : -ENOMEM;
+    file = octets ? files->open(files->ctx, e->log_path, true) : -ENOMEM;
     rc = file;
     if (file >= 0) {
         rc = rewrite(files, file, octets);
         files->close(files->ctx, file);
     }
     sqlite3_free(octets);
-    return rc < 0 ? files_error(rc, path, text, ENGINE_TEXT) : X4_OK;
+    return rc < 0 ? files_error(rc, e->log_path, text, ENGINE_TEXT) : X4_OK;
 }
 
 /* ---- what SQLite takes for moved ------------------------------------------------------------- */
@@ -184,13 +177,12 @@ void log_hold(struct engine_sqlite *e)
     struct store_snapshot *b = e->backup;
     const int64_t contents = files->size(files->ctx, e->contents.file);
     const int64_t end = (int64_t)e->contents.end * LIMIT_CHUNK;
-    char path[PATH_MAX];
 
-    snprintf(path, sizeof(path), "%s-wal", e->path);
     b->files = files;
     b->file[0] = (struct backup_file){"store.db", e->file, files->size(files->ctx, e->file)};
     /* included even if it is empty, so that it replaces an existing one */
-    b->file[1] = (struct backup_file){"store.db-wal", files->open(files->ctx, path, false), 0};
+    b->file[1] =
+        (struct backup_file){"store.db-wal", files->open(files->ctx, e->log_path, false), 0};
     b->file[1].size = log_octets(e);
     b->file[2] =
         (struct backup_file){"contents", e->contents.file, contents < end ? contents : end};

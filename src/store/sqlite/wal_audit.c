@@ -17,13 +17,13 @@
 
 enum {
     PAIR = 8, /* the checksum takes two words at a time */
-    LOG_HEAD = 32,
+
     LOG_MAGIC = 0x377f0682, /* plus 1 if the checksum reads words as big-endian */
     LOG_VERSION = 3007000,
     LOG_PAGE_SIZE_AT = 8,
     LOG_SALT_AT = 16,
     LOG_SUM_AT = 24,
-    FRAME_HEAD = 24,
+
     FRAME_PAGES_AT = 4, /* of the database if the frame ends a commit, else 0 */
     FRAME_SALT_AT = 8,
     FRAME_SUM_AT = 16,

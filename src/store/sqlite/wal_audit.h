@@ -13,6 +13,8 @@
  * no room, the file is empty: it still marks the loss. */
 #define LOG_AUDIT_COPY "-wal.damaged"
 
+enum { LOG_HEAD = 32, FRAME_HEAD = 24 }; /* octets before the first frame, and before each page */
+
 struct log_audit {
     const struct store_files *files;
     const char *database; /* its path */

@@ -4,63 +4,7 @@
  * the table. */
 #include "store/postgresql/read/read.h"
 
-enum { OCTETS_AT_ONCE = 4 * 1024 * 1024, RECORDS_AT_ONCE = 1000, ARRAYS_MAX = 4 };
-
-/* ---- statements with arrays ------------------------------------------------------------------ */
-
-/* The parameters of the types 'I' and 'B' of a statement, which all have one element for each key.
- */
-struct keys {
-    const struct pg_scan *scan;
-    size_t count; /* of arrays */
-    struct {
-        size_t parameter;
-        struct buf octets;
-    } arrays[ARRAYS_MAX];
-};
-
-static void keys_begin(struct keys *k, const struct pg_scan *scan, size_t elements)
-{
-    const char *types = scan->statement.types;
-
-    *k = (struct keys){.scan = scan};
-    for (size_t i = 0; types[i]; i++) {
-        if (types[i] != 'I' && types[i] != 'B')
-            continue;
-        k->arrays[k->count].parameter = i;
-        buf_init(&k->arrays[k->count].octets, TXN_OCTETS_MAX);
-        pg_array_begin(&k->arrays[k->count++].octets, types[i], elements);
-    }
-}
-
-/* elements: one for each array. */
-static void keys_add(struct keys *k, const union pg_value *elements)
-{
-    for (size_t i = 0; i < k->count; i++)
-        pg_array_add(&k->arrays[i].octets, k->scan->statement.types[k->arrays[i].parameter],
-                     elements[i]);
-}
-
-/* values: as for pg_cursor(); the arrays come last and are added here. */
-static struct pg_cursor keys_cursor(struct engine *engine, const struct keys *k,
-                                    const union pg_value *values)
-{
-    struct pg_cursor c = pg_cursor(engine, k->scan, values);
-
-    for (size_t i = 0; i < k->count; i++) {
-        c.values[k->arrays[i].parameter].b = buf_view(&k->arrays[i].octets);
-        if (k->arrays[i].octets.error)
-            c.error = X4_ENOMEM;
-    }
-    return c;
-}
-
-static int keys_end(struct keys *k, struct pg_cursor *c)
-{
-    for (size_t i = 0; i < k->count; i++)
-        buf_free(&k->arrays[i].octets);
-    return pg_end(c);
-}
+enum { OCTETS_AT_ONCE = 4 * 1024 * 1024, RECORDS_AT_ONCE = 1000 };
 
 /* ---- items or deliveries, with their objects ------------------------------------------------- */
 
@@ -69,22 +13,19 @@ int pg_scan_ids(struct engine *engine, const int64_t *ids, size_t count, store_q
 {
     static const struct pg_scan scan = {
         {"I", "SELECT " PG_QUEUED " FROM items WHERE id = ANY ($1)"}};
-    struct pg_cursor c;
-    struct keys keys;
+    struct pg_cursor c = pg_cursor_for_keys(engine, &scan, NULL, count);
 
-    keys_begin(&keys, &scan, count);
     for (size_t n = 0; n < count; n++)
-        keys_add(&keys, PG_VALUES({ids[n]}));
-    c = keys_cursor(engine, &keys, NULL);
+        pg_add_key(&c, PG_VALUES({ids[n]}));
     pg_each_queued(&c, each, ctx);
-    return keys_end(&keys, &c);
+    return pg_end(&c);
 }
 
 /* clang-format off */
 /* The answer ends with the row that takes it to $1 octets; taking the length of a value does not
  * read it. $2 is the length of a chunk, and $4 has numbers of enum store_part. */
 #define ROWS(columns, table, own_octets)                                                           \
-    "SELECT " columns ", oid, {object*}, stored,"                                                     \
+    "SELECT " columns ", oid, {object*}, stored,"                                                  \
     " CASE WHEN oid IS NOT NULL THEN" PG_SUMS("oid", "1", "16") " END, CASE WHEN has_head THEN"    \
     "  COALESCE(inside, (SELECT data FROM chunks WHERE content = chunked AND seq = 0)) END"        \
     " FROM (SELECT n, r.*, o.*, SUM(COALESCE(" own_octets ", 0) + COALESCE(length(stored), 0)"     \
@@ -155,19 +96,17 @@ static int get_rows(struct engine *engine, const struct store_rows_wanted *wante
     int rc;
 
     do {
-        struct pg_cursor c;
-        struct keys keys;
+        struct pg_cursor c = pg_cursor_for_keys(
+            engine, &scans[wanted->table], PG_VALUES({octets}, {LIMIT_CHUNK}), wanted->count - at);
 
-        keys_begin(&keys, &scans[wanted->table], wanted->count - at);
         for (size_t n = at; n < wanted->count; n++)
-            keys_add(&keys, PG_VALUES({wanted->ids[n]}, {store_part_of(wanted, n)}));
-        c = keys_cursor(engine, &keys, PG_VALUES({octets}, {LIMIT_CHUNK}));
+            pg_add_key(&c, PG_VALUES({wanted->ids[n]}, {store_part_of(wanted, n)}));
         while (go_on && pg_next(&c)) {
             const struct store_row row = row_of(&c, wanted, at++);
 
             go_on = each(ctx, &row);
         }
-        rc = keys_end(&keys, &c);
+        rc = pg_end(&c);
     } while (!rc && go_on && !wanted->octets && at < wanted->count);
     return rc;
 }
@@ -180,17 +119,15 @@ static int find_digests(struct engine *engine, const struct slice *digests, size
     static const struct pg_scan find = {
         {"B", "SELECT n FROM unnest($1) WITH ORDINALITY u (wanted, n)"
               " WHERE EXISTS (SELECT FROM digests WHERE digest = wanted OFFSET 0)"}};
-    struct pg_cursor c;
-    struct keys keys;
+    struct pg_cursor c = pg_cursor_for_keys(engine, &find, NULL, count);
 
-    keys_begin(&keys, &find, count);
     for (size_t n = 0; n < count; n++) {
-        keys_add(&keys, PG_VALUES({.b = digests[n]}));
+        pg_add_key(&c, PG_VALUES({.b = digests[n]}));
         stored[n] = false;
     }
-    for (c = keys_cursor(engine, &keys, NULL); pg_next(&c);)
+    while (pg_next(&c))
         stored[pg_int(&c.row) - 1] = true;
-    return keys_end(&keys, &c);
+    return pg_end(&c);
 }
 
 /* ---- tracking -------------------------------------------------------------------------------- */
@@ -208,17 +145,15 @@ static int scan_tracks(struct engine *engine, const struct store_tracks_wanted *
         .page_max = RECORDS_AT_ONCE,
         .is_long = true};
     struct store_track track;
-    struct pg_cursor c;
-    struct keys keys;
+    struct pg_cursor c =
+        pg_cursor_for_keys(engine, &scan, PG_VALUES({1}, {wanted->after}), wanted->count);
 
-    keys_begin(&keys, &scan, wanted->count);
     for (size_t n = 0; n < wanted->count; n++)
-        keys_add(&keys, PG_VALUES({.b = wanted->mts_ids[n]}));
-    c = keys_cursor(engine, &keys, PG_VALUES({1}, {wanted->after}));
+        pg_add_key(&c, PG_VALUES({.b = wanted->mts_ids[n]}));
     while (pg_next_record(&c, &record_track, &track) &&
            each(ctx, (size_t)pg_int(&c.row) - 1, &track))
         ;
-    return keys_end(&keys, &c);
+    return pg_end(&c);
 }
 
 /* The bisection of store_find_track_since(), by the server. */
@@ -248,15 +183,13 @@ static int tally_mailboxes(struct engine *engine, const struct store_tallies_wan
                 "  LATERAL (SELECT id, seen FROM deliveries WHERE mailbox = wanted"
                 "  AND id + 0 > CASE n WHEN 1 THEN $1 ELSE 0 END ORDER BY id + 0 LIMIT $2) d"
                 "  ORDER BY n, id LIMIT $2) portion GROUP BY n ORDER BY n"}};
-    struct pg_cursor c;
-    struct keys keys;
+    struct pg_cursor c = pg_cursor_for_keys(
+        engine, &tally, PG_VALUES({wanted->tallies[0].last}, {wanted->most}), wanted->count);
     int64_t counted = 0;
     size_t last = 0;
 
-    keys_begin(&keys, &tally, wanted->count);
     for (size_t n = 0; n < wanted->count; n++)
-        keys_add(&keys, PG_VALUES({.b = wanted->mailboxes[n]}));
-    c = keys_cursor(engine, &keys, PG_VALUES({wanted->tallies[0].last}, {wanted->most}));
+        pg_add_key(&c, PG_VALUES({.b = wanted->mailboxes[n]}));
     while (pg_next(&c)) {
         int64_t entries;
 
@@ -269,7 +202,7 @@ static int tally_mailboxes(struct engine *engine, const struct store_tallies_wan
     }
     for (size_t i = 0; !c.error && i < (counted < wanted->most ? wanted->count : last); i++)
         wanted->tallies[i].complete = true;
-    return keys_end(&keys, &c);
+    return pg_end(&c);
 }
 
 static int count_deliveries(struct engine *engine, struct store_count *counts, size_t count)
@@ -278,18 +211,16 @@ static int count_deliveries(struct engine *engine, struct store_count *counts, s
         {"BI", "SELECT n, (SELECT COUNT(*) FROM"
                " (SELECT FROM deliveries WHERE mailbox = wanted LIMIT enough) d)"
                " FROM unnest($1, $2) WITH ORDINALITY u (wanted, enough, n)"}};
-    struct pg_cursor c;
-    struct keys keys;
+    struct pg_cursor c = pg_cursor_for_keys(engine, &find, NULL, count);
 
-    keys_begin(&keys, &find, count);
     for (size_t n = 0; n < count; n++)
-        keys_add(&keys, PG_VALUES({.b = counts[n].mailbox}, {counts[n].enough}));
-    for (c = keys_cursor(engine, &keys, NULL); pg_next(&c);) {
+        pg_add_key(&c, PG_VALUES({.b = counts[n].mailbox}, {counts[n].enough}));
+    while (pg_next(&c)) {
         const int64_t n = pg_int(&c.row);
 
         counts[n - 1].entries = pg_int(&c.row);
     }
-    return keys_end(&keys, &c);
+    return pg_end(&c);
 }
 
 /* ---- notes ----------------------------------------------------------------------------------- */
@@ -309,16 +240,14 @@ static int scan_note_ranges(struct engine *engine, const struct store_notes_want
                   " ORDER BY n, CASE backward WHEN 0 THEN name END, name DESC"}};
     /* clang-format on */
     struct store_note note;
-    struct pg_cursor c;
-    struct keys keys;
+    struct pg_cursor c =
+        pg_cursor_for_keys(engine, &scan, PG_VALUES({wanted->most}), wanted->count);
 
-    keys_begin(&keys, &scan, wanted->count);
     for (const struct store_note_range *r = wanted->ranges; r < wanted->ranges + wanted->count; r++)
-        keys_add(&keys, PG_VALUES({.b = r->topic}, {.b = r->first}, {.b = r->last}, {r->backward}));
-    c = keys_cursor(engine, &keys, PG_VALUES({wanted->most}));
+        pg_add_key(&c, PG_VALUES({.b = r->topic}, {.b = r->first}, {.b = r->last}, {r->backward}));
     while (pg_next_record(&c, &record_note, &note))
         each(ctx, (size_t)pg_int(&c.row) - 1, &note);
-    return keys_end(&keys, &c);
+    return pg_end(&c);
 }
 
 const struct engine_batch_ops pg_batch_ops = {.get_rows = get_rows,

@@ -2,6 +2,8 @@
 #include "clock/clock.h"
 #include "store/postgresql/read/read.h"
 
+#include <assert.h>
+
 enum {
     /* Many callers want only the first rows. */
     FIRST_PAGE = 4,
@@ -53,6 +55,38 @@ struct pg_cursor pg_cursor(struct engine *engine, const struct pg_scan *scan,
     return c;
 }
 
+/* Completes the parameter from an array that has been added to. */
+static void use_array(struct pg_cursor *c, size_t parameter, const struct buf *array)
+{
+    c->values[parameter].b = buf_view(array);
+    c->error = array->error ? X4_ENOMEM : c->error;
+}
+
+struct pg_cursor pg_cursor_for_keys(struct engine *engine, const struct pg_scan *scan,
+                                    const union pg_value *values, size_t count)
+{
+    struct pg_cursor c = pg_cursor(engine, scan, values);
+    const char *types = scan->statement.types;
+
+    for (size_t at = strcspn(types, "IB"), i = 0; types[at]; at++, i++) {
+        assert(i < PG_ARRAYS_MAX);
+        buf_init(&c.arrays[i], TXN_OCTETS_MAX);
+        pg_array_begin(&c.arrays[i], types[at], count);
+        use_array(&c, at, &c.arrays[i]);
+    }
+    return c;
+}
+
+void pg_add_key(struct pg_cursor *c, const union pg_value *elements)
+{
+    const char *types = c->scan->statement.types;
+
+    for (size_t at = strcspn(types, "IB"), i = 0; types[at]; at++, i++) {
+        pg_array_add(&c->arrays[i], types[at], elements[i]);
+        use_array(c, at, &c->arrays[i]);
+    }
+}
+
 /* False: this page is the last. */
 static bool aim_at_next_page(struct pg_cursor *c)
 {
@@ -99,6 +133,8 @@ int pg_end(struct pg_cursor *c)
 {
     PQclear(c->page);
     c->page = NULL;
+    for (size_t i = 0; i < PG_ARRAYS_MAX; i++)
+        buf_free(&c->arrays[i]);
     return c->error;
 }
 

@@ -19,10 +19,13 @@ struct pg_scan {
     bool is_long; /* callers want many rows, so that even the first page is full */
 };
 
+enum { PG_ARRAYS_MAX = 4 };
+
 struct pg_cursor {
     struct engine *engine;
     const struct pg_scan *scan;
     union pg_value values[PG_VALUES_MAX];
+    struct buf arrays[PG_ARRAYS_MAX]; /* the octets of those values that are arrays */
     PGresult *page;
     struct pg_row row;
     int error;
@@ -31,6 +34,11 @@ struct pg_cursor {
 /* values: from PG_VALUES(), without the size of the page. */
 struct pg_cursor pg_cursor(struct engine *engine, const struct pg_scan *scan,
                            const union pg_value *values);
+/* The same for a statement whose last parameters are arrays with an element for each of so many
+ * keys. Before the first row is read, pg_add_key() gives the elements of each key. */
+struct pg_cursor pg_cursor_for_keys(struct engine *engine, const struct pg_scan *scan,
+                                    const union pg_value *values, size_t count);
+void pg_add_key(struct pg_cursor *c, const union pg_value *elements);
 /* False at the end, and after an error, which pg_end() returns. */
 bool pg_next(struct pg_cursor *c);
 int pg_end(struct pg_cursor *c);

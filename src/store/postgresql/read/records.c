@@ -253,15 +253,10 @@ int pg_scan_requests(struct engine *engine, store_request_fn *each, void *ctx)
     static const struct pg_scan scan = {
         {"i", "SELECT id, node, what, answer" PG_OUR_REQUESTS " ORDER BY id"}};
     struct pg_cursor c = pg_cursor(engine, &scan, PG_VALUES({engine->epoch}));
+    struct store_request request;
 
-    for (bool go_on = true; go_on && pg_next(&c);) {
-        struct store_request order = {.id = pg_int(&c.row)};
-
-        order.to = pg_int(&c.row);
-        order.what = pg_octets(&c.row);
-        order.answer = pg_octets(&c.row);
-        go_on = each(ctx, &order);
-    }
+    while (pg_next_record(&c, &record_request, &request) && each(ctx, &request))
+        ;
     return pg_end(&c);
 }
 
@@ -326,19 +321,6 @@ int pg_scan_mailboxes(struct engine *engine, struct slice after, unsigned limit,
     return pg_end(&c);
 }
 
-static struct store_object_summary kept_of(struct pg_row *row)
-{
-    struct store_object_summary kept = {.content_len = (uint64_t)pg_int(row)};
-
-    kept.envelope_len = (uint64_t)pg_int(row);
-    kept.mts_id = pg_octets(row);
-    kept.queued = pg_int(row) != 0;
-    kept.first_mailbox = pg_octets(row);
-    kept.last_mailbox = pg_octets(row);
-    kept.object_id = pg_int(row);
-    return kept;
-}
-
 /* "|| ''" keeps the planner from searching the index of mailboxes for the object. */
 #define MAILBOX_OF(order)                                                                          \
     " (SELECT mailbox FROM deliveries WHERE object_id = o.id ORDER BY mailbox || ''::BYTEA " order \
@@ -347,18 +329,16 @@ static struct store_object_summary kept_of(struct pg_row *row)
 int pg_scan_objects(struct engine *engine, int64_t after, store_object_summary_fn *each, void *ctx)
 {
     static const struct pg_scan scan = {
-        {"ii", "SELECT CASE kind WHEN 2 THEN 0 ELSE content_len END, length(envelope)::BIGINT,"
+        {"ii", "SELECT id, CASE kind WHEN 2 THEN 0 ELSE content_len END, length(envelope)::BIGINT,"
                " mts_id, (SELECT COUNT(*) FROM items WHERE object_id = o.id)," MAILBOX_OF("ASC")
                    MAILBOX_OF("DESC") " id FROM objects o WHERE id > $2 ORDER BY id LIMIT $1"},
         .keys = 1,
         .page_max = PAGE};
     struct pg_cursor c = pg_cursor(engine, &scan, PG_VALUES({after}));
+    struct store_object_summary summary;
 
-    for (bool go_on = true; go_on && pg_next(&c);) {
-        const struct store_object_summary kept = kept_of(&c.row);
-
-        go_on = each(ctx, &kept);
-    }
+    while (pg_next_record(&c, &record_summary, &summary) && each(ctx, &summary))
+        ;
     return pg_end(&c);
 }
 

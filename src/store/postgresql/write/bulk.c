@@ -15,12 +15,7 @@ static struct pg_bulk *bulk_of(struct engine *engine)
     return (struct pg_bulk *)engine;
 }
 
-static int nothing_to_do(struct engine *engine)
-{
-    (void)engine;
-    return X4_OK;
-}
-
+/* Whether a content is complete is checked when its object is put, so nothing is settled here. */
 static int apply(struct engine *engine, const struct op *op)
 {
     struct pg_bulk *b = bulk_of(engine);
@@ -28,13 +23,6 @@ static int apply(struct engine *engine, const struct op *op)
     if (!pg_add_reception(b->owner, &b->group, op))
         return pg_fail(&b->conn, X4_EUNSUPP, NULL);
     return X4_OK;
-}
-
-/* Whether the content is complete shows when its object is put. */
-static int settle(struct engine *engine, const struct op *op)
-{
-    (void)op;
-    return nothing_to_do(engine);
 }
 
 static void clear(struct engine *engine)
@@ -110,12 +98,12 @@ struct engine *pg_bulk(struct engine *engine)
 {
     static const struct engine_shared_ops shared = {.reconnect = reconnect};
     static const struct engine_ops ops = {.shared = &shared,
-                                          .begin = nothing_to_do,
+
                                           .apply = apply,
-                                          .settle = settle,
+
                                           .commit = commit,
                                           .rollback = clear,
-                                          .recover = nothing_to_do,
+
                                           .text = text};
     struct pg_bulk *b = &pg_of(engine)->bulk;
 
