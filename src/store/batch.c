@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads of many rows at once: by the engine if it can, and else as a series of single reads. */
+/* Implements the reads of batch.h. An engine with a server answers each of them itself, to save
+ * round trips. For SQLite they are made here of single reads. */
 #include "store/batch.h"
 
 #include "store/state.h"
@@ -71,7 +72,7 @@ static int read_row(struct row_reading *r, struct store_row *row)
     if (read_referrer(r, row, &object_id) || part == STORE_PART_NONE)
         return row->error;
     row->error = store_get_object(r->store, object_id, &r->arena, &row->object);
-    /* Both may have been deleted in between. */
+    /* The row and its object may both have been deleted between the two reads. */
     if (row->error == X4_ENOTFOUND && r->wanted->table != STORE_OF_OBJECTS &&
         read_referrer(r, row, &object_id) == X4_OK)
         row->error = X4_EMISSING;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads of many rows at once. A database answers each in one round trip, or in a few if the rows
- * are long. Callbacks come in the order of the request, and as in store.h may end the read. */
+/* Reads of many rows in one call. A database server may be far away, so it answers each of these in
+ * one round trip, or in a few if the rows are long. Callbacks come in the order of the request, and
+ * may end the read as in store.h. */
 #pragma once
 
 #include "base/limits.h"
@@ -22,9 +23,10 @@ struct store_rows_wanted {
     size_t count;
     enum store_part part;
     const enum store_part *parts; /* unless NULL, one for each id instead */
-    /* Unless 0, the read ends with the row that makes recipients, envelopes and heads so long. */
+    /* Unless this is 0, the read ends with the row at which the recipients, envelopes and heads
+     * have reached so many octets. */
     size_t octets;
-    bool past_errors; /* what cannot be read of one row, as with X4_EIO, does not end the read */
+    bool past_errors; /* an error in one row, such as X4_EIO, does not end the read */
 };
 
 static inline enum store_part store_part_of(const struct store_rows_wanted *wanted, size_t index)
@@ -44,7 +46,7 @@ struct store_row {
     /* X4_ENOTFOUND: there is no such row. X4_EMISSING: it has lost its object.
      * X4_EDAMAGED: as in store_get_object(). Others only with past_errors. */
     int error;
-    struct store_item item; /* this, or the next, has the id 0 if it was not read */
+    struct store_item item; /* either has the id 0 if it was not read */
     struct store_delivery delivery;
     struct store_object object;
     struct slice head;
@@ -78,7 +80,7 @@ int store_find_track_since(struct store *store, int64_t time_ms, int64_t *number
 
 /* ---- mailboxes ------------------------------------------------------------------------------- */
 
-/* Numbers of deliveries, without reading each. */
+/* How many deliveries a mailbox has. They are counted without reading each. */
 struct store_tally {
     int64_t entries, unread;
     int64_t last; /* id of the newest, 0: none */
@@ -92,10 +94,12 @@ struct store_tallies_wanted {
     size_t count;
     int64_t most; /* deliveries that one call counts, roughly */
 };
-/* Counts on from the first mailbox. Call it again from the first tally that is not complete. */
+/* Goes on counting at the first mailbox. A call does a limited amount of work, so call it again
+ * from the first tally that is not complete. */
 int store_tally_mailboxes(struct store *store, const struct store_tallies_wanted *wanted);
 
-/* For limits, such as quotas. It needs only an index, and one call for mailboxes of any size. */
+/* A count that only has to be compared with a limit, such as a quota. It reads only an index, so
+ * one call is enough for mailboxes of any size. */
 struct store_count {
     struct slice mailbox;
     int64_t enough;  /* counting may stop here */
@@ -116,7 +120,8 @@ int store_scan_note_ranges(struct store *store, const struct store_notes_wanted 
 
 /* ---- for engines ----------------------------------------------------------------------------- */
 
-/* An engine for which a single read costs no round trip needs none of this. No count is 0. */
+/* An engine whose single reads cost no round trip needs none of these. They are never called with a
+ * count of 0. */
 struct engine_batch_ops {
     int (*get_rows)(struct engine *engine, const struct store_rows_wanted *wanted,
                     store_row_fn *each, void *ctx);

@@ -1,13 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Long contents on their way into a shared store, which is slow with them. They pass
- * beside all else, so that neither other mail nor the node's beat waits for them. */
+/* Transactions for the chunks of long contents. A database writes those slowly, so a shared store
+ * commits them on a connection of their own, and neither other mail nor the node's heartbeat waits
+ * for them. */
 #pragma once
 
 #include "store/store.h"
 
-/* Any store. As store_begin(), for nothing but chunks and the partial of an object that has not
- * been put. In a shared store such transactions keep their order only among themselves: so put the
- * object when they have ended. They are fenced, but do not renew the lease. */
+/* As store_begin(), but only for chunks and the partial of an object that has not been put. Any
+ * store accepts it. In a shared one such transactions keep their order only among themselves, so
+ * put the object when they have ended. They fail if the node is fenced, but do not renew its
+ * lease. */
 struct store_txn *store_begin_bulk(struct store *store);
-/* Octets of those that a shared store has in hand. store_pending() leaves them out. */
+/* The octets of such transactions that have not ended, in a shared store. store_pending() leaves
+ * them out. */
 size_t store_bulk_pending(const struct store *store);

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Computes and compares the checksums of checksum.h. All constants here are part of the stored
+ * format. */
 #include "store/checksum.h"
 
 #include "base/buf.h"
@@ -14,7 +16,7 @@ enum { MARK_BITS = 16 };
 static const uint64_t LENGTH_MARK = 0xfffe;
 static const uint64_t QUARANTINE_MARK = 1;
 
-/* Both are part of the stored format. The cipher takes 16 and 12 of these octets. */
+/* The cipher takes 16 octets of the key and 12 of the nonce. */
 static const uint8_t KEY[] = "x400d's contents";
 static const uint8_t NONCE[] = "as was put. ";
 
@@ -56,8 +58,8 @@ uint64_t checksum_of(struct checksummer *s, struct slice chunk)
     return TRUE_SUM | checksum_at(slice_make(tag, sizeof(tag)), 0);
 }
 
-/* What a file lacked reads as zeros once it has grown. Anything else there means that the operator
- * has put the whole file in its place. */
+/* The part of a chunk that a truncated file lacked reads as zeros once the file has grown again.
+ * Anything else there means that the operator has put the whole file back. */
 static bool has_come_back(struct slice lacked)
 {
     for (size_t i = 0; i < lacked.len; i++) {
@@ -89,7 +91,8 @@ uint64_t checksum_of_envelope(struct checksummer *s, const struct store_object *
 }
 
 /* An envelope changes when it leaves the quarantine, or when a report loses results that are known
- * already. An older version does that without making a new sum; the marks show it. */
+ * already. Release 0.2 does that without making a new sum. The marks in the old sum show it, and
+ * the sum is then ignored. */
 static bool is_of_former_envelope(const struct store_object *object, uint64_t sum)
 {
     const uint64_t changed = marks_of(object) ^ sum;

@@ -1,17 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The checksum of a chunk or an envelope: a GMAC, because processors compute it about as fast as
- * they copy. It finds accidents, not forgery. */
+/* Checksums of envelopes and of the chunks of contents. Each read compares them, so that data which
+ * has changed on the disk is never sent as mail. A checksum is a GMAC with a fixed key, because
+ * processors compute that about as fast as they copy. It finds accidents, not forgery. */
 #pragma once
 
 #include "base/slice.h"
 
 #include <stdint.h>
 
-/* A true sum has its first bit set. Contents of older versions have none, and one of these: */
+/* A computed sum has its highest bit set. Contents that release 0.2 or an earlier one has written
+ * have none, and get one of these values instead. */
 enum {
     CHECKSUM_UNKNOWN = 0,
     CHECKSUM_TRUNCATED =
-        1, /* plus the number of its octets that the file had when it was found too short */
+        1, /* plus how many octets of the chunk were left in a file that was too short */
 };
 enum { CHECKSUM_OCTETS = 8 }; /* in the database */
 
@@ -27,14 +29,14 @@ uint64_t checksum_of(struct checksummer *checksummer, struct slice chunk);
 /* Can this be the chunk that was written? */
 bool checksum_matches(struct checksummer *checksummer, struct slice chunk, uint64_t sum);
 
-/* That of an envelope also covers the length of its content. */
+/* The sum of an envelope also covers the length of its content. */
 struct store_object;
 uint64_t checksum_of_envelope(struct checksummer *checksummer, const struct store_object *object);
 bool checksum_matches_envelope(struct checksummer *checksummer, const struct store_object *object,
                                uint64_t sum);
 
-/* Lists of sums. That of an object begins with the envelope's, and goes on with one for each chunk.
- * After the end of a list, all are CHECKSUM_UNKNOWN. */
+/* Sums are stored in lists. That of an object begins with the envelope's, and goes on with one for
+ * each chunk. Beyond the end of a list, all are CHECKSUM_UNKNOWN. */
 struct buf;
 void checksum_append(struct buf *sums, uint64_t sum);
 uint64_t checksum_at(struct slice sums, uint64_t i);

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Computes how long the writer of a shared store waits for more messages before it commits;
+ * commit_delay.h says why it does. */
 #include "store/commit_delay.h"
 
-/* A commit as such costs the server about as much as this many messages in it (bench_server). A
- * large group therefore hardly waits, which would only leave the event loop idle during its commit.
- */
+/* The fixed cost of a commit is about that of this many messages in it (bench_server). So a large
+ * group hardly waits, which is right: it would only leave the event loop idle during its commit. */
 enum { COMMIT_IN_MESSAGES = 8 };
 
 void commit_delay_begin(struct commit_delay *delay, unsigned committed, int64_t began_ns,

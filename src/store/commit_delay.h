@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Lets the writer of a shared store wait for callers that are about to come back.
+/* Decides whether the writer of a shared store delays a commit, so that more messages share it.
  *
- * A busy caller sends its next message as soon as the last one is acknowledged. A writer that never
- * rests has begun the next commit by then, so the callers fall into small groups that wait for each
- * other: a message takes two round trips, and the server pays often for what a commit costs as
- * such. So after a commit the writer waits until as many messages are in hand as at its end.
+ * A busy sender transmits its next message as soon as the last one is acknowledged. A writer that
+ * never waits has begun its next commit by then. The senders would fall into small groups that wait
+ * for each other: each message would take two round trips, and the server would pay the fixed cost
+ * of a commit often. So after a commit the writer waits until as many messages are pending as at
+ * the end of that commit.
  *
- * It waits no longer than a further commit would take as such. Two messages must have been in hand
- * together just before, so a lone one never waits. Times are nanoseconds of any clock. */
+ * It waits no longer than the fixed part of a commit takes. A lone message never waits, because at
+ * least two must have been pending together just before. Times are nanoseconds of any clock. */
 #pragma once
 
 #include <stdbool.h>
@@ -17,13 +18,13 @@ enum { COMMIT_DELAY_MAX_NS = 10 * 1000 * 1000 }; /* also after a commit that too
 
 struct commit_delay {
     unsigned queued;   /* messages that wait for the next commit */
-    unsigned expected; /* in hand at the end of the last */
+    unsigned expected; /* that were pending at the end of the last commit */
     int64_t wait_ns;   /* how long the first of them may wait for the others */
     int64_t until_ns;  /* the end of that */
     int64_t stale_ns;  /* a message that is the first after this time is on its own */
 };
 
-/* A commit with so many messages, which have left queued, has just ended. */
+/* A commit with so many messages has just ended. They no longer count as queued. */
 void commit_delay_begin(struct commit_delay *delay, unsigned committed, int64_t began_ns,
                         int64_t now_ns);
 /* A message has been queued. */

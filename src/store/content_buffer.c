@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Keeps the chunks of a received content in memory for as long as a transaction or the MTA refers
+ * to them (content_buffer.h). */
 #include "store/content_buffer.h"
 
 #include "base/limits.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 struct content_buffer {
@@ -57,6 +60,7 @@ bool content_buffer_add(struct content_buffer *c, uint32_t seq, struct buf *data
 
 struct slice content_buffer_chunk(const struct content_buffer *c, uint32_t seq)
 {
+    assert(seq < c->count);
     return buf_view(&c->chunks[seq]);
 }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The chunks of a content in memory, which transactions share with whoever wants to read them
- * without the store. All functions are for the thread that commits. */
+/* The chunks of a long content in memory, with a count of references. The transactions that store
+ * them and the MTA share one copy, so a message that has just been received can be sent on without
+ * reading it back. All functions are for the thread that commits. */
 #pragma once
 
 #include "store/store.h"
@@ -9,7 +10,8 @@ enum { CONTENT_BUFFER_CHUNKS = 64 }; /* at most */
 
 struct content_buffer;
 
-/* Has one user. Its octets count in *total, which must outlive it. NULL: out of memory. */
+/* The caller gets the first reference. The octets are counted in *total, which must outlive the
+ * buffer. NULL: out of memory. */
 struct content_buffer *content_buffer_new(size_t *total);
 struct content_buffer *content_buffer_ref(struct content_buffer *content);
 void content_buffer_unref(struct content_buffer **content); /* *content may be NULL */
@@ -22,7 +24,7 @@ uint64_t content_buffer_len(const struct content_buffer *content);
 size_t content_buffer_read(const struct content_buffer *content, uint64_t offset, void *to,
                            size_t len);
 
-/* As store_put_chunk() with a chunk that the content has, without copying. Once in a transaction.
- */
+/* As store_put_chunk() with a chunk of the buffer, but without copying it. A transaction can borrow
+ * only one. */
 void store_lend_chunk(struct store_txn *txn, int64_t object_id, uint32_t seq,
                       struct content_buffer *content);

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Finds and loads the module with the PostgreSQL engine, and makes sure that it has the version of
+ * this program. */
 #include "store/database.h"
 
 #include <dlfcn.h>

@@ -1,16 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A store in a database server. Its engine is a module (store/postgresql), so that a node without a
- * database neither needs nor loads libpq and the twenty libraries behind it. */
+/* What the daemon needs to know of a store in a database server: how to load its engine, its
+ * parameters, and the conditions that it reports. The engine is a module (store/postgresql), so
+ * that a node without a database neither needs nor loads libpq and the twenty libraries behind
+ * it. */
 #pragma once
 
 #include "store/store.h"
 
-/* What can be wrong with a database for a while. */
+/* What can be wrong with a database for a while. Each has an event at its beginning and at its end
+ * (docs/internals/postgresql.md). */
 enum database_condition {
     DATABASE_UNREACHABLE,
-    DATABASE_WRONG_SERVER, /* not that of the writer */
-    DATABASE_POOLED,       /* by transactions */
-    DATABASE_FORGETFUL,
+    DATABASE_WRONG_SERVER, /* a connection reaches another server than the writer's */
+    DATABASE_POOLED,       /* a pooler shares sessions between transactions */
+    DATABASE_FORGETFUL,    /* it has lost commits */
     DATABASE_LOCKED,
     DATABASE_AWAITS_STANDBY,
     DATABASE_FULL,
@@ -18,30 +21,31 @@ enum database_condition {
     DATABASE_FAILING,       /* for any other reason */
     DATABASE_FIRST_WARNING, /* with those from here on, mail still moves */
     DATABASE_SLOW = DATABASE_FIRST_WARNING,
-    DATABASE_UNSAFE,
+    DATABASE_UNSAFE, /* its settings allow it to lose commits */
     DATABASE_OLD_SNAPSHOT,
-    DATABASE_UNKEPT,
+    DATABASE_UNKEPT, /* its maintenance fails */
     DATABASE_WARNS,
-    DATABASE_HAS_FORGOTTEN, /* some node found it FORGETFUL, and no stored event says so yet */
-    /* A loss that was not acknowledged when the store was opened, and still is not. It has no event
-     * of its own: it stands in for that of the loss, which a node that starts needs time to find.
-     */
+    DATABASE_HAS_FORGOTTEN, /* a node has found lost commits, and no stored event says so */
+    /* Lost commits that were not acknowledged when the store was opened, and still are not. This
+     * has no event of its own. It stands in for the event of the loss, which a starting node needs
+     * time to find. */
     DATABASE_LOSS_AT_START,
     DATABASE_CONDITIONS
 };
 
-/* DATABASE_HAS_FORGOTTEN begins again if that event expires before somebody has acknowledged it.
- * Who does so leaves a note of this topic, whose key is the event's seq; it covers all earlier
- * ones. */
+/* DATABASE_HAS_FORGOTTEN begins again if its event expires before an operator has acknowledged it.
+ * The acknowledgement is a note of this topic whose key is the event's seq, and it covers all
+ * earlier losses too. */
 #define DATABASE_LOSSES_ACKNOWLEDGED "lost-commits-acknowledged"
 
-/* Any store: whether that holds now. If so, text has the details, unless it is NULL. */
+/* Does the condition hold now? If so, text gets the details, unless it is NULL. This and the next
+ * two may be called for any store. */
 bool store_has_condition(struct store *store, enum database_condition condition, char *text,
                          size_t size);
-/* Any store: whether one of the conditions holds that are more than a warning. */
+/* Does a condition hold that is more than a warning? */
 bool store_has_problem(struct store *store);
-/* Any store: whether a commit that fails so is told as a condition, and needs no event of its own.
- */
+/* Is a commit that fails with this error reported as a condition? Then it needs no event of its
+ * own. */
 bool store_reports_as_condition(const struct store *store, int error);
 
 struct database_params {
@@ -67,5 +71,5 @@ struct database_module {
     void (*parameter)(const char *address, const char *keyword, char *text, size_t size);
 };
 
-/* Loads the module for good. NULL: text says why not. */
+/* Loads the module, which is never unloaded. NULL: text says why not. */
 const struct database_module *database_load(char *text, size_t size);

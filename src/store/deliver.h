@@ -1,16 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* New deliveries. They get their ids at the commit, and delivery->id is ignored: an id that was
- * drawn before could be overtaken, and who reads on after the last one seen would miss it. */
+/* Operations that add deliveries to mailboxes. The commit gives them their ids, and delivery->id is
+ * ignored. An id that was drawn earlier could be overtaken by a higher one, and a client that reads
+ * on after the last id it has seen would miss the delivery. */
 #pragma once
 
 #include "store/store.h"
 
-/* Its id is above all that the mailbox has ever had. Unless quota is 0, the transaction fails with
- * X4_EEXIST if the mailbox has so many entries already. */
+/* The new id is above all that the mailbox has ever had. Unless quota is 0, the transaction fails
+ * with X4_EEXIST if the mailbox has so many entries already. */
 void store_deliver(struct store_txn *txn, const struct store_delivery *delivery, int64_t quota);
-/* Right after store_deliver(): its id is that one's plus 1, which is how it can refer to it. */
+/* Adds a delivery that belongs to the one that store_deliver() has just added. Its id is that one's
+ * plus 1, which is how it refers to it. */
 void store_attach(struct store_txn *txn, const struct store_delivery *delivery);
-/* Ids follow the time, but nodes do not wait for each other to commit them in order. */
+/* For system mailboxes such as the archive. Ids grow with the time, but nodes do not wait for each
+ * other to commit them in order. */
 void store_deliver_unordered(struct store_txn *txn, const struct store_delivery *delivery);
 
 /* Gives all deliveries of a mailbox to another. They keep their ids, and no quota applies. */

@@ -14,7 +14,7 @@
 #include "store/txn.h"
 
 enum {
-    ENGINE_TEXT = 256,                  /* room for an error's text */
+    ENGINE_TEXT = 256,                  /* the size of an error's text */
     TXN_OCTETS_MAX = 192 * 1024 * 1024, /* all operations of one transaction, with their octets */
     EXPIRE_PORTION = 2000,              /* rows of a table deleted at a time */
     SQL_GRAVE = 2,                      /* events of this severity and above have an index */
@@ -50,13 +50,13 @@ enum op_kind {
     OP_NUMBER_EVENTS, /* nothing */
     OP_RAISE_IDS,     /* number */
     /* Those of shared.h, which only a shared engine gets, and their members of op.u: */
-    OP_NOTIFY,         /* news */
+    OP_NOTIFY,         /* notification */
     OP_SET_ITEM,       /* item */
     OP_END_ITEM,       /* gone */
     OP_ADD_DELIVERY,   /* addition; other engines get it too, with its id filled in */
     OP_EXPECT,         /* number */
     OP_SET_NODE,       /* node.state */
-    OP_TAKE_NODE,      /* node: epoch, session, beat */
+    OP_TAKE_NODE,      /* node: epoch, session, heartbeat */
     OP_FORGET_NODE,    /* number */
     OP_ADD_QUEUE,      /* queue: dn, id */
     OP_MOVE_QUEUE,     /* queue: dn, id and moves as seen, the new home */
@@ -64,8 +64,8 @@ enum op_kind {
     OP_DROP_QUEUE,     /* queue.dn */
     OP_TAKE_CALL,      /* call */
     OP_END_CALL,       /* number */
-    OP_PUT_REQUEST,    /* order */
-    OP_ANSWER_REQUEST, /* order: id, answer */
+    OP_PUT_REQUEST,    /* request */
+    OP_ANSWER_REQUEST, /* request: id, answer */
     OP_DELETE_REQUEST, /* number */
     OP_COUNT
 };
@@ -236,30 +236,34 @@ struct engine {
     struct heartbeat heartbeat; /* shared: as the last group that is stored has found the row */
 };
 
-/* What a shared engine has besides, see shared.h.
+/* The further functions of an engine that several nodes share, see shared.h.
  *
- * Its commit() ends with the fence, also if there was no operation, and then sends the news. Errors
- * of operations may come as late as from commit(). Each function from begin() to commit() may
- * return X4_EFENCED or X4_ELOST; rollback() follows as after any error. */
+ * Its commit() ends with the fence, also if there was no operation, and then sends the
+ * notifications. Errors of operations may come as late as from commit(). Each function from begin()
+ * to commit() may return X4_EFENCED or X4_ELOST; rollback() follows as after any error. */
 struct engine_shared_ops {
     /* -- writing -- */
-    /* After X4_ELOST, and before any other writing: one attempt to make a new line and shut out the
-     * old one. *committed: the transaction that got X4_ELOST is stored; then its news are sent now.
-     * X4_EFENCED; after any other error it is called again. */
+    /* Called after X4_ELOST, before any other writing. Tries once to make a new connection, and
+     * makes sure that the old one can commit nothing more. *committed: the transaction that got
+     * X4_ELOST is stored, and its notifications are sent now. After any error but X4_EFENCED it is
+     * called again. */
     int (*reconnect)(struct engine *engine, bool *committed);
-    /* May be NULL. After the transactions from one link up to another have failed together: sets
-     * blamed in those that are known to have that error. */
+    /* May be NULL. Called when the transactions from one link up to another have failed together.
+     * Sets is_culprit in those that are known to have that error, so that the others can run again
+     * as one. */
     void (*find_culprits)(struct engine *engine, int error, struct list *from,
                           const struct list *to);
 
     /* -- on the caller's thread -- */
-    /* The part of the engine that takes the transactions of bulk.h, on a thread of their own. It
-     * has only the functions for writing, and no upkeep(). Its fence leaves the beat alone. */
+    /* Returns the part of the engine that takes the transactions of bulk.h, on a thread of their
+     * own. It has only the functions for writing, and no upkeep(). Its commits are no
+     * heartbeats. */
     struct engine *(*bulk)(struct engine *engine);
-    /* Does not wait. Not called again before hear() has given the answer. */
+    /* Starts a poll without waiting for it. It is not called again before deliver_results() has
+     * given the answer. */
     void (*ask_poll)(struct engine *engine);
-    /* Passes what has come to looked() and heard(), which may read, commit and ask for a look. The
-     * engine calls params.wake when there is something. */
+    /* Passes polls and notifications that have arrived to the listener, which may read, commit and
+     * ask for a poll. The engine calls params.wake when there is something to pass. */
     void (*deliver_results)(struct engine *engine, const struct store_listener *to);
     int (*poll_now)(struct engine *engine, struct arena *arena, struct store_poll *out);
     void (*set_upkeep)(struct engine *engine, bool ours);

@@ -20,8 +20,9 @@ enum store_fetch_lane {
     STORE_FETCH_LANES
 };
 
-/* The caller fills the first four members, and keeps the struct and all that read() uses until
- * done() is called. An owner who loses interest notes that, and lets done() free them. */
+/* The caller fills in the first four members, and keeps the struct and all that read() uses until
+ * done() is called. A fetch cannot be cancelled: an owner that loses interest notes that, and lets
+ * done() free them. */
 struct store_fetch {
     enum store_fetch_lane lane;
     /* Runs on the lane's thread, or not at all. It may use the reading functions with `reader`, and
@@ -39,9 +40,9 @@ struct store_fetch {
 
 /* Never calls done() itself. */
 void store_fetch(struct store *store, struct store_fetch *fetch);
-/* Fetches whose done() has not been called. */
+/* The number of fetches whose done() has not been called. */
 unsigned store_fetches_pending(const struct store *store);
-/* False from a fetch of that lane that ends with X4_EAGAIN until one ends otherwise. */
+/* False from the time when a fetch of that lane ends with X4_EAGAIN until one ends otherwise. */
 bool store_lane_answers(const struct store *store, enum store_fetch_lane lane);
 /* Not threaded: the part of store_write() that runs read() of the fetches that wait. */
 void store_run_fetches(struct store *store);

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Runs fetches (store/fetch.h): one thread for each lane takes them from a queue and reads, and
+ * store_dispatch() hands the results back to the event loop. */
 #include "store/state.h"
 
 #include <assert.h>
@@ -107,6 +109,7 @@ void store_fetch(struct store *store, struct store_fetch *fetch)
     struct fetcher *f = &store->fetcher;
     struct fetch_thread *t = &f->threads[fetch->lane];
 
+    assert(fetch->lane < STORE_FETCH_LANES && fetch->read && fetch->done);
     f->pending++;
     if (f->threaded && !f->stopped && !t->started)
         t->started = pthread_create(&t->id, NULL, thread_main, t) == 0;
@@ -153,7 +156,8 @@ static struct store_fetch *take_ended(struct fetcher *f)
     return fetch;
 }
 
-/* A done() that hands over another fetch cannot keep us here, however fast the threads are. */
+/* It takes no more fetches than were pending at the start. Otherwise a done() that hands over
+ * another fetch could keep the event loop here for ever. */
 unsigned fetcher_complete(struct store *store)
 {
     struct fetcher *f = &store->fetcher;

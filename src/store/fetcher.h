@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The threads behind store/fetch.h. Each reads through a store of its own, which is opened
- * read-only for its first fetch. */
+/* The state of the reading threads that run fetches (store/fetch.h). Each thread reads through a
+ * store of its own, which it opens read-only for its first fetch. */
 #pragma once
 
 #include "store/fetch.h"
@@ -24,7 +24,7 @@ struct fetcher {
     void (*wake)(void *ctx);
     void *wake_ctx;
     unsigned pending;
-    bool unanswered[STORE_FETCH_LANES]; /* was the last fetch whose done() has been called */
+    bool unanswered[STORE_FETCH_LANES]; /* the lane's last fetch has ended with X4_EAGAIN */
     bool serving;                       /* see store_set_serving() */
     bool reading;                       /* not threaded: the read() of a fetch is running */
     struct fetch_thread threads[STORE_FETCH_LANES];
@@ -38,5 +38,6 @@ int fetcher_open(struct store *store, const struct store_params *params);
 void fetcher_close(struct store *store); /* stops, and frees */
 /* Calls done() of the fetches that have ended. Returns how many. */
 unsigned fetcher_complete(struct store *store);
-/* The engine, for a function that is about to read from it. */
+/* Returns the engine to a function that is about to read from it, and asserts that no event loop
+ * would wait for that. */
 struct engine *engine_to_read(const struct store *store);

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Implements the reads of inspect.h, which go through all objects, mailboxes or chunks of a
+ * store. */
 #include "store/inspect.h"
 
 #include "base/limits.h"

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Looking at a store as a whole: what it keeps, and what of that is damaged. */
+/* Reads that go through a whole store, to find out what it keeps and what of that is damaged. They
+ * serve x400d --check, copies of a store and the status. */
 #pragma once
 
 #include "store/store.h"
 
-/* An object, and what keeps it in the store. */
+/* An object, and what refers to it and so keeps it in the store. */
 struct store_object_summary {
     int64_t object_id;
     uint64_t content_len; /* of a probe: 0 */
@@ -26,7 +27,8 @@ int store_scan_all_deliveries(struct store *store, store_delivery_fn *each, void
 /* Octets that are in use in the store's files; 0: unknown. */
 int64_t store_used_space(struct store *store);
 
-/* Reads the chunks that have these octets of a content, for the result of store_read_content(). */
+/* Checks the chunks that have these octets of a content. The result is that of
+ * store_read_content(). */
 int store_check_content(struct store *store, int64_t object_id, uint64_t from, uint64_t end);
 
 /* The objects whose contents lay beyond the end of their file when the store was opened. */

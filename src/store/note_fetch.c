@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Copies a range of notes into memory on a reading thread, and hands them to the event loop unless
+ * the fetch has been cancelled meanwhile (note_fetch.h). */
 #include "store/note_fetch.h"
 
 #include "base/buf.h"
@@ -6,6 +8,7 @@
 #include "store/fetch.h"
 #include "store/record.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 enum { NOTES_MEMORY = 1024 * 1024 * 1024 };
@@ -15,7 +18,7 @@ struct store_note_fetch {
     store_note_fetch_fn *done;
     void *ctx;
     struct store_note_fetch **handle; /* NULL: it is cancelled */
-    /* The reading thread's while the fetch is in hand: */
+    /* These belong to the reading thread while the fetch is pending. */
     struct store_note_range range;
     struct arena texts;
     struct buf notes; /* an array of struct store_note */
@@ -74,6 +77,7 @@ int store_fetch_notes(struct store *store, const struct store_note_range *range,
 {
     struct store_note_fetch *f = malloc(sizeof(*f));
 
+    assert(!*handle);
     if (!f)
         return X4_ENOMEM;
     *f = (struct store_note_fetch){

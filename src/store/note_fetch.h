@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A fetch (store/fetch.h) of a range of notes, for topics that are small enough to be held in
- * memory as a whole. Its owner can cancel it. */
+/* Fetches a range of notes for the event loop, for topics that are small enough to be held in
+ * memory as a whole. Unlike a plain fetch (store/fetch.h) it owns its memory, so that its owner can
+ * cancel it. */
 #pragma once
 
 #include "store/store.h"
@@ -16,8 +17,8 @@ struct store_notes {
 /* result: as for a fetch. That there is no note is no error. */
 typedef void store_note_fetch_fn(void *ctx, int result, struct store_notes notes);
 
-/* Copies the range. *handle must be NULL and stay where it is; it is set while the fetch is in
- * hand, and is NULL again when done() is called. X4_ENOMEM: done() will not be called. */
+/* Copies the range. *handle must be NULL and stay where it is; it is set while the fetch is
+ * pending, and is NULL again when done() is called. X4_ENOMEM: done() will not be called. */
 int store_fetch_notes(struct store *store, const struct store_note_range *range,
                       store_note_fetch_fn *done, void *ctx, struct store_note_fetch **handle);
 /* done() will not be called. *handle may be NULL. */

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The fields of each record of the store, and the functions that go by them (record.h). */
 #include "store/record.h"
 
 #include "store/engine.h"

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What store.c, shared.c and stream.c have in common. */
+/* The members of struct store, for the files of this folder and the rooms below it. Users of the
+ * store see only a pointer. */
 #pragma once
 
 #include "store/fetcher.h"
 #include "store/writer.h"
 
-/* A poll that was asked for at this time has shown our own row so. */
+/* What a poll has shown of this node's own row, and when it was asked for. The lease is counted
+ * from that (shared.c). */
 struct sighting {
     struct heartbeat heartbeat;
     int64_t asked_ms;
@@ -21,11 +23,12 @@ struct sharing {
     struct sighting sightings[2];
     int64_t poll_asked_ms;
     bool polling;
-    bool heartbeat_pending; /* an empty transaction is in hand */
+    bool heartbeat_pending; /* an empty transaction is pending */
     bool fenced;
 };
 
-/* Transactions that end in their order. */
+/* A writer and the counts of its transactions, which end in the order of their commits. A shared
+ * store has a second lane for bulk.h. */
 struct lane {
     struct writer writer; /* without an engine: not in use */
     uint64_t handed;      /* transactions committed */
@@ -52,7 +55,7 @@ struct store {
 /* For a shared store: a transaction is handed over; its completion is about to run. */
 void sharing_handed(struct store *store, struct store_txn *txn);
 void sharing_ended(struct store *store, const struct store_txn *txn);
-/* Passes looks and news on to the listeners. */
+/* Passes polls and notifications on to the listeners. */
 void sharing_deliver_results(struct store *store);
 /* Streams may outlive the store. */
 void streams_close(struct store *store);

@@ -13,7 +13,10 @@
  * Durability: when done() reports X4_OK, the transaction survives a crash of the process and of the
  * machine. After X4_EFULL or X4_EIO nothing of it is stored.
  *
- * All times are wall-clock milliseconds since 1970 UTC. Ids are never reused. */
+ * All times are wall-clock milliseconds since 1970 UTC. Ids are never reused.
+ *
+ * Read this header first, then txn.c and writer.c. This folder has the interface and what all
+ * engines share; the engines are in sqlite/ and postgresql/ (docs/internals/store.md). */
 #pragma once
 
 #include "base/arena.h"
@@ -140,7 +143,10 @@ struct store_delivery {
     struct slice mailbox; /* DN */
     int64_t delivered_ms;
     bool read;
-    struct slice envelope; /* BER of the X.411 delivery envelope, may be "" */
+    /* Not an envelope of X.411, but a label that is opaque to the store and may be "". In a user's
+     * mailbox it has four octets, which say which recipient of the object this is. In a system
+     * mailbox it is what its owner needs, mostly JSON. */
+    struct slice envelope;
 };
 
 struct store_track {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A stream has up to two windows: the one that is being read, and the next. Large windows save
- * round trips, but a thousand transfers cannot all have them. */
+/* Reads a long content ahead of its user (stream.h). A stream has up to two windows: the one that
+ * is being read, and the next. Large windows save round trips, but a thousand transfers cannot all
+ * have them, so they shrink when memory is short. */
 #include "store/stream.h"
 
 #include "base/limits.h"
@@ -149,8 +150,8 @@ static bool has_ample_memory(const struct store_stream *s)
     return s->store->stream_octets < AMPLE_OCTETS;
 }
 
-/* The window with that octet, which is fetched unless it is there. It takes the place of any but
- * the one to keep. NULL: none is free yet. */
+/* Returns the window with that octet, and fetches it unless it is there. A new window replaces any
+ * but the one to keep. NULL: none is free yet. */
 static struct window *open_window(struct store_stream *s, uint64_t at, const struct window *keep)
 {
     struct window *w = window_with(s, at);
@@ -168,8 +169,8 @@ static struct window *open_window(struct store_stream *s, uint64_t at, const str
     w->len = s->source.len - w->offset < most ? (size_t)(s->source.len - w->offset) : most;
     w->busy = true;
     buf_init(&w->octets, w->len);
-    /* Here, because heap_trim() cannot give back the end of another thread's heap. If it fails, so
-     * does the read. */
+    /* The memory is allocated on this thread, because heap_trim() cannot give back the end of
+     * another thread's heap. If that fails, so does the read. */
     (void)buf_reserve(&w->octets, w->len);
     s->store->stream_octets += w->len;
     w->fetch = (struct store_fetch){STORE_FETCH_CONTENT, fill, filled, w};

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A long content for the event loop: it is fetched in windows, ahead of one who reads it from front
- * to end. A reader who jumps waits for one fetch. */
+/* Lets the event loop read a long content without waiting for the store. The content is fetched in
+ * windows, ahead of a reader that goes through it from front to end. A reader that jumps has to
+ * wait for one fetch. */
 #pragma once
 
 #include "store/store.h"
@@ -21,7 +22,7 @@ struct store_stream_source {
     void (*release)(void *ctx); /* when the stream is freed, and no read runs any more */
     void *ctx;
 };
-/* After NULL, nothing is released. */
+/* NULL: out of memory, and source->release() is not called. */
 struct store_stream *store_stream_of(struct store *store, const struct store_stream_source *source,
                                      void (*fetched)(void *ctx), void *ctx);
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Transactions, for a caller who avoids reading: the commit checks what was taken for granted, and
- * what has just been written is taken from the transaction itself. */
+/* Operations of transactions beyond those of store.h. Most are for a caller that wants to avoid
+ * reading: the commit checks what it has taken for granted, and it takes what it has just written
+ * from the transaction itself. */
 #pragma once
 
 #include "store/store.h"

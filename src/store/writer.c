@@ -89,7 +89,7 @@ static int commit_range(struct writer *w, struct list *from, const struct list *
     return rc;
 }
 
-/* False: there is no line yet. */
+/* False: there is no connection yet. */
 static bool reconnect(struct writer *w, bool *committed)
 {
     const int rc = w->engine->ops->shared->reconnect(w->engine, committed);
@@ -115,8 +115,9 @@ static void cancel_takeovers_in(struct list *from, const struct list *to)
     }
 }
 
-/* They were decided before an outage. That may have cut off a slow commit of the other node, which
- * would have made them fail, and the node may need a little longer than we to come back. */
+/* A takeover that was decided before an outage may be wrong now. The outage may have cut off a slow
+ * commit of the other node, which would have made the takeover fail, and that node may need a
+ * little longer than we to reconnect. */
 static void cancel_takeovers(struct writer *w, struct list *unstored)
 {
     cancel_takeovers_in(unstored, &w->group);
@@ -125,8 +126,8 @@ static void cancel_takeovers(struct writer *w, struct list *unstored)
     pthread_mutex_unlock(&w->lock);
 }
 
-/* Commits the range exactly once, however often the line breaks. If w->lost is set afterwards,
- * there is no result yet, and the call is to be repeated later. */
+/* Commits the range exactly once, however often the connection breaks. If w->lost is set
+ * afterwards, there is no result yet, and the call is to be repeated later. */
 static int commit_once(struct writer *w, struct list *from, struct list *to)
 {
     int rc = X4_ELOST;
@@ -208,9 +209,9 @@ static bool fail_culprits(struct writer *w, const struct list *to, int error)
     return found;
 }
 
-/* So many have failed together. Hundreds of single commits would hold up all mail, as when a peer
- * repeats its messages after a crash. So they are tested, or a shared store looks for the cause by
- * halves. */
+/* Decides how to go on when so many transactions have failed together. Hundreds of single commits
+ * would hold up all mail, as when a peer repeats its messages after a crash. So SQLite tests each
+ * before it applies it, and a shared store asks its engine for the culprits or else bisects. */
 static void narrow(struct writer *w, const struct list *to, unsigned count, int error)
 {
     if (error == X4_EEXIST && w->engine->ops->test && !w->testing) {
@@ -226,7 +227,7 @@ static void narrow(struct writer *w, const struct list *to, unsigned count, int 
     }
 }
 
-/* So many have their outcome. */
+/* Moves on past so many transactions that have their outcome, and chooses the next stride. */
 static void advance(struct writer *w, struct list *to, unsigned count, int result)
 {
     w->rest = to;
@@ -268,7 +269,8 @@ static void execute_stride(struct writer *w, struct list *group)
     }
 }
 
-/* Commits that fail do not move the beat, and the transaction that would waits behind them. */
+/* A commit that fails is no heartbeat, and the empty transaction that would be one waits behind the
+ * failing group. So a heartbeat is slipped in between its parts. */
 static void take_heartbeat(struct writer *w)
 {
     pthread_mutex_lock(&w->lock);
@@ -294,7 +296,7 @@ static void execute_heartbeat(struct writer *w)
 
 /* Executes the group as one transaction of the engine, with one flush for all. If that fails,
  * nothing of it is stored, and it is executed in parts, so that one failing transaction does not
- * affect the others. After a lost line the next call goes on where this one stopped. */
+ * affect the others. After a lost connection the next call goes on where this one stopped. */
 static void execute_group(struct writer *w, struct list *group)
 {
     if (!w->rest) {
@@ -339,7 +341,7 @@ static int64_t now_ns(void)
     return clock_read_ns(CLOCK_MONOTONIC);
 }
 
-/* Does it count for linger.h? With SQLite a commit as such costs too little for that. */
+/* Does it count for commit_delay.h? With SQLite a commit costs too little to be worth a delay. */
 static bool brings_message(const struct writer *w, const struct store_txn *txn)
 {
     return w->engine->ops->shared && !txn->lazy && txn_has_op(txn, OP_PUT_OBJECT);

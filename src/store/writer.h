@@ -15,8 +15,8 @@ enum {
      * another one comes: so they share a flush instead of delaying others with their own. */
     LAZY_MS = 20,
     LAZY_TXNS_MAX = GROUP_TXNS_MAX / 2,
-    RECONNECT_MS = 100,          /* between attempts to settle a lost line */
-    RECONNECT_TIMEOUT_MS = 5000, /* of writer_wait() with one */
+    RECONNECT_MS = 100,          /* between attempts to reconnect */
+    RECONNECT_TIMEOUT_MS = 5000, /* for which writer_wait() goes on trying */
 };
 
 #define WRITER_NO_HEARTBEAT INT64_MIN
@@ -33,15 +33,14 @@ struct writer {
     void (*wake)(void *ctx);
     void *wake_ctx;
     pthread_t thread;
-    struct list group; /* being executed; it stays here while the line is lost */
+    struct list group; /* being executed; it stays here while disconnected */
     struct list *rest; /* its first transaction without an outcome; NULL: it has not begun */
     unsigned stride;   /* so many from there on are executed together */
     unsigned suspects; /* among so many from there on, one fails; 0: not known */
     bool testing;      /* one has met a claim: each is tested before it is applied */
     bool lost;         /* the fate of that commit is unknown */
     bool loss_told;
-    int64_t heartbeat_pending; /* the heartbeat_asked that is being committed; it stays while the
-                                  line is lost */
+    int64_t heartbeat_pending; /* the heartbeat_asked that is being committed */
     int out;                   /* X4_EFENCED or X4_ELOST: all transactions end with it */
     pthread_mutex_t lock;      /* guards what is below */
     pthread_cond_t work;       /* the queue is not empty, or stop */
@@ -51,7 +50,7 @@ struct writer {
     unsigned awaited;          /* those that a caller waits for */
     struct commit_delay delay; /* shared: the callers that are about to come back */
     bool hurry;                /* writer_wait() waits for all */
-    int64_t give_up_ns;        /* until when it does so for a lost line */
+    int64_t give_up_ns;        /* until when it does so without a connection */
     int64_t due_ns;    /* CLOCK_MONOTONIC: when the oldest lazy transaction must be executed */
     struct list ended; /* struct store_txn with results */
     struct writer_fault fault;
@@ -69,9 +68,9 @@ void writer_stop(struct writer *w);
 void writer_submit(struct writer *w, struct store_txn *txn);
 /* Not threaded: executes the queued transactions and a part of the upkeep. */
 void writer_run(struct writer *w);
-/* Not threaded: gives up a lost line that cannot be settled now. */
+/* Not threaded: tries once more to reconnect, and else gives up for good. */
 void writer_insist(struct writer *w);
-/* Threaded: waits until a transaction has ended, if need be by giving up a lost line. */
+/* Threaded: waits until a transaction has ended, if need be by giving up on a lost connection. */
 void writer_wait(struct writer *w);
 /* Shared: asks for an empty commit between the parts of a failing group; WRITER_NO_HEARTBEAT
  * withdraws that. Returns the last now_ms after which one has succeeded, or WRITER_NO_HEARTBEAT. */

@@ -72,7 +72,7 @@ int memory_refuse(struct engine_memory *e, int error, const char *what, int64_t 
     return error;
 }
 
-/* ---- objects -------------------------------------------------------------------------------- */
+/* ---- objects --------------------------------------------------------------------------------- */
 
 /* The items of an object, taken out of or put into the order of service by its columns. */
 static int order_items(struct engine_memory *e, const struct store_object *object, bool in)

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The lines between members and their database: joining, the fence, news, and what breaks. */
+/* The connections between members and their database: joining, the fence, notifications, and what
+ * breaks. */
 #include "memory_store/engine.h"
 #include "memory_store/member.h"
 
@@ -61,7 +62,7 @@ static void set_faults(struct member *m, unsigned faults)
     wake(m);
 }
 
-/* ---- news and looks -------------------------------------------------------------------------- */
+/* ---- notifications and polls ----------------------------------------------------------------- */
 
 static bool op_at(const struct member *m, size_t i, struct op *out)
 {

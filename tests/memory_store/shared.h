@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A database in memory that several stores share (store/shared.h), with what can go wrong between
- * them. Looks and news arrive at the next store_dispatch() unless they are held back. */
+ * them. Polls and notifications arrive at the next store_dispatch() unless they are held back. */
 #pragma once
 
 #include "store/shared.h"
@@ -32,16 +32,16 @@ int64_t memory_database_home(struct memory_database *db, struct slice queue);
 
 /* What is wrong between one store and the database. */
 enum memory_fault {
-    MEMORY_OFFLINE = 1 << 0, /* all lines are down; a store that is closed so has been killed */
-    MEMORY_DEAF = 1 << 1,    /* the listening line is down: news are lost, looks fail */
+    MEMORY_OFFLINE = 1 << 0, /* all are down; a store that is closed so has been killed */
+    MEMORY_DEAF = 1 << 1,    /* notifications are lost, and polls fail */
     MEMORY_LATE_NOTIFICATIONS = 1 << 2, /* they are held back */
     MEMORY_LATE_POLLS = 1 << 3,         /* they are taken, but their answers held back */
     /* At the next commit with operations these turn into MEMORY_OFFLINE: */
     MEMORY_CUT_BEFORE = 1 << 4, /* it is not stored */
-    MEMORY_CUT_AFTER = 1 << 5,  /* it is stored, but neither answer nor news get out */
+    MEMORY_CUT_AFTER = 1 << 5,  /* it is stored, but neither answered nor notified */
 
     MEMORY_SLOW_BULK = 1 << 6,  /* the transactions of store/bulk.h are held back */
-    MEMORY_NO_READS = 1 << 7,   /* they fail; commits and looks work */
+    MEMORY_NO_READS = 1 << 7,   /* they fail; commits and polls work */
     MEMORY_COMMITTING = 1 << 8, /* a slow commit has its row locked: a takeover fails as busy */
 };
 void memory_set_faults(struct memory_database *db, int64_t epoch, unsigned faults);

@@ -4,7 +4,7 @@
 
 #include <time.h>
 
-/* The tables, locked; NULL: there is no line. */
+/* The tables, locked; NULL: there is no connection. */
 static struct engine_memory *reach_unless(struct engine *engine, unsigned faults)
 {
     const struct member *m = member_of(engine);

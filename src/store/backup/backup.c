@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A backup is read as a tar archive of the store's files, so that tar can restore it. */
+/* Presents a snapshot of the store's files as a tar archive, which is put together piece by piece
+ * while it is read. No copy is made on the disk. */
 #include "store/backup/backup.h"
 
 #include "base/error.h"
@@ -58,7 +59,7 @@ static uint64_t padded(int64_t size)
     return ((uint64_t)size + TAR_BLOCK - 1) / TAR_BLOCK * TAR_BLOCK;
 }
 
-/* The files, and after them their checksums. */
+/* The members of the archive are the files, and after them their checksums. */
 static struct backup_file member_of(const struct store_backup *b, int member)
 {
     struct backup_file sums = {.name = BACKUP_SUMS_NAME, .file = -1};

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Unpacks a backup, checks its members against their checksums, and moves them into the store's
+ * directory (restore.h). */
 #include "store/backup/restore.h"
 
 #include "base/error.h"
@@ -112,7 +114,7 @@ static int read_header(struct store_restore *r, FILE *backup, const char *name, 
     return X4_EDAMAGED;
 }
 
-/* Leaves the backup behind the zeros that fill the member's last block. */
+/* Copies one member into its file, and skips the zeros that fill its last block. */
 static int copy_member(struct store_restore *r, FILE *backup, int member, int64_t size)
 {
     uint8_t octets[LIMIT_CHUNK];
@@ -212,7 +214,8 @@ int store_restore_unpack(struct store_restore *r, FILE *backup)
 
 /* ---- taking ---------------------------------------------------------------------------------- */
 
-/* Also if there is no such file to move, an old one must go: a foreign log destroys a database. */
+/* An old file must go even if there is no new one to move, because the log of another database
+ * would destroy this one. */
 static int move(struct store_restore *r, int name)
 {
     char from[PATH_ROOM], to[PATH_ROOM];

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Makes a store of a backup. The files are unpacked beside their place, where they can be examined,
- * and become the store only when they are taken: so neither a refusal nor a crash leaves half of
- * one. Functions return an enum x4_error, which text explains. */
+/* Turns a backup into a store, for x400d --restore. The files are unpacked into a subdirectory,
+ * where they can be examined, and become the store only when the caller takes them. So neither a
+ * refusal nor a crash leaves half a store. Functions return an enum x4_error, which text
+ * explains. */
 #pragma once
 
 #include "store/backup/sha256sums.h"

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Computes the SHA-256 of each file of a backup while that is written or restored, and formats the
+ * lines of its member SHA256SUMS. */
 #include "store/backup/sha256sums.h"
 
 #include <openssl/evp.h>

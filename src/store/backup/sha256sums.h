@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The last member of a backup: the SHA-256 of each file before it, as sha256sum(1) writes them. The
- * database has no checksums of its own for most of what it holds, such as the configuration. */
+/* The last member of a backup: the SHA-256 of each file before it, in the format of sha256sum(1).
+ * It is needed because the database has no checksums of its own for most of what it holds, such as
+ * the configuration. */
 #pragma once
 
 #include "store/disk/disk.h"

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The format of a backup. */
+/* The header of a tar archive, which is the format of a backup. backup.c writes it and restore.c
+ * reads it. */
 #pragma once
 
 #include <stddef.h>
@@ -7,8 +8,8 @@
 
 enum { TAR_BLOCK = 512, TAR_END = 2 * TAR_BLOCK, SIZE_DIGITS = 11 };
 
-/* In each header of a backup that ends with checksums, so that their loss does not make it pass for
- * one of release 0.2, which has none. */
+/* Each header of a backup that ends with checksums has this mark. So a backup that has lost them
+ * cannot pass for one of release 0.2, which has none. */
 #define TAR_MARK "summed"
 
 struct tar_header { /* POSIX.1-1988, "ustar" */

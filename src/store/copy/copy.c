@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A copy takes many commits. So the first puts a mark into the new store, which keeps every MTA
- * from starting on it, and the last takes the mark away when all has been read back. */
+/* The course of copying a store: check both, copy each table, read it all back and compare. A copy
+ * takes many commits. So the first one puts a mark into the new store, which keeps every MTA from
+ * starting on it, and the last one takes the mark away. */
 #include "base/limits.h"
 #include "store/copy/table.h"
 #include "store/state.h"
@@ -57,7 +58,8 @@ static int check_finished(struct store_copy *copy, struct store *store)
     return fail(copy, store, rc, "it is an earlier copy that was not finished");
 }
 
-/* The configuration comes first, because every store that has been used has one. */
+/* The tables are checked backward, so that the configuration comes first: every store that has been
+ * used has one. */
 static int check_empty(struct store_copy *copy)
 {
     int rc = check_finished(copy, copy->to);
@@ -78,8 +80,8 @@ static bool note_event(void *seq, const struct store_event *event)
     return true;
 }
 
-/* In a shared store an event can be read only when it has got its number, which a commit of the
- * node that does the upkeep gives to a portion of them. */
+/* In a shared store an event can be read only when it has its number. The node that does the upkeep
+ * numbers a portion of them with each commit, so this takes that role until all are numbered. */
 static int number_events(struct store_copy *copy)
 {
     int64_t last = 0, before = -1;
@@ -126,8 +128,9 @@ static int remove_mark(struct store_copy *copy)
     return copy_commit(copy->to, &txn);
 }
 
-/* A node that has joined before the mark has found an empty store, and serves. It would send what
- * is copied, and the mail that it has accepted must not be dropped with an unfinished copy. */
+/* Puts the mark, and raises the ids. A node that has joined the new store before the mark has found
+ * it empty, and is serving. Then the copy is given up and the mark removed: the node would send
+ * what is copied, and mail that it has accepted must not be dropped with an unfinished copy. */
 static int begin(struct store_copy *copy)
 {
     struct engine *from = copy->from->engine;

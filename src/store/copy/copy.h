@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Copies all that a store keeps into another one, of any engine, and verifies the copy. Ids and the
- * numbers of events and tracking records stay the same, so clients go on where they were. What only
- * describes running nodes is left behind. */
+/* Copies all that a store keeps into another one, of any engine, and verifies the copy. This is how
+ * a site moves between SQLite and PostgreSQL (x400d --copy-from).
+ *
+ * Ids and the numbers of events and tracking records stay the same, so clients go on where they
+ * were. What only describes running nodes is left behind. No node may use either store meanwhile,
+ * and none starts on a copy that was not finished. It runs on the caller's thread and waits for
+ * both stores. Read copy.c first. */
 #pragma once
 
 #include "store/store.h"

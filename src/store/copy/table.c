@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Reads each row of a table, adds it to the table's fingerprint, and puts it into the new store
+ * with ordinary transactions of a few megabytes (table.h). */
 #include "store/copy/table.h"
 
 #include "base/limits.h"
@@ -72,7 +74,8 @@ static bool commit(struct walker *w)
     return !w->error;
 }
 
-/* False: nothing is to be put into w->txn. */
+/* Makes sure that there is a transaction with space left. False: nothing is to be put, because the
+ * table is only being verified or something has failed. */
 static bool writes(struct walker *w)
 {
     if (!w->walk->to || (w->txn && w->txn->arena.used >= COMMIT_OCTETS && !commit(w)))
@@ -181,7 +184,7 @@ static int check_partial(struct walker *w, const struct store_partial *p)
     return rc;
 }
 
-/* One that is damaged is left out: its sender still has the message, and begins anew. */
+/* A damaged partial is left out, because its sender still has the message and will begin anew. */
 static bool take_partial(void *ctx, const struct store_partial *listed)
 {
     struct walker *w = ctx;

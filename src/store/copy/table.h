@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Goes through one table of a store for store/copy/copy.h. Copying and verifying read with the same
- * code, and differ only in whether the rows are put into another store. */
+/* Goes through one table of a store, computes its fingerprint, and puts its rows into another store
+ * if there is one. So copying and verifying (copy.h) read with the same code. */
 #pragma once
 
 #include "store/copy/copy.h"
@@ -8,8 +8,8 @@
 enum { COPY_HASH_OCTETS = 32 };
 #define COPY_MARK_TOPIC "unfinished-copy" /* of a note, which no walk sees */
 
-/* Engines may give rows in different orders. So this is the exclusive or of their SHA-256 hashes,
- * of which no two are equal because each covers a key. */
+/* Engines may give rows in different orders. So the fingerprint is the exclusive or of the rows'
+ * SHA-256 hashes. No two of them cancel each other, because each covers a key. */
 struct copy_fingerprint {
     int64_t rows;
     uint8_t hash[COPY_HASH_OCTETS];

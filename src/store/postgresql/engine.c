@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Opening and closing, what the threads have in common, and the tables of functions. */
+/* Opens and closes the PostgreSQL engine, and has its tables of functions. A node that opens it for
+ * writing connects, checks or creates the tables, joins the cluster and starts its threads. A tool
+ * that only reads connects and checks. */
 #include "clock/clock.h"
 #include "store/postgresql/postgresql.h"
 #include "store/postgresql/read/read.h"
@@ -120,14 +122,15 @@ static void init(struct engine_pg *e, const struct store_params *params)
     pthread_mutex_init(&e->exchange.lock, NULL);
 }
 
-static int told(int rc, const struct pg_connection *conn, char *text)
+static int with_text(int rc, const struct pg_connection *conn, char *text)
 {
     if (rc)
         memcpy(text, conn->text, ENGINE_TEXT);
     return rc;
 }
 
-/* By the connections, because the nodes in a restored dump seem to live. */
+/* Fails if a node uses the database. It counts connections instead of rows, because the nodes in a
+ * restored dump seem to be alive. */
 static int check_unused(struct pg_connection *conn, int64_t own)
 {
     static const struct pg_statement count = {
@@ -139,8 +142,9 @@ static int check_unused(struct pg_connection *conn, int64_t own)
     return rc || connections <= own ? rc : pg_fail(conn, X4_EBUSY, "a node is using this database");
 }
 
-/* Tables are made, and rolled back. A pooler that shares sessions shows it when a second
- * connection has used ours. version: of the tables, or 0. */
+/* Finds out for x400d -t whether a node could start, and changes nothing. Missing tables (version
+ * 0) are made and rolled back. A pooler that shares sessions shows only when a second connection
+ * has used ours, so one is opened. */
 static int check_start_is_possible(struct engine_pg *e, struct pg_connection *conn, int64_t version)
 {
     static const struct pg_statement allowed = {
@@ -173,55 +177,56 @@ static int open_for_reading(struct engine_pg *e, char *text)
 
     if (!rc && e->params.must_be_unused)
         rc = check_unused(conn, 0);
-    rc = told(rc ? rc : pg_check_schema(conn, &pg_schema, &version), conn, text);
+    rc = with_text(rc ? rc : pg_check_schema(conn, &pg_schema, &version), conn, text);
     if (!e->params.must_allow_start || (rc && rc != X4_ENOTFOUND))
         return rc;
-    trouble = told(check_start_is_possible(e, conn, version), conn, text);
+    trouble = with_text(check_start_is_possible(e, conn, version), conn, text);
     return trouble ? trouble : rc;
 }
 
-/* Silence or a lock may only be the effect of a missing standby, which is then named instead. */
+/* A timeout or a lock may only be the effect of a missing standby. Then the text names that
+ * instead. */
 static int join(struct engine_pg *e, char *text)
 {
     struct pg_connection *conn = &e->writer.conn;
     char cause[ENGINE_TEXT / 2];
     int rc = pg_check_last_start(e, conn);
 
-    rc = told(rc ? rc : pg_join(conn, &pg_schema, e->name, &e->base.epoch), conn, text);
+    rc = with_text(rc ? rc : pg_join(conn, &pg_schema, e->name, &e->base.epoch), conn, text);
     e->writer.tables_checked = !rc;
     if (!rc) {
         pg_save_history(e);
-        rc = told(pg_repair_sequences(conn, &e->writer.counter_floor), conn, text);
+        rc = with_text(pg_repair_sequences(conn, &e->writer.counter_floor), conn, text);
     }
     if (!rc)
-        rc = told(pg_find_unacknowledged_loss(e, conn), conn, text);
+        rc = with_text(pg_find_unacknowledged_loss(e, conn), conn, text);
     if ((rc == X4_ELOST || rc == X4_ETIMEOUT) && pg_check_health(e, &e->watcher.conn) == X4_OK &&
         pg_condition(&e->base, DATABASE_AWAITS_STANDBY, cause, sizeof(cause)))
         snprintf(text, ENGINE_TEXT, "commits wait for the database's standby: %s", cause);
     return rc;
 }
 
-/* Joins last, because from then on the others expect a beat. */
+/* It joins last, because from then on the other nodes expect its heartbeat. */
 static int open_for_writing(struct engine_pg *e, char *text)
 {
     struct pg_connection *watcher = &e->watcher.conn;
     struct pg_connection *writer = &e->writer.conn;
-    int rc = told(pg_connect(writer), writer, text);
+    int rc = with_text(pg_connect(writer), writer, text);
 
     if (!rc) {
         pg_publish_server(
             e, &writer->server); /* joining checks the tables before the others use them */
-        rc = told(pg_listen(e), watcher, text);
+        rc = with_text(pg_listen(e), watcher, text);
     }
     if (!rc)
-        rc = told(pg_check_health(e, watcher), watcher, text);
+        rc = with_text(pg_check_health(e, watcher), watcher, text);
     if (!rc)
-        rc = told(pg_connect(&e->reader.conn), &e->reader.conn, text);
+        rc = with_text(pg_connect(&e->reader.conn), &e->reader.conn, text);
     e->reader.used_ms = clock_ms();
     if (!rc)
         rc = join(e, text);
     if (!rc && e->params.must_be_unused) /* a node that joins from now on gets a later epoch */
-        rc = told(check_unused(writer, OWN_CONNECTIONS), writer, text);
+        rc = with_text(check_unused(writer, OWN_CONNECTIONS), writer, text);
     if (!rc && !(start_thread(e, &e->watcher, pg_watcher_main) &&
                  start_thread(e, &e->maintenance, pg_maintenance_main)))
         rc = X4_ENOMEM;

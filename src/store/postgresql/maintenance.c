@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The thread that gets space back and upgrades the schema. None of it needs the fence: it is right
- * whoever does it. */
+/* The thread that reclaims space in the database and upgrades its schema. It removes contents and
+ * checksums that have lost their owner, and vacuums. Only the node that has the upkeep does that,
+ * but none of it needs the fence, because it is right whichever node does it. Its connection is
+ * called "keeper" in pg_stat_activity. */
 #include "clock/clock.h"
 #include "store/postgresql/postgresql.h"
 #include "store/postgresql/sql/completeness.h"
@@ -9,7 +11,7 @@
 
 enum {
     ROUND_MS = 2000,
-    FAILURES_TOLD = 5,   /* in a row; fewer come with any outage or lock */
+    FAILURES_TOLD = 5,   /* in a row; any outage or lock causes a few */
     DOOMED_PORTION = 32, /* chunks */
     SUMS_PORTION = 2000,
     SUMS_SWEEP_MS = 60 * 60 * 1000,
@@ -23,7 +25,8 @@ static bool is_tight(const struct engine_pg *e)
     return e->params.limit && e->size > e->params.limit / 2;
 }
 
-/* The last tenth is for sending what is there, and for VACUUM, which needs room to make room. */
+/* The last tenth of the limit is kept for sending what is queued, and for VACUUM, which needs free
+ * space even to delete rows. */
 int64_t pg_free_space(struct engine *engine)
 {
     const struct engine_pg *e = pg_of(engine)->node;
@@ -35,8 +38,8 @@ int64_t pg_free_space(struct engine *engine)
     return left < 0 || e->size >= limit ? 0 : left;
 }
 
-/* Files shrink only at their ends, so a queue that has drained may leave them as large as they
- * were. Pages are taken to be two thirds full. */
+/* Estimates the free space within the files. They shrink only at their ends, so a queue that has
+ * drained may leave them as large as they were. Pages are taken to be two thirds full. */
 static int measure_reusable(struct engine_pg *e, int64_t *next_ms)
 {
     static const struct pg_statement measure = {
@@ -58,7 +61,8 @@ static int measure_reusable(struct engine_pg *e, int64_t *next_ms)
     return X4_OK;
 }
 
-/* Commits go on succeeding on a full disk while they fit into free pages, so they prove nothing. */
+/* Ends the condition of a full disk if 2 MiB can be written. Commits prove nothing, because they go
+ * on succeeding while they fit into free pages. */
 static void probe_for_space(struct engine_pg *e)
 {
     struct pg_connection *conn = &e->maintenance.conn;
@@ -71,7 +75,8 @@ static void probe_for_space(struct engine_pg *e)
         pg_set_condition(e, DATABASE_FULL, NULL);
 }
 
-/* A content that no object has cannot get one again. */
+/* Deletes the chunks of contents that have lost an owner and have no other. This needs no lock,
+ * because a content that no object has cannot get one again. */
 static int remove_doomed(struct engine_pg *e, struct pg_lookback *lookback, int64_t *more)
 {
     /* clang-format off */
@@ -101,8 +106,8 @@ struct sums_sweep {
     int64_t next_ms;
 };
 
-/* A node of an older version deletes an object without its sums. A name that is no id must not stop
- * the upkeep. */
+/* A node of release 0.2 deletes an object without its sums, so these are swept up here. A name that
+ * is no id must not stop the maintenance. */
 static int sweep_sums(struct engine_pg *e, struct sums_sweep *sweep)
 {
     /* clang-format off */
@@ -125,9 +130,10 @@ static int sweep_sums(struct engine_pg *e, struct sums_sweep *sweep)
     return rc;
 }
 
-/* Autovacuum comes once a minute, by when a queue has turned over many times. Rows of long values
- * count too. Truncating locks a table, so it is done only when space is short. While the oldest
- * snapshot is the same as at the last run, another would read all dead rows and remove none. */
+/* Autovacuum comes once a minute, by when a queue has turned over many times, so we vacuum
+ * ourselves. The dead rows of long values (TOAST) count too. Truncating locks a table, so it is
+ * done only when space is short. While the oldest snapshot is the same as at the last run, another
+ * run would read all dead rows and remove none. */
 static int vacuum(struct engine_pg *e, int64_t *last_horizon)
 {
     static const struct pg_statement due = {
@@ -196,7 +202,7 @@ static int run_round(struct engine_pg *e, struct progress *progress, int64_t *mo
         rc = pg_widen_key_of_nodes(&e->maintenance.conn);
     if (!rc)
         rc = pg_upgrade(&e->maintenance.conn, &pg_schema);
-    /* Under an old snapshot, the way to the oldest item leads over all that were sent since. */
+    /* Under an old snapshot, finding the oldest item means reading all that were sent since. */
     if (!rc && !pg_condition(&e->base, DATABASE_OLD_SNAPSHOT, NULL, 0))
         rc = pg_record_evidence(&e->maintenance.conn);
     return rc;

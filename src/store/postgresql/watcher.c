@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The thread that looks, listens, tells the news, and has the health checked. News go in
- * transactions of their own, because the server lets commits with a NOTIFY through one by one. */
+/* The thread that keeps a node informed: it polls the state of the cluster when asked to, sends and
+ * receives notifications, and checks the server's health each second. It leaves its results in the
+ * exchange, from which store_dispatch() passes them on. */
 #include "clock/clock.h"
 #include "store/postgresql/postgresql.h"
 #include "store/postgresql/read/read.h"
@@ -15,7 +16,8 @@ enum {
 
 /* ---- the thread ------------------------------------------------------------------------------ */
 
-/* A node without a row has been taken for dead, which its writer will find. */
+/* Does the poll show an older heartbeat than we have committed? Then it comes from a server that is
+ * behind. A node without a row has been taken for dead, which its writer will find out. */
 static bool lacks_heartbeat(const struct engine_pg *e, const PGresult *rows, int64_t heartbeat)
 {
     struct store_poll seen;
@@ -72,7 +74,8 @@ void *pg_watcher_main(void *engine)
     while (!e->stop) {
         int sleep_ms = RETRY_MS;
 
-        /* A look that was asked for while the line was lost must not count as answered. */
+        /* This comes before reconnecting, because a poll that was asked for while the connection
+         * was lost must not count as answered. */
         if (atomic_exchange(&e->wants_poll, false))
             run_poll(e);
         pg_close_if_wrong_server(&e->watcher.conn);
@@ -91,8 +94,8 @@ void *pg_watcher_main(void *engine)
 
 /* ---- the caller's side ----------------------------------------------------------------------- */
 
-/* Looks begin when the start is over. From then on the caller fetches, and needs no connection of
- * its own until it stops. */
+/* Polls begin when the start is over. From then on the event loop reads by fetches, and needs no
+ * connection of its own until it stops, so that one is closed. */
 void pg_ask_poll(struct engine *engine)
 {
     struct engine_pg *e = pg_of(engine);

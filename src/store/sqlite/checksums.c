@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Neither SQLite nor most file systems notice when data has changed on the disk, and a hole in a
- * file reads as zeros. So each envelope and each chunk has a checksum, which every read compares.
- * Those of an object are a note under its id; objects of older versions have none. */
+/* Stores and compares the checksums (store/checksum.h) in SQLite. Neither SQLite nor most file
+ * systems notice when data has changed on the disk, and a hole in a file reads as zeros. So each
+ * envelope and each chunk has a checksum, which every read compares. Those of an object are one
+ * note under its id; objects of release 0.2 and earlier have none. */
 #include "store/sqlite/sqlite.h"
 
 static struct query about(struct conn *c, enum sql_id id, const char *topic, int64_t object_id)
@@ -21,8 +22,8 @@ static void begin_sums(struct buf *sums, uint64_t of_envelope)
     checksum_append(sums, of_envelope);
 }
 
-/* Of a note that exists, SQL_PUT_SUMS replaces only the chunks' sums, and SQL_PUT_ENVELOPE_SUM only
- * the envelope's. Frees the buffer. */
+/* Stores the list and frees it. If the note exists, SQL_PUT_SUMS replaces only the chunks' sums,
+ * and SQL_PUT_ENVELOPE_SUM only the envelope's. */
 static int store_sums(struct conn *c, enum sql_id how, const char *topic, int64_t object_id,
                       struct buf *sums)
 {
@@ -193,8 +194,8 @@ static int read_chunk(struct engine_sqlite *e, struct place place, void *to)
     return rc || checksum_matches(e->checksummer, chunk, place.sum) ? rc : X4_EDAMAGED;
 }
 
-/* Who wants a part of a chunk mostly wants the rest next, so it is kept. A block that has been
- * reused meanwhile has another sum. */
+/* A reader that wants a part of a chunk mostly wants the rest next, so the checked chunk is kept.
+ * If its block has been reused meanwhile, the sum differs. */
 int sums_read(struct engine_sqlite *e, struct place place, size_t offset, void *to, size_t len)
 {
     struct place *kept = &e->checked;

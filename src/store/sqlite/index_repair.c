@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Items and deliveries that their indexes contradict. Reads give such a row the object -id, which
- * does not exist (sql.c). But SQLite neither changes nor deletes it, because it does not find the
- * row's entry in the index, and that would fail the same order or retention for ever. */
+/* Lets items and deliveries be deleted although their rows and their indexes contradict each other
+ * after damage.
+ *
+ * A read gives such a row the object -id, which does not exist (sql.c). But SQLite refuses to
+ * change or delete it, because it misses the row's entry in the index, so the same command or
+ * retention would fail for ever. After such a failure the indexes are rebuilt, and the transaction
+ * is run again. */
 #include "store/sqlite/sqlite.h"
 
 int index_repair_note_failure(struct engine_sqlite *e, const struct op *op, int error)
@@ -45,8 +49,8 @@ static int next_id(struct engine_sqlite *e, enum sql_id statement, int64_t *id)
     return query_end(&q);
 }
 
-/* Nobody knows which object a damaged row had, so all of these stay until the last such row has
- * gone. */
+/* Nobody knows which object a damaged row referred to. So objects without a reference stay until
+ * the last damaged row has gone, and are deleted then. */
 static int delete_orphans(struct engine_sqlite *e)
 {
     int64_t id = 0;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Partials: rows that keep the blocks of unfinished receptions. The tail is in the row, so that a
- * block is still written only once. */
+/* Stores and reads partials, the durable parts of messages that are still being received, so that a
+ * transfer can resume after a restart. A partial's row lists its full blocks in the file of
+ * contents. The octets after them are in the row, so that a block is still written only once. */
 #include "store/record.h"
 #include "store/sqlite/sqlite.h"
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Quotas are checked by the commit. To count a large mailbox for each delivery would be slow, so
- * the writer remembers a number that is never too low: it adds deliveries, and ignores deletions.
- * A mailbox is counted when it is first met, and again when that number reaches its quota. */
+/* Checks the quota of a mailbox within the transaction that delivers to it. Counting a large
+ * mailbox for each delivery would be slow, so the writer remembers a number that is never too low:
+ * it adds deliveries, and ignores deletions. A mailbox is counted when it is first met, and again
+ * when that number reaches its quota. */
 #include "store/sqlite/sqlite.h"
 
 #include <search.h>
@@ -84,7 +85,8 @@ void quota_forget(struct quotas *quotas)
     quotas->fills = NULL;
 }
 
-/* A count may have lacked entries whose deletion is now undone. */
+/* After a rollback a count may be too low, because it has missed entries whose deletion is now
+ * undone. */
 void quota_end_transaction(struct quotas *quotas, bool stored)
 {
     if (!stored && quotas->counted)

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Disk space. What is in the log must fit into the database, and a queue that has filled the disk
- * must be able to drain, which also takes space: for tracking, events and reports. So blocks are
- * allocated before they are needed, and new messages are refused while some are still free. */
+/* Keeps the SQLite store working on a disk that is nearly full. What is in the log must fit into
+ * the database, and a queue that has filled the disk must be able to drain, which also takes space:
+ * for tracking, events and reports. So blocks are allocated before they are needed, and new
+ * messages are refused while some are still free. */
 #include "store/sqlite/sqlite.h"
 
 #include <errno.h>
@@ -65,7 +66,7 @@ int space_open(struct engine_sqlite *e)
     /* blocks allocated before a crash are still there, so try even on a full disk */
     for (int64_t ahead = 2 * AHEAD; ahead >= 0 && !take(e, pages * e->page_size + ahead);)
         ahead -= AHEAD / 8;
-    /* If there is no space for what is in the log already, all that can be done is to continue. */
+    /* If there is no space even for what is in the log, the store opens all the same. */
     if (e->allocated < pages * e->page_size)
         e->allocated = pages * e->page_size;
     return X4_OK;
@@ -165,9 +166,10 @@ static void append_zeros(const struct store_files *files, int file, int64_t end)
 }
 
 /* A flush that makes the file longer must also write its inode and its map of blocks, and takes
- * twice as long. With this, one flush in each step does so for all. Zeros are no valid frame, and a
- * wiped log has them too. If it fails, commits extend the file themselves. A log that is shorter
- * than a step is not worth it, and one that is longer than LOG_MOST will be truncated. */
+ * twice as long. So the log is extended with zeros in steps, and only one flush in each step pays
+ * for that. Zeros are no valid frame. If this fails, commits extend the file themselves. It is not
+ * worth it for a log that is shorter than a step, or for one that is so long that it will be
+ * truncated. */
 void space_extend_log(struct engine_sqlite *e)
 {
     const int64_t end = log_octets(e);

@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Internals of the sqlite engine: sqlite.c opens, commits, recovers and does the upkeep;
- * sqlite_log.c handles the write-ahead log, sqlite_room.c disk space; sqlite_write.c executes
- * operations, sqlite_content.c those on contents; sqlite_read.c reads; sqlite_sums.c keeps and
- * compares checksums. */
+/* The engine that keeps the store of a single node in a directory: one SQLite database with a
+ * write-ahead log (WAL), and the file of long contents. It is used through engine_sqlite, and keeps
+ * the contract of store/store.h also when the power fails, a flush fails or the disk is full.
+ *
+ * One connection writes, on the writer's thread. Each thread that reads has an engine and a
+ * connection of its own. Read sqlite.c first, which opens, commits, recovers and does the upkeep;
+ * then sql.c, which has the tables and all statements. This header is for the room's own files. */
 #pragma once
 
 #include "store/disk/contents.h"
@@ -12,7 +15,7 @@
 #include "store/sqlite/sqlite_conn.h"
 #include "store/sqlite/wal_audit.h"
 
-/* See sqlite_quota.c. */
+/* See quota.c. */
 struct quotas {
     void *fills;  /* a tree of the mailboxes that have been counted */
     bool counted; /* one has been in this transaction */
@@ -50,7 +53,7 @@ struct engine_sqlite {
     int wal_pages;         /* length of the write-ahead log at the last commit */
     int wal_checked;       /* its length at the last checkpoint that could not finish */
     int checkpoint_pages;  /* 0: default */
-    /* room, in octets */
+    /* disk space, in octets */
     int file; /* the database, beside SQLite; closed after it, as locks go with it */
     int64_t page_size;
     int64_t allocated;             /* of the database's file */
@@ -79,7 +82,7 @@ static inline struct engine_sqlite *sqlite_of(struct engine *engine)
 /* Does work of the engine's own in a transaction of its own. */
 int sqlite_run_alone(struct engine_sqlite *e, int (*work)(struct engine_sqlite *e));
 
-/* ---- sqlite_references.c: rows that their indexes contradict */
+/* ---- index_repair.c: rows that their indexes contradict */
 /* Returns the error of an operation, or X4_EDAMAGED if new indexes would let it succeed. */
 int index_repair_note_failure(struct engine_sqlite *e, const struct op *op, int error);
 /* In a transaction of its own. Takes as long as reading all items and deliveries. */
@@ -87,14 +90,14 @@ int index_repair_rebuild(struct engine_sqlite *e);
 /* After an item or delivery of this object has been deleted. */
 int index_repair_settle_delete(struct engine_sqlite *e, int64_t object_id);
 
-/* ---- sqlite_quota.c: how full mailboxes are */
+/* ---- quota.c: how full mailboxes are */
 /* X4_EEXIST: the mailbox has no place for it. */
 int quota_check(struct engine_sqlite *e, const struct op_addition *addition);
 void quota_note_delivery(struct quotas *quotas, struct slice mailbox);
 void quota_forget(struct quotas *quotas);
 void quota_end_transaction(struct quotas *quotas, bool stored);
 
-/* ---- sqlite_log.c: the write-ahead log */
+/* ---- wal.c: the write-ahead log */
 /* Before SQLite opens the log: deals with damage to what was durable. */
 int log_examine(struct engine_sqlite *e, char *text);
 /* After a failed flush, the log may contain frames that the system shows but never wrote to disk.
@@ -119,7 +122,7 @@ void log_hold(struct engine_sqlite *e);
 /* Moves the log into the database and overwrites it. If a reader uses it, this is done later. */
 int log_wipe(struct engine_sqlite *e);
 
-/* ---- sqlite_room.c: room on the disk */
+/* ---- space.c: disk space */
 /* At opening. */
 int space_open(struct engine_sqlite *e);
 /* Frees the blocks that are allocated behind the end of the log. */
@@ -163,7 +166,7 @@ int content_settle_delete(struct engine_sqlite *e, int64_t object_id);
 /* At opening: notes which blocks are in use. */
 int content_claim_all(struct engine_sqlite *e);
 
-/* ---- sqlite_sums.c; topic: SQL_OBJECT_SUMS or SQL_PARTIAL_SUMS */
+/* ---- checksums.c; topic: SQL_OBJECT_SUMS or SQL_PARTIAL_SUMS */
 /* Stores the sums of the chunks of a reception, then that of the octets in its row, if any. */
 int sums_put(struct engine_sqlite *e, const char *topic, int64_t object_id, struct slice in_row);
 /* Stores the sum of its envelope, and that of its content if it has one. */
@@ -178,7 +181,7 @@ int sums_of_partial(struct engine_sqlite *e, int64_t object_id, uint32_t seq, ui
 /* As contents_read(), but X4_EDAMAGED also if the chunk does not fit its sum. */
 int sums_read(struct engine_sqlite *e, struct place place, size_t offset, void *to, size_t len);
 
-/* ---- sqlite_partial.c */
+/* ---- partials.c */
 int partial_put(struct engine_sqlite *e, const struct op *op);
 int partial_delete(struct engine_sqlite *e, const struct op *op);
 /* At opening: their chunks become receptions again. */

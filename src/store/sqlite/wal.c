@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The write-ahead log and checkpoints. Frames that SQLite regards as moved into the database must
- * be on disk there, because the log, their only other copy, is soon overwritten. */
+/* Manages SQLite's write-ahead log: examines it at opening, runs the checkpoints that move it into
+ * the database, holds it for a backup and wipes it. The rule behind most of this is that a frame
+ * which SQLite regards as moved must be on disk in the database, because the log, its only other
+ * copy, is soon overwritten. */
 #include "store/sqlite/sqlite.h"
 #include "store/state.h"
 

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The formats are those of https://sqlite.org/walformat.html and fileformat2.html.
+/* Reads a write-ahead log frame by frame to decide whether commits that were durable are damaged,
+ * and repairs them if it can (wal_audit.h). The formats are those of
+ * https://sqlite.org/walformat.html and fileformat2.html.
  *
  * The sectors of a commit that was not flushed may be lost in any order, and failed commits leave
  * frames behind, so good frames after a bad one prove nothing. Two things prove that a commit was
- * durable: a frame that continues its checksum, because the next commit begins only after the
- * flush; and the log's index, which is written after the flush too, and outlives a killed process.
- */
+ * durable. One is a frame that continues its checksum, because the next commit begins only after
+ * the flush. The other is the log's index, which is also written after the flush, and outlives a
+ * killed process. */
 #include "store/sqlite/wal_audit.h"
 
 #include <endian.h>
@@ -130,7 +132,7 @@ static struct sum before(struct sum s, const uint8_t *p, size_t len, bool big)
     return s;
 }
 
-/* The one pair that leads from a sum to another. */
+/* Computes the one pair of words that leads from one sum to another. */
 static void bridge(struct sum from, struct sum to, uint8_t pair[PAIR], bool big)
 {
     put_pair(pair, to.a - from.a - from.b, to.b - from.b - to.a, big);
@@ -188,7 +190,7 @@ const char *log_audit_advice(const struct store_files *files, const char *databa
 
 /* ---- the heads ------------------------------------------------------------------------------- */
 
-/* One that cannot be trusted becomes one without frames. */
+/* An index that cannot be trusted is treated as one without frames. */
 static int read_index(const struct log_audit *a, struct index_head *index)
 {
     const int rc = read_beside(a, "-shm", index, sizeof(*index), 0);
@@ -216,8 +218,9 @@ static bool take_head(struct scan *s)
            same(after((struct sum){0, 0}, s->head, LOG_SUM_AT, s->big), s->sum);
 }
 
-/* The first frame has the salt, and its checksum continues that of the head. That leaves the page
- * size, which confirms the result, and a counter. Sets s->rebuilt if it succeeds. */
+/* Reconstructs a damaged head from the first frame, which has the salt and whose checksum continues
+ * that of the head. Solving for the checksum gives the two remaining fields: a counter, and the
+ * page size, which confirms the result. Sets s->rebuilt if it succeeds. */
 static int rebuild_head(const struct log_audit *a, struct scan *s)
 {
     const uint8_t *frame = s->room;
@@ -356,8 +359,9 @@ static int is_in_database(const struct log_audit *a, const struct scan *s, bool 
     return rc;
 }
 
-/* vouched: the frames that the index, or the nature of a backup, proves. A head is put back only if
- * that confirms the end of the log: a part of an old log would undo what the database has. */
+/* Decides whether the log is damaged, and whether commits are lost. vouched: the number of frames
+ * that the index proves, or all of them in a backup. A rebuilt head is used only if that confirms
+ * the end of the log, because a part of an old log would undo what the database has. */
 static int judge(struct log_audit *a, struct scan *s, int64_t vouched)
 {
     const bool may_be_old = s->rebuilt && vouched != s->last_commit;
@@ -434,7 +438,7 @@ static int repair(const struct scan *s, int log)
     return rc;
 }
 
-/* Without room the file stays, but empty: it still tells of the loss. */
+/* Without space the copy stays empty, and still marks the loss. */
 static bool keep_copy(const struct log_audit *a, const struct scan *s)
 {
     const struct store_files *files = s->files;
@@ -498,7 +502,8 @@ static int run(struct log_audit *a, bool settles)
     return rc;
 }
 
-/* A frame that a writer has overtaken looks damaged, but not twice. */
+/* A frame that a running writer is just replacing looks damaged, but not twice at the same
+ * place. */
 int log_audit_look(struct log_audit *a)
 {
     int rc = run(a, false);

@@ -1,16 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* SQLite takes the first frame of its write-ahead log that does not fit its checksum for the end of
- * the log, as after a crash, and drops all later commits without a word. An audit tells that from
- * the torn end that a power failure leaves, before SQLite has overwritten the evidence.
+/* Finds and repairs damage in SQLite's write-ahead log, before SQLite opens it.
+ *
+ * SQLite takes the first frame that does not fit its checksum for the end of the log, as after a
+ * crash, and silently drops all later commits. The audit tells such damage from the torn end that a
+ * power failure leaves, while the evidence is still there.
  *
  * These functions open the database and its index, and closing them drops the locks of the whole
- * process: call them only while it has no connection. They return 0 or -errno. */
+ * process. So call them only while it has no connection. They return 0 or -errno. */
 #pragma once
 
 #include "store/disk/files.h"
 
-/* A damaged log is kept under the name of the database and this. If there is nothing to keep, or
- * no room, the file is empty: it still marks the loss. */
+/* A copy of a damaged log is kept under the name of the database and this suffix. If there is
+ * nothing to keep, or no space, the file is empty and only marks the loss. */
 #define LOG_AUDIT_COPY "-wal.damaged"
 
 enum { LOG_HEAD = 32, FRAME_HEAD = 24 }; /* octets before the first frame, and before each page */
@@ -29,10 +31,10 @@ struct log_audit {
     bool has_copy;      /* of this or an earlier time */
 };
 
-/* Only looks, so another process may be writing. */
+/* Changes nothing, so another process may be writing. */
 int log_audit_look(struct log_audit *audit);
-/* Repairs the log if it can. Otherwise keeps a copy, unless there is an earlier one or no room, and
- * cuts off what is lost. */
+/* Repairs the log if it can. Otherwise it keeps a copy, unless there is an earlier one or no space,
+ * and cuts off what is lost. */
 int log_audit_settle(struct log_audit *audit);
 /* A copy stands for a loss that the operator has not dealt with yet. */
 bool log_audit_has_copy(const struct store_files *files, const char *database);

@@ -249,7 +249,7 @@ static void the_lease_counts_from_the_last_poll_that_lacked_the_commit(void **st
     assert_int_equal(store_lease(b->store), 5000 + STORE_LEASE_MS);
     commit_late();
     for (int64_t at = 9000; at < 9100;
-         at++) { /* an engine may count laps of beats in the session */
+         at++) { /* an engine may count laps of heartbeats in the session */
         assert_int_equal(store_lease(b->store), at + STORE_LEASE_MS);
         poll_at(at + 1);
         commit_late();

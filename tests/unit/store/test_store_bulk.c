@@ -277,7 +277,7 @@ static int overfill(struct store_txn *txn, int n)
     return n < 10 || n % 50 == 49 || n % 100 == 0 ? X4_OK : X4_EEXIST;
 }
 
-/* Commits that fail do not move the beat. */
+/* Commits that fail do not move the heartbeat. */
 static void a_burst_beyond_a_quota_is_not_run_one_by_one(void **state)
 {
     uint64_t commands;

@@ -100,7 +100,7 @@ static void end_all_connections(void)
                " WHERE application_name LIKE 'x400d %'");
 }
 
-/* ---- lost lines ------------------------------------------------------------------------------ */
+/* ---- lost connections ------------------------------------------------------------------------ */
 
 static int fates[2]; /* not committed, committed */
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The contract of shared stores on the engine in memory, and what the writer does without a line.
+/* The contract of shared stores on the engine in memory, and what the writer does without a
+ * connection.
  */
 #include "fixture.h"
 #include "memory_store/engine.h"
@@ -125,7 +126,7 @@ static int slow_commit(struct engine *engine)
     return rc;
 }
 
-/* The line breaks at the third beat. The second attempt to settle finds that stored. */
+/* The connection breaks at the third heartbeat. The second attempt to settle finds that stored. */
 static int slow_begin(struct engine *engine)
 {
     const bool is_heartbeat = slow.store->main.writer.heartbeat_pending != WRITER_NO_HEARTBEAT;
@@ -178,7 +179,7 @@ static void a_run_of_failures_does_not_cost_the_lease(void **state)
     store_dispatch(f.store);
     store_flush(f.store);
     f.store->engine->ops = slow.real;
-    assert_int_equal(missing, MANY); /* none has got the outcome of a beat */
+    assert_int_equal(missing, MANY); /* none has got the outcome of a heartbeat */
     assert_false(slow.lapsed);
     assert_false(slow.unfounded);
     assert_int_equal(slow.settlings, 2);

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Takes our parameter "schema" out of the address of a database, and prints an address for messages
+ * without its password. */
 #include "store/postgresql/connection/address.h"
 
 #include "base/buf.h"

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The address of a database: a connection URI of libpq, with one more parameter, "schema". */
+/* The address of a database as the node file has it: a connection URI of libpq, with one more
+ * parameter, "schema", which lets several sites share a database. */
 #pragma once
 
 #include <libpq-fe.h>

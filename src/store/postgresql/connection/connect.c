@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Opening a connection. libpq can go through a list of hosts itself, but it stops at the first that
- * answers and refuses, such as a standby without a free connection. So it gets one at a time. */
-#include "store/postgresql/connection/connection.h"
-
+/* Opens a connection to one of the servers that an address names, and sets up its session. libpq
+ * can go through a list of hosts itself, but it stops at the first that answers and refuses, such
+ * as a standby without a free connection. So it is given one server at a time. */
 #include "clock/clock.h"
+#include "store/postgresql/connection/connection.h"
 
 #include <inttypes.h>
 #include <netdb.h>
@@ -16,7 +16,8 @@
 
 enum { REFUSALS_MAX = 8, OLDEST_VERSION = 150000 };
 
-/* A dead host gets less time from TCP than connect_timeout gives to one that is slow. */
+/* TCP gives up on a dead host after this time, sooner than connect_timeout gives up on a slow
+ * one. */
 #define CONNECTING_MS 900
 #define QUOTED(text)  #text
 #define TEXT_OF(name) QUOTED(name)
@@ -60,11 +61,12 @@ static const struct pg_statement about = {
     "", "SELECT (EXTRACT(EPOCH FROM pg_postmaster_start_time()) * 1000000)::BIGINT,"
         " pg_backend_pid(), pg_is_in_recovery(), current_setting('transaction_read_only') = 'on'"};
 
-/* server NULL: libpq completes the options, but does not connect, because one of them is invalid.
- * It has no other way to tell what a service file says. */
+/* Starts connecting. With server NULL it only completes the options, and does not connect because
+ * one of them is made invalid: libpq has no other way to tell what a service file says. */
 static PGconn *start(const struct opening *o, const struct pg_server *server)
 {
-    /* The address may override what comes before it. Kerberos asks the kernel's keyring. */
+    /* The address may override the options before it. GSS encryption is off because Kerberos would
+     * ask the kernel's keyring. */
     const char *const options[][2] = {
         {"connect_timeout", "2"},
         {"tcp_user_timeout", TEXT_OF(CONNECTING_MS)},
@@ -144,8 +146,8 @@ static void name_session(struct pg_connection *conn)
     snprintf(conn->session, sizeof(conn->session), "%016" PRIx64, number);
 }
 
-/* A pooler may give us a session that has listened for somebody else. It shows by the process id
- * that it makes up. */
+/* A pooler may give us a session that has listened for another client, so that is undone first. A
+ * pooler is recognised by the process id that it makes up. */
 static int set_up(struct pg_connection *conn, int64_t *identity)
 {
     struct pg_row row = {.row = 0};
@@ -216,7 +218,7 @@ static size_t length_if_cut(const struct opening *o, size_t most)
     return len;
 }
 
-/* If they do not all fit, the longest are cut. */
+/* Joins the refusals into one text. If they do not all fit, the longest are cut. */
 static void join_refusals(const struct opening *o)
 {
     char *text = o->conn->text;
@@ -243,7 +245,7 @@ static bool is_same_host(const struct pg_server *a, const struct pg_server *b)
     return strcmp(a->host, b->host) == 0 && strcmp(a->port, b->port) == 0;
 }
 
-/* Of the addresses of a name: either the last good one, or all others. */
+/* Tries either the last good address of a name, or all its others. */
 static void try_addresses(struct opening *o, struct pg_server server, const struct addrinfo *found,
                           bool last_good)
 {
@@ -255,7 +257,7 @@ static void try_addresses(struct opening *o, struct pg_server server, const stru
     }
 }
 
-/* While there is no answer about a name, the address that it had will do. */
+/* While the name service does not answer, the address that the name last had is used. */
 static void try_host(struct opening *o, const struct pg_server *server)
 {
     const struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
@@ -289,7 +291,7 @@ static bool take_element(const char **list, char *text, size_t size)
     return has_more;
 }
 
-/* Of the hosts of the address: either the last good one, or all others. */
+/* Tries either the last good host of the address, or all its others. */
 static void try_hosts(struct opening *o, bool last_good)
 {
     const char *hosts = pg_option(o->options, "host");

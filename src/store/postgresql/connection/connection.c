@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Sends statements in a pipeline, waits for their results, and turns the server's errors and
+ * warnings into ours. It also converts values between C and PostgreSQL's binary format. */
 #include "store/postgresql/connection/connection.h"
 
 #include <assert.h>
@@ -13,8 +15,8 @@ enum { OID_BYTEA_ARRAY = 1001, OID_BIGINT_ARRAY = 1016, BINARY = 1 };
 /* A setting that does not exist. Errors quote its name, in any language. */
 #define OTHER_SESSION PG_SESSION_SETTING "_of_another_connection"
 
-/* By the beginning of the SQLSTATE. Any other is X4_EIO. Without the right tables nothing is
- * given up: all waits, as for a server that is away. */
+/* Our errors by the beginning of the SQLSTATE; any other is X4_EIO. Missing tables or rights count
+ * as a lost connection, so that no transaction fails for them and all wait until they are back. */
 static const struct {
     const char *state;
     int error;
@@ -38,8 +40,8 @@ static const struct {
 
 /* ---- errors ---------------------------------------------------------------------------------- */
 
-/* libpq writes a line for each attempt, often the same, and indented hints. It begins with the
- * server, which pg_open() names more briefly. */
+/* Shortens a message of libpq. That has a line for each attempt, often the same, and indented
+ * hints. It begins with the server, which pg_open() names more briefly. */
 static void keep_text(struct pg_connection *conn, const char *text)
 {
     static const char opening[] = "connection to ", closing[] = " failed: ";
@@ -73,7 +75,8 @@ int pg_drop(struct pg_connection *conn, const char *why)
     return X4_ELOST;
 }
 
-/* The server does not know a statement that we have prepared, or check_session() has failed. */
+/* Has a pooler given us another session? Then the server does not know a statement that we have
+ * prepared, or check_session() has failed. */
 static bool shows_other_session(const char *state, const char *message)
 {
     return strcmp(state, "26000") == 0 || (message && strstr(message, OTHER_SESSION));
@@ -116,8 +119,8 @@ static bool has_field(const PGresult *notice, int field, const char *value)
     return found && strcmp(found, value) == 0;
 }
 
-/* A server that crashes or is stopped at once says so in a warning; the lost connection tells that.
- */
+/* A server that crashes or is stopped at once says so in a warning. That needs no event, because
+ * the lost connection has one. */
 static bool announces_shutdown(const PGresult *notice)
 {
     return has_field(notice, PG_DIAG_SQLSTATE, "57P01") ||
@@ -125,8 +128,9 @@ static bool announces_shutdown(const PGresult *notice)
 }
 
 /* Most warnings have the same SQLSTATE, and words in the server's language, so they are told apart
- * by where they come from. One that does not say so may be the dangerous one. Two are our own
- * doing: VACUUM has skipped a locked table, or a process that was to be ended has gone already. */
+ * by the source file that they come from. The dangerous one says that a commit has not waited for
+ * the standby, and a warning without a file may be that one. Two are our own doing and are dropped:
+ * VACUUM has skipped a locked table, or a process that was to be ended has gone already. */
 void pg_take_notice(void *ctx, const PGresult *notice)
 {
     struct pg_connection *conn = ctx;
@@ -176,8 +180,9 @@ static void count_command(struct pg_connection *conn, int accepted)
         pg_drop(conn, NULL);
 }
 
-/* Commits are durable, and go to our schema, only by the settings of our own session. Prepared
- * statements do not prove that it is ours, because some poolers carry them along. */
+/* Behind a pooler each transaction first proves that it runs in our own session, because only the
+ * settings of that session make commits durable and select our schema. Prepared statements are no
+ * proof, because some poolers carry them along. */
 static void check_session(struct pg_connection *conn)
 {
     char sql[256];
@@ -310,7 +315,8 @@ int pg_receive(struct pg_connection *conn)
     return PQconsumeInput(conn->pq) ? X4_OK : pg_drop(conn, NULL);
 }
 
-/* Silence is counted in polls, so that a pause of our own is not blamed on the server. */
+/* The time of silence is counted in calls of poll() instead of by the clock, so that a pause of our
+ * own process is not held against the server. */
 static int await_result(struct pg_connection *conn)
 {
     for (int silent_ms = 0;;) {

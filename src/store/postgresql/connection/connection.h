@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A connection to the database, used by one thread at a time. It is always in pipeline mode: all
- * statements up to pg_commit() are one transaction and one round trip. Values are binary, and of
- * two types only, BIGINT and BYTEA, so that neither encoding nor locale of the database matters. */
+/* One connection to a PostgreSQL server, by way of libpq: opening it (connect.c), sending
+ * statements and reading their results (connection.c, which is the file to read first).
+ *
+ * A connection is used by one thread at a time, and its functions wait for the server up to a
+ * timeout. It is always in pipeline mode: all statements up to pg_commit() are one transaction and
+ * one round trip. Values are binary and of two types only, BIGINT and BYTEA, so that neither the
+ * encoding nor the locale of the database matters. This room knows nothing of our tables. */
 #pragma once
 
 #include "store/engine.h"
@@ -20,7 +24,8 @@ enum {
     PG_OID_BIGINT = 20,
 };
 
-/* The SQLSTATE by which a statement refuses: this class, and the negated enum x4_error. */
+/* Our statements raise errors of their own with this class of SQLSTATE, followed by the negated
+ * enum x4_error. */
 #define PG_REFUSAL "X4"
 
 /* Holds pg_connection.session in the server. */
@@ -47,17 +52,18 @@ struct pg_server {
     char host[256];
     char address[64]; /* numeric; empty for a socket in the file system */
     char port[16];
-    /* When it was started. Names and addresses may lead to several servers, and a standby has the
-     * system identifier of its primary. */
+    /* The time at which the server was started, which identifies it. Names and addresses may lead
+     * to several servers, and a standby has the same system identifier as its primary. */
     int64_t identity;
 };
 
 struct pg_connection {
     PGconn *pq;              /* NULL: closed */
     int timeout_ms;          /* for silence of the server */
-    const atomic_bool *stop; /* may be NULL; once it is set, the patience is stopping_ms */
+    const atomic_bool *stop; /* may be NULL; once set, the timeout is stopping_ms */
     int stopping_ms;
-    /* May be NULL. The connection is closed rather than used while its server has another. */
+    /* May be NULL. If its server has another identity than this, the connection is closed instead
+     * of used. */
     const _Atomic int64_t *wanted_identity;
     /* May be NULL. The version of the tables, which pg_check_schema() sets for all connections of a
      * node. Statements use the columns that this version has. */
@@ -69,11 +75,11 @@ struct pg_connection {
     char session[17]; /* random */
     bool behind_pooler;
     /* of the last pg_commit() */
-    bool warned;               /* that it has given up waiting for the standby */
-    bool unfit;                /* it has not got what a statement needs */
+    bool warned;               /* the server has given up waiting for the standby */
+    bool unfit;                /* a table, column or right is missing */
     bool lost_session;         /* a pooler has given the transaction another session */
     int waited_ms;             /* at least */
-    char warning[ENGINE_TEXT]; /* any other, or empty; only for observe() */
+    char warning[ENGINE_TEXT]; /* any other warning, for observe() */
     /* May be NULL. Called at the end of each pg_commit(). */
     void (*observe)(void *observer, const struct pg_connection *conn, int result);
     void *observer;
@@ -88,12 +94,13 @@ struct pg_connection {
     char text[ENGINE_TEXT]; /* of the last error */
 };
 
-/* Connects to a server that takes writes: the only one, or if that is NULL one of the address, with
- * line->server first. name: for pg_stat_activity. X4_ELOST: the text has each server's refusal. */
+/* Connects to a server that takes writes. If only is NULL, it tries those of the address, beginning
+ * with conn->server. name: for pg_stat_activity. X4_ELOST: the text says why each server has
+ * failed. */
 int pg_open(struct pg_connection *conn, const char *address, const char *name,
             const struct pg_server *only);
 void pg_close(struct pg_connection *conn);
-/* Closes it, and returns X4_ELOST. why NULL: libpq knows. */
+/* Closes it after a failure, and returns X4_ELOST. why NULL: the text comes from libpq. */
 int pg_drop(struct pg_connection *conn, const char *why);
 /* Sets the text of the last error, and returns the error. text NULL: the error's own. */
 int pg_fail(struct pg_connection *conn, int error, const char *text);
@@ -103,13 +110,14 @@ void pg_close_if_wrong_server(struct pg_connection *conn);
 bool pg_is_stopped(const struct pg_connection *conn, int silent_ms);
 void pg_take_notice(void *conn, const PGresult *notice); /* for libpq */
 
-/* Failures of these two show in pg_commit(). The statement must be static. */
+/* Failures of these two show in pg_commit(). The statement must be static, because it is prepared
+ * once and known by its address. */
 void pg_send(struct pg_connection *conn, const struct pg_statement *statement,
              const union pg_value *values);
 void pg_send_once(struct pg_connection *conn, const char *sql);
-/* Waits for the outcome. rows may be NULL; else it gets the result of the last statement,
- * for PQclear(), or NULL on failure. X4_ELOST: the line is closed, and the outcome unknown.
- * X4_ETIMEOUT: a lock was in the way. */
+/* Ends the transaction and waits for its outcome. Unless rows is NULL, it gets the result of the
+ * last statement, for PQclear(), or NULL on failure. X4_ELOST: the connection is closed, and the
+ * outcome unknown. X4_ETIMEOUT: a lock was in the way. */
 int pg_commit(struct pg_connection *conn, PGresult **rows);
 /* Sends and commits. */
 int pg_run(struct pg_connection *conn, const struct pg_statement *statement,
@@ -120,7 +128,7 @@ int pg_run_int(struct pg_connection *conn, const struct pg_statement *statement,
 /* The same for a commit that must have reached the synchronous standby, if there is one. */
 int pg_run_durably(struct pg_connection *conn, const struct pg_statement *statement,
                    const union pg_value *values, int64_t *out);
-/* Takes what has come unasked. X4_ELOST. */
+/* Reads what the server has sent unasked, such as notifications. X4_ELOST. */
 int pg_receive(struct pg_connection *conn);
 
 /* A place in a result; each call takes a column. NULL is 0, or absent. */

@@ -1,23 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What is wrong with the database. Any thread may find that, however often; the store's caller is
- * told once when a condition begins, and once when it has ended. */
-#include "store/postgresql/node/node.h"
-
+/* Keeps the conditions of the database (store/database.h), such as slow, full or unreachable. Any
+ * thread may see a sign of one, however often. The store's caller is told once when a condition
+ * begins, and once when it has ended. */
 #include "clock/clock.h"
+#include "store/postgresql/node/node.h"
 
 #include <stdio.h>
 
-/* Two such commits in a row all but use up a lease. */
+/* A commit or read that takes so long is slow: two such commits in a row nearly use up a lease. */
 enum { SLOW_MS = 500 };
 
-/* These show only now and then, so they last for at least this time after each sign. */
+/* These conditions show only now and then, so they hold for at least this time after each sign. */
 static const int hold_ms[DATABASE_CONDITIONS] = {
     [DATABASE_FULL] = 1000,      [DATABASE_UNFIT] = 1000,           [DATABASE_WRONG_SERVER] = 2000,
     [DATABASE_POOLED] = 5000,    [DATABASE_WARNS] = 10 * 60 * 1000, [DATABASE_FAILING] = 10 * 1000,
     [DATABASE_SLOW] = 10 * 1000,
 };
 
-/* Nodes hold locks too, for as long as their commits take. */
+/* While commits are slow, nodes hold their locks for long. That is not reported as a lock too. */
 static bool is_mere_effect(const struct pg_exchange *x, enum database_condition condition)
 {
     return condition == DATABASE_LOCKED &&
@@ -69,17 +69,17 @@ void pg_report_conditions(struct engine_pg *e)
 
         pthread_mutex_lock(&e->exchange.lock);
         was = *now;
-        now->told = now->holds;
-        now->has_news = false;
+        now->reported = now->holds;
+        now->has_changed = false;
         pthread_mutex_unlock(&e->exchange.lock);
-        if (was.holds != was.told || (was.holds && was.has_news))
+        if (was.holds != was.reported || (was.holds && was.has_changed))
             e->params.condition(e->params.ctx, c, was.holds ? was.text : NULL);
     }
 }
 
-/* ---- what the lines show --------------------------------------------------------------------- */
+/* ---- what the connections show --------------------------------------------------------------- */
 
-/* One late answer comes with any outage. */
+/* Any outage makes one answer late, so only a second one counts as a sign. */
 static void note_wait(struct engine_pg *e, int64_t *slow_ms, const char *what, int waited_ms)
 {
     char text[ENGINE_TEXT];
@@ -100,7 +100,7 @@ void pg_note_lock_wait(struct engine_pg *e, int waited_ms)
               waited_ms);
 }
 
-/* A warning that comes again often has other numbers. */
+/* A warning that comes again often has other numbers in it, so digits are ignored. */
 static uint64_t kind_of_warning(const char *text)
 {
     char words[ENGINE_TEXT];
@@ -113,7 +113,7 @@ static uint64_t kind_of_warning(const char *text)
     return pg_hash(0, slice_make(words, len));
 }
 
-/* Each kind is told once for as long as the server goes on warning. */
+/* Each kind of warning is reported once for as long as the server goes on warning. */
 static void note_warning(struct engine_pg *e, const char *text)
 {
     struct pg_exchange *x = &e->exchange;
@@ -126,10 +126,10 @@ static void note_warning(struct engine_pg *e, const char *text)
         x->warning_count = 0;
     while (at < x->warning_count && x->warnings[at] != kind)
         at++;
-    if (!c->has_news || !c->holds) { /* else it would replace one that has not been told yet */
+    if (!c->has_changed || !c->holds) { /* else it would replace an unreported one */
         if (at == x->warning_count && at < PG_WARNINGS) {
             x->warnings[x->warning_count++] = kind;
-            c->has_news = true;
+            c->has_changed = true;
             pg_wake_caller(e);
         }
         pg_set_condition_locked(e, DATABASE_WARNS, text);

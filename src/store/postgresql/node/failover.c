@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps the connections of a node at one server. The writer chooses it, because only the writer
- * finds out whether a server has all our commits. The others follow once it has seen that the
- * tables there are whole: in half a copy a reader would take good mail for damaged, and the keeper
- * would remove contents whose owners have not arrived yet. */
+/* Keeps all connections of a node at the same server, when an address names several and the primary
+ * changes.
+ *
+ * The writer chooses the server, because only the writer finds out whether a server has all our
+ * commits. The others follow once it has seen that the tables there are complete. In half a copy a
+ * reader would take good mail for damaged, and the maintenance would remove contents whose owners
+ * have not arrived yet. */
 #include "clock/clock.h"
 #include "store/postgresql/node/node.h"
 
@@ -15,7 +18,7 @@ enum {
     FAILURE_LASTS_MS = 10 * 1000,
 };
 
-/* A tool that only reads has no writer. */
+/* Does this connection choose the server? In a tool that only reads there is no writer to do it. */
 static bool chooses(const struct engine_pg *e, int role)
 {
     return role == PG_WRITER || e->read_only;
@@ -37,7 +40,8 @@ static bool is_current(const struct pg_failure *f)
     return f->first_ms && clock_ms() - f->last_ms < FAILURE_LASTS_MS;
 }
 
-/* The writer's says most, because it names all servers. Mail goes on without the keeper. */
+/* The writer's failure says most, because it names all servers. That of the maintenance is left
+ * out, because mail goes on without it. */
 static struct pg_failure failure_to_report(const struct pg_failure *failures)
 {
     if (failures[PG_WRITER].first_ms)

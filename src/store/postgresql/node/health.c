@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the watcher asks the server about itself, once a second. Our role has no special rights, so
- * much of what other roles do is hidden. */
+/* Asks the server about itself once a second: whether its settings are safe, whether commits wait
+ * for a standby, whether an old snapshot keeps space from being reclaimed, and how large our tables
+ * are. Our role has no special rights, so much of what other roles do is hidden from us. */
 #include "clock/clock.h"
 #include "store/postgresql/node/node.h"
 
@@ -11,8 +12,8 @@ enum {
 
 /* clang-format off */
 
-/* Those who take the WAL are not all standbys. Logical subscribers are connected to a database.
- * Backups replay nothing, but mostly we may not see that, and go by their usual names. */
+/* Not every receiver of the WAL is a standby. Logical subscribers are connected to a database.
+ * Backups replay nothing, but mostly we may not see that, and so go by their usual names. */
 #define ASYNCHRONOUS_STANDBYS                                                                      \
     "(SELECT 'none of its standbys is synchronous: ' || string_agg(r.application_name, ', ')"      \
     " FROM pg_stat_replication r WHERE standbys = ''"                                              \
@@ -28,8 +29,9 @@ enum {
     "(SELECT 'synchronous_standby_names is ' || standbys FROM a WHERE datname = current_database()"\
     " AND wait_event = 'SyncRep' AND query_start < now() - INTERVAL '6 s' LIMIT 1)"
 
-/* What keeps dead rows from being removed. A transaction that has written does so from any
- * database, and is named before the snapshots that it holds back. That of a VACUUM does not count. */
+/* Finds what keeps dead rows from being removed. A transaction that has written does so from any
+ * database, and is named before the snapshots that it holds back. The snapshot of a VACUUM does not
+ * count. */
 #define OLDEST_HORIZON                                                                             \
     "(SELECT xid::TEXT::BIGINT, holder FROM ("                                                     \
     " SELECT backend_xid, 0, 'server process ' || pid FROM a"                                      \
@@ -55,8 +57,8 @@ static const char *take_text(struct pg_row *row)
     return (const char *)pg_octets(row).p;
 }
 
-/* The age of another user's transaction is hidden from us, but not that its horizon stands still.
- */
+/* The age of another user's transaction is hidden from us, but we can see that its xmin stands
+ * still. */
 static void watch_snapshot(struct engine_pg *e, struct pg_row *row)
 {
     const int64_t xmin = pg_int(row);
@@ -69,7 +71,8 @@ static void watch_snapshot(struct engine_pg *e, struct pg_row *row)
                      now - e->oldest_snapshot.since_ms > OLD_SNAPSHOT_MS ? take_text(row) : NULL);
 }
 
-/* Other schemas are not ours to limit. While a table is locked, the last size stands. */
+/* Only our own schema counts against the limit. While a table is locked, the last size stays in
+ * force. */
 static void measure(struct engine_pg *e, struct pg_connection *conn)
 {
     static const struct pg_statement size = {
@@ -97,7 +100,7 @@ int pg_check_health(struct engine_pg *e, struct pg_connection *conn)
     return X4_OK;
 }
 
-/* A living node loses nothing by it: it settles its line and goes on. */
+/* A node that is alive loses nothing by this: it reconnects and goes on. */
 int pg_end_stalled(struct pg_connection *conn)
 {
     static const struct pg_statement end = {
@@ -111,7 +114,7 @@ int pg_end_stalled(struct pg_connection *conn)
     return pg_run(conn, &end, NULL, NULL);
 }
 
-/* Only a server that answers can have got better. */
+/* Conditions are ended only while the server answers. */
 void pg_review_conditions(struct engine_pg *e)
 {
     struct pg_connection *conn = &e->watcher.conn;

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Keeps the history of a node's heartbeat, compares it with the database to find commits that were
+ * lost, and keeps a note of each loss until it is acknowledged (lost_commits.h). */
 #include "store/postgresql/node/lost_commits.h"
 
 #include "base/units.h"
@@ -12,9 +14,9 @@
 
 enum { SAMPLE_MS = 100, TIME_TEXT = 32 };
 
-/* A note's name is the epoch. Its until_ms is UNTOLD at first, and once its event is stored, that
- * less the event's seq: so it does not expire. After the acknowledgement it stays for a while, so
- * that the node's next start does not report the loss again. */
+/* The note of a loss has the epoch as its name. Its until_ms is UNTOLD at first, and UNTOLD minus
+ * the event's seq once that event is stored, so it does not expire. After the acknowledgement it
+ * stays for a while, so that the node's next start does not report the loss again. */
 #define TOPIC  "'lost-commits'"
 #define UNTOLD "9223372036854775807"
 
@@ -40,7 +42,7 @@ static void thin_out(struct pg_history *h)
     h->count--;
 }
 
-/* All that was acknowledged before a sample's time has at most its beat. */
+/* Everything that was acknowledged before the time of a sample has at most its heartbeat. */
 static void take_sample(struct engine_pg *e, struct pg_history *out)
 {
     struct pg_history *h = &e->exchange.history;
@@ -62,13 +64,14 @@ static void take_sample(struct engine_pg *e, struct pg_history *out)
 
 /* ---- the file -------------------------------------------------------------------------------- */
 
-/* It is not flushed while the node runs: an old one only knows of fewer commits. */
+/* The file is not flushed while the node runs, because an old one does no harm: it only knows of
+ * fewer commits. */
 struct history_file {
     struct pg_history history;
     uint64_t hash;
 };
 
-/* Fits neither if the file is torn, nor if the node has been given another database. */
+/* The hash no longer fits if the file is torn, or if the node has been given another database. */
 static uint64_t hash_of(const struct engine_pg *e, const struct pg_history *h)
 {
     return pg_hash(1, slice_str(e->address)) ^ pg_hash(2, slice_make(h, sizeof(*h)));
@@ -135,9 +138,9 @@ static void describe(const struct engine_pg *e, const struct pg_history *h, int6
     }
 }
 
-/* The row of a dead node is deleted after a while, so its absence is a loss only if the database
- * has not got as far as that epoch. Then the loss begins after the last thing that it does have.
- * text stays empty if nothing is lost. */
+/* Describes what is lost of that history, or leaves the text empty. The row of a dead node is
+ * deleted after a while, so its absence is a loss only if the database has not reached that epoch.
+ * Then the loss begins after the last record that the database does have. */
 static int find_loss(const struct engine_pg *e, struct pg_connection *conn,
                      const struct pg_history *h, char text[ENGINE_TEXT])
 {
@@ -164,7 +167,7 @@ static int find_loss(const struct engine_pg *e, struct pg_connection *conn,
     return X4_OK;
 }
 
-/* Without the fence: it is true whether the node lives or not. */
+/* This needs no fence, because the note is true whether the node is alive or not. */
 static int leave_note(struct pg_connection *conn, int64_t epoch, const char *text)
 {
     static const struct pg_statement put = {"ib", "INSERT INTO notes VALUES (" TOPIC
@@ -215,7 +218,7 @@ int pg_check_last_start(struct engine_pg *e, struct pg_connection *conn)
     return *text ? leave_note(conn, h->epoch, text) : rc;
 }
 
-/* ---- telling it ------------------------------------------------------------------------------ */
+/* ---- reporting it ---------------------------------------------------------------------------- */
 
 /* clang-format off */
 #define OPEN_NOTES                                                                                 \
@@ -270,7 +273,7 @@ void pg_review_losses(struct engine_pg *e, struct pg_connection *conn)
     text = (const char *)pg_octets(&(struct pg_row){.rows = rows}).p;
     pthread_mutex_lock(&e->exchange.lock);
     if (text && c->holds && strcmp(text, c->text) != 0) {
-        c->has_news = true;
+        c->has_changed = true;
         pg_wake_caller(e);
     }
     pg_set_condition_locked(e, DATABASE_HAS_FORGOTTEN, text);

@@ -1,8 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The parts of the engine for PostgreSQL (docs/internals/postgresql.md). Each has a connection of
- * its own, and one thread uses it: the writer and the bulk writer run on the store's two threads,
- * the reader on the caller's, the watcher and the keeper on threads of the engine. Each reading
- * thread of the store has a further engine, of which only the reader is used. */
+/* What the threads of one node share in the PostgreSQL engine: struct engine_pg, the choice of the
+ * server (failover.c), the conditions that are reported to operators (conditions.c, health.c), lost
+ * commits, and notifications.
+ *
+ * Each role has a connection of its own, which only one thread uses. The writer and the bulk writer
+ * run on the store's two threads, the reader on the caller's, the watcher and the maintenance on
+ * threads of the engine. Each reading thread of the store has a further engine, of which only the
+ * reader is used. What passes between threads is atomic, or in the exchange under its lock. Read
+ * failover.c first. */
 #pragma once
 
 #include "store/database.h"
@@ -16,10 +21,10 @@
 enum {
     PG_NOTIFICATIONS_MAX =
         64 * 1024 * sizeof(struct store_notification), /* more become STORE_NOTIFY_MISSED */
-    /* for which a lock of another node's commit is awaited */
+    /* How long a commit waits for a lock that the commit of another node holds. */
     PG_LOCK_WAIT_MS = STORE_SLOW_COMMIT_MS + 1000,
     PG_NAME_MAX = 63, /* of any name in the server */
-    PG_WARNINGS = 8,  /* different ones that are told */
+    PG_WARNINGS = 8,  /* kinds of warnings that are reported */
 };
 
 /* What a connection is for. */
@@ -50,16 +55,16 @@ struct pg_writer {
     union pg_value expire[PG_VALUES_MAX];
     bool expiring;
     struct pg_lookback unnumbered;
-    int64_t highest_item;  /* of this epoch, that any operation has named */
+    int64_t highest_item;  /* the highest id of this epoch that an operation has named */
     int64_t counter_floor; /* for the counters of deliveries */
     bool tables_checked;   /* its tables have been checked since the connection was made */
-    /* of the group under way */
+    /* These are about the current group. */
     struct pg_group group;
     struct buf notifications;
     int64_t counter; /* of its latest delivery */
     int64_t made;    /* its latest new object, which needs no lock */
     bool has_events, takes_node, expires;
-    struct { /* of the transaction under way */
+    struct { /* of the current transaction */
         bool begun;
         bool only_deletes_item; /* and changes no other item, delivery or object */
         bool has_bare_object;   /* "made" is its own, and has got no item yet */
@@ -101,8 +106,8 @@ struct pg_thread {
 
 struct pg_condition {
     bool holds;
-    bool told;
-    bool has_news; /* it is to be told again */
+    bool reported;
+    bool has_changed; /* it is to be reported again, with a new text */
     int64_t seen_ms;
     char text[ENGINE_TEXT];
 };
@@ -115,7 +120,7 @@ struct pg_exchange {
     PGresult *poll_result;   /* NULL: no answer */
     struct pg_server server; /* see pg_publish_server() */
     struct pg_failure failures[PG_ROLES];
-    uint64_t warnings[PG_WARNINGS]; /* hashes of those that were told */
+    uint64_t warnings[PG_WARNINGS]; /* hashes of those that were reported */
     size_t warning_count;
     struct pg_history history;
     struct pg_condition conditions[DATABASE_CONDITIONS];
@@ -151,9 +156,9 @@ struct engine_pg {
     _Atomic int64_t schema_version; /* see pg_connection */
     atomic_bool stop, stop_reading;
     _Atomic uint32_t contents_drawn; /* by both writers */
-    atomic_bool upkeep;              /* is this node's */
+    atomic_bool upkeep;              /* this node does the upkeep */
     atomic_bool wants_poll;
-    _Atomic int64_t size, reusable; /* octets of our files, and free ones in them */
+    _Atomic int64_t size, reusable; /* octets of our files, and free octets within them */
 };
 
 static inline struct engine_pg *pg_of(struct engine *engine)

@@ -22,7 +22,7 @@ enum {
 
 static const struct store_notification missed = {.kind = STORE_NOTIFY_MISSED};
 
-/* What does not fit leaves the list's error, which pg_notifications_of() finds. */
+/* If they do not fit, the list keeps that as its error, which pg_notifications_of() finds. */
 static void put_notifications(struct engine_pg *e, struct buf *list, const void *notifications,
                               size_t octets)
 {
@@ -59,8 +59,8 @@ void pg_notify(struct engine_pg *e, const struct buf *notifications)
     pg_wake_thread(&e->watcher);
 }
 
-/* A payload is hexadecimal numbers: the teller's epoch, then kind, id and about of each.
- * False: there were none. */
+/* A payload consists of hexadecimal numbers: the sender's epoch, then kind, id and about of each
+ * notification. False: there was nothing to send. */
 static bool send_notifications(struct engine_pg *e)
 {
     static const struct pg_statement notify = {"b", "SELECT pg_notify(" PG_SITE
@@ -108,9 +108,9 @@ static bool take_number(char **text, int64_t *out)
 static void parse_payload(struct engine_pg *e, char *text)
 {
     struct store_notification notification = {.id = 0};
-    int64_t teller, kind;
+    int64_t sender, kind;
 
-    if (!take_number(&text, &teller) || teller == e->base.epoch)
+    if (!take_number(&text, &sender) || sender == e->base.epoch)
         return;
     while (take_number(&text, &kind) && take_number(&text, &notification.id) &&
            take_number(&text, &notification.about)) {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The reads of store/batch.h. Each takes its keys as an array, and n is the place of a key in it,
- * from 1. "OFFSET 0" makes the server look each key up by itself, whatever it thinks of the size of
- * the table. */
+/* The reads of store/batch.h, each in one round trip. A statement takes its keys as an array, and n
+ * is the place of a key in it, counted from 1. "OFFSET 0" makes the server look each key up by
+ * itself, whatever it thinks of the size of the table. */
 #include "store/postgresql/read/read.h"
 
 enum { OCTETS_AT_ONCE = 4 * 1024 * 1024, RECORDS_AT_ONCE = 1000 };

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reading of contents and partials. Contents are asked for in small pieces, from front to end, and
- * never change: so a round trip fetches a window, from which the next pieces come. A thread reads
- * one content at a time, and so needs only one window. */
+/* Reads contents and partials, and compares their checksums. Callers ask for a content in small
+ * pieces, from front to end, and it never changes. So one round trip fetches a window of several
+ * chunks, from which the next pieces are served. A thread reads one content at a time, and so needs
+ * only one window. */
 #include "base/limits.h"
 #include "store/postgresql/read/read.h"
 #include "store/record.h"
@@ -51,7 +52,8 @@ static size_t sound_part(struct checksummer *checksummer, const struct pg_window
     return len;
 }
 
-/* Who reads a little of the front often wants no more. A short content counts as chunk 0. */
+/* A caller that reads a little of the front often wants no more, and gets only one chunk. A content
+ * that is in the object's row counts as chunk 0. */
 static int fetch(struct engine *engine, struct pg_window *w, int64_t object_id, uint64_t at,
                  size_t len)
 {
@@ -128,7 +130,7 @@ static struct store_partial partial_of(struct pg_row *row)
     return p;
 }
 
-/* Takes a column with their sum. */
+/* Compares the octets with the sum in the next column. */
 static bool fits_sum(struct pg_cursor *c, struct slice octets)
 {
     return checksum_matches(pg_of(c->engine)->reader.checksummer, octets,

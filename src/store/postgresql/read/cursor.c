@@ -1,24 +1,27 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Runs a statement that reads, reconnecting once if need be, and goes through its rows. Long
+ * results are fetched in growing pages, each of which begins after the keys of the last row before
+ * it. */
 #include "clock/clock.h"
 #include "store/postgresql/read/read.h"
 
 #include <assert.h>
 
 enum {
-    /* Many callers want only the first rows. */
+    /* Many callers want only the first rows, so the first page is small. */
     FIRST_PAGE = 4,
     PAGE_GROWTH = 8,
 };
 
-/* At the stop, silence ends all reading. */
+/* While the store is being closed, one timeout ends all further reading. */
 static bool gives_up(struct pg_reader *r)
 {
     r->given_up = r->given_up || pg_is_stopped(&r->conn, r->conn.waited_ms);
     return r->given_up;
 }
 
-/* That a connection was closed while it was idle shows only when it is used. While the writer finds
- * no server, no time is spent on following it. */
+/* A connection that was closed while it was idle fails only when it is used, so the read is
+ * repeated on a new one. That is not tried while the writer itself finds no server. */
 int pg_read(struct engine *engine, const struct pg_statement *statement,
             const union pg_value *values, PGresult **rows)
 {

@@ -1,14 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A look at the cluster: one statement, so that it shows one moment. */
+/* Reads the state of the cluster (struct store_poll): its nodes, queues and calls. That is a single
+ * statement, so that it shows one moment. */
 #include "store/postgresql/read/read.h"
 
-/* A row is its kind, three texts, and numbers. */
+/* All rows have one form: their kind, three texts, and numbers. */
 enum kind { NODE, QUEUE, CALL, WHOLE };
 enum { TEXTS = 3 };
 
 /* clang-format off */
 
-/* It hops from key to key, the last first, and so meets no dead versions (see versions.h). */
+/* The statement jumps from key to key, the last first, and so meets no dead versions of rows
+ * (sql/dead_rows.h). */
 #define NEWEST_QUEUE(condition) " FROM queues WHERE " condition " ORDER BY dn DESC LIMIT 1"
 
 const struct pg_statement pg_poll_cluster = {"i",

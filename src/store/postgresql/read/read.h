@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reading, with one connection for each thread. Each statement is a transaction of its own and its
- * rows come at once: so callbacks may read too, and no snapshot waits for them and keeps VACUUM
- * from its work. */
+/* The reading half of the PostgreSQL engine: the reads of store/store.h, batch.h and shared.h.
+ *
+ * Each thread that reads has a connection of its own. Each statement is a transaction of its own,
+ * and its rows arrive at once; a long scan is read in pages (cursor.c, which is the file to read
+ * first). So callbacks may read too, and no snapshot stays open for them and keeps VACUUM from its
+ * work. A read fails with X4_EAGAIN while the database does not answer. */
 #pragma once
 
 #include "store/postgresql/node/node.h"
@@ -10,8 +13,9 @@
 int pg_read(struct engine *engine, const struct pg_statement *statement,
             const union pg_value *values, PGresult **rows);
 
-/* A statement whose rows are gone through. If it is read in pages, its parameters are the size of
- * the page, the keys to go on after, and then any others; the keys are also its last columns. */
+/* A statement whose rows a cursor goes through. If it is read in pages, its parameters are the size
+ * of the page, the keys to go on after, and then any others. The keys must also be its last
+ * columns. */
 struct pg_scan {
     struct pg_statement statement;
     int keys;     /* 0: no pages */
@@ -61,9 +65,9 @@ extern const struct pg_statement pg_poll_cluster; /* takes the epoch */
 int pg_poll_of(const PGresult *rows, struct arena *arena, struct store_poll *out);
 int pg_poll_now(struct engine *engine, struct arena *arena, struct store_poll *out);
 
-extern const struct engine_batch_ops pg_batch_ops; /* read_batch.c */
+extern const struct engine_batch_ops pg_batch_ops; /* batch.c */
 
-/* ---- the engine's functions: read.c, read_content.c, read_batch.c ---- */
+/* ---- the engine's functions: records.c, content.c, batch.c ----------------------------------- */
 int pg_get_object(struct engine *engine, int64_t id, struct arena *arena, struct store_object *out);
 int pg_read_content(struct engine *engine, int64_t object_id, struct content_span *span);
 void pg_close_window(struct pg_window *window);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The statements that read, and their rows as records. "id + 0" names an index, see schema.c. */
+/* The statements that read single records and scan tables, one function for each read of the
+ * engine. Where they say "id + 0", they select a particular index, see sql/schema.c. */
 #include "store/postgresql/read/read.h"
 #include "store/record.h"
 
@@ -209,7 +210,7 @@ int pg_directory_version(struct engine *engine, int64_t *out)
     return pg_end(&c);
 }
 
-/* Not in pages, which might be of different versions. */
+/* The directory is not read in pages, because they might be of different versions. */
 int pg_scan_entries(struct engine *engine, store_entry_fn *each, void *ctx)
 {
     static const struct pg_scan scan = {{"", "SELECT dn, {entry*} FROM entries ORDER BY dn"}};
@@ -342,7 +343,8 @@ int pg_scan_objects(struct engine *engine, int64_t after, store_object_summary_f
     return pg_end(&c);
 }
 
-/* The server is silent while it goes through all tables. TCP notices if it has gone. */
+/* The server is silent while it goes through all tables, so the timeout is long. TCP notices if the
+ * server has gone. */
 int pg_check(struct engine *engine, char *text, size_t size)
 {
     static const struct pg_scan check = {

@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Where the checksums of store/checksum.h lie: in notes, which nodes of older versions neither
- * write nor delete. So whatever such a node does must leave no sum that is wrong, and none for
- * ever. */
+/* Fragments of SQL that store and find the checksums of store/checksum.h. They lie in notes, which
+ * nodes of release 0.2 neither write nor delete. So whatever such a node does beside us must not
+ * leave a sum that is wrong, or one that stays for ever. */
 #pragma once
 
 #include "store/checksum.h"
 
 /* clang-format off */
 
-/* An object has one note, as in SQLite. The keeper removes it if an older node has left it. */
+/* An object has one note, as in SQLite. The maintenance removes it if an older node has left it
+ * behind. */
 #define PG_SUMS_TOPIC      "'" SQL_OBJECT_SUMS "'"
 #define PG_SUMS_NAME(id)   id "::TEXT::BYTEA"
 #define PG_ARE_SUMS_OF(id) " topic = " PG_SUMS_TOPIC " AND name = " PG_SUMS_NAME(id)

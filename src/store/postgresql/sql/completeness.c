@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The statements that look for missing rows in a copy of the database, and that record which tables
+ * must not be empty in one (completeness.h). */
 #include "store/postgresql/sql/completeness.h"
 
 #include "base/limits.h"
@@ -24,13 +26,13 @@ enum { SAMPLE = 500 }; /* rows at each end of a table */
     "(SELECT SUM(id) FROM (SELECT id FROM track WHERE " PG_LOCAL_ID " ="                           \
     " (SELECT " PG_LOCAL_ID " FROM objects WHERE id = " object_id ") ORDER BY id + 0 DESC LIMIT 1000) t)"
 
-/* What says that a table must have rows. A node that has started since the stop, also one of version
- * 0.2.0, has raised the epoch. */
+/* The evidence that a table must have rows. What was recorded at a stop holds only while the epoch
+ * is the same, because each node that starts raises it, also one of release 0.2. */
 #define HAD_ROWS_AT_STOP(table) META("stopped with " table) " = NULLIF(" META("epoch") ", 0)"
 #define WAS_CONFIGURED          META("directory") " > 0 OR EXISTS (SELECT FROM queues)"
 #define DIGESTS_ARE_NOT_DUE     META("digests until") " > EXTRACT(EPOCH FROM now() + INTERVAL '1 hour') * 1000"
-/* A queue's length is up to a second old, and the note of its oldest message two. But the transaction
- * that has ended that message since has also tracked it. */
+/* A queue's length is up to a second old, and the record of its oldest message two seconds. But a
+ * transaction that has ended that message since has also changed its tracking. */
 #define MESSAGE_IS_STILL_QUEUED                                                                    \
     "EXISTS (SELECT FROM queues WHERE length > 0)"                                                 \
     " AND " META("queued tracking") " = " TRACKING_OF(META("queued object"))
@@ -38,8 +40,8 @@ enum { SAMPLE = 500 }; /* rows at each end of a table */
     " UNION ALL SELECT '" table "', (" ABSENT(table) ")::INTEGER, 1"                               \
     " WHERE " HAD_ROWS_AT_STOP(table) " OR " evidence
 
-/* Without the mark it may be an original of version 0.2.0, so single faults are let through. With the
- * mark -1 an operator has accepted the loss. */
+/* Tables without the mark may be an original of release 0.2, so single faults are let through
+ * there. With the mark -1 an operator has accepted the loss. */
 static const struct pg_statement find_gap = {"ii",
     "SELECT name, missing, seen FROM (SELECT '', 0, 0"
     NOT_EMPTY_IF("entries", WAS_CONFIGURED)
@@ -56,9 +58,10 @@ static const struct pg_statement find_gap = {"ii",
     " ) gaps (name, missing, seen), (SELECT MAX(value) FROM meta WHERE name = 'original') m (mark)"
     " WHERE missing > CASE WHEN mark IS NULL THEN seen / 2 WHEN mark >= 0 THEN 0 END LIMIT 1"};
 
-/* A copy writes the sums of a reception apart from its octets, so that they no longer count (sums.h).
- * This writes them together again where no node of version 0.2.0 can have replaced the octets. Such a
- * node would have given the reception an id of its own epoch, under which the tail has no sum. */
+/* A copy writes the sums of a reception apart from its octets, so that they no longer count
+ * (checksums.h). This writes them together again where no node of release 0.2 can have replaced the
+ * octets. Such a node would have given the reception an id of its own epoch, under which the tail
+ * has no sum. */
 static const struct pg_statement mark_original = {"",
     "WITH l AS MATERIALIZED (SELECT content FROM loose WHERE content >> 32 = object_id >> 32 AND " PG_IS_COPIED "),"
     " c AS (UPDATE chunks SET seq = seq WHERE content = ANY (ARRAY(TABLE l))),"

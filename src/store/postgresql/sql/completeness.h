@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Tables that a dump or logical replication has filled may lack rows. A row of meta tells such a
- * copy from the original: it holds the id of the transaction that wrote it, and in a copy another
- * transaction has. So damage within the original, which is held message by message, stops no start.
- */
+/* Keeps a node from using a copy of the database that lacks rows, as a dump that was restored in
+ * part or a logical replica that is still being filled does.
+ *
+ * A row of meta tells a copy from the original. It holds the id of the transaction that wrote it,
+ * and in a copy another transaction has written it. Only copies are checked, so damage within the
+ * original stops no start; that is dealt with message by message. */
 #pragma once
 
 #include "store/postgresql/sql/sql.h"
@@ -11,12 +13,13 @@
 #define PG_IS_COPIED                                                                               \
     "NOT EXISTS (SELECT FROM meta WHERE name = 'original' AND value = xmin::TEXT::BIGINT)"
 
-/* Looks at the oldest and the newest mail. X4_EUNSUPP: the text says which table lacks rows. */
+/* Follows the references of the oldest and the newest mail. X4_EUNSUPP: the text says which table
+ * lacks rows. */
 int pg_check_copy(struct pg_connection *conn);
-/* No reference shows that all rows of items, deliveries, digests or entries are missing. So these
- * leave evidence of them in meta: the keeper in each round, and a node after it has left, which
- * counts if it was the last. */
+/* No reference would show that all rows of items, deliveries, digests or entries are missing. So
+ * these two leave evidence of such rows in meta. The maintenance calls the first in each round. A
+ * node calls the second after it has left, which has an effect only if it was the last. */
 int pg_record_evidence(struct pg_connection *conn);
 int pg_record_evidence_at_stop(struct pg_connection *conn);
-/* With the transaction under way, the tables become the original. */
+/* Marks the tables as the original, within the current transaction. */
 void pg_send_mark_of_original(struct pg_connection *conn);

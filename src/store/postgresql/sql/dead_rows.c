@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Decides how far back a search begins in a table that is emptied in the order of its ids: mostly a
+ * little, sometimes further, seldom at the start (dead_rows.h). */
 #include "store/postgresql/sql/dead_rows.h"
 
 enum { NEAR_IDS = 128, FAR_IDS = 8192, FAR_MS = 1000, WHOLE_MS = 5 * 60 * 1000 };

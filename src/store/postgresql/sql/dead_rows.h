@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Ways past the dead versions of rows. While any session keeps a snapshot open, the server removes
- * none of them, and an ordinary search reads them all before it finds the living one. */
+/* Ways to find rows quickly among their dead versions. While any session keeps a snapshot open, as
+ * a dump does, the server removes no dead version, and an ordinary search reads them all before it
+ * finds the live one. */
 #pragma once
 
 #include <stdint.h>
@@ -14,10 +15,10 @@
  * so a scan backward meets the living version first. With "=" the planner would drop the order. */
 #define PG_NEWEST(column, key) " WHERE " column " BETWEEN " key " AND " key " ORDER BY " column " DESC LIMIT 1"
 
-/* Whenever a row moves to another page, the server proves that its key is unique, and for that reads
- * all pages that it has been on. A node's row is wide and changes with each commit, so its key
- * changes too: it includes the column "session", whose high half counts laps of 64 beats. Nodes of
- * version 0.2.0 only compare that column with what they have seen before. */
+/* Whenever a row moves to another page, the server checks that its key is unique, and for that
+ * reads all pages that the row has been on. A node's row is wide and changes with each commit, so
+ * its key is made to change too: it includes the column "session", whose high half grows every 64
+ * heartbeats. Nodes of release 0.2 only compare that column with what they have seen before. */
 #define PG_SESSION "(session & 4294967295)"
 static inline int64_t pg_session_column(int64_t session, int64_t heartbeat)
 {

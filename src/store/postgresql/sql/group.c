@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Sorts the rows of a group of transactions into rounds of statements, and sends them (group.h). A
+ * hash table remembers where the last row with each key stands, to find rows that depend on each
+ * other. */
 #include "store/postgresql/sql/group.h"
 
 #include "base/hash.h"
@@ -41,7 +44,7 @@ uint64_t pg_hash(int kind, struct slice s)
     return hash_octets(HASH_START * (uint64_t)kind, s);
 }
 
-/* Two things with one key cost a round, nothing else. */
+/* A collision of two keys only costs a further round. */
 static uint64_t key_of(char letter, const union pg_value *value)
 {
     const int kind = tolower(letter);
@@ -49,7 +52,7 @@ static uint64_t key_of(char letter, const union pg_value *value)
     return pg_hash(kind, strchr("oids", kind) ? slice_make(&value->i, sizeof(value->i)) : value->b);
 }
 
-/* The key's mark, or a free one, which is of an earlier round. */
+/* Finds the key's mark, or else a free one. Marks of earlier rounds count as free. */
 static struct pg_mark *find_mark(struct pg_group *group, uint64_t key)
 {
     size_t at = key % PG_MARKS;

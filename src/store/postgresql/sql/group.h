@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Collects the rows of a group of transactions, and sends them with one statement for each step
- * instead of one for each row. A row that would overtake one that it depends on begins a new round
- * of the steps, so the effect is that of the given order. */
+/* Collects the rows that a group of transactions writes, and sends all rows for the same statement
+ * together, as arrays. So the number of statements does not grow with the group. The statements are
+ * sent in a fixed order, which is called a round. A row that would overtake one that it depends on
+ * begins a new round, so the effect is that of the order in which the rows were added. */
 #pragma once
 
 #include "store/postgresql/sql/statements.h"
@@ -9,14 +10,14 @@
 enum { PG_MARKS = 8192 };
 
 struct pg_group {
-    struct checksummer *checksummer; /* for who adds rows; its engine owns it */
+    struct checksummer *checksummer; /* for the caller that adds rows, which owns it */
     struct buf rows;
     struct buf values; /* of all rows */
     uint64_t round;    /* never the same again, so that marks need no clearing */
     unsigned marked;
     struct pg_mark {
         uint64_t key;
-        uint64_t place; /* round and step of the last row with that key */
+        uint64_t place; /* round and statement of the last row with that key */
     } marks[PG_MARKS];
 };
 
@@ -29,7 +30,8 @@ size_t pg_group_add(struct pg_group *group, enum pg_statement_id id, const union
                     const void *record);
 /* The values from that place on, so that a row can be amended. NULL: memory has run out. */
 union pg_value *pg_group_values(const struct pg_group *group, size_t at);
-/* May be repeated. X4_ENOMEM: the line is closed if a part was sent. */
+/* Sends all rows, and may be repeated. X4_ENOMEM: the connection is closed if a part was sent. */
 int pg_group_send(struct pg_group *group, struct pg_connection *conn);
-/* Must not change: nodes of all versions find the counter of a mailbox by it. */
+/* The result must never change, because nodes of all releases find the counter of a mailbox by
+ * it. */
 uint64_t pg_hash(int kind, struct slice s);

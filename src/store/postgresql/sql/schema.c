@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The tables of the PostgreSQL engine, and the code that creates them, checks that they are all
+ * there, and upgrades them while the nodes are running. */
 #include "store/postgresql/sql/schema.h"
 
 #include "store/postgresql/sql/completeness.h"
@@ -12,13 +14,13 @@
 #define KEY    " BIGINT PRIMARY KEY"
 #define DRAWN  " BIGINT GENERATED ALWAYS AS IDENTITY"
 
-/* As in store/sqlite/sql.c and store/shared.h, and besides:
- * chunks: longer contents, by a number of their own, which objects.chunked or loose.content has.
- * loose: contents that are being received, and by which node.
- * doomed: contents that have lost an owner; the keeper removes them unless they have another.
- * events_new: events that have no number yet.
- * Mail is not compressed: most of it is gone within a second. Where an index repeats a key, it has
- * "id + 0": while a table is empty, the planner would take either index for the other, for good. */
+/* The tables are those of store/sqlite/sql.c, those for store/shared.h, and these:
+ *   chunks      longer contents, by a number of their own, which objects.chunked or loose.content
+ * has loose       contents that are being received, and by which node doomed      contents that
+ * have lost an owner; they are removed unless they have another events_new  events that have no
+ * number yet Mail is not compressed, because most of it is gone within a second. An index that
+ * repeats a key has "id + 0" instead. Otherwise the planner would take either index for the other
+ * while the table is empty, and keep that plan. */
 static const char *const version_1[] = {
     /* IF NOT EXISTS would need the right to create one, even if it exists. */
     "DO $$BEGIN IF " PG_NAMESPACE " IS NULL"
@@ -85,7 +87,7 @@ const struct pg_schema pg_schema = {1, (const char *const *const[]){version_1}};
 #define ALL_KNOW_NEXT                                                                              \
     "(" VERSION " = $1 AND NOT EXISTS (SELECT FROM nodes WHERE dead = 0 AND speaks <= $1))"
 
-/* Appends the names that follow these words at the beginning of a statement. */
+/* Appends the names that follow these words at the beginning of a statement of the schema. */
 static void list_created(const struct pg_schema *schema, int64_t version, const char *words,
                          struct buf *names)
 {
@@ -99,8 +101,9 @@ static void list_created(const struct pg_schema *schema, int64_t version, const 
     }
 }
 
-/* A restore may have broken off, or have been made by another user. It makes keys and indexes last,
- * and without a key a duplicate would not be noticed. */
+/* Checks that all tables, keys, indexes and rights exist. A restore may have broken off, or have
+ * been made by another user. It makes keys and indexes last, and without a key a duplicate would
+ * not be noticed. */
 static int check_parts(struct pg_connection *conn, const struct pg_schema *schema, int64_t version)
 {
     /* clang-format off */
@@ -219,8 +222,8 @@ int pg_adopt_copy(struct pg_connection *conn, const struct pg_schema *schema)
     return pg_commit(conn, NULL);
 }
 
-/* Nobody joins while the schema changes. */
-static void await_turn(struct pg_connection *conn)
+/* Takes the lock that keeps nodes from joining while the schema changes. */
+static void lock_schema(struct pg_connection *conn)
 {
     pg_send_once(conn, "SELECT set_config('lock_timeout', '8s', TRUE)");
     pg_send_once(conn, PG_ADVISORY_LOCK("'schema'"));
@@ -233,8 +236,8 @@ static void send_step(struct pg_connection *conn, const char *const *step)
     pg_send_once(conn, NEXT_VERSION);
 }
 
-/* What to do if the role can make no schema and has none; else "". It is asked beforehand, because
- * a refusal ends the connection. */
+/* Gives advice if the schema is missing and the role may not create it, and else "". This is asked
+ * beforehand, because a refusal ends the connection. */
 static void advise_on_schema(struct pg_connection *conn, char *advice, size_t size)
 {
     static const struct pg_statement ask = {
@@ -248,7 +251,7 @@ static void advise_on_schema(struct pg_connection *conn, char *advice, size_t si
     PQclear(rows);
 }
 
-/* Of nodes that start together all but one fail, and find the tables then. */
+/* If several nodes start together, all but one fail here, and then find the tables. */
 static int create(struct pg_connection *conn, const struct pg_schema *schema, bool for_good)
 {
     char why[ENGINE_TEXT], advice[ENGINE_TEXT / 2];
@@ -258,7 +261,7 @@ static int create(struct pg_connection *conn, const struct pg_schema *schema, bo
     advise_on_schema(conn, advice, sizeof(advice));
     if (!for_good)
         pg_send_once(conn, "BEGIN");
-    await_turn(conn);
+    lock_schema(conn);
     for (int i = 0; i < schema->version; i++)
         send_step(conn, schema->steps[i]);
     if (!for_good)
@@ -291,8 +294,8 @@ int pg_try_creating_tables(struct pg_connection *conn, const struct pg_schema *s
     "(SELECT (MAX(" id ") >> 32) + 1 FROM " table " WHERE " id " < 2000000000::BIGINT << 32)"
 /* clang-format on */
 
-/* An epoch is at least the seconds since 2020, so that a restored database does not reuse ids; and
- * above those in use, whatever clock and counter say. */
+/* An epoch is at least the number of seconds since 2020, so that a restored database does not reuse
+ * ids. It is also above all that are in use, whatever the clock and the counter say. */
 int pg_join(struct pg_connection *conn, const struct pg_schema *schema, const char *name,
             int64_t *epoch)
 {
@@ -313,13 +316,13 @@ int pg_join(struct pg_connection *conn, const struct pg_schema *schema, const ch
         rc = create(conn, schema, true);
     if (rc)
         return rc;
-    await_turn(conn);
+    lock_schema(conn);
     pg_send_mark_of_original(conn);
     return pg_run_int(conn, &join, PG_VALUES({.b = slice_str(name)}, {schema->version}), epoch);
 }
 
-/* sql: the statement of that number in the step from that version; NULL ends the step. It gives up
- * a lock sooner than the writers that wait behind it. */
+/* Runs the statement of that number in the step from that version; sql NULL ends the step. It gives
+ * up on a lock sooner than the writers that wait behind it do. */
 static int advance(struct pg_connection *conn, int64_t version, int64_t number, const char *sql)
 {
     static const struct pg_statement prove = {
@@ -335,8 +338,8 @@ static int advance(struct pg_connection *conn, int64_t version, int64_t number, 
     return pg_run(conn, &note, PG_VALUES({sql ? number + 1 : 0}), NULL);
 }
 
-/* A transaction for each statement: one that held a table while it waited for the next would
- * deadlock with the writers, and stop all nodes at each attempt. */
+/* Each statement has a transaction of its own. One that held a table while it waited for the next
+ * would deadlock with the writers, and stop all nodes at each attempt. */
 int pg_upgrade(struct pg_connection *conn, const struct pg_schema *schema)
 {
     static const struct pg_statement ask = {"i", "SELECT CASE WHEN " ALL_KNOW_NEXT " THEN " PROGRESS
@@ -358,8 +361,8 @@ int pg_upgrade(struct pg_connection *conn, const struct pg_schema *schema)
     return rc == X4_ESTALE ? X4_OK : rc;
 }
 
-/* All versions can use either key, so this is no step, and closes no way back. It hardly waits for
- * its lock, because the writers would queue behind it. */
+/* All releases can use either key, so this is no step of the schema, and a node can still go back
+ * to its old program. It hardly waits for its lock, because the writers would queue behind it. */
 int pg_widen_key_of_nodes(struct pg_connection *conn)
 {
     static const struct pg_statement ask = {

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The tables, and how a node joins those who use them. */
+/* Creates, checks and upgrades the tables, and lets a node join those that use them. */
 #pragma once
 
 #include "store/postgresql/sql/sql.h"
 
-/* steps[n] leads from version n to n + 1; each ends with NULL. A step only adds, because running
- * programs go on with their statements. */
+/* steps[n] is the list of statements that leads from version n to n + 1, and ends with NULL. A step
+ * only adds, because nodes that are running go on with the statements that they have. */
 struct pg_schema {
     int version;
     const char *const *const *steps;
@@ -14,17 +14,17 @@ extern const struct pg_schema pg_schema;
 
 /* X4_ENOTFOUND: there are no tables. X4_EUNSUPP: they are of a later version, or incomplete. */
 int pg_check_schema(struct pg_connection *conn, const struct pg_schema *schema, int64_t *version);
-/* Checks tables that have been copied (copied.h), and marks them as the original if they are whole.
- */
+/* Checks tables that have been copied (completeness.h), and marks them as the original if they are
+ * complete. */
 int pg_adopt_copy(struct pg_connection *conn, const struct pg_schema *schema);
 /* Makes the tables if there are none, and adds a row for this start of the node. */
 int pg_join(struct pg_connection *conn, const struct pg_schema *schema, const char *name,
             int64_t *epoch);
 /* Finds out whether the tables could be made, and leaves none. */
 int pg_try_creating_tables(struct pg_connection *conn, const struct pg_schema *schema);
-/* Takes the next step, if there is one and all living nodes know it. */
+/* Takes the next step of the schema, if there is one and all live nodes know it. */
 int pg_upgrade(struct pg_connection *conn, const struct pg_schema *schema);
-/* Gives tables that version 0.2.0 has made the key that versions.h describes, if it can. */
+/* Gives tables that release 0.2 has made the key that dead_rows.h describes, if it can. */
 int pg_widen_key_of_nodes(struct pg_connection *conn);
 
 /* Raises each sequence that is behind its table (sequences.c). Unless counter_floor is NULL, it

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Logical replication copies no sequences, and operators set them by hand. So none is trusted: one
- * that is behind the numbers in use is raised. */
+/* Raises sequences that are behind the numbers in use. None can be trusted, because logical
+ * replication does not copy them and operators set them by hand. */
 #include "store/postgresql/sql/schema.h"
 
 /* clang-format off */
@@ -9,9 +9,9 @@
 #define BEYOND(table, column, more)                                                                \
     "(SELECT MAX(" column ") FROM " table " WHERE " column " > last" more ")"
 
-/* Only nodes of version 0.2.0 draw from the sequence of "loose", and they overwrite the chunks that
- * have their number. Ours are from 2^32 on, so that sequence must stay below those too. The leap
- * clears numbers that other nodes have drawn and not yet committed. */
+/* Only nodes of release 0.2 draw from the sequence of "loose", and they overwrite the chunks that
+ * have their number. Our numbers begin at 2^32, so that sequence must also stay below that. Adding
+ * 4096 skips the numbers that other nodes have drawn and not yet committed. */
 static const struct pg_statement repair = {"",
     "WITH s AS MATERIALIZED (SELECT owner, sequence,"
     "  CASE WHEN has_sequence_privilege(sequence, 'UPDATE')"
@@ -30,8 +30,9 @@ static const struct pg_statement repair = {"",
 
 /* clang-format on */
 
-/* The low 12 bits of a delivery's id name its counter. No counter goes beyond that limit. In a copy
- * of a store on disk, deliveries that have been deleted may have had any id below the epoch. */
+/* Finds the value above which all counters of deliveries must go on. The low 12 bits of a
+ * delivery's id name its counter, and no counter makes ids beyond the limit here. In a copy of a
+ * store on disk, deliveries that have been deleted may have had any id below the epoch. */
 static const struct pg_statement count_of_deliveries = {
     "", "SELECT GREATEST(MAX(id) >> 12, (SELECT LEAST(value, 2000000000) << 20 FROM meta"
         " WHERE name = 'epoch')) FROM deliveries WHERE id < 9000000000000000000"};
@@ -44,7 +45,7 @@ int pg_repair_sequences(struct pg_connection *conn, int64_t *counter_floor)
                          : pg_commit(conn, NULL);
 }
 
-/* The server names the index in every language. */
+/* The message names the index, whatever the server's language. */
 bool pg_drew_used_number(const struct pg_connection *conn)
 {
     return strstr(conn->text, "track_pkey") || strstr(conn->text, "events_new_pkey") ||

@@ -35,7 +35,7 @@
 #define PG_SITE "split_part(current_setting('application_name'), ' ', 1)"
 
 /* Takes a lock of that name until the end of the transaction. Only later statements see what its
- * last holder has done. For the default schema it is the lock that version 0.2.0 takes. */
+ * last holder has done. For the default schema it is the lock that release 0.2 takes. */
 #define PG_ADVISORY_LOCK(name)                                                                     \
     "SELECT pg_advisory_xact_lock(CASE " PG_SCHEMA_NAME " WHEN '" PG_DEFAULT_SCHEMA "' THEN 400"   \
     " ELSE hashtext(" PG_SCHEMA_NAME ") END, hashtext(" name "))"

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The text of all statements that write, in one table. Their results arrive only after the commit,
+ * so each statement checks its own conditions and raises an error if they fail (PG_UNLESS). */
 #include "store/postgresql/sql/statements.h"
 
 /* OFFSET 0 keeps a subquery from becoming a join, which might read a whole table. The frequent
- * steps call unnest() in the list of columns, because in FROM it first copies each array into a
- * table. */
+ * statements call unnest() in the list of columns, because in FROM it first copies each array into
+ * a table. */
 
-/* The server copies an array several times, which gets dear once it outgrows the caches. */
+/* The server copies an array several times, which gets slow once it outgrows the caches. */
 enum { CHUNKS_AT_ONCE = 4 };
 
 /* clang-format off */
@@ -15,7 +17,7 @@ enum { CHUNKS_AT_ONCE = 4 };
 #define COUNTER        "'counter ' || counter"
 #define RECEIVED       "(SELECT content FROM loose WHERE object_id = $1)"
 #define DROP_TAIL_SUM  "(DELETE FROM notes WHERE topic = " PG_TAIL_TOPIC " AND name = " PG_SUMS_NAME("$1") ")"
-/* They follow the envelope's sum. */
+/* The sums of the chunks follow that of the envelope. */
 #define SET_CHUNK_SUMS(id, sums)                                                                   \
     "UPDATE notes SET json = overlay(json PLACING COALESCE(" sums ", '') FROM 9) WHERE" PG_ARE_SUMS_OF(id)
 #define NO_SECOND(condition, id)                                                                   \
@@ -32,7 +34,8 @@ enum { CHUNKS_AT_ONCE = 4 };
 #define AS_SEEN(update, what, id)                                                                  \
     "WITH hit AS (" update " RETURNING 1) SELECT"                                                  \
     PG_UNLESS("COUNT(*) = 0", PG_ESTALE, "changed meanwhile: " what, id) "FROM hit"
-/* Each portion of an expiry ($5: it is not the first) goes on at the key where the one before ended. */
+/* Each portion of an expiry goes on at the key where the one before ended. $5 is 0 for the
+ * first. */
 #define EXPIRED_TO(n)                                                                              \
     "(SELECT COALESCE((CASE WHEN $5 > 0 THEN current_setting('x400.expired') END::BIGINT[])[" n "],"\
     " -9223372036854775807))"
@@ -56,7 +59,8 @@ enum { CHUNKS_AT_ONCE = 4 };
     " AND NOT EXISTS (SELECT FROM deliveries WHERE object_id = o.id OFFSET 0)"
 
 const struct pg_write_statement pg_write_statements[STMT_COUNT] = {
-    /* Else two nodes that end the last two references at once would each leave the object. */
+    /* Without this lock, two nodes that end the last two references at once would each leave the
+     * object. */
     [STMT_LOCK_OBJECTS] = {"", {"I",
         "SELECT COUNT(*) FROM (SELECT FROM objects WHERE id = ANY ($1) ORDER BY id FOR UPDATE) o"}},
     /* The conflict locks a row that another node has just made. */
@@ -71,8 +75,8 @@ const struct pg_write_statement pg_write_statements[STMT_COUNT] = {
         "WITH p AS (DELETE FROM partials WHERE object_id = $1),"
         " f AS (DELETE FROM frames WHERE object_id = $1), s AS " DROP_TAIL_SUM
         " UPDATE loose SET node = $2 WHERE object_id = $1"}},
-    /* $4: an unused number, for a content that has none yet. A reception may put its own chunks again,
-     * but never touches a content that an object or another reception has. */
+    /* $4: an unused number, for a content that has none yet. A reception may put its own chunks
+     * again, but never touches a content that an object or another reception has. */
     [STMT_PUT_CHUNKS] = {"oS", {"IIBII",
         "WITH n AS (SELECT unnest($1) AS object_id, unnest($2) AS seq, unnest($4) AS unused, unnest($5) AS sum),"
         " l AS (INSERT INTO loose OVERRIDING SYSTEM VALUE"
@@ -91,7 +95,8 @@ const struct pg_write_statement pg_write_statements[STMT_COUNT] = {
         " FROM (SELECT unnest($1) AS object_id, unnest($2) AS seq, unnest($3) AS data) c"
         " WHERE (SELECT COUNT(*) FROM d) >= 0"}, /* so that the deletion comes first */
         .rows_max = CHUNKS_AT_ONCE},
-    /* Apart, so that each sees what was committed while the one before waited for its lock. */
+    /* These three are separate, so that each sees what was committed while the one before waited
+     * for its lock. */
     [STMT_MOVE_CHUNKS] = {"oo", {"iii", "UPDATE loose SET object_id = $2, node = $3 WHERE object_id = $1"}},
     [STMT_MOVE_PARTIAL] = {"oo", {"iib",
         AS_SEEN("UPDATE partials SET object_id = $2 WHERE object_id = $1 AND (length($3) = 0 OR state = $3)",
@@ -113,7 +118,7 @@ const struct pg_write_statement pg_write_statements[STMT_COUNT] = {
         " INSERT INTO doomed (content) TABLE l"}},
 
     /* ---- objects ---- */
-    /* Those with a short content, each with its sums and its first item. */
+    /* New objects with a short content, each with its sums and its first item. */
     [STMT_NEW_OBJECTS] = {"O", {"IBBIIIRR",
         "WITH o AS (INSERT INTO objects (id, envelope, content, {object})"
         "  SELECT unnest($1), unnest($2), unnest($3), {object:unnest($#)}),"
@@ -130,7 +135,8 @@ const struct pg_write_statement pg_write_statements[STMT_COUNT] = {
         "  ON CONFLICT (topic, name) DO UPDATE SET json = overlay(notes.json PLACING excluded.json FROM 1))"
         " INSERT INTO objects (id, envelope, {object}) VALUES ($1, $2, {object:$#})"
         " ON CONFLICT (id) DO UPDATE SET envelope = $2, {object:# = $#}", {&record_object}}},
-    /* As content_is_complete(). */
+    /* Gives an object the chunks that were received for it, and checks them as
+     * content_is_complete() does. */
     [STMT_ADOPT] = {"o", {"ii",
         "WITH o AS (SELECT kind, content_len, length(content) AS inside, chunked_len"
         "  FROM objects WHERE id = $1),"
@@ -188,9 +194,10 @@ const struct pg_write_statement pg_write_statements[STMT_COUNT] = {
         " SELECT * FROM unnest($1, $2, {delivery:$#}) n (id, object_id) WHERE" HAS_OBJECT
         "ON CONFLICT (id) DO UPDATE SET object_id = excluded.object_id, {delivery:# = excluded.#}",
         {&record_delivery}}},
-    /* All parts see mailboxes as they were before. room: how many entries a mailbox may have had, if
-     * each new one is to be within its quota. A counter keeps up with the clock, so that a restored
-     * database does not reuse ids, and with $5, which is what the stored ids have reached. */
+    /* All parts of the statement see the mailboxes as they were before it. "room" is how many
+     * entries a mailbox may have had if each new one is to be within its quota. A counter keeps up
+     * with the clock, so that a restored database does not reuse ids, and with $5, which is what
+     * the stored ids have reached. */
     [STMT_ADD_DELIVERIES] = {"o", {"IIIIIR",
         "WITH n AS (SELECT *, COUNT(NULLIF(attached, 1)) OVER (PARTITION BY counter ORDER BY place) AS nth,"
         "  quota - ROW_NUMBER() OVER (PARTITION BY mailbox ORDER BY place) AS room"
@@ -232,7 +239,8 @@ const struct pg_write_statement pg_write_statements[STMT_COUNT] = {
         "INSERT INTO digests SELECT * FROM unnest($1, $2) ORDER BY 1"
         " ON CONFLICT (digest) DO UPDATE SET until_ms = excluded.until_ms"}},
     [STMT_CLAIM_DIGESTS] = {"g", {"BI", "INSERT INTO digests SELECT unnest($1), unnest($2) ORDER BY 1"}},
-    /* It also sees what later transactions of its round write, and then fails once for nothing. */
+    /* It also sees what later transactions of its round write, and then fails once without
+     * cause. */
     [STMT_EXPECT_ABSENT] = {"", {"B",
         "SELECT" PG_UNLESS("COUNT(*) > 0", PG_EEXIST, "duplicate; digests known:", "COUNT(*)")
         "FROM digests WHERE digest = ANY ($1)"}},
@@ -258,8 +266,9 @@ const struct pg_write_statement pg_write_statements[STMT_COUNT] = {
                 "directory", "$1")}},
     [STMT_SET_NODE] = {NULL, {"iiibbi",
         "UPDATE nodes SET directory = $2, flags = $3, addresses = $4, json = $5 WHERE epoch = $1 AND session = $6"}},
-    /* A slow statement ahead of its fence counts like the lock on its row. The connection is known
-     * by the node's name, which a later start would have too. */
+    /* A node is not taken over while a slow statement ahead of its fence is running, just as if its
+     * row were locked. Its connection is known by the node's name, which a later start would have
+     * too. */
     [STMT_REFUSE_IF_COMMITTING] = {NULL, {"ii",
         "SELECT" PG_UNLESS("TRUE", PG_ETIMEOUT, "it is committing: node", "epoch")
         "FROM nodes n WHERE epoch = $1 AND dead = 0"
@@ -270,7 +279,7 @@ const struct pg_write_statement pg_write_statements[STMT_COUNT] = {
     [STMT_TAKE_NODE] = {NULL, {"iii",
         AS_SEEN("UPDATE nodes SET dead = 1 WHERE epoch = $1 AND " PG_SESSION " = $2 AND beat = $3 AND dead = 0",
                 "node", "$1")}},
-    /* Waits for chunks that are being committed, so that the next step sees them. */
+    /* Waits for chunks that are being committed, so that the next statement sees them. */
     [STMT_FENCE_BULK] = {NULL, {"i", "DELETE FROM meta WHERE name = " PG_BULK_ROW}},
     [STMT_CLEAN_UP_NODE] = {NULL, {"i",
         "WITH n AS (UPDATE nodes SET dead = 1 WHERE epoch = $1),"

@@ -1,14 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The statements that write. An operation becomes one or more rows of values, each for a step. */
+/* The statements that write. Each operation of a transaction becomes one or more rows of values for
+ * these statements, which group.h collects and sends. */
 #pragma once
 
 #include "store/postgresql/sql/sql.h"
 
-/* Changes a row of the node whose epoch is $1, or fails. Yields the beat. */
+/* The fence, which ends each commit: it changes a row of the node whose epoch is $1 and yields the
+ * heartbeat, or fails the transaction if the node has been taken for dead. */
 #define PG_FENCE(change, heartbeat)                                                                \
     "WITH f AS (" change " RETURNING " heartbeat " AS beat) SELECT MAX(beat)," PG_UNLESS(          \
         "COUNT(*) = 0", PG_EFENCED, "taken for dead: node", "$1") "FROM f"
-/* The name in meta of the row that fences its bulk line. */
+/* The name of the row in meta that fences the node's bulk connection. */
 #define PG_BULK_ROW "'bulk ' || $1"
 
 /* In the order in which they are sent, which is the same on all nodes so that their locks do not
@@ -78,9 +80,10 @@ enum pg_statement_id {
 enum { PG_NEW_ITEM_AT = 5 };
 
 struct pg_write_statement {
-    /* What each of the first values names: o object, i item, d delivery, g digest, e entry, n note,
-     * s seq of a chunk. Rows that name the same keep their order; with a capital they also get
-     * separate statements. NULL: it keeps its order with all rows. */
+    /* A letter for each of the first values, which says what it names: o an object, i an item, d a
+     * delivery, g a digest, e an entry, n a note, s the seq of a chunk. Rows that name the same
+     * thing keep their order; with a capital letter they also get separate statements. NULL: the
+     * row keeps its order with all others. */
     const char *keys;
     struct pg_statement statement; /* if it takes arrays, it serves many rows at once */
     size_t rows_max;               /* for one statement; 0: any number */

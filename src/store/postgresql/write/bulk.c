@@ -1,10 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The line for chunks and partials (store/bulk.h). It is fenced and settled like the writer's, but
- * by a row of its own, because the node's row would stay locked while megabytes are flushed. The
- * line begins as a lost one: so the first long content opens it, and makes the row. */
+/* The second writer of a node, which commits the chunks and partials of long contents on a
+ * connection of its own (store/bulk.h).
+ *
+ * Like the main writer it ends each commit with a fence, and finds out after a lost connection
+ * whether the commit was stored. But it uses a row of its own for that, because the node's row
+ * would stay locked while megabytes are flushed. The connection begins as a lost one, so the first
+ * long content opens it and makes the row. */
 #include "store/postgresql/write/write.h"
 
-/* The row's value is the session, and the beat in its low bits. */
+/* The row's value has the session in its high bits, and the heartbeat in its low ones. */
 #define HEARTBEAT_BITS "40"
 #define HEARTBEAT      "(meta.value % (1::BIGINT << " HEARTBEAT_BITS "))"
 #define SESSION        "(meta.value >> " HEARTBEAT_BITS ")"
@@ -62,8 +66,8 @@ static int commit(struct engine *engine)
     return X4_OK;
 }
 
-/* As pg_reconnect_writer(). The lock keeps a takeover from missing a row that is just being made.
- */
+/* Works as pg_reconnect_writer() does. The lock keeps a takeover from missing a row that is just
+ * being made. */
 static int reconnect(struct engine *engine, bool *committed)
 {
     static const struct pg_statement fence = {

@@ -1,5 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The commit of a group: its steps and the fence, locks in its way, and a lost connection. */
+/* Commits a group of transactions, and deals with what can get in its way: locks, a sequence that
+ * was set back, and a lost connection.
+ *
+ * Each commit ends with the fence, which advances the heartbeat in the node's row and fails if
+ * another node has marked that row as dead. After a lost connection the heartbeat also shows
+ * whether the last commit was stored. */
 #include "clock/clock.h"
 #include "store/postgresql/sql/completeness.h"
 #include "store/postgresql/write/write.h"
@@ -11,7 +16,7 @@ enum {
     LOCKED_MS = 2000,
     LOCK_QUEUE_TIMEOUT_MS = 8 * PG_LOCK_WAIT_MS, /* all other nodes may be ahead of us */
     STUCK_MS =
-        PG_LOCK_WAIT_MS + 2000, /* of a node's statement; a missing standby has been told by then */
+        PG_LOCK_WAIT_MS + 2000, /* for a node's statement; a missing standby is reported earlier */
 };
 
 int pg_begin(struct engine *engine)
@@ -33,7 +38,7 @@ void pg_rollback(struct engine *engine)
 #define FENCE(change, condition)                                                                   \
     PG_FENCE("UPDATE nodes SET " change " WHERE epoch = $1 AND dead = 0 AND " condition, "beat")
 
-/* The fence compares the beat too, because tables can be restored under an open connection. */
+/* The fence compares the heartbeat too, because tables can be restored under an open connection. */
 static int run_group(struct pg_writer *w, int64_t epoch)
 {
     static const struct pg_statement fence = {
@@ -48,7 +53,8 @@ static int run_group(struct pg_writer *w, int64_t epoch)
     return pg_run_durably(&w->conn, &fence, values, &heartbeat);
 }
 
-/* Somebody has set a sequence back. The caller must not take that for a duplicate. */
+/* Somebody has set a sequence back, so the group has drawn a number that is in use. The caller must
+ * not take that for a duplicate message. */
 static int run_group_repaired(struct pg_writer *w, int64_t epoch)
 {
     int rc = pg_repair_sequences(&w->conn, NULL);
@@ -69,7 +75,7 @@ static void note_stored(struct engine_pg *e)
     pg_notify(e, &e->writer.notifications);
 }
 
-/* The group has failed before its fence, perhaps because of what a successor has done. */
+/* A group may fail before its fence because of what the node that has taken over has done. */
 int pg_unless_fenced(struct pg_connection *conn, int64_t epoch, int error)
 {
     static const struct pg_statement lives = {"i", "SELECT " PG_IS_ALIVE("$1")};
@@ -80,7 +86,8 @@ int pg_unless_fenced(struct pg_connection *conn, int64_t epoch, int error)
     return pg_fail(conn, X4_EFENCED, NULL);
 }
 
-/* Are all locks that can stop a writer those of nodes that get on, or await their turn? */
+/* Do all locks that can stop a writer belong to nodes that are making progress or waiting
+ * themselves? */
 static bool only_nodes_lock(struct pg_connection *conn)
 {
     static const struct pg_statement ask = {
@@ -97,7 +104,9 @@ static bool only_nodes_lock(struct pg_connection *conn)
     return !pg_run_int(conn, &ask, PG_VALUES({STUCK_MS}), &only) && only;
 }
 
-/* Nodes that take turns at a mailbox are slow: there is no session that an operator should end. */
+/* Reports a lock that stays in the way. If only nodes hold it, as when they all deliver to one
+ * mailbox, that is reported as slowness, because there is no session that an operator should
+ * end. */
 static void note_lock(struct engine_pg *e, bool in_the_way, int64_t began_ms)
 {
     struct pg_writer *w = &e->writer;
@@ -133,8 +142,9 @@ static bool another_node_commits(struct pg_connection *conn)
     return !pg_run_int(conn, &ask, NULL, &commits) && commits;
 }
 
-/* Keeps its place in the server's queue for a lock, since a node that came back every 200 ms might
- * never find it free. It locks its own row first, so that no takeover succeeds meanwhile. */
+/* Runs the group with a long timeout for locks, so that it keeps its place in the server's queue; a
+ * node that came back every 200 ms might never find the lock free. It locks its own row first, so
+ * that no takeover succeeds meanwhile. */
 static int run_group_waiting_for_locks(struct pg_writer *w, int64_t epoch)
 {
     static const struct pg_statement await = {"i",
@@ -152,8 +162,8 @@ static int run_group_waiting_for_locks(struct pg_writer *w, int64_t epoch)
     return rc;
 }
 
-/* A lock that stays counts as a lost line: the group waits, and settling shows the other nodes that
- * this one lives. */
+/* A lock that stays is treated like a lost connection: the group waits, and each reconnecting
+ * changes the node's row, which shows the others that it is alive. */
 int pg_commit_group(struct engine *engine)
 {
     struct engine_pg *e = pg_of(engine);
@@ -177,7 +187,7 @@ int pg_commit_group(struct engine *engine)
     if (rc == X4_ETIMEOUT)
         return pg_fail(&w->conn, w->takes_node ? X4_EBUSY : X4_ELOST,
                        "another session holds a lock");
-    if (rc == X4_EFULL) /* deletions and beats must not fail for want of room for events */
+    if (rc == X4_EFULL) /* deletions and heartbeats must not fail because events find no space */
         w->numbered_ms = clock_ms() + STORE_LEASE_MS;
     if (rc)
         rc = pg_unless_fenced(&w->conn, engine->epoch, rc);
@@ -212,9 +222,10 @@ static int connect_writer(struct engine_pg *e)
     return rc;
 }
 
-/* The update waits for a commit that is still going on, one that has not begun fails by its old
- * session, and its own commit takes all earlier ones to the standby. We choose the session, so that
- * an attempt that arrives after a later one changes nothing. */
+/* Raises the session in the node's row. That update waits for a commit that is still going on,
+ * makes one that has not begun fail by its old session, and takes all earlier ones to the standby.
+ * The heartbeat then says whether the last commit was stored. We choose the new session ourselves,
+ * so that an attempt that arrives after a later one changes nothing. */
 int pg_reconnect_writer(struct engine *engine, bool *committed)
 {
     static const struct pg_statement settle = {
@@ -238,7 +249,8 @@ int pg_reconnect_writer(struct engine *engine, bool *committed)
     return rc;
 }
 
-/* A lost line shows at the next commit. */
+/* Goes on with an expiry that has more to delete. A lost connection is left for the next commit to
+ * find. */
 int pg_expire_more(struct engine *engine, bool *more)
 {
     static const struct pg_statement ask = {
@@ -255,8 +267,8 @@ int pg_expire_more(struct engine *engine, bool *more)
     return rc == X4_ELOST || rc == X4_ETIMEOUT ? X4_OK : rc;
 }
 
-/* If this fails, the others find out by the beat. A tool that had the database to itself leaves no
- * row, which operators would see as a node that has gone. */
+/* If this fails, the others find out by the missing heartbeat. A tool that had the database to
+ * itself leaves no row, because operators would see it as a node that has gone. */
 void pg_leave(struct engine_pg *e)
 {
     struct pg_connection *conn = &e->writer.conn;

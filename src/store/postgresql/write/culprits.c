@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Names the transactions for which a group has failed, so that the others run again as one. */
+/* Finds the transactions that have made a group fail, so that the others can run again as one
+ * instead of being bisected. It knows the common causes: a duplicate, a full mailbox, and a
+ * takeover. */
 #include "store/postgresql/write/write.h"
 
-/* Of a digest, or of a place in a mailbox. */
+/* A transaction's claim to a digest, or to a place in a mailbox. */
 struct claim {
     struct slice key;
     int64_t quota;
@@ -27,7 +29,7 @@ static void add_claim(struct buf *claims, struct claim claim)
     buf_append(claims, &claim, sizeof(claim));
 }
 
-/* Up to an expiry, after which a digest that is there now may be free. */
+/* It stops at an expiry, because after that a digest that exists now may be free. */
 static void list_claims(struct list *from, const struct list *to, struct buf *digests,
                         struct buf *places)
 {
@@ -50,7 +52,8 @@ static void list_claims(struct list *from, const struct list *to, struct buf *di
     }
 }
 
-/* False: none fails. A lost line shows at the next commit. */
+/* Marks the transactions whose claims fail. False: there are none. A lost connection is left for
+ * the next commit to find. */
 static bool mark_failed_claims(struct pg_connection *conn, const struct pg_statement *find,
                                const struct buf *list)
 {
@@ -83,8 +86,9 @@ static bool mark_failed_claims(struct pg_connection *conn, const struct pg_state
     return found;
 }
 
-/* Each further attempt would wait for the lock again. And a takeover is mostly stale because
- * commits are slow, when looking for it by halves takes longest. One that was not is repeated. */
+/* Takeovers are taken for the culprits without proof. After a lock, each further attempt would wait
+ * for it again. And a takeover is mostly stale because commits are slow, which is when bisecting
+ * takes longest. One that fails wrongly is repeated by its caller. */
 static void mark_takeovers(struct list *from, const struct list *to)
 {
     for (struct list *link = from; link != to; link = link->next) {
@@ -107,8 +111,8 @@ void pg_find_culprits(struct engine *engine, int error, struct list *from, const
     buf_init(&digests, TXN_OCTETS_MAX);
     buf_init(&places, TXN_OCTETS_MAX);
     list_claims(from, to, &digests, &places);
-    /* Duplicates go first, as they take no place. Who is denied one that stays free after all is
-     * decided upon again like the others, and finds it. */
+    /* Duplicates go first, because they take no place in a mailbox. A message that is denied a
+     * place which stays free after all is decided again, and then gets it. */
     if (!mark_failed_claims(&w->conn, &known_digests, &digests))
         mark_failed_claims(&w->conn, &beyond_quotas, &places);
     buf_free(&digests);

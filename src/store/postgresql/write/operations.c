@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The operations of a transaction become rows of steps, which write.c commits. */
+/* Translates the operations of a transaction (store/engine.h) into rows for the statements of
+ * sql/statements.c. Nothing is sent here; commit.c does that for the whole group. */
 #include "base/limits.h"
 #include "clock/clock.h"
 #include "store/postgresql/write/write.h"
@@ -48,8 +49,9 @@ static void move_partial(struct pg_group *group, int64_t epoch, const struct sto
         ADD_TO(group, STMT_MOVE_FRAME, {from}, {to});
 }
 
-/* Not the id of its object: a reception that another node takes over gets a new id and keeps its
- * content, while the first node may still put chunks under the old one. */
+/* A content gets a number of its own instead of the id of its object. A reception that another node
+ * takes over gets a new id and keeps its content, while the first node may still put chunks under
+ * the old id. */
 static int64_t unused_content(struct engine_pg *e)
 {
     return e->base.epoch << 32 | ++e->contents_drawn;
@@ -93,8 +95,9 @@ static void share_content(struct pg_writer *w, const struct op_share *share)
     ADD(w, STMT_SHARE, {share->from}, {share->to});
 }
 
-/* Only this node makes ids of its epoch, so one that it has never named cannot be in the table. A
- * transaction that is run again has named its ids before, and takes the longer way. */
+/* Returns whether the item is certainly new, which allows a cheaper statement. Only this node makes
+ * ids of its epoch, so one that it has never named cannot be in the table. A transaction that is
+ * run again has named its ids before, and takes the longer way. */
 static bool name_item(struct pg_writer *w, int64_t epoch, int64_t id)
 {
     const bool is_new = store_epoch_of(id) == epoch && id > w->highest_item;
@@ -133,8 +136,8 @@ static void put_delivery(struct pg_writer *w, const struct store_delivery *d)
     ADD_RECORD(w, STMT_PUT_DELIVERIES, d, {d->id}, {d->object_id});
 }
 
-/* A counter for ids is locked until the commit. Mailboxes are spread over the first COUNTERS,
- * and what nodes shelve over as many more. */
+/* A delivery gets its id from a counter, which stays locked until the commit. Mailboxes are spread
+ * over the first COUNTERS. For unordered deliveries each node uses one of as many more. */
 static void add_delivery(struct pg_writer *w, int64_t epoch, const struct op_addition *a)
 {
     enum { COUNTERS = 1024 };
@@ -167,7 +170,8 @@ static void delete_item(struct pg_writer *w, int64_t epoch, const struct op *op)
     end_reference(w, statement, &op->u.gone);
 }
 
-/* Of a transaction, from its first operation on. */
+/* Does the transaction that begins with this operation delete one item, and change no other mail?
+ * That is how a message is sent, and it has a cheaper statement. */
 static bool only_deletes_item(const struct op *op)
 {
     unsigned deleted = 0;
@@ -330,7 +334,8 @@ int pg_apply(struct engine *engine, const struct op *op)
     return X4_OK;
 }
 
-/* As at the end of a reception. The object's settling then does for the chunk too. */
+/* Is the chunk followed by its object, as at the end of a reception? Settling the object then
+ * covers the chunk too. */
 static bool precedes_its_object(const struct op *chunk)
 {
     const struct op *next = chunk->next;
