@@ -53,7 +53,7 @@ static inline struct member *member_of(struct engine *engine)
     return (struct member *)engine;
 }
 
-/* ---- shared_write.c; the lock is held--------------------------------------------------------- */
+/* ---- shared_write.c; the lock is held -------------------------------------------------------- */
 extern const struct record_shape member_call;
 struct memory_key member_key_of_queue(struct slice dn);
 int member_apply(struct engine *engine, const struct op *op);
@@ -62,7 +62,7 @@ int member_put_node(struct engine_memory *e, const struct store_node *node);
 /* Marks it dead, and deletes what only it had use for. */
 int member_bury(struct engine_memory *e, const struct store_node *node);
 
-/* ---- shared_read.c---------------------------------------------------------------------------- */
+/* ---- shared_read.c --------------------------------------------------------------------------- */
 /* The next record of a table, or NULL; as memory_next(). */
 const void *member_next(const struct engine_memory *e, char table, struct kv_entry *at);
 int64_t member_queue_length(const struct engine_memory *e, struct slice dn);

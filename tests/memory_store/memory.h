@@ -78,7 +78,7 @@ void *memory_get(const struct engine_memory *e, char table, int64_t id);
 bool memory_next(const struct engine_memory *e, const struct memory_key *prefix,
                  struct kv_entry *at);
 
-/* ---- memory.c: changing the map, in a transaction--------------------------------------------- */
+/* ---- memory.c: changing the map, in a transaction -------------------------------------------- */
 struct record_shape;
 int memory_set(struct engine_memory *e, const struct memory_key *key,
                const struct record_shape *shape, const void *record);
@@ -87,7 +87,7 @@ int memory_unset(struct engine_memory *e, struct memory_key key);
 /* Notes "what id" as the words of an error, and returns that. */
 int memory_refuse(struct engine_memory *e, int error, const char *what, int64_t id);
 
-/* ---- memory_content.c: as in sqlite_content.c------------------------------------------------- */
+/* ---- memory_content.c: as in sqlite_content.c ------------------------------------------------ */
 int memory_put_chunk(struct engine_memory *e, const struct op *op);
 int memory_drop_chunks(struct engine_memory *e, const struct op *op);
 int memory_share_content(struct engine_memory *e, const struct op *op);
@@ -98,7 +98,7 @@ int memory_settle_delete(struct engine_memory *e, int64_t object_id);
 struct slice memory_received(const struct engine_memory *e, int64_t object_id, uint32_t seq);
 int memory_drop_from(struct engine_memory *e, int64_t object_id, uint32_t first);
 
-/* ---- memory_partial.c: as in sqlite_partial.c------------------------------------------------- */
+/* ---- memory_partial.c: as in sqlite/partials.c ----------------------------------------------- */
 int memory_put_partial(struct engine_memory *e, const struct op *op);
 int memory_delete_partial(struct engine_memory *e, const struct op *op);
 int memory_get_partial(struct engine *engine, int64_t object_id, struct arena *arena,
@@ -107,7 +107,7 @@ int memory_read_partial(struct engine *engine, int64_t object_id, uint32_t seq, 
                         size_t *got);
 int memory_scan_partials(struct engine *engine, store_partial_fn *each, void *ctx);
 
-/* ---- memory_read.c: as in store.h------------------------------------------------------------- */
+/* ---- memory_read.c: as in store.h ------------------------------------------------------------ */
 int memory_get_object(struct engine *engine, int64_t id, struct arena *arena,
                       struct store_object *out);
 int memory_read_content(struct engine *engine, int64_t object_id, struct content_span *span);

@@ -78,7 +78,8 @@ static const char *const version_1[] = {
     NULL,
 };
 
-const struct pg_schema pg_schema = {1, (const char *const *const[]){version_1}};
+static const char *const *const steps[] = {version_1};
+const struct pg_schema pg_schema = {sizeof(steps) / sizeof(steps[0]), steps};
 
 #define VERSION      "(SELECT value FROM meta WHERE name = 'schema')"
 #define NEXT_VERSION "UPDATE meta SET value = value + 1 WHERE name = 'schema'"
