@@ -96,7 +96,7 @@ static json_t *queues_of(const struct control *c, int64_t epoch)
     for (struct mta_queue *q = mta_next_queue(c->p.mta, NULL); q; q = mta_next_queue(c->p.mta, q)) {
         const bool exists = *q->dn != '/' || q->ops || mta_queue_length(q);
 
-        if (exists && mta_queue_home(q) == epoch)
+        if (exists && (!c->cluster_view || mta_queue_home(q) == epoch))
             json_array_append_new(list, json_string(q->dn));
     }
     return list;
