@@ -16,9 +16,9 @@ struct run {
 
 static const struct conf_class *class_of_shape(const char *dn)
 {
-    for (int i = 0; i < CONF_NODE; i++)
-        if (conf_dn_has_shape(dn, conf_class((enum conf_class_id)i)->shape))
-            return conf_class((enum conf_class_id)i);
+    for (const struct conf_class *c = NULL; (c = conf_next_class(c)) != NULL;)
+        if (conf_dn_has_shape(dn, c->shape))
+            return c;
     return NULL;
 }
 

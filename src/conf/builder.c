@@ -239,7 +239,7 @@ static int build(struct builder *b, const struct directory *from, bool replace,
         struct conf_object *object = &b->items[i].entry->slot.object;
 
         if (is_new(&b->items[i]))
-            object->fallback = directory->fallback[object->class_->id];
+            object->fallback = json_object_get(directory->fallback, object->class_->name);
     }
     error = take_over(b, from, replace, directory);
     if (!error)

@@ -59,16 +59,14 @@ static unsigned concerned(const struct checking *c)
         classes |= 1u << CONF_SERVER;
     if (c->changed & 1u << CONF_STACK) /* they use its certificates */
         classes |= 1u << CONF_CONNECTOR;
-    for (int id = 0; id < CONF_NODE; id++) {
-        const struct conf_class *class_ = conf_class((enum conf_class_id)id);
-
-        if ((c->removed & 1u << id) && conf_class_receives(class_))
+    for (const struct conf_class *class_ = NULL; (class_ = conf_next_class(class_)) != NULL;) {
+        if ((c->removed & 1u << class_->id) && conf_class_receives(class_))
             classes |= CONF_MARK_PARTIES;
         for (size_t i = 0; i < class_->count; i++) {
             const struct conf_attribute *a = &class_->attributes[i];
 
             if (a->type == CONF_DN && (c->removed & 1u << a->refers))
-                classes |= 1u << id;
+                classes |= 1u << class_->id;
         }
     }
     return classes;

@@ -267,7 +267,7 @@ void conf_check_object(const struct directory *before, const struct directory *d
     check_parent(&c, slot);
     check_references(&c, slot);
     conf_check_parties(before, directory, slot, errors);
-    if (slot->object.class_->id == CONF_CONNECTOR)
+    if (slot->object.class_ == conf_class(CONF_CONNECTOR)) /* not those of other kinds */
         check_connector(&c, slot);
     if (slot->object.class_->id == CONF_LIST)
         check_list(&c, slot);

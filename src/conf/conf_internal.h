@@ -98,13 +98,13 @@ struct entry {
 struct directory {
     atomic_uint refs;
     int64_t revision;
-    struct sorted objects;              /* struct slot, by DN; the marks are the classes */
-    struct sorted addresses;            /* struct address_key */
-    struct sorted memberships;          /* struct party_key */
-    struct gateway_maps *gateways;      /* NULL: there are none */
-    struct sorted_at *last;             /* position of the last result of directory_next() */
-    json_t *fallback[CONF_CLASS_COUNT]; /* shared by all snapshots */
-    json_t *loading;                    /* objects from directory_load(), for directory_finish() */
+    struct sorted objects;         /* struct slot, by DN; the marks are the classes */
+    struct sorted addresses;       /* struct address_key */
+    struct sorted memberships;     /* struct party_key */
+    struct gateway_maps *gateways; /* NULL: there are none */
+    struct sorted_at *last;        /* position of the last result of directory_next() */
+    json_t *fallback; /* the defaults of each class by its name; shared by all snapshots */
+    json_t *loading;  /* objects from directory_load(), for directory_finish() */
 };
 
 /* Takes over json. NULL: out of memory. */

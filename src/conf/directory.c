@@ -117,8 +117,8 @@ static const struct sorted_kind slots = {compare_slots, take_slot, drop_slot, ma
 static const struct sorted_kind addresses = {conf_address_compare, take_address, drop_address,
                                              NULL};
 
-/* fallback: the snapshot gets its own reference for each class. */
-static struct directory *directory_new(json_t *const fallback[CONF_CLASS_COUNT])
+/* fallback: the snapshot gets its own reference. */
+static struct directory *directory_new(json_t *fallback)
 {
     struct directory *directory = calloc(1, sizeof(*directory));
 
@@ -129,8 +129,7 @@ static struct directory *directory_new(json_t *const fallback[CONF_CLASS_COUNT])
     directory->addresses.kind = &addresses;
     directory->memberships.kind = &conf_memberships;
     directory->last = calloc(1, sizeof(*directory->last));
-    for (int i = 0; i < CONF_CLASS_COUNT; i++)
-        directory->fallback[i] = json_incref(fallback[i]);
+    directory->fallback = json_incref(fallback);
     if (!directory->last)
         directory_unref(&directory);
     return directory;
@@ -138,14 +137,13 @@ static struct directory *directory_new(json_t *const fallback[CONF_CLASS_COUNT])
 
 struct directory *directory_empty(void)
 {
-    json_t *fallback[CONF_CLASS_COUNT];
+    json_t *fallback = json_object();
     struct directory *directory;
 
-    for (int i = 0; i < CONF_CLASS_COUNT; i++)
-        fallback[i] = conf_class_defaults(conf_class((enum conf_class_id)i));
+    for (const struct conf_class *c = NULL; (c = conf_next_class(c)) != NULL;)
+        json_object_set_new(fallback, c->name, conf_class_defaults(c));
     directory = directory_new(fallback);
-    for (int i = 0; i < CONF_CLASS_COUNT; i++)
-        json_decref(fallback[i]);
+    json_decref(fallback);
     return directory;
 }
 
@@ -175,8 +173,7 @@ void directory_unref(struct directory **directory)
     sorted_free(&d->memberships);
     sorted_free(&d->addresses);
     sorted_free(&d->objects);
-    for (int i = 0; i < CONF_CLASS_COUNT; i++)
-        json_decref(d->fallback[i]);
+    json_decref(d->fallback);
     json_decref(d->loading);
     free(d->last);
     free(d);

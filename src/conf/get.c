@@ -39,6 +39,11 @@ const json_t *conf_value(const struct conf_object *object, const char *name)
     return value_of(object, known(object, name));
 }
 
+bool conf_differs(const struct conf_object *a, const struct conf_object *b, const char *name)
+{
+    return !json_equal(conf_value(a, name), conf_value(b, name));
+}
+
 bool conf_is_set(const struct conf_object *object, const char *name)
 {
     const struct conf_object *from;

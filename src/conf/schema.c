@@ -2,7 +2,6 @@
 /* The schema table. Defaults and limits are those of the Exchange MTA where it had them. */
 #include "conf/schema.h"
 
-#include "base/json.h"
 #include "base/limits.h"
 
 enum {
@@ -95,15 +94,7 @@ static const char *const downgrade_values[] = {"auto", "always", "never", NULL};
           "Time allowed for each KiB of a normal message", .label = "Normal messages"),            \
         A("transfer-timeout-non-urgent", INT, 1, 1000000, "3000", "s/KiB", NEXT, f,                \
           "Time allowed for each KiB of a non-urgent message", .label = "Non-urgent messages"),    \
-        A("late-urgent", INT, 0, AGE_MAX, "5", "min", LIVE, f,                                     \
-          "Age at which a queued urgent message, report or probe needs attention; 0 = never",      \
-          .group = "Late after", .label = "Urgent messages"),                                      \
-        A("late-normal", INT, 0, AGE_MAX, "30", "min", LIVE, f,                                    \
-          "Age at which a queued normal message needs attention; 0 = never",                       \
-          .label = "Normal messages"),                                                             \
-        A("late-non-urgent", INT, 0, AGE_MAX, "240", "min", LIVE, f,                               \
-          "Age at which a queued non-urgent message needs attention; 0 = never",                   \
-          .label = "Non-urgent messages")
+        LATE_ATTRIBUTES(f)
 
 /* Of connectors, lists and mailboxes; see mta/config/restrictions.h. */
 #define RESTRICTIONS                                                                               \
@@ -120,6 +111,8 @@ static const char *const downgrade_values[] = {"auto", "always", "never", NULL};
 #define NOTE                                                                                       \
     A("note", TEXT, 0, 1024, NULL, "", LIVE, 0, "Free text for the people who run the MTA",        \
       .page = "Details")
+
+#include "conf/schema_connectors.inc"
 
 static const struct conf_attribute organization_attributes[] = {
     A("display-name", TEXT, 0, 256, NULL, "", LIVE, 0, "Display name"),
@@ -360,9 +353,7 @@ static const struct conf_attribute connector_attributes[] = {
       .group = "Simultaneous associations"),
     A("urgent-associations", INT, 0, 100, "1", "", LIVE, 0,
       "Additional associations, beyond max-associations, for urgent messages and reports"),
-    A("address-spaces", SPACES, 0, 10000, "[]", "", LIVE, 0,
-      "O/R addresses that are routed to this connector, each with its cost",
-      .page = "Address Space", .example = "C=FR; A= ; P=BISTRO"),
+    ADDRESS_SPACES,
     CHOICE(
         "body-parts", FLAGS, body_part_values,
         "[\"ia5-text\", \"teletex\", \"general-text\", \"file-transfer\", \"bilaterally-defined\"]",
@@ -389,8 +380,7 @@ static const struct conf_attribute connector_attributes[] = {
     A("resume-transfers", BOOL, 0, 0, "true", "", LIVE, 0,
       "An interrupted transfer goes on from its last checkpoint, in both directions; false = it "
       "starts again, and every call needs a bind"),
-    A("message-size-limit", INT, 0, KIB_MAX, "0", "KiB", LIVE, 0,
-      "Largest content to send over this connector; 0 = no limit"),
+    CONNECTOR_SIZE_LIMIT,
     A("remote-gdi", GDI, 0, 0, NULL, "", LIVE, 0,
       "Global domain identifier of the other MTA; absent = as the trace information of messages "
       "from there shows, and until then another domain if no address space is in the server's own",
@@ -537,7 +527,7 @@ NAME(CONF_NODE, "node")
            .attributes = (list),                                                                   \
            .count = sizeof(list) / sizeof((list)[0])}
 
-static const struct conf_class classes[CONF_CLASS_COUNT] = {
+static const struct conf_class classes[] = {
     CLASS(CONF_ORGANIZATION, "/o=*", organization_attributes, "The organization"),
     CLASS(CONF_SITE, "/o=*/ou=*", site_attributes,
           "A site: servers that share connectors, recipients and defaults"),
@@ -561,38 +551,18 @@ static const struct conf_class classes[CONF_CLASS_COUNT] = {
     CLASS(CONF_MAPPING, GATEWAY_SHAPE "/cn=Mappings/cn=*", mapping_attributes,
           "An Internet domain that stands for the upper attributes of O/R addresses"),
     CLASS(CONF_NODE, "", node_attributes, "The node file"),
-};
+    CONF_CONNECTOR_CLASSES(CONNECTOR_CLASS)};
 
 const struct conf_class *conf_class(enum conf_class_id id)
 {
     return &classes[id];
 }
 
-const struct conf_class *conf_class_find(const char *name)
+const struct conf_class *conf_next_class(const struct conf_class *after)
 {
-    for (int i = 0; i < CONF_NODE; i++)
-        if (strcmp(classes[i].name, name) == 0)
-            return &classes[i];
-    return NULL;
-}
+    const struct conf_class *next = after ? after + 1 : classes;
 
-const struct conf_attribute *conf_attribute_find(const struct conf_class *class_, const char *name)
-{
-    for (size_t i = 0; i < class_->count; i++)
-        if (*class_->attributes[i].name == *name && strcmp(class_->attributes[i].name, name) == 0)
-            return &class_->attributes[i];
-    return NULL;
-}
-
-json_t *conf_class_defaults(const struct conf_class *class_)
-{
-    json_t *all = json_object();
-
-    for (size_t i = 0; i < class_->count; i++) {
-        const struct conf_attribute *a = &class_->attributes[i];
-
-        if (a->def)
-            json_object_set_new(all, a->name, x4_json_parse(slice_str(a->def)));
-    }
-    return all;
+    if (next == &classes[CONF_NODE])
+        next++;
+    return next < classes + sizeof(classes) / sizeof(classes[0]) ? next : NULL;
 }

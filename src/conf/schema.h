@@ -7,6 +7,7 @@
 #pragma once
 
 #include "base/slice.h"
+#include "conf/connector_classes.h"
 #include "conf/week.h"
 
 #include <jansson.h>
@@ -14,7 +15,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* The classes of the directory, with their names. */
+/* The classes of the directory, with their names. CONF_CONNECTOR_CLASSES has the others. */
 #define CONF_CLASSES(X)                                                                            \
     X(CONF_ORGANIZATION, "organization")                                                           \
     X(CONF_SITE, "site")                                                                           \
@@ -112,7 +113,12 @@ static inline bool conf_class_concerns_transfer(enum conf_class_id id)
     return id >= CONF_SITE && id <= CONF_CONNECTOR;
 }
 
+/* For CONF_CONNECTOR this is the class of X.400 connectors, whose name stands for all kinds. */
 const struct conf_class *conf_class(enum conf_class_id id);
+/* The classes that a directory can have, one after the other: start with NULL. */
+const struct conf_class *conf_next_class(const struct conf_class *after);
+/* Is an object of the first class among those that the second one names? */
+bool conf_class_is(const struct conf_class *class_, const struct conf_class *wanted);
 const struct conf_class *conf_class_find(const char *name); /* NULL: none */
 const struct conf_attribute *conf_attribute_find(const struct conf_class *class_,
                                                  const char *name); /* NULL: none */
@@ -173,6 +179,8 @@ struct conf_gdi {
 bool conf_gdi(const struct conf_object *object, const char *name, struct conf_gdi *out);
 /* The value as it is in force (own, inherited or default), NULL when there is none. */
 const json_t *conf_value(const struct conf_object *object, const char *name);
+/* Are the values in force different in two objects of a class? */
+bool conf_differs(const struct conf_object *a, const struct conf_object *b, const char *name);
 /* Has the object or its site a value, so that the built-in one does not apply? */
 bool conf_is_set(const struct conf_object *object, const char *name);
 /* The value in force if the object has none of its own, or NULL. *from: the object that sets it;

@@ -36,9 +36,9 @@ const char *conf_suggest_class(const char *name)
     const char *found = NULL;
     unsigned best = WORDS_FAR;
 
-    for (int i = 0; i < CONF_NODE; i++)
-        if (is_better(name, conf_class((enum conf_class_id)i)->name, &best))
-            found = conf_class((enum conf_class_id)i)->name;
+    for (const struct conf_class *c = NULL; (c = conf_next_class(c)) != NULL;)
+        if (is_better(name, c->name, &best))
+            found = c->name;
     return found;
 }
 
@@ -61,8 +61,7 @@ const struct conf_class *conf_suggest_shape(const char *dn)
     const struct conf_class *found = NULL;
     unsigned best = SHAPE_NEAR + 1;
 
-    for (int i = 0; i < CONF_NODE; i++) {
-        const struct conf_class *class_ = conf_class((enum conf_class_id)i);
+    for (const struct conf_class *class_ = NULL; (class_ = conf_next_class(class_)) != NULL;) {
         unsigned d = shape_distance(dn, class_->shape);
 
         if (d < best) {

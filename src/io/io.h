@@ -93,7 +93,7 @@ struct io_ops {
     void (*update_now)(struct io *io);
     struct io_timer *(*timer_new)(struct io *io, void (*fire)(void *ctx), void *ctx);
     void (*timer_set)(struct io_timer *t, int64_t delay_ms); /* resets; < 0 stops */
-    void (*timer_free)(struct io_timer **t);
+    void (*timer_free)(struct io_timer **t);                 /* *t may be NULL */
     /* text: the error in words, without the address. */
     int (*listen)(struct io *io, const struct io_listen_params *params, struct io_listener **out,
                   char *text, size_t size);

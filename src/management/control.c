@@ -70,7 +70,7 @@ int control_watch(struct control *c)
     dead_letters_recount(c->dead_letters);
     if (c->link)
         cluster_link_start(c->link);
-    return c->attention && c->series ? x400_load_pauses(c->p.x400) : X4_ENOMEM;
+    return c->attention && c->series ? connectors_load_pauses(c->p.connectors) : X4_ENOMEM;
 }
 
 void control_save_series(struct control *c)

@@ -28,6 +28,6 @@ lib_control = static_library('control',
    'tracking/tracking.c',
   ],
   include_directories: src_inc,
-  dependencies: [dep_lib_connector_mailbox, dep_lib_connector_x400, dep_lib_admin, dep_lib_filter, dep_jansson])
+  dependencies: [dep_lib_connector_common, dep_lib_admin, dep_lib_filter, dep_jansson])
 dep_lib_control = declare_dependency(link_with: lib_control, include_directories: src_inc,
-  dependencies: [dep_lib_connector_mailbox, dep_lib_connector_x400, dep_lib_admin, dep_lib_filter, dep_jansson])
+  dependencies: [dep_lib_connector_common, dep_lib_admin, dep_lib_filter, dep_jansson])

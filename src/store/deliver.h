@@ -18,3 +18,14 @@ void store_deliver_unordered(struct store_txn *txn, const struct store_delivery 
 
 /* Gives all deliveries of a mailbox to another. They keep their ids, and no quota applies. */
 void store_move_deliveries(struct store_txn *txn, struct slice from, struct slice to);
+
+/* An entry of a user's mailbox keeps in its member envelope which recipient of the object it is
+ * for: the index in so many octets, the highest first. A report has none. */
+enum { STORE_RECIPIENT_OCTETS = 4, STORE_NO_RECIPIENT = -1 };
+
+static inline int64_t store_delivery_recipient(struct slice e)
+{
+    if (e.len != STORE_RECIPIENT_OCTETS)
+        return STORE_NO_RECIPIENT;
+    return (int64_t)e.p[0] << 24 | (int64_t)e.p[1] << 16 | (int64_t)e.p[2] << 8 | e.p[3];
+}

@@ -367,7 +367,7 @@ static void open_desk(struct desk *d)
     *d = (struct desk){.net = sim_net_new(INT64_C(1795000000000))};
     site_open(&d->site, true, d->net, &options);
     params.mta = d->site.mta;
-    params.x400 = d->site.x400;
+    params.connectors = d->site.connectors;
     d->control = control_new(&params);
     require(d->control != NULL, "there is memory");
     settle(d);

@@ -212,7 +212,7 @@ static void add_associations(const struct x400 *x, struct sim_open open[SIM_PEER
 
         if (list_empty(&c->associations))
             continue;
-        sum = &open[peer_of(c->dn)];
+        sum = &open[peer_of(c->base.dn)];
         sim_watch_count(c, &out, &in);
         *sum = (struct sim_open){sum->out + out, sum->in + in, sum->most > most ? sum->most : most};
     }

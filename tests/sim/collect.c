@@ -104,7 +104,7 @@ static bool mail_waits(const struct sim_node *node, const struct sim_node *peer)
             continue;
         if (!n->running || is_transferring(x400_find(n->x400, dn)))
             return false;
-        waits |= x400_find(n->x400, dn)->queue->ready_count > 0;
+        waits |= x400_find(n->x400, dn)->base.queue->ready_count > 0;
     }
     return waits;
 }

@@ -136,7 +136,7 @@ struct sim_moment sim_moment_of(const struct sim_node *n)
         const struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
 
         if (a->mode == STACK_X410_1984 && a->connector)
-            terms_with(&m, a->connector->dn)->speaks_1984 = true;
+            terms_with(&m, a->connector->base.dn)->speaks_1984 = true;
     }
     return m;
 }
@@ -191,7 +191,7 @@ void sim_journal_transfer(const struct sim_node *n, const struct x400_assoc *a)
     sim_journal_add(n->world, n,
                     (struct sim_note){.seen = SIM_BEGUN,
                                       .id = sim_id(slice_str(mta_out_mts_id(a->out))),
-                                      .peer = peer_of(slice_str(a->connector->dn)),
+                                      .peer = peer_of(slice_str(a->connector->base.dn)),
                                       .association = (int64_t)a->number,
                                       .item = mta_out_item(a->out)->id,
                                       .in_1984 = a->mode == STACK_X410_1984});

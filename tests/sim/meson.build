@@ -22,7 +22,7 @@ sim_wrapped += '-Wl,--wrap=getrandom'
 # gcc's own copying of a disk's blocks is much slower than the C library's.
 sim_compiling = test_compiling + cc.get_supported_arguments('-mstringop-strategy=libcall')
 x400sim = executable('x400sim', sim_sources, sim_network, c_args: sim_compiling,
-  link_args: sim_wrapped + test_linking, dependencies: [dep_lib_control, dep_memory_store, dep_sqlite, dep_crypto])
+  link_args: sim_wrapped + test_linking, dependencies: [dep_lib_control, dep_lib_connector, dep_memory_store, dep_sqlite, dep_crypto])
 # Of the first 2,000 seeds; tests/system/test_simulator.py runs the others.
 seeds = get_option('b_sanitize') == 'none' ? ['--from', '1', '--runs', '200'] : ['--from', '201', '--runs', '150']
 test('simulator', x400sim, args: seeds, priority: 1, suite: 'unit', timeout: 600)

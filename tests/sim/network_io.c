@@ -51,7 +51,8 @@ static void op_timer_set(struct io_timer *t, int64_t delay)
 
 static void op_timer_free(struct io_timer **t)
 {
-    list_remove(&(*t)->link);
+    if (*t)
+        list_remove(&(*t)->link);
     free(*t);
     *t = NULL;
 }

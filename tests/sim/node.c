@@ -117,10 +117,10 @@ static int make_parts(struct sim_node *n)
         return error;
     if (n->member && n->world->cluster.page)
         n->mta->cluster->page = n->world->cluster.page;
-    n->mailboxes = mailboxes_new(n->mta);
-    n->x400 = x400_new(n->mta);
+    n->connectors = connectors_new(n->mta, connector_kinds);
+    n->x400 = x400_state_of(n->connectors);
     control.mta = n->mta;
-    control.x400 = n->x400;
+    control.connectors = n->connectors;
     n->control = control_new(&control);
     if (!n->control) /* it reads the store */
         return X4_EIO;
@@ -138,12 +138,11 @@ static void take_apart(struct sim_node *n)
         mta_decide_all(n->mta);
     if (n->store)
         store_flush(n->store); /* of one that is dying, this only tells whoever waits */
-    if (n->x400)
-        x400_free(&n->x400);
+    n->x400 = NULL;
+    connectors_free(&n->connectors);
     if (n->store)
         store_close(&n->store);
     log_free(&n->log);
-    mailboxes_free(&n->mailboxes);
     control_free(&n->control);
     mta_free(&n->mta);
     if (n->process)

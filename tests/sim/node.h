@@ -3,7 +3,6 @@
  * put together as the daemon does, and can die at any moment. */
 #pragma once
 
-#include "connector/x400/state/state.h"
 #include "disk.h"
 #include "management/common/handlers.h"
 #include "management/control.h"
@@ -13,6 +12,7 @@
 #include "reply.h"
 #include "site.h"
 #include "store/fetch.h"
+#include "x400_state.h"
 
 #define SIM_BASE        "/o=S/ou=S"
 #define SIM_CONNECTIONS SIM_BASE "/cn=Configuration/cn=Connections/cn="
@@ -47,8 +47,8 @@ struct sim_node {
     struct store *store;
     struct log *log;
     struct mta *mta;
-    struct mailboxes *mailboxes;
-    struct x400 *x400;
+    struct connectors *connectors;
+    struct x400 *x400; /* the state of that kind */
     struct control *control;
 };
 

@@ -167,7 +167,7 @@ static bool is_good(const X509 *certificate)
 
 static void judge(const struct sim_node *n, const struct x400_assoc *a)
 {
-    const char *name = conf_dn_leaf(a->connector->dn);
+    const char *name = conf_dn_leaf(a->connector->base.dn);
     const int peer = *name == 'N' ? (int)strtol(name + 1, NULL, 10) : 0;
     const X509 *shown = a->line.tls ? tls_bundle_certificate(tls_peer(a->line.tls), 0) : NULL;
 

@@ -154,8 +154,8 @@ static bool refuses_outdated_bookmark(const struct sim_node *n, const char *text
             const struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
             const struct x400_break *b;
 
-            if (a->connector && strcmp(a->connector->dn, to) == 0 && asks(a, X400_RESUME, &b) &&
-                b && ended_unknown_to_sender(s, n, b))
+            if (a->connector && strcmp(a->connector->base.dn, to) == 0 &&
+                asks(a, X400_RESUME, &b) && b && ended_unknown_to_sender(s, n, b))
                 return true;
         }
     }
@@ -174,7 +174,7 @@ static bool goes_on_after_a_bind(const struct sim_node *from, const struct sim_n
     {
         const struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
 
-        if (strcmp(c->dn, dn) == 0)
+        if (strcmp(c->base.dn, dn) == 0)
             return b->restored &&
                    x400_reception_is_kept(c, b->mode, &b->mark.point.connection, NULL);
     }
@@ -201,7 +201,7 @@ static bool refuses_unfinished(const struct sim_node *n, enum x400_request reque
             const struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
             const struct x400_break *b;
 
-            if (!a->connector || strcmp(a->connector->dn, to) != 0 || !asks(a, request, &b))
+            if (!a->connector || strcmp(a->connector->base.dn, to) != 0 || !asks(a, request, &b))
                 continue;
             if (!b || b->ended || ended_unknown_to_sender(s, n, b) ||
                 (request == X400_RECOVER && goes_on_after_a_bind(s, n, b)))

@@ -59,7 +59,7 @@ static bool has_short_one_ready(const struct mta_item *long_one)
 static void check_passing(struct sim_world *world, const struct sim_node *n, struct sim_watch *w,
                           const struct x400_assoc *a)
 {
-    const char *name = conf_dn_leaf(a->connector->dn);
+    const char *name = conf_dn_leaf(a->connector->base.dn);
     const struct sim_robot *robot = *name == 'R' ? sim_robot_of(world, name[1] - '0') : NULL;
     const struct mta_item *item = mta_out_item(a->out);
     const bool is_next_call = a->number != w->hog.association;
@@ -95,8 +95,8 @@ static void check_size(struct sim_world *world, const struct sim_node *n,
     if (kib && mta_out_item(a->out)->kind == STORE_MESSAGE && !was_sent(mta_out_item(a->out)) &&
         mta_out_content_len(a->out) > (uint64_t)kib * KIB)
         sim_violated(world, "limits", 0, "%s sends %llu octets over %s, whose limit is %lld KiB",
-                     n->name, (unsigned long long)mta_out_content_len(a->out), a->connector->dn,
-                     (long long)kib);
+                     n->name, (unsigned long long)mta_out_content_len(a->out),
+                     a->connector->base.dn, (long long)kib);
 }
 
 static bool is_whole(const struct x400_assoc *a)
@@ -202,7 +202,7 @@ static void check_connector(struct sim_world *world, const struct sim_node *n,
     sim_watch_count(c, &out, &in);
     if ((out > most && out > out_before) || (in > most && in > in_before))
         sim_violated(world, "limits", 0, "%s has %u associations out and %u in with %s, not %u",
-                     n->name, out, in, c->dn, most);
+                     n->name, out, in, c->base.dn, most);
 }
 
 /* Associations that are let in, and those that it opens. */
@@ -257,19 +257,19 @@ static void check_times(struct sim_world *world, const struct sim_node *n,
 
         if (a->initiator && a->number > w->server.known)
             sim_violated(world, "in-time", 0, "%s calls over %s, whose schedule is \"%s\"", n->name,
-                         c->dn, conf_str(c->profile.object, "schedule"));
+                         c->base.dn, conf_str(c->profile.object, "schedule"));
         if (a->initiator && a->out && !was_sending(w, a->number, mta_out_item(a->out)->id) &&
             c->profile.schedule == CONF_TIMES)
             sim_violated(world, "in-time", 0, "%s sends over %s, whose schedule is \"%s\"", n->name,
-                         c->dn, conf_str(c->profile.object, "schedule"));
+                         c->base.dn, conf_str(c->profile.object, "schedule"));
     }
 }
 
 /* Nothing keeps it from opening an association. */
 static bool could_begin(const struct x400_connector *c)
 {
-    return c->queue->ready_count && c->profile.enabled && !c->removed && !c->limited &&
-           !c->x->draining && !c->retry_at && list_empty(&c->associations) &&
+    return c->base.queue->ready_count && c->profile.enabled && !c->base.removed && !c->limited &&
+           !c->x->all->draining && !c->retry_at && list_empty(&c->associations) &&
            mta_node_state(c->x->mta) == MTA_NODE_READY && is_on(c);
 }
 
@@ -283,7 +283,7 @@ static void check_waiting(struct sim_world *world, const struct sim_node *n,
         return;
     sim_violated(world, "in-time", 0,
                  "%s has %zu items for %s, may open an association, and does not", n->name,
-                 c->queue->ready_count, c->dn);
+                 c->base.queue->ready_count, c->base.dn);
 }
 
 static void remember_connectors(struct sim_world *world, const struct sim_node *n,

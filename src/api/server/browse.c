@@ -88,7 +88,7 @@ static void next_match(struct walk *w, struct buf *out)
 {
     const struct conf_object *object = advance(w);
 
-    if ((w->class_ && object->class_ != w->class_) ||
+    if ((w->class_ && !conf_class_is(object->class_, w->class_)) ||
         (w->by_name && conf_name_fit(object->dn, w->name) == CONF_FIT_NONE))
         return;
     w->effort += strlen(w->search) / 2;

@@ -22,7 +22,7 @@ const struct conf_object *request_find_object(struct request *request)
     const char *class_name = request->route->class_name, *dn = request->match.dn;
     const struct conf_object *object = directory_find(request_directory(request), dn);
 
-    if (object && (!class_name || strcmp(object->class_->name, class_name) == 0))
+    if (object && (!class_name || conf_class_is(object->class_, conf_class_find(class_name))))
         return object;
     admin_reply_error(&request->reply, X4_ENOTFOUND, "there is no %s %s",
                       class_name ? class_name : "object", dn);

@@ -26,7 +26,7 @@ static const struct format yaml = {"objects:\n", "", "", "objects: {}\n"};
 
 struct site_export {
     const struct format *format;
-    enum conf_class_id class_; /* CONF_CLASS_COUNT: all */
+    const struct conf_class *class_; /* NULL: all */
     bool effective, secrets;
     struct directory *directory;    /* a snapshot, which later changes do not affect */
     const struct conf_object *last; /* that has been printed */
@@ -58,8 +58,12 @@ static bool print_objects(void *ctx, struct buf *out)
     struct site_export *e = ctx;
 
     for (int i = 0; i < OBJECTS_AT_ONCE; i++) {
-        const struct conf_object *object = directory_next(e->directory, e->class_, e->last);
+        const struct conf_object *object = e->last;
 
+        do
+            object =
+                directory_next(e->directory, e->class_ ? e->class_->id : CONF_CLASS_COUNT, object);
+        while (object && e->class_ && !conf_class_is(object->class_, e->class_));
         if (!object) {
             buf_text(out, e->last ? e->format->tail : e->format->empty);
             return false;
@@ -99,9 +103,8 @@ void admin_get_objects(struct request *request)
     const struct conf_class *only;
 
     if (request_class(request, &only))
-        begin_export(request,
-                     &(struct site_export){&compact, only ? only->id : CONF_CLASS_COUNT,
-                                           .effective = request_flag(request, "effective")});
+        begin_export(request, &(struct site_export){
+                                  &compact, only, .effective = request_flag(request, "effective")});
 }
 
 void admin_export(struct request *request)
@@ -121,6 +124,6 @@ void admin_export(struct request *request)
     if (secrets)
         LOG_EVENT(admin->params.log, admin_wall_ms(admin), EVENT_SECRETS_SHOWN,
                   EV_STR("user", request->reply.user));
-    begin_export(request, &(struct site_export){is_json ? &indented : &yaml, CONF_CLASS_COUNT,
-                                                .secrets = secrets});
+    begin_export(request,
+                 &(struct site_export){is_json ? &indented : &yaml, NULL, .secrets = secrets});
 }

@@ -187,9 +187,8 @@ static json_t *class_schemas(void)
 {
     json_t *schemas = json_object();
 
-    for (int id = 0; id < CONF_NODE; id++)
-        json_object_set_new(schemas, conf_class((enum conf_class_id)id)->name,
-                            class_schema(conf_class((enum conf_class_id)id)));
+    for (const struct conf_class *c = NULL; (c = conf_next_class(c)) != NULL;)
+        json_object_set_new(schemas, c->name, class_schema(c));
     return schemas;
 }
 

@@ -65,31 +65,31 @@
 enum { QUEUE_FILTERS(INDEX) QUEUE_FILTER_COUNT };
 #undef INDEX
 
-/* Values: connector/x400/view.c, with c, a struct x400_connector. */
+/* Values: connector/common/operations.c, with the connector c, its figures and its view. */
 #define CONNECTOR_COLUMNS(X)                                                                       \
     X("connector", json_string(c->dn), NULL, NULL)                                                 \
     X("name", json_string(conf_dn_leaf(c->dn)), "CONNECTOR", table_add_member)                     \
-    X("state", json_string(connector_state(c)), "=STATE", table_add_member)                        \
+    X("state", json_string(view.state), "=STATE", table_add_member)                                \
     X("home", NULL, "?=HOME", table_add_member) /* by management/monitor/connectors.c */           \
-    X("schedule", json_string(conf_str(c->profile.object, "schedule")), "SCHEDULE",                \
-      table_add_member)                                                                            \
-    X("enabled", json_boolean(c->profile.enabled), NULL, NULL)                                     \
-    X("conformance", json_string(x400_mode_name(c->profile.mode)), NULL, NULL)                     \
-    X("remote-mta-name", json_string(c->profile.remote_name), NULL, NULL)                          \
-    X("associations", JSON_NUMBER(open_count(c)), ">ASSOC", table_add_member)                      \
+    X("schedule", json_string(view.schedule), "SCHEDULE", table_add_member)                        \
+    X("enabled", json_boolean(c->enabled), NULL, NULL)                                             \
+    X("conformance", json_string(view.conformance), NULL, NULL)                                    \
+    X("remote-mta-name", json_string(view.remote_name), NULL, NULL)                                \
+    X("associations", JSON_NUMBER(figures.associations), ">ASSOC", table_add_member)               \
     X("queued", JSON_NUMBER(c->queue->count), ">QUEUED", table_add_member)                         \
     X("queued-octets", JSON_NUMBER(c->queue->octets), NULL, NULL)                                  \
     X("ready", JSON_NUMBER(c->queue->ready_count), NULL, NULL)                                     \
     X("held", JSON_NUMBER(c->queue->held_count), NULL, NULL)                                       \
     X("oldest-ms", JSON_NUMBER(mta_queue_oldest(c->queue)), "=OLDEST", table_add_time)             \
-    X("next-open-ms", JSON_NUMBER(next_open(c)), "=NEXT OPEN", table_add_time)                     \
-    X("open-attempts", JSON_NUMBER(c->open_attempts), NULL, NULL)                                  \
-    X("last-error", json_string(c->last_error), "+LAST ERROR", table_add_member)                   \
-    X("failure", json_incref(c->failure), NULL, NULL)                                              \
-    X("failing-since-ms", c->failure ? JSON_NUMBER(c->failing_since) : NULL, NULL, NULL)           \
-    X("pause", x400_is_paused(c) ? json_incref(c->pause.json) : NULL, NULL, NULL)                  \
-    X("collecting", x400_collect_json(c), NULL, NULL)                                              \
-    X("learned", mta_profile_json(&c->queue->profile, x400_wall(c->x)), NULL, NULL)                \
+    X("next-open-ms", JSON_NUMBER(view.next_open_ms), "=NEXT OPEN", table_add_time)                \
+    X("open-attempts", JSON_NUMBER(view.open_attempts), NULL, NULL)                                \
+    X("last-error", json_string(view.last_error), "+LAST ERROR", table_add_member)                 \
+    X("failure", json_deep_copy(figures.failure), NULL, NULL)                                      \
+    X("failing-since-ms", figures.failure ? JSON_NUMBER(figures.failing_since_ms) : NULL, NULL,    \
+      NULL)                                                                                        \
+    X("pause", figures.paused ? json_incref(c->pause.json) : NULL, NULL, NULL)                     \
+    X("collecting", view.collecting, NULL, NULL)                                                   \
+    X("learned", mta_profile_json(&c->queue->profile, connectors_wall(all)), NULL, NULL)           \
     X("sent", JSON_NUMBER(c->sent), NULL, NULL)                                                    \
     X("received", JSON_NUMBER(c->received), NULL, NULL)                                            \
     X("refused", JSON_NUMBER(c->refused), NULL, NULL)

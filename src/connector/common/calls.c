@@ -1,25 +1,26 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Incoming connections: which ones are accepted, and which events are logged about the others. */
+#include "connector/common/calls.h"
+#include "connector/common/kind.h"
+
 #include "base/units.h"
-#include "connector/common/guard_blocks.h"
-#include "connector/x400/state/state.h"
 
 #include <stdlib.h>
 #include <sys/random.h>
 
-int x400_calls_init(struct x400 *x)
+int calls_init(struct connectors *all)
 {
     uint64_t secret = 0;
 
     if (getrandom(&secret, sizeof(secret), GRND_NONBLOCK) < 0)
-        secret = (uint64_t)(uintptr_t)x; /* early after boot: better than a constant */
-    x->guard = guard_new(secret);
-    return x->guard ? X4_OK : X4_ENOMEM;
+        secret = (uint64_t)(uintptr_t)all; /* early after boot: better than a constant */
+    all->guard = guard_new(secret);
+    return all->guard ? X4_OK : X4_ENOMEM;
 }
 
-void x400_calls_configure(struct x400 *x, bool at_start)
+void calls_configure(struct connectors *all, bool at_start)
 {
-    const struct conf_object *server = mta_server(x->mta);
+    const struct conf_object *server = mta_server(all->mta);
     const struct guard_limits limits = {
         .connections = (unsigned)conf_int(server, "max-connections"),
         .unbound = (unsigned)conf_int(server, "max-unbound"),
@@ -29,46 +30,15 @@ void x400_calls_configure(struct x400 *x, bool at_start)
         .block_max_ms = conf_int(server, "bind-block-max") * SECOND_MS,
     };
 
-    guard_set_limits(x->guard, &limits);
+    guard_set_limits(all->guard, &limits);
     if (at_start)
-        x400_blocks_load(x);
+        guard_blocks_load(all);
     else
-        x400_blocks_end(x);
+        guard_blocks_end(all);
 }
 
-static bool is_known(const struct x400 *x, const struct io_addr *remote)
-{
-    LIST_EACH(it, &x->connectors)
-    {
-        const struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
-
-        if (!c->removed && x400_host_matches(&c->profile, remote))
-            return true;
-    }
-    return false;
-}
-
-unsigned x400_call_expected(struct x400 *x, const struct io_addr *remote)
-{
-    unsigned expected = 0;
-
-    if (!is_known(x, remote)) { /* keeps a flood of unknown callers cheap */
-        x400_names_doubt_all(x);
-        return 0;
-    }
-    LIST_EACH(it, &x->connectors)
-    {
-        const struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
-        const struct x400_profile *p = &c->profile;
-
-        if (!c->removed && (x400_host_matches(p, remote) || x400_neighbour_matches(p, remote)))
-            expected += p->max_associations + p->urgent_associations;
-    }
-    return expected;
-}
-
-static void tell_limit(struct x400 *x, const struct guard_verdict *v, const struct io_addr *remote,
-                       const struct io_addr *local)
+static void tell_limit(struct connectors *all, const struct guard_verdict *v,
+                       const struct io_addr *remote, const struct io_addr *local)
 {
     char peer[IO_ADDR_TEXT];
     char own[IO_ADDR_TEXT];
@@ -76,79 +46,67 @@ static void tell_limit(struct x400 *x, const struct guard_verdict *v, const stru
     io_addr_print(remote, true, peer);
     io_addr_print(local, true, own);
     if (v->limit == GUARD_CONNECTIONS)
-        LOG_EVENT(x->log, x400_wall(x), EVENT_CONNECTION_LIMIT, EV_STR("peer", peer),
+        LOG_EVENT(all->log, connectors_wall(all), EVENT_CONNECTION_LIMIT, EV_STR("peer", peer),
                   EV_STR("local", own), EV_INT("limit", v->value));
     else if (v->limit == GUARD_UNBOUND)
-        LOG_EVENT(x->log, x400_wall(x), EVENT_UNBOUND_LIMIT, EV_STR("peer", peer),
+        LOG_EVENT(all->log, connectors_wall(all), EVENT_UNBOUND_LIMIT, EV_STR("peer", peer),
                   EV_STR("local", own), EV_INT("limit", v->value));
     else
-        LOG_EVENT(x->log, x400_wall(x), EVENT_SOURCE_LIMIT, EV_STR("peer", peer),
+        LOG_EVENT(all->log, connectors_wall(all), EVENT_SOURCE_LIMIT, EV_STR("peer", peer),
                   EV_STR("local", own), EV_INT("limit", v->value));
 }
 
-/* Resets the connection, because an orderly close would keep the socket for seconds. */
-static void give_up(struct x400_assoc *a)
+bool calls_admit(struct connectors *all, const struct guard_call *call, const struct io_addr *local,
+                 struct guard_verdict *verdict)
 {
-    link_reset(&a->line);
-    x400_assoc_free(a);
-}
-
-bool x400_call_taken(struct x400 *x, const struct guard_call *call, const struct io_addr *local,
-                     struct guard_verdict *verdict)
-{
-    if (x->draining)
+    if (all->draining)
         return false;
-    guard_call(x->guard, call, verdict);
+    guard_call(all->guard, call, verdict);
     if (verdict->acts && verdict->tell)
-        tell_limit(x, verdict, call->remote, local);
+        tell_limit(all, verdict, call->remote, local);
     if (verdict->evict)
-        give_up(LIST_ITEM(verdict->evict, struct x400_assoc, ticket));
+        verdict->evict->evict(verdict->evict);
     return verdict->take;
 }
 
-void x400_calls_give_up(struct x400 *x)
+void calls_bound(struct connectors *all, struct guard_ticket *ticket)
 {
-    LIST_EACH_SAFE(it, &x->associations)
-    {
-        struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
-
-        if (a->ticket.unbound)
-            give_up(a);
-    }
+    if (guard_bound(all->guard, ticket))
+        guard_blocks_delete(all, ticket);
 }
 
-bool x400_call_may_tell(struct x400_assoc *a)
+bool calls_may_log(struct connectors *all, const struct guard_ticket *ticket)
 {
-    return a->ticket.known || guard_may_tell(a->x->guard, x400_now(a->x));
+    return ticket->known || guard_may_tell(all->guard, connectors_now(all));
 }
 
-void x400_call_failed(struct x400_assoc *a)
+void calls_failed(struct connectors *all, struct guard_ticket *ticket, const struct io_addr *peer)
 {
-    struct x400 *x = a->x;
-    int64_t block_ms = guard_failed(x->guard, &a->ticket, x400_now(x));
+    int64_t block_ms = guard_failed(all->guard, ticket, connectors_now(all));
     char source[IO_ADDR_TEXT];
 
-    if (!block_ms || !x400_call_may_tell(a))
+    if (!block_ms || !calls_may_log(all, ticket))
         return;
-    x400_block_save(a, block_ms); /* as seldom as events, so a flood cannot fill the store */
-    guard_source_print(&a->ticket, source);
-    LOG_EVENT(x->log, x400_wall(x), EVENT_SOURCE_BLOCKED, EV_STR("source", source),
+    /* Blocks are stored as seldom as they are logged, so a flood cannot fill the store. */
+    guard_blocks_save(all, ticket, peer, block_ms);
+    guard_source_print(ticket, source);
+    LOG_EVENT(all->log, connectors_wall(all), EVENT_SOURCE_BLOCKED, EV_STR("source", source),
               EV_INT("seconds", block_ms / SECOND_MS));
 }
 
 /* ---- for the API ----------------------------------------------------------------------------- */
 
-void x400_count_calls(const struct x400 *x, struct guard_counters *out)
+void connectors_count_calls(const struct connectors *all, struct guard_counters *out)
 {
-    guard_count(x->guard, x400_now(x), out);
+    guard_count(all->guard, connectors_now(all), out);
 }
 
-json_t *x400_calls(const struct x400 *x)
+json_t *connectors_calls(const struct connectors *all)
 {
     struct guard_counters n;
     json_t *refused = json_object();
 
-    x400_count_calls(x, &n);
+    connectors_count_calls(all, &n);
     for (int i = 0; i < GUARD_LIMITS; i++)
         json_object_set_new(refused, guard_limit_name((enum guard_limit)i),
                             json_integer((json_int_t)n.acted[i]));

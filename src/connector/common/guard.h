@@ -41,6 +41,7 @@ struct guard_ticket {
     struct guard_source *source;
     bool known;
     bool unbound;
+    void (*evict)(struct guard_ticket *ticket); /* closes it; set by its owner, for calls.c */
 };
 
 struct guard_call {

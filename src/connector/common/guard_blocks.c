@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Keeps the guard's blocks as notes in the store, so that a restart or a failover gives nobody new
  * guesses at a password. Nobody waits for these commits. */
-#include "connector/common/guard_blocks.h"
+#include "connector/common/kind.h"
 
 #include "base/error.h"
 #include "base/json.h"
-#include "connector/x400/state/state.h"
 
 #include <stdio.h>
 
@@ -14,14 +13,14 @@
 
 enum { KEYS_MAX = 64 * 1024 };
 
-static struct slice key_of(const struct x400_assoc *a, char space[IO_ADDR_TEXT])
+static struct slice key_of(const struct guard_ticket *ticket, char space[IO_ADDR_TEXT])
 {
-    guard_source_print(&a->ticket, space);
+    guard_source_print(ticket, space);
     return slice_str(space);
 }
 
 /* If they are too many, the oldest is left to expire. */
-static void remember_key(struct x400_blocks *b, struct slice key)
+static void remember_key(struct guard_blocks *b, struct slice key)
 {
     char text[IO_ADDR_TEXT];
 
@@ -34,50 +33,51 @@ static void remember_key(struct x400_blocks *b, struct slice key)
     json_object_set_new(b->keys, text, json_null());
 }
 
-void x400_block_save(const struct x400_assoc *a, int64_t block_ms)
+void guard_blocks_save(struct connectors *all, const struct guard_ticket *ticket,
+                       const struct io_addr *peer, int64_t block_ms)
 {
-    const int64_t until_ms = x400_wall(a->x) + block_ms;
+    const int64_t until_ms = connectors_wall(all) + block_ms;
     char address[IO_ADDR_TEXT], key[IO_ADDR_TEXT], *text;
     struct store_txn *txn;
     json_t *json;
 
-    io_addr_print(&a->peer, false, address);
+    io_addr_print(peer, false, address);
     json = json_pack(FORMAT, "address", address, "until", (json_int_t)until_ms, "length",
                      (json_int_t)block_ms);
     text = json ? json_dumps(json, JSON_COMPACT) : NULL;
     json_decref(json);
     if (!text)
         return;
-    txn = store_begin(mta_store(a->x->mta));
+    txn = store_begin(mta_store(all->mta));
     if (txn) {
-        store_put_note(txn, &(struct store_note){TOPIC, key_of(a, key),
+        store_put_note(txn, &(struct store_note){TOPIC, key_of(ticket, key),
                                                  until_ms + GUARD_FORGET_FACTOR * block_ms,
                                                  slice_str(text)});
-        remember_key(&a->x->blocks, slice_str(key));
+        remember_key(&all->blocks, slice_str(key));
         store_commit(&txn, NULL, NULL);
     }
     conf_json_text_free(text);
 }
 
-void x400_block_delete(const struct x400_assoc *a)
+void guard_blocks_delete(struct connectors *all, const struct guard_ticket *ticket)
 {
-    struct store_txn *txn = store_begin(mta_store(a->x->mta));
+    struct store_txn *txn = store_begin(mta_store(all->mta));
     char key[IO_ADDR_TEXT];
 
     if (!txn)
         return;
-    store_delete_note(txn, TOPIC, key_of(a, key));
+    store_delete_note(txn, TOPIC, key_of(ticket, key));
     store_commit(&txn, NULL, NULL);
 }
 
 /* A block that stays because the store has failed ends by itself. Other nodes end theirs when they
  * follow the same change. */
-void x400_blocks_end(struct x400 *x)
+void guard_blocks_end(struct connectors *all)
 {
-    struct x400_blocks *b = &x->blocks;
-    struct store_txn *txn = json_object_size(b->keys) ? store_begin(mta_store(x->mta)) : NULL;
+    struct guard_blocks *b = &all->blocks;
+    struct store_txn *txn = json_object_size(b->keys) ? store_begin(mta_store(all->mta)) : NULL;
 
-    guard_forgive(x->guard);
+    guard_forgive(all->guard);
     store_cancel_note_fetch(&b->fetch);
     b->stale = false;
     if (!txn)
@@ -90,48 +90,48 @@ void x400_blocks_end(struct x400 *x)
 
 static bool restore(void *ctx, const struct store_note *note)
 {
-    struct x400 *x = ctx;
+    struct connectors *all = ctx;
     json_t *json = x4_json_parse(note->json);
     struct io_addr remote;
-    const struct guard_call call = {.remote = &remote, .now = x400_now(x)};
+    const struct guard_call call = {.remote = &remote, .now = connectors_now(all)};
     json_int_t until_ms, block_ms;
     const char *address;
 
-    remember_key(&x->blocks, note->key);
+    remember_key(&all->blocks, note->key);
     if (json &&
         !json_unpack(json, FORMAT, "address", &address, "until", &until_ms, "length", &block_ms) &&
         until_ms > 0 && block_ms > 0 && io_addr_parse(address, 0, &remote) == X4_OK)
-        guard_restore(x->guard, &call, block_ms, until_ms - x400_wall(x));
+        guard_restore(all->guard, &call, block_ms, until_ms - connectors_wall(all));
     json_decref(json);
     return true;
 }
 
-void x400_blocks_load(struct x400 *x)
+void guard_blocks_load(struct connectors *all)
 {
-    const struct store_note_range all = {.topic = TOPIC};
+    const struct store_note_range range = {.topic = TOPIC};
 
-    x->blocks.stale = store_scan_notes(mta_store(x->mta), &all, restore, x) == X4_EAGAIN;
+    all->blocks.stale = store_scan_notes(mta_store(all->mta), &range, restore, all) == X4_EAGAIN;
 }
 
 static void fetched(void *ctx, int result, struct store_notes notes)
 {
-    struct x400 *x = ctx;
+    struct connectors *all = ctx;
 
-    x->blocks.stale |= result == X4_EAGAIN;
+    all->blocks.stale |= result == X4_EAGAIN;
     for (size_t i = 0; i < notes.count; i++)
-        restore(x, &notes.note[i]);
+        restore(all, &notes.note[i]);
 }
 
-void x400_blocks_refresh(struct x400 *x)
+void guard_blocks_refresh(struct connectors *all)
 {
-    const struct store_note_range all = {.topic = TOPIC};
-    struct x400_blocks *b = &x->blocks;
+    const struct store_note_range range = {.topic = TOPIC};
+    struct guard_blocks *b = &all->blocks;
 
     if (b->stale && !b->fetch)
-        b->stale = store_fetch_notes(mta_store(x->mta), &all, fetched, x, &b->fetch) != X4_OK;
+        b->stale = store_fetch_notes(mta_store(all->mta), &range, fetched, all, &b->fetch) != X4_OK;
 }
 
-void x400_blocks_free(struct x400_blocks *blocks)
+void guard_blocks_free(struct guard_blocks *blocks)
 {
     store_cancel_note_fetch(&blocks->fetch);
     json_decref(blocks->keys);

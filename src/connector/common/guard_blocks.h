@@ -1,27 +1,29 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The guard's blocks in the store. */
+/* Keeps the guard's blocks of callers in the store, so that a restart or a failover gives nobody
+ * new guesses at a password. */
 #pragma once
 
+#include "connector/common/guard.h"
 #include "store/note_fetch.h"
 
 #include <jansson.h>
 
-struct x400;
-struct x400_assoc;
+struct connectors;
 
-struct x400_blocks {
-    bool stale; /* the store may have some that the guard lacks */
+struct guard_blocks {
+    bool stale; /* the store may have blocks that the guard lacks */
     struct store_note_fetch *fetch;
-    json_t *keys; /* names those that this node has written or read, oldest first; may be NULL */
+    json_t *keys; /* has the keys that this node has written or read, oldest first; may be NULL */
 };
 
-/* The caller's source is blocked from now on. */
-void x400_block_save(const struct x400_assoc *a, int64_t block_ms);
-void x400_block_delete(const struct x400_assoc *a);
-/* Ends all, in the guard and in the store. */
-void x400_blocks_end(struct x400 *x);
-/* At the start: gives the guard those of earlier runs and of other nodes. */
-void x400_blocks_load(struct x400 *x);
-/* Later the same by a fetch, if they are stale. */
-void x400_blocks_refresh(struct x400 *x);
-void x400_blocks_free(struct x400_blocks *blocks);
+/* Stores that the source of this connection is blocked from now on. */
+void guard_blocks_save(struct connectors *all, const struct guard_ticket *ticket,
+                       const struct io_addr *peer, int64_t block_ms);
+void guard_blocks_delete(struct connectors *all, const struct guard_ticket *ticket);
+/* Ends all blocks, in the guard and in the store. */
+void guard_blocks_end(struct connectors *all);
+/* Gives the guard the blocks of earlier runs and of other nodes. This waits for the store. */
+void guard_blocks_load(struct connectors *all);
+/* Does the same by a fetch, if the blocks are stale. */
+void guard_blocks_refresh(struct connectors *all);
+void guard_blocks_free(struct guard_blocks *blocks);

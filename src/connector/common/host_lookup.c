@@ -1,18 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Hosts, as the API shows them: those of a connector, and names that are not configured yet. */
-#include "connector/x400/state/state.h"
+#include "connector/common/kind.h"
 
 #include "base/error.h"
 #include "conf/values.h"
-#include "connector/x400/profile/identify.h"
 
 #include <stdlib.h>
 
-enum { QUESTIONS_MAX = 16, PATIENCE_MS = 10 * 1000 };
+enum { LOOKUPS_MAX = 16, PATIENCE_MS = 10 * 1000 };
 
-struct question {
-    struct list link; /* in x400.questions */
-    struct x400 *x;
+struct host_lookup {
+    struct list link; /* in connectors.host_lookups */
+    struct connectors *all;
     struct io_lookup *lookup;
     struct io_timer *timer;
     connector_answer_fn *done;
@@ -31,12 +30,13 @@ static const char *error_text(int error)
     }
 }
 
-static json_t *name_json(const char *name, int error, const struct io_addr *addrs, unsigned count)
+json_t *connector_host_json(const char *name, int error, const struct io_addr *addrs,
+                            unsigned count)
 {
     json_t *list = json_array();
     char text[IO_ADDR_TEXT];
 
-    for (unsigned i = 0; i < count && i < X400_HOST_ADDRESSES; i++) {
+    for (unsigned i = 0; i < count && i < CONNECTOR_HOST_ADDRESSES; i++) {
         io_addr_print(&addrs[i], false, text);
         json_array_append_new(list, json_string(text));
     }
@@ -44,46 +44,19 @@ static json_t *name_json(const char *name, int error, const struct io_addr *addr
                      error_text(error));
 }
 
-json_t *x400_host_names(const struct x400 *x, const char *dn)
+static void finish(struct host_lookup *q, int error, const struct io_addr *addrs, unsigned count)
 {
-    const struct x400_connector *c = x400_find(x, dn);
-    json_t *list = c ? json_array() : NULL;
-
-    for (unsigned i = 0; list && i < c->profile.host_count; i++) {
-        const struct x400_host *h = &c->profile.host[i];
-
-        if (!h->is_prefix)
-            json_array_append_new(list, name_json(h->name, h->error, h->found, h->found_count));
-    }
-    return list;
-}
-
-bool x400_lacks_address(const struct x400 *x, const char *dn, const struct io_addr *caller,
-                        struct slice mta_name)
-{
-    const struct x400_connector *c = x400_find(x, dn);
-
-    return c && c->profile.evidence & 1u << CONF_BY_ADDRESS &&
-           !x400_host_matches(&c->profile, caller) &&
-           p1_name_equal(mta_name, slice_str(c->profile.remote_name), false);
-}
-
-/* ---- names that are not configured ----------------------------------------------------------- */
-
-static void finish(struct question *q, int error, const struct io_addr *addrs, unsigned count)
-{
-    q->x->io->ops->resolve_end(&q->lookup);
-    if (q->timer)
-        q->x->io->ops->timer_free(&q->timer);
+    q->all->io->ops->resolve_end(&q->lookup);
+    q->all->io->ops->timer_free(&q->timer);
     list_remove(&q->link);
-    q->x->question_count--;
-    q->done(q->ctx, name_json(q->name, error, addrs, count));
+    q->all->host_lookup_count--;
+    q->done(q->ctx, connector_host_json(q->name, error, addrs, count));
     free(q);
 }
 
 static void answered(void *ctx, int error, const struct io_addr *addrs, unsigned count)
 {
-    struct question *q = ctx;
+    struct host_lookup *q = ctx;
 
     q->lookup = NULL;
     finish(q, error, addrs, count);
@@ -94,12 +67,12 @@ static void give_up(void *ctx)
     finish(ctx, X4_ETIMEOUT, NULL, 0);
 }
 
-static void ask(struct question *q)
+static void ask(struct host_lookup *q)
 {
     /* As a doubtful one, it cannot delay the names that mail depends on. */
     const struct io_resolve_params params = {
         .name = q->name, .doubtful = true, .done = answered, .ctx = q};
-    struct io *io = q->x->io;
+    struct io *io = q->all->io;
     int error;
 
     q->timer = io->ops->timer_new(io, give_up, q);
@@ -110,29 +83,30 @@ static void ask(struct question *q)
         io->ops->timer_set(q->timer, PATIENCE_MS);
 }
 
-int x400_resolve(struct x400 *x, const char *name, connector_answer_fn *done, void *ctx)
+int connectors_resolve(struct connectors *all, const char *name, connector_answer_fn *done,
+                       void *ctx)
 {
-    struct question *q;
+    struct host_lookup *q;
 
     if (!name || !conf_is_host_name(name))
         return X4_EINVAL;
-    if (x->question_count == QUESTIONS_MAX)
+    if (all->host_lookup_count == LOOKUPS_MAX)
         return X4_EBUSY;
     q = malloc(sizeof(*q) + strlen(name) + 1);
     if (!q)
         return X4_ENOMEM;
-    *q = (struct question){.x = x, .done = done, .ctx = ctx};
+    *q = (struct host_lookup){.all = all, .done = done, .ctx = ctx};
     memcpy(q->name, name, strlen(name) + 1);
-    list_push_back(&x->questions, &q->link);
-    x->question_count++;
+    list_push_back(&all->host_lookups, &q->link);
+    all->host_lookup_count++;
     ask(q);
     return X4_OK;
 }
 
-void x400_questions_free(struct x400 *x)
+void connectors_end_lookups(struct connectors *all)
 {
-    LIST_EACH_SAFE(it, &x->questions)
+    LIST_EACH_SAFE(it, &all->host_lookups)
     {
-        give_up(LIST_ITEM(it, struct question, link));
+        give_up(LIST_ITEM(it, struct host_lookup, link));
     }
 }

@@ -5,7 +5,7 @@
  *
  * Several stacks may share an address and port. Then one of them has the socket, and the called
  * T-selector decides which stack answers. */
-#include "connector/x400/state/state.h"
+#include "connector/common/kind.h"
 
 #include "base/error.h"
 
@@ -14,36 +14,51 @@
 
 enum { AGAIN_MS = 1000 };
 
+/* An address that a stack is to listen on. */
+struct listener {
+    struct list link;
+    struct connector_stack *stack;
+    struct io_listener *io; /* NULL: it cannot be opened at present, and why has the reason */
+    bool shares;            /* another stack has the socket */
+    struct io_addr wanted;  /* as configured */
+    char text[IO_ADDR_TEXT];
+    char why[CONNECTOR_TEXT];
+};
+
 static void incoming(void *ctx, struct io_conn *conn, const struct io_addr *remote,
                      const struct io_addr *local)
 {
-    struct x400_listener *l = ctx;
+    const struct listener *l = ctx;
 
-    x400_assoc_incoming(l->stack, conn, remote, local);
+    CONNECTORS_EACH_KIND(k, l->stack->all)
+    {
+        if (k->kind->incoming && k->kind->incoming(k->state, l->stack, conn, remote, local))
+            return;
+    }
 }
 
 static void accept_failed(void *ctx, const char *text)
 {
-    struct x400_listener *l = ctx;
-    struct x400 *x = l->stack->x;
+    struct listener *l = ctx;
+    struct connectors *all = l->stack->all;
 
-    if (guard_may_tell(x->guard, x400_now(x)))
-        LOG_EVENT(x->log, x400_wall(x), EVENT_ACCEPT_FAILED, EV_STR("local", l->text),
+    if (guard_may_tell(all->guard, connectors_now(all)))
+        LOG_EVENT(all->log, connectors_wall(all), EVENT_ACCEPT_FAILED, EV_STR("local", l->text),
                   EV_STR("detail", text));
 }
 
 /* ---- one address ----------------------------------------------------------------------------- */
 
-static void tell_failed(const struct x400_listener *l)
+static void tell_failed(const struct listener *l)
 {
-    const struct x400 *x = l->stack->x;
+    const struct connectors *all = l->stack->all;
 
-    LOG_EVENT(x->log, x400_wall(x), EVENT_STACK_LISTEN_FAILED, EV_STR("stack", l->stack->dn),
-              EV_STR("local", l->text), EV_STR("detail", l->why));
+    LOG_EVENT(all->log, connectors_wall(all), EVENT_STACK_LISTEN_FAILED,
+              EV_STR("stack", l->stack->dn), EV_STR("local", l->text), EV_STR("detail", l->why));
 }
 
 /* A stack that listens on all addresses needs no IPv6 socket on a machine without IPv6. */
-static bool is_not_missed(const struct x400_listener *l, int error)
+static bool is_not_missed(const struct listener *l, int error)
 {
     return error == X4_EUNSUPP && l->stack->profile.local_count == 0 &&
            l->wanted.u.any.sa_family == AF_INET6;
@@ -69,13 +84,13 @@ static bool covers(const struct io_addr *wide, const struct io_addr *a)
 }
 
 /* Another listener whose socket gets the calls to this address; NULL: none. */
-static struct x400_listener *who_hears(const struct x400_listener *l)
+static struct listener *who_hears(const struct listener *l)
 {
-    LIST_EACH(it, &l->stack->x->stacks)
+    LIST_EACH(it, &l->stack->all->stacks)
     {
         LIST_EACH(lt, &LIST_ITEM(it, struct connector_stack, link)->listeners)
         {
-            struct x400_listener *other = LIST_ITEM(lt, struct x400_listener, link);
+            struct listener *other = LIST_ITEM(lt, struct listener, link);
 
             if (other != l && other->io && covers(&other->wanted, &l->wanted))
                 return other;
@@ -87,19 +102,19 @@ static struct x400_listener *who_hears(const struct x400_listener *l)
 /* A socket for all addresses can be opened beside those for single addresses only if these permit
  * it. They do so just while it is opened, so nothing has changed for them if that fails. True:
  * there are such sockets. */
-static bool let_in(const struct x400_listener *l, bool let)
+static bool let_in(const struct listener *l, bool let)
 {
     bool any = false;
 
-    LIST_EACH(it, &l->stack->x->stacks)
+    LIST_EACH(it, &l->stack->all->stacks)
     {
         LIST_EACH(lt, &LIST_ITEM(it, struct connector_stack, link)->listeners)
         {
-            const struct x400_listener *other = LIST_ITEM(lt, struct x400_listener, link);
+            const struct listener *other = LIST_ITEM(lt, struct listener, link);
 
             if (other == l || !other->io || !covers(&l->wanted, &other->wanted))
                 continue;
-            l->stack->x->io->ops->listener_share(other->io, let);
+            l->stack->all->io->ops->listener_share(other->io, let);
             any = true;
         }
     }
@@ -107,17 +122,17 @@ static bool let_in(const struct x400_listener *l, bool let)
 }
 
 /* Closes the sockets for single addresses: the one for all addresses gets their calls, too. */
-static void take_over(const struct x400_listener *l)
+static void take_over(const struct listener *l)
 {
-    LIST_EACH(it, &l->stack->x->stacks)
+    LIST_EACH(it, &l->stack->all->stacks)
     {
         LIST_EACH(lt, &LIST_ITEM(it, struct connector_stack, link)->listeners)
         {
-            struct x400_listener *other = LIST_ITEM(lt, struct x400_listener, link);
+            struct listener *other = LIST_ITEM(lt, struct listener, link);
 
             if (other == l || !other->io || !covers(&l->wanted, &other->wanted))
                 continue;
-            l->stack->x->io->ops->listener_free(&other->io);
+            l->stack->all->io->ops->listener_free(&other->io);
             other->shares = true;
         }
     }
@@ -127,7 +142,7 @@ static bool wants(const struct connector_stack *s, const struct io_addr *local)
 {
     LIST_EACH(it, &s->listeners)
     {
-        if (covers(&LIST_ITEM(it, struct x400_listener, link)->wanted, local))
+        if (covers(&LIST_ITEM(it, struct listener, link)->wanted, local))
             return true;
     }
     return false;
@@ -140,9 +155,9 @@ static bool same_tsel(const struct connector_stack *a, const struct connector_st
 }
 
 /* An earlier stack with the same address and T-selector, which answers all calls; NULL: none. */
-static const struct connector_stack *who_is_in_front(const struct x400_listener *l)
+static const struct connector_stack *who_is_in_front(const struct listener *l)
 {
-    LIST_EACH(it, &l->stack->x->stacks)
+    LIST_EACH(it, &l->stack->all->stacks)
     {
         const struct connector_stack *s = LIST_ITEM(it, struct connector_stack, link);
 
@@ -160,7 +175,7 @@ unsigned connector_stacks_at(struct connector_stack *first, const struct io_addr
     unsigned n = 0;
 
     out[n++] = first;
-    LIST_EACH(it, &first->x->stacks)
+    LIST_EACH(it, &first->all->stacks)
     {
         struct connector_stack *s = LIST_ITEM(it, struct connector_stack, link);
 
@@ -190,14 +205,14 @@ struct connector_stack *connector_stack_called(struct connector_stack *first,
 
 /* ---- opening --------------------------------------------------------------------------------- */
 
-static void tell_listening(const struct x400_listener *l)
+static void tell_listening(const struct listener *l)
 {
-    LOG_EVENT(l->stack->x->log, x400_wall(l->stack->x), EVENT_STACK_LISTENING,
+    LOG_EVENT(l->stack->all->log, connectors_wall(l->stack->all), EVENT_STACK_LISTENING,
               EV_STR("stack", l->stack->dn), EV_STR("local", l->text));
 }
 
 /* Another stack has the socket. */
-static void share(struct x400_listener *l)
+static void share(struct listener *l)
 {
     const struct connector_stack *other = who_is_in_front(l);
     char why[CONNECTOR_TEXT] = "";
@@ -215,9 +230,9 @@ static void share(struct x400_listener *l)
 }
 
 /* A failure is logged again only if its reason has changed. */
-static void open_listener(struct x400_listener *l)
+static void open_listener(struct listener *l)
 {
-    struct x400 *x = l->stack->x;
+    struct connectors *all = l->stack->all;
     struct io_listen_params params = {
         .local = l->wanted,
         .freebind = l->stack->profile.freebind,
@@ -235,7 +250,7 @@ static void open_listener(struct x400_listener *l)
         return;
     }
     params.shared = is_every_address(&l->wanted) && let_in(l, true);
-    error = x->io->ops->listen(x->io, &params, &l->io, why, sizeof(why));
+    error = all->io->ops->listen(all->io, &params, &l->io, why, sizeof(why));
     if (params.shared)
         let_in(l, false);
     told = strcmp(why, l->why) == 0;
@@ -251,22 +266,22 @@ static void open_listener(struct x400_listener *l)
     if (params.shared)
         take_over(l);
     *l->why = '\0';
-    x->io->ops->listener_addr(l->io, &got);
+    all->io->ops->listener_addr(l->io, &got);
     io_addr_print(&got, true, l->text);
     if (!l->shares)
         tell_listening(l);
     l->shares = false;
 }
 
-static void close_listener(struct x400_listener *l)
+static void close_listener(struct listener *l)
 {
-    struct x400 *x = l->stack->x;
+    struct connectors *all = l->stack->all;
 
     if (l->io || l->shares)
-        LOG_EVENT(x->log, x400_wall(x), EVENT_STACK_CLOSED, EV_STR("stack", l->stack->dn),
+        LOG_EVENT(all->log, connectors_wall(all), EVENT_STACK_CLOSED, EV_STR("stack", l->stack->dn),
                   EV_STR("local", l->text));
     if (l->io)
-        x->io->ops->listener_free(&l->io);
+        all->io->ops->listener_free(&l->io);
     list_remove(&l->link);
     free(l);
 }
@@ -304,12 +319,11 @@ static bool same_address(const struct io_addr *a, const struct io_addr *b)
            a->u.any.sa_family == b->u.any.sa_family;
 }
 
-static struct x400_listener *find_listener(const struct connector_stack *s,
-                                           const struct io_addr *wanted)
+static struct listener *find_listener(const struct connector_stack *s, const struct io_addr *wanted)
 {
     LIST_EACH(it, &s->listeners)
     {
-        struct x400_listener *l = LIST_ITEM(it, struct x400_listener, link);
+        struct listener *l = LIST_ITEM(it, struct listener, link);
 
         if (same_address(&l->wanted, wanted))
             return l;
@@ -317,9 +331,9 @@ static struct x400_listener *find_listener(const struct connector_stack *s,
     return NULL;
 }
 
-static struct x400_listener *make_listener(struct connector_stack *s, const struct io_addr *wanted)
+static struct listener *make_listener(struct connector_stack *s, const struct io_addr *wanted)
 {
-    struct x400_listener *l = calloc(1, sizeof(*l));
+    struct listener *l = calloc(1, sizeof(*l));
 
     if (!l)
         return NULL;
@@ -337,7 +351,7 @@ static void close_unwanted(struct connector_stack *s)
 
     LIST_EACH_SAFE(it, &s->listeners)
     {
-        struct x400_listener *l = LIST_ITEM(it, struct x400_listener, link);
+        struct listener *l = LIST_ITEM(it, struct listener, link);
         bool keep = false;
 
         for (unsigned i = 0; i < count; i++)
@@ -355,7 +369,7 @@ static bool open_missing(struct connector_stack *s)
     bool missing = false;
 
     for (unsigned i = 0; i < count; i++) {
-        struct x400_listener *l = find_listener(s, &wanted[i]);
+        struct listener *l = find_listener(s, &wanted[i]);
 
         if (!l)
             l = make_listener(s, &wanted[i]);
@@ -366,56 +380,46 @@ static bool open_missing(struct connector_stack *s)
     return missing;
 }
 
-void x400_listen_no_more(struct connector_stack *s)
+void connector_stack_close(struct connector_stack *s)
 {
     while (!list_empty(&s->listeners))
-        close_listener(LIST_ITEM(s->listeners.next, struct x400_listener, link));
+        close_listener(LIST_ITEM(s->listeners.next, struct listener, link));
 }
 
 /* ---- all of them ----------------------------------------------------------------------------- */
 
-void x400_listen(struct x400 *x)
+void connectors_listen(void *ctx)
 {
+    struct connectors *all = ctx;
     bool missing = false;
 
-    if (x->draining || mta_is_inquiry(x->mta))
+    if (all->draining || mta_is_inquiry(all->mta))
         return;
-    LIST_EACH(it, &x->stacks) /* first, because another stack may need the address */
+    LIST_EACH(it, &all->stacks) /* first, because another stack may need the address */
     {
         close_unwanted(LIST_ITEM(it, struct connector_stack, link));
     }
-    LIST_EACH(it, &x->stacks)
+    LIST_EACH(it, &all->stacks)
     {
         missing = open_missing(LIST_ITEM(it, struct connector_stack, link)) || missing;
     }
     if (missing)
-        x->io->ops->timer_set(x->listen_timer, AGAIN_MS);
-}
-
-static void try_again(void *ctx)
-{
-    x400_listen(ctx);
-}
-
-int x400_listen_init(struct x400 *x)
-{
-    x->listen_timer = x->io->ops->timer_new(x->io, try_again, x);
-    return x->listen_timer ? X4_OK : X4_ENOMEM;
+        all->io->ops->timer_set(all->listen_timer, AGAIN_MS);
 }
 
 /* ---- for the API ----------------------------------------------------------------------------- */
 
-json_t *x400_listeners(const struct x400 *x)
+json_t *connectors_listeners(const struct connectors *all)
 {
     json_t *list = json_array();
 
-    LIST_EACH(it, &x->stacks)
+    LIST_EACH(it, &all->stacks)
     {
         const struct connector_stack *s = LIST_ITEM(it, struct connector_stack, link);
 
         LIST_EACH(lt, &s->listeners)
         {
-            const struct x400_listener *l = LIST_ITEM(lt, struct x400_listener, link);
+            const struct listener *l = LIST_ITEM(lt, struct listener, link);
 
             if (l->io || l->shares)
                 json_array_append_new(list,
@@ -428,7 +432,7 @@ json_t *x400_listeners(const struct x400 *x)
 static void add_problem(json_t *problems, const struct connector_stack *s,
                         const struct io_addr *wanted)
 {
-    const struct x400_listener *l = find_listener(s, wanted);
+    const struct listener *l = find_listener(s, wanted);
     char address[IO_ADDR_TEXT];
 
     if (l && (l->io || l->shares || !*l->why))
@@ -440,36 +444,56 @@ static void add_problem(json_t *problems, const struct connector_stack *s,
                                                  address, l ? l->why : x4_strerror(X4_ENOMEM))));
 }
 
-void x400_add_problems(const struct x400 *x, json_t *problems)
+void connectors_add_problems(const struct connectors *all, json_t *problems)
 {
-    LIST_EACH(it, &x->stacks)
+    LIST_EACH(it, &all->stacks)
     {
         const struct connector_stack *s = LIST_ITEM(it, struct connector_stack, link);
         struct io_addr wanted[CONNECTOR_STACK_ADDRESSES + 2];
         const unsigned count =
-            x->draining || mta_is_inquiry(x->mta) ? 0 : wanted_addresses(&s->profile, wanted);
+            all->draining || mta_is_inquiry(all->mta) ? 0 : wanted_addresses(&s->profile, wanted);
 
         for (unsigned i = 0; i < count; i++)
             add_problem(problems, s, &wanted[i]);
     }
 }
 
-static bool is_here(const struct x400_listener *l)
+/* Without freebind the system binds only to addresses that the machine has. The socket is closed
+ * before the event loop could accept anything. */
+bool connector_has_address(struct io *io, const struct io_addr *address, bool before)
 {
-    return is_every_address(&l->wanted) || connector_has_address(l->stack->x->io, &l->wanted, true);
+    struct io_listen_params params = {.freebind = false};
+    struct io_listener *trial = NULL;
+    char text[CONNECTOR_TEXT];
+    int error;
+
+    io_addr_print(address, false, text);
+    if (io_addr_parse(text, 0, &params.local))
+        return false;
+    error = io->ops->listen(io, &params, &trial, text, sizeof(text));
+    if (error) /* these are a lack of descriptors, memory or ports */
+        return before && (error == X4_ELIMIT || error == X4_ENOMEM || error == X4_EBUSY);
+    io->ops->listener_free(&trial);
+    return true;
 }
 
-json_t *x400_addresses(const struct x400 *x)
+static bool is_here(const struct listener *l)
+{
+    return is_every_address(&l->wanted) ||
+           connector_has_address(l->stack->all->io, &l->wanted, true);
+}
+
+json_t *connectors_addresses(const struct connectors *all)
 {
     json_t *list = json_array();
 
-    LIST_EACH(it, &x->stacks)
+    LIST_EACH(it, &all->stacks)
     {
         const struct connector_stack *s = LIST_ITEM(it, struct connector_stack, link);
 
         LIST_EACH(lt, &s->listeners)
         {
-            const struct x400_listener *l = LIST_ITEM(lt, struct x400_listener, link);
+            const struct listener *l = LIST_ITEM(lt, struct listener, link);
             const bool listening = l->io || l->shares;
             char wanted[IO_ADDR_TEXT];
 

@@ -5,10 +5,11 @@
  * When a connector is renamed, its note is stored under the new name. The old one is marked as
  * moved and stays for a while, or nodes that have not followed the change yet would take the pause
  * for ended. */
-#include "connector/x400/state/state.h"
+#include "connector/common/kind.h"
 
 #include "base/error.h"
 #include "base/json.h"
+#include "base/units.h"
 #include "mta/routing/former_holder.h"
 
 #include <stdlib.h>
@@ -16,25 +17,38 @@
 #define TOPIC SLICE_LIT("pause")
 #define MOVED "{\"moved\":true}"
 
-enum { MOVED_MS = 3600 * 1000 };
+enum { MOVED_MS = HOUR_MS };
 
-struct x400_pause_move {
+struct pause_move {
     char from[CONF_DN_MAX + 1];
     struct store_note_fetch *fetch; /* of its note */
 };
 
-bool x400_is_paused(const struct x400_connector *c)
+bool connector_is_paused(const struct connector *c)
 {
-    return c->pause.json && x400_wall(c->x) < c->pause.until_ms;
+    return c->pause.json && connectors_wall(c->all) < c->pause.until_ms;
 }
 
-size_t x400_sendable(const struct x400_connector *c)
+size_t connector_sendable(const struct connector *c)
 {
-    if (!mta_may_send(c->x->mta, c->queue))
+    if (!mta_may_send(c->all->mta, c->queue))
         return 0;
-    if (!x400_is_paused(c))
+    if (!connector_is_paused(c))
         return c->queue->ready_count;
     return c->pause.urgent_passes && !list_empty(&c->queue->ready[MTA_RANK_URGENT]);
+}
+
+enum mta_rank connector_worst_rank(const struct connector *c)
+{
+    return connector_is_paused(c) ? MTA_RANK_URGENT : MTA_RANK_NON_URGENT;
+}
+
+/* The wait is short, because the system clock may be set meanwhile. */
+int64_t connector_pause_wait_ms(const struct connector *c)
+{
+    const int64_t left = c->pause.until_ms - connectors_wall(c->all);
+
+    return !c->pause.json ? -1 : left < 0 ? 0 : left < MINUTE_MS ? left : MINUTE_MS;
 }
 
 static int64_t end_of(const json_t *pause)
@@ -44,30 +58,30 @@ static int64_t end_of(const json_t *pause)
     return until ? json_integer_value(until) : INT64_MAX;
 }
 
-static void adopt(struct x400 *x, const char *dn, json_t *pause)
+static void adopt(struct connectors *all, const char *dn, json_t *pause)
 {
-    struct x400_connector *c = x400_find(x, dn);
+    struct connector *c = connector_find(all, dn);
 
     if (!c)
         return;
     json_decref(c->pause.json);
     free(c->pause.former);
-    c->pause = (struct x400_pause){
+    c->pause = (struct connector_pause){
         .json = json_incref(pause),
         .until_ms = end_of(pause),
         .urgent_passes = json_is_true(json_object_get(pause, "urgent-passes")),
         .move = c->pause.move,
     };
-    x400_connector_kick(c);
+    connector_kick(c);
 }
 
 /* A transaction that stores the pause, or its end. NULL: out of memory. */
-static struct store_txn *write_note(struct x400 *x, const char *dn, const json_t *pause)
+static struct store_txn *write_note(struct connectors *all, const char *dn, const json_t *pause)
 {
     char space[CONF_DN_MAX + 1];
     const struct slice key = conf_dn_key(slice_str(dn), space);
     char *text = pause ? json_dumps(pause, JSON_COMPACT) : NULL;
-    struct store_txn *txn = text || !pause ? store_begin(mta_store(x->mta)) : NULL;
+    struct store_txn *txn = text || !pause ? store_begin(mta_store(all->mta)) : NULL;
 
     if (txn && pause)
         store_put_note(txn, &(struct store_note){TOPIC, key, end_of(pause), slice_str(text)});
@@ -80,25 +94,25 @@ static struct store_txn *write_note(struct x400 *x, const char *dn, const json_t
     return txn;
 }
 
-static void mark_as_moved(struct x400 *x, struct store_txn *txn, const char *from)
+static void mark_as_moved(struct connectors *all, struct store_txn *txn, const char *from)
 {
     char key[CONF_DN_MAX + 1];
 
     store_put_note(txn, &(struct store_note){TOPIC, conf_dn_key(slice_str(from), key),
-                                             x400_wall(x) + MOVED_MS, SLICE_LIT(MOVED)});
+                                             connectors_wall(all) + MOVED_MS, SLICE_LIT(MOVED)});
 }
 
-static void move_note(struct x400 *x, const char *from, const struct x400_connector *to)
+static void move_note(struct connectors *all, const char *from, const struct connector *to)
 {
-    struct store_txn *txn = write_note(x, to->dn, to->pause.json);
+    struct store_txn *txn = write_note(all, to->dn, to->pause.json);
 
     if (!txn)
         return;
-    mark_as_moved(x, txn, from);
+    mark_as_moved(all, txn, from);
     store_commit(&txn, NULL, NULL);
 }
 
-static void end_move(struct x400_pause *pause)
+static void end_move(struct connector_pause *pause)
 {
     if (pause->move)
         store_cancel_note_fetch(&pause->move->fetch);
@@ -106,7 +120,7 @@ static void end_move(struct x400_pause *pause)
     pause->move = NULL;
 }
 
-void x400_pause_free(struct x400_pause *pause)
+void pause_free(struct connector_pause *pause)
 {
     end_move(pause);
     json_decref(pause->json);
@@ -119,11 +133,11 @@ static bool is_moved(const struct store_note *note)
 }
 
 /* The note of a connector that is gone may not have been moved yet. */
-static void confirm_successors(struct x400 *x, const char *dn)
+static void confirm_successors(struct connectors *all, const char *dn)
 {
-    LIST_EACH(it, &x->connectors)
+    LIST_EACH(it, &all->connectors)
     {
-        struct x400_pause *pause = &LIST_ITEM(it, struct x400_connector, link)->pause;
+        struct connector_pause *pause = &LIST_ITEM(it, struct connector, link)->pause;
 
         if (pause->former && conf_dn_equal(pause->former, dn))
             pause->stale = false;
@@ -131,7 +145,7 @@ static void confirm_successors(struct x400 *x, const char *dn)
 }
 
 struct loading {
-    struct x400 *x;
+    struct connectors *all;
     json_t *orphans; /* pauses by the DN of a connector that is not here; may be NULL */
 };
 
@@ -140,25 +154,25 @@ static bool load(void *ctx, const struct store_note *note)
     struct loading *l = ctx;
     json_t *pause = x4_json_parse(note->json);
     char dn[CONF_DN_MAX + 1];
-    struct x400_connector *c;
+    struct connector *c;
 
     conf_dn_key(note->key, dn);
-    c = x400_find(l->x, dn);
+    c = connector_find(l->all, dn);
     if (c && is_moved(note)) {
         c->pause.stale = false;
     } else if (c) {
-        adopt(l->x, dn, pause);
+        adopt(l->all, dn, pause);
     } else if (!is_moved(note)) {
-        confirm_successors(l->x, dn);
+        confirm_successors(l->all, dn);
         json_object_set(l->orphans, dn, pause);
     }
     json_decref(pause);
     return true;
 }
 
-static void inherit(struct x400_connector *successor, const char *dn, json_t *pause)
+static void inherit(struct connector *successor, const char *dn, json_t *pause)
 {
-    adopt(successor->x, successor->dn, pause);
+    adopt(successor->all, successor->dn, pause);
     successor->pause.former = strdup(dn);
 }
 
@@ -180,7 +194,7 @@ static int follow_rename(struct mta *mta, const char **dn)
 }
 
 /* The last run may have ended between a rename and the move of the note. */
-static int finish_moves(struct x400 *x, json_t *orphans)
+static int finish_moves(struct connectors *all, json_t *orphans)
 {
     const char *dn;
     json_t *pause;
@@ -188,84 +202,83 @@ static int finish_moves(struct x400 *x, json_t *orphans)
     json_object_foreach(orphans, dn, pause)
     {
         const char *renamed = dn;
-        const int error = follow_rename(x->mta, &renamed);
-        struct x400_connector *successor = x400_find(x, renamed);
+        const int error = follow_rename(all->mta, &renamed);
+        struct connector *successor = connector_find(all, renamed);
 
         if (error)
             return error;
         if (!successor || successor->pause.json)
             continue;
         inherit(successor, dn, pause);
-        move_note(x, dn, successor);
+        move_note(all, dn, successor);
     }
     return X4_OK;
 }
 
-static void mark_all_stale(struct x400 *x)
+static void mark_all_stale(struct connectors *all)
 {
-    LIST_EACH(it, &x->connectors)
+    LIST_EACH(it, &all->connectors)
     {
-        LIST_ITEM(it, struct x400_connector, link)->pause.stale = true;
+        LIST_ITEM(it, struct connector, link)->pause.stale = true;
     }
 }
 
 /* Those without a note have been ended at another node. */
-static void end_stale(struct x400 *x)
+static void end_stale(struct connectors *all)
 {
-    LIST_EACH(it, &x->connectors)
+    LIST_EACH(it, &all->connectors)
     {
-        const struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
+        const struct connector *c = LIST_ITEM(it, struct connector, link);
 
         if (c->pause.json && c->pause.stale && !c->removed)
-            adopt(x, c->dn, NULL);
+            adopt(all, c->dn, NULL);
     }
 }
 
-int x400_load_pauses(struct x400 *x)
+int connectors_load_pauses(struct connectors *all)
 {
-    struct loading l = {.x = x, .orphans = json_object()};
+    struct loading l = {.all = all, .orphans = json_object()};
     int error =
-        store_scan_notes(mta_store(x->mta), &(struct store_note_range){.topic = TOPIC}, load, &l);
+        store_scan_notes(mta_store(all->mta), &(struct store_note_range){.topic = TOPIC}, load, &l);
 
     if (!error || error == X4_ENOTFOUND)
-        error = finish_moves(x, l.orphans);
+        error = finish_moves(all, l.orphans);
     json_decref(l.orphans);
     return error;
 }
 
 static void refreshed(void *ctx, int result, struct store_notes notes)
 {
-    struct loading l = {.x = ctx, .orphans = NULL};
+    struct loading l = {.all = ctx, .orphans = NULL};
 
     if (result) {
-        l.x->node.pauses_stale = true;
+        l.all->pauses_stale = true;
         return;
     }
-    mark_all_stale(l.x);
+    mark_all_stale(l.all);
     for (size_t i = 0; i < notes.count; i++)
         load(&l, &notes.note[i]);
-    end_stale(l.x);
-    x400_refresh_pauses(l.x);
+    end_stale(l.all);
+    pause_refresh(l.all);
 }
 
-void x400_refresh_pauses(struct x400 *x)
+void pause_refresh(struct connectors *all)
 {
-    const struct store_note_range all = {.topic = TOPIC};
-    struct x400_node *n = &x->node;
+    const struct store_note_range range = {.topic = TOPIC};
 
-    if (n->pauses_stale && !n->pause_fetch)
-        n->pauses_stale =
-            store_fetch_notes(mta_store(x->mta), &all, refreshed, x, &n->pause_fetch) != X4_OK;
+    if (all->pauses_stale && !all->pause_fetch)
+        all->pauses_stale = store_fetch_notes(mta_store(all->mta), &range, refreshed, all,
+                                              &all->pause_fetch) != X4_OK;
 }
 
-void x400_doubt_pauses(struct x400 *x)
+void pause_invalidate(struct connectors *all)
 {
-    store_cancel_note_fetch(&x->node.pause_fetch);
-    x->node.pauses_stale = true;
+    store_cancel_note_fetch(&all->pause_fetch);
+    all->pauses_stale = true;
 }
 
 struct pending {
-    struct x400 *x;
+    struct connectors *all;
     char dn[CONF_DN_MAX + 1];
     json_t *pause;
     struct mta_done done;
@@ -276,32 +289,32 @@ static void committed(void *ctx, int result)
     struct pending *p = ctx;
 
     if (result == X4_OK) {
-        adopt(p->x, p->dn, p->pause);
-        x400_doubt_pauses(p->x); /* also because another node may have been later */
+        adopt(p->all, p->dn, p->pause);
+        pause_invalidate(p->all); /* also because another node may have been later */
     }
     p->done.fn(p->done.ctx, result);
     json_decref(p->pause);
     free(p);
 }
 
-int x400_pause(struct x400 *x, const char *dn, json_t *pause, struct mta_done done)
+int connectors_pause(struct connectors *all, const char *dn, json_t *pause, struct mta_done done)
 {
-    struct x400_connector *c = x400_find(x, dn);
+    struct connector *c = connector_find(all, dn);
     struct pending *p;
     struct store_txn *txn;
 
     if (!c)
         return X4_ENOTFOUND;
     p = malloc(sizeof(*p));
-    txn = p ? write_note(x, dn, pause) : NULL;
+    txn = p ? write_note(all, dn, pause) : NULL;
     if (!txn) {
         free(p);
         return X4_ENOMEM;
     }
     if (c->pause.move) /* it would come after this commit, and undo it */
-        mark_as_moved(x, txn, c->pause.move->from);
+        mark_as_moved(all, txn, c->pause.move->from);
     end_move(&c->pause);
-    *p = (struct pending){.x = x, .pause = json_incref(pause), .done = done};
+    *p = (struct pending){.all = all, .pause = json_incref(pause), .done = done};
     conf_dn_key(slice_str(dn), p->dn);
     store_commit(&txn, committed, p);
     return X4_OK;
@@ -310,25 +323,25 @@ int x400_pause(struct x400 *x, const char *dn, json_t *pause, struct mta_done do
 /* A node that follows late must not bring back a pause that has been ended under the new name. */
 static void move_unless_moved(void *ctx, int result, struct store_notes notes)
 {
-    struct x400_connector *successor = ctx;
+    struct connector *successor = ctx;
 
     (void)result; /* in doubt the pause holds */
     if (!notes.count || !is_moved(&notes.note[0]))
-        move_note(successor->x, successor->pause.move->from, successor);
+        move_note(successor->all, successor->pause.move->from, successor);
     end_move(&successor->pause);
 }
 
 /* False: out of memory. */
-static bool begin_move(struct x400_connector *successor, const char *from)
+static bool begin_move(struct connector *successor, const char *from)
 {
-    struct x400_pause_move *move = calloc(1, sizeof(*move));
+    struct pause_move *move = calloc(1, sizeof(*move));
     struct store_note_range range = {.topic = TOPIC};
 
     end_move(&successor->pause);
     if (!move)
         return false;
     range.first = range.last = conf_dn_key(slice_str(from), move->from);
-    if (store_fetch_notes(mta_store(successor->x->mta), &range, move_unless_moved, successor,
+    if (store_fetch_notes(mta_store(successor->all->mta), &range, move_unless_moved, successor,
                           &move->fetch)) {
         free(move);
         return false;
@@ -337,29 +350,29 @@ static bool begin_move(struct x400_connector *successor, const char *from)
     return true;
 }
 
-void x400_inherit_pause(struct x400_connector *successor, struct x400_connector *c)
+void pause_inherit(struct connector *successor, struct connector *c)
 {
     /* If it is renamed twice in a moment, its note still has the first name. */
     const char *from = c->pause.move ? c->pause.move->from : c->dn;
 
-    if (!x400_is_paused(c))
+    if (!connector_is_paused(c))
         return;
     inherit(successor, from, c->pause.json);
     c->pause.is_inherited = true;
     if (!conf_dn_equal(from, successor->dn) &&
-        !(mta_node_ops(c->x->mta)->settles_in_store && begin_move(successor, from)))
-        move_note(c->x, from, successor);
+        !(mta_node_ops(c->all->mta)->settles_in_store && begin_move(successor, from)))
+        move_note(c->all, from, successor);
     if (c->pause.move)
         store_cancel_note_fetch(&c->pause.move->fetch);
 }
 
-void x400_forget_pause(struct x400_connector *c)
+void pause_forget(struct connector *c)
 {
     struct store_txn *txn =
-        c->pause.json && !c->pause.is_inherited ? write_note(c->x, c->dn, NULL) : NULL;
+        c->pause.json && !c->pause.is_inherited ? write_note(c->all, c->dn, NULL) : NULL;
 
     if (txn && c->pause.move)
-        mark_as_moved(c->x, txn, c->pause.move->from);
+        mark_as_moved(c->all, txn, c->pause.move->from);
     end_move(&c->pause);
     if (txn)
         store_commit(&txn, NULL, NULL);

@@ -1,33 +1,40 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The pause of a connector. x400.h has what the operator does with it. */
+/* An operator can pause a connector of any kind, which then sends nothing, or only what is urgent.
+ * A kind obeys the pause by asking connector_sendable() and connector_worst_rank(). */
 #pragma once
 
-#include <jansson.h>
-#include <stdbool.h>
-#include <stdint.h>
+#include "mta/mta.h"
 
-struct x400;
-struct x400_connector;
+struct connector;
+struct connectors;
 
-struct x400_pause {
-    json_t *json;     /* as the API shows it; NULL: there is none */
+struct connector_pause {
+    json_t *json;     /* as the API shows it; NULL: there is no pause */
     int64_t until_ms; /* wall; INT64_MAX: until it is resumed */
     bool urgent_passes;
-    bool stale;        /* while they are read: not found in the store yet */
-    bool is_inherited; /* by the successor of a removed connector */
+    bool stale;        /* the pauses are being read, and this one has not been found yet */
+    bool is_inherited; /* the connector was renamed, and its successor has the pause now */
     char *former;      /* the DN before a rename, whose note may still stand for it; or NULL */
-    struct x400_pause_move *move; /* while it is not known whether that note has been moved */
+    struct pause_move *move; /* exists until it is known whether that note has been moved */
 };
 
-bool x400_is_paused(const struct x400_connector *c);
-/* Ready items that may be sent. During a pause all urgent ones count as one. */
-size_t x400_sendable(const struct x400_connector *c);
-/* Fetches the pauses that other nodes have made or ended, if x400_node.pauses_stale says so. */
-void x400_refresh_pauses(struct x400 *x);
-/* Something has changed here that a fetch in hand does not know of, and would undo. */
-void x400_doubt_pauses(struct x400 *x);
-void x400_pause_free(struct x400_pause *pause);
-/* The connector is removed: a later one of its name shall not be paused. */
-void x400_forget_pause(struct x400_connector *c);
-/* Before that, if it has only been renamed. */
-void x400_inherit_pause(struct x400_connector *successor, struct x400_connector *c);
+bool connector_is_paused(const struct connector *c);
+/* The number of ready items that this node may send now; it does not look at enabled. During a
+ * pause all urgent ones count as one. */
+size_t connector_sendable(const struct connector *c);
+/* The least urgent rank that may be sent. */
+enum mta_rank connector_worst_rank(const struct connector *c);
+/* In how many milliseconds to check whether the pause is over; -1 if there is none. */
+int64_t connector_pause_wait_ms(const struct connector *c);
+
+/* ---- for the files of this folder ------------------------------------------------------------ */
+
+/* Fetches the pauses that other nodes have made or ended, if pauses_stale says so. */
+void pause_refresh(struct connectors *all);
+/* Cancels a fetch that is under way, because it would undo a change that was just made here. */
+void pause_invalidate(struct connectors *all);
+/* Passes the pause of a renamed connector on. pause_forget() follows. */
+void pause_inherit(struct connector *successor, struct connector *c);
+/* Deletes the pause of a removed connector, so that a later one of its name is not paused. */
+void pause_forget(struct connector *c);
+void pause_free(struct connector_pause *pause);

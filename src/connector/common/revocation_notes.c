@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A key is a digest of the file's name and one of the note's text. So nodes whose files differ
  * never overwrite each other's notes: each replaces only those that it has taken into account. */
+#include "connector/common/kind.h"
+
 #include "connector/common/revocation_notes.h"
 
 #include "base/error.h"
 #include "base/json.h"
-#include "connector/x400/state/state.h"
 #include "mta/core/digest.h"
 #include "tls/kept_lists.h"
 
@@ -23,8 +24,8 @@ enum {
 };
 
 struct list_commit {
-    struct x400 *x;
-    struct list_notes *notes; /* NULL: they are gone, and perhaps x too */
+    struct connectors *all;
+    struct list_notes *notes; /* NULL: they are gone, and perhaps all too */
 };
 
 static bool put_digest(struct slice text, char *half)
@@ -91,22 +92,22 @@ static void fetched(void *ctx, int result, struct store_notes notes)
     for (size_t i = 0; i < notes.count; i++)
         recall_one(&r, &notes.note[i]);
     end_recall(&r, result);
-    if (!result && (n->recalled || n->is_due || n->list_changes != n->x->node.list_changes))
-        n->x->io->ops->timer_set(n->x->files_timer, 0);
+    if (!result && (n->recalled || n->is_due || n->list_changes != n->all->list_changes))
+        n->all->io->ops->timer_set(n->all->files_timer, 0);
 }
 
 static void read_notes(struct list_notes *n, const char *prefix)
 {
-    struct store *store = mta_store(n->x->mta);
+    struct store *store = mta_store(n->all->mta);
     struct store_note_range range = {.topic = TOPIC, .first = slice_str(prefix)};
     struct recall r = {.notes = n};
     char last[LIST_NOTES_KEY];
 
     snprintf(last, sizeof(last), "%.*sz", HALF, prefix);
     range.last = slice_str(last);
-    n->list_changes = n->x->node.list_changes;
+    n->list_changes = n->all->list_changes;
     n->is_read = false;
-    if (n->x->starting) {
+    if (n->all->starting) {
         buf_init(&r.found, KNOWN_MAX);
         end_recall(&r, store_scan_notes(store, &range, recall_one, &r));
     } else {
@@ -114,12 +115,12 @@ static void read_notes(struct list_notes *n, const char *prefix)
     }
 }
 
-bool list_notes_recall(struct x400 *x, struct list_notes *n, const char *path)
+bool list_notes_recall(struct connectors *all, struct list_notes *n, const char *path)
 {
-    const bool are_current = n->is_read && n->list_changes == x->node.list_changes;
+    const bool are_current = n->is_read && n->list_changes == all->list_changes;
     char prefix[LIST_NOTES_KEY];
 
-    n->x = x;
+    n->all = all;
     if (!are_current && !n->commit && !n->fetch && put_digest(slice_str(path), prefix))
         read_notes(n, prefix);
     return n->recalled != NULL;
@@ -161,7 +162,7 @@ static void committed(void *ctx, int result)
 {
     struct list_commit *commit = ctx;
     struct list_notes *n = commit->notes;
-    struct x400 *x = commit->x;
+    struct connectors *all = commit->all;
 
     free(commit);
     if (!n)
@@ -170,9 +171,8 @@ static void committed(void *ctx, int result)
     if (result == X4_OK) {
         buf_reset(&n->known);
         buf_text(&n->known, n->own);
-        if (n->is_due ||
-            n->list_changes != x->node.list_changes) /* they have had to wait for this */
-            x->io->ops->timer_set(x->files_timer, 0);
+        if (n->is_due || n->list_changes != all->list_changes) /* they have had to wait for this */
+            all->io->ops->timer_set(all->files_timer, 0);
     } else {
         *n->own = '\0';
         n->is_due = true;
@@ -180,16 +180,17 @@ static void committed(void *ctx, int result)
 }
 
 /* False: out of memory. */
-static bool replace_known(struct x400 *x, struct list_notes *n, const struct store_note *note)
+static bool replace_known(struct connectors *all, struct list_notes *n,
+                          const struct store_note *note)
 {
-    struct store_txn *txn = store_begin(mta_store(x->mta));
+    struct store_txn *txn = store_begin(mta_store(all->mta));
 
     n->commit = txn ? malloc(sizeof(*n->commit)) : NULL;
     if (!n->commit) {
         store_abandon(&txn);
         return false;
     }
-    *n->commit = (struct list_commit){x, n};
+    *n->commit = (struct list_commit){all, n};
     delete_known(txn, n);
     store_put_note(txn, note);
     store_notify(txn, STORE_NOTIFY_NOTE, 0, LIST_NOTES_NOTIFICATION);
@@ -197,7 +198,7 @@ static bool replace_known(struct x400 *x, struct list_notes *n, const struct sto
     return true;
 }
 
-void list_notes_keep(struct x400 *x, struct list_notes *n, const char *path,
+void list_notes_keep(struct connectors *all, struct list_notes *n, const char *path,
                      const struct tls_bundle *in_use)
 {
     char key[LIST_NOTES_KEY], *text;
@@ -207,7 +208,7 @@ void list_notes_keep(struct x400 *x, struct list_notes *n, const char *path,
     text = text_of(in_use);
     if (text && put_digest(slice_str(path), key) && put_digest(slice_str(text), key + HALF) &&
         (strcmp(key, n->own) == 0 || is_known(n, slice_str(key)) ||
-         replace_known(x, n,
+         replace_known(all, n,
                        &(struct store_note){TOPIC, slice_str(key), INT64_MAX, slice_str(text)}))) {
         memcpy(n->own, key, sizeof(key));
         n->is_due = false;
@@ -215,9 +216,9 @@ void list_notes_keep(struct x400 *x, struct list_notes *n, const char *path,
     conf_json_text_free(text);
 }
 
-void list_notes_delete(struct x400 *x, const struct list_notes *n)
+void list_notes_delete(struct connectors *all, const struct list_notes *n)
 {
-    struct store_txn *txn = n->known.len || *n->own ? store_begin(mta_store(x->mta)) : NULL;
+    struct store_txn *txn = n->known.len || *n->own ? store_begin(mta_store(all->mta)) : NULL;
 
     if (!txn)
         return;

@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "connector/x400/state/state.h"
+#include "connector/common/trust.h"
+#include "connector/common/kind.h"
 
 #include "base/error.h"
-#include "connector/common/guard_blocks.h"
 #include "connector/common/revocation_notes.h"
 #include "connector/common/trust_source.h"
-#include "connector/x400/security/certificate_recheck.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -17,7 +16,7 @@ enum {
 
 /* A large file is parsed on another thread, which has texts, bundle and why until it is done. */
 struct parsing {
-    struct x400 *x;
+    struct connectors *all;
     struct file *file; /* NULL: nobody wants the result any more */
     struct tls_texts texts;
     struct tls_bundle *bundle;
@@ -25,7 +24,7 @@ struct parsing {
 };
 
 struct file {
-    struct list link; /* in x400.files */
+    struct list link; /* in connectors.files */
     struct trust_source source;
     const struct conf_object *user; /* the first that names it; NULL: only a draft does */
     char *user_dn;                  /* outlasts user when the configuration changes */
@@ -59,9 +58,10 @@ static const char *problem_of(const struct file *f)
 
 /* ---- one file -------------------------------------------------------------------------------- */
 
-static bool work_aside(struct x400 *x, void (*run)(void *ctx), void (*done)(void *ctx), void *ctx)
+static bool work_aside(struct connectors *all, void (*run)(void *ctx), void (*done)(void *ctx),
+                       void *ctx)
 {
-    return x->io->ops->work && x->io->ops->work(x->io, run, done, ctx);
+    return all->io->ops->work && all->io->ops->work(all->io, run, done, ctx);
 }
 
 static void free_bundle(void *ctx)
@@ -72,18 +72,18 @@ static void free_bundle(void *ctx)
 }
 
 /* Even to free a large list takes tenths of a second. */
-static void discard(struct x400 *x, const struct file *f, struct tls_bundle **bundle)
+static void discard(struct connectors *all, const struct file *f, struct tls_bundle **bundle)
 {
     if (f->large && *bundle && !tls_bundle_is_shared(*bundle) &&
-        work_aside(x, free_bundle, NULL, *bundle))
+        work_aside(all, free_bundle, NULL, *bundle))
         *bundle = NULL;
     tls_bundle_free(bundle);
 }
 
-static void set_offered(struct x400 *x, struct file *f, struct tls_bundle *offered,
+static void set_offered(struct connectors *all, struct file *f, struct tls_bundle *offered,
                         const char *unread)
 {
-    discard(x, f, &f->offered);
+    discard(all, f, &f->offered);
     f->offered = offered;
     f->fresh = offered != NULL;
     f->untold = f->untold || f->fresh || strcmp(unread, f->unread) != 0;
@@ -100,13 +100,13 @@ static void parse(void *ctx)
 static void on_parsed(void *ctx);
 
 /* True: it has taken the texts over, and on_parsed() follows. */
-static bool parse_aside(struct x400 *x, struct file *f, const struct tls_texts *texts)
+static bool parse_aside(struct connectors *all, struct file *f, const struct tls_texts *texts)
 {
     struct parsing *p = malloc(sizeof(*p));
 
     if (p)
-        *p = (struct parsing){.x = x, .file = f, .texts = *texts};
-    if (p && work_aside(x, parse, on_parsed, p))
+        *p = (struct parsing){.all = all, .file = f, .texts = *texts};
+    if (p && work_aside(all, parse, on_parsed, p))
         f->parsing = p;
     else
         free(p);
@@ -116,9 +116,9 @@ static bool parse_aside(struct x400 *x, struct file *f, const struct tls_texts *
 /* One that could not be read is read each time: the reason need not be in the file. The first time
  * the loop waits, because its associations would be refused meanwhile; but a large one has been
  * read ahead then, unless the MTA is starting. */
-static void read_if_changed(struct x400 *x, struct file *f)
+static void read_if_changed(struct connectors *all, struct file *f)
 {
-    const uint64_t stamp = trust_source_stamp(x->io, &f->source);
+    const uint64_t stamp = trust_source_stamp(all->io, &f->source);
     const bool may_go_on = f->user && (f->offered || *f->unread);
     char unread[TRUST_TEXT] = "";
     struct tls_bundle *offered = NULL;
@@ -127,33 +127,33 @@ static void read_if_changed(struct x400 *x, struct file *f)
     if (f->parsing || (f->offered && stamp == f->stamp))
         return;
     f->stamp = stamp;
-    if (trust_source_read(x->io, &f->source, &texts, unread)) {
+    if (trust_source_read(all->io, &f->source, &texts, unread)) {
         f->large = f->large || texts.text.len > TRUST_LARGE;
-        if (texts.text.len > TRUST_LARGE && may_go_on && parse_aside(x, f, &texts))
+        if (texts.text.len > TRUST_LARGE && may_go_on && parse_aside(all, f, &texts))
             return;
         offered = tls_texts_parse(&texts, unread);
     }
-    set_offered(x, f, offered, unread);
+    set_offered(all, f, offered, unread);
 }
 
 /* All trust anchors in use, and if wanted our own chains. */
-static struct tls_bundle *authorities(const struct x400 *x, bool with_own)
+static struct tls_bundle *authorities(const struct connectors *all, bool with_own)
 {
-    struct tls_bundle *all = NULL;
+    struct tls_bundle *joined = NULL;
 
-    LIST_EACH(it, &x->files)
+    LIST_EACH(it, &all->files)
     {
         const struct file *f = LIST_ITEM(it, struct file, link);
 
         if (f->user && (f->source.kind == TRUST_ANCHORS || (with_own && is_identity(f))))
-            tls_bundle_join(&all, is_identity(f) ? f->offered : f->bundle);
+            tls_bundle_join(&joined, is_identity(f) ? f->offered : f->bundle);
     }
-    return all;
+    return joined;
 }
 
-static struct file *find(const struct x400 *x, struct trust_source s)
+static struct file *find(const struct connectors *all, struct trust_source s)
 {
-    LIST_EACH(it, &x->files)
+    LIST_EACH(it, &all->files)
     {
         struct file *f = LIST_ITEM(it, struct file, link);
 
@@ -169,11 +169,11 @@ static bool is_due(const struct file *f, int64_t now)
 }
 
 /* Puts into use what the trial prefers. True: that may change who passes. */
-static bool try_file(struct x400 *x, struct file *f, const struct conf_object *user)
+static bool try_file(struct connectors *all, struct file *f, const struct conf_object *user)
 {
-    const struct file *lists = find(x, trust_source_of(user, TRUST_LISTS));
-    struct tls_bundle *known = authorities(x, !is_identity(f)), *next;
-    struct tls_trial trial = {.now_ms = x400_wall(x),
+    const struct file *lists = find(all, trust_source_of(user, TRUST_LISTS));
+    struct tls_bundle *known = authorities(all, !is_identity(f)), *next;
+    struct tls_trial trial = {.now_ms = connectors_wall(all),
                               .anchors = known,
                               .issuers = known,
                               .revocations = lists ? lists->bundle : NULL,
@@ -183,14 +183,14 @@ static bool try_file(struct x400 *x, struct file *f, const struct conf_object *u
     bool changed;
 
     if (is_identity(f))
-        trust_set_duties(mta_directory(x->mta), user, f->source.kind, &trial);
+        trust_set_duties(mta_directory(all->mta), user, f->source.kind, &trial);
     next = tls_renew(f->offered, f->bundle, &trial, &outcome);
     list_notes_tried(&f->notes);
     changed = next != f->bundle;
     f->untold = f->untold || outcome.finding != f->outcome.finding ||
                 strcmp(outcome.text, f->outcome.text) != 0;
     tls_bundle_free(&known);
-    discard(x, f, &f->bundle);
+    discard(all, f, &f->bundle);
     f->bundle = next;
     f->inherited = f->inherited && !changed;
     f->outcome = outcome;
@@ -202,47 +202,47 @@ static bool try_file(struct x400 *x, struct file *f, const struct conf_object *u
     return changed;
 }
 
-static void tell_file(struct x400 *x, struct file *f)
+static void tell_file(struct connectors *all, struct file *f)
 {
     const char *attribute = trust_kinds[f->source.kind].attribute;
     char ends[TIME_TEXT] = "further notice";
 
     f->untold = false;
     if (*problem_of(f)) {
-        LOG_EVENT(x->log, x400_wall(x), EVENT_TLS_FILE_UNUSABLE, EV_STR("object", f->user->dn),
-                  EV_STR("attribute", attribute), EV_STR("file", f->source.path),
-                  EV_STR("detail", problem_of(f)),
+        LOG_EVENT(all->log, connectors_wall(all), EVENT_TLS_FILE_UNUSABLE,
+                  EV_STR("object", f->user->dn), EV_STR("attribute", attribute),
+                  EV_STR("file", f->source.path), EV_STR("detail", problem_of(f)),
                   EV_STR("effect", trust_effect(f->bundle, &f->outcome)));
         return;
     }
     if (tls_bundle_ends(f->bundle) != INT64_MAX)
         mts_time_print_iso(tls_bundle_ends(f->bundle), ends);
     if (f->outcome.finding != TLS_UNFIT)
-        LOG_EVENT(x->log, x400_wall(x), EVENT_TLS_FILE_READ, EV_STR("object", f->user->dn),
-                  EV_STR("attribute", attribute), EV_STR("file", f->source.path),
-                  EV_STR("ends", ends));
+        LOG_EVENT(all->log, connectors_wall(all), EVENT_TLS_FILE_READ,
+                  EV_STR("object", f->user->dn), EV_STR("attribute", attribute),
+                  EV_STR("file", f->source.path), EV_STR("ends", ends));
     if (f->outcome.finding != TLS_SOUND)
-        LOG_EVENT(x->log, x400_wall(x), EVENT_TLS_FILE_DOUBTFUL, EV_STR("object", f->user->dn),
-                  EV_STR("attribute", attribute), EV_STR("file", f->source.path),
-                  EV_STR("detail", f->outcome.text));
+        LOG_EVENT(all->log, connectors_wall(all), EVENT_TLS_FILE_DOUBTFUL,
+                  EV_STR("object", f->user->dn), EV_STR("attribute", attribute),
+                  EV_STR("file", f->source.path), EV_STR("detail", f->outcome.text));
 }
 
-static void file_free(struct x400 *x, struct file *f)
+static void file_free(struct connectors *all, struct file *f)
 {
     if (f->parsing)
         f->parsing->file = NULL;
     list_remove(&f->link);
-    discard(x, f, &f->offered);
-    discard(x, f, &f->bundle);
+    discard(all, f, &f->offered);
+    discard(all, f, &f->bundle);
     list_notes_free(&f->notes);
     free(f->user_dn);
     free(f);
 }
 
 /* NULL: none is named, or out of memory. */
-static struct file *file_of(struct x400 *x, struct trust_source s)
+static struct file *file_of(struct connectors *all, struct trust_source s)
 {
-    struct file *f = find(x, s);
+    struct file *f = find(all, s);
     size_t path_size, key_size, passphrase_size;
 
     if (f || !s.path)
@@ -258,17 +258,17 @@ static struct file *file_of(struct x400 *x, struct trust_source s)
         .path = memcpy(f->names, s.path, path_size),
         .key = memcpy(f->names + path_size, s.key, key_size),
         .passphrase = memcpy(f->names + path_size + key_size, s.passphrase, passphrase_size)};
-    if (list_empty(&x->files))
-        x->io->ops->timer_set(x->files_timer, LOOK_MS);
-    list_push_back(&x->files, &f->link);
+    if (list_empty(&all->files))
+        all->io->ops->timer_set(all->files_timer, LOOK_MS);
+    list_push_back(&all->files, &f->link);
     return f;
 }
 
 /* ---- all of them ----------------------------------------------------------------------------- */
 
-static bool has_large_file(const struct x400 *x)
+static bool has_large_file(const struct connectors *all)
 {
-    LIST_EACH(it, &x->files)
+    LIST_EACH(it, &all->files)
     {
         if (LIST_ITEM(it, struct file, link)->large)
             return true;
@@ -278,44 +278,44 @@ static bool has_large_file(const struct x400 *x)
 
 /* How an identity fares depends on the other files and on the configuration. True: see
  * try_file(). */
-static bool try_kind(struct x400 *x, enum trust_kind kind, bool others_changed)
+static bool try_kind(struct connectors *all, enum trust_kind kind, bool others_changed)
 {
     bool changed = false;
 
-    LIST_EACH(it, &x->files)
+    LIST_EACH(it, &all->files)
     {
         struct file *f = LIST_ITEM(it, struct file, link);
 
         if (f->source.kind != kind || !f->user)
             continue;
-        if (kind == TRUST_LISTS && list_notes_recall(x, &f->notes, f->source.path))
+        if (kind == TRUST_LISTS && list_notes_recall(all, &f->notes, f->source.path))
             f->fresh = f->offered != NULL;
-        if (is_due(f, x400_wall(x)) || (others_changed && is_identity(f) && f->offered))
-            changed = try_file(x, f, f->user) || changed;
-        list_notes_keep(x, &f->notes, f->source.path, f->bundle);
+        if (is_due(f, connectors_wall(all)) || (others_changed && is_identity(f) && f->offered))
+            changed = try_file(all, f, f->user) || changed;
+        list_notes_keep(all, &f->notes, f->source.path, f->bundle);
         if (f->untold)
-            tell_file(x, f);
+            tell_file(all, f);
     }
     return changed;
 }
 
 /* What waits for its time is taken then, and not up to LOOK_MS later. -1: there is no file. */
-static int64_t until_next_look(const struct x400 *x)
+static int64_t until_next_look(const struct connectors *all)
 {
-    const int64_t now = x400_wall(x);
+    const int64_t now = connectors_wall(all);
     int64_t next = now + LOOK_MS;
 
-    LIST_EACH(it, &x->files)
+    LIST_EACH(it, &all->files)
     {
         const struct file *f = LIST_ITEM(it, struct file, link);
 
         if (f->user && f->offered && f->due_ms < next)
             next = f->due_ms > now ? f->due_ms : now;
     }
-    return list_empty(&x->files) ? -1 : next - now;
+    return list_empty(&all->files) ? -1 : next - now;
 }
 
-static void try_all(struct x400 *x, bool configured)
+static void try_all(struct connectors *all, bool configured)
 {
     /* Each is tried with those before it. */
     static const enum trust_kind order[TRUST_KINDS] = {TRUST_ANCHORS, TRUST_PINS, TRUST_LISTS,
@@ -323,22 +323,22 @@ static void try_all(struct x400 *x, bool configured)
     bool renewed = false;
 
     for (size_t i = 0; i < TRUST_KINDS; i++)
-        renewed = try_kind(x, order[i], renewed || configured) || renewed;
-    x->io->ops->timer_set(x->files_timer, until_next_look(x));
+        renewed = try_kind(all, order[i], renewed || configured) || renewed;
+    all->io->ops->timer_set(all->files_timer, until_next_look(all));
     if (!renewed)
         return;
     if (!configured) /* a change of the configuration has ended them, and a start must not */
-        x400_blocks_end(x);
-    if (configured || !has_large_file(x))
-        x400_review_all(x);
-    else
-        x400_review_gradually(x);
-    x400_tls_call_again(x);
+        guard_blocks_end(all);
+    CONNECTORS_EACH_KIND(k, all)
+    {
+        if (k->kind->trust_renewed)
+            k->kind->trust_renewed(k->state, !configured && has_large_file(all));
+    }
 }
 
-static bool is_parsing(const struct x400 *x)
+static bool is_parsing(const struct connectors *all)
 {
-    LIST_EACH(it, &x->files)
+    LIST_EACH(it, &all->files)
     {
         if (LIST_ITEM(it, struct file, link)->parsing)
             return true;
@@ -348,53 +348,53 @@ static bool is_parsing(const struct x400 *x)
 
 /* Files that were replaced together are tried together, so all wait for a large one. Only a new
  * configuration cannot wait. */
-static void renew(struct x400 *x, bool configured)
+static void renew(struct connectors *all, bool configured)
 {
-    LIST_EACH_SAFE(it, &x->files)
+    LIST_EACH_SAFE(it, &all->files)
     {
         struct file *f = LIST_ITEM(it, struct file, link);
 
         if (f->user) {
-            read_if_changed(x, f);
+            read_if_changed(all, f);
             continue;
         }
-        list_notes_delete(x, &f->notes);
-        file_free(x, f);
+        list_notes_delete(all, &f->notes);
+        file_free(all, f);
     }
-    if (configured || !is_parsing(x))
-        try_all(x, configured);
+    if (configured || !is_parsing(all))
+        try_all(all, configured);
 }
 
 static void on_parsed(void *ctx)
 {
     struct parsing *p = ctx;
     struct file *f = p->file;
-    struct x400 *x = p->x;
+    struct connectors *all = p->all;
 
     if (f) {
         f->parsing = NULL;
-        set_offered(x, f, p->bundle, p->why);
-        if (!is_parsing(x))
-            try_all(x, false);
+        set_offered(all, f, p->bundle, p->why);
+        if (!is_parsing(all))
+            try_all(all, false);
         /* A signal that came meanwhile has passed this file by. */
-        if (trust_source_stamp(x->io, &f->source) != f->stamp)
-            x->io->ops->timer_set(x->files_timer, 0);
+        if (trust_source_stamp(all->io, &f->source) != f->stamp)
+            all->io->ops->timer_set(all->files_timer, 0);
     } else {
         tls_bundle_free(&p->bundle);
     }
     free(p);
 }
 
-void x400_renew_certificates(struct x400 *x)
+void trust_renew(struct connectors *all)
 {
-    renew(x, false);
+    renew(all, false);
 }
 
 /* A certificate under a new name is a renewal like any other. Not so what says whom we trust: that
  * must not outlive its place in the configuration. */
-static void inherit(struct x400 *x, struct file *f, const char *stack_dn)
+static void inherit(struct connectors *all, struct file *f, const char *stack_dn)
 {
-    LIST_EACH(it, &x->files)
+    LIST_EACH(it, &all->files)
     {
         const struct file *old = LIST_ITEM(it, struct file, link);
 
@@ -407,95 +407,90 @@ static void inherit(struct x400 *x, struct file *f, const char *stack_dn)
     }
 }
 
-static void claim(struct x400 *x, const struct conf_object *o)
+static void claim(struct connectors *all, const struct conf_object *o)
 {
     for (enum trust_kind kind = 0; kind < TRUST_KINDS; kind++) {
-        struct file *f = file_of(x, trust_source_of(o, kind));
+        struct file *f = file_of(all, trust_source_of(o, kind));
 
         if (!f || f->user)
             continue;
         if (!f->user_dn) /* a draft may have tried it, but not beside what is in use */
             f->fresh = f->offered != NULL;
         if (!f->user_dn && is_identity(f))
-            inherit(x, f, o->dn);
+            inherit(all, f, o->dn);
         f->user = o;
         free(f->user_dn);
         f->user_dn = strdup(o->dn);
     }
 }
 
-void x400_take_files(struct x400 *x, struct trust_read_ahead *ahead)
+void trust_take_files(struct connectors *all, struct trust_read_ahead *ahead)
 {
     for (struct trust_read_ahead *a = ahead; a; a = a->next) {
-        struct file *f = file_of(x, a->source);
+        struct file *f = file_of(all, a->source);
 
         if (!f || f->user)
             continue;
         f->stamp = a->stamp;
         f->large = true;
-        set_offered(x, f, a->bundle, a->problem);
+        set_offered(all, f, a->bundle, a->problem);
         a->bundle = NULL;
     }
 }
 
-void x400_trust_configure(struct x400 *x)
+void trust_configure(struct connectors *all)
 {
-    LIST_EACH(it, &x->files)
+    LIST_EACH(it, &all->files)
     {
         LIST_ITEM(it, struct file, link)->user = NULL;
     }
-    LIST_EACH(it, &x->stacks)
+    LIST_EACH(it, &all->stacks)
     {
-        claim(x, LIST_ITEM(it, struct connector_stack, link)->object);
+        claim(all, LIST_ITEM(it, struct connector_stack, link)->object);
     }
-    LIST_EACH(it, &x->connectors)
+    LIST_EACH(it, &all->connectors)
     {
-        const struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
+        const struct connector *c = LIST_ITEM(it, struct connector, link);
 
         if (!c->removed)
-            claim(x, c->profile.object);
+            claim(all, c->object);
     }
-    renew(x, true);
-    x400_review_all(x);
+    renew(all, true);
 }
 
 static void look_at_files(void *ctx)
 {
-    x400_renew_certificates(ctx);
+    trust_renew(ctx);
 }
 
-int x400_trust_init(struct x400 *x)
+int trust_init(struct connectors *all)
 {
-    x->files_timer = x->io->ops->timer_new(x->io, look_at_files, x);
-    x->review_timer = x->io->ops->timer_new(x->io, x400_review_next, x);
-    return x->files_timer && x->review_timer ? X4_OK : X4_ENOMEM;
+    all->files_timer = all->io->ops->timer_new(all->io, look_at_files, all);
+    return all->files_timer ? X4_OK : X4_ENOMEM;
 }
 
-void x400_trust_free(struct x400 *x)
+void trust_free(struct connectors *all)
 {
-    LIST_EACH_SAFE(it, &x->files)
+    LIST_EACH_SAFE(it, &all->files)
     {
-        file_free(x, LIST_ITEM(it, struct file, link));
+        file_free(all, LIST_ITEM(it, struct file, link));
     }
-    if (x->files_timer)
-        x->io->ops->timer_free(&x->files_timer);
-    if (x->review_timer)
-        x->io->ops->timer_free(&x->review_timer);
+    all->io->ops->timer_free(&all->files_timer);
 }
 
 /* ---- using them ------------------------------------------------------------------------------ */
 
 /* NULL: none is named; or it cannot be used, which the verdict says then. */
-static const struct tls_bundle *need(struct x400 *x, const struct conf_object *o,
+static const struct tls_bundle *need(struct connectors *all, const struct conf_object *o,
                                      enum trust_kind kind, struct tls_verdict *verdict)
 {
     const struct trust_source s = trust_source_of(o, kind);
-    struct file *f = file_of(x, s);
+    struct file *f = file_of(all, s);
 
     if (f && !f->user) {
-        read_if_changed(x, f);
-        if (is_due(f, x400_wall(x)))
-            try_file(x, f, o);
+        read_if_changed(all, f);
+        if (is_due(f, connectors_wall(all)))
+            try_file(all, f, o);
     }
     if (f && f->bundle)
         return f->bundle;
@@ -505,68 +500,65 @@ static const struct tls_bundle *need(struct x400 *x, const struct conf_object *o
     return NULL;
 }
 
-const struct tls_bundle *x400_identity(struct x400 *x, const struct conf_object *stack)
+const struct tls_bundle *trust_identity(struct connectors *all, const struct conf_object *stack)
 {
-    return need(x, stack, TRUST_OWN, NULL);
+    return need(all, stack, TRUST_OWN, NULL);
 }
 
-const struct tls_bundle *x400_client_identity(struct x400 *x, const struct conf_object *stack)
+const struct tls_bundle *trust_client_identity(struct connectors *all,
+                                               const struct conf_object *stack)
 {
-    const struct tls_bundle *own = need(x, stack, TRUST_CLIENT, NULL);
+    const struct tls_bundle *own = need(all, stack, TRUST_CLIENT, NULL);
 
-    return own ? own : x400_identity(x, stack);
+    return own ? own : trust_identity(all, stack);
 }
 
-const struct tls_bundle *x400_pinned(struct x400 *x, const struct x400_profile *p)
+const struct tls_bundle *trust_pinned(struct connectors *all, const struct conf_object *connector)
 {
-    return need(x, p->object, TRUST_PINS, NULL);
+    return need(all, connector, TRUST_PINS, NULL);
 }
 
-bool x400_check_certificate(struct x400 *x, const struct x400_profile *p,
-                            const struct tls_bundle *shown, enum tls_role role,
-                            struct tls_verdict *verdict)
+bool trust_expect(struct connectors *all, const struct conf_object *connector,
+                  const struct conf_object *stack, struct tls_expected *expected,
+                  struct tls_verdict *verdict)
 {
-    const char *name = conf_str(p->object, "remote-certificate-name");
-    struct tls_expected expected = {.name = name ? name : p->remote_name,
-                                    .domain = p->remote_gdi_known ? &p->remote_gdi : NULL,
-                                    .role = role,
-                                    .now_ms = x400_wall(x)};
-
     *verdict = (struct tls_verdict){.failed = TLS_PASSED};
-    if (trust_source_of(p->object, TRUST_PINS).path) {
-        expected.pinned = need(x, p->object, TRUST_PINS, verdict);
-        expected.anchors = need(x, p->stack, TRUST_ANCHORS, NULL);
-        expected.revocations = need(x, p->stack, TRUST_LISTS, NULL);
+    if (trust_source_of(connector, TRUST_PINS).path) {
+        expected->pinned = need(all, connector, TRUST_PINS, verdict);
+        expected->anchors = need(all, stack, TRUST_ANCHORS, NULL);
+        expected->revocations = need(all, stack, TRUST_LISTS, NULL);
     } else {
-        const bool has_anchors = trust_source_of(p->object, TRUST_ANCHORS).path != NULL;
+        const bool has_anchors = trust_source_of(connector, TRUST_ANCHORS).path != NULL;
 
-        expected.anchors = need(x, has_anchors ? p->object : p->stack, TRUST_ANCHORS, verdict);
-        expected.revocations = need(x, p->stack, TRUST_LISTS, verdict);
+        expected->anchors = need(all, has_anchors ? connector : stack, TRUST_ANCHORS, verdict);
+        expected->revocations = need(all, stack, TRUST_LISTS, verdict);
     }
-    return !verdict->failed && tls_check_peer(shown, &expected, verdict);
+    return !verdict->failed;
 }
 
-static bool is_usable(const struct x400 *x, const struct file *f)
+static bool is_usable(const struct connectors *all, const struct file *f)
 {
-    return f->bundle && x400_wall(x) < tls_bundle_ends(f->bundle);
+    return f->bundle && connectors_wall(all) < tls_bundle_ends(f->bundle);
 }
 
 /* The connectors with TLS that have nothing else to show, as callers or when called. NULL: none. */
-static json_t *connectors_showing(const struct x400 *x, const struct file *f)
+static json_t *connectors_showing(const struct connectors *all, const struct file *f)
 {
     json_t *names = NULL;
 
-    LIST_EACH(it, &x->connectors)
+    LIST_EACH(it, &all->connectors)
     {
-        const struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
+        const struct connector *c = LIST_ITEM(it, struct connector, link);
+        const struct conf_object *stack;
         const struct file *own, *client;
 
-        if (c->removed || !c->profile.enabled || c->profile.tls == CONF_TLS_OFF)
+        if (c->removed || !c->enabled || trust_tls_of(c->object) == CONF_TLS_OFF)
             continue;
-        own = find(x, trust_source_of(c->profile.stack, TRUST_OWN));
-        client = find(x, trust_source_of(c->profile.stack, TRUST_CLIENT));
+        stack = trust_stack_of(mta_directory(all->mta), c->object);
+        own = find(all, trust_source_of(stack, TRUST_OWN));
+        client = find(all, trust_source_of(stack, TRUST_CLIENT));
         if (f != (client && client->bundle ? client : own) &&
-            (f != own || c->profile.tls != CONF_TLS_REQUIRED))
+            (f != own || trust_tls_of(c->object) != CONF_TLS_REQUIRED))
             continue;
         names = names ? names : json_array();
         json_array_append_new(names, json_string(c->dn));
@@ -574,11 +566,11 @@ static json_t *connectors_showing(const struct x400 *x, const struct file *f)
     return names;
 }
 
-json_t *x400_certificate_files(const struct x400 *x)
+json_t *trust_files(const struct connectors *all)
 {
     json_t *list = json_array();
 
-    LIST_EACH(it, &x->files)
+    LIST_EACH(it, &all->files)
     {
         const struct file *f = LIST_ITEM(it, struct file, link);
         json_t *file;
@@ -586,8 +578,8 @@ json_t *x400_certificate_files(const struct x400 *x)
         if (!f->user)
             continue;
         file = trust_source_json(f->user, &f->source, f->bundle, problem_of(f));
-        if (is_identity(f) && !is_usable(x, f))
-            json_object_set_new(file, "connectors", connectors_showing(x, f));
+        if (is_identity(f) && !is_usable(all, f))
+            json_object_set_new(file, "connectors", connectors_showing(all, f));
         json_array_append_new(list, file);
     }
     return list;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "connector/common/trust_source.h"
 
-#include "connector/x400/x400.h"
+#include "connector/common/common.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -64,10 +64,21 @@ bool trust_source_read(struct io *io, const struct trust_source *s, struct tls_t
     return !why;
 }
 
+enum conf_tls trust_tls_of(const struct conf_object *o)
+{
+    return conf_attribute_find(o->class_, "tls") ? (enum conf_tls)conf_enum(o, "tls")
+                                                 : CONF_TLS_OFF;
+}
+
+const struct conf_object *trust_stack_of(const struct directory *d, const struct conf_object *o)
+{
+    return conf_attribute_find(o->class_, "stack") ? directory_follow(d, o, "stack") : NULL;
+}
+
 static bool is_called_from(const struct directory *d, const struct conf_object *stack)
 {
     for (const struct conf_object *o = NULL; (o = directory_next(d, CONF_CONNECTOR, o)) != NULL;) {
-        if (conf_enum(o, "tls") != CONF_TLS_OFF && directory_follow(d, o, "stack") == stack)
+        if (trust_tls_of(o) != CONF_TLS_OFF && trust_stack_of(d, o) == stack)
             return true;
     }
     return false;
@@ -149,8 +160,8 @@ void trust_read_ahead_free(struct trust_read_ahead **ahead)
 static bool is_of_server(const struct survey *v, const struct conf_object *o)
 {
     if (o->class_->id == CONF_CONNECTOR)
-        o = directory_follow(v->directory, o, "stack");
-    return o->class_->id == CONF_STACK &&
+        o = trust_stack_of(v->directory, o);
+    return o && o->class_->id == CONF_STACK &&
            directory_above(v->directory, o, CONF_SERVER) == v->server;
 }
 

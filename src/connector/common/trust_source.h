@@ -46,6 +46,10 @@ uint64_t trust_source_stamp(struct io *io, const struct trust_source *s);
 /* False: problem says why. Otherwise tls_texts_parse() must follow. */
 bool trust_source_read(struct io *io, const struct trust_source *s, struct tls_texts *out,
                        char problem[TRUST_TEXT]);
+/* The attributes tls and stack of a connector; off and NULL if its class does not have them. */
+enum conf_tls trust_tls_of(const struct conf_object *connector);
+const struct conf_object *trust_stack_of(const struct directory *d,
+                                         const struct conf_object *connector);
 /* Tells the trial what the stack needs an identity of that kind for. */
 void trust_set_duties(const struct directory *d, const struct conf_object *stack,
                       enum trust_kind kind, struct tls_trial *trial);

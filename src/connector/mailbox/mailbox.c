@@ -10,15 +10,6 @@
 #include "mta/work/lookups.h"
 #include "store/deliver.h"
 
-#include <stdio.h>
-#include <stdlib.h>
-
-enum { INDEX_OCTETS = 4 };
-
-struct mailboxes {
-    struct mta *mta; /* has the directory, which finds addresses */
-};
-
 /* *key: NULL if no mailbox can have this address. X4_OK, X4_ENOMEM. */
 static int key_of(const struct or_address *address, struct buf *out, const char **key)
 {
@@ -34,11 +25,11 @@ static int key_of(const struct or_address *address, struct buf *out, const char 
 
 static int find(void *ctx, const struct or_address *address, const void **mailbox)
 {
-    const struct mailboxes *m = ctx;
+    const struct mta *mta = ctx;
     const char *key;
     struct buf text;
     int error = key_of(address, &text, &key);
-    const struct conf_object *o = key ? directory_find_address(mta_directory(m->mta), key) : NULL;
+    const struct conf_object *o = key ? directory_find_address(mta_directory(mta), key) : NULL;
 
     *mailbox = o && o->class_->id == CONF_MAILBOX ? o : NULL;
     buf_free(&text);
@@ -47,15 +38,15 @@ static int find(void *ctx, const struct or_address *address, const void **mailbo
 
 static const void *find_dn(void *ctx, const char *dn)
 {
-    const struct mailboxes *m = ctx;
-    const struct conf_object *o = directory_find(mta_directory(m->mta), dn);
+    const struct mta *mta = ctx;
+    const struct conf_object *o = directory_find(mta_directory(mta), dn);
 
     return o && o->class_->id == CONF_MAILBOX ? o : NULL;
 }
 
 static int is_near(void *ctx, const struct or_address *address, bool *near)
 {
-    const struct mailboxes *m = ctx;
+    const struct mta *mta = ctx;
     const struct or_standard_attributes *s = &address->standard;
     const char *key;
     struct buf text;
@@ -67,7 +58,7 @@ static int is_near(void *ctx, const struct or_address *address, bool *near)
         slice_present(s->terminal_identifier) || slice_present(s->numeric_user_identifier))
         return X4_OK;
     error = key_of(address, &text, &key);
-    *near = key && directory_has_unit(mta_directory(m->mta), key);
+    *near = key && directory_has_unit(mta_directory(mta), key);
     buf_free(&text);
     return error;
 }
@@ -98,8 +89,9 @@ static uint64_t length_of(const struct mta_delivery *d)
 static void put_entry(struct mta *mta, const struct mta_delivery *d, const struct conf_object *o,
                       const struct store_delivery *row)
 {
-    const struct mta_entry entry = {0, row->object_id, o->dn, mailbox_recipient_of(row->envelope)};
-    const bool is_limited = entry.recipient != MAILBOX_NO_RECIPIENT && !d->no_limits;
+    const struct mta_entry entry = {0, row->object_id, o->dn,
+                                    store_delivery_recipient(row->envelope)};
+    const bool is_limited = entry.recipient != STORE_NO_RECIPIENT && !d->no_limits;
     const int64_t quota = conf_int(o, "quota");
 
     store_deliver(d->txn, row, is_limited ? quota : 0);
@@ -113,13 +105,13 @@ static void put_entry(struct mta *mta, const struct mta_delivery *d, const struc
 static void deliver(void *ctx, const void *mailbox, const struct mta_delivery *d,
                     struct mta_verdict *v)
 {
-    struct mailboxes *m = ctx;
+    struct mta *mta = ctx;
     const struct conf_object *o = mailbox;
     uint64_t limit = (uint64_t)conf_int(o, "message-size-limit") * KIB;
     bool report = mts_apdu_envelope(d->apdu) == NULL;
-    const uint8_t index[INDEX_OCTETS] = {(uint8_t)(d->recipient >> 24),
-                                         (uint8_t)(d->recipient >> 16),
-                                         (uint8_t)(d->recipient >> 8), (uint8_t)d->recipient};
+    const uint8_t index[STORE_RECIPIENT_OCTETS] = {
+        (uint8_t)(d->recipient >> 24), (uint8_t)(d->recipient >> 16), (uint8_t)(d->recipient >> 8),
+        (uint8_t)d->recipient};
     const struct store_delivery row = {
         .object_id = d->object_id,
         .mailbox = slice_str(o->dn),
@@ -135,38 +127,23 @@ static void deliver(void *ctx, const void *mailbox, const struct mta_delivery *d
     }
     *v = (struct mta_verdict){.delivered = true, .type_of_user = MTS_USER_PRIVATE};
     if (!d->test_only)
-        put_entry(m->mta, d, o, &row);
+        put_entry(mta, d, o, &row);
 }
 
-int64_t mailbox_recipient_of(struct slice e)
+static int start(void *state, struct connectors *all)
 {
-    if (e.len != INDEX_OCTETS)
-        return MAILBOX_NO_RECIPIENT;
-    return (int64_t)e.p[0] << 24 | (int64_t)e.p[1] << 16 | (int64_t)e.p[2] << 8 | e.p[3];
+    const struct mta_local local = {.ctx = all->mta,
+                                    .find = find,
+                                    .find_dn = find_dn,
+                                    .is_near = is_near,
+                                    .screen = screen,
+                                    .deliver = deliver,
+                                    .dn = dn_of};
+
+    (void)state;
+    mta_set_local(all->mta, &local);
+    return X4_OK;
 }
 
-struct mailboxes *mailboxes_new(struct mta *mta)
-{
-    struct mailboxes *m = calloc(1, sizeof(*m));
-    struct mta_local local = {.ctx = m,
-                              .find = find,
-                              .find_dn = find_dn,
-                              .is_near = is_near,
-                              .screen = screen,
-                              .deliver = deliver,
-                              .dn = dn_of};
-
-    if (!m)
-        return NULL;
-    m->mta = mta;
-    mta_set_local(mta, &local);
-    return m;
-}
-
-void mailboxes_free(struct mailboxes **m)
-{
-    if (!*m)
-        return;
-    free(*m);
-    *m = NULL;
-}
+/* A mailbox has no queue, so this kind has no connectors. */
+const struct connector_kind mailbox_kind = {.start = start};

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* One association with a peer: handles the events of its connection and its OSI stack. */
-#include "connector/x400/state/state.h"
+#include "connector/x400/x400.h"
 
 #include "base/error.h"
 
@@ -28,52 +28,6 @@ static struct x400_assoc *assoc_new(struct x400 *x)
     list_push_back(&x->associations, &a->link);
     x->association_count++;
     return a;
-}
-
-void x400_assoc_join(struct x400_assoc *a, struct x400_connector *c)
-{
-    a->connector = c;
-    list_push_back(&c->associations, &a->in_connector);
-    a->x->joined_count++;
-}
-
-bool x400_is_full(const struct x400 *x)
-{
-    return x->joined_count >= (unsigned)conf_int(mta_server(x->mta), "max-associations");
-}
-
-void x400_assoc_free(struct x400_assoc *a)
-{
-    struct x400_connector *c = a->connector;
-    bool full = x400_is_full(a->x);
-
-    if (a->out)
-        x400_overtaking_end(a, true);
-    if (a->out && !x400_resume_lost(a, NULL, "the association ended"))
-        x400_send_lost(a, X400_LOST, "the association ended");
-    x400_reception_lost(a);
-    x400_collect_lost(a, "it ended");
-    x400_receive_dropped(a);
-    x400_postponed_free(a);
-    x400_slot_release(a);
-    if (a->claim) {
-        *a->claim = NULL;
-        x400_connector_hung_up(c); /* or a peer that hangs up at once is called without pause */
-    }
-    link_free(&a->line);
-    tls_bundle_free(&a->signer);
-    list_remove(&a->link);
-    list_remove(&a->in_connector);
-    guard_end(a->x->guard, &a->ticket);
-    a->x->memory -= a->memory;
-    x400_room_leave(a);
-    a->x->association_count--;
-    a->x->joined_count -= c != NULL;
-    if (c)
-        x400_connector_lost(c);
-    if (full && c)
-        x400_kick_limited(a->x);
-    free(a);
 }
 
 /* ---- the connection -------------------------------------------------------------------------- */
@@ -112,13 +66,14 @@ static void disconnected(void *ctx, int error, const char *text)
     a->line_failed = error == X4_ETIMEOUT;
     if (a->state == X400_CONNECTING) {
         LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_CONNECT_FAILED,
-                  EV_STR("connector", a->connector->dn), EV_STR("peer", a->peer_text),
+                  EV_STR("connector", a->connector->base.dn), EV_STR("peer", a->peer_text),
                   EV_STR("local", *a->local_text ? a->local_text : "any"), EV_STR("detail", text));
         x400_connector_failed(a->connector, a, x400_failure(X400_CAUSE_TCP, text));
     } else if (error && !a->ticket.unbound) { /* before the bind, no_bind() logs */
-        LOG_EVENT(
-            a->x->log, x400_wall(a->x), EVENT_CONNECTION_LOST, EV_INT("association", a->number),
-            EV_STR("connector", a->connector ? a->connector->dn : "-"), EV_STR("detail", text));
+        LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_CONNECTION_LOST,
+                  EV_INT("association", a->number),
+                  EV_STR("connector", a->connector ? a->connector->base.dn : "-"),
+                  EV_STR("detail", text));
     }
 }
 
@@ -141,10 +96,11 @@ static size_t find_others(struct connector_stack *s, const struct io_addr *local
     return count - 1;
 }
 
-void x400_assoc_incoming(struct connector_stack *s, struct io_conn *conn,
+/* Takes every connection that it is offered. */
+bool x400_assoc_incoming(void *state, struct connector_stack *s, struct io_conn *conn,
                          const struct io_addr *remote, const struct io_addr *local)
 {
-    struct x400 *x = s->x;
+    struct x400 *x = state;
     const struct conf_object *server = mta_server(x->mta);
     struct stack_selectors others[CONNECTOR_STACK_SHARERS];
     struct stack_params params = {
@@ -162,17 +118,16 @@ void x400_assoc_incoming(struct connector_stack *s, struct io_conn *conn,
     };
     const struct guard_call call = {.remote = remote,
                                     .expected = x400_call_expected(x, remote),
-                                    .connections = x->association_count,
+                                    .connections = connectors_association_count(x->all),
                                     .now = x400_now(x)};
     struct guard_verdict verdict;
     struct x400_assoc *a;
 
-    if (!x400_call_taken(x, &call, local, &verdict))
-        return; /* a connection that is not accepted gets closed */
-    a = assoc_new(x);
+    a = calls_admit(x->all, &call, local, &verdict) ? assoc_new(x) : NULL;
     if (!a)
-        return;
-    guard_take(x->guard, &call, &verdict, &a->ticket);
+        return true;
+    guard_take(x->all->guard, &call, &verdict, &a->ticket);
+    a->ticket.evict = x400_assoc_evict;
     params.other_count = find_others(s, local, others);
     a->called = s;
     a->peer = *remote;
@@ -183,6 +138,7 @@ void x400_assoc_incoming(struct connector_stack *s, struct io_conn *conn,
         x400_assoc_free(a);
     else
         a->stack = a->line.stack;
+    return true;
 }
 
 void x400_assoc_call(struct x400_connector *c, const struct io_addr *remote, bool urgent)
@@ -264,9 +220,9 @@ static void refused(struct x400_assoc *a, const struct stack_refusal *r)
         x400_recover_failed(a, r);
     } else if (a->initiator) {
         LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_LOCAL_OPEN_REFUSED,
-                  EV_STR("connector", a->connector->dn), EV_STR("layer", x400_layer_name(r->layer)),
-                  EV_STR("peer", a->peer_text), EV_STR("local", a->local_text),
-                  EV_STR("detail", r->text));
+                  EV_STR("connector", a->connector->base.dn),
+                  EV_STR("layer", x400_layer_name(r->layer)), EV_STR("peer", a->peer_text),
+                  EV_STR("local", a->local_text), EV_STR("detail", r->text));
         if (r->bind_error == P1_BIND_UNACCEPTABLE_DIALOGUE_MODE && offers_two_way(a->connector))
             fall_back_to_monologue(a->connector, x400_failure_of_refusal(r, a->line.tls));
         else
@@ -281,8 +237,8 @@ static void tell_closed(struct x400_assoc *a, const char *detail)
 {
     LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_ASSOCIATION_CLOSED,
               EV_INT("association", a->number),
-              EV_STR("connector", a->connector ? a->connector->dn : "-"), EV_INT("sent", a->sent),
-              EV_INT("received", a->received), EV_STR("detail", detail));
+              EV_STR("connector", a->connector ? a->connector->base.dn : "-"),
+              EV_INT("sent", a->sent), EV_INT("received", a->received), EV_STR("detail", detail));
 }
 
 static enum x400_loss loss_by(const struct x400_assoc *a, const struct stack_abort *ab)
@@ -307,7 +263,7 @@ static void aborted(struct x400_assoc *a, const struct stack_abort *ab)
     else
         LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_ASSOCIATION_ABORTED,
                   EV_INT("association", a->number),
-                  EV_STR("connector", a->connector ? a->connector->dn : "-"),
+                  EV_STR("connector", a->connector ? a->connector->base.dn : "-"),
                   EV_STR("peer", a->peer_text), EV_STR("layer", x400_layer_name(ab->layer)),
                   EV_STR("detail", a->abort_why ? a->abort_why : ab->text));
     if (a->state == X400_OPENING && a->initiator)
@@ -397,11 +353,6 @@ static void handle(void *ctx, const struct stack_event *ev)
 
 /* ---- between events -------------------------------------------------------------------------- */
 
-void x400_assoc_room_changed(struct x400_assoc *a)
-{
-    link_hold(&a->line, a->paused || x400_room_is_waited_for(a));
-}
-
 /* Stops reading while the disk cannot keep up, or while the peer does not read itself. */
 static void throttle(struct x400_assoc *a)
 {
@@ -442,12 +393,16 @@ static int64_t next_look(const struct x400_assoc *a)
 static int64_t look(void *ctx)
 {
     struct x400_assoc *a = ctx;
+    const struct x400_caller *caller;
     int64_t for_sending, for_others;
+    int error;
 
     if (a->postponed)
-        x400_postponed_poll(a);
-    if (a->slot)
-        x400_slot_poll(a);
+        x400_postponed_poll(a, a->initiator ? x400_opened : x400_accept);
+    if (a->slot && (caller = x400_slot_poll(a, &error)) != NULL) {
+        x400_answer_bind(a, caller, error);
+        link_wake(&a->line);
+    }
     if (a->put_off)
         x400_send_poll(a);
     x400_receive_octets(a);
@@ -478,52 +433,3 @@ static const struct link_user link_user = {.connected = connected,
                                            .look = look,
                                            .closed = disconnected,
                                            .ended = ended};
-
-/* ---- requests -------------------------------------------------------------------------------- */
-
-void x400_assoc_finish(struct x400_assoc *a)
-{
-    int64_t now = x400_now(a->x);
-
-    if (a->state != X400_OPEN || !stack_is_idle(a->stack))
-        return;
-    a->state = X400_CLOSING;
-    a->idle_since = now;
-    if (!a->initiator) { /* only its initiator may release it */
-        a->done_with = true;
-        x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM,
-                         "idle, aborted here because only the initiator may release it");
-        return;
-    }
-    if (stack_has_turn(a->stack))
-        stack_close(a->stack, now);
-    else
-        stack_turn_please(a->stack, 0, now); /* 0: to release the association */
-    link_wake(&a->line);
-}
-
-void x400_assoc_abort(struct x400_assoc *a, int rtab_reason, const char *why)
-{
-    a->abort_why = why;
-    x400_postponed_free(a);
-    x400_reception_stop_fetching(a);
-    stack_abort(a->stack, rtab_reason, x400_now(a->x));
-    link_wake(&a->line);
-}
-
-void x400_assoc_cut(struct x400_assoc *a, const char *why)
-{
-    if (a->stack && stack_is_open(a->stack))
-        LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_ASSOCIATION_ABORTED,
-                  EV_INT("association", a->number),
-                  EV_STR("connector", a->connector ? a->connector->dn : "-"),
-                  EV_STR("peer", a->peer_text), EV_STR("layer", x400_layer_name(STACK_LAYER_LOCAL)),
-                  EV_STR("detail", why));
-    x400_assoc_free(a);
-}
-
-bool x400_assoc_can_send(const struct x400_assoc *a)
-{
-    return a->state == X400_OPEN && !a->out && !a->claim && stack_is_open(a->stack) &&
-           stack_has_turn(a->stack) && stack_is_idle(a->stack);
-}

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Lets associations follow the state of the node, and their queue from home to home. */
-#include "connector/common/guard_blocks.h"
-#include "connector/common/revocation_notes.h"
-#include "connector/x400/state/state.h"
+#include "connector/x400/x400.h"
 
 #include "base/error.h"
 #include "base/units.h"
@@ -10,7 +8,6 @@
 enum {
     LEAVING_POLL_MS = 50,
     FROZEN_MS = 40 * SECOND_MS, /* more than a failover of the database takes */
-    QUEUE_WAIT_MS = 2 * SECOND_MS,
     ADDRESSES_MAX = 1024 * 1024,
 };
 
@@ -31,24 +28,7 @@ enum mta_associations x400_open_associations(void *connector)
     return lines;
 }
 
-/* A peer that collects its mail hangs up when the turn comes back. */
-int64_t x400_queue_awaited_until(const struct x400_assoc *a)
-{
-    if (!a->two_way || !a->slot || a->peer_wants_turn ||
-        x400_now(a->x) >= a->bound_at + QUEUE_WAIT_MS)
-        return INT64_MAX;
-    if (mta_queue_is_loaded(a->connector->queue) && !x400_sendable(a->connector))
-        return INT64_MAX;
-    return a->bound_at + QUEUE_WAIT_MS;
-}
-
 /* ---- ending associations --------------------------------------------------------------------- */
-
-bool x400_must_go(const struct x400_assoc *a)
-{
-    return a->x->node.state == MTA_NODE_DRAINING || a->x->node.state == MTA_NODE_WRONG_CLOCK ||
-           (a->initiator && a->connector->residence.leave_by);
-}
 
 static void end_by(struct x400_assoc *a, int64_t deadline, const char *why)
 {
@@ -74,7 +54,7 @@ static bool wind_down(struct x400_assoc *a)
         break;
     case MTA_NODE_DRAINING:
     case MTA_NODE_WRONG_CLOCK:
-        end_by(a, n->state_since + x400_stop_timeout_ms(a->x), "this node drains");
+        end_by(a, n->state_since + connectors_stop_timeout_ms(a->x->all), "this node drains");
         break;
     case MTA_NODE_FROZEN:
         if (x400_now(a->x) >= n->state_since + FROZEN_MS)
@@ -101,15 +81,15 @@ static void follow_queue(struct x400_connector *c)
 {
     struct x400_residence *r = &c->residence;
 
-    if (r->is_home && !mta_is_home(c->queue))
+    if (r->is_home && !mta_is_home(c->base.queue))
         forget_attempts(c);
-    r->is_home = mta_is_home(c->queue);
-    if (!c->queue->ownership.leaving)
+    r->is_home = mta_is_home(c->base.queue);
+    if (!c->base.queue->ownership.leaving)
         r->leave_by = 0;
     else if (!r->leave_by)
-        r->leave_by = x400_now(c->x) + x400_stop_timeout_ms(c->x);
-    if (mta_may_send(c->x->mta, c->queue))
-        x400_connector_kick(c);
+        r->leave_by = x400_now(c->x) + connectors_stop_timeout_ms(c->x->all);
+    if (mta_may_send(c->x->mta, c->base.queue))
+        connector_kick(&c->base);
 }
 
 static void follow(void *ctx)
@@ -135,20 +115,14 @@ static void follow(void *ctx)
         x->io->ops->timer_set(x->node.timer, LEAVING_POLL_MS);
 }
 
-static void changed(void *ctx)
+void x400_node_changed(void *state)
 {
-    struct x400 *x = ctx;
+    struct x400 *x = state;
 
     x->io->ops->timer_set(x->node.timer, 0);
 }
 
 /* ---- looks and news -------------------------------------------------------------------------- */
-
-static void read_lists(struct x400 *x)
-{
-    x->node.list_changes++;
-    x400_renew_certificates(x);
-}
 
 static void ask_for_queues(struct x400 *x)
 {
@@ -157,18 +131,8 @@ static void ask_for_queues(struct x400 *x)
         struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
 
         if (x400_open_associations(c) == MTA_PEERS_ASSOCIATION)
-            mta_want_queue(x->mta, c->queue, true);
+            mta_want_queue(x->mta, c->base.queue, true);
     }
-}
-
-/* Differs after a node has come or gone, whose news may be lost. */
-static uint64_t membership(const struct store_poll *polled_state)
-{
-    uint64_t sum = 0;
-
-    for (size_t i = 0; i < polled_state->node_count; i++)
-        sum += 2 * (uint64_t)polled_state->nodes[i].epoch + polled_state->nodes[i].dead;
-    return sum;
 }
 
 static void polled(void *ctx, const struct store_poll *polled_state)
@@ -176,16 +140,7 @@ static void polled(void *ctx, const struct store_poll *polled_state)
     struct x400 *x = ctx;
 
     x400_sources_review(x);
-    if (!polled_state)
-        return;
-    if (x->node.membership != membership(polled_state)) {
-        x->node.pauses_stale = x->blocks.stale = true;
-        read_lists(x);
-    }
-    x400_refresh_pauses(x);
-    x400_blocks_refresh(x);
-    x->node.membership = membership(polled_state);
-    if (x400_now(x) < x->node.round_at || !mta_has_lease(x->mta))
+    if (!polled_state || x400_now(x) < x->node.round_at || !mta_has_lease(x->mta))
         return;
     x->node.round_at = x400_now(x) + SECOND_MS;
     ask_for_queues(x);
@@ -198,7 +153,7 @@ static void notified_about_peer(struct x400 *x, const struct store_notification 
     {
         struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
 
-        if (!mta_notification_concerns(notification, c->queue))
+        if (!mta_notification_concerns(notification, c->base.queue))
             continue;
         if (notification->kind == STORE_NOTIFY_CROWDED)
             x400_make_room(x, c);
@@ -210,24 +165,12 @@ static void notified_about_peer(struct x400 *x, const struct store_notification 
 static void notified(void *ctx, const struct store_notification *notification, size_t count)
 {
     struct x400 *x = ctx;
-    bool notes = false, lists = false;
 
     for (size_t i = 0; i < count; i++) {
-        notes |= notification[i].kind == STORE_NOTIFY_NOTE ||
-                 notification[i].kind == STORE_NOTIFY_MISSED;
-        lists |= (notification[i].kind == STORE_NOTIFY_NOTE &&
-                  notification[i].about == LIST_NOTES_NOTIFICATION) ||
-                 notification[i].kind == STORE_NOTIFY_MISSED;
         if (notification[i].kind == STORE_NOTIFY_CROWDED ||
             notification[i].kind == STORE_NOTIFY_CALLED)
             notified_about_peer(x, &notification[i]);
     }
-    if (notes) {
-        x->node.pauses_stale = true;
-        x400_refresh_pauses(x);
-    }
-    if (lists)
-        read_lists(x);
 }
 
 int x400_node_init(struct x400 *x)
@@ -239,18 +182,13 @@ int x400_node_init(struct x400 *x)
     buf_init(&n->addresses, ADDRESSES_MAX);
     if (!n->timer)
         return X4_ENOMEM;
-    mta_node_observe(x->mta, changed, x);
     store_listen(mta_store(x->mta), &n->listener);
     return X4_OK;
 }
 
 void x400_node_free(struct x400 *x)
 {
-    if (!x->node.timer)
-        return;
     store_unlisten(mta_store(x->mta), &x->node.listener);
-    store_cancel_note_fetch(&x->node.pause_fetch);
-    mta_node_observe(x->mta, NULL, NULL);
     x->io->ops->timer_free(&x->node.timer);
     buf_free(&x->node.addresses);
 }

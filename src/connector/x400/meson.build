@@ -1,18 +1,11 @@
-lib_connector_x400 = static_library('connector_x400',
+kind_sources += files(
   ['assoc.c', 'cluster_node.c', 'dispatch.c', 'ping.c', 'timeouts.c', 'view.c', 'x400.c',
-   '../common/calls.c', '../common/guard.c', '../common/guard_blocks.c', '../common/host_lookup.c',
-   '../common/listen.c', '../common/pause.c', '../common/revocation_notes.c',
-   '../common/schedule.c', '../common/trust.c', '../common/trust_source.c',
-   'bind/association_recovery.c', 'bind/bind.c', 'bind/initiator.c',
-   'calling/backoff.c', 'calling/mail_collection.c', 'calling/remote_hosts.c',
+   'bind/association_recovery.c', 'bind/bind.c', 'bind/established.c', 'bind/initiator.c',
+   'calling/attempts.c', 'calling/backoff.c', 'calling/mail_collection.c', 'calling/remote_hosts.c',
    'calling/source_address.c',
    'profile/identify.c', 'profile/next_hop.c', 'profile/open_failure.c', 'profile/profile.c',
    'security/certificate_recheck.c', 'security/strong_bind.c', 'security/tls_policy.c',
-   'state/incoming_limit.c', 'state/postponed_open.c', 'state/used_tokens.c',
+   'state/association.c', 'state/incoming_limit.c', 'state/postponed_open.c', 'state/used_tokens.c',
    'transfer/broken_transfers.c', 'transfer/checkpoint_notes.c', 'transfer/receive_memory.c',
    'transfer/resume_receiving.c', 'transfer/resume_sending.c', 'transfer/short_messages_first.c',
-   'transfer/transfer.c', 'transfer/turn.c'],
-  include_directories: src_inc,
-  dependencies: [dep_lib_mta, dep_lib_link, dep_jansson])
-dep_lib_connector_x400 = declare_dependency(link_with: lib_connector_x400, include_directories: src_inc,
-  dependencies: [dep_lib_mta, dep_lib_link, dep_jansson])
+   'transfer/teardown.c', 'transfer/transfer.c', 'transfer/turn.c'])

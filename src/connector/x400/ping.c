@@ -2,8 +2,7 @@
 /* A test bind: resolves the host, tries its addresses one after the other, opens and releases an
  * association, and returns what both sides sent. The association is not one of the connector's, so
  * limits, retry timers and queues are not affected. */
-#include "connector/x400/state/state.h"
-#include "connector/x400/state/used_tokens.h"
+#include "connector/x400/x400.h"
 
 #include "base/error.h"
 #include "base/units.h"
@@ -381,7 +380,7 @@ static const struct x400_connector *any_connector(const struct x400 *x)
     {
         const struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
 
-        if (!c->removed)
+        if (!c->base.removed)
             return c;
     }
     return NULL;
@@ -406,16 +405,16 @@ static bool params_are_right(const json_t *params)
     return !port || (number >= 1 && number <= PING_PORT_MAX);
 }
 
-static struct x400_ping *ping_new(struct x400 *x, struct directory *directory, const json_t *params,
-                                  connector_answer_fn *done, void *ctx)
+static struct x400_ping *ping_new(struct x400 *x, struct directory *directory,
+                                  const struct connector_ping *request)
 {
     struct x400_ping *p = calloc(1, sizeof(*p));
 
     if (!p)
         return NULL;
     p->x = x;
-    p->done = done;
-    p->ctx = ctx;
+    p->done = request->done;
+    p->ctx = request->ctx;
     p->began = x400_now(x);
     p->steps = json_array();
     p->deadline = x400_now(x) + PING_TIMEOUT_MS;
@@ -425,53 +424,56 @@ static struct x400_ping *ping_new(struct x400 *x, struct directory *directory, c
         free(p);
         return NULL;
     }
-    p->tag = json_copy(json_object_get(params, "tag"));
+    p->tag = json_copy(json_object_get(request->params, "tag"));
     p->directory = directory_ref(directory);
     list_push_back(&x->pings, &p->link);
     link_wake(&p->line); /* starts the timer for the deadline */
     return p;
 }
 
-int x400_ping(struct x400 *x, const json_t *params, connector_answer_fn *done, void *ctx)
+static int ping_draft(struct x400 *x, const struct connector_ping *request)
 {
-    const struct x400_connector *c = connector_for(x, params);
-    struct x400_ping *p;
-    int error;
-
-    if (!params_are_right(params))
-        return X4_EINVAL;
-    if (!c)
-        return X4_ENOTFOUND;
-    p = ping_new(x, mta_directory(x->mta), params, done, ctx);
-    if (!p)
-        return X4_ENOMEM;
-    p->profile = c->profile;
-    error = begin_ping(p, params);
-    if (error) {
-        refuse_ping(p, x400_failure(X400_CAUSE_NO_ADDRESS, x4_strerror(error)));
-        link_end(&p->line);
-    }
-    return X4_OK;
-}
-
-int x400_ping_draft(struct x400 *x, struct directory *draft, const json_t *params,
-                    connector_answer_fn *done, void *ctx)
-{
-    const char *dn = json_string_value(json_object_get(params, "connector"));
+    struct directory *draft = request->draft;
+    const char *dn = json_string_value(json_object_get(request->params, "connector"));
     const struct conf_object *o = directory_find(draft, dn);
     const struct conf_object *stack =
         o && o->class_->id == CONF_CONNECTOR ? directory_follow(draft, o, "stack") : NULL;
     struct x400_ping *p;
 
-    if (!stack || !x400_stack_of(x, stack->dn))
+    if (!stack || !connector_stack_find(x->all, stack->dn))
         return X4_ENOTFOUND;
-    p = ping_new(x, draft, params, done, ctx);
+    p = ping_new(x, draft, request);
     if (!p)
         return X4_ENOMEM;
     p->draft = true;
     x400_profile_load(&p->profile, draft, o, directory_above(draft, stack, CONF_SERVER),
                       mta_identity(x->mta));
     gather(p);
+    return X4_OK;
+}
+
+int x400_ping(void *state, const struct connector_ping *request)
+{
+    struct x400 *x = state;
+    const struct x400_connector *c = connector_for(x, request->params);
+    struct x400_ping *p;
+    int error;
+
+    if (request->draft)
+        return ping_draft(x, request);
+    if (!params_are_right(request->params))
+        return X4_EINVAL;
+    if (!c)
+        return X4_ENOTFOUND;
+    p = ping_new(x, mta_directory(x->mta), request);
+    if (!p)
+        return X4_ENOMEM;
+    p->profile = c->profile;
+    error = begin_ping(p, request->params);
+    if (error) {
+        refuse_ping(p, x400_failure(X400_CAUSE_NO_ADDRESS, x4_strerror(error)));
+        link_end(&p->line);
+    }
     return X4_OK;
 }
 
@@ -489,9 +491,9 @@ static const char *awaited(const struct x400_ping *p)
     return p->lookup ? "names" : "TCP";
 }
 
-json_t *x400_pings(const struct x400 *x)
+void x400_list_pings(const void *state, json_t *list)
 {
-    json_t *list = json_array();
+    const struct x400 *x = state;
 
     LIST_EACH(it, &x->pings)
     {
@@ -502,5 +504,4 @@ json_t *x400_pings(const struct x400 *x)
                                               awaited(p), "peer", p->lookup ? p->host : p->peer,
                                               "steps", json_copy(p->steps), "refused", p->refused));
     }
-    return list;
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* How long an association waits for its peer. The timers of the protocol machines are not here, but
  * in their state tables; stack_deadline() returns the next one. */
-#include "connector/x400/state/state.h"
+#include "connector/x400/x400.h"
 
 #include "base/units.h"
 
@@ -21,7 +21,7 @@ static int64_t idle_until(const struct x400_assoc *a)
         x400_is_collecting(a))
         return INT64_MAX;
     if (a->connector->profile.lifetime_ms < CONVERSION_WAIT_MS &&
-        mta_out_is_preparing(a->connector->queue))
+        mta_out_is_preparing(a->connector->base.queue))
         return a->idle_since + CONVERSION_WAIT_MS;
     return a->idle_since + a->connector->profile.lifetime_ms;
 }
@@ -34,7 +34,7 @@ static int64_t ending_until(const struct x400_assoc *a)
 
     if (a->state != X400_CLOSING)
         return INT64_MAX;
-    if ((a->x->draining || (a->connector && x400_must_go(a))) &&
+    if ((a->x->all->draining || (a->connector && x400_must_go(a))) &&
         timeout > X400_STOP_TIMEOUT_MS) /* nothing is lost by an abort */
         timeout = X400_STOP_TIMEOUT_MS;
     return a->idle_since + timeout;
@@ -55,7 +55,7 @@ static int64_t turn_until(const struct x400_assoc *a)
 static void turn_withheld(struct x400_assoc *a)
 {
     LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_TURN_WITHHELD, EV_STR("peer", a->peer_text),
-              EV_INT("association", a->number), EV_STR("connector", a->connector->dn),
+              EV_INT("association", a->number), EV_STR("connector", a->connector->base.dn),
               EV_INT("seconds", X400_TURN_TIMEOUT_MS / SECOND_MS));
     x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, "the peer kept the turn without sending");
 }
@@ -67,7 +67,7 @@ static void sends_too_slowly(struct x400_assoc *a)
     const int64_t ms = a->connector->profile.timeout_ms_per_kib[MTS_NORMAL];
 
     LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_RECEIVE_TIMEOUT, EV_STR("peer", a->peer_text),
-              EV_INT("association", a->number), EV_STR("connector", a->connector->dn),
+              EV_INT("association", a->number), EV_STR("connector", a->connector->base.dn),
               EV_INT("seconds", ms / SECOND_MS));
     x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, "the peer stopped sending");
 }
@@ -75,7 +75,7 @@ static void sends_too_slowly(struct x400_assoc *a)
 static void sends_below_rate(struct x400_assoc *a)
 {
     LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_RECEIVE_RATE, EV_STR("peer", a->peer_text),
-              EV_INT("association", a->number), EV_STR("connector", a->connector->dn),
+              EV_INT("association", a->number), EV_STR("connector", a->connector->base.dn),
               EV_INT("rate", conf_int(mta_server(a->x->mta), "minimum-rate")),
               EV_INT("seconds", X400_RATE_WINDOW_MS / SECOND_MS));
     x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, "the peer sends too slowly");
@@ -99,7 +99,7 @@ static void does_not_read(struct x400_assoc *a)
 {
     LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_UNREAD, EV_STR("peer", a->peer_text),
               EV_INT("association", a->number),
-              EV_STR("connector", a->connector ? a->connector->dn : "-"),
+              EV_STR("connector", a->connector ? a->connector->base.dn : "-"),
               EV_INT("seconds", reader_timeout_ms(a) / SECOND_MS));
     x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, "the peer does not read");
 }
@@ -115,7 +115,7 @@ static void discard_transfer(struct x400_assoc *a)
 {
     LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_TRANSFER_TIMEOUT,
               EV_STR("mts-id", mta_out_mts_id(a->out)), EV_INT("association", a->number),
-              EV_STR("connector", a->connector->dn),
+              EV_STR("connector", a->connector->base.dn),
               EV_INT("seconds", a->out_limit_ms / SECOND_MS));
     a->out_deadline = INT64_MAX;
     stack_discard(a->stack, x400_now(a->x));

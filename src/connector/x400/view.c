@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Connectors and associations, as the API shows them. */
-#include "connector/x400/state/state.h"
+#include "connector/x400/x400.h"
 
-#include "api/spec/columns.h"
 #include "base/units.h"
 
 static const char *const state_names[] = {[X400_CONNECTING] = "connecting",
@@ -12,10 +11,6 @@ static const char *const state_names[] = {[X400_CONNECTING] = "connecting",
 
 static const char *connector_state(struct x400_connector *c)
 {
-    if (!c->profile.enabled)
-        return "disabled";
-    if (x400_is_paused(c))
-        return "paused";
     LIST_EACH(it, &c->associations)
     {
         if (LIST_ITEM(it, struct x400_assoc, in_connector)->state == X400_OPEN)
@@ -28,9 +23,9 @@ static const char *connector_state(struct x400_connector *c)
     return x400_off_hours(c) ? "scheduled" : "idle";
 }
 
-static json_int_t open_count(const struct x400_connector *c)
+static unsigned open_count(const struct x400_connector *c)
 {
-    json_int_t n = 0;
+    unsigned n = 0;
 
     LIST_EACH(it, &c->associations)
     {
@@ -44,73 +39,56 @@ static int64_t next_open(struct x400_connector *c)
 {
     const int64_t collection = x400_collect_next_ms(c);
 
-    if (collection && !c->queue->count && !x400_off_hours(c))
+    if (collection && !c->base.queue->count && !x400_off_hours(c))
         return collection;
-    if (x400_is_paused(c) && !x400_sendable(c))
-        return c->pause.until_ms == INT64_MAX ? 0 : c->pause.until_ms;
+    if (connector_is_paused(&c->base) && !connector_sendable(&c->base))
+        return c->base.pause.until_ms == INT64_MAX ? 0 : c->base.pause.until_ms;
     if (x400_next_attempt(c) > x400_now(c->x))
         return x400_wall(c->x) + x400_next_attempt(c) - x400_now(c->x);
     return x400_off_hours(c) ? c->times.until : 0;
 }
 
-static json_t *connector_json(struct x400_connector *c)
+void x400_view(struct connector *base, struct connector_view *view)
 {
-    json_t *out = json_object();
+    struct x400_connector *c = x400_connector_of(base);
 
-#define PUT(name, value, title, cell) json_object_set_new(out, name, value);
-    CONNECTOR_COLUMNS(PUT)
-#undef PUT
-    return out;
-}
-
-json_t *x400_connectors(struct x400 *x, const char *dn)
-{
-    json_t *list;
-
-    if (dn) {
-        struct x400_connector *c = x400_find(x, dn);
-
-        return c ? connector_json(c) : NULL;
-    }
-    list = json_array();
-    LIST_EACH(it, &x->connectors)
-    {
-        struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
-
-        if (!c->removed)
-            json_array_append_new(list, connector_json(c));
-    }
-    return list;
-}
-
-bool connector_figures(const struct mta_queue *queue, struct connector_figures *out)
-{
-    struct x400_connector *c = x400_serving(queue);
-
-    if (!c)
-        return false;
-    *out = (struct connector_figures){
-        .sent = c->sent,
-        .received = c->received,
-        .associations = (unsigned)open_count(c),
-        .activation = x400_connector_activation(c),
-        .enabled = c->profile.enabled,
-        .paused = x400_is_paused(c),
-        .sendable = x400_sendable(c) > 0,
-        .failure = c->failure,
-        .failing_since_ms = c->failing_since,
-        .opens_count_from_ms =
-            c->profile.opens_early ? x400_wall(c->x) + c->attempt_until - x400_now(c->x) : 0,
-        .not_collected =
-            c->collect.when == CONF_NEVER ? NULL : json_string_value(c->collect.failure),
-        .not_collected_since_ms = c->collect.failing_since,
+    *view = (struct connector_view){
+        .state = connector_state(c),
+        .schedule = conf_str(base->object, "schedule"),
+        .conformance = x400_mode_name(c->profile.mode),
+        .remote_name = c->profile.remote_name,
+        .last_error = c->last_error,
+        .next_open_ms = next_open(c),
+        .open_attempts = c->open_attempts,
+        .collecting = x400_collect_json(c),
     };
-    return true;
 }
 
-unsigned x400_association_count(const struct x400 *x)
+void x400_figures(struct connector *base, struct connector_figures *f)
 {
-    return x->association_count;
+    const struct x400_connector *c = x400_connector_of(base);
+
+    f->associations = open_count(c);
+    f->failure = c->failure;
+    f->failing_since_ms = c->failing_since;
+    if (c->profile.opens_early)
+        f->opens_count_from_ms = x400_wall(c->x) + c->attempt_until - x400_now(c->x);
+    f->max_open_retries = c->profile.max_open_retries;
+    f->open_interval_ms = c->profile.open_interval_ms;
+    if (c->collect.when != CONF_NEVER)
+        f->not_collected = json_string_value(c->collect.failure);
+    f->not_collected_since_ms = c->collect.failing_since;
+}
+
+void x400_list_host_names(const struct connector *base, json_t *list)
+{
+    const struct x400_profile *p = &x400_connector_of(base)->profile;
+
+    for (const struct x400_host *h = p->host; h < p->host + p->host_count; h++) {
+        if (!h->is_prefix)
+            json_array_append_new(list,
+                                  connector_host_json(h->name, h->error, h->found, h->found_count));
+    }
 }
 
 static json_t *transfer_json(const struct x400_assoc *a)
@@ -127,9 +105,10 @@ static json_t *assoc_json(const struct x400_assoc *a)
     return json_pack(
         "{s:I, s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:b, s:i, s:i, s:I, s:I, s:I, s:I, "
         "s:o*, s:I, s:b, s:o*}",
-        "association", (json_int_t)a->number, "connector", a->connector ? a->connector->dn : "",
-        "direction", a->initiator ? "outgoing" : "incoming", "peer", a->peer_text, "local",
-        a->local_text, "mode", a->state >= X400_OPEN ? x400_mode_name(a->mode) : "", "dialogue",
+        "association", (json_int_t)a->number, "connector",
+        a->connector ? a->connector->base.dn : "", "direction",
+        a->initiator ? "outgoing" : "incoming", "peer", a->peer_text, "local", a->local_text,
+        "mode", a->state >= X400_OPEN ? x400_mode_name(a->mode) : "", "dialogue",
         a->two_way ? "two-way-alternate" : "monologue", "state", state_names[a->state], "turn",
         a->stack && a->state >= X400_OPEN && stack_has_turn(a->stack), "checkpoint",
         (int)a->checkpoint_kib, "window", (int)a->window, "opened-ms", (json_int_t)a->opened_ms,
@@ -139,13 +118,12 @@ static json_t *assoc_json(const struct x400_assoc *a)
         "tls", x400_tls_json(&a->line));
 }
 
-json_t *x400_associations(const struct x400 *x)
+void x400_list_associations(const void *state, json_t *list)
 {
-    json_t *list = json_array();
+    const struct x400 *x = state;
 
     LIST_EACH(it, &x->associations)
     {
         json_array_append_new(list, assoc_json(LIST_ITEM(it, struct x400_assoc, link)));
     }
-    return list;
 }

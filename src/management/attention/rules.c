@@ -437,7 +437,7 @@ static const char *missing_host(const struct subject *s, const char *connector)
         return NULL;
     snprintf(text, sizeof(text), "%.*s", (int)(port - a->peer), a->peer);
     if (io_addr_parse(text, 0, &caller) ||
-        !x400_lacks_address(s->c->p.x400, connector, &caller, slice_str(a->mta_name)))
+        !connectors_lacks_address(s->c->p.connectors, connector, &caller, slice_str(a->mta_name)))
         return NULL;
     io_addr_print(&caller, false, text);
     return TEXT("%s/%s", text, strchr(text, ':') ? "128" : "32");
@@ -560,7 +560,7 @@ void attention_find(struct control *c, const json_t *consoles, struct arena *are
 {
     struct subject s = {.c = c, .arena = arena, .found = found, .ctx = ctx};
     json_t *problems = control_problems(c);
-    json_t *files = x400_certificate_files(c->p.x400);
+    json_t *files = trust_files(c->p.connectors);
 
     queue_statistics_refresh(c->statistics);
     for (size_t i = 0; (s.problem = json_array_get(problems, i)) != NULL; i++)

@@ -11,8 +11,7 @@
 
 #include "api/server/admin.h"
 #include "base/json.h"
-#include "connector/mailbox/mailbox.h"
-#include "connector/x400/x400.h"
+#include "connector/common/common.h"
 #include "mta/mta.h"
 
 enum {
@@ -33,7 +32,7 @@ struct control;
 
 struct control_params {
     struct mta *mta;
-    struct x400 *x400;
+    struct connectors *connectors;
     const char *version;
     const char *node;
     const char *store_path;

@@ -31,6 +31,7 @@ enum { NODES_WAIT_MS = 5000, NODES_POLL_MS = 50 };
 
 /* What the API's thread prepares for a change. */
 struct prepared {
+    const struct mta *mta;
     const struct admin_change *request; /* valid only during the preparation */
     struct mta_settings *settings;
     struct store_txn *txn; /* NULL: a dry run */
@@ -66,6 +67,8 @@ static void put_change(void *ctx, enum directory_change change, const struct con
     p->count[change]++;
     if (before)
         mta_former_holder_note(p->txn, p->request->before, before, after, p->request->time_ms);
+    if (change == DIRECTORY_REMOVED && before->class_->id == CONF_CONNECTOR)
+        mta_former_peer_note(p->mta, p->txn, before, p->request->time_ms);
     if (change == DIRECTORY_REMOVED && before->class_->id == CONF_ACCOUNT)
         control_forget_account(p->txn, before->dn);
     if (change == DIRECTORY_REMOVED && before->class_->id == CONF_MAILBOX)
@@ -94,6 +97,7 @@ int control_prepare(void *ctx, struct admin_change *change, char *text, size_t s
             store_expect(p->txn, c->version);
             store_notify(p->txn, STORE_NOTIFY_DIRECTORY, c->version + 1, 0);
             mta_identifiers_note(p->txn, c->p.mta, p->settings, change->time_ms);
+            p->mta = c->p.mta;
             p->request = change;
             directory_diff(change->before, change->after, put_change, p);
         }
@@ -281,7 +285,7 @@ static void put_in_force(struct change *ch)
     json_t *problem;
 
     mta_adopt(ch->task.c->p.mta, &ch->prepared->settings);
-    x400_take_files(ch->task.c->p.x400, ch->prepared->large_files);
+    trust_take_files(ch->task.c->p.connectors, ch->prepared->large_files);
     control_follow_directory(ch->task.c);
     after = control_problems(ch->task.c);
     json_array_foreach(after, i, problem)
@@ -440,14 +444,15 @@ static bool check_next_removal(struct change *ch)
 {
     const json_t *item = json_array_get(ch->changes, ch->checked);
     const char *change = x4_json_text(item, "change");
-    const char *class_name = x4_json_text(item, "class");
+    const struct conf_class *class_;
     const char *dn = x4_json_text(item, "object");
 
     if (!change || strcmp(change, "removed") != 0)
         return false;
-    if (strcmp(class_name, conf_class(CONF_CONNECTOR)->name) == 0)
+    class_ = conf_class_find(x4_json_text(item, "class"));
+    if (class_->id == CONF_CONNECTOR)
         warn_of_connector(ch, dn);
-    else if (strcmp(class_name, conf_class(CONF_MAILBOX)->name) == 0)
+    else if (class_->id == CONF_MAILBOX)
         entry_counts_add(&ch->removed, slice_str(dn));
     ch->checked++;
     return true;

@@ -11,7 +11,7 @@
 
 void control_follow_directory(struct control *c)
 {
-    x400_configure(c->p.x400);
+    connectors_configure(c->p.connectors);
     if (!c->series) /* nothing is watched yet */
         return;
     series_follow_names(c->series);

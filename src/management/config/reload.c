@@ -96,7 +96,7 @@ static void put_in_force(struct reload *r)
     struct control *c = r->c;
 
     mta_adopt(c->p.mta, &r->settings);
-    x400_take_files(c->p.x400, r->large_files);
+    trust_take_files(c->p.connectors, r->large_files);
     control_follow_directory(c);
     c->revision_part = r->stored.head.part;
     control_set_version(c, r->stored.version);

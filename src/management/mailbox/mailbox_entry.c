@@ -10,6 +10,7 @@
 #include "management/object/lookup.h"
 #include "mta/receipt/receipt.h"
 #include "mta/spool/damage.h"
+#include "store/deliver.h"
 
 #include <stdio.h>
 
@@ -55,14 +56,14 @@ static void report_damage(const struct lookup *q)
 
 static void show_entry(struct lookup *q)
 {
-    const int64_t recipient = mailbox_recipient_of(q->entry.envelope);
+    const int64_t recipient = store_delivery_recipient(q->entry.envelope);
     json_t *out = q->description ? json_incref(q->description) : json_object();
 
     report_damage(q);
     control_entry_put_times(out, &q->entry);
     show_receipt(q, out);
     control_entry_hide_results(out, control_is_dead_letter_mailbox(q->c, q->dn));
-    if (recipient != MAILBOX_NO_RECIPIENT)
+    if (recipient != STORE_NO_RECIPIENT)
         hide_others(out, recipient);
     admin_reply_json(q->reply, out);
 }

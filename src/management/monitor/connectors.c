@@ -14,7 +14,7 @@
 /* NULL: the connector belongs to another server. */
 static json_t *state_of(struct control *c, const char *dn)
 {
-    json_t *state = x400_connectors(c->p.x400, dn);
+    json_t *state = connectors_show(c->p.connectors, dn);
     const struct mta_queue *q = mta_find_queue(c->p.mta, dn);
 
     if (state && q->count)
@@ -72,7 +72,7 @@ static void open_or_close(struct control *c, const char *dn, bool open, struct a
 
     if (open && inquiry_refuses(c, dn, reply))
         return;
-    error = open ? x400_open_now(c->p.x400, dn) : x400_close_all(c->p.x400, dn);
+    error = open ? connectors_open(c->p.connectors, dn) : connectors_close(c->p.connectors, dn);
     if (error) {
         admin_reply_error(reply, error,
                           error == X4_ENOTFOUND ? "%s: no such connector of this server"
@@ -102,7 +102,7 @@ void control_close_connector(void *ctx, const struct admin_query *query, struct 
 void control_associations(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     (void)query;
-    admin_reply_json(reply, x400_associations(((struct control *)ctx)->p.x400));
+    admin_reply_json(reply, connectors_associations(((struct control *)ctx)->p.connectors));
 }
 
 static void answer(void *ctx, json_t *result)
@@ -114,7 +114,8 @@ void control_ping(void *ctx, const json_t *params, struct admin_reply *reply)
 {
     struct control *c = ctx;
     const char *dn = json_string_value(json_object_get(params, "connector"));
-    int error = x400_ping(c->p.x400, params, answer, reply);
+    int error =
+        connectors_ping(c->p.connectors, &(struct connector_ping){params, NULL, answer, reply});
 
     if (error == X4_ENOTFOUND && dn)
         admin_reply_error(reply, error, "%s: no such connector of this server", dn);
@@ -137,7 +138,8 @@ void control_ping_draft(void *ctx, struct directory *draft, const json_t *params
                         struct admin_reply *reply)
 {
     const struct control *c = ctx;
-    const int error = x400_ping_draft(c->p.x400, draft, params, answer, reply);
+    const int error =
+        connectors_ping(c->p.connectors, &(struct connector_ping){params, draft, answer, reply});
 
     if (error)
         refuse(reply, error, json_string_value(json_object_get(params, "connector")));
@@ -148,13 +150,13 @@ void control_pings(void *ctx, const struct admin_query *query, struct admin_repl
     const struct control *c = ctx;
 
     (void)query;
-    admin_reply_json(reply, x400_pings(c->p.x400));
+    admin_reply_json(reply, connectors_pings(c->p.connectors));
 }
 
 void control_host_names(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     const struct control *c = ctx;
-    json_t *names = x400_host_names(c->p.x400, query->object->dn);
+    json_t *names = connectors_host_names(c->p.connectors, query->object->dn);
 
     if (names)
         admin_reply_json(reply, names);
@@ -165,7 +167,8 @@ void control_host_names(void *ctx, const struct admin_query *query, struct admin
 void control_resolve(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     const struct control *c = ctx;
-    const int error = x400_resolve(c->p.x400, admin_query_text(query, "name"), answer, reply);
+    const int error =
+        connectors_resolve(c->p.connectors, admin_query_text(query, "name"), answer, reply);
 
     if (error == X4_EINVAL)
         admin_reply_error(reply, error, "name: must be a host name");
@@ -183,7 +186,7 @@ void control_collect(void *ctx, const struct admin_query *query, struct admin_re
 
     if (inquiry_refuses(c, dn, reply))
         return;
-    error = x400_collect_now(c->p.x400, dn);
+    error = connectors_collect(c->p.connectors, dn);
     if (error == X4_EINVAL) {
         admin_reply_error(reply, X4_ESTATE, "%s: collecting needs two-way-alternate", dn);
     } else if (error == X4_ESTATE) {
@@ -229,7 +232,8 @@ static void set_pause(struct control *c, const char *dn, json_t *pause, struct a
         return;
     p->action = pause ? "paused" : "resumed";
     memcpy(p->dn, dn, strlen(dn) + 1);
-    error = x400_pause(c->p.x400, dn, pause, (struct mta_done){.fn = pause_stored, .ctx = p});
+    error = connectors_pause(c->p.connectors, dn, pause,
+                             (struct mta_done){.fn = pause_stored, .ctx = p});
     if (error)
         pause_stored(p, error);
 }

@@ -46,7 +46,7 @@ void control_add_node_problems(const struct control *c, json_t *problems)
  * fault, because only sending empties it. */
 static const char *why_broken(const struct control *c, const json_t *problems)
 {
-    json_t *listeners = x400_listeners(c->p.x400);
+    json_t *listeners = connectors_listeners(c->p.connectors);
     const bool listens = json_array_size(listeners) > 0;
     int error;
 
@@ -65,7 +65,7 @@ static const char *own_state(const struct control *c, bool has_fault)
     const enum mta_node_state state = mta_node_state(c->p.mta);
 
     if (state == MTA_NODE_DRAINING && mta_node_ops(c->p.mta)->has_handed_over(c->p.mta) &&
-        !x400_association_count(c->p.x400))
+        !connectors_association_count(c->p.connectors))
         return "drained";
     if (state == MTA_NODE_READY && !has_fault && control_awaits_loss_alert(c))
         /* An operator who waits for "ready" must find the alarm about lost commits afterwards. */

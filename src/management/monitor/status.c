@@ -136,7 +136,7 @@ json_t *control_problems(const struct control *c)
     control_add_node_problems(c, list);
     add_store_problems(c, list);
     add_lost_commits(c, list);
-    x400_add_problems(c->p.x400, list);
+    connectors_add_problems(c->p.connectors, list);
     return list;
 }
 
@@ -176,7 +176,7 @@ static void add_machine(const struct control *c, json_t *body)
 
 static void add_certificates(const struct control *c, json_t *body)
 {
-    json_t *files = x400_certificate_files(c->p.x400);
+    json_t *files = trust_files(c->p.connectors);
 
     if (json_array_size(files))
         json_object_set(body, "certificates", files);
@@ -195,7 +195,7 @@ json_t *control_counts(const struct control *c)
         const char *name;
         json_int_t value;
     } numbers[] = {
-        {"associations", x400_association_count(c->p.x400)},
+        {"associations", connectors_association_count(c->p.connectors)},
         {"queued", queued},
         {"held", held},
         {"deferred", waiting},
@@ -223,10 +223,11 @@ static void reply_status(struct control *c, struct admin_reply *reply)
     json_t *body;
 
     disk_usage_refresh(c->disk_usage);
-    body = json_pack("{s:s, s:s, s:s, s:s, s:o, s:o, s:o}", "mta-name",
-                     conf_str(mta_server(mta), "mta-name"), "version", c->p.version, "node",
-                     c->p.node, "store", c->p.store_path, "calls", x400_calls(c->p.x400),
-                     "listeners", x400_listeners(c->p.x400), "problems", control_problems(c));
+    body =
+        json_pack("{s:s, s:s, s:s, s:s, s:o, s:o, s:o}", "mta-name",
+                  conf_str(mta_server(mta), "mta-name"), "version", c->p.version, "node", c->p.node,
+                  "store", c->p.store_path, "calls", connectors_calls(c->p.connectors), "listeners",
+                  connectors_listeners(c->p.connectors), "problems", control_problems(c));
     add_warnings(c, body);
     add_certificates(c, body);
     json_object_update_new(body,
@@ -303,15 +304,15 @@ void control_cluster(void *ctx, const struct admin_query *query, struct admin_re
                                c->p.node, "mta-name", conf_str(mta_server(c->p.mta), "mta-name"),
                                "version", c->p.version, "store", "path", c->p.store_path, "owner",
                                c->p.node, "since-ms", (json_int_t)c->p.started_ms, "addresses",
-                               x400_addresses(c->p.x400), "shared", c->cluster_view != NULL,
-                               "nodes", control_all_nodes(c)));
+                               connectors_addresses(c->p.connectors), "shared",
+                               c->cluster_view != NULL, "nodes", control_all_nodes(c)));
 }
 
 static void call_metrics(struct control *c, struct admin_metrics *out)
 {
     struct guard_counters n;
 
-    x400_count_calls(c->p.x400, &n);
+    connectors_count_calls(c->p.connectors, &n);
     admin_metric(out, ADMIN_COUNTER, "x400d_calls_refused_total",
                  "Incoming connections closed because of a limit");
     for (int i = 0; i < GUARD_LIMITS; i++)

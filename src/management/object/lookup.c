@@ -5,12 +5,12 @@
 #include "management/object/lookup.h"
 
 #include "base/error.h"
-#include "connector/mailbox/mailbox.h"
 #include "management/common/context.h"
 #include "management/common/task.h"
 #include "management/object/object.h"
 #include "mta/core/node.h"
 #include "mta/retain/archive.h"
+#include "store/deliver.h"
 
 struct lookup_task {
     struct task task;
@@ -47,7 +47,7 @@ struct mta_entry lookup_entry(const struct lookup *q)
     const struct store_delivery *d = &q->entry;
 
     return (struct mta_entry){d->id, d->object_id, q->dn,
-                              lookup_is_dangling(d) ? -1 : mailbox_recipient_of(d->envelope)};
+                              lookup_is_dangling(d) ? -1 : store_delivery_recipient(d->envelope)};
 }
 
 /* ---- on the reading thread ------------------------------------------------------------------- */

@@ -24,6 +24,7 @@ struct waiting {
     /* If the connector could not be opened, the next attempt that counts against max-open-retries;
      * else 0. */
     int64_t next_open;
+    struct connector_figures figures; /* of that connector */
 };
 
 /* Why the connector has not sent the item yet. */
@@ -60,14 +61,13 @@ static void wait_for_connector(const struct mta_item *item, const json_t *connec
 static void explain_wait(const struct mta_item *item, const json_t *connector, struct waiting *w)
 {
     const char *state = x4_json_text(connector, "state");
-    struct connector_figures figures;
 
     *w = (struct waiting){.why = ""};
-    if (state && strcmp(state, "retrying") == 0 && connector_figures(item->queue, &figures) &&
-        figures.failure) {
+    if (state && strcmp(state, "retrying") == 0 && connector_figures(item->queue, &w->figures) &&
+        w->figures.failure) {
         w->next_open = x4_json_int(connector, "next-open-ms");
-        if (w->next_open && w->next_open < figures.opens_count_from_ms)
-            w->next_open = figures.opens_count_from_ms;
+        if (w->next_open && w->next_open < w->figures.opens_count_from_ms)
+            w->next_open = w->figures.opens_count_from_ms;
     }
     switch ((enum mta_place)item->place) {
     case MTA_PLACE_TAKEN: snprintf(w->text, sizeof(w->text), "is being sent"); break;
@@ -98,16 +98,16 @@ struct shown {
 static int64_t end_of(const struct shown *q)
 {
     const struct mta_item *item = q->item;
-    const struct conf_object *o = directory_find(mta_directory(q->c->p.mta), item->queue->dn);
+    const struct connector_figures *f = &q->waits.figures;
     int64_t left, end;
 
     if (item->expires_ms == INT64_MAX)
         return 0;
-    if (!o || !q->waits.next_open || item->kind == STORE_REPORT ||
-        !conf_value(o, "max-open-retries"))
+    if (!q->waits.next_open || item->kind == STORE_REPORT ||
+        f->max_open_retries == MTA_OPENS_UNLIMITED)
         return item->expires_ms;
-    left = conf_int(o, "max-open-retries") - mta_item_attempts(item);
-    end = q->waits.next_open + (left > 0 ? left : 0) * conf_int(o, "open-interval") * SECOND_MS;
+    left = f->max_open_retries - mta_item_attempts(item);
+    end = q->waits.next_open + (left > 0 ? left : 0) * f->open_interval_ms;
     return end < item->expires_ms ? end : item->expires_ms;
 }
 
@@ -171,7 +171,7 @@ static void put(const struct shown *q, json_t *out, const char *name, json_t *va
 
 static void put_columns(struct shown *q, json_t *out)
 {
-    json_t *connector = x400_connectors(q->c->p.x400, q->item->queue->dn);
+    json_t *connector = connectors_show(q->c->p.connectors, q->item->queue->dn);
 
     explain_wait(q->item, connector, &q->waits);
     if (mta_is_inquiry(control_mta(q->c)) && q->item->place != MTA_PLACE_HELD)

@@ -14,10 +14,6 @@ struct mta_capabilities {
     bool first_edition;                   /* only in terms that release 0.2 has stored */
 };
 
-struct conf_object;
-/* From the attributes of a connector. */
-struct mta_capabilities mta_takes_read(const struct conf_object *connector);
-
 static inline bool mta_downgrades(enum mta_downgrade downgrade, bool p1_of_1984)
 {
     return downgrade == MTA_DOWNGRADE_ALWAYS || (downgrade == MTA_DOWNGRADE_WITH_P1 && p1_of_1984);

@@ -6,6 +6,7 @@
 
 #include "conf/directory.h"
 #include "mta/config/capabilities.h"
+#include "mta/core/local.h"
 #include "mts/common.h"
 
 struct mta;
@@ -35,18 +36,31 @@ struct mta_next_hop {
     const struct conf_object *restricted; /* the connector, if it has delivery restrictions */
 };
 
-struct mta_next_hop_ops {
-    /* All texts are the directory's. */
-    void (*describe)(const struct directory *directory, const struct conf_object *connector,
-                     const struct mts_identity *own, struct mta_next_hop *out);
-    /* Its address spaces, by number from 0 on, with their cost; NULL: there is none of this number.
-     */
-    const char *(*address_space)(const struct conf_object *connector, size_t number,
-                                 unsigned *cost);
+/* What shows that two connectors lead to the same peer. The name alone does not, because MTAs of
+ * different domains may have the same. */
+struct mta_peer_address {
+    const char *mta_name; /* NULL: not known */
+    const json_t *hosts;
 };
 
-/* Before the first mta_configure(). */
-void mta_set_next_hops(struct mta *mta, const struct mta_next_hop_ops *ops);
-/* Would mta_configure() of a new MTA with these ops and this server_dn succeed? */
-int mta_try_directory(const struct mta_next_hop_ops *ops, const char *server_dn,
-                      struct directory *directory, char *text, size_t size);
+/* What routing needs of a kind of connector. Either function may be NULL. They are called on any
+ * thread, and all texts in their results are the directory's. */
+struct mta_kind {
+    const char *class_name; /* of its connectors in the schema */
+    /* Completes what the MTA has read from the attributes that every connector has. Without it the
+     * next hop takes everything, is in our domain, and runs on the server that it names. */
+    void (*describe)(const struct directory *directory, const struct conf_object *connector,
+                     const struct mts_identity *own, struct mta_next_hop *out);
+    /* Without it a connector is not recognized under a new name. */
+    struct mta_peer_address (*peer_of)(const struct conf_object *connector);
+};
+
+/* Call this before the first mta_configure(). */
+void mta_set_kinds(struct mta *mta, struct mta_kinds kinds);
+bool mta_kind_serves(const struct mta_kind *kind, const struct conf_object *connector);
+/* The next hop behind a connector of the directory in force. False: there is no such connector. */
+bool mta_describe_next_hop(const struct mta *mta, const char *dn, struct mta_next_hop *out);
+struct mta_peer_address mta_peer_of(const struct mta *mta, const struct conf_object *connector);
+/* Would mta_configure() of a new MTA with these kinds and this server_dn succeed? */
+int mta_try_directory(struct mta_kinds kinds, const char *server_dn, struct directory *directory,
+                      char *text, size_t size);

@@ -5,6 +5,7 @@
 #include "base/ascii.h"
 #include "base/error.h"
 #include "base/limits.h"
+#include "base/units.h"
 #include "mta/config/settings.h"
 #include "mta/core/state.h"
 
@@ -13,27 +14,49 @@
 
 /* Makes the routes of new settings. */
 struct maker {
-    const struct mta_next_hop_ops *next_hops;
+    const struct mta *mta;
     struct mta_settings *s;
 };
 
-static struct mta_next_hop describe(const struct mta_next_hop_ops *ops,
-                                    const struct mta_settings *s, const struct conf_object *o)
+bool mta_kind_serves(const struct mta_kind *kind, const struct conf_object *connector)
 {
-    struct mta_next_hop hop = {.dn = o->dn};
+    return kind->class_name && strcmp(kind->class_name, connector->class_->name) == 0;
+}
 
-    ops->describe(s->directory, o, &s->identity, &hop);
-    hop.restricted = mta_has_restrictions(o) ? o : NULL;
+static const struct mta_kind *kind_of(const struct mta *mta, const struct conf_object *o)
+{
+    for (size_t i = 0; i < mta->kinds.count; i++) {
+        if (mta_kind_serves(mta->kinds.kind[i], o))
+            return mta->kinds.kind[i];
+    }
+    return NULL;
+}
+
+static struct mta_next_hop describe(const struct mta *mta, const struct mta_settings *s,
+                                    const struct conf_object *o)
+{
+    const struct mta_kind *kind = kind_of(mta, o);
+    struct mta_next_hop hop = {
+        .dn = o->dn,
+        .size_limit = (uint64_t)conf_int(o, "message-size-limit") * KIB,
+        .closed = !conf_bool(o, "enabled"),
+        .trace = MTA_TRACE_INTERNAL,
+        .restricted = mta_has_restrictions(o) ? o : NULL,
+    };
+
+    if (kind && kind->describe)
+        kind->describe(s->directory, o, &s->identity, &hop);
+    if (kind && !hop.server && conf_attribute_find(o->class_, "server"))
+        hop.server = directory_follow(s->directory, o, "server");
     return hop;
 }
 
 static int add_spaces(const struct maker *m, const struct conf_object *o, uint32_t target,
                       char *text, size_t size)
 {
-    const char *space;
-    unsigned cost;
-
-    for (size_t i = 0; (space = m->next_hops->address_space(o, i, &cost)) != NULL; i++) {
+    for (size_t i = 0; i < conf_count(o, "address-spaces"); i++) {
+        const char *space = conf_item(o, "address-spaces", i);
+        const unsigned cost = (unsigned)conf_space_cost(o, "address-spaces", i);
         struct buf why;
         int error;
 
@@ -71,8 +94,13 @@ static int make_all(const struct maker *m, char *text, size_t size)
         return X4_ENOMEM;
     for (const struct conf_object *o = directory_next(d, CONF_CONNECTOR, NULL); o && !error;
          o = directory_next(d, CONF_CONNECTOR, o)) {
-        const struct mta_next_hop hop = describe(m->next_hops, s, o);
+        const struct mta_next_hop hop = describe(m->mta, s, o);
 
+        if (!kind_of(m->mta, o)) {
+            snprintf(text, size, "%s: x400d was built without the code for a %s", o->dn,
+                     o->class_->name);
+            return X4_ECONFIG;
+        }
         if (hop.server != s->server)
             continue;
         s->next_hops[s->next_hop_count] = hop;
@@ -89,29 +117,16 @@ struct update {
     bool other_hops; /* all next hops must be described anew */
 };
 
-static bool has_same_spaces(const struct mta_next_hop_ops *ops, const struct conf_object *a,
-                            const struct conf_object *b)
-{
-    for (size_t i = 0;; i++) {
-        unsigned cost_a = 0, cost_b = 0;
-        const char *x = ops->address_space(a, i, &cost_a), *y = ops->address_space(b, i, &cost_b);
-
-        if (!x || !y)
-            return x == y;
-        if (cost_a != cost_b || strcmp(x, y) != 0)
-            return false;
-    }
-}
-
 static void update_connector(struct update *u, const struct conf_object *before,
                              const struct conf_object *after)
 {
-    const struct mta_next_hop_ops *ops = u->maker.next_hops;
+    const struct mta *mta = u->maker.mta;
     struct mta_settings *s = u->maker.s;
-    const struct mta_next_hop hop = describe(ops, s, after);
-    const bool was_ours = describe(ops, u->in_force, before).server == u->in_force->server;
+    const struct mta_next_hop hop = describe(mta, s, after);
+    const bool was_ours = describe(mta, u->in_force, before).server == u->in_force->server;
 
-    u->other_rows |= was_ours != (hop.server == s->server) || !has_same_spaces(ops, before, after);
+    u->other_rows |=
+        was_ours != (hop.server == s->server) || conf_differs(before, after, "address-spaces");
     for (size_t i = 0; i < s->next_hop_count && !u->other_rows; i++) {
         if (s->next_hops[i].dn == before->dn)
             s->next_hops[i] = hop;
@@ -136,7 +151,7 @@ static void update(void *ctx, enum directory_change change, const struct conf_ob
 static int make_or_update(const struct mta *mta, struct mta_settings *s, char *text, size_t size)
 {
     const struct mta_settings *in_force = mta->settings;
-    struct update u = {.maker = {mta->next_hops, s}, .in_force = in_force};
+    struct update u = {.maker = {mta, s}, .in_force = in_force};
 
     if (!in_force || in_force->server->dn != s->server->dn)
         return make_all(&u.maker, text, size);
@@ -151,8 +166,7 @@ static int make_or_update(const struct mta *mta, struct mta_settings *s, char *t
         return make_all(&u.maker, text, size);
     s->routes = route_table_ref(in_force->routes);
     for (size_t i = 0; i < s->next_hop_count && u.other_hops; i++)
-        s->next_hops[i] =
-            describe(mta->next_hops, s, directory_find(s->directory, s->next_hops[i].dn));
+        s->next_hops[i] = describe(mta, s, directory_find(s->directory, s->next_hops[i].dn));
     return X4_OK;
 }
 
@@ -197,11 +211,18 @@ bool mta_describe_next_hop(const struct mta *mta, const char *dn, struct mta_nex
     const struct conf_object *o = directory_find(mta->settings->directory, dn);
 
     if (o)
-        *out = describe(mta->next_hops, mta->settings, o);
+        *out = describe(mta, mta->settings, o);
     return o != NULL;
 }
 
-void mta_set_next_hops(struct mta *mta, const struct mta_next_hop_ops *ops)
+struct mta_peer_address mta_peer_of(const struct mta *mta, const struct conf_object *connector)
 {
-    mta->next_hops = ops;
+    const struct mta_kind *kind = kind_of(mta, connector);
+
+    return kind && kind->peer_of ? kind->peer_of(connector) : (struct mta_peer_address){NULL};
+}
+
+void mta_set_kinds(struct mta *mta, struct mta_kinds kinds)
+{
+    mta->kinds = kinds;
 }

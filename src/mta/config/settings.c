@@ -115,10 +115,10 @@ int mta_prepare(struct mta *mta, struct directory *directory, struct mta_setting
 }
 
 /* Preparing runs beside the event loop, and so needs no more of an MTA than this. */
-int mta_try_directory(const struct mta_next_hop_ops *ops, const char *server_dn,
-                      struct directory *directory, char *text, size_t size)
+int mta_try_directory(struct mta_kinds kinds, const char *server_dn, struct directory *directory,
+                      char *text, size_t size)
 {
-    struct mta unstarted = {.next_hops = ops, .server_dn = (char *)(uintptr_t)server_dn};
+    struct mta unstarted = {.kinds = kinds, .server_dn = (char *)(uintptr_t)server_dn};
     struct mta_settings *settings;
     const int error = mta_prepare(&unstarted, directory, &settings, text, size);
 

@@ -40,8 +40,6 @@ struct mta_settings {
     struct conf_sender redirector;           /* likewise, of those who hand mail to a deputy */
 };
 
-/* The next hop behind a connector of the directory in force. False: there is no such connector. */
-bool mta_describe_next_hop(const struct mta *mta, const char *dn, struct mta_next_hop *out);
 /* Makes the routing table. Reuses what has not changed since the settings in force. */
 int mta_routes_make(const struct mta *mta, struct mta_settings *s, char *text, size_t size);
 /* Does one of the connectors put this name into the trace? */

@@ -50,3 +50,11 @@ struct mta_local {
 
 void mta_set_local(struct mta *mta, const struct mta_local *local);
 const struct mta_local *mta_local(const struct mta *mta);
+
+enum { MTA_KINDS_MAX = 16 };
+
+/* The kinds of connector that items can be queued for: see config/next_hop.h. */
+struct mta_kinds {
+    const struct mta_kind *kind[MTA_KINDS_MAX];
+    size_t count;
+};

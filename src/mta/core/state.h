@@ -20,7 +20,7 @@ struct mta {
     bool no_room;       /* the disk is nearly full */
     struct mta_counters counters;
     struct mta_local local;
-    const struct mta_next_hop_ops *next_hops;
+    struct mta_kinds kinds;
 
     /* housekeeping.c */
     struct io_timer *housekeeping;

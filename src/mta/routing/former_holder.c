@@ -148,16 +148,18 @@ static int note_removal(struct store_txn *txn, const char *dn, int64_t now_ms, c
     return error;
 }
 
-static int note_connector(struct store_txn *txn, const struct conf_object *o, int64_t now_ms)
+void mta_former_peer_note(const struct mta *mta, struct store_txn *txn,
+                          const struct conf_object *connector, int64_t now_ms)
 {
-    json_t *peer = json_pack("{s:s, s:O}", "mta", conf_str(o, "remote-mta-name"), "hosts",
-                             conf_value(o, "remote-hosts"));
+    const struct mta_peer_address to = mta_peer_of(mta, connector);
+    json_t *peer = json_pack("{s:s*, s:O*}", "mta", to.mta_name, "hosts", to.hosts);
     char *json = peer ? json_dumps(peer, JSON_COMPACT) : NULL;
-    const int error = json ? note_removal(txn, o->dn, now_ms, json) : X4_ENOMEM;
+    const int error = json ? note_removal(txn, connector->dn, now_ms, json) : X4_ENOMEM;
 
+    if (error)
+        store_fail(txn, error);
     json_decref(peer);
     conf_json_text_free(json);
-    return error;
 }
 
 void mta_former_holder_note(struct store_txn *txn, const struct directory *directory_before,
@@ -168,9 +170,6 @@ void mta_former_holder_note(struct store_txn *txn, const struct directory *direc
     char *json;
     int error;
 
-    if (before->class_->id == CONF_CONNECTOR && !after &&
-        (error = note_connector(txn, before, now_ms)) != X4_OK)
-        store_fail(txn, error);
     if ((before->class_->id != CONF_LIST && before->class_->id != CONF_MAILBOX) ||
         (after && json_equal(conf_value(before, "addresses"), conf_value(after, "addresses"))))
         return;
@@ -202,28 +201,31 @@ int mta_was_removed_since(struct mta_lookups *lookups, const char *dn, int64_t s
     return error;
 }
 
-/* The name alone does not tell, because MTAs of different domains may have the same. */
-static bool leads_to(const struct conf_object *connector, const char *name, const json_t *hosts)
+static bool leads_to(const struct mta *mta, const struct conf_object *connector,
+                     struct mta_peer_address peer)
 {
-    return name && *name &&
-           slice_eq_nocase(slice_str(conf_str(connector, "remote-mta-name")), slice_str(name)) &&
-           json_equal(conf_value(connector, "remote-hosts"), hosts);
+    const struct mta_peer_address own = mta_peer_of(mta, connector);
+
+    return peer.mta_name && *peer.mta_name &&
+           slice_eq_nocase(slice_str(own.mta_name), slice_str(peer.mta_name)) &&
+           json_equal(own.hosts, peer.hosts);
 }
 
-bool mta_leads_to_same_peer(const struct conf_object *a, const struct conf_object *b)
+bool mta_leads_to_same_peer(const struct mta *mta, const struct conf_object *a,
+                            const struct conf_object *b)
 {
-    return leads_to(a, conf_str(b, "remote-mta-name"), conf_value(b, "remote-hosts"));
+    return a->class_ == b->class_ && leads_to(mta, a, mta_peer_of(mta, b));
 }
 
-static const char *connector_to(const struct mta_settings *s, const json_t *peer)
+static const char *connector_to(const struct mta *mta, const json_t *note)
 {
-    for (size_t i = 0; peer && i < s->next_hop_count; i++) {
-        const char *dn = s->next_hops[i].dn;
+    const struct mta_settings *s = mta->settings;
+    const struct mta_peer_address peer = {x4_json_text(note, "mta"),
+                                          json_object_get(note, "hosts")};
 
-        if (leads_to(directory_find(s->directory, dn),
-                     json_string_value(json_object_get(peer, "mta")),
-                     json_object_get(peer, "hosts")))
-            return dn;
+    for (size_t i = 0; note && i < s->next_hop_count; i++) {
+        if (leads_to(mta, directory_find(s->directory, s->next_hops[i].dn), peer))
+            return s->next_hops[i].dn;
     }
     return NULL;
 }
@@ -240,7 +242,7 @@ int mta_follow_rename(struct mta_lookups *lookups, const char **dn, int64_t sinc
     error = name_of_dn(*dn, &name);
     if (!error)
         error = get(lookups, &name, since_ms, &peer);
-    successor = connector_to(lookups->mta->settings, peer);
+    successor = connector_to(lookups->mta, peer);
     json_decref(peer);
     if (successor)
         *dn = successor;
@@ -434,7 +436,7 @@ int mta_read_removals(struct store *reader, struct mta_removal_query *queries, s
 int mta_follow_removal(const struct mta *mta, struct slice note, const char **dn)
 {
     json_t *peer = slice_present(note) ? x4_json_parse(note) : NULL;
-    const char *successor = connector_to(mta->settings, peer);
+    const char *successor = connector_to(mta, peer);
     const int error = slice_present(note) && !peer ? X4_ENOMEM : X4_OK;
 
     json_decref(peer);

@@ -14,6 +14,9 @@ struct mta_work;
 void mta_former_holder_note(struct store_txn *txn, const struct directory *directory_before,
                             const struct conf_object *before, const struct conf_object *after,
                             int64_t now_ms);
+/* The same for a connector that is removed, so that a successor can be recognized. */
+void mta_former_peer_note(const struct mta *mta, struct store_txn *txn,
+                          const struct conf_object *connector, int64_t now_ms);
 
 /* Was a mailbox, list or connector of this name removed at that time or later? If there is one now,
  * it is a namesake. X4_OK, X4_ENOMEM. */
@@ -24,7 +27,8 @@ int mta_was_removed_since(struct mta_lookups *lookups, const char *dn, int64_t s
  * X4_OK, X4_ENOMEM. */
 int mta_follow_rename(struct mta_lookups *lookups, const char **dn, int64_t since_ms);
 /* The test for that, where both connectors are at hand. */
-bool mta_leads_to_same_peer(const struct conf_object *a, const struct conf_object *b);
+bool mta_leads_to_same_peer(const struct mta *mta, const struct conf_object *a,
+                            const struct conf_object *b);
 /* mta_follow_rename() for the connector that the work's object came from; "": none. An error is
  * the work's. */
 const char *mta_current_source(struct mta_work *work);

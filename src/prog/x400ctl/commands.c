@@ -11,7 +11,9 @@
 /* clang-format off */
 /* Makes "|organization|site|...", whose first character is then skipped. */
 #define CLASS_WORD(id, name) "|" name
-#define CLASS(doc) {"class", "CLASS", (doc), &CONF_CLASSES(CLASS_WORD)[1]}
+#define KIND_WORD(name, ...) "|" name
+#define CLASS(doc) {"class", "CLASS", (doc), \
+                    &CONF_CLASSES(CLASS_WORD) CONF_CONNECTOR_CLASSES(KIND_WORD)[1]}
 #define DRY_RUN {"dry-run", NULL, "only show what would change"}
 #define REVISION_COMMENT {"comment", "TEXT", "why; kept with the revision"}
 #define FORCE(doc) {"force", NULL, (doc)}

@@ -107,11 +107,10 @@ static int make_parts(struct daemon *d)
 
     if (error)
         return error;
-    d->mailboxes = mailboxes_new(d->mta);
-    d->x400 = x400_new(d->mta);
+    d->connectors = connectors_new(d->mta, connector_kinds);
     control.mta = d->mta;
-    control.x400 = d->x400;
-    d->control = d->mailboxes && d->x400 ? control_new(&control) : NULL;
+    control.connectors = d->connectors;
+    d->control = d->connectors ? control_new(&control) : NULL;
     if (!d->control)
         return X4_ENOMEM;
     return log_add_callback(d->log, SEVERITY_INFO, control_event, d->control);
@@ -210,7 +209,7 @@ static void on_signal(void *ctx, int signum)
 
     if (signum == SIGHUP) {
         log_reopen(d->log);
-        x400_renew_certificates(d->x400);
+        trust_renew(d->connectors);
         return;
     }
     if (d->stopping) { /* a second time: at once */
@@ -220,7 +219,7 @@ static void on_signal(void *ctx, int signum)
     }
     d->stopping = true;
     daemon_notify_stopping();
-    x400_drain(d->x400, drained, d);
+    connectors_drain(d->connectors, drained, d);
 }
 
 static void say_stopped(struct daemon *d)
@@ -249,8 +248,7 @@ static void take_apart(struct daemon *d)
         control_save_series(d->control);
     if (d->store)
         store_flush(d->store); /* finishes what clients and peers wait for */
-    if (d->x400)
-        x400_free(&d->x400);
+    connectors_free(&d->connectors);
     if (d->admin) {
         store_flush(d->store);
         io_uv_unpoll_fd(d->io, admin_poll_fd(d->admin));
@@ -264,7 +262,6 @@ static void take_apart(struct daemon *d)
     if (d->store)
         store_close(&d->store);
     log_free(&d->log);
-    mailboxes_free(&d->mailboxes);
     forwarding_free(&d->forwarding);
     control_free(&d->control);
     mta_free(&d->mta);

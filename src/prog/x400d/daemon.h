@@ -3,6 +3,7 @@
 #pragma once
 
 #include "conf/error.h"
+#include "connector/kinds.h"
 #include "io/io_uv.h"
 #include "management/control.h"
 #include "prog/x400d/storage.h"
@@ -24,8 +25,7 @@ struct daemon {
     struct storage storage;
     struct store *store;
     struct mta *mta;
-    struct mailboxes *mailboxes;
-    struct x400 *x400;
+    struct connectors *connectors;
     struct control *control;
     struct admin *admin;
     struct forwarding *forwarding; /* NULL: the store is not shared */

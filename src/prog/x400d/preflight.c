@@ -106,7 +106,8 @@ static int test_server(struct daemon *d, struct directory *directory)
         fprintf(stderr, "%s: server: %s\n", d->config, d->why);
         return X4_ECONFIG;
     }
-    error = x400_try_directory(directory, dn, d->why, sizeof(d->why));
+    error = mta_try_directory(connectors_routing(connector_kinds), dn, directory, d->why,
+                              sizeof(d->why));
     if (error) {
         fprintf(stderr, "%s\n", error == X4_ECONFIG ? d->why : x4_strerror(error));
         return error;

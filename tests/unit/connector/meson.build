@@ -1,14 +1,14 @@
 sim_inc = include_directories('../../sim')
 test('identify', executable('test_identify', 'test_identify.c',
     link_args: '-Wl,--wrap=p1_password_equal',
-    dependencies: [dep_lib_connector_x400, dep_cmocka]),
+    dependencies: [dep_lib_connector, dep_cmocka]),
   suite: 'unit')
 test('guard', executable('test_guard', 'test_guard.c',
-    dependencies: [dep_lib_connector_x400, dep_cmocka]),
+    dependencies: [dep_lib_connector, dep_cmocka]),
   suite: 'unit')
 
 # Two MTAs on a simulated network (pair.h), and peers that a test plays itself.
-pair_needs = [dep_lib_connector_mailbox, dep_lib_connector_x400, dep_memory_store]
+pair_needs = [dep_lib_connector, dep_memory_store]
 dep_pair = declare_dependency(
   link_with: static_library('pair', ['pair.c', 'trio.c', 'puppet.c', 'robot.c', sim_network],
     include_directories: sim_inc, dependencies: [pair_needs, dep_cmocka]),

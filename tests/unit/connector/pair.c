@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "pair.h"
+#include "x400_state.h"
 
 #include "base/error.h"
 #include "base/limits.h"
@@ -76,7 +77,7 @@ static void configure(struct site *s)
     if (error)
         fprintf(stderr, "%s\n", text);
     assert(!error);
-    x400_configure(s->x400);
+    connectors_configure(s->connectors);
 }
 
 static void start_mta(struct site *s)
@@ -86,9 +87,9 @@ static void start_mta(struct site *s)
     int error = mta_new(&params, &s->mta);
 
     assert(!error);
-    s->mailboxes = mailboxes_new(s->mta);
-    s->x400 = x400_new(s->mta);
-    assert(s->mailboxes && s->x400);
+    s->connectors = connectors_new(s->mta, connector_kinds);
+    assert(s->connectors);
+    s->x400 = x400_state_of(s->connectors);
     snprintf(s->connector, sizeof(s->connector),
              BASE "/ou=Site/cn=Configuration/cn=Connections/cn=other");
     snprintf(s->mailbox, sizeof(s->mailbox), BASE "/ou=Site/cn=Recipients/cn=user");
@@ -113,9 +114,8 @@ static void start(struct site *s, const struct engine_ops *engine)
 
 void site_restart(struct site *s)
 {
-    x400_free(&s->x400);
+    connectors_free(&s->connectors);
     store_flush(s->store);
-    mailboxes_free(&s->mailboxes);
     mta_free(&s->mta);
     start_mta(s);
 }
@@ -125,7 +125,7 @@ void site_close(struct site *s)
     char text[256] = "";
     int error;
 
-    x400_free(&s->x400);
+    connectors_free(&s->connectors);
     store_flush(s->store);
     error = store_check(s->store, text, sizeof(text));
     if (error == X4_EAGAIN) /* a node that is cut off; the others check */
@@ -134,7 +134,6 @@ void site_close(struct site *s)
         fprintf(stderr, "%s: %s\n", s->name, text);
     assert(!error); /* whatever happened: no object is left over, none is missing */
     store_close(&s->store);
-    mailboxes_free(&s->mailboxes);
     mta_free(&s->mta);
     directory_unref(&s->directory);
     log_free(&s->log);
@@ -349,7 +348,7 @@ static bool count_entry(void *ctx, const struct store_delivery *d)
 {
     struct tally *t = ctx;
 
-    if (mailbox_recipient_of(d->envelope) == MAILBOX_NO_RECIPIENT)
+    if (store_delivery_recipient(d->envelope) == STORE_NO_RECIPIENT)
         t->reports++;
     else
         t->messages++;
@@ -376,7 +375,7 @@ size_t site_reports(const struct site *s)
 
 size_t site_associations(const struct site *s)
 {
-    json_t *all = x400_associations(s->x400);
+    json_t *all = connectors_associations(s->connectors);
     size_t n = json_array_size(all);
 
     json_decref(all);
@@ -385,7 +384,7 @@ size_t site_associations(const struct site *s)
 
 const char *site_connector(struct site *s, const char *field, char text[128])
 {
-    json_t *shown = x400_connectors(s->x400, s->connector);
+    json_t *shown = connectors_show(s->connectors, s->connector);
     const json_t *value = json_object_get(shown, field);
 
     if (json_is_integer(value))

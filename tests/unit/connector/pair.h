@@ -3,9 +3,9 @@
  * in memory, and a network in memory between them. */
 #pragma once
 
-#include "connector/mailbox/mailbox.h"
-#include "connector/x400/x400.h"
+#include "connector/kinds.h"
 #include "network.h"
+#include "store/deliver.h"
 
 #define ANN "/S=Ann/PRMD=ACME/ADMD= /C=GB/"
 #define BOB "/S=Bob/PRMD=BISTRO/ADMD= /C=FR/"
@@ -18,8 +18,8 @@ struct site {
     struct log *log;
     struct directory *directory;
     struct mta *mta;
-    struct mailboxes *mailboxes;
-    struct x400 *x400;
+    struct connectors *connectors;
+    struct x400 *x400;                 /* the state of that kind */
     char connector[128], mailbox[128]; /* DNs */
     char *events;                      /* JSON Lines */
     size_t events_len;

@@ -3,7 +3,7 @@
 #include "pair.h"
 
 #include "base/error.h"
-#include "connector/x400/state/state.h"
+#include "connector/x400/x400.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -161,7 +161,7 @@ static void test_queue_over_several_associations(void **state)
     struct pair *p = pair_of("threshold: 5, max-associations: 3", "");
 
     (void)state;
-    x400_close_all(p->a.x400, p->a.connector);
+    connectors_close(p->a.connectors, p->a.connector);
     for (int i = 0; i < 40; i++)
         site_send(&p->a, &big);
     pair_advance(p, 10 * SECOND);
@@ -178,7 +178,7 @@ static void test_open_now_keeps_the_limits(void **state)
 
     (void)state;
     for (int i = 0; i < 10; i++) {
-        opened += x400_open_now(p->a.x400, p->a.connector) == 0;
+        opened += connectors_open(p->a.connectors, p->a.connector) == 0;
         pair_advance(p, SECOND);
     }
     assert_int_equal(opened, 4);
@@ -506,7 +506,7 @@ static void test_password_changed_in_transfer(void **state)
     site_change(&p->b, "{\"remote-mta-password\": \"open sesame\"}");
     pair_advance(p, SECOND);
     assert_int_equal(site_messages(&p->b), 1); /* an association that is there goes on */
-    x400_close_all(p->a.x400, p->a.connector);
+    connectors_close(p->a.connectors, p->a.connector);
     site_send(&p->a, &quiet);
     pair_advance(p, SECOND);
     assert_int_equal(site_events(&p->b, 48), 1);
@@ -523,7 +523,7 @@ static void test_limit_lowered_in_transfer(void **state)
 
     (void)state;
     for (int i = 0; i < 2; i++) {
-        assert_int_equal(x400_open_now(p->a.x400, p->a.connector), 0);
+        assert_int_equal(connectors_open(p->a.connectors, p->a.connector), 0);
         pair_advance(p, SECOND);
     }
     site_send(&p->a, &heavy);
@@ -636,7 +636,8 @@ static void ping(struct pair *p, struct answer *a)
     json_t *params = json_pack("{s:s}", "connector", p->a.connector);
 
     *a = (struct answer){.count = 0};
-    assert_int_equal(x400_ping(p->a.x400, params, answered, a), 0);
+    assert_int_equal(
+        connectors_ping(p->a.connectors, &(struct connector_ping){params, NULL, answered, a}), 0);
     json_decref(params);
 }
 
@@ -689,7 +690,8 @@ static void ping_host(struct pair *p, struct answer *a, const char *host)
     json_t *params = json_pack("{s:s, s:i}", "host", host, "port", 102);
 
     *a = (struct answer){.count = 0};
-    assert_int_equal(x400_ping(p->a.x400, params, answered, a), 0);
+    assert_int_equal(
+        connectors_ping(p->a.connectors, &(struct connector_ping){params, NULL, answered, a}), 0);
     json_decref(params);
     pair_advance(p, MINUTE);
     assert_int_equal(a->count, 1);
@@ -763,11 +765,11 @@ static void test_names_are_shown_as_they_are_used(void **state)
     (void)state;
     pair_advance(p, SECOND);
     site_change(&p->a, "{\"window-size\": 3}");
-    assert_has(x400_host_names(p->a.x400, p->a.connector),
+    assert_has(connectors_host_names(p->a.connectors, p->a.connector),
                "[{\"name\": \"paris.example\", \"addresses\": [], \"error\": \"no such host\"}]");
     sim_name(p->net, "paris.example", "10.0.0.2");
     pair_advance(p, MINUTE);
-    assert_has(x400_host_names(p->a.x400, p->a.connector), "[\"10.0.0.2\"]}]");
+    assert_has(connectors_host_names(p->a.connectors, p->a.connector), "[\"10.0.0.2\"]}]");
     pair_free(&p);
 }
 
@@ -779,12 +781,12 @@ static void test_lookups_are_bounded_in_number_and_time(void **state)
     (void)state;
     sim_resolve_delay(p->net, 5 * MINUTE);
     for (int i = 0; i < 16; i++)
-        assert_int_equal(x400_resolve(p->a.x400, "paris.example", answered, &a), X4_OK);
-    assert_int_equal(x400_resolve(p->a.x400, "paris.example", answered, &a), X4_EBUSY);
+        assert_int_equal(connectors_resolve(p->a.connectors, "paris.example", answered, &a), X4_OK);
+    assert_int_equal(connectors_resolve(p->a.connectors, "paris.example", answered, &a), X4_EBUSY);
     pair_advance(p, 11 * SECOND);
     assert_int_equal(a.count, 16);
     assert_non_null(strstr(a.text, "no answer from the name server"));
-    assert_int_equal(x400_resolve(p->a.x400, "paris.example", answered, &a), X4_OK);
+    assert_int_equal(connectors_resolve(p->a.connectors, "paris.example", answered, &a), X4_OK);
     pair_free(&p);
     assert_int_equal(a.count, 17);
 }
@@ -804,7 +806,9 @@ static void test_ping_checks_what_it_is_asked(void **state)
     for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++) {
         json_t *params = json_loads(wrong[i], 0, NULL);
 
-        assert_int_equal(x400_ping(p->a.x400, params, answered, &a), X4_EINVAL);
+        assert_int_equal(
+            connectors_ping(p->a.connectors, &(struct connector_ping){params, NULL, answered, &a}),
+            X4_EINVAL);
         json_decref(params);
     }
     pair_advance(p, MINUTE);

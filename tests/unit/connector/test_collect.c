@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* LONDON fetches the mail of PARIS, which never calls. The clock begins at 11:06:40. */
 #include "base/error.h"
-#include "connector/x400/state/state.h"
+#include "connector/x400/x400.h"
 #include "pair.h"
 #include "robot.h"
 
@@ -24,7 +24,7 @@ static const struct parcel letter = {.octets = 200};
 
 static int64_t shown(struct pair *p, const char *member)
 {
-    json_t *c = x400_connectors(p->a.x400, p->a.connector);
+    json_t *c = connectors_show(p->a.connectors, p->a.connector);
     const int64_t n = json_integer_value(json_object_get(json_object_get(c, "collecting"), member));
 
     json_decref(c);
@@ -90,13 +90,13 @@ static void test_order(void **state)
     site_send(&p->b, &letter);
     pair_advance(p, HOUR);
     assert_int_equal(site_messages(&p->a), 0);
-    assert_int_equal(x400_collect_now(p->a.x400, p->a.connector), X4_OK);
+    assert_int_equal(connectors_collect(p->a.connectors, p->a.connector), X4_OK);
     pair_advance(p, HOUR);
     assert_int_equal(site_messages(&p->a), 1);
     assert_int_equal(site_events(&p->a, EVENT_ASSOCIATION_OPENED), 1);
-    assert_int_equal(x400_collect_now(p->b.x400, p->b.connector), X4_ESTATE);
+    assert_int_equal(connectors_collect(p->b.connectors, p->b.connector), X4_ESTATE);
     site_change(&p->b, "{\"enabled\": false}");
-    x400_collect_now(p->a.x400, p->a.connector);
+    connectors_collect(p->a.connectors, p->a.connector);
     pair_advance(p, HOUR);
     assert_int_equal(site_events(&p->a, EVENT_OPEN_FAILED), 1);
     pair_free(&p);
@@ -131,7 +131,7 @@ static void test_pause_collects_and_costs_its_mail_no_attempts(void **state)
     json_t *pause = json_object();
 
     (void)state;
-    x400_pause(p->a.x400, p->a.connector, pause, (struct mta_done){.fn = stored});
+    connectors_pause(p->a.connectors, p->a.connector, pause, (struct mta_done){.fn = stored});
     json_decref(pause);
     pair_settle(p);
     site_send(&p->a, &letter);
@@ -188,14 +188,14 @@ static void test_turn_is_kept_for_what_has_just_been_read(void **state)
     (void)state;
     site_send(&p->b, &letter);
     pair_settle(p);
-    c->queue->prefetch.request = (void *)p; /* stands for one that is under way */
-    c->queue->pending_io++;
-    assert_int_equal(x400_collect_now(p->a.x400, p->a.connector), X4_OK);
+    c->base.queue->prefetch.request = (void *)p; /* stands for one that is under way */
+    c->base.queue->pending_io++;
+    assert_int_equal(connectors_collect(p->a.connectors, p->a.connector), X4_OK);
     pair_advance(p, SECOND);
     assert_int_equal(site_associations(&p->b), 1);
     assert_int_equal(site_messages(&p->a), 0);
-    c->queue->prefetch.request = NULL;
-    c->queue->pending_io--;
+    c->base.queue->prefetch.request = NULL;
+    c->base.queue->pending_io--;
     link_wake(&LIST_ITEM(c->associations.next, struct x400_assoc, in_connector)->line);
     pair_advance(p, MINUTE);
     assert_int_equal(site_messages(&p->a), 1);

@@ -311,7 +311,7 @@ static void a_peer_collects_at_any_node(void **state)
     site_send(&t->node[1], &letter);
     trio_advance(t, 0);
     trio_fault(t, 0, MEMORY_LATE_NOTIFICATIONS);
-    assert_int_equal(x400_collect_now(t->paris.x400, t->paris.connector), X4_OK);
+    assert_int_equal(connectors_collect(t->paris.connectors, t->paris.connector), X4_OK);
     trio_advance(t, 500);
     trio_fault(t, 0, 0);
     trio_advance(t, 200);

@@ -20,7 +20,7 @@ static const char *problem(const struct site *s, const char *member, char text[2
 {
     json_t *all = json_array();
 
-    x400_add_problems(s->x400, all);
+    connectors_add_problems(s->connectors, all);
     assert_in_range(json_array_size(all), 0, 1);
     snprintf(text, 256, "%s",
              json_array_size(all)
@@ -32,7 +32,7 @@ static const char *problem(const struct site *s, const char *member, char text[2
 
 static size_t listeners(const struct site *s)
 {
-    json_t *all = x400_listeners(s->x400);
+    json_t *all = connectors_listeners(s->connectors);
     const size_t n = json_array_size(all);
 
     json_decref(all);
@@ -119,7 +119,7 @@ static void a_change_while_it_stops(void **state)
     struct pair *p = pair_new(&options);
 
     (void)state;
-    x400_drain(p->a.x400, NULL, NULL);
+    connectors_drain(p->a.connectors, NULL, NULL);
     pair_advance(p, SECOND);
     site_change_object(&p->a, VIRTUAL, "{\"port\": 103, \"local-addresses\": null}");
     assert_int_equal(listeners(&p->a), 0);

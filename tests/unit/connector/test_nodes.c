@@ -4,7 +4,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
-#include "connector/x400/state/state.h"
+#include "connector/x400/x400.h"
 #include "mta/accept/inbound.h"
 #include "mta/accept/reception.h"
 #include "mta/send/outbound.h"
@@ -38,7 +38,7 @@ static void run_for_octets(struct trio *t, uint64_t octets)
 static void call(struct trio *t, const char *hosts)
 {
     site_change(&t->paris, hosts);
-    assert_int_equal(x400_open_now(t->paris.x400, t->paris.connector), X4_OK);
+    assert_int_equal(connectors_open(t->paris.connectors, t->paris.connector), X4_OK);
     trio_advance(t, 1000);
 }
 
@@ -369,13 +369,13 @@ static void a_pause_holds_on_all_nodes(void **state)
     const struct mta_done done = {.fn = count_success, .ctx = &durable};
 
     (void)state;
-    x400_pause(t->node[1].x400, t->node[1].connector, pause, done);
+    connectors_pause(t->node[1].connectors, t->node[1].connector, pause, done);
     json_decref(pause);
     trio_advance(t, 0);
     site_send(&t->node[0], &letter);
     trio_advance(t, 1000);
     assert_int_equal(site_messages(&t->paris), 0);
-    x400_pause(t->node[2].x400, t->node[2].connector, NULL, done);
+    connectors_pause(t->node[2].connectors, t->node[2].connector, NULL, done);
     trio_advance(t, 0);
     assert_int_equal(durable, 2);
     assert_int_equal(site_messages(&t->paris), 1);
@@ -408,7 +408,7 @@ static void a_pause_follows_a_rename_on_all_nodes(void **state)
     const struct mta_done done = {.fn = count_success, .ctx = &durable};
 
     (void)state;
-    x400_pause(t->node[1].x400, t->node[1].connector, pause, done);
+    connectors_pause(t->node[1].connectors, t->node[1].connector, pause, done);
     json_decref(pause);
     trio_advance(t, 0);
     site_send(&t->node[0], &letter);
@@ -417,7 +417,7 @@ static void a_pause_follows_a_rename_on_all_nodes(void **state)
         trio_advance(t, 5000);
         assert_int_equal(site_messages(&t->paris), 0);
     }
-    x400_pause(t->node[1].x400, t->node[1].connector, NULL, done);
+    connectors_pause(t->node[1].connectors, t->node[1].connector, NULL, done);
     trio_advance(t, 0);
     rename_connector(&t->node[2]);
     trio_advance(t, 5000);
@@ -427,7 +427,7 @@ static void a_pause_follows_a_rename_on_all_nodes(void **state)
 
 static bool is_paused(const struct site *s)
 {
-    return x400_is_paused(x400_find(s->x400, s->connector));
+    return connector_is_paused(connector_find(s->connectors, s->connector));
 }
 
 static void what_was_fetched_before_undoes_neither_a_pause_nor_its_end(void **state)
@@ -439,9 +439,9 @@ static void what_was_fetched_before_undoes_neither_a_pause_nor_its_end(void **st
     const struct mta_done done = {.fn = count_success, .ctx = &durable};
 
     (void)state;
-    s->x400->node.pauses_stale = true;
-    x400_refresh_pauses(s->x400);
-    x400_pause(s->x400, s->connector, pause, done);
+    s->connectors->pauses_stale = true;
+    pause_refresh(s->connectors);
+    connectors_pause(s->connectors, s->connector, pause, done);
     json_decref(pause);
     store_dispatch(s->store);
     assert_int_equal(durable, 1);
@@ -449,7 +449,7 @@ static void what_was_fetched_before_undoes_neither_a_pause_nor_its_end(void **st
     trio_advance(t, 1000);
     rename_connector(s); /* fetches the old note, to move it */
     store_run_fetches(s->store);
-    x400_pause(s->x400, s->connector, NULL, done);
+    connectors_pause(s->connectors, s->connector, NULL, done);
     store_complete(s->store);
     trio_advance(t, 1000);
     assert_int_equal(durable, 2);

@@ -396,7 +396,7 @@ static void test_server_limit_outgoing(void **state)
     assert_int_equal(site_associations(&p->a), 2);
     assert_int_equal(site_events(&p->a, 20019), 1); /* told once */
     assert_true(site_event_says(&p->a, 20019, "limit of 2 associations"));
-    assert_int_equal(x400_open_now(p->a.x400, p->a.connector), X4_EBUSY);
+    assert_int_equal(connectors_open(p->a.connectors, p->a.connector), X4_EBUSY);
     pair_free(&p);
 }
 

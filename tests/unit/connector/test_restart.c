@@ -344,7 +344,7 @@ static unsigned blocked(const struct site *s)
 {
     struct guard_counters n;
 
-    x400_count_calls(s->x400, &n);
+    connectors_count_calls(s->connectors, &n);
     return n.blocked;
 }
 
@@ -363,7 +363,7 @@ static void a_block_outlasts_a_restart_but_no_change(void **state)
     pair_advance(p, 2 * SECOND);
     assert_int_equal(blocked(&p->b), 0);
     site_restart(&p->b);
-    assert_int_equal(x400_open_now(p->a.x400, p->a.connector), X4_OK);
+    assert_int_equal(connectors_open(p->a.connectors, p->a.connector), X4_OK);
     pair_advance(p, 119 * SECOND); /* one more failure, and twice as long */
     assert_int_equal(blocked(&p->b), 1);
     site_change(&p->b, "{\"remote-mta-password\": \"a third\"}");
@@ -380,7 +380,7 @@ static void and_the_death_of_its_node(void **state)
     site_send(&t->paris, &letter);
     for (int i = 0; !blocked(&t->node[0]); i++) {
         assert_true(i < 20);
-        x400_open_now(t->paris.x400, t->paris.connector);
+        connectors_open(t->paris.connectors, t->paris.connector);
         trio_advance(t, 10);
     }
     trio_kill(t, 0);

@@ -2,7 +2,7 @@
 /* After a large revocation list is renewed, associations are reviewed one by one. One whose turn
  * has not come yet must not carry another message of a revoked peer. */
 #include "connector/common/trust_source.h"
-#include "connector/x400/state/state.h"
+#include "connector/x400/x400.h"
 #include "trio.h"
 
 #include <setjmp.h>
@@ -122,7 +122,7 @@ static void renew_without_reviews(struct site *s)
     withheld = s->x400->review_timer;
     ops.timer_set = set_other_timers;
     s->io->ops = &ops;
-    x400_renew_certificates(s->x400);
+    trust_renew(s->connectors);
     s->io->ops = real_ops;
 }
 
@@ -139,8 +139,8 @@ static size_t arrivals(bool at_sender, const char *revoked)
 
     sim_host_files(p->a.io, read_file, &files[0]);
     sim_host_files(p->b.io, read_file, &files[1]);
-    x400_renew_certificates(p->a.x400);
-    x400_renew_certificates(p->b.x400);
+    trust_renew(p->a.connectors);
+    trust_renew(p->b.connectors);
     site_send(&p->a, &(struct parcel){.octets = 100});
     pair_advance(p, 1000);
     assert_int_equal(site_messages(&p->b), 1);
@@ -181,7 +181,7 @@ static unsigned blocked(const struct site *s)
 {
     struct guard_counters n;
 
-    x400_count_calls(s->x400, &n);
+    connectors_count_calls(s->connectors, &n);
     return n.blocked;
 }
 
@@ -203,7 +203,7 @@ static void test_only_a_renewal_ends_stored_blocks(void **state)
     assert_int_equal(blocked(&p->b), 1);
 
     files.revoked = "BERNE";
-    x400_renew_certificates(p->b.x400);
+    trust_renew(p->b.connectors);
     pair_settle(p);
     assert_int_equal(blocked(&p->b), 0);
     site_restart(&p->b);
@@ -227,7 +227,7 @@ static void test_nodes_learn_of_a_newer_list(void **state)
     trio_advance(t, 1000);
     assert_int_equal(trio_events(t, EVENT_TLS_FILE_UNUSABLE), 0);
     files[0] = (struct files){.name = "LONDON", .revoked = "PARIS", .is_later = true};
-    x400_renew_certificates(t->node[0].x400);
+    trust_renew(t->node[0].connectors);
     trio_advance(t, 30 * 1000);
     assert_int_equal(site_events(&t->node[0], EVENT_TLS_FILE_UNUSABLE), 0);
     for (int i = 1; i < NODES; i++) {

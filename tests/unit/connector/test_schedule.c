@@ -165,7 +165,7 @@ static void test_closes_at_its_hour(void **state)
     pair_advance(p, MINUTE);
     assert_int_equal(site_associations(&p->a), 0);
     site_send(&p->a, &quiet);
-    assert_int_equal(x400_open_now(p->a.x400, p->a.connector), X4_ESTATE);
+    assert_int_equal(connectors_open(p->a.connectors, p->a.connector), X4_ESTATE);
     site_send(&p->b, &quiet);
     pair_advance(p, HOUR);
     assert_int_equal(site_messages(&p->a), 1);

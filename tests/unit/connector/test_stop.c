@@ -47,7 +47,7 @@ static int64_t stop(struct scene *s)
 {
     int64_t began = sim_time(s->pair->net);
 
-    x400_drain(s->pair->a.x400, drained, s);
+    connectors_drain(s->pair->a.connectors, drained, s);
     for (int i = 0; i < 10 * STOP_TIMEOUT && !s->drained; i++)
         pair_advance(s->pair, SECOND / 2);
     pair_advance(s->pair, 10 * SECOND);

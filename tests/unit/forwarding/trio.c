@@ -97,10 +97,9 @@ static void start(struct node *n)
     assert_int_equal(control_load_directory(n->store, &directory, &errors), 0);
     n->log = log_new();
     assert_int_equal(mta_new(&(struct mta_params){n->io, n->store, n->log, "memory"}, &n->mta), 0);
-    n->mailboxes = mailboxes_new(n->mta);
-    n->x400 = x400_new(n->mta);
-    api.backend_ctx = n->control =
-        control_new(&(struct control_params){n->mta, n->x400, "1", n->name, "memory", wall(NULL)});
+    n->connectors = connectors_new(n->mta, connector_kinds);
+    api.backend_ctx = n->control = control_new(
+        &(struct control_params){n->mta, n->connectors, "1", n->name, "memory", wall(NULL)});
     log_add_callback(n->log, SEVERITY_INFO, control_event, n->control);
     assert_int_equal(control_configure(n->control, directory, why, sizeof(why)), 0);
     api.version = "1";
@@ -126,14 +125,13 @@ void trio_stop(int node)
         forwarding_stop(n->forwarding);
     store_stop_fetching(n->store);
     store_flush(n->store);
-    x400_free(&n->x400);
+    connectors_free(&n->connectors);
     control_set_admin(n->control, NULL);
     store_flush(n->store);
     store_stop_fetching(n->store);
     admin_free(&n->admin);
     store_close(&n->store);
     log_free(&n->log);
-    mailboxes_free(&n->mailboxes);
     forwarding_free(&n->forwarding);
     control_free(&n->control);
     mta_free(&n->mta);

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "api/forwarding/forwarding.h"
+#include "connector/kinds.h"
 #include "management/control.h"
 #include "memory_store/shared.h"
 
@@ -18,8 +19,7 @@ extern struct node {
     struct log *log;
     struct store *store;
     struct mta *mta;
-    struct mailboxes *mailboxes;
-    struct x400 *x400;
+    struct connectors *connectors;
     struct control *control;
     struct admin *admin;
     struct forwarding *forwarding;

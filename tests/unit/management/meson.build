@@ -10,7 +10,7 @@ test('control-lists', executable('test_control_lists', 'test_lists.c',
   suite: 'unit', timeout: 60)
 test('control-search', executable('test_control_search', ['test_search.c', 'ask.c', '../../sim/reply.c'],
     link_args: ['-Wl,--wrap=store_get_rows,--wrap=store_scan_tracks,--wrap=store_is_shared',
-                '-Wl,--wrap=x400_connectors'],
+                '-Wl,--wrap=connectors_show'],
     dependencies: [dep_lib_control, dep_mta_test]),
   suite: 'unit', timeout: 60)
 test('control-watch', executable('test_control_watch', ['test_watch.c', '../../sim/reply.c'],

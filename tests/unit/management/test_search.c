@@ -37,7 +37,7 @@ static bool is_database, is_asking;
 DECLARE(store_get_rows);
 DECLARE(store_scan_tracks);
 DECLARE(store_is_shared);
-DECLARE(x400_connectors);
+DECLARE(connectors_show);
 
 int __wrap_store_get_rows(struct store *store, const struct store_rows_wanted *wanted,
                           store_row_fn *each, void *ctx)
@@ -68,9 +68,9 @@ bool __wrap_store_is_shared(const struct store *store)
     return (is_database && is_asking) || __real_store_is_shared(store);
 }
 
-json_t *__wrap_x400_connectors(struct x400 *x400, const char *dn)
+json_t *__wrap_connectors_show(const struct connectors *all, const char *dn)
 {
-    (void)x400;
+    (void)all;
     (void)dn;
     return NULL;
 }

@@ -38,8 +38,8 @@ bool __wrap_mta_item_scan_step(const struct mta *mta, struct mta_item_scan *walk
 
 static void watch(void)
 {
-    control =
-        control_new(&(struct control_params){p->a.mta, p->a.x400, "1", "a", "memory", MIDNIGHT});
+    control = control_new(
+        &(struct control_params){p->a.mta, p->a.connectors, "1", "a", "memory", MIDNIGHT});
     assert_int_equal(control_watch(control), X4_OK);
     pair_settle(p);
 }

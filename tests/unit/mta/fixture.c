@@ -3,7 +3,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
-#include "connector/x400/profile/next_hop.h"
+#include "connector/kinds.h"
 #include "memory_store/engine.h"
 #include "memory_store/shared.h"
 #include "mta/accept/reception.h"
@@ -92,7 +92,8 @@ static void timer_set(struct io_timer *t, int64_t delay)
 
 static void timer_free(struct io_timer **t)
 {
-    list_remove(&(*t)->link);
+    if (*t)
+        list_remove(&(*t)->link);
     free(*t);
     *t = NULL;
 }
@@ -229,9 +230,9 @@ static void make_mta(struct bench *b)
     int error = mta_new(&params, &b->mta);
 
     assert(!error);
-    b->mailboxes = mailboxes_new(b->mta);
-    assert(b->mailboxes);
-    x400_describe_next_hops(b->mta);
+    /* Mail is delivered and queued, but no connector serves the queues. */
+    mailbox_kind.start(NULL, &(struct connectors){.mta = b->mta});
+    mta_set_kinds(b->mta, connectors_routing(connector_kinds));
     error = mta_configure(b->mta, b->directory, text, sizeof(text));
     if (error)
         fprintf(stderr, "%s\n", text);
@@ -324,7 +325,6 @@ void bench_crash(struct bench *b)
     while (store_pending(b->store) || store_fetches_pending(b->store))
         store_dispatch(b->store);
     store_flush(b->store);
-    mailboxes_free(&b->mailboxes);
     mta_free(&b->mta);
     make_mta(b);
 }
@@ -341,7 +341,6 @@ void bench_free(struct bench **handle)
         fprintf(stderr, "%s\n", text);
     assert(!error); /* whatever happened: no object is left over, none is missing */
     store_close(&b->store);
-    mailboxes_free(&b->mailboxes);
     mta_free(&b->mta);
     directory_unref(&b->directory);
     log_free(&b->log);

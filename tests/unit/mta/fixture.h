@@ -6,6 +6,7 @@
 #include "connector/mailbox/mailbox.h"
 #include "mta/accept/inbound.h"
 #include "mta/send/outbound.h"
+#include "store/deliver.h"
 
 #define ANN    "/G=Ann/S=Smith/O=London/PRMD=ACME/ADMD= /C=GB/"
 #define JIM    "/S=Jim/O=London/PRMD=ACME/ADMD= /C=GB/"
@@ -28,7 +29,6 @@ struct bench {
     struct log *log;
     struct directory *directory;
     struct mta *mta;
-    struct mailboxes *mailboxes;
     struct arena arena;
     char *events; /* numbers of the events so far, " 142 62" */
     size_t events_len;

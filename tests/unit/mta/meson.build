@@ -1,4 +1,4 @@
-mta_test_needs = [dep_lib_connector_mailbox, dep_lib_connector_x400, dep_memory_store, dep_cmocka]
+mta_test_needs = [dep_lib_connector, dep_memory_store, dep_cmocka]
 dep_mta_test = declare_dependency(
   link_with: static_library('mta_fixture', ['fixture.c', 'lists.c'], dependencies: mta_test_needs),
   include_directories: include_directories('.'), dependencies: mta_test_needs)

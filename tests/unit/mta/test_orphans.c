@@ -58,8 +58,7 @@ static void renew(struct bench *b, const char *connector)
     struct store_txn *txn = store_begin(b->store);
 
     bench_advance(b, SECOND_MS);
-    mta_former_holder_note(txn, b->directory, directory_find(b->directory, connector), NULL,
-                           mta_wall(b->mta));
+    mta_former_peer_note(b->mta, txn, directory_find(b->directory, connector), mta_wall(b->mta));
     store_commit(&txn, NULL, NULL);
     bench_advance(b, SECOND_MS);
 }

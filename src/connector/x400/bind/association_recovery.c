@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Association-recovery (X.228 7.8.3). It has no bind, so the identifier of the lost connection
  * stands for name and password, and everything else must be as it was when they were checked. */
-#include "connector/x400/state/state.h"
+#include "connector/x400/bind/bind.h"
 
 #include "base/error.h"
 
@@ -23,7 +23,7 @@ void x400_user_reference(const char *mta_name, char out[LIMIT_SESSION_REF])
 /* RTORQ recover has no credentials: it would be a way round a strong bind. */
 static bool may_recover(const struct x400_connector *c)
 {
-    return !c->removed && c->profile.resumes && !c->profile.strong;
+    return !c->base.removed && c->profile.resumes && !c->profile.strong;
 }
 
 /* Role, the peer's address, the modes, TLS, and what the connector demands of a bind. */
@@ -72,7 +72,7 @@ void x400_recover_plan(struct x400_assoc *a, struct x400_opening *opening)
         struct x400_break *b = LIST_ITEM(it, struct x400_break, link);
 
         if (b->item && !x400_break_item(c, b)) {
-            if (mta_queue_is_loaded(c->queue))
+            if (mta_queue_is_loaded(c->base.queue))
                 x400_break_end(c, b);
             continue;
         }
@@ -100,7 +100,7 @@ void x400_recover_failed(struct x400_assoc *a, const struct stack_refusal *refus
     struct x400_break *b = x400_break_of(c, a->resuming.item);
     const bool line_broke = refusal->layer == STACK_LAYER_TRANSPORT;
 
-    LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_RECOVER_REFUSED, EV_STR("connector", c->dn),
+    LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_RECOVER_REFUSED, EV_STR("connector", c->base.dn),
               EV_STR("peer", a->peer_text), EV_STR("detail", refusal->text));
     if (!line_broke && !(b && b->restored))
         x400_peer_refused(c, X400_RECOVER);
@@ -271,7 +271,7 @@ void x400_recover_opened(struct x400_assoc *a, bool recovered)
     if (recovered) {
         x400_peer_granted(c, X400_RECOVER);
         LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_ASSOCIATION_RECOVERED,
-                  EV_INT("association", a->number), EV_STR("connector", c->dn));
+                  EV_INT("association", a->number), EV_STR("connector", c->base.dn));
     } else if (!a->initiator) {
         bound_anew(c);
     }

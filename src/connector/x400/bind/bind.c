@@ -1,15 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "connector/common/guard_blocks.h"
-#include "connector/x400/state/state.h"
+#include "connector/x400/bind/bind.h"
 
 #include "base/error.h"
 #include "base/limits.h"
 
 #include <stdio.h>
-
-enum {
-    IDLE_MS = 3 * 1000, /* after this, it may be released to make room for another one */
-};
 
 int x400_bind_build(struct x400 *x, const struct x400_profile *p, enum p1_credentials kind,
                     bool roomy, struct buf *out)
@@ -30,32 +25,6 @@ int x400_bind_build(struct x400 *x, const struct x400_profile *p, enum p1_creden
         error = p1_bind_build(&bind, out);
     buf_free(&strong);
     return error;
-}
-
-void x400_bound(struct x400_assoc *a, const struct stack_open *open)
-{
-    const struct x400_connector *c = a->connector;
-
-    a->state = X400_OPEN;
-    if (!a->initiator && guard_bound(a->x->guard, &a->ticket))
-        x400_block_delete(a);
-    a->mode = open->mode;
-    a->two_way = open->two_way_alternate;
-    a->checkpoint_kib = stack_checkpoint_kib(a->stack);
-    a->window = stack_window(a->stack);
-    a->opened_ms = x400_wall(a->x);
-    a->bound_at = x400_now(a->x);
-    LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_ASSOCIATION_OPENED,
-              EV_INT("association", a->number), EV_STR("connector", c->dn),
-              EV_STR("direction", a->initiator ? "outgoing" : "incoming"),
-              EV_STR("peer", a->peer_text), EV_STR("local", a->local_text),
-              EV_STR("mode", x400_mode_name(a->mode)),
-              EV_STR("dialogue", a->two_way ? "two-way alternate" : "monologue"),
-              EV_INT("checkpoint", a->checkpoint_kib), EV_INT("window", a->window));
-    x400_tls_tell_open(a);
-    if (a->signer)
-        x400_strong_tell_open(a);
-    x400_recover_opened(a, open->recover != NULL);
 }
 
 /* ---- callers --------------------------------------------------------------------------------- */
@@ -89,11 +58,6 @@ static unsigned incoming(const struct x400_connector *c)
         n += !a->initiator && a->state == X400_OPEN;
     }
     return n;
-}
-
-unsigned x400_incoming_limit(const struct x400_connector *c)
-{
-    return c->profile.max_associations + c->profile.urgent_associations;
 }
 
 /* A peer may have several connectors, for example one for each protocol or T-selector. Its call
@@ -173,7 +137,7 @@ static void judge(struct x400_assoc *a, const struct x400_evidence *e, struct ju
         struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
         unsigned m;
 
-        if (c->removed)
+        if (c->base.removed)
             continue;
         m = x400_mismatches(&c->profile, &a->called->profile, e);
         if (m & X400_OTHER_STACK)
@@ -221,7 +185,7 @@ static void tell_refusal(struct x400_assoc *a, const struct x400_evidence *e,
               EV_HEX("called-psel", e->called.psel), EV_HEX("calling-tsel", e->calling.tsel),
               EV_HEX("calling-ssel", e->calling.ssel), EV_HEX("calling-psel", e->calling.psel),
               EV_SLICE("mta-name", e->bind->mta_name),
-              EV_STR("connector", j->nearest ? j->nearest->dn : NULL),
+              EV_STR("connector", j->nearest ? j->nearest->base.dn : NULL),
               EV_SLICE("candidates", buf_view(&j->candidates)),
               EV_SLICE("detail", buf_view(&j->candidates)));
 }
@@ -234,39 +198,14 @@ static void refuse_bind(struct x400_assoc *a, int bind_error)
         bind_error == P1_BIND_INADEQUATE_CONFIDENTIALITY)
         x400_call_failed(a);
     if (a->connector)
-        a->connector->refused++;
+        a->connector->base.refused++;
     stack_refuse(a->stack, bind_error, x400_now(a->x));
-}
-
-/* Some MTAs leave idle associations open, by mistake or for later use. When a limit is reached, the
- * incoming association that has been idle longest is released, and the new one accepted. c: only
- * associations of this connector; NULL: all. */
-bool x400_make_room(struct x400 *x, const struct x400_connector *c)
-{
-    struct x400_assoc *oldest = NULL;
-
-    LIST_EACH(it, &x->associations)
-    {
-        struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
-        const int64_t idle = x400_now(x) - a->idle_since;
-
-        if (a->initiator || a->state != X400_OPEN || (c && a->connector != c) || a->pending ||
-            !stack_is_idle(a->stack) || stack_is_unfinished(a->stack) || idle < IDLE_MS ||
-            (oldest && oldest->idle_since <= a->idle_since))
-            continue;
-        oldest = a;
-    }
-    if (!oldest)
-        return false;
-    x400_assoc_finish(oldest);
-    x400_slot_release(oldest);
-    return true;
 }
 
 static void tell_limit(const struct x400_connector *c)
 {
     LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_ASSOCIATION_LIMIT,
-              EV_INT("limit", x400_incoming_limit(c)), EV_STR("connector", c->dn),
+              EV_INT("limit", x400_incoming_limit(c)), EV_STR("connector", c->base.dn),
               EV_STR("direction", "incoming"));
 }
 
@@ -278,14 +217,14 @@ static int admission(struct x400_assoc *a, const struct x400_connector *c,
 
     if (!p->enabled || p->schedule == CONF_NEVER) {
         LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_CONNECTOR_SUSPENDED,
-                  EV_STR("peer", a->peer_text), EV_STR("connector", c->dn),
+                  EV_STR("peer", a->peer_text), EV_STR("connector", c->base.dn),
                   EV_STR("schedule", conf_str(p->object, "schedule")),
                   EV_BOOL("enabled", p->enabled));
         return P1_BIND_BUSY;
     }
     if (open->two_way_alternate && !p->two_way) {
         LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_WRONG_DIALOGUE_MODE,
-                  EV_STR("peer", a->peer_text), EV_STR("connector", c->dn),
+                  EV_STR("peer", a->peer_text), EV_STR("connector", c->base.dn),
                   EV_STR("offered", "two-way alternate"), EV_STR("allowed", "monologue"));
         return P1_BIND_UNACCEPTABLE_DIALOGUE_MODE;
     }
@@ -319,7 +258,7 @@ static void tell_busy(const struct x400_assoc *a, const struct x400_connector *c
         tell_limit(c);
     else
         LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_NODE_BUSY, EV_STR("peer", a->peer_text),
-                  EV_STR("connector", c->dn),
+                  EV_STR("connector", c->base.dn),
                   EV_STR("detail", error == X4_ESTATE
                                        ? mta_node_state_name(mta_node_state(a->x->mta))
                                        : x4_strerror(error)));
@@ -353,7 +292,7 @@ void x400_answer_bind(struct x400_assoc *a, const struct x400_caller *caller, in
     error = answer(a, caller->kind, caller->open.offers_version_2);
     if (error) {
         LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_CANNOT_ANSWER, EV_STR("peer", a->peer_text),
-                  EV_STR("connector", c->dn),
+                  EV_STR("connector", c->base.dn),
                   EV_STR("detail", x400_failure_to_bind(&c->profile, error).text));
         refuse_bind(a, P1_BIND_BUSY);
         return;
@@ -361,9 +300,9 @@ void x400_answer_bind(struct x400_assoc *a, const struct x400_caller *caller, in
     x400_bound(a, &caller->open);
     x400_connector_opened(c, a);
     if (a->two_way)
-        mta_want_queue(a->x->mta, c->queue, false);
-    else if (!mta_is_home(c->queue) && c->queue->open_retry)
-        mta_notify_about(a->x->mta, c->queue, STORE_NOTIFY_CALLED, 0);
+        mta_want_queue(a->x->mta, c->base.queue, false);
+    else if (!mta_is_home(c->base.queue) && c->base.queue->open_retry)
+        mta_notify_about(a->x->mta, c->base.queue, STORE_NOTIFY_CALLED, 0);
     if (a->two_way && caller->open.recover)
         x400_send_next(a);
 }
@@ -377,10 +316,10 @@ static void admit(struct x400_assoc *a, struct x400_connector *c, const struct x
         refuse_bind(a, bind_error);
     else if (mta_node_state(a->x->mta) != MTA_NODE_READY)
         x400_answer_bind(a, caller, X4_ESTATE);
-    else if (mta_node_ops(a->x->mta)->settles_in_store)
-        x400_slot_ask(a, caller);
-    else
+    else if (!mta_node_ops(a->x->mta)->settles_in_store)
         x400_answer_bind(a, caller, X4_OK);
+    else if (x400_slot_ask(a, caller))
+        x400_answer_bind(a, caller, X4_ENOMEM);
 }
 
 /* A connector that goes by the certificate alone nearly fits every caller. It must not hide the
@@ -414,7 +353,7 @@ static void recover(struct x400_assoc *a, const struct stack_open *open,
     }
     barred = x400_recover_barred(a, e, &verdict);
     if (barred)
-        x400_tls_tell_refusal(a, barred->dn, &verdict);
+        x400_tls_tell_refusal(a, barred->base.dn, &verdict);
     else if (x400_call_may_tell(a))
         LOG_EVENT(
             a->x->log, x400_wall(a->x), EVENT_REMOTE_OPEN_REFUSED, EV_INT("association", a->number),
@@ -467,7 +406,7 @@ static void identify(struct x400_assoc *a, const struct stack_open *open,
     } else if (is_meant(j.but_for_proof, &j, bind)) {
         refuse_proof(a, j.but_for_proof, &j.disproof);
     } else if (is_meant(j.but_for_tls, &j, bind)) {
-        x400_tls_tell_refusal(a, j.but_for_tls->dn, &j.tls);
+        x400_tls_tell_refusal(a, j.but_for_tls->base.dn, &j.tls);
         refuse_bind(a, j.tls.failed == TLS_CHECK_REQUIRED && open->mode == STACK_NORMAL
                            ? P1_BIND_INADEQUATE_CONFIDENTIALITY
                            : P1_BIND_AUTHENTICATION_ERROR);

@@ -1,40 +1,72 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* MTABind: opens associations, and accepts or refuses those that other MTAs open. */
+/* MTABind and RTSE's association recovery, in both roles. As responder this room finds the caller's
+ * connector, and accepts or refuses the call; as initiator it makes the request and checks who has
+ * answered. No message passes before that, and each refusal is logged once. A bind that needs the
+ * store is postponed, so the event loop, on which all this runs, does not wait. Read bind.c first.
+ */
 #pragma once
 
-#include "connector/x400/cluster_node.h"
-#include "connector/x400/profile/open_failure.h"
-#include "connector/x400/security/strong_bind.h"
-#include "connector/x400/state/recovery.h"
-#include "connector/x400/x400.h"
-#include "link/link.h"
+#include "connector/x400/transfer/transfer.h"
 
 enum { X400_BIND_MEMORY = 64 * 1024 };
+
+/* ---- bind.c ---------------------------------------------------------------------------------- */
 
 /* Appends our argument or result. kind: of a password. roomy: certificates fit into the session. */
 int x400_bind_build(struct x400 *x, const struct x400_profile *p, enum p1_credentials kind,
                     bool roomy, struct buf *out);
-/* The bind has succeeded, in either role. */
-void x400_bound(struct x400_assoc *a, const struct stack_open *open);
-/* OPEN_IND: identifies the caller and responds; false: refused. */
+/* For OPEN_IND: identifies the caller and responds. */
 void x400_accept(struct x400_assoc *a, const struct stack_open *open);
-/* Accepts a caller, or refuses it as busy. X4_EBUSY: its limit is reached; X4_ESTATE: the node is
- * not ready. */
+/* Accepts a caller, or with an error refuses it as busy. X4_EBUSY: its limit is reached; X4_ESTATE:
+ * the node is not ready. */
 void x400_answer_bind(struct x400_assoc *a, const struct x400_caller *caller, int error);
-unsigned x400_incoming_limit(const struct x400_connector *c);
-/* Ends an incoming association that is idle; c NULL: of any connector. False: there is none. */
-bool x400_make_room(struct x400 *x, const struct x400_connector *c);
 
-/* ---- as initiator (open.c) ------------------------------------------------------------------- */
+/* ---- initiator.c ----------------------------------------------------------------------------- */
 
-/* OPENED: is it the MTA that we wanted? */
+/* What is particular to one call. */
+struct x400_opening {
+    uint32_t number; /* of the session connection */
+    bool two_way;
+    unsigned window; /* 0: the connector's */
+    bool recovers;   /* the association that began with the connection lost */
+    bool turn_there; /* the peer gets the turn, because it was sending */
+    struct rt_connection lost;
+};
+
+/* Opens an association after TCP has connected. Returns an enum x4_error. */
+int x400_start_open(struct x400 *x, struct link *line, const struct x400_profile *p,
+                    const struct x400_opening *opening);
+/* For OPENED: checks that it is the MTA that we wanted, and begins to send. */
 void x400_opened(struct x400_assoc *a, const struct stack_open *open);
-/* Checks the bind result: without a text if it is from the expected MTA. Texts may lie in space or
- * in proof, whose check is NULL unless strong credentials were judged. If the proof has a signer,
- * its token is still to be spent. */
+/* Checks the bind result. The failure has no text if it is from the expected MTA. Texts may lie in
+ * space or in proof, whose check is NULL unless strong credentials were judged. If the proof has a
+ * signer, its token is still to be spent. */
 struct x400_failure x400_result_problem(struct x400 *x, const struct x400_profile *p,
                                         struct slice bind, struct buf *space,
                                         struct x400_proof *proof);
-/* Opens an association after TCP has connected. An enum x4_error. */
-int x400_start_open(struct x400 *x, struct link *line, const struct x400_profile *p,
-                    const struct x400_opening *opening);
+
+/* ---- established.c --------------------------------------------------------------------------- */
+
+/* The bind has succeeded: first for the association, then for its connector. */
+void x400_bound(struct x400_assoc *a, const struct stack_open *open);
+void x400_connector_opened(struct x400_connector *c, struct x400_assoc *a);
+void x400_peer_has_called(struct x400_connector *c);
+
+/* ---- association_recovery.c ------------------------------------------------------------------ */
+
+/* Makes a calling SS-user reference that is not repeated and cannot be guessed. */
+void x400_user_reference(const char *mta_name, char out[LIMIT_SESSION_REF]);
+/* Turns a call of ours that has just connected into a recovery, if a break waits for one. */
+void x400_recover_plan(struct x400_assoc *a, struct x400_opening *opening);
+void x400_recover_failed(struct x400_assoc *a, const struct stack_refusal *refusal);
+/* Finds the connector whose association the caller may recover, and ends that association if it
+ * still looks alive. X4_ENOTFOUND; X4_EAGAIN: it may be *out, but the store cannot be read;
+ * X4_EBUSY: the open has been postponed. */
+int x400_recover_identify(struct x400_assoc *a, const struct x400_evidence *e,
+                          const struct stack_open *open, struct x400_connector **out);
+/* The connector whose caller this might be, if only TLS keeps it from being considered; or NULL. */
+const struct x400_connector *x400_recover_barred(const struct x400_assoc *a,
+                                                 const struct x400_evidence *e,
+                                                 struct tls_verdict *verdict);
+/* Notes what a later recovery of this association will have to match. */
+void x400_recover_opened(struct x400_assoc *a, bool recovered);

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* MTABind as initiator: the request, and the check of its result. */
-#include "connector/x400/state/state.h"
+#include "connector/x400/bind/bind.h"
 
 #include "base/error.h"
-#include "connector/x400/state/used_tokens.h"
 
 #include <stdlib.h>
 
@@ -44,7 +43,7 @@ int x400_start_open(struct x400 *x, struct link *line, const struct x400_profile
                     const struct x400_opening *opening)
 {
     const struct conf_object *server = mta_server(x->mta);
-    const struct connector_stack *own = x400_stack_of(x, p->stack_dn);
+    const struct connector_stack *own = connector_stack_find(x->all, p->stack_dn);
     char reference[LIMIT_SESSION_REF];
     char utctime[MTS_UTCTIME_LEN + 1];
     const struct stack_params params = {
@@ -143,7 +142,7 @@ static void reject(struct x400_assoc *a, const struct x400_proof *proof,
     else
         LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_BAD_CREDENTIALS,
                   EV_STR("mta-name", a->connector->profile.remote_name),
-                  EV_STR("peer", a->peer_text), EV_STR("connector", a->connector->dn),
+                  EV_STR("peer", a->peer_text), EV_STR("connector", a->connector->base.dn),
                   EV_STR("detail", problem.text));
     x400_connector_failed(a->connector, a, problem);
     a->state = X400_CLOSING; /* so that the failed attempt is not counted twice */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "connector/x400/state/state.h"
+#include "connector/x400/calling/calling.h"
 
 #include "base/error.h"
 #include "base/units.h"
@@ -29,19 +29,17 @@ void x400_collect_configure(struct x400_connector *c, bool changed)
         forget_failure(k);
 }
 
-int x400_collect_now(struct x400 *x, const char *dn)
+int x400_collect_now(struct connector *base)
 {
-    struct x400_connector *c = x400_find(x, dn);
+    struct x400_connector *c = x400_connector_of(base);
 
-    if (!c)
-        return X4_ENOTFOUND;
     if (!c->profile.two_way)
         return X4_EINVAL;
     if (!x400_may_open(c))
         return X4_ESTATE;
     c->collect.ordered = true;
     x400_connector_may_call(c);
-    x400_connector_kick(c);
+    connector_kick(base);
     return X4_OK;
 }
 
@@ -130,7 +128,7 @@ static void rest(struct x400_connector *c)
     c->collect.ordered = false;
     c->collect.rests = true;
     c->collect.rests_since = x400_now(c->x);
-    x400_connector_kick(c);
+    connector_kick(&c->base);
 }
 
 static void complete(struct x400_connector *c, uint64_t count)
@@ -138,7 +136,7 @@ static void complete(struct x400_connector *c, uint64_t count)
     struct x400_collect *k = &c->collect;
 
     if (count || k->ordered || k->failure)
-        LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_COLLECTED, EV_STR("connector", c->dn),
+        LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_COLLECTED, EV_STR("connector", c->base.dn),
                   EV_INT("count", count));
     forget_failure(k);
     k->last_ms = x400_wall(c->x);
@@ -152,7 +150,7 @@ static void fail(struct x400_connector *c, json_t *why)
     struct x400_collect *k = &c->collect;
 
     if (k->ordered || !json_equal(why, k->failure))
-        LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_NOT_COLLECTED, EV_STR("connector", c->dn),
+        LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_NOT_COLLECTED, EV_STR("connector", c->base.dn),
                   EV_STR("detail", json_string_value(why)));
     if (!k->failure)
         k->failing_since = x400_wall(c->x);
@@ -193,15 +191,11 @@ void x400_collect_lost(struct x400_assoc *a, const char *why)
 
 /* ---- the turn -------------------------------------------------------------------------------- */
 
-bool x400_is_collecting(const struct x400_assoc *a)
-{
-    return a->connector && a->connector->collect.with == a;
-}
-
 static void hand_over(struct x400_assoc *a)
 {
     a->connector->collect.before_turn = a->received;
-    x400_offer_turn(a);
+    if (stack_has_turn(a->stack))
+        x400_turn_please(a, X400_PLEASE_NON_URGENT);
     link_wake(&a->line);
 }
 
@@ -263,7 +257,7 @@ void x400_collect_turn_is_back(struct x400_assoc *a)
     complete(c, a->received - c->collect.before);
     x400_kick_limited(a->x);
     /* Or frequent collections would keep it from ever being idle for long enough. */
-    if (!c->collect.last_count && !c->queue->count)
+    if (!c->collect.last_count && !c->base.queue->count)
         x400_assoc_finish(a);
 }
 

@@ -2,7 +2,7 @@
 /* Resolves the host names in remote-hosts. Their addresses are called, and also identify callers,
  * so they are refreshed regularly, even without outgoing calls. The system's resolver does not
  * report how long an answer is valid; answers that are valid for long come from its cache. */
-#include "connector/x400/state/state.h"
+#include "connector/x400/calling/calling.h"
 
 #include "base/error.h"
 
@@ -78,7 +78,7 @@ static void look_at(struct x400 *x, int64_t at)
 static void plan(struct x400_connector *c)
 {
     c->names_at = INT64_MAX;
-    for (unsigned i = 0; i < c->profile.host_count && !c->removed; i++) {
+    for (unsigned i = 0; i < c->profile.host_count && !c->base.removed; i++) {
         const struct x400_host *h = &c->profile.host[i];
 
         if (due_at(h) < c->names_at && !find_lookup(c, h->name))
@@ -118,7 +118,7 @@ static void no_answer(struct x400_connector *c, struct x400_host *h, int error)
     h->error = error;
     if (h->unanswered++ == 0)
         LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_NAME_FAILED, EV_STR("host", h->name),
-                  EV_STR("connector", c->dn), EV_STR("detail", x4_strerror(error)));
+                  EV_STR("connector", c->base.dn), EV_STR("detail", x4_strerror(error)));
 }
 
 static void take_answer(struct x400_connector *c, struct x400_host *h, const struct io_addr *addrs,
@@ -146,7 +146,7 @@ static void answered(void *ctx, int error, const struct io_addr *addrs, unsigned
         take_answer(c, h, addrs, count);
     plan(c);
     if (!error || list_empty(&c->lookups))
-        x400_connector_kick(c);
+        connector_kick(&c->base);
 }
 
 static int ask(struct x400_connector *c, const struct x400_host *h)
@@ -227,11 +227,6 @@ void x400_names_follow(struct x400_connector *c)
     ask_what_is_due(c);
 }
 
-bool x400_names_are_asked(const struct x400_connector *c)
-{
-    return !list_empty(&c->lookups);
-}
-
 void x400_names_doubt(struct x400_connector *c)
 {
     const int64_t now = x400_now(c->x);
@@ -245,7 +240,7 @@ void x400_names_doubt(struct x400_connector *c)
     ask_what_is_due(c);
 }
 
-void x400_names_doubt_all(struct x400 *x)
+static void x400_names_doubt_all(struct x400 *x)
 {
     if (x->doubted_at && x400_now(x) - x->doubted_at < DOUBT_ALL_MS)
         return;
@@ -254,7 +249,7 @@ void x400_names_doubt_all(struct x400 *x)
     {
         struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
 
-        if (!c->removed && c->names_at != INT64_MAX)
+        if (!c->base.removed && c->names_at != INT64_MAX)
             x400_names_doubt(c);
     }
 }
@@ -264,4 +259,35 @@ void x400_names_drop(struct x400_connector *c)
     while (!list_empty(&c->lookups))
         end_lookup(LIST_ITEM(c->lookups.next, struct x400_lookup, link));
     c->names_at = INT64_MAX;
+}
+
+static bool is_known(const struct x400 *x, const struct io_addr *remote)
+{
+    LIST_EACH(it, &x->connectors)
+    {
+        const struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
+
+        if (!c->base.removed && x400_host_matches(&c->profile, remote))
+            return true;
+    }
+    return false;
+}
+
+unsigned x400_call_expected(struct x400 *x, const struct io_addr *remote)
+{
+    unsigned expected = 0;
+
+    if (!is_known(x, remote)) { /* keeps a flood of unknown callers cheap */
+        x400_names_doubt_all(x);
+        return 0;
+    }
+    LIST_EACH(it, &x->connectors)
+    {
+        const struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
+        const struct x400_profile *p = &c->profile;
+
+        if (!c->base.removed && (x400_host_matches(p, remote) || x400_neighbour_matches(p, remote)))
+            expected += p->max_associations + p->urgent_associations;
+    }
+    return expected;
 }

@@ -1,30 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The addresses that calls come from. Among several nodes they move from machine to machine, and a
  * connector's queue follows them. */
-#include "connector/x400/state/state.h"
+#include "connector/x400/calling/calling.h"
 
 #include "base/error.h"
 
 enum { MOVE_MS = 15 * 1000 }; /* until an address that is nowhere counts as a failure */
-
-/* Without freebind the system binds only to addresses that the machine has. The socket is closed
- * before the event loop could accept anything. */
-bool connector_has_address(struct io *io, const struct io_addr *address, bool before)
-{
-    struct io_listen_params params = {.freebind = false};
-    struct io_listener *trial = NULL;
-    char text[CONNECTOR_TEXT];
-    int error;
-
-    io_addr_print(address, false, text);
-    if (io_addr_parse(text, 0, &params.local))
-        return false;
-    error = io->ops->listen(io, &params, &trial, text, sizeof(text));
-    if (error) /* these are a lack of descriptors, memory or ports */
-        return before && (error == X4_ELIMIT || error == X4_ENOMEM || error == X4_EBUSY);
-    io->ops->listener_free(&trial);
-    return true;
-}
 
 static bool is_among(const struct io_addr *address, struct slice list)
 {
@@ -45,7 +26,8 @@ static bool is_among(const struct io_addr *address, struct slice list)
 static unsigned sources_of(const struct x400 *x, const struct x400_profile *p,
                            const struct io_addr **out)
 {
-    const struct connector_stack *s = p->has_local_address ? NULL : x400_stack_of(x, p->stack_dn);
+    const struct connector_stack *s =
+        p->has_local_address ? NULL : connector_stack_find(x->all, p->stack_dn);
 
     *out = s ? s->profile.source : &p->local_address;
     return s ? s->profile.source_count : p->has_local_address;
@@ -103,7 +85,7 @@ static void try_address(struct x400 *x, struct survey *s, const struct io_addr *
 
 static void try_all(struct x400 *x, struct survey *s)
 {
-    LIST_EACH(it, &x->stacks)
+    LIST_EACH(it, &x->all->stacks)
     {
         const struct connector_stack_profile *p =
             &LIST_ITEM(it, struct connector_stack, link)->profile;
@@ -115,7 +97,7 @@ static void try_all(struct x400 *x, struct survey *s)
     {
         const struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
 
-        if (!c->removed && c->profile.has_local_address)
+        if (!c->base.removed && c->profile.has_local_address)
             try_address(x, s, &c->profile.local_address);
     }
 }
@@ -134,16 +116,11 @@ static void abort_stranded(struct x400 *x, struct slice elsewhere)
     }
 }
 
-bool x400_awaits_address(const struct x400_connector *c)
-{
-    return c->residence.address_until > x400_now(c->x);
-}
-
 void x400_follow_address(struct x400_connector *c)
 {
     struct x400_residence *r = &c->residence;
 
-    if (!mta_node_ops(c->x->mta)->shares_queues || c->removed || !mta_is_home(c->queue)) {
+    if (!mta_node_ops(c->x->mta)->shares_queues || c->base.removed || !mta_is_home(c->base.queue)) {
         r->address_until = 0;
     } else if (!x400_can_call_from(c, buf_view(&c->x->node.addresses))) {
         if (!r->address_until)
@@ -175,6 +152,6 @@ void x400_sources_review(struct x400 *x)
         struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
 
         if (c->residence.address_until)
-            x400_connector_kick(c);
+            connector_kick(&c->base);
     }
 }

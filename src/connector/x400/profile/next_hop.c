@@ -1,10 +1,35 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Tells the MTA what it needs to know about X.400 connectors for routing. */
-#include "connector/x400/profile/next_hop.h"
+#include "connector/x400/profile/profile.h"
 
-#include "base/units.h"
-#include "connector/x400/x400.h"
-#include "mta/config/next_hop.h"
+#include "ipm/convert/convert.h"
+
+/* The values of body-parts are in the order of enum ipm_form. */
+struct mta_capabilities x400_capabilities(const struct conf_object *connector)
+{
+    static const enum mta_downgrade downgrades[] = {
+        [CONF_DOWNGRADE_AUTO] = MTA_DOWNGRADE_WITH_P1,
+        [CONF_DOWNGRADE_ALWAYS] = MTA_DOWNGRADE_ALWAYS,
+        [CONF_DOWNGRADE_NEVER] = MTA_DOWNGRADE_NEVER,
+    };
+    static const unsigned sets[] = {1 << CHARSET_8859_1,  1 << CHARSET_8859_2,  1 << CHARSET_8859_3,
+                                    1 << CHARSET_8859_4,  1 << CHARSET_8859_5,  1 << CHARSET_8859_6,
+                                    1 << CHARSET_8859_7,  1 << CHARSET_8859_8,  1 << CHARSET_8859_9,
+                                    1 << CHARSET_8859_10, 1 << CHARSET_8859_15, 1 << CHARSET_UTF8,
+                                    IPM_OTHER_SETS};
+    const unsigned taken = conf_flags(connector, "character-sets");
+    struct mta_capabilities capabilities = {
+        .downgrade = downgrades[conf_enum(connector, "downgrade-content")],
+        .refused_forms = IPM_AS_ANY & ~conf_flags(connector, "body-parts"),
+        .convert_relayed = conf_bool(connector, "convert-relayed"),
+    };
+
+    for (size_t i = 0; i < sizeof(sets) / sizeof(sets[0]); i++) {
+        if (!(taken & 1u << i))
+            capabilities.refused_sets |= sets[i];
+    }
+    return capabilities;
+}
 
 /* Applies to associations that we open; those that the peer opens may differ (R2.13). */
 static enum mta_trace_visibility trace_of(const struct conf_object *o,
@@ -16,47 +41,28 @@ static enum mta_trace_visibility trace_of(const struct conf_object *o,
                                                                               : MTA_TRACE_INTERNAL;
 }
 
-static void describe(const struct directory *directory, const struct conf_object *o,
-                     const struct mts_identity *own, struct mta_next_hop *out)
+void x400_describe_next_hop(const struct directory *directory, const struct conf_object *o,
+                            const struct mts_identity *own, struct mta_next_hop *out)
 {
     const struct conf_object *stack = directory_follow(directory, o, "stack");
     struct conf_gdi gdi;
     struct conf_week week;
 
-    *out = (struct mta_next_hop){
-        .dn = o->dn,
-        .server = stack ? directory_above(directory, stack, CONF_SERVER) : NULL,
-        .size_limit = (uint64_t)conf_int(o, "message-size-limit") * KIB,
-        .to_1984 = conf_enum(o, "conformance") == CONF_1984,
-        .closed = !conf_bool(o, "enabled") || conf_schedule(o, "schedule", &week) == CONF_NEVER,
-        .capabilities = mta_takes_read(o),
-        .extensions = conf_enum(o, "extensions"),
-        .own_name = conf_str(o, "local-mta-name"),
-        .mta_name = conf_str(o, "remote-mta-name"),
-        .has_domain = conf_gdi(o, "remote-gdi", &gdi),
-        .own_domain_beyond = conf_bool(o, "own-domain-beyond"),
-    };
+    out->server = stack ? directory_above(directory, stack, CONF_SERVER) : NULL;
+    out->to_1984 = conf_enum(o, "conformance") == CONF_1984;
+    out->closed = out->closed || conf_schedule(o, "schedule", &week) == CONF_NEVER;
+    out->capabilities = x400_capabilities(o);
+    out->extensions = conf_enum(o, "extensions");
+    out->own_name = conf_str(o, "local-mta-name");
+    out->mta_name = conf_str(o, "remote-mta-name");
+    out->has_domain = conf_gdi(o, "remote-gdi", &gdi);
+    out->own_domain_beyond = conf_bool(o, "own-domain-beyond");
     if (out->has_domain)
         out->domain = mts_gdi_make(gdi.country, gdi.admd, gdi.prmd);
     out->trace = trace_of(o, out, &own->gdi);
 }
 
-static const char *address_space(const struct conf_object *o, size_t number, unsigned *cost)
+struct mta_peer_address x400_peer_of(const struct conf_object *o)
 {
-    if (number >= conf_count(o, "address-spaces"))
-        return NULL;
-    *cost = (unsigned)conf_space_cost(o, "address-spaces", number);
-    return conf_item(o, "address-spaces", number);
-}
-
-static const struct mta_next_hop_ops ops = {.describe = describe, .address_space = address_space};
-
-void x400_describe_next_hops(struct mta *mta)
-{
-    mta_set_next_hops(mta, &ops);
-}
-
-int x400_try_directory(struct directory *directory, const char *server_dn, char *text, size_t size)
-{
-    return mta_try_directory(&ops, server_dn, directory, text, size);
+    return (struct mta_peer_address){conf_str(o, "remote-mta-name"), conf_value(o, "remote-hosts")};
 }

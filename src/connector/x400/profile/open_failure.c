@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "connector/x400/profile/open_failure.h"
 
-#include "connector/x400/state/state.h"
+#include "p1/p1_bind.h"
 
 enum { FIELDS = 3 };
 
@@ -84,6 +84,19 @@ static const struct cause {
         {"send-certificate", "outgoing-s-selector", "conformance"}, {"s-selector"}},
     /* clang-format on */
 };
+
+const char *x400_layer_name(enum stack_layer layer)
+{
+    static const char *const names[] = {[STACK_LAYER_TRANSPORT] = "transport",
+                                        [STACK_LAYER_SESSION] = "session",
+                                        [STACK_LAYER_PRESENTATION] = "presentation",
+                                        [STACK_LAYER_ACSE] = "ACSE",
+                                        [STACK_LAYER_RTSE] = "RTSE",
+                                        [STACK_LAYER_MTA] = "MTA",
+                                        [STACK_LAYER_LOCAL] = "this MTA"};
+
+    return names[layer];
+}
 
 struct x400_failure x400_failure(enum x400_cause cause, const char *text)
 {

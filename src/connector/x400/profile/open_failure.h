@@ -56,6 +56,7 @@ struct x400_failure x400_failure_of_refusal(const struct stack_refusal *refusal,
 /* Borrows the text. */
 struct x400_failure x400_failure_of_tls(const struct tls_verdict *verdict);
 struct x400_failure x400_failure_of_abort(const struct stack_abort *abort);
+const char *x400_layer_name(enum stack_layer layer);
 const char *x400_failure_layer(const struct x400_failure *failure);
 /* An OpenRefusal of the API. */
 json_t *x400_failure_json(const struct x400_failure *failure, const struct x400_profile *profile);

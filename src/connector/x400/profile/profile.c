@@ -6,28 +6,6 @@
 
 #include <stdio.h>
 
-struct slice connector_selector_slice(const struct connector_selector *s)
-{
-    return s->present ? slice_make(s->octets, s->len) : SLICE_NONE;
-}
-
-static void load_selector(struct connector_selector *s, const struct conf_object *o,
-                          const char *name)
-{
-    struct slice found = conf_selector(o, name, s->octets);
-
-    s->present = slice_present(found);
-    s->len = found.len;
-}
-
-static void load_selectors(struct connector_selectors *s, const struct conf_object *o,
-                           const char *const names[3])
-{
-    load_selector(&s->t, o, names[0]);
-    load_selector(&s->s, o, names[1]);
-    load_selector(&s->p, o, names[2]);
-}
-
 static void load_host(struct x400_host *h, const char *text, uint16_t port)
 {
     memset(h, 0, sizeof(*h));
@@ -72,7 +50,7 @@ static void load_peer(struct x400_profile *p, const struct conf_object *o,
     const int sent = conf_enum(o, "extensions");
     struct conf_gdi gdi;
 
-    p->downgrade_content = mta_takes_read(o).downgrade;
+    p->downgrade_content = x400_capabilities(o).downgrade;
     p->remote_gdi_known = conf_gdi(o, "remote-gdi", &gdi);
     p->remote_gdi = p->remote_gdi_known ? mts_gdi_make(gdi.country, gdi.admd, gdi.prmd) : own->gdi;
     p->peer = (struct mta_peer){
@@ -147,8 +125,8 @@ void x400_profile_load(struct x400_profile *p, const struct directory *directory
     p->remote_port = (uint16_t)conf_int(o, "remote-port");
     p->has_local_address = address && io_addr_parse(address, 0, &p->local_address) == X4_OK;
     load_hosts(p, o);
-    load_selectors(&p->outgoing, o, outgoing);
-    load_selectors(&p->incoming, o, incoming);
+    connector_selectors_load(&p->outgoing, o, outgoing);
+    connector_selectors_load(&p->incoming, o, incoming);
     p->evidence = conf_flags(o, "identify-by");
     p->mode = modes[conf_enum(o, "conformance")];
     p->schedule = conf_schedule(o, "schedule", &p->week);
@@ -183,24 +161,11 @@ void x400_profile_keep_addresses(struct x400_profile *p, const struct x400_profi
     }
 }
 
-void connector_stack_profile_load(struct connector_stack_profile *p,
-                                  const struct conf_object *stack)
+const char *x400_mode_name(enum stack_mode mode)
 {
-    static const char *const called[] = {"t-selector", "s-selector", "p-selector"};
+    static const char *const names[] = {[STACK_NORMAL] = "1988-normal",
+                                        [STACK_X410_1988] = "1988-x410",
+                                        [STACK_X410_1984] = "1984"};
 
-    memset(p, 0, sizeof(*p));
-    p->port = (uint16_t)conf_int(stack, "port");
-    for (size_t i = 0; i < conf_count(stack, "local-addresses") && i < CONNECTOR_STACK_ADDRESSES;
-         i++) {
-        const char *text = conf_item(stack, "local-addresses", i);
-
-        if (io_addr_parse(text, p->port, &p->local[p->local_count]) == X4_OK)
-            p->local_count++;
-        if (io_addr_parse(text, 0, &p->source[p->source_count]) == X4_OK)
-            p->source_count++;
-    }
-    load_selectors(&p->called, stack, called);
-    p->tls = (enum conf_tls)conf_enum(stack, "tls");
-    p->freebind = conf_bool(stack, "freebind");
-    p->max_tpdu = (unsigned)conf_int(stack, "tpdu-size");
+    return names[mode];
 }

@@ -1,30 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The attributes of a connector and of a stack, parsed once after each change. */
+/* What the configuration says about a peer: the attributes of a connector, parsed once after each
+ * change (profile.c), whether a caller matches them (identify.h), which of them to check after a
+ * failed open (open_failure.h), and what routing needs of them (next_hop.c). This room keeps no
+ * state and does no I/O, so it can be used on any thread, and for a directory that is not in force.
+ */
 #pragma once
 
-#include "conf/directory.h"
-#include "io/io.h"
-#include "mta/config/capabilities.h"
+#include "connector/common/stack.h"
+#include "mta/config/next_hop.h"
 #include "mta/send/outbound.h"
 #include "osi/stack/stack.h"
 
-enum {
-    X400_HOSTS = 64,
-    X400_HOST_ADDRESSES = 8,        /* of one name */
-    CONNECTOR_STACK_ADDRESSES = 32, /* of a stack */
-};
-
-/* Selector octets as configured; absent when len is 0 and present is false. */
-struct connector_selector {
-    uint8_t octets[CONF_SELECTOR_MAX];
-    size_t len;
-    bool present;
-};
-struct slice connector_selector_slice(const struct connector_selector *s);
-
-struct connector_selectors {
-    struct connector_selector t, s, p;
-};
+enum { X400_HOSTS = 64 };
 
 /* One entry of remote-hosts. */
 struct x400_host {
@@ -32,7 +19,8 @@ struct x400_host {
     bool is_prefix; /* an address or CIDR range */
     bool callable;  /* a name or one single address */
     struct io_prefix prefix;
-    struct io_addr found[X400_HOST_ADDRESSES]; /* of a name: its addresses when last looked up */
+    struct io_addr
+        found[CONNECTOR_HOST_ADDRESSES]; /* of a name: its addresses when last looked up */
     unsigned found_count;
     bool asked;          /* has been looked up; false: to be looked up at once */
     int64_t asked_at;    /* monotonic: when that was done */
@@ -74,18 +62,6 @@ struct x400_profile {
     struct mta_peer peer;
 };
 
-struct connector_stack_profile {
-    struct io_addr local[CONNECTOR_STACK_ADDRESSES];
-    unsigned local_count;                             /* 0: all addresses */
-    struct io_addr source[CONNECTOR_STACK_ADDRESSES]; /* the same with port 0, to call from */
-    unsigned source_count;
-    uint16_t port;
-    struct connector_selectors called; /* called selectors required from callers; absent: any */
-    bool freebind;
-    enum conf_tls tls;
-    unsigned max_tpdu;
-};
-
 /* The object has been validated against the schema. */
 void x400_profile_load(struct x400_profile *p, const struct directory *directory,
                        const struct conf_object *connector, const struct conf_object *server,
@@ -93,5 +69,13 @@ void x400_profile_load(struct x400_profile *p, const struct directory *directory
 /* Keeps the addresses of host names until they are looked up again: they are called, and identify
  * callers. Reads no strings of before. */
 void x400_profile_keep_addresses(struct x400_profile *p, const struct x400_profile *before);
-void connector_stack_profile_load(struct connector_stack_profile *p,
-                                  const struct conf_object *stack);
+const char *x400_mode_name(enum stack_mode mode);
+
+/* ---- next_hop.c ------------------------------------------------------------------------------ */
+
+/* Which contents the peer takes. */
+struct mta_capabilities x400_capabilities(const struct conf_object *connector);
+/* For struct mta_kind. */
+void x400_describe_next_hop(const struct directory *directory, const struct conf_object *connector,
+                            const struct mts_identity *own, struct mta_next_hop *out);
+struct mta_peer_address x400_peer_of(const struct conf_object *connector);

@@ -1,13 +1,29 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "connector/x400/security/certificate_recheck.h"
+#include "connector/x400/security/security.h"
 
-#include "connector/x400/state/state.h"
+static void withdraw(struct x400_assoc *a, const struct tls_verdict *verdict, const char *why)
+{
+    LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_TLS_WITHDRAWN, EV_INT("association", a->number),
+              EV_STR("connector", a->connector->base.dn),
+              EV_STR("check", tls_check_name(verdict->failed)), EV_STR("detail", verdict->text));
+    if (a->state == X400_OPENING)
+        a->state = X400_CLOSING; /* so that it does not count as a failed attempt */
+    x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, why);
+}
 
 static void review(struct x400_assoc *a)
 {
+    const struct x400_connector *c = a->connector;
+    struct tls_verdict verdict;
+
     a->review_due = false;
-    x400_tls_review(a);
-    x400_strong_review(a);
+    if (!c || c->base.removed || a->abort_why)
+        return;
+    if (a->stack && !link_is_shaking(&a->line) && !x400_tls_admits(a, &c->profile, &verdict))
+        withdraw(a, &verdict, "it no longer passes the checks of TLS");
+    else if (a->state >= X400_OPEN && c->profile.strong &&
+             !x400_check_certificate(a->x, &c->profile, a->signer, TLS_SIGNER, &verdict))
+        withdraw(a, &verdict, "it no longer passes strong authentication");
 }
 
 bool x400_trust_holds(struct x400_assoc *a)
@@ -42,11 +58,31 @@ void x400_review_next(void *ctx)
 }
 
 /* Each check hashes the issuer's list, so with a large one mail goes on between any two. */
-void x400_review_gradually(struct x400 *x)
+static void x400_review_gradually(struct x400 *x)
 {
     LIST_EACH(it, &x->associations)
     {
         LIST_ITEM(it, struct x400_assoc, link)->review_due = true;
     }
     x->io->ops->timer_set(x->review_timer, 0);
+}
+
+/* The new files may also have removed the reason why connectors fail, so those call again. */
+void x400_trust_renewed(void *state, bool gradually)
+{
+    struct x400 *x = state;
+
+    if (gradually)
+        x400_review_gradually(x);
+    else
+        x400_review_all(x);
+    LIST_EACH(it, &x->connectors)
+    {
+        struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
+
+        if (c->base.removed || !c->failure || !conf_value(c->profile.stack, "certificate"))
+            continue;
+        x400_connector_may_call(c);
+        connector_kick(&c->base);
+    }
 }

@@ -1,11 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "connector/x400/security/strong_bind.h"
+#include "connector/x400/security/security.h"
 
 #include "base/error.h"
 #include "base/units.h"
-#include "connector/common/trust.h"
-#include "connector/x400/state/state.h"
-#include "connector/x400/state/used_tokens.h"
 #include "p1/p1_strong.h"
 
 #include <stdlib.h>
@@ -58,7 +55,7 @@ static int bar_reflection(struct x400 *x, const struct tls_bundle *own, struct s
 int x400_strong_sign(struct x400 *x, const struct x400_profile *p, bool with_certificates,
                      struct buf *out)
 {
-    const struct tls_bundle *own = x400_identity(x, p->stack);
+    const struct tls_bundle *own = trust_identity(x->all, p->stack);
     struct mts_gdi domain = p->remote_gdi;
     uint8_t random[RANDOM_OCTETS] = {0};
     char time[MTS_UTCTIME_LEN + 1] = "";
@@ -170,7 +167,7 @@ static bool is_trusted(struct trial *t)
  * certificate may be pinned beside an old one with the same key. */
 static bool has_signer(struct trial *t)
 {
-    const struct tls_bundle *pinned = x400_pinned(t->x, t->p);
+    const struct tls_bundle *pinned = trust_pinned(t->x->all, t->p->object);
 
     if (t->signer)
         return true;
@@ -279,7 +276,7 @@ void x400_strong_tell(const struct x400_assoc *a, const struct x400_connector *c
                       const struct x400_proof *proof)
 {
     LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_STRONG_REFUSED, EV_STR("peer", a->peer_text),
-              EV_STR("connector", c->dn),
+              EV_STR("connector", c->base.dn),
               EV_STR("direction", a->initiator ? "outgoing" : "incoming"),
               EV_STR("check", proof->check), EV_STR("detail", proof->verdict.text));
 }
@@ -290,20 +287,6 @@ void x400_strong_tell_open(const struct x400_assoc *a)
 
     tls_bundle_summary(a->signer, &peer);
     LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_STRONG_IN_USE, EV_INT("association", a->number),
-              EV_STR("connector", a->connector->dn), EV_STR("subject", peer.subject),
+              EV_STR("connector", a->connector->base.dn), EV_STR("subject", peer.subject),
               EV_STR("fingerprint", peer.fingerprint));
-}
-
-void x400_strong_review(struct x400_assoc *a)
-{
-    const struct x400_connector *c = a->connector;
-    struct tls_verdict verdict;
-
-    if (a->state < X400_OPEN || a->abort_why || !c || c->removed || !c->profile.strong ||
-        x400_check_certificate(a->x, &c->profile, a->signer, TLS_SIGNER, &verdict))
-        return;
-    LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_TLS_WITHDRAWN, EV_INT("association", a->number),
-              EV_STR("connector", c->dn), EV_STR("check", tls_check_name(verdict.failed)),
-              EV_STR("detail", verdict.text));
-    x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, "it no longer passes strong authentication");
 }

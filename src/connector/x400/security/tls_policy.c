@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "connector/x400/state/state.h"
+#include "connector/x400/security/security.h"
 
 #include "base/error.h"
 
@@ -8,20 +8,35 @@ static bool is_only_1_3(const struct conf_object *stack)
     return !conf_bool(stack, "allow-tls12");
 }
 
+bool x400_check_certificate(struct x400 *x, const struct x400_profile *p,
+                            const struct tls_bundle *shown, enum tls_role role,
+                            struct tls_verdict *verdict)
+{
+    const char *name = conf_str(p->object, "remote-certificate-name");
+    struct tls_expected expected = {.name = name ? name : p->remote_name,
+                                    .domain = p->remote_gdi_known ? &p->remote_gdi : NULL,
+                                    .role = role,
+                                    .now_ms = x400_wall(x)};
+
+    return trust_expect(x->all, p->object, p->stack, &expected, verdict) &&
+           tls_check_peer(shown, &expected, verdict);
+}
+
 /* ---- calling --------------------------------------------------------------------------------- */
 
 int x400_secure_call(struct x400 *x, struct link *line, const struct x400_profile *p)
 {
     if (p->tls == CONF_TLS_OFF)
         return X4_OK;
-    return link_secure(line, x400_client_identity(x, p->stack), TLS_CLIENT, is_only_1_3(p->stack));
+    return link_secure(line, trust_client_identity(x->all, p->stack), TLS_CLIENT,
+                       is_only_1_3(p->stack));
 }
 
 bool x400_tls_check_called(void *ctx, const struct tls_bundle *shown, struct tls_verdict *verdict)
 {
     const struct x400_assoc *a = ctx;
 
-    if (a->connector->removed)
+    if (a->connector->base.removed)
         return tls_fail(verdict, TLS_CHECK_HANDSHAKE, "the connector was removed");
     return x400_check_certificate(a->x, &a->connector->profile, shown, TLS_SERVER, verdict);
 }
@@ -63,7 +78,7 @@ void x400_tls_greeted(void *ctx, bool with_tls)
     const struct connector_stack *s = who_answers(a, with_tls);
     struct tls_verdict verdict;
 
-    if (s && (!with_tls || link_secure(&a->line, x400_identity(a->x, s->object), TLS_SERVER,
+    if (s && (!with_tls || link_secure(&a->line, trust_identity(a->x->all, s->object), TLS_SERVER,
                                        is_only_1_3(s->object)) == X4_OK))
         return;
     if (s)
@@ -106,7 +121,7 @@ bool x400_tls_ended(struct x400_assoc *a)
     }
     if (a->initiator) {
         LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_TLS_CALL_FAILED, EV_STR("peer", a->peer_text),
-                  EV_STR("connector", a->connector->dn),
+                  EV_STR("connector", a->connector->base.dn),
                   EV_STR("check", tls_check_name(verdict.failed)), EV_STR("detail", verdict.text));
         x400_connector_failed(a->connector, a, x400_failure_of_tls(&verdict));
     } else {
@@ -114,34 +129,6 @@ bool x400_tls_ended(struct x400_assoc *a)
         x400_call_failed(a);
     }
     return true;
-}
-
-void x400_tls_review(struct x400_assoc *a)
-{
-    struct tls_verdict verdict;
-
-    if (!a->connector || a->connector->removed || !a->stack || a->abort_why ||
-        link_is_shaking(&a->line) || x400_tls_admits(a, &a->connector->profile, &verdict))
-        return;
-    LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_TLS_WITHDRAWN, EV_INT("association", a->number),
-              EV_STR("connector", a->connector->dn),
-              EV_STR("check", tls_check_name(verdict.failed)), EV_STR("detail", verdict.text));
-    if (a->state == X400_OPENING)
-        a->state = X400_CLOSING; /* so that it does not count as a failed attempt */
-    x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, "it no longer passes the checks of TLS");
-}
-
-void x400_tls_call_again(struct x400 *x)
-{
-    LIST_EACH(it, &x->connectors)
-    {
-        struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
-
-        if (c->removed || !c->failure || !conf_value(c->profile.stack, "certificate"))
-            continue;
-        x400_connector_may_call(c);
-        x400_connector_kick(c);
-    }
 }
 
 /* ---- for events and the API ------------------------------------------------------------------ */
@@ -160,7 +147,7 @@ void x400_tls_tell_open(const struct x400_assoc *a)
         return;
     tls_bundle_summary(tls_peer(tls), &peer);
     LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_TLS_IN_USE, EV_INT("association", a->number),
-              EV_STR("connector", a->connector->dn), EV_STR("version", version_of(tls)),
+              EV_STR("connector", a->connector->base.dn), EV_STR("version", version_of(tls)),
               EV_STR("cipher", tls_cipher(tls)), EV_STR("subject", peer.subject),
               EV_STR("fingerprint", peer.fingerprint));
 }

@@ -4,13 +4,13 @@
 #include "connector/x400/state/state.h"
 
 #include "base/error.h"
-#include "connector/x400/state/used_tokens.h"
 
 #include <stdlib.h>
 
 enum {
     PATIENCE_MS = 2 * STORE_DEAD_MS,
     AGAIN_MS = 100,
+    IDLE_MS = 3 * 1000, /* after this, an association may be ended for the sake of another */
 };
 
 struct x400_slot {
@@ -26,11 +26,36 @@ struct x400_slot {
     struct mta_refresh_wait survey;
 };
 
-static void call_ended(void *ctx, int result)
+unsigned x400_incoming_limit(const struct x400_connector *c)
 {
-    (void)ctx;
-    (void)result; /* see x400_slots_review() */
+    return c->profile.max_associations + c->profile.urgent_associations;
 }
+
+/* Some MTAs leave idle associations open, by mistake or for later use. When a limit is reached, the
+ * incoming association that has been idle longest is released, and the new one accepted. */
+bool x400_make_room(struct x400 *x, const struct x400_connector *c)
+{
+    struct x400_assoc *oldest = NULL;
+
+    LIST_EACH(it, &x->associations)
+    {
+        struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
+        const int64_t idle = x400_now(x) - a->idle_since;
+
+        if (a->initiator || a->state != X400_OPEN || (c && a->connector != c) || a->pending ||
+            !stack_is_idle(a->stack) || stack_is_unfinished(a->stack) || idle < IDLE_MS ||
+            (oldest && oldest->idle_since <= a->idle_since))
+            continue;
+        oldest = a;
+    }
+    if (!oldest)
+        return false;
+    x400_assoc_finish(oldest);
+    x400_slot_release(oldest);
+    return true;
+}
+
+/* ---- reservations in a shared store ---------------------------------------------------------- */
 
 static void end_call(struct x400 *x, int64_t id)
 {
@@ -39,7 +64,7 @@ static void end_call(struct x400 *x, int64_t id)
     if (!txn)
         return;
     store_end_call(txn, id);
-    store_commit(&txn, call_ended, NULL);
+    store_commit(&txn, NULL, NULL); /* if it fails, x400_slots_review() tries again */
 }
 
 static void answered(void *ctx, int result)
@@ -81,7 +106,7 @@ static void ask(struct x400_slot *s)
     /* Another node may just be ending an association, or have died with the peer's. */
     s->last_try =
         mta_all_nodes_lived_at(c->x->mta, s->since) || x400_now(c->x) > s->since + PATIENCE_MS;
-    store_take_call(txn, &(struct store_call){s->id, slice_str(c->queue->dn)},
+    store_take_call(txn, &(struct store_call){s->id, slice_str(c->base.queue->dn)},
                     (int)x400_incoming_limit(c));
     if (s->caller.token)
         x400_claim_token(txn, c->x->mta, s->token);
@@ -90,14 +115,12 @@ static void ask(struct x400_slot *s)
         mta_in_refresh_partials(c->x->mta, &s->survey);
 }
 
-void x400_slot_ask(struct x400_assoc *a, const struct x400_caller *caller)
+int x400_slot_ask(struct x400_assoc *a, const struct x400_caller *caller)
 {
     struct x400_slot *s = calloc(1, sizeof(*s));
 
-    if (!s) {
-        x400_answer_bind(a, caller, X4_ENOMEM);
-        return;
-    }
+    if (!s)
+        return X4_ENOMEM;
     a->slot = s;
     s->a = a;
     s->survey = (struct mta_refresh_wait){.done = surveyed, .ctx = s};
@@ -114,6 +137,7 @@ void x400_slot_ask(struct x400_assoc *a, const struct x400_caller *caller)
     if (caller->token)
         s->caller.token = memcpy(s->token, caller->token, TLS_DIGEST);
     ask(s);
+    return X4_OK;
 }
 
 void x400_slot_release(struct x400_assoc *a)
@@ -137,30 +161,31 @@ static void ask_again_later(struct x400_slot *s)
     struct x400_connector *c = s->a->connector;
 
     if (s->tries == 1 && !x400_make_room(c->x, c))
-        mta_notify_about(c->x->mta, c->queue, STORE_NOTIFY_CROWDED, 0);
+        mta_notify_about(c->x->mta, c->base.queue, STORE_NOTIFY_CROWDED, 0);
     s->step = SLOT_TO_ASK;
     s->ask_at = x400_now(c->x) + AGAIN_MS;
 }
 
-void x400_slot_poll(struct x400_assoc *a)
+const struct x400_caller *x400_slot_poll(struct x400_assoc *a, int *error)
 {
     struct x400_slot *s = a->slot;
 
     if (s->step == SLOT_DONE || a->abort_why || a->refused_here)
-        return;
+        return NULL;
     if (mta_node_state(a->x->mta) != MTA_NODE_READY) {
-        x400_answer_bind(a, &s->caller, X4_ESTATE);
-        link_wake(&a->line);
-    } else if (s->step == SLOT_ANSWERED && s->result == X4_EBUSY &&
-               (s->tries == 1 || !s->last_try)) {
+        *error = X4_ESTATE;
+        return &s->caller;
+    }
+    if (s->step == SLOT_ANSWERED && s->result == X4_EBUSY && (s->tries == 1 || !s->last_try)) {
         ask_again_later(s);
     } else if (s->step == SLOT_ANSWERED && (s->result || !mta_refresh_is_awaited(&s->survey))) {
         s->step = SLOT_DONE;
-        x400_answer_bind(a, &s->caller, s->result);
-        link_wake(&a->line);
+        *error = s->result;
+        return &s->caller;
     } else if (s->step == SLOT_TO_ASK && x400_now(a->x) >= s->ask_at) {
         ask(s);
     }
+    return NULL;
 }
 
 static bool is_held(const struct x400 *x, int64_t id)

@@ -1,9 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "connector/x400/state/postponed_open.h"
+#include "connector/x400/state/state.h"
 
 #include "base/error.h"
-#include "connector/x400/state/state.h"
-#include "connector/x400/state/used_tokens.h"
 
 #include <stdlib.h>
 
@@ -119,17 +117,15 @@ bool x400_await_survey(struct x400_assoc *a, const struct stack_open *open, int 
     return true;
 }
 
-void x400_postponed_poll(struct x400_assoc *a)
+void x400_postponed_poll(struct x400_assoc *a,
+                         void (*judge)(struct x400_assoc *a, const struct stack_open *open))
 {
     struct x400_postponed *p = a->postponed;
 
     if (p->token.step == ASKED || p->survey.step == ASKED)
         return;
     p->again = false;
-    if (a->initiator)
-        x400_opened(a, &p->open);
-    else
-        x400_accept(a, &p->open);
+    judge(a, &p->open);
     if (a->postponed && !a->postponed->again)
         x400_postponed_free(a);
     if (!a->postponed)

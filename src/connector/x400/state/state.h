@@ -1,98 +1,97 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the files of connector/x400/ share. */
+/* The records of the X.400 kind, of its connectors and of their associations, which all rooms above
+ * work on. This room also has what each of those may do to an association: abort it, release it, or
+ * let its bind wait for the store. None of that frees the association, so a caller can go on using
+ * it. It all runs on the event loop. Read this header first.
+ *
+ * Times are monotonic milliseconds, unless a comment says "wall". */
 #pragma once
 
 #include "base/limits.h"
-#include "connector/common/guard.h"
-#include "connector/common/guard_blocks.h"
-#include "connector/common/pause.h"
+#include "connector/common/calls.h"
+#include "connector/common/kind.h"
 #include "connector/common/schedule.h"
-#include "connector/common/trust.h"
-#include "connector/x400/bind/bind.h"
-#include "connector/x400/calling/mail_collection.h"
-#include "connector/x400/cluster_node.h"
 #include "connector/x400/profile/identify.h"
 #include "connector/x400/profile/open_failure.h"
-#include "connector/x400/profile/profile.h"
-#include "connector/x400/security/tls_policy.h"
-#include "connector/x400/state/postponed_open.h"
 #include "connector/x400/state/recovery.h"
-#include "connector/x400/transfer/short_messages_first.h"
-#include "connector/x400/transfer/transfer.h"
-#include "connector/x400/x400.h"
+#include "connector/x400/state/used_tokens.h"
 #include "link/link.h"
-#include "mta/accept/inbound.h"
 
 enum {
     X400_AHEAD = STACK_OUTPUT_HIGH, /* maximum that is read from the store at once */
     X400_CONGESTION_POLL_MS = 20,   /* polling interval while a receiver waits for the disk */
-    CONNECTOR_TEXT = 256,
     X400_EARLY_OPENS = 8,
-    X400_LONG_TRANSFER_MS = 3 * 1000, /* after so long, what waits gets another association */
-    CONNECTOR_STACK_SHARERS = 32,     /* maximum number of stacks that share an address and port */
+    X400_LONG_TRANSFER_MS = 3 * 1000,    /* after so long, what waits gets another association */
     X400_RATE_WINDOW_MS = 5 * 60 * 1000, /* period over which a peer's rate is measured */
     X400_STOP_TIMEOUT_MS = 2 * 1000,     /* for the response to a release during a stop */
     X400_TURN_TIMEOUT_MS = 30 * 1000,    /* for a peer that keeps the turn without sending */
 };
 
-/* An address that a stack is to listen on. */
-struct x400_listener {
-    struct list link;
-    struct connector_stack *stack;
-    struct io_listener *io; /* NULL: it cannot be opened at present, and why has the reason */
-    bool shares;            /* another stack has the socket */
-    struct io_addr wanted;  /* as configured */
-    char text[IO_ADDR_TEXT];
-    char why[CONNECTOR_TEXT];
+/* The priorities of RT-TURN-PLEASE (R7.2). */
+enum { X400_PLEASE_URGENT = 1, X400_PLEASE_NORMAL = 2, X400_PLEASE_NON_URGENT = 3 };
+
+/* Calls that fetch the mail of a peer that never calls: calling/mail_collection.c. */
+struct x400_collect {
+    enum conf_schedule when;
+    struct conf_week week; /* with CONF_TIMES */
+    struct schedule_cache times;
+    int64_t interval_ms;
+    bool ordered; /* an operator has asked for a collection */
+    bool rests;   /* the last one has ended, and interval_ms has to pass */
+    int64_t rests_since;
+    struct x400_assoc *with; /* NULL: no collection is under way */
+    uint64_t before;         /* what that association had received when the collection began, */
+    uint64_t before_turn;    /* and when the peer last got the turn */
+    int64_t last_ms;         /* wall: the end of the last complete one; 0: none yet */
+    uint64_t last_count;
+    json_t *failure;       /* a string; NULL: the last one was complete */
+    int64_t failing_since; /* wall */
 };
 
-struct connector_stack {
-    struct list link;
-    char *dn;
-    struct x400 *x;
-    const struct conf_object *object; /* in the directory that is followed */
-    struct connector_stack_profile profile;
-    struct list listeners;
-    bool stale;   /* during x400_configure(): not found in the directory yet */
-    bool changed; /* its object is a different one than before */
+/* The period in which short messages may overtake long ones: transfer/short_messages_first.c. */
+struct x400_overtaking {
+    int64_t held_up_ms; /* how long ready items have waited for long transfers that have ended */
+    bool is_due;        /* a period begins with the next transfer */
+    int64_t until;      /* the end of the period */
+};
+
+/* What a connector knows of the home of its queue, in an active/active cluster. */
+struct x400_residence {
+    bool is_home;
+    int64_t leave_by;      /* the queue is moving, and transfers are aborted then; 0: it stays */
+    int64_t address_until; /* so long calls wait for their source address; 0: it is here */
 };
 
 struct x400_connector {
-    struct list link;
-    char *dn;
+    struct connector base;
+    struct list link; /* of x400 */
     struct x400 *x;
     struct x400_profile profile;
-    struct mta_queue *queue;
     struct list associations;
-    struct io_timer *timer; /* runs dispatch: at once after a kick, or at retry_at */
     struct schedule_cache times;
-    int64_t retry_at;       /* monotonic; 0: may open now */
+    int64_t retry_at;       /* 0: may open now */
     unsigned open_attempts; /* consecutive failures */
-    int64_t
-        attempt_until; /* monotonic; a failure before this time does not count for the messages */
-    unsigned breaks;   /* associations lost during a transfer since the last successful one */
-    int64_t backoff_until; /* monotonic; until then, no association is opened after such a loss */
-    int64_t brief_until;   /* the same, for messages that have caused no such loss */
-    unsigned early_opens;  /* retries before open-interval since the last success */
-    int64_t avoided_until; /* monotonic; until then, routing prefers others after a failed open */
-    int64_t round_trip_ms; /* round trip to the peer, measured when connecting */
-    unsigned host_at;      /* next address to call: index over all hosts' addresses */
-    unsigned host_tried;   /* addresses tried in this attempt */
-    struct list lookups;   /* names being looked up: names.c */
-    int64_t names_at;      /* monotonic; when the next one is to be looked up */
-    bool monologue_only;   /* the peer refused two-way alternate */
-    bool stale, removed;
-    bool hinted;  /* an early attempt was made because the peer connected to us */
-    bool limited; /* waits for the server to be below max-associations (event 20019) */
+    int64_t attempt_until;  /* a failure before this time does not count for the messages */
+    unsigned breaks;        /* associations lost during a transfer since the last successful one */
+    int64_t backoff_until;  /* until then, no association is opened after such a loss */
+    int64_t brief_until;    /* the same, for messages that have caused no such loss */
+    unsigned early_opens;   /* retries before open-interval since the last success */
+    int64_t avoided_until;  /* until then, routing prefers others after a failed open */
+    int64_t round_trip_ms;  /* round trip to the peer, measured when connecting */
+    unsigned host_at;       /* next address to call: index over all hosts' addresses */
+    unsigned host_tried;    /* addresses tried in this attempt */
+    struct list lookups;    /* names being looked up: remote_hosts.c */
+    int64_t names_at;       /* when the next one is to be looked up */
+    bool monologue_only;    /* the peer refused two-way alternate */
+    bool hinted;            /* an early attempt was made because the peer connected to us */
+    bool limited;           /* waits for the server to be below max-associations (event 20019) */
     char last_error[CONNECTOR_TEXT];
     json_t *failure;       /* of the last attempt; NULL: one has succeeded since */
     int64_t failing_since; /* wall */
-    struct x400_pause pause;
     struct x400_collect collect;
     struct x400_overtaking overtaking;
     struct x400_recovery recovery;
     struct x400_residence residence;
-    uint64_t sent, received, opened, refused;
 };
 
 enum x400_state { X400_CONNECTING, X400_OPENING, X400_OPEN, X400_CLOSING };
@@ -105,13 +104,13 @@ struct x400_assoc {
     struct connector_stack *called;   /* responder: the stack that was called */
     struct guard_ticket ticket;       /* responder */
     struct x400_slot *slot;           /* responder on a shared store */
-    struct x400_assoc **claim;        /* initiator there: no transfer yet, see open.c */
+    struct x400_assoc **claim;        /* initiator there: no transfer yet, see initiator.c */
     struct x400_postponed *postponed; /* its open, while that waits for the store */
     struct link line;
     struct stack *stack;       /* of line */
     struct tls_bundle *signer; /* of its strong bind, or NULL */
     uint32_t number;
-    bool review_due; /* files have been renewed since its certificates were checked: trust.c */
+    bool review_due; /* files have been renewed since its certificates were checked */
     bool initiator, urgent;
     bool refused_here;     /* refused by us, and the reason is in the log */
     bool done_with;        /* aborted because it is idle, the only way for a responder to end it */
@@ -125,25 +124,25 @@ struct x400_assoc {
     unsigned checkpoint_kib, window;
     int64_t opened_ms;  /* wall */
     int64_t bound_at;   /* the same, monotonic */
-    int64_t idle_since; /* monotonic; of the last event */
+    int64_t idle_since; /* of the last event */
     uint64_t sent, received;
     bool peer_wants_turn;
     int64_t peer_priority; /* priority of the peer's RT-TURN-PLEASE, when it has asked */
-    int64_t peer_asked_at; /* monotonic: when it asked */
+    int64_t peer_asked_at; /* when it asked */
     bool asked_turn;
-    int64_t asked_at;   /* monotonic: since when we want the turn */
-    int64_t pleased_at; /* monotonic: last RT-TURN-PLEASE */
+    int64_t asked_at;   /* since when we want the turn */
+    int64_t pleased_at; /* last RT-TURN-PLEASE */
     struct x400_resuming resuming;
     /* sending */
     struct mta_out *out;
     uint64_t out_offset;
-    int64_t out_deadline; /* monotonic */
+    int64_t out_deadline;
     int64_t out_limit_ms;
-    int64_t out_long_at; /* monotonic: when it begins to hold others up; INT64_MAX: it has */
-    int64_t out_since;   /* monotonic */
-    bool out_in_turn;    /* it has overtaken nothing */
-    size_t put_off;      /* octets that the stack has asked for, and that wait for the store */
-    int64_t put_off_at;  /* when they were last tried */
+    int64_t out_long_at; /* when it begins to hold others up; INT64_MAX: it has */
+    int64_t out_since;
+    bool out_in_turn;   /* it has overtaken nothing */
+    size_t put_off;     /* octets that the stack has asked for, and that wait for the store */
+    int64_t put_off_at; /* when they were last tried */
     /* receiving */
     struct mta_in *in;
     struct mta_pending *pending; /* waits for the disk before the ACTIVITY END ACK */
@@ -152,8 +151,8 @@ struct x400_assoc {
     size_t set_aside;            /* of x400.receiving, for what it receives */
     bool unfinished; /* a known peer has sent a part of a TPDU or TSDU but not the rest; in_deadline
                         and rate_deadline are set */
-    int64_t in_deadline;   /* monotonic: when the next KiB must have arrived */
-    int64_t rate_deadline; /* monotonic: when heard_octets must have reached rate_goal */
+    int64_t in_deadline;   /* when the next KiB must have arrived */
+    int64_t rate_deadline; /* when heard_octets must have reached rate_goal */
     uint64_t rate_goal;
     bool owes_checkpoint;
     uint32_t checkpoint;
@@ -174,219 +173,127 @@ struct x400_ahead {
     size_t len;
 };
 
+/* This node's part in a cluster: cluster_node.c. */
+struct x400_node {
+    struct store_listener listener;
+    struct io_timer *timer;
+    enum mta_node_state state;
+    int64_t state_since;
+    int64_t round_at;     /* when the work that is done once a second is next due */
+    struct buf addresses; /* those that we can call from, each followed by a space */
+};
+
+/* The state of the kind. */
 struct x400 {
+    struct connectors *all;
     struct mta *mta;
     struct io *io;
     struct log *log;
-    struct directory *followed; /* by stacks and connectors; NULL: none yet */
-    struct list stacks, connectors, associations, pings, questions;
+    struct list connectors, associations, pings;
     unsigned association_count; /* all, also those of callers not yet known */
     unsigned joined_count;      /* those that belong to a connector */
     uint32_t last_number;
-    struct guard *guard;
-    struct x400_blocks blocks;
     struct x400_replay *replay;
-    uint64_t memory;           /* of all stacks, octets */
-    int64_t memory_told_until; /* monotonic */
+    uint64_t memory; /* of all stacks, octets */
+    int64_t memory_told_until;
     enum x400_room room;
     uint64_t receiving; /* octets set aside for receptions */
     struct io_timer *room_timer;
     struct x400_ahead ahead;
-    unsigned question_count; /* lookups of x400_resolve() */
     struct io_timer *names_timer;
-    int64_t names_at;              /* monotonic; when it fires */
-    int64_t doubted_at;            /* monotonic; when all names were doubted last */
-    struct io_timer *listen_timer; /* retries listeners that could not be opened */
-    struct list files;             /* of certificates: trust.c */
-    struct io_timer *files_timer, *review_timer;
+    int64_t names_at;   /* when it fires */
+    int64_t doubted_at; /* when all host names were last looked up ahead of time */
+    struct io_timer *review_timer;
     struct x400_node node;
     struct x400_bookmark_reading bookmarks;
-    bool starting; /* in the first x400_configure(), which may read the store directly */
-    bool draining;
-    struct io_timer *drain_timer;
-    int64_t drain_until; /* monotonic */
-    void (*drained)(void *ctx);
-    void *drained_ctx;
 };
 
-int64_t x400_now(const struct x400 *x);
-int64_t x400_wall(const struct x400 *x);
-int64_t x400_stop_timeout_ms(const struct x400 *x);
-const char *x400_mode_name(enum stack_mode mode);
-const char *x400_layer_name(enum stack_layer layer);
-/* NULL: the queue has no connector. */
-struct x400_connector *x400_serving(const struct mta_queue *queue);
+static inline int64_t x400_now(const struct x400 *x)
+{
+    return x->io->ops->now(x->io);
+}
+
+static inline int64_t x400_wall(const struct x400 *x)
+{
+    return x->io->ops->wall(x->io);
+}
+
+static inline struct x400_connector *x400_connector_of(const struct connector *base)
+{
+    return (struct x400_connector *)(uintptr_t)base;
+}
+
+/* calls_may_log() and calls_failed() for an incoming association. */
+static inline bool x400_call_may_tell(struct x400_assoc *a)
+{
+    return calls_may_log(a->x->all, &a->ticket);
+}
+
+static inline void x400_call_failed(struct x400_assoc *a)
+{
+    calls_failed(a->x->all, &a->ticket, &a->peer);
+}
+
+/* ---- association.c --------------------------------------------------------------------------- */
+
+/* Returns NULL if there is no X.400 connector of this name. */
 struct x400_connector *x400_find(const struct x400 *x, const char *dn);
-/* NULL: there is none with this name (a ping may go without). */
-struct connector_stack *x400_stack_of(const struct x400 *x, const char *dn);
-
-/* ---- listeners (listen.c) -------------------------------------------------------------------- */
-
-int x400_listen_init(struct x400 *x); /* X4_ENOMEM */
-/* Opens the listeners that the stacks' profiles list, and closes the others. Retries every second
- * if one cannot be opened. */
-void x400_listen(struct x400 *x);
-void x400_listen_no_more(struct connector_stack *s);
-/* The stacks that listen at a local address, first among them; returns how many. */
-unsigned connector_stacks_at(struct connector_stack *first, const struct io_addr *local,
-                             struct connector_stack *out[CONNECTOR_STACK_SHARERS]);
-/* The one of them for calls to this T-selector. */
-struct connector_stack *connector_stack_called(struct connector_stack *first,
-                                               const struct io_addr *local, struct slice tsel);
-
-/* ---- calls from outside (calls.c) ------------------------------------------------------------ */
-
-int x400_calls_init(struct x400 *x);
-/* Applies the server's limits. At the start the stored blocks hold again; a change ends all. */
-void x400_calls_configure(struct x400 *x, bool at_start);
-/* Is the connection accepted? Then guard_take() must follow. May free another association. */
-bool x400_call_taken(struct x400 *x, const struct guard_call *call, const struct io_addr *local,
-                     struct guard_verdict *verdict);
-/* How many associations may those connectors have that list the address, or another one of its
- * network (io_addr_network())? 0: none lists the address itself. It may be the new address of a
- * peer that is configured by name, so names are looked up again. */
-unsigned x400_call_expected(struct x400 *x, const struct io_addr *remote);
-/* Closes the connections without a bind. */
-void x400_calls_give_up(struct x400 *x);
-/* The connection ended without a bind, or the bind was refused because of the caller's identity. */
-void x400_call_failed(struct x400_assoc *a);
-/* May an event about this caller be logged? Strangers cannot fill the log. */
-bool x400_call_may_tell(struct x400_assoc *a);
-
-/* ---- names of hosts (names.c) ---------------------------------------------------------------- */
-
-int x400_names_init(struct x400 *x); /* X4_ENOMEM */
-/* Looks up the new names of a changed profile. */
-void x400_names_follow(struct x400_connector *c);
-/* Is a lookup still running? */
-bool x400_names_are_asked(const struct x400_connector *c);
-/* A connection failed, so the addresses may be outdated: looks them up again, unless that was done
- * a moment ago. */
-void x400_names_doubt(struct x400_connector *c);
-/* The same for all connectors, after a connection from an unknown address. */
-void x400_names_doubt_all(struct x400 *x);
-/* Ends the connector's lookups. */
-void x400_names_drop(struct x400_connector *c);
-
-/* ---- how long a peer is waited for (timeouts.c) ---------------------------------------------- */
-
-/* When the next timeout of the association expires; INT64_MAX: none is running. */
-int64_t x400_timeouts_next(const struct x400_assoc *a);
-/* Acts on a timeout that has expired. */
-void x400_timeouts_check(struct x400_assoc *a);
-
-/* ---- room for what comes in (receive_limit.c) ------------------------------------------------ */
-
-int x400_receive_limit_init(struct x400 *x); /* X4_ENOMEM */
-/* Reserves memory for what the association receives. Other associations may have to wait then. */
-void x400_room_look(struct x400_assoc *a);
-/* Releases the memory when the association ends. */
-void x400_room_leave(struct x400_assoc *a);
-/* Must we stop reading from it until others have finished? */
-bool x400_room_is_waited_for(const struct x400_assoc *a);
-
-/* ---- associations (assoc.c) ------------------------------------------------------------------ */
-
 /* Assigns the association to the connector. */
 void x400_assoc_join(struct x400_assoc *a, struct x400_connector *c);
 /* Is the server's limit of associations reached? */
 bool x400_is_full(const struct x400 *x);
-/* An incoming connection. */
-void x400_assoc_incoming(struct connector_stack *stack, struct io_conn *conn,
-                         const struct io_addr *remote, const struct io_addr *local);
-/* The address to connect from: the connector's own address, else the stack's of that family; NULL:
- * the system chooses. */
-const struct io_addr *x400_source_address(const struct x400 *x, const struct x400_profile *p,
-                                          const struct io_addr *remote);
-/* Connects to one of the connector's addresses; failures are reported to
- * x400_connector_failed(). */
-void x400_assoc_call(struct x400_connector *c, const struct io_addr *remote, bool urgent);
+/* The event of x400_is_full(); direction: "incoming" or "outgoing". */
+void x400_tell_full(const struct x400_connector *c, const char *direction);
+/* Lets connectors try again that had to wait because of the server's limit. */
+void x400_kick_limited(struct x400 *x);
+/* Is it open and idle, and may we send? */
+bool x400_assoc_can_send(const struct x400_assoc *a);
+bool x400_is_collecting(const struct x400_assoc *a);
+/* Is it to end as soon as it is idle, because the node drains or the queue moves away? */
+bool x400_must_go(const struct x400_assoc *a);
+/* Notes that the peer wants the turn, with the priority of RT-TURN-PLEASE. */
+void x400_turn_please(struct x400_assoc *a, int64_t priority);
 /* Ends an idle association: releases it, after asking for the turn if necessary; or aborts it if
  * the peer is the initiator, because only the initiator may release it. */
 void x400_assoc_finish(struct x400_assoc *a);
 /* Aborts the association with this RTAB reason. why: for the log, a static text. */
 void x400_assoc_abort(struct x400_assoc *a, int rtab_reason, const char *why);
-/* Frees it at once, without a word to the peer; with an event, if it was open. */
-void x400_assoc_cut(struct x400_assoc *a, const char *why);
-/* Ends it at once, without telling the peer. Not from its own callbacks. */
-void x400_assoc_free(struct x400_assoc *a);
-/* Pauses or resumes reading from the peer, depending on the available memory. */
-void x400_assoc_room_changed(struct x400_assoc *a);
-/* Is it open and idle, and may we send? */
-bool x400_assoc_can_send(const struct x400_assoc *a);
+/* A resumed reception holds back the association's events until the store has found what it
+ * continues. The first lets them go on; the second also drops the reception, if it still waits. */
+void x400_reception_end_fetching(struct x400_assoc *a);
+void x400_reception_stop_fetching(struct x400_assoc *a);
 
-/* ---- the turn (turn.c) ----------------------------------------------------------------------- */
+/* ---- postponed_open.c ------------------------------------------------------------------------ */
 
-/* The lowest rank that may be sent over the association; some are for urgent mail only. */
-enum mta_rank x400_worst_rank(const struct x400_assoc *a);
-/* The peer asks for the turn. */
-void x400_turn_please(struct x400_assoc *a, int64_t priority);
-/* Has the peer asked for the turn, for something more urgent than what waits here, or some time
- * ago? */
-bool x400_peer_comes_first(const struct x400_assoc *a);
-/* Gives the turn if we send nothing: as responder at once (R6.3), as initiator when the peer
- * asks. */
-void x400_pass_turn(struct x400_assoc *a);
-/* Gives it as if the peer had asked; and asks for it although nothing waits here. */
-void x400_offer_turn(struct x400_assoc *a);
-void x400_recall_turn(struct x400_assoc *a);
-/* Since when the peer has kept the turn without sending although we asked for it; INT64_MAX: it has
- * not. */
-int64_t x400_turn_withheld_since(const struct x400_assoc *a);
-/* Asks for the turn if the peer has it and something waits that may be sent. */
-void x400_want_turn(struct x400_assoc *a);
-/* Asks again soon, if we still want the turn. lost: the request may be lost, since the session
- * layer drops it if it crosses a discard; otherwise the peer has sent a message and may have
- * forgotten it. */
-void x400_ask_again(struct x400_assoc *a, bool lost);
+/* These return true if the open has been postponed, and will be judged again. Otherwise *result is
+ * that of x400_spend_token(), or of mta_in_refresh_partials(). */
+bool x400_await_token(struct x400_assoc *a, const struct stack_open *open,
+                      const uint8_t digest[TLS_DIGEST], int *result);
+bool x400_await_survey(struct x400_assoc *a, const struct stack_open *open, int *result);
+/* Postpones the open until the association is polled next. Returns false if memory is lacking. */
+bool x400_postpone(struct x400_assoc *a, const struct stack_open *open);
+/* Has a postponed open judged again, unless the store has yet to answer. */
+void x400_postponed_poll(struct x400_assoc *a,
+                         void (*judge)(struct x400_assoc *a, const struct stack_open *open));
+void x400_postponed_free(struct x400_assoc *a);
 
-/* ---- delays of calls (backoff.c) ------------------------------------------------------------- */
+/* ---- incoming_limit.c ------------------------------------------------------------------------ */
 
-/* Time between the failed opens that count. permanent: of struct x400_failure. */
-int64_t x400_open_interval(const struct x400_connector *c, bool permanent);
-/* An attempt to open has failed: the time until the next one. */
-int64_t x400_retry_delay(struct x400_connector *c, bool permanent);
-/* An association was lost during a transfer: delays the next attempt. */
-void x400_connector_broke(struct x400_connector *c);
-/* A message was sent, so the next delay is the shortest again. */
-void x400_connector_got_through(struct x400_connector *c);
-/* Like x400_connector_broke(), but before any transfer, so that no message can be the cause. */
-void x400_connector_hung_up(struct x400_connector *c);
-/* When the next association may be opened, monotonic; may be in the past. */
-int64_t x400_next_attempt(const struct x400_connector *c);
-/* Allows the next attempt at once. */
-void x400_connector_may_call(struct x400_connector *c);
+/* A bind that has passed all checks but that of the limit. */
+struct x400_caller {
+    struct stack_open open;
+    enum p1_credentials kind;
+    const uint8_t *token; /* the digest of the token of a strong bind, or NULL */
+};
 
-/* ---- connectors (dispatch.c) ----------------------------------------------------------------- */
-
-/* Do its attributes allow a call now? */
-bool x400_may_open(struct x400_connector *c);
-/* Does only the time of day keep us from opening associations? */
-bool x400_off_hours(struct x400_connector *c);
-/* With times of the week: when that changes, monotonic. Else INT64_MAX. */
-int64_t x400_hours_change(struct x400_connector *c);
-/* When will it send what is queued? */
-enum mta_activation x400_connector_activation(struct x400_connector *c);
-/* Looks at the queue soon, on the event loop. */
-void x400_connector_kick(struct x400_connector *c);
-/* An attempt to open failed (a: NULL if no connection was tried). */
-void x400_connector_failed(struct x400_connector *c, const struct x400_assoc *a,
-                           struct x400_failure failure);
-void x400_connector_opened(struct x400_connector *c, struct x400_assoc *a);
-void x400_peer_has_called(struct x400_connector *c);
-/* Lets connectors try again that had to wait because of the server's limit. */
-void x400_kick_limited(struct x400 *x);
-/* The event of x400_is_full(); direction: "incoming" or "outgoing". */
-void x400_tell_full(const struct x400_connector *c, const char *direction);
-/* An association of the connector has ended. */
-void x400_connector_lost(struct x400_connector *c);
-/* Known address n of all remote hosts that can be connected to; NULL: there are fewer. */
-const struct io_addr *x400_address_at(const struct x400_profile *p, unsigned n);
-/* Opens one more association now. X4_EBUSY: limit reached. */
-int x400_connector_call(struct x400_connector *c);
-/* End all pings, and all lookups of x400_resolve(). */
-void x400_pings_free(struct x400 *x);
-void x400_questions_free(struct x400 *x);
-/* Frees a connector that was removed from the directory, after its last association. */
-void x400_connector_drop_if_done(struct x400_connector *c);
-void x400_dispatch(void *connector);
+unsigned x400_incoming_limit(const struct x400_connector *c);
+/* Ends the incoming association of the connector, or with NULL of any, that has been idle longest.
+ * Returns false if none has been idle for long enough. */
+bool x400_make_room(struct x400 *x, const struct x400_connector *c);
+/* Begins to reserve a place under the limit of all nodes. X4_OK, X4_ENOMEM. */
+int x400_slot_ask(struct x400_assoc *a, const struct x400_caller *caller);
+/* Returns the caller when its bind is to be answered, with *error for x400_answer_bind(). */
+const struct x400_caller *x400_slot_poll(struct x400_assoc *a, int *error);
+void x400_slot_release(struct x400_assoc *a);
+/* Deletes this node's reservations in the store that no association holds any more. */
+void x400_slots_review(struct x400 *x, const struct store_poll *polled_state);

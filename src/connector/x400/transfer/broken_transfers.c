@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What a connector remembers of broken transfers, and of how its peer takes a resumption. */
-#include "connector/x400/state/state.h"
+#include "connector/x400/transfer/transfer.h"
 
 #include "base/units.h"
 
@@ -20,7 +20,7 @@ struct mta_item *x400_break_item(const struct x400_connector *c, const struct x4
 {
     struct mta_item *item = mta_find_item(c->x->mta, b->item);
 
-    return item && item->queue == c->queue ? item : NULL;
+    return item && item->queue == c->base.queue ? item : NULL;
 }
 
 struct x400_break *x400_break_of(const struct x400_connector *c, int64_t item)
@@ -168,14 +168,14 @@ void x400_break_release(struct x400_connector *c, const struct x400_break *b)
     if (!item || item->place != MTA_PLACE_WAITING || item->next_ms != b->held_until)
         return;
     mta_queue_move(item, MTA_PLACE_READY);
-    x400_connector_kick(c);
+    connector_kick(&c->base);
 }
 
 /* ---- the peer -------------------------------------------------------------------------------- */
 
 bool x400_may_ask(const struct x400_connector *c, enum x400_request request)
 {
-    return !c->removed && c->profile.resumes &&
+    return !c->base.removed && c->profile.resumes &&
            x400_now(c->x) >= c->recovery.experience[request].not_before;
 }
 
@@ -192,7 +192,8 @@ void x400_peer_refused(struct x400_connector *c, enum x400_request request)
     if (++e->refusals < REFUSALS_THAT_TELL || !x400_may_ask(c, request))
         return;
     e->not_before = x400_now(c->x) + (int64_t)NOT_ASKED_S * SECOND_MS;
-    LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_PEER_DOES_NOT_RESUME, EV_STR("connector", c->dn),
+    LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_PEER_DOES_NOT_RESUME,
+              EV_STR("connector", c->base.dn),
               EV_STR("what", request == X400_RECOVER ? "recover associations" : "resume transfers"),
               EV_INT("seconds", NOT_ASKED_S));
 }

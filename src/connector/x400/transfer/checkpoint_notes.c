@@ -4,7 +4,7 @@
  *
  * Nobody waits for these commits. A bookmark that is behind only means that more is sent again, and
  * one that has outlived its transfer is refused by the peer. */
-#include "connector/x400/state/state.h"
+#include "connector/x400/transfer/transfer.h"
 
 #include "base/ascii.h"
 #include "base/error.h"
@@ -95,7 +95,7 @@ static json_t *break_json(const struct x400_connector *c, const struct x400_brea
 {
     const struct rt_point *p = &b->mark.point;
 
-    return json_pack(FORMAT, "connector", c->dn, "item", (json_int_t)b->item, "connection",
+    return json_pack(FORMAT, "connector", c->base.dn, "item", (json_int_t)b->item, "connection",
                      connection_json(&p->connection), "activity", reference_json(&p->activity),
                      "serial", (json_int_t)p->serial, "offset", (json_int_t)b->mark.offset, "copy",
                      hex_json(b->copy, MTA_DIGEST), "stamp", hex_json(b->stamp, MTA_DIGEST),
@@ -116,7 +116,7 @@ static bool read_break(const struct x400_connector *c, json_t *json, struct x400
                     "activity", &activity, "serial", &serial, "offset", &offset, "copy", &copy,
                     "stamp", &stamp, "origin", &origin, "last", &last, "mode", &mode, "initiator",
                     &initiator, "ended", &ended, "window", &window) ||
-        !conf_dn_equal(dn, c->dn) || item <= 0)
+        !conf_dn_equal(dn, c->base.dn) || item <= 0)
         return false;
     *b = (struct x400_break){
         .item = item,
@@ -193,13 +193,13 @@ int64_t x400_bookmark_look(struct x400_assoc *a)
 
 static int64_t ownership_number(const struct x400_connector *c)
 {
-    return c->queue->ownership.moves + 1;
+    return c->base.queue->ownership.moves + 1;
 }
 
 static bool needs_bookmarks(const struct x400_connector *c)
 {
-    return c->recovery.bookmarks_read != ownership_number(c) && !c->removed &&
-           mta_may_send(c->x->mta, c->queue);
+    return c->recovery.bookmarks_read != ownership_number(c) && !c->base.removed &&
+           mta_may_send(c->x->mta, c->base.queue);
 }
 
 /* If its queue has moved since the fetch began, another home may have written newer ones. */
@@ -234,7 +234,7 @@ static void fetched(void *ctx, int result, struct store_notes notes)
         struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
 
         if (c->recovery.bookmarks_read != ownership_number(c))
-            x400_connector_kick(c);
+            connector_kick(&c->base);
         if (result != X4_EAGAIN && is_served_by_fetch(c))
             c->recovery.bookmarks_read = ownership_number(c);
     }
@@ -268,7 +268,7 @@ bool x400_await_bookmarks(struct x400_connector *c)
     if (!needs_bookmarks(c))
         return false;
     if (x400_now(x) < x->bookmarks.not_before)
-        x->io->ops->timer_set(c->timer, x->bookmarks.not_before - x400_now(x));
+        x->io->ops->timer_set(c->base.timer, x->bookmarks.not_before - x400_now(x));
     else if (!x->bookmarks.fetch)
         fetch(x);
     return needs_bookmarks(c);

@@ -4,7 +4,7 @@
  * on and free their memory at the end, so there is no deadlock. But they may be slow, so the others
  * wait for a limited time only. If receive-memory is exceeded after that, x400_receive_shed()
  * aborts associations. */
-#include "connector/x400/state/state.h"
+#include "connector/x400/transfer/transfer.h"
 
 #include "base/units.h"
 
@@ -22,10 +22,16 @@ static uint64_t quarters(const struct x400 *x, unsigned count)
     return (uint64_t)conf_int(mta_server(x->mta), "receive-memory") * MIB / 4 * count;
 }
 
-bool x400_room_is_waited_for(const struct x400_assoc *a)
+/* Must we stop reading from it until others have finished? */
+static bool must_wait(const struct x400_assoc *a)
 {
     return a->x->room == X400_NO_ROOM && a->state == X400_OPEN && !a->in && !a->unfinished &&
            !a->asked_turn && stack_is_idle(a->stack) && !stack_has_turn(a->stack);
+}
+
+void x400_assoc_room_changed(struct x400_assoc *a)
+{
+    link_hold(&a->line, a->paused || must_wait(a));
 }
 
 static void enter(struct x400 *x, enum x400_room room)

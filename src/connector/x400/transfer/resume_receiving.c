@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Lets a peer resume what it was sending. The MTA keeps the octets (mta/accept/inbound.h) under the
  * names that they have in RTSE, and with them a note: stamp and origin of the association. */
-#include "connector/x400/state/state.h"
+#include "connector/x400/transfer/transfer.h"
 
 #include "base/error.h"
 
@@ -42,7 +42,7 @@ static bool look_at(void *ctx, const char *connector, struct slice note)
 bool x400_reception_is_kept(const struct x400_connector *c, enum stack_mode mode,
                             const struct rt_connection *id, const uint8_t *stamp)
 {
-    struct search s = {.connector = c->dn,
+    struct search s = {.connector = c->base.dn,
                        .note = stamp ? slice_make(stamp, MTA_DIGEST) : SLICE_LIT("")};
     uint8_t space[KEY];
 
@@ -54,7 +54,7 @@ bool x400_reception_has_origin(const struct x400_connector *c, enum stack_mode m
                                const struct rt_connection *id, const uint8_t stamp[MTA_DIGEST])
 {
     uint8_t space[NOTE];
-    struct search s = {.connector = c->dn, .note = note_of(stamp, mode, id, space)};
+    struct search s = {.connector = c->base.dn, .note = note_of(stamp, mode, id, space)};
 
     if (s.note.len > MTA_DIGEST + 1) /* an incomplete identifier would be the beginning of any */
         mta_in_scan_partials(c->x->mta, SLICE_NONE, look_at, &s);
@@ -84,14 +84,15 @@ void x400_reception_refuse(struct x400_assoc *a, int error)
     if (!text) {
         if (error != X4_EBUSY)
             LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_TRANSFER_REFUSED, EV_STR("mts-id", NULL),
-                      EV_STR("connector", a->connector->dn), EV_STR("detail", x4_strerror(error)));
+                      EV_STR("connector", a->connector->base.dn),
+                      EV_STR("detail", x4_strerror(error)));
         x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM,
                          error == X4_EBUSY ? "the store is busy with what the peer resumes"
                                            : "the received object cannot be stored");
         return;
     }
     LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_RESUME_REFUSED,
-              EV_STR("connector", a->connector->dn), EV_INT("association", a->number),
+              EV_STR("connector", a->connector->base.dn), EV_INT("association", a->number),
               EV_STR("detail", text));
     stack_refuse_resume(a->stack, error == X4_EEXIST, x400_now(a->x));
     x400_ask_again(a, true);
@@ -110,26 +111,11 @@ static void secured(void *ctx, uint32_t checkpoint, int result)
     link_wake(&a->line);
 }
 
-static void end_fetching(struct x400_assoc *a)
-{
-    a->resuming.fetching = false;
-    mta_refresh_cancel(&a->resuming.survey);
-    link_defer_events(&a->line, false);
-}
-
-void x400_reception_stop_fetching(struct x400_assoc *a)
-{
-    if (!a->resuming.fetching)
-        return;
-    end_fetching(a);
-    mta_in_drop(&a->in);
-}
-
 static void resumed(void *ctx, int result)
 {
     struct x400_assoc *a = ctx;
 
-    end_fetching(a);
+    x400_reception_end_fetching(a);
     if (result)
         x400_reception_refuse(a, result);
 }

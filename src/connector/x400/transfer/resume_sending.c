@@ -3,7 +3,7 @@
  *
  * A break after progress is no attempt, nor is a refused resumption. It ends all the same: progress
  * is bounded by the length, and only an item's first start from octet 0 is free. */
-#include "connector/x400/state/state.h"
+#include "connector/x400/transfer/transfer.h"
 
 #include "base/error.h"
 #include "base/units.h"
@@ -35,7 +35,7 @@ static void forget(struct x400_assoc *a)
 static void start_again(struct x400_assoc *a, const char *why)
 {
     LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_TRANSFER_ANEW,
-              EV_STR("mts-id", mta_out_mts_id(a->out)), EV_STR("connector", a->connector->dn),
+              EV_STR("mts-id", mta_out_mts_id(a->out)), EV_STR("connector", a->connector->base.dn),
               EV_STR("detail", why));
     forget(a);
 }
@@ -99,9 +99,9 @@ int x400_resume_or_start(struct x400_assoc *a)
         b->recover = false;
         a->out_offset = b->mark.offset;
         LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_TRANSFER_RESUMED,
-                  EV_STR("mts-id", mta_out_mts_id(a->out)), EV_STR("connector", a->connector->dn),
-                  EV_INT("association", a->number), EV_INT("offset", a->out_offset),
-                  EV_INT("length", len));
+                  EV_STR("mts-id", mta_out_mts_id(a->out)),
+                  EV_STR("connector", a->connector->base.dn), EV_INT("association", a->number),
+                  EV_INT("offset", a->out_offset), EV_INT("length", len));
         error = stack_resume(a->stack, len, &b->mark, x400_now(a->x));
     } else {
         if (why)
@@ -260,7 +260,7 @@ bool x400_resume_lost(struct x400_assoc *a, const struct stack_abort *abort, con
     struct x400_connector *c = a->connector;
     struct x400_break *b;
 
-    if (!a->resuming.sends || c->removed)
+    if (!a->resuming.sends || c->base.removed)
         return false;
     if (abort && abort->put_off && !a->resuming.resumed)
         return false; /* nothing broke */

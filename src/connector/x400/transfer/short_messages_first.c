@@ -4,7 +4,7 @@
  * was taken in its turn gives cause for that, so the queue's first item never starves.
  *
  * A transfer cannot be put aside, so long ones also leave the last association free. */
-#include "connector/x400/state/state.h"
+#include "connector/x400/transfer/transfer.h"
 
 #include "base/units.h"
 
@@ -88,7 +88,7 @@ static struct mta_item *shortest_from(struct mta_item *best)
 
 struct mta_item *x400_next_item(const struct x400_connector *c, enum mta_rank worst)
 {
-    struct mta_item *item = mta_out_next(c->x->mta, c->queue, worst);
+    struct mta_item *item = mta_out_next(c->x->mta, c->base.queue, worst);
 
     if (!item || item->content_len < SHORT ||
         (!short_ones_go_first(c) && !x400_is_one_too_many(c, item)))
@@ -99,7 +99,7 @@ struct mta_item *x400_next_item(const struct x400_connector *c, enum mta_rank wo
 
 bool x400_keeps_one_free(const struct x400_connector *c, enum mta_rank worst)
 {
-    return mta_queue_first(c->queue, worst) && !x400_next_item(c, worst);
+    return mta_queue_first(c->base.queue, worst) && !x400_next_item(c, worst);
 }
 
 /* ---- transfers ------------------------------------------------------------------------------- */
@@ -121,14 +121,14 @@ void x400_overtaking_end(struct x400_assoc *a, bool broke)
     struct x400_overtaking *o = &a->connector->overtaking;
 
     /* A long item may have waited for this end, and this association may be unable to take it. */
-    if (is_long(a) && a->connector->queue->ready_count)
-        x400_connector_kick(a->connector);
+    if (is_long(a) && a->connector->base.queue->ready_count)
+        connector_kick(&a->connector->base);
     if (!a->out_in_turn || mta_out_item(a->out)->content_len < SHORT)
         return;
     a->out_in_turn = false;
     if (is_long(a))
         o->held_up_ms += x400_now(a->x) - a->out_since;
-    if (!a->connector->queue->ready_count)
+    if (!a->connector->base.queue->ready_count)
         o->held_up_ms = 0;
     if (!broke && o->held_up_ms < X400_LONG_TRANSFER_MS)
         return;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Sends and receives APDUs over an open association. */
-#include "connector/x400/state/state.h"
+#include "connector/x400/transfer/transfer.h"
 
 #include "base/error.h"
 #include "base/units.h"
@@ -72,7 +72,7 @@ static struct mta_item *take(struct x400_assoc *a, bool *in_turn)
     if (item || a->resuming.item)
         return item;
     item = x400_next_item(a->connector, x400_worst_rank(a));
-    *in_turn = item == mta_out_next(a->x->mta, a->connector->queue, x400_worst_rank(a));
+    *in_turn = item == mta_out_next(a->x->mta, a->connector->base.queue, x400_worst_rank(a));
     return mta_out_take_chosen(a->x->mta, item);
 }
 
@@ -84,9 +84,9 @@ void x400_send_next(struct x400_assoc *a)
     bool in_turn;
     int others = 0;
 
-    if (!a->connector || a->connector->removed || !a->connector->profile.enabled ||
-        !x400_sendable(a->connector) || (a->initiator && x400_off_hours(a->connector)) ||
-        x400_await_bookmarks(a->connector))
+    if (!a->connector || a->connector->base.removed || !a->connector->profile.enabled ||
+        !connector_sendable(&a->connector->base) ||
+        (a->initiator && x400_off_hours(a->connector)) || x400_await_bookmarks(a->connector))
         return;
     while (x400_assoc_can_send(a) && x400_trust_holds(a) && !x400_peer_comes_first(a) &&
            others < OTHERS_AT_ONCE && (item = take(a, &in_turn)) != NULL) {
@@ -96,7 +96,7 @@ void x400_send_next(struct x400_assoc *a)
             others++;
     }
     if (others == OTHERS_AT_ONCE)
-        x400_connector_kick(a->connector);
+        connector_kick(&a->connector->base);
 }
 
 /* Reads what the stack can send now, and at least want octets. X4_EAGAIN: they are not there yet.
@@ -149,8 +149,8 @@ void x400_send_segment(struct x400_assoc *a, size_t want)
         a->put_off = want; /* rule 2: the queue may have another home by now */
         return;
     }
-    if (mta_node_ops(a->x->mta)
-            ->shares_queues) /* the rest of this turn of the loop may outlast the lease */
+    /* The rest of this turn of the loop may outlast the lease. */
+    if (mta_node_ops(a->x->mta)->shares_queues)
         link_no_collecting(&a->line);
     a->out_offset += octets.len;
     stack_send_segment(a->stack, octets, x400_now(a->x));
@@ -178,7 +178,7 @@ int64_t x400_send_look(struct x400_assoc *a)
         return INT64_MAX;
     if (x400_now(a->x) >= a->out_long_at) {
         a->out_long_at = INT64_MAX;
-        x400_connector_kick(a->connector);
+        connector_kick(&a->connector->base);
     }
     bookmark_at = x400_bookmark_look(a);
     return bookmark_at < a->out_long_at ? bookmark_at : a->out_long_at;
@@ -194,7 +194,7 @@ void x400_send_done(struct x400_assoc *a)
     if (!a->two_way) /* else the peer may want to send something itself */
         link_no_separate_ack(&a->line);
     a->sent++;
-    a->connector->sent++;
+    a->connector->base.sent++;
     x400_connector_got_through(a->connector);
     a->connector->hinted = false;
     x400_send_next(a);
@@ -346,7 +346,7 @@ void x400_receive_shed(struct x400_assoc *a)
     if (x400_now(x) >= x->memory_told_until)
         LOG_EVENT(x->log, x400_wall(x), EVENT_RECEIVE_MEMORY, EV_STR("peer", a->peer_text),
                   EV_INT("association", a->number),
-                  EV_STR("connector", a->connector ? a->connector->dn : "-"),
+                  EV_STR("connector", a->connector ? a->connector->base.dn : "-"),
                   EV_INT("limit", conf_int(mta_server(x->mta), "receive-memory")));
     x->memory_told_until = x400_now(x) + MINUTE_MS;
     x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, "it uses too much memory");
@@ -356,10 +356,10 @@ void x400_receive_start(struct x400_assoc *a, const struct rt_point *resumed)
 {
     const struct x400_profile *p = &a->connector->profile;
     const struct mta_in_source source = {
-        .connector = a->connector->dn,
+        .connector = a->connector->base.dn,
         .gdi = &p->remote_gdi,
         .association = a->number,
-        .queue = a->connector->queue,
+        .queue = a->connector->base.queue,
     };
 
     if (!x400_trust_holds(a))
@@ -389,7 +389,7 @@ void x400_receive_data(struct x400_assoc *a, struct slice octets)
     snprintf(text, sizeof(text), "the disk lacks %" PRIu64 " MiB for it, above minimum-free-disk",
              (lacking - 1) / KIB / KIB + 1);
     LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_TRANSFER_REFUSED, EV_STR("mts-id", NULL),
-              EV_STR("connector", a->connector->dn), EV_STR("detail", text));
+              EV_STR("connector", a->connector->base.dn), EV_STR("detail", text));
     mta_in_drop(&a->in);
     x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, "the disk has no room for what the peer sends");
 }
@@ -428,7 +428,7 @@ static void secured(void *ctx, int result)
     a->pending = NULL;
     if (result == X4_OK) {
         a->received++;
-        a->connector->received++;
+        a->connector->base.received++;
         /* The end confirms all checkpoints, but not every sender knows that. */
         stack_checkpoint_secured(a->stack, a->checkpoint, x400_now(a->x));
         stack_receive_secured(a->stack, x400_now(a->x));
@@ -437,7 +437,8 @@ static void secured(void *ctx, int result)
         x400_reception_refuse(a, result);
     } else {
         LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_TRANSFER_REFUSED, EV_STR("mts-id", NULL),
-                  EV_STR("connector", a->connector->dn), EV_STR("detail", x4_strerror(result)));
+                  EV_STR("connector", a->connector->base.dn),
+                  EV_STR("detail", x4_strerror(result)));
         a->abort_why = "the received object cannot be stored";
         stack_abort(a->stack, RT_ABORT_TEMPORARY_PROBLEM, x400_now(a->x));
     }

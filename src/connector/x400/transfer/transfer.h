@@ -1,10 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Sending and receiving APDUs over an open association. */
+/* Messages on an open association: which one is sent next, who has the turn, how much memory
+ * receptions may use, and how a broken transfer is resumed. An item that has been taken from the
+ * queue is given back to the MTA exactly once, however the association ends, and a received object
+ * is acknowledged only when it is durable. ../assoc.c calls these functions for the events of the
+ * OSI stack, on the event loop. Read transfer.c first.
+ *
+ * Times are monotonic; INT64_MAX means never. */
 #pragma once
 
-#include "osi/stack/stack.h"
+#include "connector/x400/security/security.h"
 
-struct x400_assoc;
+/* ---- transfer.c ------------------------------------------------------------------------------ */
 
 /* How an association ended, for the object that was being sent. */
 enum x400_loss {
@@ -49,3 +55,138 @@ bool x400_receive_is_too_much(const struct x400_assoc *a);
 void x400_receive_shed(struct x400_assoc *a);
 /* Counts octets of any kind that have been received since the last call. */
 void x400_receive_octets(struct x400_assoc *a);
+
+/* ---- turn.c ---------------------------------------------------------------------------------- */
+
+/* The lowest rank that may be sent over the association; some are for urgent mail only. */
+enum mta_rank x400_worst_rank(const struct x400_assoc *a);
+/* Has the peer asked for the turn, for something more urgent than what waits here, or some time
+ * ago? */
+bool x400_peer_comes_first(const struct x400_assoc *a);
+/* Gives the turn if we send nothing: as responder at once (R6.3), as initiator when the peer
+ * asks. */
+void x400_pass_turn(struct x400_assoc *a);
+/* Asks for it back although nothing waits here, to end a collection. */
+void x400_recall_turn(struct x400_assoc *a);
+/* Since when the peer has kept the turn without sending although we asked for it; INT64_MAX: it has
+ * not. */
+int64_t x400_turn_withheld_since(const struct x400_assoc *a);
+/* Asks for the turn if the peer has it and something waits that may be sent. */
+void x400_want_turn(struct x400_assoc *a);
+/* Asks again soon, if we still want the turn. lost: the request may be lost, since the session
+ * layer drops it if it crosses a discard; otherwise the peer has sent a message and may have
+ * forgotten it. */
+void x400_ask_again(struct x400_assoc *a, bool lost);
+/* Until when a responder keeps the turn because the queue may be moving to this node. */
+int64_t x400_queue_awaited_until(const struct x400_assoc *a);
+
+/* ---- short_messages_first.c ------------------------------------------------------------------ */
+
+/* The item to send next, of at least that urgency. Returns NULL if none is ready, or if it is long
+ * and would take the last free association. */
+struct mta_item *x400_next_item(const struct x400_connector *c, enum mta_rank worst);
+/* Is something ready, but nothing that one more association would take? */
+bool x400_keeps_one_free(const struct x400_connector *c, enum mta_rank worst);
+/* Would this item take up the association that is kept free for short messages? */
+bool x400_is_one_too_many(const struct x400_connector *c, const struct mta_item *item);
+/* The transfer of a->out begins. in_turn: it has overtaken nothing. */
+void x400_overtaking_begin(struct x400_assoc *a, bool in_turn);
+/* It is about to end, in whatever way. */
+void x400_overtaking_end(struct x400_assoc *a, bool broke);
+
+/* ---- receive_memory.c ------------------------------------------------------------------------ */
+
+int x400_receive_limit_init(struct x400 *x); /* X4_ENOMEM */
+/* Reserves memory for what the association receives. Other associations may have to wait then. */
+void x400_room_look(struct x400_assoc *a);
+/* Releases the memory when the association ends. */
+void x400_room_leave(struct x400_assoc *a);
+/* Stops or resumes reading from the peer, as a->paused and the available memory demand. */
+void x400_assoc_room_changed(struct x400_assoc *a);
+
+/* ---- broken_transfers.c ---------------------------------------------------------------------- */
+
+/* Notes a break of this association, in place of an earlier one of the item. Returns NULL if memory
+ * is lacking. */
+struct x400_break *x400_break_new(struct x400_assoc *a, int64_t item);
+/* The same for one that was read from the store. */
+void x400_break_restore(struct x400_connector *c, const struct x400_break *stored);
+/* What a break of the association would be now, without mark and copy. */
+struct x400_break x400_break_now(const struct x400_assoc *a, int64_t item);
+/* Makes this association the one that is to be recovered for the break. */
+void x400_break_move(struct x400_break *b, const struct x400_assoc *a);
+/* Returns NULL if the item has none. */
+struct x400_break *x400_break_of(const struct x400_connector *c, int64_t item);
+/* Returns NULL if the item has left the connector's queue. */
+struct mta_item *x400_break_item(const struct x400_connector *c, const struct x400_break *b);
+/* Makes its item ready again, if that only waits for the recovery. */
+void x400_break_release(struct x400_connector *c, const struct x400_break *b);
+void x400_break_free(struct x400_break *b); /* or NULL */
+/* The same when the transfer will not be resumed, so that its note in the store goes too. */
+void x400_break_end(struct x400_connector *c, struct x400_break *b);
+void x400_breaks_free(struct x400_connector *c);
+/* Makes the window of later calls smaller, because the association broke before the sender had a
+ * new checkpoint to go on from. */
+void x400_window_narrow(const struct x400_assoc *a);
+/* The window for a call; 0: the connector's. b: the break that the call is made for, or NULL. */
+unsigned x400_window_for(const struct x400_connector *c, const struct x400_break *b);
+/* A peer that has refused such requests repeatedly is not asked again for an hour. */
+bool x400_may_ask(const struct x400_connector *c, enum x400_request request);
+void x400_peer_granted(struct x400_connector *c, enum x400_request request);
+void x400_peer_refused(struct x400_connector *c, enum x400_request request);
+
+/* ---- checkpoint_notes.c ---------------------------------------------------------------------- */
+
+/* A transfer of a->out has begun, at a->out_offset. */
+void x400_bookmark_begin(struct x400_assoc *a);
+/* Stores its last confirmed checkpoint if that is due. Returns when to call this again. */
+int64_t x400_bookmark_look(struct x400_assoc *a);
+void x400_bookmark_put(struct x400_connector *c, const struct x400_break *b);
+void x400_bookmark_delete(struct x400_connector *c, int64_t item);
+/* Makes breaks of what an earlier run or home has stored, unless that has been done. Returns true
+ * while they are being fetched: the connector must neither call nor send, and is kicked afterwards.
+ */
+bool x400_await_bookmarks(struct x400_connector *c);
+
+/* ---- resume_sending.c ------------------------------------------------------------------------ */
+
+/* Takes the item that the association was recovered or interrupted for, or returns NULL. */
+struct mta_item *x400_resume_take(struct x400_assoc *a);
+/* Begins the transfer of a->out, after a checkpoint if it can. Returns an enum x4_error. */
+int x400_resume_or_start(struct x400_assoc *a);
+void x400_resume_sent(struct x400_assoc *a);
+/* We have told the peer to drop what it has of a->out. */
+void x400_resume_discarded(struct x400_assoc *a);
+/* Has the end of a->out ever been sent? Only then is a peer believed that says it has it all. */
+bool x400_resume_end_has_left(const struct x400_assoc *a);
+/* These return true if they have dealt with a->out; otherwise the failure counts like any other.
+ * abort is NULL if it is not the stack that has ended the association. */
+bool x400_resume_failed(struct x400_assoc *a, const struct stack_failure *failure);
+bool x400_resume_lost(struct x400_assoc *a, const struct stack_abort *abort, const char *text);
+
+/* ---- resume_receiving.c ---------------------------------------------------------------------- */
+
+/* Makes the new a->in resumable, and continues old unless that is NULL. It may drop a->in. */
+void x400_reception_begin(struct x400_assoc *a, const struct rt_point *old);
+/* Tells the peer to send the resumed APDU anew, or with X4_EEXIST not at all. */
+void x400_reception_refuse(struct x400_assoc *a, int error);
+/* Keeps what can be resumed, because the association is over. */
+void x400_reception_lost(struct x400_assoc *a);
+/* Is a reception of this connection kept? Unless stamp is NULL, its association must have had it.
+ */
+bool x400_reception_is_kept(const struct x400_connector *c, enum stack_mode mode,
+                            const struct rt_connection *id, const uint8_t *stamp);
+/* Or one of a later connection of the association that began with this one? */
+bool x400_reception_has_origin(const struct x400_connector *c, enum stack_mode mode,
+                               const struct rt_connection *id, const uint8_t stamp[MTA_DIGEST]);
+
+/* ---- teardown.c ------------------------------------------------------------------------------ */
+
+/* Frees the association at once, without telling the peer. Not from its own callbacks. */
+void x400_assoc_free(struct x400_assoc *a);
+/* The same with an event, if it was open. */
+void x400_assoc_cut(struct x400_assoc *a, const char *why);
+/* Aborts it as having a temporary problem, or frees it if it has no connection yet. */
+void x400_assoc_drop(struct x400_assoc *a, const char *why);
+/* Resets the connection of a caller that has not bound, and frees its association. */
+void x400_assoc_evict(struct guard_ticket *ticket);

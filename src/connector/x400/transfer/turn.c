@@ -1,33 +1,31 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The turn of a two-way alternate association: when we ask the peer for it, and when we give it. */
-#include "connector/x400/state/state.h"
+#include "connector/x400/transfer/transfer.h"
 
 enum {
-    PLEASE_URGENT = 1, /* RT-TURN-PLEASE priorities, R7.2 */
-    PLEASE_NORMAL = 2,
-    PLEASE_NON_URGENT = 3,
     SHARE_MS = 5 * 1000, /* a peer with messages no more urgent than ours waits so long */
     AGAIN_MS = 5 * 1000, /* between two requests for the turn while the peer sends */
+    QUEUE_WAIT_MS = 2 * 1000,
 };
 
 enum mta_rank x400_worst_rank(const struct x400_assoc *a)
 {
-    return a->urgent || x400_is_paused(a->connector) ? MTA_RANK_URGENT : MTA_RANK_NON_URGENT;
+    return a->urgent ? MTA_RANK_URGENT : connector_worst_rank(&a->connector->base);
 }
 
 /* Priority of the most urgent message that we could send over this association; INT64_MAX: none. */
 static int64_t own_priority(const struct x400_assoc *a)
 {
-    static const int64_t priority[MTA_RANKS] = {[MTA_RANK_URGENT] = PLEASE_URGENT,
-                                                [MTA_RANK_NORMAL] = PLEASE_NORMAL,
-                                                [MTA_RANK_NON_URGENT] = PLEASE_NON_URGENT};
+    static const int64_t priority[MTA_RANKS] = {[MTA_RANK_URGENT] = X400_PLEASE_URGENT,
+                                                [MTA_RANK_NORMAL] = X400_PLEASE_NORMAL,
+                                                [MTA_RANK_NON_URGENT] = X400_PLEASE_NON_URGENT};
 
-    if (!x400_sendable(a->connector) ||
-        mta_out_is_blocked(a->x->mta, a->connector->queue, x400_worst_rank(a)) ||
+    if (!connector_sendable(&a->connector->base) ||
+        mta_out_is_blocked(a->x->mta, a->connector->base.queue, x400_worst_rank(a)) ||
         (!a->out && x400_keeps_one_free(a->connector, x400_worst_rank(a))))
         return INT64_MAX;
     for (int rank = 0; rank <= (int)x400_worst_rank(a); rank++) {
-        if (!list_empty(&a->connector->queue->ready[rank]))
+        if (!list_empty(&a->connector->base.queue->ready[rank]))
             return priority[rank];
     }
     return INT64_MAX;
@@ -35,26 +33,22 @@ static int64_t own_priority(const struct x400_assoc *a)
 
 /* ---- we have it ------------------------------------------------------------------------------ */
 
-void x400_turn_please(struct x400_assoc *a, int64_t priority)
-{
-    if (!a->peer_wants_turn)
-        a->peer_asked_at = x400_now(a->x);
-    if (!a->peer_wants_turn || priority < a->peer_priority)
-        a->peer_priority = priority;
-    a->peer_wants_turn = true;
-}
-
-void x400_offer_turn(struct x400_assoc *a)
-{
-    if (stack_has_turn(a->stack))
-        x400_turn_please(a, PLEASE_NON_URGENT);
-}
-
 bool x400_peer_comes_first(const struct x400_assoc *a)
 {
     if (!a->two_way || !a->peer_wants_turn)
         return false;
     return a->peer_priority < own_priority(a) || x400_now(a->x) - a->peer_asked_at >= SHARE_MS;
+}
+
+/* A peer that collects its mail hangs up when the turn comes back. */
+int64_t x400_queue_awaited_until(const struct x400_assoc *a)
+{
+    if (!a->two_way || !a->slot || a->peer_wants_turn ||
+        x400_now(a->x) >= a->bound_at + QUEUE_WAIT_MS)
+        return INT64_MAX;
+    if (mta_queue_is_loaded(a->connector->base.queue) && !connector_sendable(&a->connector->base))
+        return INT64_MAX;
+    return a->bound_at + QUEUE_WAIT_MS;
 }
 
 /* An item may have become ready since the connector was last dispatched. It would lose its
@@ -76,9 +70,9 @@ void x400_pass_turn(struct x400_assoc *a)
         !stack_is_idle(a->stack) || (a->initiator && !a->peer_wants_turn))
         return;
     if (!a->initiator &&
-        (a->connector->queue->pending_io || x400_queue_awaited_until(a) != INT64_MAX))
+        (a->connector->base.queue->pending_io || x400_queue_awaited_until(a) != INT64_MAX))
         return; /* keep it: messages for the peer are about to enter the queue */
-    if ((a->connector->queue->pending_io || x400_await_bookmarks(a->connector)) &&
+    if ((a->connector->base.queue->pending_io || x400_await_bookmarks(a->connector)) &&
         own_priority(a) != INT64_MAX && !x400_peer_comes_first(a))
         return; /* our next message only waits for the store */
     if (stack_turn_give(a->stack, x400_now(a->x)) != X4_OK)
@@ -86,8 +80,8 @@ void x400_pass_turn(struct x400_assoc *a)
     a->peer_wants_turn = false;
     if (x400_is_collecting(a))
         a->idle_since = x400_now(a->x);
-    if (x400_sendable(a->connector))
-        x400_connector_kick(a->connector); /* to ask for it again */
+    if (connector_sendable(&a->connector->base))
+        connector_kick(&a->connector->base); /* to ask for it again */
 }
 
 /* ---- the peer has it ------------------------------------------------------------------------- */
@@ -120,7 +114,7 @@ void x400_recall_turn(struct x400_assoc *a)
 {
     a->asked_turn = true;
     a->asked_at = a->pleased_at = x400_now(a->x);
-    stack_turn_please(a->stack, PLEASE_NON_URGENT, a->asked_at);
+    stack_turn_please(a->stack, X400_PLEASE_NON_URGENT, a->asked_at);
 }
 
 void x400_ask_again(struct x400_assoc *a, bool lost)
@@ -131,5 +125,5 @@ void x400_ask_again(struct x400_assoc *a, bool lost)
         a->asked_turn = false; /* it had more after all: recalled again when it is silent */
     if (lost)
         a->pleased_at = x400_now(a->x) - AGAIN_MS;
-    x400_connector_kick(a->connector);
+    connector_kick(&a->connector->base);
 }

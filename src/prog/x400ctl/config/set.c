@@ -15,9 +15,8 @@ static const struct conf_attribute *find_attribute(const char *name, size_t len)
     char copy[128];
 
     snprintf(copy, sizeof(copy), "%.*s", (int)len, name);
-    for (int id = 0; id < CONF_NODE; id++) {
-        const struct conf_attribute *a =
-            conf_attribute_find(conf_class((enum conf_class_id)id), copy);
+    for (const struct conf_class *c = NULL; (c = conf_next_class(c)) != NULL;) {
+        const struct conf_attribute *a = conf_attribute_find(c, copy);
 
         if (a)
             return a;

@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The part of schema.c with the attributes that connectors of all kinds have. */
+
+#define LATE_ATTRIBUTES(f)                                                                         \
+    A("late-urgent", INT, 0, AGE_MAX, "5", "min", LIVE, f,                                         \
+      "Age at which a queued urgent message, report or probe needs attention; 0 = never",          \
+      .group = "Late after", .label = "Urgent messages"),                                          \
+        A("late-normal", INT, 0, AGE_MAX, "30", "min", LIVE, f,                                    \
+          "Age at which a queued normal message needs attention; 0 = never",                       \
+          .label = "Normal messages"),                                                             \
+        A("late-non-urgent", INT, 0, AGE_MAX, "240", "min", LIVE, f,                               \
+          "Age at which a queued non-urgent message needs attention; 0 = never",                   \
+          .label = "Non-urgent messages")
+
+#define ADDRESS_SPACES                                                                             \
+    A("address-spaces", SPACES, 0, 10000, "[]", "", LIVE, 0,                                       \
+      "O/R addresses that are routed to this connector, each with its cost",                       \
+      .page = "Address Space", .example = "C=FR; A= ; P=BISTRO")
+
+#define CONNECTOR_SIZE_LIMIT                                                                       \
+    A("message-size-limit", INT, 0, KIB_MAX, "0", "KiB", LIVE, 0,                                  \
+      "Largest content to send over this connector; 0 = no limit")
+
+/* The MTA reads these of every connector, whatever its kind. X.400 connectors list them one by one,
+ * and have a stack in place of the server. */
+#define CONNECTOR_ATTRIBUTES                                                                       \
+    A("enabled", BOOL, 0, 0, "true", "", LIVE, 0, "false = messages stay in the queue"),           \
+        REFERENCE("server", SERVER, LIVE, CONF_REQUIRED, "Server on which the connector runs"),    \
+        CONNECTOR_SIZE_LIMIT, LATE_ATTRIBUTES(CONF_INHERIT), ADDRESS_SPACES, RESTRICTIONS, NOTE
+
+/* Makes a class of a row of CONF_CONNECTOR_CLASSES. */
+#define ATTRIBUTES(...) ((const struct conf_attribute[]){__VA_ARGS__, CONNECTOR_ATTRIBUTES})
+#define CONNECTOR_CLASS(n, container, text, ...)                                                   \
+    {.id = CONF_CONNECTOR,                                                                         \
+     .name = (n),                                                                                  \
+     .shape = "/o=*/ou=*/cn=Configuration/cn=" container "/cn=*",                                  \
+     .doc = (text),                                                                                \
+     .attributes = ATTRIBUTES(__VA_ARGS__),                                                        \
+     .count = sizeof(ATTRIBUTES(__VA_ARGS__)) / sizeof(struct conf_attribute)},

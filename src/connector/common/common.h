@@ -1,0 +1,135 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The connectors of one MTA, whatever their kind, as the daemon and management/ see them.
+ *
+ * This folder has what all kinds share. It creates and removes connectors as the directory says,
+ * and keeps their pauses, the listeners with their guard, and the files of TLS. All else it passes
+ * on through the table of kinds. It knows no protocol: an association is only something that a kind
+ * counts and lists. Whoever writes a kind reads kind.h instead of this file, and then connectors.c.
+ *
+ * Everything runs on the event loop, unless its comment says otherwise. A function that takes the
+ * DN of a connector returns X4_ENOTFOUND or NULL if this server has no such connector. */
+#pragma once
+
+#include "connector/common/guard.h"
+#include "mta/config/next_hop.h"
+#include "mta/mta.h"
+
+struct connectors;
+struct connector_kind;
+struct trust_read_ahead;
+
+/* ---- start, changes and stop (connectors.c) -------------------------------------------------- */
+
+/* Starts the kinds, a list that ends with NULL, and makes them known to the MTA, which must not be
+ * configured yet. Returns NULL if memory is lacking. */
+struct connectors *connectors_new(struct mta *mta, const struct connector_kind *const *kinds);
+/* Ends everything at once. Associations are cut, and what they were sending stays queued. */
+void connectors_free(struct connectors **all);
+/* What an MTA needs of the kinds in order to route, even if nothing is ever sent. */
+struct mta_kinds connectors_routing(const struct connector_kind *const *kinds);
+/* Follows the directory that the MTA has just adopted. */
+void connectors_configure(struct connectors *all);
+/* Closes the listeners and lets transfers finish, for at most stop-timeout. Calls done once, when
+ * no association is left. */
+void connectors_drain(struct connectors *all, void (*done)(void *ctx), void *ctx);
+
+/* ---- state and commands (operations.c) ------------------------------------------------------- */
+
+/* The part of a connector's state that is sampled every second, and so must not cost any JSON. */
+struct connector_figures {
+    uint64_t sent, received;
+    unsigned associations;
+    enum mta_activation activation;
+    bool enabled, paused;
+    bool sendable;         /* something is ready, and no pause keeps it back */
+    const json_t *failure; /* an OpenRefusal of the API; NULL: it is not known to fail */
+    int64_t failing_since_ms;
+    int64_t opens_count_from_ms; /* failed opens before this time do not count for the messages */
+    int max_open_retries;        /* so many return a message; MTA_OPENS_UNLIMITED: none do */
+    int64_t open_interval_ms;    /* between those that count */
+    const char *not_collected;   /* why planned collections fail; NULL: they do not */
+    int64_t not_collected_since_ms;
+};
+/* Returns false if no connector serves the queue. */
+bool connector_figures(const struct mta_queue *queue, struct connector_figures *out);
+/* A Connector of the API. */
+json_t *connectors_show(const struct connectors *all, const char *dn);
+/* This includes connections that have not bound yet. */
+unsigned connectors_association_count(const struct connectors *all);
+json_t *connectors_associations(const struct connectors *all);
+
+/* Makes the connector try now, whatever its retry timer says. X4_ESTATE: it is disabled, or its
+ * schedule forbids it. X4_EBUSY: it may have no more associations. */
+int connectors_open(struct connectors *all, const char *dn);
+/* Ends its associations that are idle. */
+int connectors_close(struct connectors *all, const char *dn);
+/* Fetches the mail that waits at the peer. X4_ESTATE: the peer may not be called now. X4_EINVAL:
+ * the connector is not configured for that. X4_EUNSUPP: its kind never collects. */
+int connectors_collect(struct connectors *all, const char *dn);
+/* The host names that the connector uses, each a HostName of the API. */
+json_t *connectors_host_names(const struct connectors *all, const char *dn);
+/* Is the connector for the MTA of this name, but refuses calls from this address? */
+bool connectors_lacks_address(const struct connectors *all, const char *dn,
+                              const struct io_addr *caller, struct slice mta_name);
+
+/* Takes the result over. It is not called if the request has returned an error. */
+typedef void connector_answer_fn(void *ctx, json_t *result);
+
+/* A connection test. It changes neither the limits nor the retry state of a connector. */
+struct connector_ping {
+    const json_t *params;      /* {connector}, {host, port}, or all three */
+    struct directory *draft;   /* has the connector, but is not in force; or NULL */
+    connector_answer_fn *done; /* gets {ok, steps, refused} */
+    void *ctx;
+};
+/* X4_EINVAL: host or port is wrong. X4_EUNSUPP: the connector's kind has no test. X4_ENOMEM. */
+int connectors_ping(struct connectors *all, const struct connector_ping *ping);
+/* The tests that are under way, each a PingProgress of the API. */
+json_t *connectors_pings(const struct connectors *all);
+
+/* ---- pauses (pause.c) ------------------------------------------------------------------------ */
+
+/* Borrows a Pause of the API; NULL resumes. It takes effect when it is durable, and then done is
+ * called, unless this has returned an error. */
+int connectors_pause(struct connectors *all, const char *dn, json_t *pause, struct mta_done done);
+/* Waits for the store. It is for the start, after the first connectors_configure(). */
+int connectors_load_pauses(struct connectors *all);
+
+/* ---- listeners and their guard (listen.c, calls.c) ------------------------------------------- */
+
+/* [{stack, local}] of the listeners that are open. */
+json_t *connectors_listeners(const struct connectors *all);
+/* The member "addresses" of a Cluster of the API. */
+json_t *connectors_addresses(const struct connectors *all);
+/* Adds {kind, object, text} for each address on which a stack should listen, but does not. */
+void connectors_add_problems(const struct connectors *all, json_t *problems);
+/* Sets local and freebind for the nth address of a stack. Returns false if it has fewer. */
+bool connector_listen_address(const struct conf_object *stack, unsigned n,
+                              struct io_listen_params *out);
+void connectors_count_calls(const struct connectors *all, struct guard_counters *out);
+/* The same as the member "calls" of the API's status. */
+json_t *connectors_calls(const struct connectors *all);
+
+/* ---- host names (host_lookup.c) -------------------------------------------------------------- */
+
+/* Looks a name up, and answers with a HostName of the API. X4_EINVAL: it is no host name. X4_EBUSY:
+ * too many are being looked up. X4_ENOMEM. */
+int connectors_resolve(struct connectors *all, const char *name, connector_answer_fn *done,
+                       void *ctx);
+
+/* ---- certificates, keys and revocation lists (trust.c, trust_source.c) ----------------------- */
+
+/* Reads the files that have changed, without waiting for the timer that does so regularly. */
+void trust_renew(struct connectors *all);
+/* The files in force, each a CertificateFile of the API. */
+json_t *trust_files(const struct connectors *all);
+/* The same, on any thread, for the files that a directory names and the one before it, which may be
+ * NULL, did not. These also have the "effect" that a problem would have, and may have a "remark".
+ * Unless ahead is NULL, it keeps the large files as they were parsed. */
+json_t *trust_try_files(struct io *io, const struct directory *before,
+                        const struct directory *directory, const struct conf_object *server,
+                        struct trust_read_ahead **ahead);
+/* Hands those over just before connectors_configure(), so that mail does not wait while they are
+ * parsed again. ahead may be NULL, and still has to be freed. */
+void trust_take_files(struct connectors *all, struct trust_read_ahead *ahead);
+void trust_read_ahead_free(struct trust_read_ahead **ahead);

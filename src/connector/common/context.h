@@ -1,0 +1,69 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The state that the files of this folder share, and that a kind gets as `all`. Kinds use the MTA,
+ * the event loop, the log, the stacks and the guard in it, and leave the rest alone. */
+#pragma once
+
+#include "connector/common/common.h"
+#include "connector/common/guard_blocks.h"
+#include "connector/common/pause.h"
+#include "connector/common/stack.h"
+#include "mta/active/active.h"
+
+struct connector_running_kind {
+    const struct connector_kind *kind; /* NULL: the end of the list */
+    void *state;
+};
+
+struct connectors {
+    struct mta *mta;
+    struct io *io;
+    struct log *log;
+    struct connector_running_kind kinds[MTA_KINDS_MAX + 1];
+    struct directory *followed; /* by stacks and connectors; NULL: none yet */
+    struct list connectors, stacks;
+    struct io_timer *listen_timer; /* retries listeners that could not be opened */
+    struct guard *guard;
+    struct guard_blocks blocks;
+    struct list files; /* of trust.c */
+    struct io_timer *files_timer;
+    struct list host_lookups;
+    unsigned host_lookup_count;
+    bool starting; /* in the first connectors_configure(), which may wait for the store */
+
+    /* Other nodes change pauses, blocks and revocation lists in the store: see other_nodes.c. */
+    struct store_listener store_listener;
+    uint64_t membership;
+    bool pauses_stale; /* the store may have newer ones than the last fetch finds */
+    struct store_note_fetch *pause_fetch;
+    unsigned list_changes; /* counts when the notes of revocation lists may have changed */
+
+    bool draining;
+    struct io_timer *drain_timer;
+    int64_t drain_until; /* monotonic */
+    void (*drained)(void *ctx);
+    void *drained_ctx;
+};
+
+#define CONNECTORS_EACH_KIND(k, all)                                                               \
+    for (const struct connector_running_kind *k = (all)->kinds; k->kind; k++)
+
+/* Monotonic milliseconds, and those since 1970. */
+static inline int64_t connectors_now(const struct connectors *all)
+{
+    return all->io->ops->now(all->io);
+}
+
+static inline int64_t connectors_wall(const struct connectors *all)
+{
+    return all->io->ops->wall(all->io);
+}
+
+int64_t connectors_stop_timeout_ms(const struct connectors *all);
+/* Begins and ends following the changes that other nodes make. */
+void connectors_watch_nodes(struct connectors *all);
+void connectors_unwatch_nodes(struct connectors *all);
+/* A HostName of the API; error is that of the last lookup. */
+json_t *connector_host_json(const char *name, int error, const struct io_addr *addrs,
+                            unsigned count);
+/* Answers all requests of connectors_resolve() with a timeout. */
+void connectors_end_lookups(struct connectors *all);

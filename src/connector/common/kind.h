@@ -1,0 +1,127 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What a kind of connector implements, and what it can use. A kind is the code for one way of
+ * passing mail on, such as P1 to other MTAs. It fills in a struct connector_kind, and nothing
+ * outside its folder calls it in any other way. HACKING.md has the recipe.
+ *
+ * All operations are called on the event loop, except those in routing, and must not block it. */
+#pragma once
+
+#include "connector/common/context.h"
+#include "mta/send/outbound.h"
+
+/* One configured connector of this server. The struct of a kind begins with it, as member base. */
+struct connector {
+    struct list link;
+    struct connectors *all;
+    const struct connector_kind *kind;
+    void *state; /* of the kind */
+    char *dn;
+    const struct conf_object *object; /* in the directory in force; not valid once it is removed */
+    struct mta_queue *queue;
+    struct mta_queue_ops queue_ops;
+    struct io_timer *timer; /* calls dispatch(); the kind may set it, for example for a retry */
+    struct connector_pause pause;
+    bool enabled;
+    bool removed; /* it has left the directory, and is freed as soon as it is not busy */
+    bool stale;   /* it has not been found yet in the directory that is being followed */
+    uint64_t sent, received, refused; /* objects, objects and binds, as the kind counts them */
+};
+
+/* The part of a Connector of the API that is not in struct connector_figures. */
+struct connector_view {
+    const char *state; /* a ConnectorState; "disabled" and "paused" take precedence */
+    const char *schedule, *conformance, *remote_name, *last_error;
+    int64_t next_open_ms;
+    unsigned open_attempts;
+    json_t *collecting; /* is taken over */
+};
+
+/* Every member may be left out. Then nothing is done, unless its comment names another default. */
+struct connector_kind {
+    /* The class of its connectors, and how they route. A kind without a class has no connectors. */
+    struct mta_kind routing;
+
+    /* ---- the kind as a whole ---- */
+
+    size_t state_size; /* of what the following get as state, which begins as all zeros */
+    /* Returns an enum x4_error. There is no directory yet. stop() follows even after an error. */
+    int (*start)(void *state, struct connectors *all);
+    /* Ends all associations at once. The connectors are released afterwards. */
+    void (*stop)(void *state);
+    /* A directory has been followed. changed: it may differ for stacks or connectors. */
+    void (*configured)(void *state, bool changed);
+    /* Is called repeatedly during an orderly stop, and ends what can end without harm. With
+     * overdue, the time is up and it aborts the rest. */
+    void (*drain)(void *state, bool overdue);
+    /* The state of the node has changed, or the home of a queue. By default the connectors are
+     * kicked. */
+    void (*node_changed)(void *state);
+    unsigned (*association_count)(const void *state);
+    /* These append Associations and PingProgresses of the API. */
+    void (*list_associations)(const void *state, json_t *list);
+    void (*list_pings)(const void *state, json_t *list);
+    /* See connectors_ping(). A test of a bare host goes to the first kind that has this. */
+    int (*ping)(void *state, const struct connector_ping *ping);
+
+    /* ---- for a kind that listens (stack.h, calls.h) or checks certificates (trust.h) ---- */
+
+    /* Returns false to leave the connection to the next kind. Unless it is accepted, it is closed.
+     */
+    bool (*incoming)(void *state, struct connector_stack *stack, struct io_conn *conn,
+                     const struct io_addr *remote, const struct io_addr *local);
+    /* The stack is about to be freed. */
+    void (*stack_removed)(void *state, const struct connector_stack *stack);
+    /* Files of TLS have been renewed, so other peers may pass than before. gradually: each check is
+     * slow now, so they should be spread over several turns of the loop. */
+    void (*trust_renewed)(void *state, bool gradually);
+
+    /* ---- one connector ---- */
+
+    size_t connector_size; /* by default that of struct connector; what follows begins as zeros */
+    /* Reads c->object, for a new connector and after each change that may concern it. A kick
+     * follows. credentials_changed: the server has another MTA name or password now. */
+    void (*configure)(struct connector *c, bool credentials_changed);
+    /* Sends what is ready (mta/send/outbound.h). It follows each kick, and so is also called when
+     * the connector is disabled or paused, or has nothing to send. */
+    void (*dispatch)(struct connector *c);
+    /* The change that removes c has added the successor, for the same peer. */
+    void (*renamed)(struct connector *c, struct connector *successor);
+    /* It has left the directory, and should abort its transfers. */
+    void (*remove)(struct connector *c);
+    /* Is a removed connector still in use? Then the kind kicks it when that has ended. */
+    bool (*is_busy)(const struct connector *c);
+    /* It is about to be freed, also at the stop, and must give back the items that it has taken. */
+    void (*release)(struct connector *c);
+
+    /* When will it send? By default that depends only on enabled and on the pause. */
+    enum mta_activation (*activation)(struct connector *c);
+    /* For choosing the home of a queue among several nodes, as in struct mta_queue_ops: both or
+     * neither. By default any node will do. */
+    bool (*can_call_from)(void *connector, struct slice addresses);
+    enum mta_associations (*open_associations)(void *connector);
+
+    /* These complete what has been filled in for any connector. A failure in the figures is what
+     * makes `x400ctl attention` say that mail is stopped. */
+    void (*figures)(struct connector *c, struct connector_figures *figures);
+    void (*view)(struct connector *c, struct connector_view *view);
+
+    /* For the functions of these names in common.h. By default open kicks the connector, close
+     * succeeds, collect is not supported, and there are no host names. */
+    int (*open)(struct connector *c);
+    void (*close)(struct connector *c);
+    int (*collect)(struct connector *c);
+    void (*list_host_names)(const struct connector *c, json_t *list);
+    bool (*lacks_address)(const struct connector *c, const struct io_addr *caller,
+                          struct slice mta_name);
+};
+
+/* These return NULL if there is none. A removed connector is not found. */
+struct connector *connector_of_queue(const struct mta_queue *queue);
+struct connector *connector_find(const struct connectors *all, const char *dn);
+enum mta_activation connector_activation(struct connector *c);
+
+/* Has dispatch() called soon, but not before this returns. */
+static inline void connector_kick(struct connector *c)
+{
+    c->all->io->ops->timer_set(c->timer, 0);
+}

@@ -1,0 +1,90 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* In an active/active cluster, other nodes change pauses, blocks of callers and revocation lists,
+ * which are all notes in the store. This file decides when they are read again: after a
+ * notification, and whenever notifications may have been lost. */
+#include "connector/common/kind.h"
+
+#include "connector/common/revocation_notes.h"
+
+static void read_revocation_lists(struct connectors *all)
+{
+    all->list_changes++;
+    trust_renew(all);
+}
+
+/* A number that changes when a node comes or goes, which is when notifications can be lost. */
+static uint64_t membership(const struct store_poll *poll)
+{
+    uint64_t sum = 0;
+
+    for (size_t i = 0; i < poll->node_count; i++)
+        sum += 2 * (uint64_t)poll->nodes[i].epoch + poll->nodes[i].dead;
+    return sum;
+}
+
+static void polled(void *ctx, const struct store_poll *poll)
+{
+    struct connectors *all = ctx;
+
+    if (!poll)
+        return;
+    if (all->membership != membership(poll)) {
+        all->pauses_stale = all->blocks.stale = true;
+        read_revocation_lists(all);
+    }
+    pause_refresh(all);
+    guard_blocks_refresh(all);
+    all->membership = membership(poll);
+}
+
+static void notified(void *ctx, const struct store_notification *n, size_t count)
+{
+    struct connectors *all = ctx;
+    bool notes = false, lists = false;
+
+    for (size_t i = 0; i < count; i++) {
+        const bool missed = n[i].kind == STORE_NOTIFY_MISSED, note = n[i].kind == STORE_NOTIFY_NOTE;
+
+        notes |= missed || note;
+        lists |= missed || (note && n[i].about == LIST_NOTES_NOTIFICATION);
+    }
+    if (notes) {
+        all->pauses_stale = true;
+        pause_refresh(all);
+    }
+    if (lists)
+        read_revocation_lists(all);
+}
+
+static void node_changed(void *ctx)
+{
+    struct connectors *all = ctx;
+
+    CONNECTORS_EACH_KIND(k, all)
+    {
+        if (k->kind->node_changed)
+            k->kind->node_changed(k->state);
+    }
+    LIST_EACH(it, &all->connectors)
+    {
+        struct connector *c = LIST_ITEM(it, struct connector, link);
+
+        if (!c->kind->node_changed)
+            connector_kick(c);
+    }
+}
+
+void connectors_watch_nodes(struct connectors *all)
+{
+    all->store_listener =
+        (struct store_listener){.polled = polled, .notified = notified, .ctx = all};
+    store_listen(mta_store(all->mta), &all->store_listener);
+    mta_node_observe(all->mta, node_changed, all);
+}
+
+void connectors_unwatch_nodes(struct connectors *all)
+{
+    store_unlisten(mta_store(all->mta), &all->store_listener);
+    store_cancel_note_fetch(&all->pause_fetch);
+    mta_node_observe(all->mta, NULL, NULL);
+}

@@ -1,0 +1,83 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What follows a successful bind, in either role: the association is recorded and logged, and its
+ * connector forgets the failures before it. */
+#include "connector/x400/bind/bind.h"
+
+void x400_bound(struct x400_assoc *a, const struct stack_open *open)
+{
+    const struct x400_connector *c = a->connector;
+
+    a->state = X400_OPEN;
+    if (!a->initiator)
+        calls_bound(a->x->all, &a->ticket);
+    a->mode = open->mode;
+    a->two_way = open->two_way_alternate;
+    a->checkpoint_kib = stack_checkpoint_kib(a->stack);
+    a->window = stack_window(a->stack);
+    a->opened_ms = x400_wall(a->x);
+    a->bound_at = x400_now(a->x);
+    LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_ASSOCIATION_OPENED,
+              EV_INT("association", a->number), EV_STR("connector", c->base.dn),
+              EV_STR("direction", a->initiator ? "outgoing" : "incoming"),
+              EV_STR("peer", a->peer_text), EV_STR("local", a->local_text),
+              EV_STR("mode", x400_mode_name(a->mode)),
+              EV_STR("dialogue", a->two_way ? "two-way alternate" : "monologue"),
+              EV_INT("checkpoint", a->checkpoint_kib), EV_INT("window", a->window));
+    x400_tls_tell_open(a);
+    if (a->signer)
+        x400_strong_tell_open(a);
+    x400_recover_opened(a, open->recover != NULL);
+}
+
+/* Gives up connection attempts without an answer: the peer may have been down when they began. */
+static bool give_up_calls(struct x400_connector *c)
+{
+    bool any = false;
+
+    LIST_EACH_SAFE(it, &c->associations)
+    {
+        struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, in_connector);
+
+        if (a->state != X400_CONNECTING)
+            continue;
+        x400_assoc_free(a);
+        any = true;
+    }
+    return any;
+}
+
+/* The peer has called us, so it is up, and we may be able to call it. This allows one early
+ * attempt; the next one only after the retry timer has fired or a transfer has succeeded. So a peer
+ * that calls often does not use up the attempts. */
+void x400_peer_has_called(struct x400_connector *c)
+{
+    const bool waits = x400_next_attempt(c) > x400_now(c->x);
+
+    if (!c->hinted && (waits || give_up_calls(c))) {
+        c->hinted = true;
+        x400_connector_may_call(c);
+    }
+    connector_kick(&c->base);
+}
+
+void x400_connector_opened(struct x400_connector *c, struct x400_assoc *a)
+{
+    if (!a->initiator && !a->two_way) {
+        x400_peer_has_called(c);
+        return;
+    }
+    if (c->open_attempts)
+        LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_CONNECTOR_RECOVERED,
+                  EV_STR("connector", c->base.dn), EV_INT("attempts", c->open_attempts));
+    c->open_attempts = 0;
+    c->early_opens = 0;
+    c->avoided_until = 0;
+    c->host_tried = 0;
+    c->retry_at = 0;
+    c->hinted = c->hinted && c->breaks;
+    *c->last_error = '\0';
+    json_decref(c->failure);
+    c->failure = NULL;
+    mta_queue_end_open_retry(c->base.queue);
+    connector_kick(&c->base);
+}

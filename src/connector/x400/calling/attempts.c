@@ -1,0 +1,185 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Whether a connector may try to call its peer now, when it has to be woken for that, and what a
+ * failed attempt means for the next one and for the queued messages. */
+#include "connector/x400/calling/calling.h"
+
+#include "base/units.h"
+
+#include <stdio.h>
+
+enum { NO_WAKE_UP = -1, HOURS_LOOK_MS = MINUTE_MS };
+
+const struct io_addr *x400_address_at(const struct x400_profile *p, unsigned n)
+{
+    for (unsigned i = 0; i < p->host_count; i++) {
+        const struct x400_host *h = &p->host[i];
+
+        if (!h->callable)
+            continue;
+        if (n < h->found_count)
+            return &h->found[n];
+        n -= h->found_count;
+    }
+    return NULL;
+}
+
+unsigned x400_address_count(const struct x400_profile *p)
+{
+    unsigned n = 0;
+
+    for (unsigned i = 0; i < p->host_count; i++)
+        n += p->host[i].callable ? p->host[i].found_count : 0;
+    return n;
+}
+
+bool x400_has_open(const struct x400_connector *c)
+{
+    LIST_EACH(it, &c->associations)
+    {
+        const struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, in_connector);
+
+        if (a->state == X400_OPEN && (a->initiator || a->two_way))
+            return true;
+    }
+    return false;
+}
+
+/* ---- when ------------------------------------------------------------------------------------ */
+
+bool x400_off_hours(struct x400_connector *c)
+{
+    return c->profile.schedule == CONF_TIMES &&
+           !schedule_is_open(&c->times, &c->profile.week, x400_wall(c->x));
+}
+
+int64_t x400_hours_change(struct x400_connector *c)
+{
+    if (c->profile.schedule != CONF_TIMES)
+        return INT64_MAX;
+    schedule_is_open(&c->times, &c->profile.week, x400_wall(c->x));
+    return x400_now(c->x) + c->times.until - x400_wall(c->x);
+}
+
+bool x400_may_open(struct x400_connector *c)
+{
+    const struct x400_profile *p = &c->profile;
+
+    return p->enabled && !c->base.removed && !c->x->all->draining &&
+           mta_may_send(c->x->mta, c->base.queue) && c->residence.address_until <= x400_now(c->x) &&
+           (p->schedule == CONF_ALWAYS || (p->schedule == CONF_TIMES && !x400_off_hours(c)));
+}
+
+/* Milliseconds until x400_dispatch() has to run again, or NO_WAKE_UP if it waits for a kick. */
+static int64_t next_wake_up(struct x400_connector *c)
+{
+    int64_t wait = x400_next_attempt(c) - x400_now(c->x);
+
+    if (wait > 0)
+        return wait;
+    if (!connector_sendable(&c->base))
+        return c->avoided_until > x400_now(c->x) ? c->avoided_until - x400_now(c->x) : NO_WAKE_UP;
+    if (x400_off_hours(c)) { /* at short intervals, because the system clock may be set */
+        wait = x400_hours_change(c) - x400_now(c->x);
+        return wait < HOURS_LOOK_MS ? wait : HOURS_LOOK_MS;
+    }
+    return c->profile.two_way ? X400_TURN_TIMEOUT_MS + 1 : NO_WAKE_UP;
+}
+
+static int64_t or_end_of_pause(const struct x400_connector *c, int64_t wait)
+{
+    const int64_t left = connector_pause_wait_ms(&c->base);
+
+    return wait == NO_WAKE_UP || (left >= 0 && left < wait) ? left : wait;
+}
+
+bool x400_set_wake_up(struct x400_connector *c)
+{
+    const int64_t wait = or_end_of_pause(c, next_wake_up(c));
+    const int64_t look = x400_collect_next_look(c);
+
+    if (look != INT64_MAX && (wait == NO_WAKE_UP || look < x400_now(c->x) + wait))
+        c->x->io->ops->timer_set(c->base.timer, look - x400_now(c->x));
+    else if (wait != NO_WAKE_UP)
+        c->x->io->ops->timer_set(c->base.timer, wait);
+    return wait != NO_WAKE_UP;
+}
+
+/* ---- after a failure ------------------------------------------------------------------------- */
+
+/* After a restart or a failover the peer is called at once. But a node that keeps restarting must
+ * not use up the attempts faster than one that runs. */
+static void inherit_interval(struct x400_connector *c, int64_t interval)
+{
+    const int64_t last_ms = c->base.queue->failed_opens.inherited_ms;
+    const int64_t left = last_ms + interval - x400_wall(c->x);
+
+    if (last_ms && left > 0 && left <= interval)
+        c->avoided_until = c->attempt_until = x400_now(c->x) + left;
+}
+
+/* Counts a failed attempt for the queued messages, unless another association is open and serves
+ * them. Attempts before the retry time do not count towards max-open-retries; they are made at
+ * first, when the peer has called us, or an association was lost soon after it opened. Nor do calls
+ * that are only made to collect. */
+static void note_failure(struct x400_connector *c, int64_t interval, const char *text)
+{
+    const int max = c->profile.max_open_retries;
+    const int64_t now = x400_now(c->x);
+
+    if (x400_has_open(c))
+        return;
+    c->open_attempts++;
+    inherit_interval(c, interval);
+    if (now < c->attempt_until || (x400_collect_is_due(c) && !connector_sendable(&c->base))) {
+        mta_queue_open_failed_early(c->x->mta, c->base.queue, max, text);
+        return;
+    }
+    c->attempt_until = now + interval;
+    c->avoided_until = c->attempt_until; /* early retries must not draw mail to a dead route */
+    mta_queue_open_failed(c->x->mta, c->base.queue, max, text);
+}
+
+/* A removed connector has no valid profile; one with an open association passes mail. */
+static void keep_failure(struct x400_connector *c, const struct x400_failure *failure)
+{
+    if (c->base.removed || x400_has_open(c))
+        return;
+    if (!c->failure)
+        c->failing_since = x400_wall(c->x);
+    json_decref(c->failure);
+    c->failure = x400_failure_json(failure, &c->profile);
+}
+
+void x400_connector_failed(struct x400_connector *c, const struct x400_assoc *a,
+                           struct x400_failure failure)
+{
+    const char *text = failure.text;
+    const char *peer = a ? a->peer_text : "-";
+    const char *local = a && *a->local_text ? a->local_text : "any";
+    const struct x400_profile *p = &c->profile;
+    unsigned count = x400_address_count(p);
+    const unsigned attempt = c->open_attempts + 1;
+    const int limit = p->max_open_retries == MTA_OPENS_UNLIMITED ? 0 : p->max_open_retries;
+    int64_t delay;
+
+    snprintf(c->last_error, sizeof(c->last_error), "%s: %s", peer, text ? text : "-");
+    c->host_at++;
+    if (++c->host_tried < count) { /* try the other addresses first */
+        connector_kick(&c->base);
+        return;
+    }
+    c->host_tried = 0;
+    delay = x400_retry_delay(c, failure.permanent);
+    c->retry_at = x400_now(c->x) + delay;
+    LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_OPEN_FAILED, EV_STR("connector", c->base.dn),
+              EV_STR("peer", peer), EV_STR("local", local), EV_INT("attempt", attempt),
+              EV_INT("limit", limit), EV_STR("detail", text));
+    LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_OPEN_RETRY, EV_STR("connector", c->base.dn),
+              EV_INT("seconds", delay / SECOND_MS), EV_INT("attempt", attempt + 1),
+              EV_INT("limit", limit));
+    keep_failure(c, &failure);
+    note_failure(c, x400_open_interval(c, failure.permanent), text);
+    x400_collect_not_opened(c, &failure);
+    x400_names_doubt(c);
+    x400_set_wake_up(c);
+}

@@ -1,0 +1,100 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* When, where and from where a connector may call its peer: its schedule, the delays after
+ * failures, the addresses of the peer's host names, our own address, and calls that are only made
+ * to collect mail. This room opens no connection. ../dispatch.c asks it before each call, and the
+ * other rooms tell it how calls and transfers have ended. It all runs on the event loop. Read
+ * attempts.c first.
+ *
+ * Times are monotonic, unless a comment says "wall"; INT64_MAX means never. */
+#pragma once
+
+#include "connector/x400/state/state.h"
+
+/* ---- attempts.c ------------------------------------------------------------------------------ */
+
+/* Do its attributes and the state of the node allow a call now? */
+bool x400_may_open(struct x400_connector *c);
+/* Does only the time of day keep us from opening associations? */
+bool x400_off_hours(struct x400_connector *c);
+/* When that changes. */
+int64_t x400_hours_change(struct x400_connector *c);
+/* Has it an open association over which we can send? */
+bool x400_has_open(const struct x400_connector *c);
+/* The known addresses of all remote hosts that can be connected to. NULL: there are fewer. */
+unsigned x400_address_count(const struct x400_profile *p);
+const struct io_addr *x400_address_at(const struct x400_profile *p, unsigned n);
+/* Sets the connector's timer, in place of a pending kick. Returns false if there is nothing to wait
+ * for, except the next collection. */
+bool x400_set_wake_up(struct x400_connector *c);
+/* An attempt to open has failed. a is NULL if no connection was tried. */
+void x400_connector_failed(struct x400_connector *c, const struct x400_assoc *a,
+                           struct x400_failure failure);
+
+/* ---- backoff.c ------------------------------------------------------------------------------- */
+
+/* The time between the failed opens that count. permanent: as in struct x400_failure. */
+int64_t x400_open_interval(const struct x400_connector *c, bool permanent);
+/* The time from an attempt that has just failed to the next one. */
+int64_t x400_retry_delay(struct x400_connector *c, bool permanent);
+/* Delays the next attempt, because an association was lost during a transfer. */
+void x400_connector_broke(struct x400_connector *c);
+/* The same before any transfer, so that no message can be the cause. */
+void x400_connector_hung_up(struct x400_connector *c);
+/* A message was sent, so the next delay is the shortest again. */
+void x400_connector_got_through(struct x400_connector *c);
+/* When the next association may be opened; that may be in the past. */
+int64_t x400_next_attempt(const struct x400_connector *c);
+/* Allows the next attempt at once. */
+void x400_connector_may_call(struct x400_connector *c);
+
+/* ---- remote_hosts.c -------------------------------------------------------------------------- */
+
+int x400_names_init(struct x400 *x); /* X4_ENOMEM */
+/* Looks up the new names of a changed profile. */
+void x400_names_follow(struct x400_connector *c);
+/* A connection has failed, so the addresses may be outdated. Looks them up again, unless that was
+ * done a moment ago. */
+void x400_names_doubt(struct x400_connector *c);
+/* Ends the connector's lookups. */
+void x400_names_drop(struct x400_connector *c);
+/* How many associations may those connectors have that list the address, or another one of its
+ * network (io_addr_network())? 0: none lists the address itself. It may be the new address of a
+ * peer that is configured by name, so names are looked up again. */
+unsigned x400_call_expected(struct x400 *x, const struct io_addr *remote);
+
+/* ---- source_address.c ------------------------------------------------------------------------ */
+
+/* The address to connect from: the connector's own address, else the stack's of that family. With
+ * NULL the system chooses. */
+const struct io_addr *x400_source_address(const struct x400 *x, const struct x400_profile *p,
+                                          const struct io_addr *remote);
+/* Finds out which of these addresses this node has now, and tells the other nodes. */
+void x400_sources_review(struct x400 *x);
+/* For struct connector_kind: could a node with these addresses make the connector's calls? */
+bool x400_can_call_from(void *connector, struct slice addresses);
+/* Begins or ends the wait for a source address that this node does not have. */
+void x400_follow_address(struct x400_connector *c);
+
+/* ---- mail_collection.c ----------------------------------------------------------------------- */
+
+/* Follows the connector's profile. changed: in a way that may have mended a failure. */
+void x400_collect_configure(struct x400_connector *c, bool changed);
+/* For connectors_collect(). */
+int x400_collect_now(struct connector *base);
+bool x400_collect_is_due(struct x400_connector *c);
+/* Begins a collection that is due on an open association. Returns true if one must be opened. */
+bool x400_collect_look(struct x400_connector *c);
+/* When to call that again; always in the future. */
+int64_t x400_collect_next_look(struct x400_connector *c);
+/* When a peer that has the turn and stays silent is asked to give it back. */
+int64_t x400_collect_quiet_until(const struct x400_assoc *a);
+/* The peer has given the turn back. Call this before asked_turn is reset. */
+void x400_collect_turn_is_back(struct x400_assoc *a);
+/* The association ends, perhaps during a collection. */
+void x400_collect_lost(struct x400_assoc *a, const char *why);
+/* No association could be opened, or none in two-way alternate mode. */
+void x400_collect_not_opened(struct x400_connector *c, const struct x400_failure *failure);
+/* A Collecting of the API; NULL if the connector does not collect, and never has. */
+json_t *x400_collect_json(struct x400_connector *c);
+/* When the next collection begins at the earliest, wall; 0: none is planned. */
+int64_t x400_collect_next_ms(struct x400_connector *c);

@@ -1,0 +1,117 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Small questions about associations, and the two ways of asking one to end: release and abort.
+ * They are here because every room above needs them. */
+#include "connector/x400/state/state.h"
+
+#include <assert.h>
+
+struct x400_connector *x400_find(const struct x400 *x, const char *dn)
+{
+    const struct connector *c = connector_find(x->all, dn);
+
+    return c && c->state == x ? x400_connector_of(c) : NULL;
+}
+
+void x400_assoc_join(struct x400_assoc *a, struct x400_connector *c)
+{
+    assert(!a->connector);
+    a->connector = c;
+    list_push_back(&c->associations, &a->in_connector);
+    a->x->joined_count++;
+}
+
+bool x400_is_full(const struct x400 *x)
+{
+    return x->joined_count >= (unsigned)conf_int(mta_server(x->mta), "max-associations");
+}
+
+void x400_tell_full(const struct x400_connector *c, const char *direction)
+{
+    LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_SERVER_FULL,
+              EV_INT("limit", conf_int(mta_server(c->x->mta), "max-associations")),
+              EV_STR("connector", c->base.dn), EV_STR("direction", direction));
+}
+
+void x400_kick_limited(struct x400 *x)
+{
+    LIST_EACH(it, &x->connectors)
+    {
+        struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
+
+        if (c->limited)
+            connector_kick(&c->base);
+    }
+}
+
+bool x400_assoc_can_send(const struct x400_assoc *a)
+{
+    return a->state == X400_OPEN && !a->out && !a->claim && stack_is_open(a->stack) &&
+           stack_has_turn(a->stack) && stack_is_idle(a->stack);
+}
+
+bool x400_is_collecting(const struct x400_assoc *a)
+{
+    return a->connector && a->connector->collect.with == a;
+}
+
+bool x400_must_go(const struct x400_assoc *a)
+{
+    return a->x->node.state == MTA_NODE_DRAINING || a->x->node.state == MTA_NODE_WRONG_CLOCK ||
+           (a->initiator && a->connector->residence.leave_by);
+}
+
+void x400_turn_please(struct x400_assoc *a, int64_t priority)
+{
+    if (!a->peer_wants_turn)
+        a->peer_asked_at = x400_now(a->x);
+    if (!a->peer_wants_turn || priority < a->peer_priority)
+        a->peer_priority = priority;
+    a->peer_wants_turn = true;
+}
+
+/* ---- ending ---------------------------------------------------------------------------------- */
+
+void x400_reception_end_fetching(struct x400_assoc *a)
+{
+    a->resuming.fetching = false;
+    mta_refresh_cancel(&a->resuming.survey);
+    link_defer_events(&a->line, false);
+}
+
+void x400_reception_stop_fetching(struct x400_assoc *a)
+{
+    if (!a->resuming.fetching)
+        return;
+    x400_reception_end_fetching(a);
+    mta_in_drop(&a->in);
+}
+
+void x400_assoc_finish(struct x400_assoc *a)
+{
+    int64_t now = x400_now(a->x);
+
+    if (a->state != X400_OPEN || !stack_is_idle(a->stack))
+        return;
+    a->state = X400_CLOSING;
+    a->idle_since = now;
+    if (!a->initiator) { /* only its initiator may release it */
+        a->done_with = true;
+        x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM,
+                         "idle, aborted here because only the initiator may release it");
+        return;
+    }
+    if (stack_has_turn(a->stack))
+        stack_close(a->stack, now);
+    else
+        stack_turn_please(a->stack, 0, now); /* 0: to release the association */
+    link_wake(&a->line);
+}
+
+void x400_assoc_abort(struct x400_assoc *a, int rtab_reason, const char *why)
+{
+    a->abort_why = why;
+    x400_postponed_free(a);
+    x400_reception_stop_fetching(a);
+    stack_abort(a->stack, rtab_reason, x400_now(a->x));
+    link_wake(&a->line);
+}

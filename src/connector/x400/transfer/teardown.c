@@ -1,0 +1,76 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Frees an association, however it has ended. What it was sending goes back to the queue, and what
+ * it was receiving is kept for a resumption or dropped. */
+#include "connector/x400/transfer/transfer.h"
+
+#include <stdlib.h>
+
+static void tell_connector(struct x400_connector *c)
+{
+    if (!c->open_attempts &&
+        !x400_has_open(c)) /* the peer has only refused a further association */
+        c->retry_at = 0;
+    connector_kick(&c->base); /* opens another one if messages remain */
+}
+
+void x400_assoc_free(struct x400_assoc *a)
+{
+    struct x400_connector *c = a->connector;
+    bool full = x400_is_full(a->x);
+
+    if (a->out)
+        x400_overtaking_end(a, true);
+    if (a->out && !x400_resume_lost(a, NULL, "the association ended"))
+        x400_send_lost(a, X400_LOST, "the association ended");
+    x400_reception_lost(a);
+    x400_collect_lost(a, "it ended");
+    x400_receive_dropped(a);
+    x400_postponed_free(a);
+    x400_slot_release(a);
+    if (a->claim) {
+        *a->claim = NULL;
+        x400_connector_hung_up(c); /* or a peer that hangs up at once is called without pause */
+    }
+    link_free(&a->line);
+    tls_bundle_free(&a->signer);
+    list_remove(&a->link);
+    list_remove(&a->in_connector);
+    guard_end(a->x->all->guard, &a->ticket);
+    a->x->memory -= a->memory;
+    x400_room_leave(a);
+    a->x->association_count--;
+    a->x->joined_count -= c != NULL;
+    if (c)
+        tell_connector(c);
+    if (full && c)
+        x400_kick_limited(a->x);
+    free(a);
+}
+
+void x400_assoc_cut(struct x400_assoc *a, const char *why)
+{
+    if (a->stack && stack_is_open(a->stack))
+        LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_ASSOCIATION_ABORTED,
+                  EV_INT("association", a->number),
+                  EV_STR("connector", a->connector ? a->connector->base.dn : "-"),
+                  EV_STR("peer", a->peer_text), EV_STR("layer", x400_layer_name(STACK_LAYER_LOCAL)),
+                  EV_STR("detail", why));
+    x400_assoc_free(a);
+}
+
+void x400_assoc_drop(struct x400_assoc *a, const char *why)
+{
+    if (a->stack)
+        x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, why);
+    else
+        x400_assoc_free(a);
+}
+
+/* An orderly close would keep the socket for seconds. */
+void x400_assoc_evict(struct guard_ticket *ticket)
+{
+    struct x400_assoc *a = LIST_ITEM(ticket, struct x400_assoc, ticket);
+
+    link_reset(&a->line);
+    x400_assoc_free(a);
+}
