@@ -5,7 +5,7 @@
  * the event loop's thread), with one of the admin_reply_*() functions. A client that went away
  * changes nothing: finish it all the same. Before admin_free() every reply must be finished.
  *
- * DNs that come in have been found in the directory; texts are UTF-8 without control characters.
+ * The DN of a path has been found in the directory. Texts are UTF-8, except on lenient routes.
  * The backend answers with JSON as api/spec/types describes it; names of fields are lower case,
  * words joined by '-', times are milliseconds since 1970 UTC in fields that end in "-ms". */
 #pragma once
@@ -111,8 +111,9 @@ struct admin_event_reader {
 
 /* The request for a CALL of api/spec/routes.inc; valid during the call. */
 struct admin_query {
-    const struct conf_object *object; /* {dn} of the path, of any class; or NULL */
-    int64_t id;                       /* {id} of the path */
+    const struct conf_object
+        *object;    /* {dn} of the path, of any class unless OF_CLASS(); or NULL */
+    int64_t id;     /* {id} of the path */
     json_t *params; /* those given, checked by the types and bounds of the route */
     json_t *body;   /* an object, if the route has a body */
 };

@@ -7,7 +7,7 @@
  *   value  makes its json_t; NULL: not known. Only the file that is named above the list
  *          expands this
  *   title  in x400ctl's table, behind the sign of its width (enum table_kind); NULL: JSON only
- *   cell   x400ctl's function that prints it (prog/x400ctl/options/options.h)
+ *   cell   x400ctl's function that prints it (prog/x400ctl/output/output.h)
  *
  * The order is that of the table, and of x400ctl's "show". */
 #pragma once
