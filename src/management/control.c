@@ -96,7 +96,7 @@ void control_free(struct control **handle)
     task_free(c->series);
     task_free(c->link);
     cluster_view_free(&c->cluster_view);
-    reload_free(&c->reload);
+    task_free(c->reload);
     task_free(c->statistics);
     task_free(c->disk_usage);
     task_free(c->dead_letters);

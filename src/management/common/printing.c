@@ -19,6 +19,7 @@ struct object_list {
     struct directory *directory; /* a snapshot, which later changes do not affect */
     enum conf_class_id class_;
     control_element_fn *element;
+    json_t *data;
     const struct conf_object *last;
 };
 
@@ -34,8 +35,8 @@ static bool print_objects(void *ctx, struct buf *out)
             buf_u8(out, ']');
             return false;
         }
-        element = l->element(l->task.c, l->last);
-        if (element)
+        element = l->element(l->task.c, l->last, l->data);
+        if (!json_is_null(element))
             control_print(element, &l->task.any, out);
     }
     return true;
@@ -43,11 +44,14 @@ static bool print_objects(void *ctx, struct buf *out)
 
 static void clear(void *ctx)
 {
-    directory_unref(&((struct object_list *)ctx)->directory);
+    struct object_list *l = ctx;
+
+    directory_unref(&l->directory);
+    json_decref(l->data);
 }
 
 void control_list_objects(struct control *c, enum conf_class_id id, control_element_fn *element,
-                          struct admin_reply *reply)
+                          json_t *data, struct admin_reply *reply)
 {
     struct object_list *l = task_new(c, reply, sizeof(*l), clear);
 
@@ -56,6 +60,7 @@ void control_list_objects(struct control *c, enum conf_class_id id, control_elem
     l->directory = directory_ref(mta_directory(control_mta(c)));
     l->class_ = id;
     l->element = element;
+    l->data = json_incref(data);
     task_print(l, "[", NULL, print_objects);
 }
 

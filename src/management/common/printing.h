@@ -9,7 +9,9 @@
 void control_print(json_t *element, bool *any, struct buf *out);
 /* Ends the list with which an answer began, and the answer with these further members. */
 void control_print_rest(const json_t *members, struct buf *out);
-/* Replies with a list that has an element for each object of a class; NULL: the object has none. */
-typedef json_t *control_element_fn(struct control *c, const struct conf_object *object);
+/* Gives the element for an object, JSON null to leave it out, or NULL without memory. */
+typedef json_t *control_element_fn(struct control *c, const struct conf_object *object,
+                                   const json_t *data);
+/* Replies with a list of the objects of a class. data is passed to element(), and may be NULL. */
 void control_list_objects(struct control *c, enum conf_class_id id, control_element_fn *element,
-                          struct admin_reply *reply);
+                          json_t *data, struct admin_reply *reply);

@@ -44,9 +44,7 @@ static const struct note_kind {
 
 struct listing {
     struct task task;
-    struct directory *directory;
     json_t *notes; /* {topic: {DN: value}} */
-    const struct conf_object *last;
 };
 
 static int read_notes(struct store *reader, void *ctx)
@@ -61,13 +59,15 @@ static int read_notes(struct store *reader, void *ctx)
     return error;
 }
 
-static json_t *account_json(const struct listing *l, const struct conf_object *o)
+static json_t *account_json(struct control *c, const struct conf_object *o, const json_t *notes)
 {
     json_t *account = json_deep_copy(o->json);
     bool failed = false;
 
+    (void)c;
+
     for (const struct note_kind *k = kinds; k->name; k++) {
-        json_t *note = json_object_get(json_object_get(l->notes, k->name), o->dn);
+        json_t *note = json_object_get(json_object_get(notes, k->name), o->dn);
 
         failed |= note && json_object_set(account, k->name, note);
     }
@@ -80,35 +80,20 @@ static json_t *account_json(const struct listing *l, const struct conf_object *o
     return account;
 }
 
-static bool print_accounts(void *ctx, struct buf *out)
-{
-    struct listing *l = ctx;
-
-    for (int i = 0; i < CONTROL_PRINTED_AT_ONCE; i++) {
-        l->last = directory_next(l->directory, CONF_ACCOUNT, l->last);
-        if (!l->last) {
-            buf_u8(out, ']');
-            return false;
-        }
-        control_print(account_json(l, l->last), &l->task.any, out);
-    }
-    return true;
-}
-
 static void clear(void *ctx)
 {
-    struct listing *l = ctx;
-
-    directory_unref(&l->directory);
-    json_decref(l->notes);
+    json_decref(((struct listing *)ctx)->notes);
 }
 
 /* A store that fails must not lock out those who come to look at it. So the accounts are listed
  * even if their notes cannot be read. */
 static void answer(void *ctx, int result)
 {
+    struct listing *l = ctx;
+
     (void)result;
-    task_print(ctx, "[", NULL, print_accounts);
+    control_list_objects(l->task.c, CONF_ACCOUNT, account_json, l->notes, l->task.reply);
+    task_free(l);
 }
 
 void control_accounts(void *ctx, const struct admin_query *query, struct admin_reply *reply)
@@ -118,7 +103,6 @@ void control_accounts(void *ctx, const struct admin_query *query, struct admin_r
     (void)query;
     if (!l)
         return;
-    l->directory = directory_ref(mta_directory(control_mta(ctx)));
     l->notes = json_object();
     task_try_read(l, read_notes, answer);
 }

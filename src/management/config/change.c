@@ -145,15 +145,6 @@ static void drop_json(void *json)
     json_decref(json);
 }
 
-/* Frees large data on the API's thread, because it may take long. */
-static void drop(const struct control *c, void (*free_it)(void *what), void *what)
-{
-    if (c->admin)
-        admin_work(c->admin, free_it, NULL, what);
-    else
-        free_it(what);
-}
-
 static void clear_change(void *ctx)
 {
     struct change *ch = ctx;
@@ -162,11 +153,11 @@ static void clear_change(void *ctx)
         ch->task.c->changing = NULL;
     task_free(ch->preview);
     if (ch->prepared)
-        drop(ch->task.c, prepared_free, ch->prepared);
-    drop(ch->task.c, drop_json, ch->changes);
+        control_free_aside(ch->task.c, prepared_free, ch->prepared);
+    control_free_aside(ch->task.c, drop_json, ch->changes);
     json_decref(ch->warnings);
     json_decref(ch->stranded);
-    drop(ch->task.c, drop_json, ch->not_reverted);
+    control_free_aside(ch->task.c, drop_json, ch->not_reverted);
 }
 
 static void refuse_change(struct change *ch, int error)
@@ -214,7 +205,7 @@ static void printed(void *ctx)
     struct printing *p = ctx;
 
     for (size_t i = 0; i < LISTS; i++)
-        drop(p->task.c, drop_json, p->list[i]);
+        control_free_aside(p->task.c, drop_json, p->list[i]);
     json_decref(p->rest);
 }
 
@@ -525,7 +516,7 @@ void control_change(void *ctx, const struct admin_change *request, struct admin_
     ch = error ? NULL : task_new_with_timer(c, reply, sizeof(*ch), clear_change, continue_change);
     if (!ch) {
         if (prepared.prepared)
-            drop(c, prepared.drop, prepared.prepared);
+            control_free_aside(c, prepared.drop, prepared.prepared);
         return;
     }
     *ch = (struct change){.task = ch->task,

@@ -3,6 +3,7 @@
  * directory has come into force. */
 #include "management/config/config.h"
 
+#include "api/server/server.h"
 #include "base/error.h"
 #include "management/common/context.h"
 #include "management/config/reload.h"
@@ -68,4 +69,12 @@ int control_put_entries(struct store_txn *txn, const struct directory *d)
             error = control_put_entry(txn, o);
     }
     return error;
+}
+
+void control_free_aside(const struct control *c, void (*free_it)(void *what), void *what)
+{
+    if (c->admin)
+        admin_work(c->admin, free_it, NULL, what);
+    else
+        free_it(what);
 }

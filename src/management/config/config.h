@@ -28,6 +28,8 @@ int control_load_directory_after(struct store *store, const struct directory *be
 int control_put_entry(struct store_txn *txn, const struct conf_object *object);
 /* Tells the connectors and the other rooms that the MTA has a new directory. */
 void control_follow_directory(struct control *c);
+/* Frees large data on the API's thread, because that may take long. */
+void control_free_aside(const struct control *c, void (*free_it)(void *what), void *what);
 /* The MTA stops: refuses a change that is not being committed yet. */
 void control_end_change(struct control *c);
 

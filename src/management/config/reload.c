@@ -7,25 +7,22 @@
 #include "api/server/server.h"
 #include "base/error.h"
 #include "management/common/context.h"
+#include "management/common/task.h"
 #include "management/config/config.h"
 #include "mta/active/active.h"
 #include "mta/config/settings.h"
-#include "store/fetch.h"
 #include "store/shared.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 
 struct reload {
-    struct control *c;
-    /* The next step runs from this timer, because the store also completes fetches while the MTA is
-     * being taken apart. */
-    struct io_timer *timer;
+    /* The step after the read runs from its timer, because the store also completes fetches while
+     * the MTA is being taken apart. */
+    struct task task;
     enum { IDLE, READING, PREPARING } state;
     bool with_api;
 
     /* These belong to the other threads while they work. */
-    struct store_fetch fetch;
     int error;
     char why[CONF_ERROR_TEXT];
     struct stored_directory stored;
@@ -51,18 +48,18 @@ static void directory_read(void *ctx, int result)
     struct reload *r = ctx;
 
     r->error = result;
-    mta_io(r->c->p.mta)->ops->timer_set(r->timer, 0);
+    task_wake_in(r, 0);
 }
 
 static void prepare(void *ctx)
 {
     struct reload *r = ctx;
-    struct mta *mta = r->c->p.mta;
+    struct mta *mta = r->task.c->p.mta;
     struct directory *directory = NULL;
     struct conf_errors errors;
 
     conf_errors_init(&errors, NULL);
-    if (r->stored.version > r->c->version)
+    if (r->stored.version > r->task.c->version)
         r->error =
             directory_finish_after(r->stored.loaded, mta_directory(mta), &directory, &errors);
     if (errors.count)
@@ -93,7 +90,7 @@ static void free_files(void *ctx)
 
 static void put_in_force(struct reload *r)
 {
-    struct control *c = r->c;
+    struct control *c = r->task.c;
 
     mta_adopt(c->p.mta, &r->settings);
     trust_take_files(c->p.connectors, r->large_files);
@@ -102,13 +99,8 @@ static void put_in_force(struct reload *r)
     control_set_version(c, r->stored.version);
     CONTROL_EVENT(c, EVENT_CONFIG_FOLLOWED, EV_INT("revision", r->stored.head.revision),
                   EV_STR("node", c->p.node));
-    if (c->admin) {
-        admin_work(c->admin, free_settings, NULL, r->settings);
-        admin_work(c->admin, free_files, NULL, r->large_files);
-    } else {
-        free_settings(r->settings);
-        free_files(r->large_files);
-    }
+    control_free_aside(c, free_settings, r->settings);
+    control_free_aside(c, free_files, r->large_files);
     r->settings = NULL;
     r->large_files = NULL;
 }
@@ -117,7 +109,7 @@ static void put_in_force(struct reload *r)
 static void conclude(void *ctx)
 {
     struct reload *r = ctx;
-    const struct control *c = r->c;
+    const struct control *c = r->task.c;
 
     if (r->with_api && !c->admin)
         return; /* the MTA stops */
@@ -127,10 +119,11 @@ static void conclude(void *ctx)
         put_in_force(r);
     if (r->error != X4_ECONFIG && r->error != X4_ESYNTAX)
         return;
-    r->c->refused = r->stored.version;
-    snprintf(r->c->refusal, sizeof(r->c->refusal), "%s", *r->why ? r->why : x4_strerror(r->error));
+    r->task.c->refused = r->stored.version;
+    snprintf(r->task.c->refusal, sizeof(r->task.c->refusal), "%s",
+             *r->why ? r->why : x4_strerror(r->error));
     CONTROL_EVENT(c, EVENT_CONFIG_NOT_FOLLOWED, EV_STR("node", c->p.node),
-                  EV_STR("detail", r->c->refusal));
+                  EV_STR("detail", r->task.c->refusal));
 }
 
 static void step(void *ctx)
@@ -138,27 +131,26 @@ static void step(void *ctx)
     struct reload *r = ctx;
 
     r->state = PREPARING;
-    r->with_api = r->c->admin != NULL;
-    if (!r->error && r->with_api && admin_work_alone(r->c->admin, prepare, conclude, r))
+    r->with_api = r->task.c->admin != NULL;
+    if (!r->error && r->with_api && admin_work_alone(r->task.c->admin, prepare, conclude, r))
         return;
-    if (!r->error && !r->with_api && !r->c->changing)
+    if (!r->error && !r->with_api && !r->task.c->changing)
         prepare(r);
     conclude(r);
 }
 
 void reload_follow(struct reload *r, int64_t version)
 {
-    if (r->state != IDLE || version <= r->c->version || version <= r->c->refused)
+    if (r->state != IDLE || version <= r->task.c->version || version <= r->task.c->refused)
         return;
     r->state = READING;
     *r->why = '\0';
-    r->fetch = (struct store_fetch){STORE_FETCH_ADMIN, read_directory, directory_read, r};
-    store_fetch(control_store(r->c), &r->fetch);
+    task_try_read(r, read_directory, directory_read);
 }
 
 void reload_start(struct reload *r)
 {
-    struct store *store = control_store(r->c);
+    struct store *store = control_store(r->task.c);
     struct revision_head head;
     int64_t version;
 
@@ -166,33 +158,20 @@ void reload_start(struct reload *r)
      * stays 0, and the first poll makes us load the directory again. */
     if (store_directory_version(store, &version) == X4_OK &&
         revision_read_head(store, &head) == X4_OK &&
-        head.revision == directory_revision(mta_directory(r->c->p.mta)))
-        control_set_version(r->c, version);
+        head.revision == directory_revision(mta_directory(r->task.c->p.mta)))
+        control_set_version(r->task.c, version);
+}
+
+static void clear(void *ctx)
+{
+    struct reload *r = ctx;
+
+    directory_unref(&r->stored.loaded);
+    mta_settings_free(&r->settings);
+    trust_read_ahead_free(&r->large_files);
 }
 
 struct reload *reload_new(struct control *c)
 {
-    struct reload *r = calloc(1, sizeof(*r));
-    struct io *io = mta_io(c->p.mta);
-
-    if (!r || !(r->timer = io->ops->timer_new(io, step, r))) {
-        free(r);
-        return NULL;
-    }
-    r->c = c;
-    return r;
-}
-
-void reload_free(struct reload **handle)
-{
-    struct reload *r = *handle;
-
-    *handle = NULL;
-    if (!r)
-        return;
-    mta_io(r->c->p.mta)->ops->timer_free(&r->timer);
-    directory_unref(&r->stored.loaded);
-    mta_settings_free(&r->settings);
-    trust_read_ahead_free(&r->large_files);
-    free(r);
+    return task_new_with_timer(c, NULL, sizeof(struct reload), clear, step);
 }

@@ -14,8 +14,8 @@ struct stored_directory {
 /* Fails like control_load_directory(); X4_ESTALE: it was changed meanwhile. */
 int control_read_directory(struct store *store, struct stored_directory *out);
 
-struct reload *reload_new(struct control *c); /* NULL: out of memory */
-void reload_free(struct reload **reload);
+/* It is a task, which task_free() ends. NULL: out of memory. */
+struct reload *reload_new(struct control *c);
 /* Finds the version of the directory with which the node starts. */
 void reload_start(struct reload *reload);
 /* The store has shown this version. If it is newer than ours, this begins to load it. */

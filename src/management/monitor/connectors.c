@@ -28,9 +28,12 @@ static json_t *state_of(struct control *c, const char *dn)
     return state;
 }
 
-static json_t *connector_json(struct control *c, const struct conf_object *o)
+static json_t *connector_json(struct control *c, const struct conf_object *o, const json_t *data)
 {
-    return state_of(c, o->dn);
+    json_t *state = state_of(c, o->dn);
+
+    (void)data;
+    return state ? state : json_null();
 }
 
 void control_connectors(void *ctx, const struct admin_query *query, struct admin_reply *reply)
@@ -39,7 +42,7 @@ void control_connectors(void *ctx, const struct admin_query *query, struct admin
 
     (void)query;
     queue_statistics_refresh(c->statistics);
-    control_list_objects(c, CONF_CONNECTOR, connector_json, reply);
+    control_list_objects(c, CONF_CONNECTOR, connector_json, NULL, reply);
 }
 
 void control_connector(void *ctx, const struct admin_query *query, struct admin_reply *reply)

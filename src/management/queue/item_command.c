@@ -10,12 +10,11 @@
 #include "mta/work/recipients.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 
 /* A command in progress. What its event says about the message is read first, because the item may
  * be gone afterwards. The event is logged when the result is durable. */
 struct running_command {
-    struct control *c;
+    struct task task;
     mta_done_fn *done; /* called at the end */
     void *ctx;
     struct admin_queue_order command;
@@ -28,29 +27,33 @@ struct running_command {
 
 static void find_subject(struct running_command *o)
 {
-    const struct mta_item *item = mta_find_item(control_mta(o->c), o->command.item);
+    const struct mta_item *item = mta_find_item(control_mta(o->task.c), o->command.item);
     struct store_queued rows;
     int error;
 
     if (!item)
         return;
     o->connector = arena_str(&o->arena, slice_str(item->queue->dn));
-    error = mta_item_rows(control_mta(o->c), item->id, &rows);
+    error = mta_item_rows(control_mta(o->task.c), item->id, &rows);
     o->mts_id = arena_str(&o->arena, rows.object.mts_id);
     if (error)
         return;
-    o->people = mta_item_correspondents(control_mta(o->c), o->command.item, &o->arena);
+    o->people = mta_item_correspondents(control_mta(o->task.c), o->command.item, &o->arena);
+}
+
+static void clear(void *ctx)
+{
+    arena_free(&((struct running_command *)ctx)->arena);
 }
 
 /* Returns NULL if there is no memory. */
 static struct running_command *
 command_new(struct control *c, const struct admin_queue_order *command, struct mta_done done)
 {
-    struct running_command *o = calloc(1, sizeof(*o));
+    struct running_command *o = task_new(c, NULL, sizeof(*o), clear);
 
     if (!o)
         return NULL;
-    o->c = c;
     o->command = *command;
     o->done = done.fn;
     o->ctx = done.ctx;
@@ -58,12 +61,6 @@ command_new(struct control *c, const struct admin_queue_order *command, struct m
     snprintf(o->user, sizeof(o->user), "%s", done.user);
     find_subject(o);
     return o;
-}
-
-static void command_free(struct running_command *o)
-{
-    arena_free(&o->arena);
-    free(o);
 }
 
 static void log_command(const struct running_command *o)
@@ -77,7 +74,7 @@ static void log_command(const struct running_command *o)
     const struct admin_queue_order *command = &o->command;
     bool returned = command->action == ADMIN_QUEUE_RETURN;
 
-    CONTROL_EVENT(o->c, events[command->action], EV_STR("mts-id", o->mts_id),
+    CONTROL_EVENT(o->task.c, events[command->action], EV_STR("mts-id", o->mts_id),
                   EV_STR("originator", o->people.originator), EV_STR("to", o->people.recipients),
                   EV_STR("connector", o->connector), EV_STR("user", o->user),
                   EV_STR("priority", command->action == ADMIN_QUEUE_PRIORITY
@@ -94,7 +91,7 @@ static void carried_out(void *ctx, int result)
     if (result == X4_OK)
         log_command(o);
     o->done(o->ctx, result);
-    command_free(o);
+    task_free(o);
 }
 
 static int reroute_obstacle(const struct admin_queue_order *command, const struct mta_item *item)
@@ -144,9 +141,9 @@ static int begin_command(struct running_command *o)
 {
     const struct mta_done done = {.fn = carried_out, .ctx = o, .user = o->user};
     const struct admin_queue_order *command = &o->command;
-    struct mta *mta = control_mta(o->c);
+    struct mta *mta = control_mta(o->task.c);
     const struct mta_item *item = mta_find_item(mta, command->item);
-    const int obstacle = item ? queue_command_obstacle(o->c, command, item) : X4_ENOTFOUND;
+    const int obstacle = item ? queue_command_obstacle(o->task.c, command, item) : X4_ENOTFOUND;
 
     if (obstacle)
         return obstacle;
@@ -169,8 +166,8 @@ int queue_command_run(struct control *c, const struct admin_queue_order *command
     struct running_command *o = command_new(c, command, done);
     int error = o ? begin_command(o) : X4_ENOMEM;
 
-    if (error && o)
-        command_free(o);
+    if (error)
+        task_free(o);
     return error;
 }
 

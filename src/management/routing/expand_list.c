@@ -348,9 +348,10 @@ void control_expansion(void *ctx, const struct admin_query *query, struct admin_
     buf_free(&why);
 }
 
-static json_t *list_json(struct control *c, const struct conf_object *list)
+static json_t *list_json(struct control *c, const struct conf_object *list, const json_t *data)
 {
     (void)c;
+    (void)data;
     return json_pack("{s:s, s:s, s:s*, s:I}", "list", list->dn, "address",
                      conf_item(list, "addresses", 0), "owner", conf_str(list, "owner"), "members",
                      (json_int_t)conf_count(list, "members"));
@@ -359,5 +360,5 @@ static json_t *list_json(struct control *c, const struct conf_object *list)
 void control_lists(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     (void)query;
-    control_list_objects(ctx, CONF_LIST, list_json, reply);
+    control_list_objects(ctx, CONF_LIST, list_json, NULL, reply);
 }

@@ -69,11 +69,7 @@ static json_t *explanation(const struct meaning *m, const json_t *detail)
     return first ? json_string(first) : NULL;
 }
 
-static void copy_member(json_t *to, const char *name, json_t *value)
-{
-    if (value)
-        json_object_set(to, name, value);
-}
+/* This file copies members with json_object_set(), which does nothing if the value is missing. */
 
 /* Returns the recipient's member of by_address, and adds it if it is new. */
 static json_t *find_recipient(const struct tracked_message *m, const json_t *name)
@@ -96,8 +92,8 @@ static void note_outcome(json_t *known, const struct meaning *m, const struct st
     json_t *recipient = json_array_get(known, 0), *rank = json_array_get(known, 1);
 
     for (size_t i = 0; i < sizeof(copied) / sizeof(copied[0]); i++)
-        copy_member(recipient, copied[i], json_object_get(detail, copied[i]));
-    copy_member(recipient, "why", json_object_get(detail, "detail"));
+        json_object_set(recipient, copied[i], json_object_get(detail, copied[i]));
+    json_object_set(recipient, "why", json_object_get(detail, "detail"));
     if (json_integer_value(rank) > m->rank)
         return;
     json_integer_set(rank, m->rank);
@@ -128,8 +124,8 @@ static void add_redirection(struct tracked_message *m, const struct store_track 
     if (to && slice_eq(t->action, SLICE_LIT("redirected"))) {
         const json_t *before = json_array_get(find_recipient(m, address), 0);
 
-        copy_member(json_array_get(find_recipient(m, to), 0), "report-requested",
-                    json_object_get(before, "report-requested"));
+        json_object_set(json_array_get(find_recipient(m, to), 0), "report-requested",
+                        json_object_get(before, "report-requested"));
     } else if (intended) {
         const char *name;
         json_t *step = json_pack("{s:O*}", "to", address), *known = find_recipient(m, intended);
@@ -185,8 +181,8 @@ static void add_arrival(struct tracked_message *m, const struct store_track *t,
         return; /* It is a further copy, or has more recipients. */
     json_object_set_new(m->json, "time-ms", json_integer((json_int_t)t->time_ms));
     for (i = 0; i < sizeof(copied) / sizeof(copied[0]); i++)
-        copy_member(m->json, copied[i], json_object_get(detail, copied[i]));
-    copy_member(m->json, "source", json_object_get(detail, "from")); /* name in release 0.1.0 */
+        json_object_set(m->json, copied[i], json_object_get(detail, copied[i]));
+    json_object_set(m->json, "source", json_object_get(detail, "from")); /* name in release 0.1.0 */
 }
 
 /* A report becomes overdue some time after the transfer. A message that is still here awaits none
