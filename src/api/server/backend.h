@@ -111,9 +111,8 @@ struct admin_event_reader {
 
 /* The request for a CALL of api/spec/routes.inc; valid during the call. */
 struct admin_query {
-    const struct conf_object
-        *object;    /* {dn} of the path, of any class unless OF_CLASS(); or NULL */
-    int64_t id;     /* {id} of the path */
+    const struct conf_object *object; /* {dn} of the path, see OF_CLASS(); or NULL */
+    int64_t id;                       /* {id} of the path */
     json_t *params; /* those given, checked by the types and bounds of the route */
     json_t *body;   /* an object, if the route has a body */
 };
