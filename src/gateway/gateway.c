@@ -5,6 +5,7 @@
 
 #include "daemon/daemon.h"
 #include "gateway/core/node.h"
+#include "gateway/p1/credentials.h"
 #include "gateway/p1/p1.h"
 #include "gateway/server.h"
 #include "gateway/settings/api.h"
@@ -23,13 +24,15 @@ int gateway_load(struct gateway *g, const char *path, struct why *why)
     return error || conf_str(&g->node, "directory") ? error : api_open(g, why);
 }
 
-int gateway_test(const struct gateway *g, const struct gateway_listener *listeners, struct why *why)
+int gateway_test(struct gateway *g, const struct gateway_listener *listeners, struct why *why)
 {
     const struct gateway_listener p1 = p1_listener(g);
     struct settings *s = NULL;
     json_t *extract;
     int error = state_check(g, why);
 
+    if (!error)
+        error = credentials_open(g, true, why);
     if (error)
         return error;
     for (const struct gateway_listener *l = listeners; l->serve; l++) {
@@ -60,6 +63,8 @@ int gateway_run(struct gateway *g, const struct gateway_listener *listeners, str
     int error = daemon_open_log(g->program->name, &g->node, &g->log, why->text, sizeof(why->text));
 
     if (!error)
+        error = credentials_open(g, false, why);
+    if (!error)
         error = state_open(g, why);
     if (!error)
         error = in_force_open(g, why);
@@ -72,6 +77,7 @@ int gateway_run(struct gateway *g, const struct gateway_listener *listeners, str
 void gateway_free(struct gateway *g)
 {
     p1_pool_free(&g->pool);
+    credentials_close(&g->credentials);
     in_force_close(&g->in_force);
     state_close(&g->state);
     log_free(&g->log);

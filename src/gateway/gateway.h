@@ -29,8 +29,7 @@ struct gateway_listener {
  * Start sandboxes before, so that they do not inherit its passwords. */
 int gateway_load(struct gateway *g, const char *path, struct why *why);
 /* For the option -t: tries what a start would need, and says the result on standard output. */
-int gateway_test(const struct gateway *g, const struct gateway_listener *listeners,
-                 struct why *why);
+int gateway_test(struct gateway *g, const struct gateway_listener *listeners, struct why *why);
 /* Confines the process, and serves the listeners and the MTA until a signal says to stop. It needs
  * daemon_prepare_threads(). */
 int gateway_run(struct gateway *g, const struct gateway_listener *listeners, struct why *why);

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Accepts a gateway's connections on the main thread and gives each a thread of its own. A further
- * thread renews the settings and releases what has been idle. */
+ * thread renews the settings and certificates, and releases what has been idle. */
 #include "gateway/server.h"
 
 #include "daemon/daemon.h"
 #include "gateway/core/connection.h"
+#include "gateway/p1/credentials.h"
 #include "gateway/p1/p1.h"
 #include "gateway/settings/in_force.h"
 #include "gateway/state/state.h"
@@ -63,8 +64,11 @@ static void *keep_house(void *ctx)
     const struct gateway *g = s->gateway;
 
     while (connection_is_quiet(g->stop, clock_ms() + SECOND_MS)) {
+        const bool reload = atomic_exchange(&s->reload, false);
+
         g->program->keep_house(g);
-        in_force_renew(g, atomic_exchange(&s->reload, false));
+        credentials_renew(g, reload);
+        in_force_renew(g, reload);
         p1_pool_release(g->pool, ASSOCIATION_IDLE_MS);
         state_sweep(g->state);
     }

@@ -338,7 +338,8 @@ int link_secure(struct link *l, const struct tls_bundle *identity, enum tls_role
     const struct tls_params params = {.identity = identity,
                                       .role = role,
                                       .only_1_3 = only_1_3,
-                                      .check = role == TLS_CLIENT ? l->user->check : NULL,
+                                      .check = role == TLS_CLIENT ? l->user->check
+                                                                  : l->user->check_caller,
                                       .ctx = l->ctx};
 
     l->tls = tls_new(&params);

@@ -19,6 +19,8 @@ struct link_user {
     void (*greeted)(void *ctx, bool with_tls);
     /* As a TLS client: is it the peer that we want? It has got nothing from the stack yet. */
     bool (*check)(void *ctx, const struct tls_bundle *shown, struct tls_verdict *verdict);
+    /* The same as a TLS server. NULL: the user judges tls_peer() once it knows who is calling. */
+    bool (*check_caller)(void *ctx, const struct tls_bundle *shown, struct tls_verdict *verdict);
     void (*event)(void *ctx, const struct stack_event *event);
     /* All events are handled: makes requests that depend on the state or the clock. Returns when it
      * must be called again at the latest, monotonic. May be NULL. */

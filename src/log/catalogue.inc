@@ -403,7 +403,7 @@ EVENT(TLS_FILE_READ, 20363, INFO, SECURITY,
       "{attribute} {file} of {object} is in use, valid until {ends}", "")
 EVENT(TLS_FILE_UNUSABLE, 20364, ERROR, SECURITY,
       "{attribute} {file} of {object} cannot be used: {detail}; {effect}",
-      "Correct the file, and let the user of x400d read it. It is read again within 10 seconds, and what is not valid yet is taken when its time has come. If a certificate is meant to come from another authority, or a revocation list to be an older one, give its file a new name.")
+      "Correct the file, and let the daemon's user read it. It is read again within 10 seconds, and what is not valid yet is taken when its time has come. If a certificate is meant to come from another authority, or a revocation list to be an older one, give its file a new name.")
 EVENT(TLS_IN_USE, 20365, INFO, SECURITY,
       "association {association} with {connector} uses TLS {version} ({cipher}); the peer is {subject}, SHA-256 {fingerprint}", "")
 EVENT(TLS_FILE_DOUBTFUL, 20366, WARNING, SECURITY,
@@ -464,6 +464,9 @@ EVENT(GATEWAY_NO_POLICY, 20507, WARNING, CONFIG,
       "Postfix cannot ask about recipients: {detail}",
       "Postfix defers mail for X.400 from outside. The gateway's user must own the socket's "
       "directory, and the unit must have it in ReadWritePaths. Then restart x400gw.")
+EVENT(GATEWAY_TLS_FAILED, 20508, WARNING, SECURITY,
+      "TLS between the gateway and {peer} failed ({direction}; check: {check}): {detail}",
+      "Mail waits, and is not passed in the clear. Compare tls at both ends, and the MTA's certificate with trust-anchors, remote-certificate-name or remote-certificates in the gateway's node file.")
 EVENT(GATEWAY_TO_X400, 20510, INFO, X400,
       "{mts-id}: from <{sender}> to X.400 (recipients: {recipients}, {size} octets)", "")
 EVENT(GATEWAY_MAIL_REFUSED, 20511, INFO, X400,

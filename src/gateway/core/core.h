@@ -22,6 +22,7 @@ struct gateway {
     struct state *state;
     struct api *api; /* NULL if the settings come from a site file instead of x400d */
     struct in_force *in_force;
+    struct credentials *credentials; /* for TLS with the MTA; NULL if P1 is in the clear */
     struct p1_pool *pool;
     int stop; /* This descriptor becomes readable when the gateway is to stop. */
 };

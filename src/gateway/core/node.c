@@ -25,6 +25,19 @@ static void check_sockets(struct conf_spot file, const struct conf_object *node,
     }
 }
 
+/* Somebody who names certificates expects TLS, and must not get the clear for a forgotten line. */
+static void check_tls(struct conf_spot file, const struct conf_object *node)
+{
+    const struct conf_spot spot = conf_at_key(file, "tls");
+    const bool has_own = conf_str(node, "certificate") != NULL;
+    const bool has_trust = conf_str(node, "trust-anchors") || conf_str(node, "remote-certificates");
+
+    if (conf_enum(node, "tls") && !(has_own && has_trust))
+        conf_error_add(&spot, "needs certificate, and trust-anchors or remote-certificates");
+    else if (!json_object_get(node->json, "tls") && (has_own || has_trust))
+        conf_error_add(&file, "certificates are named, so add tls: required, or else tls: off");
+}
+
 static void read_document(struct gateway *g, const struct conf_document *document,
                           struct conf_errors *errors)
 {
@@ -35,6 +48,7 @@ static void read_document(struct gateway *g, const struct conf_document *documen
         return;
     check_sockets(spot, &g->node, g->program->sockets);
     check_sockets(spot, &g->node, p1_sockets);
+    check_tls(spot, &g->node);
     if (json_object_get(g->node.json, "control") && conf_str(&g->node, "directory"))
         conf_error_add(&spot, "give either control or directory");
 }

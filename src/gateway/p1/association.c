@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Sets up a P1 association of the gateway on link/, binds it with the names and passwords of the
- * node file, and waits for its events on the calling thread. */
+/* Sets up a P1 association of the gateway on link/, with TLS if the node file requires it, binds it
+ * with the names and passwords of that file, and waits for its events on the calling thread. */
 #include "gateway/p1/association.h"
 
+#include "gateway/p1/credentials.h"
 #include "mts/time.h"
 #include "p1/p1_bind.h"
 
@@ -35,7 +36,35 @@ static void on_ended(void *ctx)
     ((struct p1_association *)ctx)->over = true;
 }
 
-static const struct link_user link_user = {.event = on_event, .ended = on_ended};
+/* This is part of the handshake in both roles, so that a wrong peer never gets to a bind. */
+static bool check_peer(void *ctx, const struct tls_bundle *shown, struct tls_verdict *verdict)
+{
+    struct p1_association *a = ctx;
+
+    a->generation = credentials_generation(a->gateway);
+    return credentials_check(a->gateway, shown, a->initiator ? TLS_SERVER : TLS_CLIENT, verdict);
+}
+
+static void on_greeted(void *ctx, bool with_tls)
+{
+    struct p1_association *a = ctx;
+    const bool required = a->gateway->credentials != NULL;
+
+    if (required && !with_tls)
+        tls_fail(&a->verdict, TLS_CHECK_REQUIRED, "the call is in the clear");
+    else if (with_tls && !required)
+        tls_fail(&a->verdict, TLS_CHECK_HANDSHAKE,
+                 "the peer uses TLS, but the node file has tls: off");
+    else if (with_tls && credentials_secure(a->gateway, &a->link, TLS_SERVER))
+        tls_fail(&a->verdict, TLS_CHECK_HANDSHAKE, "%s", x4_strerror(X4_ENOMEM));
+    if (a->verdict.failed)
+        link_end(&a->link);
+}
+
+static const struct link_user as_initiator = {
+    .check = check_peer, .event = on_event, .ended = on_ended};
+static const struct link_user as_responder = {
+    .greeted = on_greeted, .check_caller = check_peer, .event = on_event, .ended = on_ended};
 
 /* ---- life ------------------------------------------------------------------------------------ */
 
@@ -58,7 +87,8 @@ static int start_link(struct p1_association *a, struct io_conn *conn)
         .user_reference = conf_str(keys, "mta-name"),
         .utctime = utctime,
     };
-    const int error = link_init(&a->link, &a->io.io, &link_user, a);
+    const int error =
+        link_init(&a->link, &a->io.io, a->initiator ? &as_initiator : &as_responder, a);
 
     mts_utctime_print(clock_wall_ms(), utctime);
     return error ? error : link_accept(&a->link, conn, &params);
@@ -80,7 +110,8 @@ struct p1_association *p1_association_new(const struct gateway *g, int fd, bool 
     }
     if (getpeername(fd, &address.u.any, &len) == 0)
         io_addr_print(&address, true, a->peer);
-    if (initiator && p1_association_bind(a))
+    if (initiator &&
+        ((g->credentials && credentials_secure(g, &a->link, TLS_CLIENT)) || p1_association_bind(a)))
         p1_association_free(&a);
     return a;
 }
@@ -103,6 +134,16 @@ void p1_association_free(struct p1_association **association)
     free(a);
 }
 
+/* The reason stays in the log, because what is in why may end up in a report to a stranger. */
+static void log_tls_failure(struct p1_association *a)
+{
+    GATEWAY_EVENT(a->gateway, EVENT_GATEWAY_TLS_FAILED,
+                  EV_STR("direction", a->initiator ? "outgoing" : "incoming"),
+                  EV_STR("peer", a->peer), EV_STR("check", tls_check_name(a->verdict.failed)),
+                  EV_STR("detail", a->verdict.text));
+    why_set(&a->why, X4_ENET, "TLS has failed; the gateway's log says why");
+}
+
 int p1_association_run(struct p1_association *a, p1_handler *handle, void *ctx)
 {
     int error = X4_OK;
@@ -116,7 +157,22 @@ int p1_association_run(struct p1_association *a, p1_handler *handle, void *ctx)
     a->handle = NULL;
     if (error && !a->over)
         why_set(&a->why, error, "no answer in time");
-    return a->result < 0 ? a->result : error;
+    if (a->result < 0)
+        error = a->result;
+    if (error && error != X4_ESTATE &&
+        (a->verdict.failed || link_tls_failed(&a->link, &a->verdict)))
+        log_tls_failure(a);
+    return error;
+}
+
+bool p1_association_is_outdated(const struct p1_association *a)
+{
+    return a->generation != credentials_generation(a->gateway);
+}
+
+int p1_association_recheck(struct p1_association *a)
+{
+    return check_peer(a, tls_peer(a->link.tls), &a->verdict) ? X4_OK : X4_EDENIED;
 }
 
 /* ---- the bind -------------------------------------------------------------------------------- */

@@ -19,7 +19,9 @@ struct p1_association {
     struct blocking_io io;
     struct link link;
     char peer[IO_ADDR_TEXT];
-    p1_handler *handle; /* NULL once the present wait is over */
+    unsigned generation;        /* of the credentials that the peer was checked with */
+    struct tls_verdict verdict; /* why TLS has failed, if it has */
+    p1_handler *handle;         /* NULL once the present wait is over */
     void *ctx;
     int result;     /* of that wait */
     bool over;      /* The link has ended. */
@@ -34,8 +36,13 @@ void p1_association_free(struct p1_association **association);
 
 /* Passes events to the handler until it returns something other than X4_OK. The result is X4_OK for
  * P1_DONE, or else the handler's error, X4_ENET if the association has ended, X4_ETIMEOUT at
- * io.deadline, or for a responder X4_ESTATE when the gateway stops. */
+ * io.deadline, or for a responder X4_ESTATE when the gateway stops. A failure of TLS is logged
+ * here. */
 int p1_association_run(struct p1_association *a, p1_handler *handle, void *ctx);
+/* Says whether the credentials for TLS have been renewed since the peer was checked. */
+bool p1_association_is_outdated(const struct p1_association *a);
+/* Checks the peer's certificate again. After X4_EDENIED the handler must return that error. */
+int p1_association_recheck(struct p1_association *a);
 /* Sends the gateway's name and password, to open the association or to accept it. */
 int p1_association_bind(struct p1_association *a);
 /* Returns X4_EDENIED unless the bind has the MTA's name and password. */

@@ -168,6 +168,8 @@ static struct slot *take_open(struct p1_pool *pool, int64_t deadline, struct why
         /* Input on an idle association means that the MTA has ended it. */
         if (slot->association && !connection_is_quiet(slot->association->io.fd, 0))
             p1_association_free(&slot->association);
+        if (slot->association && p1_association_is_outdated(slot->association))
+            release(&slot->association);
         if (!slot->association)
             slot->association = call(pool->gateway, deadline, why);
         if (slot->association)

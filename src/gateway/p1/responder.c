@@ -55,12 +55,16 @@ static void forget_apdu(struct responder *r)
     r->receiving = false;
 }
 
-static void on_start(struct responder *r)
+/* An association can stay open for days, and must not outlast the trust in its peer. */
+static int on_start(struct responder *r)
 {
+    if (p1_association_is_outdated(r->association) && p1_association_recheck(r->association))
+        return X4_EDENIED;
     forget_apdu(r);
     r->receiving = true;
     p1_in_init(&r->apdu, take_content, r);
     spool_open(&r->content, r->gateway);
+    return X4_OK;
 }
 
 /* A failure is always temporary: what can never pass is reported by the program, and acknowledged.
@@ -81,7 +85,7 @@ static int handle(struct responder *r, const struct stack_event *event)
     switch (event->type) {
     case STACK_EV_OPEN_IND: return on_open(r, event->u.open.bind);
     case STACK_EV_TURN_PLEASE: return stack_turn_give(stack, clock_ms());
-    case STACK_EV_RECEIVE_START: on_start(r); break;
+    case STACK_EV_RECEIVE_START: return on_start(r);
     case STACK_EV_RECEIVE_DATA: p1_in_put(&r->apdu, event->u.data); break;
     case STACK_EV_RECEIVE_CHECKPOINT: /* This promises nothing, because no transfer is resumed. */
         return stack_checkpoint_secured(stack, event->u.checkpoint, clock_ms());

@@ -29,7 +29,7 @@ static const char usage[] =
     "  -V, --version      the version\n"
     "\n"
     "x400gw stays in the foreground. SIGTERM stops it; SIGHUP reopens the log files\n"
-    "and reads the gateway object again.\n"
+    "and reads the gateway object and the certificates again.\n"
     "Exit status: 0 success, 1 failure, 2 wrong usage, 78 wrong configuration.\n";
 
 #define NODE_MTA_NAME "\"X400GW\""

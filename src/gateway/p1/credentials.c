@@ -1,0 +1,158 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Keeps the certificates and the key for TLS between a gateway and its MTA, renews them from their
+ * files, and checks the MTA's certificate with them. */
+#include "gateway/p1/credentials.h"
+
+#include "daemon/certificate_file.h"
+#include "mts/time.h"
+
+#include <stdatomic.h>
+#include <stdlib.h>
+
+/* Our own certificate comes last, because it is tried against the anchors. */
+enum { ANCHORS, PINS, OWN, FILES };
+static const char *const keys[FILES] = {"trust-anchors", "remote-certificates", "certificate"};
+
+enum { TIME_TEXT = 24 };
+
+struct credentials {
+    pthread_mutex_t lock; /* It is held while a bundle is used or replaced. */
+    struct certificate_file files[FILES];
+    atomic_uint generation;
+};
+
+static bool is_only_1_3(const struct gateway *g)
+{
+    return !conf_bool(&g->node, "allow-tls12");
+}
+
+/* Returns whether the file's contents are now in use. They may have a problem even then. */
+static bool take(const struct gateway *g, struct certificate_file *f)
+{
+    struct credentials *c = g->credentials;
+    const struct tls_trial trial = {.anchors = c->files[ANCHORS].in_use,
+                                    .calls = true,
+                                    .answers = true,
+                                    .only_1_3 = is_only_1_3(g)};
+    struct tls_bundle *offered;
+    bool taken;
+
+    pthread_mutex_lock(&c->lock);
+    offered = certificate_file_offer(f, trial);
+    taken = offered != NULL;
+    if (taken) {
+        certificate_file_use(f, &offered);
+        c->generation++;
+    }
+    pthread_mutex_unlock(&c->lock);
+    return taken;
+}
+
+static void log_file(const struct gateway *g, size_t i, bool taken)
+{
+    const struct certificate_file *f = &g->credentials->files[i];
+    char ends[TIME_TEXT] = "further notice";
+
+    if (tls_bundle_ends(f->in_use) != INT64_MAX)
+        mts_time_print_iso(tls_bundle_ends(f->in_use), ends);
+    if (!taken)
+        GATEWAY_EVENT(g, EVENT_TLS_FILE_UNUSABLE, EV_STR("object", g->program->name),
+                      EV_STR("attribute", keys[i]), EV_STR("file", f->blamed),
+                      EV_STR("detail", f->problem),
+                      EV_STR("effect", "what was read before stays in use"));
+    else if (*f->problem)
+        GATEWAY_EVENT(g, EVENT_TLS_FILE_DOUBTFUL, EV_STR("object", g->program->name),
+                      EV_STR("attribute", keys[i]), EV_STR("file", f->blamed),
+                      EV_STR("detail", f->problem));
+    else
+        GATEWAY_EVENT(g, EVENT_TLS_FILE_READ, EV_STR("object", g->program->name),
+                      EV_STR("attribute", keys[i]), EV_STR("file", f->blamed),
+                      EV_STR("ends", ends));
+}
+
+int credentials_open(struct gateway *g, bool is_test, struct why *why)
+{
+    if (!conf_enum(&g->node, "tls"))
+        return X4_OK;
+    g->credentials = malloc(sizeof(*g->credentials));
+    if (!g->credentials)
+        return why_no_memory(why);
+    *g->credentials = (struct credentials){.lock = PTHREAD_MUTEX_INITIALIZER};
+    for (size_t i = 0; i < FILES; i++) {
+        struct certificate_file *f = &g->credentials->files[i];
+        const char *path = conf_str(&g->node, keys[i]);
+
+        if (!path)
+            continue;
+        if (i == OWN)
+            certificate_file_init(f, TLS_IDENTITY, path, conf_str(&g->node, "private-key"),
+                                  conf_str(&g->node, "passphrase-file"));
+        else
+            certificate_file_init(f, TLS_CERTIFICATES, path, NULL, NULL);
+        if (!take(g, f) || (is_test && *f->problem))
+            return why_set(why, X4_ECONFIG, "%s cannot be used: %s: %s", keys[i], f->blamed,
+                           f->problem);
+        if (!is_test)
+            log_file(g, i, true);
+    }
+    return X4_OK;
+}
+
+void credentials_close(struct credentials **credentials)
+{
+    for (size_t i = 0; *credentials && i < FILES; i++)
+        certificate_file_free(&(*credentials)->files[i]);
+    free(*credentials);
+    *credentials = NULL;
+}
+
+void credentials_renew(const struct gateway *g, bool reload)
+{
+    for (size_t i = 0; g->credentials && i < FILES; i++) {
+        struct certificate_file *f = &g->credentials->files[i];
+        char logged[sizeof(f->problem)];
+        bool taken;
+
+        if (reload ? !f->source.path
+                   : !certificate_file_has_settled(f) || !certificate_file_is_due(f))
+            continue;
+        memcpy(logged, f->problem, sizeof(logged));
+        taken = take(g, f);
+        if (taken || reload || strcmp(logged, f->problem) != 0)
+            log_file(g, i, taken);
+    }
+}
+
+unsigned credentials_generation(const struct gateway *g)
+{
+    return g->credentials ? g->credentials->generation : 0;
+}
+
+int credentials_secure(const struct gateway *g, struct link *link, enum tls_role own_role)
+{
+    struct credentials *c = g->credentials;
+    int error;
+
+    pthread_mutex_lock(&c->lock);
+    error = link_secure(link, c->files[OWN].in_use, own_role, is_only_1_3(g));
+    pthread_mutex_unlock(&c->lock);
+    return error;
+}
+
+bool credentials_check(const struct gateway *g, const struct tls_bundle *shown,
+                       enum tls_role peer_role, struct tls_verdict *verdict)
+{
+    struct credentials *c = g->credentials;
+    const char *name = conf_str(&g->node, "remote-certificate-name");
+    struct tls_expected expected = {.name = name ? name : conf_str(&g->node, "remote-mta-name"),
+                                    .role = peer_role,
+                                    .now_ms = clock_wall_ms()};
+    bool passes;
+
+    pthread_mutex_lock(&c->lock);
+    expected.pinned = c->files[PINS].in_use;
+    expected.anchors = c->files[ANCHORS].in_use;
+    passes = tls_check_peer(shown, &expected, verdict);
+    pthread_mutex_unlock(&c->lock);
+    return passes;
+}

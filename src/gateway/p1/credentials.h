@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What a gateway needs for TLS with its MTA: its own certificate and key, and the certificates by
+ * which it knows the MTA. They come from the files that the node file names, and are replaced while
+ * the gateway runs. Any thread may use them. */
+#pragma once
+
+#include "gateway/core/core.h"
+#include "link/link.h"
+
+/* Sets g->credentials, if the node file requires TLS. A file that cannot be read is X4_ECONFIG. One
+ * with a fault that may pass, such as a certificate that is not valid now, is used and logged; but
+ * for a test, which has no log, that is an error too. */
+int credentials_open(struct gateway *g, bool is_test, struct why *why);
+void credentials_close(struct credentials **credentials);
+/* Reads the files that have changed, or with reload all of them, and takes what does not do worse
+ * than what is in use. Only one thread may call it. */
+void credentials_renew(const struct gateway *g, bool reload);
+/* This number changes whenever a file is taken into use. */
+unsigned credentials_generation(const struct gateway *g);
+
+/* Begins TLS on the link, with the gateway's certificate. */
+int credentials_secure(const struct gateway *g, struct link *link, enum tls_role own_role);
+/* Says whether the certificates that a peer has shown are those of the MTA. */
+bool credentials_check(const struct gateway *g, const struct tls_bundle *shown,
+                       enum tls_role peer_role, struct tls_verdict *verdict);
