@@ -17,6 +17,20 @@ struct list {
     for (struct list *it = (head)->next, *it##_next = it->next; it != (head);                      \
          it = it##_next, it##_next = it->next)
 
+/* The same two loops with a variable that points to each item, whose link is the given member. */
+#define LIST_FOR(type, item, head, member)                                                         \
+    for (type *item = list_after(head, head, offsetof(type, member)); item;                        \
+         item = list_after(head, &(item)->member, offsetof(type, member)))
+#define LIST_FOR_SAFE(type, item, head, member)                                                    \
+    for (type *item = list_after(head, head, offsetof(type, member)), *item##_next = NULL;         \
+         item && (item##_next = list_after(head, &(item)->member, offsetof(type, member)), true);  \
+         item = item##_next)
+
+static inline void *list_after(const struct list *head, const struct list *at, size_t offset)
+{
+    return at->next == head ? NULL : (char *)at->next - offset;
+}
+
 static inline void list_init(struct list *l)
 {
     l->prev = l;

@@ -147,16 +147,11 @@ static void follow_every_connector(const struct following *f)
 {
     const struct directory *d = mta_directory(f->all->mta);
 
-    LIST_EACH(it, &f->all->connectors)
-    {
-        LIST_ITEM(it, struct connector, link)->stale = true;
-    }
+    LIST_FOR(struct connector, c, &f->all->connectors, link)
+        c->stale = true;
     for (const struct conf_object *o = NULL; (o = directory_next(d, CONF_CONNECTOR, o)) != NULL;)
         follow_connector(f->all, o, f->credentials_changed);
-    LIST_EACH_SAFE(it, &f->all->connectors)
-    {
-        struct connector *c = LIST_ITEM(it, struct connector, link);
-
+    LIST_FOR_SAFE(struct connector, c, &f->all->connectors, link) {
         if (c->stale && !c->removed)
             remove_connector(c);
     }
@@ -225,8 +220,7 @@ void connectors_configure(struct connectors *all)
     }
     if (f.some || f.every)
         trust_configure(all);
-    CONNECTORS_EACH_KIND(k, all)
-    {
+    CONNECTORS_EACH_KIND(k, all) {
         if (k->kind->configured)
             k->kind->configured(k->state, f.some || f.every);
     }
@@ -245,8 +239,7 @@ int64_t connectors_stop_timeout_ms(const struct connectors *all)
 
 static void drain_kinds(struct connectors *all, bool overdue)
 {
-    CONNECTORS_EACH_KIND(k, all)
-    {
+    CONNECTORS_EACH_KIND(k, all) {
         if (k->kind->drain)
             k->kind->drain(k->state, overdue);
     }
@@ -282,10 +275,8 @@ void connectors_drain(struct connectors *all, void (*done)(void *ctx), void *ctx
     all->drained = done;
     all->drained_ctx = ctx;
     mta_node_ops(all->mta)->hand_over(all->mta);
-    LIST_EACH(it, &all->stacks)
-    {
-        connector_stack_close(LIST_ITEM(it, struct connector_stack, link));
-    }
+    LIST_FOR(struct connector_stack, s, &all->stacks, link)
+        connector_stack_close(s);
     all->io->ops->timer_set(all->drain_timer, 0);
 }
 
@@ -345,8 +336,7 @@ void connectors_free(struct connectors **handle)
         return;
     all->draining = true;
     connectors_end_lookups(all);
-    CONNECTORS_EACH_KIND(k, all)
-    {
+    CONNECTORS_EACH_KIND(k, all) {
         if (k->kind->stop)
             k->kind->stop(k->state);
     }
@@ -355,9 +345,7 @@ void connectors_free(struct connectors **handle)
     while (!list_empty(&all->stacks))
         connector_stack_free(LIST_ITEM(all->stacks.next, struct connector_stack, link));
     CONNECTORS_EACH_KIND(k, all)
-    {
         free(k->state);
-    }
     all->io->ops->timer_free(&all->drain_timer);
     all->io->ops->timer_free(&all->listen_timer);
     trust_free(all);

@@ -105,8 +105,6 @@ int connectors_resolve(struct connectors *all, const char *name, connector_answe
 
 void connectors_end_lookups(struct connectors *all)
 {
-    LIST_EACH_SAFE(it, &all->host_lookups)
-    {
-        give_up(LIST_ITEM(it, struct host_lookup, link));
-    }
+    LIST_FOR_SAFE(struct host_lookup, q, &all->host_lookups, link)
+        give_up(q);
 }

@@ -30,8 +30,7 @@ static void incoming(void *ctx, struct io_conn *conn, const struct io_addr *remo
 {
     const struct listener *l = ctx;
 
-    CONNECTORS_EACH_KIND(k, l->stack->all)
-    {
+    CONNECTORS_EACH_KIND(k, l->stack->all) {
         if (k->kind->incoming && k->kind->incoming(k->state, l->stack, conn, remote, local))
             return;
     }
@@ -86,12 +85,8 @@ static bool covers(const struct io_addr *wide, const struct io_addr *a)
 /* Another listener whose socket gets the calls to this address; NULL: none. */
 static struct listener *who_hears(const struct listener *l)
 {
-    LIST_EACH(it, &l->stack->all->stacks)
-    {
-        LIST_EACH(lt, &LIST_ITEM(it, struct connector_stack, link)->listeners)
-        {
-            struct listener *other = LIST_ITEM(lt, struct listener, link);
-
+    LIST_FOR(struct connector_stack, s, &l->stack->all->stacks, link) {
+        LIST_FOR(struct listener, other, &s->listeners, link) {
             if (other != l && other->io && covers(&other->wanted, &l->wanted))
                 return other;
         }
@@ -106,12 +101,8 @@ static bool let_in(const struct listener *l, bool let)
 {
     bool any = false;
 
-    LIST_EACH(it, &l->stack->all->stacks)
-    {
-        LIST_EACH(lt, &LIST_ITEM(it, struct connector_stack, link)->listeners)
-        {
-            const struct listener *other = LIST_ITEM(lt, struct listener, link);
-
+    LIST_FOR(struct connector_stack, s, &l->stack->all->stacks, link) {
+        LIST_FOR(const struct listener, other, &s->listeners, link) {
             if (other == l || !other->io || !covers(&l->wanted, &other->wanted))
                 continue;
             l->stack->all->io->ops->listener_share(other->io, let);
@@ -124,12 +115,8 @@ static bool let_in(const struct listener *l, bool let)
 /* Closes the sockets for single addresses: the one for all addresses gets their calls, too. */
 static void take_over(const struct listener *l)
 {
-    LIST_EACH(it, &l->stack->all->stacks)
-    {
-        LIST_EACH(lt, &LIST_ITEM(it, struct connector_stack, link)->listeners)
-        {
-            struct listener *other = LIST_ITEM(lt, struct listener, link);
-
+    LIST_FOR(struct connector_stack, s, &l->stack->all->stacks, link) {
+        LIST_FOR(struct listener, other, &s->listeners, link) {
             if (other == l || !other->io || !covers(&l->wanted, &other->wanted))
                 continue;
             l->stack->all->io->ops->listener_free(&other->io);
@@ -140,9 +127,8 @@ static void take_over(const struct listener *l)
 
 static bool wants(const struct connector_stack *s, const struct io_addr *local)
 {
-    LIST_EACH(it, &s->listeners)
-    {
-        if (covers(&LIST_ITEM(it, struct listener, link)->wanted, local))
+    LIST_FOR(struct listener, l, &s->listeners, link) {
+        if (covers(&l->wanted, local))
             return true;
     }
     return false;
@@ -157,10 +143,7 @@ static bool same_tsel(const struct connector_stack *a, const struct connector_st
 /* An earlier stack with the same address and T-selector, which answers all calls; NULL: none. */
 static const struct connector_stack *who_is_in_front(const struct listener *l)
 {
-    LIST_EACH(it, &l->stack->all->stacks)
-    {
-        const struct connector_stack *s = LIST_ITEM(it, struct connector_stack, link);
-
+    LIST_FOR(const struct connector_stack, s, &l->stack->all->stacks, link) {
         if (s == l->stack)
             return NULL;
         if (same_tsel(s, l->stack) && wants(s, &l->wanted))
@@ -175,10 +158,7 @@ unsigned connector_stacks_at(struct connector_stack *first, const struct io_addr
     unsigned n = 0;
 
     out[n++] = first;
-    LIST_EACH(it, &first->all->stacks)
-    {
-        struct connector_stack *s = LIST_ITEM(it, struct connector_stack, link);
-
+    LIST_FOR(struct connector_stack, s, &first->all->stacks, link) {
         if (s != first && n < CONNECTOR_STACK_SHARERS && wants(s, local))
             out[n++] = s;
     }
@@ -321,10 +301,7 @@ static bool same_address(const struct io_addr *a, const struct io_addr *b)
 
 static struct listener *find_listener(const struct connector_stack *s, const struct io_addr *wanted)
 {
-    LIST_EACH(it, &s->listeners)
-    {
-        struct listener *l = LIST_ITEM(it, struct listener, link);
-
+    LIST_FOR(struct listener, l, &s->listeners, link) {
         if (same_address(&l->wanted, wanted))
             return l;
     }
@@ -349,9 +326,7 @@ static void close_unwanted(struct connector_stack *s)
     struct io_addr wanted[CONNECTOR_STACK_ADDRESSES + 2];
     const unsigned count = wanted_addresses(&s->profile, wanted);
 
-    LIST_EACH_SAFE(it, &s->listeners)
-    {
-        struct listener *l = LIST_ITEM(it, struct listener, link);
+    LIST_FOR_SAFE(struct listener, l, &s->listeners, link) {
         bool keep = false;
 
         for (unsigned i = 0; i < count; i++)
@@ -395,14 +370,11 @@ void connectors_listen(void *ctx)
 
     if (all->draining || mta_is_inquiry(all->mta))
         return;
-    LIST_EACH(it, &all->stacks) /* first, because another stack may need the address */
-    {
-        close_unwanted(LIST_ITEM(it, struct connector_stack, link));
-    }
-    LIST_EACH(it, &all->stacks)
-    {
-        missing = open_missing(LIST_ITEM(it, struct connector_stack, link)) || missing;
-    }
+    /* first, because another stack may need the address */
+    LIST_FOR(struct connector_stack, s, &all->stacks, link)
+        close_unwanted(s);
+    LIST_FOR(struct connector_stack, s, &all->stacks, link)
+        missing = open_missing(s) || missing;
     if (missing)
         all->io->ops->timer_set(all->listen_timer, AGAIN_MS);
 }
@@ -413,14 +385,8 @@ json_t *connectors_listeners(const struct connectors *all)
 {
     json_t *list = json_array();
 
-    LIST_EACH(it, &all->stacks)
-    {
-        const struct connector_stack *s = LIST_ITEM(it, struct connector_stack, link);
-
-        LIST_EACH(lt, &s->listeners)
-        {
-            const struct listener *l = LIST_ITEM(lt, struct listener, link);
-
+    LIST_FOR(const struct connector_stack, s, &all->stacks, link) {
+        LIST_FOR(const struct listener, l, &s->listeners, link) {
             if (l->io || l->shares)
                 json_array_append_new(list,
                                       json_pack("{s:s, s:s}", "stack", s->dn, "local", l->text));
@@ -446,9 +412,7 @@ static void add_problem(json_t *problems, const struct connector_stack *s,
 
 void connectors_add_problems(const struct connectors *all, json_t *problems)
 {
-    LIST_EACH(it, &all->stacks)
-    {
-        const struct connector_stack *s = LIST_ITEM(it, struct connector_stack, link);
+    LIST_FOR(const struct connector_stack, s, &all->stacks, link) {
         struct io_addr wanted[CONNECTOR_STACK_ADDRESSES + 2];
         const unsigned count =
             all->draining || mta_is_inquiry(all->mta) ? 0 : wanted_addresses(&s->profile, wanted);
@@ -487,13 +451,8 @@ json_t *connectors_addresses(const struct connectors *all)
 {
     json_t *list = json_array();
 
-    LIST_EACH(it, &all->stacks)
-    {
-        const struct connector_stack *s = LIST_ITEM(it, struct connector_stack, link);
-
-        LIST_EACH(lt, &s->listeners)
-        {
-            const struct listener *l = LIST_ITEM(lt, struct listener, link);
+    LIST_FOR(const struct connector_stack, s, &all->stacks, link) {
+        LIST_FOR(const struct listener, l, &s->listeners, link) {
             const bool listening = l->io || l->shares;
             char wanted[IO_ADDR_TEXT];
 

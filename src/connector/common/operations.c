@@ -64,9 +64,7 @@ unsigned connectors_association_count(const struct connectors *all)
     unsigned count = 0;
 
     CONNECTORS_EACH_KIND(k, all)
-    {
         count += k->kind->association_count ? k->kind->association_count(k->state) : 0;
-    }
     return count;
 }
 
@@ -74,8 +72,7 @@ json_t *connectors_associations(const struct connectors *all)
 {
     json_t *list = json_array();
 
-    CONNECTORS_EACH_KIND(k, all)
-    {
+    CONNECTORS_EACH_KIND(k, all) {
         if (k->kind->list_associations)
             k->kind->list_associations(k->state, list);
     }
@@ -137,8 +134,7 @@ int connectors_ping(struct connectors *all, const struct connector_ping *ping)
         dn ? directory_find(ping->draft ? ping->draft : mta_directory(all->mta), dn) : NULL;
     const bool names_kind = o && o->class_->id == CONF_CONNECTOR;
 
-    CONNECTORS_EACH_KIND(k, all)
-    {
+    CONNECTORS_EACH_KIND(k, all) {
         if (k->kind->ping && (!names_kind || mta_kind_serves(&k->kind->routing, o)))
             return k->kind->ping(k->state, ping);
     }
@@ -149,8 +145,7 @@ json_t *connectors_pings(const struct connectors *all)
 {
     json_t *list = json_array();
 
-    CONNECTORS_EACH_KIND(k, all)
-    {
+    CONNECTORS_EACH_KIND(k, all) {
         if (k->kind->list_pings)
             k->kind->list_pings(k->state, list);
     }

@@ -60,15 +60,11 @@ static void node_changed(void *ctx)
 {
     struct connectors *all = ctx;
 
-    CONNECTORS_EACH_KIND(k, all)
-    {
+    CONNECTORS_EACH_KIND(k, all) {
         if (k->kind->node_changed)
             k->kind->node_changed(k->state);
     }
-    LIST_EACH(it, &all->connectors)
-    {
-        struct connector *c = LIST_ITEM(it, struct connector, link);
-
+    LIST_FOR(struct connector, c, &all->connectors, link) {
         if (!c->kind->node_changed)
             connector_kick(c);
     }

@@ -135,9 +135,8 @@ static bool is_moved(const struct store_note *note)
 /* The note of a connector that is gone may not have been moved yet. */
 static void confirm_successors(struct connectors *all, const char *dn)
 {
-    LIST_EACH(it, &all->connectors)
-    {
-        struct connector_pause *pause = &LIST_ITEM(it, struct connector, link)->pause;
+    LIST_FOR(struct connector, c, &all->connectors, link) {
+        struct connector_pause *pause = &c->pause;
 
         if (pause->former && conf_dn_equal(pause->former, dn))
             pause->stale = false;
@@ -217,19 +216,14 @@ static int finish_moves(struct connectors *all, json_t *orphans)
 
 static void mark_all_stale(struct connectors *all)
 {
-    LIST_EACH(it, &all->connectors)
-    {
-        LIST_ITEM(it, struct connector, link)->pause.stale = true;
-    }
+    LIST_FOR(struct connector, c, &all->connectors, link)
+        c->pause.stale = true;
 }
 
 /* Those without a note have been ended at another node. */
 static void end_stale(struct connectors *all)
 {
-    LIST_EACH(it, &all->connectors)
-    {
-        const struct connector *c = LIST_ITEM(it, struct connector, link);
-
+    LIST_FOR(const struct connector, c, &all->connectors, link) {
         if (c->pause.json && c->pause.stale && !c->removed)
             adopt(all, c->dn, NULL);
     }

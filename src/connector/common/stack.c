@@ -53,10 +53,7 @@ void connector_stack_profile_load(struct connector_stack_profile *p,
 
 struct connector_stack *connector_stack_find(const struct connectors *all, const char *dn)
 {
-    LIST_EACH(it, &all->stacks)
-    {
-        struct connector_stack *s = LIST_ITEM(it, struct connector_stack, link);
-
+    LIST_FOR(struct connector_stack, s, &all->stacks, link) {
         if (conf_dn_equal(s->dn, dn))
             return s;
     }
@@ -82,8 +79,7 @@ static struct connector_stack *make_stack(struct connectors *all, const char *dn
 
 void connector_stack_free(struct connector_stack *s)
 {
-    CONNECTORS_EACH_KIND(k, s->all)
-    {
+    CONNECTORS_EACH_KIND(k, s->all) {
         if (k->kind->stack_removed)
             k->kind->stack_removed(k->state, s);
     }
@@ -97,10 +93,8 @@ void connector_stacks_configure(struct connectors *all)
 {
     const struct directory *d = mta_directory(all->mta);
 
-    LIST_EACH(it, &all->stacks)
-    {
-        LIST_ITEM(it, struct connector_stack, link)->stale = true;
-    }
+    LIST_FOR(struct connector_stack, s, &all->stacks, link)
+        s->stale = true;
     for (const struct conf_object *o = NULL; (o = directory_next(d, CONF_STACK, o)) != NULL;) {
         const bool is_ours = directory_above(d, o, CONF_SERVER) == mta_server(all->mta);
         struct connector_stack *s = is_ours ? make_stack(all, o->dn) : NULL;
@@ -112,10 +106,7 @@ void connector_stacks_configure(struct connectors *all)
         s->object = o;
         connector_stack_profile_load(&s->profile, o);
     }
-    LIST_EACH_SAFE(it, &all->stacks)
-    {
-        struct connector_stack *s = LIST_ITEM(it, struct connector_stack, link);
-
+    LIST_FOR_SAFE(struct connector_stack, s, &all->stacks, link) {
         if (s->stale)
             connector_stack_free(s);
     }

@@ -141,10 +141,7 @@ static struct tls_bundle *authorities(const struct connectors *all, bool with_ow
 {
     struct tls_bundle *joined = NULL;
 
-    LIST_EACH(it, &all->files)
-    {
-        const struct file *f = LIST_ITEM(it, struct file, link);
-
+    LIST_FOR(const struct file, f, &all->files, link) {
         if (f->user && (f->source.kind == TRUST_ANCHORS || (with_own && is_identity(f))))
             tls_bundle_join(&joined, is_identity(f) ? f->offered : f->bundle);
     }
@@ -153,10 +150,7 @@ static struct tls_bundle *authorities(const struct connectors *all, bool with_ow
 
 static struct file *find(const struct connectors *all, struct trust_source s)
 {
-    LIST_EACH(it, &all->files)
-    {
-        struct file *f = LIST_ITEM(it, struct file, link);
-
+    LIST_FOR(struct file, f, &all->files, link) {
         if (trust_source_is_same(f->source, s))
             return f;
     }
@@ -268,9 +262,8 @@ static struct file *file_of(struct connectors *all, struct trust_source s)
 
 static bool has_large_file(const struct connectors *all)
 {
-    LIST_EACH(it, &all->files)
-    {
-        if (LIST_ITEM(it, struct file, link)->large)
+    LIST_FOR(struct file, f, &all->files, link) {
+        if (f->large)
             return true;
     }
     return false;
@@ -282,10 +275,7 @@ static bool try_kind(struct connectors *all, enum trust_kind kind, bool others_c
 {
     bool changed = false;
 
-    LIST_EACH(it, &all->files)
-    {
-        struct file *f = LIST_ITEM(it, struct file, link);
-
+    LIST_FOR(struct file, f, &all->files, link) {
         if (f->source.kind != kind || !f->user)
             continue;
         if (kind == TRUST_LISTS && list_notes_recall(all, &f->notes, f->source.path))
@@ -305,10 +295,7 @@ static int64_t until_next_look(const struct connectors *all)
     const int64_t now = connectors_wall(all);
     int64_t next = now + LOOK_MS;
 
-    LIST_EACH(it, &all->files)
-    {
-        const struct file *f = LIST_ITEM(it, struct file, link);
-
+    LIST_FOR(const struct file, f, &all->files, link) {
         if (f->user && f->offered && f->due_ms < next)
             next = f->due_ms > now ? f->due_ms : now;
     }
@@ -329,8 +316,7 @@ static void try_all(struct connectors *all, bool configured)
         return;
     if (!configured) /* a change of the configuration has ended them, and a start must not */
         guard_blocks_end(all);
-    CONNECTORS_EACH_KIND(k, all)
-    {
+    CONNECTORS_EACH_KIND(k, all) {
         if (k->kind->trust_renewed)
             k->kind->trust_renewed(k->state, !configured && has_large_file(all));
     }
@@ -338,9 +324,8 @@ static void try_all(struct connectors *all, bool configured)
 
 static bool is_parsing(const struct connectors *all)
 {
-    LIST_EACH(it, &all->files)
-    {
-        if (LIST_ITEM(it, struct file, link)->parsing)
+    LIST_FOR(struct file, f, &all->files, link) {
+        if (f->parsing)
             return true;
     }
     return false;
@@ -350,10 +335,7 @@ static bool is_parsing(const struct connectors *all)
  * configuration cannot wait. */
 static void renew(struct connectors *all, bool configured)
 {
-    LIST_EACH_SAFE(it, &all->files)
-    {
-        struct file *f = LIST_ITEM(it, struct file, link);
-
+    LIST_FOR_SAFE(struct file, f, &all->files, link) {
         if (f->user) {
             read_if_changed(all, f);
             continue;
@@ -394,10 +376,7 @@ void trust_renew(struct connectors *all)
  * must not outlive its place in the configuration. */
 static void inherit(struct connectors *all, struct file *f, const char *stack_dn)
 {
-    LIST_EACH(it, &all->files)
-    {
-        const struct file *old = LIST_ITEM(it, struct file, link);
-
+    LIST_FOR(const struct file, old, &all->files, link) {
         if (old != f && old->source.kind == f->source.kind && old->bundle && old->user_dn &&
             strcmp(old->user_dn, stack_dn) == 0) {
             tls_bundle_free(&f->bundle);
@@ -440,18 +419,11 @@ void trust_take_files(struct connectors *all, struct trust_read_ahead *ahead)
 
 void trust_configure(struct connectors *all)
 {
-    LIST_EACH(it, &all->files)
-    {
-        LIST_ITEM(it, struct file, link)->user = NULL;
-    }
-    LIST_EACH(it, &all->stacks)
-    {
-        claim(all, LIST_ITEM(it, struct connector_stack, link)->object);
-    }
-    LIST_EACH(it, &all->connectors)
-    {
-        const struct connector *c = LIST_ITEM(it, struct connector, link);
-
+    LIST_FOR(struct file, f, &all->files, link)
+        f->user = NULL;
+    LIST_FOR(struct connector_stack, s, &all->stacks, link)
+        claim(all, s->object);
+    LIST_FOR(const struct connector, c, &all->connectors, link) {
         if (!c->removed)
             claim(all, c->object);
     }
@@ -471,10 +443,8 @@ int trust_init(struct connectors *all)
 
 void trust_free(struct connectors *all)
 {
-    LIST_EACH_SAFE(it, &all->files)
-    {
-        file_free(all, LIST_ITEM(it, struct file, link));
-    }
+    LIST_FOR_SAFE(struct file, f, &all->files, link)
+        file_free(all, f);
     all->io->ops->timer_free(&all->files_timer);
 }
 
@@ -546,9 +516,7 @@ static json_t *connectors_showing(const struct connectors *all, const struct fil
 {
     json_t *names = NULL;
 
-    LIST_EACH(it, &all->connectors)
-    {
-        const struct connector *c = LIST_ITEM(it, struct connector, link);
+    LIST_FOR(const struct connector, c, &all->connectors, link) {
         const struct conf_object *stack;
         const struct file *own, *client;
 
@@ -570,9 +538,7 @@ json_t *trust_files(const struct connectors *all)
 {
     json_t *list = json_array();
 
-    LIST_EACH(it, &all->files)
-    {
-        const struct file *f = LIST_ITEM(it, struct file, link);
+    LIST_FOR(const struct file, f, &all->files, link) {
         json_t *file;
 
         if (!f->user)

@@ -71,8 +71,7 @@ static void disconnected(void *ctx, int error, const char *text)
         x400_connector_failed(a->connector, a, x400_failure(X400_CAUSE_TCP, text));
     } else if (error && !a->ticket.unbound) { /* before the bind, no_bind() logs */
         LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_CONNECTION_LOST,
-                  EV_INT("association", a->number),
-                  EV_STR("connector", a->connector ? a->connector->base.dn : "-"),
+                  EV_INT("association", a->number), EV_STR("connector", x400_assoc_dn(a)),
                   EV_STR("detail", text));
     }
 }
@@ -236,8 +235,7 @@ static void refused(struct x400_assoc *a, const struct stack_refusal *r)
 static void tell_closed(struct x400_assoc *a, const char *detail)
 {
     LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_ASSOCIATION_CLOSED,
-              EV_INT("association", a->number),
-              EV_STR("connector", a->connector ? a->connector->base.dn : "-"),
+              EV_INT("association", a->number), EV_STR("connector", x400_assoc_dn(a)),
               EV_INT("sent", a->sent), EV_INT("received", a->received), EV_STR("detail", detail));
 }
 
@@ -262,8 +260,7 @@ static void aborted(struct x400_assoc *a, const struct stack_abort *ab)
         tell_closed(a, a->abort_why);
     else
         LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_ASSOCIATION_ABORTED,
-                  EV_INT("association", a->number),
-                  EV_STR("connector", a->connector ? a->connector->base.dn : "-"),
+                  EV_INT("association", a->number), EV_STR("connector", x400_assoc_dn(a)),
                   EV_STR("peer", a->peer_text), EV_STR("layer", x400_layer_name(ab->layer)),
                   EV_STR("detail", a->abort_why ? a->abort_why : ab->text));
     if (a->state == X400_OPENING && a->initiator)

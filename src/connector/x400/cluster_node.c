@@ -16,10 +16,7 @@ enum mta_associations x400_open_associations(void *connector)
     const struct x400_connector *c = connector;
     enum mta_associations lines = MTA_NO_ASSOCIATION;
 
-    LIST_EACH(it, &c->associations)
-    {
-        const struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, in_connector);
-
+    LIST_FOR(const struct x400_assoc, a, &c->associations, in_connector) {
         if (a->initiator)
             return MTA_OWN_ASSOCIATION;
         if (a->two_way && a->state == X400_OPEN)
@@ -100,14 +97,9 @@ static void follow(void *ctx)
     if (x->node.state != mta_node_state(x->mta))
         x->node.state_since = x400_now(x);
     x->node.state = mta_node_state(x->mta);
-    LIST_EACH(it, &x->connectors)
-    {
-        follow_queue(LIST_ITEM(it, struct x400_connector, link));
-    }
-    LIST_EACH_SAFE(it, &x->associations)
-    {
-        struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
-
+    LIST_FOR(struct x400_connector, c, &x->connectors, link)
+        follow_queue(c);
+    LIST_FOR_SAFE(struct x400_assoc, a, &x->associations, link) {
         if (a->connector && !a->ticket.unbound && wind_down(a))
             unfinished = true;
     }
@@ -126,10 +118,7 @@ void x400_node_changed(void *state)
 
 static void ask_for_queues(struct x400 *x)
 {
-    LIST_EACH(it, &x->connectors)
-    {
-        struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
-
+    LIST_FOR(struct x400_connector, c, &x->connectors, link) {
         if (x400_open_associations(c) == MTA_PEERS_ASSOCIATION)
             mta_want_queue(x->mta, c->base.queue, true);
     }
@@ -149,10 +138,7 @@ static void polled(void *ctx, const struct store_poll *polled_state)
 
 static void notified_about_peer(struct x400 *x, const struct store_notification *notification)
 {
-    LIST_EACH(it, &x->connectors)
-    {
-        struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
-
+    LIST_FOR(struct x400_connector, c, &x->connectors, link) {
         if (!mta_notification_concerns(notification, c->base.queue))
             continue;
         if (notification->kind == STORE_NOTIFY_CROWDED)

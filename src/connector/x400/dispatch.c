@@ -25,10 +25,7 @@ static unsigned usable(const struct x400_connector *c, bool urgent)
 {
     unsigned n = 0;
 
-    LIST_EACH(it, &c->associations)
-    {
-        const struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, in_connector);
-
+    LIST_FOR(const struct x400_assoc, a, &c->associations, in_connector) {
         if (a->urgent == urgent)
             n += a->initiator || (a->two_way && a->state == X400_OPEN && !turn_overdue(a));
     }
@@ -101,12 +98,8 @@ static unsigned all_taken_up(const struct x400_connector *c)
 {
     unsigned n = 0;
 
-    LIST_EACH(it, &c->associations)
-    {
-        const struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, in_connector);
-
+    LIST_FOR(const struct x400_assoc, a, &c->associations, in_connector)
         n += !a->urgent && a->out && a->out_long_at == INT64_MAX;
-    }
     return n && n >= usable(c, false) ? n : 0;
 }
 
@@ -134,10 +127,7 @@ static bool urgent_waits(const struct x400_connector *c)
 /* Releases an idle association of a connector that has nothing to send. */
 static void end_an_idle_one(struct x400 *x)
 {
-    LIST_EACH(it, &x->associations)
-    {
-        struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
-
+    LIST_FOR(struct x400_assoc, a, &x->associations, link) {
         if (a->initiator && a->state == X400_OPEN && stack_is_idle(a->stack) &&
             connector_sendable(&a->connector->base) == 0 && !x400_is_collecting(a)) {
             x400_assoc_finish(a);
@@ -243,10 +233,7 @@ static void call_to_recover(struct x400_connector *c)
 
 static void use_open(struct x400_connector *c)
 {
-    LIST_EACH_SAFE(it, &c->associations)
-    {
-        struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, in_connector);
-
+    LIST_FOR_SAFE(struct x400_assoc, a, &c->associations, in_connector) {
         if (!connector_sendable(&c->base))
             return;
         if (a->state != X400_OPEN)
@@ -265,10 +252,7 @@ static void use_open(struct x400_connector *c)
  * for sending. Another association may have taken that message. */
 static void give_turns_back(struct x400_connector *c)
 {
-    LIST_EACH_SAFE(it, &c->associations)
-    {
-        struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, in_connector);
-
+    LIST_FOR_SAFE(struct x400_assoc, a, &c->associations, in_connector) {
         if (a->state == X400_OPEN && a->two_way && (!a->initiator || a->peer_wants_turn) &&
             stack_has_turn(a->stack))
             link_wake(&a->line);

@@ -376,10 +376,7 @@ static int begin_ping(struct x400_ping *p, const json_t *params)
 /* The first that is not removed: a removed one may have associations, but has no valid profile. */
 static const struct x400_connector *any_connector(const struct x400 *x)
 {
-    LIST_EACH(it, &x->connectors)
-    {
-        const struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
-
+    LIST_FOR(const struct x400_connector, c, &x->connectors, link) {
         if (!c->base.removed)
             return c;
     }
@@ -495,10 +492,7 @@ void x400_list_pings(const void *state, json_t *list)
 {
     const struct x400 *x = state;
 
-    LIST_EACH(it, &x->pings)
-    {
-        const struct x400_ping *p = LIST_ITEM(it, struct x400_ping, link);
-
+    LIST_FOR(const struct x400_ping, p, &x->pings, link) {
         json_array_append_new(list, json_pack("{s:s, s:O*, s:s, s:s, s:o, s:O*}", "connector",
                                               p->profile.object->dn, "tag", p->tag, "waits-for",
                                               awaited(p), "peer", p->lookup ? p->host : p->peer,

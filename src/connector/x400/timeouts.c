@@ -98,8 +98,7 @@ static int64_t reader_until(const struct x400_assoc *a)
 static void does_not_read(struct x400_assoc *a)
 {
     LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_UNREAD, EV_STR("peer", a->peer_text),
-              EV_INT("association", a->number),
-              EV_STR("connector", a->connector ? a->connector->base.dn : "-"),
+              EV_INT("association", a->number), EV_STR("connector", x400_assoc_dn(a)),
               EV_INT("seconds", reader_timeout_ms(a) / SECOND_MS));
     x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, "the peer does not read");
 }

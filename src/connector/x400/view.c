@@ -11,9 +11,8 @@ static const char *const state_names[] = {[X400_CONNECTING] = "connecting",
 
 static const char *connector_state(struct x400_connector *c)
 {
-    LIST_EACH(it, &c->associations)
-    {
-        if (LIST_ITEM(it, struct x400_assoc, in_connector)->state == X400_OPEN)
+    LIST_FOR(struct x400_assoc, a, &c->associations, in_connector) {
+        if (a->state == X400_OPEN)
             return "connected";
     }
     if (!list_empty(&c->associations))
@@ -27,10 +26,8 @@ static unsigned open_count(const struct x400_connector *c)
 {
     unsigned n = 0;
 
-    LIST_EACH(it, &c->associations)
-    {
-        n += LIST_ITEM(it, struct x400_assoc, in_connector)->state >= X400_OPEN;
-    }
+    LIST_FOR(struct x400_assoc, a, &c->associations, in_connector)
+        n += a->state >= X400_OPEN;
     return n;
 }
 
@@ -122,8 +119,6 @@ void x400_list_associations(const void *state, json_t *list)
 {
     const struct x400 *x = state;
 
-    LIST_EACH(it, &x->associations)
-    {
-        json_array_append_new(list, assoc_json(LIST_ITEM(it, struct x400_assoc, link)));
-    }
+    LIST_FOR(struct x400_assoc, a, &x->associations, link)
+        json_array_append_new(list, assoc_json(a));
 }

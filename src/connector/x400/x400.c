@@ -54,10 +54,7 @@ static void drain(void *state, bool overdue)
 {
     struct x400 *x = state;
 
-    LIST_EACH_SAFE(it, &x->associations)
-    {
-        struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
-
+    LIST_FOR_SAFE(struct x400_assoc, a, &x->associations, link) {
         if (overdue)
             x400_assoc_drop(a, "this MTA is stopping");
         else if (a->ticket.unbound)
@@ -80,10 +77,7 @@ static void stack_removed(void *state, const struct connector_stack *stack)
 {
     struct x400 *x = state;
 
-    LIST_EACH_SAFE(it, &x->associations)
-    {
-        struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
-
+    LIST_FOR_SAFE(struct x400_assoc, a, &x->associations, link) {
         if (a->called == stack)
             x400_assoc_cut(a, "its stack was removed");
     }
@@ -93,10 +87,8 @@ static void stack_removed(void *state, const struct connector_stack *stack)
 
 static void close_all(struct connector *base)
 {
-    LIST_EACH_SAFE(it, &x400_connector_of(base)->associations)
-    {
-        x400_assoc_finish(LIST_ITEM(it, struct x400_assoc, in_connector));
-    }
+    LIST_FOR_SAFE(struct x400_assoc, a, &x400_connector_of(base)->associations, in_connector)
+        x400_assoc_finish(a);
 }
 
 static void init_connector(struct x400_connector *c)
@@ -155,10 +147,8 @@ static void remove_connector(struct connector *base)
     struct x400_connector *c = x400_connector_of(base);
 
     x400_names_drop(c);
-    LIST_EACH_SAFE(it, &c->associations)
-    {
-        x400_assoc_drop(LIST_ITEM(it, struct x400_assoc, in_connector),
-                        "its connector was removed");
+    LIST_FOR_SAFE(struct x400_assoc, a, &c->associations, in_connector) {
+        x400_assoc_drop(a, "its connector was removed");
     }
 }
 

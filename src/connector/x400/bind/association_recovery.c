@@ -44,10 +44,7 @@ static bool make_stamp(const struct x400_assoc *a, const struct x400_profile *p,
 static struct x400_assoc *namesake(const struct x400_connector *c, const struct x400_assoc *a,
                                    const struct rt_connection *id)
 {
-    LIST_EACH(it, &c->associations)
-    {
-        struct x400_assoc *other = LIST_ITEM(it, struct x400_assoc, in_connector);
-
+    LIST_FOR(struct x400_assoc, other, &c->associations, in_connector) {
         if (other != a && !other->initiator && other->state == X400_OPEN &&
             (rt_connection_equal(stack_connection(other->stack), id) ||
              rt_connection_equal(stack_origin(other->stack), id)))
@@ -67,10 +64,7 @@ void x400_recover_plan(struct x400_assoc *a, struct x400_opening *opening)
     if (list_empty(&c->recovery.breaks) ||
         !make_stamp(a, &c->profile, c->profile.mode, opening->two_way, stamp))
         return;
-    LIST_EACH_SAFE(it, &c->recovery.breaks)
-    {
-        struct x400_break *b = LIST_ITEM(it, struct x400_break, link);
-
+    LIST_FOR_SAFE(struct x400_break, b, &c->recovery.breaks, link) {
         if (b->item && !x400_break_item(c, b)) {
             if (mta_queue_is_loaded(c->base.queue))
                 x400_break_end(c, b);
@@ -123,10 +117,7 @@ void x400_recover_failed(struct x400_assoc *a, const struct stack_refusal *refus
 static struct x400_break *break_on(const struct x400_connector *c, const struct rt_connection *lost,
                                    const uint8_t stamp[MTA_DIGEST])
 {
-    LIST_EACH(it, &c->recovery.breaks)
-    {
-        struct x400_break *b = LIST_ITEM(it, struct x400_break, link);
-
+    LIST_FOR(struct x400_break, b, &c->recovery.breaks, link) {
         if ((rt_connection_equal(&b->origin, lost) || rt_connection_equal(&b->last, lost)) &&
             memcmp(b->stamp, stamp, MTA_DIGEST) == 0 && x400_break_item(c, b))
             return b;
@@ -189,10 +180,7 @@ const struct x400_connector *x400_recover_barred(const struct x400_assoc *a,
 {
     const struct x400_connector *barred = NULL;
 
-    LIST_EACH(it, &a->x->connectors)
-    {
-        const struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
-
+    LIST_FOR(const struct x400_connector, c, &a->x->connectors, link) {
         if (is_candidate(a, c, e))
             return NULL;
         if (!barred && fits_but_for_tls(a, c, e) && !x400_tls_admits(a, &c->profile, verdict))
@@ -206,9 +194,8 @@ int x400_recover_identify(struct x400_assoc *a, const struct x400_evidence *e,
 {
     int error;
 
-    LIST_EACH(it, &a->x->connectors)
-    {
-        *out = LIST_ITEM(it, struct x400_connector, link);
+    LIST_FOR(struct x400_connector, c, &a->x->connectors, link) {
+        *out = c;
         if (!is_candidate(a, *out, e))
             continue;
         if (x400_await_survey(a, open, &error))
@@ -220,12 +207,8 @@ int x400_recover_identify(struct x400_assoc *a, const struct x400_evidence *e,
         if (had_connection(a, *out, e, open->recover))
             return X4_OK;
     }
-    LIST_EACH(it, &a->x->connectors)
-    {
-        struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
-
+    LIST_FOR(struct x400_connector, c, &a->x->connectors, link)
         c->recovery.guesses += is_candidate(a, c, e);
-    }
     return X4_ENOTFOUND;
 }
 
@@ -247,10 +230,7 @@ static void check_identifier(struct x400_assoc *a)
 static void bound_anew(struct x400_connector *c)
 {
     c->recovery.guesses = 0;
-    LIST_EACH(it, &c->recovery.breaks)
-    {
-        const struct x400_break *b = LIST_ITEM(it, struct x400_break, link);
-
+    LIST_FOR(const struct x400_break, b, &c->recovery.breaks, link) {
         if (!b->initiator)
             x400_break_release(c, b);
     }

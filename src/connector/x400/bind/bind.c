@@ -51,12 +51,8 @@ static unsigned incoming(const struct x400_connector *c)
 {
     unsigned n = 0;
 
-    LIST_EACH(it, &c->associations)
-    {
-        const struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, in_connector);
-
+    LIST_FOR(const struct x400_assoc, a, &c->associations, in_connector)
         n += !a->initiator && a->state == X400_OPEN;
-    }
     return n;
 }
 
@@ -132,9 +128,7 @@ static void prefer_if_proven(struct judgement *j, struct x400_connector *c,
 
 static void judge(struct x400_assoc *a, const struct x400_evidence *e, struct judgement *j)
 {
-    LIST_EACH(it, &a->x->connectors)
-    {
-        struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
+    LIST_FOR(struct x400_connector, c, &a->x->connectors, link) {
         unsigned m;
 
         if (c->base.removed)

@@ -34,10 +34,7 @@ static bool give_up_calls(struct x400_connector *c)
 {
     bool any = false;
 
-    LIST_EACH_SAFE(it, &c->associations)
-    {
-        struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, in_connector);
-
+    LIST_FOR_SAFE(struct x400_assoc, a, &c->associations, in_connector) {
         if (a->state != X400_CONNECTING)
             continue;
         x400_assoc_free(a);

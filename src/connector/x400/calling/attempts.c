@@ -34,10 +34,7 @@ unsigned x400_address_count(const struct x400_profile *p)
 
 bool x400_has_open(const struct x400_connector *c)
 {
-    LIST_EACH(it, &c->associations)
-    {
-        const struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, in_connector);
-
+    LIST_FOR(const struct x400_assoc, a, &c->associations, in_connector) {
         if (a->state == X400_OPEN && (a->initiator || a->two_way))
             return true;
     }

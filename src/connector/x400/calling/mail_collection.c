@@ -221,10 +221,7 @@ bool x400_collect_look(struct x400_connector *c)
         c->collect.rests = false; /* each of the times begins with a collection */
     if (!x400_collect_is_due(c))
         return false;
-    LIST_EACH(it, &c->associations)
-    {
-        struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, in_connector);
-
+    LIST_FOR(struct x400_assoc, a, &c->associations, in_connector) {
         if (a->state == X400_OPEN && a->two_way && stack_is_open(a->stack)) {
             begin(a);
             return false;

@@ -39,10 +39,7 @@ static int64_t due_at(const struct x400_host *h)
 
 static struct x400_lookup *find_lookup(const struct x400_connector *c, const char *name)
 {
-    LIST_EACH(it, &c->lookups)
-    {
-        struct x400_lookup *l = LIST_ITEM(it, struct x400_lookup, link);
-
+    LIST_FOR(struct x400_lookup, l, &c->lookups, link) {
         if (strcmp(l->name, name) == 0)
             return l;
     }
@@ -195,10 +192,7 @@ static void time_to_ask(void *ctx)
     struct x400 *x = ctx;
 
     x->names_at = INT64_MAX;
-    LIST_EACH(it, &x->connectors)
-    {
-        struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
-
+    LIST_FOR(struct x400_connector, c, &x->connectors, link) {
         if (c->names_at <= x400_now(x))
             ask_what_is_due(c);
         else
@@ -217,10 +211,7 @@ int x400_names_init(struct x400 *x)
 
 void x400_names_follow(struct x400_connector *c)
 {
-    LIST_EACH_SAFE(it, &c->lookups)
-    {
-        struct x400_lookup *l = LIST_ITEM(it, struct x400_lookup, link);
-
+    LIST_FOR_SAFE(struct x400_lookup, l, &c->lookups, link) {
         if (!host_of(l))
             end_lookup(l);
     }
@@ -245,10 +236,7 @@ static void x400_names_doubt_all(struct x400 *x)
     if (x->doubted_at && x400_now(x) - x->doubted_at < DOUBT_ALL_MS)
         return;
     x->doubted_at = x400_now(x);
-    LIST_EACH(it, &x->connectors)
-    {
-        struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
-
+    LIST_FOR(struct x400_connector, c, &x->connectors, link) {
         if (!c->base.removed && c->names_at != INT64_MAX)
             x400_names_doubt(c);
     }
@@ -263,10 +251,7 @@ void x400_names_drop(struct x400_connector *c)
 
 static bool is_known(const struct x400 *x, const struct io_addr *remote)
 {
-    LIST_EACH(it, &x->connectors)
-    {
-        const struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
-
+    LIST_FOR(const struct x400_connector, c, &x->connectors, link) {
         if (!c->base.removed && x400_host_matches(&c->profile, remote))
             return true;
     }
@@ -281,9 +266,7 @@ unsigned x400_call_expected(struct x400 *x, const struct io_addr *remote)
         x400_names_doubt_all(x);
         return 0;
     }
-    LIST_EACH(it, &x->connectors)
-    {
-        const struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
+    LIST_FOR(const struct x400_connector, c, &x->connectors, link) {
         const struct x400_profile *p = &c->profile;
 
         if (!c->base.removed && (x400_host_matches(p, remote) || x400_neighbour_matches(p, remote)))

@@ -85,18 +85,13 @@ static void try_address(struct x400 *x, struct survey *s, const struct io_addr *
 
 static void try_all(struct x400 *x, struct survey *s)
 {
-    LIST_EACH(it, &x->all->stacks)
-    {
-        const struct connector_stack_profile *p =
-            &LIST_ITEM(it, struct connector_stack, link)->profile;
+    LIST_FOR(struct connector_stack, stack, &x->all->stacks, link) {
+        const struct connector_stack_profile *p = &stack->profile;
 
         for (unsigned i = 0; i < p->source_count; i++)
             try_address(x, s, &p->source[i]);
     }
-    LIST_EACH(it, &x->connectors)
-    {
-        const struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
-
+    LIST_FOR(const struct x400_connector, c, &x->connectors, link) {
         if (!c->base.removed && c->profile.has_local_address)
             try_address(x, s, &c->profile.local_address);
     }
@@ -105,9 +100,7 @@ static void try_all(struct x400 *x, struct survey *s)
 /* TCP would notice only after minutes, while they keep a queue here or count against a limit. */
 static void abort_stranded(struct x400 *x, struct slice elsewhere)
 {
-    LIST_EACH(it, &x->associations)
-    {
-        struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
+    LIST_FOR(struct x400_assoc, a, &x->associations, link) {
         struct io_addr local;
 
         if (a->state >= X400_OPEN && link_local_addr(&a->line, &local) &&
@@ -147,10 +140,7 @@ void x400_sources_review(struct x400 *x)
     }
     buf_free(&s.here);
     buf_free(&s.elsewhere);
-    LIST_EACH(it, &x->connectors)
-    {
-        struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
-
+    LIST_FOR(struct x400_connector, c, &x->connectors, link) {
         if (c->residence.address_until)
             connector_kick(&c->base);
     }

@@ -35,20 +35,15 @@ bool x400_trust_holds(struct x400_assoc *a)
 
 void x400_review_all(struct x400 *x)
 {
-    LIST_EACH(it, &x->associations)
-    {
-        review(LIST_ITEM(it, struct x400_assoc, link));
-    }
+    LIST_FOR(struct x400_assoc, a, &x->associations, link)
+        review(a);
 }
 
 void x400_review_next(void *ctx)
 {
     struct x400 *x = ctx;
 
-    LIST_EACH(it, &x->associations)
-    {
-        struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
-
+    LIST_FOR(struct x400_assoc, a, &x->associations, link) {
         if (a->review_due) {
             review(a);
             x->io->ops->timer_set(x->review_timer, 0);
@@ -60,10 +55,8 @@ void x400_review_next(void *ctx)
 /* Each check hashes the issuer's list, so with a large one mail goes on between any two. */
 static void x400_review_gradually(struct x400 *x)
 {
-    LIST_EACH(it, &x->associations)
-    {
-        LIST_ITEM(it, struct x400_assoc, link)->review_due = true;
-    }
+    LIST_FOR(struct x400_assoc, a, &x->associations, link)
+        a->review_due = true;
     x->io->ops->timer_set(x->review_timer, 0);
 }
 
@@ -76,10 +69,7 @@ void x400_trust_renewed(void *state, bool gradually)
         x400_review_gradually(x);
     else
         x400_review_all(x);
-    LIST_EACH(it, &x->connectors)
-    {
-        struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
-
+    LIST_FOR(struct x400_connector, c, &x->connectors, link) {
         if (c->base.removed || !c->failure || !conf_value(c->profile.stack, "certificate"))
             continue;
         x400_connector_may_call(c);

@@ -34,10 +34,7 @@ void x400_tell_full(const struct x400_connector *c, const char *direction)
 
 void x400_kick_limited(struct x400 *x)
 {
-    LIST_EACH(it, &x->connectors)
-    {
-        struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
-
+    LIST_FOR(struct x400_connector, c, &x->connectors, link) {
         if (c->limited)
             connector_kick(&c->base);
     }

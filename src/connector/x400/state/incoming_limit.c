@@ -37,9 +37,7 @@ bool x400_make_room(struct x400 *x, const struct x400_connector *c)
 {
     struct x400_assoc *oldest = NULL;
 
-    LIST_EACH(it, &x->associations)
-    {
-        struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
+    LIST_FOR(struct x400_assoc, a, &x->associations, link) {
         const int64_t idle = x400_now(x) - a->idle_since;
 
         if (a->initiator || a->state != X400_OPEN || (c && a->connector != c) || a->pending ||
@@ -190,9 +188,8 @@ const struct x400_caller *x400_slot_poll(struct x400_assoc *a, int *error)
 
 static bool is_held(const struct x400 *x, int64_t id)
 {
-    LIST_EACH(it, &x->associations)
-    {
-        const struct x400_slot *s = LIST_ITEM(it, struct x400_assoc, link)->slot;
+    LIST_FOR(struct x400_assoc, a, &x->associations, link) {
+        const struct x400_slot *s = a->slot;
 
         if (s && s->id == id)
             return true;

@@ -223,6 +223,12 @@ static inline struct x400_connector *x400_connector_of(const struct connector *b
     return (struct x400_connector *)(uintptr_t)base;
 }
 
+/* The DN of its connector, for events. */
+static inline const char *x400_assoc_dn(const struct x400_assoc *a)
+{
+    return a->connector ? a->connector->base.dn : "-";
+}
+
 /* calls_may_log() and calls_failed() for an incoming association. */
 static inline bool x400_call_may_tell(struct x400_assoc *a)
 {

@@ -25,10 +25,7 @@ struct mta_item *x400_break_item(const struct x400_connector *c, const struct x4
 
 struct x400_break *x400_break_of(const struct x400_connector *c, int64_t item)
 {
-    LIST_EACH(it, &c->recovery.breaks)
-    {
-        struct x400_break *b = LIST_ITEM(it, struct x400_break, link);
-
+    LIST_FOR(struct x400_break, b, &c->recovery.breaks, link) {
         if (item && b->item == item)
             return b;
     }
@@ -51,10 +48,8 @@ void x400_break_end(struct x400_connector *c, struct x400_break *b)
 
 void x400_breaks_free(struct x400_connector *c)
 {
-    LIST_EACH_SAFE(it, &c->recovery.breaks)
-    {
-        x400_break_free(LIST_ITEM(it, struct x400_break, link));
-    }
+    LIST_FOR_SAFE(struct x400_break, b, &c->recovery.breaks, link)
+        x400_break_free(b);
 }
 
 static void make_room(struct x400_connector *c)

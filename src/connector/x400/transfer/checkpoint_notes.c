@@ -229,19 +229,13 @@ static void fetched(void *ctx, int result, struct store_notes notes)
         restore(x, &notes.note[i]);
     if (result == X4_EAGAIN)
         x->bookmarks.not_before = x400_now(x) + AGAIN_MS;
-    LIST_EACH(it, &x->connectors)
-    {
-        struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
-
+    LIST_FOR(struct x400_connector, c, &x->connectors, link) {
         if (c->recovery.bookmarks_read != ownership_number(c))
             connector_kick(&c->base);
         if (result != X4_EAGAIN && is_served_by_fetch(c))
             c->recovery.bookmarks_read = ownership_number(c);
     }
-    LIST_EACH(it, &x->associations)
-    {
-        struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
-
+    LIST_FOR(struct x400_assoc, a, &x->associations, link) {
         if (a->postponed)
             link_wake(&a->line);
     }
@@ -251,12 +245,8 @@ static void fetch(struct x400 *x)
 {
     const struct store_note_range all = {.topic = TOPIC};
 
-    LIST_EACH(it, &x->connectors)
-    {
-        struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
-
+    LIST_FOR(struct x400_connector, c, &x->connectors, link)
         c->recovery.bookmarks_asked = needs_bookmarks(c) ? ownership_number(c) : 0;
-    }
     if (store_fetch_notes(mta_store(x->mta), &all, fetched, x, &x->bookmarks.fetch))
         fetched(x, X4_ENOMEM, (struct store_notes){.count = 0});
 }

@@ -38,10 +38,8 @@ static void enter(struct x400 *x, enum x400_room room)
 {
     x->room = room;
     x->io->ops->timer_set(x->room_timer, room == X400_NO_ROOM ? PATIENCE_MS : -1);
-    LIST_EACH(it, &x->associations)
-    {
-        x400_assoc_room_changed(LIST_ITEM(it, struct x400_assoc, link));
-    }
+    LIST_FOR(struct x400_assoc, a, &x->associations, link)
+        x400_assoc_room_changed(a);
 }
 
 static void waited_long_enough(void *ctx)

@@ -41,10 +41,7 @@ bool x400_is_one_too_many(const struct x400_connector *c, const struct mta_item 
 
     if (item->content_len < SHORT || limit < 2)
         return false;
-    LIST_EACH(it, &c->associations)
-    {
-        const struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, in_connector);
-
+    LIST_FOR(const struct x400_assoc, a, &c->associations, in_connector) {
         alike += is_long(a) && mta_out_item(a->out)->rank <= item->rank &&
                  !is_much_shorter(item, mta_out_item(a->out)->content_len);
     }
@@ -53,10 +50,7 @@ bool x400_is_one_too_many(const struct x400_connector *c, const struct mta_item 
 
 static bool short_ones_go_first(const struct x400_connector *c)
 {
-    LIST_EACH(it, &c->associations)
-    {
-        const struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, in_connector);
-
+    LIST_FOR(const struct x400_assoc, a, &c->associations, in_connector) {
         if (a->out_in_turn && is_slow(a))
             return true;
     }

@@ -51,8 +51,7 @@ void x400_assoc_cut(struct x400_assoc *a, const char *why)
 {
     if (a->stack && stack_is_open(a->stack))
         LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_ASSOCIATION_ABORTED,
-                  EV_INT("association", a->number),
-                  EV_STR("connector", a->connector ? a->connector->base.dn : "-"),
+                  EV_INT("association", a->number), EV_STR("connector", x400_assoc_dn(a)),
                   EV_STR("peer", a->peer_text), EV_STR("layer", x400_layer_name(STACK_LAYER_LOCAL)),
                   EV_STR("detail", why));
     x400_assoc_free(a);

@@ -345,8 +345,7 @@ void x400_receive_shed(struct x400_assoc *a)
 
     if (x400_now(x) >= x->memory_told_until)
         LOG_EVENT(x->log, x400_wall(x), EVENT_RECEIVE_MEMORY, EV_STR("peer", a->peer_text),
-                  EV_INT("association", a->number),
-                  EV_STR("connector", a->connector ? a->connector->base.dn : "-"),
+                  EV_INT("association", a->number), EV_STR("connector", x400_assoc_dn(a)),
                   EV_INT("limit", conf_int(mta_server(x->mta), "receive-memory")));
     x->memory_told_until = x400_now(x) + MINUTE_MS;
     x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, "it uses too much memory");
