@@ -54,6 +54,10 @@ json_t *control_text(struct slice s); /* with control characters escaped */
 json_t *control_id(int64_t id);
 /* Returns 0 if the value is not such a text. */
 int64_t control_read_id(const json_t *text);
+/* For qsort(): compares ids, or structs that begin with one. */
+int control_compare_ids(const void *first, const void *second);
+/* Adds to a member that is a number, and makes it if it is missing. */
+void control_count(json_t *counts, const char *name, size_t by);
 /* Adds the figures of one node to those of the same name in sum, at any depth. Of two members
  * "oldest-ms" the earlier one stays. */
 void control_add_figures(json_t *sum, const json_t *more);

@@ -54,13 +54,6 @@ static bool refuse(struct operator_action *o, const char *why)
     return false;
 }
 
-static int compare_numbers(const void *first, const void *second)
-{
-    const int64_t a = *(const int64_t *)first, b = *(const int64_t *)second;
-
-    return (a > b) - (a < b);
-}
-
 /* Reads quiet-s of an acknowledgement, or take. */
 static bool read_option(struct operator_action *o, const json_t *value)
 {
@@ -91,7 +84,7 @@ static bool read_body(struct operator_action *o, json_t *body)
             return refuse(o, "events: must be integers, the seq of each");
         o->named[o->count] = json_integer_value(json_array_get(events, o->count));
     }
-    qsort(o->named, o->count, sizeof(*o->named), compare_numbers);
+    qsort(o->named, o->count, sizeof(*o->named), control_compare_ids);
     o->note =
         json_pack("{s:s, s:I, s:s*}", "user", admin_reply_user(o->task.reply), "time-ms",
                   (json_int_t)mta_wall(o->task.c->p.mta), "comment", *comment ? comment : NULL);

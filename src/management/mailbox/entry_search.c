@@ -159,12 +159,8 @@ static bool offer_entry(struct search *s, void *ctx, const struct store_row *sto
     search_check(s, row->summary ? X4_OK : X4_ENOMEM);
     control_entry_put_times(row->summary, &row->delivery);
     control_entry_hide_results(whole, entries_of(s)->shows_all_results);
-    for (size_t i = 0; i < sizeof(shown) / sizeof(shown[0]); i++) {
-        json_t *value = json_object_get(whole, shown[i]);
-
-        if (value)
-            json_object_set(row->summary, shown[i], value);
-    }
+    for (size_t i = 0; i < sizeof(shown) / sizeof(shown[0]); i++) /* A missing one is not set. */
+        json_object_set(row->summary, shown[i], json_object_get(whole, shown[i]));
     json_decref(whole);
     if (stored->head.len)
         row->heading = heading_read(s, stored->head, &s->batch);

@@ -33,8 +33,8 @@ enum {
 };
 
 struct job_item {
-    int64_t id;
-    bool held; /* by this job */
+    int64_t id; /* first, for control_compare_ids() */
+    bool held;  /* by this job */
 };
 
 static struct job_item *items_of(const struct job *job)
@@ -48,16 +48,6 @@ const char *job_action_name(enum admin_queue_action action)
                                         "reroute", "priority", NULL};
 
     return names[action];
-}
-
-static void count_one(json_t *counts, const char *name)
-{
-    json_t *count = json_object_get(counts, name);
-
-    if (count)
-        json_integer_set(count, json_integer_value(count) + 1);
-    else
-        json_object_set_new(counts, name, json_integer(1));
 }
 
 static void continue_in(struct job *job, int64_t ms)
@@ -131,21 +121,14 @@ static void select_item(void *ctx, const struct mta_item *item)
         job->selected ? queue_command_obstacle(job->c, &job->command, item) : X4_OK;
 
     if (obstacle) {
-        count_one(job->skipped, queue_command_refusal(&job->command, obstacle));
+        control_count(job->skipped, queue_command_refusal(&job->command, obstacle), 1);
         return;
     }
     buf_append(&job->items, &(struct job_item){item->id}, sizeof(struct job_item));
-    count_one(job->by_connector, item->queue->dn);
-    count_one(job->by_priority, control_rank_name(item->rank));
+    control_count(job->by_connector, item->queue->dn, 1);
+    control_count(job->by_priority, control_rank_name(item->rank), 1);
     if (job->count++ == 0 || item->arrival_ms < job->oldest_ms)
         job->oldest_ms = item->arrival_ms;
-}
-
-static int compare_items(const void *first, const void *second)
-{
-    const struct job_item *a = first, *b = second;
-
-    return (a->id > b->id) - (a->id < b->id);
 }
 
 static void end_selection(struct job *job)
@@ -156,7 +139,7 @@ static void end_selection(struct job *job)
     }
     /* Items are treated by id, so that what is released or rerouted keeps its order. */
     if (job->count)
-        qsort(job->items.p, job->count, sizeof(struct job_item), compare_items);
+        qsort(job->items.p, job->count, sizeof(struct job_item), control_compare_ids);
     enter(job, JOB_SELECTED);
     if (job->selected)
         job->selected(job);
@@ -190,7 +173,7 @@ static void select_named(struct job *job, const json_t *ids)
     }
     for (size_t i = 0; i < count; i++)
         named[i].id = control_read_id(json_array_get(ids, i));
-    qsort(named, count, sizeof(*named), compare_items);
+    qsort(named, count, sizeof(*named), control_compare_ids);
     for (size_t i = 0; i < count; i++) {
         const struct mta_item *item = mta_find_item(control_mta(job->c), named[i].id);
 
@@ -199,7 +182,7 @@ static void select_named(struct job *job, const json_t *ids)
         if (item)
             select_item(job, item);
         else
-            count_one(job->skipped, queue_command_refusal(&job->command, X4_ENOTFOUND));
+            control_count(job->skipped, queue_command_refusal(&job->command, X4_ENOTFOUND), 1);
     }
     free(named);
     end_selection(job);
@@ -222,7 +205,7 @@ void job_select(struct job *job, const json_t *ids)
 
 static void count_refusal(struct job *job, const char *why)
 {
-    count_one(job->refused, why);
+    control_count(job->refused, why, 1);
     job->failed++;
 }
 

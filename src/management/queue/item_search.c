@@ -181,13 +181,6 @@ static const struct search_pass *next_pass(struct search *s)
 
 /* ---- the second pass ------------------------------------------------------------------------- */
 
-static int compare_ids(const void *first, const void *second)
-{
-    const struct queue_row *a = first, *b = second;
-
-    return (a->id > b->id) - (a->id < b->id);
-}
-
 static int scan_unread(struct search *s, struct store *reader)
 {
     struct queue_row *rows = (void *)queue_of(s)->unread.p;
@@ -195,7 +188,7 @@ static int scan_unread(struct search *s, struct store *reader)
 
     (void)reader;
     if (s->cursor == 0)
-        qsort(rows, count, sizeof(*rows), compare_ids);
+        qsort(rows, count, sizeof(*rows), control_compare_ids);
     return search_take_array(s, rows, count, sizeof(*rows));
 }
 

@@ -84,18 +84,13 @@ struct queue_cache *queue_cache_hold(struct control *c)
     return c->queue_cache;
 }
 
-static struct queue_texts *find(const struct queue_cache *cache, int64_t id)
+struct queue_texts *queue_cache_find(const struct queue_cache *cache, int64_t id)
 {
     struct queue_texts *t = cache ? cache->bucket[(uint64_t)id % CACHE_BUCKETS] : NULL;
 
     while (t && t->id != id)
         t = t->next;
     return t;
-}
-
-const struct queue_texts *queue_cache_find(const struct queue_cache *cache, int64_t id)
-{
-    return find(cache, id);
 }
 
 static bool keep(struct queue_cache *cache, const char *text, const char **out)
@@ -124,7 +119,7 @@ static struct queue_texts *keep_envelope(struct queue_cache *cache, const struct
 
 static void cache_add(struct queue_cache *cache, const struct queue_texts *t)
 {
-    struct queue_texts *copy = find(cache, t->id);
+    struct queue_texts *copy = queue_cache_find(cache, t->id);
     const struct heading *h = t->heading;
     struct heading *kept;
 

@@ -28,7 +28,7 @@ void queue_cache_forget(struct control *c);
 
 /* Only the thread on which searches run may use the cache's contents. Returns NULL if the item's
  * texts have to be read. */
-const struct queue_texts *queue_cache_find(const struct queue_cache *cache, int64_t id);
+struct queue_texts *queue_cache_find(const struct queue_cache *cache, int64_t id);
 /* Makes the texts in the arena, and caches a copy. Returns NULL if the envelope cannot be decoded,
  * or if the search has an error. */
 const struct queue_texts *queue_texts_make(struct search *s, struct queue_cache *cache,

@@ -183,13 +183,6 @@ struct reroute_preview *reroute_preview_new(struct task *owner, struct mta_setti
     return NULL;
 }
 
-static void count_up(json_t *object, const char *name, size_t by)
-{
-    json_t *number = json_object_get(object, name);
-
-    json_integer_set(number, json_integer_value(number) + (json_int_t)by);
-}
-
 static bool names(const json_t *route, const char *member, const char *dn)
 {
     const char *text = x4_json_text(route, member);
@@ -221,10 +214,10 @@ static void note_change(void *ctx, const struct mta_route_change *change)
     json_t *route = route_of(s, change->item->queue->dn, change->to);
     json_t *sample = json_object_get(route, "sample");
 
-    count_up(s->result, "count", 1);
+    control_count(s->result, "count", 1);
     if (!route)
         return;
-    count_up(route, "count", 1);
+    control_count(route, "count", 1);
     s->failed |=
         json_array_append_new(json_object_get(route, "ids"), control_id(change->item->id)) != 0;
     if (json_array_size(sample) < SAMPLE)
@@ -242,12 +235,12 @@ static void examine_portion(void *ctx, int result, size_t count)
     struct mta_preview foresight = {.settings = s->settings, .changed = note_change, .ctx = s};
 
     if (result) {
-        count_up(s->result, "not-examined", s->count - s->at);
+        control_count(s->result, "not-examined", s->count - s->at);
         s->at = s->count;
     }
     for (; count > 0 && foresight.octets < CONTROL_DECODED_AT_ONCE; count--) {
         if (mta_preview_item(control_mta(s->task.c), s->ids[s->at++], &foresight))
-            count_up(s->result, "not-examined", 1);
+            control_count(s->result, "not-examined", 1);
     }
     task_wake_in(s->owner, 0);
 }
@@ -274,7 +267,7 @@ int reroute_preview_step(struct reroute_preview *s, json_t **result)
     } else if (s->at < s->count) {
         fetch_portion(s);
     } else {
-        count_up(s->result, "not-examined", s->total - s->count);
+        control_count(s->result, "not-examined", s->total - s->count);
         *result = s->result;
     }
     if (!*result && !s->page && !s->portion)
