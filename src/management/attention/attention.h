@@ -7,7 +7,7 @@
  *
  * Rules run on the event loop and read only counters, never the store or single items. So the list
  * is cheap, and it is there when the store is in trouble. Read rules.c first;
- * docs/internals/attention.md lists the rules. */
+ * docs/attention.md lists the rules. */
 #pragma once
 
 #include "management/common/common.h"
