@@ -62,3 +62,22 @@ static inline void list_remove(struct list *item)
     item->next->prev = item->prev;
     list_init(item);
 }
+
+/* Takes the item out of its list, if it is in one, and appends it to this one. */
+static inline void list_move_back(struct list *head, struct list *item)
+{
+    list_remove(item);
+    list_push_back(head, item);
+}
+
+/* Appends all items of another list, which is empty afterwards. */
+static inline void list_move_all(struct list *head, struct list *from)
+{
+    if (list_empty(from))
+        return;
+    from->next->prev = head->prev;
+    head->prev->next = from->next;
+    from->prev->next = head;
+    head->prev = from->prev;
+    list_init(from);
+}

@@ -2,7 +2,6 @@
 /* Periodic work: items whose retry is due, expired items, old records. */
 
 #include "mta/housekeeping.h"
-#include "base/error.h"
 #include "base/units.h"
 #include "mta/accept/accept.h"
 #include "mta/receipt/receipt.h"
@@ -36,7 +35,7 @@ static void clean_up(struct mta *mta, int64_t now)
 
 /* A long queue is reported once, and again only after it has shrunk to half of the alarm. So a
  * queue that varies around the alarm does not fill the log. */
-void mta_check_queues(struct mta *mta)
+static void mta_check_queues(struct mta *mta)
 {
     const size_t alarm = mta->settings->queue_alarm;
 

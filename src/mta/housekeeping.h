@@ -6,5 +6,3 @@ struct mta;
 
 /* The function of the timer that mta_housekeeping_by() sets. */
 void mta_housekeeping(void *mta);
-/* Reports queues that have grown too long. */
-void mta_check_queues(struct mta *mta);

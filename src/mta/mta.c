@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mta/active/active.h"
 
-#include "base/error.h"
 #include "mta/accept/accept.h"
 #include "mta/accept/partials.h"
 #include "mta/config/identifiers.h"
@@ -15,7 +14,6 @@
 #include "mta/send/send.h"
 #include "mta/send/silent_discard.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 
 /* Queues without a connector; no DN has this form. */
@@ -128,11 +126,9 @@ void mta_free(struct mta **handle)
     mta_free_confirmed_events(mta);
     mta_partials_free(mta);
     mta_refresh_free(&mta->accept->refresh);
-    while (!list_empty(&mta->works->failed)) {
-        struct list *first = mta->works->failed.next;
-
-        list_remove(first);
-        free(LIST_ITEM(first, struct mta_pending, link));
+    LIST_EACH_SAFE(it, &mta->works->failed)
+    {
+        free(LIST_ITEM(it, struct mta_pending, link));
     }
     mta_free_deletes(mta);
     mta_cluster_free(mta);

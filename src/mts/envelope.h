@@ -169,6 +169,28 @@ static inline const struct mts_identifier *mts_apdu_identifier(const struct mts_
     return env ? &env->identifier : &apdu->report.envelope.identifier;
 }
 
+static inline const struct ber_list *mts_apdu_trace(const struct mts_apdu *apdu)
+{
+    const struct mts_envelope *env = mts_apdu_envelope(apdu);
+
+    return env ? &env->trace : &apdu->report.envelope.trace;
+}
+
+static inline const struct ber_list *mts_apdu_extensions(const struct mts_apdu *apdu)
+{
+    const struct mts_envelope *env = mts_apdu_envelope(apdu);
+
+    return env ? &env->extensions : &apdu->report.envelope.extensions;
+}
+
+/* Is the content of type 2 or 22 (X.420)? */
+static inline bool mts_is_interpersonal(const struct mts_envelope *env)
+{
+    return env->content_type.which == MTS_CONTENT_BUILT_IN &&
+           (env->content_type.built_in == MTS_CONTENT_P2 ||
+            env->content_type.built_in == MTS_CONTENT_P22);
+}
+
 /* Decodes an APDU, whole or stored form; *out borrows from in and arena. Errors: of ber_decode(),
  * explained in *err (which may be NULL). A recipient that is malformed is no error: without a
  * number it has that of its place, without indicators this MTA is responsible for it. */

@@ -3,7 +3,6 @@
  * (resumption.c). */
 #include "mta/accept/resumable.h"
 
-#include "base/error.h"
 #include "store/bulk.h"
 
 #include <stdlib.h>

@@ -6,8 +6,6 @@
 #include "mta/retain/archive.h"
 #include "mta/retain/track.h"
 
-#include "base/error.h"
-#include "base/limits.h"
 #include "mta/accept/inbound.h"
 #include "mta/convert/convert.h"
 #include "mta/decide/decide.h"
@@ -336,11 +334,7 @@ static void tell(const struct mta_in *in, struct mta_work *w)
 /* Only an event (R1.8), because systems that submit for others do this legitimately. */
 static void tell_mismatch(const struct mta_work *w)
 {
-    const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
-    const struct mts_report_envelope *report = &w->apdu.report.envelope;
-
-    if (!mts_trace_begins_with(env ? &env->trace : &report->trace,
-                               env ? &env->identifier.gdi : &report->identifier.gdi))
+    if (!mts_trace_begins_with(mts_apdu_trace(&w->apdu), &mts_apdu_identifier(&w->apdu)->gdi))
         MTA_WORK_EVENT(w, EVENT_TRACE_MISMATCH, EV_STR("mts-id", w->mts_id),
                        EV_STR("connector", w->source));
 }
@@ -466,7 +460,8 @@ static void commit(struct mta_in *in, int error)
         return;
     }
     mta_resumable_accept(in, w->txn);
-    mta_work_commit_as(&w, in->pending);
+    mta_work_commit(w, in->pending);
+    mta_work_free(&w);
 }
 
 /* An object may have 32767 recipients. */

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mta/accept/partial_replay.h"
 
-#include "base/error.h"
 #include "ipm/open/excerpt.h"
 #include "mta/core/state.h"
 #include "store/fetch.h"

@@ -150,7 +150,7 @@ int mta_partial_set(struct mta *mta, struct mta_partial *partial,
     return mta_partial_decode(buf_view(&partial->encoded), &partial->state);
 }
 
-void mta_partial_free(struct mta_partial **partial)
+static void partial_free(struct mta_partial **partial)
 {
     if (!*partial)
         return;
@@ -166,7 +166,7 @@ void mta_partials_free(struct mta *mta)
     {
         struct mta_partial *k = kept_at(it);
 
-        mta_partial_free(&k);
+        partial_free(&k);
     }
 }
 
@@ -183,7 +183,7 @@ static int enlist(struct mta *mta, const struct store_partial *row, struct mta_p
     if (!error)
         error = mta_partial_set(mta, *out, &state);
     if (error)
-        mta_partial_free(out);
+        partial_free(out);
     return error;
 }
 
@@ -290,7 +290,7 @@ void mta_partial_lose(struct mta *mta, struct mta_partial **partial)
         if (k != *partial && answers_as_accepted(mta, k) && share_a_connection(k, *partial))
             doubt_completed(mta, k);
     }
-    mta_partial_free(partial);
+    partial_free(partial);
 }
 
 void mta_partial_reuse(struct mta *mta, const char *connector, const struct mta_in_key *key)
@@ -337,7 +337,7 @@ void mta_partial_drop_previous(struct mta *mta, const struct mta_partial *partia
                 return;
             store_delete_partial(txn, k->id);
             store_commit(&txn, NULL, NULL);
-            mta_partial_free(&k);
+            partial_free(&k);
             return;
         }
     }
@@ -359,7 +359,7 @@ static void give_up(struct mta *mta, struct mta_partial *k, const char *why)
     if (k->state.kind == MTA_PARTIAL_OPEN)
         mta_partial_lose(mta, &k);
     else
-        mta_partial_free(&k);
+        partial_free(&k);
 }
 
 /* The oldest go first. Complete ones are counted apart, so that a busy peer does not push out what
@@ -477,7 +477,7 @@ static void forget_taken(struct mta *mta)
         if (k->owner)
             mta_resumable_leave(k->owner);
         mta_drop_chunks(mta, k->id); /* that we have put since */
-        mta_partial_free(&k);
+        partial_free(&k);
     }
 }
 
@@ -501,7 +501,7 @@ int mta_partials_end_refresh(struct mta *mta, const struct store_partial *partia
         struct mta_partial *k = kept_at(it);
 
         if (mta_partial_is_foreign(mta, k))
-            mta_partial_free(&k);
+            partial_free(&k);
     }
     s.last_own = mta->accept->partials.prev;
     for (size_t i = 0; i < count && !s.error; i++)

@@ -2,7 +2,6 @@
 /* The receptions that the store keeps for resumption: their names, and how long they stay. */
 #pragma once
 
-#include "base/limits.h"
 #include "mta/accept/inbound.h"
 
 enum {
@@ -70,7 +69,6 @@ void mta_partials_free(struct mta *mta);
 struct mta_partial *mta_partial_new(struct mta *mta, int64_t id);
 int mta_partial_set(struct mta *mta, struct mta_partial *partial,
                     const struct mta_partial_state *state);
-void mta_partial_free(struct mta_partial **partial);
 /* Instead of mta_partial_free(), for one that the peer may still ask for. */
 void mta_partial_lose(struct mta *mta, struct mta_partial **partial);
 /* A new transfer has this key: a completed one must not answer for it. */

@@ -2,7 +2,6 @@
 /* Fetches the partials of a shared store, so that the list of kept receptions has those of the
  * other nodes too. One fetch serves all who were waiting when it began. */
 
-#include "base/error.h"
 #include "mta/accept/accept.h"
 #include "mta/accept/partials.h"
 #include "mta/core/state.h"
@@ -44,19 +43,9 @@ static int read_partials(struct store *reader, void *ctx)
     return s->lacks_memory ? X4_ENOMEM : error;
 }
 
-static struct mta_refresh_wait *first_of(const struct list *waits)
-{
-    return list_empty(waits) ? NULL : LIST_ITEM(waits->next, struct mta_refresh_wait, link);
-}
-
 static void begin(struct mta_refresh *s)
 {
-    struct mta_refresh_wait *wait;
-
-    while ((wait = first_of(&s->waiting)) != NULL) {
-        list_remove(&wait->link);
-        list_push_back(&s->served, &wait->link);
-    }
+    list_move_all(&s->served, &s->waiting);
     arena_init(&s->states, SURVEY_MEMORY);
     buf_init(&s->partials, SURVEY_MEMORY);
     s->in_hand = true;
@@ -67,10 +56,10 @@ static void begin(struct mta_refresh *s)
 
 static void tell_served(struct mta_refresh *s, int result)
 {
-    struct mta_refresh_wait *wait;
-
     result = result == X4_ESTATE ? X4_EBUSY : mta_read_result(s->mta, result);
-    while ((wait = first_of(&s->served)) != NULL) {
+    while (!list_empty(&s->served)) {
+        struct mta_refresh_wait *wait = LIST_ITEM(s->served.next, struct mta_refresh_wait, link);
+
         mta_refresh_cancel(wait);
         wait->done(wait->ctx, result);
     }

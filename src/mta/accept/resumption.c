@@ -4,7 +4,6 @@
  * end, however often the line has broken. */
 #include "mta/accept/resumable.h"
 
-#include "base/error.h"
 #include "mta/retain/track.h"
 #include "store/fetch.h"
 

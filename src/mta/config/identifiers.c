@@ -3,9 +3,9 @@
  * MTA name and the store's next id, which is never reused, even after a crash (R8.2, R8.6). */
 #include "mta/config/identifiers.h"
 
-#include "base/error.h"
 #include "base/json.h"
 #include "mta/config/settings.h"
+#include "mta/core/notes.h"
 #include "mta/core/state.h"
 
 #define TOPIC SLICE_LIT("former-name")
@@ -84,18 +84,9 @@ void mta_identifiers_follow(struct mta *mta, const struct mta_settings *before)
     conf_json_text_free(text);
 }
 
-static bool load_note(void *mta, const struct store_note *note)
-{
-    remember(mta, note->json);
-    return true;
-}
-
 int mta_identifiers_load(struct mta *mta)
 {
-    const int error =
-        store_scan_notes(mta->store, &(struct store_note_range){.topic = TOPIC}, load_note, mta);
-
-    return error == X4_ENOTFOUND ? X4_OK : error;
+    return mta_notes_load(mta, TOPIC, remember);
 }
 
 /* ---- recognising them ------------------------------------------------------------------------ */

@@ -2,7 +2,6 @@
 /* Reads lists in the directory. */
 #include "mta/config/lists.h"
 
-#include "base/error.h"
 #include "base/units.h"
 #include "conf/parties.h"
 #include "mta/config/restrictions.h"

@@ -3,8 +3,6 @@
 #include "mta/config/restrictions.h"
 
 #include "base/ascii.h"
-#include "base/error.h"
-#include "base/limits.h"
 #include "base/units.h"
 #include "mta/config/settings.h"
 #include "mta/core/state.h"

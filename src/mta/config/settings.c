@@ -3,7 +3,6 @@
 
 #include "mta/config/settings.h"
 #include "base/ascii.h"
-#include "base/error.h"
 #include "base/units.h"
 #include "mta/core/state.h"
 

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mta/convert/content.h"
 
-#include "base/error.h"
 #include "ipm/convert/convert.h"
 #include "mta/convert/rules.h"
 #include "store/fetch.h"
@@ -338,9 +337,7 @@ static bool find_target(const struct mta_work *w, bool to_p2, struct ipm_target 
                                .first_edition = capabilities.first_edition,
                                .basic_only = to_p2,
                                .to_1984 = to_p2 && type->built_in == MTS_CONTENT_P22};
-    return type->which == MTS_CONTENT_BUILT_IN &&
-           (type->built_in == MTS_CONTENT_P2 || type->built_in == MTS_CONTENT_P22) &&
-           (out->to_1984 || ipm_refuses_any(out));
+    return mts_is_interpersonal(mta_work_envelope(w)) && (out->to_1984 || ipm_refuses_any(out));
 }
 
 int mta_content_open(struct mta_work *w, const struct mta_peer *peer, struct mta_failed *why,

@@ -19,22 +19,16 @@ enum {
     FORM_KNOWN = 1 << 7,
 };
 
-static const struct ber_list *trace_of(const struct mta_work *w)
-{
-    const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
-
-    return env ? &env->trace : &w->apdu.report.envelope.trace;
-}
-
 void mta_peer_learn(const struct mta_work *w, struct mta_queue *queue)
 {
     if (!queue)
         return;
     mta_encoding_learn(w, queue);
     /* a neighbour in our domain sends a trace that ends with it (R2.5) */
-    if (trace_of(w)->count > 0) {
+    if (mts_apdu_trace(&w->apdu)->count > 0) {
         queue->profile.heard = true;
-        queue->profile.elsewhere = !mts_trace_ends_with(trace_of(w), &mta_identity(w->mta)->gdi);
+        queue->profile.elsewhere =
+            !mts_trace_ends_with(mts_apdu_trace(&w->apdu), &mta_identity(w->mta)->gdi);
     }
     mta_profile_save(w->mta, queue);
     w->mta->node.ops->announce_profile(w->txn, queue);
@@ -89,7 +83,7 @@ static struct mta_peer in_its_domain(const struct mta_peer *peer, const struct m
         fit.internal_trace = P1_INTERNAL_NONE;
         fit.trace_withheld = true;
     } else if (unheard && peer->internal_trace == P1_INTERNAL_FLAGGED &&
-               records_actions(trace_of(w))) {
+               records_actions(mts_apdu_trace(&w->apdu))) {
         fit.internal_trace = P1_INTERNAL_NONE;
     }
     return fit;

@@ -4,7 +4,6 @@
  * concluded from refusals holds for a while only. */
 #include "mta/convert/extension_encoding.h"
 
-#include "base/error.h"
 #include "mta/config/identifiers.h"
 #include "mta/retain/sweep.h"
 #include "mta/work/work.h"
@@ -84,8 +83,7 @@ static unsigned describe_object(const struct mts_apdu *apdu, const struct mta_re
 unsigned mta_encoding_carries(const struct mta_work *w, enum p1_internal_trace trace)
 {
     const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
-    const struct ber_list *extensions =
-        env ? &env->extensions : &w->apdu.report.envelope.extensions;
+    const struct ber_list *extensions = mts_apdu_extensions(&w->apdu);
     const bool has_trace = mts_extension_find(extensions, MTS_EXT_INTERNAL_TRACE_INFORMATION);
     const bool writes_trace = trace == P1_INTERNAL_ALL && (has_trace || *w->source != '\0');
 
@@ -325,10 +323,8 @@ void mta_encoding_taken(struct mta *mta, const struct mta_item *item,
 
 void mta_encoding_learn(const struct mta_work *w, struct mta_queue *queue)
 {
-    const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
-    const struct ber_list *trace = env ? &env->trace : &w->apdu.report.envelope.trace;
-    const struct ber_list *extensions =
-        env ? &env->extensions : &w->apdu.report.envelope.extensions;
+    const struct ber_list *trace = mts_apdu_trace(&w->apdu);
+    const struct ber_list *extensions = mts_apdu_extensions(&w->apdu);
     const unsigned carries = describe_object(&w->apdu, NULL, true);
     struct mta_peer_profile *profile = &queue->profile;
     const bool was_shown = profile->shown, was_trusted = profile->reads == MTA_READS_ALL;

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Accessors, clocks and small services that all rooms of the MTA use. */
 #include "mta/core/core.h"
-#include "base/error.h"
 #include "base/hash.h"
 #include "mta/core/state.h"
 #include "store/database.h"

@@ -7,6 +7,7 @@
  * read first. */
 #pragma once
 
+#include "base/error.h"
 #include "base/limits.h"
 #include "base/list.h"
 #include "io/io.h"

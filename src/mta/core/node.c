@@ -3,7 +3,6 @@
  * The table of a cluster's member is in mta/active/node.c. */
 #include "mta/core/node.h"
 
-#include "base/error.h"
 #include "mta/core/state.h"
 
 const struct mta_node_ops *mta_node_ops(const struct mta *mta)

@@ -6,8 +6,6 @@
 #include "mta/retain/track.h"
 #include "mta/routing/former_holder.h"
 
-#include "base/error.h"
-#include "base/limits.h"
 #include "mta/decide/decide.h"
 #include "mta/dedup/dedup.h"
 #include "mta/report/report.h"
@@ -23,11 +21,6 @@ struct mta_refusal {
 static size_t recipient_count(const struct mta_work *w)
 {
     return mta_work_envelope(w)->recipients.count;
-}
-
-static struct mts_recipient *recipient(const struct mta_work *w, uint32_t i)
-{
-    return BER_ITEM(mta_work_envelope(w)->recipients, struct mts_recipient, i);
 }
 
 /* ---- tests of the whole object; each says whether it ends here ------------------------------- */
@@ -115,7 +108,7 @@ static bool excuse_revisit(struct mta_work *w, const struct mts_loop_query *quer
 
         if (!mta_work_is_responsible(w, i))
             continue;
-        redirections = mta_work_redirections(w, &recipient(w, i)->extensions, &scratch);
+        redirections = mta_work_redirections(w, &mta_work_fields(w, i)->extensions, &scratch);
         excused[i] = mts_revisit_is_explained(&revisit, &redirections, &expansions);
         arena_free(&scratch);
         any |= excused[i];
@@ -248,27 +241,18 @@ static bool is_served(struct mta_work *w, uint32_t i, const char *dn)
  * the next MTA, but the delivering MTA cannot (R3.6). */
 static bool lacks_conversion(const struct mta_work *w, uint32_t i)
 {
-    return recipient(w, i)->explicit_conversion.present &&
+    return mta_work_fields(w, i)->explicit_conversion.present &&
            !mts_converted_eits(&mta_work_envelope(w)->trace);
 }
 
 static void deliver(struct mta_work *w, uint32_t i, const void *mailbox)
 {
     const struct mta_local *local = &w->mta->local;
-    const struct mta_delivery d = {
-        .txn = w->txn,
-        .lookups = mta_work_lookups(w),
-        .object_id = w->object_id,
-        .apdu = &w->apdu,
-        .recipient = i,
-        .content_len = w->content_len,
-        .now_ms = mta_wall(w->mta),
-        .test_only = w->kind == STORE_PROBE,
-    };
+    const struct mta_delivery d = mta_work_delivery(w, i);
     struct mta_verdict v = {.delivered = false};
 
     if (demands_too_much(w, &mta_work_abridged(w)->extensions, MTS_ROLE_DELIVERY) ||
-        demands_too_much(w, &recipient(w, i)->extensions, MTS_ROLE_DELIVERY)) {
+        demands_too_much(w, &mta_work_fields(w, i)->extensions, MTS_ROLE_DELIVERY)) {
         mta_fail_recipient(w, i, MTS_UNABLE_TO_TRANSFER, MTS_UNSUPPORTED_CRITICAL_FUNCTION,
                            "an extension critical for delivery is not supported");
         return;
@@ -340,7 +324,7 @@ static void no_way(struct mta_work *w, uint32_t i, enum mta_no_route why)
 /* Only this recipient fails; the others get the message (R2.3). */
 static void refuse_malformed(struct mta_work *w, uint32_t i)
 {
-    const struct mts_recipient *r = recipient(w, i);
+    const struct mts_recipient *r = mta_work_fields(w, i);
     char *why = arena_printf(w->arena, "the recipient cannot be read, %s is malformed", r->unread);
 
     MTA_WORK_EVENT(w, EVENT_MALFORMED_RECIPIENT, EV_STR("mts-id", w->mts_id),
@@ -369,7 +353,7 @@ static const void *mailbox_for_receipt(struct mta_work *w, const struct mts_reci
 
 void mta_decide_recipient(struct mta_work *w, uint32_t i)
 {
-    const struct mts_recipient *r = recipient(w, i);
+    const struct mts_recipient *r = mta_work_fields(w, i);
     const void *mailbox;
     struct mta_route choice;
 

@@ -30,8 +30,10 @@ void mta_fail_recipient(struct mta_work *work, uint32_t recipient, int64_t reaso
                         int64_t diagnostic, const char *text);
 /* The recipient, or the report, is in a loop that mta_loop_is_found() has found. */
 void mta_fail_loop(struct mta_work *work, uint32_t recipient);
-/* Records a failure that is certain and new. */
-void mta_fail_finally(struct mta_work *work, const struct mts_outcome *failure);
+/* Records a failure that is certain and has not been reported before, without trying an alternate.
+ * Its reason is unable-to-transfer. */
+void mta_fail_finally(struct mta_work *work, uint32_t recipient, int64_t diagnostic,
+                      const char *text);
 
 /* ---- expand.c -------------------------------------------------------------------------------- */
 

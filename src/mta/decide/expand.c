@@ -6,7 +6,6 @@
 #include "mta/routing/resubmission_loops.h"
 #include "mta/work/derive.h"
 
-#include "base/error.h"
 #include "mta/decide/decide.h"
 #include "mta/decide/list_loop.h"
 #include "mta/dedup/dedup.h"
@@ -27,14 +26,10 @@ struct expansion {
     size_t next, served; /* members */
 };
 
-static const struct mts_recipient *recipient_of(const struct mta_work *w, size_t i)
-{
-    return BER_ITEM(mta_work_envelope(w)->recipients, struct mts_recipient, i);
-}
-
 static bool is_redirected(const struct mta_work *w, size_t i)
 {
-    return mts_extension_find(&recipient_of(w, i)->extensions, MTS_EXT_REDIRECTION_HISTORY) != NULL;
+    return mts_extension_find(&mta_work_fields(w, i)->extensions, MTS_EXT_REDIRECTION_HISTORY) !=
+           NULL;
 }
 
 static void refuse(struct mta_work *w, uint32_t i, const struct conf_object *list,
@@ -73,7 +68,7 @@ static void log_loop(struct mta_work *w, const struct conf_object *list, const c
 
 static void leave_out(struct mta_work *w, const struct mta_party *party)
 {
-    mta_claim_note(w, &(struct mta_claim){.fact = MTA_FACT_LISTED, .party = party->key});
+    mta_claim_note(w, (struct mta_claim){.fact = MTA_FACT_LISTED, .party = party->key});
 }
 
 /* Notes a portion of those who get no copy: whom the originator has exempted, and the message's own
@@ -95,8 +90,8 @@ static bool note_others(struct mta_work *w)
             leave_out(root, &party);
         } else if (root->decide.listed == mta_work_envelope(root)->recipients.count) {
             return true;
-        } else if (!recipient_of(root, root->decide.listed++)->unread) {
-            party = mta_work_party(w, &recipient_of(root, root->decide.listed - 1)->name);
+        } else if (!mta_work_fields(root, root->decide.listed++)->unread) {
+            party = mta_work_party(w, &mta_work_fields(root, root->decide.listed - 1)->name);
             if (!mta_party_is_list(&party))
                 leave_out(root, &party);
         }
@@ -134,9 +129,9 @@ static bool is_due(struct mta_work *w, const struct mta_party *member)
     const struct mta_claim claim = {.fact = MTA_FACT_LISTED, .party = member->key};
 
     if (mta_party_is_list(member))
-        return !mta_claim_exists(w, &claim);
-    return (member->object ? mta_claim_note(w, &claim) : mta_claim_add(w, &claim)) ||
-           mta_claim_exists(w, &(struct mta_claim){.fact = MTA_FACT_ABSENT, .party = member->key});
+        return !mta_claim_exists(w, claim);
+    return (member->object ? mta_claim_note(w, claim) : mta_claim_add(w, claim)) ||
+           mta_claim_exists(w, (struct mta_claim){.fact = MTA_FACT_ABSENT, .party = member->key});
 }
 
 /* A recipient whose deputy is a list does not count as served. If it is a member too, its copy
@@ -145,13 +140,13 @@ static void note_absent(struct mta_work *w, uint32_t i)
 {
     struct arena scratch;
     const struct ber_list history =
-        mta_work_redirections(w, &recipient_of(w, i)->extensions, &scratch);
+        mta_work_redirections(w, &mta_work_fields(w, i)->extensions, &scratch);
     const struct mts_redirection *first = history.items;
     struct mta_claim claim = {.fact = MTA_FACT_ABSENT};
 
     if (history.count > 0) {
         claim.party = mta_work_party(w, &first->intended.name).key;
-        mta_claim_note(w, &claim);
+        mta_claim_note(w, claim);
     }
     arena_free(&scratch);
 }
@@ -181,7 +176,7 @@ static int make_pattern(struct mta_work *w, struct expansion *x)
                                        MTS_EXT_MESSAGE_TOKEN, MTS_EXT_REDIRECTION_HISTORY};
     int error = X4_OK;
 
-    x->pattern = *recipient_of(w, x->recipient);
+    x->pattern = *mta_work_fields(w, x->recipient);
     x->pattern.raw = SLICE_NONE;
     x->recipient_bits = member_requests(&x->pattern.indicators, mta_list_policy(x->list));
     x->pattern.indicators = (struct ber_bits){.octets = slice_make(&x->recipient_bits, 1)};
@@ -283,11 +278,11 @@ static const struct mta_redirectors *redirectors_of(struct mta_work *w, const st
     const struct mta_claim named = {.fact = MTA_FACT_SERVED, .party = x->list->dn};
     struct mta_redirectors *last;
 
-    if (!is_redirected(w, x->recipient) || mta_claim_exists(w, &named))
+    if (!is_redirected(w, x->recipient) || mta_claim_exists(w, named))
         return w->routing.redirectors;
     last = arena_alloc(w->arena, sizeof(*last));
     if (last)
-        *last = (struct mta_redirectors){recipient_of(w, x->recipient), w->routing.redirectors};
+        *last = (struct mta_redirectors){mta_work_fields(w, x->recipient), w->routing.redirectors};
     else
         w->error = X4_ENOMEM;
     return last;
@@ -326,10 +321,10 @@ static void take(struct mta_work *w, const struct expansion *draft, struct ber_l
     const struct mta_claim begun = {
         .fact = MTA_FACT_BEGUN, .party = draft->list->dn, .passage = "", .number = w->object_id};
 
-    if (mta_claim_is_noted(w, &begun))
+    if (mta_claim_is_noted(w, begun))
         succeed(w, draft->recipient, true);
     else if (begin(w, draft, history))
-        mta_claim_note(w, &begun);
+        mta_claim_note(w, begun);
     else
         return;
     note_absent(w, draft->recipient);
@@ -414,7 +409,7 @@ static void decide(struct mta_work *w, uint32_t i, const struct conf_object *lis
 
 bool mta_expand(struct mta_work *w, uint32_t i)
 {
-    const struct conf_object *list = mta_work_list(w, &recipient_of(w, i)->name);
+    const struct conf_object *list = mta_work_list(w, &mta_work_fields(w, i)->name);
 
     if (list && !mta_list_end_hidden_loop(w, i, list) &&
         !mta_list_deputy_fail_unnamed(w, i, list) && mta_dedup_may_deliver(w, i))

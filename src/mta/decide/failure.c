@@ -10,32 +10,7 @@
 #include "mta/routing/hidden_loops.h"
 #include "mta/routing/resubmission_loops.h"
 
-void mta_fail_recipient(struct mta_work *w, uint32_t recipient, int64_t reason, int64_t diagnostic,
-                        const char *text)
-{
-    struct mts_outcome outcome = {
-        .recipient = recipient,
-        .reason = reason,
-        .diagnostic = diagnostic,
-        .supplementary = text,
-    };
-
-    if (!mta_redirect_failed(w, &outcome) &&
-        mta_dedup_may_give_up(w, recipient, diagnostic == MTS_LOOP_DETECTED))
-        mta_fail_finally(w, &outcome);
-}
-
-void mta_fail_loop(struct mta_work *w, uint32_t recipient)
-{
-    const char *why = mta_loop_log(w);
-
-    if (w->kind == STORE_REPORT)
-        mta_report_drop(w, why, true);
-    else
-        mta_fail_recipient(w, recipient, MTS_UNABLE_TO_TRANSFER, MTS_LOOP_DETECTED, why);
-}
-
-void mta_fail_finally(struct mta_work *w, const struct mts_outcome *failure)
+static void record(struct mta_work *w, const struct mts_outcome *failure)
 {
     const uint32_t recipient = (uint32_t)failure->recipient;
 
@@ -53,4 +28,37 @@ void mta_fail_finally(struct mta_work *w, const struct mts_outcome *failure)
                    EV_STR("reason", mts_reason_text(failure->reason)),
                    EV_STR("diagnostic", mts_diagnostic_text(failure->diagnostic)),
                    EV_STR("detail", failure->supplementary));
+}
+
+void mta_fail_recipient(struct mta_work *w, uint32_t recipient, int64_t reason, int64_t diagnostic,
+                        const char *text)
+{
+    struct mts_outcome outcome = {
+        .recipient = recipient,
+        .reason = reason,
+        .diagnostic = diagnostic,
+        .supplementary = text,
+    };
+
+    if (!mta_redirect_failed(w, &outcome) &&
+        mta_dedup_may_give_up(w, recipient, diagnostic == MTS_LOOP_DETECTED))
+        record(w, &outcome);
+}
+
+void mta_fail_loop(struct mta_work *w, uint32_t recipient)
+{
+    const char *why = mta_loop_log(w);
+
+    if (w->kind == STORE_REPORT)
+        mta_report_drop(w, why, true);
+    else
+        mta_fail_recipient(w, recipient, MTS_UNABLE_TO_TRANSFER, MTS_LOOP_DETECTED, why);
+}
+
+void mta_fail_finally(struct mta_work *w, uint32_t recipient, int64_t diagnostic, const char *text)
+{
+    record(w, &(struct mts_outcome){.recipient = recipient,
+                                    .reason = MTS_UNABLE_TO_TRANSFER,
+                                    .diagnostic = diagnostic,
+                                    .supplementary = text});
 }

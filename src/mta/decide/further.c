@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A list or a redirection gives a message new recipients. That makes a further message with the
  * same content, which is decided upon here as a task of its parent, in the same transaction. */
-#include "base/error.h"
 #include "mta/decide/decide.h"
 #include "mta/work/derive.h"
 

@@ -6,7 +6,6 @@
 #include "mta/dedup/claim.h"
 #include "mta/routing/resolve.h"
 
-#include "base/error.h"
 #include "mta/decide/decide.h"
 #include "mta/decide/list_loop.h"
 
@@ -42,12 +41,12 @@ static void note_exempted(struct mta_work *w)
     struct mta_claim claim = {.fact = MTA_FACT_EXEMPTED, .party = "all are noted"};
     struct ber_list names;
 
-    if (!mta_claim_note(w, &claim))
+    if (!mta_claim_note(w, claim))
         return;
     names = mta_work_history(w, &mta_work_abridged(w)->extensions, MTS_EXT_DL_EXEMPTED_RECIPIENTS);
     for (size_t i = 0; i < names.count; i++) {
         claim.party = mta_work_party(w, BER_ITEM(names, struct or_name, i)).key;
-        mta_claim_note(w, &claim);
+        mta_claim_note(w, claim);
     }
 }
 
@@ -67,38 +66,34 @@ static void number_return(struct mta_work *w, const struct conf_object *deputy_l
     struct mta_claim claim = led_back(deputy_list, deputy_list->dn);
 
     claim.number = 1;
-    if (!w->mta->node.ops->settles_in_store || !mta_claim_note(w, &claim))
+    if (!w->mta->node.ops->settles_in_store || !mta_claim_note(w, claim))
         return;
     do
         claim.number++;
-    while (!mta_claim_add(w, &claim) && claim.number <= MTA_MEMBERS_AT_ONCE);
+    while (!mta_claim_add(w, claim) && claim.number <= MTA_MEMBERS_AT_ONCE);
     /* Asks for as many again, or each earlier return would take a round of the decision. */
     for (const int64_t last = 2 * (claim.number - 1); claim.number++ < last;)
-        (void)mta_claim_is_stored(w, &claim);
+        (void)mta_claim_is_stored(w, claim);
 }
 
 /* The member is the name with which the redirections began. If it is in a list of another MTA,
  * nothing shows that this list has anybody else. */
 static void note_return(struct mta_work *w, uint32_t i, const struct conf_object *deputy_list)
 {
-    const struct mts_recipient *r =
-        BER_ITEM(mta_work_envelope(w)->recipients, struct mts_recipient, i);
+    const struct mts_recipient *r = mta_work_fields(w, i);
     const struct ber_list lists = mta_work_expansions(w);
     struct arena scratch;
     const struct ber_list history = mta_work_redirections(w, &r->extensions, &scratch);
     const struct mts_redirection *first = history.items;
-    struct mta_claim claim;
 
     number_return(w, deputy_list);
-    if (history.count > 0) {
-        claim = led_back(deputy_list, key_of(w, &first->intended.name, &scratch));
-        mta_claim_add(w, &claim);
-    }
+    if (history.count > 0)
+        mta_claim_add(w, led_back(deputy_list, key_of(w, &first->intended.name, &scratch)));
     for (size_t n = 0; n < lists.count && n < MTA_LIST_DEPTH; n++) {
-        claim = led_back(deputy_list,
-                         key_of(w, &BER_ITEM(lists, struct mts_dl_expansion, n)->name, &scratch));
-        if (strcmp(claim.party, deputy_list->dn) != 0)
-            mta_claim_add(w, &claim);
+        const char *key = key_of(w, &BER_ITEM(lists, struct mts_dl_expansion, n)->name, &scratch);
+
+        if (strcmp(key, deputy_list->dn) != 0)
+            mta_claim_add(w, led_back(deputy_list, key));
     }
     arena_free(&scratch);
 }
@@ -129,7 +124,7 @@ static enum taker follow_mailbox(struct search *s, const struct mta_party *membe
     int error;
 
     /* The message may have filled it. */
-    if (mta_claim_exists(w, &(struct mta_claim){.fact = MTA_FACT_SERVED, .party = member->key}))
+    if (mta_claim_exists(w, (struct mta_claim){.fact = MTA_FACT_SERVED, .party = member->key}))
         return HERE;
     error = mta_route_resolve(mta_work_lookups(w), question, arena, &f);
     if (error) {
@@ -148,19 +143,17 @@ static enum taker judge_member(struct search *s, const struct conf_object *list,
 {
     struct mta_work *w = s->w;
     struct mta_party member;
-    struct mta_claim back;
 
     if (mta_party_read(mta_directory(w->mta), list, conf_item(list, "members", n), arena,
                        &member)) {
         w->error = X4_ENOMEM;
         return NOBODY;
     }
-    if (mta_claim_exists(w, &(struct mta_claim){.fact = MTA_FACT_EXEMPTED, .party = member.key}))
+    if (mta_claim_exists(w, (struct mta_claim){.fact = MTA_FACT_EXEMPTED, .party = member.key}))
         return NOBODY;
     if (mta_party_is_list(&member))
         return visit_later(s, member.object);
-    back = led_back(s->lists[0], member.key);
-    if (mta_claim_exists(w, &back)) {
+    if (mta_claim_exists(w, led_back(s->lists[0], member.key))) {
         s->returned++;
         return NOBODY;
     }
@@ -208,19 +201,19 @@ bool mta_list_deputy_has_taker(struct mta_work *w, uint32_t recipient,
     const struct mta_claim relied_on = of_team(list, RELIED_ON, 0);
     enum taker taker;
 
-    if (mta_claim_exists(w, &taken))
+    if (mta_claim_exists(w, taken))
         return true;
-    if (mta_claim_exists(w, &deserted))
+    if (mta_claim_exists(w, deserted))
         return false;
     note_exempted(w);
     note_return(w, recipient, list);
     taker = find_taker(w, list);
-    if (taker == ELSEWHERE && mta_claim_exists(w, &unnamed))
+    if (taker == ELSEWHERE && mta_claim_exists(w, unnamed))
         taker = NOBODY;
     if (taker == ELSEWHERE)
-        mta_claim_add(w, &relied_on);
+        mta_claim_add(w, relied_on);
     else
-        mta_claim_note(w, taker == HERE ? &taken : &deserted);
+        mta_claim_note(w, taker == HERE ? taken : deserted);
     return taker != NOBODY;
 }
 
@@ -229,10 +222,7 @@ bool mta_list_deputy_has_taker(struct mta_work *w, uint32_t recipient,
 void mta_list_deputy_note_expansion(struct mta_work *w, uint32_t recipient,
                                     const struct conf_object *list)
 {
-    const struct mta_claim expanded =
-        of_team(list, EXPANDED, mta_work_recipient_number(w, recipient));
-
-    mta_claim_add(w, &expanded);
+    mta_claim_add(w, of_team(list, EXPANDED, mta_work_recipient_number(w, recipient)));
 }
 
 /* Members have the number of their list. Nothing shows whose copy this is, so from now on no member
@@ -246,18 +236,11 @@ bool mta_list_deputy_fail_unnamed(struct mta_work *w, uint32_t recipient,
     const struct mta_claim relied_on = of_team(list, RELIED_ON, 0);
 
     if (w->kind != STORE_MESSAGE || !*w->root->source || mta_work_is_expanded(w) ||
-        !mta_claim_is_stored(w, &expanded) || !mta_claim_add(w, &unnamed))
+        !mta_claim_is_stored(w, expanded) || !mta_claim_add(w, unnamed))
         return false;
     number_return(w, list);
-    if (!mta_claim_is_stored(w, &relied_on))
+    if (!mta_claim_is_stored(w, relied_on))
         return false;
-    mta_fail_finally(
-        w,
-        &(struct mts_outcome){
-            .recipient = recipient,
-            .reason = MTS_UNABLE_TO_TRANSFER,
-            .diagnostic = MTS_REDIRECTION_LOOP_DETECTED,
-            .supplementary = "the list's members lead back to it, perhaps nobody has the message",
-        });
+    mta_fail_finally(w, recipient, MTS_REDIRECTION_LOOP_DETECTED, MTA_MEMBERS_LEAD_BACK);
     return true;
 }

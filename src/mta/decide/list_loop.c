@@ -3,7 +3,6 @@
  * are. 1984 P1 drops the history of expansions, so such a message looks like a second copy, and
  * would be dropped although perhaps nobody has got it. */
 #include "mta/decide/list_loop.h"
-#include "base/error.h"
 #include "mta/decide/decide.h"
 #include "mta/dedup/claim.h"
 #include "mta/routing/routes.h"
@@ -52,11 +51,8 @@ void mta_list_claim_way(struct mta_work *w, uint32_t recipient, const struct con
 {
     const struct mta_queue *way = only_way(w, list);
 
-    if (way && strcmp(way->dn, w->root->source) != 0) {
-        const struct mta_claim claim = way_of_list(w, recipient, list, way->dn);
-
-        mta_claim_add(w, &claim);
-    }
+    if (way && strcmp(way->dn, w->root->source) != 0)
+        mta_claim_add(w, way_of_list(w, recipient, list, way->dn));
 }
 
 bool mta_list_end_hidden_loop(struct mta_work *w, uint32_t recipient,
@@ -66,16 +62,9 @@ bool mta_list_end_hidden_loop(struct mta_work *w, uint32_t recipient,
     const struct mta_claim looped = mta_claim_for(w, recipient, MTA_FACT_LOOPED);
 
     if (w->kind != STORE_MESSAGE || !*w->source || mta_work_is_expanded(w) ||
-        !mta_claim_is_stored(w, &way) || !mta_claim_add(w, &looped))
+        !mta_claim_is_stored(w, way) || !mta_claim_add(w, looped))
         return false;
     w->root->counters->loops++;
-    mta_fail_finally(
-        w,
-        &(struct mts_outcome){
-            .recipient = recipient,
-            .reason = MTS_UNABLE_TO_TRANSFER,
-            .diagnostic = MTS_LOOP_DETECTED,
-            .supplementary = "the list's members lead back to it, perhaps nobody has the message",
-        });
+    mta_fail_finally(w, recipient, MTS_LOOP_DETECTED, MTA_MEMBERS_LEAD_BACK);
     return true;
 }

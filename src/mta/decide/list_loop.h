@@ -5,6 +5,8 @@
 
 #include "mta/work/work.h"
 
+#define MTA_MEMBERS_LEAD_BACK "the list's members lead back to it, perhaps nobody has the message"
+
 /* ---- list_loop.c ----------------------------------------------------------------------------- */
 
 /* Without its history, a message that all members lead back to the list looks like a second copy.

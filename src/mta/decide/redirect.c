@@ -11,11 +11,6 @@
 #include "mta/work/derive.h"
 #include "mts/amend.h"
 
-static const struct mts_recipient *recipient(const struct mta_work *w, size_t i)
-{
-    return BER_ITEM(mta_work_envelope(w)->recipients, struct mts_recipient, i);
-}
-
 /* ---- the further message --------------------------------------------------------------------- */
 
 struct renamed {
@@ -37,9 +32,9 @@ static bool put_others(const struct mta_work *w, struct mts_recipient *all, stru
     for (size_t i = 0; i < mta_work_envelope(w)->recipients.count; i++) {
         uint8_t *bits = arena_alloc(arena, 1);
 
-        if (!bits || recipient(w, i)->unread)
+        if (!bits || mta_work_fields(w, i)->unread)
             return false;
-        all[i] = *recipient(w, i);
+        all[i] = *mta_work_fields(w, i);
         *bits = (uint8_t)(mts_first_bits(&all[i].indicators) & ~(0x80u >> MTS_RESPONSIBILITY));
         all[i].indicators = (struct ber_bits){.octets = slice_make(bits, 1)};
         all[i].raw = SLICE_NONE;
@@ -68,9 +63,6 @@ static int derive(struct mta_work *w, const struct mta_redirected *batch, struct
 static bool send_on(struct mta_work *w, struct mta_task *task)
 {
     const struct mta_redirected *batch = LIST_ITEM(&task->link, struct mta_redirected, task.link);
-    struct mts_outcome failure = {.reason = MTS_UNABLE_TO_TRANSFER,
-                                  .diagnostic = MTS_SIZE_CONSTRAINT_VIOLATION,
-                                  .supplementary = "the envelope has no room for a redirection"};
     struct arena arena;
     int error;
 
@@ -78,16 +70,10 @@ static bool send_on(struct mta_work *w, struct mta_task *task)
     arena_init(&arena, MTA_ARENA);
     error = derive(w, batch, &arena);
     arena_free(&arena);
-    for (const struct renamed *r = batch->first; r && error && !w->error; r = r->next) {
-        failure.recipient = r->recipient;
-        mta_fail_finally(w, &failure);
-    }
+    for (const struct renamed *r = batch->first; r && error && !w->error; r = r->next)
+        mta_fail_finally(w, r->recipient, MTS_SIZE_CONSTRAINT_VIOLATION,
+                         "the envelope has no room for a redirection");
     return true;
-}
-
-static void release(struct mta_task *task)
-{
-    (void)task; /* it is in the work's arena */
 }
 
 static int add_to_batch(struct mta_work *w, uint32_t i, const struct mts_recipient *fields)
@@ -103,7 +89,7 @@ static int add_to_batch(struct mta_work *w, uint32_t i, const struct mts_recipie
         batch = w->decide.redirected = arena_alloc(w->arena, sizeof(*batch));
         if (!batch)
             return X4_ENOMEM;
-        batch->task = (struct mta_task){.step = send_on, .release = release};
+        batch->task = (struct mta_task){.step = send_on};
         batch->last = &batch->first;
         mta_work_add_task(w, &batch->task);
     }
@@ -132,7 +118,7 @@ enum result { REDIRECTED, NOT_POSSIBLE, LOOPS };
 /* Reads the new name, and the history, to which it adds the present name. */
 static int prepare(struct mta_work *w, struct redirection *r)
 {
-    const struct mts_recipient *from = recipient(w, r->recipient);
+    const struct mts_recipient *from = mta_work_fields(w, r->recipient);
     char *now = arena_alloc(&r->arena, MTS_UTCTIME_LEN + 1);
     struct mts_redirection *step;
     int error =
@@ -220,7 +206,7 @@ static struct mta_claim claim_of_start(struct mta_work *w, uint32_t i)
 /* R3.3c. For later copies of the message the recipient counts as delivered to. */
 static int rename_recipient(struct mta_work *w, struct redirection *r)
 {
-    struct mts_recipient fields = *recipient(w, r->recipient);
+    struct mts_recipient fields = *mta_work_fields(w, r->recipient);
     const struct mta_claim claim = mta_claim_for(w, r->recipient, MTA_FACT_REDIRECTED);
     int error =
         mts_extension_set(&fields.extensions, MTS_EXT_REDIRECTION_HISTORY, &r->history, &r->arena);
@@ -238,8 +224,8 @@ static int rename_recipient(struct mta_work *w, struct redirection *r)
     if (*w->source) {
         const struct mta_claim start = claim_of_start(w, r->recipient);
 
-        mta_claim_add(w, &claim);
-        mta_claim_add(w, &start);
+        mta_claim_add(w, claim);
+        mta_claim_add(w, start);
     }
     tell(w, r, REDIRECTED);
     return X4_OK;
@@ -261,21 +247,18 @@ static struct mta_claim claim_of_end(struct mta_work *w, uint32_t i, struct aren
 void mta_redirect_note_end(struct mta_work *w, uint32_t i)
 {
     struct arena scratch;
-    struct mta_claim claim;
 
     if (w == w->root ||
-        !mts_extension_find(&recipient(w, i)->extensions, MTS_EXT_REDIRECTION_HISTORY))
+        !mts_extension_find(&mta_work_fields(w, i)->extensions, MTS_EXT_REDIRECTION_HISTORY))
         return;
-    claim = claim_of_end(w, i, &scratch);
-    mta_claim_add(w, &claim);
+    mta_claim_add(w, claim_of_end(w, i, &scratch));
     arena_free(&scratch);
 }
 
 static bool has_led_here(struct mta_work *w, uint32_t i)
 {
     struct arena scratch;
-    const struct mta_claim claim = claim_of_end(w, i, &scratch);
-    const bool has = mta_claim_is_stored(w, &claim);
+    const bool has = mta_claim_is_stored(w, claim_of_end(w, i, &scratch));
 
     arena_free(&scratch);
     return has;
@@ -284,22 +267,15 @@ static bool has_led_here(struct mta_work *w, uint32_t i)
 /* In a copy with this submission time. */
 static bool was_redirected(struct mta_work *w, uint32_t i)
 {
-    const struct mta_claim redirected = mta_claim_for(w, i, MTA_FACT_REDIRECTED);
-
-    return mta_claim_is_stored(w, &redirected);
+    return mta_claim_is_stored(w, mta_claim_for(w, i, MTA_FACT_REDIRECTED));
 }
 
 /* False: that has been reported before. */
 static bool give_up_circle(struct mta_work *w, uint32_t i)
 {
-    const struct mta_claim looped = mta_claim_for(w, i, MTA_FACT_LOOPED);
-
-    if (!mta_claim_add(w, &looped))
+    if (!mta_claim_add(w, mta_claim_for(w, i, MTA_FACT_LOOPED)))
         return false;
-    mta_fail_finally(w, &(struct mts_outcome){.recipient = i,
-                                              .reason = MTS_UNABLE_TO_TRANSFER,
-                                              .diagnostic = MTS_REDIRECTION_LOOP_DETECTED,
-                                              .supplementary = MTA_IN_A_CIRCLE});
+    mta_fail_finally(w, i, MTS_REDIRECTION_LOOP_DETECTED, MTA_IN_A_CIRCLE);
     return true;
 }
 
@@ -337,7 +313,7 @@ static bool may_be_back(struct mta_work *w, const struct redirection *r)
 
     return route.queue && route.trace != MTA_TRACE_EXTERNAL &&
            mts_trace_ends_with(&mta_work_envelope(w)->trace, &w->mta->settings->identity.gdi) &&
-           (route.to_1984 || !start.passage || !mta_claim_is_stored(w, &start));
+           (route.to_1984 || !start.passage || !mta_claim_is_stored(w, start));
 }
 
 static enum result redirect(struct mta_work *w, struct redirection r)
@@ -410,7 +386,7 @@ static bool to_default(struct mta_work *w, const struct mts_outcome *failure)
          failure->diagnostic != MTS_NO_BILATERAL_AGREEMENT) ||
         !ber_bit(&mta_work_envelope(w)->indicators, MTS_ALTERNATE_RECIPIENT_ALLOWED))
         return false;
-    if (mta_default_recipient(w->mta, &recipient(w, r.recipient)->name.address, &r.address))
+    if (mta_default_recipient(w->mta, &mta_work_fields(w, r.recipient)->name.address, &r.address))
         w->error = X4_ENOMEM;
     return r.address && redirect(w, r) == REDIRECTED;
 }
@@ -433,10 +409,10 @@ bool mta_redirect_failed(struct mta_work *w, struct mts_outcome *failure)
 
     if (failure->diagnostic == MTS_LOOP_DETECTED)
         return end_hidden_loop(w, i) ||
-               (!recipient(w, i)->unread && end_at_team(w, i, &recipient(w, i)->name));
+               (!mta_work_fields(w, i)->unread && end_at_team(w, i, &mta_work_fields(w, i)->name));
     if (!may_go_elsewhere(w, failure))
         return false;
-    if (mts_extension_find(&recipient(w, i)->extensions,
+    if (mts_extension_find(&mta_work_fields(w, i)->extensions,
                            MTS_EXT_ORIGINATOR_REQUESTED_ALTERNATE_RECIPIENT))
         result = redirect(w, (struct redirection){i, MTS_REDIRECT_ORIGINATOR_REQUESTED,
                                                   .why = failure->supplementary});

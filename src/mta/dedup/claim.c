@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mta/dedup/claim.h"
 
-#include "base/error.h"
 #include "mta/config/identifiers.h"
 
 enum { NUMBER_OCTETS = 8 };
@@ -250,9 +249,14 @@ static void put_party(struct mta_work *w, const struct mta_claim *claim, struct 
         put_redirections(w, claim->extensions, out);
 }
 
+struct key {
+    uint8_t digest[MTA_DIGEST];
+};
+
 /* Keys are a stored format: a change makes duplicates pass after an upgrade. */
-static void make_key(struct mta_work *w, const struct mta_claim *claim, uint8_t key[MTA_DIGEST])
+static struct key key_of(struct mta_work *w, const struct mta_claim *claim)
 {
+    struct key key = {{0}};
     struct buf text;
 
     buf_init(&text, LIMIT_ENVELOPE);
@@ -261,8 +265,9 @@ static void make_key(struct mta_work *w, const struct mta_claim *claim, uint8_t 
         put_party(w, claim, &text);
     else
         put_recipient(w, claim, &text);
-    mta_work_hash(w, &text, key);
+    mta_work_hash(w, &text, key.digest);
     buf_free(&text);
+    return key;
 }
 
 /* ---- the keys of earlier releases, which are read but never written -------------------------- */
@@ -270,13 +275,10 @@ static void make_key(struct mta_work *w, const struct mta_claim *claim, uint8_t 
 /* 0.2.0 had the submission time in every key. */
 static bool has_timed_key(struct mta_work *w, struct mta_claim claim)
 {
-    uint8_t key[MTA_DIGEST] = {0};
-
     if (!is_timeless(w, &claim))
         return false;
     claim.identity = mta_claim_identity(w);
-    make_key(w, &claim, key);
-    return mta_work_finds(w, key);
+    return mta_work_finds(w, key_of(w, &claim).digest);
 }
 
 /* 0.1.0 knew an object by its identifier alone, and had one claim for every end of a recipient. It
@@ -315,28 +317,19 @@ static bool is_known(struct mta_work *w, const uint8_t key[MTA_DIGEST])
     return mta_lookups_is_used(mta_work_lookups(w), key) || mta_work_finds(w, key);
 }
 
-bool mta_claim_exists(struct mta_work *w, const struct mta_claim *claim)
+bool mta_claim_exists(struct mta_work *w, struct mta_claim claim)
 {
-    uint8_t key[MTA_DIGEST] = {0};
-
-    make_key(w, claim, key);
-    return is_known(w, key) || has_former_key(w, claim);
+    return is_known(w, key_of(w, &claim).digest) || has_former_key(w, &claim);
 }
 
-bool mta_claim_is_stored(struct mta_work *w, const struct mta_claim *claim)
+bool mta_claim_is_stored(struct mta_work *w, struct mta_claim claim)
 {
-    uint8_t key[MTA_DIGEST] = {0};
-
-    make_key(w, claim, key);
-    return mta_work_finds(w, key) || has_former_key(w, claim);
+    return mta_work_finds(w, key_of(w, &claim).digest) || has_former_key(w, &claim);
 }
 
-bool mta_claim_is_noted(struct mta_work *w, const struct mta_claim *claim)
+bool mta_claim_is_noted(struct mta_work *w, struct mta_claim claim)
 {
-    uint8_t key[MTA_DIGEST] = {0};
-
-    make_key(w, claim, key);
-    return mta_lookups_is_used(mta_work_lookups(w), key);
+    return mta_lookups_is_used(mta_work_lookups(w), key_of(w, &claim).digest);
 }
 
 bool mta_claim_briefly(struct mta_work *w, const uint8_t key[MTA_DIGEST], int64_t until_ms)
@@ -353,26 +346,20 @@ static bool use_key(struct mta_work *w, const uint8_t key[MTA_DIGEST], enum mta_
                            mta_wall(w->mta) + w->mta->settings->duplicate_ms);
 }
 
-bool mta_claim_add(struct mta_work *w, const struct mta_claim *claim)
+bool mta_claim_add(struct mta_work *w, struct mta_claim claim)
 {
-    uint8_t key[MTA_DIGEST] = {0};
+    const struct key key = key_of(w, &claim);
 
-    make_key(w, claim, key);
-    return !has_former_key(w, claim) && !is_known(w, key) && use_key(w, key, MTA_DIGEST_CLAIMED);
+    return !has_former_key(w, &claim) && !is_known(w, key.digest) &&
+           use_key(w, key.digest, MTA_DIGEST_CLAIMED);
 }
 
-void mta_claim_insist(struct mta_work *w, const struct mta_claim *claim)
+void mta_claim_insist(struct mta_work *w, struct mta_claim claim)
 {
-    uint8_t key[MTA_DIGEST] = {0};
-
-    make_key(w, claim, key);
-    use_key(w, key, MTA_DIGEST_CLAIMED);
+    use_key(w, key_of(w, &claim).digest, MTA_DIGEST_CLAIMED);
 }
 
-bool mta_claim_note(struct mta_work *w, const struct mta_claim *claim)
+bool mta_claim_note(struct mta_work *w, struct mta_claim claim)
 {
-    uint8_t key[MTA_DIGEST] = {0};
-
-    make_key(w, claim, key);
-    return use_key(w, key, MTA_DIGEST_NOTED);
+    return use_key(w, key_of(w, &claim).digest, MTA_DIGEST_NOTED);
 }

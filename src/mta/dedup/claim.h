@@ -54,18 +54,18 @@ struct mta_claim {
 /* The claim of one recipient of a work; of a report as an object, that of its destination. */
 struct mta_claim mta_claim_for(struct mta_work *work, uint32_t recipient, enum mta_fact fact);
 /* Does the claim exist, in the store or in this work? */
-bool mta_claim_exists(struct mta_work *work, const struct mta_claim *claim);
+bool mta_claim_exists(struct mta_work *work, struct mta_claim claim);
 /* Does it exist in the store? */
-bool mta_claim_is_stored(struct mta_work *work, const struct mta_claim *claim);
+bool mta_claim_is_stored(struct mta_work *work, struct mta_claim claim);
 /* Has this transaction added or noted it? */
-bool mta_claim_is_noted(struct mta_work *work, const struct mta_claim *claim);
+bool mta_claim_is_noted(struct mta_work *work, struct mta_claim claim);
 /* Adds the claim. False: it existed. */
-bool mta_claim_add(struct mta_work *work, const struct mta_claim *claim);
+bool mta_claim_add(struct mta_work *work, struct mta_claim claim);
 /* The same for this transaction only: nothing is stored. */
-bool mta_claim_note(struct mta_work *work, const struct mta_claim *claim);
+bool mta_claim_note(struct mta_work *work, struct mta_claim claim);
 
 /* Adds a claim that the work has looked for, and on whose absence it has acted. */
-void mta_claim_insist(struct mta_work *work, const struct mta_claim *claim);
+void mta_claim_insist(struct mta_work *work, struct mta_claim claim);
 
 /* Claims a digest until then. False: another transaction has. */
 bool mta_claim_briefly(struct mta_work *work, const uint8_t key[MTA_DIGEST], int64_t until_ms);

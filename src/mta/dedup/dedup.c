@@ -10,22 +10,8 @@
 #include "mta/dedup/resend.h"
 #include "mta/retain/track.h"
 
-#include "base/error.h"
 #include "mta/dedup/dedup.h"
-
-static bool is_claimed(struct mta_work *w, uint32_t recipient, enum mta_fact fact)
-{
-    const struct mta_claim claim = mta_claim_for(w, recipient, fact);
-
-    return mta_claim_exists(w, &claim);
-}
-
-static bool add_claim(struct mta_work *w, uint32_t recipient, enum mta_fact fact)
-{
-    const struct mta_claim claim = mta_claim_for(w, recipient, fact);
-
-    return mta_claim_add(w, &claim);
-}
+#include "mts/amend.h"
 
 static bool log_duplicate(struct mta_work *w)
 {
@@ -46,7 +32,7 @@ bool mta_dedup_may_deliver(struct mta_work *w, uint32_t recipient)
     struct mta_claim claim = mta_claim_for(w, recipient, MTA_FACT_DELIVERED);
 
     claim.resend_count = 0; /* for all copies */
-    if (is_submitted_here(w) || !mta_claim_exists(w, &claim))
+    if (is_submitted_here(w) || !mta_claim_exists(w, claim))
         return true;
     return log_duplicate(w);
 }
@@ -58,8 +44,8 @@ void mta_dedup_note_delivered(struct mta_work *w, uint32_t recipient)
     claim.resend_count = 0;
     if (is_submitted_here(w))
         return;
-    mta_claim_insist(w, &claim);
-    if (w->resent_for || is_claimed(w, recipient, MTA_FACT_RETURNED))
+    mta_claim_insist(w, claim);
+    if (w->resent_for || mta_claim_exists(w, mta_claim_for(w, recipient, MTA_FACT_RETURNED)))
         mta_resend_log(w, recipient);
 }
 
@@ -77,7 +63,7 @@ bool mta_dedup_deputy_has_copy(struct mta_work *w, uint32_t recipient)
 {
     const struct mta_claim claim = as_deputy(w, recipient);
 
-    if (!*w->root->source || mta_work_is_expanded(w) || !mta_claim_is_stored(w, &claim))
+    if (!*w->root->source || mta_work_is_expanded(w) || !mta_claim_is_stored(w, claim))
         return false;
     log_duplicate(w);
     return true;
@@ -88,7 +74,7 @@ void mta_dedup_note_deputy_copy(struct mta_work *w, uint32_t recipient)
     const struct mta_claim claim = as_deputy(w, recipient);
 
     if (mts_extension_find(claim.extensions, MTS_EXT_REDIRECTION_HISTORY))
-        mta_claim_add(w, &claim);
+        mta_claim_add(w, claim);
 }
 
 /* ---- several ways through lists -------------------------------------------------------------- */
@@ -119,13 +105,13 @@ bool mta_dedup_has_copy(struct mta_work *w, uint32_t recipient, const char *dn)
 
     if (w->kind != STORE_MESSAGE)
         return false;
-    if (mta_claim_exists(w, &served))
-        return mta_work_is_expanded(w) || mta_claim_is_stored(w, &served) ||
-               mta_claim_exists(w, &by_list);
+    if (mta_claim_exists(w, served))
+        return mta_work_is_expanded(w) || mta_claim_is_stored(w, served) ||
+               mta_claim_exists(w, by_list);
     if (!by_list.converted)
         return false;
     by_list.converted = false; /* has it got the original? */
-    return mta_claim_exists(w, &by_list);
+    return mta_claim_exists(w, by_list);
 }
 
 void mta_dedup_note_copy(struct mta_work *w, uint32_t recipient, const char *dn, bool is_list)
@@ -134,10 +120,10 @@ void mta_dedup_note_copy(struct mta_work *w, uint32_t recipient, const char *dn,
     const struct mta_claim by_list = copy_claim(w, recipient, dn, MTA_FACT_BY_LIST);
 
     if (is_list || mta_work_is_expanded(w))
-        mta_claim_add(w, &by_list);
+        mta_claim_add(w, by_list);
     else if (is_submitted_here(w) && mta_work_envelope(w)->recipients.count == 1 && w == w->root)
         return; /* there is no other copy */
-    mta_claim_insist(w, &served);
+    mta_claim_insist(w, served);
 }
 
 bool mta_dedup_spare_copy(struct mta_work *w, uint32_t recipient, const char *dn)
@@ -192,12 +178,12 @@ static bool was_told(struct mta_work *w, struct mta_claim claim, int result)
     bool told;
 
     claim.told = result;
-    if (mta_claim_is_stored(w, &claim))
+    if (mta_claim_is_stored(w, claim))
         return true;
     claim = for_reader(w, claim, &scratch);
-    told = mta_claim_exists(w, &claim);
+    told = mta_claim_exists(w, claim);
     claim.intended = claim.address; /* see is_news_of_intended() */
-    told = told || mta_claim_exists(w, &claim);
+    told = told || mta_claim_exists(w, claim);
     arena_free(&scratch);
     return told;
 }
@@ -238,8 +224,10 @@ bool mta_dedup_may_give_up(struct mta_work *w, uint32_t recipient, bool looped)
         return true;
     if (!mta_dedup_may_deliver(w, recipient) || (looped && is_back_from_list(w, recipient)))
         return false;
-    if (is_claimed(w, recipient, looped ? MTA_FACT_RETURNED : MTA_FACT_LOOPED) ||
-        !add_claim(w, recipient, looped ? MTA_FACT_LOOPED : MTA_FACT_RETURNED))
+    if (mta_claim_exists(
+            w, mta_claim_for(w, recipient, looped ? MTA_FACT_RETURNED : MTA_FACT_LOOPED)) ||
+        !mta_claim_add(w,
+                       mta_claim_for(w, recipient, looped ? MTA_FACT_LOOPED : MTA_FACT_RETURNED)))
         return log_duplicate(w);
     return !mta_resend_was_returned(w, recipient) || log_duplicate(w);
 }
@@ -250,18 +238,11 @@ bool mta_dedup_may_give_up(struct mta_work *w, uint32_t recipient, bool looped)
 static void keep_news(struct mta_work *w, const struct ber_list *news)
 {
     struct mts_report *report = &w->apdu.report;
-    struct buf stored;
 
     w->apdu.raw = report->raw = report->content.raw = SLICE_NONE;
     report->content.recipients = *news;
-    buf_init(&stored, LIMIT_ENVELOPE);
-    if (ber_encode(&ber_type_mts_apdu, &w->apdu, &stored, NULL) == X4_OK)
-        w->stored = arena_dup(w->arena, buf_view(&stored));
-    else
+    if (mts_encode(&ber_type_mts_apdu, &w->apdu, w->arena, &w->stored))
         w->error = X4_ENOMEM;
-    if (!slice_present(w->stored))
-        w->error = X4_ENOMEM;
-    buf_free(&stored);
     if (!w->error)
         mta_work_put_object(w, SLICE_NONE); /* the content does not change */
 }
@@ -276,14 +257,14 @@ static bool is_news_of_intended(struct mta_work *w, const struct mts_reported_re
 
     if (!or_address_equal(claim.address, intended)) {
         claim.address = intended;
-        if (claim.told != MTS_REPORT_DELIVERY && mta_claim_exists(w, &claim))
+        if (claim.told != MTS_REPORT_DELIVERY && mta_claim_exists(w, claim))
             return false;
         claim.intended = intended;
-        mta_claim_add(w, &claim);
+        mta_claim_add(w, claim);
     }
     claim.address = &r->actual.address;
     claim.intended = intended;
-    return or_address_equal(claim.address, intended) || mta_claim_add(w, &claim);
+    return or_address_equal(claim.address, intended) || mta_claim_add(w, claim);
 }
 
 /* After a delivery report, a non-delivery report is about another copy, and is dropped. */
@@ -298,13 +279,12 @@ static bool is_news(struct mta_work *w, const struct mts_reported_recipient *r)
     struct arena scratch;
     bool news;
 
-    if (mta_claim_is_stored(w, &claim) || /* see was_told() */
+    if (mta_claim_is_stored(w, claim) || /* see was_told() */
         (claim.told != MTS_REPORT_DELIVERY &&
          (was_told(w, claim, MTS_REPORT_DELIVERY) || was_told(w, claim, claim.told))))
         return false;
     claim = for_reader(w, claim, &scratch);
-    news =
-        mta_claim_add(w, &claim) && (!r->originally_intended || is_news_of_intended(w, r, claim));
+    news = mta_claim_add(w, claim) && (!r->originally_intended || is_news_of_intended(w, r, claim));
     arena_free(&scratch);
     return news;
 }

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
-#include "base/error.h"
 #include "mta/dedup/dedup.h"
 
 /* The trace begins where the identifier was made, so nobody has renewed it. And it does not have
@@ -30,14 +29,12 @@ static void blank(uint8_t *copy, struct slice envelope, struct slice part)
  * it. */
 static bool make_timeless_digest(struct mta_work *w, uint8_t out[MTA_DIGEST])
 {
-    const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
-    const struct mts_report_envelope *report = &w->apdu.report.envelope;
-    const struct ber_list *trace = env ? &env->trace : &report->trace;
-    const struct mts_extension *internal = mts_extension_find(
-        env ? &env->extensions : &report->extensions, MTS_EXT_INTERNAL_TRACE_INFORMATION);
+    const struct ber_list *trace = mts_apdu_trace(&w->apdu);
+    const struct mts_extension *internal =
+        mts_extension_find(mts_apdu_extensions(&w->apdu), MTS_EXT_INTERNAL_TRACE_INFORMATION);
     uint8_t *copy;
 
-    if (!is_new_to_our_domain(w, trace, env ? &env->identifier : &report->identifier))
+    if (!is_new_to_our_domain(w, trace, mts_apdu_identifier(&w->apdu)))
         return false;
     copy = arena_alloc(w->arena, w->stored.len);
     if (!copy) {

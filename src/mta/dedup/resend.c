@@ -8,11 +8,9 @@
 #include "mta/dedup/resend.h"
 #include "mta/dedup/claim.h"
 
-#include "base/error.h"
 #include "base/json.h"
+#include "mta/core/notes.h"
 #include "mta/dedup/dedup.h"
-
-#include <stdio.h>
 
 #define ARRIVALS SLICE_LIT("arrival") /* notes, by MTS identifier */
 
@@ -73,10 +71,8 @@ static bool find_last_resend(struct mta_work *w, uint8_t *twin)
 
 static bool has_ended_unreceived(struct mta_work *w, uint32_t recipient)
 {
-    const struct mta_claim returned = mta_claim_for(w, recipient, MTA_FACT_RETURNED);
-    const struct mta_claim deleted = mta_claim_for(w, recipient, MTA_FACT_DELETED);
-
-    return mta_claim_exists(w, &returned) || mta_claim_exists(w, &deleted);
+    return mta_claim_exists(w, mta_claim_for(w, recipient, MTA_FACT_RETURNED)) ||
+           mta_claim_exists(w, mta_claim_for(w, recipient, MTA_FACT_DELETED));
 }
 
 /* Was it deleted from quarantine? */
@@ -128,17 +124,12 @@ int64_t mta_resend_first_arrival(const struct mta_work *w)
 
 void mta_resend_keep_arrival(struct mta_work *w)
 {
-    char ms[sizeof("-9223372036854775808")];
-
     if (!*w->source || !w->mts_id ||
         !(w->replaced->in_doubt || w->recipients.history.first_arrival_ms))
         return;
-    snprintf(ms, sizeof(ms), "%lld", (long long)mta_resend_first_arrival(w));
-    store_put_note(
-        w->txn, &(struct store_note){.topic = ARRIVALS,
-                                     .key = slice_str(w->mts_id),
-                                     .until_ms = mta_wall(w->mta) + w->mta->settings->duplicate_ms,
-                                     .json = slice_str(ms)});
+    mta_note_put(w->txn, ARRIVALS, slice_str(w->mts_id),
+                 mta_wall(w->mta) + w->mta->settings->duplicate_ms,
+                 json_integer(mta_resend_first_arrival(w)));
 }
 
 bool mta_resend_accept(struct mta_work *w, const uint8_t exact[MTA_DIGEST])
@@ -169,7 +160,7 @@ bool mta_resend_was_returned(struct mta_work *w, uint32_t recipient)
     struct mta_claim before = mta_claim_for(w, recipient, MTA_FACT_RETURNED);
 
     before.resend_count--;
-    return w->resent_for && mta_claim_exists(w, &before);
+    return w->resent_for && mta_claim_exists(w, before);
 }
 
 bool mta_resend_had_no_effect(const struct mta_work *w)
@@ -200,8 +191,6 @@ static void note_deleted_unread(struct mta_work *w)
 
 void mta_resend_note_deleted(struct mta_work *w)
 {
-    const size_t count = w->kind == STORE_REPORT ? 1 : w->recipients.count;
-
     if (*w->source == '\0')
         return;
     if (w->kind == STORE_QUARANTINE) {
@@ -209,10 +198,6 @@ void mta_resend_note_deleted(struct mta_work *w)
         return;
     }
     mta_resend_keep_arrival(w);
-    for (size_t i = 0; i < count; i++) {
-        const struct mta_claim claim = mta_claim_for(
-            w, w->kind == STORE_REPORT ? 0 : w->recipients.index[i], MTA_FACT_DELETED);
-
-        mta_claim_add(w, &claim);
-    }
+    for (size_t i = 0; i < mta_work_item_count(w); i++)
+        mta_claim_add(w, mta_claim_for(w, w->recipients.index[i], MTA_FACT_DELETED));
 }

@@ -4,9 +4,9 @@
  * for the note's commit: a lost one only delays a return. */
 #include "mta/queue/failed_opens.h"
 
-#include "base/error.h"
 #include "base/json.h"
 #include "mta/config/config.h"
+#include "mta/core/notes.h"
 #include "mta/core/state.h"
 #include "mta/queue/queue.h"
 
@@ -90,34 +90,22 @@ static void add(struct mta_failed_opens *f, struct mta_failed_open open)
 
 /* ---- the note -------------------------------------------------------------------------------- */
 
-static char *note_text(const struct mta_queue *q)
+static void save(struct mta *mta, const struct mta_queue *q)
 {
     const struct mta_failed_opens *f = &q->failed_opens;
-    json_t *opens = json_array(), *json;
-    char *text;
+    struct store_txn *txn = store_begin(mta->store);
+    char key[CONF_DN_MAX + 1];
+    json_t *opens;
 
+    if (!txn)
+        return;
+    opens = json_array();
     for (size_t i = 0; i < f->count; i++)
         json_array_append_new(opens, json_pack("[I, I]", (json_int_t)f->list[i].at_ms,
                                                (json_int_t)f->list[i].number));
-    json = json_pack("{s:s, s:o}", "connector", q->dn, "opens", opens);
-    text = json ? json_dumps(json, JSON_COMPACT) : NULL;
-    json_decref(json);
-    return text;
-}
-
-static void save(struct mta *mta, const struct mta_queue *q)
-{
-    char *text = note_text(q);
-    struct store_txn *txn = text ? store_begin(mta->store) : NULL;
-    char key[CONF_DN_MAX + 1];
-
-    if (txn) {
-        store_put_note(txn, &(struct store_note){TOPIC, conf_dn_key(slice_str(q->dn), key),
-                                                 mta_wall(mta) + KEPT_MS, slice_str(text)});
-        store_commit(&txn, NULL, NULL);
-    }
-    if (text)
-        conf_json_text_free(text);
+    mta_note_put(txn, TOPIC, conf_dn_key(slice_str(q->dn), key), mta_wall(mta) + KEPT_MS,
+                 json_pack("{s:s, s:o}", "connector", q->dn, "opens", opens));
+    store_commit(&txn, NULL, NULL);
 }
 
 void mta_failed_opens_note(struct mta *mta, struct mta_queue *q)
@@ -151,7 +139,7 @@ static void read_opens(struct mta_failed_opens *f, const json_t *opens, int64_t 
 void mta_failed_opens_inherit(struct mta *mta, struct slice note)
 {
     json_t *json = x4_json_parse(note);
-    const char *dn = json_string_value(json_object_get(json, "connector"));
+    const char *dn = x4_json_text(json, "connector");
     struct mta_queue *q =
         dn && directory_find(mta_directory(mta), dn) ? mta_queue_of(mta, dn) : NULL;
 
@@ -160,18 +148,9 @@ void mta_failed_opens_inherit(struct mta *mta, struct slice note)
     json_decref(json);
 }
 
-static bool load_note(void *mta, const struct store_note *note)
-{
-    mta_failed_opens_inherit(mta, note->json);
-    return true;
-}
-
 int mta_failed_opens_load(struct mta *mta)
 {
-    const struct store_note_range range = {.topic = TOPIC};
-    const int error = store_scan_notes(mta->store, &range, load_note, mta);
-
-    return error == X4_ENOTFOUND ? X4_OK : error;
+    return mta_notes_load(mta, TOPIC, mta_failed_opens_inherit);
 }
 
 static bool copy_note(void *copy, const struct store_note *note)

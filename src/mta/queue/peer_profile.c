@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mta/queue/peer_profile.h"
 
-#include "base/error.h"
 #include "base/json.h"
 #include "base/units.h"
+#include "mta/core/notes.h"
 #include "mta/core/state.h"
 #include "mta/queue/queue.h"
 
@@ -66,22 +66,6 @@ static void saved(void *ctx, int result)
         queue->profile.stored = -1;
 }
 
-static void put_note(struct store_txn *txn, const struct mta_queue *queue, int64_t packed)
-{
-    json_t *json = json_pack("{s:s, s:I}", "connector", queue->dn, "traits", (json_int_t)packed);
-    char *text = json ? json_dumps(json, JSON_COMPACT) : NULL;
-    char key[CONF_DN_MAX + 1];
-
-    json_decref(json);
-    if (!text) {
-        store_fail(txn, X4_ENOMEM);
-        return;
-    }
-    store_put_note(txn, &(struct store_note){TOPIC, conf_dn_key(slice_str(queue->dn), key),
-                                             INT64_MAX, slice_str(text)});
-    conf_json_text_free(text);
-}
-
 /* In a cluster the queue's row has the traits, but only its home writes that, and a little later.
  * What a peer has shown may not be shown again, so that is kept in the note as well. */
 void mta_profile_save(struct mta *mta, struct mta_queue *queue)
@@ -98,7 +82,8 @@ void mta_profile_save(struct mta *mta, struct mta_queue *queue)
     if (!txn)
         return;
     if (packed)
-        put_note(txn, queue, packed);
+        mta_note_put(txn, TOPIC, conf_dn_key(slice_str(queue->dn), key), INT64_MAX,
+                     json_pack("{s:s, s:I}", "connector", queue->dn, "traits", (json_int_t)packed));
     else
         store_delete_note(txn, TOPIC, conf_dn_key(slice_str(queue->dn), key));
     queue->profile.stored = packed;
@@ -106,26 +91,22 @@ void mta_profile_save(struct mta *mta, struct mta_queue *queue)
     store_commit(&txn, saved, queue);
 }
 
-static bool load_note(void *mta, const struct store_note *note)
+static void load_note(struct mta *mta, struct slice note)
 {
-    json_t *json = x4_json_parse(note->json);
-    const char *dn = json_string_value(json_object_get(json, "connector"));
+    json_t *json = x4_json_parse(note);
+    const char *dn = x4_json_text(json, "connector");
     struct mta_queue *queue = dn ? mta_queue_of(mta, dn) : NULL;
 
     if (queue) {
-        queue->profile.stored = json_integer_value(json_object_get(json, "traits"));
+        queue->profile.stored = x4_json_int(json, "traits");
         mta_profile_merge(&queue->profile, queue->profile.stored);
     }
     json_decref(json);
-    return true;
 }
 
 int mta_profile_load(struct mta *mta)
 {
-    const int error =
-        store_scan_notes(mta->store, &(struct store_note_range){.topic = TOPIC}, load_note, mta);
-
-    return error == X4_ENOTFOUND ? X4_OK : error;
+    return mta_notes_load(mta, TOPIC, load_note);
 }
 
 void mta_profile_inherit(struct mta *mta, struct mta_queue *successor,

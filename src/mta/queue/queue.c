@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mta/queue/queue.h"
 
-#include "base/error.h"
 #include "mta/queue/ready.h"
 
 #include <assert.h>
@@ -129,11 +128,11 @@ void mta_queue_set_rank(struct mta_item *item, enum mta_rank rank)
         place(item->queue, item, MTA_PLACE_READY);
 }
 
-enum store_item_state mta_item_stored_state(const struct mta_item *item)
+enum store_item_state mta_stored_state(enum mta_place where)
 {
-    return item->place == MTA_PLACE_HELD      ? STORE_HELD
-           : item->place == MTA_PLACE_WAITING ? STORE_DEFERRED
-                                              : STORE_READY;
+    return where == MTA_PLACE_HELD      ? STORE_HELD
+           : where == MTA_PLACE_WAITING ? STORE_DEFERRED
+                                        : STORE_READY;
 }
 
 struct mta_item *mta_queue_first(const struct mta_queue *q, enum mta_rank worst)
@@ -143,15 +142,6 @@ struct mta_item *mta_queue_first(const struct mta_queue *q, enum mta_rank worst)
             return LIST_ITEM(q->ready[rank].next, struct mta_item, in_place);
     }
     return NULL;
-}
-
-struct mta_item *mta_queue_take(struct mta_queue *q, enum mta_rank worst)
-{
-    struct mta_item *item = mta_queue_first(q, worst);
-
-    if (item)
-        mta_queue_move(item, MTA_PLACE_TAKEN);
-    return item;
 }
 
 size_t mta_queue_wake(struct mta_queue *q, int64_t now_ms)
@@ -239,8 +229,7 @@ static void grow(struct mta_table *t)
         while (!list_empty(&t->bucket[i])) {
             struct mta_item *item = LIST_ITEM(t->bucket[i].next, struct mta_item, by_id);
 
-            list_remove(&item->by_id);
-            list_push_back(bucket_of(&bigger, item->id), &item->by_id);
+            list_move_back(bucket_of(&bigger, item->id), &item->by_id);
         }
     }
     free(t->bucket);
@@ -294,21 +283,7 @@ void mta_ages_put(struct mta_ages *ages, struct mta_item *item, int64_t at_ms)
                          : step <= ages->present  ? &ages->soon
                                                   : &ages->step[step % MTA_AGE_STEPS];
 
-    list_remove(&item->by_age);
-    list_push_back(place, &item->by_age);
-}
-
-static void move_all(struct list *from, struct list *to)
-{
-    struct list *first = from->next, *last = from->prev;
-
-    if (list_empty(from))
-        return;
-    first->prev = to->prev;
-    to->prev->next = first;
-    last->next = to;
-    to->prev = last;
-    list_init(from);
+    list_move_back(place, &item->by_age);
 }
 
 struct mta_item *mta_ages_next(struct mta_ages *ages, int64_t now_ms)
@@ -316,11 +291,11 @@ struct mta_item *mta_ages_next(struct mta_ages *ages, int64_t now_ms)
     const int64_t step = now_ms / MTA_AGE_STEP_MS;
 
     if (now_ms != ages->looked_at)
-        move_all(&ages->soon, &ages->due);
+        list_move_all(&ages->due, &ages->soon);
     if (step < ages->present || step > ages->present + MTA_AGE_STEPS) /* the clock was set */
         ages->present = step - MTA_AGE_STEPS;
     while (ages->present < step)
-        move_all(&ages->step[++ages->present % MTA_AGE_STEPS], &ages->due);
+        list_move_all(&ages->due, &ages->step[++ages->present % MTA_AGE_STEPS]);
     ages->looked_at = now_ms;
     return list_empty(&ages->due) ? NULL : LIST_ITEM(ages->due.next, struct mta_item, by_age);
 }

@@ -6,7 +6,6 @@
 #pragma once
 
 #include "base/buf.h"
-#include "base/list.h"
 #include "conf/directory.h"
 #include "mta/config/capabilities.h"
 #include "mta/core/core.h"
@@ -230,13 +229,11 @@ void mta_queue_move(struct mta_item *item, enum mta_place place);
 void mta_queue_set_rank(struct mta_item *item, enum mta_rank rank);
 /* The next item to send of at least that urgency, or NULL. */
 struct mta_item *mta_queue_first(const struct mta_queue *q, enum mta_rank worst);
-/* Takes it. */
-struct mta_item *mta_queue_take(struct mta_queue *q, enum mta_rank worst);
 /* The ready item that is sent after this one, or NULL. */
 struct mta_item *mta_queue_after(const struct mta_item *item);
 /* Makes waiting items ready whose time has come. Returns how many. */
 size_t mta_queue_wake(struct mta_queue *q, int64_t now_ms);
-enum store_item_state mta_item_stored_state(const struct mta_item *item);
+enum store_item_state mta_stored_state(enum mta_place where);
 /* Transfers and failed opens since the item came. */
 int mta_item_attempts(const struct mta_item *item);
 /* Failed opens never return a message; it expires by age. */

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds queues by the DN of their connector. A hash table, because every message needs several. */
 
-#include "base/error.h"
 #include "mta/core/state.h"
 #include "mta/queue/queue.h"
 

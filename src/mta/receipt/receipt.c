@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mta/receipt/receipt.h"
 
-#include "base/error.h"
 #include "base/json.h"
 #include "mta/accept/inbound.h"
 #include "mta/retain/track.h"
@@ -56,11 +55,6 @@ struct notification {
     struct mta_done done;
     json_t *state; /* gets the members of the note; may be NULL */
 };
-
-static const char *text_of(const json_t *object, const char *name)
-{
-    return json_string_value(json_object_get(object, name));
-}
 
 /* ---- what was sent --------------------------------------------------------------------------- */
 
@@ -295,10 +289,10 @@ static void sent(void *ctx, int result)
 
     if (result == X4_OK)
         LOG_EVENT(s->mta->log, mta_wall(s->mta), EVENT_RECEIPT_SENT, EV_STR("mts-id", s->subject),
-                  EV_STR("mailbox", text_of(s->told, "mailbox")),
-                  EV_STR("kind", text_of(s->told, "kind")),
-                  EV_STR("notification", text_of(s->told, "notification")),
-                  EV_STR("user", text_of(s->told, "user")));
+                  EV_STR("mailbox", x4_json_text(s->told, "mailbox")),
+                  EV_STR("kind", x4_json_text(s->told, "kind")),
+                  EV_STR("notification", x4_json_text(s->told, "notification")),
+                  EV_STR("user", x4_json_text(s->told, "user")));
     s->is_committed = result == X4_OK;
     if (s->is_committed)
         check_next(s->mta->receipts);
@@ -443,8 +437,9 @@ int mta_receipt_note(struct mta *mta, struct store_txn *txn, const struct mta_en
     label =
         json_pack("{s:I, s:s, s:I, s:b}", "entry", (json_int_t)entry->id, "mailbox", entry->mailbox,
                   "recipient", (json_int_t)entry->recipient, "discarded", deleted);
-    return entry->id ? mta_system_mailbox_put(mta, txn, MTA_RECEIPTS, entry->object_id, label)
-                     : mta_shelve_attached(mta, txn, MTA_RECEIPTS, entry->object_id, label);
+    return mta_system_mailbox_put(mta, txn,
+                                  (struct mta_system_entry){MTA_RECEIPTS, entry->object_id, label,
+                                                            .is_attached = !entry->id});
 }
 
 static enum mta_swept judge(const struct notification *o, int error)

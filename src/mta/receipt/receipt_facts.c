@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mta/receipt/receipt_facts.h"
 
-#include "base/error.h"
+#include "base/json.h"
 #include "mta/routing/former_holder.h"
 #include "store/batch.h"
 
@@ -22,39 +22,22 @@ struct slice mta_receipt_key(int64_t entry, char key[MTA_RECEIPT_KEY])
     return slice_str(key);
 }
 
-struct note_search {
-    struct mta_receipt_facts *facts;
-    struct arena *arena;
-    int error;
-};
-
-static void keep_note(void *ctx, size_t n, const struct store_note *note)
-{
-    struct note_search *s = ctx;
-
-    s->facts[n].note = arena_dup(s->arena, note->json);
-    if (!slice_present(s->facts[n].note))
-        s->error = X4_ENOMEM;
-}
-
 int mta_receipt_read_notes(struct store *reader, struct mta_receipt_facts *facts, size_t count,
                            struct arena *arena)
 {
-    struct store_note_range *ranges = arena_array(arena, count, sizeof(*ranges));
-    char *keys = arena_array(arena, count, MTA_RECEIPT_KEY);
-    struct note_search s = {facts, arena, X4_OK};
-    int error;
+    struct store_note_range range = {.topic = MTA_RECEIPT_TOPIC};
+    struct mta_lookups lookups;
+    char key[MTA_RECEIPT_KEY];
 
-    if (!ranges || !keys)
-        return X4_ENOMEM;
-    for (size_t n = 0; n < count; n++) {
-        const struct slice key = mta_receipt_key(facts[n].entry.id, keys + n * MTA_RECEIPT_KEY);
-
-        ranges[n] = (struct store_note_range){MTA_RECEIPT_TOPIC, key, key, false};
-    }
-    error = store_scan_note_ranges(reader, &(struct store_notes_wanted){ranges, count, 1},
-                                   keep_note, &s);
-    return error ? error : s.error;
+    mta_lookups_init_reader(&lookups, arena);
+    do {
+        for (size_t n = 0; n < count; n++) {
+            range.first = range.last = mta_receipt_key(facts[n].entry.id, key);
+            facts[n].note = mta_lookup_note(&lookups, &range);
+        }
+    } while (mta_lookups_read_notes(&lookups, reader));
+    mta_lookups_free(&lookups);
+    return lookups.error;
 }
 
 static bool note_absence(void *is_gone, const struct store_row *row)
@@ -329,14 +312,14 @@ static int share_mails(struct mails *mails, struct mta_receipt_facts *facts, siz
 static struct mta_receipt_facts facts_of(const struct store_delivery *row, struct arena *arena)
 {
     json_t *label = mta_system_mailbox_label(row);
-    const int64_t entry = json_integer_value(json_object_get(label, "entry"));
-    const char *mailbox = json_string_value(json_object_get(label, "mailbox"));
+    const int64_t entry = x4_json_int(label, "entry");
+    const char *mailbox = x4_json_text(label, "mailbox");
     const struct mta_receipt_facts facts = {
         .entry = {.id = entry ? entry : row->id - 1, /* see store_attach() */
                   .object_id = row->object_id,
                   .mailbox = mailbox ? arena_str(arena, slice_str(mailbox)) : NULL,
-                  .recipient = json_integer_value(json_object_get(label, "recipient"))},
-        .for_non_receipt = json_is_true(json_object_get(label, "discarded")),
+                  .recipient = x4_json_int(label, "recipient")},
+        .for_non_receipt = x4_json_flag(label, "discarded"),
     };
 
     json_decref(label);

@@ -9,20 +9,13 @@ void mta_dead_letter(struct mta_work *w, uint32_t recipient, const char *detail)
     const struct mta_local *local = &w->mta->local;
     const char *dn = w->mta->settings->dead_letters;
     const void *mailbox = dn ? local->find_dn(local->ctx, dn) : NULL;
-    const struct mta_delivery d = {
-        .txn = w->txn,
-        .lookups = mta_work_lookups(w),
-        .object_id = w->object_id,
-        .apdu = &w->apdu,
-        .recipient = recipient,
-        .content_len = w->content_len,
-        .now_ms = mta_wall(w->mta),
-        .no_limits = true,
-    };
+    struct mta_delivery d = mta_work_delivery(w, recipient);
     struct mta_verdict v = {.delivered = false};
 
     if (!mailbox || w->is_retained)
         return;
+    d.test_only = false;
+    d.no_limits = true;
     local->deliver(local->ctx, mailbox, &d, &v);
     if (!v.delivered)
         return;

@@ -3,7 +3,6 @@
 #include "mta/retain/track.h"
 #include "mta/work/derive.h"
 
-#include "base/error.h"
 #include "mta/dedup/dedup.h"
 #include "mta/report/report.h"
 #include "mts/amend.h"
@@ -117,22 +116,15 @@ static void log_failures(struct mta_work *w, const struct mta_reporting_list *li
                                            {"the sender", "the sender and the owner"}};
     const struct mts_reported_recipient *first = failed->recipients.items;
     const struct mts_non_delivery_report *why = &first->last_trace.report_type.non_delivery;
-    struct buf subject, member;
 
-    buf_init(&subject, LIMIT_ORADDR_TEXT);
-    buf_init(&member, LIMIT_ORADDR_TEXT);
-    mts_identifier_print(&failed->subject, &subject);
-    or_address_print(&first->actual.address, OR_TEXT_B, &member);
-    MTA_WORK_EVENT(w, EVENT_LIST_MEMBER_FAILED, EV_SLICE("mts-id", buf_view(&subject)),
-                   EV_SLICE("to", buf_view(&member)), EV_STR("list", list->dn),
-                   EV_STR("reason", mts_reason_text(why->reason)),
+    MTA_WORK_EVENT(w, EVENT_LIST_MEMBER_FAILED, EV_STR("mts-id", mta_report_subject(w)),
+                   EV_STR("to", mta_name_text(w->arena, &first->actual, false)),
+                   EV_STR("list", list->dn), EV_STR("reason", mts_reason_text(why->reason)),
                    EV_STR("diagnostic", why->diagnostic.present
                                             ? mts_diagnostic_text(why->diagnostic.value)
                                             : NULL),
                    EV_INT("recipients", failed->recipients.count),
                    EV_STR("told", told[policy.failures][policy.owner_failures]));
-    buf_free(&subject);
-    buf_free(&member);
 }
 
 static void apply_policy(struct mta_work *w, const struct mta_reporting_list *list,

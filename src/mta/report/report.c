@@ -5,8 +5,6 @@
 #include "mta/routing/former_holder.h"
 #include "mta/work/derive.h"
 
-#include "base/error.h"
-#include "base/limits.h"
 #include "mta/convert/extension_encoding.h"
 #include "mta/dedup/dedup.h"
 #include "mta/report/report.h"
@@ -15,43 +13,35 @@
 
 #include <stdlib.h>
 
-enum { OUTCOMES_MIN = 8 };
-
 void mta_report_add_outcome(struct mta_work *w, const struct mts_outcome *outcome)
 {
-    if (w->report.count == w->report.capacity) {
-        size_t room = w->report.capacity ? w->report.capacity * 2 : OUTCOMES_MIN;
-        struct mts_outcome *more = arena_array(w->arena, room, sizeof(*more));
+    struct mts_outcome *all = mta_work_grow(w, w->report.outcomes, w->report.count, sizeof(*all));
 
-        if (!more) {
-            w->error = X4_ENOMEM;
-            return;
-        }
-        if (w->report.count)
-            memcpy(more, w->report.outcomes, w->report.count * sizeof(*more));
-        w->report.outcomes = more;
-        w->report.capacity = room;
-    }
-    w->report.outcomes[w->report.count++] = *outcome;
+    if (!all)
+        return;
+    all[w->report.count++] = *outcome;
+    w->report.outcomes = all;
+}
+
+const char *mta_report_subject(struct mta_work *w)
+{
+    const char *subject;
+    struct buf text;
+
+    buf_init(&text, LIMIT_ORADDR_TEXT);
+    mts_identifier_print(&w->apdu.report.content.subject, &text);
+    subject = arena_str(w->arena, buf_view(&text));
+    buf_free(&text);
+    return subject ? subject : "?";
 }
 
 void mta_report_drop(struct mta_work *w, const char *why, bool looped)
 {
-    const struct mts_report *report = &w->apdu.report;
-    struct buf subject;
-    struct buf to;
-
     if (!mta_dedup_may_give_up(w, 0, looped))
         return;
-    buf_init(&subject, LIMIT_ORADDR_TEXT);
-    buf_init(&to, LIMIT_ORADDR_TEXT);
-    mts_identifier_print(&report->content.subject, &subject);
-    or_address_print(&report->envelope.destination.address, OR_TEXT_B, &to);
     MTA_WORK_EVENT(w, EVENT_REPORT_UNROUTABLE, EV_STR("mts-id", w->mts_id),
-                   EV_SLICE("subject-mts-id", buf_view(&subject)),
-                   EV_SLICE("destination", buf_view(&to)), EV_STR("detail", why));
-    buf_free(&subject);
-    buf_free(&to);
+                   EV_STR("subject-mts-id", mta_report_subject(w)),
+                   EV_STR("destination", mta_work_recipient(w, 0)), EV_STR("detail", why));
     mta_track_work(w, "report-discarded", json_pack("{s:s}", "why", why));
     mta_dead_letter(w, 0, why);
 }
@@ -67,16 +57,8 @@ static void absorb(struct mta_work *w, const char *why)
 static bool to_originator(struct mta_work *w, const void *mailbox)
 {
     const struct mta_local *local = &w->mta->local;
-    const struct mta_delivery d = {
-        .txn = w->txn,
-        .lookups = mta_work_lookups(w),
-        .object_id = w->object_id,
-        .apdu = &w->apdu,
-        .content_len = w->content_len,
-        .now_ms = mta_wall(w->mta),
-    };
+    const struct mta_delivery d = mta_work_delivery(w, 0);
     struct mta_verdict v = {.delivered = false};
-    struct buf subject;
 
     if (mts_report_user_count(&w->apdu.report) == 0) {
         absorb(w, "the originator asked for none");
@@ -92,12 +74,9 @@ static bool to_originator(struct mta_work *w, const void *mailbox)
     w->deliveries++;
     mta_track_work(w, "report-delivered",
                    json_pack("{s:s}", "mailbox", local->dn(local->ctx, mailbox)));
-    buf_init(&subject, LIMIT_ORADDR_TEXT);
-    mts_identifier_print(&w->apdu.report.content.subject, &subject);
     MTA_WORK_EVENT(w, EVENT_DELIVERY_REPORTED, EV_STR("mts-id", w->mts_id),
-                   EV_SLICE("subject-mts-id", buf_view(&subject)),
+                   EV_STR("subject-mts-id", mta_report_subject(w)),
                    EV_STR("mailbox", local->dn(local->ctx, mailbox)));
-    buf_free(&subject);
     return true;
 }
 

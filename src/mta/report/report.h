@@ -23,6 +23,8 @@ void mta_report_drop(struct mta_work *work, const char *why, bool looped);
 /* Delivers the object to the dead-letter mailbox, if the server has one. recipient: whose it was;
  * detail: why it is dead. */
 void mta_dead_letter(struct mta_work *work, uint32_t recipient, const char *detail);
+/* The MTS identifier of the subject of a report, for events. */
+const char *mta_report_subject(struct mta_work *report);
 
 /* ---- list_report.c --------------------------------------------------------------------------- */
 

@@ -2,7 +2,6 @@
 /* Runs the batches of batch.h: returns expired items, routes deferred ones whose time has come, and
  * finds other routes for those whose connector fails or was removed. */
 #include "mta/requeue/batch.h"
-#include "base/error.h"
 #include "mta/requeue/item_decision.h"
 
 enum { ORPHANS_REST_MS = 60 * 1000, DOUBT_AFTER_START_MS = 10 * 60 * 1000 };

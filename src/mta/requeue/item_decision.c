@@ -5,7 +5,6 @@
  * in memory. */
 #include "mta/work/derive.h"
 
-#include "base/error.h"
 #include "mta/report/report.h"
 #include "mta/requeue/batch.h"
 #include "mta/requeue/item_decision.h"
@@ -28,7 +27,8 @@ struct mta_item_decision {
     bool is_waiting;  /* it counts in mta.awaiting_lookups */
     struct mta_pending *pending;
     struct mta_done done;
-    max_align_t command[];
+    struct mta_command command;
+    max_align_t detail[];
 };
 
 /* ---- rounds ---------------------------------------------------------------------------------- */
@@ -75,7 +75,7 @@ static void begin_round(struct mta_item_decision *c)
 
     w->arena = &c->arena;
     mta_decision_begin(&c->decision, w);
-    c->has_changes = !w->error && c->decide(w, c->command);
+    c->has_changes = !w->error && c->decide(w, &c->command);
 }
 
 static bool lacks_results(const struct mta_item_decision *c)
@@ -240,10 +240,19 @@ static void end(void *ctx)
 
 /* ---- for those who work on items ------------------------------------------------------------- */
 
-bool mta_item_decide(struct mta_work *w, mta_decide_fn *decide, const void *command, size_t size)
+static const char *copy_text(struct mta_work *w, const char *text)
+{
+    const char *kept = text ? arena_str(w->arena, slice_str(text)) : NULL;
+
+    if (text && !kept)
+        w->error = X4_ENOMEM;
+    return kept;
+}
+
+bool mta_item_decide(struct mta_work *w, mta_decide_fn *decide, struct mta_command command)
 {
     static const struct mta_decision_ops ops = {decide_again, end, drop};
-    struct mta_item_decision *c = w->requeue.decision = calloc(1, sizeof(*c) + size);
+    struct mta_item_decision *c = w->requeue.decision = calloc(1, sizeof(*c) + command.detail.len);
 
     if (!c) {
         w->error = X4_ENOMEM;
@@ -252,7 +261,12 @@ bool mta_item_decide(struct mta_work *w, mta_decide_fn *decide, const void *comm
     list_init(&c->link);
     arena_init(&c->arena, MTA_ARENA);
     mta_decision_init(&c->decision, w->mta, &ops, c);
-    memcpy(c->command, command, size);
+    c->command = command;
+    if (command.detail.len)
+        c->command.detail.p = memcpy(c->detail, command.detail.p, command.detail.len);
+    c->command.user = copy_text(w, command.user);
+    c->command.to = copy_text(w, command.to);
+    c->command.why.text = copy_text(w, command.why.text);
     c->decide = decide;
     c->work = w;
     w->memo.names = NULL; /* each round fills these caches for itself */
@@ -287,6 +301,23 @@ int mta_item_commit(struct mta_work **work, struct mta_done done)
     commit(w, p, done);
     mta_item_abandon(&w);
     return X4_OK;
+}
+
+int mta_item_carry_out(struct mta *mta, struct mta_item *item, mta_decide_fn *decide,
+                       struct mta_command command, struct mta_done done)
+{
+    struct mta_work *w;
+    const int error = mta_work_load(mta, item, &w);
+
+    if (item->place != MTA_PLACE_TAKEN)
+        mta_queue_move(item, MTA_PLACE_TAKEN);
+    if (error) {
+        mta_damage_set_aside(mta, item, error);
+        return error;
+    }
+    command.user = done.user;
+    mta_item_decide(w, decide, command);
+    return mta_item_commit(&w, done);
 }
 
 bool mta_item_check_content(struct mta_work *w)

@@ -4,18 +4,31 @@
 
 #include "mta/work/work.h"
 
+/* What a decision upon an item is to do. Each function uses the members that concern it. */
+struct mta_command {
+    const char *user;           /* the operator who has given it, or NULL */
+    const char *to;             /* DN of a connector to reroute to, or NULL */
+    struct mta_failed why;      /* the item is rerouted or returned */
+    bool or_return;             /* if it cannot be rerouted */
+    struct ber_optint released; /* when a deferred item was released before its time */
+    struct slice detail; /* a struct of the caller's; what that points to must outlive the work */
+};
+
 /* One round of a decision upon an item. It may leave the rest to work->step, which is called until
  * it returns true. False: the item is to stay as it is; that must not rest on a digest being
  * absent, since no commit checks it. */
-typedef bool mta_decide_fn(struct mta_work *work, const void *order);
+typedef bool mta_decide_fn(struct mta_work *work, const struct mta_command *command);
 /* Runs the first round on a work that has changed nothing yet. The order is copied for further
  * rounds, so what it points to must live as long as the work. False: the item stays, and the work
  * is as it was. Otherwise conclude it. */
-bool mta_item_decide(struct mta_work *work, mta_decide_fn *decide, const void *order, size_t size);
+bool mta_item_decide(struct mta_work *work, mta_decide_fn *decide, struct mta_command command);
 /* Does the tasks and reports, and commits. The item is deleted with that, or tried again later if
  * it fails. done gets the outcome of the last round; X4_EEXIST: the item has stayed after all. If
  * an error is returned, done will not be called. */
 int mta_item_commit(struct mta_work **work, struct mta_done done);
+/* Takes the item, loads it, decides and commits. An item that cannot be loaded is set aside. */
+int mta_item_carry_out(struct mta *mta, struct mta_item *item, mta_decide_fn *decide,
+                       struct mta_command command, struct mta_done done);
 /* Frees a work that has been decided upon, instead of committing it. */
 void mta_item_abandon(struct mta_work **work);
 /* A delivery does not read the content, and yet reports success. So an item is checked before it is
@@ -32,8 +45,8 @@ void mta_item_decisions_free(struct mta *mta);
 /* Returns a message to its originator, in any place of its queue. */
 int mta_item_return(struct mta *mta, struct mta_item *item, const struct mta_failed *why,
                     struct mta_done done);
-/* All recipients of the item fail. user: the operator who has ordered it, or NULL. */
-void mta_return_recipients(struct mta_work *work, const struct mta_failed *why, const char *user);
+/* The decision by which all recipients of the item fail. */
+bool mta_return_recipients(struct mta_work *work, const struct mta_command *command);
 
 /* ---- reroute.c ------------------------------------------------------------------------------- */
 
@@ -46,12 +59,11 @@ bool mta_item_reroute(struct mta *mta, struct mta_item *item, bool last_resort,
                       const struct mta_failed *why, bool or_return);
 /* After a failed open: tries other routes for at most so many items. Returns how many it tried. */
 size_t mta_queue_reroute(struct mta *mta, struct mta_queue *queue, size_t most);
-/* Routes one item anew. */
-int mta_item_redecide(struct mta *mta, struct mta_item *item, struct mta_done done);
+/* Routes one item anew. is_early: it is a deferred one that is released before its time, which the
+ * traces will show. */
+int mta_item_redecide(struct mta *mta, struct mta_item *item, bool is_early, struct mta_done done);
 /* Routes the ready items of a queue anew, at most so many. Returns how many. */
 size_t mta_queue_redecide(struct mta *mta, struct mta_queue *queue, size_t most);
-/* Releases a deferred item before its time. Traces will contain the time of release. */
-int mta_item_release(struct mta *mta, struct mta_item *item, struct mta_done done);
 /* Recipients with cannot[i] can never use this connector: they get another route, or fail with this
  * error. The others stay. */
 void mta_reroute_rejected(struct mta_work *work, const bool *cannot,

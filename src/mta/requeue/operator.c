@@ -2,7 +2,6 @@
 /* What operators do with items: hold, release, reorder, reroute, delete, return. */
 #include "mta/retain/track.h"
 
-#include "base/error.h"
 #include "mta/convert/rules.h"
 #include "mta/dedup/resend.h"
 #include "mta/requeue/item_decision.h"
@@ -22,8 +21,8 @@ static int find_movable(struct mta *mta, int64_t id, struct mta_item **item)
 }
 
 /* Tracks who gave the order. */
-static void track_order(struct mta *mta, struct store_txn *txn, const struct mta_item *item,
-                        enum store_item_state state, const char *user)
+static void track_command(struct mta *mta, struct store_txn *txn, const struct mta_item *item,
+                          enum store_item_state state, const char *user)
 {
     const struct mta_envelope *e =
         item->rows && !item->rows->object_error ? item->rows->envelope : NULL;
@@ -35,45 +34,39 @@ static void track_order(struct mta *mta, struct store_txn *txn, const struct mta
     free(mts_id);
 }
 
-static int save_state(struct mta *mta, struct mta_item *item, enum store_item_state state,
-                      const char *reason, struct mta_done done)
+/* Stores the item as held, waiting or ready, and moves it there. */
+static int move_to(struct mta *mta, struct mta_item *item, enum mta_place place, const char *reason,
+                   struct mta_done done)
 {
+    const enum store_item_state state = mta_stored_state(place);
     struct store_txn *txn;
-    int error = mta_item_rewrite(mta, item, state, reason, &txn);
+    const int error = mta_item_rewrite(mta, item, state, reason, &txn);
 
     if (error)
         return error;
-    track_order(mta, txn, item, state, done.user);
+    track_command(mta, txn, item, state, done.user);
     store_commit(&txn, done.fn, done.ctx);
+    mta_queue_move(item, place);
+    if (place == MTA_PLACE_WAITING)
+        mta_housekeeping_by(mta, item->next_ms);
+    else if (place == MTA_PLACE_HELD)
+        mta_item_end_lingering(item);
     return X4_OK;
 }
 
 int mta_hold(struct mta *mta, int64_t id, const char *reason, struct mta_done done)
 {
     struct mta_item *item;
-    int error = find_movable(mta, id, &item);
+    const int error = find_movable(mta, id, &item);
 
-    if (!error)
-        error = save_state(mta, item, STORE_HELD, reason, done);
-    if (error)
-        return error;
-    mta_queue_move(item, MTA_PLACE_HELD);
-    mta_item_end_lingering(item);
-    return X4_OK;
+    return error ? error : move_to(mta, item, MTA_PLACE_HELD, reason, done);
 }
 
 /* A held item waits for its deferred delivery time again. */
 static int release_to_wait(struct mta *mta, struct mta_item *item, struct mta_done done)
 {
-    int error = X4_EAGAIN;
-
-    if (item->place == MTA_PLACE_HELD)
-        error = save_state(mta, item, STORE_DEFERRED, NULL, done);
-    if (error)
-        return error;
-    mta_queue_move(item, MTA_PLACE_WAITING);
-    mta_housekeeping_by(mta, item->next_ms);
-    return X4_OK;
+    return item->place == MTA_PLACE_HELD ? move_to(mta, item, MTA_PLACE_WAITING, NULL, done)
+                                         : X4_EAGAIN;
 }
 
 /* ---- releasing ------------------------------------------------------------------------------- */
@@ -84,13 +77,12 @@ static int release_to_wait(struct mta *mta, struct mta_item *item, struct mta_do
 static int check_outlived(struct mta_lookups *lookups, struct mta_item *item, bool *has_outlived)
 {
     struct mta_recipients recipients;
-    struct store_item row;
     struct arena arena;
     int64_t since_ms = item->arrival_ms;
     int error;
 
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    error = mta_item_read(lookups->mta, item, &arena, &row, &recipients);
+    error = mta_item_read(item, &arena, &recipients);
     if (!error && recipients.history.entered_ms)
         since_ms = recipients.history.entered_ms;
     arena_free(&arena);
@@ -135,7 +127,8 @@ static int try_release(struct release *r)
         mta_lookups_fetch(&r->lookups, notes_fetched, r);
         return X4_OK;
     }
-    error = (has_outlived ? mta_item_redecide : r->in_its_queue)(mta, item, r->done);
+    error = has_outlived ? mta_item_redecide(mta, item, false, r->done)
+                         : r->in_its_queue(mta, item, r->done);
     if (!error)
         release_free(r);
     return error;
@@ -167,25 +160,30 @@ static int release_held(struct mta *mta, struct mta_item *item, release_fn *in_i
     r->done = done;
     if (done.user)
         r->done.user = memcpy(r->user, done.user, user_size);
-    error = mta_rows_get(mta, item, &r->rows);
-    if (error || (error = try_release(r)))
+    r->rows = mta_rows_use(mta_rows_find(mta, item->id));
+    error = r->rows ? try_release(r) : X4_EBUSY;
+    if (error)
         release_free(r);
+    return error;
+}
+
+/* The item goes on with the attempts that it has, at the time that was planned for the next. */
+static int put_back(struct mta *mta, struct mta_item *item, struct mta_done done)
+{
+    const bool waits = item->next_ms > mta_wall(mta);
+    const int error = move_to(mta, item, waits ? MTA_PLACE_WAITING : MTA_PLACE_READY, NULL, done);
+
+    if (!error)
+        mta_kick(item->queue);
     return error;
 }
 
 static int make_ready(struct mta *mta, struct mta_item *item, struct mta_done done)
 {
-    int error;
-
     item->attempts = 0;
     item->open_base = item->queue->open_failures;
     item->next_ms = 0;
-    error = save_state(mta, item, STORE_READY, NULL, done);
-    if (error)
-        return error;
-    mta_queue_move(item, MTA_PLACE_READY);
-    mta_kick(item->queue);
-    return X4_OK;
+    return put_back(mta, item, done);
 }
 
 int mta_release(struct mta *mta, int64_t id, bool now, struct mta_done done)
@@ -200,22 +198,8 @@ int mta_release(struct mta *mta, int64_t id, bool now, struct mta_done done)
     if (item->queue == mta->quarantine)
         return mta_quarantine_release(mta, item, done);
     if (item->queue == mta->deferred && item->next_ms > mta_wall(mta))
-        return now ? mta_item_release(mta, item, done) : release_to_wait(mta, item, done);
+        return now ? mta_item_redecide(mta, item, true, done) : release_to_wait(mta, item, done);
     return make_ready(mta, item, done);
-}
-
-static int put_back(struct mta *mta, struct mta_item *item, struct mta_done done)
-{
-    const bool waits = item->next_ms > mta_wall(mta);
-    const int error = save_state(mta, item, waits ? STORE_DEFERRED : STORE_READY, NULL, done);
-
-    if (error)
-        return error;
-    mta_queue_move(item, waits ? MTA_PLACE_WAITING : MTA_PLACE_READY);
-    if (waits)
-        mta_housekeeping_by(mta, item->next_ms);
-    mta_kick(item->queue);
-    return X4_OK;
 }
 
 int mta_undo_hold(struct mta *mta, int64_t id, struct mta_done done)
@@ -245,7 +229,7 @@ int mta_set_rank(struct mta *mta, int64_t id, enum mta_rank rank, struct mta_don
     was_ranked = item->ranked;
     item->rank = (uint8_t)rank; /* for the row only: its place in the queue depends on the rank */
     item->ranked = true;
-    error = mta_item_rewrite(mta, item, mta_item_stored_state(item), NULL, &txn);
+    error = mta_item_rewrite(mta, item, mta_stored_state(item->place), NULL, &txn);
     item->rank = former_rank;
     if (error) {
         item->ranked = was_ranked;
@@ -270,16 +254,11 @@ static bool move_recipient(struct mta_work *w, uint32_t recipient, const char *t
     return true;
 }
 
-struct rerouting {
-    const char *to, *user;
-};
-
-static bool decide_rerouting(struct mta_work *w, const void *command)
+static bool decide_rerouting(struct mta_work *w, const struct mta_command *r)
 {
-    const struct rerouting *r = command;
-    bool moved = w->kind == STORE_REPORT && move_recipient(w, 0, r->to);
+    bool moved = false;
 
-    for (size_t i = 0; w->kind != STORE_REPORT && i < w->recipients.count; i++) {
+    for (size_t i = 0; i < mta_work_item_count(w); i++) {
         if (move_recipient(w, w->recipients.index[i], r->to))
             moved = true;
         else
@@ -298,25 +277,23 @@ static bool decide_rerouting(struct mta_work *w, const void *command)
 
 int mta_reroute(struct mta *mta, int64_t id, const char *to, struct mta_done done)
 {
-    struct rerouting command;
     struct mta_item *item;
     struct mta_work *w;
     int error = find_movable(mta, id, &item);
 
     if (error || (error = mta_work_load(mta, item, &w)))
         return error;
-    command = (struct rerouting){mta_work_copy_text(w, to), mta_work_copy_text(w, done.user)};
-    if (mta_item_decide(w, decide_rerouting, &command, sizeof(command)))
+    if (mta_item_decide(w, decide_rerouting, (struct mta_command){done.user, to}))
         return mta_item_commit(&w, done);
     mta_work_free(&w);
     return X4_EEXIST;
 }
 
-static bool decide_deletion(struct mta_work *w, const void *user)
+static bool decide_deletion(struct mta_work *w, const struct mta_command *command)
 {
     mta_resend_note_deleted(w);
     if (w->kind != STORE_QUARANTINE)
-        mta_track_command(w, "deleted", *(const char *const *)user);
+        mta_track_command(w, "deleted", command->user);
     return true;
 }
 
@@ -329,15 +306,12 @@ int mta_delete(struct mta *mta, int64_t id, struct mta_done done)
     if (error)
         return error;
     error = mta_work_load(mta, item, &w);
-    if (!error) {
-        const char *user = mta_work_copy_text(w, done.user);
-
-        mta_item_decide(w, decide_deletion, &user, sizeof(user));
-    } else if (error == X4_EBUSY) {
+    if (error == X4_EBUSY)
         return error;
-    } else { /* an unreadable object can be deleted too */
+    if (error) /* an unreadable object can be deleted too */
         w = mta_work_new(mta, item->object_id);
-    }
+    else
+        mta_item_decide(w, decide_deletion, (struct mta_command){.user = done.user});
     if (!w)
         return X4_ENOMEM;
     w->replaced = item;

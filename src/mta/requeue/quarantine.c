@@ -2,8 +2,6 @@
 /* Operators can release or return APDUs in quarantine: a later version or another limit may allow
  * to decode them. */
 
-#include "base/error.h"
-#include "base/limits.h"
 #include "mta/decide/decide.h"
 #include "mta/report/report.h"
 #include "mta/requeue/item_decision.h"
@@ -48,28 +46,14 @@ static int load(struct mta *mta, struct mta_item *item, struct mta_work **out, b
     return error == X4_ENOMEM ? error : X4_OK;
 }
 
-struct command {
-    const char *user;
-    struct mta_failed why; /* of a return */
-};
-
-static int carry_out(struct mta_work **w, mta_decide_fn *decide, struct command command,
-                     struct mta_done done)
-{
-    command.user = mta_work_copy_text(*w, done.user);
-    command.why.text = mta_work_copy_text(*w, command.why.text);
-    mta_item_decide(*w, decide, &command, sizeof(command));
-    return mta_item_commit(w, done);
-}
-
-static bool decide_release(struct mta_work *w, const void *command)
+static bool decide_release(struct mta_work *w, const struct mta_command *command)
 {
     if (!mta_item_check_content(w))
         return true;
     w->from_other_md = false; /* the trace decides, see decide.c */
     w->next_history.released_ms = (struct ber_optint){.present = true, .value = mta_wall(w->mta)};
     mta_work_put_object(w, SLICE_NONE);
-    mta_track_command(w, "released", ((const struct command *)command)->user);
+    mta_track_command(w, "released", command->user);
     w->requeue.step = mta_decide;
     return true;
 }
@@ -87,12 +71,12 @@ int mta_quarantine_release(struct mta *mta, struct mta_item *item, struct mta_do
         mta_work_free(&w);
         return error == X4_ENOMEM ? error : X4_ESYNTAX;
     }
-    return carry_out(&w, decide_release, (struct command){.user = NULL}, done);
+    mta_item_decide(w, decide_release, (struct mta_command){.user = done.user});
+    return mta_item_commit(&w, done);
 }
 
-static bool decide_return(struct mta_work *w, const void *command)
+static bool decide_return(struct mta_work *w, const struct mta_command *o)
 {
-    const struct command *o = command;
 
     for (uint32_t i = 0; i < mta_work_envelope(w)->recipients.count; i++) {
         if (mta_work_is_responsible(w, i))
@@ -120,5 +104,6 @@ int mta_quarantine_return(struct mta *mta, struct mta_item *item, const struct m
     w->is_retained = w->decide.is_returned_by_operator = true;
     if (!whole)
         w->content_len = 0; /* the content is incomplete */
-    return carry_out(&w, decide_return, (struct command){.why = *why}, done);
+    mta_item_decide(w, decide_return, (struct mta_command){.user = done.user, .why = *why});
+    return mta_item_commit(&w, done);
 }

@@ -4,7 +4,6 @@
 #include "mta/retain/track.h"
 #include "mta/spool/send_clearance.h"
 
-#include "base/error.h"
 #include "mta/decide/decide.h"
 #include "mta/dedup/dedup.h"
 #include "mta/report/report.h"
@@ -79,15 +78,9 @@ static bool may_reroute(const struct mta *mta, const struct mta_item *item, bool
            item->no_route != mta->route_changes;
 }
 
-struct rerouting {
-    struct mta_failed why;
-    bool or_return;
-};
-
 /* In the first round the caller returns what cannot be moved. */
-static bool decide_rerouting(struct mta_work *w, const void *command)
+static bool decide_rerouting(struct mta_work *w, const struct mta_command *r)
 {
-    const struct rerouting *r = command;
 
     if (!mta_dedup_has_arrived(w) && w->recipients.history.reroutes < MTA_REROUTES && reroute(w)) {
         MTA_WORK_EVENT(w, EVENT_REROUTED, EV_STR("mts-id", w->mts_id),
@@ -99,20 +92,18 @@ static bool decide_rerouting(struct mta_work *w, const void *command)
     if (!r->or_return || w->decision->rounds == 1)
         return false;
     w->routing.group_count = w->routing.group_capacity = 0; /* nobody is kept */
-    mta_return_recipients(w, &r->why, NULL);
-    return true;
+    return mta_return_recipients(w, r);
 }
 
 bool mta_item_reroute(struct mta *mta, struct mta_item *item, bool last_resort,
                       const struct mta_failed *why, bool or_return)
 {
-    struct rerouting command = {*why, or_return};
+    const struct mta_command command = {.why = *why, .or_return = or_return};
     struct mta_work *w;
 
     if (!may_reroute(mta, item, last_resort) || mta_work_load(mta, item, &w))
         return false;
-    command.why.text = mta_work_copy_text(w, why->text);
-    if (!mta_item_decide(w, decide_rerouting, &command, sizeof(command)) || w->error) {
+    if (!mta_item_decide(w, decide_rerouting, command) || w->error) {
         mta_item_abandon(&w);
         return false;
     }
@@ -240,20 +231,14 @@ void mta_queue_end_open_retry(struct mta_queue *q)
 
 /* ---- the connector is gone, or a deferred object's time has come ----------------------------- */
 
-struct release {
-    struct ber_optint ms; /* absent: in time */
-    const char *user;
-};
-
-static bool decide_again(struct mta_work *w, const void *command)
+static bool decide_again(struct mta_work *w, const struct mta_command *command)
 {
-    const struct release *release = command;
 
     if (!mta_item_check_content(w))
         return true;
-    mta_track_command(w, "released", release->user);
-    if (release->ms.present)
-        w->next_history.released_ms = release->ms;
+    mta_track_command(w, "released", command->user);
+    if (command->released.present)
+        w->next_history.released_ms = command->released;
     else if (w->replaced->queue == w->mta->deferred)
         MTA_WORK_EVENT(w, EVENT_DEFERRED_EXPIRED, EV_STR("mts-id", w->mts_id));
     if (w->kind == STORE_REPORT) {
@@ -266,36 +251,11 @@ static bool decide_again(struct mta_work *w, const void *command)
     return true;
 }
 
-/* The item must be taken. */
-static int redecide(struct mta *mta, struct mta_item *item, const struct ber_optint *released,
-                    struct mta_done done)
+int mta_item_redecide(struct mta *mta, struct mta_item *item, bool is_early, struct mta_done done)
 {
-    struct mta_work *w;
-    int error = mta_work_load(mta, item, &w);
+    const struct mta_command command = {.released = {.present = is_early, .value = mta_wall(mta)}};
 
-    if (error) {
-        mta_damage_set_aside(mta, item, error);
-        return error;
-    }
-    mta_item_decide(w, decide_again, &(struct release){*released, mta_work_copy_text(w, done.user)},
-                    sizeof(struct release));
-    return mta_item_commit(&w, done);
-}
-
-int mta_item_release(struct mta *mta, struct mta_item *item, struct mta_done done)
-{
-    const struct ber_optint released = {.present = true, .value = mta_wall(mta)};
-
-    mta_queue_move(item, MTA_PLACE_TAKEN);
-    return redecide(mta, item, &released, done);
-}
-
-int mta_item_redecide(struct mta *mta, struct mta_item *item, struct mta_done done)
-{
-    static const struct ber_optint in_time = {.present = false};
-
-    mta_queue_move(item, MTA_PLACE_TAKEN);
-    return redecide(mta, item, &in_time, done);
+    return mta_item_carry_out(mta, item, decide_again, command, done);
 }
 
 size_t mta_queue_redecide(struct mta *mta, struct mta_queue *q, size_t most)
@@ -306,7 +266,7 @@ size_t mta_queue_redecide(struct mta *mta, struct mta_queue *q, size_t most)
     while (n < most && !q->ownership.leaving && !mta_batch_is_full(mta) &&
            (item = mta_queue_first(q, MTA_RANK_NON_URGENT)) != NULL &&
            !mta_batch_must_wait(mta, item, false)) {
-        mta_item_redecide(mta, item, MTA_NO_CALLBACK);
+        mta_item_redecide(mta, item, false, MTA_NO_CALLBACK);
         n++;
     }
     return n;

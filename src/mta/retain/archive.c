@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mta/retain/archive.h"
 
-#include "base/error.h"
 #include "mta/work/work.h"
 
 void mta_archive_submission(struct mta_work *w, const char *user)
@@ -15,7 +14,8 @@ void mta_archive_submission(struct mta_work *w, const char *user)
     mailbox = mta_work_mailbox(w, &mta_work_envelope(w)->originator.address);
     label = json_pack("{s:s, s:s*, s:o*}", "direction", "sent", "mailbox",
                       mailbox ? local->dn(local->ctx, mailbox) : NULL, "user", json_string(user));
-    if (mta_system_mailbox_put(w->mta, w->txn, MTA_ARCHIVE, w->object_id, label))
+    if (mta_system_mailbox_put(w->mta, w->txn,
+                               (struct mta_system_entry){MTA_ARCHIVE, w->object_id, label}))
         w->error = X4_ENOMEM;
 }
 
@@ -23,9 +23,11 @@ int mta_archive_delivery(struct mta *mta, const struct mta_delivery *d, const ch
 {
     if (!mta->settings->archive)
         return X4_OK;
-    return mta_system_mailbox_put(mta, d->txn, MTA_ARCHIVE, d->object_id,
+    return mta_system_mailbox_put(
+        mta, d->txn,
+        (struct mta_system_entry){MTA_ARCHIVE, d->object_id,
                                   json_pack("{s:s, s:s, s:I}", "direction", "received", "mailbox",
-                                            mailbox, "recipient", (json_int_t)d->recipient));
+                                            mailbox, "recipient", (json_int_t)d->recipient)});
 }
 
 static enum mta_swept expire(struct mta *mta, const struct mta_sweep_portion *portion, size_t n)

@@ -14,10 +14,13 @@
 #include <jansson.h>
 
 /* Puts an object on a shelf. Takes the reference to label. X4_OK, X4_ENOMEM. */
-int mta_system_mailbox_put(struct mta *mta, struct store_txn *txn, const char *mailbox,
-                           int64_t object_id, json_t *label);
-/* The same by store_attach(). */
-int mta_shelve_attached(struct mta *mta, struct store_txn *txn, const char *mailbox,
-                        int64_t object_id, json_t *label);
+struct mta_system_entry {
+    const char *mailbox;
+    int64_t object_id;
+    json_t *label;    /* is stored as text in the `envelope` of the row */
+    bool is_attached; /* to the delivery before it in the transaction, see store_attach() */
+};
+/* Puts an object into a system mailbox. Takes over the reference to the label. X4_OK, X4_ENOMEM. */
+int mta_system_mailbox_put(struct mta *mta, struct store_txn *txn, struct mta_system_entry entry);
 /* NULL: out of memory. */
 json_t *mta_system_mailbox_label(const struct store_delivery *row);

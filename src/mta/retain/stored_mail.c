@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mta/retain/stored_mail.h"
 
-#include "base/error.h"
 #include "ipm/write/notification.h"
 #include "mta/spool/damage.h"
 #include "store/record.h"
@@ -18,10 +17,7 @@ static int read_beginning(struct mta_mail *m, struct store *store, size_t len, s
 
 static bool is_interpersonal(const struct mta_mail *m)
 {
-    const struct mts_content_type *type = &m->apdu.message.envelope.content_type;
-
-    return m->object.kind == STORE_MESSAGE && type->which == MTS_CONTENT_BUILT_IN &&
-           (type->built_in == IPM_CONTENT_P2 || type->built_in == IPM_CONTENT_P22);
+    return m->object.kind == STORE_MESSAGE && mts_is_interpersonal(&m->apdu.message.envelope);
 }
 
 /* head: its first octets if they are at hand. */

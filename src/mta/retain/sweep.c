@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mta/retain/sweep.h"
 
-#include "base/error.h"
 #include "base/json.h"
 #include "mta/work/work.h"
 #include "store/deliver.h"
@@ -29,38 +28,21 @@ struct mta_sweep {
     bool lacks_memory;
 };
 
-static int put_row(struct store_txn *txn, struct store_delivery row, json_t *label,
-                   void (*put)(struct store_txn *txn, const struct store_delivery *row))
+int mta_system_mailbox_put(struct mta *mta, struct store_txn *txn, struct mta_system_entry e)
 {
     char text[LABEL_MAX];
-    const size_t len = label ? json_dumpb(label, text, sizeof(text), JSON_COMPACT) : 0;
+    const size_t len = e.label ? json_dumpb(e.label, text, sizeof(text), JSON_COMPACT) : 0;
+    const struct store_delivery row = {.object_id = e.object_id,
+                                       .mailbox = slice_str(e.mailbox),
+                                       .delivered_ms = mta_wall(mta),
+                                       .read = true, /* saves an index entry */
+                                       .envelope = slice_make(text, len)};
 
-    json_decref(label);
+    json_decref(e.label);
     if (len == 0 || len > sizeof(text))
         return X4_ENOMEM;
-    row.envelope = slice_make(text, len);
-    put(txn, &row);
+    (e.is_attached ? store_attach : store_deliver_unordered)(txn, &row);
     return X4_OK;
-}
-
-static struct store_delivery row_of(struct mta *mta, const char *mailbox, int64_t object_id)
-{
-    return (struct store_delivery){.object_id = object_id,
-                                   .mailbox = slice_str(mailbox),
-                                   .delivered_ms = mta_wall(mta),
-                                   .read = true}; /* saves an index entry */
-}
-
-int mta_system_mailbox_put(struct mta *mta, struct store_txn *txn, const char *mailbox,
-                           int64_t object_id, json_t *label)
-{
-    return put_row(txn, row_of(mta, mailbox, object_id), label, store_deliver_unordered);
-}
-
-int mta_shelve_attached(struct mta *mta, struct store_txn *txn, const char *mailbox,
-                        int64_t object_id, json_t *label)
-{
-    return put_row(txn, row_of(mta, mailbox, object_id), label, store_attach);
 }
 
 json_t *mta_system_mailbox_label(const struct store_delivery *row)

@@ -3,14 +3,10 @@
  * They are written in the message's own transaction. Also the texts of addresses in events. */
 #include "mta/retain/track.h"
 
-#include "base/error.h"
-#include "base/limits.h"
 #include "ipm/open/excerpt.h"
 #include "ipm/write/notification.h"
 #include "mta/retain/compact_json.h"
 #include "text/transfer.h"
-
-#include <stdlib.h>
 
 enum {
     PEER_TEXT_MOST = 256,
@@ -228,7 +224,7 @@ static json_t *describe(const struct mta_work *w, json_t *detail)
     else
         mts_identifier_print(&w->apdu.report.content.subject, &text);
     move_text(detail, env ? "content-type" : "subject", &text);
-    print_last_trace(env ? &env->trace : &w->apdu.report.envelope.trace, &text);
+    print_last_trace(mts_apdu_trace(&w->apdu), &text);
     move_text(detail, "last-trace", &text);
     buf_free(&text);
     return detail;
@@ -236,19 +232,13 @@ static json_t *describe(const struct mta_work *w, json_t *detail)
 
 /* ---- what happens ---------------------------------------------------------------------------- */
 
-static bool keeps_subject(const struct mta_work *w, const struct mts_envelope *env)
-{
-    return w->mta->settings->track_subjects && w->kind == STORE_MESSAGE && env &&
-           env->content_type.which == MTS_CONTENT_BUILT_IN &&
-           (env->content_type.built_in == IPM_CONTENT_P2 ||
-            env->content_type.built_in == IPM_CONTENT_P22);
-}
-
 void mta_track_arrival(struct mta_work *w, const char *user, struct slice beginning)
 {
     uint8_t excerpt[IPM_EXCERPT_MAX];
     const bool submitted = *w->source == '\0';
     const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
+    const bool has_subject = w->mta->settings->track_subjects && w->kind == STORE_MESSAGE && env &&
+                             mts_is_interpersonal(env);
     json_t *detail =
         json_pack("{s:s*, s:s*, s:s, s:I, s:s*}", "from", submitted ? NULL : w->source, "user",
                   user, "kind", mta_kind_name(w->kind), "content-length",
@@ -259,10 +249,9 @@ void mta_track_arrival(struct mta_work *w, const char *user, struct slice beginn
     if (env && env->content_identifier.len)
         json_object_set_new(detail, "content-id", peer_text(env->content_identifier));
     /* The report on a relayed message may take another way back, so none is awaited. */
-    track_with_recipients(
-        w, submitted ? "submitted" : "transfer-in", describe(w, detail),
-        env && submitted ? list_report_requests(w, env) : NULL,
-        slice_make(excerpt, keeps_subject(w, env) ? ipm_excerpt(beginning, excerpt) : 0));
+    track_with_recipients(w, submitted ? "submitted" : "transfer-in", describe(w, detail),
+                          env && submitted ? list_report_requests(w, env) : NULL,
+                          slice_make(excerpt, has_subject ? ipm_excerpt(beginning, excerpt) : 0));
     if (w->kind == STORE_REPORT)
         track_results(w);
 }

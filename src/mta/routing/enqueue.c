@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Collects the recipients of a work by the queue that they go to, and writes one item for each of
  * these groups. */
-#include "base/error.h"
 #include "mta/convert/rules.h"
 #include "mta/dedup/resend.h"
 #include "mta/routing/hidden_loops.h"
@@ -11,7 +10,7 @@
 
 #include <string.h>
 
-enum { GROUPS_MIN = 8, GROUP_MIN = 4 };
+enum { GROUPS_MIN = 8 };
 
 /* ---- groups ---------------------------------------------------------------------------------- */
 
@@ -59,31 +58,16 @@ static struct mta_group *group_of(struct mta_work *w, struct mta_queue *queue)
     return *place_of(w, queue) = g;
 }
 
-static bool make_room(struct mta_work *w, struct mta_group *g)
-{
-    uint32_t room = g->capacity ? g->capacity * 2 : GROUP_MIN;
-    uint32_t *more;
-
-    if (g->count < g->capacity)
-        return true;
-    more = arena_array(w->arena, room, sizeof(*more));
-    if (!more)
-        return false;
-    if (g->count)
-        memcpy(more, g->recipients, g->count * sizeof(*more));
-    g->recipients = more;
-    g->capacity = room;
-    return true;
-}
-
 void mta_enqueue_recipient(struct mta_work *w, const struct mta_route *route, uint32_t recipient)
 {
     struct mta_group *g = group_of(w, route->queue);
+    uint32_t *all = g ? mta_work_grow(w, g->recipients, g->count, sizeof(*all)) : NULL;
 
-    if (!g || !make_room(w, g)) {
+    if (!all) {
         w->error = X4_ENOMEM;
         return;
     }
+    g->recipients = all;
     g->recipients[g->count++] = recipient;
     if (w->resent_for)
         mta_resend_log(w, recipient);
@@ -219,9 +203,7 @@ void mta_enqueue_groups(struct mta_work *w)
 
 void mta_enqueue_again(struct mta_work *w)
 {
-    for (size_t i = 0; i < w->recipients.count; i++)
+    for (size_t i = 0; i < mta_work_item_count(w); i++)
         mta_enqueue_staying(w, w->recipients.index[i]);
-    if (w->kind == STORE_REPORT)
-        mta_enqueue_staying(w, 0);
     mta_enqueue_groups(w);
 }

@@ -22,10 +22,6 @@ void mta_former_peer_note(const struct mta *mta, struct store_txn *txn,
  * it is a namesake. X4_OK, X4_ENOMEM. */
 int mta_was_removed_since(struct mta_lookups *lookups, const char *dn, int64_t since_ms, bool *out);
 
-/* To rename a connector is to remove it and to add another. So if the one that *dn named at that
- * time is gone, *dn becomes the directory's DN of one that leads to the same MTA, if there is any.
- * X4_OK, X4_ENOMEM. */
-int mta_follow_rename(struct mta_lookups *lookups, const char **dn, int64_t since_ms);
 /* The test for that, where both connectors are at hand. */
 bool mta_leads_to_same_peer(const struct mta *mta, const struct conf_object *a,
                             const struct conf_object *b);

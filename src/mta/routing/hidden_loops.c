@@ -7,7 +7,6 @@
 
 #include "mta/dedup/claim.h"
 
-#include "base/error.h"
 #include "base/units.h"
 #include "mta/routing/loop_cache.h"
 
@@ -62,22 +61,16 @@ static struct mta_claim passage_as_member(struct mta_work *w, const struct passa
 
 static bool is_stored(struct mta_work *w, const struct passage *p, int form)
 {
-    const struct mta_claim claim = passage_of(w, p, form);
-
-    return mta_claim_is_stored(w, &claim);
+    return mta_claim_is_stored(w, passage_of(w, p, form));
 }
 
+/* A claim may exist already, because an APDU can name a recipient twice. */
 static void claim_passage(struct mta_work *w, const struct passage *p)
 {
-    const struct mta_claim member = passage_as_member(w, p);
-
     if (mta_work_is_expanded(w))
-        mta_claim_add(w, &member);
-    for (int form = 0; form < FORMS; form++) {
-        const struct mta_claim claim = passage_of(w, p, form);
-
-        mta_claim_add(w, &claim); /* may exist: an APDU can name a recipient twice */
-    }
+        mta_claim_add(w, passage_as_member(w, p));
+    for (int form = 0; form < FORMS; form++)
+        mta_claim_add(w, passage_of(w, p, form));
 }
 
 /* A 1984 MTA cannot tell what was redirected, here or elsewhere, from what it got before under that
@@ -87,7 +80,7 @@ static bool was_sent_there(struct mta_work *w, const struct passage *p, bool to_
 {
     const struct mta_claim member = passage_as_member(w, p);
     const bool bare = to_1984 && w->kind != STORE_REPORT &&
-                      !(mta_work_is_expanded(w) && mta_claim_is_stored(w, &member));
+                      !(mta_work_is_expanded(w) && mta_claim_is_stored(w, member));
 
     return is_stored(w, p, bare ? FORM_BARE : FORM_FULL);
 }
@@ -111,14 +104,12 @@ static bool has_claimed_it_itself(struct mta_work *w, const struct passage *p)
 {
     const int64_t passage = w->recipients.history.passage;
     uint8_t space[MTA_DIGEST] = {0};
-    struct mta_claim own;
 
     if (passage == MTA_PASSAGE_OPEN)
         return false;
     if (passage == MTA_PASSAGE_CLAIMED && w->replaced && w->replaced->queue == p->queue)
         return true;
-    own = own_passage(w, p, space);
-    return mta_claim_is_stored(w, &own);
+    return mta_claim_is_stored(w, own_passage(w, p, space));
 }
 
 /* Includes the recipient's octets, because a next hop that gets the trace recognizes duplicates by
@@ -204,7 +195,7 @@ void mta_loop_claim_passage(struct mta_work *w, uint32_t recipient, const struct
     const struct mta_claim own = own_passage(w, &p, own_space);
 
     claim_passage(w, &p);
-    mta_claim_add(w, &own);
+    mta_claim_add(w, own);
 }
 
 const char *mta_loop_log(struct mta_work *w)

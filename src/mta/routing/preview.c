@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mta/routing/preview.h"
 
-#include "base/error.h"
 #include "mta/routing/routes.h"
 #include "mta/work/work.h"
 
@@ -64,9 +63,7 @@ static int preview_item(struct mta *mta, struct mta_item *item, struct mta_previ
         return error;
     supposed = (struct mta_choices){.arena = w->arena};
     preview->octets += w->stored.len;
-    if (w->kind == STORE_REPORT)
-        goes_elsewhere(w, 0, preview, &supposed);
-    for (size_t i = 0; i < w->recipients.count; i++)
+    for (size_t i = 0; i < mta_work_item_count(w); i++)
         if (goes_elsewhere(w, w->recipients.index[i], preview, &supposed))
             break;
     error = w->error;
@@ -77,24 +74,18 @@ static int preview_item(struct mta *mta, struct mta_item *item, struct mta_previ
 /* An item of another home is not in memory, so its row stands in for it. */
 static int preview_stored(struct mta *mta, int64_t id, struct mta_preview *preview)
 {
-    struct mta_item item = {.id = id};
-    struct mta_rows *rows;
-    char *dn = NULL;
-    int error = mta_rows_find(mta, id, &rows);
+    struct mta_item item = {.id = id, .rows = mta_rows_find(mta, id)};
+    int error = item.rows ? item.rows->error : X4_EBUSY;
+    char *dn = error ? NULL : slice_strdup(item.rows->row->queue);
 
-    if (!error)
-        error = rows->error;
-    if (!error && (dn = slice_strdup(rows->row->queue)) == NULL)
-        error = X4_ENOMEM;
-    if (!error) {
-        item.rows = rows;
-        item.object_id = rows->row->object_id;
+    if (dn) {
+        item.object_id = item.rows->row->object_id;
         item.queue = mta_find_queue(mta, dn);
+        error = item.queue ? preview_item(mta, &item, preview) : X4_OK;
+    } else if (!error) {
+        error = X4_ENOMEM;
     }
-    if (item.queue)
-        error = preview_item(mta, &item, preview);
     free(dn);
-    mta_rows_release(&rows);
     return error == X4_ENOTFOUND ? X4_OK : error;
 }
 

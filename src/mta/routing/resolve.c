@@ -3,7 +3,6 @@
 
 #include "mta/config/lists.h"
 
-#include "base/error.h"
 #include "mta/config/settings.h"
 #include "mta/core/state.h"
 #include "mts/amend.h"

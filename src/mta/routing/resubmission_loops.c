@@ -6,8 +6,6 @@
 
 #include "mta/dedup/claim.h"
 
-#include "base/error.h"
-
 enum {
     MEMORY_MS = 24 * 3600 * 1000,
     PERIOD_MS = 10 * 60 * 1000,      /* rounds count in their own period and in the next */
@@ -213,8 +211,7 @@ static bool count_round(struct mta_work *w, const char *party)
 /* A content that has never left cannot be in a circle. Copies of one message are one round. */
 bool mta_resubmission_ends_loop(struct mta_work *w, uint32_t recipient)
 {
-    const struct mts_recipient *r =
-        BER_ITEM(mta_work_envelope(w)->recipients, struct mts_recipient, recipient);
+    const struct mts_recipient *r = mta_work_fields(w, recipient);
     struct mark counted;
     const char *party;
 

@@ -4,7 +4,6 @@
 #include "mta/routing/former_holder.h"
 #include "mta/work/work.h"
 
-#include "base/error.h"
 #include "mta/routing/routes.h"
 
 enum { LOOKUP_ARENA = 4 * 1024 * 1024 };

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
-#include "base/error.h"
 #include "mta/convert/extension_encoding.h"
 #include "mta/routing/routing.h"
 #include "mta/send/silent_discard.h"

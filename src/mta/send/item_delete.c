@@ -4,7 +4,6 @@
  * (store_set_lazy()). If it fails it is tried again, because the item would otherwise be sent once
  * more after a later restart, when the peer no longer remembers it. */
 
-#include "base/error.h"
 #include "base/units.h"
 #include "mta/send/send.h"
 #include "mta/send/silent_discard.h"
@@ -72,39 +71,27 @@ void mta_delete_sent(struct mta *mta, const struct mta_item *item, struct slice 
 
 void mta_retry_deletes(struct mta *mta)
 {
-    struct list again;
-
-    if (list_empty(&mta->send->unfinished_deletes) || mta_wall(mta) < mta->send->retry_deletes_at)
+    if (mta_wall(mta) < mta->send->retry_deletes_at)
         return;
-    list_init(&again);
-    while (!list_empty(&mta->send->unfinished_deletes)) {
-        struct gone *g = LIST_ITEM(mta->send->unfinished_deletes.next, struct gone, link);
+    LIST_EACH_SAFE(it, &mta->send->unfinished_deletes)
+    {
+        struct gone *g = LIST_ITEM(it, struct gone, link);
         struct store_txn *txn = store_begin(mta->store);
 
-        list_remove(&g->link);
-        if (!txn) {
-            list_push_back(&again, &g->link);
+        if (!txn)
             continue;
-        }
+        list_remove(it);
         mta_discard_keep_copy(mta, txn, g->object_id, slice_make(g->discard_label, g->label_len));
         store_delete_item(txn, g->item_id, g->object_id);
         store_set_lazy(txn);
         store_commit(&txn, committed, g);
     }
-    while (!list_empty(&again)) {
-        struct list *first = again.next;
-
-        list_remove(first);
-        list_push_back(&mta->send->unfinished_deletes, first);
-    }
 }
 
 void mta_free_deletes(struct mta *mta)
 {
-    while (!list_empty(&mta->send->unfinished_deletes)) {
-        struct list *first = mta->send->unfinished_deletes.next;
-
-        list_remove(first);
-        gone_free(LIST_ITEM(first, struct gone, link));
+    LIST_EACH_SAFE(it, &mta->send->unfinished_deletes)
+    {
+        gone_free(LIST_ITEM(it, struct gone, link));
     }
 }

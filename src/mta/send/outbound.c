@@ -6,8 +6,6 @@
 #include "mta/send/silent_discard.h"
 #include "mta/spool/send_clearance.h"
 
-#include "base/error.h"
-#include "base/limits.h"
 #include "base/units.h"
 #include "mta/convert/content.h"
 #include "mta/convert/extension_encoding.h"
@@ -71,7 +69,7 @@ static int64_t released_at(const struct mta_work *w)
 static int make_prefix(struct mta_work *w, const struct mta_peer *peer, struct mta_out *o)
 {
     const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
-    const struct ber_list *trace = env ? &env->trace : &w->apdu.report.envelope.trace;
+    const struct ber_list *trace = mts_apdu_trace(&w->apdu);
     bool made_here = *w->source == '\0';
     const struct mts_passage passage = {
         .own = peer->own,
@@ -398,7 +396,7 @@ static void save_item(struct mta *mta, struct mta_item *item, const char *reason
 {
     struct store_txn *txn;
 
-    if (mta_item_rewrite(mta, item, mta_item_stored_state(item), reason, &txn) == X4_OK)
+    if (mta_item_rewrite(mta, item, mta_stored_state(item->place), reason, &txn) == X4_OK)
         store_commit(&txn, NULL, NULL);
 }
 

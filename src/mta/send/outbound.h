@@ -14,11 +14,8 @@
 #include "mta/send/suspect_items.h"
 #include "p1/p1_out.h"
 
-/* Takes the item of mta_out_next(). NULL: there is none, or it has to be fetched,
- * converted or cleared (see offers.c) first; then the queue is kicked afterwards. */
-struct mta_item *mta_out_take(struct mta *mta, struct mta_queue *queue, enum mta_rank worst);
 /* The same for a ready item that the connector has chosen, of the rank of that one; or NULL. */
-struct mta_item *mta_out_take_chosen(struct mta *mta, struct mta_item *item);
+struct mta_item *mta_out_take(struct mta *mta, struct mta_item *item);
 /* For a connector that takes a cleared item by itself. False: the queue is kicked when it is. */
 bool mta_out_prefetch(struct mta *mta, struct mta_item *item);
 /* Does the next item wait to be fetched, converted or cleared? */

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
-#include "base/error.h"
 #include "mta/convert/content.h"
 #include "mta/convert/rules.h"
 #include "mta/decide/decide.h"
@@ -135,14 +134,14 @@ static int wait_in_doubt(struct mta_work *w, const bool *rejected)
     return X4_OK;
 }
 
-static bool decide_rejected(struct mta_work *w, const void *command)
+static bool decide_rejected(struct mta_work *w, const struct mta_command *command)
 {
-    const struct rejected *rejected = command;
+    const struct rejected *rejected = (const void *)command->detail.p;
 
     if (mta_dedup_has_arrived(w))
         return true;
     if (!rejected->waits)
-        mta_reroute_rejected(w, rejected->recipient, &rejected->failed);
+        mta_reroute_rejected(w, rejected->recipient, &command->why);
     else if (wait_in_doubt(w, rejected->recipient))
         w->error = X4_ENOMEM;
     return true;
@@ -179,8 +178,10 @@ static int find_rejected(struct mta_work *w, const struct mta_peer *peer,
         for (size_t i = 0; i < w->recipients.count; i++)
             rejected.recipient[i] = true;
     }
-    rejected.failed.text = mta_work_copy_text(w, rejected.failed.text);
-    *decided = mta_item_decide(w, decide_rejected, &rejected, sizeof(rejected));
+    *decided =
+        mta_item_decide(w, decide_rejected,
+                        (struct mta_command){.why = rejected.failed,
+                                             .detail = slice_make(&rejected, sizeof(rejected))});
     return X4_OK;
 }
 
@@ -197,11 +198,10 @@ struct transfer {
     uint32_t tag;          /* of that copy on this route; 0: it is not converted */
 };
 
-static bool decide_passages(struct mta_work *w, const void *command)
+static bool decide_passages(struct mta_work *w, const struct mta_command *command)
 {
-    const struct transfer *t = command;
-    const bool is_report = w->kind == STORE_REPORT;
-    const size_t count = is_report ? 1 : w->recipients.count;
+    const struct transfer *t = (const void *)command->detail.p;
+    const size_t count = mta_work_item_count(w);
     bool *loops = arena_array(w->arena, count + 1, sizeof(*loops));
     bool needed = t->is_unclaimed;
 
@@ -210,7 +210,7 @@ static bool decide_passages(struct mta_work *w, const void *command)
         return true;
     }
     for (size_t i = 0; i < count; i++) {
-        const uint32_t recipient = is_report ? 0 : w->recipients.index[i];
+        const uint32_t recipient = w->recipients.index[i];
         const enum mta_copy_passage passage =
             mta_loop_is_found(w, recipient, &t->here)
                 ? MTA_COPY_LOOPS
@@ -224,7 +224,7 @@ static bool decide_passages(struct mta_work *w, const void *command)
         return false;
     }
     for (size_t i = 0; i < count; i++) {
-        const uint32_t recipient = is_report ? 0 : w->recipients.index[i];
+        const uint32_t recipient = w->recipients.index[i];
 
         if (loops[i])
             mta_fail_loop(w, recipient);
@@ -266,7 +266,8 @@ static bool claim_passages(struct mta_work *w, const struct mta_peer *peer, stru
     t.checksum = arena_dup(w->arena, checksum);
     if (t.tag && !slice_present(t.checksum))
         w->error = X4_ENOMEM;
-    return mta_item_decide(w, decide_passages, &t, sizeof(t));
+    return mta_item_decide(w, decide_passages,
+                           (struct mta_command){.detail = slice_make(&t, sizeof(t))});
 }
 
 /* The item that takes the place of this one need not examine the content again. */

@@ -3,7 +3,6 @@
  * sends in two seconds, and asks again long before these are used up: so a distant database costs
  * a backlog no speed, and a slow queue keeps little in memory. */
 
-#include "base/error.h"
 #include "base/units.h"
 #include "mta/convert/content.h"
 #include "mta/send/send.h"
@@ -80,12 +79,7 @@ bool mta_out_prefetch(struct mta *mta, struct mta_item *item)
     return true;
 }
 
-struct mta_item *mta_out_take(struct mta *mta, struct mta_queue *queue, enum mta_rank worst)
-{
-    return mta_out_take_chosen(mta, mta_out_next(mta, queue, worst));
-}
-
-struct mta_item *mta_out_take_chosen(struct mta *mta, struct mta_item *item)
+struct mta_item *mta_out_take(struct mta *mta, struct mta_item *item)
 {
     if (!item || mta_is_stalled(mta) || mta_content_is_busy(item->content) ||
         !mta_out_prefetch(mta, item) || !mta_clearance_obtain(mta, item))

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mta/send/silent_discard.h"
 
-#include "base/error.h"
 #include "mta/routing/former_holder.h"
 #include "mta/routing/routing.h"
 #include "mta/send/send.h"
@@ -144,10 +143,8 @@ static void queue_again(struct mta_work *w, const struct store_delivery *row,
     const struct mta_route route = {.queue = queue};
 
     w->next_history = w->recipients.history;
-    for (size_t i = 0; i < w->recipients.count; i++)
+    for (size_t i = 0; i < mta_work_item_count(w); i++)
         mta_enqueue_recipient(w, &route, w->recipients.index[i]);
-    if (w->kind == STORE_REPORT)
-        mta_enqueue_recipient(w, &route, 0);
     mta_enqueue_groups(w);
     store_delete_delivery(w->txn, row->id, row->object_id);
     claim_row(w, row->id);
@@ -221,7 +218,8 @@ static enum mta_swept queue_from(struct mta *mta, const struct store_delivery *r
     }
     pending->done = mta_sweep_done;
     pending->ctx = mta->discard_review;
-    mta_work_commit_as(&w, pending);
+    mta_work_commit(w, pending);
+    mta_work_free(&w);
     return MTA_SWEPT_BUSY;
 }
 

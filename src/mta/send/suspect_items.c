@@ -15,14 +15,9 @@ enum {
     LOOKS = 1024,        /* ready items, in the search for one that may pass */
 };
 
-static int64_t now_of(const struct mta *mta)
-{
-    return mta_now(mta);
-}
-
 static bool suspects_wait(const struct mta *mta, const struct mta_queue *q)
 {
-    return q->suspects.count && now_of(mta) < q->suspects.wait_until;
+    return q->suspects.count && mta_now(mta) < q->suspects.wait_until;
 }
 
 void mta_suspects_note_break(const struct mta *mta, struct mta_item *item)
@@ -33,8 +28,8 @@ void mta_suspects_note_break(const struct mta *mta, struct mta_item *item)
         item->breaks++;
     if (!suspects_wait(mta, item->queue))
         *b = (struct mta_suspects){.shortest = UINT64_MAX};
-    b->count += !b->count || now_of(mta) - b->broke_at >= TOGETHER_MS;
-    b->broke_at = now_of(mta);
+    b->count += !b->count || mta_now(mta) - b->broke_at >= TOGETHER_MS;
+    b->broke_at = mta_now(mta);
     b->wait_until = INT64_MAX;
     if (item->content_len < b->shortest)
         b->shortest = item->content_len;
@@ -43,7 +38,7 @@ void mta_suspects_note_break(const struct mta *mta, struct mta_item *item)
 void mta_suspects_note_sent(const struct mta *mta, struct mta_queue *q)
 {
     if (q->suspects.wait_until == INT64_MAX)
-        q->suspects.wait_until = now_of(mta) + WAIT_MS;
+        q->suspects.wait_until = mta_now(mta) + WAIT_MS;
 }
 
 /* The first ready item that is no breaker and has less content than that; NULL: none. */

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mta/spool/damage.h"
 
-#include "base/error.h"
 #include "mta/core/state.h"
 #include "mta/spool/spool.h"
 #include "store/fetch.h"
@@ -107,8 +106,7 @@ void mta_damage_load(struct mta *mta)
 static void hold(struct mta *mta, struct mta_item *item, const char *part)
 {
     struct store_txn *txn;
-    struct mta_rows *rows;
-    const struct mta_envelope *e = mta_rows_get(mta, item, &rows) ? NULL : rows->envelope;
+    const struct mta_envelope *e = mta_item_is_cached(item) ? item->rows->envelope : NULL;
     char reason[64], what[64];
 
     snprintf(reason, sizeof(reason), "its %s is damaged in the store", part);
@@ -120,7 +118,6 @@ static void hold(struct mta *mta, struct mta_item *item, const char *part)
         store_commit(&txn, NULL, NULL);
     mta_queue_move(item, MTA_PLACE_HELD);
     mta_item_end_lingering(item);
-    mta_rows_release(&rows);
 }
 
 void mta_damage_hold(struct mta *mta, struct mta_item *item)

@@ -4,15 +4,13 @@
  * have the same octets: the peer recognizes duplicates by them. */
 
 #include "mta/spool/item_record.h"
-#include "base/error.h"
 #include "base/hash.h"
-#include "base/limits.h"
 #include "ber/define.h"
 #include "mta/core/state.h"
 #include "mta/spool/damage.h"
 #include "mta/spool/row_cache.h"
+#include "mta/spool/row_fetch.h"
 #include "mta/spool/send_clearance.h"
-#include "store/record.h"
 
 #include <limits.h>
 
@@ -84,12 +82,6 @@ static uint32_t index_at(struct slice octets, size_t i)
     return (uint32_t)p[0] << 24 | (uint32_t)p[1] << 16 | (uint32_t)p[2] << 8 | p[3];
 }
 
-static void put_index(struct buf *out, uint32_t index)
-{
-    for (unsigned shift = 32; shift > 0; shift -= 8)
-        buf_u8(out, (uint8_t)(index >> (shift - 8)));
-}
-
 size_t mta_recipients_at(struct slice octets, size_t n)
 {
     return n < octets.len / INDEX_OCTETS && index_at(octets, n) != END_OF_INDICES
@@ -156,22 +148,23 @@ struct slice mta_recipients_write(struct arena *arena, const struct mta_recipien
 
     buf_init(&out, LIMIT_ENVELOPE);
     for (size_t i = 0; i < r->count; i++)
-        put_index(&out, r->index[i]);
-    put_index(&out, END_OF_INDICES);
+        buf_be32(&out, r->index[i]);
+    buf_be32(&out, END_OF_INDICES);
     history.raw = SLICE_NONE;
     history.seal = SLICE_LIT("room");
     if (ber_encode(&history_type, &history, &out, NULL))
         out.error = X4_ENOMEM;
     if (!out.error) {
         out.len -= SEAL_OCTETS;
-        put_index(&out, hash32(buf_view(&out)));
+        buf_be32(&out, hash32(buf_view(&out)));
         octets = arena_dup(arena, buf_view(&out));
     }
     buf_free(&out);
     return octets;
 }
 
-struct mta_setbacks *mta_item_setbacks(const struct mta_item *item, struct arena *arena)
+/* NULL: the item has had none, or memory is short. */
+static struct mta_setbacks *setbacks_of(const struct mta_item *item, struct arena *arena)
 {
     static const uint8_t no_strikes[MTA_ENCODINGS];
     const struct slice strikes = slice_make(item->strikes, sizeof(item->strikes));
@@ -231,31 +224,22 @@ int64_t mta_recipients_restore(struct slice octets, struct mta_item *item)
     return from_ms;
 }
 
-static int copy_row(const struct mta_rows *rows, const struct mta_item *item, struct arena *arena,
-                    struct store_item *out)
+int mta_item_read(const struct mta_item *item, struct arena *arena, struct mta_recipients *out)
 {
-    if (rows->error)
-        return rows->error;
-    if (rows->row->object_id != item->object_id)
-        return X4_EDAMAGED;
-    return record_copy(&record_item, arena, rows->row, out);
-}
+    const struct mta_rows *rows = item->rows;
+    struct slice octets;
+    int error = mta_item_is_cached(item) ? rows->error : X4_EBUSY;
 
-int mta_item_read(struct mta *mta, struct mta_item *item, struct arena *arena,
-                  struct store_item *row, struct mta_recipients *recipients)
-{
-    struct mta_rows *rows;
-    int error = mta_rows_get(mta, item, &rows);
-
-    if (!error)
-        error = copy_row(rows, item, arena, row);
-    mta_rows_release(&rows);
-    if (!error)
-        error = mta_damage_of_decoding(mta_recipients_read(row->recipients, arena, recipients));
+    if (error || rows->row->object_id != item->object_id)
+        return error ? error : X4_EDAMAGED;
+    octets = arena_dup(arena, rows->row->recipients); /* the row may change under the result */
+    if (octets.len != rows->row->recipients.len)
+        return X4_ENOMEM;
+    error = mta_damage_of_decoding(mta_recipients_read(octets, arena, out));
     if (error)
         return error;
-    recipients->history.rank = (struct ber_optint){.present = item->ranked, .value = item->rank};
-    recipients->history.setbacks = mta_item_setbacks(item, arena);
+    out->history.rank = (struct ber_optint){.present = item->ranked, .value = item->rank};
+    out->history.setbacks = setbacks_of(item, arena);
     return X4_OK;
 }
 
@@ -273,14 +257,12 @@ int mta_item_rewrite(struct mta *mta, struct mta_item *item, enum store_item_sta
     struct mta_recipients recipients;
     struct store_item row;
     struct arena arena;
-    struct mta_rows *rows;
-    int error = mta_rows_get(mta, item, &rows);
+    int error;
 
-    if (error)
-        return error;
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    error = mta_item_read(mta, item, &arena, &row, &recipients);
+    error = mta_item_read(item, &arena, &recipients);
     if (!error) {
+        row = *item->rows->row;
         recipients.history.form = mta_clearance_form(item);
         if (item->open_base == item->queue->open_failures && /* as after a release */
             mta_failed_opens_since(item->queue, counted_from(&recipients.history, item)))
@@ -296,12 +278,11 @@ int mta_item_rewrite(struct mta *mta, struct mta_item *item, enum store_item_sta
         row.attempts = item->attempts;
         row.next_ms = item->next_ms;
         store_set_item(*txn, &row);
-        error = mta_rows_change(rows, &row);
+        error = mta_rows_change(item->rows, &row);
         if (error)
             store_abandon(txn);
         item->rewritten |= !error;
     }
     arena_free(&arena);
-    mta_rows_release(&rows);
     return error;
 }

@@ -52,8 +52,6 @@ struct mta_recipients {
     struct mta_history history;
 };
 
-/* For the item's row. NULL: it has had none, or memory is short. */
-struct mta_setbacks *mta_item_setbacks(const struct mta_item *item, struct arena *arena);
 /* To and from the store's form. Reading: X4_ENOMEM, X4_EDAMAGED, or an error of ber_decode(); the
  * result points into octets. Writing: absent when out of memory. */
 int mta_recipients_read(struct slice octets, struct arena *arena, struct mta_recipients *out);
@@ -67,8 +65,7 @@ size_t mta_recipients_count(struct slice recipients);
 size_t mta_recipients_at(struct slice recipients, size_t n);
 
 /* The row of an item at hand. The rank is that in memory: the order may not be in the store yet. */
-int mta_item_read(struct mta *mta, struct mta_item *item, struct arena *arena,
-                  struct store_item *row, struct mta_recipients *recipients);
+int mta_item_read(const struct mta_item *item, struct arena *arena, struct mta_recipients *out);
 /* Begins a transaction that writes the row as the item is in memory, but in this state; it must be
  * the next to be committed. Without a reason, the row keeps its own as long as it keeps its state.
  */

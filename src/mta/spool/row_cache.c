@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mta/spool/row_cache.h"
 
-#include "base/error.h"
 #include "mta/core/state.h"
 #include "mta/spool/spool.h"
 #include "store/record.h"
@@ -88,8 +87,7 @@ void mta_rows_release(struct mta_rows **handle)
 static void enter(struct mta_rows *rows, struct list *link, struct list *list)
 {
     rows->users += list_empty(link);
-    list_remove(link);
-    list_push_back(list, link);
+    list_move_back(list, link);
 }
 
 static void leave(struct mta_rows *rows, struct list *link)
@@ -160,42 +158,11 @@ void mta_row_cache_trim(struct mta *mta, int64_t since_ms)
 void mta_row_cache_free(struct mta *mta)
 {
     mta_requests_free(mta);
-    mta_rows_release(&mta->spool->rows.read_directly);
     end_changes(mta, true);
     end_lingering(mta, INT64_MAX);
 }
 
 /* ---- using them ------------------------------------------------------------------------------ */
-
-static int read_directly(struct mta *mta, int64_t id, struct mta_item *item, struct mta_rows **out)
-{
-    int error;
-
-    *out = mta_rows_new(mta, id, item);
-    if (!*out)
-        return X4_ENOMEM;
-    error = mta_rows_read_directly(*out);
-    if (error)
-        mta_rows_release(out);
-    return mta_read_result(mta, error);
-}
-
-int mta_rows_get(struct mta *mta, struct mta_item *item, struct mta_rows **out)
-{
-    if (!mta_item_is_cached(item))
-        return read_directly(mta, item->id, item, out);
-    *out = mta_rows_use(item->rows);
-    return X4_OK;
-}
-
-int mta_rows_find(struct mta *mta, int64_t id, struct mta_rows **out)
-{
-    struct mta_item *item = mta_find_item(mta, id);
-
-    *out =
-        mta_rows_use(item && mta_item_is_cached(item) ? item->rows : mta_rows_of_request(mta, id));
-    return *out ? X4_OK : read_directly(mta, id, item, out);
-}
 
 int mta_rows_error(const struct mta_rows *rows)
 {
@@ -209,24 +176,16 @@ int mta_rows_error(const struct mta_rows *rows)
 
 int mta_item_rows(struct mta *mta, int64_t id, struct store_queued *out)
 {
-    struct mta_rows *rows;
-    int error = mta_rows_find(mta, id, &rows);
+    const struct mta_rows *rows = mta_rows_find(mta, id);
 
     *out = (struct store_queued){.item.id = id};
-    if (error)
-        return error;
+    if (!rows)
+        return X4_EBUSY;
     if (rows->row)
         out->item = *rows->row;
     if (rows->envelope)
         out->object = *rows->envelope->object;
-    error = mta_rows_error(rows);
-    if (rows->users > 1) {
-        mta_rows_release(&rows);
-    } else {
-        mta_rows_release(&mta->spool->rows.read_directly);
-        mta->spool->rows.read_directly = rows;
-    }
-    return error;
+    return mta_rows_error(rows);
 }
 
 int mta_rows_change(struct mta_rows *rows, const struct store_item *row)

@@ -36,15 +36,14 @@ struct mta_rows {
 
 struct mta_row_cache {
     struct list requests;
-    struct list wanted;             /* placeholders that wait for the next fetch */
-    struct mta_row_fetch *fetch;    /* only one is under way, so the next serves all who wait */
-    struct mta_request *calling;    /* its done() is running */
-    struct list lingering;          /* rows that will be needed soon, oldest first */
-    struct list changing;           /* in the order of their commits */
-    size_t octets;                  /* of all rows */
-    struct mta_rows *read_directly; /* by the last mta_item_rows() */
-    size_t content_octets;          /* of the long contents in memory */
-    int64_t sent_at;                /* monotonic: when a transfer began last; 0: never */
+    struct list wanted;          /* placeholders that wait for the next fetch */
+    struct mta_row_fetch *fetch; /* only one is under way, so the next serves all who wait */
+    struct mta_request *calling; /* its done() is running */
+    struct list lingering;       /* rows that will be needed soon, oldest first */
+    struct list changing;        /* in the order of their commits */
+    size_t octets;               /* of all rows */
+    size_t content_octets;       /* of the long contents in memory */
+    int64_t sent_at;             /* monotonic: when a transfer began last; 0: never */
 };
 
 /* ---- rows.c ---------------------------------------------------------------------------------- */
@@ -61,10 +60,6 @@ bool mta_row_cache_is_full(const struct mta *mta);
 struct mta_rows *mta_rows_new(struct mta *mta, int64_t id, struct mta_item *item);
 /* Takes row over, which is from record_clone(), and becomes a user of the envelope. */
 void mta_rows_fill(struct mta_rows *rows, struct store_item *row, struct mta_envelope *envelope);
-/* Becomes a user of the rows of an item, which should be at hand. X4_EBUSY, X4_ENOMEM, X4_EIO. */
-int mta_rows_get(struct mta *mta, struct mta_item *item, struct mta_rows **out);
-/* The same by id, for an item that need not be in memory. */
-int mta_rows_find(struct mta *mta, int64_t id, struct mta_rows **out);
 /* Becomes a further user. rows may be NULL, and so may *rows below. */
 struct mta_rows *mta_rows_use(struct mta_rows *rows);
 void mta_rows_release(struct mta_rows **rows);
@@ -82,10 +77,9 @@ void mta_item_forget_rows(struct mta_item *item);
 /* ---- row_cache.c -------------------------------------------------------------------------------
  */
 
-/* Fills a placeholder without a fetch, for a caller that has no event loop. */
-int mta_rows_read_directly(struct mta_rows *rows);
-/* Of the request whose done() is running; NULL: it has none with this id. */
-struct mta_rows *mta_rows_of_request(const struct mta *mta, int64_t id);
+/* Lends the cached rows of an item. They may also be those of another node's item, while the done()
+ * of a request for it is running. NULL: they are not cached. */
+struct mta_rows *mta_rows_find(const struct mta *mta, int64_t id);
 /* Lets the first so many items of that request linger. */
 void mta_request_let_linger(struct mta *mta, size_t count);
 void mta_requests_free(struct mta *mta);

@@ -5,7 +5,6 @@
  */
 #include "mta/spool/row_fetch.h"
 
-#include "base/error.h"
 #include "mta/core/state.h"
 #include "mta/spool/spool.h"
 #include "store/fetch.h"
@@ -162,11 +161,7 @@ static void answer_requests(struct mta *mta, int result)
     struct list due;
 
     list_init(&due);
-    LIST_EACH_SAFE(it, &all->requests)
-    {
-        list_remove(it);
-        list_push_back(&due, it);
-    }
+    list_move_all(&due, &all->requests);
     while (!list_empty(&due)) {
         struct mta_request *r = LIST_ITEM(due.next, struct mta_request, link);
         struct mta_request *outer = all->calling;
@@ -186,10 +181,13 @@ static void answer_requests(struct mta *mta, int result)
     }
 }
 
-struct mta_rows *mta_rows_of_request(const struct mta *mta, int64_t id)
+struct mta_rows *mta_rows_find(const struct mta *mta, int64_t id)
 {
+    const struct mta_item *item = mta_find_item(mta, id);
     const struct mta_request *r = mta->spool->rows.calling;
 
+    if (item && mta_item_is_cached(item))
+        return item->rows;
     for (size_t i = 0; r && i < r->wanted.count; i++) {
         if (r->rows[i]->id == id && r->rows[i]->is_loaded)
             return r->rows[i];
@@ -277,21 +275,6 @@ static int install_all(struct mta_row_fetch *f, int result)
     for (size_t i = 0; !result && i < f->found; i++)
         install(&f->places[i], f->parts[i] != STORE_PART_NONE);
     return result;
-}
-
-int mta_rows_read_directly(struct mta_rows *rows)
-{
-    struct mta_row_fetch *f = calloc(1, sizeof(*f));
-    int error;
-
-    if (!f)
-        return X4_ENOMEM;
-    f->mta = rows->mta;
-    rows->part = STORE_PART_SHORT_HEAD;
-    add_place(f, rows);
-    error = install_all(f, read_rows(f->mta->store, f));
-    fetch_free(f);
-    return error;
 }
 
 static int start_fetch(struct mta *mta);

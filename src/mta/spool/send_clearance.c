@@ -8,8 +8,6 @@
  * portions that run ahead of the transfers. If the queue then stands still, that is taken back. */
 #include "mta/spool/send_clearance.h"
 
-#include "base/error.h"
-#include "base/limits.h"
 #include "base/units.h"
 #include "mta/core/state.h"
 #include "mta/spool/spool.h"

@@ -2,7 +2,6 @@
 /* Commits a work, and lets its items enter their queues when it is durable. */
 #include "mta/work/work.h"
 
-#include "base/error.h"
 #include "mta/work/commit.h"
 #include "store/bulk.h"
 #include "store/database.h"
@@ -129,19 +128,8 @@ void mta_work_commit(struct mta_work *w, struct mta_pending *p)
     if (w->decision)
         mta_lookups_write(&w->decision->lookups, w->txn);
     list_init(&p->items);
-    while (!list_empty(&w->items)) {
-        struct list *first = w->items.next;
-
-        list_remove(first);
-        list_push_back(&p->items, first);
-    }
+    list_move_all(&p->items, &w->items);
     list_init(&p->link);
     w->mta->node.ops->announce_items(w->mta, w->txn, &p->items);
     store_commit(&w->txn, mta_pending_committed, p);
-}
-
-void mta_work_commit_as(struct mta_work **work, struct mta_pending *p)
-{
-    mta_work_commit(*work, p);
-    mta_work_free(work);
 }

@@ -24,9 +24,6 @@ struct mta_pending {
     void *ctx;
 };
 
-/* Commits the transaction. When it is durable, the new items enter their queues and done is called.
- * Consumes *work, and pending (calloc), which must have done and ctx. */
-void mta_work_commit_as(struct mta_work **work, struct mta_pending *pending);
 /* The same, but leaves the work, without its transaction and new items. */
 void mta_work_commit(struct mta_work *work, struct mta_pending *pending);
 void mta_pending_committed(void *pending, int result);

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mta/work/decision.h"
 
-#include "base/error.h"
 #include "mta/work/work.h"
 
 #include <stdlib.h>

@@ -1,10 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mta/work/derive.h"
 
-#include "base/error.h"
 #include "mts/amend.h"
-
-#include <stdlib.h>
 
 void mta_derive_begin(struct mta_work *parent, struct mta_work *w, struct arena *arena,
                       int64_t now_ms)
@@ -48,12 +45,7 @@ void mta_derive_end(struct mta_work *parent, struct mta_work *w)
         parent->error = w->error;
     if (!mta_work_is_needed(w)) /* deletes the object, which nothing refers to */
         store_delete_item(w->txn, w->object_id, w->object_id);
-    while (!list_empty(&w->items)) {
-        struct list *item = w->items.next;
-
-        list_remove(item);
-        list_push_back(&parent->items, item);
-    }
+    list_move_all(&parent->items, &w->items);
 }
 
 int mta_derive_encode(struct mta_work *parent, struct mts_apdu apdu, unsigned actions,
@@ -87,14 +79,14 @@ int mta_derive_encode(struct mta_work *parent, struct mts_apdu apdu, unsigned ac
 
 void mta_work_add_task(struct mta_work *w, struct mta_task *task)
 {
-    list_init(&task->link);
     list_push_back(&w->tasks, &task->link);
 }
 
 static void end_task(struct mta_task *task)
 {
     list_remove(&task->link);
-    task->release(task);
+    if (task->release)
+        task->release(task);
 }
 
 void mta_work_drop_tasks(struct mta_work *w)
@@ -114,12 +106,8 @@ bool mta_work_step_tasks(struct mta_work *w)
     w->routing.choices = (struct mta_choices){.arena = NULL}; /* the event loop may have gone on */
     task = LIST_ITEM(w->tasks.next, struct mta_task, link);
     done = task->step(w, task);
-    while (last->next != &w->tasks) {
-        struct list *added = last->next;
-
-        list_remove(added);
-        list_push_back(&task->link, added); /* before it */
-    }
+    while (last->next != &w->tasks)
+        list_move_back(&task->link, last->next); /* before the task that has added it */
     if (done)
         end_task(task);
     if (w->error)

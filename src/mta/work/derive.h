@@ -27,7 +27,7 @@ struct mta_task {
     struct list link;
     /* Does one portion. True: it was the last. Tasks that it adds come before its next portion. */
     bool (*step)(struct mta_work *work, struct mta_task *task);
-    void (*release)(struct mta_task *task); /* when done, or abandoned */
+    void (*release)(struct mta_task *task); /* when it is done or abandoned; may be NULL */
 };
 void mta_work_add_task(struct mta_work *work, struct mta_task *task);
 /* One portion. True: no task is left. */

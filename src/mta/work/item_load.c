@@ -2,8 +2,6 @@
 /* Decodes the rows of a queued item into a work (work.h), so that it can be sent or decided on. */
 #include "mta/work/work.h"
 
-#include "base/error.h"
-
 enum {
     MANY_RECIPIENTS = 256,        /* fewer are decoded in less time than a transfer takes anyway */
     INHERITED_OCTETS = 16 * 1024, /* of a reception's arena, at most */
@@ -101,15 +99,15 @@ static bool has_its_recipients(const struct mta_work *w)
 static int read_item(struct mta_work *w)
 {
     struct mta *mta = w->mta;
-    struct store_item row;
     bool is_decoded;
-    int error = mta_rows_get(mta, w->replaced, &w->rows);
+    int error = mta_item_is_cached(w->replaced) ? mta_rows_error(w->replaced->rows) : X4_EBUSY;
 
-    if (error || (error = mta_rows_error(w->rows)))
+    if (error)
         return error;
+    w->rows = mta_rows_use(w->replaced->rows);
     is_decoded = borrow_envelope(&mta->spool->envelopes, w->rows->envelope, w);
     w->source = arena_str(w->arena, w->shared->object->source);
-    error = w->source ? mta_item_read(mta, w->replaced, w->arena, &row, &w->recipients) : X4_ENOMEM;
+    error = w->source ? mta_item_read(w->replaced, w->arena, &w->recipients) : X4_ENOMEM;
     w->next_history = w->recipients.history;
     if (error || w->kind == STORE_QUARANTINE)
         return error;

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mta/work/lookups_private.h"
 
-#include "base/error.h"
-#include "base/limits.h"
 #include "mta/work/lookups.h"
 #include "store/txn.h"
 
@@ -16,10 +14,16 @@ enum {
 
 void mta_lookups_init(struct mta_lookups *a, struct mta *mta)
 {
-    *a = (struct mta_lookups){.mta = mta};
+    *a = (struct mta_lookups){.mta = mta, .note_arena = &a->arena};
     buf_init(&a->digests, ASKED_OCTETS_MAX);
     arena_init(&a->arena, ASKED_OCTETS_MAX);
     list_init(&a->link);
+}
+
+void mta_lookups_init_reader(struct mta_lookups *a, struct arena *arena)
+{
+    mta_lookups_init(a, NULL);
+    a->note_arena = arena;
 }
 
 static void leave_to_arena(void *fact)

@@ -24,6 +24,7 @@ struct mta_lookups {
     uint32_t *index;    /* a hash table of their numbers, from 1 */
     size_t index_room;  /* a power of two */
     struct arena arena;
+    struct arena *note_arena;      /* holds the notes that are found */
     struct mta_fact_lookup *facts; /* all other questions: as a list, */
     void *fact_tree;               /* and by their keys */
     int64_t revision;              /* of the directory, when their last fetch began */
@@ -48,6 +49,18 @@ bool mta_lookups_are_incomplete(const struct mta_lookups *lookups);
  * left alone until done() is called, which is never from within. X4_EBUSY: the store has not
  * answered for half a minute. X4_ESTATE: the MTA is being freed, and done() may only free. */
 void mta_lookups_fetch(struct mta_lookups *lookups, mta_done_fn *done, void *ctx);
+
+/* A reading thread can look up notes with the same functions, and reads them itself:
+ *
+ *     mta_lookups_init_reader(&lookups, arena);
+ *     do
+ *         ... mta_lookup_note(&lookups, range) ...
+ *     while (mta_lookups_read_notes(&lookups, reader));
+ *
+ * Each pass of the loop but the last takes one round trip. An error ends the loop, and is left in
+ * lookups.error. The notes lie in the arena, and so outlive mta_lookups_free(). */
+void mta_lookups_init_reader(struct mta_lookups *lookups, struct arena *arena);
+bool mta_lookups_read_notes(struct mta_lookups *lookups, struct store *reader);
 
 /* ---- digests --------------------------------------------------------------------------------- */
 

@@ -4,7 +4,6 @@
  * cost a thousand round trips in a row. */
 #include "mta/work/lookups_private.h"
 
-#include "base/error.h"
 #include "mta/work/work.h"
 #include "store/batch.h"
 #include "store/fetch.h"
@@ -131,7 +130,7 @@ static void take_note(void *questions, size_t n, const struct store_note *note)
 {
     const struct question *q = (struct question *)questions + n;
 
-    q->fact->u.note.json = arena_dup(&q->asker->arena, note->json);
+    q->fact->u.note.json = arena_dup(q->asker->note_arena, note->json);
     if (!slice_present(q->fact->u.note.json))
         q->asker->error = X4_ENOMEM;
 }
@@ -198,6 +197,22 @@ static int read_facts(struct batch *b, enum mta_fact_kind kind)
     return error;
 }
 
+bool mta_lookups_read_notes(struct mta_lookups *a, struct store *reader)
+{
+    struct batch b = {.reader = reader};
+    int error;
+
+    if (a->error || !mta_lookups_are_incomplete(a))
+        return false;
+    list_init(&b.askers);
+    list_push_back(&b.askers, &a->link);
+    error = read_facts(&b, MTA_LOOKUP_NOTE);
+    list_remove(&a->link);
+    a->error = error ? error : a->error;
+    mta_lookups_begin(a);
+    return !a->error;
+}
+
 static void read_for_mail(void *batch)
 {
     struct batch *b = batch;
@@ -260,8 +275,7 @@ static void start(struct lane *lane)
         digests += mta_digest_lookups(asker_at(link));
         if (lane->which == STORE_FETCH_MAIL)
             asker_at(link)->revision = directory_revision(mta_directory(lane->mta));
-        list_remove(link);
-        list_push_back(&b->askers, link);
+        list_move_back(&b->askers, link);
     }
     store_fetch(lane->mta->store, &b->fetch);
 }

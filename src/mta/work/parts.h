@@ -21,7 +21,6 @@ struct mta_group {
     struct mta_queue *queue;
     uint32_t *recipients;
     uint32_t count;
-    uint32_t capacity;
     bool claimed; /* their transfer has a claim */
 };
 
@@ -49,7 +48,7 @@ struct mta_work_routing {
 /* report/: the recipients that have ended here, and are owed a report. */
 struct mta_work_report {
     struct mts_outcome *outcomes;
-    size_t count, capacity;
+    size_t count;
     size_t reported;       /* the first so many have had their report */
     unsigned lists_passed; /* if the work is a report: in this transaction */
 };

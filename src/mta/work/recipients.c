@@ -2,10 +2,7 @@
 /* Who the originator and the recipients of a work are: their addresses as text, for events and
  * tracking, and the mailbox or list of ours that an address belongs to. */
 #include "mta/work/recipients.h"
-#include "base/error.h"
 #include "mta/work/work.h"
-
-#include <string.h>
 
 enum { MALFORMED_DEPTH = 8 };
 

@@ -2,8 +2,6 @@
 /* Collects what becomes of one object's recipients in one transaction. */
 #include "mta/work/derive.h"
 
-#include "base/error.h"
-#include "base/limits.h"
 #include "mta/work/work.h"
 
 #include <assert.h>
@@ -53,15 +51,6 @@ void mta_work_free(struct mta_work **work)
     arena_free(&w->memory);
     free(w);
     *work = NULL;
-}
-
-const char *mta_work_copy_text(struct mta_work *w, const char *text)
-{
-    const char *kept = text ? arena_str(w->arena, slice_str(text)) : NULL;
-
-    if (text && !kept)
-        w->error = X4_ENOMEM;
-    return kept;
 }
 
 int mta_work_set_mts_id(struct mta_work *w)
@@ -150,6 +139,11 @@ const struct mts_envelope *mta_work_envelope(const struct mta_work *w)
     return env;
 }
 
+const struct mts_recipient *mta_work_fields(const struct mta_work *w, size_t recipient)
+{
+    return BER_ITEM(mta_work_envelope(w)->recipients, struct mts_recipient, recipient);
+}
+
 const struct mts_envelope *mta_work_abridged(struct mta_work *w)
 {
     enum { FEW = 8 };
@@ -171,17 +165,47 @@ const struct mts_envelope *mta_work_abridged(struct mta_work *w)
 
 int64_t mta_work_recipient_number(const struct mta_work *w, uint32_t recipient)
 {
-    const struct mts_envelope *env = mta_work_envelope(w);
-
-    return BER_ITEM(env->recipients, struct mts_recipient, recipient)->number;
+    return mta_work_fields(w, recipient)->number;
 }
 
 bool mta_work_is_responsible(const struct mta_work *w, uint32_t recipient)
 {
-    const struct mts_envelope *env = mta_work_envelope(w);
-
-    return mts_responsible(BER_ITEM(env->recipients, struct mts_recipient, recipient)) &&
+    return mts_responsible(mta_work_fields(w, recipient)) &&
            (!w->resent_for || w->resent_for[recipient]);
+}
+
+size_t mta_work_item_count(const struct mta_work *w)
+{
+    return w->kind == STORE_REPORT ? 1 : w->recipients.count;
+}
+
+struct mta_delivery mta_work_delivery(const struct mta_work *w, uint32_t recipient)
+{
+    return (struct mta_delivery){
+        .txn = w->txn,
+        .lookups = mta_work_lookups(w),
+        .object_id = w->object_id,
+        .apdu = &w->apdu,
+        .recipient = recipient,
+        .content_len = w->content_len,
+        .now_ms = mta_wall(w->mta),
+        .test_only = w->kind == STORE_PROBE,
+    };
+}
+
+void *mta_work_grow(struct mta_work *w, void *array, size_t count, size_t size)
+{
+    enum { FIRST = 8 };
+    void *larger;
+
+    if (count > 0 && (count < FIRST || count & (count - 1)))
+        return array;
+    larger = arena_array(w->arena, count ? 2 * count : FIRST, size);
+    if (!larger)
+        w->error = X4_ENOMEM;
+    else if (count)
+        memcpy(larger, array, count * size);
+    return larger;
 }
 
 /* ---- histories in the envelope --------------------------------------------------------------- */

@@ -86,8 +86,10 @@ struct mta_work *mta_work_new(struct mta *mta, int64_t object_id);
 void mta_work_free(struct mta_work **work);
 /* What the decision upon the work knows of the store. */
 struct mta_lookups *mta_work_lookups(const struct mta_work *work);
-/* For an order: a copy in the work's arena. text may be NULL. */
-const char *mta_work_copy_text(struct mta_work *work, const char *text);
+/* Returns an array in the work's arena that has these elements and a place for one more. The array
+ * must be NULL or a result of this function, whose capacity follows from the count. NULL: memory is
+ * short, which is the work's error. */
+void *mta_work_grow(struct mta_work *work, void *array, size_t count, size_t size);
 /* Loads the object of an item that is at hand (row_cache.h), to process the item again. */
 int mta_work_load(struct mta *mta, struct mta_item *item, struct mta_work **out);
 
@@ -101,6 +103,8 @@ int mta_work_set_mts_id(struct mta_work *work);
 
 /* The envelope of a message or probe. */
 const struct mts_envelope *mta_work_envelope(const struct mta_work *work);
+/* The per-recipient fields of the recipient with this index in it. */
+const struct mts_recipient *mta_work_fields(const struct mta_work *work, size_t recipient);
 /* The same for what is asked again for each recipient, where a search among thousands of extensions
  * would multiply the cost. It lacks those that no decision reads, so it is never copied or sent. */
 const struct mts_envelope *mta_work_abridged(struct mta_work *work);
@@ -113,6 +117,11 @@ int mta_work_priority(const struct mta_work *work);
 int64_t mta_work_recipient_number(const struct mta_work *work, uint32_t recipient);
 /* Are we responsible for this recipient? */
 bool mta_work_is_responsible(const struct mta_work *work, uint32_t recipient);
+/* How many of work->recipients.index stand for the loaded item. A report has no recipients, but it
+ * counts as one with the index 0, so that the same loop serves for all kinds of objects. */
+size_t mta_work_item_count(const struct mta_work *work);
+/* Describes the delivery to a recipient (of a report: 0) for a local connector. */
+struct mta_delivery mta_work_delivery(const struct mta_work *work, uint32_t recipient);
 
 /* Writes the object; before anything refers to it. */
 void mta_work_put_object(struct mta_work *work, struct slice inline_content);

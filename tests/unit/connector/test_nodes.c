@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What peers see of three nodes over one store: limits, outages, draining. */
+#include "../mta/cached.h"
 #include "trio.h"
 
 #include "base/error.h"
@@ -65,7 +66,9 @@ static void receive(struct trio *t, int node, int *secured)
     size_t got;
 
     store_scan_items(t->paris.store, note_item, &id);
-    assert_int_equal(mta_out_open(t->paris.mta, mta_find_item(t->paris.mta, id), &peer, &out),
+    assert_int_equal(mta_out_open(t->paris.mta,
+                                  mta_find_item(t->paris.mta, cached(t->paris.mta, id)), &peer,
+                                  &out),
                      MTA_OUT_READY);
     for (uint64_t at = 0; at < mta_out_len(out); at += got) {
         int error;
@@ -192,11 +195,18 @@ static void a_node_that_is_cut_off_is_busy_and_then_fenced(void **state)
     trio_free(&t);
 }
 
+static void note_fetch(void *ctx, int result, size_t count)
+{
+    (void)count;
+    *(int *)ctx = result;
+}
+
 static void a_node_that_wakes_misses_an_item_without_alarm(void **state)
 {
     struct trio *t = trio_of("schedule: remote-initiated, two-way-alternate: true", CALLS(VIRTUAL));
     struct store_txn *txn = store_begin(t->node[1].store);
     const struct mta_item *item;
+    int result = 1;
 
     (void)state;
     site_send(&t->node[0], &letter);
@@ -206,6 +216,13 @@ static void a_node_that_wakes_misses_an_item_without_alarm(void **state)
     store_delete_item(txn, item->id, item->object_id);
     store_commit(&txn, NULL, NULL);
     store_flush(t->node[1].store);
+    mta_request_items(t->node[0].mta,
+                      &(struct mta_items_wanted){&item->id, 1, .done = note_fetch, .ctx = &result},
+                      NULL);
+    store_run_fetches(t->node[0].store);
+    while (store_complete(t->node[0].store))
+        ;
+    assert_int_equal(result, X4_EAGAIN);
     assert_int_equal(mta_delete(t->node[0].mta, item->id, (struct mta_done){.fn = NULL}), X4_EBUSY);
     trio_free(&t);
 }

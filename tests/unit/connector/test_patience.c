@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Whatever a peer leaves half done, in every state there is: it is waited for so long, and no
  * longer. LONDON is tested; PARIS is a puppet. */
+#include "../mta/cached.h"
 #include "puppet.h"
 
 #include <setjmp.h>
@@ -330,7 +331,8 @@ static void transfer_takes_too_long(enum mta_rank rank)
     pair_settle(pair);
     item = mta_queue_first(mta_find_queue(pair->a.mta, pair->a.connector), MTA_RANK_URGENT);
     if (rank != item->rank)
-        assert_int_equal(mta_set_rank(pair->a.mta, item->id, rank, (struct mta_done){.fn = NULL}),
+        assert_int_equal(mta_set_rank(pair->a.mta, cached(pair->a.mta, item->id), rank,
+                                      (struct mta_done){.fn = NULL}),
                          0);
     site_change(&pair->a, "{\"schedule\": \"always\"}");
     pair_settle(pair);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What a sender still knows after a restart or a failover: which messages the peer may have, how
  * far a transfer had come, how often it has called in vain, and whom it has blocked. */
+#include "../mta/cached.h"
 #include "trio.h"
 
 #include "base/error.h"
@@ -316,8 +317,9 @@ static void a_release_voids_them_for_good(void **state)
     assert_in_range(attempts, 290, 300);
     site_restart(&p->a);
     assert_int_equal(mta_item_attempts(first_item(&p->a)), attempts);
-    assert_int_equal(
-        mta_release(p->a.mta, first_item(&p->a)->id, false, (struct mta_done){.fn = NULL}), X4_OK);
+    assert_int_equal(mta_release(p->a.mta, cached(p->a.mta, first_item(&p->a)->id), false,
+                                 (struct mta_done){.fn = NULL}),
+                     X4_OK);
     site_restart(&p->a);
     assert_int_equal(mta_item_attempts(first_item(&p->a)), 0);
     pair_free(&p);

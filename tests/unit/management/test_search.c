@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What the search finds in each source, for whom, and how often it asks the store for that. The
  * linker counts. */
+#include "../mta/cached.h"
 #include "management/common/handlers.h"
 
 #include "api/spec/rights.h"
@@ -498,7 +499,8 @@ static void an_item_leaves_while_it_is_tested(void **state)
     bench_submit(b, &(struct letter){.recipients = {EVA}}, SLICE_LIT("content"));
     item = mta_queue_first(mta_find_queue(b->mta, TO_BERLIN), MTA_RANK_NORMAL);
     ask_with(control_queue, c, json_pack("{s:s, s:i}", "filter", "to:eva", "limit", 1), 0);
-    assert_int_equal(mta_delete(b->mta, item->id, (struct mta_done){.fn = NULL}), 0);
+    assert_int_equal(mta_delete(b->mta, cached(b->mta, item->id), (struct mta_done){.fn = NULL}),
+                     0);
     assert_int_equal(json_array_size(json_object_get(ask_await(b), "items")), 0);
 }
 
@@ -568,7 +570,8 @@ static void a_changed_reason_is_found(void **state)
     bench_submit(b, &(struct letter){.recipients = {EVA}}, SLICE_LIT("content"));
     item = mta_queue_first(mta_find_queue(b->mta, TO_BERLIN), MTA_RANK_NORMAL);
     assert_int_equal(queued("reason:operator"), 0);
-    assert_int_equal(mta_hold(b->mta, item->id, NULL, (struct mta_done){.fn = NULL}), 0);
+    assert_int_equal(
+        mta_hold(b->mta, cached(b->mta, item->id), NULL, (struct mta_done){.fn = NULL}), 0);
     queued("reason:operator"); /* before the commit */
     bench_advance(b, 1000);
     assert_int_equal(queued("reason:operator"), 1);

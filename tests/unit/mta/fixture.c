@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "fixture.h"
+#include "cached.h"
 
 #include "base/error.h"
 #include "base/limits.h"
@@ -550,9 +551,9 @@ struct mta_out *bench_open(struct bench *b, const char *connector, const struct 
     struct mta_item *item = q ? mta_queue_first(q, MTA_RANK_NON_URGENT) : NULL;
     struct mta_out *out = NULL;
 
-    if (item && !mta_clearance_obtain(b->mta, item))
+    if (item && cached(b->mta, item->id) && !mta_clearance_obtain(b->mta, item))
         store_flush(b->store);
-    item = q ? mta_queue_take(q, MTA_RANK_NON_URGENT) : NULL;
+    item = q ? take_cached(b->mta, q, MTA_RANK_NON_URGENT) : NULL;
     if (!whole.own)
         whole.own = mta_identity(b->mta);
     if (item)

@@ -217,10 +217,11 @@ static struct mta_item *begin_long(struct bench *b)
     struct mta_out *out;
 
     submit(b, &to_bob, LONG);
-    while (!(item = mta_out_take(b->mta, mta_find_queue(b->mta, TO_PARIS), MTA_RANK_NON_URGENT)))
+    while (!(item = mta_out_take(b->mta, mta_out_next(b->mta, mta_find_queue(b->mta, TO_PARIS),
+                                                      MTA_RANK_NON_URGENT))))
         assert_true(bench_finish_fetches(b));
     assert_int_equal(mta_out_open(b->mta, item, &peer, &out), MTA_OUT_DIVERTED);
-    assert_null(mta_out_take(b->mta, item->queue, MTA_RANK_NON_URGENT));
+    assert_null(mta_out_take(b->mta, mta_out_next(b->mta, item->queue, MTA_RANK_NON_URGENT)));
     return item;
 }
 

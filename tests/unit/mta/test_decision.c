@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Decisions are made without reading, and again if the commit objects or a fact is lacking. */
+#include "cached.h"
 #include "fixture.h"
 
 #include "base/error.h"
@@ -143,7 +144,7 @@ static void a_long_chain_of_resends_takes_few_rounds(void **state)
         assert_in_range(fetches, 0, 10);
         item = mta_queue_first(mta_find_queue(b->mta, TO_BERLIN), MTA_RANK_NON_URGENT);
         assert_non_null(item);
-        assert_int_equal(mta_delete(b->mta, item->id, MTA_NO_CALLBACK), X4_OK);
+        assert_int_equal(mta_delete(b->mta, cached(b->mta, item->id), MTA_NO_CALLBACK), X4_OK);
         bench_settle(b);
     }
 }
@@ -218,7 +219,8 @@ static void the_work_on_an_item_is_decided_again_and_tells_its_last_outcome(void
         const struct mta_item *item =
             mta_queue_first(mta_find_queue(b->mta, TO_BERLIN), MTA_RANK_NON_URGENT);
 
-        assert_int_equal(mta_return(b->mta, item->id, MTS_TRANSFER_FAILURE, MTS_CONGESTION,
+        assert_int_equal(mta_return(b->mta, cached(b->mta, item->id), MTS_TRANSFER_FAILURE,
+                                    MTS_CONGESTION,
                                     (struct mta_done){keep_result, &results[i], "ann"}),
                          X4_OK);
     }
@@ -242,8 +244,9 @@ static void a_report_follows_an_address_that_changes_during_the_check(void **sta
 
     bench_submit(b, &letter, CONTENT);
     item = mta_queue_first(mta_find_queue(b->mta, TO_BERLIN), MTA_RANK_NON_URGENT);
-    assert_int_equal(
-        mta_return(b->mta, item->id, MTS_TRANSFER_FAILURE, MTS_CONGESTION, MTA_NO_CALLBACK), X4_OK);
+    assert_int_equal(mta_return(b->mta, cached(b->mta, item->id), MTS_TRANSFER_FAILURE,
+                                MTS_CONGESTION, MTA_NO_CALLBACK),
+                     X4_OK);
     mta_former_holder_note(txn, b->directory, directory_find(b->directory, BOX_ANN),
                            directory_find(b->directory, BOX_JIM), bench_now(b));
     store_commit(&txn, NULL, NULL);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The same message over two ways: nobody has it twice, and nobody is reported on twice. */
+#include "cached.h"
 #include "fixture.h"
 #include "lists.h"
 
@@ -70,7 +71,8 @@ static void deleted_and_sent_again_with_a_new_time(void **state)
 
     assert_int_equal(bench_receive(b, TO_PARIS, bench_foreign(b, &letter, CONTENT)), X4_OK);
     item = mta_queue_first(mta_find_queue(b->mta, TO_BERLIN), MTA_RANK_NON_URGENT);
-    assert_int_equal(mta_delete(b->mta, item->id, (struct mta_done){.fn = NULL}), X4_OK);
+    assert_int_equal(mta_delete(b->mta, cached(b->mta, item->id), (struct mta_done){.fn = NULL}),
+                     X4_OK);
     bench_advance(b, 5000);
     assert_int_equal(bench_queued(b, TO_BERLIN), 0);
     assert_int_equal(bench_receive(b, TO_PARIS, bench_foreign(b, &letter, CONTENT)), X4_OK);
@@ -503,7 +505,7 @@ static void claims_keep_no_history(void **state)
     claim = mta_claim_for(w, 0, MTA_FACT_DELIVERED);
     claim.extensions = &extensions;
     used = w->arena->used;
-    assert_false(mta_claim_exists(w, &claim));
+    assert_false(mta_claim_exists(w, claim));
     assert_int_equal(w->arena->used, used);
     mta_work_free(&w);
     mta_decision_free(&decision);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Long lists are expanded in portions, and in one transaction. */
+#include "cached.h"
 #include "fixture.h"
 #include "lists.h"
 
@@ -189,10 +190,9 @@ static void what_a_peer_cannot_take_goes_to_the_list(void **state)
         bench_submit(b, &(struct letter){.recipients = {BOB}, .alternate = ALL}, CONTENT);
     for (int i = 0; i < 2; i++) {
         struct mta_item *item =
-            mta_queue_first(mta_find_queue(b->mta, TO_PARIS), MTA_RANK_NON_URGENT);
+            take_cached(b->mta, mta_find_queue(b->mta, TO_PARIS), MTA_RANK_NON_URGENT);
         struct mta_out *out;
 
-        mta_queue_move(item, MTA_PLACE_TAKEN);
         assert_int_equal(mta_out_open(b->mta, item, &(struct mta_peer){.size_limit = 1}, &out),
                          MTA_OUT_DIVERTED);
     }

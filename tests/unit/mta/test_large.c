@@ -59,7 +59,8 @@ static void every_next_hop_has_its_copy(void **state)
     mta_enqueue_groups(w);
     assert_int_equal(w->report.count, 0);
     assert_int_equal(w->error, X4_OK);
-    mta_work_commit_as(&w, calloc(1, sizeof(struct mta_pending)));
+    mta_work_commit(w, calloc(1, sizeof(struct mta_pending)));
+    mta_work_free(&w);
     bench_settle(b);
     for (int i = 0; i < HOPS; i++)
         assert_int_equal(hop(b, i)->count, 1);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What the MTA owes, told as scenarios. */
+#include "cached.h"
 #include "fixture.h"
 
 #include "base/error.h"
@@ -492,7 +493,8 @@ static void failed_opens_without_another_way_end_in_a_report(void **state)
 static void fail_once(struct bench *b, const struct mta_failed *failed)
 {
     const struct mta_peer peer = {.own = mta_identity(b->mta)};
-    struct mta_item *item = mta_queue_take(mta_find_queue(b->mta, TO_PARIS), MTA_RANK_NON_URGENT);
+    struct mta_item *item =
+        take_cached(b->mta, mta_find_queue(b->mta, TO_PARIS), MTA_RANK_NON_URGENT);
     struct mta_out *out;
 
     assert_non_null(item);
@@ -532,7 +534,8 @@ static void note(void *ctx, int result)
 
 static int64_t first_item(struct bench *b, const char *connector)
 {
-    struct mta_item *item = mta_queue_take(mta_find_queue(b->mta, connector), MTA_RANK_NON_URGENT);
+    struct mta_item *item =
+        take_cached(b->mta, mta_find_queue(b->mta, connector), MTA_RANK_NON_URGENT);
 
     mta_queue_move(item, MTA_PLACE_READY);
     return item->id;
@@ -548,20 +551,21 @@ static void the_operator_steers_the_queue(void **state)
     bench_submit(b, &(struct letter){.recipients = {BOB}, .report = MTS_NON_DELIVERY_REPORT},
                  CONTENT);
     item = first_item(b, TO_PARIS);
-    assert_int_equal(mta_hold(b->mta, item, NULL, done), X4_OK);
+    assert_int_equal(mta_hold(b->mta, cached(b->mta, item), NULL, done), X4_OK);
     bench_settle(b);
     assert_int_equal(result, X4_OK);
     bench_restart(b);
     assert_false(slice_present(bench_send(b, TO_PARIS))); /* held */
-    assert_int_equal(mta_release(b->mta, item, false, done), X4_OK);
+    assert_int_equal(mta_release(b->mta, cached(b->mta, item), false, done), X4_OK);
     bench_settle(b);
     assert_int_equal(first_item(b, TO_PARIS), item);
-    assert_int_equal(mta_return(b->mta, item, MTS_UNABLE_TO_TRANSFER, MTS_CONTENT_TOO_LONG, done),
+    assert_int_equal(mta_return(b->mta, cached(b->mta, item), MTS_UNABLE_TO_TRANSFER,
+                                MTS_CONTENT_TOO_LONG, done),
                      X4_OK);
     bench_settle(b);
     assert_int_equal(bench_queued(b, TO_PARIS), 0);
     assert_failed_with(bench_entry(b, BOX_ANN, 0), MTS_UNABLE_TO_TRANSFER, MTS_CONTENT_TOO_LONG);
-    assert_int_equal(mta_delete(b->mta, item, done), X4_ENOTFOUND);
+    assert_int_equal(mta_delete(b->mta, cached(b->mta, item), done), X4_ENOTFOUND);
 }
 
 static void routes_are_explained(void **state)

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The order in which items are sent, and what operators' orders do to it. */
+#include "cached.h"
 #include "fixture.h"
 
 #include <setjmp.h>
@@ -45,9 +46,10 @@ static void released_items_have_their_old_places(void **state)
 
     fill(b, ids, MANY);
     for (size_t i = 0; i < MANY / 2; i++)
-        assert_int_equal(mta_hold(b->mta, ids[i * STRIDE % MANY], NULL, nobody), 0);
+        assert_int_equal(mta_hold(b->mta, cached(b->mta, ids[i * STRIDE % MANY]), NULL, nobody), 0);
     for (size_t i = 0; i < MANY / 2; i++)
-        assert_int_equal(mta_release(b->mta, ids[i * STRIDE % MANY], false, nobody), 0);
+        assert_int_equal(mta_release(b->mta, cached(b->mta, ids[i * STRIDE % MANY]), false, nobody),
+                         0);
     bench_finish_fetches(b);
     assert_order(b, ids, MANY);
 }
@@ -59,7 +61,9 @@ static void a_new_rank_is_in_order_of_arrival(void **state)
 
     fill(b, ids, MANY);
     for (size_t i = 0; i < MANY; i++)
-        assert_int_equal(mta_set_rank(b->mta, ids[i * STRIDE % MANY], MTA_RANK_URGENT, nobody), 0);
+        assert_int_equal(
+            mta_set_rank(b->mta, cached(b->mta, ids[i * STRIDE % MANY]), MTA_RANK_URGENT, nobody),
+            0);
     assert_order(b, ids, MANY);
 }
 
@@ -70,11 +74,11 @@ static void a_refused_item_goes_behind_those_that_wait(void **state)
     struct mta_item *item;
 
     fill(b, ids, 3);
-    item = mta_queue_take(mta_find_queue(b->mta, TO_BERLIN), MTA_RANK_NORMAL);
+    item = take_cached(b->mta, mta_find_queue(b->mta, TO_BERLIN), MTA_RANK_NORMAL);
     item->refusals = 1;
     mta_queue_move(item, MTA_PLACE_READY);
-    assert_int_equal(mta_hold(b->mta, ids[2], NULL, nobody), 0);
-    assert_int_equal(mta_undo_hold(b->mta, ids[2], nobody), 0);
+    assert_int_equal(mta_hold(b->mta, cached(b->mta, ids[2]), NULL, nobody), 0);
+    assert_int_equal(mta_undo_hold(b->mta, cached(b->mta, ids[2]), nobody), 0);
     bench_finish_fetches(b);
     assert_order(b, (int64_t[]){ids[1], ids[2], ids[0]}, 3);
 }
@@ -86,10 +90,10 @@ static void orders_before_a_commit_all_last(void **state)
     int64_t ids[2] = {0};
 
     fill(b, ids, 2);
-    assert_int_equal(mta_hold(b->mta, ids[1], NULL, nobody), 0);
+    assert_int_equal(mta_hold(b->mta, cached(b->mta, ids[1]), NULL, nobody), 0);
     for (size_t i = 0; i < 2; i++)
-        assert_int_equal(mta_set_rank(b->mta, ids[i], MTA_RANK_URGENT, nobody), 0);
-    assert_int_equal(mta_hold(b->mta, ids[0], NULL, nobody), 0);
+        assert_int_equal(mta_set_rank(b->mta, cached(b->mta, ids[i]), MTA_RANK_URGENT, nobody), 0);
+    assert_int_equal(mta_hold(b->mta, cached(b->mta, ids[0]), NULL, nobody), 0);
     bench_advance(b, 1000);
     bench_restart(b);
     for (size_t i = 0; i < 2; i++) {
@@ -106,8 +110,8 @@ static void a_rank_follows_a_reroute_before_its_commit(void **state)
     int64_t id = 0;
 
     fill(b, &id, 1);
-    assert_int_equal(mta_set_rank(b->mta, id, MTA_RANK_URGENT, nobody), 0);
-    assert_int_equal(mta_reroute(b->mta, id, TO_PARIS, nobody), 0);
+    assert_int_equal(mta_set_rank(b->mta, cached(b->mta, id), MTA_RANK_URGENT, nobody), 0);
+    assert_int_equal(mta_reroute(b->mta, cached(b->mta, id), TO_PARIS, nobody), 0);
     bench_settle(b);
     assert_int_equal(first_of(b, TO_PARIS)->rank, MTA_RANK_URGENT);
     bench_restart(b);

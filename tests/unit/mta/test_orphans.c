@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Items of a connector that was removed, and those of its namesake. */
+#include "cached.h"
 #include "fixture.h"
 
 #include "base/error.h"
@@ -74,12 +75,14 @@ static void assert_released_to(struct bench *b, bool renewed_before, const char 
     mta_queue_open_failed(b->mta, berlin, 144, "no answer");
     bench_settle(b);
     id = mta_queue_first(mta_find_queue(b->mta, TO_PARIS), MTA_RANK_NORMAL)->id;
-    assert_int_equal(mta_hold(b->mta, id, NULL, (struct mta_done){.fn = NULL}), X4_OK);
+    assert_int_equal(mta_hold(b->mta, cached(b->mta, id), NULL, (struct mta_done){.fn = NULL}),
+                     X4_OK);
     if (!renewed_before)
         renew(b, TO_PARIS);
     bench_settle(b);
     bench_restart(b);
-    assert_int_equal(mta_release(b->mta, id, false, (struct mta_done){.fn = NULL}), X4_OK);
+    assert_int_equal(mta_release(b->mta, cached(b->mta, id), false, (struct mta_done){.fn = NULL}),
+                     X4_OK);
     bench_settle(b);
     assert_int_equal(bench_queued(b, connector), 1);
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Quarantine: what cannot be understood stays there, until the operator returns it, releases it
  * because it has become readable, or deletes it. */
+#include "cached.h"
 #include "fixture.h"
 
 #include "base/error.h"
@@ -35,10 +36,10 @@ static void what_breaks_off_in_its_content_can_be_returned(void **state)
     struct mts_apdu *report;
 
     assert_int_equal(bench_receive(b, TO_PARIS, slice_sub(apdu, 0, apdu.len - 1)), X4_OK);
-    assert_int_equal(mta_release(b->mta, only_item(b), false, nobody), X4_ESYNTAX);
-    assert_int_equal(
-        mta_return(b->mta, only_item(b), MTS_UNABLE_TO_TRANSFER, MTS_CONTENT_SYNTAX_ERROR, nobody),
-        X4_OK);
+    assert_int_equal(mta_release(b->mta, cached(b->mta, only_item(b)), false, nobody), X4_ESYNTAX);
+    assert_int_equal(mta_return(b->mta, cached(b->mta, only_item(b)), MTS_UNABLE_TO_TRANSFER,
+                                MTS_CONTENT_SYNTAX_ERROR, nobody),
+                     X4_OK);
     bench_settle(b);
     assert_int_equal(bench_queued(b, "(quarantine)"), 0);
     report = bench_decode(b, bench_send(b, TO_PARIS));
@@ -53,12 +54,12 @@ static void whose_originator_cannot_be_read_stays(void **state)
     struct bench *b = *state;
 
     assert_int_equal(bench_receive(b, TO_PARIS, SLICE_LIT("\xa0\x05 this is no APDU")), X4_OK);
-    assert_int_equal(
-        mta_return(b->mta, only_item(b), MTS_UNABLE_TO_TRANSFER, MTS_NO_DIAGNOSTIC, nobody),
-        X4_ESYNTAX);
-    assert_int_equal(mta_release(b->mta, only_item(b), true, nobody), X4_ESYNTAX);
+    assert_int_equal(mta_return(b->mta, cached(b->mta, only_item(b)), MTS_UNABLE_TO_TRANSFER,
+                                MTS_NO_DIAGNOSTIC, nobody),
+                     X4_ESYNTAX);
+    assert_int_equal(mta_release(b->mta, cached(b->mta, only_item(b)), true, nobody), X4_ESYNTAX);
     bench_advance(b, INT64_C(400) * 24 * 3600 * 1000);
-    assert_int_equal(mta_delete(b->mta, only_item(b), nobody), X4_OK);
+    assert_int_equal(mta_delete(b->mta, cached(b->mta, only_item(b)), nobody), X4_OK);
     bench_settle(b);
     assert_int_equal(bench_queued(b, "(quarantine)"), 0);
 }
@@ -98,7 +99,7 @@ static void what_has_become_readable_is_released(void **state)
 
     keep_as_first_release(b, bench_malformed(b, &letter), CONTENT.len);
     bench_advance(b, INT64_C(30) * 24 * 3600 * 1000);
-    assert_int_equal(mta_release(b->mta, only_item(b), false, nobody), X4_OK);
+    assert_int_equal(mta_release(b->mta, cached(b->mta, only_item(b)), false, nobody), X4_OK);
     bench_settle(b);
     assert_int_equal(bench_queued(b, "(quarantine)"), 0);
     assert_int_equal(bench_entries(b, BOX_JIM), 1);
@@ -126,7 +127,7 @@ static void who_was_reported_on_arrival_gets_it_after_a_release(void **state)
                       bench_changed(b, good, SLICE_LIT("\x46\x01\x16"), SLICE_LIT("\x47\x01\x16"))),
         X4_OK);
     assert_int_equal(bench_queued(b, TO_PARIS), 1);
-    assert_int_equal(mta_release(b->mta, only_item(b), false, nobody), X4_ESYNTAX);
+    assert_int_equal(mta_release(b->mta, cached(b->mta, only_item(b)), false, nobody), X4_ESYNTAX);
     assert_int_equal(store_get_object(b->store, mta_find_item(b->mta, only_item(b))->object_id,
                                       &b->arena, &object),
                      X4_OK);
@@ -137,7 +138,8 @@ static void who_was_reported_on_arrival_gets_it_after_a_release(void **state)
     store_put_object(txn, &object);
     store_commit(&txn, NULL, NULL);
     bench_settle(b);
-    assert_int_equal(mta_release(b->mta, only_item(b), false, nobody), X4_OK);
+    mta_item_forget_rows(mta_find_item(b->mta, only_item(b))); /* changed behind its back */
+    assert_int_equal(mta_release(b->mta, cached(b->mta, only_item(b)), false, nobody), X4_OK);
     bench_settle(b);
     assert_int_equal(bench_entries(b, BOX_JIM), 1);
     assert_int_equal(bench_queued(b, TO_PARIS), 1);
@@ -152,9 +154,9 @@ static void a_list_is_expanded_in_portions(void **state)
     bench_change(b, LIST_ALL, "{\"addresses\": [\"" ALL "\"], \"members\": [\"jim\"]}");
     keep_as_first_release(b, bench_foreign(b, &letter, CONTENT), CONTENT.len);
     id = only_item(b);
-    assert_int_equal(mta_release(b->mta, id, false, nobody), X4_OK);
+    assert_int_equal(mta_release(b->mta, cached(b->mta, id), false, nobody), X4_OK);
     assert_int_equal(mta_counters(b->mta)->delivered, 0);
-    assert_int_equal(mta_release(b->mta, id, false, nobody), X4_ESTATE);
+    assert_int_equal(mta_release(b->mta, cached(b->mta, id), false, nobody), X4_ESTATE);
     bench_settle(b);
     assert_int_equal(bench_entries(b, BOX_JIM), 1);
     assert_int_equal(bench_queued(b, "(quarantine)"), 0);
@@ -166,12 +168,13 @@ static void the_alternate_counts_at_a_release_only(void **state)
     const struct letter letter = {.originator = BOB, .recipients = {NOBODY}, .alternate = JIM};
 
     keep_as_first_release(b, bench_foreign(b, &letter, CONTENT), CONTENT.len);
-    assert_int_equal(
-        mta_return(b->mta, only_item(b), MTS_UNABLE_TO_TRANSFER, MTS_NO_DIAGNOSTIC, nobody), X4_OK);
+    assert_int_equal(mta_return(b->mta, cached(b->mta, only_item(b)), MTS_UNABLE_TO_TRANSFER,
+                                MTS_NO_DIAGNOSTIC, nobody),
+                     X4_OK);
     bench_settle(b);
     assert_int_equal(bench_entries(b, BOX_JIM), 0);
     keep_as_first_release(b, bench_foreign(b, &letter, CONTENT), CONTENT.len);
-    assert_int_equal(mta_release(b->mta, only_item(b), false, nobody), X4_OK);
+    assert_int_equal(mta_release(b->mta, cached(b->mta, only_item(b)), false, nobody), X4_OK);
     bench_settle(b);
     assert_int_equal(bench_entries(b, BOX_JIM), 1);
 }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The choice of a way, other ways when one fails or will not do, and what copies tell of it. */
+#include "cached.h"
 #include "fixture.h"
 
 #include "../mts/ber_text.h"
@@ -701,10 +702,10 @@ static void a_release_does_not_outrun_the_deferred_time(void **state)
     const struct mta_done done = {note, &result};
     int64_t item = defer(b);
 
-    assert_int_equal(mta_release(b->mta, item, false, done), X4_EAGAIN);
-    assert_int_equal(mta_hold(b->mta, item, NULL, done), X4_OK);
+    assert_int_equal(mta_release(b->mta, cached(b->mta, item), false, done), X4_EAGAIN);
+    assert_int_equal(mta_hold(b->mta, cached(b->mta, item), NULL, done), X4_OK);
     bench_settle(b);
-    assert_int_equal(mta_release(b->mta, item, false, done), X4_OK);
+    assert_int_equal(mta_release(b->mta, cached(b->mta, item), false, done), X4_OK);
     bench_settle(b);
     assert_int_equal(result, X4_OK);
     bench_restart(b);
@@ -719,10 +720,12 @@ static void held_beyond_its_time_it_goes_when_released(void **state)
     struct bench *b = *state;
     int64_t item = defer(b);
 
-    assert_int_equal(mta_hold(b->mta, item, NULL, (struct mta_done){.fn = NULL}), X4_OK);
+    assert_int_equal(mta_hold(b->mta, cached(b->mta, item), NULL, (struct mta_done){.fn = NULL}),
+                     X4_OK);
     bench_advance(b, 2 * HOUR_MS);
     assert_int_equal(bench_entries(b, BOX_JIM), 0);
-    assert_int_equal(mta_release(b->mta, item, false, (struct mta_done){.fn = NULL}), X4_OK);
+    assert_int_equal(
+        mta_release(b->mta, cached(b->mta, item), false, (struct mta_done){.fn = NULL}), X4_OK);
     bench_settle(b);
     assert_int_equal(bench_entries(b, BOX_JIM), 1);
 }
@@ -735,7 +738,8 @@ static void released_now_it_goes_and_says_when(void **state)
     struct slice apdu;
 
     bench_advance(b, 10000);
-    assert_int_equal(mta_release(b->mta, item, true, (struct mta_done){.fn = NULL}), X4_OK);
+    assert_int_equal(mta_release(b->mta, cached(b->mta, item), true, (struct mta_done){.fn = NULL}),
+                     X4_OK);
     bench_settle(b);
     assert_int_equal(bench_entries(b, BOX_JIM), 1);
     assert_queued(b, 1, 0);

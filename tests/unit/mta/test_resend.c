@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The same octets come again: after a crash, or because somebody has removed what kept them from
  * arriving. */
+#include "cached.h"
 #include "fixture.h"
 
 #include "base/error.h"
@@ -92,7 +93,8 @@ static void after_it_was_deleted(void **state)
     receive(b, apdu);
     receive(b, apdu);
     for (int i = 0; i < 3; i++) {
-        assert_int_equal(mta_delete(b->mta, only_item(b, TO_BERLIN), MTA_NO_CALLBACK), X4_OK);
+        assert_int_equal(
+            mta_delete(b->mta, cached(b->mta, only_item(b, TO_BERLIN)), MTA_NO_CALLBACK), X4_OK);
         bench_settle(b);
         assert_int_equal(bench_queued(b, TO_BERLIN), 0);
         receive(b, apdu);
@@ -107,8 +109,8 @@ static void after_it_was_deleted(void **state)
 
 static void return_it(struct bench *b)
 {
-    assert_int_equal(mta_return(b->mta, only_item(b, TO_BERLIN), MTS_UNABLE_TO_TRANSFER,
-                                MTS_RECIPIENT_UNAVAILABLE, MTA_NO_CALLBACK),
+    assert_int_equal(mta_return(b->mta, cached(b->mta, only_item(b, TO_BERLIN)),
+                                MTS_UNABLE_TO_TRANSFER, MTS_RECIPIENT_UNAVAILABLE, MTA_NO_CALLBACK),
                      X4_OK);
     bench_settle(b);
 }
@@ -133,8 +135,9 @@ static void after_it_ended_in_doubt(void **state)
             mta_out_failed(&out, &unconfirmed);
             bench_restart(b);
             if (deleted)
-                assert_int_equal(mta_delete(b->mta, only_item(b, TO_BERLIN), MTA_NO_CALLBACK),
-                                 X4_OK);
+                assert_int_equal(
+                    mta_delete(b->mta, cached(b->mta, only_item(b, TO_BERLIN)), MTA_NO_CALLBACK),
+                    X4_OK);
             else
                 return_it(b);
             bench_advance(b, HOUR_MS);
@@ -170,10 +173,11 @@ static void while_it_was_deferred(void **state)
 
     receive(b, apdu);
     assert_int_equal(deferred->count, 1);
-    assert_int_equal(mta_delete(b->mta,
-                                LIST_ITEM(deferred->waiting.next, struct mta_item, in_place)->id,
-                                MTA_NO_CALLBACK),
-                     X4_OK);
+    assert_int_equal(
+        mta_delete(b->mta,
+                   cached(b->mta, LIST_ITEM(deferred->waiting.next, struct mta_item, in_place)->id),
+                   MTA_NO_CALLBACK),
+        X4_OK);
     bench_settle(b);
     assert_false(bench_has_event(b, 20110));
     receive(b, apdu);
@@ -196,10 +200,12 @@ static void after_it_was_deleted_from_quarantine(void **state)
         bench_restart(b);
         quarantine = mta_find_queue(b->mta, "(quarantine)");
         assert_int_equal(quarantine->count, 1);
-        assert_int_equal(mta_delete(b->mta,
-                                    LIST_ITEM(quarantine->held.next, struct mta_item, in_place)->id,
-                                    MTA_NO_CALLBACK),
-                         X4_OK);
+        assert_int_equal(
+            mta_delete(
+                b->mta,
+                cached(b->mta, LIST_ITEM(quarantine->held.next, struct mta_item, in_place)->id),
+                MTA_NO_CALLBACK),
+            X4_OK);
         bench_settle(b);
     }
 }
@@ -235,7 +241,7 @@ static void not_without_end(void **state)
         if (bench_queued(b, TO_BERLIN) == 0)
             continue;
         taken++;
-        mta_delete(b->mta, only_item(b, TO_BERLIN), MTA_NO_CALLBACK);
+        mta_delete(b->mta, cached(b->mta, only_item(b, TO_BERLIN)), MTA_NO_CALLBACK);
         bench_settle(b);
     }
     assert_in_range(taken, 100, MORE_THAN_ENOUGH - 1);

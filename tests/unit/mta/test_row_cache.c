@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Queued items come from memory, or by fetches of many at once; never by a read of the loop. */
+#include "cached.h"
 #include "fixture.h"
 
 #include "base/error.h"
@@ -130,7 +131,8 @@ static struct mta_out *open_next(struct bench *b, unsigned *waits)
     struct mta_item *item;
     struct mta_out *out;
 
-    while ((item = mta_out_take(b->mta, paris(b), MTA_RANK_NON_URGENT)) == NULL) {
+    while ((item = mta_out_take(b->mta, mta_out_next(b->mta, paris(b), MTA_RANK_NON_URGENT))) ==
+           NULL) {
         assert_int_not_equal(store_dispatch(b->store), 0);
         ++*waits;
     }
@@ -235,9 +237,9 @@ static void a_store_that_does_not_answer_changes_no_item(void **state)
 
     backlog(b, 1, CONTENT);
     reads.error = X4_EAGAIN;
-    assert_null(mta_out_take(b->mta, paris(b), MTA_RANK_NON_URGENT));
+    assert_null(mta_out_take(b->mta, mta_out_next(b->mta, paris(b), MTA_RANK_NON_URGENT)));
     bench_settle(b);
-    assert_null(mta_out_take(b->mta, paris(b), MTA_RANK_NON_URGENT));
+    assert_null(mta_out_take(b->mta, mta_out_next(b->mta, paris(b), MTA_RANK_NON_URGENT)));
     bench_settle(b);
     assert_int_equal(reads.items, 1); /* it does not spin */
     assert_int_equal(paris(b)->ready_count, 1);
@@ -500,7 +502,7 @@ static void what_is_gone_is_not_found_but_silence_is_an_error(void **state)
     assert_true(a.result == X4_EAGAIN && a.count == 0);
     reads.error = X4_OK;
     request(b, id, &a, NULL); /* it goes while the fetch is under way */
-    assert_int_equal(mta_delete(b->mta, id, MTA_NO_CALLBACK), X4_OK);
+    assert_int_equal(mta_delete(b->mta, cached(b->mta, id), MTA_NO_CALLBACK), X4_OK);
     bench_settle(b);
     assert_int_equal(a.calls, 1);
     request(b, id, &a, NULL);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What tracking and events tell of a message: who, to whom, what became of it, by whose order. */
+#include "cached.h"
 #include "fixture.h"
 
 #include "base/error.h"
@@ -75,17 +76,18 @@ static void orders_are_told_with_their_user(void **state)
     const char *returned = bench_submit(b, &letter, CONTENT), *deleted;
     const int64_t item = first_item(b, TO_PARIS);
 
-    assert_int_equal(mta_hold(b->mta, item, NULL, eve), X4_OK);
-    assert_int_equal(mta_release(b->mta, item, false, eve), X4_OK);
+    assert_int_equal(mta_hold(b->mta, cached(b->mta, item), NULL, eve), X4_OK);
+    assert_int_equal(mta_release(b->mta, cached(b->mta, item), false, eve), X4_OK);
     bench_finish_fetches(b);
-    assert_int_equal(mta_return(b->mta, item, MTS_TRANSFER_FAILURE, MTS_CONGESTION, eve), X4_OK);
+    assert_int_equal(
+        mta_return(b->mta, cached(b->mta, item), MTS_TRANSFER_FAILURE, MTS_CONGESTION, eve), X4_OK);
     bench_settle(b);
     assert_story(
         b, returned,
         "submitted 1; held by eve 0; released by eve 0; returned by eve 1; not-delivered " BOB
         "mts-congestion0; ");
     deleted = bench_submit(b, &letter, CONTENT);
-    assert_int_equal(mta_delete(b->mta, first_item(b, TO_PARIS), eve), X4_OK);
+    assert_int_equal(mta_delete(b->mta, cached(b->mta, first_item(b, TO_PARIS)), eve), X4_OK);
     bench_settle(b);
     assert_story(b, deleted, "submitted 1; deleted by eve 1; ");
 }

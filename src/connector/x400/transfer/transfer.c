@@ -73,7 +73,7 @@ static struct mta_item *take(struct x400_assoc *a, bool *in_turn)
         return item;
     item = x400_next_item(a->connector, x400_worst_rank(a));
     *in_turn = item == mta_out_next(a->x->mta, a->connector->base.queue, x400_worst_rank(a));
-    return mta_out_take_chosen(a->x->mta, item);
+    return mta_out_take(a->x->mta, item);
 }
 
 /* Items that cannot be sent here are rescheduled or rerouted, which writes to the store. So a long

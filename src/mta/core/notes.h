@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Notes are small values in the store, for state that has no table of its own. These functions
+ * write and load those that hold JSON. */
+#pragma once
+
+#include "mta/core/core.h"
+
+#include <jansson.h>
+
+/* Writes a note that is kept until that time (wall clock). Takes over the reference to the value.
+ * If that is NULL, or memory is short, the transaction fails. On any thread. */
+void mta_note_put(struct store_txn *txn, struct slice topic, struct slice key, int64_t until_ms,
+                  json_t *value);
+/* Passes on each note of a topic. It reads the store directly, and so is only for the start. */
+int mta_notes_load(struct mta *mta, struct slice topic,
+                   void (*each)(struct mta *mta, struct slice json));
