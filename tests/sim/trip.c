@@ -97,21 +97,22 @@ static int64_t unfinished_since(const struct sim_node *n)
 }
 
 /* Of an association that has had a checkpoint confirmed, which the receiver must therefore know. */
-static const struct x400_break *being_recovered(const struct x400_assoc *a)
+static const struct x400_resume_point *being_recovered(const struct x400_assoc *a)
 {
-    const struct x400_break *b = x400_break_of(a->connector, a->resuming.item);
-    const struct mta_item *item = b ? x400_break_item(a->connector, b) : NULL;
+    const struct x400_resume_point *b = x400_resume_point_of(a->connector, a->resuming.item);
+    const struct mta_item *item = b ? x400_resume_point_item(a->connector, b) : NULL;
 
     return item && item->place != MTA_PLACE_TAKEN && !b->fruitless ? b : NULL;
 }
 
 /* Does the association wait for the answer to such a request? *b: for which break, or NULL. */
-static bool asks(const struct x400_assoc *a, enum x400_request request, const struct x400_break **b)
+static bool asks(const struct x400_assoc *a, enum x400_request request,
+                 const struct x400_resume_point **b)
 {
     if (request == X400_RECOVER && a->resuming.recovering && a->state < X400_OPEN)
         *b = being_recovered(a);
     else if (request == X400_RESUME && a->out && a->resuming.resumed)
-        *b = x400_break_of(a->connector, mta_out_item(a->out)->id);
+        *b = x400_resume_point_of(a->connector, mta_out_item(a->out)->id);
     else
         return false;
     return true;
@@ -120,7 +121,7 @@ static bool asks(const struct x400_assoc *a, enum x400_request request, const st
 /* A sender that was killed no longer knows whether the transfer of its bookmark has ended. The
  * journal shows whether the receiver has had the whole of that item, or was told to discard it. */
 static bool ended_unknown_to_sender(const struct sim_node *from, const struct sim_node *to,
-                                    const struct x400_break *b)
+                                    const struct x400_resume_point *b)
 {
     uint64_t id = 0;
 
@@ -152,7 +153,7 @@ static bool refuses_outdated_bookmark(const struct sim_node *n, const char *text
         LIST_EACH(it, &s->x400->associations)
         {
             const struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
-            const struct x400_break *b;
+            const struct x400_resume_point *b;
 
             if (a->connector && strcmp(a->connector->base.dn, to) == 0 &&
                 asks(a, X400_RESUME, &b) && b && ended_unknown_to_sender(s, n, b))
@@ -165,7 +166,7 @@ static bool refuses_outdated_bookmark(const struct sim_node *n, const char *text
 /* A bookmark may name an association that a later one has replaced. That one cannot be recovered,
  * but no octet is lost if the receiver still keeps the transfer. */
 static bool goes_on_after_a_bind(const struct sim_node *from, const struct sim_node *to,
-                                 const struct x400_break *b)
+                                 const struct x400_resume_point *b)
 {
     char dn[SIM_DN];
 
@@ -199,7 +200,7 @@ static bool refuses_unfinished(const struct sim_node *n, enum x400_request reque
         LIST_EACH(it, &s->x400->associations)
         {
             const struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
-            const struct x400_break *b;
+            const struct x400_resume_point *b;
 
             if (!a->connector || strcmp(a->connector->base.dn, to) != 0 || !asks(a, request, &b))
                 continue;

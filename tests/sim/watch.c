@@ -186,7 +186,8 @@ void sim_watch_count(const struct x400_connector *c, unsigned *out, unsigned *in
         const struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, in_connector);
 
         *out += a->initiator;
-        *in += is_in(a) && !(a->slot && a->state == X400_OPENING); /* else it waits for leave */
+        *in +=
+            is_in(a) && !(a->reservation && a->state == X400_OPENING); /* else it waits for leave */
     }
 }
 

@@ -46,7 +46,7 @@ static void notified(void *ctx, const struct store_notification *n, size_t count
         const bool missed = n[i].kind == STORE_NOTIFY_MISSED, note = n[i].kind == STORE_NOTIFY_NOTE;
 
         notes |= missed || note;
-        lists |= missed || (note && n[i].about == LIST_NOTES_NOTIFICATION);
+        lists |= missed || (note && n[i].about == REVOCATION_NOTES_CHANGED);
     }
     if (notes) {
         all->pauses_stale = true;

@@ -17,15 +17,15 @@
 #define FORMAT "{s:s, s:s}"
 
 enum {
-    KEY_LEN = LIST_NOTES_KEY - 1,
+    KEY_LEN = REVOCATION_NOTES_KEY - 1,
     HALF = KEY_LEN / 2,
     KNOWN_MAX = 1024 * KEY_LEN,
     PEM_MAX = 8 * TLS_KEPT_WHOLE,
 };
 
-struct list_commit {
+struct revocation_commit {
     struct connectors *all;
-    struct list_notes *notes; /* NULL: they are gone, and perhaps all too */
+    struct revocation_notes *notes; /* NULL: they are gone, and perhaps all too */
 };
 
 static bool put_digest(struct slice text, char *half)
@@ -39,7 +39,7 @@ static bool put_digest(struct slice text, char *half)
     return true;
 }
 
-static bool is_known(const struct list_notes *n, struct slice key)
+static bool is_known(const struct revocation_notes *n, struct slice key)
 {
     for (size_t at = 0; at < n->known.len; at += KEY_LEN) {
         if (slice_eq(slice_sub(buf_view(&n->known), at, KEY_LEN), key))
@@ -51,7 +51,7 @@ static bool is_known(const struct list_notes *n, struct slice key)
 /* ---- reading --------------------------------------------------------------------------------- */
 
 struct recall {
-    struct list_notes *notes;
+    struct revocation_notes *notes;
     struct buf found; /* keys */
 };
 
@@ -75,7 +75,7 @@ static bool recall_one(void *ctx, const struct store_note *note)
 
 static void end_recall(struct recall *r, int error)
 {
-    struct list_notes *n = r->notes;
+    struct revocation_notes *n = r->notes;
 
     n->is_read = !error || error == X4_ENOTFOUND;
     buf_free(n->is_read ? &n->known : &r->found);
@@ -85,7 +85,7 @@ static void end_recall(struct recall *r, int error)
 
 static void fetched(void *ctx, int result, struct store_notes notes)
 {
-    struct list_notes *n = ctx;
+    struct revocation_notes *n = ctx;
     struct recall r = {.notes = n};
 
     buf_init(&r.found, KNOWN_MAX);
@@ -96,12 +96,12 @@ static void fetched(void *ctx, int result, struct store_notes notes)
         n->all->io->ops->timer_set(n->all->files_timer, 0);
 }
 
-static void read_notes(struct list_notes *n, const char *prefix)
+static void read_notes(struct revocation_notes *n, const char *prefix)
 {
     struct store *store = mta_store(n->all->mta);
     struct store_note_range range = {.topic = TOPIC, .first = slice_str(prefix)};
     struct recall r = {.notes = n};
-    char last[LIST_NOTES_KEY];
+    char last[REVOCATION_NOTES_KEY];
 
     snprintf(last, sizeof(last), "%.*sz", HALF, prefix);
     range.last = slice_str(last);
@@ -115,10 +115,10 @@ static void read_notes(struct list_notes *n, const char *prefix)
     }
 }
 
-bool list_notes_recall(struct connectors *all, struct list_notes *n, const char *path)
+bool revocation_notes_recall(struct connectors *all, struct revocation_notes *n, const char *path)
 {
     const bool are_current = n->is_read && n->list_changes == all->list_changes;
-    char prefix[LIST_NOTES_KEY];
+    char prefix[REVOCATION_NOTES_KEY];
 
     n->all = all;
     if (!are_current && !n->commit && !n->fetch && put_digest(slice_str(path), prefix))
@@ -126,7 +126,7 @@ bool list_notes_recall(struct connectors *all, struct list_notes *n, const char 
     return n->recalled != NULL;
 }
 
-void list_notes_tried(struct list_notes *n)
+void revocation_notes_tried(struct revocation_notes *n)
 {
     tls_bundle_free(&n->recalled);
     n->is_due = true;
@@ -152,7 +152,7 @@ static char *text_of(const struct tls_bundle *lists)
     return text;
 }
 
-static void delete_known(struct store_txn *txn, const struct list_notes *n)
+static void delete_known(struct store_txn *txn, const struct revocation_notes *n)
 {
     for (size_t at = 0; at < n->known.len; at += KEY_LEN)
         store_delete_note(txn, TOPIC, slice_sub(buf_view(&n->known), at, KEY_LEN));
@@ -160,8 +160,8 @@ static void delete_known(struct store_txn *txn, const struct list_notes *n)
 
 static void committed(void *ctx, int result)
 {
-    struct list_commit *commit = ctx;
-    struct list_notes *n = commit->notes;
+    struct revocation_commit *commit = ctx;
+    struct revocation_notes *n = commit->notes;
     struct connectors *all = commit->all;
 
     free(commit);
@@ -180,7 +180,7 @@ static void committed(void *ctx, int result)
 }
 
 /* False: out of memory. */
-static bool replace_known(struct connectors *all, struct list_notes *n,
+static bool replace_known(struct connectors *all, struct revocation_notes *n,
                           const struct store_note *note)
 {
     struct store_txn *txn = store_begin(mta_store(all->mta));
@@ -190,18 +190,18 @@ static bool replace_known(struct connectors *all, struct list_notes *n,
         store_abandon(&txn);
         return false;
     }
-    *n->commit = (struct list_commit){all, n};
+    *n->commit = (struct revocation_commit){all, n};
     delete_known(txn, n);
     store_put_note(txn, note);
-    store_notify(txn, STORE_NOTIFY_NOTE, 0, LIST_NOTES_NOTIFICATION);
+    store_notify(txn, STORE_NOTIFY_NOTE, 0, REVOCATION_NOTES_CHANGED);
     store_commit(&txn, committed, n->commit);
     return true;
 }
 
-void list_notes_keep(struct connectors *all, struct list_notes *n, const char *path,
-                     const struct tls_bundle *in_use)
+void revocation_notes_keep(struct connectors *all, struct revocation_notes *n, const char *path,
+                           const struct tls_bundle *in_use)
 {
-    char key[LIST_NOTES_KEY], *text;
+    char key[REVOCATION_NOTES_KEY], *text;
 
     if (!n->is_due || !in_use || !n->is_read || n->recalled || n->commit)
         return;
@@ -216,7 +216,7 @@ void list_notes_keep(struct connectors *all, struct list_notes *n, const char *p
     conf_json_text_free(text);
 }
 
-void list_notes_delete(struct connectors *all, const struct list_notes *n)
+void revocation_notes_delete(struct connectors *all, const struct revocation_notes *n)
 {
     struct store_txn *txn = n->known.len || *n->own ? store_begin(mta_store(all->mta)) : NULL;
 
@@ -228,7 +228,7 @@ void list_notes_delete(struct connectors *all, const struct list_notes *n)
     store_commit(&txn, NULL, NULL);
 }
 
-void list_notes_free(struct list_notes *n)
+void revocation_notes_free(struct revocation_notes *n)
 {
     if (n->commit)
         n->commit->notes = NULL;

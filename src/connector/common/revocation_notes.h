@@ -10,31 +10,31 @@
 struct connectors;
 
 enum {
-    LIST_NOTES_NOTIFICATION = 2, /* store_notification.about of such a STORE_NOTIFY_NOTE */
-    LIST_NOTES_KEY = 65,
+    REVOCATION_NOTES_CHANGED = 2, /* store_notification.about of such a STORE_NOTIFY_NOTE */
+    REVOCATION_NOTES_KEY = 65,
 };
 
 /* Of one file. Begins as all zeros. */
-struct list_notes {
+struct revocation_notes {
     struct tls_bundle *recalled; /* for the next trial, or NULL */
     struct connectors *all;
     struct store_note_fetch *fetch; /* in hand, or NULL */
     bool is_read;
-    unsigned list_changes;      /* connectors.list_changes when they were read */
-    struct buf known;           /* the keys of those that were read or written */
-    char own[LIST_NOTES_KEY];   /* the key of what is in use, once that is stored */
-    bool is_due;                /* what is in use may have changed */
-    struct list_commit *commit; /* in progress, or NULL */
+    unsigned list_changes;            /* connectors.list_changes when they were read */
+    struct buf known;                 /* the keys of those that were read or written */
+    char own[REVOCATION_NOTES_KEY];   /* the key of what is in use, once that is stored */
+    bool is_due;                      /* what is in use may have changed */
+    struct revocation_commit *commit; /* in progress, or NULL */
 };
 
 /* True: there is something new in recalled. If they may have changed they are fetched, and the
  * files looked at again afterwards; at the start they are read at once. */
-bool list_notes_recall(struct connectors *all, struct list_notes *n, const char *path);
+bool revocation_notes_recall(struct connectors *all, struct revocation_notes *n, const char *path);
 /* A trial has taken recalled into account. */
-void list_notes_tried(struct list_notes *n);
+void revocation_notes_tried(struct revocation_notes *n);
 /* Stores what is in use, if that is due. After a failure the next call tries again. */
-void list_notes_keep(struct connectors *all, struct list_notes *n, const char *path,
-                     const struct tls_bundle *in_use);
+void revocation_notes_keep(struct connectors *all, struct revocation_notes *n, const char *path,
+                           const struct tls_bundle *in_use);
 /* The configuration no longer names the file. */
-void list_notes_delete(struct connectors *all, const struct list_notes *n);
-void list_notes_free(struct list_notes *n);
+void revocation_notes_delete(struct connectors *all, const struct revocation_notes *n);
+void revocation_notes_free(struct revocation_notes *n);

@@ -39,7 +39,7 @@ struct file {
     int64_t tried_ms, due_ms; /* between these the outcome holds */
     bool fresh;               /* offered has not been tried yet */
     bool untold;
-    struct list_notes notes;
+    struct revocation_notes notes;
     char names[];
 };
 
@@ -179,7 +179,7 @@ static bool try_file(struct connectors *all, struct file *f, const struct conf_o
     if (is_identity(f))
         trust_set_duties(mta_directory(all->mta), user, f->source.kind, &trial);
     next = tls_renew(f->offered, f->bundle, &trial, &outcome);
-    list_notes_tried(&f->notes);
+    revocation_notes_tried(&f->notes);
     changed = next != f->bundle;
     f->untold = f->untold || outcome.finding != f->outcome.finding ||
                 strcmp(outcome.text, f->outcome.text) != 0;
@@ -228,7 +228,7 @@ static void file_free(struct connectors *all, struct file *f)
     list_remove(&f->link);
     discard(all, f, &f->offered);
     discard(all, f, &f->bundle);
-    list_notes_free(&f->notes);
+    revocation_notes_free(&f->notes);
     free(f->user_dn);
     free(f);
 }
@@ -278,11 +278,11 @@ static bool try_kind(struct connectors *all, enum trust_kind kind, bool others_c
     LIST_FOR(struct file, f, &all->files, link) {
         if (f->source.kind != kind || !f->user)
             continue;
-        if (kind == TRUST_LISTS && list_notes_recall(all, &f->notes, f->source.path))
+        if (kind == TRUST_LISTS && revocation_notes_recall(all, &f->notes, f->source.path))
             f->fresh = f->offered != NULL;
         if (is_due(f, connectors_wall(all)) || (others_changed && is_identity(f) && f->offered))
             changed = try_file(all, f, f->user) || changed;
-        list_notes_keep(all, &f->notes, f->source.path, f->bundle);
+        revocation_notes_keep(all, &f->notes, f->source.path, f->bundle);
         if (f->untold)
             tell_file(all, f);
     }
@@ -340,7 +340,7 @@ static void renew(struct connectors *all, bool configured)
             read_if_changed(all, f);
             continue;
         }
-        list_notes_delete(all, &f->notes);
+        revocation_notes_delete(all, &f->notes);
         file_free(all, f);
     }
     if (configured || !is_parsing(all))

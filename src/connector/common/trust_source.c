@@ -113,7 +113,7 @@ json_t *trust_source_json(const struct conf_object *user, const struct trust_sou
 
 /* ---- trying them beforehand, for a change of the configuration and for x400d -t -------------- */
 
-struct survey {
+struct file_check {
     struct io *io;
     const struct directory *directory;
     const struct conf_object *server;
@@ -122,7 +122,7 @@ struct survey {
 };
 
 /* NULL: problem says why. A large file is parsed once, however many name it. */
-static struct tls_bundle *load(struct survey *v, const struct trust_source *s,
+static struct tls_bundle *load(struct file_check *v, const struct trust_source *s,
                                char problem[TRUST_TEXT])
 {
     struct trust_read_ahead *a = v->large;
@@ -157,7 +157,7 @@ void trust_read_ahead_free(struct trust_read_ahead **ahead)
     }
 }
 
-static bool is_of_server(const struct survey *v, const struct conf_object *o)
+static bool is_of_server(const struct file_check *v, const struct conf_object *o)
 {
     if (o->class_->id == CONF_CONNECTOR)
         o = trust_stack_of(v->directory, o);
@@ -166,7 +166,7 @@ static bool is_of_server(const struct survey *v, const struct conf_object *o)
 }
 
 /* What is wrong with it is told when its own turn comes. */
-static struct tls_bundle *read_quietly(struct survey *v, const struct conf_object *o,
+static struct tls_bundle *read_quietly(struct file_check *v, const struct conf_object *o,
                                        enum trust_kind kind)
 {
     const struct trust_source s = trust_source_of(o, kind);
@@ -175,7 +175,7 @@ static struct tls_bundle *read_quietly(struct survey *v, const struct conf_objec
     return s.path ? load(v, &s, problem) : NULL;
 }
 
-static json_t *try_source(struct survey *v, const struct conf_object *o,
+static json_t *try_source(struct file_check *v, const struct conf_object *o,
                           const struct trust_source *s)
 {
     const bool is_identity = trust_kinds[s->kind].content == TLS_IDENTITY;
@@ -212,7 +212,7 @@ static json_t *try_source(struct survey *v, const struct conf_object *o,
 static void try_object(void *ctx, enum directory_change change, const struct conf_object *before,
                        const struct conf_object *o)
 {
-    struct survey *v = ctx;
+    struct file_check *v = ctx;
 
     if (change == DIRECTORY_REMOVED || !is_of_server(v, o))
         return;
@@ -224,7 +224,7 @@ static void try_object(void *ctx, enum directory_change change, const struct con
     }
 }
 
-static void try_class(struct survey *v, enum conf_class_id id)
+static void try_class(struct file_check *v, enum conf_class_id id)
 {
     for (const struct conf_object *o = NULL; (o = directory_next(v->directory, id, o)) != NULL;)
         try_object(v, DIRECTORY_ADDED, NULL, o);
@@ -233,7 +233,7 @@ static void try_class(struct survey *v, enum conf_class_id id)
 json_t *trust_try_files(struct io *io, const struct directory *before, const struct directory *d,
                         const struct conf_object *server, struct trust_read_ahead **ahead)
 {
-    struct survey v = {.io = io, .directory = d, .server = server, .files = json_array()};
+    struct file_check v = {.io = io, .directory = d, .server = server, .files = json_array()};
 
     if (before) {
         directory_diff(before, d, try_object, &v);

@@ -43,8 +43,8 @@ static void test_conditions(struct mta_lookups *lookups, const struct conf_objec
     }
 }
 
-int mailbox_screen(struct mta_lookups *lookups, const struct conf_object *o,
-                   const struct mts_envelope *envelope, struct mta_verdict *v)
+int mailbox_check_acceptance(struct mta_lookups *lookups, const struct conf_object *o,
+                             const struct mts_envelope *envelope, struct mta_verdict *v)
 {
     const enum mta_permission permission =
         envelope ? mta_permission(lookups->mta, o, envelope) : MTA_PERMITTED;

@@ -5,5 +5,5 @@
 #include "mta/mta.h"
 
 /* See screen in struct mta_local. */
-int mailbox_screen(struct mta_lookups *lookups, const struct conf_object *mailbox,
-                   const struct mts_envelope *envelope, struct mta_verdict *verdict);
+int mailbox_check_acceptance(struct mta_lookups *lookups, const struct conf_object *mailbox,
+                             const struct mts_envelope *envelope, struct mta_verdict *verdict);

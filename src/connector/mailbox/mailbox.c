@@ -67,7 +67,7 @@ static int screen(void *ctx, const void *mailbox, const struct mts_envelope *env
                   struct mta_lookups *lookups, struct mta_verdict *verdict)
 {
     (void)ctx;
-    return mailbox_screen(lookups, mailbox, envelope, verdict);
+    return mailbox_check_acceptance(lookups, mailbox, envelope, verdict);
 }
 
 static const char *dn_of(void *ctx, const void *mailbox)

@@ -366,7 +366,7 @@ static void throttle(struct x400_assoc *a)
  * scheduled time is over. */
 static bool may_stay(const struct x400_assoc *a)
 {
-    return a->state != X400_OPEN || (!x400_must_go(a) && a->connector->profile.enabled &&
+    return a->state != X400_OPEN || (!x400_must_end(a) && a->connector->profile.enabled &&
                                      a->connector->profile.schedule != CONF_NEVER &&
                                      !(a->initiator && x400_off_hours(a->connector)));
 }
@@ -378,10 +378,10 @@ static int64_t next_look(const struct x400_assoc *a)
 
     if (a->initiator && a->state == X400_OPEN && x400_hours_change(a->connector) < at)
         at = x400_hours_change(a->connector);
-    if (a->slot && x400_queue_awaited_until(a) < at)
+    if (a->reservation && x400_queue_awaited_until(a) < at)
         at = x400_queue_awaited_until(a);
     return (a->owes_checkpoint || a->paused || a->put_off ||
-            ((a->slot || a->postponed) && a->state == X400_OPENING)) &&
+            ((a->reservation || a->postponed) && a->state == X400_OPENING)) &&
                    poll < at
                ? poll
                : at;
@@ -396,7 +396,7 @@ static int64_t look(void *ctx)
 
     if (a->postponed)
         x400_postponed_poll(a, a->initiator ? x400_opened : x400_accept);
-    if (a->slot && (caller = x400_slot_poll(a, &error)) != NULL) {
+    if (a->reservation && (caller = x400_reservation_poll(a, &error)) != NULL) {
         x400_answer_bind(a, caller, error);
         link_wake(&a->line);
     }
@@ -413,7 +413,7 @@ static int64_t look(void *ctx)
     throttle(a);
     if (!a->abort_why && x400_receive_is_too_much(a))
         x400_receive_shed(a);
-    for_sending = x400_send_look(a);
+    for_sending = x400_send_check(a);
     for_others = next_look(a);
     return for_sending < for_others ? for_sending : for_others;
 }

@@ -41,7 +41,7 @@ static void end_by(struct x400_assoc *a, int64_t deadline, const char *why)
 static bool wind_down(struct x400_assoc *a)
 {
     const struct x400_node *n = &a->x->node;
-    const int64_t leave_by = a->connector->residence.leave_by;
+    const int64_t leave_by = a->connector->home.leave_by;
 
     switch (n->state) {
     case MTA_NODE_READY:
@@ -66,7 +66,7 @@ static bool wind_down(struct x400_assoc *a)
 static void forget_attempts(struct x400_connector *c)
 {
     x400_connector_may_call(c);
-    x400_breaks_free(c);
+    x400_resume_points_free(c);
     c->open_attempts = 0;
     *c->last_error = '\0';
     json_decref(c->failure);
@@ -76,7 +76,7 @@ static void forget_attempts(struct x400_connector *c)
 
 static void follow_queue(struct x400_connector *c)
 {
-    struct x400_residence *r = &c->residence;
+    struct x400_queue_home *r = &c->home;
 
     if (r->is_home && !mta_is_home(c->base.queue))
         forget_attempts(c);
@@ -128,12 +128,12 @@ static void polled(void *ctx, const struct store_poll *polled_state)
 {
     struct x400 *x = ctx;
 
-    x400_sources_review(x);
+    x400_sources_update(x);
     if (!polled_state || x400_now(x) < x->node.round_at || !mta_has_lease(x->mta))
         return;
     x->node.round_at = x400_now(x) + SECOND_MS;
     ask_for_queues(x);
-    x400_slots_review(x, polled_state);
+    x400_reservations_audit(x, polled_state);
 }
 
 static void notified_about_peer(struct x400 *x, const struct store_notification *notification)
@@ -142,7 +142,7 @@ static void notified_about_peer(struct x400 *x, const struct store_notification 
         if (!mta_notification_concerns(notification, c->base.queue))
             continue;
         if (notification->kind == STORE_NOTIFY_CROWDED)
-            x400_make_room(x, c);
+            x400_end_idle_incoming(x, c);
         else
             x400_peer_has_called(c);
     }

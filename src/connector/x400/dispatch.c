@@ -186,7 +186,7 @@ static bool may_attempt(struct x400_connector *c)
 
 static void collect(struct x400_connector *c)
 {
-    if (!x400_collect_look(c) || !may_attempt(c) || !has_room(c, false) || is_limited(c))
+    if (!x400_collect_if_due(c) || !may_attempt(c) || !has_room(c, false) || is_limited(c))
         return;
     c->monologue_only = false; /* the peer may allow it by now */
     x400_connector_call(c);
@@ -264,7 +264,7 @@ void x400_dispatch(struct connector *base)
     struct x400_connector *c = x400_connector_of(base);
 
     x400_follow_address(c);
-    if (x400_await_bookmarks(c))
+    if (x400_await_checkpoints(c))
         return;
     if (c->recovery.calls_due)
         call_to_recover(c);

@@ -18,8 +18,8 @@ static int start(void *state, struct connectors *all)
     list_init(&x->associations);
     list_init(&x->pings);
     x->ahead.octets = malloc(X400_AHEAD);
-    x->review_timer = x->io->ops->timer_new(x->io, x400_review_next, x);
-    if (!x->ahead.octets || !x->review_timer || x400_receive_limit_init(x) || x400_names_init(x))
+    x->recheck_timer = x->io->ops->timer_new(x->io, x400_recheck_next, x);
+    if (!x->ahead.octets || !x->recheck_timer || x400_room_init(x) || x400_hosts_init(x))
         return X4_ENOMEM;
     return x400_node_init(x);
 }
@@ -33,10 +33,10 @@ static void stop(void *state)
         x400_assoc_free(LIST_ITEM(x->associations.next, struct x400_assoc, link));
     x->io->ops->timer_free(&x->names_timer);
     x->io->ops->timer_free(&x->room_timer);
-    x->io->ops->timer_free(&x->review_timer);
+    x->io->ops->timer_free(&x->recheck_timer);
     x400_node_free(x);
-    x400_replay_free(&x->replay);
-    store_cancel_note_fetch(&x->bookmarks.fetch);
+    x400_used_tokens_free(&x->replay);
+    store_cancel_note_fetch(&x->checkpoint_fetch.fetch);
     free(x->ahead.octets);
 }
 
@@ -45,9 +45,9 @@ static void configured(void *state, bool changed)
     struct x400 *x = state;
 
     if (changed)
-        x400_review_all(x);
+        x400_recheck_all(x);
     if (mta_node_ops(x->mta)->shares_queues)
-        x400_sources_review(x);
+        x400_sources_update(x);
 }
 
 static void drain(void *state, bool overdue)
@@ -130,7 +130,7 @@ static void configure(struct connector *base, bool credentials_changed)
         x400_connector_may_call(c);
     }
     x400_collect_configure(c, calls_differ(c, &known));
-    x400_names_follow(c);
+    x400_hosts_configure(c);
     if (!c->profile.enabled || c->profile.schedule == CONF_NEVER)
         close_all(base);
 }
@@ -146,7 +146,7 @@ static void remove_connector(struct connector *base)
 {
     struct x400_connector *c = x400_connector_of(base);
 
-    x400_names_drop(c);
+    x400_hosts_cancel(c);
     LIST_FOR_SAFE(struct x400_assoc, a, &c->associations, in_connector) {
         x400_assoc_drop(a, "its connector was removed");
     }
@@ -161,9 +161,9 @@ static void release(struct connector *base)
 {
     struct x400_connector *c = x400_connector_of(base);
 
-    x400_names_drop(c);
+    x400_hosts_cancel(c);
     list_remove(&c->link);
-    x400_breaks_free(c);
+    x400_resume_points_free(c);
     json_decref(c->failure);
     json_decref(c->collect.failure);
 }

@@ -119,7 +119,7 @@ static void renew_without_reviews(struct site *s)
     struct io_ops ops = *s->io->ops;
 
     real_ops = s->io->ops;
-    withheld = s->x400->review_timer;
+    withheld = s->x400->recheck_timer;
     ops.timer_set = set_other_timers;
     s->io->ops = &ops;
     trust_renew(s->connectors);

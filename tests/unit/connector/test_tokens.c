@@ -17,7 +17,7 @@ static void note_result(void *to, int result)
 }
 
 /* The commit of its note is left under way. */
-static int spend(struct x400_replay **replay, struct pair *p, unsigned n)
+static int spend(struct x400_used_tokens **replay, struct pair *p, unsigned n)
 {
     const uint8_t digest[TLS_DIGEST] = {(uint8_t)n, (uint8_t)(n >> 8)};
     int result = X4_EAGAIN;
@@ -32,7 +32,7 @@ static int spend(struct x400_replay **replay, struct pair *p, unsigned n)
 static void test_only_what_is_stored_leaves_the_memory(void **state)
 {
     struct pair *p = pair_of("", "");
-    struct x400_replay *replay = NULL;
+    struct x400_used_tokens *replay = NULL;
 
     (void)state;
     for (unsigned n = 0; n < X400_RECENT_TOKENS; n++)
@@ -45,7 +45,7 @@ static void test_only_what_is_stored_leaves_the_memory(void **state)
     pair_settle(p);
     pair_advance(p, 2 * 3600 * 1000);
     assert_int_equal(spend(&replay, p, 0), X4_EEXIST);
-    x400_replay_free(&replay);
+    x400_used_tokens_free(&replay);
     pair_free(&p);
 }
 
@@ -53,7 +53,7 @@ static void test_a_token_counts_while_it_is_looked_up_and_if_its_caller_leaves(v
 {
     const uint8_t digest[TLS_DIGEST] = {7};
     struct pair *p = pair_of("", "");
-    struct x400_replay *replay = NULL;
+    struct x400_used_tokens *replay = NULL;
     int result = X4_EAGAIN;
     struct x400_spending first = {.done = note_result, .ctx = &result};
 
@@ -62,10 +62,10 @@ static void test_a_token_counts_while_it_is_looked_up_and_if_its_caller_leaves(v
     x400_cancel_spending(&first);
     assert_int_equal(spend(&replay, p, 7), X4_EEXIST);
     assert_int_equal(result, X4_EAGAIN);
-    x400_replay_free(&replay); /* with the commit under way */
+    x400_used_tokens_free(&replay); /* with the commit under way */
     pair_settle(p);
     assert_int_equal(spend(&replay, p, 7), X4_EEXIST);
-    x400_replay_free(&replay);
+    x400_used_tokens_free(&replay);
     pair_free(&p);
 }
 

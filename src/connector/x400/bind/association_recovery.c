@@ -64,10 +64,10 @@ void x400_recover_plan(struct x400_assoc *a, struct x400_opening *opening)
     if (list_empty(&c->recovery.breaks) ||
         !make_stamp(a, &c->profile, c->profile.mode, opening->two_way, stamp))
         return;
-    LIST_FOR_SAFE(struct x400_break, b, &c->recovery.breaks, link) {
-        if (b->item && !x400_break_item(c, b)) {
+    LIST_FOR_SAFE(struct x400_resume_point, b, &c->recovery.breaks, link) {
+        if (b->item && !x400_resume_point_item(c, b)) {
             if (mta_queue_is_loaded(c->base.queue))
-                x400_break_end(c, b);
+                x400_resume_point_end(c, b);
             continue;
         }
         if (!b->recover)
@@ -81,7 +81,7 @@ void x400_recover_plan(struct x400_assoc *a, struct x400_opening *opening)
         a->resuming.recovering = opening->recovers;
         a->resuming.item = b->item;
         if (!b->item)
-            x400_break_free(b);
+            x400_resume_point_free(b);
         return;
     }
 }
@@ -91,7 +91,7 @@ void x400_recover_plan(struct x400_assoc *a, struct x400_opening *opening)
 void x400_recover_failed(struct x400_assoc *a, const struct stack_refusal *refusal)
 {
     struct x400_connector *c = a->connector;
-    struct x400_break *b = x400_break_of(c, a->resuming.item);
+    struct x400_resume_point *b = x400_resume_point_of(c, a->resuming.item);
     const bool line_broke = refusal->layer == STACK_LAYER_TRANSPORT;
 
     LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_RECOVER_REFUSED, EV_STR("connector", c->base.dn),
@@ -102,24 +102,25 @@ void x400_recover_failed(struct x400_assoc *a, const struct stack_refusal *refus
         c->recovery.calls_due++;
     if (!b)
         return;
-    x400_break_release(c, b);
+    x400_resume_point_release(c, b);
     /* Of an association that confirmed nothing the peer may have no record, and yet the octets.
      * After a failover it may only dislike the address that we call from. */
     if (!refusal->transient && !line_broke && !b->fruitless && !b->restored) {
         x400_peer_refused(c, X400_RESUME);
-        x400_break_end(c, b);
+        x400_resume_point_end(c, b);
     }
 }
 
 /* ---- as responder ---------------------------------------------------------------------------- */
 
 /* What we were sending on the lost connection. */
-static struct x400_break *break_on(const struct x400_connector *c, const struct rt_connection *lost,
-                                   const uint8_t stamp[MTA_DIGEST])
+static struct x400_resume_point *point_on(const struct x400_connector *c,
+                                          const struct rt_connection *lost,
+                                          const uint8_t stamp[MTA_DIGEST])
 {
-    LIST_FOR(struct x400_break, b, &c->recovery.breaks, link) {
+    LIST_FOR(struct x400_resume_point, b, &c->recovery.breaks, link) {
         if ((rt_connection_equal(&b->origin, lost) || rt_connection_equal(&b->last, lost)) &&
-            memcmp(b->stamp, stamp, MTA_DIGEST) == 0 && x400_break_item(c, b))
+            memcmp(b->stamp, stamp, MTA_DIGEST) == 0 && x400_resume_point_item(c, b))
             return b;
     }
     return NULL;
@@ -141,14 +142,14 @@ static bool end_old(struct x400_connector *c, const struct rt_connection *lost,
 static bool had_connection(struct x400_assoc *a, struct x400_connector *c,
                            const struct x400_evidence *e, const struct rt_connection *lost)
 {
-    const struct x400_break *b;
+    const struct x400_resume_point *b;
     uint8_t stamp[MTA_DIGEST];
     bool was_alive;
 
     if (!make_stamp(a, &c->profile, e->mode, e->two_way, stamp))
         return false;
     was_alive = end_old(c, lost, stamp);
-    b = break_on(c, lost, stamp);
+    b = point_on(c, lost, stamp);
     a->resuming.item = b ? b->item : 0;
     if (b)
         stack_choose_turn(a->stack);
@@ -198,11 +199,11 @@ int x400_recover_identify(struct x400_assoc *a, const struct x400_evidence *e,
         *out = c;
         if (!is_candidate(a, *out, e))
             continue;
-        if (x400_await_survey(a, open, &error))
+        if (x400_await_partials(a, open, &error))
             return X4_EBUSY;
         if (error)
             return X4_EAGAIN;
-        if (x400_await_bookmarks(*out))
+        if (x400_await_checkpoints(*out))
             return x400_postpone(a, open) ? X4_EBUSY : X4_EAGAIN;
         if (had_connection(a, *out, e, open->recover))
             return X4_OK;
@@ -230,9 +231,9 @@ static void check_identifier(struct x400_assoc *a)
 static void bound_anew(struct x400_connector *c)
 {
     c->recovery.guesses = 0;
-    LIST_FOR(const struct x400_break, b, &c->recovery.breaks, link) {
+    LIST_FOR(const struct x400_resume_point, b, &c->recovery.breaks, link) {
         if (!b->initiator)
-            x400_break_release(c, b);
+            x400_resume_point_release(c, b);
     }
 }
 
@@ -241,13 +242,13 @@ static void bound_anew(struct x400_connector *c)
 void x400_recover_opened(struct x400_assoc *a, bool recovered)
 {
     struct x400_connector *c = a->connector;
-    const struct x400_break *b = x400_break_of(c, a->resuming.item);
+    const struct x400_resume_point *b = x400_resume_point_of(c, a->resuming.item);
 
     a->resuming.ambiguous = !make_stamp(a, &c->profile, a->mode, a->two_way, a->resuming.stamp);
     if (!a->initiator)
         check_identifier(a);
     if (b)
-        x400_break_release(c, b);
+        x400_resume_point_release(c, b);
     if (recovered) {
         x400_peer_granted(c, X400_RECOVER);
         LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_ASSOCIATION_RECOVERED,

@@ -222,11 +222,11 @@ static int admission(struct x400_assoc *a, const struct x400_connector *c,
                   EV_STR("offered", "two-way alternate"), EV_STR("allowed", "monologue"));
         return P1_BIND_UNACCEPTABLE_DIALOGUE_MODE;
     }
-    if (x400_is_full(a->x) && !x400_make_room(a->x, NULL)) {
+    if (x400_is_full(a->x) && !x400_end_idle_incoming(a->x, NULL)) {
         x400_tell_full(c, "incoming");
         return P1_BIND_BUSY;
     }
-    if (incoming(c) >= x400_incoming_limit(c) && !x400_make_room(a->x, c)) {
+    if (incoming(c) >= x400_incoming_limit(c) && !x400_end_idle_incoming(a->x, c)) {
         tell_limit(c);
         return P1_BIND_BUSY;
     }
@@ -312,7 +312,7 @@ static void admit(struct x400_assoc *a, struct x400_connector *c, const struct x
         x400_answer_bind(a, caller, X4_ESTATE);
     else if (!mta_node_ops(a->x->mta)->settles_in_store)
         x400_answer_bind(a, caller, X4_OK);
-    else if (x400_slot_ask(a, caller))
+    else if (x400_reservation_ask(a, caller))
         x400_answer_bind(a, caller, X4_ENOMEM);
 }
 

@@ -153,7 +153,7 @@ static void reject(struct x400_assoc *a, const struct x400_proof *proof,
 static void begin_work(struct x400_assoc *a)
 {
     x400_connector_opened(a->connector, a);
-    x400_collect_look(a->connector);
+    x400_collect_if_due(a->connector);
     x400_send_next(a);
 }
 

@@ -62,7 +62,7 @@ bool x400_may_open(struct x400_connector *c)
     const struct x400_profile *p = &c->profile;
 
     return p->enabled && !c->base.removed && !c->x->all->draining &&
-           mta_may_send(c->x->mta, c->base.queue) && c->residence.address_until <= x400_now(c->x) &&
+           mta_may_send(c->x->mta, c->base.queue) && c->home.address_until <= x400_now(c->x) &&
            (p->schedule == CONF_ALWAYS || (p->schedule == CONF_TIMES && !x400_off_hours(c)));
 }
 
@@ -92,7 +92,7 @@ static int64_t or_end_of_pause(const struct x400_connector *c, int64_t wait)
 bool x400_set_wake_up(struct x400_connector *c)
 {
     const int64_t wait = or_end_of_pause(c, next_wake_up(c));
-    const int64_t look = x400_collect_next_look(c);
+    const int64_t look = x400_collect_next_check(c);
 
     if (look != INT64_MAX && (wait == NO_WAKE_UP || look < x400_now(c->x) + wait))
         c->x->io->ops->timer_set(c->base.timer, look - x400_now(c->x));
@@ -177,6 +177,6 @@ void x400_connector_failed(struct x400_connector *c, const struct x400_assoc *a,
     keep_failure(c, &failure);
     note_failure(c, x400_open_interval(c, failure.permanent), text);
     x400_collect_not_opened(c, &failure);
-    x400_names_doubt(c);
+    x400_hosts_refresh(c);
     x400_set_wake_up(c);
 }

@@ -49,14 +49,14 @@ void x400_connector_may_call(struct x400_connector *c);
 
 /* ---- remote_hosts.c -------------------------------------------------------------------------- */
 
-int x400_names_init(struct x400 *x); /* X4_ENOMEM */
+int x400_hosts_init(struct x400 *x); /* X4_ENOMEM */
 /* Looks up the new names of a changed profile. */
-void x400_names_follow(struct x400_connector *c);
+void x400_hosts_configure(struct x400_connector *c);
 /* A connection has failed, so the addresses may be outdated. Looks them up again, unless that was
  * done a moment ago. */
-void x400_names_doubt(struct x400_connector *c);
+void x400_hosts_refresh(struct x400_connector *c);
 /* Ends the connector's lookups. */
-void x400_names_drop(struct x400_connector *c);
+void x400_hosts_cancel(struct x400_connector *c);
 /* How many associations may those connectors have that list the address, or another one of its
  * network (io_addr_network())? 0: none lists the address itself. It may be the new address of a
  * peer that is configured by name, so names are looked up again. */
@@ -69,7 +69,7 @@ unsigned x400_call_expected(struct x400 *x, const struct io_addr *remote);
 const struct io_addr *x400_source_address(const struct x400 *x, const struct x400_profile *p,
                                           const struct io_addr *remote);
 /* Finds out which of these addresses this node has now, and tells the other nodes. */
-void x400_sources_review(struct x400 *x);
+void x400_sources_update(struct x400 *x);
 /* For struct connector_kind: could a node with these addresses make the connector's calls? */
 bool x400_can_call_from(void *connector, struct slice addresses);
 /* Begins or ends the wait for a source address that this node does not have. */
@@ -83,9 +83,9 @@ void x400_collect_configure(struct x400_connector *c, bool changed);
 int x400_collect_now(struct connector *base);
 bool x400_collect_is_due(struct x400_connector *c);
 /* Begins a collection that is due on an open association. Returns true if one must be opened. */
-bool x400_collect_look(struct x400_connector *c);
+bool x400_collect_if_due(struct x400_connector *c);
 /* When to call that again; always in the future. */
-int64_t x400_collect_next_look(struct x400_connector *c);
+int64_t x400_collect_next_check(struct x400_connector *c);
 /* When a peer that has the turn and stays silent is asked to give it back. */
 int64_t x400_collect_quiet_until(const struct x400_assoc *a);
 /* The peer has given the turn back. Call this before asked_turn is reset. */

@@ -10,7 +10,7 @@ enum {
     SEARCH_STEPS = 2000,       /* for a time that both schedules allow */
 };
 
-static void forget_failure(struct x400_collect *k)
+static void forget_failure(struct x400_collection *k)
 {
     json_decref(k->failure);
     k->failure = NULL;
@@ -18,13 +18,13 @@ static void forget_failure(struct x400_collect *k)
 
 void x400_collect_configure(struct x400_connector *c, bool changed)
 {
-    struct x400_collect *k = &c->collect;
+    struct x400_collection *k = &c->collect;
 
     k->when = conf_schedule(c->profile.object, "collect", &k->week);
     k->interval_ms = conf_int(c->profile.object, "collect-interval") * SECOND_MS;
     k->times = (struct schedule_cache){.open = false};
     if (changed && k->failure)
-        k->rests = false;
+        k->is_waiting = false;
     if (changed && k->when == CONF_NEVER)
         forget_failure(k);
 }
@@ -37,7 +37,7 @@ int x400_collect_now(struct connector *base)
         return X4_EINVAL;
     if (!x400_may_open(c))
         return X4_ESTATE;
-    c->collect.ordered = true;
+    c->collect.commanded = true;
     x400_connector_may_call(c);
     connector_kick(base);
     return X4_OK;
@@ -47,24 +47,24 @@ int x400_collect_now(struct connector *base)
 
 static bool is_within_times(struct x400_connector *c)
 {
-    struct x400_collect *k = &c->collect;
+    struct x400_collection *k = &c->collect;
 
     return k->when == CONF_TIMES ? schedule_is_open(&k->times, &k->week, x400_wall(c->x))
                                  : k->when == CONF_ALWAYS;
 }
 
-static int64_t rest_left(const struct x400_connector *c)
+static int64_t interval_left(const struct x400_connector *c)
 {
-    const struct x400_collect *k = &c->collect;
-    const int64_t left = k->rests_since + k->interval_ms - x400_now(c->x);
+    const struct x400_collection *k = &c->collect;
+    const int64_t left = k->waiting_since + k->interval_ms - x400_now(c->x);
 
-    return k->rests && left > 0 ? left : 0;
+    return k->is_waiting && left > 0 ? left : 0;
 }
 
 bool x400_collect_is_due(struct x400_connector *c)
 {
-    return (c->collect.ordered || (is_within_times(c) && !rest_left(c))) && !c->collect.with &&
-           x400_may_open(c);
+    return (c->collect.commanded || (is_within_times(c) && !interval_left(c))) &&
+           !c->collect.with && x400_may_open(c);
 }
 
 /* The next change of the times of collect; INT64_MAX: there are none. Wall. */
@@ -79,15 +79,15 @@ static int64_t earlier(int64_t a, int64_t b)
     return a < b ? a : b;
 }
 
-int64_t x400_collect_next_look(struct x400_connector *c)
+int64_t x400_collect_next_check(struct x400_connector *c)
 {
     int64_t wait;
 
     if (c->collect.when == CONF_NEVER)
         return INT64_MAX;
     wait = earlier(CLOCK_MS, times_change(c) - x400_wall(c->x));
-    if (rest_left(c))
-        wait = earlier(wait, rest_left(c));
+    if (interval_left(c))
+        wait = earlier(wait, interval_left(c));
     return earlier(x400_now(c->x) + wait, x400_hours_change(c));
 }
 
@@ -112,44 +112,44 @@ int64_t x400_collect_next_ms(struct x400_connector *c)
 {
     const int64_t wall = x400_wall(c->x);
     const int64_t retry = wall + x400_next_attempt(c) - x400_now(c->x);
-    const int64_t rested = earlier(wall + rest_left(c), times_change(c));
+    const int64_t after_interval = earlier(wall + interval_left(c), times_change(c));
 
     if (c->collect.when == CONF_NEVER || c->collect.with || !c->profile.enabled ||
         c->profile.schedule == CONF_NEVER)
         return 0;
-    return first_allowed(c, retry > rested ? retry : rested);
+    return first_allowed(c, retry > after_interval ? retry : after_interval);
 }
 
 /* ---- how it ends ----------------------------------------------------------------------------- */
 
-static void rest(struct x400_connector *c)
+static void start_interval(struct x400_connector *c)
 {
     c->collect.with = NULL;
-    c->collect.ordered = false;
-    c->collect.rests = true;
-    c->collect.rests_since = x400_now(c->x);
+    c->collect.commanded = false;
+    c->collect.is_waiting = true;
+    c->collect.waiting_since = x400_now(c->x);
     connector_kick(&c->base);
 }
 
 static void complete(struct x400_connector *c, uint64_t count)
 {
-    struct x400_collect *k = &c->collect;
+    struct x400_collection *k = &c->collect;
 
-    if (count || k->ordered || k->failure)
+    if (count || k->commanded || k->failure)
         LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_COLLECTED, EV_STR("connector", c->base.dn),
                   EV_INT("count", count));
     forget_failure(k);
     k->last_ms = x400_wall(c->x);
     k->last_count = count;
-    rest(c);
+    start_interval(c);
 }
 
 /* Takes why. The same reason is logged once. An order is for one attempt. */
 static void fail(struct x400_connector *c, json_t *why)
 {
-    struct x400_collect *k = &c->collect;
+    struct x400_collection *k = &c->collect;
 
-    if (k->ordered || !json_equal(why, k->failure))
+    if (k->commanded || !json_equal(why, k->failure))
         LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_NOT_COLLECTED, EV_STR("connector", c->base.dn),
                   EV_STR("detail", json_string_value(why)));
     if (!k->failure)
@@ -157,7 +157,7 @@ static void fail(struct x400_connector *c, json_t *why)
     json_decref(k->failure);
     k->failure = why;
     k->with = NULL;
-    k->ordered = false;
+    k->commanded = false;
 }
 
 void x400_collect_not_opened(struct x400_connector *c, const struct x400_failure *failure)
@@ -170,7 +170,8 @@ void x400_collect_not_opened(struct x400_connector *c, const struct x400_failure
     fail(c, json_incref(json_object_get(refusal, "summary")));
     json_decref(refusal);
     if (failure->cause == X400_CAUSE_DIALOGUE)
-        rest(c); /* the retry timer does not run, because we can still send in monologue */
+        start_interval(
+            c); /* the retry timer does not run, because we can still send in monologue */
 }
 
 void x400_collect_lost(struct x400_assoc *a, const char *why)
@@ -180,7 +181,7 @@ void x400_collect_lost(struct x400_assoc *a, const char *why)
     if (!x400_is_collecting(a))
         return;
     if (a->state == X400_CLOSING || !x400_may_open(c)) { /* we wanted it to end */
-        rest(c);
+        start_interval(c);
         return;
     }
     if (a->received > c->collect.before)
@@ -212,13 +213,13 @@ static void begin(struct x400_assoc *a)
     hand_over(a);
 }
 
-bool x400_collect_look(struct x400_connector *c)
+bool x400_collect_if_due(struct x400_connector *c)
 {
     bool opening = false;
 
-    c->collect.ordered = c->collect.ordered && c->profile.two_way && x400_may_open(c);
+    c->collect.commanded = c->collect.commanded && c->profile.two_way && x400_may_open(c);
     if (!is_within_times(c))
-        c->collect.rests = false; /* each of the times begins with a collection */
+        c->collect.is_waiting = false; /* each of the times begins with a collection */
     if (!x400_collect_is_due(c))
         return false;
     LIST_FOR(struct x400_assoc, a, &c->associations, in_connector) {
@@ -267,12 +268,12 @@ static json_t *number_if(bool present, int64_t number)
 
 json_t *x400_collect_json(struct x400_connector *c)
 {
-    const struct x400_collect *k = &c->collect;
+    const struct x400_collection *k = &c->collect;
     const int64_t next = x400_collect_next_ms(c);
 
-    if (k->when == CONF_NEVER && !k->ordered && !k->last_ms && !k->failure)
+    if (k->when == CONF_NEVER && !k->commanded && !k->last_ms && !k->failure)
         return NULL;
-    return json_pack("{s:b, s:o*, s:o*, s:o*, s:O*, s:o*}", "under-way", k->with || k->ordered,
+    return json_pack("{s:b, s:o*, s:o*, s:o*, s:O*, s:o*}", "under-way", k->with || k->commanded,
                      "next-ms", number_if(next, next), "last-ms", number_if(k->last_ms, k->last_ms),
                      "last-count", number_if(k->last_ms, (int64_t)k->last_count), "failure",
                      k->failure, "failing-since-ms", number_if(k->failure, k->failing_since));

@@ -13,8 +13,8 @@ enum {
     HOLDS_MS = 5 * 60 * 1000, /* a name is resolved again after this time */
     AGAIN_MS = 5 * 1000,      /* after a failure; doubles each time, */
     DOUBLINGS = 4,            /* up to so many times */
-    DOUBT_MS = 5 * 1000,      /* a failed call does not refresh a newer answer */
-    DOUBT_ALL_MS = 10 * 1000,
+    REFRESH_MS = 5 * 1000,    /* a failed call does not refresh a newer answer */
+    REFRESH_ALL_MS = 10 * 1000,
     LOOK_MS = 1000,
 };
 
@@ -200,7 +200,7 @@ static void time_to_ask(void *ctx)
     }
 }
 
-int x400_names_init(struct x400 *x)
+int x400_hosts_init(struct x400 *x)
 {
     x->names_at = INT64_MAX;
     x->names_timer = x->io->ops->timer_new(x->io, time_to_ask, x);
@@ -209,7 +209,7 @@ int x400_names_init(struct x400 *x)
 
 /* ---- for the others -------------------------------------------------------------------------- */
 
-void x400_names_follow(struct x400_connector *c)
+void x400_hosts_configure(struct x400_connector *c)
 {
     LIST_FOR_SAFE(struct x400_lookup, l, &c->lookups, link) {
         if (!host_of(l))
@@ -218,31 +218,31 @@ void x400_names_follow(struct x400_connector *c)
     ask_what_is_due(c);
 }
 
-void x400_names_doubt(struct x400_connector *c)
+void x400_hosts_refresh(struct x400_connector *c)
 {
     const int64_t now = x400_now(c->x);
 
     for (unsigned i = 0; i < c->profile.host_count; i++) {
         struct x400_host *h = &c->profile.host[i];
 
-        if (now - h->asked_at >= DOUBT_MS)
+        if (now - h->asked_at >= REFRESH_MS)
             h->asked = false;
     }
     ask_what_is_due(c);
 }
 
-static void x400_names_doubt_all(struct x400 *x)
+static void x400_hosts_refresh_all(struct x400 *x)
 {
-    if (x->doubted_at && x400_now(x) - x->doubted_at < DOUBT_ALL_MS)
+    if (x->refreshed_all_at && x400_now(x) - x->refreshed_all_at < REFRESH_ALL_MS)
         return;
-    x->doubted_at = x400_now(x);
+    x->refreshed_all_at = x400_now(x);
     LIST_FOR(struct x400_connector, c, &x->connectors, link) {
         if (!c->base.removed && c->names_at != INT64_MAX)
-            x400_names_doubt(c);
+            x400_hosts_refresh(c);
     }
 }
 
-void x400_names_drop(struct x400_connector *c)
+void x400_hosts_cancel(struct x400_connector *c)
 {
     while (!list_empty(&c->lookups))
         end_lookup(LIST_ITEM(c->lookups.next, struct x400_lookup, link));
@@ -263,7 +263,7 @@ unsigned x400_call_expected(struct x400 *x, const struct io_addr *remote)
     unsigned expected = 0;
 
     if (!is_known(x, remote)) { /* keeps a flood of unknown callers cheap */
-        x400_names_doubt_all(x);
+        x400_hosts_refresh_all(x);
         return 0;
     }
     LIST_FOR(const struct x400_connector, c, &x->connectors, link) {

@@ -67,11 +67,11 @@ bool x400_can_call_from(void *connector, struct slice addresses)
 
 /* ---- as they come and go --------------------------------------------------------------------- */
 
-struct survey {
+struct address_check {
     struct buf here, elsewhere;
 };
 
-static void try_address(struct x400 *x, struct survey *s, const struct io_addr *address)
+static void try_address(struct x400 *x, struct address_check *s, const struct io_addr *address)
 {
     const bool before = is_among(address, buf_view(&x->node.addresses));
     char text[IO_ADDR_TEXT];
@@ -83,7 +83,7 @@ static void try_address(struct x400 *x, struct survey *s, const struct io_addr *
                text);
 }
 
-static void try_all(struct x400 *x, struct survey *s)
+static void try_all(struct x400 *x, struct address_check *s)
 {
     LIST_FOR(struct connector_stack, stack, &x->all->stacks, link) {
         const struct connector_stack_profile *p = &stack->profile;
@@ -111,7 +111,7 @@ static void abort_stranded(struct x400 *x, struct slice elsewhere)
 
 void x400_follow_address(struct x400_connector *c)
 {
-    struct x400_residence *r = &c->residence;
+    struct x400_queue_home *r = &c->home;
 
     if (!mta_node_ops(c->x->mta)->shares_queues || c->base.removed || !mta_is_home(c->base.queue)) {
         r->address_until = 0;
@@ -124,10 +124,10 @@ void x400_follow_address(struct x400_connector *c)
     }
 }
 
-void x400_sources_review(struct x400 *x)
+void x400_sources_update(struct x400 *x)
 {
     struct buf *known = &x->node.addresses;
-    struct survey s;
+    struct address_check s;
 
     buf_init(&s.here, known->max);
     buf_init(&s.elsewhere, known->max);
@@ -141,7 +141,7 @@ void x400_sources_review(struct x400 *x)
     buf_free(&s.here);
     buf_free(&s.elsewhere);
     LIST_FOR(struct x400_connector, c, &x->connectors, link) {
-        if (c->residence.address_until)
+        if (c->home.address_until)
             connector_kick(&c->base);
     }
 }

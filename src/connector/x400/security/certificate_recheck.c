@@ -11,12 +11,12 @@ static void withdraw(struct x400_assoc *a, const struct tls_verdict *verdict, co
     x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, why);
 }
 
-static void review(struct x400_assoc *a)
+static void recheck(struct x400_assoc *a)
 {
     const struct x400_connector *c = a->connector;
     struct tls_verdict verdict;
 
-    a->review_due = false;
+    a->recheck_due = false;
     if (!c || c->base.removed || a->abort_why)
         return;
     if (a->stack && !link_is_shaking(&a->line) && !x400_tls_admits(a, &c->profile, &verdict))
@@ -28,36 +28,36 @@ static void review(struct x400_assoc *a)
 
 bool x400_trust_holds(struct x400_assoc *a)
 {
-    if (a->review_due)
-        review(a);
+    if (a->recheck_due)
+        recheck(a);
     return !a->abort_why;
 }
 
-void x400_review_all(struct x400 *x)
+void x400_recheck_all(struct x400 *x)
 {
     LIST_FOR(struct x400_assoc, a, &x->associations, link)
-        review(a);
+        recheck(a);
 }
 
-void x400_review_next(void *ctx)
+void x400_recheck_next(void *ctx)
 {
     struct x400 *x = ctx;
 
     LIST_FOR(struct x400_assoc, a, &x->associations, link) {
-        if (a->review_due) {
-            review(a);
-            x->io->ops->timer_set(x->review_timer, 0);
+        if (a->recheck_due) {
+            recheck(a);
+            x->io->ops->timer_set(x->recheck_timer, 0);
             return;
         }
     }
 }
 
 /* Each check hashes the issuer's list, so with a large one mail goes on between any two. */
-static void x400_review_gradually(struct x400 *x)
+static void x400_recheck_gradually(struct x400 *x)
 {
     LIST_FOR(struct x400_assoc, a, &x->associations, link)
-        a->review_due = true;
-    x->io->ops->timer_set(x->review_timer, 0);
+        a->recheck_due = true;
+    x->io->ops->timer_set(x->recheck_timer, 0);
 }
 
 /* The new files may also have removed the reason why connectors fail, so those call again. */
@@ -66,9 +66,9 @@ void x400_trust_renewed(void *state, bool gradually)
     struct x400 *x = state;
 
     if (gradually)
-        x400_review_gradually(x);
+        x400_recheck_gradually(x);
     else
-        x400_review_all(x);
+        x400_recheck_all(x);
     LIST_FOR(struct x400_connector, c, &x->connectors, link) {
         if (c->base.removed || !c->failure || !conf_value(c->profile.stack, "certificate"))
             continue;

@@ -67,9 +67,9 @@ void x400_strong_tell_open(const struct x400_assoc *a);
 /* ---- certificate_recheck.c ------------------------------------------------------------------- */
 
 /* Aborts the associations that would be refused now. */
-void x400_review_all(struct x400 *x);
-/* For struct connector_kind, and for x400.review_timer. */
+void x400_recheck_all(struct x400 *x);
+/* For struct connector_kind, and for x400.recheck_timer. */
 void x400_trust_renewed(void *state, bool gradually);
-void x400_review_next(void *state);
+void x400_recheck_next(void *state);
 /* Makes a check that is still due, before a transfer. Returns false if it is being aborted. */
 bool x400_trust_holds(struct x400_assoc *a);

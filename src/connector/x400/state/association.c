@@ -51,10 +51,10 @@ bool x400_is_collecting(const struct x400_assoc *a)
     return a->connector && a->connector->collect.with == a;
 }
 
-bool x400_must_go(const struct x400_assoc *a)
+bool x400_must_end(const struct x400_assoc *a)
 {
     return a->x->node.state == MTA_NODE_DRAINING || a->x->node.state == MTA_NODE_WRONG_CLOCK ||
-           (a->initiator && a->connector->residence.leave_by);
+           (a->initiator && a->connector->home.leave_by);
 }
 
 void x400_turn_please(struct x400_assoc *a, int64_t priority)
@@ -71,7 +71,7 @@ void x400_turn_please(struct x400_assoc *a, int64_t priority)
 void x400_reception_end_fetching(struct x400_assoc *a)
 {
     a->resuming.fetching = false;
-    mta_refresh_cancel(&a->resuming.survey);
+    mta_refresh_cancel(&a->resuming.partials);
     link_defer_events(&a->line, false);
 }
 

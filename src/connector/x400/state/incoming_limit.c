@@ -8,14 +8,14 @@
 #include <stdlib.h>
 
 enum {
-    PATIENCE_MS = 2 * STORE_DEAD_MS,
+    WAIT_MS = 2 * STORE_DEAD_MS,
     AGAIN_MS = 100,
     IDLE_MS = 3 * 1000, /* after this, an association may be ended for the sake of another */
 };
 
-struct x400_slot {
+struct x400_reservation {
     struct x400_assoc *a; /* NULL: it has ended before the commit */
-    enum { SLOT_TO_ASK, SLOT_ASKED, SLOT_ANSWERED, SLOT_DONE } step;
+    enum { RESERVATION_TO_ASK, RESERVATION_ASKED, RESERVATION_ANSWERED, RESERVATION_DONE } step;
     int64_t id;
     int result;
     unsigned tries;
@@ -23,7 +23,7 @@ struct x400_slot {
     bool last_try;
     struct x400_caller caller;
     uint8_t token[TLS_DIGEST];
-    struct mta_refresh_wait survey;
+    struct mta_refresh_wait partials;
 };
 
 unsigned x400_incoming_limit(const struct x400_connector *c)
@@ -33,7 +33,7 @@ unsigned x400_incoming_limit(const struct x400_connector *c)
 
 /* Some MTAs leave idle associations open, by mistake or for later use. When a limit is reached, the
  * incoming association that has been idle longest is released, and the new one accepted. */
-bool x400_make_room(struct x400 *x, const struct x400_connector *c)
+bool x400_end_idle_incoming(struct x400 *x, const struct x400_connector *c)
 {
     struct x400_assoc *oldest = NULL;
 
@@ -49,7 +49,7 @@ bool x400_make_room(struct x400 *x, const struct x400_connector *c)
     if (!oldest)
         return false;
     x400_assoc_finish(oldest);
-    x400_slot_release(oldest);
+    x400_reservation_release(oldest);
     return true;
 }
 
@@ -62,26 +62,26 @@ static void end_call(struct x400 *x, int64_t id)
     if (!txn)
         return;
     store_end_call(txn, id);
-    store_commit(&txn, NULL, NULL); /* if it fails, x400_slots_review() tries again */
+    store_commit(&txn, NULL, NULL); /* if it fails, x400_reservations_audit() tries again */
 }
 
 static void answered(void *ctx, int result)
 {
-    struct x400_slot *s = ctx;
+    struct x400_reservation *s = ctx;
 
     if (!s->a) {
         free(s);
         return;
     }
-    s->step = SLOT_ANSWERED;
+    s->step = RESERVATION_ANSWERED;
     s->result = result;
     link_wake(&s->a->line);
 }
 
 /* Without the survey the bind goes on: a resumption looks for namesakes again. */
-static void surveyed(void *ctx, int result)
+static void partials_refreshed(void *ctx, int result)
 {
-    struct x400_slot *s = ctx;
+    struct x400_reservation *s = ctx;
 
     (void)result;
     link_wake(&s->a->line);
@@ -89,7 +89,7 @@ static void surveyed(void *ctx, int result)
 
 /* The survey runs beside the commit. It shows whether the peer has used this connection identifier
  * at another node (x400_recover_opened()). */
-static void ask(struct x400_slot *s)
+static void ask(struct x400_reservation *s)
 {
     const struct x400_connector *c = s->a->connector;
     struct store_txn *txn = store_begin(mta_store(c->x->mta));
@@ -98,30 +98,30 @@ static void ask(struct x400_slot *s)
         answered(s, X4_ENOMEM);
         return;
     }
-    s->step = SLOT_ASKED;
+    s->step = RESERVATION_ASKED;
     s->result = X4_OK;
     s->tries++;
     /* Another node may just be ending an association, or have died with the peer's. */
     s->last_try =
-        mta_all_nodes_lived_at(c->x->mta, s->since) || x400_now(c->x) > s->since + PATIENCE_MS;
+        mta_all_nodes_lived_at(c->x->mta, s->since) || x400_now(c->x) > s->since + WAIT_MS;
     store_take_call(txn, &(struct store_call){s->id, slice_str(c->base.queue->dn)},
                     (int)x400_incoming_limit(c));
     if (s->caller.token)
         x400_claim_token(txn, c->x->mta, s->token);
     store_commit(&txn, answered, s);
-    if (c->profile.resumes && !mta_refresh_is_awaited(&s->survey))
-        mta_in_refresh_partials(c->x->mta, &s->survey);
+    if (c->profile.resumes && !mta_refresh_is_awaited(&s->partials))
+        mta_in_refresh_partials(c->x->mta, &s->partials);
 }
 
-int x400_slot_ask(struct x400_assoc *a, const struct x400_caller *caller)
+int x400_reservation_ask(struct x400_assoc *a, const struct x400_caller *caller)
 {
-    struct x400_slot *s = calloc(1, sizeof(*s));
+    struct x400_reservation *s = calloc(1, sizeof(*s));
 
     if (!s)
         return X4_ENOMEM;
-    a->slot = s;
+    a->reservation = s;
     s->a = a;
-    s->survey = (struct mta_refresh_wait){.done = surveyed, .ctx = s};
+    s->partials = (struct mta_refresh_wait){.done = partials_refreshed, .ctx = s};
     s->since = x400_now(a->x);
     s->id = store_new_id(mta_store(a->x->mta));
     s->caller.kind = caller->kind;
@@ -138,49 +138,51 @@ int x400_slot_ask(struct x400_assoc *a, const struct x400_caller *caller)
     return X4_OK;
 }
 
-void x400_slot_release(struct x400_assoc *a)
+void x400_reservation_release(struct x400_assoc *a)
 {
-    struct x400_slot *s = a->slot;
+    struct x400_reservation *s = a->reservation;
 
     if (!s)
         return;
-    a->slot = NULL;
-    mta_refresh_cancel(&s->survey);
+    a->reservation = NULL;
+    mta_refresh_cancel(&s->partials);
     if (s->result == X4_OK)
         end_call(a->x, s->id);
-    if (s->step == SLOT_ASKED)
+    if (s->step == RESERVATION_ASKED)
         s->a = NULL;
     else
         free(s);
 }
 
-static void ask_again_later(struct x400_slot *s)
+static void ask_again_later(struct x400_reservation *s)
 {
     struct x400_connector *c = s->a->connector;
 
-    if (s->tries == 1 && !x400_make_room(c->x, c))
+    if (s->tries == 1 && !x400_end_idle_incoming(c->x, c))
         mta_notify_about(c->x->mta, c->base.queue, STORE_NOTIFY_CROWDED, 0);
-    s->step = SLOT_TO_ASK;
+    s->step = RESERVATION_TO_ASK;
     s->ask_at = x400_now(c->x) + AGAIN_MS;
 }
 
-const struct x400_caller *x400_slot_poll(struct x400_assoc *a, int *error)
+const struct x400_caller *x400_reservation_poll(struct x400_assoc *a, int *error)
 {
-    struct x400_slot *s = a->slot;
+    struct x400_reservation *s = a->reservation;
 
-    if (s->step == SLOT_DONE || a->abort_why || a->refused_here)
+    if (s->step == RESERVATION_DONE || a->abort_why || a->refused_here)
         return NULL;
     if (mta_node_state(a->x->mta) != MTA_NODE_READY) {
         *error = X4_ESTATE;
         return &s->caller;
     }
-    if (s->step == SLOT_ANSWERED && s->result == X4_EBUSY && (s->tries == 1 || !s->last_try)) {
+    if (s->step == RESERVATION_ANSWERED && s->result == X4_EBUSY &&
+        (s->tries == 1 || !s->last_try)) {
         ask_again_later(s);
-    } else if (s->step == SLOT_ANSWERED && (s->result || !mta_refresh_is_awaited(&s->survey))) {
-        s->step = SLOT_DONE;
+    } else if (s->step == RESERVATION_ANSWERED &&
+               (s->result || !mta_refresh_is_awaited(&s->partials))) {
+        s->step = RESERVATION_DONE;
         *error = s->result;
         return &s->caller;
-    } else if (s->step == SLOT_TO_ASK && x400_now(a->x) >= s->ask_at) {
+    } else if (s->step == RESERVATION_TO_ASK && x400_now(a->x) >= s->ask_at) {
         ask(s);
     }
     return NULL;
@@ -189,7 +191,7 @@ const struct x400_caller *x400_slot_poll(struct x400_assoc *a, int *error)
 static bool is_held(const struct x400 *x, int64_t id)
 {
     LIST_FOR(struct x400_assoc, a, &x->associations, link) {
-        const struct x400_slot *s = a->slot;
+        const struct x400_reservation *s = a->reservation;
 
         if (s && s->id == id)
             return true;
@@ -197,7 +199,7 @@ static bool is_held(const struct x400 *x, int64_t id)
     return false;
 }
 
-void x400_slots_review(struct x400 *x, const struct store_poll *polled_state)
+void x400_reservations_audit(struct x400 *x, const struct store_poll *polled_state)
 {
     for (size_t i = 0; i < polled_state->call_count; i++) {
         const int64_t id = polled_state->calls[i].id;

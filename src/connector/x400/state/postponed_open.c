@@ -15,10 +15,10 @@ struct x400_postponed {
     struct stack_open open;
     struct buf bind;
     bool again; /* the last judgement has postponed it */
-    struct answer token, survey;
+    struct answer token, partials;
     uint8_t digest[TLS_DIGEST]; /* of the token that was asked about */
     struct x400_spending spending;
-    struct mta_refresh_wait survey_wait;
+    struct mta_refresh_wait partials_wait;
 };
 
 static void answered(void *ctx, int result)
@@ -45,9 +45,9 @@ static struct x400_postponed *postponed_new(struct x400_assoc *a, const struct s
     p->open = *open;
     p->open.bind = open->bind.len ? buf_view(&p->bind) : SLICE_NONE;
     p->open.recover = open->recover ? stack_origin(a->stack) : NULL;
-    p->token.a = p->survey.a = a;
+    p->token.a = p->partials.a = a;
     p->spending = (struct x400_spending){.done = answered, .ctx = &p->token};
-    p->survey_wait = (struct mta_refresh_wait){.done = answered, .ctx = &p->survey};
+    p->partials_wait = (struct mta_refresh_wait){.done = answered, .ctx = &p->partials};
     return p;
 }
 
@@ -72,7 +72,7 @@ void x400_postponed_free(struct x400_assoc *a)
         return;
     a->postponed = NULL;
     x400_cancel_spending(&p->spending);
-    mta_refresh_cancel(&p->survey_wait);
+    mta_refresh_cancel(&p->partials_wait);
     buf_wipe(&p->bind);
     free(p);
     link_defer_events(&a->line, false);
@@ -101,19 +101,19 @@ bool x400_await_token(struct x400_assoc *a, const struct stack_open *open,
     return true;
 }
 
-bool x400_await_survey(struct x400_assoc *a, const struct stack_open *open, int *result)
+bool x400_await_partials(struct x400_assoc *a, const struct stack_open *open, int *result)
 {
     struct x400_postponed *p = a->postponed;
 
-    if (!mta_node_ops(a->x->mta)->shares_partials || (p && p->survey.step == ANSWERED)) {
-        *result = p ? p->survey.result : X4_OK;
+    if (!mta_node_ops(a->x->mta)->shares_partials || (p && p->partials.step == ANSWERED)) {
+        *result = p ? p->partials.result : X4_OK;
         return false;
     }
     *result = X4_ENOMEM;
     if (!x400_postpone(a, open))
         return false;
-    a->postponed->survey.step = ASKED;
-    mta_in_refresh_partials(a->x->mta, &a->postponed->survey_wait);
+    a->postponed->partials.step = ASKED;
+    mta_in_refresh_partials(a->x->mta, &a->postponed->partials_wait);
     return true;
 }
 
@@ -122,7 +122,7 @@ void x400_postponed_poll(struct x400_assoc *a,
 {
     struct x400_postponed *p = a->postponed;
 
-    if (p->token.step == ASKED || p->survey.step == ASKED)
+    if (p->token.step == ASKED || p->partials.step == ASKED)
         return;
     p->again = false;
     judge(a, &p->open);

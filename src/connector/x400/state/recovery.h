@@ -8,7 +8,7 @@
 #include "store/note_fetch.h"
 
 /* A transfer that broke after a confirmed checkpoint. */
-struct x400_break {
+struct x400_resume_point {
     struct list link;
     int64_t item; /* that we sent; 0: we received */
     struct stack_mark mark;
@@ -30,22 +30,22 @@ enum x400_request { X400_RECOVER, X400_RESUME, X400_REQUESTS };
 
 /* Of a connector. */
 struct x400_recovery {
-    struct list breaks;      /* oldest first */
-    unsigned calls_due;      /* whatever is in the queue */
-    unsigned guesses;        /* recovers of unknown connections since the peer's last bind */
-    int64_t bookmarks_read;  /* 1 + the moves of the queue then; 0: never */
-    int64_t bookmarks_asked; /* the same, when the last fetch began */
-    unsigned window;         /* for our calls after breaks without progress; 0: the connector's */
-    int64_t window_until;    /* monotonic: the last such break is remembered so long */
-    struct x400_experience {
+    struct list breaks;   /* oldest first */
+    unsigned calls_due;   /* whatever is in the queue */
+    unsigned guesses;     /* recovers of unknown connections since the peer's last bind */
+    int64_t notes_read;   /* 1 + the moves of the queue then; 0: never */
+    int64_t notes_asked;  /* the same, when the last fetch began */
+    unsigned window;      /* for our calls after breaks without progress; 0: the connector's */
+    int64_t window_until; /* monotonic: the last such break is remembered so long */
+    struct x400_peer_history {
         bool granted;       /* the last time */
         unsigned refusals;  /* in a row */
         int64_t not_before; /* monotonic */
-    } experience[X400_REQUESTS];
+    } history[X400_REQUESTS];
 };
 
 /* One fetch serves all connectors. */
-struct x400_bookmark_reading {
+struct x400_checkpoint_fetch {
     struct store_note_fetch *fetch;
     int64_t not_before; /* monotonic: the store has not answered */
 };
@@ -63,7 +63,7 @@ struct x400_resuming {
     bool resumed;
     bool fetching;       /* what the peer resumes; the association's events wait for that */
     struct rt_point old; /* what it has called that */
-    struct mta_refresh_wait survey;
-    uint64_t bookmark;   /* the offset that the store has been given; 0: none */
-    int64_t bookmark_at; /* monotonic: no further one before */
+    struct mta_refresh_wait partials;
+    uint64_t noted_offset; /* the offset that the store has been given; 0: none */
+    int64_t next_note_at;  /* monotonic: no further one before */
 };

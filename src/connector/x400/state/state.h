@@ -31,14 +31,14 @@ enum {
 enum { X400_PLEASE_URGENT = 1, X400_PLEASE_NORMAL = 2, X400_PLEASE_NON_URGENT = 3 };
 
 /* Calls that fetch the mail of a peer that never calls: calling/mail_collection.c. */
-struct x400_collect {
+struct x400_collection {
     enum conf_schedule when;
     struct conf_week week; /* with CONF_TIMES */
     struct schedule_cache times;
     int64_t interval_ms;
-    bool ordered; /* an operator has asked for a collection */
-    bool rests;   /* the last one has ended, and interval_ms has to pass */
-    int64_t rests_since;
+    bool commanded;  /* an operator has asked for a collection */
+    bool is_waiting; /* the last one has ended, and interval_ms has to pass */
+    int64_t waiting_since;
     struct x400_assoc *with; /* NULL: no collection is under way */
     uint64_t before;         /* what that association had received when the collection began, */
     uint64_t before_turn;    /* and when the peer last got the turn */
@@ -56,7 +56,7 @@ struct x400_overtaking {
 };
 
 /* What a connector knows of the home of its queue, in an active/active cluster. */
-struct x400_residence {
+struct x400_queue_home {
     bool is_home;
     int64_t leave_by;      /* the queue is moving, and transfers are aborted then; 0: it stays */
     int64_t address_until; /* so long calls wait for their source address; 0: it is here */
@@ -88,10 +88,10 @@ struct x400_connector {
     char last_error[CONNECTOR_TEXT];
     json_t *failure;       /* of the last attempt; NULL: one has succeeded since */
     int64_t failing_since; /* wall */
-    struct x400_collect collect;
+    struct x400_collection collect;
     struct x400_overtaking overtaking;
     struct x400_recovery recovery;
-    struct x400_residence residence;
+    struct x400_queue_home home;
 };
 
 enum x400_state { X400_CONNECTING, X400_OPENING, X400_OPEN, X400_CLOSING };
@@ -101,16 +101,16 @@ struct x400_assoc {
     struct list in_connector; /* of connector, when known */
     struct x400 *x;
     struct x400_connector *connector;
-    struct connector_stack *called;   /* responder: the stack that was called */
-    struct guard_ticket ticket;       /* responder */
-    struct x400_slot *slot;           /* responder on a shared store */
-    struct x400_assoc **claim;        /* initiator there: no transfer yet, see initiator.c */
-    struct x400_postponed *postponed; /* its open, while that waits for the store */
+    struct connector_stack *called;       /* responder: the stack that was called */
+    struct guard_ticket ticket;           /* responder */
+    struct x400_reservation *reservation; /* responder on a shared store */
+    struct x400_assoc **claim;            /* initiator there: no transfer yet, see initiator.c */
+    struct x400_postponed *postponed;     /* its open, while that waits for the store */
     struct link line;
     struct stack *stack;       /* of line */
     struct tls_bundle *signer; /* of its strong bind, or NULL */
     uint32_t number;
-    bool review_due; /* files have been renewed since its certificates were checked */
+    bool recheck_due; /* files have been renewed since its certificates were checked */
     bool initiator, urgent;
     bool refused_here;     /* refused by us, and the reason is in the log */
     bool done_with;        /* aborted because it is idle, the only way for a responder to end it */
@@ -193,7 +193,7 @@ struct x400 {
     unsigned association_count; /* all, also those of callers not yet known */
     unsigned joined_count;      /* those that belong to a connector */
     uint32_t last_number;
-    struct x400_replay *replay;
+    struct x400_used_tokens *replay;
     uint64_t memory; /* of all stacks, octets */
     int64_t memory_told_until;
     enum x400_room room;
@@ -201,11 +201,11 @@ struct x400 {
     struct io_timer *room_timer;
     struct x400_ahead ahead;
     struct io_timer *names_timer;
-    int64_t names_at;   /* when it fires */
-    int64_t doubted_at; /* when all host names were last looked up ahead of time */
-    struct io_timer *review_timer;
+    int64_t names_at;         /* when it fires */
+    int64_t refreshed_all_at; /* when all host names were last looked up ahead of time */
+    struct io_timer *recheck_timer;
     struct x400_node node;
-    struct x400_bookmark_reading bookmarks;
+    struct x400_checkpoint_fetch checkpoint_fetch;
 };
 
 static inline int64_t x400_now(const struct x400 *x)
@@ -256,7 +256,7 @@ void x400_kick_limited(struct x400 *x);
 bool x400_assoc_can_send(const struct x400_assoc *a);
 bool x400_is_collecting(const struct x400_assoc *a);
 /* Is it to end as soon as it is idle, because the node drains or the queue moves away? */
-bool x400_must_go(const struct x400_assoc *a);
+bool x400_must_end(const struct x400_assoc *a);
 /* Notes that the peer wants the turn, with the priority of RT-TURN-PLEASE. */
 void x400_turn_please(struct x400_assoc *a, int64_t priority);
 /* Ends an idle association: releases it, after asking for the turn if necessary; or aborts it if
@@ -275,7 +275,7 @@ void x400_reception_stop_fetching(struct x400_assoc *a);
  * that of x400_spend_token(), or of mta_in_refresh_partials(). */
 bool x400_await_token(struct x400_assoc *a, const struct stack_open *open,
                       const uint8_t digest[TLS_DIGEST], int *result);
-bool x400_await_survey(struct x400_assoc *a, const struct stack_open *open, int *result);
+bool x400_await_partials(struct x400_assoc *a, const struct stack_open *open, int *result);
 /* Postpones the open until the association is polled next. Returns false if memory is lacking. */
 bool x400_postpone(struct x400_assoc *a, const struct stack_open *open);
 /* Has a postponed open judged again, unless the store has yet to answer. */
@@ -295,11 +295,11 @@ struct x400_caller {
 unsigned x400_incoming_limit(const struct x400_connector *c);
 /* Ends the incoming association of the connector, or with NULL of any, that has been idle longest.
  * Returns false if none has been idle for long enough. */
-bool x400_make_room(struct x400 *x, const struct x400_connector *c);
+bool x400_end_idle_incoming(struct x400 *x, const struct x400_connector *c);
 /* Begins to reserve a place under the limit of all nodes. X4_OK, X4_ENOMEM. */
-int x400_slot_ask(struct x400_assoc *a, const struct x400_caller *caller);
+int x400_reservation_ask(struct x400_assoc *a, const struct x400_caller *caller);
 /* Returns the caller when its bind is to be answered, with *error for x400_answer_bind(). */
-const struct x400_caller *x400_slot_poll(struct x400_assoc *a, int *error);
-void x400_slot_release(struct x400_assoc *a);
+const struct x400_caller *x400_reservation_poll(struct x400_assoc *a, int *error);
+void x400_reservation_release(struct x400_assoc *a);
 /* Deletes this node's reservations in the store that no association holds any more. */
-void x400_slots_review(struct x400 *x, const struct store_poll *polled_state);
+void x400_reservations_audit(struct x400 *x, const struct store_poll *polled_state);

@@ -24,7 +24,7 @@ enum spent_state {
 };
 
 struct x400_spent {
-    struct x400_replay *replay;
+    struct x400_used_tokens *replay;
     enum spent_state state;
     char key[KEY_SIZE];
     int64_t until_ms;
@@ -32,20 +32,20 @@ struct x400_spent {
     struct x400_spending *spending; /* that waits for the fetch, or NULL */
 };
 
-struct x400_replay {
+struct x400_used_tokens {
     struct store *store;
     unsigned references; /* its owner, and each commit */
     size_t oldest;
     struct x400_spent recent[X400_RECENT_TOKENS]; /* a ring */
 };
 
-static void release(struct x400_replay *r)
+static void release(struct x400_used_tokens *r)
 {
     if (--r->references == 0)
         free(r);
 }
 
-void x400_replay_free(struct x400_replay **replay)
+void x400_used_tokens_free(struct x400_used_tokens **replay)
 {
     if (!*replay)
         return;
@@ -79,7 +79,7 @@ static void write_note(struct x400_spent *token)
 
 /* A token leaves the memory only when a lookup would find it, or it is of no use any more. NULL:
  * there is no such place. */
-static struct x400_spent *free_place(struct x400_replay *r, int64_t now_ms)
+static struct x400_spent *free_place(struct x400_used_tokens *r, int64_t now_ms)
 {
     for (size_t tried = 0; tried < X400_RECENT_TOKENS; tried++) {
         struct x400_spent *old = &r->recent[r->oldest];
@@ -95,11 +95,11 @@ static struct x400_spent *free_place(struct x400_replay *r, int64_t now_ms)
     return NULL;
 }
 
-static int remember(struct x400_replay **replay, struct mta *mta, const uint8_t digest[TLS_DIGEST],
-                    struct x400_spent **out)
+static int remember(struct x400_used_tokens **replay, struct mta *mta,
+                    const uint8_t digest[TLS_DIGEST], struct x400_spent **out)
 {
     struct x400_spent token = {.until_ms = mta_wall(mta) + KEEP_MS};
-    struct x400_replay *r = *replay ? *replay : calloc(1, sizeof(*r));
+    struct x400_used_tokens *r = *replay ? *replay : calloc(1, sizeof(*r));
 
     if (!r)
         return X4_ENOMEM;
@@ -138,8 +138,8 @@ static void looked_up(void *ctx, int result, struct store_notes notes)
     spending->done(spending->ctx, notes.count ? X4_EEXIST : result);
 }
 
-int x400_spend_token(struct x400_replay **replay, struct mta *mta, const uint8_t digest[TLS_DIGEST],
-                     struct x400_spending *spending)
+int x400_spend_token(struct x400_used_tokens **replay, struct mta *mta,
+                     const uint8_t digest[TLS_DIGEST], struct x400_spending *spending)
 {
     struct store_note_range range = {.topic = TOPIC};
     struct x400_spent *token;
@@ -164,7 +164,7 @@ void x400_cancel_spending(struct x400_spending *spending)
     spending->token = NULL;
 }
 
-int x400_spend_own_token(struct x400_replay **replay, struct mta *mta,
+int x400_spend_own_token(struct x400_used_tokens **replay, struct mta *mta,
                          const uint8_t digest[TLS_DIGEST])
 {
     struct x400_spent *token;

@@ -9,7 +9,7 @@
 
 enum { X400_RECENT_TOKENS = 2048 };
 
-struct x400_replay;
+struct x400_used_tokens;
 
 /* A token that is being looked up in the store. The caller fills the first two members, and keeps
  * the struct until done() is called or it is cancelled. */
@@ -22,14 +22,14 @@ struct x400_spending {
 /* Uses a token up. *replay is made if it is NULL. X4_OK: spending->done() will get the result;
  * anything else is the result. X4_EEXIST: the token has been used before. Other errors: that is not
  * known, or could not be remembered. */
-int x400_spend_token(struct x400_replay **replay, struct mta *mta, const uint8_t digest[TLS_DIGEST],
-                     struct x400_spending *spending);
+int x400_spend_token(struct x400_used_tokens **replay, struct mta *mta,
+                     const uint8_t digest[TLS_DIGEST], struct x400_spending *spending);
 /* done() will not be called, but the token is used up all the same. */
 void x400_cancel_spending(struct x400_spending *spending);
 /* Uses up a token that we have just made, which therefore need not be looked up. */
-int x400_spend_own_token(struct x400_replay **replay, struct mta *mta,
+int x400_spend_own_token(struct x400_used_tokens **replay, struct mta *mta,
                          const uint8_t digest[TLS_DIGEST]);
 /* On a shared store another node may be spending the same token. The commit of this transaction
  * decides: X4_EEXIST. */
 void x400_claim_token(struct store_txn *txn, struct mta *mta, const uint8_t digest[TLS_DIGEST]);
-void x400_replay_free(struct x400_replay **replay);
+void x400_used_tokens_free(struct x400_used_tokens **replay);

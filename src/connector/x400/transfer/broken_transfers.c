@@ -16,40 +16,41 @@ enum {
     NOT_ASKED_S = 3600,
 };
 
-struct mta_item *x400_break_item(const struct x400_connector *c, const struct x400_break *b)
+struct mta_item *x400_resume_point_item(const struct x400_connector *c,
+                                        const struct x400_resume_point *b)
 {
     struct mta_item *item = mta_find_item(c->x->mta, b->item);
 
     return item && item->queue == c->base.queue ? item : NULL;
 }
 
-struct x400_break *x400_break_of(const struct x400_connector *c, int64_t item)
+struct x400_resume_point *x400_resume_point_of(const struct x400_connector *c, int64_t item)
 {
-    LIST_FOR(struct x400_break, b, &c->recovery.breaks, link) {
+    LIST_FOR(struct x400_resume_point, b, &c->recovery.breaks, link) {
         if (item && b->item == item)
             return b;
     }
     return NULL;
 }
 
-void x400_break_free(struct x400_break *b)
+void x400_resume_point_free(struct x400_resume_point *b)
 {
     if (b)
         list_remove(&b->link);
     free(b);
 }
 
-void x400_break_end(struct x400_connector *c, struct x400_break *b)
+void x400_resume_point_end(struct x400_connector *c, struct x400_resume_point *b)
 {
     if (b && b->item)
-        x400_bookmark_delete(c, b->item);
-    x400_break_free(b);
+        x400_checkpoint_note_delete(c, b->item);
+    x400_resume_point_free(b);
 }
 
-void x400_breaks_free(struct x400_connector *c)
+void x400_resume_points_free(struct x400_connector *c)
 {
-    LIST_FOR_SAFE(struct x400_break, b, &c->recovery.breaks, link)
-        x400_break_free(b);
+    LIST_FOR_SAFE(struct x400_resume_point, b, &c->recovery.breaks, link)
+        x400_resume_point_free(b);
 }
 
 static void make_room(struct x400_connector *c)
@@ -61,7 +62,7 @@ static void make_room(struct x400_connector *c)
         count++;
     }
     if (count >= BREAKS_MAX)
-        x400_break_free(LIST_ITEM(c->recovery.breaks.next, struct x400_break, link));
+        x400_resume_point_free(LIST_ITEM(c->recovery.breaks.next, struct x400_resume_point, link));
 }
 
 /* A break costs up to a window of octets, so that should be a small part of what the line carries
@@ -96,7 +97,7 @@ void x400_window_narrow(const struct x400_assoc *a)
                                NARROW_MS;
 }
 
-unsigned x400_window_for(const struct x400_connector *c, const struct x400_break *b)
+unsigned x400_window_for(const struct x400_connector *c, const struct x400_resume_point *b)
 {
     unsigned window = x400_now(c->x) < c->recovery.window_until ? c->recovery.window : 0;
 
@@ -105,7 +106,7 @@ unsigned x400_window_for(const struct x400_connector *c, const struct x400_break
     return window < c->profile.window ? window : 0;
 }
 
-void x400_break_move(struct x400_break *b, const struct x400_assoc *a)
+void x400_resume_point_move(struct x400_resume_point *b, const struct x400_assoc *a)
 {
     b->initiator = a->initiator;
     b->origin = *stack_origin(a->stack);
@@ -113,18 +114,18 @@ void x400_break_move(struct x400_break *b, const struct x400_assoc *a)
     memcpy(b->stamp, a->resuming.stamp, sizeof(b->stamp));
 }
 
-struct x400_break x400_break_now(const struct x400_assoc *a, int64_t item)
+struct x400_resume_point x400_resume_point_now(const struct x400_assoc *a, int64_t item)
 {
-    struct x400_break b = {.item = item, .mode = a->mode, .window = suitable_window(a)};
+    struct x400_resume_point b = {.item = item, .mode = a->mode, .window = suitable_window(a)};
 
-    x400_break_move(&b, a);
+    x400_resume_point_move(&b, a);
     return b;
 }
 
 /* In place of an earlier one of the item. NULL: no memory. */
-static struct x400_break *add(struct x400_connector *c, const struct x400_break *from)
+static struct x400_resume_point *add(struct x400_connector *c, const struct x400_resume_point *from)
 {
-    struct x400_break *b = x400_break_of(c, from->item);
+    struct x400_resume_point *b = x400_resume_point_of(c, from->item);
 
     if (b) {
         list_remove(&b->link);
@@ -139,16 +140,16 @@ static struct x400_break *add(struct x400_connector *c, const struct x400_break 
     return b;
 }
 
-struct x400_break *x400_break_new(struct x400_assoc *a, int64_t item)
+struct x400_resume_point *x400_resume_point_new(struct x400_assoc *a, int64_t item)
 {
-    const struct x400_break b = x400_break_now(a, item);
+    const struct x400_resume_point b = x400_resume_point_now(a, item);
 
     return add(a->connector, &b);
 }
 
-void x400_break_restore(struct x400_connector *c, const struct x400_break *stored)
+void x400_resume_point_restore(struct x400_connector *c, const struct x400_resume_point *stored)
 {
-    struct x400_break *b = add(c, stored);
+    struct x400_resume_point *b = add(c, stored);
 
     if (!b)
         return;
@@ -156,9 +157,9 @@ void x400_break_restore(struct x400_connector *c, const struct x400_break *store
     b->recover = b->initiator;
 }
 
-void x400_break_release(struct x400_connector *c, const struct x400_break *b)
+void x400_resume_point_release(struct x400_connector *c, const struct x400_resume_point *b)
 {
-    struct mta_item *item = x400_break_item(c, b);
+    struct mta_item *item = x400_resume_point_item(c, b);
 
     if (!item || item->place != MTA_PLACE_WAITING || item->next_ms != b->held_until)
         return;
@@ -171,17 +172,17 @@ void x400_break_release(struct x400_connector *c, const struct x400_break *b)
 bool x400_may_ask(const struct x400_connector *c, enum x400_request request)
 {
     return !c->base.removed && c->profile.resumes &&
-           x400_now(c->x) >= c->recovery.experience[request].not_before;
+           x400_now(c->x) >= c->recovery.history[request].not_before;
 }
 
 void x400_peer_granted(struct x400_connector *c, enum x400_request request)
 {
-    c->recovery.experience[request] = (struct x400_experience){.granted = true};
+    c->recovery.history[request] = (struct x400_peer_history){.granted = true};
 }
 
 void x400_peer_refused(struct x400_connector *c, enum x400_request request)
 {
-    struct x400_experience *e = &c->recovery.experience[request];
+    struct x400_peer_history *e = &c->recovery.history[request];
 
     e->granted = false;
     if (++e->refusals < REFUSALS_THAT_TELL || !x400_may_ask(c, request))

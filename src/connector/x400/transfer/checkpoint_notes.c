@@ -91,7 +91,7 @@ static bool read_connection(const json_t *json, struct rt_connection *id)
 
 #define FORMAT "{s:s, s:I, s:o, s:o, s:I, s:I, s:o, s:o, s:o, s:o, s:i, s:b, s:b, s:i}"
 
-static json_t *break_json(const struct x400_connector *c, const struct x400_break *b)
+static json_t *point_json(const struct x400_connector *c, const struct x400_resume_point *b)
 {
     const struct rt_point *p = &b->mark.point;
 
@@ -105,7 +105,7 @@ static json_t *break_json(const struct x400_connector *c, const struct x400_brea
 }
 
 /* False: it is another connector's, or cannot be read. */
-static bool read_break(const struct x400_connector *c, json_t *json, struct x400_break *b)
+static bool read_point(const struct x400_connector *c, json_t *json, struct x400_resume_point *b)
 {
     json_t *connection, *activity, *copy, *stamp, *origin, *last;
     json_int_t item, serial, offset;
@@ -118,7 +118,7 @@ static bool read_break(const struct x400_connector *c, json_t *json, struct x400
                     &initiator, "ended", &ended, "window", &window) ||
         !conf_dn_equal(dn, c->base.dn) || item <= 0)
         return false;
-    *b = (struct x400_break){
+    *b = (struct x400_resume_point){
         .item = item,
         .mark = {.point.serial = (uint32_t)serial, .offset = (uint64_t)offset},
         .mode = (enum stack_mode)mode,
@@ -135,9 +135,9 @@ static bool read_break(const struct x400_connector *c, json_t *json, struct x400
 
 /* ---- writing --------------------------------------------------------------------------------- */
 
-void x400_bookmark_put(struct x400_connector *c, const struct x400_break *b)
+void x400_checkpoint_note_put(struct x400_connector *c, const struct x400_resume_point *b)
 {
-    json_t *json = break_json(c, b);
+    json_t *json = point_json(c, b);
     char *text = json ? json_dumps(json, JSON_COMPACT) : NULL;
     struct store_txn *txn = text ? store_begin(mta_store(c->x->mta)) : NULL;
     char space[KEY];
@@ -152,7 +152,7 @@ void x400_bookmark_put(struct x400_connector *c, const struct x400_break *b)
     json_decref(json);
 }
 
-void x400_bookmark_delete(struct x400_connector *c, int64_t item)
+void x400_checkpoint_note_delete(struct x400_connector *c, int64_t item)
 {
     struct store_txn *txn = store_begin(mta_store(c->x->mta));
     char space[KEY];
@@ -163,29 +163,29 @@ void x400_bookmark_delete(struct x400_connector *c, int64_t item)
     store_commit(&txn, NULL, NULL);
 }
 
-void x400_bookmark_begin(struct x400_assoc *a)
+void x400_checkpoint_note_begin(struct x400_assoc *a)
 {
-    a->resuming.bookmark = a->out_offset;
-    a->resuming.bookmark_at = x400_now(a->x) + EVERY_MS;
+    a->resuming.noted_offset = a->out_offset;
+    a->resuming.next_note_at = x400_now(a->x) + EVERY_MS;
 }
 
-int64_t x400_bookmark_look(struct x400_assoc *a)
+int64_t x400_checkpoint_note_update(struct x400_assoc *a)
 {
     struct stack_mark mark;
-    struct x400_break b;
+    struct x400_resume_point b;
 
     if (!a->resuming.sends || a->resuming.ambiguous || !stack_confirmed(a->stack, &mark) ||
-        mark.offset == a->resuming.bookmark || !x400_may_ask(a->connector, X400_RESUME))
+        mark.offset == a->resuming.noted_offset || !x400_may_ask(a->connector, X400_RESUME))
         return INT64_MAX;
-    if (x400_now(a->x) < a->resuming.bookmark_at)
-        return a->resuming.bookmark_at;
-    b = x400_break_now(a, mta_out_item(a->out)->id);
+    if (x400_now(a->x) < a->resuming.next_note_at)
+        return a->resuming.next_note_at;
+    b = x400_resume_point_now(a, mta_out_item(a->out)->id);
     b.mark = mark;
     b.ended = x400_resume_end_has_left(a);
     if (mta_out_fingerprint(a->out, b.copy) == X4_OK)
-        x400_bookmark_put(a->connector, &b);
-    a->resuming.bookmark = mark.offset;
-    a->resuming.bookmark_at = x400_now(a->x) + EVERY_MS;
+        x400_checkpoint_note_put(a->connector, &b);
+    a->resuming.noted_offset = mark.offset;
+    a->resuming.next_note_at = x400_now(a->x) + EVERY_MS;
     return INT64_MAX;
 }
 
@@ -196,16 +196,16 @@ static int64_t ownership_number(const struct x400_connector *c)
     return c->base.queue->ownership.moves + 1;
 }
 
-static bool needs_bookmarks(const struct x400_connector *c)
+static bool needs_notes(const struct x400_connector *c)
 {
-    return c->recovery.bookmarks_read != ownership_number(c) && !c->base.removed &&
+    return c->recovery.notes_read != ownership_number(c) && !c->base.removed &&
            mta_may_send(c->x->mta, c->base.queue);
 }
 
 /* If its queue has moved since the fetch began, another home may have written newer ones. */
 static bool is_served_by_fetch(const struct x400_connector *c)
 {
-    return needs_bookmarks(c) && c->recovery.bookmarks_asked == ownership_number(c);
+    return needs_notes(c) && c->recovery.notes_asked == ownership_number(c);
 }
 
 static void restore(struct x400 *x, const struct store_note *note)
@@ -213,10 +213,10 @@ static void restore(struct x400 *x, const struct store_note *note)
     json_t *json = x4_json_parse(note->json);
     const char *dn = json_string_value(json_object_get(json, "connector"));
     struct x400_connector *c = dn ? x400_find(x, dn) : NULL;
-    struct x400_break b;
+    struct x400_resume_point b;
 
-    if (c && is_served_by_fetch(c) && read_break(c, json, &b))
-        x400_break_restore(c, &b);
+    if (c && is_served_by_fetch(c) && read_point(c, json, &b))
+        x400_resume_point_restore(c, &b);
     json_decref(json);
 }
 
@@ -228,12 +228,12 @@ static void fetched(void *ctx, int result, struct store_notes notes)
     for (size_t i = 0; i < notes.count; i++)
         restore(x, &notes.note[i]);
     if (result == X4_EAGAIN)
-        x->bookmarks.not_before = x400_now(x) + AGAIN_MS;
+        x->checkpoint_fetch.not_before = x400_now(x) + AGAIN_MS;
     LIST_FOR(struct x400_connector, c, &x->connectors, link) {
-        if (c->recovery.bookmarks_read != ownership_number(c))
+        if (c->recovery.notes_read != ownership_number(c))
             connector_kick(&c->base);
         if (result != X4_EAGAIN && is_served_by_fetch(c))
-            c->recovery.bookmarks_read = ownership_number(c);
+            c->recovery.notes_read = ownership_number(c);
     }
     LIST_FOR(struct x400_assoc, a, &x->associations, link) {
         if (a->postponed)
@@ -246,20 +246,20 @@ static void fetch(struct x400 *x)
     const struct store_note_range all = {.topic = TOPIC};
 
     LIST_FOR(struct x400_connector, c, &x->connectors, link)
-        c->recovery.bookmarks_asked = needs_bookmarks(c) ? ownership_number(c) : 0;
-    if (store_fetch_notes(mta_store(x->mta), &all, fetched, x, &x->bookmarks.fetch))
+        c->recovery.notes_asked = needs_notes(c) ? ownership_number(c) : 0;
+    if (store_fetch_notes(mta_store(x->mta), &all, fetched, x, &x->checkpoint_fetch.fetch))
         fetched(x, X4_ENOMEM, (struct store_notes){.count = 0});
 }
 
-bool x400_await_bookmarks(struct x400_connector *c)
+bool x400_await_checkpoints(struct x400_connector *c)
 {
     struct x400 *x = c->x;
 
-    if (!needs_bookmarks(c))
+    if (!needs_notes(c))
         return false;
-    if (x400_now(x) < x->bookmarks.not_before)
-        x->io->ops->timer_set(c->base.timer, x->bookmarks.not_before - x400_now(x));
-    else if (!x->bookmarks.fetch)
+    if (x400_now(x) < x->checkpoint_fetch.not_before)
+        x->io->ops->timer_set(c->base.timer, x->checkpoint_fetch.not_before - x400_now(x));
+    else if (!x->checkpoint_fetch.fetch)
         fetch(x);
-    return needs_bookmarks(c);
+    return needs_notes(c);
 }

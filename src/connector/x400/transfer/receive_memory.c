@@ -14,7 +14,7 @@ enum {
     RECEPTION = 4 * LIMIT_CHUNK,
     QUARTERS_FULL = 3, /* of receive-memory are in use: new transfers wait */
     QUARTERS_FREE = 2, /* until no more than this is in use */
-    PATIENCE_MS = 10 * 1000,
+    WAIT_MS = 10 * 1000,
 };
 
 static uint64_t quarters(const struct x400 *x, unsigned count)
@@ -37,7 +37,7 @@ void x400_assoc_room_changed(struct x400_assoc *a)
 static void enter(struct x400 *x, enum x400_room room)
 {
     x->room = room;
-    x->io->ops->timer_set(x->room_timer, room == X400_NO_ROOM ? PATIENCE_MS : -1);
+    x->io->ops->timer_set(x->room_timer, room == X400_NO_ROOM ? WAIT_MS : -1);
     LIST_FOR(struct x400_assoc, a, &x->associations, link)
         x400_assoc_room_changed(a);
 }
@@ -75,7 +75,7 @@ void x400_room_leave(struct x400_assoc *a)
     set_aside(a, 0);
 }
 
-int x400_receive_limit_init(struct x400 *x)
+int x400_room_init(struct x400 *x)
 {
     x->room_timer = x->io->ops->timer_new(x->io, waited_long_enough, x);
     return x->room_timer ? X4_OK : X4_ENOMEM;

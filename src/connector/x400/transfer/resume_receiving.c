@@ -161,7 +161,7 @@ static int resume(struct x400_assoc *a)
     return mta_in_resume(a->in, &key, old->serial, &how);
 }
 
-static void surveyed(void *a, int result)
+static void partials_refreshed(void *a, int result)
 {
     const int error = result ? result : resume(a);
 
@@ -174,12 +174,12 @@ static void fetch_old(struct x400_assoc *a, const struct rt_point *old)
 {
     a->resuming.old = *old;
     a->resuming.fetching = true;
-    a->resuming.survey = (struct mta_refresh_wait){.done = surveyed, .ctx = a};
+    a->resuming.partials = (struct mta_refresh_wait){.done = partials_refreshed, .ctx = a};
     link_defer_events(&a->line, true);
     if (mta_node_ops(a->x->mta)->shares_partials)
-        mta_in_refresh_partials(a->x->mta, &a->resuming.survey);
+        mta_in_refresh_partials(a->x->mta, &a->resuming.partials);
     else
-        surveyed(a, X4_OK);
+        partials_refreshed(a, X4_OK);
 }
 
 void x400_reception_begin(struct x400_assoc *a, const struct rt_point *old)
@@ -205,7 +205,7 @@ void x400_reception_lost(struct x400_assoc *a)
     struct x400_connector *c = a->connector;
     const bool worth_a_call =
         a->in && a->initiator && (a->resuming.advanced || a->resuming.resumed);
-    struct x400_break *b = worth_a_call ? x400_break_new(a, 0) : NULL;
+    struct x400_resume_point *b = worth_a_call ? x400_resume_point_new(a, 0) : NULL;
 
     if (a->in && a->checkpoint && !a->abort_why && !(a->resuming.resumed && a->resuming.advanced))
         x400_window_narrow(a);

@@ -15,21 +15,21 @@ enum {
     SEQUENCE_ERROR = 3,         /* reason of an exception report */
 };
 
-static struct x400_break *own_break(const struct x400_assoc *a)
+static struct x400_resume_point *own_point(const struct x400_assoc *a)
 {
-    return x400_break_of(a->connector, mta_out_item(a->out)->id);
+    return x400_resume_point_of(a->connector, mta_out_item(a->out)->id);
 }
 
 /* The transfer is over, and will not be resumed. */
 static void forget(struct x400_assoc *a)
 {
-    struct x400_break *b = own_break(a);
+    struct x400_resume_point *b = own_point(a);
 
     if (b)
-        x400_break_end(a->connector, b);
-    else if (a->resuming.bookmark)
-        x400_bookmark_delete(a->connector, mta_out_item(a->out)->id);
-    a->resuming.bookmark = 0;
+        x400_resume_point_end(a->connector, b);
+    else if (a->resuming.noted_offset)
+        x400_checkpoint_note_delete(a->connector, mta_out_item(a->out)->id);
+    a->resuming.noted_offset = 0;
 }
 
 static void start_again(struct x400_assoc *a, const char *why)
@@ -55,8 +55,8 @@ static bool is_next(const struct x400_assoc *a, const struct mta_item *item)
 
 struct mta_item *x400_resume_take(struct x400_assoc *a)
 {
-    const struct x400_break *b = x400_break_of(a->connector, a->resuming.item);
-    struct mta_item *item = b ? x400_break_item(a->connector, b) : NULL;
+    const struct x400_resume_point *b = x400_resume_point_of(a->connector, a->resuming.item);
+    struct mta_item *item = b ? x400_resume_point_item(a->connector, b) : NULL;
 
     a->resuming.item = 0;
     if (!item || item->place != MTA_PLACE_READY || item->unoffered || item->uncleared ||
@@ -71,7 +71,7 @@ struct mta_item *x400_resume_take(struct x400_assoc *a)
 }
 
 /* NULL: nothing speaks against resuming. */
-static const char *obstacle(const struct x400_assoc *a, const struct x400_break *b)
+static const char *obstacle(const struct x400_assoc *a, const struct x400_resume_point *b)
 {
     uint8_t copy[MTA_DIGEST];
 
@@ -87,11 +87,11 @@ static const char *obstacle(const struct x400_assoc *a, const struct x400_break 
 int x400_resume_or_start(struct x400_assoc *a)
 {
     const uint64_t len = mta_out_len(a->out);
-    struct x400_break *b;
+    struct x400_resume_point *b;
     const char *why;
     int error;
 
-    b = own_break(a);
+    b = own_point(a);
     why = b ? obstacle(a, b) : NULL;
     a->resuming.resumed = b && !why;
     stack_allow_interrupt(a->stack, x400_may_ask(a->connector, X400_RESUME));
@@ -109,7 +109,7 @@ int x400_resume_or_start(struct x400_assoc *a)
         error = stack_transfer(a->stack, len, x400_now(a->x));
     }
     a->resuming.sends = !error;
-    x400_bookmark_begin(a);
+    x400_checkpoint_note_begin(a);
     return error;
 }
 
@@ -131,35 +131,35 @@ void x400_resume_discarded(struct x400_assoc *a)
 
 bool x400_resume_end_has_left(const struct x400_assoc *a)
 {
-    const struct x400_break *b = own_break(a);
+    const struct x400_resume_point *b = own_point(a);
 
     return a->out_offset == mta_out_len(a->out) || (b && b->ended);
 }
 
 /* NULL: no checkpoint was confirmed in this activity, or it is not to be resumed. */
-static struct x400_break *note_progress(struct x400_assoc *a)
+static struct x400_resume_point *note_progress(struct x400_assoc *a)
 {
-    struct x400_break *b;
+    struct x400_resume_point *b;
     struct stack_mark mark;
 
     if (!stack_confirmed(a->stack, &mark))
         return NULL;
     if (a->resuming.resumed)
         x400_peer_granted(a->connector, X400_RESUME);
-    b = x400_break_new(a, mta_out_item(a->out)->id);
+    b = x400_resume_point_new(a, mta_out_item(a->out)->id);
     if (!b || a->resuming.ambiguous || !x400_may_ask(a->connector, X400_RESUME) ||
         mta_out_fingerprint(a->out, b->copy)) {
-        x400_break_end(a->connector, b);
+        x400_resume_point_end(a->connector, b);
         return NULL;
     }
     b->mark = mark;
     b->ended = a->out_offset == mta_out_len(a->out);
-    x400_bookmark_put(a->connector, b);
+    x400_checkpoint_note_put(a->connector, b);
     return b;
 }
 
 /* Puts the item back without counting an attempt. False: it has begun at octet 0 once too often. */
-static bool hold(struct x400_assoc *a, struct x400_break *b, const char *text)
+static bool hold(struct x400_assoc *a, struct x400_resume_point *b, const char *text)
 {
     const int64_t longest = a->connector->profile.recovery_ms;
     const struct mta_failed failed = {.what = MTA_FAIL_RETRY,
@@ -179,7 +179,7 @@ static bool hold(struct x400_assoc *a, struct x400_break *b, const char *text)
 /* The peer refuses the resumption, which says nothing about the message. */
 static void fall_back(struct x400_assoc *a, const char *text)
 {
-    const struct x400_break *b = own_break(a);
+    const struct x400_resume_point *b = own_point(a);
     const bool maybe_outdated = b && b->restored;
 
     start_again(a, text);
@@ -192,13 +192,13 @@ static void fall_back(struct x400_assoc *a, const char *text)
 
 bool x400_resume_failed(struct x400_assoc *a, const struct stack_failure *f)
 {
-    struct x400_break *b = f->interrupted ? note_progress(a) : own_break(a);
+    struct x400_resume_point *b = f->interrupted ? note_progress(a) : own_point(a);
 
     if (f->interrupted) {
         if (!b || !hold(a, b, f->text))
             return false;
         a->resuming.item = b->item;
-        x400_break_release(a->connector, b);
+        x400_resume_point_release(a->connector, b);
         return true;
     }
     if (!a->resuming.resumed || f->reason < 0) {
@@ -215,7 +215,7 @@ bool x400_resume_failed(struct x400_assoc *a, const struct stack_failure *f)
 
 /* The association ended before the peer had confirmed anything of a resumption. Was that its
  * answer? */
-static bool is_refusal(const struct x400_assoc *a, const struct x400_break *b,
+static bool is_refusal(const struct x400_assoc *a, const struct x400_resume_point *b,
                        const struct stack_abort *abort)
 {
     if (!abort || a->abort_why)
@@ -223,7 +223,7 @@ static bool is_refusal(const struct x400_assoc *a, const struct x400_break *b,
     if (abort->by_peer && abort->layer != STACK_LAYER_TRANSPORT &&
         abort->reason != RT_ABORT_TEMPORARY_PROBLEM)
         return true;
-    if (a->connector->recovery.experience[X400_RESUME].granted)
+    if (a->connector->recovery.history[X400_RESUME].granted)
         return b->fruitless >= FRUITLESS_MAX_GRANTED;
     return !abort->by_peer || b->fruitless >= FRUITLESS_MAX;
 }
@@ -231,13 +231,13 @@ static bool is_refusal(const struct x400_assoc *a, const struct x400_break *b,
 static bool lost_without_progress(struct x400_assoc *a, const struct stack_abort *abort,
                                   const char *text)
 {
-    struct x400_break *b = own_break(a);
+    struct x400_resume_point *b = own_point(a);
 
     if (!b)
         return false;
     b->fruitless++;
     b->ended |= a->out_offset == mta_out_len(a->out);
-    x400_break_move(b, a); /* the former association may be alive again */
+    x400_resume_point_move(b, a); /* the former association may be alive again */
     b->recover = a->initiator;
     if (!is_refusal(a, b, abort))
         return false;
@@ -248,7 +248,7 @@ static bool lost_without_progress(struct x400_assoc *a, const struct stack_abort
 /* The line broke after checkpoints had left, but before one was confirmed. */
 static bool was_in_vain(const struct x400_assoc *a, const struct stack_abort *abort)
 {
-    const struct x400_break *b = a->resuming.resumed ? own_break(a) : NULL;
+    const struct x400_resume_point *b = a->resuming.resumed ? own_point(a) : NULL;
     struct stack_mark mark;
 
     return abort && abort->layer == STACK_LAYER_TRANSPORT && !stack_confirmed(a->stack, &mark) &&
@@ -258,7 +258,7 @@ static bool was_in_vain(const struct x400_assoc *a, const struct stack_abort *ab
 bool x400_resume_lost(struct x400_assoc *a, const struct stack_abort *abort, const char *text)
 {
     struct x400_connector *c = a->connector;
-    struct x400_break *b;
+    struct x400_resume_point *b;
 
     if (!a->resuming.sends || c->base.removed)
         return false;

@@ -26,7 +26,7 @@ void x400_assoc_free(struct x400_assoc *a)
     x400_collect_lost(a, "it ended");
     x400_receive_dropped(a);
     x400_postponed_free(a);
-    x400_slot_release(a);
+    x400_reservation_release(a);
     if (a->claim) {
         *a->claim = NULL;
         x400_connector_hung_up(c); /* or a peer that hangs up at once is called without pause */

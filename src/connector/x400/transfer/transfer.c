@@ -86,7 +86,7 @@ void x400_send_next(struct x400_assoc *a)
 
     if (!a->connector || a->connector->base.removed || !a->connector->profile.enabled ||
         !connector_sendable(&a->connector->base) ||
-        (a->initiator && x400_off_hours(a->connector)) || x400_await_bookmarks(a->connector))
+        (a->initiator && x400_off_hours(a->connector)) || x400_await_checkpoints(a->connector))
         return;
     while (x400_assoc_can_send(a) && x400_trust_holds(a) && !x400_peer_comes_first(a) &&
            others < OTHERS_AT_ONCE && (item = take(a, &in_turn)) != NULL) {
@@ -170,9 +170,9 @@ void x400_send_poll(struct x400_assoc *a)
         link_wake(&a->line);
 }
 
-int64_t x400_send_look(struct x400_assoc *a)
+int64_t x400_send_check(struct x400_assoc *a)
 {
-    int64_t bookmark_at;
+    int64_t next_note_at;
 
     if (!a->out)
         return INT64_MAX;
@@ -180,8 +180,8 @@ int64_t x400_send_look(struct x400_assoc *a)
         a->out_long_at = INT64_MAX;
         connector_kick(&a->connector->base);
     }
-    bookmark_at = x400_bookmark_look(a);
-    return bookmark_at < a->out_long_at ? bookmark_at : a->out_long_at;
+    next_note_at = x400_checkpoint_note_update(a);
+    return next_note_at < a->out_long_at ? next_note_at : a->out_long_at;
 }
 
 void x400_send_done(struct x400_assoc *a)

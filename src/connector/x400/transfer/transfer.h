@@ -28,7 +28,7 @@ void x400_send_segment(struct x400_assoc *a, size_t want);
 /* Sends a segment that was put off, if the store allows it now. */
 void x400_send_poll(struct x400_assoc *a);
 /* Does what is due when a transfer takes its time. Returns when to call it again, monotonic. */
-int64_t x400_send_look(struct x400_assoc *a);
+int64_t x400_send_check(struct x400_assoc *a);
 void x400_send_done(struct x400_assoc *a);
 void x400_send_failed(struct x400_assoc *a, const struct stack_failure *failure);
 /* The association ended during a transfer. */
@@ -96,7 +96,7 @@ void x400_overtaking_end(struct x400_assoc *a, bool broke);
 
 /* ---- receive_memory.c ------------------------------------------------------------------------ */
 
-int x400_receive_limit_init(struct x400 *x); /* X4_ENOMEM */
+int x400_room_init(struct x400 *x); /* X4_ENOMEM */
 /* Reserves memory for what the association receives. Other associations may have to wait then. */
 void x400_room_look(struct x400_assoc *a);
 /* Releases the memory when the association ends. */
@@ -108,28 +108,29 @@ void x400_assoc_room_changed(struct x400_assoc *a);
 
 /* Notes a break of this association, in place of an earlier one of the item. Returns NULL if memory
  * is lacking. */
-struct x400_break *x400_break_new(struct x400_assoc *a, int64_t item);
+struct x400_resume_point *x400_resume_point_new(struct x400_assoc *a, int64_t item);
 /* The same for one that was read from the store. */
-void x400_break_restore(struct x400_connector *c, const struct x400_break *stored);
+void x400_resume_point_restore(struct x400_connector *c, const struct x400_resume_point *stored);
 /* What a break of the association would be now, without mark and copy. */
-struct x400_break x400_break_now(const struct x400_assoc *a, int64_t item);
+struct x400_resume_point x400_resume_point_now(const struct x400_assoc *a, int64_t item);
 /* Makes this association the one that is to be recovered for the break. */
-void x400_break_move(struct x400_break *b, const struct x400_assoc *a);
+void x400_resume_point_move(struct x400_resume_point *b, const struct x400_assoc *a);
 /* Returns NULL if the item has none. */
-struct x400_break *x400_break_of(const struct x400_connector *c, int64_t item);
+struct x400_resume_point *x400_resume_point_of(const struct x400_connector *c, int64_t item);
 /* Returns NULL if the item has left the connector's queue. */
-struct mta_item *x400_break_item(const struct x400_connector *c, const struct x400_break *b);
+struct mta_item *x400_resume_point_item(const struct x400_connector *c,
+                                        const struct x400_resume_point *b);
 /* Makes its item ready again, if that only waits for the recovery. */
-void x400_break_release(struct x400_connector *c, const struct x400_break *b);
-void x400_break_free(struct x400_break *b); /* or NULL */
+void x400_resume_point_release(struct x400_connector *c, const struct x400_resume_point *b);
+void x400_resume_point_free(struct x400_resume_point *b); /* or NULL */
 /* The same when the transfer will not be resumed, so that its note in the store goes too. */
-void x400_break_end(struct x400_connector *c, struct x400_break *b);
-void x400_breaks_free(struct x400_connector *c);
+void x400_resume_point_end(struct x400_connector *c, struct x400_resume_point *b);
+void x400_resume_points_free(struct x400_connector *c);
 /* Makes the window of later calls smaller, because the association broke before the sender had a
  * new checkpoint to go on from. */
 void x400_window_narrow(const struct x400_assoc *a);
 /* The window for a call; 0: the connector's. b: the break that the call is made for, or NULL. */
-unsigned x400_window_for(const struct x400_connector *c, const struct x400_break *b);
+unsigned x400_window_for(const struct x400_connector *c, const struct x400_resume_point *b);
 /* A peer that has refused such requests repeatedly is not asked again for an hour. */
 bool x400_may_ask(const struct x400_connector *c, enum x400_request request);
 void x400_peer_granted(struct x400_connector *c, enum x400_request request);
@@ -138,15 +139,15 @@ void x400_peer_refused(struct x400_connector *c, enum x400_request request);
 /* ---- checkpoint_notes.c ---------------------------------------------------------------------- */
 
 /* A transfer of a->out has begun, at a->out_offset. */
-void x400_bookmark_begin(struct x400_assoc *a);
+void x400_checkpoint_note_begin(struct x400_assoc *a);
 /* Stores its last confirmed checkpoint if that is due. Returns when to call this again. */
-int64_t x400_bookmark_look(struct x400_assoc *a);
-void x400_bookmark_put(struct x400_connector *c, const struct x400_break *b);
-void x400_bookmark_delete(struct x400_connector *c, int64_t item);
+int64_t x400_checkpoint_note_update(struct x400_assoc *a);
+void x400_checkpoint_note_put(struct x400_connector *c, const struct x400_resume_point *b);
+void x400_checkpoint_note_delete(struct x400_connector *c, int64_t item);
 /* Makes breaks of what an earlier run or home has stored, unless that has been done. Returns true
  * while they are being fetched: the connector must neither call nor send, and is kicked afterwards.
  */
-bool x400_await_bookmarks(struct x400_connector *c);
+bool x400_await_checkpoints(struct x400_connector *c);
 
 /* ---- resume_sending.c ------------------------------------------------------------------------ */
 

@@ -43,7 +43,7 @@ bool x400_peer_comes_first(const struct x400_assoc *a)
 /* A peer that collects its mail hangs up when the turn comes back. */
 int64_t x400_queue_awaited_until(const struct x400_assoc *a)
 {
-    if (!a->two_way || !a->slot || a->peer_wants_turn ||
+    if (!a->two_way || !a->reservation || a->peer_wants_turn ||
         x400_now(a->x) >= a->bound_at + QUEUE_WAIT_MS)
         return INT64_MAX;
     if (mta_queue_is_loaded(a->connector->base.queue) && !connector_sendable(&a->connector->base))
@@ -72,7 +72,7 @@ void x400_pass_turn(struct x400_assoc *a)
     if (!a->initiator &&
         (a->connector->base.queue->pending_io || x400_queue_awaited_until(a) != INT64_MAX))
         return; /* keep it: messages for the peer are about to enter the queue */
-    if ((a->connector->base.queue->pending_io || x400_await_bookmarks(a->connector)) &&
+    if ((a->connector->base.queue->pending_io || x400_await_checkpoints(a->connector)) &&
         own_priority(a) != INT64_MAX && !x400_peer_comes_first(a))
         return; /* our next message only waits for the store */
     if (stack_turn_give(a->stack, x400_now(a->x)) != X4_OK)
