@@ -67,8 +67,8 @@ static int on_start(struct responder *r)
     return X4_OK;
 }
 
-/* A failure is always temporary: what can never pass is reported by the program, and acknowledged.
- */
+/* A failure is always temporary, because the program reports and acknowledges what can never
+ * pass. */
 static int on_end(struct responder *r, struct stack *stack)
 {
     const int error = r->receiver->pass(r->gateway, r->session, &r->apdu, &r->content);

@@ -2,15 +2,14 @@
 /* What has reached the MTA of an earlier attempt. The MTA knows a repetition by its octets, but
  * another release of the gateway may have made those. What stays the same is the MTS identifier. So
  * x400d is asked for its tracking records, which it writes in the transaction that takes a message.
- * What is not found there is sent: doubt never loses mail. */
+ * What is not found there is sent again, so that a doubt never loses mail. */
 #pragma once
 
 #include "prog/x400gw/converter/converter.h"
 #include "prog/x400gw/to_x400/attempt.h"
 
 struct arrival {
-    /* For each recipient of the attempt, the MTS identifier under which it has the mail, or NULL.
-     */
+    /* For each recipient, the MTS identifier under which it has got the mail, or NULL. */
     const char *served[LIMIT_SMTP_RECIPIENTS];
     json_t *records; /* of the APDUs that the MTA has */
 };
@@ -20,8 +19,8 @@ struct arrival {
 int arrival_find(struct arrival *out, const struct attempts *all, const struct attempt *a,
                  struct why *why);
 void arrival_free(struct arrival *arrival);
-/* Logs each APDU that was found as transferred, which the earlier attempt may not have lived to do.
- */
+/* Logs the transfer of each APDU that was found, because the gateway may have died before the
+ * earlier attempt could log it. */
 void arrival_log(const struct arrival *arrival, const struct gateway *g, const char *reverse_path);
 /* Would this APDU bring somebody the mail again, or use an identifier again? */
 bool arrival_overlaps(const struct arrival *arrival, const struct product *p);
