@@ -36,18 +36,18 @@ static bool read_scaled(const char *text, const struct unit *units, int64_t *out
     return units->names && !__builtin_mul_overflow(*out, units->factor, out);
 }
 
-static bool read_date(const char *text, int64_t *out)
+bool filter_read_date(const char *text, bool is_local, int64_t *out)
 {
     static const char *const forms[] = {"%Y-%m-%dT%H:%M:%S", "%Y-%m-%d %H:%M:%S", "%Y-%m-%dT%H:%M",
                                         "%Y-%m-%d %H:%M", "%Y-%m-%d"};
 
     for (size_t i = 0; i < sizeof(forms) / sizeof(forms[0]); i++) {
-        struct tm tm = {.tm_isdst = 0};
+        struct tm tm = {.tm_isdst = -1};
         const char *end = strptime(text, forms[i], &tm);
         const int day = tm.tm_mday;
 
         if (end && (!*end || strcmp(end, "Z") == 0)) {
-            *out = (int64_t)timegm(&tm) * SECOND;
+            *out = (int64_t)(is_local && !*end ? mktime(&tm) : timegm(&tm)) * SECOND;
             return tm.tm_mday == day; /* timegm() turns 30 February into 2 March */
         }
     }
@@ -64,7 +64,7 @@ static bool read_instant(const char *text, int64_t now_ms, int64_t *out)
     else if (read_scaled(text + (*text == '-'), durations, &ago))
         *out = now_ms - ago;
     else
-        return read_date(text, out);
+        return filter_read_date(text, false, out);
     return true;
 }
 

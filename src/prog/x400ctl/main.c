@@ -2,11 +2,14 @@
 /* x400ctl: the administrator's command line. */
 #include "prog/x400ctl/commands.h"
 
+#include "base/units.h"
 #include "terminal/terminal.h"
 
 #include <stdlib.h>
 
 #define DEFAULT_SOCKET "/run/x400d/control"
+
+enum { NAMES_MAX = 16 * MIB }; /* enough for a DN in each argument */
 
 int main(int argc, char **argv)
 {
@@ -30,7 +33,9 @@ int main(int argc, char **argv)
     ctl.connection = api_connection_new();
     if (!ctl.connection)
         return complain(EXIT_TEMPORARY, "out of memory");
+    arena_init(&ctl.names, NAMES_MAX);
     status = ctl.args.command->run(&ctl);
+    arena_free(&ctl.names);
     api_connection_free(&ctl.connection);
     api_client_stop();
     if (fflush(stdout) != 0 && status == EXIT_DONE)

@@ -2,6 +2,7 @@
 /* A backup to a file: what was there stays until the new one is whole and on the disk. */
 #include "prog/x400ctl/config/config.h"
 
+#include "prog/x400ctl/request/paging.h"
 #include "terminal/terminal.h"
 
 #include <errno.h>
@@ -28,6 +29,13 @@ static bool keep(FILE *file, const char *part, const char *path)
     return fclose(file) == 0 && kept && rename(part, path) == 0;
 }
 
+static int download(struct ctl *ctl, FILE *to)
+{
+    struct request r = request_begin(ctl, "GET", "/v1/backup");
+
+    return request_download(&r, to);
+}
+
 static int write_backup(struct ctl *ctl, const char *part, const char *path)
 {
     FILE *file = make_private(part);
@@ -35,7 +43,7 @@ static int write_backup(struct ctl *ctl, const char *part, const char *path)
 
     if (!file)
         return complain(EXIT_USAGE, "%s: %s", part, strerror(errno));
-    status = api_download(ctl, "/v1/backup", file);
+    status = download(ctl, file);
     if (status == EXIT_DONE && keep(file, part, path))
         return status;
     if (status == EXIT_DONE)
@@ -54,7 +62,7 @@ static int make_backup(struct ctl *ctl, const char *path)
 
     if (strcmp(path, "-") == 0) {
         terminal_expect_data();
-        return api_download(ctl, "/v1/backup", stdout);
+        return download(ctl, stdout);
     }
     if (stat(path, &st) == 0 && !S_ISREG(st.st_mode))
         return complain(EXIT_USAGE, "%s: not a file", path);
@@ -68,28 +76,19 @@ static int make_backup(struct ctl *ctl, const char *path)
 /* A backup copies files, and so their damage too. It is the best one to be had all the same. */
 static void warn_of_damage(struct ctl *ctl)
 {
-    struct answer page = {.status = 0};
+    struct request r = request_begin(ctl, "POST", "/v1/store/check");
     long long damaged = 0;
-    int status;
 
-    do {
-        const char *next = text_member(page.json, "next");
-        char request[PATH_MAX_LEN];
-
-        snprintf(request, sizeof(request), "POST /v1/store/check%s%s", next ? "?cursor=" : "",
-                 next ? next : "");
-        answer_free(&page);
-        status = api(ctl, request, NULL, &page);
-        damaged += int_member(page.json, "damaged");
-    } while (status == EXIT_DONE && text_member(page.json, "next"));
-    answer_free(&page);
+    while (request_next_page(&r, "cursor"))
+        damaged += x4_json_int(r.json, "damaged");
     if (damaged)
         complain(0,
                  "warning: %lld %s damaged in the store, and so in this backup: x400d --restore"
                  " needs --force for it. x400d --check says how to remove what is damaged",
                  damaged, damaged == 1 ? "message is" : "messages are");
-    else if (status != EXIT_DONE)
+    else if (r.status != EXIT_DONE)
         complain(0, "warning: the backup is written, but the store could not be checked");
+    request_end(&r);
 }
 
 int cmd_backup(struct ctl *ctl)

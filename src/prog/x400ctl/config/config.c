@@ -5,7 +5,6 @@
 #include "conf/directory.h"
 #include "terminal/terminal.h"
 
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -15,13 +14,8 @@ static void show_each(const json_t *problems, const char *label)
     json_t *problem;
 
     json_array_foreach(problems, i, problem)
-    {
-        printf("%s: %s ", label, text_member(problem, "kind"));
-        print_safe(stdout, text_member(problem, "object"));
-        printf(": ");
-        print_safe(stdout, text_member(problem, "text"));
-        printf("\n");
-    }
+        print_line(stdout, "%s: %s %s: %s", label, x4_json_text(problem, "kind"),
+                   x4_json_text(problem, "object"), x4_json_text(problem, "text"));
 }
 
 static void show_problems(const json_t *json)
@@ -31,15 +25,11 @@ static void show_problems(const json_t *json)
 
 static void warn_of_file(const json_t *file, const char *kind, const char *dn, const char *effect)
 {
-    const char *problem = text_member(file, "problem");
+    const char *problem = x4_json_text(file, "problem");
 
-    printf("WARNING: %s ", kind);
-    print_safe(stdout, dn);
-    printf(": %s%s ", effect, text_member(file, "attribute"));
-    print_safe(stdout, text_member(file, "file"));
-    fputs(problem ? " cannot be used: " : " has ended", stdout);
-    print_safe(stdout, problem ? problem : "");
-    printf("\n");
+    print_line(stdout, "WARNING: %s %s: %s%s %s %s%s", kind, dn, effect,
+               x4_json_text(file, "attribute"), x4_json_text(file, "file"),
+               problem ? "cannot be used: " : "has ended", problem ? problem : "");
 }
 
 /* These are no problems: a cluster would restart or move an MTA for them, which does not help. */
@@ -51,17 +41,17 @@ static void show_certificates(const json_t *status)
     json_array_foreach(json_object_get(status, "certificates"), i, file)
     {
         const json_t *connectors = json_object_get(file, "connectors");
-        const bool in_use = json_is_true(json_object_get(file, "in-use"));
+        const bool in_use = x4_json_flag(file, "in-use");
         const bool has_ended = json_object_get(file, "ends-ms") &&
-                               int_member(file, "ends-ms") <= int_member(status, "now-ms");
+                               x4_json_int(file, "ends-ms") <= x4_json_int(status, "now-ms");
 
         json_array_foreach(connectors, k, dn)
         {
             warn_of_file(file, "connector", json_string_value(dn),
                          "has no usable certificate, so its TLS fails: ");
         }
-        if (!connectors && (has_ended || text_member(file, "problem")))
-            warn_of_file(file, "file of", text_member(file, "object"),
+        if (!connectors && (has_ended || x4_json_text(file, "problem")))
+            warn_of_file(file, "file of", x4_json_text(file, "object"),
                          in_use && !has_ended ? "what was read before is in use: " : "");
     }
 }
@@ -88,15 +78,12 @@ static void show_status(const json_t *json)
 int cmd_status(struct ctl *ctl)
 {
     const bool check = args_option(&ctl->args, "check");
-    struct answer answer;
-    int status = api(ctl, "GET /v1/status", NULL, &answer);
+    struct request r = request_begin(ctl, "GET", "/v1/status");
 
-    if (status == EXIT_DONE)
-        status = finish(ctl, answer.json, check ? show_problems : show_status);
-    if (status == EXIT_DONE && check && json_array_size(json_object_get(answer.json, "problems")))
-        status = EXIT_PROBLEMS;
-    answer_free(&answer);
-    return status;
+    if (request_print(&r, check ? show_problems : show_status) && check &&
+        json_array_size(json_object_get(r.json, "problems")))
+        r.status = EXIT_PROBLEMS;
+    return request_end(&r);
 }
 
 static bool removes(const json_t *changes)
@@ -106,37 +93,27 @@ static bool removes(const json_t *changes)
 
     json_array_foreach(changes, i, item)
     {
-        const char *change = text_member(item, "change");
-
-        if (change && strcmp(change, "removed") == 0)
+        if (x4_json_text_is(item, "change", "removed"))
             return true;
     }
     return false;
 }
 
 /* Would it leave messages or entries behind? Asks for the same change without making it. */
-static int check_harmless(struct ctl *ctl, const struct buf *request, const struct upload *upload)
+static void check_harmless(struct request *r)
 {
-    struct answer answer;
-    struct buf dry;
-    int status;
+    const size_t len = r->target.len;
+    json_t *warning;
+    size_t i;
 
-    buf_init(&dry, PATH_MAX_LEN);
-    buf_slice(&dry, buf_view(request));
-    api_add_parameter(&dry, "dry-run", "1");
-    status = api(ctl, buf_cstr(&dry) ? buf_cstr(&dry) : "GET /", upload, &answer);
-    if (status == EXIT_DONE && removes(json_object_get(answer.json, "changes")) &&
-        json_array_size(json_object_get(answer.json, "warnings")) > 0) {
-        size_t i;
-        json_t *warning;
-
-        json_array_foreach(json_object_get(answer.json, "warnings"), i, warning)
+    request_add(r, "dry-run", "1");
+    if (request_send(r) && removes(json_object_get(r->json, "changes")) &&
+        json_array_size(json_object_get(r->json, "warnings")) > 0) {
+        json_array_foreach(json_object_get(r->json, "warnings"), i, warning)
             complain(0, "%s", json_string_value(warning));
-        status = complain(EXIT_REFUSED, "nothing was changed; use --force to do it anyway");
+        r->status = complain(EXIT_REFUSED, "nothing was changed; use --force to do it anyway");
     }
-    answer_free(&answer);
-    buf_free(&dry);
-    return status;
+    r->target.len = len;
 }
 
 /* In a file only the word null removes an object. Most have none, and a large one need not be
@@ -160,61 +137,53 @@ static bool is_careless(const struct args *args, const struct upload *upload)
     return may_remove && !args_option(args, "force") && !args_option(args, "dry-run");
 }
 
-int change(struct ctl *ctl, struct buf *request, const struct upload *upload)
+int send_change(struct request *r)
 {
-    struct answer answer;
-    int status = EXIT_DONE;
+    const struct ctl *ctl = r->ctl;
 
-    if (!buf_cstr(request))
-        return complain(EXIT_USAGE, "the name is too long");
-    if (is_careless(&ctl->args, upload))
-        status = check_harmless(ctl, request, upload);
-    if (status != EXIT_DONE)
-        return status;
-    if (args_option(&ctl->args, "dry-run"))
-        api_add_parameter(request, "dry-run", "1");
-    api_add_parameter(request, "comment", args_option(&ctl->args, "comment"));
-    if (!buf_cstr(request))
-        return complain(EXIT_USAGE, "the name is too long");
-    status = api(ctl, buf_cstr(request), upload, &answer);
-    if (status == EXIT_DONE)
-        finish(ctl, answer.json, show_changes);
-    if (status == EXIT_DONE && !ctl->json && args_option(&ctl->args, "dry-run"))
+    r->too_long = "the name is too long";
+    if (is_careless(&ctl->args, &r->upload))
+        check_harmless(r);
+    request_add_option(r, "dry-run");
+    request_add_option(r, "comment");
+    if (request_print(r, show_changes) && !ctl->json && args_option(&ctl->args, "dry-run"))
         printf("(dry run: nothing was changed)\n");
-    answer_free(&answer);
-    return status;
+    return request_end(r);
+}
+
+int apply_document(struct ctl *ctl, const char *file, struct slice text)
+{
+    struct request r = request_begin(ctl, "POST", "/v1/apply");
+
+    request_add(&r, "file", file);
+    request_add_option(&r, "replace");
+    r.upload = (struct upload){.content_type = "application/yaml", .body = text};
+    return send_change(&r);
 }
 
 int cmd_apply(struct ctl *ctl)
 {
     const char *file = ctl->args.word[0];
-    struct upload upload = {.content_type = "application/yaml"};
-    struct buf text, request;
+    struct buf text;
     int status;
 
     if (!read_file(file, &text))
         return EXIT_USAGE;
-    buf_init(&request, PATH_MAX_LEN);
-    buf_text(&request, "POST /v1/apply");
-    api_add_parameter(&request, "file", strcmp(file, "-") == 0 ? "(standard input)" : file);
-    if (args_option(&ctl->args, "replace"))
-        api_add_parameter(&request, "replace", "1");
-    upload.body = buf_view(&text);
-    status = change(ctl, &request, &upload);
-    buf_free(&request);
+    status =
+        apply_document(ctl, strcmp(file, "-") == 0 ? "(standard input)" : file, buf_view(&text));
     buf_free(&text);
     return status;
 }
 
 int cmd_export(struct ctl *ctl)
 {
-    char path[128];
+    struct request r =
+        request_begin(ctl, "GET", "/v1/export?format=%s", ctl->json ? "json" : "yaml");
 
-    snprintf(path, sizeof(path), "/v1/export?format=%s%s", ctl->json ? "json" : "yaml",
-             args_option(&ctl->args, "secrets") ? "&secrets=1" : "");
+    request_add_option(&r, "secrets");
     if (!ctl->json) /* YAML comes with escapes of its own */
         terminal_expect_data();
-    return api_download(ctl, path, stdout);
+    return request_download(&r, stdout);
 }
 
 static void show_names(const json_t *json)
@@ -260,76 +229,46 @@ static void add_attributes(struct table *table, const struct conf_class *class_,
 static void show_object(const json_t *json)
 {
     const json_t *object = json_object_get(json, "object");
-    const char *class_name = text_member(object, "class");
-    const struct conf_class *class_ = class_name ? conf_class_find(class_name) : NULL;
+    const struct conf_class *class_ = conf_class_find(x4_json_text_or(object, "class", ""));
     struct table table;
 
-    printf("%s\n", text_member(json, "dn"));
+    printf("%s\n", x4_json_text(json, "dn"));
     table_begin(&table, "=ATTRIBUTE|~VALUE|=UNIT|=SET");
     add_attributes(&table, class_, object, "here");
     add_attributes(&table, class_, json_object_get(object, "defaults"), "default");
     table_end(&table, "");
 }
 
-bool object_request(struct ctl *ctl, const char *method, struct buf *request, int *status)
+struct request object_request(struct ctl *ctl, const char *method)
 {
-    struct buf dn;
-    bool good;
+    struct request r = request_begin(ctl, method, "/v1/objects");
 
-    buf_init(request, PATH_MAX_LEN);
-    buf_init(&dn, PATH_MAX_LEN);
-    good = resolve(ctl, args_option(&ctl->args, "class"), ctl->args.word[0], &dn, status);
-    if (good) {
-        buf_printf(request, "%s /v1/objects", method);
-        path_dn(request, buf_cstr(&dn) ? buf_cstr(&dn) : "");
-    }
-    buf_free(&dn);
-    return good;
-}
-
-static int show_one(struct ctl *ctl)
-{
-    struct answer answer;
-    struct buf request;
-    int status;
-
-    if (object_request(ctl, "GET", &request, &status)) {
-        api_add_parameter(&request, "effective", ctl->json ? NULL : "1");
-        status = api(ctl, buf_cstr(&request) ? buf_cstr(&request) : "GET /", NULL, &answer);
-        if (status == EXIT_DONE && ctl->json)
-            print_json(json_object_get(answer.json, "object"));
-        else if (status == EXIT_DONE)
-            show_object(answer.json);
-        answer_free(&answer);
-    }
-    buf_free(&request);
-    return status;
+    request_append_dn(&r, args_option(&ctl->args, "class"), ctl->args.word[0]);
+    return r;
 }
 
 int cmd_show(struct ctl *ctl)
 {
-    struct buf path;
-    int status;
+    struct request r;
 
-    if (ctl->args.word_count > 0)
-        return show_one(ctl);
-    buf_init(&path, PATH_MAX_LEN);
-    buf_text(&path, "/v1/objects");
-    api_add_parameter(&path, "class", args_option(&ctl->args, "class"));
-    status = get_and_show(ctl, buf_cstr(&path) ? buf_cstr(&path) : "/", show_names);
-    buf_free(&path);
-    return status;
+    if (ctl->args.word_count == 0) {
+        r = request_begin(ctl, "GET", "/v1/objects");
+        request_add_option(&r, "class");
+        return request_show(&r, show_names);
+    }
+    r = object_request(ctl, "GET");
+    request_add(&r, "effective", ctl->json ? NULL : "1");
+    if (request_send(&r))
+        print_result(ctl, ctl->json ? json_object_get(r.json, "object") : r.json, show_object);
+    return request_end(&r);
 }
 
 int cmd_delete(struct ctl *ctl)
 {
-    struct buf request;
-    int status = EXIT_USAGE;
+    struct request r = object_request(ctl, "DELETE");
+    const int status = send_change(&r);
 
-    if (object_request(ctl, "DELETE", &request, &status))
-        status = change(ctl, &request, NULL);
     if (status == EXIT_CONFIG && !ctl->json)
         complain(0, "it was not removed, because other objects need it");
-    buf_free(&request);
     return status;
 }

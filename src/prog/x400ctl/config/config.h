@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The commands that show and change the configuration, with its revisions, and those that
  * concern the MTA as a whole: status and backup. Each is a row of commands.c, and returns its
- * exit status. All changes go through change(), which adds --dry-run, --force and the comment,
+ * exit status. All changes go through send_change(), which adds --dry-run, --force and the comment,
  * and shows the difference. */
 #pragma once
 
@@ -14,8 +14,11 @@ command_fn cmd_gateway_map, cmd_gateway_import;
 command_fn cmd_revisions, cmd_revision_show, cmd_revision_compare, cmd_revision_revert;
 command_fn cmd_set;
 
-/* "METHOD /v1/objects/dn" of the object that the command names; false: *status says why. */
-bool object_request(struct ctl *ctl, const char *method, struct buf *request, int *status);
-/* A change of the configuration: the request with its flags, its answer shown. */
-int change(struct ctl *ctl, struct buf *request, const struct upload *upload);
-void show_changes(const json_t *json);
+/* Begins a request about the object that the command's first word names. */
+struct request object_request(struct ctl *ctl, const char *method);
+/* Sends a request that changes the configuration, shows the difference, and ends the request. */
+int send_change(struct request *r);
+/* The same for the text of a site file. Messages about its lines mention the name file. */
+int apply_document(struct ctl *ctl, const char *file, struct slice text);
+/* Prints the answer to a change: the difference, warnings, and the effect on queued messages. */
+show_fn show_changes;

@@ -13,18 +13,15 @@
 
 static void show_step(const char *title, const json_t *step)
 {
-    const char *address = text_member(step, "address"), *refused = text_member(step, "refused");
-    const char *object = text_member(step, "object");
+    const char *address = x4_json_text(step, "address"), *refused = x4_json_text(step, "refused");
 
-    printf("  %-17s%s", title, refused ? "refused, " : "");
-    print_safe(stdout, address ? address : refused ? refused : "unknown");
-    printf("\n  %-17s%s", "", text_member(step, "why"));
-    if (object) {
-        printf(" (");
-        print_safe(stdout, object);
-        printf(")");
-    }
-    printf("\n");
+    print_line(stdout, "  %-17s%s%s", title, refused ? "refused, " : "",
+               address   ? address
+               : refused ? refused
+                         : "unknown");
+    printf("  %-17s%s", "", x4_json_text(step, "why"));
+    print_labelled(" (", step, "object");
+    printf("%s\n", x4_json_text(step, "object") ? ")" : "");
 }
 
 static bool same_member(const json_t *a, const json_t *b, const char *name)
@@ -37,14 +34,14 @@ static bool same_member(const json_t *a, const json_t *b, const char *name)
 /* Roles with the same result are shown together. */
 static void show_map(const json_t *json)
 {
-    const bool to_x400 = slice_eq(slice_str(text_member(json, "direction")), SLICE_LIT("to-x400"));
+    const bool to_x400 = x4_json_text_is(json, "direction", "to-x400");
     const json_t *roles = json_object_get(json, "roles");
 
     for (size_t i = 0; i < json_array_size(roles); i++) {
         const json_t *role = json_array_get(roles, i), *next = json_array_get(roles, i + 1);
         const bool shared = same_member(role, next, "there") && same_member(role, next, "back");
 
-        printf("%s%s", text_member(role, "role"), shared ? ", " : ":\n");
+        printf("%s%s", x4_json_text(role, "role"), shared ? ", " : ":\n");
         if (shared)
             continue;
         show_step(to_x400 ? "to X.400" : "to the Internet", json_object_get(role, "there"));
@@ -84,14 +81,14 @@ static int map_by_file(struct ctl *ctl, const char *file)
     const struct conf_object *gateway;
     json_t *json = NULL;
     struct buf why;
-    int status;
+    int status = EXIT_DONE;
 
     if (!directory)
         return EXIT_CONFIG;
     buf_init(&why, LIMIT_EVENT_TEXT);
     gateway = conf_gateway_find(directory, args_option(&ctl->args, "gateway"), &why);
     if (gateway && !conf_gateway_explain(directory, gateway, ctl->args.word[0], &json, &why))
-        status = finish(ctl, json, show_map);
+        print_result(ctl, json, show_map);
     else
         status = complain(gateway ? EXIT_USAGE : EXIT_REFUSED, "%.*s", SLICE_ARG(buf_view(&why)));
     json_decref(json);
@@ -100,48 +97,39 @@ static int map_by_file(struct ctl *ctl, const char *file)
     return status;
 }
 
-/* The DN of --gateway, or of the only one. */
-static int find_gateway(struct ctl *ctl, struct buf *dn)
+/* The DN of the gateway that --gateway names, or of the only one. NULL after a message. */
+static const char *find_gateway(struct ctl *ctl, int *status)
 {
-    const char *name = args_option(&ctl->args, "gateway");
-    struct answer answer;
+    const char *name = args_option(&ctl->args, "gateway"), *dn = NULL;
+    struct request r;
     json_t *all;
-    int status;
 
     if (name)
-        return resolve(ctl, "gateway", name, dn, &status) ? EXIT_DONE : status;
-    status = api(ctl, "GET /v1/objects?class=gateway", NULL, &answer);
-    all = json_object_get(answer.json, "objects");
-    if (status == EXIT_DONE && json_object_size(all) == 1)
-        buf_text(dn, json_object_iter_key(json_object_iter(all)));
-    else if (status == EXIT_DONE && json_object_size(all))
-        status = complain(EXIT_REFUSED, "there are several gateways; name one with --gateway");
-    else if (status == EXIT_DONE)
-        status = complain(EXIT_REFUSED, "the directory has no gateway; see x400-site(5)");
-    answer_free(&answer);
-    return status;
+        return resolve(ctl, "gateway", name, status);
+    r = request_begin(ctl, "GET", "/v1/objects?class=gateway");
+    all = request_send(&r) ? json_object_get(r.json, "objects") : NULL;
+    if (json_object_size(all) == 1)
+        dn = arena_str(&ctl->names, slice_str(json_object_iter_key(json_object_iter(all))));
+    else if (json_object_size(all))
+        r.status = complain(EXIT_REFUSED, "there are several gateways; name one with --gateway");
+    else if (r.status == EXIT_DONE)
+        r.status = complain(EXIT_REFUSED, "the directory has no gateway; see x400-site(5)");
+    *status = request_end(&r);
+    return dn;
 }
 
 int cmd_gateway_map(struct ctl *ctl)
 {
     const char *file = args_option(&ctl->args, "site");
-    struct buf dn, path;
-    int status;
+    struct request r;
 
     if (file)
         return map_by_file(ctl, file);
-    buf_init(&dn, PATH_MAX_LEN);
-    buf_init(&path, PATH_MAX_LEN);
-    status = find_gateway(ctl, &dn);
-    buf_text(&path, "/v1/gateway/map");
-    api_add_parameter(&path, "address", ctl->args.word[0]);
-    api_add_parameter(&path, "gateway", buf_cstr(&dn));
-    if (status == EXIT_DONE)
-        status = buf_cstr(&path) ? get_and_show(ctl, buf_cstr(&path), show_map)
-                                 : complain(EXIT_USAGE, "the address is too long");
-    buf_free(&path);
-    buf_free(&dn);
-    return status;
+    r = request_begin(ctl, "GET", "/v1/gateway/map");
+    r.too_long = "the address is too long";
+    request_add(&r, "address", ctl->args.word[0]);
+    request_add(&r, "gateway", find_gateway(ctl, &r.status));
+    return request_show(&r, show_map);
 }
 
 /* ---- import ---------------------------------------------------------------------------------- */
@@ -224,15 +212,9 @@ static int apply_below(struct ctl *ctl, const char *base, json_t *objects)
 {
     json_t *document = json_pack("{s:s, s:O}", "base", base, "objects", objects);
     char *text = document ? conf_yaml_print(document) : NULL;
-    const struct upload upload = {.content_type = "application/yaml", .body = slice_str(text)};
-    struct buf request;
-    int status;
+    const int status = text ? apply_document(ctl, ctl->args.word[0], slice_str(text))
+                            : complain(EXIT_TEMPORARY, "out of memory");
 
-    buf_init(&request, PATH_MAX_LEN);
-    buf_text(&request, "POST /v1/apply");
-    api_add_parameter(&request, "file", ctl->args.word[0]);
-    status = text ? change(ctl, &request, &upload) : complain(EXIT_TEMPORARY, "out of memory");
-    buf_free(&request);
     free(text);
     json_decref(document);
     return status;
@@ -242,14 +224,10 @@ int cmd_gateway_import(struct ctl *ctl)
 {
     json_t *objects = json_object();
     int status = read_tables(ctl, objects);
-    struct buf dn;
+    const char *dn = status == EXIT_DONE ? find_gateway(ctl, &status) : NULL;
 
-    buf_init(&dn, PATH_MAX_LEN);
     if (status == EXIT_DONE)
-        status = find_gateway(ctl, &dn);
-    if (status == EXIT_DONE)
-        status = apply_below(ctl, buf_cstr(&dn), objects);
-    buf_free(&dn);
+        status = apply_below(ctl, dn, objects);
     json_decref(objects);
     return status;
 }

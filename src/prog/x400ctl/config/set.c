@@ -10,49 +10,29 @@
 #include <string.h>
 
 /* The attribute that some class has by this name, or NULL. */
-static const struct conf_attribute *find_attribute(const char *name, size_t len)
+static const struct conf_attribute *find_attribute(const char *name)
 {
-    char copy[128];
+    const struct conf_attribute *a = NULL;
 
-    snprintf(copy, sizeof(copy), "%.*s", (int)len, name);
-    for (const struct conf_class *c = NULL; (c = conf_next_class(c)) != NULL;) {
-        const struct conf_attribute *a = conf_attribute_find(c, copy);
-
-        if (a)
-            return a;
-    }
-    return NULL;
+    for (int id = 0; id < CONF_NODE && !a; id++)
+        a = conf_attribute_find(conf_class((enum conf_class_id)id), name);
+    return a;
 }
 
 /* A list or a mapping? */
-static bool is_structured(const char *name, size_t len)
+static bool is_structured(const struct conf_attribute *a)
 {
-    const struct conf_attribute *a = find_attribute(name, len);
-
     return a && (a->type == CONF_ADDRESSES || a->type == CONF_HOSTS || a->type == CONF_SPACES ||
                  a->type == CONF_ORADDRS || a->type == CONF_FLAGS || a->type == CONF_GDI ||
                  a->type == CONF_RECIPIENTS || a->type == CONF_SENDERS ||
                  a->type == CONF_ASSIGNMENTS || a->type == CONF_TEXTS);
 }
 
-/* Everybody on the machine can read the arguments of a process: passwords go as soon as they have
- * been taken. */
-static void hide_if_secret(char *assignment, size_t name_len)
-{
-    const struct conf_attribute *a = find_attribute(assignment, name_len);
-
-    if (a && a->flags & CONF_SECRET) {
-        char *value = assignment + name_len + 1;
-
-        memset(value, '*', strlen(value));
-    }
-}
-
 /* The value of "name=value" as JSON: [a, b] and {a: b} for lists and mappings, else text; NULL
  * after a message. */
-static json_t *parse_value(const char *assignment, size_t name_len)
+static json_t *parse_value(const struct conf_attribute *a, const char *assignment)
 {
-    const char *value = assignment + name_len + 1;
+    const char *value = strchr(assignment, '=') + 1;
     struct conf_document document;
     struct conf_errors errors;
     char text[CONF_ERROR_TEXT];
@@ -60,7 +40,7 @@ static json_t *parse_value(const char *assignment, size_t name_len)
 
     if (!*value)
         return json_null();
-    if (!is_structured(assignment, name_len) || (*value != '[' && *value != '{'))
+    if (!is_structured(a) || (*value != '[' && *value != '{'))
         return json_string(value);
     conf_errors_init(&errors, NULL);
     if (conf_document_parse(slice_str(value), &document, &errors) != X4_OK) {
@@ -80,7 +60,8 @@ static json_t *parse_assignments(const struct args *args)
 
     for (size_t i = 1; i < args->word_count; i++) {
         char *word = args->word[i];
-        const char *equals = strchr(word, '=');
+        char *equals = strchr(word, '=');
+        const struct conf_attribute *a;
         char name[128];
         json_t *value = NULL;
 
@@ -88,8 +69,11 @@ static json_t *parse_assignments(const struct args *args)
             complain(0, "%s is not ATTRIBUTE=VALUE", word);
         } else {
             snprintf(name, sizeof(name), "%.*s", (int)(equals - word), word);
-            value = parse_value(word, (size_t)(equals - word));
-            hide_if_secret(word, (size_t)(equals - word));
+            a = find_attribute(name);
+            value = parse_value(a, word);
+            /* Everybody on the machine can read the arguments of a process. */
+            if (a && a->flags & CONF_SECRET)
+                memset(equals + 1, '*', strlen(equals + 1));
         }
         if (!value || json_object_set_new(changes, name, value) != 0) {
             json_decref(changes);
@@ -138,92 +122,61 @@ static json_t *allowed_in(const struct conf_class *class_)
 
 static void show_allowed(const json_t *list)
 {
-    struct table table;
-    json_t *row;
-    size_t i;
+    static const struct column columns[] = {{"attribute", "=ATTRIBUTE", table_add_member},
+                                            {"value", "~VALUE", table_add_member},
+                                            {"meaning", "~MEANING", table_add_member},
+                                            {NULL}};
 
-    table_begin(&table, "=ATTRIBUTE|~VALUE|~MEANING");
-    json_array_foreach(list, i, row)
-    {
-        table_add(&table, text_member(row, "attribute"));
-        table_add(&table, text_member(row, "value"));
-        table_add(&table, text_member(row, "meaning"));
-    }
-    table_end(&table, "");
+    show_list(list, columns, "");
 }
 
 /* What can be set in the object that the command names. */
 static int list_attributes(struct ctl *ctl)
 {
-    const struct conf_class *class_;
-    struct answer answer;
-    struct buf request;
-    const char *name;
-    int status;
+    struct request r = object_request(ctl, "GET");
+    const json_t *object = request_send(&r) ? json_object_get(r.json, "object") : NULL;
+    const struct conf_class *class_ = conf_class_find(x4_json_text_or(object, "class", ""));
+    json_t *allowed = class_ ? allowed_in(class_) : NULL;
 
-    if (object_request(ctl, "GET", &request, &status)) {
-        status = api(ctl, buf_cstr(&request) ? buf_cstr(&request) : "GET /", NULL, &answer);
-        name = text_member(json_object_get(answer.json, "object"), "class");
-        class_ = name ? conf_class_find(name) : NULL;
-        if (status == EXIT_DONE && class_) {
-            json_t *allowed = allowed_in(class_);
-
-            finish(ctl, allowed, show_allowed);
-            json_decref(allowed);
-        }
-        answer_free(&answer);
-    }
-    buf_free(&request);
-    return status;
+    if (allowed)
+        print_result(ctl, allowed, show_allowed);
+    json_decref(allowed);
+    return request_end(&r);
 }
 
-/* Names of other objects may be short, as that of the object itself. */
-static bool resolve_references(struct ctl *ctl, json_t *changes, int *status)
+/* Attributes that refer to other objects may be given short names too. Replaces those by DNs. */
+static int resolve_references(struct ctl *ctl, json_t *changes)
 {
-    const char *name;
+    int status = EXIT_DONE;
+    const char *name, *dn;
     json_t *value;
-    void *next;
-    bool good = true;
 
-    json_object_foreach_safe(changes, next, name, value)
+    json_object_foreach(changes, name, value)
     {
-        const struct conf_attribute *a = find_attribute(name, strlen(name));
-        struct buf dn;
+        const struct conf_attribute *a = find_attribute(name);
 
-        if (!a || a->type != CONF_DN || !json_is_string(value))
-            continue;
-        buf_init(&dn, PATH_MAX_LEN);
-        good = resolve(ctl, conf_class(a->refers)->name, json_string_value(value), &dn, status);
-        if (good)
-            json_object_set_new(changes, name, json_string(buf_cstr(&dn)));
-        buf_free(&dn);
-        if (!good)
-            break;
+        if (a && a->type == CONF_DN &&
+            (dn = resolve(ctl, conf_class(a->refers)->name, json_string_value(value), &status)))
+            json_object_set_new(changes, name, json_string(dn));
     }
-    return good;
+    return status;
 }
 
 int cmd_set(struct ctl *ctl)
 {
-    struct upload upload = {.content_type = "application/json"};
-    struct buf request;
+    struct request r;
     json_t *changes;
-    int status = EXIT_USAGE;
-    char *text;
+    int status;
 
     if (ctl->args.word_count == 1)
         return list_attributes(ctl);
     changes = parse_assignments(&ctl->args);
-    if (!changes || !resolve_references(ctl, changes, &status)) {
+    status = changes ? resolve_references(ctl, changes) : EXIT_USAGE;
+    if (status != EXIT_DONE) {
         json_decref(changes);
         return status;
     }
-    text = json_dumps(changes, JSON_COMPACT);
-    json_decref(changes);
-    upload.body = slice_str(text);
-    if (object_request(ctl, "PATCH", &request, &status))
-        status = change(ctl, &request, &upload);
-    buf_free(&request);
-    free(text);
-    return status;
+    r = object_request(ctl, "PATCH");
+    request_set_json(&r, changes);
+    return send_change(&r);
 }

@@ -27,11 +27,11 @@ static int each_entry(struct ctl *ctl, int64_t limit, search_row_fn *each, void 
 static void add_correspondent(struct table *table, const json_t *entry, const char *name)
 {
     const char *to = json_string_value(json_array_get(json_object_get(entry, name), 0));
-    const long long others = int_member(entry, "recipients") - 1;
+    const long long others = x4_json_int(entry, "recipients") - 1;
     char text[PATH_MAX_LEN];
 
     snprintf(text, sizeof(text), "%s and %lld more", to ? to : "?", others);
-    if (slice_eq(slice_str(text_member(entry, "direction")), SLICE_LIT("sent")))
+    if (x4_json_text_is(entry, "direction", "sent"))
         table_add(table, others > 0 ? text : to ? to : "-");
     else
         table_add_member(table, entry, "originator");
@@ -39,35 +39,30 @@ static void add_correspondent(struct table *table, const json_t *entry, const ch
 
 static void add_subject(struct table *table, const json_t *entry, const char *name)
 {
-    const char *kind = text_member(entry, "kind"), *report = text_member(entry, "subject-mts-id");
-    const char *about = report ? report : text_member(entry, "ipm");
-    const char *type = text_member(entry, "content-type-text");
+    const char *kind = x4_json_text(entry, "kind"), *report = x4_json_text(entry, "subject-mts-id");
+    const char *about = report ? report : x4_json_text(entry, "ipm");
+    const char *type = x4_json_text(entry, "content-type-text");
     char text[PATH_MAX_LEN];
 
-    if (json_is_true(json_object_get(entry, "damaged"))) {
+    if (x4_json_flag(entry, "damaged")) {
         table_add(table, "(damaged in the store)");
     } else if (kind && about && strcmp(kind, "message") != 0) {
         snprintf(text, sizeof(text), "(%s on %s)", kind, about);
         table_add(table, text);
-    } else if (type && !text_member(entry, name)) {
+    } else if (type && !x4_json_text(entry, name)) {
         snprintf(text, sizeof(text), "(%s)", type);
         table_add(table, text);
     } else {
-        table_add(table, text_member(entry, name));
+        table_add(table, x4_json_text(entry, name));
     }
-}
-
-static void add_text(struct table *table, const json_t *entry, const char *name)
-{
-    table_add(table, text_member(entry, name));
 }
 
 static void add_mailbox(struct table *table, const json_t *entry, const char *name)
 {
-    const char *dn = text_member(entry, name);
+    const char *dn = x4_json_text(entry, name);
     char text[PATH_MAX_LEN];
 
-    if (!dn || !int_member(entry, "mailbox-removed")) {
+    if (!dn || !x4_json_int(entry, "mailbox-removed")) {
         table_add_leaf(table, entry, name);
         return;
     }
@@ -78,10 +73,10 @@ static void add_mailbox(struct table *table, const json_t *entry, const char *na
 static void show_entries(const json_t *entries)
 {
     static const struct column columns[] = {
-        {"id", ">NUMBER", add_text},
+        {"id", ">NUMBER", table_add_member},
         {"time-ms", "=TIME", table_add_time},
         {"mailbox", "MAILBOX", add_mailbox},
-        {"direction", "=DIRECTION", add_text},
+        {"direction", "=DIRECTION", table_add_member},
         {"content-length", ">OCTETS", table_add_member},
         {"subject", "SUBJECT", add_subject},
         {"to", "+FROM/TO", add_correspondent},
@@ -97,7 +92,7 @@ int cmd_archive_list(struct ctl *ctl)
     int status = each_entry(ctl, args_int(&ctl->args, "limit", LISTED), search_collect, entries);
 
     if (status == EXIT_DONE)
-        finish(ctl, entries, show_entries);
+        print_result(ctl, entries, show_entries);
     json_decref(entries);
     return status;
 }
@@ -110,19 +105,6 @@ struct export_run {
     json_int_t count;
 };
 
-static int download(struct ctl *ctl, const char *number, FILE *to)
-{
-    char path[PATH_MAX_LEN];
-
-    snprintf(path, sizeof(path), "/v1/archive/%s", number);
-    return api_download(ctl, path, to);
-}
-
-static int export_one(struct ctl *ctl, FILE *to)
-{
-    return download(ctl, ctl->args.word[0], to);
-}
-
 static int cannot_write(const char *path)
 {
     return complain(EXIT_REFUSED, "%s: %s", path, strerror(errno));
@@ -130,9 +112,10 @@ static int cannot_write(const char *path)
 
 static int export_entry(struct ctl *ctl, json_t *entry, void *ctx)
 {
-    const char *number = text_member(entry, "id");
+    const char *number = x4_json_text(entry, "id");
     struct export_run *run = ctx;
     char path[PATH_MAX];
+    struct request r;
     FILE *file;
     int status;
 
@@ -142,7 +125,8 @@ static int export_entry(struct ctl *ctl, json_t *entry, void *ctx)
     file = fopen(path, "wbxe");
     if (!file)
         return cannot_write(path);
-    status = download(ctl, number, file);
+    r = request_begin(ctl, "GET", "/v1/archive/%s", number);
+    status = request_download(&r, file);
     if (fclose(file) != 0 && status == EXIT_DONE)
         status = cannot_write(path);
     if (status != EXIT_DONE) {
@@ -189,6 +173,7 @@ int cmd_archive_export(struct ctl *ctl)
 {
     const struct args *args = &ctl->args;
     const char *directory = args_option(args, "directory");
+    struct request r;
 
     if (directory && args->word_count == 0 && !args_option(args, "output"))
         return export_all(ctl, directory);
@@ -196,70 +181,38 @@ int cmd_archive_export(struct ctl *ctl)
         return complain(
             EXIT_USAGE,
             "give either NUMBER [--output FILE], or --directory PATH [--filter FILTER]");
-    if (!value_is_id(args->word[0]))
-        return complain(EXIT_USAGE, "'%s' is not a number of archive list", args->word[0]);
-    return with_output(ctl, export_one);
+    r = numbered_request(ctl, "GET", "archive", "");
+    return with_output(&r, request_download);
 }
 
 /* ---- delete ---------------------------------------------------------------------------------- */
 
 int cmd_archive_delete(struct ctl *ctl)
 {
-    const char *number = ctl->args.word[0];
-    char request[PATH_MAX_LEN];
-    struct answer answer;
-    int status;
+    struct request r = numbered_request(ctl, "DELETE", "archive", "");
 
-    if (!value_is_id(number))
-        return complain(EXIT_USAGE, "'%s' is not a number of archive list", number);
-    snprintf(request, sizeof(request), "DELETE /v1/archive/%s", number);
-    status = api(ctl, request, NULL, &answer);
-    if (status == EXIT_DONE && ctl->json)
-        print_json(answer.json);
-    else if (status == EXIT_DONE)
-        printf("%s deleted\n", number);
-    answer_free(&answer);
-    return status;
+    if (request_print(&r, NULL) && !ctl->json)
+        printf("%s deleted\n", ctl->args.word[0]);
+    return request_end(&r);
 }
 
 /* ---- prune ----------------------------------------------------------------------------------- */
 
-static int prune_all(struct ctl *ctl, long long *removed)
-{
-    struct answer page = {.status = 0};
-    struct buf request;
-    int status;
-
-    buf_init(&request, PATH_MAX_LEN);
-    do {
-        buf_reset(&request);
-        buf_text(&request, "POST /v1/archive/prune");
-        api_add_parameter_int(&request, "before", args_time(&ctl->args, "before"));
-        api_add_parameter(&request, "cursor", text_member(page.json, "next"));
-        if (args_option(&ctl->args, "dry-run"))
-            api_add_parameter(&request, "dry-run", "1");
-        answer_free(&page);
-        status = buf_cstr(&request) ? api(ctl, buf_cstr(&request), NULL, &page)
-                                    : complain(EXIT_TEMPORARY, "out of memory");
-        *removed += int_member(page.json, "removed");
-    } while (status == EXIT_DONE && text_member(page.json, "next"));
-    answer_free(&page);
-    buf_free(&request);
-    return status;
-}
-
 int cmd_archive_prune(struct ctl *ctl)
 {
+    struct request r = request_begin(ctl, "POST", "/v1/archive/prune");
     long long removed = 0;
-    int status;
 
     if (!args_option(&ctl->args, "before"))
-        return complain(EXIT_USAGE, "give --before TIME");
-    status = prune_all(ctl, &removed);
-    if (status == EXIT_DONE && ctl->json)
+        r.status = complain(EXIT_USAGE, "give --before TIME");
+    request_add_int(&r, "before", args_time(&ctl->args, "before"));
+    request_add_option(&r, "dry-run");
+    while (request_next_page(&r, "cursor"))
+        removed += x4_json_int(r.json, "removed");
+    if (r.status == EXIT_DONE && ctl->json)
         printf("{\"removed\": %lld}\n", removed);
-    else if (status == EXIT_DONE)
+    else if (r.status == EXIT_DONE)
         printf("%lld %s %s\n", removed, removed == 1 ? "entry" : "entries",
                args_option(&ctl->args, "dry-run") ? "would be removed" : "removed");
-    return status;
+    return request_end(&r);
 }

@@ -271,59 +271,34 @@ static bool split_entry(const char *value, char *mailbox, size_t size, const cha
     return true;
 }
 
-/* GET what stands behind the path. */
-static int get_behind(struct ctl *ctl, struct buf *path, const char *behind, struct answer *answer)
-{
-    struct buf request;
-    int status;
-
-    buf_init(&request, path->len + 64);
-    buf_printf(&request, "GET %s%s", buf_cstr(path), behind);
-    status = api(ctl, buf_cstr(&request) ? buf_cstr(&request) : "GET /", NULL, answer);
-    buf_free(&request);
-    return status;
-}
-
 /* The stored content, and when it was delivered. */
-static int fetch_entry(struct ctl *ctl, struct buf *path, struct buf *content,
-                       char delivered[MTS_UTCTIME_LEN + 1])
+static void fetch_entry(struct request *r, struct buf *content, char delivered[MTS_UTCTIME_LEN + 1])
 {
-    struct answer entry, octets;
-    int status = get_behind(ctl, path, "", &entry);
-    const char *kind = text_member(entry.json, "kind");
-
-    if (status == EXIT_DONE && (!kind || strcmp(kind, "message") != 0))
-        status = complain(EXIT_REFUSED, "--forward-entry: the entry is a %s, not a message",
-                          kind ? kind : "unknown object");
-    if (status == EXIT_DONE) {
-        mts_utctime_print(int_member(entry.json, "delivered-ms"), delivered);
-        status = get_behind(ctl, path, "/content", &octets);
-        buf_init(content, octets.body.len + 1);
-        buf_slice(content, buf_view(&octets.body));
-        answer_free(&octets);
-    }
-    answer_free(&entry);
-    return status;
+    if (request_send(r) && !x4_json_text_is(r->json, "kind", "message"))
+        r->status = complain(EXIT_REFUSED, "--forward-entry: the entry is a %s, not a message",
+                             x4_json_text_or(r->json, "kind", "unknown object"));
+    mts_utctime_print(x4_json_int(r->json, "delivered-ms"), delivered);
+    buf_text(&r->target, "/content");
+    request_send(r);
+    buf_init(content, r->content.len + 1);
+    buf_slice(content, buf_view(&r->content));
 }
 
 static int add_entry(struct ctl *ctl, struct draft *draft, const char *value)
 {
-    struct buf *data, path;
+    struct buf *data;
     struct ipm_new_part *part = new_part(draft, &data);
-    char mailbox[ID_TEXT];
+    char mailbox[ID_TEXT], *delivered;
     const char *entry;
-    int status;
+    struct request r;
 
     if (!part || !split_entry(value, mailbox, sizeof(mailbox), &entry))
         return EXIT_USAGE;
-    if (mailbox_path(ctl, mailbox, entry, &path, &status)) {
-        char *delivered = draft->delivered[draft->message.part_count - 1];
-
-        status = fetch_entry(ctl, &path, data, delivered);
-        *part = (struct ipm_new_part){.data = buf_view(data), .delivered = delivered};
-    }
-    buf_free(&path);
-    return status == EXIT_DONE ? check_forwarded(value, part) : status;
+    delivered = draft->delivered[draft->message.part_count - 1];
+    r = mailbox_request(ctl, "GET", mailbox, entry);
+    fetch_entry(&r, data, delivered);
+    *part = (struct ipm_new_part){.data = buf_view(data), .delivered = delivered};
+    return request_end(&r) == EXIT_DONE ? check_forwarded(value, part) : r.status;
 }
 
 /* Body parts in the order of the command line. */

@@ -13,16 +13,19 @@ command_fn cmd_remains_list, cmd_remains_export, cmd_remains_give, cmd_remains_d
 command_fn cmd_mailbox_confirm, cmd_mailbox_reply;
 command_fn cmd_send, cmd_probe;
 
-/* The path of a mailbox, or of its entry: a number, "first" or "last". false after a message. path
- * is made here and the caller's in any case. */
-bool mailbox_path(struct ctl *ctl, const char *mailbox, const char *entry, struct buf *path,
-                  int *status);
-/* METHOD on the path of a mailbox that the command's first word names, or of its entry; the answer
- * is the caller's. */
-int on_entry(struct ctl *ctl, const char *method, const char *entry, const char *behind,
-             struct answer *answer);
-/* Lets write() fill the file of --output, or standard output. */
-int with_output(struct ctl *ctl, int (*write)(struct ctl *ctl, FILE *to));
+/* Begins a request about a mailbox, or about one of its entries: a number, "first" or "last". */
+struct request mailbox_request(struct ctl *ctl, const char *method, const char *mailbox,
+                               const char *entry);
+/* Begins a request about the thing with the number that is the command's first word. collection is
+ * "archive" or "remains", which names both the path and the command that lists the numbers. */
+struct request numbered_request(struct ctl *ctl, const char *method, const char *collection,
+                                const char *behind);
+/* Lets write() fill the file of --output, or standard output. write() must end the request. */
+int with_output(struct request *r, int (*write)(struct request *r, FILE *to));
+/* Begins a further request about the same entry, even if another one has become the last meanwhile.
+ * If the earlier request has failed, so has this one. */
+struct request same_entry_request(const struct request *entry, const char *method,
+                                  const char *behind);
 /* A list of EntrySummary, as a table. */
 void show_mailbox_entries(const json_t *json);
 

@@ -9,7 +9,6 @@
 #include "ua/reading.h"
 
 #include <errno.h>
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -17,19 +16,13 @@ enum { ARENA_MAX = 256 * 1024 * 1024, PIECE = 64 * 1024 };
 
 static void show_mailboxes(const json_t *json)
 {
-    struct table table;
-    size_t i;
-    json_t *m;
+    static const struct column columns[] = {{"name", "NAME", table_add_member},
+                                            {"entries", ">ENTRIES", table_add_member},
+                                            {"unread", ">UNREAD", table_add_member},
+                                            {"mailbox", "MAILBOX", table_add_member},
+                                            {NULL}};
 
-    table_begin(&table, "NAME|>ENTRIES|>UNREAD|MAILBOX");
-    json_array_foreach(json, i, m)
-    {
-        table_add_member(&table, m, "name");
-        table_add_member(&table, m, "entries");
-        table_add_member(&table, m, "unread");
-        table_add_member(&table, m, "mailbox");
-    }
-    table_end(&table, "no mailboxes");
+    show_list(json, columns, "no mailboxes");
 }
 
 void show_mailbox_entries(const json_t *json)
@@ -41,7 +34,7 @@ void show_mailbox_entries(const json_t *json)
     table_begin(&table, ">ENTRY|=KIND|=READ|=DELIVERED|>OCTETS|FROM|+MTS-ID");
     json_array_foreach(json, i, e)
     {
-        const char *about = text_member(e, "subject-mts-id");
+        const char *about = x4_json_text(e, "subject-mts-id");
 
         table_add_member(&table, e, "entry");
         table_add_member(&table, e, "kind");
@@ -54,136 +47,92 @@ void show_mailbox_entries(const json_t *json)
     table_end(&table, "the mailbox is empty");
 }
 
-/* The number of the first or last entry; 0 after a message. path: of the mailbox. */
-static int64_t entry_at_end(struct ctl *ctl, const char *which, struct buf *path, int *status)
+/* Appends the number of the first or last entry to the path of a mailbox. */
+static void append_entry_at_end(struct request *r, const char *mailbox, const char *which)
 {
-    struct answer answer;
-    char request[PATH_MAX_LEN + 16];
-    int64_t number = 0;
+    struct request list =
+        request_begin(r->ctl, "GET", "%s?%s", mailbox, *which == 'f' ? "limit=1" : "last=1");
 
-    snprintf(request, sizeof(request), "GET %s?%s", buf_cstr(path),
-             *which == 'f' ? "limit=1" : "last=1");
-    *status = api(ctl, request, NULL, &answer);
-    if (*status == EXIT_DONE && json_array_size(answer.json) == 0)
-        *status = complain(EXIT_REFUSED, "the mailbox is empty");
-    else if (*status == EXIT_DONE)
-        number = int_member(json_array_get(answer.json, 0), "entry");
-    answer_free(&answer);
-    return number;
+    if (request_send(&list) && json_array_size(list.json) == 0)
+        list.status = complain(EXIT_REFUSED, "the mailbox is empty");
+    buf_printf(&r->target, "/%lld", x4_json_int(json_array_get(list.json, 0), "entry"));
+    r->status = request_end(&list);
 }
 
-/* Appends "/number" of an entry given by its number, or as "first" or "last". */
-static bool put_entry(struct ctl *ctl, const char *entry, struct buf *path, int *status)
+struct request mailbox_request(struct ctl *ctl, const char *method, const char *mailbox,
+                               const char *entry)
 {
-    int64_t number;
+    const bool is_end = entry && (strcmp(entry, "first") == 0 || strcmp(entry, "last") == 0);
+    struct request r = request_begin(ctl, method, "/v1/mailboxes");
+    const char *path;
 
-    if (strcmp(entry, "first") != 0 && strcmp(entry, "last") != 0) {
-        buf_printf(path, "/%s", entry);
-        return true;
-    }
-    number = entry_at_end(ctl, entry, path, status);
-    buf_printf(path, "/%" PRId64, number);
-    return number != 0;
-}
-
-static bool is_entry(const char *entry)
-{
-    if (*entry && strspn(entry, "0123456789") == strlen(entry))
-        return true;
-    return strcmp(entry, "first") == 0 || strcmp(entry, "last") == 0;
-}
-
-bool mailbox_path(struct ctl *ctl, const char *mailbox, const char *entry, struct buf *path,
-                  int *status)
-{
-    struct buf dn;
-    bool good;
-
-    buf_init(&dn, PATH_MAX_LEN);
-    buf_init(path, PATH_MAX_LEN);
-    if (entry && !is_entry(entry)) {
-        *status =
+    r.too_long = "the name is too long";
+    if (entry && !is_end && (!*entry || entry[strspn(entry, "0123456789")]))
+        r.status =
             complain(EXIT_USAGE, "'%s' is not an entry: must be a number, first or last", entry);
-        return false;
-    }
-    good = resolve_mailbox(ctl, mailbox, &dn, status);
-    if (good) {
-        buf_text(path, "/v1/mailboxes");
-        path_dn(path, buf_cstr(&dn));
-        good = !entry || put_entry(ctl, entry, path, status);
-    }
-    buf_free(&dn);
-    if (good && !buf_cstr(path)) {
-        *status = complain(EXIT_USAGE, "the name is too long");
-        good = false;
-    }
-    return good;
+    request_append_dn(&r, "mailbox", mailbox);
+    path = request_target(&r);
+    if (path && is_end)
+        append_entry_at_end(&r, path, entry);
+    else if (entry)
+        buf_printf(&r.target, "/%s", entry);
+    return r;
 }
 
-/* The path of the entry that the command's words name, with something behind it. */
-static bool entry_request(struct ctl *ctl, const char *entry, const char *behind, struct buf *path,
-                          int *status)
+struct request same_entry_request(const struct request *entry, const char *method,
+                                  const char *behind)
 {
-    bool good = mailbox_path(ctl, ctl->args.word[0], entry, path, status);
+    struct request r =
+        request_begin(entry->ctl, method, "%.*s%s", SLICE_ARG(buf_view(&entry->target)), behind);
 
-    buf_text(path, behind);
-    return good && buf_cstr(path);
+    r.status = entry->status;
+    return r;
 }
 
-int on_entry(struct ctl *ctl, const char *method, const char *entry, const char *behind,
-             struct answer *answer)
+struct request numbered_request(struct ctl *ctl, const char *method, const char *collection,
+                                const char *behind)
 {
-    struct buf path;
-    char request[PATH_MAX_LEN + 32];
-    int status;
+    const char *number = ctl->args.word[0];
+    struct request r = request_begin(ctl, method, "/v1/%s/%s%s", collection, number, behind);
 
-    *answer = (struct answer){.status = 0};
-    if (entry_request(ctl, entry, behind, &path, &status)) {
-        snprintf(request, sizeof(request), "%s %s", method, buf_cstr(&path));
-        status = api(ctl, request, NULL, answer);
-    }
-    buf_free(&path);
-    return status;
+    if (!value_is_id(number))
+        r.status = complain(EXIT_USAGE, "'%s' is not a number of %s list", number, collection);
+    return r;
 }
 
-static int list_matching(struct ctl *ctl)
+static int list_matching(struct ctl *ctl, const char *path, show_fn *show)
 {
-    const bool entries = ctl->args.word_count > 0;
+    struct search search = {path, args_option(&ctl->args, "filter"),
+                            args_option(&ctl->args, "sort"),
+                            (size_t)args_int(&ctl->args, "limit", INT64_MAX)};
     json_t *rows = json_array();
-    struct buf path = {.p = NULL};
-    int status = EXIT_USAGE;
+    const int status = search_each(ctl, &search, search_collect, rows);
 
-    if (!entries || entry_request(ctl, NULL, "/entries", &path, &status)) {
-        struct search search = {entries ? buf_cstr(&path) : "/v1/mailboxes/search",
-                                args_option(&ctl->args, "filter"), args_option(&ctl->args, "sort"),
-                                (size_t)args_int(&ctl->args, "limit", INT64_MAX)};
-
-        status = search_each(ctl, &search, search_collect, rows);
-    }
     if (status == EXIT_DONE && !ctl->json && json_array_size(rows) == 0)
         printf("nothing matches\n");
     else if (status == EXIT_DONE)
-        finish(ctl, rows, entries ? show_mailbox_entries : show_mailboxes);
-    buf_free(&path);
+        print_result(ctl, rows, show);
     json_decref(rows);
     return status;
 }
 
 int cmd_mailbox_list(struct ctl *ctl)
 {
-    struct answer answer;
-    int status;
+    const struct args *args = &ctl->args;
+    const bool searches =
+        args_option(args, "filter") || args_option(args, "sort") || args_option(args, "limit");
+    struct request r;
 
-    if (args_option(&ctl->args, "filter") || args_option(&ctl->args, "sort") ||
-        args_option(&ctl->args, "limit"))
-        return list_matching(ctl);
-    if (ctl->args.word_count == 0)
-        return get_and_show(ctl, "/v1/mailboxes", show_mailboxes);
-    status = on_entry(ctl, "GET", NULL, "", &answer);
-    if (status == EXIT_DONE)
-        finish(ctl, answer.json, show_mailbox_entries);
-    answer_free(&answer);
-    return status;
+    if (args->word_count == 0)
+        return searches ? list_matching(ctl, "/v1/mailboxes/search", show_mailboxes)
+                        : get_and_show(ctl, "/v1/mailboxes", show_mailboxes);
+    r = mailbox_request(ctl, "GET", args->word[0], NULL);
+    if (!searches)
+        return request_show(&r, show_mailbox_entries);
+    buf_text(&r.target, "/entries");
+    if (request_target(&r))
+        r.status = list_matching(ctl, request_target(&r), show_mailbox_entries);
+    return request_end(&r);
 }
 
 static int write_source(const struct ipm_source *source, FILE *to)
@@ -235,31 +184,15 @@ static int write_part(const struct args *args, struct slice content, struct aren
     return write_source(&octets, to);
 }
 
-static int export_part(struct ctl *ctl, FILE *to)
+static int export_part(struct request *r, FILE *to)
 {
-    struct answer content;
     struct arena arena;
-    int status = on_entry(ctl, "GET", ctl->args.word[1], "/content", &content);
 
     arena_init(&arena, ARENA_MAX);
-    if (status == EXIT_DONE)
-        status = write_part(&ctl->args, buf_view(&content.body), &arena, to);
+    if (request_send(r))
+        r->status = write_part(&r->ctl->args, buf_view(&r->content), &arena, to);
     arena_free(&arena);
-    answer_free(&content);
-    return status;
-}
-
-static int export_to(struct ctl *ctl, FILE *to)
-{
-    struct buf path;
-    int status;
-
-    if (args_option(&ctl->args, "part"))
-        return export_part(ctl, to);
-    if (entry_request(ctl, ctl->args.word[1], "/content", &path, &status))
-        status = api_download(ctl, buf_cstr(&path), to);
-    buf_free(&path);
-    return status;
+    return request_end(r);
 }
 
 /* Opened at the first write, so that a refused export leaves the file as it was. Renaming a
@@ -282,20 +215,22 @@ static ssize_t write_output(void *ctx, const char *data, size_t len)
     return 0;
 }
 
-int with_output(struct ctl *ctl, int (*write)(struct ctl *ctl, FILE *to))
+int with_output(struct request *r, int (*write)(struct request *r, FILE *to))
 {
-    struct output out = {.path = args_option(&ctl->args, "output")};
+    struct output out = {.path = args_option(&r->ctl->args, "output")};
     FILE *to;
     int status;
 
     if (!out.path) {
         terminal_expect_data();
-        return write(ctl, stdout);
+        return write(r, stdout);
     }
     to = fopencookie(&out, "w", (cookie_io_functions_t){.write = write_output});
-    if (!to)
+    if (!to) {
+        request_end(r);
         return complain(EXIT_TEMPORARY, "out of memory");
-    status = write(ctl, to);
+    }
+    status = write(r, to);
     if (fclose(to) == 0 && status == EXIT_DONE)
         write_output(&out, "", 0); /* an empty part gives an empty file */
     if (!out.file)
@@ -307,7 +242,10 @@ int with_output(struct ctl *ctl, int (*write)(struct ctl *ctl, FILE *to))
 
 int cmd_mailbox_export(struct ctl *ctl)
 {
-    return with_output(ctl, export_to);
+    struct request r = mailbox_request(ctl, "GET", ctl->args.word[0], ctl->args.word[1]);
+
+    buf_text(&r.target, "/content");
+    return with_output(&r, args_option(&ctl->args, "part") ? export_part : request_download);
 }
 
 int cmd_mailbox_delete(struct ctl *ctl)
@@ -315,22 +253,12 @@ int cmd_mailbox_delete(struct ctl *ctl)
     int worst = EXIT_DONE;
 
     for (size_t i = 1; i < ctl->args.word_count; i++) {
-        struct answer answer = {.status = 0};
-        struct buf path;
-        char request[PATH_MAX_LEN + 32] = "";
-        int status;
+        struct request r = mailbox_request(ctl, "DELETE", ctl->args.word[0], ctl->args.word[i]);
 
-        if (entry_request(ctl, ctl->args.word[i], "", &path, &status)) {
-            snprintf(request, sizeof(request), "DELETE %s", buf_cstr(&path));
-            status = api(ctl, request, NULL, &answer);
-        }
-        buf_free(&path);
-        if (status == EXIT_DONE && !ctl->json)
-            printf("%s deleted\n", strrchr(request, '/') + 1); /* the number of "last", too */
-        else if (status == EXIT_DONE)
-            print_json(answer.json);
-        worst = status > worst ? status : worst;
-        answer_free(&answer);
+        if (request_print(&r, NULL) && !ctl->json) /* the path has the number of "last", too */
+            printf("%s deleted\n", strrchr(request_target(&r), '/') + 1);
+        worst = r.status > worst ? r.status : worst;
+        request_end(&r);
     }
     return worst;
 }

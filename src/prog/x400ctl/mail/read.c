@@ -8,7 +8,6 @@
 #include "ipm/show/show.h"
 #include "oraddr/oraddr.h"
 
-#include <inttypes.h>
 #include <string.h>
 #include <time.h>
 
@@ -17,42 +16,36 @@ enum { SLOW_MS = 60 * 1000 }; /* a delivery that took longer is told of */
 
 static bool is_report(const json_t *entry)
 {
-    const char *kind = text_member(entry, "kind");
-
-    return kind && strcmp(kind, "report") == 0;
+    return x4_json_text_is(entry, "kind", "report");
 }
 
 /* The content as people read it; of one that came back with a report only the heading, which says
  * what message it was. For programs "From:" is always the originator. */
-static void describe(const json_t *entry, const struct answer *content, bool for_program,
-                     struct buf *out)
+static void describe(const json_t *entry, struct slice content, bool for_program, struct buf *out)
 {
     const unsigned what = (is_report(entry) ? IPM_SHOW_HEADINGS : IPM_SHOW_ALL) |
                           (for_program ? 0 : IPM_SHOW_AS_MAIL);
-    const char *type = text_member(entry, "content-type-text");
+    const char *type = x4_json_text(entry, "content-type-text");
     int result;
 
     if (type) /* Some other types, such as P772, are built like an interpersonal message. */
         buf_printf(out, "%-*s%s\n", LABEL_WIDTH, "Content:", type);
-    result = ipm_show(buf_view(&content->body), what, clock_wall_ms(), out);
+    result = ipm_show(content, what, clock_wall_ms(), out);
     if (result == X4_OK)
         return;
     buf_reset(out);
     if (type)
-        buf_printf(out, "(%s, %zu octets; x400ctl mailbox export writes it)\n", type,
-                   content->body.len);
+        buf_printf(out, "(%s, %zu octets; x400ctl mailbox export writes it)\n", type, content.len);
     else
         buf_printf(out, "(a content of %zu octets that is no interpersonal message: %s)\n",
-                   content->body.len, x4_strerror(result));
+                   content.len, x4_strerror(result));
 }
 
 static bool has_content(const json_t *entry)
 {
-    const char *kind = text_member(entry, "kind");
-
-    return kind && (strcmp(kind, "message") == 0 || is_report(entry)) &&
-           int_member(entry, "content-length") > 0 &&
-           int_member(entry, "content-length") <= SHOWN_MAX;
+    return (x4_json_text_is(entry, "kind", "message") || is_report(entry)) &&
+           x4_json_int(entry, "content-length") > 0 &&
+           x4_json_int(entry, "content-length") <= SHOWN_MAX;
 }
 
 /* What a report says of one recipient: "Not delivered to X: why". */
@@ -64,22 +57,21 @@ static void show_result(const json_t *result)
     struct buf line;
 
     buf_init(&line, PATH_MAX_LEN);
-    buf_text(&line, json_is_true(json_object_get(result, "delivered")) ? "Delivered to "
-                                                                       : "Not delivered to ");
-    buf_text(&line, text_member(result, "address") ? text_member(result, "address") : "?");
-    if (text_member(result, "intended")) /* whom the sender knows */
-        buf_printf(&line, " in the place of %s", text_member(result, "intended"));
-    if (int_member(result, "delivery-ms")) {
-        zoned_time_text(int_member(result, "delivery-ms"), when);
+    buf_text(&line, x4_json_flag(result, "delivered") ? "Delivered to " : "Not delivered to ");
+    buf_text(&line, x4_json_text_or(result, "address", "?"));
+    if (x4_json_text(result, "intended")) /* whom the sender knows */
+        buf_printf(&line, " in the place of %s", x4_json_text(result, "intended"));
+    if (x4_json_int(result, "delivery-ms")) {
+        zoned_time_text(x4_json_int(result, "delivery-ms"), when);
         buf_printf(&line, ", %s", when);
     }
     for (size_t i = 0; i < sizeof(why) / sizeof(why[0]); i++) {
-        const char *text = text_member(result, why[i]);
+        const char *text = x4_json_text(result, why[i]);
 
         if (!text || !*text)
             continue;
         if (strcmp(text, "?") == 0) /* a code that is newer than this program */
-            buf_printf(&line, "%sreason %" PRId64, behind, int_member(result, "reason"));
+            buf_printf(&line, "%sreason %lld", behind, x4_json_int(result, "reason"));
         else
             buf_printf(&line, "%s%s", behind, text);
         behind = ", ";
@@ -104,11 +96,11 @@ static void show_redirections(const json_t *recipient)
 
     json_array_foreach(json_object_get(recipient, "redirections"), i, step)
     {
-        if (!text_member(step, "intended") || !text_member(step, "reason"))
+        if (!x4_json_text(step, "intended") || !x4_json_text(step, "reason"))
             continue;
-        zoned_time_text(int_member(step, "time-ms"), when);
-        snprintf(text, sizeof(text), "from %s (%s), %s", text_member(step, "intended"),
-                 text_member(step, "reason"), when);
+        zoned_time_text(x4_json_int(step, "time-ms"), when);
+        snprintf(text, sizeof(text), "from %s (%s), %s", x4_json_text(step, "intended"),
+                 x4_json_text(step, "reason"), when);
         show_line("Redirected:", text);
     }
 }
@@ -125,7 +117,7 @@ static bool show_mail_date(const json_t *entry, struct slice content)
     arena_init(&arena, ARENA_MAX);
     if (!is_report(entry) && ipm_open_beginning(content, &arena, &read) == X4_OK)
         date = slice_sub(slice_str(ipm_mail_field(&read, "Date")), 0, DATE_MAX);
-    zoned_time_text(int_member(entry, "delivered-ms"), when);
+    zoned_time_text(x4_json_int(entry, "delivered-ms"), when);
     if (date.len)
         show_line("Date:", arena_printf(&arena, "%.*s, delivered %s", SLICE_ARG(date), when));
     arena_free(&arena);
@@ -136,8 +128,8 @@ static bool show_mail_date(const json_t *entry, struct slice content)
 static void show_date(const json_t *entry)
 {
     const json_t *first = json_array_get(json_object_get(entry, "trace"), 0);
-    const int64_t delivered = int_member(entry, "delivered-ms");
-    const int64_t sent = first ? int_member(first, "arrival-ms") : delivered;
+    const int64_t delivered = x4_json_int(entry, "delivered-ms");
+    const int64_t sent = first ? x4_json_int(first, "arrival-ms") : delivered;
     char text[96], when[32];
 
     zoned_time_text(sent, when);
@@ -175,11 +167,11 @@ static const char *sender_label(struct slice content, const char *sender)
 
 static void show_receipt(const json_t *receipt)
 {
-    const bool automatic = json_is_true(json_object_get(receipt, "automatic"));
+    const bool automatic = x4_json_flag(receipt, "automatic");
     char text[96], when[32];
 
-    if (int_member(receipt, "sent-ms")) {
-        zoned_time_text(int_member(receipt, "sent-ms"), when);
+    if (x4_json_int(receipt, "sent-ms")) {
+        zoned_time_text(x4_json_int(receipt, "sent-ms"), when);
         snprintf(text, sizeof(text), "sent %s%s", when,
                  automatic ? ", by a rule of the mailbox" : "");
         show_line("Receipt:", text);
@@ -195,14 +187,14 @@ static void show_lists(const json_t *entry)
     size_t i;
 
     json_array_foreach(json_object_get(entry, "expansion-history"), i, list)
-        show_line("Via list:", text_member(list, "address"));
-    show_line("Your list:", text_member(entry, "reporting-list"));
+        show_line("Via list:", x4_json_text(list, "address"));
+    show_line("Your list:", x4_json_text(entry, "reporting-list"));
 }
 
 static void show_for_reader(const json_t *entry, struct slice content)
 {
-    const char *priority = text_member(entry, "priority");
-    const char *sender = text_member(entry, "originator");
+    const char *priority = x4_json_text(entry, "priority");
+    const char *sender = x4_json_text(entry, "originator");
     const char *label = sender ? sender_label(content, sender) : NULL;
 
     if (!show_mail_date(entry, content))
@@ -211,16 +203,16 @@ static void show_for_reader(const json_t *entry, struct slice content)
     if (label)
         show_line(label, sender);
     show_lists(entry);
-    show_line("Report on:", text_member(entry, "subject-mts-id"));
+    show_line("Report on:", x4_json_text(entry, "subject-mts-id"));
     if (priority && strcmp(priority, "normal") != 0)
         show_line("Priority:", priority);
     show_receipt(json_object_get(entry, "receipt"));
-    show_line("Converted to:", text_member(entry, "converted"));
+    show_line("Converted to:", x4_json_text(entry, "converted"));
 }
 
 static void show_entry(const json_t *entry, struct slice content, bool envelope)
 {
-    const char *text = text_member(entry, "text");
+    const char *text = x4_json_text(entry, "text");
     json_t *rest = json_copy((json_t *)(uintptr_t)entry);
     size_t i;
     json_t *result;
@@ -244,30 +236,25 @@ static void show_entry(const json_t *entry, struct slice content, bool envelope)
 
 int cmd_mailbox_read(struct ctl *ctl)
 {
-    struct answer answer, content = {.status = 0}, marked;
-    char entry[32]; /* found once: "last" may be another one in a moment */
+    struct request entry = mailbox_request(ctl, "GET", ctl->args.word[0], ctl->args.word[1]);
+    struct request content = same_entry_request(&entry, "GET", "/content");
+    struct request mark = same_entry_request(&entry, "POST", "/read");
     struct buf text;
-    int status = on_entry(ctl, "GET", ctl->args.word[1], "", &answer);
 
-    snprintf(entry, sizeof(entry), "%" PRId64, int_member(answer.json, "entry"));
-    if (status == EXIT_DONE && has_content(answer.json)) {
-        buf_init(&text, 4 * (size_t)SHOWN_MAX);
-        status = on_entry(ctl, "GET", entry, "/content", &content);
-        if (status == EXIT_DONE) {
-            describe(answer.json, &content, ctl->json, &text);
-            json_object_set_new(answer.json, "text", json_string(buf_cstr(&text)));
-        }
-        buf_free(&text);
+    buf_init(&text, 4 * (size_t)SHOWN_MAX);
+    if (request_send(&entry) && has_content(entry.json) && request_send(&content)) {
+        describe(entry.json, buf_view(&content.content), ctl->json, &text);
+        json_object_set_new(entry.json, "text", json_string(buf_cstr(&text)));
     }
-    if (status == EXIT_DONE && ctl->json)
-        print_json(answer.json);
-    else if (status == EXIT_DONE)
-        show_entry(answer.json, buf_view(&content.body), args_option(&ctl->args, "envelope"));
-    answer_free(&content);
-    if (status == EXIT_DONE && !args_option(&ctl->args, "peek")) {
-        status = on_entry(ctl, "POST", entry, "/read", &marked);
-        answer_free(&marked);
-    }
-    answer_free(&answer);
-    return status;
+    buf_free(&text);
+    mark.status = entry.status != EXIT_DONE ? entry.status : content.status;
+    if (mark.status == EXIT_DONE && ctl->json)
+        print_json(entry.json);
+    else if (mark.status == EXIT_DONE)
+        show_entry(entry.json, buf_view(&content.content), args_option(&ctl->args, "envelope"));
+    if (!args_option(&ctl->args, "peek"))
+        request_send(&mark);
+    request_end(&content);
+    request_end(&entry);
+    return request_end(&mark);
 }

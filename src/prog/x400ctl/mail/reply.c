@@ -8,25 +8,19 @@
 #include "ua/answering.h"
 #include "ua/submission.h"
 
-#include <inttypes.h>
 #include <strings.h>
 
 static void show_confirmed(const json_t *receipt)
 {
-    printf("receipt sent as ");
-    print_safe(stdout, text_member(receipt, "mts-id") ? text_member(receipt, "mts-id") : "?");
-    printf("\n");
+    print_line(stdout, "receipt sent as %s", x4_json_text_or(receipt, "mts-id", "?"));
 }
 
 int cmd_mailbox_confirm(struct ctl *ctl)
 {
-    struct answer answer;
-    int status = on_entry(ctl, "POST", ctl->args.word[1], "/receipt", &answer);
+    struct request r = mailbox_request(ctl, "POST", ctl->args.word[0], ctl->args.word[1]);
 
-    if (status == EXIT_DONE)
-        finish(ctl, answer.json, show_confirmed);
-    answer_free(&answer);
-    return status;
+    buf_text(&r.target, "/receipt");
+    return request_show(&r, show_confirmed);
 }
 
 struct reply {
@@ -106,14 +100,14 @@ static void add_addressees(struct reply *r, struct ber_list field)
  * Sender, such as the robot of a list (RFC 2156 5.1.3). */
 static void add_people(struct reply *r, const json_t *entry, const struct ipm_heading *h)
 {
-    const char *own = text_member(json_object_get(entry, "this-recipient"), "address");
+    const char *own = x4_json_text(json_object_get(entry, "this-recipient"), "address");
     const char *author = h->originator ? address_of(r, h->originator->formal_name) : NULL;
 
     add_addressees(r, h->reply_recipients);
     if (!args_option(r->args, "to"))
         add_addressees(r, h->authorizing_users);
     if (!args_option(r->args, "to"))
-        add_recipient(r, "to", author ? author : text_member(entry, "originator"));
+        add_recipient(r, "to", author ? author : x4_json_text(entry, "originator"));
     add_option(r, "from", own);
     if (!args_option(r->args, "all"))
         return;
@@ -183,20 +177,16 @@ static int reply_to(struct ctl *ctl, const json_t *entry, struct slice content)
 int cmd_mailbox_reply(struct ctl *ctl)
 {
     const struct args *args = &ctl->args;
-    struct answer entry, content = {.status = 0};
-    char number[32]; /* found once: "last" may be another one in a moment */
-    int status;
+    struct request entry, content;
 
     if (!args_option(args, "text") && !args_option(args, "text-file") &&
         !args_option(args, "attach"))
         return complain(EXIT_USAGE, "--text, --text-file or --attach is needed");
-    status = on_entry(ctl, "GET", args->word[1], "", &entry);
-    snprintf(number, sizeof(number), "%" PRId64, int_member(entry.json, "entry"));
-    if (status == EXIT_DONE)
-        status = on_entry(ctl, "GET", number, "/content", &content);
-    if (status == EXIT_DONE)
-        status = reply_to(ctl, entry.json, buf_view(&content.body));
-    answer_free(&content);
-    answer_free(&entry);
-    return status;
+    entry = mailbox_request(ctl, "GET", args->word[0], args->word[1]);
+    request_send(&entry);
+    content = same_entry_request(&entry, "GET", "/content");
+    if (request_send(&content))
+        content.status = reply_to(ctl, entry.json, buf_view(&content.content));
+    request_end(&entry);
+    return request_end(&content);
 }

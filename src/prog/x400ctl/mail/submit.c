@@ -67,6 +67,25 @@ static void set_time(json_t *envelope, const struct args *args, const char *opti
         json_object_set_new(envelope, name, json_integer(args_time(args, option)));
 }
 
+static void set_options(json_t *envelope, const struct args *args)
+{
+    static const struct {
+        const char *option, *name;
+    } flags[] = {{"allow-default", "alternate-recipient-allowed"},
+                 {"no-redirection", "redirection-prohibited"},
+                 {"no-lists", "expansion-prohibited"},
+                 {"disclose", "disclose-recipients"},
+                 {"no-conversion", "conversion-prohibited"},
+                 {"no-loss", "conversion-with-loss-prohibited"},
+                 {"return-content", "return-content"}};
+
+    for (size_t i = 0; i < sizeof(flags) / sizeof(flags[0]); i++)
+        if (args_option(args, flags[i].option))
+            json_object_set_new(envelope, flags[i].name, json_true());
+    set_time(envelope, args, "deferred", "deferred-until-ms");
+    set_time(envelope, args, "latest", "latest-delivery-ms");
+}
+
 /* What message and probe share, without blind copy recipients, who get envelopes of their own; NULL
  * after a message. A probe is sent for its answer, so its default report is another one. */
 static json_t *make_envelope(const struct args *args, const char *default_report)
@@ -88,106 +107,72 @@ static json_t *make_envelope(const struct args *args, const char *default_report
         return NULL;
     }
     envelope = json_pack("{s:s, s:o}", "originator", from, "recipients", recipients);
-    if (args_option(args, "allow-default"))
-        json_object_set_new(envelope, "alternate-recipient-allowed", json_true());
-    if (args_option(args, "no-redirection"))
-        json_object_set_new(envelope, "redirection-prohibited", json_true());
-    if (args_option(args, "no-lists"))
-        json_object_set_new(envelope, "expansion-prohibited", json_true());
+    set_options(envelope, args);
     set_text(envelope, "priority", args_option(args, "priority"));
     set_text(envelope, "content-type", args_option(args, "content-type"));
     set_text(envelope, "content-identifier", args_option(args, "content-id"));
     return envelope;
 }
 
-static void set_options(json_t *envelope, const struct args *args)
-{
-    static const struct {
-        const char *option, *name;
-    } flags[] = {{"disclose", "disclose-recipients"},
-                 {"no-conversion", "conversion-prohibited"},
-                 {"no-loss", "conversion-with-loss-prohibited"},
-                 {"return-content", "return-content"}};
-
-    for (size_t i = 0; i < sizeof(flags) / sizeof(flags[0]); i++)
-        if (args_option(args, flags[i].option))
-            json_object_set_new(envelope, flags[i].name, json_true());
-    set_time(envelope, args, "deferred", "deferred-until-ms");
-    set_time(envelope, args, "latest", "latest-delivery-ms");
-}
-
 /* The identifier alone is on standard output, where scripts read it; those of blind copies are told
  * beside it. */
 static void show_submitted(const json_t *json)
 {
-    const char *id = text_member(json, "mts-id");
     size_t i;
     json_t *copy;
 
-    print_safe(stdout, id ? id : "?");
-    printf("\n");
-    if (text_member(json, "ipm"))
-        fprintf(stderr, "notifications will be about %s\n", text_member(json, "ipm"));
+    print_line(stdout, "%s", x4_json_text_or(json, "mts-id", "?"));
+    if (x4_json_text(json, "ipm"))
+        fprintf(stderr, "notifications will be about %s\n", x4_json_text(json, "ipm"));
     json_array_foreach(json_object_get(json, "blind-copies"), i, copy)
-    {
-        fprintf(stderr, "blind copy for ");
-        print_safe(stderr, text_member(copy, "address"));
-        fprintf(stderr, ": ");
-        print_safe(stderr, text_member(copy, "mts-id"));
-        fprintf(stderr, "\n");
-    }
+        print_line(stderr, "blind copy for %s: %s", x4_json_text_or(copy, "address", ""),
+                   x4_json_text_or(copy, "mts-id", ""));
 }
 
 /* The envelope as the first line, then the content. */
-static int submit(struct ctl *ctl, json_t *envelope, struct upload *upload, struct answer *answer)
+static void submit(struct request *r, json_t *envelope)
 {
-    int64_t length = upload->file ? upload->file_len : (int64_t)upload->body.len;
+    const int64_t length = r->upload.file ? r->upload.file_len : (int64_t)r->upload.body.len;
     struct buf line;
-    int status, error;
+    int error;
 
     buf_init(&line, CONTENT_MAX);
     error = ua_envelope_line(envelope, length, &line);
-    upload->content_type = UA_SUBMISSION_TYPE;
-    upload->head = buf_view(&line);
-    status = error ? complain(EXIT_TEMPORARY, "%s", x4_strerror(error))
-                   : api(ctl, "POST /v1/messages", upload, answer);
+    r->upload.content_type = UA_SUBMISSION_TYPE;
+    r->upload.head = buf_view(&line);
+    if (error)
+        r->status = complain(EXIT_TEMPORARY, "%s", x4_strerror(error));
+    request_send(r);
     buf_free(&line);
-    return status;
 }
 
-static int submit_file(struct ctl *ctl, json_t *envelope, const char *path, struct answer *answer)
+static void submit_file(struct request *r, json_t *envelope, const char *path)
 {
-    struct upload upload = {.file = fopen(path, "rbe")};
+    FILE *file = fopen(path, "rbe");
     struct stat st;
-    int status;
 
-    if (!upload.file || fstat(fileno(upload.file), &st) != 0 || !S_ISREG(st.st_mode)) {
-        status = complain(EXIT_USAGE, "%s: %s", path,
-                          upload.file ? "not a file of known length" : strerror(errno));
+    if (!file || fstat(fileno(file), &st) != 0 || !S_ISREG(st.st_mode)) {
+        r->status = complain(EXIT_USAGE, "%s: %s", path,
+                             file ? "not a file of known length" : strerror(errno));
     } else {
-        upload.file_len = st.st_size;
-        status = submit(ctl, envelope, &upload, answer);
+        r->upload = (struct upload){.file = file, .file_len = st.st_size};
+        submit(r, envelope);
     }
-    if (upload.file)
-        fclose(upload.file);
-    return status;
+    if (file)
+        fclose(file);
 }
 
-static int submit_draft(struct ctl *ctl, json_t *envelope, struct draft *draft, const char *blind,
-                        struct answer *answer)
+static void submit_draft(struct request *r, json_t *envelope, struct draft *draft,
+                         const char *blind)
 {
-    struct upload upload = {.content_type = NULL};
     struct buf content;
-    int status;
 
     buf_init(&content, CONTENT_MAX);
-    status = draft_write(draft, blind, envelope, &content);
-    if (status == EXIT_DONE) {
-        upload.body = buf_view(&content);
-        status = submit(ctl, envelope, &upload, answer);
-    }
+    r->status = draft_write(draft, blind, envelope, &content);
+    r->upload.body = buf_view(&content);
+    if (r->status == EXIT_DONE)
+        submit(r, envelope);
     buf_free(&content);
-    return status;
 }
 
 /* A message on its way to several submissions. */
@@ -212,24 +197,21 @@ static void note_sent(struct sending *s, const json_t *answer, const char *blind
         json_object_set_new(s->sent, "blind-copies", copies);
     }
     json_array_append_new(copies, json_pack("{s:s, s:s*}", "address", blind, "mts-id",
-                                            text_member(answer, "mts-id")));
+                                            x4_json_text(answer, "mts-id")));
 }
 
 /* One submission: for the recipients of the envelope, or for a blind copy recipient. */
 static int send_one(struct sending *s, const char *blind)
 {
-    const char *path = args_option(&s->ctl->args, "content");
-    struct answer answer = {.json = NULL};
-    int status;
+    struct request r = request_begin(s->ctl, "POST", "/v1/messages");
 
     if (s->draft)
-        status = submit_draft(s->ctl, s->envelope, s->draft, blind, &answer);
+        submit_draft(&r, s->envelope, s->draft, blind);
     else
-        status = submit_file(s->ctl, s->envelope, path, &answer);
-    if (status == EXIT_DONE)
-        note_sent(s, answer.json, blind);
-    answer_free(&answer);
-    return status;
+        submit_file(&r, s->envelope, args_option(&s->ctl->args, "content"));
+    if (r.status == EXIT_DONE)
+        note_sent(s, r.json, blind);
+    return request_end(&r);
 }
 
 /* One submission for the open recipients, and one for each blind copy. */
@@ -284,7 +266,6 @@ int cmd_send(struct ctl *ctl)
         s.envelope = make_envelope(&ctl->args, "non-delivery");
     if (!s.envelope)
         return EXIT_USAGE;
-    set_options(s.envelope, &ctl->args);
     if (!args_option(&ctl->args, "content"))
         s.draft = draft_new(ctl, &status);
     if (status == EXIT_DONE)
@@ -292,7 +273,7 @@ int cmd_send(struct ctl *ctl)
     if (s.sent && s.draft)
         set_text(s.sent, "ipm", draft_notified_as(s.draft));
     if (s.sent)
-        finish(ctl, s.sent, show_submitted);
+        print_result(ctl, s.sent, show_submitted);
     json_decref(s.sent);
     draft_free(s.draft);
     json_decref(s.envelope);
@@ -317,24 +298,14 @@ int cmd_probe(struct ctl *ctl)
 {
     json_t *envelope = make_envelope(&ctl->args, "delivery");
     int64_t length = args_int(&ctl->args, "length", -1);
-    struct upload upload = {.content_type = "application/json"};
-    struct answer answer;
-    char *text;
-    int status;
+    struct request r;
 
     if (!envelope)
         return EXIT_USAGE;
     if (length >= 0)
         json_object_set_new(envelope, "content-length", json_integer(length));
-    set_options(envelope, &ctl->args);
     set_information_types(envelope, &ctl->args);
-    text = json_dumps(envelope, JSON_COMPACT);
-    upload.body = slice_str(text);
-    status = api(ctl, "POST /v1/probes", &upload, &answer);
-    if (status == EXIT_DONE)
-        finish(ctl, answer.json, show_submitted);
-    answer_free(&answer);
-    free(text);
-    json_decref(envelope);
-    return status;
+    r = request_begin(ctl, "POST", "/v1/probes");
+    request_set_json(&r, envelope);
+    return request_show(&r, show_submitted);
 }

@@ -2,6 +2,7 @@
 /* events: list, follow, acknowledge, explain. */
 #include "prog/x400ctl/request/paging.h"
 
+#include "base/words.h"
 #include "prog/x400ctl/operate/operate.h"
 
 #include <inttypes.h>
@@ -19,25 +20,15 @@ struct watching {
     int64_t after;
 };
 
-static const char *const severities[] = {"debug", "info", "warning", "error", NULL};
-
-static int severity_of(const char *name)
-{
-    for (int i = 0; name && severities[i]; i++)
-        if (strcmp(severities[i], name) == 0)
-            return i;
-    return -1;
-}
-
 /* One line for each event. */
 static bool show_event(void *ctx, int64_t seq, const json_t *event)
 {
     struct watching *w = ctx;
-    const char *severity = text_member(event, "severity");
+    const char *severity = x4_json_text_or(event, "severity", "");
 
     if (seq > w->after)
         w->after = seq;
-    if (severity_of(severity) < w->least)
+    if (words_index("debug|info|warning|error", severity) < w->least)
         return true;
     if (w->ctl->json) {
         json_dumpf(event, stdout, JSON_COMPACT);
@@ -46,41 +37,40 @@ static bool show_event(void *ctx, int64_t seq, const json_t *event)
         char when[32];
         int before;
 
-        event_time_text(text_member(event, "time"), when);
-        before = printf("%s %-7s %5" PRId64 " ", when, severity, int_member(event, "number"));
-        if (text_member(event, "node")) {
-            print_safe(stdout, text_member(event, "node"));
-            before += (int)strlen(text_member(event, "node")) + printf(" ");
+        event_time_text(x4_json_text(event, "time"), when);
+        before = printf("%s %-7s %5lld ", when, severity, x4_json_int(event, "number"));
+        if (x4_json_text(event, "node")) {
+            print_safe(stdout, x4_json_text(event, "node"));
+            before += (int)strlen(x4_json_text(event, "node")) + printf(" ");
         }
-        print_wrapped(text_member(event, "text") ? text_member(event, "text") : "", before);
+        print_wrapped(x4_json_text_or(event, "text", ""), before);
     }
     fflush(stdout);
     return !ferror(stdout);
 }
 
+/* With --json a whole list is one array, but events that are followed are one object a line. */
+static void show_events(struct watching *w, const json_t *events, int status)
+{
+    json_t *event;
+    size_t i;
+
+    if (status == EXIT_DONE && w->ctl->json && !args_option(&w->ctl->args, "follow"))
+        print_json(events);
+    else
+        json_array_foreach(events, i, event) show_event(w, x4_json_int(event, "seq"), event);
+}
+
 static int show_stored(struct watching *w)
 {
-    const struct args *args = &w->ctl->args;
-    struct answer answer;
-    struct buf request;
-    size_t i;
-    json_t *event;
-    int status;
+    struct request r = request_begin(w->ctl, "GET", "/v1/events");
 
-    buf_init(&request, PATH_MAX_LEN);
-    buf_text(&request, "GET /v1/events");
-    api_add_parameter(&request, "after", args_option(args, "after"));
-    api_add_parameter(&request, "limit", args_option(args, "limit"));
-    api_add_parameter(&request, "severity", args_option(args, "severity"));
-    status = api(w->ctl, buf_cstr(&request) ? buf_cstr(&request) : "GET /", NULL, &answer);
-    if (status == EXIT_DONE && w->ctl->json && !args_option(args, "follow")) {
-        print_json(answer.json);
-    } else {
-        json_array_foreach(answer.json, i, event) show_event(w, int_member(event, "seq"), event);
-    }
-    answer_free(&answer);
-    buf_free(&request);
-    return status;
+    request_add_option(&r, "after");
+    request_add_option(&r, "limit");
+    request_add_option(&r, "severity");
+    request_send(&r);
+    show_events(w, r.json, r.status);
+    return request_end(&r);
 }
 
 /* The stream knows no filters, so following means asking again. */
@@ -90,15 +80,10 @@ static int show_matching(struct ctl *ctl, struct search *search)
     struct watching w = {.ctl = ctl};
 
     for (;;) {
-        json_t *events, *event;
+        json_t *events;
         const int status = search_all(ctl, search, &events);
-        size_t i;
 
-        if (status == EXIT_DONE && ctl->json && !follow) {
-            print_json(events);
-        } else {
-            json_array_foreach(events, i, event) show_event(&w, 0, event);
-        }
+        show_events(&w, events, status);
         json_decref(events);
         if (status != EXIT_DONE || !follow || ferror(stdout))
             return ferror(stdout) ? EXIT_REFUSED : status;
@@ -111,7 +96,7 @@ static int show_matching(struct ctl *ctl, struct search *search)
 
 static void add_to(json_t *sum, const json_t *part, const char *name)
 {
-    json_integer_set(json_object_get(sum, name), int_member(sum, name) + int_member(part, name));
+    json_integer_set(json_object_get(sum, name), x4_json_int(sum, name) + x4_json_int(part, name));
 }
 
 /* A group can have a part in each answer. */
@@ -125,11 +110,10 @@ static int find_groups(struct ctl *ctl, struct search *search, json_t *groups)
     json_array_foreach(parts, i, part)
     {
         const json_t *last = json_object_get(part, "last"), *older;
-        const char *connector = text_member(json_object_get(last, "fields"), "connector");
         char key[PATH_MAX_LEN];
 
-        snprintf(key, sizeof(key), "%" PRId64 " %s", int_member(last, "number"),
-                 connector ? connector : "");
+        snprintf(key, sizeof(key), "%lld %s", x4_json_int(last, "number"),
+                 x4_json_text_or(json_object_get(last, "fields"), "connector", ""));
         older = json_object_get(by_key, key);
         add_to(part, older, "count");
         add_to(part, older, "unacknowledged");
@@ -188,7 +172,7 @@ static int search_events(struct ctl *ctl)
     groups = json_array();
     status = find_groups(ctl, &search, groups);
     if (status == EXIT_DONE)
-        finish(ctl, groups, show_groups);
+        print_result(ctl, groups, show_groups);
     json_decref(groups);
     return status;
 }
@@ -196,7 +180,6 @@ static int search_events(struct ctl *ctl)
 int cmd_events(struct ctl *ctl)
 {
     struct watching w = {.ctl = ctl};
-    char path[64];
     int status;
 
     if (args_option(&ctl->args, "filter") || args_option(&ctl->args, "groups"))
@@ -204,8 +187,9 @@ int cmd_events(struct ctl *ctl)
     w.least = args_word(&ctl->args, "severity", 0);
     status = show_stored(&w);
     while (status == EXIT_DONE && args_option(&ctl->args, "follow")) {
-        snprintf(path, sizeof(path), "/v1/events/stream?after=%" PRId64, w.after);
-        status = api_follow(ctl, path, show_event, &w);
+        struct request r = request_begin(ctl, "GET", "/v1/events/stream?after=%" PRId64, w.after);
+
+        status = request_follow(&r, show_event, &w);
         if (ferror(stdout))
             return EXIT_REFUSED;
         if (status == EXIT_DONE)
@@ -220,10 +204,7 @@ static int acknowledge_some(struct ctl *ctl, const json_t *groups, size_t from)
 {
     const char *comment = args_option(&ctl->args, "comment");
     json_t *body = json_pack("{s:[], s:s}", "events", "comment", comment ? comment : "");
-    struct upload upload = {.content_type = "application/json"};
-    struct answer answer;
-    char *text;
-    int status;
+    struct request r;
 
     if (!body)
         return complain(EXIT_USAGE, "--comment: not UTF-8");
@@ -233,13 +214,10 @@ static int acknowledge_some(struct ctl *ctl, const json_t *groups, size_t from)
             json_object_get(json_object_get(json_array_get(groups, i), "last"), "seq"));
     if (args_option(&ctl->args, "quiet"))
         json_object_set_new(body, "quiet-s", json_integer(args_int(&ctl->args, "quiet", 0)));
-    text = json_dumps(body, JSON_COMPACT);
-    upload.body = slice_str(text);
-    status = api(ctl, "POST /v1/events/ack", &upload, &answer);
-    answer_free(&answer);
-    free(text);
-    json_decref(body);
-    return status;
+    r = request_begin(ctl, "POST", "/v1/events/ack");
+    request_set_json(&r, body);
+    request_send(&r);
+    return request_end(&r);
 }
 
 static int acknowledge(struct ctl *ctl, const char *filter)
@@ -257,7 +235,7 @@ static int acknowledge(struct ctl *ctl, const char *filter)
     if (status == EXIT_DONE && json_array_size(groups) == 0)
         status = complain(EXIT_REFUSED, "no unacknowledged warning or error matches");
     if (status == EXIT_DONE)
-        finish(ctl, groups, show_groups);
+        print_result(ctl, groups, show_groups);
     json_decref(groups);
     return status;
 }
@@ -271,10 +249,8 @@ int cmd_events_ack(struct ctl *ctl)
 
     if (!given && args->word_count == 0)
         return complain(EXIT_USAGE, "events ack: give event numbers, or --filter");
-    for (size_t i = 0; i < args->word_count; i++) {
-        if (!value_check("NUMBER", "N", args->word[i]))
-            return EXIT_USAGE;
-    }
+    if (!value_check_numbers("NUMBER", args))
+        return EXIT_USAGE;
     buf_init(&filter, PATH_MAX_LEN);
     buf_printf(&filter, "%s %s", given ? given : "",
                args_option(args, "quiet") ? "severity:warning,error" : "acked:no");
@@ -293,35 +269,30 @@ static int explain(struct ctl *ctl, const json_t *entry)
     char filter[32];
     struct search cases = {.path = "/v1/events/search", .filter = filter, .limit = CASES};
 
-    if (ctl->json) {
-        print_json(entry);
+    print_result(ctl, entry, show_members);
+    if (ctl->json)
         return EXIT_DONE;
-    }
-    print_object(entry, 0);
     printf("\n");
-    snprintf(filter, sizeof(filter), "number:%" PRId64, int_member(entry, "number"));
+    snprintf(filter, sizeof(filter), "number:%lld", x4_json_int(entry, "number"));
     return show_matching(ctl, &cases);
 }
 
 int cmd_events_explain(struct ctl *ctl)
 {
     const char *number = ctl->args.word[0];
+    struct request r = request_begin(ctl, "GET", "/v1/events/catalogue");
     const json_t *entry, *found = NULL;
-    struct answer answer;
-    int status;
     size_t i;
 
-    if (!value_check("NUMBER", "N", number))
-        return EXIT_USAGE;
-    status = api(ctl, "GET /v1/events/catalogue", NULL, &answer);
-    json_array_foreach(answer.json, i, entry)
+    r.status = value_check_numbers("NUMBER", &ctl->args) ? EXIT_DONE : EXIT_USAGE;
+    if (!request_send(&r))
+        return request_end(&r);
+    json_array_foreach(r.json, i, entry)
     {
-        if (int_member(entry, "number") == strtoll(number, NULL, 10))
+        if (x4_json_int(entry, "number") == strtoll(number, NULL, 10))
             found = entry;
     }
-    if (status == EXIT_DONE)
-        status = found ? explain(ctl, found)
-                       : complain(EXIT_REFUSED, "no event has the number %s", number);
-    answer_free(&answer);
-    return status;
+    r.status =
+        found ? explain(ctl, found) : complain(EXIT_REFUSED, "no event has the number %s", number);
+    return request_end(&r);
 }

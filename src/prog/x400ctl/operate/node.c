@@ -13,7 +13,7 @@ enum { POLL_US = 100 * 1000, DRAIN_S = 120, NAMES_SHOWN = 8 };
 
 static void add_mark(struct table *table, const json_t *node, const char *name)
 {
-    table_add(table, json_is_true(json_object_get(node, name)) ? "*" : " ");
+    table_add(table, x4_json_flag(node, name) ? "*" : " ");
 }
 
 static void add_count(struct table *table, const json_t *node, const char *name)
@@ -34,14 +34,6 @@ static void add_queues(struct table *table, const json_t *node, const char *name
         buf_printf(&text, " and %zu more", json_array_size(queues) - NAMES_SHOWN);
     table_add(table, buf_cstr(&text));
     buf_free(&text);
-}
-
-static void print_after(const char *lead, const char *text)
-{
-    if (!text)
-        return;
-    printf("%s", lead);
-    print_safe(stdout, text);
 }
 
 static void show_nodes(const json_t *json)
@@ -66,9 +58,9 @@ static void show_nodes(const json_t *json)
     {
         json_array_foreach(json_object_get(node, "problems"), k, problem)
         {
-            print_after("PROBLEM: ", text_member(node, "node"));
-            print_after(": ", text_member(problem, "kind"));
-            print_after(": ", text_member(problem, "text"));
+            print_labelled("PROBLEM: ", node, "node");
+            print_labelled(": ", problem, "kind");
+            print_labelled(": ", problem, "text");
             printf("\n");
         }
     }
@@ -81,84 +73,67 @@ int cmd_node_list(struct ctl *ctl)
 
 static void show_state(const json_t *node)
 {
-    print_after("", text_member(node, "node"));
-    print_after(": ", text_member(node, "state"));
-    print_after(": ", text_member(node, "why"));
+    print_labelled("", node, "node");
+    print_labelled(": ", node, "state");
+    print_labelled(": ", node, "why");
     printf("\n");
 }
 
-static bool is(const struct answer *node, const char *state)
+/* Begins a request about the node that the command names, or else about the one that answers. */
+static struct request node_request(struct ctl *ctl, const char *method, const char *behind)
 {
-    return slice_eq(slice_str(text_member(node->json, "state")), slice_str(state));
+    struct request r = request_begin(ctl, method, "/v1/node%s", behind);
+
+    request_add(&r, "node", ctl->args.word_count ? ctl->args.word[0] : NULL);
+    return r;
 }
 
-static int on_node(struct ctl *ctl, const char *what, struct answer *answer)
+static int expect_ready(struct ctl *ctl, const char *method, const char *behind)
 {
-    struct buf request;
-    int status;
+    struct request r = node_request(ctl, method, behind);
 
-    buf_init(&request, PATH_MAX_LEN);
-    buf_text(&request, what);
-    api_add_parameter(&request, "node", ctl->args.word_count ? ctl->args.word[0] : NULL);
-    status = api(ctl, buf_cstr(&request) ? buf_cstr(&request) : "GET /", NULL, answer);
-    buf_free(&request);
-    return status;
-}
-
-static int expect_ready(struct ctl *ctl, const char *request)
-{
-    struct answer node;
-    int status = on_node(ctl, request, &node);
-
-    if (status == EXIT_DONE) {
-        finish(ctl, node.json, show_state);
-        status = is(&node, "ready") ? EXIT_DONE : EXIT_PROBLEMS;
-    }
-    answer_free(&node);
-    return status;
+    if (request_print(&r, show_state) && !x4_json_text_is(r.json, "state", "ready"))
+        r.status = EXIT_PROBLEMS;
+    return request_end(&r);
 }
 
 int cmd_node_ready(struct ctl *ctl)
 {
-    return expect_ready(ctl, "GET /v1/node");
+    return expect_ready(ctl, "GET", "");
 }
 
 int cmd_node_resume(struct ctl *ctl)
 {
-    return expect_ready(ctl, "POST /v1/node/resume");
+    return expect_ready(ctl, "POST", "/resume");
 }
 
 int cmd_node_forget(struct ctl *ctl)
 {
-    struct answer node;
-    int status = on_node(ctl, "DELETE /v1/node", &node);
+    struct request r = node_request(ctl, "DELETE", "");
 
-    if (status == EXIT_DONE)
-        status = finish(ctl, node.json, show_state);
-    answer_free(&node);
-    return status;
+    return request_show(&r, show_state);
 }
 
 int cmd_node_drain(struct ctl *ctl)
 {
-    const int64_t began = clock_ms() / 1000, patience = args_int(&ctl->args, "timeout", DRAIN_S);
+    const int64_t began = clock_ms() / 1000, timeout = args_int(&ctl->args, "timeout", DRAIN_S);
     const bool waits = !args_option(&ctl->args, "no-wait");
-    struct answer node;
-    int status = on_node(ctl, "POST /v1/node/drain", &node);
+    struct request r = node_request(ctl, "POST", "/drain");
 
-    while (status == EXIT_DONE && waits && !is(&node, "drained")) {
-        if (is(&node, "ready") || is(&node, "broken")) {
-            status = complain(EXIT_REFUSED, "the node was resumed or restarted meanwhile");
-        } else if (clock_ms() / 1000 - began > patience) {
-            status = complain(EXIT_TEMPORARY, "the node is not drained yet; see x400ctl node list");
+    while (request_send(&r) && waits && !x4_json_text_is(r.json, "state", "drained")) {
+        if (x4_json_text_is(r.json, "state", "ready") ||
+            x4_json_text_is(r.json, "state", "broken")) {
+            r.status = complain(EXIT_REFUSED, "the node was resumed or restarted meanwhile");
+        } else if (clock_ms() / 1000 - began > timeout) {
+            r.status =
+                complain(EXIT_TEMPORARY, "the node is not drained yet; see x400ctl node list");
         } else {
-            answer_free(&node);
+            request_end(&r);
             usleep(POLL_US);
-            status = on_node(ctl, "GET /v1/node", &node);
+            r = node_request(ctl, "GET", "");
         }
     }
-    if (status == EXIT_DONE)
-        finish(ctl, node.json, show_state);
-    answer_free(&node);
-    return status;
+    if (r.status == EXIT_DONE)
+        print_result(ctl, r.json, show_state);
+    return request_end(&r);
 }

@@ -4,22 +4,20 @@
 
 #include "api/spec/columns.h"
 
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
 /* "to Paris cannot be opened, next try 15:31: connection refused" */
 static void table_add_waiting(struct table *table, const json_t *item, const char *name)
 {
-    const char *what = text_member(item, name);
-    const char *reason = text_member(item, "reason");
-    const char *connector = text_member(item, "connector"); /* "deferred" is none */
-    const int64_t until = int_member(item, "until-ms");
+    const char *reason = x4_json_text(item, "reason");
+    const char *connector = x4_json_text(item, "connector"); /* "deferred" is none */
+    const int64_t until = x4_json_int(item, "until-ms");
     char when[32];
     struct buf text;
 
     buf_init(&text, PATH_MAX_LEN);
-    buf_text(&text, what ? what : "");
+    buf_text(&text, x4_json_text_or(item, name, ""));
     if (until) {
         near_time_text(until, when);
         buf_printf(&text, "%s %s", connector && *connector == '/' ? ", next try" : ",", when);
@@ -36,11 +34,11 @@ static void show_queue(const json_t *json)
     static const struct column columns[] = {QUEUE_COLUMNS(COLUMN){NULL}};
 #undef COLUMN
     const json_t *items = json_object_get(json, "items");
-    const int64_t total = int_member(json, "total");
+    const long long total = x4_json_int(json, "total");
 
     show_list(items, columns, "the queue is empty");
     if (total > (int64_t)json_array_size(items))
-        printf("(%zu of %" PRId64 "; more with --limit)\n", json_array_size(items), total);
+        printf("(%zu of %lld; more with --limit)\n", json_array_size(items), total);
 }
 
 static const struct {
@@ -52,41 +50,25 @@ static const struct {
 };
 
 /* Appends the options that say which items are meant. */
-static bool put_filters(struct ctl *ctl, struct buf *path, int *status)
+static void put_filters(struct request *r)
 {
     for (size_t i = 0; i < QUEUE_FILTER_COUNT; i++) {
-        const char *value = args_option(&ctl->args, filters[i].name);
-        struct buf dn;
-        bool good = true;
+        const char *value = args_option(&r->ctl->args, filters[i].name);
 
-        buf_init(&dn, PATH_MAX_LEN);
-        if (value && strcmp(filters[i].placeholder, "CONNECTOR") == 0) {
-            good = resolve_connector(ctl, value, &dn, status);
-            value = buf_cstr(&dn);
-        }
-        if (good)
-            api_add_parameter(path, filters[i].name, value);
-        buf_free(&dn);
-        if (!good)
-            return false;
+        if (value && strcmp(filters[i].placeholder, "CONNECTOR") == 0)
+            value = resolve(r->ctl, "connector", value, &r->status);
+        request_add(r, filters[i].name, value);
     }
-    return true;
 }
 
 int cmd_queue_list(struct ctl *ctl)
 {
-    struct buf path;
-    int status = EXIT_DONE;
+    struct request r = request_begin(ctl, "GET", "/v1/queue");
 
-    buf_init(&path, PATH_MAX_LEN);
-    buf_text(&path, "/v1/queue");
-    if (put_filters(ctl, &path, &status)) {
-        api_add_parameter(&path, "sort", args_option(&ctl->args, "sort"));
-        api_add_parameter(&path, "limit", args_option(&ctl->args, "limit"));
-        status = get_and_show(ctl, buf_cstr(&path) ? buf_cstr(&path) : "/", show_queue);
-    }
-    buf_free(&path);
-    return status;
+    put_filters(&r);
+    request_add_option(&r, "sort");
+    request_add_option(&r, "limit");
+    return request_show(&r, show_queue);
 }
 
 static bool is_number(const char *text)
@@ -97,19 +79,25 @@ static bool is_number(const char *text)
     return false;
 }
 
-static void show_item(const json_t *json)
-{
-    print_object(json, 0);
-}
-
 int cmd_queue_show(struct ctl *ctl)
 {
-    char path[128];
+    struct request r = request_begin(ctl, "GET", "/v1/queue/%s", ctl->args.word[0]);
 
-    if (!is_number(ctl->args.word[0]))
-        return EXIT_USAGE;
-    snprintf(path, sizeof(path), "/v1/queue/%s", ctl->args.word[0]);
-    return get_and_show(ctl, path, show_item);
+    r.status = is_number(ctl->args.word[0]) ? EXIT_DONE : EXIT_USAGE;
+    return request_show(&r, show_members);
+}
+
+/* Begins the request for an order about one item, or without an id about those that parameters will
+ * select. The options of release and return go with it; other commands do not have them. */
+static struct request order_request(struct ctl *ctl, const char *method, const char *id,
+                                    const char *behind)
+{
+    struct request r = request_begin(ctl, method, "/v1/queue%s%s%s", *id ? "/" : "", id, behind);
+
+    request_add_option(&r, "now");
+    request_add_option(&r, "reason");
+    request_add_option(&r, "diagnostic");
+    return r;
 }
 
 /* Does it to every item; goes on after a refusal and gives back the worst status. */
@@ -122,18 +110,14 @@ static int each_item(struct ctl *ctl, const char *method, const char *behind, co
         if (!is_number(ctl->args.word[i]))
             worst = EXIT_USAGE;
     for (size_t i = 0; worst != EXIT_USAGE && i < ctl->args.word_count; i++) {
-        struct answer answer;
-        char request[256];
-        int status;
+        struct request r = order_request(ctl, method, ctl->args.word[i], behind);
 
-        snprintf(request, sizeof(request), "%s /v1/queue/%s%s", method, ctl->args.word[i], behind);
-        status = api(ctl, request, NULL, &answer);
-        if (status == EXIT_DONE && ctl->json)
-            json_array_append(results, answer.json);
-        else if (status == EXIT_DONE)
+        if (request_send(&r) && ctl->json)
+            json_array_append(results, r.json);
+        else if (r.status == EXIT_DONE)
             printf("%s %s\n", ctl->args.word[i], done);
-        worst = status > worst ? status : worst;
-        answer_free(&answer);
+        worst = r.status > worst ? r.status : worst;
+        request_end(&r);
     }
     if (ctl->json && worst != EXIT_USAGE)
         print_json(results);
@@ -144,27 +128,16 @@ static int each_item(struct ctl *ctl, const char *method, const char *behind, co
 /* All items that the options name, in one order. */
 static int some_items(struct ctl *ctl, const char *method, const char *behind, const char *done)
 {
-    struct answer answer = {.status = 0};
-    int status = EXIT_DONE;
-    struct buf request;
+    struct request r = order_request(ctl, method, "", behind);
 
-    buf_init(&request, PATH_MAX_LEN);
-    buf_printf(&request, "%s /v1/queue%s", method, behind);
-    if (args_option(&ctl->args, "all"))
-        api_add_parameter(&request, "all", "1");
-    if (put_filters(ctl, &request, &status)) {
-        status = api(ctl, buf_cstr(&request) ? buf_cstr(&request) : "GET /", NULL, &answer);
-        if (status == EXIT_DONE && ctl->json)
-            print_json(answer.json);
-        else if (status == EXIT_DONE)
-            printf("%" PRId64 " %s, %" PRId64 " refused\n", int_member(answer.json, "done"), done,
-                   int_member(answer.json, "refused"));
-        if (status == EXIT_DONE && int_member(answer.json, "refused"))
-            status = EXIT_REFUSED;
-    }
-    answer_free(&answer);
-    buf_free(&request);
-    return status;
+    request_add_option(&r, "all");
+    put_filters(&r);
+    if (request_print(&r, NULL) && !ctl->json)
+        printf("%lld %s, %lld refused\n", x4_json_int(r.json, "done"), done,
+               x4_json_int(r.json, "refused"));
+    if (r.status == EXIT_DONE && x4_json_int(r.json, "refused"))
+        r.status = EXIT_REFUSED;
+    return request_end(&r);
 }
 
 /* method NULL: there is no other way than a job. */
@@ -188,9 +161,7 @@ int cmd_queue_hold(struct ctl *ctl)
 
 int cmd_queue_release(struct ctl *ctl)
 {
-    const char *behind = args_option(&ctl->args, "now") ? "/release?now=1" : "/release";
-
-    return order(ctl, "POST", behind, "released");
+    return order(ctl, "POST", "/release", "released");
 }
 
 int cmd_queue_delete(struct ctl *ctl)
@@ -212,14 +183,5 @@ int cmd_queue_priority(struct ctl *ctl)
 
 int cmd_queue_return(struct ctl *ctl)
 {
-    struct buf behind;
-    int status;
-
-    buf_init(&behind, 256);
-    buf_text(&behind, "/return");
-    api_add_parameter(&behind, "reason", args_option(&ctl->args, "reason"));
-    api_add_parameter(&behind, "diagnostic", args_option(&ctl->args, "diagnostic"));
-    status = order(ctl, "POST", buf_cstr(&behind) ? buf_cstr(&behind) : "", "returned");
-    buf_free(&behind);
-    return status;
+    return order(ctl, "POST", "/return", "returned");
 }

@@ -4,7 +4,6 @@
 
 #include "api/spec/refusals.h"
 
-#include <inttypes.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -19,17 +18,12 @@ static void put_text(struct ctl *ctl, json_t *order, const char *name)
         json_object_set_new(order, name, text ? text : json_null());
 }
 
-static bool put_connector(struct ctl *ctl, json_t *order, const char *name, int *status)
+static void put_connector(struct ctl *ctl, json_t *order, const char *name, int *status)
 {
-    const char *value = args_option(&ctl->args, name);
-    struct buf dn;
+    const char *dn = resolve(ctl, "connector", args_option(&ctl->args, name), status);
 
-    buf_init(&dn, PATH_MAX_LEN);
-    if (value && resolve_connector(ctl, value, &dn, status) &&
-        json_object_set_new(order, name, json_string(buf_cstr(&dn))))
+    if (dn && json_object_set_new(order, name, json_string(dn)))
         *status = complain(EXIT_USAGE, "--%s: not UTF-8", name);
-    buf_free(&dn);
-    return *status == EXIT_DONE;
 }
 
 /* Options have the names of the members. */
@@ -49,7 +43,7 @@ static void put_how(struct ctl *ctl, json_t *order)
     }
 }
 
-static bool put_which(struct ctl *ctl, json_t *order, int *status)
+static void put_which(struct ctl *ctl, json_t *order, int *status)
 {
     const char *filter = args_option(&ctl->args, "filter");
 
@@ -63,18 +57,7 @@ static bool put_which(struct ctl *ctl, json_t *order, int *status)
         json_array_append_new(json_object_get(order, "ids"), json_string(ctl->args.word[i]));
     put_text(ctl, order, "filter");
     put_text(ctl, order, "state");
-    return *status == EXIT_DONE && put_connector(ctl, order, "connector", status);
-}
-
-static int post_order(struct ctl *ctl, const char *request, const json_t *order,
-                      struct answer *answer)
-{
-    char *text = json_dumps(order, JSON_COMPACT);
-    const struct upload upload = {.content_type = "application/json", .body = slice_str(text)};
-    const int status = api(ctl, request, &upload, answer);
-
-    free(text);
-    return status;
+    put_connector(ctl, order, "connector", status);
 }
 
 static void show_counts(json_t *counts, const char *lead)
@@ -84,17 +67,16 @@ static void show_counts(json_t *counts, const char *lead)
 
     json_object_foreach(counts, name, count)
     {
-        printf("%8" PRId64 " %s", (int64_t)json_integer_value(count), lead);
-        print_safe(stdout, name);
-        if (*lead && strcmp(name, API_REFUSAL_IN_DOUBT) == 0)
-            printf("; --in-doubt reroutes it nevertheless");
-        printf("\n");
+        const bool is_in_doubt = *lead && strcmp(name, API_REFUSAL_IN_DOUBT) == 0;
+
+        print_line(stdout, "%8lld %s%s%s", json_integer_value(count), lead, name,
+                   is_in_doubt ? "; --in-doubt reroutes it nevertheless" : "");
     }
 }
 
 static void show_preview(const json_t *preview, const char *done)
 {
-    printf("%" PRId64 " would be %s\n", int_member(preview, "matched"), done);
+    printf("%lld would be %s\n", x4_json_int(preview, "matched"), done);
     show_counts(json_object_get(json_object_get(preview, "by"), "connector"), "of ");
     show_counts(json_object_get(json_object_get(preview, "by"), "priority"), "");
     show_counts(json_object_get(preview, "skipped"), "skipped: ");
@@ -102,61 +84,59 @@ static void show_preview(const json_t *preview, const char *done)
 
 static bool has_ended(const json_t *job)
 {
-    const char *state = text_member(job, "state");
-
-    return !state || strcmp(state, "done") == 0 || strcmp(state, "stopped") == 0;
+    return !x4_json_text(job, "state") || x4_json_text_is(job, "state", "done") ||
+           x4_json_text_is(job, "state", "stopped");
 }
 
 static int run_job(struct ctl *ctl, json_t *order, const json_t *preview, const char *done)
 {
     json_t *skipped = json_object_get(preview, "skipped");
-    struct answer job;
-    char request[64];
-    int status;
+    struct request job = request_begin(ctl, "POST", "/v1/queue/orders");
 
     json_object_set(order, "selection", json_object_get(preview, "selection"));
-    status = post_order(ctl, "POST /v1/queue/orders", order, &job);
-    while (status == EXIT_DONE && !has_ended(job.json)) {
-        snprintf(request, sizeof(request), "GET /v1/jobs/%s", text_member(job.json, "job"));
-        answer_free(&job);
+    request_set_json(&job, json_incref(order));
+    while (request_send(&job) && !has_ended(job.json)) {
+        const struct request poll =
+            request_begin(ctl, "GET", "/v1/jobs/%s", x4_json_text_or(job.json, "job", ""));
+
+        request_end(&job);
         usleep(POLL_US);
-        status = api(ctl, request, NULL, &job);
+        job = poll;
     }
-    if (status == EXIT_DONE && ctl->json) {
+    if (job.status != EXIT_DONE)
+        return request_end(&job);
+    if (ctl->json) {
         json_object_set(job.json, "skipped", skipped);
         print_json(job.json);
-    } else if (status == EXIT_DONE) {
-        printf("%" PRId64 " %s\n", int_member(job.json, "done"), done);
+    } else {
+        printf("%lld %s\n", x4_json_int(job.json, "done"), done);
         show_counts(skipped, "skipped: ");
         show_counts(json_object_get(job.json, "refused"), "refused: ");
     }
-    if (status == EXIT_DONE && (json_object_size(skipped) ||
-                                int_member(job.json, "done") < int_member(preview, "matched")))
-        status = EXIT_REFUSED;
-    answer_free(&job);
-    return status;
+    if (json_object_size(skipped) ||
+        x4_json_int(job.json, "done") < x4_json_int(preview, "matched"))
+        job.status = EXIT_REFUSED;
+    return request_end(&job);
 }
 
 int order_as_job(struct ctl *ctl, const char *done)
 {
     json_t *order = json_pack("{s:s}", "action", ctl->args.command->name + strlen("queue "));
+    struct request preview = request_begin(ctl, "POST", "/v1/queue/orders?dry-run");
     json_t *selecting = json_object();
-    struct answer preview = {.status = 0};
-    int status = EXIT_DONE;
 
     put_how(ctl, order);
-    if (put_connector(ctl, order, "to", &status) && put_which(ctl, selecting, &status)) {
-        json_object_update(selecting, order);
-        status = post_order(ctl, "POST /v1/queue/orders?dry-run", selecting, &preview);
+    put_connector(ctl, order, "to", &preview.status);
+    if (preview.status == EXIT_DONE)
+        put_which(ctl, selecting, &preview.status);
+    json_object_update(selecting, order);
+    request_set_json(&preview, selecting);
+    if (args_option(&ctl->args, "dry-run")) {
+        if (request_print(&preview, NULL) && !ctl->json)
+            show_preview(preview.json, done);
+    } else if (request_send(&preview)) {
+        preview.status = run_job(ctl, order, preview.json, done);
     }
-    if (status == EXIT_DONE && !args_option(&ctl->args, "dry-run"))
-        status = run_job(ctl, order, preview.json, done);
-    else if (status == EXIT_DONE && ctl->json)
-        print_json(preview.json);
-    else if (status == EXIT_DONE)
-        show_preview(preview.json, done);
-    answer_free(&preview);
-    json_decref(selecting);
     json_decref(order);
-    return status;
+    return request_end(&preview);
 }

@@ -10,20 +10,19 @@
 
 enum { CELL = 32, HEAD_LINES = 4, OTHER_COLUMNS = 60, NAME_MIN = 9 };
 
-/* A view is {status, attention, connectors}. */
+/* Asks for all that one picture shows. *view becomes {status, attention, connectors}. */
 static int fetch(struct ctl *ctl, json_t **view)
 {
-    static const char *const requests[] = {"GET /v1/status", "GET /v1/attention",
-                                           "GET /v1/connectors"};
+    static const char *const parts[] = {"status", "attention", "connectors"};
     int status = EXIT_DONE;
 
     *view = json_object();
-    for (size_t i = 0; i < sizeof(requests) / sizeof(*requests) && status == EXIT_DONE; i++) {
-        struct answer answer;
+    for (size_t i = 0; i < sizeof(parts) / sizeof(*parts) && status == EXIT_DONE; i++) {
+        struct request r = request_begin(ctl, "GET", "/v1/%s", parts[i]);
 
-        status = api(ctl, requests[i], NULL, &answer);
-        json_object_set(*view, strrchr(requests[i], '/') + 1, answer.json);
-        answer_free(&answer);
+        request_send(&r);
+        json_object_set(*view, parts[i], r.json);
+        status = request_end(&r);
     }
     return status;
 }
@@ -33,14 +32,9 @@ struct top {
     bool lost;             /* x400d does not answer, and view is the last one */
 };
 
-static const char *text_of(const json_t *object, const char *name)
-{
-    return text_member(object, name) ? text_member(object, name) : "";
-}
-
 static long long figure(const json_t *view, const char *name)
 {
-    return int_member(json_object_get(view, "status"), name);
+    return x4_json_int(json_object_get(view, "status"), name);
 }
 
 /* The time between now and an instant. */
@@ -64,9 +58,11 @@ static const char *rate(const struct top *t, size_t at, const char *counter, cha
     const json_t *now = json_array_get(json_object_get(t->view, "connectors"), at);
     const json_t *before = json_array_get(json_object_get(t->before, "connectors"), at);
     const int64_t ms = figure(t->view, "now-ms") - figure(t->before, "now-ms");
-    const int64_t more = int_member(now, counter) - int_member(before, counter);
+    const int64_t more = x4_json_int(now, counter) - x4_json_int(before, counter);
 
-    if (ms <= 0 || more < 0 || strcmp(text_of(now, "connector"), text_of(before, "connector")) != 0)
+    if (ms <= 0 || more < 0 ||
+        strcmp(x4_json_text_or(now, "connector", ""), x4_json_text_or(before, "connector", "")) !=
+            0)
         return "-";
     snprintf(cell, CELL, "%.0f", (double)more * SECOND_MS / (double)ms);
     return cell;
@@ -81,12 +77,14 @@ static void draw_head(const struct top *t)
     if (free_mib(status) != -1)
         snprintf(room, sizeof(room), "; %lld MiB free", (long long)free_mib(status));
     zoned_time_text(figure(t->view, "now-ms"), now);
-    screen_line(SCREEN_PLAIN, "%s on %s, up %s, %s", text_of(status, "mta-name"),
-                text_of(status, "node"), span(t, figure(t->view, "started-ms"), up), now);
+    screen_line(SCREEN_PLAIN, "%s on %s, up %s, %s", x4_json_text_or(status, "mta-name", ""),
+                x4_json_text_or(status, "node", ""), span(t, figure(t->view, "started-ms"), up),
+                now);
     screen_line(SCREEN_BOLD, "%s",
                 t->lost ? "x400d does not answer. This is its last state; trying again"
-                : worst && !json_object_get(worst, "solved-ms") ? text_of(worst, "headline")
-                                                                : "Nothing needs you");
+                : worst && !json_object_get(worst, "solved-ms")
+                    ? x4_json_text_or(worst, "headline", "")
+                    : "Nothing needs you");
     screen_line(SCREEN_PLAIN, "%lld queued, %lld held; %lld in, %lld out, %lld not delivered%s",
                 figure(t->view, "queued"), figure(t->view, "held"),
                 figure(t->view, "received") + figure(t->view, "submitted"),
@@ -109,8 +107,9 @@ static int draw_attention(const struct top *t, int lines)
     const json_t *list = json_object_get(t->view, "attention");
     const size_t count = json_array_size(list), shown = rows_in(lines - 2, count);
     const json_t *last = json_array_get(list, count - 1);
-    const size_t unlisted =
-        strcmp(text_of(last, "rule"), "more") == 0 ? (size_t)int_member(last, "count") - 1 : 0;
+    const size_t unlisted = strcmp(x4_json_text_or(last, "rule", ""), "more") == 0
+                                ? (size_t)x4_json_int(last, "count") - 1
+                                : 0;
     char since[CELL];
 
     if (!shown)
@@ -118,12 +117,12 @@ static int draw_attention(const struct top *t, int lines)
     screen_line(SCREEN_TITLES, "%-9s %7s  %s", "NEEDS YOU", "SINCE", "WHAT");
     for (size_t i = 0; i < shown; i++) {
         const json_t *m = json_array_get(list, i);
-        const char *object = text_member(m, "object"), *owner = text_of(m, "owner");
+        const char *object = x4_json_text(m, "object"), *owner = x4_json_text_or(m, "owner", "");
 
-        screen_line(json_is_true(json_object_get(m, "alarm")) ? SCREEN_BOLD : SCREEN_PLAIN,
-                    "%-9s %7s  %s%s%s%s%s", text_of(m, "level"),
-                    span(t, int_member(m, "since-ms"), since), object ? conf_dn_leaf(object) : "",
-                    object ? ": " : "", text_of(m, "text"), *owner ? "; taken by " : "", owner);
+        screen_line(x4_json_flag(m, "alarm") ? SCREEN_BOLD : SCREEN_PLAIN, "%-9s %7s  %s%s%s%s%s",
+                    x4_json_text_or(m, "level", ""), span(t, x4_json_int(m, "since-ms"), since),
+                    object ? conf_dn_leaf(object) : "", object ? ": " : "",
+                    x4_json_text_or(m, "text", ""), *owner ? "; taken by " : "", owner);
     }
     if (shown < count)
         screen_line(SCREEN_PLAIN, "and %zu more", count - shown + unlisted);
@@ -141,7 +140,8 @@ static int worst_first(const void *x, const void *y)
     const struct row *a = x, *b = y;
     const int failing =
         !json_object_get(a->connector, "failure") - !json_object_get(b->connector, "failure");
-    const int64_t longer = int_member(b->connector, "queued") - int_member(a->connector, "queued");
+    const int64_t longer =
+        x4_json_int(b->connector, "queued") - x4_json_int(a->connector, "queued");
 
     if (failing)
         return failing;
@@ -151,14 +151,14 @@ static int worst_first(const void *x, const void *y)
 static void draw_connector(const struct top *t, const struct row *row, int width)
 {
     const json_t *c = row->connector;
-    const int name_len = screen_fit(text_of(c, "name"), &width);
+    const int name_len = screen_fit(x4_json_text_or(c, "name", ""), &width);
     char oldest[CELL], in[CELL], out[CELL], next[CELL];
 
-    screen_line(SCREEN_PLAIN, "%-9s %.*s%*s %8lld %8s %6s %6s %6lld %9s", text_of(c, "state"),
-                name_len, text_of(c, "name"), width, "", (long long)int_member(c, "queued"),
-                span(t, int_member(c, "oldest-ms"), oldest), rate(t, row->at, "received", in),
-                rate(t, row->at, "sent", out), (long long)int_member(c, "associations"),
-                span(t, int_member(c, "next-open-ms"), next));
+    screen_line(SCREEN_PLAIN, "%-9s %.*s%*s %8lld %8s %6s %6s %6lld %9s",
+                x4_json_text_or(c, "state", ""), name_len, x4_json_text_or(c, "name", ""), width,
+                "", x4_json_int(c, "queued"), span(t, x4_json_int(c, "oldest-ms"), oldest),
+                rate(t, row->at, "received", in), rate(t, row->at, "sent", out),
+                x4_json_int(c, "associations"), span(t, x4_json_int(c, "next-open-ms"), next));
 }
 
 static void draw_connectors(const struct top *t, int lines)
@@ -173,7 +173,7 @@ static void draw_connectors(const struct top *t, int lines)
     for (size_t i = 0; i < count; i++) {
         rows[i] = (struct row){i, json_array_get(list, i)};
         while (width < screen_columns() - OTHER_COLUMNS &&
-               (size_t)width < strlen(text_of(rows[i].connector, "name")))
+               (size_t)width < strlen(x4_json_text_or(rows[i].connector, "name", "")))
             width++;
     }
     qsort(rows, count, sizeof(*rows), worst_first);

@@ -9,7 +9,6 @@
 #include "oraddr/oraddr.h"
 #include "prog/x400ctl/request/paging.h"
 
-#include <inttypes.h>
 #include <string.h>
 #include <time.h>
 
@@ -35,7 +34,7 @@ static void add_detail(struct table *table, const json_t *detail)
 
 static bool is_of(const json_t *record, const char *mts_id)
 {
-    const char *own = text_member(record, "mts-id");
+    const char *own = x4_json_text(record, "mts-id");
 
     return !own || strcmp(own, mts_id) == 0;
 }
@@ -61,7 +60,7 @@ static void show_records(const json_t *records, const char *mts_id)
 /* Messages of several domains may share the last part of their identifiers. */
 static void show_track(const json_t *records)
 {
-    const char *first = text_member(json_array_get(records, 0), "mts-id");
+    const char *first = x4_json_text(json_array_get(records, 0), "mts-id");
     size_t i, j;
     json_t *t;
     bool several = false;
@@ -73,14 +72,13 @@ static void show_track(const json_t *records)
     }
     json_array_foreach(records, i, t)
     {
-        const char *mts_id = text_member(t, "mts-id");
+        const char *mts_id = x4_json_text(t, "mts-id");
 
         for (j = 0; j < i && !is_of(json_array_get(records, j), mts_id); j++)
             ;
         if (j < i)
             continue;
-        print_safe(stdout, mts_id);
-        printf("\n");
+        print_line(stdout, "%s", mts_id);
         show_records(records, mts_id);
     }
 }
@@ -99,24 +97,15 @@ static bool is_address(const char *text)
 
 static int tracked_message(struct ctl *ctl)
 {
-    struct answer answer;
-    struct buf request;
-    int status;
+    struct request r = request_begin(ctl, "GET", "/v1/track");
 
-    buf_init(&request, PATH_MAX_LEN);
-    buf_text(&request, "GET /v1/track");
-    api_add_parameter(&request, "mts-id", ctl->args.word[0]);
-    status = api(ctl, buf_cstr(&request) ? buf_cstr(&request) : "GET /", NULL, &answer);
-    if (status == EXIT_DONE) {
-        finish(ctl, answer.json, show_track);
-        if (json_array_size(answer.json) == 0)
-            status = EXIT_REFUSED;
-        if (status == EXIT_REFUSED && is_address(ctl->args.word[0]))
+    request_add(&r, "mts-id", ctl->args.word[0]);
+    if (request_print(&r, show_track) && json_array_size(r.json) == 0) {
+        r.status = EXIT_REFUSED;
+        if (is_address(ctl->args.word[0]))
             complain(0, "that is an O/R address: --from and --to find its messages");
     }
-    answer_free(&answer);
-    buf_free(&request);
-    return status;
+    return request_end(&r);
 }
 
 /* ---- who sent what --------------------------------------------------------------------------- */
@@ -151,8 +140,7 @@ static bool past_time(const char *option, const char *text, int64_t *ms)
             return true;
         }
     }
-    snprintf(day, sizeof(day), "%.16sT00:00", text);
-    if (value_time(text, ms) || value_time(day, ms))
+    if (value_time(text, ms))
         return true;
     complain(0, "--%s: '%s' is not a time: yesterday, -2h, 2026-11-22 or 2026-11-22T19:30", option,
              text);
@@ -167,7 +155,7 @@ static void show_messages(const json_t *json)
     bool has_subjects = false;
 
     json_array_foreach(json_object_get(json, "messages"), i, m) has_subjects |=
-        text_member(m, "subject") != NULL;
+        x4_json_text(m, "subject") != NULL;
     table_begin(&table, has_subjects ? "=TIME|FROM|TO|=OUTCOME|+SUBJECT|+DETAIL|=MTS-ID"
                                      : "=TIME|FROM|TO|=OUTCOME|+DETAIL|=MTS-ID");
     json_array_foreach(json_object_get(json, "messages"), i, m)
@@ -193,7 +181,7 @@ static void tell_more(const json_t *found)
     const json_t *oldest = json_array_get(json_object_get(found, "messages"), 0);
     char text[32];
 
-    time_text(int_member(oldest, "time-ms") + SECOND_MS, text);
+    time_text(x4_json_int(oldest, "time-ms") + SECOND_MS, text);
     complain(0, "there are older messages: continue with --until '%s', or raise --limit", text);
 }
 
@@ -209,7 +197,7 @@ static int list_messages(struct ctl *ctl, struct search search)
     more = json_array_size(messages) == search.limit && json_array_remove(messages, 0) == 0;
     found = json_pack("{s:O, s:b}", "messages", messages, "more", more);
     if (status == EXIT_DONE) {
-        finish(ctl, found, show_messages);
+        print_result(ctl, found, show_messages);
         if (more && !ctl->json)
             tell_more(found);
         status = json_array_size(messages) ? EXIT_DONE : EXIT_REFUSED;
@@ -224,25 +212,22 @@ static int track_people(struct ctl *ctl)
     const struct args *args = &ctl->args;
     const char *since = args_option(args, "since"), *until = args_option(args, "until");
     int64_t since_ms = until ? 0 : ((int64_t)time(NULL) - DAY_S) * 1000, until_ms = 0;
-    struct buf query;
-    int status;
+    struct request r;
 
     if ((since && !past_time("since", since, &since_ms)) ||
         (until && !past_time("until", until, &until_ms)))
         return EXIT_USAGE;
-    buf_init(&query, PATH_MAX_LEN);
-    buf_text(&query, "/v1/track");
-    api_add_parameter(&query, "originator", args_option(args, "from"));
-    api_add_parameter(&query, "recipient", args_option(args, "to"));
-    api_add_parameter_int(&query, "since-ms", since_ms);
+    r = request_begin(ctl, "GET", "/v1/track");
+    r.too_long = "the address is too long";
+    request_add(&r, "originator", args_option(args, "from"));
+    request_add(&r, "recipient", args_option(args, "to"));
+    request_add_int(&r, "since-ms", since_ms);
     if (until)
-        api_add_parameter_int(&query, "until-ms", until_ms);
-    status = buf_cstr(&query)
-                 ? list_messages(ctl, (struct search){buf_cstr(&query), .rows_name = "messages",
-                                                      .cursor_name = "before"})
-                 : complain(EXIT_USAGE, "the address is too long");
-    buf_free(&query);
-    return status;
+        request_add_int(&r, "until-ms", until_ms);
+    if (request_target(&r))
+        r.status = list_messages(ctl, (struct search){request_target(&r), .rows_name = "messages",
+                                                      .cursor_name = "before"});
+    return request_end(&r);
 }
 
 /* The other options, as further terms of the filter. False after a message. */

@@ -315,14 +315,27 @@ bool args_parse(struct ctl *ctl, int argc, char **argv)
     return check_words(args, command, used) && join_filter(args);
 }
 
+/* The last time that an option was given; NULL: it was not. */
+static const struct given_option *last_given(const struct args *args, const char *name)
+{
+    for (size_t i = args->option_count; i > 0; i--)
+        if (strcmp(args->option[i - 1].spec->name, name) == 0)
+            return &args->option[i - 1];
+    return NULL;
+}
+
 const char *args_option(const struct args *args, const char *name)
 {
-    const char *value = NULL;
+    const struct given_option *given = last_given(args, name);
 
-    for (size_t i = 0; i < args->option_count; i++)
-        if (strcmp(args->option[i].spec->name, name) == 0)
-            value = args->option[i].value;
-    return value;
+    return given ? given->value : NULL;
+}
+
+const char *args_parameter(const struct args *args, const char *name)
+{
+    const struct given_option *given = last_given(args, name);
+
+    return !given ? NULL : given->spec->argument ? given->value : "1";
 }
 
 const char *args_each(const struct args *args, const char *name, size_t n)
@@ -342,12 +355,9 @@ int64_t args_int(const struct args *args, const char *name, int64_t otherwise)
 
 int args_word(const struct args *args, const char *name, int otherwise)
 {
-    int index = otherwise;
+    const struct given_option *given = last_given(args, name);
 
-    for (size_t i = 0; i < args->option_count; i++)
-        if (strcmp(args->option[i].spec->name, name) == 0)
-            index = words_index(args->option[i].spec->words, args->option[i].value);
-    return index;
+    return given ? words_index(given->spec->words, given->value) : otherwise;
 }
 
 int64_t args_time(const struct args *args, const char *name)

@@ -21,7 +21,7 @@ enum { ARGS_MAX = 4096 };
 struct args {
     const struct command *commands; /* all there are; the last has no name */
     const struct command *command;
-    struct {
+    struct given_option {
         const struct option_spec *spec;
         const char *value; /* "" for a switch */
     } option[ARGS_MAX];
@@ -36,6 +36,7 @@ struct ctl {
     bool json;
     struct api_connection *connection;
     struct args args;
+    struct arena names;          /* the DNs that short names have turned out to mean */
     struct slice quoted_subject; /* of a reply: see struct ipm_message */
 };
 
@@ -55,6 +56,8 @@ struct command {
 bool args_parse(struct ctl *ctl, int argc, char **argv);
 /* The last value given, NULL: not given. */
 const char *args_option(const struct args *args, const char *name);
+/* The same as the value of a parameter of the API, where a switch is "1". */
+const char *args_parameter(const struct args *args, const char *name);
 /* Calls with n = 0, 1, ... give all values of an option that may be repeated, then NULL. */
 const char *args_each(const struct args *args, const char *name, size_t n);
 /* An option "N"; otherwise when it was not given. */
@@ -69,6 +72,8 @@ int64_t args_time(const struct args *args, const char *name);
 /* Is it what its placeholder says, such as "ADDRESS" or "N"? what: "--from", for the message after
  * which this is false. Other placeholders take anything. */
 bool value_check(const char *what, const char *placeholder, const char *value);
+/* The same for all words of the command, which must be "N". */
+bool value_check_numbers(const char *what, const struct args *args);
 /* Can it be the number of an item or entry, which has 63 bits? text may be NULL. */
 bool value_is_id(const char *text);
 /* The same for an option; one of its words gets the case of the table. */

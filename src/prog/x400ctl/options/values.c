@@ -76,6 +76,14 @@ static bool check_number(const char *what, const char *value)
     return false;
 }
 
+bool value_check_numbers(const char *what, const struct args *args)
+{
+    for (size_t i = 0; i < args->word_count; i++)
+        if (!check_number(what, args->word[i]))
+            return false;
+    return true;
+}
+
 static bool check_part(const char *what, const char *value)
 {
     const size_t len = strlen(value);
@@ -129,35 +137,9 @@ static bool parse_relative(const char *text, int64_t *ms)
     return false;
 }
 
-/* "T" or, as times are shown, a blank between date and time; seconds or none. A day
- * alone is its beginning. */
-static const char *parse_date(const char *text, struct tm *tm)
-{
-    static const char *const forms[] = {"%Y-%m-%dT%H:%M:%S", "%Y-%m-%d %H:%M:%S", "%Y-%m-%dT%H:%M",
-                                        "%Y-%m-%d %H:%M", "%Y-%m-%d"};
-    const char *end = NULL;
-
-    for (size_t i = 0; !end && i < sizeof(forms) / sizeof(forms[0]); i++) {
-        *tm = (struct tm){.tm_isdst = -1};
-        end = strptime(text, forms[i], tm);
-    }
-    return end;
-}
-
 bool value_time(const char *text, int64_t *ms)
 {
-    struct tm given, tm;
-    const char *end;
-
-    if (*text == '+')
-        return parse_relative(text + 1, ms);
-    end = parse_date(text, &given);
-    if (!end || (*end && strcmp(end, "Z") != 0))
-        return false;
-    tm = given;
-    tm.tm_isdst = -1;
-    *ms = (int64_t)(*end ? timegm(&tm) : mktime(&tm)) * 1000;
-    return tm.tm_mday == given.tm_mday && tm.tm_mon == given.tm_mon; /* 30 February is 2 March */
+    return *text == '+' ? parse_relative(text + 1, ms) : filter_read_date(text, true, ms);
 }
 
 static bool check_time(const char *what, const char *value)

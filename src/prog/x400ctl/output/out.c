@@ -6,7 +6,6 @@
 
 #include <ctype.h>
 #include <errno.h>
-#include <inttypes.h>
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
@@ -33,14 +32,26 @@ void print_safe(FILE *to, const char *text)
         fputc(*text == '\n' || *text == '\t' ? '?' : *text, to);
 }
 
-const char *text_member(const json_t *object, const char *name)
+void print_line(FILE *to, const char *format, ...)
 {
-    return json_string_value(json_object_get(object, name));
+    va_list args;
+    char *text;
+
+    va_start(args, format);
+    if (vasprintf(&text, format, args) < 0)
+        text = NULL;
+    va_end(args);
+    print_safe(to, text ? text : "?");
+    fputc('\n', to);
+    free(text);
 }
 
-int64_t int_member(const json_t *object, const char *name)
+void print_labelled(const char *label, const json_t *object, const char *name)
 {
-    return json_integer_value(json_object_get(object, name));
+    if (!x4_json_text(object, name))
+        return;
+    printf("%s", label);
+    print_safe(stdout, x4_json_text(object, name));
 }
 
 /* Does YAML take it for this text without quotes? */
@@ -113,7 +124,8 @@ static bool ends_with(const char *text, const char *end)
 }
 
 /* A member's name and value; times as people read them, blanks made visible. */
-static void member_text(const char *key, const json_t *value, struct buf *name, struct buf *text)
+static void describe_member(const char *key, const json_t *value, struct buf *name,
+                            struct buf *text)
 {
     const char *string = json_string_value(value);
     char when[32];
@@ -150,7 +162,7 @@ static void inline_text(const json_t *object, struct buf *out)
 
             buf_init(&name, CELL_MAX);
             buf_init(&text, CELL_MAX);
-            member_text(key, value, &name, &text);
+            describe_member(key, value, &name, &text);
             buf_slice(out, buf_view(&name));
             buf_u8(out, ' ');
             buf_slice(out, buf_view(&text));
@@ -184,7 +196,7 @@ static void print_member(const char *key, const json_t *value, unsigned indent)
 
     buf_init(&name, CELL_MAX);
     buf_init(&text, CELL_MAX);
-    member_text(key, value, &name, &text);
+    describe_member(key, value, &name, &text);
     printf("%*s%-*s ", (int)indent, "", LABEL_WIDTH, buf_cstr(&name) ? buf_cstr(&name) : key);
     print_wrapped(text.len > 0 && buf_cstr(&text) ? buf_cstr(&text) : "-",
                   (int)indent + LABEL_WIDTH + 1);
@@ -208,6 +220,11 @@ void print_object(const json_t *object, unsigned indent)
             print_member(key, value, indent);
         }
     }
+}
+
+void show_members(const json_t *object)
+{
+    print_object(object, 0);
 }
 
 void print_json(const json_t *json)
@@ -243,7 +260,7 @@ bool read_file(const char *path, struct buf *out)
 
 int64_t free_mib(const json_t *status)
 {
-    const int64_t mib = int_member(json_object_get(status, "disk"), "free-mib");
+    const int64_t mib = x4_json_int(json_object_get(status, "disk"), "free-mib");
 
     return mib < INT64_MAX / 1024 / 1024 ? mib : -1;
 }

@@ -4,7 +4,7 @@
  * can rely on it. Nothing here knows the command line or asks the daemon. */
 #pragma once
 
-#include "base/buf.h"
+#include "base/json.h"
 
 #include <jansson.h>
 #include <stdbool.h>
@@ -66,6 +66,7 @@ void table_end(struct table *table, const char *empty);
 void print_wrapped(const char *text, int indent);
 /* Two columns: every member of an object, nested ones indented. */
 void print_object(const json_t *object, unsigned indent);
+void show_members(const json_t *object); /* the same without an indent */
 /* A value in one line, as people read it. */
 void value_text(const json_t *value, struct buf *out);
 /* "2026-11-22 19:30:05", local time; "-" for 0 */
@@ -83,8 +84,10 @@ void print_json(const json_t *json);
 /* A value that must stay within its line: line feeds and tabs become '?', as other control
  * characters do in all output (terminal/terminal.h). */
 void print_safe(FILE *to, const char *text);
-const char *text_member(const json_t *object, const char *name);
-int64_t int_member(const json_t *object, const char *name);
+/* Prints a formatted text in the same way, and ends the line. */
+void print_line(FILE *to, const char *format, ...) __attribute__((format(printf, 2, 3)));
+/* Prints a label and a text member of the object, or nothing if there is no such member. */
+void print_labelled(const char *label, const json_t *object, const char *name);
 /* Of a Status; -1: the store is a database without a limit. */
 int64_t free_mib(const json_t *status);
 /* "x400ctl: text" on stderr; gives back status. */

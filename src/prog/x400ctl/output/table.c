@@ -6,7 +6,6 @@
 #include "conf/directory.h"
 #include "oraddr/readable.h"
 
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
@@ -136,7 +135,7 @@ void table_add_time(struct table *table, const json_t *object, const char *name)
 {
     char text[32], now[32], *from = text;
 
-    time_text(int_member(object, name), text);
+    time_text(x4_json_int(object, name), text);
     time_text(clock_wall_ms(), now);
     if (isatty(STDOUT_FILENO) && strlen(text) > DATE) {
         if (strncmp(text, now, DATE) == 0)
@@ -145,14 +144,14 @@ void table_add_time(struct table *table, const json_t *object, const char *name)
             text[strlen(text) - SECONDS] = '\0';
         if (from == text && strncmp(text, now, YEAR) == 0)
             from += YEAR;
-        tell_zone(table, int_member(object, name), text);
+        tell_zone(table, x4_json_int(object, name), text);
     }
     table_add(table, from);
 }
 
 void table_add_mts_id(struct table *table, const json_t *object, const char *name)
 {
-    const char *id = text_member(object, name);
+    const char *id = x4_json_text(object, name);
     const char *local = id && isatty(STDOUT_FILENO) ? strchr(id, ';') : NULL;
     char text[256];
 
@@ -164,7 +163,7 @@ void table_add_mts_id(struct table *table, const json_t *object, const char *nam
 
 void table_add_leaf(struct table *table, const json_t *object, const char *name)
 {
-    const char *dn = text_member(object, name);
+    const char *dn = x4_json_text(object, name);
 
     table_add(table, dn ? conf_dn_leaf(dn) : NULL);
 }
@@ -292,7 +291,7 @@ static void fit(const struct table *table, struct line *line, int room)
 }
 
 /* As many lines as the longest text takes of those that are wrapped. */
-static void print_line(const struct table *table, const struct line *line, char *const *row)
+static void print_cells(const struct table *table, const struct line *line, char *const *row)
 {
     const char *rest[TABLE_COLUMNS];
     bool more = true;
@@ -358,16 +357,14 @@ static void print_rows(const struct table *table)
         fit(table, &second, room - INDENT);
     }
     for (size_t i = 0; i + table->columns <= table->count; i += table->columns) {
-        print_line(table, &first, table->cell + i);
+        print_cells(table, &first, table->cell + i);
         if (is_empty(&second, table->cell + i))
             continue;
-        if (second.count == 1) {
-            printf("%*s", INDENT, "");
+        printf("%*s", INDENT, "");
+        if (second.count == 1)
             print_wrapped(table->cell[i + second.column[0]], INDENT);
-        } else {
-            printf("%*s", INDENT, "");
-            print_line(table, &second, table->cell + i);
-        }
+        else
+            print_cells(table, &second, table->cell + i);
     }
 }
 

@@ -8,46 +8,99 @@
 #include "terminal/terminal.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 enum { ANSWER_MAX = 1024 * MIB, LINE_MAX_LEN = MIB, PROGRESS_FROM = 4 * MIB, BLOCK = 64 * KIB };
 
-void answer_free(struct answer *answer)
+/* ---- building -------------------------------------------------------------------------------- */
+
+struct request request_begin(struct ctl *ctl, const char *method, const char *path, ...)
 {
-    buf_free(&answer->body);
-    json_decref(answer->json);
-    answer->json = NULL;
+    struct request r = {.ctl = ctl, .method = method, .too_long = "an argument is too long"};
+    char text[PATH_MAX_LEN + 2]; /* what is cut here is still too long for the target */
+    va_list args;
+
+    va_start(args, path);
+    vsnprintf(text, sizeof(text), path, args);
+    va_end(args);
+    buf_init(&r.target, PATH_MAX_LEN);
+    buf_init(&r.json_body, ANSWER_MAX);
+    buf_init(&r.content, ANSWER_MAX);
+    buf_text(&r.target, text);
+    return r;
 }
 
-/* The errors of a site file, one a line, as the daemon found them. */
-static int show_refusal(const struct ctl *ctl, const struct answer *answer)
+void request_add(struct request *r, const char *name, const char *value)
 {
-    const char *message = text_member(answer->json, "message");
-    const json_t *errors = json_object_get(answer->json, "errors");
-    int64_t more = int_member(answer->json, "count") - (int64_t)json_array_size(errors);
-    int status = answer->status == 422                            ? EXIT_CONFIG
-                 : answer->status == 403                          ? EXIT_DENIED
-                 : answer->status >= 502 && answer->status <= 507 ? EXIT_TEMPORARY
-                                                                  : EXIT_REFUSED;
+    api_add_parameter(&r->target, name, value);
+}
 
-    if (ctl->json && answer->json) {
-        char *text = json_dumps(answer->json, JSON_COMPACT);
+void request_add_int(struct request *r, const char *name, int64_t value)
+{
+    request_add(r, name, "");
+    buf_printf(&r->target, "%" PRId64, value);
+}
 
-        fprintf(stderr, "%s\n", text ? text : "");
-        free(text);
+void request_add_option(struct request *r, const char *name)
+{
+    request_add(r, name, args_parameter(&r->ctl->args, name));
+}
+
+void request_append_dn(struct request *r, const char *kind, const char *name)
+{
+    api_escape(&r->target, slice_str(resolve(r->ctl, kind, name, &r->status)), "/=");
+}
+
+void request_set_json(struct request *r, json_t *body)
+{
+    x4_json_print_new(body, &r->json_body);
+    r->upload =
+        (struct upload){.content_type = "application/json", .body = buf_view(&r->json_body)};
+}
+
+const char *request_target(struct request *r)
+{
+    if (r->status == EXIT_DONE && !buf_cstr(&r->target))
+        r->status = complain(EXIT_USAGE, "%s", r->too_long);
+    return r->status == EXIT_DONE ? buf_cstr(&r->target) : NULL;
+}
+
+int request_end(struct request *r)
+{
+    buf_free(&r->target);
+    buf_free(&r->json_body);
+    buf_free(&r->content);
+    json_decref(r->json);
+    r->json = NULL;
+    return r->status;
+}
+
+/* ---- sending --------------------------------------------------------------------------------- */
+
+/* The errors of a site file, one a line, as the daemon found them. */
+static int show_refusal(const struct ctl *ctl, unsigned http, const json_t *answer)
+{
+    const char *message = x4_json_text(answer, "message");
+    const json_t *errors = json_object_get(answer, "errors");
+    int64_t more = x4_json_int(answer, "count") - (int64_t)json_array_size(errors);
+    int status = http == 422                  ? EXIT_CONFIG
+                 : http == 403                ? EXIT_DENIED
+                 : http >= 502 && http <= 507 ? EXIT_TEMPORARY
+                                              : EXIT_REFUSED;
+
+    if (ctl->json && answer) {
+        json_dumpf(answer, stderr, JSON_COMPACT);
+        fputc('\n', stderr);
         return status;
     }
     if (json_array_size(errors) == 0)
         return complain(status, "%s",
                         message ? message : "the MTA refused the request without giving a reason");
-    for (size_t i = 0; i < json_array_size(errors); i++) {
-        const char *text = text_member(json_array_get(errors, i), "text");
-
-        print_safe(stderr, text ? text : "?");
-        fputc('\n', stderr);
-    }
+    for (size_t i = 0; i < json_array_size(errors); i++)
+        print_line(stderr, "%s", x4_json_text_or(json_array_get(errors, i), "text", "?"));
     if (more > 0)
         fprintf(stderr, "... and %lld more\n", (long long)more);
     return status;
@@ -77,19 +130,23 @@ static int unreadable(void)
 
 static int64_t upload_length(const struct upload *upload)
 {
-    return upload ? (int64_t)(upload->head.len + upload->body.len) + upload->file_len : 0;
+    return (int64_t)(upload->head.len + upload->body.len) + upload->file_len;
 }
 
-static struct api_call *open_call(const struct ctl *ctl, const char *method, const char *path,
-                                  const struct upload *upload)
+/* NULL: the request has failed. */
+static struct api_call *open_call(struct request *r)
 {
-    return api_call_open(
-        &(struct api_request){.socket = ctl->socket,
-                              .connection = ctl->connection,
-                              .method = method,
-                              .target = path,
-                              .headers = {{"Content-Type", upload ? upload->content_type : NULL}},
-                              .length = upload_length(upload)});
+    const struct api_request request = {.socket = r->ctl->socket,
+                                        .connection = r->ctl->connection,
+                                        .method = r->method,
+                                        .target = request_target(r),
+                                        .headers = {{"Content-Type", r->upload.content_type}},
+                                        .length = upload_length(&r->upload)};
+    struct api_call *call = request.target ? api_call_open(&request) : NULL;
+
+    if (request.target && !call)
+        r->status = complain(EXIT_TEMPORARY, "out of memory");
+    return call;
 }
 
 /* A long upload tells how far it is, to whoever looks at a terminal. */
@@ -119,72 +176,94 @@ static void send_upload(struct api_call *call, const struct upload *upload)
         terminal_command(stderr, "\r\033[K");
 }
 
-static int read_answer(const struct ctl *ctl, struct api_call *call, struct answer *answer)
+static int read_answer(struct request *r, struct api_call *call)
 {
     static const char json[] = "application/json";
-    const bool is_whole =
-        (answer->status = api_call_status(call)) != 0 && api_call_read_all(call, &answer->body);
+    const unsigned http = api_call_status(call);
+    const bool is_whole = http != 0 && api_call_read_all(call, &r->content);
     const char *type = api_call_header(call, "Content-Type");
     const bool is_json = type && strncmp(type, json, strlen(json)) == 0;
 
-    answer->incomplete =
+    r->is_incomplete =
         slice_eq(slice_str(api_call_header(call, "X400-Incomplete")), SLICE_LIT("yes"));
-    answer->json = is_json ? x4_json_parse(buf_view(&answer->body)) : NULL;
-    if (answer->status >= 400)
-        return show_refusal(ctl, answer);
+    json_decref(r->json);
+    r->json = is_json ? x4_json_parse(buf_view(&r->content)) : NULL;
+    if (http >= 400)
+        return show_refusal(r->ctl, http, r->json);
     if (!is_whole)
-        return no_answer(ctl, call);
-    return is_json && !answer->json ? unreadable() : EXIT_DONE;
+        return no_answer(r->ctl, call);
+    return is_json && !r->json ? unreadable() : EXIT_DONE;
 }
 
-int api(struct ctl *ctl, const char *request, const struct upload *upload, struct answer *answer)
+bool request_send(struct request *r)
 {
-    const size_t len = strcspn(request, " ");
-    struct api_call *call;
-    char method[16];
-    int status;
+    struct api_call *call = open_call(r);
 
-    *answer = (struct answer){.status = 0};
-    buf_init(&answer->body, ANSWER_MAX);
-    snprintf(method, sizeof(method), "%.*s", (int)len, request);
-    call = open_call(ctl, method, request + len + 1, upload);
     if (!call)
-        return complain(EXIT_TEMPORARY, "out of memory");
-    if (upload)
-        send_upload(call, upload);
-    status = read_answer(ctl, call, answer);
+        return false;
+    if (r->upload.content_type)
+        send_upload(call, &r->upload);
+    buf_reset(&r->content);
+    r->is_sent = true;
+    r->status = read_answer(r, call);
     api_call_close(&call);
-    return status;
+    return r->status == EXIT_DONE;
 }
+
+void print_result(const struct ctl *ctl, const json_t *json, show_fn *show)
+{
+    if (ctl->json)
+        print_json(json);
+    else if (show)
+        show(json);
+}
+
+bool request_print(struct request *r, show_fn *show)
+{
+    if (request_send(r))
+        print_result(r->ctl, r->json, show);
+    return r->status == EXIT_DONE;
+}
+
+int request_show(struct request *r, show_fn *show)
+{
+    request_print(r, show);
+    if (r->is_incomplete)
+        complain(0, "this is incomplete: not all nodes could be asked; see x400ctl node list");
+    return request_end(r);
+}
+
+int get_and_show(struct ctl *ctl, const char *path, show_fn *show)
+{
+    struct request r = request_begin(ctl, "GET", "%s", path);
+
+    return request_show(&r, show);
+}
+
+/* ---- streams --------------------------------------------------------------------------------- */
 
 /* What take() returns while it wants more; anything else is an exit status. */
 enum { GO_ON = -1 };
 
-/* GET of an answer that is handed to take() as it comes. A refusal is shown instead. */
-static int get_in_pieces(struct ctl *ctl, const char *path,
-                         int (*take)(void *ctx, struct slice piece), void *ctx)
+/* Hands the answer to take() as it comes, and ends the request. A refusal is shown instead. */
+static int get_in_pieces(struct request *r, int (*take)(void *ctx, struct slice piece), void *ctx)
 {
-    struct api_call *call = open_call(ctl, "GET", path, NULL);
-    struct answer refusal = {.status = 0};
+    struct api_call *call = open_call(r);
     uint8_t block[BLOCK];
-    int status = GO_ON;
 
     if (!call)
-        return complain(EXIT_TEMPORARY, "out of memory");
-    buf_init(&refusal.body, LINE_MAX_LEN);
-    if (api_call_status(call) >= 400)
-        status = read_answer(ctl, call, &refusal);
-    while (status == GO_ON) {
+        return request_end(r);
+    r->status = api_call_status(call) >= 400 ? read_answer(r, call) : GO_ON;
+    while (r->status == GO_ON) {
         const ssize_t got = api_call_read(call, block, sizeof(block));
 
         if (got > 0)
-            status = take(ctx, slice_make(block, (size_t)got));
+            r->status = take(ctx, slice_make(block, (size_t)got));
         else
-            status = got == 0 ? EXIT_DONE : no_answer(ctl, call);
+            r->status = got == 0 ? EXIT_DONE : no_answer(r->ctl, call);
     }
-    answer_free(&refusal);
     api_call_close(&call);
-    return status;
+    return request_end(r);
 }
 
 static int write_piece(void *file, struct slice piece)
@@ -194,9 +273,9 @@ static int write_piece(void *file, struct slice piece)
     return GO_ON;
 }
 
-int api_download(struct ctl *ctl, const char *path, FILE *to)
+int request_download(struct request *r, FILE *to)
 {
-    return get_in_pieces(ctl, path, write_piece, to);
+    return get_in_pieces(r, write_piece, to);
 }
 
 struct following {
@@ -240,44 +319,14 @@ static int take_lines(void *ctx, struct slice piece)
     return status;
 }
 
-int api_follow(struct ctl *ctl, const char *path,
-               bool (*each)(void *ctx, int64_t seq, const json_t *event), void *ctx)
+int request_follow(struct request *r, bool (*each)(void *ctx, int64_t seq, const json_t *event),
+                   void *ctx)
 {
     struct following f = {.each = each, .ctx = ctx};
     int status;
 
     buf_init(&f.line, LINE_MAX_LEN);
-    status = get_in_pieces(ctl, path, take_lines, &f);
+    status = get_in_pieces(r, take_lines, &f);
     buf_free(&f.line);
-    return status;
-}
-
-void path_dn(struct buf *path, const char *dn)
-{
-    api_escape(path, slice_str(dn), "/=");
-}
-
-int finish(struct ctl *ctl, const json_t *json, void (*show)(const json_t *json))
-{
-    if (ctl->json)
-        print_json(json);
-    else
-        show(json);
-    return EXIT_DONE;
-}
-
-int get_and_show(struct ctl *ctl, const char *path, void (*show)(const json_t *json))
-{
-    struct answer answer;
-    char request[8192];
-    int status;
-
-    snprintf(request, sizeof(request), "GET %s", path);
-    status = api(ctl, request, NULL, &answer);
-    if (status == EXIT_DONE)
-        status = finish(ctl, answer.json, show);
-    if (answer.incomplete)
-        complain(0, "this is incomplete: not all nodes could be asked; see x400ctl node list");
-    answer_free(&answer);
     return status;
 }

@@ -40,11 +40,9 @@ const char *only_one_named(const json_t *objects, const char *name)
 
 static void list_candidates(const json_t *objects, const char *const dns[SHOWN], size_t found)
 {
-    for (size_t i = 0; i < found && i < SHOWN; i++) {
-        const char *kind = text_member(json_object_get(objects, dns[i]), "class");
-
-        terminal_error("  %-12s  %s", kind ? kind : "?", dns[i]);
-    }
+    for (size_t i = 0; i < found && i < SHOWN; i++)
+        terminal_error("  %-12s  %s",
+                       x4_json_text_or(json_object_get(objects, dns[i]), "class", "?"), dns[i]);
     if (found > SHOWN)
         terminal_error("  ...");
 }
@@ -53,25 +51,18 @@ static void list_candidates(const json_t *objects, const char *const dns[SHOWN],
  * {class}}, the caller's in any case. */
 static int look_up(struct ctl *ctl, const char *kind, const char *name, json_t **objects)
 {
-    struct answer answer;
-    struct buf request;
+    struct request r =
+        request_begin(ctl, "GET", "/v1/directory?limit=%d", name ? CANDIDATES : SHOWN + 1);
     json_t *item;
     size_t i;
-    int status;
 
-    buf_init(&request, PATH_MAX_LEN);
-    buf_printf(&request, "GET /v1/directory?limit=%d", name ? CANDIDATES : SHOWN + 1);
-    api_add_parameter(&request, "class", kind);
-    api_add_parameter(&request, "name", name);
-    status = api(ctl, buf_cstr(&request) ? buf_cstr(&request) : "GET /", NULL, &answer);
+    request_add(&r, "class", kind);
+    request_add(&r, "name", name);
+    request_send(&r);
     *objects = json_object();
-    json_array_foreach(json_object_get(answer.json, "items"), i, item)
-    {
-        json_object_set(*objects, text_member(item, "dn"), item);
-    }
-    buf_free(&request);
-    answer_free(&answer);
-    return status;
+    json_array_foreach(json_object_get(r.json, "items"), i, item)
+        json_object_set(*objects, x4_json_text(item, "dn"), item);
+    return request_end(&r);
 }
 
 static int not_found(struct ctl *ctl, const char *kind, const char *name)
@@ -100,21 +91,21 @@ static int not_found(struct ctl *ctl, const char *kind, const char *name)
     return EXIT_REFUSED;
 }
 
-bool resolve(struct ctl *ctl, const char *kind, const char *name, struct buf *dn, int *status)
+const char *resolve(struct ctl *ctl, const char *kind, const char *name, int *status)
 {
-    const char *dns[SHOWN] = {NULL};
+    const char *dns[SHOWN] = {NULL}, *dn = NULL;
     json_t *objects;
     size_t found;
 
-    *status = EXIT_DONE;
-    if (*name == '/') {
-        buf_text(dn, name);
-        return true;
-    }
+    if (!name || *status != EXIT_DONE)
+        return NULL;
+    if (*name == '/')
+        return name;
     *status = look_up(ctl, kind, name, &objects);
     found = *status == EXIT_DONE ? find_names(objects, name, dns) : 0;
     if (found == 1) {
-        buf_text(dn, dns[0]);
+        dn = arena_str(&ctl->names, slice_str(dns[0]));
+        *status = dn ? EXIT_DONE : complain(EXIT_TEMPORARY, "out of memory");
     } else if (found > 1) {
         *status = complain(EXIT_REFUSED, "%s is ambiguous; %smore of its name tells which:", name,
                            kind ? "" : "--class or ");
@@ -123,15 +114,5 @@ bool resolve(struct ctl *ctl, const char *kind, const char *name, struct buf *dn
         *status = not_found(ctl, kind, name);
     }
     json_decref(objects);
-    return *status == EXIT_DONE;
-}
-
-bool resolve_connector(struct ctl *ctl, const char *name, struct buf *dn, int *status)
-{
-    return resolve(ctl, "connector", name, dn, status);
-}
-
-bool resolve_mailbox(struct ctl *ctl, const char *name, struct buf *dn, int *status)
-{
-    return resolve(ctl, "mailbox", name, dn, status);
+    return dn;
 }

@@ -1,71 +1,63 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400ctl/request/paging.h"
 
-#include <inttypes.h>
-
 enum { ASKED_AT_ONCE = 1000 };
 
-void api_add_parameter_int(struct buf *request, const char *name, int64_t value)
+bool request_next_page(struct request *r, const char *cursor_name)
 {
-    char text[24];
+    const json_t *next = json_object_get(r->json, "next");
+    const size_t len = r->target.len;
 
-    snprintf(text, sizeof(text), "%" PRId64, value);
-    api_add_parameter(request, name, text);
+    if (r->is_sent && (!next || json_is_null(next)))
+        return false;
+    if (json_is_integer(next))
+        request_add_int(r, cursor_name, json_integer_value(next));
+    else
+        request_add(r, cursor_name, json_string_value(next));
+    request_send(r);
+    r->target.len = len;
+    return r->status == EXIT_DONE;
 }
 
-/* next: of the page before, or NULL. */
-static int ask(struct ctl *ctl, const struct search *s, size_t missing, const json_t *next,
-               struct answer *answer)
+/* Asks for no more rows than are missing, because the MTA may have to search long for each. */
+static bool next_page(struct request *r, const struct search *s, size_t missing)
 {
-    const char *cursor = s->cursor_name ? s->cursor_name : "cursor";
-    struct buf request;
-    int status;
+    const char *cursor_name = s->cursor_name ? s->cursor_name : "cursor";
+    const size_t len = r->target.len;
+    bool has_page;
 
-    buf_init(&request, PATH_MAX_LEN);
-    buf_printf(&request, "GET %s", s->path);
-    api_add_parameter(&request, "filter", s->filter);
-    api_add_parameter(&request, "sort", s->sort);
     if (s->limit != SEARCH_ALL)
-        api_add_parameter_int(&request, "limit",
-                              missing < ASKED_AT_ONCE ? (int64_t)missing : ASKED_AT_ONCE);
-    if (json_is_integer(next))
-        api_add_parameter_int(&request, cursor, json_integer_value(next));
-    else
-        api_add_parameter(&request, cursor, json_string_value(next));
-    if (s->after)
-        api_add_parameter_int(&request, "after", s->after);
-    status = buf_cstr(&request) ? api(ctl, buf_cstr(&request), NULL, answer)
-                                : complain(EXIT_USAGE, "the filter is too long");
-    buf_free(&request);
-    return status;
+        request_add_int(r, "limit", missing < ASKED_AT_ONCE ? (int64_t)missing : ASKED_AT_ONCE);
+    if (s->cursor && !r->is_sent)
+        request_add_int(r, cursor_name, s->cursor);
+    has_page = request_next_page(r, cursor_name);
+    r->target.len = len;
+    return has_page;
 }
 
 int search_each(struct ctl *ctl, struct search *search, search_row_fn *each, void *ctx)
 {
-    const struct search asked = *search;
-    size_t missing = asked.limit;
-    json_t *next = asked.cursor ? json_integer(asked.cursor) : NULL;
-    int status;
+    struct request r = request_begin(ctl, "GET", "%s", search->path);
+    size_t missing = search->limit;
 
-    do {
-        struct answer page = {.status = 0};
-        const json_t *rows;
+    r.too_long = "the filter is too long";
+    request_add(&r, "filter", search->filter);
+    request_add(&r, "sort", search->sort);
+    if (search->after)
+        request_add_int(&r, "after", search->after);
+    while (missing && next_page(&r, search, missing)) {
+        const json_t *rows =
+            json_object_get(r.json, search->rows_name ? search->rows_name : "items");
 
-        status = ask(ctl, &asked, missing, next, &page);
-        rows = json_object_get(page.json, asked.rows_name ? asked.rows_name : "items");
-        for (size_t i = 0; status == EXIT_DONE && missing && i < json_array_size(rows); i++) {
-            status = each(ctl, json_array_get(rows, i), ctx);
+        for (size_t i = 0; r.status == EXIT_DONE && missing && i < json_array_size(rows); i++) {
+            r.status = each(ctl, json_array_get(rows, i), ctx);
             missing--;
         }
-        if (int_member(page.json, "newest") > search->after)
-            search->after = int_member(page.json, "newest");
-        search->is_off = json_is_false(json_object_get(page.json, "enabled"));
-        json_decref(next);
-        next = json_incref(json_object_get(page.json, "next"));
-        answer_free(&page);
-    } while (status == EXIT_DONE && missing && next && !json_is_null(next));
-    json_decref(next);
-    return status;
+        if (x4_json_int(r.json, "newest") > search->after)
+            search->after = x4_json_int(r.json, "newest");
+        search->is_off = json_is_false(json_object_get(r.json, "enabled"));
+    }
+    return request_end(&r);
 }
 
 int search_collect(struct ctl *ctl, json_t *row, void *array)

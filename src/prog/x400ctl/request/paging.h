@@ -5,6 +5,11 @@
 
 #include "prog/x400ctl/request/request.h"
 
+/* Sends the request for the first page, and on later calls for the page after the last answer,
+ * whose "next" becomes the parameter cursor_name. Returns false at the end of the list or on
+ * failure. */
+bool request_next_page(struct request *r, const char *cursor_name);
+
 #define SEARCH_ALL SIZE_MAX /* as a limit: all rows, in pages of the route's own size */
 
 struct search {
@@ -25,4 +30,3 @@ search_row_fn search_collect;
 /* For a route that gives the newest first. *items is the caller's in any case, and oldest first: so
  * the newest stands beside the prompt. */
 int search_all(struct ctl *ctl, struct search *search, json_t **items);
-void api_add_parameter_int(struct buf *request, const char *name, int64_t value);

@@ -1,51 +1,96 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Asks the daemon on behalf of a command: single requests and streams (api.c), lists that come
- * in pages (paging.h), and the DN that a short name means (names.c).
+ * in pages (paging.h), and the DN that a short name means (names.c). A typical command is:
  *
- * A function that fails has told the user why, and returns the exit status, so a command only
- * passes that on. */
+ *     struct request r = request_begin(ctl, "GET", "/v1/queue");
+ *
+ *     request_add_option(&r, "limit");
+ *     return request_show(&r, show_queue);
+ *
+ * The first failure of a request is told to the user and remembered as an exit status. All later
+ * steps then do nothing, so a command need not check each of them. */
 #pragma once
 
 #include "prog/x400ctl/options/options.h"
 
-enum { PATH_MAX_LEN = 8000 }; /* of a request */
+enum { PATH_MAX_LEN = 8000 }; /* octets of a request's target */
 
-struct answer {
-    long status; /* of HTTP; 0: there was none */
-    struct buf body;
-    json_t *json;    /* NULL: not JSON */
-    bool incomplete; /* it lacks the part of a node */
-};
-
+/* The body of a request. It consists of head, followed by either body or the rest of file. */
 struct upload {
-    const char *content_type;
-    struct slice head; /* sent first */
-    struct slice body; /* then this, or */
-    FILE *file;        /* the rest of this file */
+    const char *content_type; /* NULL: the request has no body */
+    struct slice head;
+    struct slice body;
+    FILE *file;
     int64_t file_len;
 };
 
-/* One request; path as it goes into the URL. EXIT_DONE, or the exit status after a message on
- * stderr. The answer is to be freed in any case. */
-int api(struct ctl *ctl, const char *request, const struct upload *upload, struct answer *answer);
-void answer_free(struct answer *answer);
-/* The answer's octets to a file as they come. */
-int api_download(struct ctl *ctl, const char *path, FILE *to);
-/* Reads server-sent events until each returns false or the connection ends. */
-int api_follow(struct ctl *ctl, const char *path,
-               bool (*each)(void *ctx, int64_t seq, const json_t *event), void *ctx);
-/* Appends a DN as path steps, escaped. */
-void path_dn(struct buf *path, const char *dn);
-/* The DN that a name means (names.c): a DN as it is; else the only object of this class (NULL: of
- * any) whose last value it is, "to Paris" or "to-paris", or whose DN ends with it. false after a
- * message with the candidates, *status says which. */
-bool resolve(struct ctl *ctl, const char *kind, const char *name, struct buf *dn, int *status);
-/* The same among objects that are at hand, {DN: ...}. NULL: none, or several. */
-const char *only_one_named(const json_t *objects, const char *name);
-bool resolve_connector(struct ctl *ctl, const char *name, struct buf *dn, int *status);
-bool resolve_mailbox(struct ctl *ctl, const char *name, struct buf *dn, int *status);
+struct request {
+    struct ctl *ctl;
+    int status; /* EXIT_DONE until something has failed */
+    const char *method;
+    struct buf target;    /* path and query, as they go into the URL */
+    const char *too_long; /* the message for a target that does not fit */
+    struct upload upload;
+    struct buf json_body; /* the memory of upload.body after request_set_json() */
 
-/* Prints the JSON if that is wanted, else calls show. EXIT_DONE. */
-int finish(struct ctl *ctl, const json_t *json, void (*show)(const json_t *json));
-/* GET path and finish(). */
-int get_and_show(struct ctl *ctl, const char *path, void (*show)(const json_t *json));
+    /* The last answer. */
+    bool is_sent;
+    struct buf content;
+    json_t *json;       /* NULL: it is not JSON */
+    bool is_incomplete; /* it lacks the part of a node of the cluster */
+};
+
+/* ---- building -------------------------------------------------------------------------------- */
+
+/* Every request must be ended, by request_end() or by a function that says so. */
+struct request request_begin(struct ctl *ctl, const char *method, const char *path, ...)
+    __attribute__((format(printf, 3, 4)));
+/* Adds a parameter to the query, unless the value is NULL. */
+void request_add(struct request *r, const char *name, const char *value);
+void request_add_int(struct request *r, const char *name, int64_t value);
+/* Adds the option of this name, if it was given, as the parameter of the same name. A switch has
+ * the value 1. */
+void request_add_option(struct request *r, const char *name);
+/* Appends to the path the DN of the object that a name means; see resolve(). */
+void request_append_dn(struct request *r, const char *kind, const char *name);
+/* Makes a value the body, and takes the reference. */
+void request_set_json(struct request *r, json_t *body);
+/* The target so far. NULL: the request has failed, perhaps just now because it is too long. */
+const char *request_target(struct request *r);
+
+/* ---- sending --------------------------------------------------------------------------------- */
+
+typedef void show_fn(const json_t *json);
+
+/* Sends the request and reads the answer. Returns false if either has failed or the daemon has
+ * refused. A request may be changed and sent again; the new answer replaces the old one. */
+bool request_send(struct request *r);
+/* Sends it and passes the answer to print_result(). */
+bool request_print(struct request *r, show_fn *show);
+/* Frees the request with its answer, and returns the exit status. */
+int request_end(struct request *r);
+
+/* These send the request, end it, and return the exit status. The first prints the answer, and the
+ * second writes its octets to a file as they come. The third reads server-sent events until each()
+ * returns false or the connection ends. */
+int request_show(struct request *r, show_fn *show);
+int request_download(struct request *r, FILE *to);
+int request_follow(struct request *r, bool (*each)(void *ctx, int64_t seq, const json_t *event),
+                   void *ctx);
+
+/* The whole of a command that only shows what a fixed path gives. */
+int get_and_show(struct ctl *ctl, const char *path, show_fn *show);
+/* With --json prints the value. Otherwise calls show(), unless that is NULL because the command
+ * prints its own text. */
+void print_result(const struct ctl *ctl, const json_t *json, show_fn *show);
+
+/* ---- names ----------------------------------------------------------------------------------- */
+
+/* The DN that a name means, valid until the command ends. A DN stands for itself. Any other name
+ * must fit exactly one object of the class kind (NULL: of any class); conf/search.h says how.
+ *
+ * Returns NULL without asking if name is NULL or *status is not EXIT_DONE. Otherwise NULL means
+ * that the user has been told the candidates, and *status is set. */
+const char *resolve(struct ctl *ctl, const char *kind, const char *name, int *status);
+/* The same among objects that are at hand, {DN: ...}. NULL: none fits, or several do. */
+const char *only_one_named(const json_t *objects, const char *name);
