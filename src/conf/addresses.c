@@ -116,35 +116,9 @@ bool directory_has_unit(const struct directory *directory, const char *key)
 
 /* ---- the index ------------------------------------------------------------------------------- */
 
-/* Addresses that were added or removed. */
-struct gathering {
-    struct sorted_change *changes;
-    size_t count, room;
-    bool failed;
-};
-
-static void gather(struct gathering *g, const struct slot *slot, bool gone)
+static void *nth_address(const struct entry *entry, size_t n)
 {
-    for (size_t i = 0; slot && i < slot->entry->key_count && !g->failed; i++) {
-        if (g->count == g->room) {
-            size_t room = g->room * 2 + 8;
-            struct sorted_change *more = realloc(g->changes, room * sizeof(*more));
-
-            g->failed = !more;
-            if (!more)
-                return;
-            g->changes = more;
-            g->room = room;
-        }
-        g->changes[g->count++] =
-            (struct sorted_change){.item = &slot->entry->keys[i], .gone = gone};
-    }
-}
-
-static void gather_change(void *ctx, void *before, void *after)
-{
-    gather(ctx, before, true);
-    gather(ctx, after, false);
+    return n < entry->key_count ? &entry->keys[n] : NULL;
 }
 
 /* Sorts by address, then removed before added ones, then in the order of the objects. */
@@ -165,22 +139,18 @@ static void refuse_second(const struct address_key *second, const struct address
                           struct conf_errors *errors)
 {
     const struct slot *slot = second->slot;
-    const json_t *list = conf_where_key(slot->entry->where, "addresses");
-    const json_t *item = conf_where_item(list, second->item);
-    const struct conf_spot spot = {errors,
-                                   item   ? item
-                                   : list ? list
-                                          : slot->entry->where,
-                                   slot->object.dn, "addresses"};
+    struct conf_spot spot = conf_spot_of(slot, "addresses", errors);
+    const json_t *item = conf_where_item(spot.where, second->item);
 
+    spot.where = item ? item : spot.where;
     conf_error_add(&spot, "'%s' already belongs to %s",
                    conf_item(&slot->object, "addresses", second->item), first->slot->object.dn);
 }
 
 /* Combines the changes of the first address into one, and refuses a second holder. Returns how many
  * changes were combined. */
-static size_t settle(const struct sorted *before, const struct sorted_change *all, size_t count,
-                     struct sorted_change *out, struct conf_errors *errors)
+static size_t combine(const struct sorted *before, const struct sorted_change *all, size_t count,
+                      struct sorted_change *out, struct conf_errors *errors)
 {
     const struct address_key *holder = NULL;
     struct sorted_at at;
@@ -203,21 +173,20 @@ static size_t settle(const struct sorted *before, const struct sorted_change *al
 int conf_index_addresses(const struct directory *before, struct directory *after,
                          struct conf_errors *errors)
 {
-    struct gathering g = {.count = 0};
-    size_t settled = 0;
-    int error = X4_ENOMEM;
+    size_t count, combined = 0;
+    struct sorted_change *changes = conf_changed_keys(before, after, nth_address, &count);
+    int error;
 
-    sorted_compare(&before->objects, &after->objects, gather_change, &g);
-    if (g.count > 1)
-        qsort(g.changes, g.count, sizeof(*g.changes), compare_changes);
-    for (size_t i = 0; i < g.count; settled++) {
+    if (!changes)
+        return X4_ENOMEM;
+    qsort(changes, count, sizeof(*changes), compare_changes);
+    for (size_t i = 0; i < count; combined++) {
         struct sorted_change change;
 
-        i += settle(&before->addresses, g.changes + i, g.count - i, &change, errors);
-        g.changes[settled] = change;
+        i += combine(&before->addresses, changes + i, count - i, &change, errors);
+        changes[combined] = change;
     }
-    if (!g.failed)
-        error = sorted_change(&before->addresses, g.changes, settled, &after->addresses);
-    free(g.changes);
+    error = sorted_change(&before->addresses, changes, combined, &after->addresses);
+    free(changes);
     return error;
 }

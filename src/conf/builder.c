@@ -131,6 +131,55 @@ static int take_over(const struct builder *b, const struct directory *from, bool
     return error;
 }
 
+static void note_class(void *classes, void *before, void *after)
+{
+    const struct slot *slot = before ? before : after;
+
+    *(unsigned *)classes |= 1u << slot->object.class_->id;
+}
+
+unsigned conf_changed_classes(const struct directory *before, const struct directory *after)
+{
+    unsigned classes = 0;
+
+    sorted_compare(&before->objects, &after->objects, note_class, &classes);
+    return classes;
+}
+
+struct changed_keys {
+    conf_key_fn *key_of;
+    struct changes changes; /* while items is NULL, they are only counted */
+};
+
+static void note_keys(struct changed_keys *k, const struct slot *slot, bool gone)
+{
+    void *key;
+
+    for (size_t n = 0; slot && (key = k->key_of(slot->entry, n)); n++, k->changes.count++)
+        if (k->changes.items)
+            k->changes.items[k->changes.count] = (struct sorted_change){.item = key, .gone = gone};
+}
+
+static void note_both_keys(void *ctx, void *before, void *after)
+{
+    note_keys(ctx, before, true);
+    note_keys(ctx, after, false);
+}
+
+struct sorted_change *conf_changed_keys(const struct directory *before,
+                                        const struct directory *after, conf_key_fn *key_of,
+                                        size_t *count)
+{
+    struct changed_keys k = {.key_of = key_of};
+
+    sorted_compare(&before->objects, &after->objects, note_both_keys, &k);
+    *count = k.changes.count;
+    k.changes = (struct changes){.items = calloc(*count + 1, sizeof(*k.changes.items))};
+    if (k.changes.items)
+        sorted_compare(&before->objects, &after->objects, note_both_keys, &k);
+    return k.changes.items;
+}
+
 /* ---- what connectors inherit ----------------------------------------------------------------- */
 
 static struct slot *defaults_of(const struct directory *directory, const struct conf_object *object)
@@ -201,19 +250,10 @@ static int link_old(struct directory *directory)
     return error;
 }
 
-/* Does the document change anything that connectors inherit? */
-static void look_for_defaults(void *ctx, void *before, void *after)
-{
-    const struct slot *slot = before ? before : after;
-    enum conf_class_id id = slot->object.class_->id;
-
-    *(bool *)ctx |= id == CONF_MTA_DEFAULTS || id == CONF_SITE;
-}
-
 static int link_defaults(const struct builder *b, const struct directory *from,
                          struct directory *directory)
 {
-    bool changed = false;
+    const unsigned inherited = 1u << CONF_MTA_DEFAULTS | 1u << CONF_SITE;
 
     for (size_t i = 0; i < b->count; i++) {
         struct entry *entry = b->items[i].entry;
@@ -221,8 +261,7 @@ static int link_defaults(const struct builder *b, const struct directory *from,
         if (is_new(&b->items[i]) && entry->slot.object.class_->id == CONF_CONNECTOR)
             inherit(entry, defaults_of(directory, &entry->slot.object));
     }
-    sorted_compare(&from->objects, &directory->objects, look_for_defaults, &changed);
-    return changed ? link_old(directory) : X4_OK;
+    return conf_changed_classes(from, directory) & inherited ? link_old(directory) : X4_OK;
 }
 
 /* ---- the whole ------------------------------------------------------------------------------- */

@@ -11,16 +11,16 @@ struct check {
     struct conf_errors *errors;
 };
 
-static struct conf_spot spot_of(const struct check *c, const struct slot *slot, const char *name)
+struct conf_spot conf_spot_of(const struct slot *slot, const char *name, struct conf_errors *errors)
 {
     const json_t *at = name ? conf_where_key(slot->entry->where, name) : NULL;
 
-    return (struct conf_spot){c->errors, at ? at : slot->entry->where, slot->object.dn, name};
+    return (struct conf_spot){errors, at ? at : slot->entry->where, slot->object.dn, name};
 }
 
 #define WRONG(c, slot, name, ...)                                                                  \
     do {                                                                                           \
-        struct conf_spot spot_ = spot_of((c), (slot), (name));                                     \
+        struct conf_spot spot_ = conf_spot_of((slot), (name), (c)->errors);                        \
         conf_error_add(&spot_, __VA_ARGS__);                                                       \
     } while (0)
 

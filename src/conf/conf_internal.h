@@ -5,62 +5,11 @@
 #include "conf/directory.h"
 #include "conf/document.h"
 #include "conf/error.h"
-#include "conf/schema.h"
+#include "conf/normal_form.h"
 #include "conf/sorted.h"
 
 #include <jansson.h>
 #include <stdatomic.h>
-
-/* ---- errors ---------------------------------------------------------------------------------- */
-
-/* Where an error is: file position (NULL: none), object and attribute ("" or NULL: none). */
-struct conf_spot {
-    struct conf_errors *errors;
-    const json_t *where;
-    const char *dn;
-    const char *attribute;
-};
-
-void conf_error_add(const struct conf_spot *spot, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
-void conf_error_at(struct conf_errors *errors, int line, int column, const char *format, ...)
-    __attribute__((format(printf, 4, 5)));
-
-/* The tree of positions: a node is [line, column, children]. All take and give NULL for "none". */
-const json_t *conf_where_key(const json_t *where, const char *key);
-const json_t *conf_where_item(const json_t *where, size_t index);
-json_t *conf_where_new(int line, int column);
-/* From 1; 0: where is NULL. */
-int conf_where_line(const json_t *where);
-int conf_where_column(const json_t *where);
-/* How a null was written: "" for nothing at all, "~" or "null"; NULL: it is not from a text. */
-const char *conf_where_null(const json_t *where);
-
-/* ---- names ----------------------------------------------------------------------------------- */
-
-/* The normal form of a DN that may be relative to base (NULL: may not). NULL after an error. */
-char *conf_dn_normal(const struct conf_spot *spot, const char *base, const char *text);
-/* Does the DN have the class's shape? */
-bool conf_dn_has_shape(const char *dn, const char *shape);
-/* The next step of a name or shape, such as "cn=EX1"; *p goes on behind it. */
-struct slice conf_dn_step(const char **p);
-/* Does a step of a name fit one of a shape? "cn=*" fits any cn. */
-bool conf_dn_step_fits(struct slice step, struct slice shape);
-/* Length of the DN of the object above; 0: there is none. */
-size_t conf_dn_parent_len(const char *dn);
-
-/* ---- values ---------------------------------------------------------------------------------- */
-
-/* The normal form of a value (a new reference), or NULL after an error was added. old: the present
- * value in its normal form, or NULL; what it holds stays valid when the rules get stricter. base:
- * for DNs. */
-json_t *conf_normal_value(const struct conf_spot *spot, const struct conf_attribute *attribute,
-                          const json_t *value, const json_t *old, const char *base);
-/* The normal form of an object's attributes in the order of the schema, "class" left out. old (may
- * be NULL) is the present one, which also gives the values of secrets written as "***". Errors are
- * added for everything wrong. */
-json_t *conf_normal_object(const struct conf_spot *spot, const struct conf_class *class_,
-                           const json_t *object, const json_t *old, const char *base);
 
 /* ---- directory ------------------------------------------------------------------------------- */
 
@@ -135,6 +84,10 @@ int conf_builder_finish(struct builder *b, const struct directory *from, bool re
                         struct directory **out, struct conf_errors *errors);
 void conf_builder_free(struct builder *b);
 
+/* Where to report an error in an attribute (NULL: in the object as a whole). If the document does
+ * not have the attribute, that is the line of the object. */
+struct conf_spot conf_spot_of(const struct slot *slot, const char *attribute,
+                              struct conf_errors *errors);
 /* Checks one object of a directory, and how it relates to others. before: the previous snapshot. */
 void conf_check_object(const struct directory *before, const struct directory *directory,
                        const struct slot *slot, struct conf_errors *errors);
@@ -145,6 +98,16 @@ void conf_check_administrators(const struct directory *before, const struct dire
 /* Checks the objects that differ between two snapshots, and those that the changes affect. */
 void conf_check_changes(const struct directory *before, const struct directory *after,
                         struct conf_errors *errors);
+/* The classes that have added, changed or removed objects, as bits 1 << id. */
+unsigned conf_changed_classes(const struct directory *before, const struct directory *after);
+/* The n-th key that an object has in an index; NULL: it has no more. */
+typedef void *conf_key_fn(const struct entry *entry, size_t n);
+/* What an index must do to follow a change: remove the keys of the objects that are only in the old
+ * snapshot, and add those of the objects that are only in the new one. The array is not sorted; the
+ * caller free()s it. NULL: out of memory. */
+struct sorted_change *conf_changed_keys(const struct directory *before,
+                                        const struct directory *after, conf_key_fn *key_of,
+                                        size_t *count);
 /* Makes the index of addresses. If two objects have the same, adds an error. X4_OK, X4_ENOMEM. */
 int conf_index_addresses(const struct directory *before, struct directory *after,
                          struct conf_errors *errors);
@@ -180,8 +143,7 @@ struct party_key {
 };
 /* Compares a text with that of a key. */
 int conf_party_key_compare(const void *text, const void *key);
-/* The members of a list. *count is left alone if there are none. */
-struct party_key *conf_member_keys(const struct entry *entry, size_t *count);
+conf_key_fn conf_member_key; /* the struct party_key of each member of a list */
 extern const struct sorted_kind conf_memberships; /* by member, then by list */
 /* X4_OK, X4_ENOMEM. */
 int conf_index_memberships(const struct directory *before, struct directory *after);
@@ -190,12 +152,8 @@ bool conf_type_names_parties(enum conf_type type);
 bool conf_class_receives(const struct conf_class *class_);
 /* The n-th recipient or sender in a value of such a type; NULL: no more. */
 const char *conf_party_item(const json_t *value, size_t n);
-bool conf_party_is_name(const char *item);
 /* The mailbox or list of this name in the site of the DN near. */
 const struct conf_object *conf_find_in_site(const struct directory *directory, const char *near,
                                             const char *name, const struct conf_object *except);
-/* The normal form of one item, or NULL after an error. */
-json_t *conf_normal_party(const struct conf_spot *spot, enum conf_type type, const json_t *value,
-                          const char *base);
 void conf_check_parties(const struct directory *before, const struct directory *directory,
                         const struct slot *slot, struct conf_errors *errors);

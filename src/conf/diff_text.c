@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Summary of a change, in one line for the log. */
-#include "conf/conf_internal.h"
+#include "base/json.h"
+#include "conf/directory.h"
 
 enum { OBJECTS_SHOWN = 8, ATTRIBUTES_SHOWN = 6 };
 
@@ -27,11 +28,10 @@ void directory_diff_text(const json_t *diff, struct buf *out)
 
     for (size_t i = 0; i < count && i < OBJECTS_SHOWN; i++) {
         const json_t *item = json_array_get(diff, i);
-        const char *change = json_string_value(json_object_get(item, "change"));
+        const char *change = x4_json_text(item, "change");
 
-        buf_printf(out, "%s%s %s %s", i ? "; " : "", change,
-                   json_string_value(json_object_get(item, "class")),
-                   conf_dn_leaf(json_string_value(json_object_get(item, "object"))));
+        buf_printf(out, "%s%s %s %s", i ? "; " : "", change, x4_json_text(item, "class"),
+                   conf_dn_leaf(x4_json_text(item, "object")));
         if (strcmp(change, "changed") == 0)
             put_attributes(json_object_get(item, "attributes"), out);
     }

@@ -19,11 +19,12 @@
 #pragma once
 
 #include "base/buf.h"
+#include "conf/dn.h"
 #include "conf/document.h"
 #include "conf/error.h"
 #include "conf/schema.h"
 
-enum { CONF_DN_MAX = 512, CONF_OBJECTS_MAX = 200000 };
+enum { CONF_OBJECTS_MAX = 200000 };
 
 struct directory;
 
@@ -111,13 +112,3 @@ json_t *conf_object_json(const struct conf_object *object, bool secrets, bool ef
 json_t *conf_effective_json(const struct conf_object *object);
 /* {objects: {dn: ...}} in the order of the DNs, parents first. */
 json_t *directory_json(const struct directory *directory, bool secrets);
-/* The last value: "to Paris" of ".../cn=to Paris". */
-const char *conf_dn_leaf(const char *dn);
-/* Same DN, without regard to case? */
-bool conf_dn_equal(const char *a, const char *b);
-/* The DN in lower case, with a NUL behind it: the same key however the DN is spelled. */
-struct slice conf_dn_key(struct slice dn, char key[CONF_DN_MAX + 1]);
-/* <0, 0, >0: parents before children, case-insensitive. */
-int conf_dn_compare(const char *a, const char *b);
-/* At any depth? Everything is below "". */
-bool conf_dn_is_below(const char *dn, const char *above);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Distinguished names. */
+#include "conf/dn.h"
 #include "base/ascii.h"
 #include "base/buf.h"
-#include "conf/conf_internal.h"
 
 #include <stdlib.h>
 

@@ -4,7 +4,6 @@
 
 #include "base/buf.h"
 #include "base/error.h"
-#include "conf/conf_internal.h"
 #include "text/decode.h"
 
 #include <errno.h>

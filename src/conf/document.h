@@ -5,7 +5,6 @@
 
 #include "base/slice.h"
 #include "conf/error.h"
-#include "conf/schema.h"
 
 #include <jansson.h>
 
@@ -37,9 +36,3 @@ void conf_document_free(struct conf_document *document);
 char *conf_yaml_print(const json_t *root);
 /* Frees what json_dumps() gave, or NULL: JSON's memory need not be malloc()'s. */
 void conf_json_text_free(void *text);
-
-/* The node file (x400d.conf(5)): class CONF_NODE, checked. out->json is owned by the caller:
- * conf_node_free(). */
-int conf_node_load(const char *path, struct conf_object *out, struct conf_errors *errors);
-int conf_node_parse(struct slice text, struct conf_object *out, struct conf_errors *errors);
-void conf_node_free(struct conf_object *node);

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "conf/error.h"
 
-#include "conf/conf_internal.h"
 #include "text/control.h"
 #include "text/utf8.h"
 

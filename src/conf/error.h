@@ -32,3 +32,26 @@ void conf_error_print(const struct conf_errors *errors, size_t n, char text[CONF
 void conf_errors_print(const struct conf_errors *errors);
 /* [{file, line, column, object, attribute, message, text}], NULL: out of memory */
 json_t *conf_errors_json(const struct conf_errors *errors);
+
+/* Where an error is: file position (NULL: none), object and attribute ("" or NULL: none). */
+struct conf_spot {
+    struct conf_errors *errors;
+    const json_t *where;
+    const char *dn;
+    const char *attribute;
+};
+
+void conf_error_add(const struct conf_spot *spot, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+void conf_error_at(struct conf_errors *errors, int line, int column, const char *format, ...)
+    __attribute__((format(printf, 4, 5)));
+
+/* The tree of positions: a node is [line, column, children]. All take and give NULL for "none". */
+const json_t *conf_where_key(const json_t *where, const char *key);
+const json_t *conf_where_item(const json_t *where, size_t index);
+json_t *conf_where_new(int line, int column);
+/* From 1; 0: where is NULL. */
+int conf_where_line(const json_t *where);
+int conf_where_column(const json_t *where);
+/* How a null was written: "" for nothing at all, "~" or "null"; NULL: it is not from a text. */
+const char *conf_where_null(const json_t *where);

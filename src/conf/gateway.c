@@ -29,9 +29,7 @@ struct making {
 
 static void judge(struct making *m, int error, const struct slot *slot, const char *attribute)
 {
-    const json_t *at = attribute ? conf_where_key(slot->entry->where, attribute) : NULL;
-    const struct conf_spot spot = {m->errors, at ? at : slot->entry->where, slot->object.dn,
-                                   attribute};
+    const struct conf_spot spot = conf_spot_of(slot, attribute, m->errors);
 
     if (error == X4_ENOMEM)
         m->error = error;
@@ -131,23 +129,13 @@ static int add_gateway(struct directory *directory, struct sorted_at at, struct 
     return m.error;
 }
 
-static void note_class(void *classes, void *before, void *after)
-{
-    const struct slot *slot = before ? before : after;
-
-    *(unsigned *)classes |= 1u << slot->object.class_->id;
-}
-
 int conf_index_gateways(const struct directory *before, struct directory *after,
                         struct conf_errors *errors)
 {
     struct sorted_at at = sorted_first(&after->objects, GATEWAYS);
-    unsigned changed = 0;
     int error = X4_OK;
 
-    if (before->gateways)
-        sorted_compare(&before->objects, &after->objects, note_class, &changed);
-    if (before->gateways && !(changed & (GATEWAYS | LINES))) {
+    if (before->gateways && !(conf_changed_classes(before, after) & (GATEWAYS | LINES))) {
         after->gateways = before->gateways;
         after->gateways->refs++;
         return X4_OK;

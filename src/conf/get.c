@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Typed getters: own value, else the site's default, else the schema's. */
-#include "conf/conf_internal.h"
+#include "conf/schema.h"
 #include "conf/values.h"
 
 #include <assert.h>

@@ -1,18 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "conf/history.h"
 
-#include "base/error.h"
-
-static const char *text_of(const json_t *change, const char *member)
-{
-    const char *text = json_string_value(json_object_get(change, member));
-
-    return text ? text : "";
-}
+#include "base/json.h"
 
 static bool was(const json_t *change, const char *what)
 {
-    return strcmp(text_of(change, "change"), what) == 0;
+    return x4_json_text_is(change, "change", what);
 }
 
 /* "from" or "to" of an attribute; NULL: absent. */
@@ -43,8 +36,8 @@ struct revert {
 static void leave(struct revert *r, const char *attribute, const char *why)
 {
     r->failed |= json_array_append_new(r->left, json_pack("{s:s, s:s?, s:s}", "object",
-                                                          text_of(r->change, "object"), "attribute",
-                                                          attribute, "why", why)) != 0;
+                                                          x4_json_text_or(r->change, "object", ""),
+                                                          "attribute", attribute, "why", why)) != 0;
 }
 
 static void set(struct revert *r, json_t *object, const char *name, json_t *value)
@@ -95,9 +88,9 @@ static json_t *former_object(struct revert *r)
 int conf_change_revert(const struct directory *present, const json_t *change, json_t *objects,
                        json_t *left)
 {
-    const char *dn = text_of(change, "object");
+    const char *dn = x4_json_text_or(change, "object", "");
     struct revert r = {.change = change,
-                       .class_ = conf_class_find(text_of(change, "class")),
+                       .class_ = conf_class_find(x4_json_text_or(change, "class", "")),
                        .present = directory_find(present, dn),
                        .left = left};
 
@@ -150,8 +143,8 @@ static const char *net_kind(const json_t *net, const json_t *change)
 
 int conf_change_add(json_t *sum, json_t *change, size_t most)
 {
-    const struct conf_class *class_ = conf_class_find(text_of(change, "class"));
-    const char *dn = text_of(change, "object");
+    const struct conf_class *class_ = conf_class_find(x4_json_text_or(change, "class", ""));
+    const char *dn = x4_json_text_or(change, "object", "");
     char key[CONF_DN_MAX + 1];
     json_t *net;
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "conf/keys.h"
 
+#include "conf/normal_form.h"
 #include "conf/values.h"
 
 #include <stdio.h>

@@ -2,7 +2,6 @@
 /* Shared by the readers of the files of x400-admin and x400gw. */
 #pragma once
 
-#include "conf/conf_internal.h"
 #include "conf/listener.h"
 
 #define KEY(n, t, lo, hi, d, u)                                                                    \

@@ -1,7 +1,7 @@
 lib_conf = static_library('conf',
   ['accounts.c',
    'addresses.c', 'apply.c', 'builder.c', 'changes.c', 'check.c', 'diff.c', 'diff_text.c', 'directory.c',
-   'gateway.c', 'gateway_explain.c', 'memberships.c', 'parties.c', 'parties_check.c',
+   'gateway.c', 'gateway_explain.c', 'memberships.c', 'parties.c', 'parties_check.c', 'party_value.c',
    'dn.c', 'document.c', 'error.c', 'get.c', 'node.c', 'object.c', 'schema.c', 'schema_names.c', 'sorted.c', 'suggest.c',
    'history.c', 'search.c', 'value.c', 'values.c', 'week.c', 'yaml_print.c', 'console.c',
    'keys.c'],

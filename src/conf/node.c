@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reads the node file. */
 #include "base/error.h"
-#include "conf/conf_internal.h"
+#include "conf/listener.h"
+#include "conf/normal_form.h"
 
 static int check_node(struct conf_document *document, struct conf_object *out,
                       struct conf_errors *errors)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Checks the attributes of an object, and brings each into its normal form. */
-#include "conf/conf_internal.h"
+#include "conf/normal_form.h"
 
 /* The present value of a secret, if the document has "***" for it. */
 static json_t *known_secret(const struct conf_spot *spot, const struct conf_attribute *attribute,

@@ -23,11 +23,6 @@ struct party_index {
 
 /* ---- names ----------------------------------------------------------------------------------- */
 
-bool conf_party_is_name(const char *item)
-{
-    return !strpbrk(item, "=*:") || conf_dn_has_shape(item, "/o=*/ou=*/cn=*/cn=*");
-}
-
 const char *conf_party_item(const json_t *value, size_t n)
 {
     const json_t *item = json_is_array(value) ? json_array_get(value, n) : n == 0 ? value : NULL;
@@ -201,14 +196,11 @@ unsigned conf_party_marks(const struct entry *entry)
     return entry->parties ? CONF_MARK_PARTIES : 0;
 }
 
-struct party_key *conf_member_keys(const struct entry *entry, size_t *count)
+void *conf_member_key(const struct entry *entry, size_t n)
 {
     struct party_index *index = index_of(&entry->slot.object, "members");
 
-    if (!index)
-        return NULL;
-    *count = index->count;
-    return index->keys;
+    return index && n < index->count ? &index->keys[n] : NULL;
 }
 
 /* ---- look-ups -------------------------------------------------------------------------------- */

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Suggests the known name that is most similar to a mistyped one. */
 #include "base/words.h"
-#include "conf/conf_internal.h"
+#include "conf/dn.h"
+#include "conf/schema.h"
 
 #include <stdlib.h>
 

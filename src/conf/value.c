@@ -3,7 +3,8 @@
  * strings, the API JSON types. Error messages say what is allowed. */
 #include "base/ascii.h"
 #include "base/limits.h"
-#include "conf/conf_internal.h"
+#include "conf/document.h"
+#include "conf/normal_form.h"
 #include "conf/values.h"
 #include "text/utf8.h"
 
@@ -497,44 +498,9 @@ static json_t *normal_text_item(const struct task *task, const json_t *value)
     return normal_text(&inner, value);
 }
 
-static json_t *normal_texts(const struct task *task, const json_t *value)
-{
-    return normal_list(task, value, normal_text_item);
-}
-
-static json_t *normal_addresses(const struct task *task, const json_t *value)
-{
-    return normal_list(task, value, normal_address);
-}
-
-static json_t *normal_hosts(const struct task *task, const json_t *value)
-{
-    return normal_list(task, value, normal_host);
-}
-
-static json_t *normal_spaces(const struct task *task, const json_t *value)
-{
-    return normal_list(task, value, normal_space);
-}
-
-static json_t *normal_oraddrs(const struct task *task, const json_t *value)
-{
-    return normal_list(task, value, normal_oraddr);
-}
-
-static json_t *normal_sinks(const struct task *task, const json_t *value)
-{
-    return normal_list(task, value, normal_sink);
-}
-
 static json_t *normal_party(const struct task *task, const json_t *value)
 {
     return conf_normal_party(&task->spot, task->attribute->type, value, task->base);
-}
-
-static json_t *normal_parties(const struct task *task, const json_t *value)
-{
-    return normal_list(task, value, normal_party);
 }
 
 static json_t *normal_flags(const struct task *task, const json_t *value)
@@ -555,31 +521,23 @@ static json_t *normal_flags(const struct task *task, const json_t *value)
 }
 
 static normal_fn *const normalisers[CONF_TYPE_COUNT] = {
-    [CONF_BOOL] = normal_bool,
-    [CONF_INT] = normal_int,
-    [CONF_IA5] = normal_ia5,
-    [CONF_TEXT] = normal_text,
-    [CONF_TEXTS] = normal_texts,
-    [CONF_ENUM] = normal_enum,
-    [CONF_FLAGS] = normal_flags,
-    [CONF_SCHEDULE] = normal_schedule,
-    [CONF_TIME] = normal_time,
-    [CONF_RECIPIENT] = normal_party,
-    [CONF_RECIPIENTS] = normal_parties,
-    [CONF_SENDERS] = normal_parties,
-    [CONF_ASSIGNMENTS] = normal_parties,
-    [CONF_DN] = normal_dn,
-    [CONF_SELECTOR] = normal_selector,
-    [CONF_ADDRESS] = normal_address,
-    [CONF_ADDRESSES] = normal_addresses,
-    [CONF_HOSTS] = normal_hosts,
-    [CONF_SPACES] = normal_spaces,
-    [CONF_ORADDRS] = normal_oraddrs,
-    [CONF_GDI] = normal_gdi,
-    [CONF_MODE] = normal_mode,
-    [CONF_PATH] = normal_path,
-    [CONF_STORE] = normal_store,
-    [CONF_SINKS] = normal_sinks,
+    [CONF_BOOL] = normal_bool,         [CONF_INT] = normal_int,
+    [CONF_IA5] = normal_ia5,           [CONF_TEXT] = normal_text,
+    [CONF_ENUM] = normal_enum,         [CONF_FLAGS] = normal_flags,
+    [CONF_SCHEDULE] = normal_schedule, [CONF_TIME] = normal_time,
+    [CONF_RECIPIENT] = normal_party,   [CONF_DN] = normal_dn,
+    [CONF_SELECTOR] = normal_selector, [CONF_ADDRESS] = normal_address,
+    [CONF_GDI] = normal_gdi,           [CONF_MODE] = normal_mode,
+    [CONF_PATH] = normal_path,         [CONF_STORE] = normal_store,
+};
+
+/* For the types that are lists, what normalises one item. */
+static normal_fn *const item_normalisers[CONF_TYPE_COUNT] = {
+    [CONF_TEXTS] = normal_text_item,   [CONF_RECIPIENTS] = normal_party,
+    [CONF_SENDERS] = normal_party,     [CONF_ASSIGNMENTS] = normal_party,
+    [CONF_ADDRESSES] = normal_address, [CONF_HOSTS] = normal_host,
+    [CONF_SPACES] = normal_space,      [CONF_ORADDRS] = normal_oraddr,
+    [CONF_SINKS] = normal_sink,
 };
 
 json_t *conf_normal_value(const struct conf_spot *spot, const struct conf_attribute *attribute,
@@ -588,5 +546,7 @@ json_t *conf_normal_value(const struct conf_spot *spot, const struct conf_attrib
     struct task task = {
         .spot = *spot, .attribute = attribute, .base = base, .old = old, .same = old};
 
+    if (item_normalisers[attribute->type])
+        return normal_list(&task, value, item_normalisers[attribute->type]);
     return normalisers[attribute->type](&task, value);
 }

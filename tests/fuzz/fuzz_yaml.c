@@ -5,6 +5,7 @@
 /* words: src/conf/schema.c src/conf/values.c src/conf/document.c */
 #include "base/error.h"
 #include "conf/directory.h"
+#include "conf/listener.h"
 
 #include <stdlib.h>
 

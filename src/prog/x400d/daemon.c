@@ -4,6 +4,7 @@
 #include "api/forwarding/forwarding.h"
 #include "base/error.h"
 #include "base/heap.h"
+#include "conf/listener.h"
 #include "confine/confine.h"
 #include "confine/privileges.h"
 #include "daemon/daemon.h"

@@ -3,6 +3,7 @@
 
 #include "base/error.h"
 #include "conf/conf_internal.h"
+#include "conf/listener.h"
 
 #include <stdlib.h>
 #include <string.h>
