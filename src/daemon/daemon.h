@@ -10,7 +10,7 @@
  * makes it reopen its log. prog/x400-admin/main.c shows the whole sequence. */
 #pragma once
 
-#include "conf/schema.h"
+#include "conf/schema/schema.h"
 #include "confine/sandbox.h"
 #include "io/io.h"
 #include "log/event.h"

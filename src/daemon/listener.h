@@ -3,7 +3,7 @@
  * which is either an IP address with a port or the path of a Unix socket. */
 #pragma once
 
-#include "conf/listener.h"
+#include "conf/node/node.h"
 #include "io/server_socket.h"
 
 enum { DAEMON_LISTENER_NAME = sizeof(((struct conf_listener *)NULL)->address) };

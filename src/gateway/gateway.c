@@ -3,7 +3,7 @@
  * and has them serve. */
 #include "gateway/gateway.h"
 
-#include "conf/listener.h"
+#include "conf/node/node.h"
 #include "daemon/daemon.h"
 #include "gateway/core/node.h"
 #include "gateway/p1/credentials.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* needs: dep_operator */
 /* slow: 4 */
-/* words: src/management/submission/submit.c src/management/queue/queue.c src/conf/schema.c
+/* words: src/management/submission/submit.c src/management/queue/queue.c src/conf/schema/schema.c
  * src/connector/x400/ping.c
  */
 /* API requests to a whole MTA, one per line: the first octet selects the request, the rest is its

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* needs: dep_lib_conf dep_lib_mts dep_lib_oraddr dep_lib_x400load */
-/* words: src/conf/week.c src/oraddr/psap.c */
+/* words: src/conf/schema/week.c src/oraddr/psap.c */
 /* Small text formats, selected by the first octet. A parsed value must survive printing and parsing
  * again. */
 #include "base/error.h"
 #include "ber/ber.h"
-#include "conf/values.h"
-#include "conf/week.h"
+#include "conf/schema/values.h"
+#include "conf/schema/week.h"
 #include "mts/common.h"
 #include "mts/time.h"
 #include "oraddr/psap.h"

@@ -2,10 +2,10 @@
 /* Configuration texts: any input yields a directory or printable errors. Exporting a valid
  * directory as YAML and applying that must change nothing. */
 /* needs: dep_lib_conf */
-/* words: src/conf/schema.c src/conf/values.c src/conf/document.c */
+/* words: src/conf/schema/schema.c src/conf/schema/values.c src/conf/document/document.c */
 #include "base/error.h"
-#include "conf/directory.h"
-#include "conf/listener.h"
+#include "conf/directory/directory.h"
+#include "conf/node/node.h"
 
 #include <stdlib.h>
 

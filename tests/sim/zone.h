@@ -3,7 +3,7 @@
  * such a world keep to. All machines of a world are in one zone: the zone is the process's. */
 #pragma once
 
-#include "conf/week.h"
+#include "conf/schema/week.h"
 #include "plan.h"
 
 enum { SIM_ZONES = 5, SIM_TIMES = 7 };

@@ -13,7 +13,7 @@
 #include "base/buf.h"
 #include "base/json.h"
 #include "base/slice.h"
-#include "conf/directory.h"
+#include "conf/directory/directory.h"
 
 #include <jansson.h>
 #include <stdbool.h>

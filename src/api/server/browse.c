@@ -7,7 +7,7 @@
 #include "api/server/admin_internal.h"
 #include "base/error.h"
 #include "base/json.h"
-#include "conf/search.h"
+#include "conf/directory/search.h"
 
 #include <stdio.h>
 #include <stdlib.h>

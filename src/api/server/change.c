@@ -4,7 +4,7 @@
 #include "api/server/admin_internal.h"
 #include "api/spec/body.h"
 #include "base/error.h"
-#include "conf/history.h"
+#include "conf/directory/history.h"
 #include "text/utf8.h"
 
 #include <stdio.h>

@@ -3,7 +3,7 @@
 #include "connector/common/kind.h"
 
 #include "base/error.h"
-#include "conf/values.h"
+#include "conf/schema/values.h"
 
 #include <stdlib.h>
 

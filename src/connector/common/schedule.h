@@ -4,7 +4,7 @@
  * is not waited for, 02:30 that comes twice counts twice. */
 #pragma once
 
-#include "conf/week.h"
+#include "conf/schema/week.h"
 
 /* The last result, and the period for which it is valid. */
 struct schedule_cache {

@@ -5,7 +5,7 @@
 #pragma once
 
 #include "base/list.h"
-#include "conf/directory.h"
+#include "conf/directory/directory.h"
 #include "io/io.h"
 
 struct connectors;

@@ -4,7 +4,7 @@
  * borrowed, and valid until the event loop goes on. */
 #pragma once
 
-#include "conf/schema.h"
+#include "conf/schema/schema.h"
 #include "tls/certificate.h"
 
 struct connectors;

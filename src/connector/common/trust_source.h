@@ -3,7 +3,7 @@
  * from there. */
 #pragma once
 
-#include "conf/directory.h"
+#include "conf/directory/directory.h"
 #include "io/io.h"
 #include "tls/renewal.h"
 #include "tls/source.h"

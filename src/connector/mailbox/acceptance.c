@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "connector/mailbox/acceptance.h"
 
-#include "conf/parties.h"
+#include "conf/directory/parties.h"
 #include "mta/config/restrictions.h"
 #include "mta/work/lookups.h"
 

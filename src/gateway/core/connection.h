@@ -3,7 +3,7 @@
  * returns its descriptor, or an error. */
 #pragma once
 
-#include "conf/listener.h"
+#include "conf/node/node.h"
 #include "gateway/core/core.h"
 
 enum { CONNECTION_NO_STOP = -1 };

@@ -8,7 +8,7 @@
 #include "base/limits.h"
 #include "base/units.h"
 #include "clock/clock.h"
-#include "conf/directory.h"
+#include "conf/directory/directory.h"
 #include "log/event.h"
 
 enum { PIECE = 64 * KIB }; /* Messages are read and written in pieces of at most this size. */

@@ -2,7 +2,7 @@
 /* Loads a gateway's node file, and checks what the types of its keys cannot say. */
 #include "gateway/core/node.h"
 
-#include "conf/keys.h"
+#include "conf/node/keys.h"
 
 static const struct node_socket p1_sockets[] = {
     {"p1-listen", NODE_TCP_SOCKET}, {"mta", NODE_TCP_SOCKET}, {NULL}};

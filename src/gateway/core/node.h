@@ -3,11 +3,11 @@
  * file is read once, at the start. Its keys are those of node_keys.inc and the program's own. */
 #pragma once
 
-#include "conf/listener.h"
+#include "conf/node/node.h"
 #include "gateway/core/core.h"
 
-/* Like the macros of conf/keys.h, this makes the row of a key whose value is an IP address with a
- * port, or the path of a Unix socket. */
+/* Like the macros of conf/node/keys.h, this makes the row of a key whose value is an IP address
+ * with a port, or the path of a Unix socket. */
 #define NODE_SOCKET(name, default_) KEY(name, IA5, 1, 107, default_, "")
 
 /* Such a key, and the values that it may have. */

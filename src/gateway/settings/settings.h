@@ -8,7 +8,7 @@
  * to other processes. From the extract the program derives the form that it works with. */
 #pragma once
 
-#include "conf/directory.h"
+#include "conf/directory/directory.h"
 #include "gateway/state/digest.h"
 
 #include <stdatomic.h>

@@ -7,7 +7,7 @@
 
 #include "base/error.h"
 #include "base/json.h"
-#include "conf/console.h"
+#include "conf/node/console.h"
 #include "management/common/handlers.h"
 #include "management/common/notes.h"
 #include "management/common/task.h"

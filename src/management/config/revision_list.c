@@ -3,7 +3,7 @@
  * its changes, and the comparison of two. Differences can be large, so the reading thread prints
  * the answer in steps of one stored part, and the event loop only passes the text on. */
 #include "base/error.h"
-#include "conf/history.h"
+#include "conf/directory/history.h"
 #include "management/common/handlers.h"
 #include "management/common/printing.h"
 #include "management/common/task.h"

@@ -6,7 +6,7 @@
 #include "base/ascii.h"
 #include "base/error.h"
 #include "base/limits.h"
-#include "conf/gateway.h"
+#include "conf/directory/gateway.h"
 #include "management/search/search.h"
 #include "oraddr/attr.h"
 #include "oraddr/charset.h"

@@ -4,7 +4,7 @@
 #include "management/search/ranking.h"
 
 #include "base/error.h"
-#include "conf/directory.h"
+#include "conf/directory/directory.h"
 
 #include <assert.h>
 #include <stdlib.h>

@@ -2,7 +2,7 @@
 /* The settings of the mapping from a gateway object of the directory. */
 #pragma once
 
-#include "conf/gateway.h"
+#include "conf/directory/gateway.h"
 #include "mixer/settings.h"
 
 /* They hold a reference to the directory. own.mta_name and max_content are left to the caller.

@@ -7,7 +7,7 @@
  * here changes a queue or decides upon a message. Read settings.h first. */
 #pragma once
 
-#include "conf/directory.h"
+#include "conf/directory/directory.h"
 #include "mta/core/core.h"
 #include "mts/submit.h"
 

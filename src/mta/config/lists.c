@@ -3,7 +3,7 @@
 #include "mta/config/lists.h"
 
 #include "base/units.h"
-#include "conf/parties.h"
+#include "conf/directory/parties.h"
 #include "mta/config/restrictions.h"
 #include "mts/amend.h"
 

@@ -4,7 +4,7 @@
  * here. */
 #pragma once
 
-#include "conf/directory.h"
+#include "conf/directory/directory.h"
 #include "mta/config/capabilities.h"
 #include "mta/core/local.h"
 #include "mts/common.h"

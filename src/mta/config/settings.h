@@ -3,7 +3,7 @@
  * for each message. */
 #pragma once
 
-#include "conf/parties.h"
+#include "conf/directory/parties.h"
 #include "mta/config/config.h"
 #include "mta/config/next_hop.h"
 #include "mts/report.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Writes JSON values as notes of the store, and loads all notes of a topic at the start. */
 #include "mta/core/notes.h"
-#include "conf/document.h"
+#include "conf/document/document.h"
 
 void mta_note_put(struct store_txn *txn, struct slice topic, struct slice key, int64_t until_ms,
                   json_t *value)

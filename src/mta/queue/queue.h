@@ -6,7 +6,7 @@
 #pragma once
 
 #include "base/buf.h"
-#include "conf/directory.h"
+#include "conf/directory/directory.h"
 #include "mta/config/capabilities.h"
 #include "mta/core/core.h"
 #include "mta/queue/failed_opens.h"

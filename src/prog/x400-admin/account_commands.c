@@ -4,7 +4,7 @@
 #include "prog/x400-admin/account_commands.h"
 
 #include "base/error.h"
-#include "conf/directory.h"
+#include "conf/directory/directory.h"
 #include "prog/x400-admin/accounts/secret.h"
 #include "prog/x400-admin/upstream/call.h"
 

@@ -3,7 +3,7 @@
 #include "prog/x400ctl/commands.h"
 
 #include "api/spec/columns.h"
-#include "conf/schema.h"
+#include "conf/schema/schema.h"
 #include "prog/x400ctl/config/config.h"
 #include "prog/x400ctl/mail/mail.h"
 #include "prog/x400ctl/operate/operate.h"

@@ -4,7 +4,7 @@
 #include "api/forwarding/forwarding.h"
 #include "base/error.h"
 #include "base/heap.h"
-#include "conf/listener.h"
+#include "conf/node/node.h"
 #include "confine/confine.h"
 #include "confine/privileges.h"
 #include "daemon/daemon.h"

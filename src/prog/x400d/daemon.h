@@ -2,7 +2,7 @@
 /* The parts of the daemon, put together and taken apart in order. */
 #pragma once
 
-#include "conf/error.h"
+#include "conf/document/error.h"
 #include "connector/kinds.h"
 #include "io/io_uv.h"
 #include "management/control.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* x400gw, the gateway between X.400 and Internet mail. This file gives gateway/ what is particular
  * to it: the keys of its node file, its listeners for the mail server, and the two directions. */
-#include "conf/keys.h"
+#include "conf/node/keys.h"
 #include "confine/privileges.h"
 #include "daemon/daemon.h"
 #include "gateway/core/node.h"

@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "conf/directory.h"
+#include "conf/directory/directory.h"
 
 /* Fails unless the errors, one a line, are exactly this text. Frees them. */
 void check_errors(struct conf_errors *errors, const char *expected);

@@ -6,7 +6,7 @@
  *     .\" end attributes
  * Every class but the node must have its list in x400-site(5), the node in x400d.conf(5). */
 #include "base/buf.h"
-#include "conf/schema.h"
+#include "conf/schema/schema.h"
 
 #include <inttypes.h>
 #include <stdio.h>

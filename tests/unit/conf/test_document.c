@@ -2,8 +2,8 @@
 #include "check_errors.h"
 
 #include "base/error.h"
-#include "conf/conf_internal.h"
-#include "conf/listener.h"
+#include "conf/directory/conf_internal.h"
+#include "conf/node/node.h"
 
 #include <stdlib.h>
 #include <string.h>

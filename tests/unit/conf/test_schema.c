@@ -2,7 +2,7 @@
 #include "check_errors.h"
 
 #include "base/error.h"
-#include "conf/conf_internal.h"
+#include "conf/directory/conf_internal.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -8,7 +8,7 @@
 #include <cmocka.h>
 
 #include "base/error.h"
-#include "conf/sorted.h"
+#include "conf/directory/sorted.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Times of the week as text. */
-#include "conf/week.h"
+#include "conf/schema/week.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

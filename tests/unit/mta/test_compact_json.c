@@ -4,7 +4,7 @@
 
 #include "base/error.h"
 #include "base/json.h"
-#include "conf/document.h"
+#include "conf/document/document.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The real converters of x400gw: what one has seen before has no effect on what it makes. */
 #include "clock/clock.h"
-#include "conf/keys.h"
+#include "conf/node/keys.h"
 #include "gateway/core/node.h"
 #include "gateway/settings/settings.h"
 #include "gateway/state/state.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The state of x400gw under a clock of the test, and its front against converters that lie. */
-#include "conf/keys.h"
+#include "conf/node/keys.h"
 #include "gateway/core/node.h"
 #include "gateway/state/state.h"
 #include "prog/x400gw/converter/converter.h"

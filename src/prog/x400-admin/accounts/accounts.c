@@ -5,7 +5,7 @@
 
 #include "base/ascii.h"
 #include "base/json.h"
-#include "conf/directory.h"
+#include "conf/directory/directory.h"
 #include "prog/x400-admin/accounts/secret.h"
 #include "prog/x400-admin/common/http_syntax.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The handlers with which people list and end their sessions, and set their password, second factor
  * and preferences. An administrator may also do that with the sessions and passwords of others. */
-#include "conf/directory.h"
+#include "conf/directory/directory.h"
 #include "prog/x400-admin/accounts/secret.h"
 #include "prog/x400-admin/accounts/sessions.h"
 #include "prog/x400-admin/accounts/state_file.h"

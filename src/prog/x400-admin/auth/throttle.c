@@ -4,7 +4,7 @@
 #include "prog/x400-admin/auth/throttle.h"
 
 #include "base/ascii.h"
-#include "conf/directory.h"
+#include "conf/directory/directory.h"
 #include "prog/x400-admin/accounts/secret.h"
 
 #include <pthread.h>

@@ -10,7 +10,7 @@
 
 #include "base/json.h"
 #include "clock/clock.h"
-#include "conf/console.h"
+#include "conf/node/console.h"
 #include "log/event.h"
 #include "prog/x400-admin/common/person.h"
 

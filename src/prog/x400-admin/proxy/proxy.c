@@ -4,7 +4,7 @@
 #include "prog/x400-admin/proxy/proxy.h"
 
 #include "api/spec/spec.h"
-#include "conf/document.h"
+#include "conf/document/document.h"
 #include "prog/x400-admin/common/http_syntax.h"
 #include "prog/x400-admin/http/http.h"
 #include "prog/x400-admin/upstream/upstream.h"

@@ -13,7 +13,7 @@
 
 /* For its owner alone, as there are passwords and contents in it: so it is a new file, and not one
  * that somebody else has made in a directory for all. */
-static FILE *make_private(const char *path)
+static FILE *create_private(const char *path)
 {
     int fd;
 
@@ -22,7 +22,7 @@ static FILE *make_private(const char *path)
     return fd < 0 ? NULL : fdopen(fd, "wb");
 }
 
-static bool keep(FILE *file, const char *part, const char *path)
+static bool commit_file(FILE *file, const char *part, const char *path)
 {
     const bool kept = fflush(file) == 0 && fsync(fileno(file)) == 0;
 
@@ -38,13 +38,13 @@ static int download(struct ctl *ctl, FILE *to)
 
 static int write_backup(struct ctl *ctl, const char *part, const char *path)
 {
-    FILE *file = make_private(part);
+    FILE *file = create_private(part);
     int status;
 
     if (!file)
         return complain(EXIT_USAGE, "%s: %s", part, strerror(errno));
     status = download(ctl, file);
-    if (status == EXIT_DONE && keep(file, part, path))
+    if (status == EXIT_DONE && commit_file(file, part, path))
         return status;
     if (status == EXIT_DONE)
         status = complain(EXIT_REFUSED, "%s: %s", path, strerror(errno));

@@ -2,7 +2,7 @@
 /* status, apply, export, show, delete. */
 #include "prog/x400ctl/config/config.h"
 
-#include "conf/directory.h"
+#include "conf/directory/directory.h"
 #include "terminal/terminal.h"
 
 #include <stdlib.h>

@@ -3,7 +3,7 @@
 #include "prog/x400ctl/config/config.h"
 
 #include "base/limits.h"
-#include "conf/gateway.h"
+#include "conf/directory/gateway.h"
 #include "mixer/address/map.h"
 #include "oraddr/charset.h"
 

@@ -2,7 +2,7 @@
 /* Differences, and revisions: list, show, compare, revert. */
 #include "prog/x400ctl/config/config.h"
 
-#include "conf/directory.h"
+#include "conf/directory/directory.h"
 
 #include <string.h>
 

@@ -3,7 +3,7 @@
 #include "prog/x400ctl/config/config.h"
 
 #include "base/error.h"
-#include "conf/directory.h"
+#include "conf/directory/directory.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

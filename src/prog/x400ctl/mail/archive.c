@@ -2,7 +2,7 @@
 /* archive list, export, delete, prune. */
 #include "prog/x400ctl/request/paging.h"
 
-#include "conf/directory.h"
+#include "conf/directory/directory.h"
 #include "prog/x400ctl/mail/mail.h"
 
 #include <errno.h>

@@ -3,7 +3,7 @@
 #include "prog/x400ctl/operate/operate.h"
 
 #include "clock/clock.h"
-#include "conf/directory.h"
+#include "conf/directory/directory.h"
 
 #include <string.h>
 #include <time.h>

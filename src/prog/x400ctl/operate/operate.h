@@ -15,4 +15,4 @@ command_fn cmd_top;
 command_fn cmd_track;
 
 /* Starts the job that the command names, and waits for its end. done: "held". */
-int order_as_job(struct ctl *ctl, const char *done);
+int run_as_job(struct ctl *ctl, const char *done);

@@ -19,7 +19,7 @@ static void table_add_waiting(struct table *table, const json_t *item, const cha
     buf_init(&text, PATH_MAX_LEN);
     buf_text(&text, x4_json_text_or(item, name, ""));
     if (until) {
-        near_time_text(until, when);
+        short_time_text(until, when);
         buf_printf(&text, "%s %s", connector && *connector == '/' ? ", next try" : ",", when);
     }
     if (reason && *reason)
@@ -89,8 +89,8 @@ int cmd_queue_show(struct ctl *ctl)
 
 /* Begins the request for an order about one item, or without an id about those that parameters will
  * select. The options of release and return go with it; other commands do not have them. */
-static struct request order_request(struct ctl *ctl, const char *method, const char *id,
-                                    const char *behind)
+static struct request action_request(struct ctl *ctl, const char *method, const char *id,
+                                     const char *behind)
 {
     struct request r = request_begin(ctl, method, "/v1/queue%s%s%s", *id ? "/" : "", id, behind);
 
@@ -110,7 +110,7 @@ static int each_item(struct ctl *ctl, const char *method, const char *behind, co
         if (!is_number(ctl->args.word[i]))
             worst = EXIT_USAGE;
     for (size_t i = 0; worst != EXIT_USAGE && i < ctl->args.word_count; i++) {
-        struct request r = order_request(ctl, method, ctl->args.word[i], behind);
+        struct request r = action_request(ctl, method, ctl->args.word[i], behind);
 
         if (request_send(&r) && ctl->json)
             json_array_append(results, r.json);
@@ -128,7 +128,7 @@ static int each_item(struct ctl *ctl, const char *method, const char *behind, co
 /* All items that the options name, in one order. */
 static int some_items(struct ctl *ctl, const char *method, const char *behind, const char *done)
 {
-    struct request r = order_request(ctl, method, "", behind);
+    struct request r = action_request(ctl, method, "", behind);
 
     request_add_option(&r, "all");
     put_filters(&r);
@@ -150,7 +150,7 @@ static int order(struct ctl *ctl, const char *method, const char *behind, const 
     if (some == (ctl->args.word_count > 0))
         return complain(EXIT_USAGE, "give either items, or options that select some");
     if (!method || args_option(&ctl->args, "dry-run") || args_option(&ctl->args, "comment"))
-        return order_as_job(ctl, done);
+        return run_as_job(ctl, done);
     return some ? some_items(ctl, method, behind, done) : each_item(ctl, method, behind, done);
 }
 

@@ -9,55 +9,55 @@
 
 enum { POLL_US = 50 * 1000 };
 
-static void put_text(struct ctl *ctl, json_t *order, const char *name)
+static void put_text(struct ctl *ctl, json_t *body, const char *name)
 {
     const char *value = args_option(&ctl->args, name);
     json_t *text = value ? json_string(value) : NULL;
 
     if (value) /* null makes the MTA refuse what is not UTF-8 */
-        json_object_set_new(order, name, text ? text : json_null());
+        json_object_set_new(body, name, text ? text : json_null());
 }
 
-static void put_connector(struct ctl *ctl, json_t *order, const char *name, int *status)
+static void put_connector(struct ctl *ctl, json_t *body, const char *name, int *status)
 {
     const char *dn = resolve(ctl, "connector", args_option(&ctl->args, name), status);
 
-    if (dn && json_object_set_new(order, name, json_string(dn)))
+    if (dn && json_object_set_new(body, name, json_string(dn)))
         *status = complain(EXIT_USAGE, "--%s: not UTF-8", name);
 }
 
 /* Options have the names of the members. */
-static void put_how(struct ctl *ctl, json_t *order)
+static void put_action_options(struct ctl *ctl, json_t *body)
 {
     static const char *const numbers[] = {"reason", "diagnostic"}, *const switches[] = {"now",
                                                                                         "in-doubt"};
 
-    put_text(ctl, order, "comment");
-    put_text(ctl, order, "priority");
+    put_text(ctl, body, "comment");
+    put_text(ctl, body, "priority");
     for (size_t i = 0; i < 2; i++) {
         if (args_option(&ctl->args, numbers[i]))
-            json_object_set_new(order, numbers[i],
+            json_object_set_new(body, numbers[i],
                                 json_integer(args_int(&ctl->args, numbers[i], 0)));
         if (args_option(&ctl->args, switches[i]))
-            json_object_set_new(order, switches[i], json_true());
+            json_object_set_new(body, switches[i], json_true());
     }
 }
 
-static void put_which(struct ctl *ctl, json_t *order, int *status)
+static void put_selection(struct ctl *ctl, json_t *body, int *status)
 {
     const char *filter = args_option(&ctl->args, "filter");
 
     if (filter && !filter[strspn(filter, " \t\r\n")])
         *status = complain(EXIT_USAGE, "--filter is empty; --all selects the whole queue");
     else if (ctl->args.word_count)
-        json_object_set_new(order, "ids", json_array());
+        json_object_set_new(body, "ids", json_array());
     else if (args_option(&ctl->args, "all"))
-        json_object_set_new(order, "filter", json_string(""));
+        json_object_set_new(body, "filter", json_string(""));
     for (size_t i = 0; i < ctl->args.word_count; i++)
-        json_array_append_new(json_object_get(order, "ids"), json_string(ctl->args.word[i]));
-    put_text(ctl, order, "filter");
-    put_text(ctl, order, "state");
-    put_connector(ctl, order, "connector", status);
+        json_array_append_new(json_object_get(body, "ids"), json_string(ctl->args.word[i]));
+    put_text(ctl, body, "filter");
+    put_text(ctl, body, "state");
+    put_connector(ctl, body, "connector", status);
 }
 
 static void show_counts(json_t *counts, const char *lead)
@@ -88,13 +88,13 @@ static bool has_ended(const json_t *job)
            x4_json_text_is(job, "state", "stopped");
 }
 
-static int run_job(struct ctl *ctl, json_t *order, const json_t *preview, const char *done)
+static int run_job(struct ctl *ctl, json_t *body, const json_t *preview, const char *done)
 {
     json_t *skipped = json_object_get(preview, "skipped");
     struct request job = request_begin(ctl, "POST", "/v1/queue/orders");
 
-    json_object_set(order, "selection", json_object_get(preview, "selection"));
-    request_set_json(&job, json_incref(order));
+    json_object_set(body, "selection", json_object_get(preview, "selection"));
+    request_set_json(&job, json_incref(body));
     while (request_send(&job) && !has_ended(job.json)) {
         const struct request poll =
             request_begin(ctl, "GET", "/v1/jobs/%s", x4_json_text_or(job.json, "job", ""));
@@ -119,24 +119,24 @@ static int run_job(struct ctl *ctl, json_t *order, const json_t *preview, const 
     return request_end(&job);
 }
 
-int order_as_job(struct ctl *ctl, const char *done)
+int run_as_job(struct ctl *ctl, const char *done)
 {
-    json_t *order = json_pack("{s:s}", "action", ctl->args.command->name + strlen("queue "));
+    json_t *body = json_pack("{s:s}", "action", ctl->args.command->name + strlen("queue "));
     struct request preview = request_begin(ctl, "POST", "/v1/queue/orders?dry-run");
     json_t *selecting = json_object();
 
-    put_how(ctl, order);
-    put_connector(ctl, order, "to", &preview.status);
+    put_action_options(ctl, body);
+    put_connector(ctl, body, "to", &preview.status);
     if (preview.status == EXIT_DONE)
-        put_which(ctl, selecting, &preview.status);
-    json_object_update(selecting, order);
+        put_selection(ctl, selecting, &preview.status);
+    json_object_update(selecting, body);
     request_set_json(&preview, selecting);
     if (args_option(&ctl->args, "dry-run")) {
         if (request_print(&preview, NULL) && !ctl->json)
             show_preview(preview.json, done);
     } else if (request_send(&preview)) {
-        preview.status = run_job(ctl, order, preview.json, done);
+        preview.status = run_job(ctl, body, preview.json, done);
     }
-    json_decref(order);
+    json_decref(body);
     return request_end(&preview);
 }

@@ -3,7 +3,7 @@
 #include "prog/x400ctl/operate/operate.h"
 
 #include "base/units.h"
-#include "conf/directory.h"
+#include "conf/directory/directory.h"
 #include "prog/x400ctl/output/full_screen.h"
 
 #include <stdlib.h>
@@ -32,7 +32,7 @@ struct top {
     bool lost;             /* x400d does not answer, and view is the last one */
 };
 
-static long long figure(const json_t *view, const char *name)
+static long long status_int(const json_t *view, const char *name)
 {
     return x4_json_int(json_object_get(view, "status"), name);
 }
@@ -44,7 +44,7 @@ static const char *span(const struct top *t, int64_t instant, char cell[CELL])
         const char *name;
         long long seconds;
     } units[] = {{"d", 86400}, {"h", 3600}, {"min", 60}, {"s", 1}};
-    const long long seconds = llabs(figure(t->view, "now-ms") - instant) / SECOND_MS;
+    const long long seconds = llabs(status_int(t->view, "now-ms") - instant) / SECOND_MS;
     size_t i = 0;
 
     while (units[i].seconds > 1 && seconds < 2 * units[i].seconds)
@@ -57,7 +57,7 @@ static const char *rate(const struct top *t, size_t at, const char *counter, cha
 {
     const json_t *now = json_array_get(json_object_get(t->view, "connectors"), at);
     const json_t *before = json_array_get(json_object_get(t->before, "connectors"), at);
-    const int64_t ms = figure(t->view, "now-ms") - figure(t->before, "now-ms");
+    const int64_t ms = status_int(t->view, "now-ms") - status_int(t->before, "now-ms");
     const int64_t more = x4_json_int(now, counter) - x4_json_int(before, counter);
 
     if (ms <= 0 || more < 0 ||
@@ -72,13 +72,13 @@ static void draw_head(const struct top *t)
 {
     const json_t *status = json_object_get(t->view, "status");
     const json_t *worst = json_array_get(json_object_get(t->view, "attention"), 0);
-    char now[CELL], up[CELL], room[CELL] = "";
+    char now[CELL], up[CELL], free_space[CELL] = "";
 
     if (free_mib(status) != -1)
-        snprintf(room, sizeof(room), "; %lld MiB free", (long long)free_mib(status));
-    zoned_time_text(figure(t->view, "now-ms"), now);
+        snprintf(free_space, sizeof(free_space), "; %lld MiB free", (long long)free_mib(status));
+    zoned_time_text(status_int(t->view, "now-ms"), now);
     screen_line(SCREEN_PLAIN, "%s on %s, up %s, %s", x4_json_text_or(status, "mta-name", ""),
-                x4_json_text_or(status, "node", ""), span(t, figure(t->view, "started-ms"), up),
+                x4_json_text_or(status, "node", ""), span(t, status_int(t->view, "started-ms"), up),
                 now);
     screen_line(SCREEN_BOLD, "%s",
                 t->lost ? "x400d does not answer. This is its last state; trying again"
@@ -86,10 +86,10 @@ static void draw_head(const struct top *t)
                     ? x4_json_text_or(worst, "headline", "")
                     : "Nothing needs you");
     screen_line(SCREEN_PLAIN, "%lld queued, %lld held; %lld in, %lld out, %lld not delivered%s",
-                figure(t->view, "queued"), figure(t->view, "held"),
-                figure(t->view, "received") + figure(t->view, "submitted"),
-                figure(t->view, "sent") + figure(t->view, "delivered"),
-                figure(t->view, "non-delivered"), room);
+                status_int(t->view, "queued"), status_int(t->view, "held"),
+                status_int(t->view, "received") + status_int(t->view, "submitted"),
+                status_int(t->view, "sent") + status_int(t->view, "delivered"),
+                status_int(t->view, "non-delivered"), free_space);
     screen_line(SCREEN_PLAIN, "%s", "");
 }
 

@@ -176,7 +176,7 @@ static void show_messages(const json_t *json)
 }
 
 /* How to see those that were left out. Some of them may be of the same second. */
-static void tell_more(const json_t *found)
+static void suggest_more(const json_t *found)
 {
     const json_t *oldest = json_array_get(json_object_get(found, "messages"), 0);
     char text[32];
@@ -199,7 +199,7 @@ static int list_messages(struct ctl *ctl, struct search search)
     if (status == EXIT_DONE) {
         print_result(ctl, found, show_messages);
         if (more && !ctl->json)
-            tell_more(found);
+            suggest_more(found);
         status = json_array_size(messages) ? EXIT_DONE : EXIT_REFUSED;
     }
     json_decref(messages);

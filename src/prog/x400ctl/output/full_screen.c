@@ -18,7 +18,7 @@
 enum { LINE_TEXT = 2048, USUAL_LINES = 24, USUAL_COLUMNS = 80 };
 
 /* Static, because signal handlers need them. */
-static struct termios as_found;
+static struct termios original_mode;
 static bool is_open;
 static int lines = INT_MAX, columns = LINE_TEXT, drawn;
 
@@ -32,7 +32,7 @@ static void set_terminal(const struct termios *mode, const char *sequences)
 /* The alternate screen, without cursor and without wrapping of lines. */
 static void enter(void)
 {
-    struct termios keys = as_found;
+    struct termios keys = original_mode;
 
     keys.c_lflag &= ~(tcflag_t)(ICANON | ECHO);
     keys.c_cc[VMIN] = 1;
@@ -41,7 +41,7 @@ static void enter(void)
 
 static void leave(void)
 {
-    set_terminal(&as_found, "\033[m\033[?7h\033[?25h\033[?1049l");
+    set_terminal(&original_mode, "\033[m\033[?7h\033[?25h\033[?1049l");
 }
 
 /* Lets the signal do what it would have done, with the terminal restored. */
@@ -67,7 +67,7 @@ bool screen_open(void)
     const char *term = getenv("TERM");
 
     if (!term || strcmp(term, "dumb") == 0 || !isatty(STDOUT_FILENO) ||
-        tcgetattr(STDIN_FILENO, &as_found))
+        tcgetattr(STDIN_FILENO, &original_mode))
         return false;
     for (size_t i = 0; i < sizeof(signals) / sizeof(*signals); i++)
         sigaction(signals[i], &action, NULL);
@@ -102,11 +102,11 @@ int screen_columns(void)
     return columns;
 }
 
-int screen_fit(const char *text, int *room)
+int screen_fit(const char *text, int *columns_left)
 {
     struct slice rest = slice_str(text);
 
-    for (; rest.len && *room > 0; --*room)
+    for (; rest.len && *columns_left > 0; --*columns_left)
         utf8_next(&rest);
     return (int)(strlen(text) - rest.len);
 }
@@ -124,7 +124,7 @@ void screen_line(enum screen_style style, const char *format, ...)
     static const char *const styles[] = {
         [SCREEN_PLAIN] = "\033[0m", [SCREEN_BOLD] = "\033[1m", [SCREEN_TITLES] = "\033[7m"};
     char text[LINE_TEXT];
-    int room = columns;
+    int columns_left = columns;
     va_list args;
 
     if (drawn >= lines)
@@ -132,7 +132,7 @@ void screen_line(enum screen_style style, const char *format, ...)
     va_start(args, format);
     vsnprintf(text, sizeof(text), format, args);
     va_end(args);
-    text[screen_fit(text, &room)] = '\0';
+    text[screen_fit(text, &columns_left)] = '\0';
     for (char *p = text; (p = strpbrk(p, "\n\t")) != NULL;)
         *p = ' ';
     if (!is_open) {
@@ -140,7 +140,7 @@ void screen_line(enum screen_style style, const char *format, ...)
         return;
     }
     go_to_line(++drawn, styles[style]);
-    printf("%s%*s", text, room, "");
+    printf("%s%*s", text, columns_left, "");
     terminal_command(stdout, "\033[m");
 }
 

@@ -21,4 +21,4 @@ void screen_end(void);
 int screen_key(int timeout_ms);
 
 /* Octets of the text that fit into *room columns; that is lowered by what they take. */
-int screen_fit(const char *text, int *room);
+int screen_fit(const char *text, int *columns_left);

@@ -79,7 +79,7 @@ void event_time_text(const char *utc, char text[32]);
 enum { ZONE_MAX = 12 };
 void time_zone(int64_t ms, char zone[ZONE_MAX]);
 /* "19:30", with the date unless that is today. */
-void near_time_text(int64_t ms, char text[32]);
+void short_time_text(int64_t ms, char text[32]);
 void print_json(const json_t *json);
 /* A value that must stay within its line: line feeds and tabs become '?', as other control
  * characters do in all output (terminal/terminal.h). */

@@ -3,7 +3,7 @@
 #include "prog/x400ctl/output/output.h"
 
 #include "clock/clock.h"
-#include "conf/directory.h"
+#include "conf/directory/directory.h"
 #include "oraddr/readable.h"
 
 #include <stdlib.h>
@@ -115,7 +115,7 @@ void table_add_member(struct table *table, const json_t *object, const char *nam
 
 /* Puts the zone of now into the title of the next cell, "TIME (CET)"; a time of another, as those
  * of last summer are, has its own behind it. */
-static void tell_zone(struct table *table, int64_t ms, char text[32])
+static void show_zone(struct table *table, int64_t ms, char text[32])
 {
     char **title = &table->cell[table->count % table->columns];
     char now[ZONE_MAX], then[ZONE_MAX], told[64];
@@ -144,7 +144,7 @@ void table_add_time(struct table *table, const json_t *object, const char *name)
             text[strlen(text) - SECONDS] = '\0';
         if (from == text && strncmp(text, now, YEAR) == 0)
             from += YEAR;
-        tell_zone(table, x4_json_int(object, name), text);
+        show_zone(table, x4_json_int(object, name), text);
     }
     table_add(table, from);
 }
@@ -233,10 +233,10 @@ static const char *print_head(const char *text, size_t len)
 
 void print_wrapped(const char *text, int indent)
 {
-    const int room = line_width() - indent;
+    const int available = line_width() - indent;
 
-    while (room > NARROW && width_of(text) > room) {
-        text = print_head(text, head_of(text, room));
+    while (available > NARROW && width_of(text) > available) {
+        text = print_head(text, head_of(text, available));
         printf("\n%*s", indent, "");
     }
     print_safe(stdout, text);
@@ -273,9 +273,9 @@ static int line_length(const struct line *line)
 }
 
 /* Takes from the widest text until a line fits, or nothing useful would be left. */
-static void fit(const struct table *table, struct line *line, int room)
+static void fit(const struct table *table, struct line *line, int available)
 {
-    for (int over = line_length(line) - room; over > 0; over--) {
+    for (int over = line_length(line) - available; over > 0; over--) {
         int *widest = NULL;
 
         for (size_t i = 0; i < line->count; i++) {
@@ -329,13 +329,13 @@ static bool is_empty(const struct line *line, char *const *row)
 }
 
 /* One line for each row if that leaves the columns whole that could go into a second one. */
-static bool takes_one_line(const struct table *table, struct line *line, int room)
+static bool takes_one_line(const struct table *table, struct line *line, int available)
 {
     const struct line whole = *line;
 
-    if (!room)
+    if (!available)
         return true;
-    fit(table, line, room);
+    fit(table, line, available);
     for (size_t i = 0; i < line->count; i++)
         if (table->kind[i] == TABLE_SECOND && line->width[i] < whole.width[i])
             return false;
@@ -344,17 +344,17 @@ static bool takes_one_line(const struct table *table, struct line *line, int roo
 
 static void print_rows(const struct table *table)
 {
-    const int room = line_width();
+    const int available = line_width();
     struct line first = {.count = 0}, second = {.count = 0};
 
     for (size_t i = 0; i < table->columns; i++)
         line_add(&first, table, i);
-    if (!takes_one_line(table, &first, room)) {
+    if (!takes_one_line(table, &first, available)) {
         first.count = 0;
         for (size_t i = 0; i < table->columns; i++)
             line_add(table->kind[i] == TABLE_SECOND ? &second : &first, table, i);
-        fit(table, &first, room);
-        fit(table, &second, room - INDENT);
+        fit(table, &first, available);
+        fit(table, &second, available - INDENT);
     }
     for (size_t i = 0; i + table->columns <= table->count; i += table->columns) {
         print_cells(table, &first, table->cell + i);

@@ -18,7 +18,7 @@ void time_text(int64_t ms, char text[32])
         strftime(text, 32, "%Y-%m-%d %H:%M:%S", &tm);
 }
 
-void near_time_text(int64_t ms, char text[32])
+void short_time_text(int64_t ms, char text[32])
 {
     const time_t now = time(NULL), then = (time_t)(ms / 1000);
     struct tm today, tm;

@@ -2,7 +2,7 @@
 /* Which object a short name means. */
 #include "prog/x400ctl/request/request.h"
 
-#include "conf/search.h"
+#include "conf/directory/search.h"
 #include "terminal/terminal.h"
 
 #include <string.h>

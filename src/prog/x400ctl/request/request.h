@@ -87,7 +87,8 @@ void print_result(const struct ctl *ctl, const json_t *json, show_fn *show);
 /* ---- names ----------------------------------------------------------------------------------- */
 
 /* The DN that a name means, valid until the command ends. A DN stands for itself. Any other name
- * must fit exactly one object of the class kind (NULL: of any class); conf/search.h says how.
+ * must fit exactly one object of the class kind (NULL: of any class); conf/directory/search.h says
+ * how.
  *
  * Returns NULL without asking if name is NULL or *status is not EXIT_DONE. Otherwise NULL means
  * that the user has been told the candidates, and *status is set. */

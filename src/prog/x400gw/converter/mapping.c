@@ -3,7 +3,7 @@
  * mapping's memory in the gateway's state. */
 #include "prog/x400gw/converter/mapping.h"
 
-#include "conf/gateway.h"
+#include "conf/directory/gateway.h"
 #include "mixer/configured/configured.h"
 
 _Static_assert((int)MIXER_DIGEST == (int)DIGEST_OCTETS, "the mapping gets the gateway's digests");

@@ -5,7 +5,7 @@
  * acknowledged. All of it runs on the thread of the mail server's connection. Read lmtp.c first. */
 #pragma once
 
-#include "conf/listener.h"
+#include "conf/node/node.h"
 #include "gateway/state/spool.h"
 #include "smtp/envelope.h"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Times of the week, as conf/week.h reads them: "mon-fri 08:00-18:00, sat 09:00-12:00".
+// Times of the week, as conf/schema/week.h reads them: "mon-fri 08:00-18:00, sat 09:00-12:00".
 export const DAYS = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'];
 export const DAY = 24 * 60;
 export const WEEK = 7 * DAY;

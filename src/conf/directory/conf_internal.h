@@ -1,0 +1,159 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Shared by the files of conf/. */
+#pragma once
+
+#include "conf/directory/directory.h"
+#include "conf/directory/sorted.h"
+#include "conf/document/document.h"
+#include "conf/document/error.h"
+#include "conf/schema/normal_form.h"
+
+#include <jansson.h>
+#include <stdatomic.h>
+
+/* ---- directory ------------------------------------------------------------------------------- */
+
+struct entry;
+
+/* An object of a snapshot. */
+struct slot {
+    struct conf_object object;
+    struct entry *entry;
+};
+
+/* An O/R address that no two objects may have. */
+struct address_key {
+    char *text; /* made by conf_address_key() */
+    struct slot *slot;
+    size_t item; /* index in the list of addresses */
+};
+
+/* One object, shared by snapshots, and so by the threads that use them. */
+struct entry {
+    atomic_uint refs;
+    struct slot slot; /* snapshots refer to this */
+    char *dn;
+    json_t *json;
+    struct entry *defaults; /* of slot.object.defaults, NULL: none */
+    struct address_key *keys;
+    size_t key_count;
+    struct party_index *parties; /* a list, see parties.c */
+    /* used only while a snapshot is made, or two are compared: */
+    const json_t *where;
+    struct entry *next; /* of a list of entries */
+    bool is_checked;
+};
+
+struct directory {
+    atomic_uint refs;
+    int64_t revision;
+    struct sorted objects;         /* struct slot, by DN; the marks are the classes */
+    struct sorted addresses;       /* struct address_key */
+    struct sorted memberships;     /* struct party_key */
+    struct gateway_maps *gateways; /* NULL: there are none */
+    struct sorted_at *last;        /* position of the last result of directory_next() */
+    json_t *fallback; /* the defaults of each class by its name; shared by all snapshots */
+    json_t *loading;  /* objects from directory_load(), for directory_finish() */
+};
+
+/* Takes over json. NULL: out of memory. */
+struct entry *conf_entry_new(const char *dn, const struct conf_class *class_, json_t *json);
+struct entry *conf_entry_ref(struct entry *entry);
+void conf_entry_unref(struct entry *entry);
+/* A snapshot without objects, which is to follow from. NULL: out of memory. */
+struct directory *conf_directory_after(const struct directory *from);
+
+/* The objects of a document, from which a snapshot is made. */
+struct builder {
+    struct built {
+        struct entry *entry; /* one reference */
+        bool gone;           /* the object is removed; entry is the existing one */
+        bool is_there;       /* the object is unchanged; likewise */
+        size_t order;
+    } * items;
+    size_t count, cap;
+    bool failed; /* out of memory */
+};
+
+/* Adds a new entry, or the existing one of an object that is removed or unchanged. Takes over the
+ * reference. */
+void conf_builder_add(struct builder *b, struct entry *entry, bool gone);
+/* Makes the snapshot that follows `from`, checks all objects that the changes affect, and frees the
+ * builder. replace: removes objects that were not added. X4_OK, X4_ECONFIG, X4_ENOMEM. */
+int conf_builder_finish(struct builder *b, const struct directory *from, bool replace,
+                        struct directory **out, struct conf_errors *errors);
+void conf_builder_free(struct builder *b);
+
+/* Where to report an error in an attribute (NULL: in the object as a whole). If the document does
+ * not have the attribute, that is the line of the object. */
+struct conf_spot conf_spot_of(const struct slot *slot, const char *attribute,
+                              struct conf_errors *errors);
+/* Checks one object of a directory, and how it relates to others. before: the previous snapshot. */
+void conf_check_object(const struct directory *before, const struct directory *directory,
+                       const struct slot *slot, struct conf_errors *errors);
+void conf_check_account(const struct slot *slot, struct conf_errors *errors);
+/* Where there was an administrator, one must stay. */
+void conf_check_administrators(const struct directory *before, const struct directory *after,
+                               struct conf_errors *errors);
+/* Checks the objects that differ between two snapshots, and those that the changes affect. */
+void conf_check_changes(const struct directory *before, const struct directory *after,
+                        struct conf_errors *errors);
+/* The classes that have added, changed or removed objects, as bits 1 << id. */
+unsigned conf_changed_classes(const struct directory *before, const struct directory *after);
+/* The n-th key that an object has in an index; NULL: it has no more. */
+typedef void *conf_key_fn(const struct entry *entry, size_t n);
+/* What an index must do to follow a change: remove the keys of the objects that are only in the old
+ * snapshot, and add those of the objects that are only in the new one. The array is not sorted; the
+ * caller free()s it. NULL: out of memory. */
+struct sorted_change *conf_changed_keys(const struct directory *before,
+                                        const struct directory *after, conf_key_fn *key_of,
+                                        size_t *count);
+/* Makes the index of addresses. If two objects have the same, adds an error. X4_OK, X4_ENOMEM. */
+int conf_index_addresses(const struct directory *before, struct directory *after,
+                         struct conf_errors *errors);
+/* Makes the address maps of the gateways, which checks them, or shares those of before. X4_OK,
+ * X4_ENOMEM. */
+int conf_index_gateways(const struct directory *before, struct directory *after,
+                        struct conf_errors *errors);
+void conf_gateways_unref(struct gateway_maps *maps);
+/* Sorts by the attributes that name the unit, then by the rest. */
+int conf_address_compare(const void *a, const void *b);
+/* Turns a key of or_address_key() into the text of an address_key. */
+void conf_address_key(char *text);
+/* And back. */
+void conf_plain_key(const char *text, char *key, size_t size);
+
+/* The object of a DN of len octets, NULL: none. */
+struct slot *conf_find_slot(const struct directory *directory, const char *dn, size_t len);
+/* Compares a DN with that of a slot, for sorted_find(). */
+int conf_slot_compare(const void *dn, const void *slot);
+
+/* ---- recipients and senders ------------------------------------------------------------------ */
+
+/* Mark in directory.objects, besides the classes: it names recipients or senders. */
+#define CONF_MARK_PARTIES (1u << CONF_CLASS_COUNT)
+unsigned conf_party_marks(const struct entry *entry);
+bool conf_index_parties(struct entry *entry); /* false: out of memory */
+void conf_free_parties(struct entry *entry);
+
+/* An item of an attribute that names recipients or senders. */
+struct party_key {
+    char *text; /* a name, or the key of an address */
+    struct entry *holder;
+};
+/* Compares a text with that of a key. */
+int conf_party_key_compare(const void *text, const void *key);
+conf_key_fn conf_member_key; /* the struct party_key of each member of a list */
+extern const struct sorted_kind conf_memberships; /* by member, then by list */
+/* X4_OK, X4_ENOMEM. */
+int conf_index_memberships(const struct directory *before, struct directory *after);
+
+bool conf_type_names_parties(enum conf_type type);
+bool conf_class_receives(const struct conf_class *class_);
+/* The n-th recipient or sender in a value of such a type; NULL: no more. */
+const char *conf_party_item(const json_t *value, size_t n);
+/* The mailbox or list of this name in the site of the DN near. */
+const struct conf_object *conf_find_in_site(const struct directory *directory, const char *near,
+                                            const char *name, const struct conf_object *except);
+void conf_check_parties(const struct directory *before, const struct directory *directory,
+                        const struct slot *slot, struct conf_errors *errors);

@@ -1,0 +1,131 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Tries an address, for x400ctl and the Administrator. */
+#include "base/limits.h"
+#include "conf/directory/gateway.h"
+
+/* Only x400gw has the short addresses. This memory of one row lets a new one find its way back. */
+struct explanation {
+    struct address_mapper mapper;
+    struct arena arena;
+    struct slice key, value;
+    bool to_x400;
+    struct address_result given;
+};
+
+static int get(void *ctx, enum mixer_table table, struct slice key, struct arena *arena,
+               struct slice *value)
+{
+    const struct explanation *t = ctx;
+
+    (void)table;
+    (void)arena;
+    *value = t->value;
+    return slice_eq(key, t->key) ? X4_OK : X4_ENOTFOUND;
+}
+
+static int put(void *ctx, enum mixer_table table, struct slice key, struct slice value)
+{
+    struct explanation *t = ctx;
+
+    (void)table;
+    t->key = arena_dup(&t->arena, key);
+    t->value = arena_dup(&t->arena, value);
+    return slice_present(t->key) && slice_present(t->value) ? X4_OK : X4_ENOMEM;
+}
+
+static json_t *address_json(const struct address_result *result, bool x400)
+{
+    json_t *json = NULL;
+    struct buf text;
+
+    if (!x400)
+        return json_string(result->internet.len ? (const char *)result->internet.p : "<>");
+    buf_init(&text, LIMIT_ENVELOPE_ARENA);
+    if (!or_address_print(&result->x400.address, OR_TEXT_A, &text))
+        json = json_string(buf_cstr(&text));
+    buf_free(&text);
+    return json;
+}
+
+static json_t *step_json(const struct address_result *result, bool to_x400)
+{
+    const struct address_refusal *no = result->refusal;
+    const char *rule = address_rule_name(result->rule);
+
+    if (no && to_x400 && result->rule == ADDRESS_BY_SHORT)
+        return json_pack("{s:s, s:s}", "rule", rule, "why",
+                         "only x400gw knows whom a short address stands for");
+    if (no)
+        return json_pack("{s:s, s:s, s:o}", "rule", rule, "why", no->text, "refused",
+                         json_sprintf("%u.%u.%u", no->class_, no->subject, no->detail));
+    return json_pack("{s:o, s:s, s:s, s:s*}", "address", address_json(result, to_x400), "rule",
+                     rule, "why", address_rule_text(result->rule), "object", result->line);
+}
+
+static int map_address(struct explanation *t, bool to_x400, const struct address_result *from,
+                       enum address_role role, struct address_result *out)
+{
+    return to_x400 ? address_to_x400(&t->mapper, from->internet, role, &t->arena, out)
+                   : address_to_internet(&t->mapper, &from->x400.address, role, &t->arena, out);
+}
+
+static json_t *role_json(struct explanation *t, enum address_role role, const char *name)
+{
+    struct address_result there, back;
+
+    if (map_address(t, t->to_x400, &t->given, role, &there))
+        return NULL;
+    if (!there.refusal && t->to_x400 && role == ADDRESS_ORIGINATOR)
+        there.refusal = address_check_sender(t->mapper.map, there.internet);
+    if (there.refusal || there.rule == ADDRESS_BY_NULL_SENDER)
+        return json_pack("{s:s, s:o}", "role", name, "there", step_json(&there, t->to_x400));
+    if (map_address(t, !t->to_x400, &there, role == ADDRESS_RECIPIENT ? ADDRESS_ORIGINATOR : role,
+                    &back))
+        return NULL;
+    return json_pack("{s:s, s:o, s:o}", "role", name, "there", step_json(&there, t->to_x400),
+                     "back", step_json(&back, !t->to_x400));
+}
+
+/* Either kind may have "@" and "=". What can be an Internet address is taken for one. */
+static int read_address(struct explanation *t, struct slice text, struct buf *why)
+{
+    struct address_result tried;
+    int error;
+
+    if (text.len >= 2 && text.p[0] == '<' && text.p[text.len - 1] == '>')
+        text = slice_sub(text, 1, text.len - 2);
+    t->given.internet = text;
+    error = map_address(t, true, &t->given, ADDRESS_HEADING, &tried);
+    t->to_x400 = !tried.refusal || tried.internet.len;
+    if (error || t->to_x400)
+        return error;
+    if (!slice_find(text, SLICE_LIT("="))) {
+        buf_text(why, "neither an Internet address such as ann@example.com nor an O/R address such "
+                      "as S=Smith; P=ACME; C=GB");
+        return X4_ESYNTAX;
+    }
+    error = or_name_check(text, &t->arena, &t->given.x400, why);
+    return error && error != X4_ENOMEM ? X4_ESYNTAX : error;
+}
+
+int conf_gateway_explain(const struct directory *directory, const struct conf_object *gateway,
+                         const char *address, json_t **out, struct buf *why)
+{
+    struct explanation t = {.mapper.map = conf_gateway_map(directory, gateway)};
+    const struct mixer_memory memory = {.get = get, .put = put, .ctx = &t};
+    int error;
+
+    t.mapper.memory = &memory;
+    arena_init(&t.arena, LIMIT_ENVELOPE_ARENA);
+    error = read_address(&t, slice_str(address), why);
+    *out = error ? NULL
+                 : json_pack("{s:s, s:s, s:[o, o, o]}", "gateway", gateway->dn, "direction",
+                             t.to_x400 ? "to-x400" : "to-internet", "roles",
+                             role_json(&t, ADDRESS_ORIGINATOR, "originator"),
+                             role_json(&t, ADDRESS_HEADING, "heading"),
+                             role_json(&t, ADDRESS_RECIPIENT, "recipient"));
+    arena_free(&t.arena);
+    if (!*out && error != X4_ESYNTAX)
+        buf_text(why, x4_strerror(X4_ENOMEM));
+    return error || *out ? error : X4_ENOMEM;
+}

@@ -1,0 +1,170 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "conf/directory/history.h"
+
+#include "base/json.h"
+
+static bool was(const json_t *change, const char *what)
+{
+    return x4_json_text_is(change, "change", what);
+}
+
+/* "from" or "to" of an attribute; NULL: absent. */
+static json_t *side(const json_t *change, const struct conf_attribute *a, const char *which)
+{
+    json_t *value =
+        json_object_get(json_object_get(json_object_get(change, "attributes"), a->name), which);
+
+    return json_is_null(value) ? NULL : value;
+}
+
+/* Of a secret it is only known whether there is one. */
+static bool is_same(const struct conf_attribute *a, const json_t *x, const json_t *y)
+{
+    return x && y ? (a->flags & CONF_SECRET) || json_equal(x, y) : x == y;
+}
+
+/* ---- taking back ----------------------------------------------------------------------------- */
+
+struct revert {
+    const json_t *change;
+    const struct conf_class *class_;
+    const struct conf_object *present; /* NULL: there is none */
+    json_t *left;
+    bool failed; /* out of memory */
+};
+
+static void note_not_reverted(struct revert *r, const char *attribute, const char *why)
+{
+    r->failed |= json_array_append_new(r->left, json_pack("{s:s, s:s?, s:s}", "object",
+                                                          x4_json_text_or(r->change, "object", ""),
+                                                          "attribute", attribute, "why", why)) != 0;
+}
+
+static void set(struct revert *r, json_t *object, const char *name, json_t *value)
+{
+    r->failed |= json_object_set(object, name, value ? value : json_null()) != 0;
+}
+
+static bool is_as_added(const struct revert *r)
+{
+    for (size_t i = 0; i < r->class_->count; i++) {
+        const struct conf_attribute *a = &r->class_->attributes[i];
+
+        if (!is_same(a, json_object_get(r->present->json, a->name), side(r->change, a, "to")))
+            return false;
+    }
+    return true;
+}
+
+static json_t *former_object(struct revert *r)
+{
+    json_t *object = r->present ? json_deep_copy(r->present->json) : json_object();
+    bool lost_secret = false;
+
+    for (size_t i = 0; i < r->class_->count; i++) {
+        const struct conf_attribute *a = &r->class_->attributes[i];
+        json_t *from = side(r->change, a, "from");
+        const json_t *to = side(r->change, a, "to"), *now = json_object_get(object, a->name);
+
+        if (from && (a->flags & CONF_SECRET)) {
+            note_not_reverted(r, a->name, "old passwords are not kept; set it again");
+            lost_secret = true;
+        } else if (from && is_same(a, now, to)) {
+            set(r, object, a->name, from);
+        } else if (is_same(a, now, to)) {
+            json_object_del(object, a->name);
+        } else if ((from || to) && !is_same(a, now, from)) {
+            note_not_reverted(r, a->name, "it has been changed again since");
+        }
+    }
+    /* A connector without its password would accept callers who send none. */
+    if (lost_secret && !r->present && conf_attribute_find(r->class_, "enabled")) {
+        set(r, object, "enabled", json_false());
+        note_not_reverted(r, "enabled", "without its password it comes back disabled");
+    }
+    return object;
+}
+
+int conf_change_revert(const struct directory *present, const json_t *change, json_t *objects,
+                       json_t *left)
+{
+    const char *dn = x4_json_text_or(change, "object", "");
+    struct revert r = {.change = change,
+                       .class_ = conf_class_find(x4_json_text_or(change, "class", "")),
+                       .present = directory_find(present, dn),
+                       .left = left};
+
+    if (!r.class_)
+        return X4_ESYNTAX;
+    if (was(change, "added")) {
+        if (r.present && is_as_added(&r))
+            set(&r, objects, dn, NULL);
+        else if (r.present)
+            note_not_reverted(&r, NULL, "it has been changed since, so it is not removed");
+    } else if (was(change, "removed") && r.present) {
+        note_not_reverted(&r, NULL, "an object of this name exists again");
+    } else if (was(change, "changed") && !r.present) {
+        note_not_reverted(&r, NULL, "it has been removed since");
+    } else if (json_object_set_new(objects, dn, former_object(&r)) != 0) {
+        return X4_ENOMEM;
+    }
+    return r.failed ? X4_ENOMEM : X4_OK;
+}
+
+/* ---- adding up ------------------------------------------------------------------------------- */
+
+/* False: out of memory. */
+static bool add_attribute(json_t *net, const json_t *change, const struct conf_attribute *a)
+{
+    json_t *attributes = json_object_get(net, "attributes");
+    json_t *earlier = json_object_get(attributes, a->name);
+    json_t *later = json_object_get(json_object_get(change, "attributes"), a->name);
+    const json_t *from = side(net, a, "from"), *to = side(change, a, "to");
+
+    if (!later)
+        return true;
+    if (!earlier)
+        return json_object_set(attributes, a->name, later) == 0;
+    if (is_same(a, from, to) && !(from && (a->flags & CONF_SECRET)))
+        return json_object_del(attributes, a->name) == 0;
+    if (json_object_update_missing(earlier, later) != 0)
+        return false;
+    if (from && to)
+        json_object_del(earlier, "default");
+    return json_object_set(earlier, "to", json_object_get(later, "to")) == 0;
+}
+
+static const char *net_kind(const json_t *net, const json_t *change)
+{
+    if (was(net, "added") || was(net, "void"))
+        return was(change, "removed") ? "void" : "added";
+    return was(change, "removed") ? "removed" : "changed";
+}
+
+int conf_change_add(json_t *sum, json_t *change, size_t most)
+{
+    const struct conf_class *class_ = conf_class_find(x4_json_text_or(change, "class", ""));
+    const char *dn = x4_json_text_or(change, "object", "");
+    char key[CONF_DN_MAX + 1];
+    json_t *net;
+
+    if (!class_)
+        return X4_ESYNTAX;
+    conf_dn_key(slice_str(dn), key);
+    net = json_object_get(sum, key);
+    if (!net && json_object_size(sum) >= most)
+        return X4_ELIMIT;
+    if (!net)
+        return json_object_set(sum, key, change) ? X4_ENOMEM : X4_OK;
+    for (size_t i = 0; i < class_->count; i++)
+        if (!add_attribute(net, change, &class_->attributes[i]))
+            return X4_ENOMEM;
+    return json_object_set_new(net, "change", json_string(net_kind(net, change))) ? X4_ENOMEM
+                                                                                  : X4_OK;
+}
+
+bool conf_change_is_void(const json_t *change)
+{
+    return was(change, "void") ||
+           (was(change, "changed") && json_object_size(json_object_get(change, "attributes")) == 0);
+}

@@ -1,0 +1,87 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "conf/directory/search.h"
+
+#include "base/ascii.h"
+
+#include <string.h>
+
+/* Case does not matter, nor what stands between words. */
+static uint8_t loose(uint8_t c)
+{
+    return c == '-' || c == '_' ? ' ' : ascii_lower(c);
+}
+
+static bool is_leaf(const char *dn, const char *name)
+{
+    return slice_eq_nocase(slice_str(conf_dn_leaf(dn)), slice_str(name));
+}
+
+static bool is_tail(const char *dn, const char *name)
+{
+    size_t len = strlen(dn), tail = strlen(name);
+
+    return tail < len && dn[len - tail - 1] == '/' &&
+           slice_eq_nocase(slice_str(dn + len - tail), slice_str(name));
+}
+
+static bool is_loose_leaf(const char *dn, const char *name)
+{
+    const char *leaf = conf_dn_leaf(dn);
+
+    while (*leaf && loose((uint8_t)*leaf) == loose((uint8_t)*name)) {
+        leaf++;
+        name++;
+    }
+    return !*leaf && !*name;
+}
+
+enum conf_fit conf_name_fit(const char *dn, const char *name)
+{
+    if (is_leaf(dn, name))
+        return CONF_FIT_LEAF;
+    if (is_tail(dn, name))
+        return CONF_FIT_TAIL;
+    return is_loose_leaf(dn, name) ? CONF_FIT_LOOSE : CONF_FIT_NONE;
+}
+
+static bool value_has(const json_t *value, const char *word)
+{
+    for (size_t i = 0; i < json_array_size(value); i++)
+        if (value_has(json_array_get(value, i), word))
+            return true;
+    if (json_is_object(value))
+        value = json_object_get(value, "space");
+    return json_is_string(value) && strcasestr(json_string_value(value), word);
+}
+
+static bool object_has(const struct conf_object *object, const char *word)
+{
+    if (strcasestr(conf_dn_leaf(object->dn), word) || is_loose_leaf(object->dn, word))
+        return true;
+    for (size_t i = 0; i < object->class_->count; i++) {
+        const struct conf_attribute *a = &object->class_->attributes[i];
+
+        if (!(a->flags & CONF_SECRET) && a->type != CONF_DN &&
+            value_has(json_object_get(object->json, a->name), word))
+            return true;
+    }
+    return false;
+}
+
+bool conf_object_has_words(const struct conf_object *object, const char *words)
+{
+    char word[CONF_DN_MAX + 1];
+
+    while (*words) {
+        const size_t len = strcspn(words, " ;");
+
+        if (len >= sizeof(word))
+            return false;
+        memcpy(word, words, len);
+        word[len] = '\0';
+        if (!object_has(object, word))
+            return false;
+        words += len + strspn(words + len, " ;");
+    }
+    return true;
+}

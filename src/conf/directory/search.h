@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Finds objects by what people type. */
+#pragma once
+
+#include "conf/directory/directory.h"
+
+/* How well a short name fits a DN; the best fit that any object has counts. */
+enum conf_fit {
+    CONF_FIT_NONE,
+    CONF_FIT_LOOSE, /* "to-paris" for "to Paris" */
+    CONF_FIT_TAIL,  /* "cn=Connections/cn=to Paris" */
+    CONF_FIT_LEAF,  /* "to paris" */
+};
+enum conf_fit conf_name_fit(const char *dn, const char *name);
+
+/* Is each of the words part of the object's name or of one of its texts? Case is ignored (ASCII);
+ * secrets and the names of other objects are not searched. */
+bool conf_object_has_words(const struct conf_object *object, const char *words);

@@ -1,0 +1,300 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "conf/directory/sorted.h"
+
+#include "base/error.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum { PAGE_FILLED = SORTED_PAGE * 3 / 4 }; /* leaves room for later additions */
+
+/* ---- making ---------------------------------------------------------------------------------- */
+
+/* A set that is being made. */
+struct set_builder {
+    struct sorted *out;
+    size_t capacity;
+    void **merged; /* items for the next new pages */
+    size_t merged_count, merged_capacity;
+    int error;
+};
+
+static void drop_page(const struct sorted_kind *kind, struct sorted_page *page)
+{
+    if (--page->refs > 0)
+        return;
+    for (unsigned i = 0; i < page->count; i++)
+        kind->drop(page->item[i]);
+    free(page);
+}
+
+/* Takes over the caller's reference to page. */
+static void add_page(struct set_builder *m, struct sorted_page *page)
+{
+    struct sorted *out = m->out;
+
+    if (out->page_count == m->capacity) {
+        size_t capacity = m->capacity * 2 + 1;
+        struct sorted_page **more = realloc(out->page, capacity * sizeof(struct sorted_page *));
+
+        if (!more) {
+            m->error = X4_ENOMEM;
+            drop_page(out->kind, page);
+            return;
+        }
+        out->page = more;
+        m->capacity = capacity;
+    }
+    out->page[out->page_count++] = page;
+    out->count += page->count;
+}
+
+static void make_page(struct set_builder *m, void **items, size_t count)
+{
+    const struct sorted_kind *kind = m->out->kind;
+    struct sorted_page *page = m->error ? NULL : calloc(1, sizeof(*page));
+
+    if (!page) {
+        m->error = X4_ENOMEM;
+        return;
+    }
+    page->refs = 1;
+    page->count = (unsigned)count;
+    for (size_t i = 0; i < count; i++) {
+        page->item[i] = items[i];
+        kind->take(items[i]);
+        page->marks |= kind->mark ? kind->mark(items[i]) : 0;
+    }
+    add_page(m, page);
+}
+
+/* Distributes the merged items evenly over new pages. */
+static void end_merging(struct set_builder *m)
+{
+    size_t pages = m->merged_count <= SORTED_PAGE ? m->merged_count > 0
+                                                  : (m->merged_count - 1) / PAGE_FILLED + 1;
+    size_t done = 0;
+
+    for (size_t i = 0; i < pages; i++) {
+        size_t end = m->merged_count * (i + 1) / pages;
+
+        make_page(m, m->merged + done, end - done);
+        done = end;
+    }
+    m->merged_count = 0;
+}
+
+static void merge_item(struct set_builder *m, void *item)
+{
+    if (m->merged_count == m->merged_capacity) {
+        size_t capacity = m->merged_capacity * 2 + SORTED_PAGE;
+        void **more = realloc(m->merged, capacity * sizeof(void *));
+
+        if (!more) {
+            m->error = X4_ENOMEM;
+            return;
+        }
+        m->merged = more;
+        m->merged_capacity = capacity;
+    }
+    m->merged[m->merged_count++] = item;
+}
+
+/* Merges the items of a page (NULL: none) with the changes that belong there. */
+static void merge_page(struct set_builder *m, const struct sorted_page *page,
+                       const struct sorted_change *changes, size_t count)
+{
+    size_t i = 0;
+
+    for (size_t c = 0; c < count; c++) {
+        int order = -1;
+
+        while (page && i < page->count &&
+               (order = m->out->kind->compare(page->item[i], changes[c].item)) < 0)
+            merge_item(m, page->item[i++]);
+        if (page && i < page->count && order == 0)
+            i++;
+        if (!changes[c].gone)
+            merge_item(m, changes[c].item);
+    }
+    while (page && i < page->count)
+        merge_item(m, page->item[i++]);
+    end_merging(m);
+}
+
+/* The last page that does not begin after the item, searched from first on. */
+static size_t page_of(const struct sorted *set, size_t first, const void *item)
+{
+    size_t low = first, high = set->page_count;
+
+    while (high - low > 1) {
+        size_t middle = low + (high - low) / 2;
+
+        if (set->kind->compare(set->page[middle]->item[0], item) <= 0)
+            low = middle;
+        else
+            high = middle;
+    }
+    return low;
+}
+
+static void share(struct set_builder *m, const struct sorted *from, size_t first, size_t end)
+{
+    for (size_t i = first; i < end; i++) {
+        from->page[i]->refs++;
+        add_page(m, from->page[i]);
+    }
+}
+
+int sorted_change(const struct sorted *from, const struct sorted_change *changes, size_t count,
+                  struct sorted *out)
+{
+    struct set_builder m = {.out = out};
+    size_t page = 0, done = 0;
+
+    *out = (struct sorted){.kind = from->kind};
+    if (from->page_count == 0)
+        merge_page(&m, NULL, changes, count);
+    while (from->page_count > 0 && done < count) {
+        size_t at = page_of(from, page, changes[done].item);
+        const void *next = at + 1 < from->page_count ? from->page[at + 1]->item[0] : NULL;
+        size_t end = done + 1;
+
+        while (end < count && (!next || from->kind->compare(changes[end].item, next) < 0))
+            end++;
+        share(&m, from, page, at);
+        merge_page(&m, from->page[at], changes + done, end - done);
+        page = at + 1;
+        done = end;
+    }
+    share(&m, from, page, from->page_count);
+    free(m.merged);
+    if (m.error)
+        sorted_free(out);
+    return m.error;
+}
+
+void sorted_free(struct sorted *set)
+{
+    for (size_t i = 0; i < set->page_count; i++)
+        drop_page(set->kind, set->page[i]);
+    free(set->page);
+    *set = (struct sorted){.kind = set->kind};
+}
+
+/* ---- looking --------------------------------------------------------------------------------- */
+
+bool sorted_find(const struct sorted *set, const void *key,
+                 int (*compare)(const void *key, const void *item), struct sorted_at *at)
+{
+    size_t low = 0, high = set->page_count;
+    int order = 1;
+
+    while (low < high) { /* the first page whose last item is not before the key */
+        size_t middle = low + (high - low) / 2;
+        const struct sorted_page *page = set->page[middle];
+
+        if (compare(key, page->item[page->count - 1]) > 0)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    *at = (struct sorted_at){.page = low};
+    if (low == set->page_count)
+        return false;
+    for (low = 0, high = set->page[at->page]->count; low < high;) {
+        size_t middle = low + (high - low) / 2;
+
+        order = compare(key, set->page[at->page]->item[middle]);
+        if (order == 0) {
+            at->index = middle;
+            return true;
+        }
+        if (order > 0)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    at->index = low;
+    return false;
+}
+
+void *sorted_get(const struct sorted *set, struct sorted_at at)
+{
+    return at.page < set->page_count ? set->page[at.page]->item[at.index] : NULL;
+}
+
+static bool has_mark(const struct sorted *set, struct sorted_at at, unsigned marks)
+{
+    return !set->kind->mark || (set->kind->mark(sorted_get(set, at)) & marks);
+}
+
+/* Goes on to an item that has one of the marks; stays if the present one has. */
+static void skip(const struct sorted *set, struct sorted_at *at, unsigned marks)
+{
+    while (at->page < set->page_count) {
+        const struct sorted_page *page = set->page[at->page];
+
+        if (at->index < page->count && (!set->kind->mark || (page->marks & marks))) {
+            if (has_mark(set, *at, marks))
+                return;
+            at->index++;
+        } else {
+            at->page++;
+            at->index = 0;
+        }
+    }
+}
+
+void sorted_step(const struct sorted *set, struct sorted_at *at)
+{
+    if (++at->index == set->page[at->page]->count)
+        *at = (struct sorted_at){.page = at->page + 1};
+}
+
+void sorted_next(const struct sorted *set, struct sorted_at *at, unsigned marks)
+{
+    at->index++;
+    skip(set, at, marks);
+}
+
+struct sorted_at sorted_first(const struct sorted *set, unsigned marks)
+{
+    struct sorted_at at = {.page = 0};
+
+    skip(set, &at, marks);
+    return at;
+}
+
+/* ---- comparing ------------------------------------------------------------------------------- */
+
+static bool at_same_page(const struct sorted *a, struct sorted_at x, const struct sorted *b,
+                         struct sorted_at y)
+{
+    return x.index == 0 && y.index == 0 && x.page < a->page_count && y.page < b->page_count &&
+           a->page[x.page] == b->page[y.page];
+}
+
+void sorted_compare(const struct sorted *before, const struct sorted *after,
+                    void (*each)(void *ctx, void *before_item, void *after_item), void *ctx)
+{
+    struct sorted_at x = {.page = 0}, y = {.page = 0};
+
+    while (x.page < before->page_count || y.page < after->page_count) {
+        void *old = sorted_get(before, x), *new = sorted_get(after, y);
+        int order;
+
+        if (at_same_page(before, x, after, y)) {
+            x.page++;
+            y.page++;
+            continue;
+        }
+        order = !old ? 1 : !new ? -1 : old == new ? 0 : before->kind->compare(old, new);
+        if (old != new)
+            each(ctx, order <= 0 ? old : NULL, order >= 0 ? new : NULL);
+        if (order <= 0)
+            sorted_step(before, &x);
+        if (order >= 0)
+            sorted_step(after, &y);
+    }
+}

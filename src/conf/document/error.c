@@ -1,0 +1,171 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "conf/document/error.h"
+
+#include "text/control.h"
+#include "text/utf8.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+void conf_errors_init(struct conf_errors *errors, const char *file)
+{
+    *errors = (struct conf_errors){.file = file};
+}
+
+static size_t kept(const struct conf_errors *errors)
+{
+    return errors->count < CONF_ERRORS ? errors->count : CONF_ERRORS;
+}
+
+void conf_errors_free(struct conf_errors *errors)
+{
+    for (size_t i = 0; i < kept(errors); i++) {
+        free(errors->item[i].where);
+        free(errors->item[i].attribute);
+        free(errors->item[i].message);
+    }
+    errors->count = 0;
+}
+
+/* One number, because a tree has a position for each of up to millions of values. */
+json_t *conf_where_new(int line, int column)
+{
+    return json_integer((json_int_t)line << 32 | column);
+}
+
+static json_int_t position_of(const json_t *where)
+{
+    return json_integer_value(json_is_array(where) ? json_array_get(where, 0) : where);
+}
+
+int conf_where_line(const json_t *where)
+{
+    return (int)(position_of(where) >> 32);
+}
+
+int conf_where_column(const json_t *where)
+{
+    return (int)(position_of(where) & INT32_MAX);
+}
+
+const json_t *conf_where_key(const json_t *where, const char *key)
+{
+    return json_object_get(json_array_get(where, 1), key);
+}
+
+const json_t *conf_where_item(const json_t *where, size_t index)
+{
+    return json_array_get(json_array_get(where, 1), index);
+}
+
+const char *conf_where_null(const json_t *where)
+{
+    return json_string_value(json_array_get(where, 1));
+}
+
+/* A copy that is valid UTF-8 and safe for terminals. Requests to the API may contain anything, and
+ * a message may be cut in the middle of a character. */
+static char *printable(const char *text)
+{
+    struct slice rest = slice_str(text ? text : "");
+    char *copy = malloc(rest.len + 1), *p = copy;
+    uint32_t code;
+
+    while (copy && rest.len) {
+        if (!utf8_take(&rest, &code)) {
+            rest = slice_from(rest, 1);
+            code = 0;
+        }
+        p += utf8_write(text_is_control(code) ? '?' : code, (uint8_t *)p);
+    }
+    if (copy)
+        *p = '\0';
+    return copy;
+}
+
+__attribute__((format(printf, 4, 0))) static void add(struct conf_errors *errors,
+                                                      struct conf_error at,
+                                                      const struct conf_spot *spot,
+                                                      const char *format, va_list args)
+{
+    char text[CONF_ERROR_TEXT];
+
+    if (errors->count++ >= CONF_ERRORS)
+        return;
+    vsnprintf(text, sizeof(text), format, args);
+    at.where = printable(spot ? spot->dn : NULL);
+    at.attribute = printable(spot ? spot->attribute : NULL);
+    at.message = printable(text);
+    errors->item[errors->count - 1] = at;
+}
+
+void conf_error_add(const struct conf_spot *spot, const char *format, ...)
+{
+    struct conf_error at = {
+        .line = conf_where_line(spot->where),
+        .column = conf_where_column(spot->where),
+    };
+    va_list args;
+
+    va_start(args, format);
+    add(spot->errors, at, spot, format, args);
+    va_end(args);
+}
+
+void conf_error_at(struct conf_errors *errors, int line, int column, const char *format, ...)
+{
+    struct conf_error at = {.line = line, .column = column};
+    va_list args;
+
+    va_start(args, format);
+    add(errors, at, NULL, format, args);
+    va_end(args);
+}
+
+void conf_error_print(const struct conf_errors *errors, size_t n, char text[CONF_ERROR_TEXT])
+{
+    const struct conf_error *error = &errors->item[n];
+    char line[32] = "";
+
+    if (error->line > 0)
+        snprintf(line, sizeof(line), ":%d", error->line);
+    snprintf(text, CONF_ERROR_TEXT, "%s%s%s%s%s%s%s%s", errors->file ? errors->file : "",
+             errors->file ? line : "", errors->file ? ": " : "", error->where ? error->where : "",
+             error->where && *error->where ? ": " : "", error->attribute ? error->attribute : "",
+             error->attribute && *error->attribute ? ": " : "",
+             error->message ? error->message : "out of memory");
+}
+
+json_t *conf_errors_json(const struct conf_errors *errors)
+{
+    json_t *list = json_array();
+    char text[CONF_ERROR_TEXT];
+
+    for (size_t i = 0; i < kept(errors); i++) {
+        const struct conf_error *error = &errors->item[i];
+
+        conf_error_print(errors, i, text);
+        json_array_append_new(
+            list, json_pack("{s:s?, s:i, s:i, s:s, s:s, s:s, s:s}", "file", errors->file, "line",
+                            error->line, "column", error->column, "object",
+                            error->where ? error->where : "", "attribute",
+                            error->attribute ? error->attribute : "", "message",
+                            error->message ? error->message : "out of memory", "text", text));
+    }
+    return list;
+}
+
+void conf_errors_print(const struct conf_errors *errors)
+{
+    char line[CONF_ERROR_TEXT];
+    size_t shown = errors->count < CONF_ERRORS ? errors->count : CONF_ERRORS;
+
+    for (size_t i = 0; i < shown; i++) {
+        conf_error_print(errors, i, line);
+        fprintf(stderr, "%s\n", line);
+    }
+    if (errors->count > shown)
+        fprintf(stderr, "and %zu more\n", errors->count - shown);
+}

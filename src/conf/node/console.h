@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The configuration of x400-admin: x400-admin.conf(5). */
+#pragma once
+
+#include "conf/document/document.h"
+#include "conf/node/node.h"
+
+enum { CONF_LISTENERS = 8, CONF_PEERS = 64 };
+
+struct conf_console {
+    struct conf_object top, session, proxy, peers[CONF_PEERS];
+    struct conf_listener listeners[CONF_LISTENERS];
+    size_t peer_count, listener_count;
+};
+
+/* A document without root gives the defaults. X4_OK, X4_ECONFIG (errors tells); *out is to be freed
+ * either way. */
+int conf_console_read(const struct conf_document *document, struct conf_console *out,
+                      struct conf_errors *errors);
+void conf_console_free(struct conf_console *console);

@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Where a program listens. */
+#pragma once
+
+#include "conf/document/document.h"
+#include "conf/schema/schema.h"
+
+/* Where a program listens. */
+struct conf_listener {
+    char address[108]; /* IP address, or path of a Unix socket */
+    uint16_t port;
+};
+
+/* The node file (x400d.conf(5)): class CONF_NODE, checked. out->json is owned by the caller:
+ * conf_node_free(). */
+int conf_node_load(const char *path, struct conf_object *out, struct conf_errors *errors);
+int conf_node_parse(struct slice text, struct conf_object *out, struct conf_errors *errors);
+void conf_node_free(struct conf_object *node);

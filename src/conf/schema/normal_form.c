@@ -1,0 +1,65 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Checks the attributes of an object, and brings each into its normal form. */
+#include "conf/schema/normal_form.h"
+
+/* The present value of a secret, if the document has "***" for it. */
+static json_t *known_secret(const struct conf_spot *spot, const struct conf_attribute *attribute,
+                            const json_t *old)
+{
+    json_t *value = json_object_get(old, attribute->name);
+
+    if (!value)
+        conf_error_add(spot, "'***' stands for the current value, but there is none");
+    return json_incref(value);
+}
+
+static void check_names(const struct conf_spot *spot, const struct conf_class *class_,
+                        const json_t *object)
+{
+    const char *key;
+    json_t *value;
+
+    json_object_foreach((json_t *)(uintptr_t)object, key, value)
+    {
+        struct conf_spot at = *spot;
+        const char *near;
+
+        if (strcmp(key, "class") == 0 || conf_attribute_find(class_, key))
+            continue;
+        at.where = conf_where_key(spot->where, key);
+        at.attribute = key;
+        near = conf_suggest_attribute(class_, key);
+        conf_error_add(&at, "no such attribute of class %s%s%s%s", class_->name,
+                       near ? "; did you mean " : "", near ? near : "", near ? "?" : "");
+    }
+}
+
+json_t *conf_normal_object(const struct conf_spot *spot, const struct conf_class *class_,
+                           const json_t *object, const json_t *old, const char *base)
+{
+    json_t *result = json_object();
+
+    check_names(spot, class_, object);
+    for (size_t i = 0; i < class_->count; i++) {
+        const struct conf_attribute *a = &class_->attributes[i];
+        const json_t *value = json_object_get(object, a->name);
+        const char *text = json_string_value(value);
+        struct conf_spot at = *spot;
+        json_t *normal;
+
+        at.attribute = a->name;
+        if (!value || json_is_null(value)) {
+            if (a->flags & CONF_REQUIRED)
+                conf_error_add(&at, "missing: %s", a->doc);
+            continue;
+        }
+        at.where = spot->where ? conf_where_key(spot->where, a->name) : NULL;
+        if ((a->flags & CONF_SECRET) && text && strcmp(text, "***") == 0)
+            normal = known_secret(&at, a, old);
+        else
+            normal = conf_normal_value(&at, a, value, json_object_get(old, a->name), base);
+        if (normal)
+            json_object_set_new(result, a->name, normal);
+    }
+    return result;
+}

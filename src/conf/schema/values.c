@@ -1,0 +1,341 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "conf/schema/values.h"
+
+#include "base/ascii.h"
+#include "base/limits.h"
+#include "oraddr/charset.h"
+#include "oraddr/oraddr.h"
+
+#include <arpa/inet.h>
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <time.h>
+
+enum {
+    ADDRESS_ARENA = 256 * 1024,
+    HOST_NAME_MAX_LEN = 253,
+    LABEL_MAX = 63,
+    DOMAIN_MAX = 16,
+    REASON_MAX = 4096
+};
+
+const char *const conf_levels[] = {"debug", "info", "warning", "error", NULL};
+
+int conf_selector_parse(const char *text, uint8_t octets[CONF_SELECTOR_MAX])
+{
+    size_t len = strlen(text);
+    bool hex = len >= 2 && text[0] == '0' && ascii_lower((uint8_t)text[1]) == 'x';
+
+    if (!hex) {
+        if (len > CONF_SELECTOR_MAX)
+            return -1;
+        for (size_t i = 0; i < len; i++)
+            if (text[i] < 0x20 || text[i] > 0x7E)
+                return -1;
+        memcpy(octets, text, len);
+        return (int)len;
+    }
+    if (len % 2 != 0 || (len - 2) / 2 > CONF_SELECTOR_MAX)
+        return -1;
+    for (size_t i = 2; i < len; i += 2) {
+        int high = ascii_hex_value((uint8_t)text[i]), low = ascii_hex_value((uint8_t)text[i + 1]);
+
+        if (high < 0 || low < 0)
+            return -1;
+        octets[i / 2 - 1] = (uint8_t)(high << 4 | low);
+    }
+    return (int)(len / 2 - 1);
+}
+
+bool conf_parse_bool(const char *text, bool *out)
+{
+    static const char *const words[][2] = {{"false", "true"}, {"no", "yes"}, {"off", "on"}};
+
+    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
+        for (int truth = 0; truth < 2; truth++) {
+            if (!slice_eq_nocase(slice_str(text), slice_str(words[i][truth])))
+                continue;
+            *out = truth;
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---- numbers --------------------------------------------------------------------------------- */
+
+static const struct unit {
+    const char *name;
+    enum { TIME, SIZE } kind;
+    int64_t factor;
+} units[] = {
+    {"s", TIME, 1},         {"sec", TIME, 1},      {"m", TIME, 60},        {"min", TIME, 60},
+    {"h", TIME, 3600},      {"d", TIME, 86400},    {"w", TIME, 604800},    {"octets", SIZE, 1},
+    {"bytes", SIZE, 1},     {"B", SIZE, 1},        {"K", SIZE, 1 << 10},   {"KB", SIZE, 1 << 10},
+    {"KiB", SIZE, 1 << 10}, {"M", SIZE, 1 << 20},  {"MB", SIZE, 1 << 20},  {"MiB", SIZE, 1 << 20},
+    {"G", SIZE, 1 << 30},   {"GB", SIZE, 1 << 30}, {"GiB", SIZE, 1 << 30},
+};
+
+/* like: a unit of the same kind; NULL: any kind. */
+static const struct unit *find_unit(const char *name, const struct unit *like)
+{
+    for (size_t i = 0; i < sizeof(units) / sizeof(units[0]); i++)
+        if ((!like || units[i].kind == like->kind) &&
+            slice_eq_nocase(slice_str(name), slice_str(units[i].name)))
+            return &units[i];
+    return NULL;
+}
+
+bool conf_parse_int(const char *text, const char *unit, int64_t *out)
+{
+    const struct unit *own = find_unit(unit, NULL), *given;
+    char *end;
+
+    if (!ascii_is_digit((uint8_t)text[*text == '-']))
+        return false;
+    errno = 0;
+    *out = strtoll(text, &end, 10);
+    while (*end == ' ')
+        end++;
+    if (errno || !*end || slice_eq_nocase(slice_str(end), slice_str(unit)))
+        return errno == 0;
+    given = own ? find_unit(end, own) : NULL;
+    if (!given || *out > INT64_MAX / given->factor || *out < 0 ||
+        *out * given->factor % own->factor != 0)
+        return false;
+    *out = *out * given->factor / own->factor;
+    return true;
+}
+
+/* ---- lists ----------------------------------------------------------------------------------- */
+
+static void append_text(json_t *list, struct slice text)
+{
+    while (text.len && text.p[0] == ' ')
+        text = slice_from(text, 1);
+    while (text.len && text.p[text.len - 1] == ' ')
+        text.len--;
+    json_array_append_new(list, json_stringn((const char *)text.p, text.len));
+}
+
+/* Does an item end after len octets? O/R addresses may contain commas. So a comma separates two of
+ * them only if the text before it is a complete address, and another one begins after it. */
+static bool is_item(enum conf_type type, const char *text, size_t len)
+{
+    const char *next = text[len] ? text + len + 1 : "=";
+    char why[CONF_WHY];
+    bool ends = next[strcspn(next, "=;,")] == '=';
+    char *copy = type == CONF_ORADDRS && ends ? strndup(text, len) : NULL;
+    bool whole = type != CONF_ORADDRS || (copy && conf_is_oraddr(copy, why));
+
+    free(copy);
+    return whole;
+}
+
+static void split(enum conf_type type, const char *text, json_t *list)
+{
+    for (const char *comma = text; (comma = strchr(comma, ','));) {
+        size_t len = (size_t)(comma++ - text);
+
+        if (!is_item(type, text, len))
+            continue;
+        append_text(list, slice_make(text, len));
+        text = comma;
+    }
+    append_text(list, slice_str(text));
+}
+
+json_t *conf_list_items(enum conf_type type, const json_t *value)
+{
+    const char *text = json_string_value(value);
+    bool simple = type == CONF_HOSTS || type == CONF_ADDRESSES || type == CONF_FLAGS;
+    bool names = type == CONF_TEXTS || type == CONF_RECIPIENTS || type == CONF_SENDERS;
+    json_t *list;
+
+    if (json_is_array(value))
+        return json_incref((json_t *)(uintptr_t)value);
+    list = json_array();
+    if (text && strchr(text, ',') &&
+        (simple || (names && !strchr(text, '=')) ||
+         (type == CONF_ORADDRS && !is_item(type, text, strlen(text)))))
+        split(type, text, list);
+    else
+        json_array_append(list, (json_t *)(uintptr_t)value);
+    return list;
+}
+
+/* ---- times ----------------------------------------------------------------------------------- */
+
+bool conf_parse_time(const char *text, bool end, int64_t *ms)
+{
+    static const char *const forms[] = {"%F",    "%F %R", "%F %T",   "%F %R %z", "%F %T %z",
+                                        "%FT%R", "%FT%T", "%FT%R%z", "%FT%T%z"};
+
+    for (size_t i = 0; i < sizeof(forms) / sizeof(forms[0]); i++) {
+        struct tm tm = {.tm_mday = 1};
+        const char *rest = strptime(text, forms[i], &tm);
+        const struct tm written = tm;
+
+        if (!rest || *rest)
+            continue;
+        *ms = ((int64_t)timegm(&tm) - written.tm_gmtoff + (end && i == 0 ? 24 * 3600 : 0)) * 1000;
+        return *ms >= 0 && tm.tm_mday == written.tm_mday; /* not 30 February */
+    }
+    return false;
+}
+
+/* ---- addresses and names --------------------------------------------------------------------- */
+
+/* Length of the address, 4 or 16 octets; 0: not an address. */
+static unsigned parse_address(const char *text, uint8_t out[16])
+{
+    if (inet_pton(AF_INET, text, out) == 1)
+        return 4;
+    if (inet_pton(AF_INET6, text, out) == 1)
+        return 16;
+    return 0;
+}
+
+bool conf_is_address(const char *text)
+{
+    uint8_t octets[16];
+
+    return parse_address(text, octets) > 0;
+}
+
+bool conf_is_link_local(const char *text)
+{
+    uint8_t octets[16];
+
+    return parse_address(text, octets) == 16 && octets[0] == 0xFE && (octets[1] & 0xC0) == 0x80;
+}
+
+bool conf_is_prefix(const char *text)
+{
+    const char *slash = strchr(text, '/');
+    char address[64], *end;
+    uint8_t octets[16];
+    unsigned long bits;
+    unsigned len;
+
+    if (!slash || slash - text >= (long)sizeof(address) || !ascii_is_digit((uint8_t)slash[1]))
+        return false;
+    memcpy(address, text, (size_t)(slash - text));
+    address[slash - text] = '\0';
+    bits = strtoul(slash + 1, &end, 10);
+    len = parse_address(address, octets);
+    if (*end || bits > len * 8 || len == 0)
+        return false;
+    for (unsigned long bit = bits; bit < len * 8; bit++)
+        if (octets[bit / 8] & (0x80u >> bit % 8))
+            return false;
+    return true;
+}
+
+bool conf_is_host_name(const char *text)
+{
+    size_t len = strlen(text);
+    bool numeric = true;
+
+    if (len == 0 || len > HOST_NAME_MAX_LEN)
+        return false;
+    while (*text) {
+        size_t label = strcspn(text, ".");
+
+        if (label == 0 || label > LABEL_MAX || text[0] == '-' || text[label - 1] == '-')
+            return false;
+        numeric = true;
+        for (size_t i = 0; i < label; i++) {
+            uint8_t c = (uint8_t)text[i];
+
+            if (!ascii_is_alpha(c) && !ascii_is_digit(c) && c != '-' && c != '_')
+                return false;
+            numeric = numeric && ascii_is_digit(c);
+        }
+        text += label;
+        if (*text == '.')
+            text++;
+    }
+    return !numeric;
+}
+
+bool conf_is_country(const char *text)
+{
+    const uint8_t *p = (const uint8_t *)text;
+
+    if (strlen(text) == 2)
+        return ascii_is_alpha(p[0]) && ascii_is_alpha(p[1]);
+    return strlen(text) == 3 && ascii_is_digit(p[0]) && ascii_is_digit(p[1]) &&
+           ascii_is_digit(p[2]);
+}
+
+bool conf_is_domain(const char *text)
+{
+    size_t len = strlen(text);
+
+    for (size_t i = 0; i < len; i++)
+        if (!ascii_is_printablestring((uint8_t)text[i]))
+            return false;
+    return len <= DOMAIN_MAX;
+}
+
+/* Copies the reason why a check failed, cut to the available length. */
+static void explain(const struct buf *reason, char why[CONF_WHY])
+{
+    struct slice text = or_text_head(buf_view(reason), CONF_WHY - 1);
+
+    snprintf(why, CONF_WHY, "%.*s", SLICE_ARG(text.len ? text : SLICE_LIT("not readable")));
+}
+
+bool conf_is_oraddr(const char *text, char why[CONF_WHY])
+{
+    struct or_address address;
+    struct arena arena;
+    struct buf reason;
+    bool good;
+
+    arena_init(&arena, ADDRESS_ARENA);
+    buf_init(&reason, REASON_MAX);
+    good = or_address_check(slice_str(text), &arena, &address, &reason) == X4_OK;
+    if (!good)
+        explain(&reason, why);
+    buf_free(&reason);
+    arena_free(&arena);
+    return good;
+}
+
+bool conf_is_space(const char *text, char why[CONF_WHY])
+{
+    struct arena arena;
+    struct buf reason;
+    bool good = strcmp(text, "*") == 0;
+
+    if (good)
+        return true;
+    arena_init(&arena, ADDRESS_ARENA);
+    buf_init(&reason, REASON_MAX);
+    good = or_space_check(slice_str(text), &arena, &reason) == X4_OK;
+    if (!good)
+        explain(&reason, why);
+    buf_free(&reason);
+    arena_free(&arena);
+    return good;
+}
+
+char *conf_oraddr_key(const char *text)
+{
+    struct or_address address;
+    struct arena arena;
+    struct buf key;
+    char *result = NULL;
+
+    arena_init(&arena, ADDRESS_ARENA);
+    buf_init(&key, 2 * LIMIT_ORADDR_TEXT);
+    if (or_address_parse(slice_str(text), &arena, &address, NULL) == X4_OK &&
+        or_address_key(&address, &key) == X4_OK && buf_cstr(&key))
+        result = strdup(buf_cstr(&key));
+    buf_free(&key);
+    arena_free(&arena);
+    return result;
+}

@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Syntax of single values. */
+#pragma once
+
+#include "conf/schema/schema.h"
+
+/* debug, info, warning, error, in the order of enum event_severity; NULL-terminated. */
+extern const char *const conf_levels[];
+
+/* true, yes, on, false, no, off in any case; false: none of them. */
+bool conf_parse_bool(const char *text, bool *out);
+/* A number of an attribute's unit ("s", "KiB"), alone or with that or another unit of its kind:
+ * 600, 600 s and 10m are the same. false: not that, or no whole number of the unit. */
+bool conf_parse_int(const char *text, const char *unit, int64_t *out);
+/* See conf_time(). */
+bool conf_parse_time(const char *text, bool end, int64_t *ms);
+/* The items of a list: those of an array, or of the text that shows one, "a, b". A new reference.
+ */
+json_t *conf_list_items(enum conf_type type, const json_t *value);
+
+/* Printable ASCII, or 0x and pairs of hex digits. Returns the number of octets, -1: not that. */
+int conf_selector_parse(const char *text, uint8_t octets[CONF_SELECTOR_MAX]);
+bool conf_is_address(const char *text);    /* IPv4 or IPv6 */
+bool conf_is_link_local(const char *text); /* IPv6 fe80::/10 */
+bool conf_is_prefix(const char *text);     /* address/bits without bits beyond the prefix */
+bool conf_is_host_name(const char *text);  /* RFC 1123; all-numeric last labels are no names */
+bool conf_is_country(const char *text);    /* two letters or three digits */
+bool conf_is_domain(const char *text);     /* 0..16 characters of PrintableString */
+/* why gets one line when it is none. */
+enum { CONF_WHY = 512 };
+bool conf_is_oraddr(const char *text, char why[CONF_WHY]);
+/* An O/R address whose values may hold the wildcards * and %; or * alone. */
+bool conf_is_space(const char *text, char why[CONF_WHY]);
+/* The canonical form of an O/R address, to be free()d; NULL: not an address, or no memory. */
+char *conf_oraddr_key(const char *text);
