@@ -3,6 +3,7 @@
 
 #include "base/error.h"
 
+#include <assert.h>
 #include <stdalign.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -105,6 +106,22 @@ struct slice arena_dup(struct arena *a, struct slice s)
     if (s.len)
         memcpy(p, s.p, s.len);
     return slice_make(p, s.len);
+}
+
+struct slice arena_keep(struct arena *a, struct buf *b)
+{
+    const struct slice kept = b->error ? SLICE_NONE : arena_dup(a, buf_view(b));
+
+    buf_free(b);
+    return kept;
+}
+
+void *arena_grow(struct arena *a, const void *items, size_t count, size_t capacity, size_t size)
+{
+    void *grown = arena_array(a, capacity, size);
+
+    assert(count <= capacity);
+    return grown && count ? memcpy(grown, items, count * size) : grown;
 }
 
 char *arena_str(struct arena *a, struct slice s)

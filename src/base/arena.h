@@ -31,6 +31,14 @@ void *arena_alloc(struct arena *a, size_t size);
 void *arena_array(struct arena *a, size_t count, size_t size);
 /* A copy of s; absent stays absent. On failure absent (check with slice_present). */
 struct slice arena_dup(struct arena *a, struct slice s);
+/* Copies the octets of a buffer into the arena, and frees the buffer. The result is absent if the
+ * buffer has failed or the arena has no room. */
+struct slice arena_keep(struct arena *a, struct buf *b);
+
+/* Returns a new array with space for capacity items that begins with a copy of the count old ones,
+ * or NULL. The old array stays as it is. */
+void *arena_grow(struct arena *a, const void *items, size_t count, size_t capacity, size_t size);
+
 /* A copy of s as a NUL-terminated string, or NULL. */
 char *arena_str(struct arena *a, struct slice s);
 char *arena_printf(struct arena *a, const char *format, ...) __attribute__((format(printf, 2, 3)));

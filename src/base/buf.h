@@ -26,6 +26,13 @@ void buf_wipe(struct buf *b);
 void buf_reset(struct buf *b);
 /* As buf_reset(), for small ones: nothing of what it held stays in the memory that is kept. */
 void buf_clear(struct buf *b);
+/* Records a failure of the code that fills the buffer, unless it has failed before. */
+static inline void buf_fail(struct buf *b, int error)
+{
+    if (!b->error)
+        b->error = error;
+}
+
 void buf_append(struct buf *b, const void *p, size_t len);
 void buf_slice(struct buf *b, struct slice s);
 void buf_text(struct buf *b, const char *s);

@@ -69,9 +69,8 @@ static inline int x4_json_append(const char *text, size_t len, void *out)
 /* Appends a value in compact form. NULL, as from a constructor that has failed, is X4_ENOMEM. */
 static inline void x4_json_print(const json_t *value, struct buf *out)
 {
-    if (json_dump_callback(value, x4_json_append, out, JSON_COMPACT | JSON_ENCODE_ANY) &&
-        !out->error)
-        out->error = X4_ENOMEM;
+    if (json_dump_callback(value, x4_json_append, out, JSON_COMPACT | JSON_ENCODE_ANY))
+        buf_fail(out, X4_ENOMEM);
 }
 
 /* The same, but takes the reference. */

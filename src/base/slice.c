@@ -32,3 +32,21 @@ char *slice_strdup(struct slice s)
     copy[s.len] = '\0';
     return copy;
 }
+
+struct slice slice_trim(struct slice s, const char *characters)
+{
+    while (s.len && s.p[0] && strchr(characters, s.p[0]))
+        s = slice_from(s, 1);
+    while (s.len && s.p[s.len - 1] && strchr(characters, s.p[s.len - 1]))
+        s.len--;
+    return s;
+}
+
+struct slice slice_take_until(struct slice *s, char mark)
+{
+    const uint8_t *at = s->len ? memchr(s->p, mark, s->len) : NULL;
+    const struct slice taken = slice_sub(*s, 0, at ? (size_t)(at - s->p) : s->len);
+
+    *s = at ? slice_from(*s, taken.len + 1) : SLICE_NONE;
+    return taken;
+}

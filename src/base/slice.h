@@ -57,12 +57,49 @@ static inline struct slice slice_sub(struct slice s, size_t offset, size_t len)
     return (struct slice){.p = s.p ? s.p + offset : NULL, .len = len};
 }
 
+static inline bool slice_starts_with(struct slice s, struct slice start)
+{
+    return slice_eq(slice_sub(s, 0, start.len), start);
+}
+
+static inline bool slice_starts_with_nocase(struct slice s, struct slice start)
+{
+    return slice_eq_nocase(slice_sub(s, 0, start.len), start);
+}
+
 static inline bool slice_has_prefix(struct slice s, const char *prefix)
 {
-    return slice_eq(slice_sub(s, 0, strlen(prefix)), slice_str(prefix));
+    return slice_starts_with(s, slice_str(prefix));
 }
 
 static inline struct slice slice_from(struct slice s, size_t offset)
 {
     return slice_sub(s, offset, s.len);
+}
+
+/* Returns s without any of these characters at its two ends. */
+struct slice slice_trim(struct slice s, const char *characters);
+
+/* Returns what stands before the first mark, and moves *s behind that mark. If there is no mark, it
+ * returns everything and *s becomes absent. */
+struct slice slice_take_until(struct slice *s, char mark);
+
+/* Reads at most eight octets as an unsigned number, the most significant first. */
+static inline uint64_t slice_big_endian(struct slice s)
+{
+    uint64_t number = 0;
+
+    for (size_t i = 0; i < s.len; i++)
+        number = number << 8 | s.p[i];
+    return number;
+}
+
+/* Does it consist of the visible characters of ASCII and spaces only? */
+static inline bool slice_is_visible(struct slice s)
+{
+    for (size_t i = 0; i < s.len; i++) {
+        if (s.p[i] < ' ' || s.p[i] > '~')
+            return false;
+    }
+    return true;
 }

@@ -271,9 +271,3 @@ size_t ber_header_size(uint32_t tag, size_t len);
 
 /* Bit n of a bit string, counted from the most significant; false beyond its end. */
 bool ber_bit(const struct ber_bits *bits, unsigned n);
-
-/* Prints a value by its table, one line per member, to out (for people). Values without a table are
- * printed as a TLV tree. Never fails on bad input: it prints what is wrong and where. */
-void ber_dump(const struct ber_type *type, struct slice in, unsigned indent, struct buf *out);
-/* The TLV tree alone. */
-void ber_dump_tree(struct slice in, unsigned indent, struct buf *out);

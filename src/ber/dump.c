@@ -82,16 +82,16 @@ static void dump_nodes(struct ber_walk *walk, unsigned indent, const struct ber_
     }
 }
 
-void ber_dump_tree_dated(struct slice in, unsigned indent, const struct ber_calendar *calendar,
-                         struct buf *out)
+void ber_dump_tree(struct slice in, unsigned indent, const struct ber_calendar *calendar,
+                   struct buf *out)
 {
     struct ber_walk walk = ber_walk(in);
 
     dump_nodes(&walk, indent, calendar, out);
 }
 
-void ber_dump_dated(const struct ber_type *type, struct slice in, unsigned indent,
-                    const struct ber_calendar *calendar, struct buf *out)
+void ber_dump(const struct ber_type *type, struct slice in, unsigned indent,
+              const struct ber_calendar *calendar, struct buf *out)
 {
     struct ber_walk walk = ber_walk(in);
     struct ber_node node;
@@ -105,15 +105,5 @@ void ber_dump_dated(const struct ber_type *type, struct slice in, unsigned inden
     }
     buf_printf(out, "%s (not decoded: %s)\n", type ? type->name : "value",
                error ? x4_strerror(error) : "another tag was expected");
-    ber_dump_tree_dated(in, indent + INDENT, calendar, out);
-}
-
-void ber_dump_tree(struct slice in, unsigned indent, struct buf *out)
-{
-    ber_dump_tree_dated(in, indent, NULL, out);
-}
-
-void ber_dump(const struct ber_type *type, struct slice in, unsigned indent, struct buf *out)
-{
-    ber_dump_dated(type, in, indent, NULL, out);
+    ber_dump_tree(in, indent + INDENT, calendar, out);
 }

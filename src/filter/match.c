@@ -33,11 +33,6 @@ static bool fits(struct slice pattern, struct slice text, bool whole)
     return true;
 }
 
-static bool goes_on_from(struct slice pattern, struct slice text)
-{
-    return slice_eq_nocase(slice_sub(pattern, 0, text.len), text);
-}
-
 /* Returns the text with its case folded. Capitals of ASCII may remain, because the comparison
  * ignores them, so most texts need no copy. If there is no memory for one, the text is compared as
  * it stands. The caller frees the copy. */
@@ -66,7 +61,7 @@ static bool any_fits(const struct filter_term *term, struct slice text, bool is_
 
     text = comparable(text, &copy);
     while (v && !fits(v->caseless, text, term->whole) &&
-           !(is_cut && goes_on_from(v->caseless, text)))
+           !(is_cut && slice_starts_with_nocase(v->caseless, text)))
         v = v->next;
     buf_free(&copy);
     return v != NULL;

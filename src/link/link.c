@@ -124,11 +124,6 @@ static void look_at_reader(struct link *l)
 
 /* ---- work ------------------------------------------------------------------------------------ */
 
-static bool is_last(enum stack_event_type type)
-{
-    return type == STACK_EV_REFUSED || type == STACK_EV_CLOSED || type == STACK_EV_ABORTED;
-}
-
 static bool next_event(struct link *l, struct stack_event *event)
 {
     if (!l->stack || l->over || l->deferring)
@@ -162,7 +157,7 @@ static void work(struct link *l)
     do {
         l->due = false;
         while (next_event(l, &event)) {
-            l->over = is_last(event.type);
+            l->over = stack_event_is_last(event.type);
             l->user->event(l->ctx, &event);
         }
         if (l->deferring) /* further input makes the stack copy what it has borrowed */

@@ -72,14 +72,6 @@ bool log_is_secret(const char *name)
     return len >= 8 && strcmp(name + len - 8, "password") == 0;
 }
 
-static bool is_graphic(struct slice s)
-{
-    for (size_t i = 0; i < s.len; i++)
-        if (s.p[i] < 0x20 || s.p[i] > 0x7E)
-            return false;
-    return s.len > 0;
-}
-
 /* A field's value as text. put_text() gets what may need escaping. */
 static void put_value(struct buf *out, const struct event_field *field,
                       void (*put_text)(struct buf *out, struct slice text))
@@ -92,7 +84,7 @@ static void put_value(struct buf *out, const struct event_field *field,
         decimal_print(out, field->number, 1);
     } else if (field->type == EVENT_FIELD_BOOL) {
         buf_text(out, field->number ? "true" : "false");
-    } else if (field->type == EVENT_FIELD_HEX && !is_graphic(text)) {
+    } else if (field->type == EVENT_FIELD_HEX && !(text.len && slice_is_visible(text))) {
         buf_text(out, "0x");
         buf_hex(out, text);
     } else {

@@ -56,11 +56,9 @@ bool log_journal_write(struct slice assignments)
     int count = 0;
 
     while (assignments.len > 0 && count < FIELDS_MAX) {
-        const uint8_t *end = memchr(assignments.p, '\n', assignments.len);
-        size_t len = end ? (size_t)(end - assignments.p) : assignments.len;
+        const struct slice line = slice_take_until(&assignments, '\n');
 
-        iov[count++] = (struct iovec){.iov_base = (void *)(uintptr_t)assignments.p, .iov_len = len};
-        assignments = slice_from(assignments, end ? len + 1 : len);
+        iov[count++] = (struct iovec){.iov_base = (void *)(uintptr_t)line.p, .iov_len = line.len};
     }
     return count > 0 && sd_journal_sendv(iov, count) == 0;
 }

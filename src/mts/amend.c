@@ -26,12 +26,10 @@ int mts_encode(const struct ber_type *type, const void *value, struct arena *are
 void *mts_list_append(struct ber_list *list, size_t item_size, struct arena *arena)
 {
     const size_t count = list->count;
-    uint8_t *items = arena_array(arena, count + 1, item_size);
+    uint8_t *items = arena_grow(arena, list->items, count, count + 1, item_size);
 
     if (!items)
         return NULL;
-    if (count)
-        memcpy(items, list->items, count * item_size);
     *list = (struct ber_list){.items = items, .count = count + 1};
     return items + count * item_size;
 }

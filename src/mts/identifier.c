@@ -154,38 +154,18 @@ int mts_identifier_parse(struct slice text, struct arena *arena, struct mts_iden
 
 /* ---- as people have it ----------------------------------------------------------------------- */
 
-static struct slice trim(struct slice text)
-{
-    while (text.len && text.p[0] == ' ')
-        text = slice_from(text, 1);
-    while (text.len && text.p[text.len - 1] == ' ')
-        text.len--;
-    return text;
-}
-
-/* Takes what stands before the mark off the front of *text, and the mark. */
-static struct slice take_until(struct slice *text, char mark)
-{
-    const uint8_t *end = text->len ? memchr(text->p, mark, text->len) : NULL;
-    const size_t len = end ? (size_t)(end - text->p) : text->len;
-    const struct slice taken = slice_sub(*text, 0, len);
-
-    *text = slice_from(*text, end ? len + 1 : len);
-    return taken;
-}
-
 /* "c=US;a= ;p=ORG;l=SERVER-1", or with '/'. False: it is not of that kind. */
 static bool read_pairs(struct slice text, struct mts_identifier *out)
 {
     const char mark = text.p[0] == '/' ? '/' : ';';
 
     while (text.len) {
-        struct slice value = take_until(&text, mark);
-        struct slice key = trim(take_until(&value, '='));
+        struct slice value = slice_take_until(&text, mark);
+        struct slice key = slice_trim(slice_take_until(&value, '='), " ");
         struct or_domain_name *name = part_of(&out->gdi, key);
 
         if (slice_eq_nocase(key, SLICE_LIT("L")))
-            out->local = trim(value);
+            out->local = slice_trim(value, " ");
         else if (name)
             *name = or_domain_name_make(value);
         else if (key.len)
@@ -198,14 +178,14 @@ int mts_identifier_read(struct slice text, struct arena *arena, struct mts_ident
 {
     struct slice local;
 
-    text = trim(text);
+    text = slice_trim(text, " ");
     *out = (struct mts_identifier){.local = SLICE_NONE};
     if (text.len == 0)
         return X4_ESYNTAX;
     if (text.p[0] == '[')
         return mts_identifier_parse(text, arena, out);
     local = text;
-    take_until(&local, ';');
+    slice_take_until(&local, ';');
     if (text.p[0] == '/' && local.len && !memchr(local.p, '=', local.len)) {
         const char *whole = arena_printf(arena, "[%.*s]", SLICE_ARG(text));
 

@@ -7,6 +7,7 @@
 
 #include "base/ascii.h"
 #include "base/limits.h"
+#include "mts/amend.h"
 
 enum { REPORT_EXTENSIONS_MAX = 4 };
 
@@ -190,11 +191,7 @@ static void build_envelope(struct builder *b, struct mts_report_envelope *env)
 /* 8 bits, 0 unused, whatever came: bits 3 and 4 are what counts. */
 static struct ber_bits eight_bits(struct builder *b, const struct ber_bits *from)
 {
-    unsigned octet = 0;
-
-    for (unsigned n = 0; n < 8; n++)
-        octet |= ber_bit(from, n) ? 0x80u >> n : 0u;
-    buf_u8(&b->scratch, octet);
+    buf_u8(&b->scratch, mts_first_bits(from));
     return (struct ber_bits){.octets = keep_scratch(b)};
 }
 

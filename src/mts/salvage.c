@@ -3,6 +3,8 @@
  * at least be reported on (R2.3). */
 #include "mts/envelope.h"
 
+#include "ber/edit.h"
+
 /* The field of an envelope table for a tag; the members of a SET are told apart by it. */
 static const struct ber_field *find_field(const struct ber_type *type, uint32_t tag)
 {
@@ -19,24 +21,9 @@ static const struct ber_field *find_field(const struct ber_type *type, uint32_t 
 static int decode_field(const struct ber_field *f, const struct ber_tlv *tlv, struct arena *arena,
                         void *value)
 {
-    size_t room = tlv->value.len + 16;
-    uint8_t *octets = arena_alloc(arena, room);
-    struct buf own;
-    int error;
-
     if (f->tag == BER_TAG_NONE)
         return ber_decode(f->type, tlv->raw, arena, value, NULL, NULL);
-    if (!octets)
-        return X4_ENOMEM;
-    buf_init(&own, room);
-    ber_put_tlv(&own, f->type->tag, tlv->constructed, tlv->value);
-    error = own.error;
-    if (!error) {
-        memcpy(octets, own.p, own.len);
-        error = ber_decode(f->type, slice_make(octets, own.len), arena, value, NULL, NULL);
-    }
-    buf_free(&own);
-    return error;
+    return ber_decode_member(f->type, tlv, arena, value);
 }
 
 enum { /* beyond enum mts_salvaged: read where they can be, not needed */

@@ -114,9 +114,9 @@ int or_attr_by_label(struct slice label)
 
 size_t or_dda_prefix(struct slice label)
 {
-    size_t n = slice_eq_nocase(slice_sub(label, 0, 3), SLICE_LIT("DDA"))  ? 3
-               : slice_eq_nocase(slice_sub(label, 0, 2), SLICE_LIT("DD")) ? 2
-                                                                          : 0;
+    size_t n = slice_starts_with_nocase(label, SLICE_LIT("DDA"))  ? 3
+               : slice_starts_with_nocase(label, SLICE_LIT("DD")) ? 2
+                                                                  : 0;
 
     if (n == 2 && label.len > n && label.p[n] >= '1' && label.p[n] <= '4')
         n++;

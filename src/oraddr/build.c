@@ -50,11 +50,11 @@ static struct slice to_octets(struct builder *b, enum or_variant variant, struct
 static struct or_universal_string to_universal(struct builder *b, struct slice text)
 {
     struct or_universal_string s = {.encoding = {.which = OR_TWO_OCTETS}};
-    int error = or_text_to_bmp(text, b->arena, &s.encoding.value);
+    int error = or_text_to_wide(text, 2, b->arena, &s.encoding.value);
 
     if (error == X4_EUNSUPP) {
         s.encoding.which = OR_FOUR_OCTETS;
-        error = or_text_to_universal(text, b->arena, &s.encoding.value);
+        error = or_text_to_wide(text, 4, b->arena, &s.encoding.value);
     }
     fail_build(b, error);
     return s;

@@ -122,22 +122,13 @@ bool or_text_has_private(struct slice text)
 
 /* ---- ASCII ----------------------------------------------------------------------------------- */
 
-static bool is_graphic_ascii(struct slice in)
-{
-    for (size_t i = 0; i < in.len; i++) {
-        if (in.p[i] < 0x20 || in.p[i] >= 0x7f)
-            return false;
-    }
-    return true;
-}
-
 int or_text_from_ascii(struct slice in, struct arena *arena, struct slice *out)
 {
     struct writer w;
     int error;
 
     *out = in;
-    if (is_graphic_ascii(in))
+    if (slice_is_visible(in))
         return X4_OK;
     error = writer_open(&w, arena, in.len, 3);
     for (size_t i = 0; !error && i < in.len; i++)
@@ -154,7 +145,7 @@ int or_text_to_ascii(struct slice text, struct arena *arena, struct slice *out)
     int error;
 
     *out = text;
-    if (is_graphic_ascii(text))
+    if (slice_is_visible(text))
         return X4_OK;
     error = writer_open(&w, arena, text.len, 1);
     if (error)
@@ -191,7 +182,7 @@ int or_text_from_t61(struct slice in, struct arena *arena, struct slice *out)
     int error;
 
     *out = in;
-    if (is_graphic_ascii(in))
+    if (slice_is_visible(in))
         return X4_OK;
     error = writer_open(&w, arena, in.len, 3);
     for (size_t i = 0; !error && i < in.len; i++) {
@@ -286,7 +277,7 @@ int or_text_to_t61(struct slice text, struct arena *arena, struct slice *out)
 
 /* ---- BMPString and UniversalString ----------------------------------------------------------- */
 
-static int from_wide(struct slice in, size_t width, struct arena *arena, struct slice *out)
+int or_text_from_wide(struct slice in, size_t width, struct arena *arena, struct slice *out)
 {
     struct writer w;
     int error = writer_open(&w, arena, in.len / width + 1, 4);
@@ -294,11 +285,7 @@ static int from_wide(struct slice in, size_t width, struct arena *arena, struct 
     if (error)
         return error;
     for (size_t i = 0; i + width <= in.len; i += width) {
-        uint32_t code = 0;
-
-        for (size_t k = 0; k < width; k++)
-            code = code << 8 | in.p[i + k];
-        put_code(&w, code);
+        put_code(&w, (uint32_t)slice_big_endian(slice_sub(in, i, width)));
     }
     if (in.len % width) /* an octet too many */
         put_code(&w, OR_PRIVATE_BASE + (uint32_t)in.p[in.len - 1]);
@@ -306,7 +293,7 @@ static int from_wide(struct slice in, size_t width, struct arena *arena, struct 
     return X4_OK;
 }
 
-static int to_wide(struct slice text, size_t width, struct arena *arena, struct slice *out)
+int or_text_to_wide(struct slice text, size_t width, struct arena *arena, struct slice *out)
 {
     struct writer w;
     uint32_t code;
@@ -326,24 +313,4 @@ static int to_wide(struct slice text, size_t width, struct arena *arena, struct 
     }
     *out = writer_close(&w);
     return text.len ? X4_EUNSUPP : X4_OK;
-}
-
-int or_text_from_bmp(struct slice in, struct arena *arena, struct slice *out)
-{
-    return from_wide(in, 2, arena, out);
-}
-
-int or_text_from_universal(struct slice in, struct arena *arena, struct slice *out)
-{
-    return from_wide(in, 4, arena, out);
-}
-
-int or_text_to_bmp(struct slice text, struct arena *arena, struct slice *out)
-{
-    return to_wide(text, 2, arena, out);
-}
-
-int or_text_to_universal(struct slice text, struct arena *arena, struct slice *out)
-{
-    return to_wide(text, 4, arena, out);
 }

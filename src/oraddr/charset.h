@@ -31,14 +31,13 @@ bool or_text_has_private(struct slice text);
 /* To UTF-8. Without need for a change *out is in itself, else it is in the arena. X4_ENOMEM. */
 int or_text_from_ascii(struct slice in, struct arena *arena, struct slice *out);
 int or_text_from_t61(struct slice in, struct arena *arena, struct slice *out);
-int or_text_from_bmp(struct slice in, struct arena *arena, struct slice *out);
-int or_text_from_universal(struct slice in, struct arena *arena, struct slice *out);
+/* width is 2 for a BMPString and 4 for a UniversalString. */
+int or_text_from_wide(struct slice in, size_t width, struct arena *arena, struct slice *out);
 
 /* From UTF-8. X4_EUNSUPP: the set has no such character. X4_ENOMEM. */
 int or_text_to_ascii(struct slice text, struct arena *arena, struct slice *out);
 int or_text_to_t61(struct slice text, struct arena *arena, struct slice *out);
-int or_text_to_bmp(struct slice text, struct arena *arena, struct slice *out);
-int or_text_to_universal(struct slice text, struct arena *arena, struct slice *out);
+int or_text_to_wide(struct slice text, size_t width, struct arena *arena, struct slice *out);
 
 /* Lower case of a letter of the Latin, Greek and Cyrillic alphabets. */
 uint32_t or_fold_code(uint32_t code);

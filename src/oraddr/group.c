@@ -69,12 +69,11 @@ int or_attribute_list_add(struct or_attribute_list *l, const struct or_attribute
 {
     if (l->list.count == l->room) {
         size_t room = l->room ? 2 * l->room : 16;
-        struct or_attribute *items = arena_array(l->arena, room, sizeof(*items));
+        struct or_attribute *items =
+            arena_grow(l->arena, l->list.items, l->list.count, room, sizeof(*items));
 
         if (!items)
             return X4_ENOMEM;
-        if (l->list.count)
-            memcpy(items, l->list.items, l->list.count * sizeof(*items));
         l->list.items = items;
         l->room = room;
     }

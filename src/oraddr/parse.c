@@ -56,13 +56,7 @@ static struct slice brief(struct slice text)
 
 static struct slice trim(struct slice text)
 {
-    if (or_text_is_blank(text))
-        return text;
-    while (text.p[0] == ' ')
-        text = slice_from(text, 1);
-    while (text.p[text.len - 1] == ' ')
-        text.len--;
-    return text;
+    return or_text_is_blank(text) ? text : slice_trim(text, " ");
 }
 
 /* A teletex part with nothing in it is none. */
@@ -97,11 +91,11 @@ static bool parse_numbered(struct slice text, struct label *out)
         struct slice prefix = slice_str(numbered[i].prefix);
 
         out->attr = numbered[i].attr;
-        if (slice_eq_nocase(slice_sub(text, 0, prefix.len), prefix) &&
+        if (slice_starts_with_nocase(text, prefix) &&
             parse_index(slice_from(text, prefix.len), out))
             return true;
     }
-    if (!slice_eq_nocase(slice_sub(text, 0, 4), SLICE_LIT("EXT.")) ||
+    if (!slice_starts_with_nocase(text, SLICE_LIT("EXT.")) ||
         or_parse_number(slice_from(text, 4), INT32_MAX, &n))
         return false;
     out->attr = OR_EXT;

@@ -39,7 +39,6 @@ int or_psap_print(const struct or_presentation_address *pa, struct arena *arena,
     const struct slice selectors[SELECTORS] = {pa->p_selector, pa->s_selector, pa->t_selector};
     unsigned first = 0;
     struct buf b;
-    int error;
 
     buf_init(&b, PSAP_TEXT_MAX);
     while (first < SELECTORS && !slice_present(selectors[first]))
@@ -50,10 +49,8 @@ int or_psap_print(const struct or_presentation_address *pa, struct arena *arena,
         buf_text(&b, i ? "_NS+" : "NS+");
         buf_hex(&b, *BER_ITEM(pa->n_addresses, struct slice, i));
     }
-    *out = b.error ? SLICE_NONE : arena_dup(arena, buf_view(&b));
-    error = slice_present(*out) ? X4_OK : X4_ENOMEM;
-    buf_free(&b);
-    return error;
+    *out = arena_keep(arena, &b);
+    return slice_present(*out) ? X4_OK : X4_ENOMEM;
 }
 
 /* ---- parsing --------------------------------------------------------------------------------- */
@@ -95,16 +92,6 @@ static int parse_selector(struct slice text, struct arena *arena, struct slice *
     return X4_ESYNTAX;
 }
 
-/* The part up to the next sep; *rest is behind it, absent when there was none. */
-static struct slice split(struct slice text, char sep, struct slice *rest)
-{
-    const uint8_t *at = text.len ? memchr(text.p, sep, text.len) : NULL;
-    size_t len = at ? (size_t)(at - text.p) : text.len;
-
-    *rest = at ? slice_from(text, len + 1) : SLICE_NONE;
-    return slice_sub(text, 0, len);
-}
-
 static int parse_addresses(struct slice text, struct arena *arena, struct ber_list *out)
 {
     struct slice *items = arena_array(arena, ADDRESSES_MAX, sizeof(*items));
@@ -113,10 +100,10 @@ static int parse_addresses(struct slice text, struct arena *arena, struct ber_li
         return X4_ENOMEM;
     *out = (struct ber_list){.items = items};
     while (slice_present(text)) {
-        struct slice one = split(text, '_', &text);
+        struct slice one = slice_take_until(&text, '_');
         int error = X4_ESYNTAX;
 
-        if (out->count < ADDRESSES_MAX && slice_eq_nocase(slice_sub(one, 0, 3), SLICE_LIT("NS+")))
+        if (out->count < ADDRESSES_MAX && slice_starts_with_nocase(one, SLICE_LIT("NS+")))
             error = parse_hex(slice_from(one, 3), arena, &items[out->count++]);
         if (error)
             return error;
@@ -135,7 +122,7 @@ int or_psap_parse(struct slice text, struct arena *arena, struct or_presentation
     while (rest.len && memchr(rest.p, '/', rest.len)) {
         if (n == SELECTORS)
             return X4_ESYNTAX;
-        parts[n++] = split(rest, '/', &rest);
+        parts[n++] = slice_take_until(&rest, '/');
     }
     for (unsigned i = 0; i < n; i++) {
         int error = parse_selector(parts[i], arena, places[SELECTORS - n + i]);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "oraddr/to_1984.h"
 
-#include "base/limits.h"
+#include "ber/edit.h"
 #include "oraddr/charset.h"
 
 enum { DDA_MAX_1984 = 4 };
@@ -65,12 +65,11 @@ static int common_name(const struct or_address *a, struct arena *arena, struct s
 /* Appends DDA Common=name (RFC 1328 3.2). */
 static int add_common_dda(struct or_address *a, struct slice name, struct arena *arena)
 {
-    struct or_dda *items = arena_array(arena, a->ddas.count + 1, sizeof(*items));
+    struct or_dda *items =
+        arena_grow(arena, a->ddas.items, a->ddas.count, a->ddas.count + 1, sizeof(*items));
 
     if (!items)
         return X4_ENOMEM;
-    if (a->ddas.count)
-        memcpy(items, a->ddas.items, a->ddas.count * sizeof(*items));
     items[a->ddas.count] = (struct or_dda){.type = SLICE_LIT("Common"), .value = name};
     a->ddas = (struct ber_list){.items = items, .count = a->ddas.count + 1};
     return X4_OK;
@@ -109,16 +108,7 @@ int or_name_to_1984(struct or_name *name, struct arena *arena)
 
 int or_name_decode(const struct ber_tlv *tlv, struct arena *arena, struct or_name *name)
 {
-    struct buf own;
-    struct slice octets;
-
     if (tlv->tag == ber_type_or_name.tag)
         return ber_decode(&ber_type_or_name, tlv->raw, arena, name, NULL, NULL);
-    buf_init(&own, LIMIT_ENVELOPE);
-    ber_put_tlv(&own, ber_type_or_name.tag, tlv->constructed, tlv->value);
-    octets = own.error ? SLICE_NONE : arena_dup(arena, buf_view(&own));
-    buf_free(&own);
-    if (!slice_present(octets))
-        return X4_ENOMEM;
-    return ber_decode(&ber_type_or_name, octets, arena, name, NULL, NULL);
+    return ber_decode_member(&ber_type_or_name, tlv, arena, name);
 }

@@ -45,9 +45,9 @@ static struct slice universal_text(struct view *v, const struct or_universal_str
     struct slice text = SLICE_LIT("");
 
     if (!v->error && s->encoding.which == OR_TWO_OCTETS)
-        v->error = or_text_from_bmp(s->encoding.value, v->out.arena, &text);
+        v->error = or_text_from_wide(s->encoding.value, 2, v->out.arena, &text);
     else if (!v->error && s->encoding.which == OR_FOUR_OCTETS)
-        v->error = or_text_from_universal(s->encoding.value, v->out.arena, &text);
+        v->error = or_text_from_wide(s->encoding.value, 4, v->out.arena, &text);
     return text;
 }
 
@@ -192,12 +192,11 @@ static void put_unknown(struct view *v, const struct or_extension *ext)
 
     buf_init(&hex, 2 * ext->value.len + 2);
     buf_hex(&hex, ext->value);
-    text = hex.error ? SLICE_NONE : arena_dup(v->out.arena, buf_view(&hex));
+    text = arena_keep(v->out.arena, &hex);
     if (!slice_present(text))
         v->error = X4_ENOMEM;
     else
         put(v, OR_EXT, OR_PRINTABLE, (unsigned)ext->type, text);
-    buf_free(&hex);
 }
 
 static void put_network(struct view *v, const struct or_extended_network_address *n)

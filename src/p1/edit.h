@@ -4,6 +4,7 @@
 #pragma once
 
 #include "base/limits.h"
+#include "ber/edit.h"
 #include "p1/p1_out.h"
 
 struct p1_editor {
@@ -17,30 +18,16 @@ struct p1_editor {
     struct slice external;   /* to 1984: content type that has to become external; else absent */
 };
 
-/* Appends to out what becomes of a member; nothing: it is left out. */
-typedef int (*p1_edit)(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out);
-
-struct p1_edit_rule {
-    uint32_t tag;
-    p1_edit edit; /* NULL: the member is left out */
-};
-
-/* Copies members (a run of TLVs) to out, those with a rule through it; rules end with tag
- * BER_TAG_NONE. */
-int p1_edit_members(struct p1_editor *e, struct slice members, const struct p1_edit_rule *rules,
-                    struct buf *out);
-/* The same for the members of one TLV, which is put around them again. */
-int p1_edit_within(struct p1_editor *e, const struct ber_tlv *tlv, const struct p1_edit_rule *rules,
-                   struct buf *out);
+/* The edits below are of the type ber_edit, and their ctx is a struct p1_editor. */
 
 /* Writes the type of an extension as X.411 encodes it, also if it came with an explicit tag. */
-int p1_put_standard_type(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out);
+int p1_put_standard_type(void *ctx, const struct ber_tlv *tlv, struct buf *out);
 /* Is this ExtensionField the standard one with that number? */
 bool p1_is_extension(const struct ber_tlv *field, int64_t number);
 /* trace-information; extensions with internal-trace-information (p1_trace.c) */
-int p1_edit_trace(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out);
-int p1_edit_extensions(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out);
-int p1_1984_subject_trace(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out);
+int p1_edit_trace(void *ctx, const struct ber_tlv *tlv, struct buf *out);
+int p1_edit_extensions(void *ctx, const struct ber_tlv *tlv, struct buf *out);
+int p1_1984_subject_trace(void *ctx, const struct ber_tlv *tlv, struct buf *out);
 /* Adds required members that a SET lacks. tag: of its extensions member. */
 int p1_add_missing(struct p1_editor *e, uint32_t tag, struct buf *out);
 
@@ -51,17 +38,17 @@ enum p1_set { P1_SET_ENVELOPE, P1_SET_REPORT_ENVELOPE, P1_SET_REPORT_CONTENT };
 int p1_fit_extensions(struct p1_editor *e, enum p1_set set, struct buf *members);
 
 /* 1984 (p1_1984.c) */
-int p1_1984_name(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out);
-int p1_1984_report_name(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out);
-int p1_1984_eits(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out);
+int p1_1984_name(void *ctx, const struct ber_tlv *tlv, struct buf *out);
+int p1_1984_report_name(void *ctx, const struct ber_tlv *tlv, struct buf *out);
+int p1_1984_eits(void *ctx, const struct ber_tlv *tlv, struct buf *out);
 /* The same for decoded ones; false: out of memory. */
 bool p1_1984_plain_eits(struct mts_eits *eits, struct arena *arena);
 /* Is there a set of extended types that has to go? */
 bool p1_1984_has_extended(const struct p1_editor *e, const struct mts_eits *eits);
-int p1_1984_content_type(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out);
-int p1_1984_content_length(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out);
+int p1_1984_content_type(void *ctx, const struct ber_tlv *tlv, struct buf *out);
+int p1_1984_content_length(void *ctx, const struct ber_tlv *tlv, struct buf *out);
 /* Appends what goes before a content of that length to make it an EXTERNAL of type oid. */
 void p1_1984_put_external(struct slice oid, uint64_t content_len, struct buf *out);
-int p1_1984_indicators(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out);
+int p1_1984_indicators(void *ctx, const struct ber_tlv *tlv, struct buf *out);
 int p1_1984_bilateral(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out);
-int p1_1984_reported_recipients(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out);
+int p1_1984_reported_recipients(void *ctx, const struct ber_tlv *tlv, struct buf *out);

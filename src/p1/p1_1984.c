@@ -7,8 +7,9 @@
 
 /* ---- O/R names (R9.3) ------------------------------------------------------------------------ */
 
-int p1_1984_name(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out)
+int p1_1984_name(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
+    struct p1_editor *e = ctx;
     struct or_name name;
     int error = or_name_decode(tlv, &e->arena, &name);
 
@@ -32,8 +33,9 @@ static void put_own_domain(const struct mts_gdi *own, struct or_address *address
 }
 
 /* A report goes out whatever its names lose. */
-int p1_1984_report_name(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out)
+int p1_1984_report_name(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
+    struct p1_editor *e = ctx;
     struct or_name name;
     int error = or_name_decode(tlv, &e->arena, &name);
 
@@ -62,7 +64,7 @@ static int built_in_of(struct slice oid)
 {
     const struct slice id_eit = SLICE_LIT("\x56\x03\x04");
 
-    if (oid.len != id_eit.len + 1 || !slice_eq(slice_sub(oid, 0, id_eit.len), id_eit))
+    if (oid.len != id_eit.len + 1 || !slice_starts_with(oid, id_eit))
         return -1;
     return oid.p[id_eit.len] < BUILT_IN_BITS ? oid.p[id_eit.len] : -1;
 }
@@ -91,8 +93,9 @@ bool p1_1984_plain_eits(struct mts_eits *eits, struct arena *arena)
     return mts_eits_set_built_in(eits, set, arena) == X4_OK;
 }
 
-int p1_1984_eits(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out)
+int p1_1984_eits(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
+    struct p1_editor *e = ctx;
     struct mts_eits eits;
     int error =
         ber_decode(&ber_type_encoded_information_types, tlv->raw, &e->arena, &eits, NULL, NULL);
@@ -105,12 +108,12 @@ int p1_1984_eits(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out
 }
 
 /* per-message-indicators: bits 0 to 3 */
-int p1_1984_indicators(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out)
+int p1_1984_indicators(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
     uint8_t octets[] = {4, 0};
     struct slice value = tlv->value;
 
-    (void)e;
+    (void)ctx;
     if (tlv->constructed || value.len < 2 || (value.len == 2 && (value.p[1] & 0x0f) == 0)) {
         buf_slice(out, tlv->raw);
         return out->error;
@@ -133,9 +136,9 @@ void p1_1984_put_external(struct slice oid, uint64_t content_len, struct buf *ou
     ber_put_header(out, BER_CONTEXT(1), false, (size_t)content_len);
 }
 
-int p1_1984_content_type(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out)
+int p1_1984_content_type(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
-    (void)e;
+    (void)ctx;
     (void)tlv;
     ber_put_integer(out, BER_APPLICATION(6), MTS_CONTENT_EXTERNAL);
     return out->error;
@@ -143,8 +146,9 @@ int p1_1984_content_type(struct p1_editor *e, const struct ber_tlv *tlv, struct 
 
 /* Of a probe: the message would be longer by what is put around its content. The sum ends at
  * ub-content-length; a length that was beyond it tells nothing and stays as it came. */
-int p1_1984_content_length(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out)
+int p1_1984_content_length(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
+    struct p1_editor *e = ctx;
     struct buf around;
     int64_t len;
     int error;
@@ -163,64 +167,49 @@ int p1_1984_content_length(struct p1_editor *e, const struct ber_tlv *tlv, struc
     return error;
 }
 
+static int keep_if_for_admd(void *ctx, const struct ber_tlv *tlv, struct buf *out)
+{
+    struct ber_tlv admd;
+
+    (void)ctx;
+    if (ber_find(tlv->value, BER_APPLICATION(2), &admd) == X4_OK)
+        buf_slice(out, tlv->raw);
+    return out->error;
+}
+
 /* Entries for private domains have no 1984 form. */
 int p1_1984_bilateral(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out)
 {
-    struct slice in = tlv->value;
-    struct buf contents;
-    int error = X4_OK;
-
-    (void)e;
-    buf_init(&contents, LIMIT_ENVELOPE);
-    while (in.len && !error) {
-        struct ber_tlv entry, admd;
-
-        error = ber_next(&in, &entry);
-        if (!error && ber_find(entry.value, BER_APPLICATION(2), &admd) == X4_OK)
-            buf_slice(&contents, entry.raw);
-    }
-    if (!error && contents.len > 0)
-        error = ber_put_edited(tlv, &contents, out);
-    buf_free(&contents);
-    return error;
+    return ber_edit_each(e, tlv, keep_if_for_admd, BER_DROP_EMPTY, out);
 }
 
 /* last-trace-information */
-static int edit_last_trace(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out)
+static int edit_last_trace(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
-    static const struct p1_edit_rule rules[] = {
+    static const struct ber_edit_rule rules[] = {
         {BER_APPLICATION(5), p1_1984_eits},
         {.tag = BER_TAG_NONE},
     };
 
-    return p1_edit_within(e, tlv, rules, out);
+    return ber_edit_within(ctx, tlv, rules, out);
 }
 
-int p1_1984_reported_recipients(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out)
+static int edit_reported_recipient(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
-    static const struct p1_edit_rule rules[] = {
+    static const struct ber_edit_rule rules[] = {
         {BER_CONTEXT(0), p1_1984_report_name},
         {BER_CONTEXT(3), edit_last_trace},
         {BER_CONTEXT(4), p1_1984_report_name},
         {BER_CONTEXT(6), NULL},
         {.tag = BER_TAG_NONE},
     };
-    struct slice in = tlv->value;
-    struct buf contents;
-    int error = X4_OK;
 
-    buf_init(&contents, LIMIT_ENVELOPE);
-    while (in.len && !error) {
-        struct ber_tlv recipient;
+    return ber_edit_within(ctx, tlv, rules, out);
+}
 
-        error = ber_next(&in, &recipient);
-        if (!error)
-            error = p1_edit_within(e, &recipient, rules, &contents);
-    }
-    if (!error)
-        error = ber_put_edited(tlv, &contents, out);
-    buf_free(&contents);
-    return error;
+int p1_1984_reported_recipients(void *ctx, const struct ber_tlv *tlv, struct buf *out)
+{
+    return ber_edit_each(ctx, tlv, edit_reported_recipient, BER_KEEP_EMPTY, out);
 }
 
 /* ---- can it be done? ------------------------------------------------------------------------- */

@@ -4,11 +4,11 @@
 #include "p1/edit.h"
 
 /* type [0] INTEGER or [3] OBJECT IDENTIFIER, the tag taken for explicit */
-static int put_explicit_type(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out)
+static int put_explicit_type(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
     struct buf inner;
 
-    (void)e;
+    (void)ctx;
     if (tlv->constructed) {
         buf_slice(out, tlv->raw);
         return out->error;
@@ -21,11 +21,11 @@ static int put_explicit_type(struct p1_editor *e, const struct ber_tlv *tlv, str
 }
 
 /* The reverse. What has not the form of an explicit tag stays as it came. */
-int p1_put_standard_type(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out)
+int p1_put_standard_type(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
     struct ber_tlv inner;
 
-    (void)e;
+    (void)ctx;
     if (tlv->constructed && ber_single(tlv->value, &inner) == X4_OK && !inner.constructed)
         ber_put_tlv(out, tlv->tag, false, inner.value);
     else
@@ -42,82 +42,53 @@ static bool is_critical(const struct ber_tlv *field, struct arena *arena)
             ber_bit(&ext.criticality, MTS_FOR_DELIVERY));
 }
 
-static int put_field(struct p1_editor *e, const struct ber_tlv *field, struct buf *out)
+static int put_field(void *ctx, const struct ber_tlv *field, struct buf *out)
 {
-    static const struct p1_edit_rule standard[] = {
+    struct p1_editor *e = ctx;
+    static const struct ber_edit_rule standard[] = {
         {BER_CONTEXT(0), p1_put_standard_type},
         {BER_CONTEXT(3), p1_put_standard_type},
         {.tag = BER_TAG_NONE},
     };
-    static const struct p1_edit_rule explicit[] = {
+    static const struct ber_edit_rule explicit[] = {
         {BER_CONTEXT(0), put_explicit_type},
         {BER_CONTEXT(3), put_explicit_type},
         {.tag = BER_TAG_NONE},
     };
 
     if (e->relay->extensions == P1_EXTENSIONS_EXPLICIT)
-        return p1_edit_within(e, field, explicit, out);
+        return ber_edit_within(e, field, explicit, out);
     if (e->relay->extensions == P1_EXTENSIONS_STANDARD)
-        return p1_edit_within(e, field, standard, out);
+        return ber_edit_within(e, field, standard, out);
     if (is_critical(field, &e->arena))
         buf_slice(out, field->raw);
     return out->error;
 }
 
-static int put_each(struct p1_editor *e, const struct ber_tlv *tlv, p1_edit edit, struct buf *out)
+static int put_fields(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
-    struct slice in = tlv->value;
-    int error = X4_OK;
-
-    while (in.len && !error) {
-        struct ber_tlv item;
-
-        error = ber_next(&in, &item);
-        if (!error)
-            error = edit(e, &item, out);
-    }
-    return error;
+    return ber_edit_each(ctx, tlv, put_field, BER_DROP_EMPTY, out);
 }
 
-static int put_fields(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out)
+static int put_recipient(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
-    struct buf fields;
-    int error;
-
-    buf_init(&fields, LIMIT_ENVELOPE);
-    error = put_each(e, tlv, put_field, &fields);
-    if (!error && fields.len > 0)
-        error = ber_put_edited(tlv, &fields, out);
-    buf_free(&fields);
-    return error;
-}
-
-static int put_recipient(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out)
-{
-    static const struct p1_edit_rule subject[] = {{BER_CONTEXT(3), put_fields},
-                                                  {.tag = BER_TAG_NONE}};
-    static const struct p1_edit_rule reported[] = {{BER_CONTEXT(6), put_fields},
+    struct p1_editor *e = ctx;
+    static const struct ber_edit_rule subject[] = {{BER_CONTEXT(3), put_fields},
                                                    {.tag = BER_TAG_NONE}};
+    static const struct ber_edit_rule reported[] = {{BER_CONTEXT(6), put_fields},
+                                                    {.tag = BER_TAG_NONE}};
 
-    return p1_edit_within(e, tlv, e->kind == MTS_REPORT ? reported : subject, out);
+    return ber_edit_within(e, tlv, e->kind == MTS_REPORT ? reported : subject, out);
 }
 
-static int put_recipients(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out)
+static int put_recipients(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
-    struct buf recipients;
-    int error;
-
-    buf_init(&recipients, LIMIT_ENVELOPE);
-    error = put_each(e, tlv, put_recipient, &recipients);
-    if (!error)
-        error = ber_put_edited(tlv, &recipients, out);
-    buf_free(&recipients);
-    return error;
+    return ber_edit_each(ctx, tlv, put_recipient, BER_KEEP_EMPTY, out);
 }
 
 int p1_fit_extensions(struct p1_editor *e, enum p1_set set, struct buf *members)
 {
-    static const struct p1_edit_rule rules[][3] = {
+    static const struct ber_edit_rule rules[][3] = {
         [P1_SET_ENVELOPE] = {{BER_CONTEXT(2), put_recipients},
                              {BER_CONTEXT(3), put_fields},
                              {.tag = BER_TAG_NONE}},
@@ -132,7 +103,7 @@ int p1_fit_extensions(struct p1_editor *e, enum p1_set set, struct buf *members)
     if (e->relay->extensions == P1_EXTENSIONS_ALL || e->relay->to_1984)
         return X4_OK;
     buf_init(&fitting, LIMIT_ENVELOPE);
-    error = p1_edit_members(e, buf_view(members), rules[set], &fitting);
+    error = ber_edit_members(e, buf_view(members), rules[set], &fitting);
     if (error) {
         buf_free(&fitting);
         return error;

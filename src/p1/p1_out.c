@@ -5,65 +5,17 @@
 
 #include "ber/strict.h"
 
-/* ---- walking --------------------------------------------------------------------------------- */
-
-int p1_edit_members(struct p1_editor *e, struct slice members, const struct p1_edit_rule *rules,
-                    struct buf *out)
-{
-    while (members.len) {
-        const struct p1_edit_rule *rule = rules;
-        struct ber_tlv tlv;
-        int error = ber_next(&members, &tlv);
-
-        if (error)
-            return error;
-        while (rule->tag != BER_TAG_NONE && rule->tag != tlv.tag)
-            rule++;
-        if (rule->tag == BER_TAG_NONE)
-            buf_slice(out, tlv.raw);
-        else if (rule->edit)
-            error = rule->edit(e, &tlv, out);
-        if (error)
-            return error;
-    }
-    return out->error;
-}
-
-int p1_edit_within(struct p1_editor *e, const struct ber_tlv *tlv, const struct p1_edit_rule *rules,
-                   struct buf *out)
-{
-    struct buf contents;
-    int error;
-
-    if (!tlv->constructed)
-        return X4_ESYNTAX;
-    buf_init(&contents, LIMIT_ENVELOPE);
-    error = p1_edit_members(e, tlv->value, rules, &contents);
-    if (!error)
-        error = ber_put_edited(tlv, &contents, out);
-    buf_free(&contents);
-    return error;
-}
-
 /* ---- recipients ------------------------------------------------------------------------------ */
 
 /* per-recipient-indicators with responsibility 0; 8 bits at least, whatever came (R1.2). */
-static int edit_not_responsible(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out)
+static int edit_not_responsible(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
+    struct p1_editor *e = ctx;
     struct ber_bits bits;
     uint8_t octets[1 + MTS_UB_BIT_OPTIONS / 8] = {0}; /* unused bits first: none */
     size_t len = 1;
-    struct slice own;
-    struct buf retagged;
-    int error;
+    const int error = ber_decode_member(&ber_type_bit_string, tlv, &e->arena, &bits);
 
-    buf_init(&retagged, tlv->raw.len + 16);
-    ber_put_tlv(&retagged, BER_T_BIT_STRING, tlv->constructed, tlv->value);
-    own = arena_dup(&e->arena, buf_view(&retagged));
-    buf_free(&retagged);
-    if (!slice_present(own))
-        return X4_ENOMEM;
-    error = ber_decode(&ber_type_bit_string, own, &e->arena, &bits, NULL, NULL);
     if (error)
         return error;
     if (!ber_bit(&bits, MTS_RESPONSIBILITY)) {
@@ -80,41 +32,34 @@ static int edit_not_responsible(struct p1_editor *e, const struct ber_tlv *tlv, 
     return out->error;
 }
 
-static const struct p1_edit_rule keep_rules_1984[] = {
+static const struct ber_edit_rule keep_rules_1984[] = {
     {BER_APPLICATION(0), p1_1984_name},
     {BER_CONTEXT(3), NULL},
     {.tag = BER_TAG_NONE},
 };
 
-/* The blind copy recipients that one copy names are for its own recipient. */
-static int edit_extensions_of_other(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out)
+static int drop_blind_copies(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
-    struct slice in = tlv->value;
-    struct buf contents;
-    int error = X4_OK;
-
-    (void)e;
-    buf_init(&contents, LIMIT_ENVELOPE);
-    while (in.len && !error) {
-        struct ber_tlv field;
-
-        error = ber_next(&in, &field);
-        if (!error && !p1_is_extension(&field, MTS_EXT_BLIND_COPY_RECIPIENTS))
-            buf_slice(&contents, field.raw);
-    }
-    if (!error && contents.len) /* never an empty SET, see p1_edit_extensions() */
-        error = ber_put_edited(tlv, &contents, out);
-    buf_free(&contents);
-    return error;
+    (void)ctx;
+    if (!p1_is_extension(tlv, MTS_EXT_BLIND_COPY_RECIPIENTS))
+        buf_slice(out, tlv->raw);
+    return out->error;
 }
 
-static const struct p1_edit_rule other_rules[] = {
+/* The blind copy recipients that one copy names are for its own recipient. */
+static int edit_extensions_of_other(void *ctx, const struct ber_tlv *tlv, struct buf *out)
+{
+    /* never an empty SET, see p1_edit_extensions() */
+    return ber_edit_each(ctx, tlv, drop_blind_copies, BER_DROP_EMPTY, out);
+}
+
+static const struct ber_edit_rule other_rules[] = {
     {BER_CONTEXT(1), edit_not_responsible},
     {BER_CONTEXT(3), edit_extensions_of_other},
     {.tag = BER_TAG_NONE},
 };
 /* A name that 1984 cannot have is no reason to fail where the recipient is another copy's. */
-static const struct p1_edit_rule other_rules_1984[] = {
+static const struct ber_edit_rule other_rules_1984[] = {
     {BER_APPLICATION(0), p1_1984_report_name},
     {BER_CONTEXT(1), edit_not_responsible},
     {BER_CONTEXT(3), NULL},
@@ -135,13 +80,13 @@ static int put_recipient(struct p1_editor *e, size_t index, const struct ber_tlv
         relay->recipients[e->recipients_found] == index) {
         e->recipients_found++;
         if (relay->to_1984)
-            return p1_edit_within(e, tlv, keep_rules_1984, out);
+            return ber_edit_within(e, tlv, keep_rules_1984, out);
         buf_slice(out, tlv->raw);
         return out->error;
     }
     if (relay->drop_others || is_malformed(relay->envelope, index))
         return X4_OK;
-    return p1_edit_within(e, tlv, relay->to_1984 ? other_rules_1984 : other_rules, out);
+    return ber_edit_within(e, tlv, relay->to_1984 ? other_rules_1984 : other_rules, out);
 }
 
 static int put_all_recipients(struct p1_editor *e, struct slice in, struct buf *out)
@@ -178,8 +123,9 @@ static int put_own_recipients(struct p1_editor *e, const struct ber_list *all, s
 }
 
 /* per-recipient-fields: this copy's group and the others (R2.12b) */
-static int edit_recipients(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out)
+static int edit_recipients(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
+    struct p1_editor *e = ctx;
     const struct p1_relay *relay = e->relay;
     struct buf contents;
     int error;
@@ -196,8 +142,10 @@ static int edit_recipients(struct p1_editor *e, const struct ber_tlv *tlv, struc
 
 /* ---- members of the envelopes ---------------------------------------------------------------- */
 
-static int edit_bilateral(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out)
+static int edit_bilateral(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
+    struct p1_editor *e = ctx;
+
     if (e->relay->strip_bilateral)
         return X4_OK;
     if (e->relay->to_1984)
@@ -206,15 +154,18 @@ static int edit_bilateral(struct p1_editor *e, const struct ber_tlv *tlv, struct
     return out->error;
 }
 
-static int edit_deferred(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out)
+static int edit_deferred(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
+    struct p1_editor *e = ctx;
+
     if (!e->relay->strip_deferred)
         buf_slice(out, tlv->raw);
     return out->error;
 }
 
-static int edit_content_type(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out)
+static int edit_content_type(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
+    struct p1_editor *e = ctx;
     int64_t type;
 
     if (e->relay->to_p2 && ber_integer_value(tlv->value, &type) == X4_OK && type == MTS_CONTENT_P22)
@@ -226,7 +177,7 @@ static int edit_content_type(struct p1_editor *e, const struct ber_tlv *tlv, str
     return out->error;
 }
 
-static const struct p1_edit_rule message_rules[] = {
+static const struct ber_edit_rule message_rules[] = {
     {BER_APPLICATION(6), edit_content_type},
     {BER_APPLICATION(9), p1_edit_trace},
     {BER_CONTEXT(0), edit_deferred},
@@ -235,7 +186,7 @@ static const struct p1_edit_rule message_rules[] = {
     {BER_CONTEXT(3), p1_edit_extensions},
     {.tag = BER_TAG_NONE},
 };
-static const struct p1_edit_rule message_rules_1984[] = {
+static const struct ber_edit_rule message_rules_1984[] = {
     {BER_APPLICATION(6), edit_content_type},
     {BER_T_OID, p1_1984_content_type},
     {BER_APPLICATION(0), p1_1984_name},
@@ -248,12 +199,12 @@ static const struct p1_edit_rule message_rules_1984[] = {
     {BER_CONTEXT(3), NULL},
     {.tag = BER_TAG_NONE},
 };
-static const struct p1_edit_rule probe_rules[] = {
+static const struct ber_edit_rule probe_rules[] = {
     {BER_APPLICATION(6), edit_content_type}, {BER_APPLICATION(9), p1_edit_trace},
     {BER_CONTEXT(1), edit_bilateral},        {BER_CONTEXT(2), edit_recipients},
     {BER_CONTEXT(3), p1_edit_extensions},    {.tag = BER_TAG_NONE},
 };
-static const struct p1_edit_rule probe_rules_1984[] = {
+static const struct ber_edit_rule probe_rules_1984[] = {
     {BER_APPLICATION(6), edit_content_type},
     {BER_T_OID, p1_1984_content_type},
     {BER_APPLICATION(0), p1_1984_name},
@@ -266,21 +217,21 @@ static const struct p1_edit_rule probe_rules_1984[] = {
     {BER_CONTEXT(3), NULL},
     {.tag = BER_TAG_NONE},
 };
-static const struct p1_edit_rule report_rules[] = {
+static const struct ber_edit_rule report_rules[] = {
     {BER_APPLICATION(9), p1_edit_trace},
     {BER_CONTEXT(1), p1_edit_extensions},
     {.tag = BER_TAG_NONE},
 };
-static const struct p1_edit_rule report_rules_1984[] = {
+static const struct ber_edit_rule report_rules_1984[] = {
     {BER_APPLICATION(0), p1_1984_report_name},
     {BER_APPLICATION(9), p1_edit_trace},
     {BER_CONTEXT(1), NULL},
     {.tag = BER_TAG_NONE},
 };
-static const struct p1_edit_rule report_content_rules[] = {{.tag = BER_TAG_NONE}};
+static const struct ber_edit_rule report_content_rules[] = {{.tag = BER_TAG_NONE}};
 /* 1984 has identifier, intermediate trace, content identifier, reported recipients, returned
  * content; downgrading drops the rest, never the report (R4.8). */
-static const struct p1_edit_rule report_content_rules_1984[] = {
+static const struct ber_edit_rule report_content_rules_1984[] = {
     {BER_APPLICATION(5), NULL},
     {BER_APPLICATION(6), NULL},
     {BER_APPLICATION(9), p1_1984_subject_trace},
@@ -293,7 +244,7 @@ static const struct p1_edit_rule report_content_rules_1984[] = {
 
 /* index: enum mts_kind, then 1984 or not */
 static const struct envelope_rules {
-    const struct p1_edit_rule *rules;
+    const struct ber_edit_rule *rules;
     uint32_t extensions; /* tag of the member */
 } envelope_rules[3][2] = {
     [MTS_MESSAGE] = {{message_rules, BER_CONTEXT(3)}, {message_rules_1984, BER_CONTEXT(3)}},
@@ -311,7 +262,7 @@ static int edit_envelope(struct p1_editor *e, struct slice members, struct buf *
 
     if (e->relay->to_1984 && ber_find(members, BER_T_OID, &type) == X4_OK)
         e->external = type.value;
-    error = p1_edit_members(e, members, r->rules, out);
+    error = ber_edit_members(e, members, r->rules, out);
     if (!error)
         error = p1_add_missing(e, r->extensions, out);
     if (!error)
@@ -416,7 +367,7 @@ static int put_report(struct p1_editor *e, struct slice value, uint64_t content_
     buf_init(&content, LIMIT_ENVELOPE);
     error = edit_envelope(e, envelope_set.value, &envelope);
     if (!error)
-        error = p1_edit_members(
+        error = ber_edit_members(
             e, content_set.value,
             e->relay->to_1984 ? report_content_rules_1984 : report_content_rules, &content);
     if (!error)

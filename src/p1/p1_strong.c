@@ -214,9 +214,8 @@ static const char *take_token(struct asymmetric *from, struct arena *arena, stru
     out->signature = from->signature.octets;
     out->as_sent = t->raw;
     buf_init(&der, LIMIT_CN_USER_DATA);
-    if (put_der(t, &der) == X4_OK)
-        out->der = arena_dup(arena, buf_view(&der));
-    buf_free(&der);
+    buf_fail(&der, put_der(t, &der));
+    out->der = arena_keep(arena, &der);
     return slice_present(out->der) ? NULL : "the token is too long";
 }
 

@@ -29,8 +29,9 @@ static int plain_1984(struct p1_editor *e, struct mts_trace_element *t)
 }
 
 /* Elements of others are copied as they came. */
-static int put_received(struct p1_editor *e, const struct ber_tlv *element, struct buf *out)
+static int put_received(void *ctx, const struct ber_tlv *element, struct buf *out)
 {
+    struct p1_editor *e = ctx;
     struct mts_trace_element t;
     int error;
 
@@ -97,8 +98,9 @@ static int put_trace(struct p1_editor *e, struct slice in, struct buf *out)
     return count >= MTS_UB_TRANSFERS ? X4_EBOUNDS : put_own(e, out);
 }
 
-int p1_edit_trace(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out)
+int p1_edit_trace(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
+    struct p1_editor *e = ctx;
     struct buf contents;
     int error;
 
@@ -112,24 +114,9 @@ int p1_edit_trace(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *ou
 }
 
 /* The trace of a report's subject tells where that has been; nothing of ours is added. */
-int p1_1984_subject_trace(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out)
+int p1_1984_subject_trace(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
-    struct slice in = tlv->value;
-    struct buf contents;
-    int error = X4_OK;
-
-    buf_init(&contents, LIMIT_ENVELOPE);
-    while (in.len && !error) {
-        struct ber_tlv element;
-
-        error = ber_next(&in, &element);
-        if (!error)
-            error = put_received(e, &element, &contents);
-    }
-    if (!error)
-        error = ber_put_edited(tlv, &contents, out);
-    buf_free(&contents);
-    return error;
+    return ber_edit_each(ctx, tlv, put_received, BER_KEEP_EMPTY, out);
 }
 
 /* ---- internal (InternalTraceInformation, extension 38) --------------------------------------- */
@@ -196,8 +183,9 @@ static int put_internal_trace(struct p1_editor *e, struct slice in, struct buf *
 
 /* The value member of the extension: [2] { SEQUENCE OF element }. An empty list is put as nothing.
  */
-static int edit_internal_value(struct p1_editor *e, const struct ber_tlv *value, struct buf *out)
+static int edit_internal_value(void *ctx, const struct ber_tlv *value, struct buf *out)
 {
+    struct p1_editor *e = ctx;
     struct ber_tlv list;
     struct buf elements;
     struct buf whole;
@@ -219,8 +207,10 @@ static int edit_internal_value(struct p1_editor *e, const struct ber_tlv *value,
 
 /* Within the domain the field is as much ours as the last MTA's. With PP's explicit tag at its type
  * the next MTA would take us for PP. */
-static int edit_internal_type(struct p1_editor *e, const struct ber_tlv *type, struct buf *out)
+static int edit_internal_type(void *ctx, const struct ber_tlv *type, struct buf *out)
 {
+    struct p1_editor *e = ctx;
+
     if (e->relay->internal == P1_INTERNAL_ALL && !e->relay->first_edition)
         return p1_put_standard_type(e, type, out);
     buf_slice(out, type->raw);
@@ -230,7 +220,7 @@ static int edit_internal_type(struct p1_editor *e, const struct ber_tlv *type, s
 /* The extension field: its criticality stays as it came. */
 static int edit_internal(struct p1_editor *e, const struct ber_tlv *field, struct buf *out)
 {
-    static const struct p1_edit_rule rules[] = {
+    static const struct ber_edit_rule rules[] = {
         {BER_CONTEXT(0), edit_internal_type},
         {BER_CONTEXT(2), edit_internal_value},
         {.tag = BER_TAG_NONE},
@@ -243,7 +233,7 @@ static int edit_internal(struct p1_editor *e, const struct ber_tlv *field, struc
     if (e->relay->internal == P1_INTERNAL_NONE)
         return X4_OK;
     buf_init(&contents, LIMIT_ENVELOPE);
-    error = p1_edit_members(e, field->value, rules, &contents);
+    error = ber_edit_members(e, field->value, rules, &contents);
     if (!error && ber_find(buf_view(&contents), BER_CONTEXT(2), &value) == X4_OK)
         error = ber_put_edited(field, &contents, out);
     buf_free(&contents);
@@ -301,8 +291,9 @@ static int put_extensions(struct p1_editor *e, struct slice in, struct buf *out)
     return error ? error : out->error;
 }
 
-int p1_edit_extensions(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out)
+int p1_edit_extensions(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
+    struct p1_editor *e = ctx;
     struct buf contents;
     int error;
 

@@ -85,12 +85,11 @@ static int take_match(void *context, const struct route_row *row)
         return X4_OK;
     if (m->count == m->room) {
         size_t room = m->room ? 2 * m->room : 8;
-        const struct route_row **rows = arena_array(m->q->arena, room, sizeof(*rows));
+        const struct route_row **rows =
+            arena_grow(m->q->arena, m->rows, m->count, room, sizeof(*rows));
 
         if (!rows)
             return X4_ENOMEM;
-        if (m->count)
-            memcpy(rows, m->rows, m->count * sizeof(*rows));
         m->rows = rows;
         m->room = room;
     }

@@ -116,11 +116,7 @@ void checksum_append(struct buf *sums, uint64_t sum)
 
 uint64_t checksum_at(struct slice sums, uint64_t i)
 {
-    uint64_t sum = 0;
-
     if (i >= sums.len / CHECKSUM_OCTETS)
         return CHECKSUM_UNKNOWN;
-    for (size_t k = 0; k < CHECKSUM_OCTETS; k++)
-        sum = sum << 8 | sums.p[i * CHECKSUM_OCTETS + k];
-    return sum;
+    return slice_big_endian(slice_sub(sums, i * CHECKSUM_OCTETS, CHECKSUM_OCTETS));
 }

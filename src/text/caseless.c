@@ -37,8 +37,8 @@ void caseless_put(struct slice text, struct buf *out)
         folded = u8_casefold(valid.p, valid.len, NULL, UNINORM_NFC, room, &len);
     if (folded)
         buf_append(out, folded, len);
-    else if (!out->error)
-        out->error = X4_ENOMEM;
+    else
+        buf_fail(out, X4_ENOMEM);
     if (folded != room)
         free(folded);
     buf_free(&valid);
@@ -46,14 +46,11 @@ void caseless_put(struct slice text, struct buf *out)
 
 struct slice caseless_copy(struct slice text, struct arena *arena)
 {
-    struct slice copy;
     struct buf folded;
 
     if (!text.len)
         return SLICE_LIT("");
     buf_init(&folded, SIZE_MAX / 2); /* it grows by a small factor at most */
     caseless_put(text, &folded);
-    copy = folded.error ? SLICE_NONE : arena_dup(arena, buf_view(&folded));
-    buf_free(&folded);
-    return copy;
+    return arena_keep(arena, &folded);
 }

@@ -23,7 +23,7 @@ struct slice text_decode(struct slice in, struct buf *room)
 {
     const struct slice front = slice_sub(in, 0, 2);
 
-    if (slice_eq(slice_sub(in, 0, 3), SLICE_LIT("\xef\xbb\xbf")))
+    if (slice_starts_with(in, SLICE_LIT("\xef\xbb\xbf")))
         return slice_from(in, 3);
     if (!slice_eq(front, SLICE_LIT("\xff\xfe")) && !slice_eq(front, SLICE_LIT("\xfe\xff")) &&
         !has_zeros_at(in, 0) && !has_zeros_at(in, 1))

@@ -3,6 +3,8 @@
 #include "text/decoding.h"
 #include "text/graphic_sets.h"
 
+#include <assert.h>
+
 enum { IR_IA5 = 2, IR_T61_LEFT = 102 };
 
 /* ---- beginning ------------------------------------------------------------------------------- */
@@ -186,6 +188,7 @@ static size_t sure_part(struct slice in, bool more)
 
 static void hold(struct text_position *at, struct slice rest)
 {
+    assert(rest.len <= sizeof(at->held));
     at->held_len = (uint8_t)rest.len;
     if (rest.len)
         memcpy(at->held, rest.p, rest.len);

@@ -4,8 +4,7 @@
 
 #include "text/code_tables.h"
 #include "text/decoder.h"
-
-enum { ESC = 0x1b, SHIFT_OUT = 0x0e, SHIFT_IN = 0x0f };
+#include "text/iso2022.h"
 
 /* How octets are grouped into characters. Those before ISO 2022 have no state. */
 enum scheme {

@@ -5,8 +5,10 @@
 
 #include "base/ascii.h"
 #include "base/error.h"
+#include "text/iso2022.h"
 #include "text/substitutes.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <unictype.h>
 #include <uninorm.h>
@@ -19,7 +21,7 @@ enum {
     NORMAL_GROWTH = 3
 };
 
-static const uint8_t SWITCHES[] = {0x1b, 0x0e, 0x0f};
+static const uint8_t SWITCHES[] = {ESC, SHIFT_OUT, SHIFT_IN};
 
 /* ---- normal form ----------------------------------------------------------------------------- */
 
@@ -47,8 +49,8 @@ static void put_normal(struct slice valid, struct buf *out)
 
     if (normal)
         buf_append(out, normal, len);
-    else if (!out->error)
-        out->error = X4_ENOMEM;
+    else
+        buf_fail(out, X4_ENOMEM);
     if (normal != room)
         free(normal);
 }
@@ -258,8 +260,7 @@ static struct spelling_cost write_text(struct spelling_rules rules, struct slice
     }
     while (utf8.len)
         put_next(&w, &utf8);
-    if (!out->error)
-        out->error = normal.error;
+    buf_fail(out, normal.error);
     buf_free(&normal);
     return w.cost;
 }
@@ -344,6 +345,7 @@ static struct slice next_block(struct speller *s, struct slice utf8, bool more, 
     buf_slice(joined, utf8);
     text = buf_view(joined);
     rest = slice_from(text, more ? settled_part(text) : text.len);
+    assert(rest.len <= sizeof(s->held));
     s->held_len = (uint8_t)rest.len;
     memcpy(s->held, rest.p, rest.len);
     return slice_sub(text, 0, text.len - rest.len);
@@ -360,8 +362,7 @@ void speller_feed(struct speller *s, struct slice utf8, bool more, struct buf *o
         struct buf joined;
 
         (void)write_text(rules, next_block(s, utf8, more, &joined), SIZE_MAX, out);
-        if (!out->error)
-            out->error = joined.error;
+        buf_fail(out, joined.error);
         buf_free(&joined);
     }
     for (size_t i = 0; s->in_iso_2022 && start < out->len && i < sizeof(SWITCHES); i++) {

@@ -126,11 +126,6 @@ void evidence_gather(struct text_evidence *seen, struct slice in, bool more)
 
 /* ---- the first octets ------------------------------------------------------------------------ */
 
-static bool begins(struct slice in, struct slice with)
-{
-    return slice_eq(slice_sub(in, 0, with.len), with);
-}
-
 static bool is_wide(uint8_t encoding)
 {
     return encoding >= ENCODING_UTF16 && encoding <= ENCODING_UTF32_BE;
@@ -152,7 +147,7 @@ static size_t byte_order_mark(const struct text_decoder *d, struct slice in, uin
     };
 
     for (size_t i = 0; i < sizeof(marks) / sizeof(marks[0]); i++) {
-        if (marks[i].counts && begins(in, marks[i].octets)) {
+        if (marks[i].counts && slice_starts_with(in, marks[i].octets)) {
             *encoding = marks[i].encoding;
             return marks[i].octets.len;
         }

@@ -6,6 +6,7 @@
 #include "base/units.h"
 #include "mts/time.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 const char *tls_reason(void)
@@ -54,6 +55,7 @@ void tls_bundle_free(struct tls_bundle **bundle)
     struct tls_bundle *b = *bundle;
 
     *bundle = NULL;
+    assert(!b || b->references > 0);
     if (!b || --b->references > 0)
         return;
     sk_X509_pop_free(b->certificates, X509_free);

@@ -43,14 +43,9 @@ __attribute__((format(printf, 3, 4))) static bool refuse(struct ua_form *f, cons
     return false;
 }
 
-static const char *text_of(const json_t *object, const char *name)
-{
-    return json_string_value(json_object_get(object, name));
-}
-
 static bool is_probe(const struct ua_form *f)
 {
-    return json_is_true(json_object_get(f->json, "probe"));
+    return x4_json_flag(f->json, "probe");
 }
 
 /* Unknown members are errors, or a misspelt bcc would silently get no copy. */
@@ -109,7 +104,7 @@ static bool read_people(struct ua_form *f, const char *field, struct ipm_person 
 
 static struct slice quoted_subject(struct ua_form *f, const json_t *replied)
 {
-    const struct slice digits = slice_str(text_of(replied, "subject-octets"));
+    const struct slice digits = slice_str(x4_json_text(replied, "subject-octets"));
     struct base64_reader reader = {0, 0};
 
     if (!digits.len || digits.len > sizeof(f->quoted_subject))
@@ -126,8 +121,9 @@ static bool read_heading(struct ua_form *f)
     *m = (struct ipm_message){
         .this_ipm = {.address = f->originator, .local = f->identifier},
         .originator = &f->from,
-        .in_reply_to = {.address = text_of(replied, "address"), .local = text_of(replied, "local")},
-        .subject = text_of(f->json, "subject"),
+        .in_reply_to = {.address = x4_json_text(replied, "address"),
+                        .local = x4_json_text(replied, "local")},
+        .subject = x4_json_text(f->json, "subject"),
         .quoted_subject = quoted_subject(f, replied),
         .importance = IPM_IMPORTANCE_NORMAL,
         .parts = f->parts,
@@ -147,7 +143,7 @@ static bool read_heading(struct ua_form *f)
 static bool read_body(struct ua_form *f)
 {
     const json_t *files = json_object_get(f->json, "attachments");
-    const struct slice text = slice_str(text_of(f->json, "text"));
+    const struct slice text = slice_str(x4_json_text(f->json, "text"));
     struct ipm_new_part *part = f->parts;
     struct slice rest = f->octets;
 
@@ -236,7 +232,7 @@ const struct ipm_person *ua_form_blind(const struct ua_form *f, size_t copy)
 
 static json_t *envelope_of(const struct ua_form *f, const struct ipm_person *blind)
 {
-    const char *report = text_of(f->json, "report");
+    const char *report = x4_json_text(f->json, "report");
     json_t *recipients = json_array();
 
     if (!report)
@@ -248,7 +244,7 @@ static json_t *envelope_of(const struct ua_form *f, const struct ipm_person *bli
     for (size_t i = 0; !blind && i < f->message.cc.count; i++)
         json_array_append_new(recipients, ua_recipient(f->cc[i].address, report));
     return json_pack("{s:s, s:o, s:s*, s:O*}", "originator", f->originator, "recipients",
-                     recipients, "priority", text_of(f->json, "priority"), "deferred-until-ms",
+                     recipients, "priority", x4_json_text(f->json, "priority"), "deferred-until-ms",
                      json_object_get(f->json, "deferred-until-ms"));
 }
 

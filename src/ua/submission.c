@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ua/submission.h"
 
-#include "base/ascii.h"
 #include "base/error.h"
 #include "base/json.h"
 #include "ipm/open/interchange.h"
 #include "ipm/open/open.h"
 #include "ipm/write/write.h"
+#include "oraddr/charset.h"
 #include "text/ascii_text.h"
+#include "text/iso2022.h"
 #include "text/utf8.h"
 #include "ua/text.h"
 
@@ -34,11 +35,7 @@ void ua_new_identifier(char text[UA_IDENTIFIER_MAX + 1])
 
 bool ua_is_identifier(const char *text)
 {
-    size_t len = 0;
-
-    while (text[len] && ascii_is_printablestring((uint8_t)text[len]))
-        len++;
-    return !text[len] && len <= UA_IDENTIFIER_MAX;
+    return or_text_is_printable(slice_str(text)) && strlen(text) <= UA_IDENTIFIER_MAX;
 }
 
 bool ua_subject_fits(const char *subject)
@@ -76,8 +73,9 @@ struct ipm_new_part ua_text_part(struct slice utf8, enum ua_text_origin origin)
     if (origin == UA_TYPED && named != CHARSET_NONE)
         part.sets |= 1u << named;
     /* General text would take ESC, SO and SI for its own. */
-    if (!text_is_ascii(utf8) && (memchr(utf8.p, 0x1b, utf8.len) || memchr(utf8.p, 0x0e, utf8.len) ||
-                                 memchr(utf8.p, 0x0f, utf8.len)))
+    if (!text_is_ascii(utf8) &&
+        (memchr(utf8.p, ESC, utf8.len) || memchr(utf8.p, SHIFT_OUT, utf8.len) ||
+         memchr(utf8.p, SHIFT_IN, utf8.len)))
         return (struct ipm_new_part){
             .kind = IPM_PART_FILE, .data = utf8, .name = "interchange.edi"};
     return part;

@@ -91,15 +91,6 @@ bool conf_dn_has_shape(const char *dn, const char *shape)
     return !*dn && !*shape;
 }
 
-static struct slice trim(struct slice s)
-{
-    while (s.len > 0 && s.p[0] == ' ')
-        s = slice_from(s, 1);
-    while (s.len > 0 && s.p[s.len - 1] == ' ')
-        s.len--;
-    return s;
-}
-
 static bool has_control(struct slice s)
 {
     for (size_t i = 0; i < s.len; i++)
@@ -113,8 +104,8 @@ static bool put_step(const struct conf_spot *spot, struct slice step, struct buf
 {
     const uint8_t *equals = step.len ? memchr(step.p, '=', step.len) : NULL;
     size_t name_len = equals ? (size_t)(equals - step.p) : 0;
-    struct slice name = trim(slice_sub(step, 0, name_len));
-    struct slice value = equals ? trim(slice_from(step, name_len + 1)) : SLICE_NONE;
+    struct slice name = slice_trim(slice_sub(step, 0, name_len), " ");
+    struct slice value = equals ? slice_trim(slice_from(step, name_len + 1), " ") : SLICE_NONE;
     static const char *const names[] = {"o", "ou", "cn"};
 
     for (size_t i = 0; equals && i < sizeof(names) / sizeof(names[0]); i++) {

@@ -10,11 +10,6 @@
 
 #include <stdlib.h>
 
-static const char *text_of(const json_t *object, const char *key)
-{
-    return json_string_value(json_object_get(object, key));
-}
-
 static int first_of(struct conf_errors *errors, struct why *why)
 {
     char text[CONF_ERROR_TEXT];
@@ -44,11 +39,11 @@ static int make_directory(const struct conf_document *document, struct directory
 static bool take_object(const struct gateway *g, json_t *extract, const char *dn, json_t *object)
 {
     const struct slice name = slice_str(conf_str(&g->node, "mta-name"));
-    const struct slice class_ = slice_str(text_of(object, "class"));
+    const struct slice class_ = slice_str(x4_json_text(object, "class"));
     json_t *objects = json_object_get(json_object_get(extract, "document"), "objects");
 
     if (slice_eq(class_, SLICE_LIT("connector")))
-        return !p1_name_equal(slice_str(text_of(object, "remote-mta-name")), name, false) ||
+        return !p1_name_equal(slice_str(x4_json_text(object, "remote-mta-name")), name, false) ||
                json_object_set_new(extract, "connector", json_string(dn)) == 0;
     if (slice_eq(class_, SLICE_LIT("site")))
         return json_object_set_new(objects, dn,
@@ -145,7 +140,7 @@ int settings_make(const struct settings_type *type, json_t *extract, struct sett
 
     if (!s)
         return why_no_memory(why);
-    *s = (struct settings){1, type, json_incref(extract), text_of(extract, "connector")};
+    *s = (struct settings){1, type, json_incref(extract), x4_json_text(extract, "connector")};
     s->text = json_dumps(extract, JSON_COMPACT);
     conf_errors_init(&errors, NULL);
     if (!s->text || digest_of(slice_str(s->text), &s->version))

@@ -37,7 +37,6 @@ int ipm_file_to_bilateral(struct ipm_conversion *c, const struct ipm_located *x)
 int ipm_bilateral_to_file(struct ipm_conversion *c, const struct ipm_located *x)
 {
     struct ipm_file_attributes attributes = {.object_size = {.which = 2}};
-    struct ipm_file_parameters p = {.contents_type = {.which = 1}, .file_attributes = &attributes};
     struct ipm_pieces file;
     struct ipm_nest nest = {.out = c->out};
     int error;
@@ -46,11 +45,10 @@ int ipm_bilateral_to_file(struct ipm_conversion *c, const struct ipm_located *x)
         return ipm_cannot(c->result, IPM_NO_ATTACHMENT_TAKEN);
     ipm_pieces_init(&file, &c->out->source, c->arena);
     error = ipm_gather_external(&c->elements, &x->data, BER_T_OCTET_STRING, &file);
-    p.contents_type.document_type.name = ipm_oid_unstructured_binary;
     attributes.object_size.octets = (int64_t)file.len;
     if (error)
         return error;
-    ipm_nest_file(&nest, &p);
+    ipm_nest_file(&nest, (struct ipm_file_parameters){.file_attributes = &attributes});
     ipm_pieces_append(c->out, &file);
     c->result->types.file = c->result->extended = true;
     return ipm_nest_close(&nest);

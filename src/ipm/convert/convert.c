@@ -5,6 +5,8 @@
 #include "base/limits.h"
 #include "ipm/convert/to_1984.h"
 
+#include <assert.h>
+
 static int put_unchanged(struct ipm_conversion *c, const struct ipm_element *element)
 {
     ipm_pieces_run(c->out, element->at, element->end - element->at);
@@ -107,6 +109,7 @@ static int leave(struct ipm_conversion *c)
     const struct ipm_level *level = &c->level[--c->depth];
     const struct ipm_element all = {.end = c->out->source.len};
 
+    assert(!c->text && !c->interchange);
     if (!c->target.to_1984 && c->adapted == level->adapted_before) {
         ipm_pieces_undo(c->out, level->opened_part);
         return put_unchanged(c, c->depth ? &c->level[c->depth - 1].part : &all);

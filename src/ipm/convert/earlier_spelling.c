@@ -16,24 +16,15 @@ static void read_literally(struct slice in, enum charset upper, struct buf *out)
 /* Frees utf8. */
 static int keep_text(struct buf *utf8, struct arena *arena, struct slice *out)
 {
-    *out = utf8->error ? SLICE_NONE : arena_dup(arena, buf_view(utf8));
-    buf_free(utf8);
+    *out = arena_keep(arena, utf8);
     return slice_present(*out) ? X4_OK : X4_ENOMEM;
-}
-
-/* What an EXTERNAL holds, if that can be a TLV. */
-static struct slice held_by(const struct ber_external *external)
-{
-    if (external->encoding.which == 1)
-        return external->encoding.single;
-    return external->encoding.which == 2 ? external->encoding.octets : SLICE_NONE;
 }
 
 static int find_octets(const struct ber_external *data, struct arena *arena, struct slice *out)
 {
     struct ber_tlv tlv;
 
-    if (ber_single(held_by(data), &tlv) == X4_OK && tlv.tag == BER_T_GENERAL)
+    if (ber_single(ipm_external_octets(data), &tlv) == X4_OK && tlv.tag == BER_T_GENERAL)
         return ber_string_value(&tlv, arena, out);
     if (data->encoding.which == 1)
         return X4_ESYNTAX;
@@ -46,9 +37,10 @@ static int find_upper_half(const struct ber_external *parameters, struct arena *
                            enum charset *out)
 {
     struct ber_list sets = {NULL, 0};
-    const int error = parameters ? ber_decode(&ipm_type_general_text_parameters,
-                                              held_by(parameters), arena, &sets, NULL, NULL)
-                                 : X4_OK;
+    const int error = parameters
+                          ? ber_decode(&ipm_type_general_text_parameters,
+                                       ipm_external_octets(parameters), arena, &sets, NULL, NULL)
+                          : X4_OK;
 
     *out = CHARSET_ASCII;
     for (size_t i = 0; !error && i < sets.count; i++) {

@@ -4,6 +4,7 @@
 #include "ipm/convert/to_1984.h"
 
 #include "base/limits.h"
+#include "ber/edit.h"
 #include "ipm/open/part.h"
 #include "oraddr/to_1984.h"
 #include "text/decoder.h"
@@ -16,76 +17,15 @@ enum {
     NAMES_MAX = 32,   /* relative names of a directory name that are shown */
 };
 
-/* Appends what becomes of a member; nothing: it is left out. */
-typedef int (*edit_fn)(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out);
-struct rule {
-    uint32_t tag;
-    edit_fn edit;
-};
-#define END_OF_RULES                                                                               \
-    {                                                                                              \
-        .tag = BER_TAG_NONE                                                                        \
-    }
-
-static int edit_members(struct ipm_edit *e, struct slice members, const struct rule *rules,
-                        struct buf *out)
+static int edit_each(void *ctx, const struct ber_tlv *list, ber_edit edit, struct buf *out)
 {
-    while (members.len) {
-        const struct rule *rule = rules;
-        struct ber_tlv tlv;
-        int error = ber_next(&members, &tlv);
-
-        if (error)
-            return error;
-        while (rule->tag != BER_TAG_NONE && rule->tag != tlv.tag)
-            rule++;
-        if (rule->tag == BER_TAG_NONE)
-            buf_slice(out, tlv.raw);
-        else
-            error = rule->edit(e, &tlv, out);
-        if (error)
-            return error;
-    }
-    return out->error;
+    return list->constructed ? ber_edit_each(ctx, list, edit, BER_KEEP_EMPTY, out) : X4_ESYNTAX;
 }
 
-static int edit_within(struct ipm_edit *e, const struct ber_tlv *tlv, const struct rule *rules,
-                       struct buf *out)
+static int drop(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
-    struct buf contents;
-    int error;
+    struct ipm_edit *e = ctx;
 
-    buf_init(&contents, LIMIT_ENVELOPE);
-    error = tlv->constructed ? edit_members(e, tlv->value, rules, &contents) : X4_ESYNTAX;
-    if (!error)
-        error = ber_put_edited(tlv, &contents, out);
-    buf_free(&contents);
-    return error;
-}
-
-/* Each item of a SEQUENCE OF. */
-static int edit_each(struct ipm_edit *e, const struct ber_tlv *tlv, edit_fn edit, struct buf *out)
-{
-    struct slice in = tlv->value;
-    struct buf contents;
-    int error = tlv->constructed ? X4_OK : X4_ESYNTAX;
-
-    buf_init(&contents, LIMIT_ENVELOPE);
-    while (in.len && !error) {
-        struct ber_tlv item;
-
-        error = ber_next(&in, &item);
-        if (!error)
-            error = edit(e, &item, &contents);
-    }
-    if (!error)
-        error = ber_put_edited(tlv, &contents, out);
-    buf_free(&contents);
-    return error;
-}
-
-static int drop(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)
-{
     (void)out;
     if (tlv->value.len)
         e->lost = true;
@@ -95,8 +35,9 @@ static int drop(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)
 /* ---- names ----------------------------------------------------------------------------------- */
 
 /* An O/R name that is optional where it stands: without a 1984 form it is left out. */
-static int edit_name(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)
+static int edit_name(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
+    struct ipm_edit *e = ctx;
     struct or_name name;
     int error = or_name_decode(tlv, e->arena, &name);
     const bool readable = error == X4_OK;
@@ -117,7 +58,7 @@ static int edit_name(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *
 /* The value of a relative distinguished name, as T.61. */
 static struct slice relative_name(struct ipm_edit *e, const struct ber_tlv *set)
 {
-    struct slice in = set->value, text, t61;
+    struct slice in = set->value, text;
     struct ber_tlv pair, value;
     struct buf b;
 
@@ -130,9 +71,7 @@ static struct slice relative_name(struct ipm_edit *e, const struct ber_tlv *set)
                    : SLICE_NONE;
     buf_init(&b, FREE_FORM_MAX + 1);
     charset_from_utf8(text, CHARSET_T61, FREE_FORM_MAX, &b);
-    t61 = arena_dup(e->arena, buf_view(&b));
-    buf_free(&b);
-    return t61;
+    return arena_keep(e->arena, &b);
 }
 
 /* Appends " (Ann Miller, Sales, GB)", as far as there is room: RFC 1615 4.4. */
@@ -180,12 +119,14 @@ static int put_free_form(struct ipm_edit *e, const struct ber_tlv *descriptor, s
     return error;
 }
 
-static const struct rule descriptor_rules[] = {{BER_APPLICATION(0), edit_name}, END_OF_RULES};
-static const struct rule named_descriptor_rules[] = {
-    {BER_APPLICATION(0), edit_name}, {BER_CONTEXT(0), drop}, END_OF_RULES};
+static const struct ber_edit_rule descriptor_rules[] = {{BER_APPLICATION(0), edit_name},
+                                                        {.tag = BER_TAG_NONE}};
+static const struct ber_edit_rule named_descriptor_rules[] = {
+    {BER_APPLICATION(0), edit_name}, {BER_CONTEXT(0), drop}, {.tag = BER_TAG_NONE}};
 
-static int edit_descriptor(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)
+static int edit_descriptor(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
+    struct ipm_edit *e = ctx;
     const bool lost = e->lost;
     struct ber_tlv formal;
     struct or_name name;
@@ -196,9 +137,9 @@ static int edit_descriptor(struct ipm_edit *e, const struct ber_tlv *tlv, struct
         return error;
     if (ber_find(tlv->value, BER_APPLICATION(0), &formal) ||
         or_name_decode(&formal, e->arena, &name) || !slice_present(name.directory_name))
-        return edit_within(e, tlv, descriptor_rules, out);
+        return ber_edit_within(e, tlv, descriptor_rules, out);
     buf_init(&members, LIMIT_ENVELOPE);
-    error = edit_members(e, tlv->value, named_descriptor_rules, &members);
+    error = ber_edit_members(e, tlv->value, named_descriptor_rules, &members);
     e->lost = lost; /* it stands in the text now */
     if (!error)
         error = put_free_form(e, tlv, name.directory_name, &members);
@@ -208,32 +149,32 @@ static int edit_descriptor(struct ipm_edit *e, const struct ber_tlv *tlv, struct
     return error ? error : out->error;
 }
 
-static int edit_descriptors(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)
+static int edit_descriptors(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
-    return edit_each(e, tlv, edit_descriptor, out);
+    return edit_each(ctx, tlv, edit_descriptor, out);
 }
 
-static int edit_recipient(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)
+static int edit_recipient(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
-    static const struct rule rules[] = {
-        {BER_CONTEXT(0), edit_descriptor}, {BER_CONTEXT(3), drop}, END_OF_RULES};
+    static const struct ber_edit_rule rules[] = {
+        {BER_CONTEXT(0), edit_descriptor}, {BER_CONTEXT(3), drop}, {.tag = BER_TAG_NONE}};
 
-    return edit_within(e, tlv, rules, out);
+    return ber_edit_within(ctx, tlv, rules, out);
 }
 
-static int edit_recipients(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)
+static int edit_recipients(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
-    return edit_each(e, tlv, edit_recipient, out);
+    return edit_each(ctx, tlv, edit_recipient, out);
 }
 
-static int edit_identifier(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)
+static int edit_identifier(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
-    return edit_within(e, tlv, descriptor_rules, out);
+    return ber_edit_within(ctx, tlv, descriptor_rules, out);
 }
 
-static int edit_identifiers(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)
+static int edit_identifiers(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
-    return edit_each(e, tlv, edit_identifier, out);
+    return edit_each(ctx, tlv, edit_identifier, out);
 }
 
 /* ---- heading --------------------------------------------------------------------------------- */
@@ -286,28 +227,26 @@ static bool has_subject(struct slice fields)
  * is too long for a heading. A gateway makes the subject of it again. */
 static void take_subject(struct ipm_edit *e, struct slice value)
 {
-    struct or_universal_string wide;
-    struct buf utf8, spelt;
+    struct slice utf8 = SLICE_NONE;
+    struct buf spelt;
 
-    if (!e->fields || has_subject(buf_view(e->fields)) ||
-        ber_decode(&ipm_type_extended_subject, value, e->arena, &wide, NULL, NULL))
+    if (!e->fields || has_subject(buf_view(e->fields)))
         return;
-    buf_init(&utf8, wide.encoding.value.len * 2 + 8);
+    /* A malformed subject stays absent, and so loses nothing below. */
+    if (ipm_extended_subject(value, e->arena, &utf8) == X4_ENOMEM)
+        buf_fail(e->fields, X4_ENOMEM);
     buf_init(&spelt, IPM_SUBJECT_MAX);
-    charset_wide_to_utf8(wide.encoding.value, wide.encoding.which == 1 ? 2 : 4, &utf8);
-    if (spelling_write(buf_view(&utf8), CHARSET_T61, IPM_SUBJECT_MAX, &spelt).lost) {
+    if (spelling_write(utf8, CHARSET_T61, IPM_SUBJECT_MAX, &spelt).lost) {
         buf_text(e->fields, "Comments: The heading lacks characters of the subject. This field has "
                             "all:\r\nSubject:");
-        put_encoded_words(buf_view(&utf8), e->fields);
+        put_encoded_words(utf8, e->fields);
     }
-    if (!e->fields->error)
-        e->fields->error = utf8.error;
-    buf_free(&utf8);
     buf_free(&spelt);
 }
 
-static int drop_extensions(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)
+static int drop_extensions(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
+    struct ipm_edit *e = ctx;
     struct slice in = tlv->value, subject = SLICE_NONE;
 
     (void)out;
@@ -332,17 +271,18 @@ static int drop_extensions(struct ipm_edit *e, const struct ber_tlv *tlv, struct
     return X4_OK;
 }
 
-static int edit_tlv(struct ipm_edit *e, struct slice in, const struct rule *rules, struct buf *out)
+static int edit_tlv(struct ipm_edit *e, struct slice in, const struct ber_edit_rule *rules,
+                    struct buf *out)
 {
     struct ber_tlv tlv;
     int error = ber_single(in, &tlv);
 
-    return error ? error : edit_within(e, &tlv, rules, out);
+    return error ? error : ber_edit_within(e, &tlv, rules, out);
 }
 
 int ipm_heading_to_1984(struct ipm_edit *e, struct slice heading, struct buf *out)
 {
-    static const struct rule rules[] = {
+    static const struct ber_edit_rule rules[] = {
         {BER_APPLICATION(11), edit_identifier}, /* this-IPM */
         {BER_CONTEXT(0), edit_descriptor},      /* originator */
         {BER_CONTEXT(1), edit_descriptors},     /* authorizing-users */
@@ -354,7 +294,7 @@ int ipm_heading_to_1984(struct ipm_edit *e, struct slice heading, struct buf *ou
         {BER_CONTEXT(7), edit_identifiers},
         {BER_CONTEXT(11), edit_descriptors}, /* reply-recipients */
         {BER_CONTEXT(15), drop_extensions},
-        END_OF_RULES,
+        {.tag = BER_TAG_NONE},
     };
 
     return edit_tlv(e, heading, rules, out);
@@ -362,30 +302,31 @@ int ipm_heading_to_1984(struct ipm_edit *e, struct slice heading, struct buf *ou
 
 /* ---- forwarded messages ---------------------------------------------------------------------- */
 
-static int edit_names(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)
+static int edit_names(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
-    return edit_each(e, tlv, edit_name, out);
+    return edit_each(ctx, tlv, edit_name, out);
 }
 
 /* built-in [0] stands where 1984 has its ContentType. */
-static int edit_content_type(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)
+static int edit_content_type(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
     int64_t type;
     int error = ber_integer_value(tlv->value, &type);
 
-    (void)e;
+    (void)ctx;
     if (!error)
         ber_put_integer(out, BER_APPLICATION(6), type == IPM_CONTENT_P22 ? IPM_CONTENT_P2 : type);
     return error ? error : out->error;
 }
 
 /* The set of extended types is empty here, and 1984 has no such member. */
-static int edit_information_types(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)
+static int edit_information_types(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
-    static const struct rule rules[] = {{BER_CONTEXT(4), drop}, END_OF_RULES};
+    struct ipm_edit *e = ctx;
+    static const struct ber_edit_rule rules[] = {{BER_CONTEXT(4), drop}, {.tag = BER_TAG_NONE}};
 
     if (!e->first_edition)
-        return edit_within(e, tlv, rules, out);
+        return ber_edit_within(e, tlv, rules, out);
     buf_slice(out, tlv->raw);
     return out->error;
 }
@@ -401,9 +342,10 @@ static bool is_expressible(struct ipm_edit *e, const struct ipm_delivery_fields 
            !(f->converted_eits && f->converted_eits->extended.count);
 }
 
-static int edit_delivery_envelope(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)
+static int edit_delivery_envelope(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
-    static const struct rule rules[] = {
+    struct ipm_edit *e = ctx;
+    static const struct ber_edit_rule rules[] = {
         {BER_CONTEXT(0), edit_content_type},
         {BER_APPLICATION(0), edit_name}, /* originator */
         {BER_CONTEXT(3), edit_names},    /* other recipients */
@@ -413,76 +355,70 @@ static int edit_delivery_envelope(struct ipm_edit *e, const struct ber_tlv *tlv,
         {BER_CONTEXT(6), edit_information_types},
         {BER_CONTEXT(8), drop}, /* content identifier, extensions */
         {BER_CONTEXT(9), drop},
-        END_OF_RULES,
+        {.tag = BER_TAG_NONE},
     };
     struct ipm_delivery_fields fields;
-    struct buf own;
-    int error;
+    const int error = ber_decode_member(&ipm_type_delivery_fields, tlv, e->arena, &fields);
 
-    buf_init(&own, LIMIT_ENVELOPE);
-    ber_put_tlv(&own, ipm_type_delivery_fields.tag, tlv->constructed, tlv->value);
-    error = own.error ? own.error
-                      : ber_decode(&ipm_type_delivery_fields, buf_view(&own), e->arena, &fields,
-                                   NULL, NULL);
-    if (error != X4_ENOMEM)
-        error = !error && is_expressible(e, &fields) ? edit_within(e, tlv, rules, out)
-                                                     : drop(e, tlv, out);
-    buf_free(&own);
-    return error;
+    if (error == X4_ENOMEM)
+        return error;
+    return !error && is_expressible(e, &fields) ? ber_edit_within(e, tlv, rules, out)
+                                                : drop(e, tlv, out);
 }
 
 int ipm_forwarding_to_1984(struct ipm_edit *e, struct slice parameters, struct buf *out)
 {
-    static const struct rule rules[] = {{BER_CONTEXT(1), edit_delivery_envelope}, END_OF_RULES};
+    static const struct ber_edit_rule rules[] = {{BER_CONTEXT(1), edit_delivery_envelope},
+                                                 {.tag = BER_TAG_NONE}};
 
     return edit_tlv(e, parameters, rules, out);
 }
 
 /* ---- notifications --------------------------------------------------------------------------- */
 
-static int no_1984_form(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)
+static int no_1984_form(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
-    (void)e;
+    (void)ctx;
     (void)tlv;
     (void)out;
     return X4_EUNSUPP;
 }
 
 /* The message that comes back with it is one of 1988, and its sender has it. */
-static int edit_non_receipt(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)
+static int edit_non_receipt(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
-    static const struct rule rules[] = {
-        {BER_CONTEXT(3), drop}, {BER_CONTEXT(4), drop}, END_OF_RULES};
+    static const struct ber_edit_rule rules[] = {
+        {BER_CONTEXT(3), drop}, {BER_CONTEXT(4), drop}, {.tag = BER_TAG_NONE}};
 
-    return edit_within(e, tlv, rules, out);
+    return ber_edit_within(ctx, tlv, rules, out);
 }
 
-static int edit_receipt(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)
+static int edit_receipt(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
-    static const struct rule rules[] = {{BER_CONTEXT(3), drop}, END_OF_RULES};
+    static const struct ber_edit_rule rules[] = {{BER_CONTEXT(3), drop}, {.tag = BER_TAG_NONE}};
 
-    return edit_within(e, tlv, rules, out);
+    return ber_edit_within(ctx, tlv, rules, out);
 }
 
-static int edit_choice(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)
+static int edit_choice(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
-    static const struct rule rules[] = {{BER_CONTEXT(0), edit_non_receipt},
-                                        {BER_CONTEXT(1), edit_receipt},
-                                        {BER_CONTEXT(2), no_1984_form},
-                                        END_OF_RULES};
+    static const struct ber_edit_rule rules[] = {{BER_CONTEXT(0), edit_non_receipt},
+                                                 {BER_CONTEXT(1), edit_receipt},
+                                                 {BER_CONTEXT(2), no_1984_form},
+                                                 {.tag = BER_TAG_NONE}};
 
-    return edit_within(e, tlv, rules, out);
+    return ber_edit_within(ctx, tlv, rules, out);
 }
 
 int ipm_notification_to_1984(struct ipm_edit *e, struct slice notification, struct buf *out)
 {
-    static const struct rule rules[] = {
+    static const struct ber_edit_rule rules[] = {
         {BER_APPLICATION(11), edit_identifier}, /* subject-ipm */
         {BER_CONTEXT(0), edit_choice},
         {BER_CONTEXT(1), edit_descriptor}, /* ipn-originator, ipm-intended-recipient */
         {BER_CONTEXT(2), edit_descriptor},
         {BER_CONTEXT(3), drop}, /* notification-extensions */
-        END_OF_RULES,
+        {.tag = BER_TAG_NONE},
     };
 
     return edit_tlv(e, notification, rules, out);

@@ -2,13 +2,15 @@
 /* What a target takes, and the encoded information types before and after a conversion. */
 #include "ipm/convert/internal.h"
 
+#include "mts/amend.h"
+
 /* id-eit-file-transfer; id-cs-eit-authority, which a registration follows */
 #define FILE_TRANSFER SLICE_LIT("\x56\x01\x0c\x00")
 #define CHARACTER_SET SLICE_LIT("\x28\xce\x25\x07\x01\x00")
 /* Marks the conversion by a mail gateway (RFC 2156 5.1.5); no body part has this type. */
 #define MIXER SLICE_LIT("\x2b\x06\x01\x07\x01\x03\x05")
 
-enum { BUILT_IN_BITS = 16, REGISTRATION_MAX = 32767, ENCODED_MAX = 1024 };
+enum { BUILT_IN_BITS = 16, REGISTRATION_MAX = 32767 };
 
 /* ---- targets --------------------------------------------------------------------------------- */
 
@@ -95,7 +97,6 @@ struct slice ipm_types_encode(const struct ipm_types *types, bool of_1984, struc
     struct slice oids[IPM_TYPES_SETS + 1], out = SLICE_NONE;
     struct mts_eits eits = {.built_in = {.octets = slice_make(bits, sizeof(bits))}};
     size_t count = 0;
-    struct buf tlv;
 
     for (unsigned n = 0; n < BUILT_IN_BITS; n++) {
         if (built_in & 1u << n)
@@ -111,10 +112,8 @@ struct slice ipm_types_encode(const struct ipm_types *types, bool of_1984, struc
         oids[count++] = FILE_TRANSFER;
     if (count && !hidden)
         eits.extended = (struct ber_list){oids, count};
-    buf_init(&tlv, ENCODED_MAX);
-    if (ber_encode(&ber_type_encoded_information_types, &eits, &tlv, NULL) == X4_OK)
-        out = arena_dup(arena, buf_view(&tlv));
-    buf_free(&tlv);
+    (void)mts_encode(&ber_type_encoded_information_types, &eits, arena,
+                     &out); /* else it is absent */
     return out;
 }
 
@@ -153,7 +152,7 @@ static int64_t registration_of(struct slice oid)
     const struct slice prefix = CHARACTER_SET;
     int64_t number = 0;
 
-    if (oid.len > prefix.len + 3 || !slice_eq(slice_sub(oid, 0, prefix.len), prefix))
+    if (oid.len > prefix.len + 3 || !slice_starts_with(oid, prefix))
         return 0;
     for (size_t i = prefix.len; i < oid.len; i++)
         number = number << 7 | (oid.p[i] & 0x7f);

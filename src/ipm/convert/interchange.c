@@ -6,6 +6,7 @@
 
 #include "ipm/open/interchange.h"
 #include "ipm/source/filter.h"
+#include "text/iso2022.h"
 
 struct survey {
     bool beyond_ascii, has_switch;
@@ -29,7 +30,6 @@ struct ipm_repacking {
 
 static size_t survey_block(void *state, struct slice in, bool more, struct buf *out)
 {
-    enum { SHIFT_OUT = 0x0e, SHIFT_IN = 0x0f, ESC = 0x1b };
     struct survey *s = state;
 
     (void)more;
@@ -62,11 +62,9 @@ static int open_attachment(struct ipm_conversion *c, uint64_t len, struct ipm_ne
     struct slice name = SLICE_LIT("interchange.edi");
     struct ipm_file_attributes attributes = {.pathname = {.which = 1, .names = {&name, 1}},
                                              .object_size = {.which = 2, .octets = (int64_t)len}};
-    struct ipm_file_parameters p = {.contents_type = {.which = 1}, .file_attributes = &attributes};
 
-    p.contents_type.document_type.name = ipm_oid_unstructured_binary;
     if (ipm_may_make(&c->target, IPM_AS_FILE)) {
-        ipm_nest_file(nest, &p);
+        ipm_nest_file(nest, (struct ipm_file_parameters){.file_attributes = &attributes});
         c->result->types.file = c->result->extended = true;
     } else if (ipm_may_make(&c->target, IPM_AS_BILATERAL)) {
         ipm_nest_open(nest, BER_CONTEXT(14), false);
@@ -153,13 +151,8 @@ int ipm_interchange_step(struct ipm_conversion *c)
 static int join_pages(struct ipm_conversion *c, const struct ipm_located *x,
                       struct ipm_repacking *r)
 {
-    struct ipm_pieces octets;
-    int error;
+    const int error = ipm_text_octets(&c->elements, x, false, &r->octets);
 
-    ipm_pieces_init(&octets, &c->out->source, c->arena);
-    error = ipm_gather_text(&c->elements, *x, false, &octets);
-    if (!error)
-        error = ipm_pieces_source(&octets, &r->octets);
     return error ? error : ipm_interchange_head(&r->octets, &r->head);
 }
 

@@ -5,12 +5,6 @@
 
 #include <assert.h>
 
-static void keep_error(struct ipm_nest *nest, int error)
-{
-    if (!nest->out->error)
-        nest->out->error = error;
-}
-
 void ipm_nest_open(struct ipm_nest *nest, uint32_t tag, bool constructed)
 {
     assert(nest->count < sizeof(nest->tlv) / sizeof(nest->tlv[0]));
@@ -35,7 +29,7 @@ void ipm_nest_value(struct ipm_nest *nest, const struct ber_type *type, const vo
     struct buf tlv;
 
     buf_init(&tlv, LIMIT_ENVELOPE);
-    keep_error(nest, ber_encode(type, value, &tlv, NULL));
+    ipm_pieces_fail(nest->out, ber_encode(type, value, &tlv, NULL));
     ipm_pieces_put(nest->out, buf_view(&tlv));
     buf_free(&tlv);
 }
@@ -68,7 +62,8 @@ void ipm_nest_extended(struct ipm_nest *nest, enum ipm_extended type, const void
     struct buf tlv;
 
     buf_init(&tlv, LIMIT_ENVELOPE);
-    keep_error(nest, ber_encode(ipm_extended_parameters_type(type), parameters, &tlv, NULL));
+    ipm_pieces_fail(nest->out,
+                    ber_encode(ipm_extended_parameters_type(type), parameters, &tlv, NULL));
     ipm_nest_any(nest, ipm_extended_oid(type, false), ipm_extended_oid(type, true), buf_view(&tlv));
     buf_free(&tlv);
 }
@@ -85,7 +80,7 @@ static void open_general_text(struct ipm_nest *nest, enum charset set)
     buf_init(&escapes, 16);
     buf_text(&escapes, "\x1b(B");
     charset_put_designation(set, &escapes);
-    keep_error(nest, escapes.error);
+    ipm_pieces_fail(nest->out, escapes.error);
     ipm_pieces_put(nest->out, buf_view(&escapes));
     buf_free(&escapes);
 }
@@ -105,9 +100,11 @@ void ipm_nest_text(struct ipm_nest *nest, struct ipm_text_form form)
     ipm_nest_open(nest, teletex ? BER_T_TELETEX : BER_T_IA5, false);
 }
 
-void ipm_nest_file(struct ipm_nest *nest, const struct ipm_file_parameters *parameters)
+void ipm_nest_file(struct ipm_nest *nest, struct ipm_file_parameters parameters)
 {
-    ipm_nest_extended(nest, IPM_EXT_FILE_TRANSFER, parameters);
+    parameters.contents_type.which = 1;
+    parameters.contents_type.document_type.name = ipm_oid_unstructured_binary;
+    ipm_nest_extended(nest, IPM_EXT_FILE_TRANSFER, &parameters);
     ipm_nest_open(nest, BER_T_SEQUENCE, true);
     open_external(nest, BER_T_EXTERNAL, ipm_oid_binary_syntax);
     ipm_nest_open(nest, BER_CONTEXT(1), false);

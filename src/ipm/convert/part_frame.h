@@ -32,6 +32,6 @@ void ipm_nest_any(struct ipm_nest *nest, struct slice oid, struct slice paramete
 void ipm_nest_extended(struct ipm_nest *nest, enum ipm_extended type, const void *parameters);
 /* Up to the first character, and to the first octet. */
 void ipm_nest_text(struct ipm_nest *nest, struct ipm_text_form form);
-void ipm_nest_file(struct ipm_nest *nest, const struct ipm_file_parameters *parameters);
+void ipm_nest_file(struct ipm_nest *nest, struct ipm_file_parameters parameters);
 /* Returns the error of the pieces. */
 int ipm_nest_close(struct ipm_nest *nest);

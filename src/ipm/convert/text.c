@@ -41,8 +41,7 @@ static size_t recode(void *state, struct slice in, bool more, struct buf *out)
     buf_init(&utf8, out->max);
     text_decoder_feed(&r->from, in, more, &utf8);
     speller_feed(&r->to, buf_view(&utf8), more, out);
-    if (!out->error)
-        out->error = utf8.error;
+    buf_fail(out, utf8.error);
     buf_free(&utf8);
     return in.len;
 }
@@ -137,15 +136,8 @@ int ipm_text_step(struct ipm_conversion *c)
 
 /* ---- the old body part ----------------------------------------------------------------------- */
 
-/* False: it names a set that is not converted. */
-static bool choose_decoder(const struct ipm_target *target, enum ipm_extended type,
-                           const struct ber_list *sets, struct text_decoder *out)
+static bool converts_all(const struct ipm_target *target, const struct ber_list *sets)
 {
-    if (type != IPM_EXT_GENERAL_TEXT) {
-        *out = text_decoder_for_set(type == IPM_EXT_TELETEX ? CHARSET_T61 : CHARSET_IA5, NULL);
-        return true;
-    }
-    *out = text_decoder_for_registrations(sets->items, sets->count, NULL);
     for (size_t i = 0; i < sets->count; i++) {
         if (!ipm_converts_set(target, *BER_ITEM(*sets, int64_t, i)))
             return false;
@@ -157,25 +149,20 @@ int ipm_text_begin(struct ipm_conversion *c, const struct ipm_located *x,
                    const struct ber_list *sets)
 {
     struct ipm_recoding *t = arena_alloc(c->arena, sizeof(*t));
-    struct ipm_pieces octets;
-    bool is_converted;
     int error;
 
     if (!c->census)
         c->census = arena_alloc(c->arena, sizeof(*c->census));
     if (!t || !c->census)
         return X4_ENOMEM;
-    is_converted = choose_decoder(&c->target, x->type, sets, &t->recoder.from);
-    ipm_pieces_init(&octets, &c->out->source, c->arena);
-    error = ipm_gather_text(&c->elements, *x, true, &octets);
-    if (!error)
-        error = ipm_pieces_source(&octets, &t->octets);
+    t->recoder.from = ipm_text_decoder(x->type, sets);
+    error = ipm_text_octets(&c->elements, x, true, &t->octets);
     if (!error)
         error = c->target.first_edition ? X4_ENOTFOUND
                                         : ipm_interchange_begin(c, x, &t->octets, &t->recoder.from);
     if (error != X4_ENOTFOUND)
         return error;
-    if (!is_converted)
+    if (!converts_all(&c->target, sets))
         return ipm_cannot(c->result, IPM_UNKNOWN_SET);
     if (c->target.first_edition)
         text_decoder_take_literally(&t->recoder.from);

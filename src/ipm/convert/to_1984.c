@@ -2,6 +2,7 @@
 /* Extended body parts for systems of 1984, see to_1984.h. */
 #include "ipm/convert/internal.h"
 
+#include "base/ascii.h"
 #include "base/limits.h"
 #include "ipm/open/interchange.h"
 #include "text/ascii_text.h"
@@ -50,44 +51,34 @@ uint32_t ipm_basic_tag(enum ipm_extended type)
 
 /* ---- texts in the manner of MIME (RFC 1496 3.2) ---------------------------------------------- */
 
-struct ia5_text {
-    size_t part, string;
-};
-
-static struct ia5_text open_text(struct ipm_conversion *c)
+static struct ipm_nest open_text(struct ipm_conversion *c)
 {
-    struct ia5_text t = {.part = ipm_pieces_open(c->out)};
+    const struct ipm_text_form form = {IPM_AS_IA5, CHARSET_ASCII};
+    struct ipm_nest nest = {.out = c->out};
 
-    ipm_pieces_put(c->out, SLICE_LIT("\x31\x00")); /* parameters: the repertoire is IA5 */
-    t.string = ipm_pieces_open(c->out);
-    return t;
-}
-
-static void close_text(struct ipm_conversion *c, struct ia5_text t)
-{
-    ipm_pieces_close(c->out, t.string, BER_T_IA5, false);
-    ipm_pieces_close(c->out, t.part, BER_CONTEXT(0), true);
-    c->result->types.built_in |= 1u << MTS_EIT_IA5_TEXT;
+    ipm_nest_text(&nest, form);
+    ipm_types_add_text(&c->result->types, form);
+    return nest;
 }
 
 static void put_text(struct ipm_conversion *c, struct slice text)
 {
-    const struct ia5_text t = open_text(c);
+    struct ipm_nest nest = open_text(c);
 
     ipm_pieces_put(c->out, text);
-    close_text(c, t);
+    ipm_nest_close(&nest);
 }
 
 /* type: the Content-type, with its parameters */
 static int put_base64(struct ipm_conversion *c, struct slice type, uint64_t from, uint64_t len)
 {
-    const struct ia5_text t = open_text(c);
+    struct ipm_nest nest = open_text(c);
 
     ipm_pieces_put(c->out, SLICE_LIT("MIME-version: 1.0\r\nContent-type: "));
     ipm_pieces_put(c->out, type);
     ipm_pieces_put(c->out, SLICE_LIT("\r\nContent-transfer-encoding: base64\r\n\r\n"));
     ipm_pieces_base64(c->out, from, len);
-    close_text(c, t);
+    ipm_nest_close(&nest);
     c->result->converted = c->result->lost = true;
     return c->out->error;
 }
@@ -264,8 +255,7 @@ static void put_file_name(struct slice name, struct buf *out)
     for (size_t i = 0; i < name.len; i++) {
         const uint8_t c = name.p[i];
 
-        if (!plain && !((c >= '0' && c <= '9') || (c >= 'A' && c <= 'Z') ||
-                        (c >= 'a' && c <= 'z') || c == '.' || c == '-' || c == '_'))
+        if (!plain && !(ascii_is_digit(c) || ascii_is_alpha(c) || c == '.' || c == '-' || c == '_'))
             buf_printf(out, "%%%02X", c);
         else
             buf_u8(out, c < ' ' || c == '"' || c == '\\' ? '_' : c);
@@ -350,9 +340,9 @@ int ipm_extended_to_1984(struct ipm_conversion *c, const struct ipm_located *x)
 /* RFC 2156 appendix B */
 void ipm_fields_to_1984(struct ipm_conversion *c, struct slice fields)
 {
-    const struct ia5_text t = open_text(c);
+    struct ipm_nest nest = open_text(c);
 
     ipm_pieces_put(c->out, SLICE_LIT("RFC-822-Headers:\r\n"));
     ipm_pieces_put(c->out, fields);
-    close_text(c, t);
+    ipm_nest_close(&nest);
 }

@@ -37,28 +37,17 @@ int ipm_as_content(struct ipm_elements *e, const struct ipm_element *inner, uint
 
 /* ---- the kinds ------------------------------------------------------------------------------- */
 
-static int gather_text(struct ipm_elements *e, const struct ipm_located *x, bool paged,
-                       struct ipm_source *out)
-{
-    struct ipm_pieces octets;
-    int error;
-
-    ipm_pieces_init(&octets, e->source, e->arena);
-    error = ipm_gather_text(e, *x, paged, &octets);
-    return error ? error : ipm_pieces_source(&octets, out);
-}
-
 static int open_text(struct ipm_elements *e, const struct ipm_located *x,
                      struct ipm_opened_part *out)
 {
     struct ipm_interchange_head head = {.is_one = false};
-    int error = gather_text(e, x, true, &out->undecoded);
+    int error = ipm_text_octets(e, x, true, &out->undecoded);
 
     out->about.kind = IPM_PART_TEXT;
     if (!error && x->type == IPM_EXT_TELETEX)
         error = ipm_interchange_head(&out->undecoded, &head);
     if (!error && head.is_one) /* a page may end in the midst of a segment */
-        error = gather_text(e, x, false, &out->undecoded);
+        error = ipm_text_octets(e, x, false, &out->undecoded);
     return error ? error : ipm_open_text(out, e->arena);
 }
 

@@ -70,3 +70,17 @@ int ipm_extensions_read(const struct ber_list *list, struct arena *arena,
     }
     return others ? X4_OK : X4_ENOMEM;
 }
+
+int ipm_extended_subject(struct slice value, struct arena *arena, struct slice *out)
+{
+    struct or_universal_string wide;
+    struct buf text;
+    const int error = ber_decode(&ipm_type_extended_subject, value, arena, &wide, NULL, NULL);
+
+    if (error)
+        return error;
+    buf_init(&text, wide.encoding.value.len * 2 + 8);
+    charset_wide_to_utf8(wide.encoding.value, wide.encoding.which == OR_TWO_OCTETS ? 2 : 4, &text);
+    *out = arena_keep(arena, &text);
+    return slice_present(*out) ? X4_OK : X4_ENOMEM;
+}

@@ -3,13 +3,9 @@
 
 #include "base/ascii.h"
 #include "base/error.h"
+#include "text/iso2022.h"
 
-enum {
-    SHIFT_OUT = 0x0e,
-    SHIFT_IN = 0x0f,
-    ESC = 0x1b,
-    HEAD = 256, /* enough for designations, empty lines, UNA and the beginning of UNB */
-};
+enum { HEAD = 256 }; /* enough for designations, empty lines, UNA and the beginning of UNB */
 
 /* ---- the beginning --------------------------------------------------------------------------- */
 

@@ -4,40 +4,23 @@
 #include "base/limits.h"
 #include "ber/walk.h"
 
-/* Any error but X4_ENOMEM: it is no extended-subject that can be read. */
-static int read_extended_subject(const struct ipm_extension *e, struct arena *arena,
-                                 const char **out)
-{
-    struct or_universal_string wide;
-    struct buf text;
-    int error;
-
-    if (!slice_eq(e->type, ipm_oid_extended_subject) || !slice_present(e->value))
-        return X4_ENOTFOUND;
-    error = ber_decode(&ipm_type_extended_subject, e->value, arena, &wide, NULL, NULL);
-    if (error)
-        return error;
-    buf_init(&text, wide.encoding.value.len * 2 + 8);
-    charset_wide_to_utf8(wide.encoding.value, wide.encoding.which == 1 ? 2 : 4, &text);
-    *out = text.error ? NULL : ipm_string(buf_view(&text), arena);
-    buf_free(&text);
-    return *out ? X4_OK : X4_ENOMEM;
-}
-
 static int read_subject(const struct ipm_heading *heading, struct arena *arena, const char **out)
 {
-    struct slice text;
+    struct slice text = SLICE_NONE;
 
-    for (size_t i = 0; i < heading->extensions.count; i++) {
-        const int error = read_extended_subject(
-            BER_ITEM(heading->extensions, struct ipm_extension, i), arena, out);
+    for (size_t i = 0; i < heading->extensions.count && !slice_present(text); i++) {
+        const struct ipm_extension *e = BER_ITEM(heading->extensions, struct ipm_extension, i);
 
-        if (!error || error == X4_ENOMEM)
-            return error;
+        if (slice_eq(e->type, ipm_oid_extended_subject) && slice_present(e->value) &&
+            ipm_extended_subject(e->value, arena, &text) == X4_ENOMEM)
+            return X4_ENOMEM;
     }
-    text = ipm_text(heading->subject, CHARSET_T61, arena);
+    if (!slice_present(text) && !slice_present(heading->subject))
+        return X4_OK;
+    if (!slice_present(text))
+        text = ipm_text(heading->subject, CHARSET_T61, arena);
     *out = slice_present(text) ? ipm_string(text, arena) : NULL;
-    return *out || !slice_present(heading->subject) ? X4_OK : X4_ENOMEM;
+    return *out ? X4_OK : X4_ENOMEM;
 }
 
 static int open_heading(struct slice tlv, struct arena *arena, struct ipm_opened *out)

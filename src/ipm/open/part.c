@@ -10,27 +10,22 @@ enum { OID_TEXT = 256, TEXT_GROWTH = 3 /* octets of UTF-8 for one octet of any o
 
 struct slice ipm_text(struct slice in, enum charset upper, struct arena *arena)
 {
-    struct slice out = SLICE_NONE;
     struct buf text;
 
     if (!slice_present(in))
-        return out;
+        return SLICE_NONE;
     buf_init(&text, in.len * TEXT_GROWTH + 1);
     charset_to_utf8(in, upper, &text);
-    if (!text.error)
-        out = arena_dup(arena, buf_view(&text));
-    buf_free(&text);
-    return out;
+    return arena_keep(arena, &text);
 }
 
 struct slice ipm_joined(const struct ber_list *strings, char separator, struct arena *arena)
 {
-    struct slice out = SLICE_NONE;
     struct buf text;
     size_t max = 1;
 
     if (!strings->items)
-        return out;
+        return SLICE_NONE;
     for (size_t i = 0; i < strings->count; i++)
         max += BER_ITEM(*strings, struct slice, i)->len * TEXT_GROWTH + 1;
     buf_init(&text, max);
@@ -39,10 +34,7 @@ struct slice ipm_joined(const struct ber_list *strings, char separator, struct a
             buf_u8(&text, (uint8_t)separator);
         charset_to_utf8(*BER_ITEM(*strings, struct slice, i), CHARSET_8859_1, &text);
     }
-    if (!text.error)
-        out = arena_dup(arena, buf_view(&text));
-    buf_free(&text);
-    return out;
+    return arena_keep(arena, &text);
 }
 
 const char *ipm_string(struct slice in, struct arena *arena)
@@ -137,4 +129,11 @@ int ipm_file_describe(const struct ipm_file_parameters *p, struct arena *arena,
     if (p->compression)
         out->problem = "the file is compressed";
     return error ? error : read_content_id(&p->related_stored_file, arena, out);
+}
+
+struct slice ipm_external_octets(const struct ber_external *external)
+{
+    if (external->encoding.which == 1)
+        return external->encoding.single;
+    return external->encoding.which == 2 ? external->encoding.octets : SLICE_NONE;
 }

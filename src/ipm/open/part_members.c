@@ -158,7 +158,8 @@ static int gather_strings(struct ipm_elements *e, const struct ipm_element *stri
     return error == X4_ENOTFOUND ? to->error : error;
 }
 
-int ipm_gather_text(struct ipm_elements *e, struct ipm_located x, bool paged, struct ipm_pieces *to)
+static int gather_text(struct ipm_elements *e, struct ipm_located x, bool paged,
+                       struct ipm_pieces *to)
 {
     const int error = x.part.tag == BER_CONTEXT(15)
                           ? X4_OK
@@ -170,6 +171,17 @@ int ipm_gather_text(struct ipm_elements *e, struct ipm_located x, bool paged, st
         return gather_strings(e, &x.data.value, x.part.tag == BER_CONTEXT(13), paged, to);
     return ipm_gather_external(e, &x.data, x.type == IPM_EXT_IA5_TEXT ? BER_T_IA5 : BER_T_GENERAL,
                                to);
+}
+
+int ipm_text_octets(struct ipm_elements *e, const struct ipm_located *x, bool paged,
+                    struct ipm_source *out)
+{
+    struct ipm_pieces octets;
+    int error;
+
+    ipm_pieces_init(&octets, e->source, e->arena);
+    error = gather_text(e, *x, paged, &octets);
+    return error ? error : ipm_pieces_source(&octets, out);
 }
 
 bool ipm_file_is(const struct ipm_file_parameters *p, struct slice document_type)

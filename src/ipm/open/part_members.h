@@ -40,8 +40,8 @@ int ipm_gather(struct ipm_elements *e, const struct ipm_element *string, struct 
 int ipm_gather_external(struct ipm_elements *e, const struct ipm_external *external, uint32_t tag,
                         struct ipm_pieces *to);
 /* The octets of any kind of text, if paged with a form feed between the pages of teletex, */
-int ipm_gather_text(struct ipm_elements *e, struct ipm_located x, bool paged,
-                    struct ipm_pieces *to);
+int ipm_text_octets(struct ipm_elements *e, const struct ipm_located *x, bool paged,
+                    struct ipm_source *out);
 /* and those of a file; X4_EUNSUPP: it has data elements that are neither octets nor lines. */
 int ipm_gather_file(struct ipm_elements *e, const struct ipm_located *x,
                     const struct ipm_file_parameters *p, struct ipm_pieces *to);

@@ -4,23 +4,11 @@
 
 #include "ipm/source/filter.h"
 
-static int choose_decoder(const struct ipm_opened_part *part, struct arena *arena,
-                          struct text_decoder *out)
+struct text_decoder ipm_text_decoder(enum ipm_extended type, const struct ber_list *sets)
 {
-    struct ber_list sets;
-    int error;
-
-    if (part->type != IPM_EXT_GENERAL_TEXT) {
-        *out =
-            text_decoder_for_set(part->type == IPM_EXT_TELETEX ? CHARSET_T61 : CHARSET_IA5, NULL);
-        return X4_OK;
-    }
-    error =
-        ber_decode(&ipm_type_general_text_parameters, part->parameters, arena, &sets, NULL, NULL);
-    if (error) /* its escape sequences may still tell */
-        sets = (struct ber_list){NULL, 0};
-    *out = text_decoder_for_registrations(sets.items, sets.count, NULL);
-    return error == X4_ENOMEM ? error : X4_OK;
+    if (type == IPM_EXT_GENERAL_TEXT)
+        return text_decoder_for_registrations(sets->items, sets->count, NULL);
+    return text_decoder_for_set(type == IPM_EXT_TELETEX ? CHARSET_T61 : CHARSET_IA5, NULL);
 }
 
 /* A third of it or more, where what could be read is counted in octets. */
@@ -34,10 +22,18 @@ static bool is_largely_lost(const struct ipm_opened_part *part)
 int ipm_open_text(struct ipm_opened_part *part, struct arena *arena)
 {
     struct text_decoder decoder;
-    int error = choose_decoder(part, arena, &decoder);
+    struct ber_list sets = {NULL, 0};
+    int error = X4_OK;
 
-    if (!error)
-        error = ipm_filter_decode(&decoder, &part->undecoded, arena, &part->data);
+    if (part->type == IPM_EXT_GENERAL_TEXT)
+        error = ber_decode(&ipm_type_general_text_parameters, part->parameters, arena, &sets, NULL,
+                           NULL);
+    if (error == X4_ENOMEM)
+        return error;
+    if (error) /* Without parameters, the escape sequences in the text may still tell its sets. */
+        sets.count = 0;
+    decoder = ipm_text_decoder(part->type, &sets);
+    error = ipm_filter_decode(&decoder, &part->undecoded, arena, &part->data);
     part->reading = decoder.report;
     if (!error && decoder.report.unknown_set && part->type != IPM_EXT_IA5_TEXT &&
         is_largely_lost(part))

@@ -37,9 +37,9 @@ static void dump_value(struct dump *d, const struct ber_type *type, struct slice
                        unsigned indent)
 {
     if (type)
-        ber_dump_dated(type, tlv, indent, &d->calendar, d->out);
+        ber_dump(type, tlv, indent, &d->calendar, d->out);
     else
-        ber_dump_tree_dated(tlv, indent, &d->calendar, d->out);
+        ber_dump_tree(tlv, indent, &d->calendar, d->out);
 }
 
 /* ---- extensions ----------------------------------------------------------------------------- */
@@ -70,7 +70,7 @@ static void dump_heading(struct dump *d, struct slice tlv, unsigned indent)
 {
     struct ipm_heading h;
 
-    ber_dump_dated(&ipm_type_heading, tlv, indent, &d->calendar, d->out);
+    ber_dump(&ipm_type_heading, tlv, indent, &d->calendar, d->out);
     if (ber_decode(&ipm_type_heading, tlv, &d->arena, &h, NULL, NULL))
         return;
     dump_extensions(d, &h.extensions, indent + STEP);
@@ -85,9 +85,7 @@ static void dump_heading(struct dump *d, struct slice tlv, unsigned indent)
 static struct slice external_tlv(const struct ber_external *external)
 {
     struct ber_tlv tlv;
-    struct slice in = external->encoding.which == 1   ? external->encoding.single
-                      : external->encoding.which == 2 ? external->encoding.octets
-                                                      : SLICE_NONE;
+    const struct slice in = ipm_external_octets(external);
 
     return slice_present(in) && ber_single(in, &tlv) == X4_OK ? in : SLICE_NONE;
 }
@@ -127,8 +125,8 @@ static void dump_extended(struct dump *d, const struct ipm_extended_part *part, 
         if (slice_present(parameters))
             dump_value(d, ipm_extended_parameters_type(type), parameters, indent + 2 * STEP);
         else
-            ber_dump_dated(&ber_type_external, part->parameters->raw, indent + 2 * STEP,
-                           &d->calendar, d->out);
+            ber_dump(&ber_type_external, part->parameters->raw, indent + 2 * STEP, &d->calendar,
+                     d->out);
     }
     line(d, indent + STEP, "data:");
     if (type == IPM_EXT_MESSAGE || type == IPM_EXT_NOTIFICATION || type == IPM_EXT_CONTENT)
@@ -136,7 +134,7 @@ static void dump_extended(struct dump *d, const struct ipm_extended_part *part, 
     else if (slice_present(data))
         dump_value(d, ipm_extended_data_type(type), data, indent + 2 * STEP);
     else
-        ber_dump_dated(&ber_type_external, part->data.raw, indent + 2 * STEP, &d->calendar, d->out);
+        ber_dump(&ber_type_external, part->data.raw, indent + 2 * STEP, &d->calendar, d->out);
 }
 
 static void dump_part(struct dump *d, struct slice tlv, unsigned indent)
@@ -144,16 +142,16 @@ static void dump_part(struct dump *d, struct slice tlv, unsigned indent)
     struct ipm_body_part part;
 
     if (ber_decode(&ipm_type_body_part, tlv, &d->arena, &part, NULL, NULL)) {
-        ber_dump_dated(&ipm_type_body_part, tlv, indent, &d->calendar, d->out);
+        ber_dump(&ipm_type_body_part, tlv, indent, &d->calendar, d->out);
     } else if (part.which == IPM_BODY_EXTENDED) {
         dump_extended(d, &part.extended, tlv, indent);
     } else if (part.which == IPM_BODY_MESSAGE) {
         line(d, indent, "message:");
-        ber_dump_dated(&ipm_type_message_parameters, part.message.parameters.raw, indent + STEP,
-                       &d->calendar, d->out);
+        ber_dump(&ipm_type_message_parameters, part.message.parameters.raw, indent + STEP,
+                 &d->calendar, d->out);
         dump_nested(d, tlv, indent + STEP);
     } else {
-        ber_dump_dated(&ipm_type_body_part, tlv, indent, &d->calendar, d->out);
+        ber_dump(&ipm_type_body_part, tlv, indent, &d->calendar, d->out);
     }
 }
 
@@ -166,7 +164,7 @@ static void dump_ipm(struct dump *d, struct slice in, unsigned indent)
 
     line(d, indent, "IPM");
     if (ber_next(&in, &heading) || ber_next(&in, &body)) {
-        ber_dump_tree_dated(in, indent + STEP, &d->calendar, d->out);
+        ber_dump_tree(in, indent + STEP, &d->calendar, d->out);
         return;
     }
     dump_heading(d, heading.raw, indent + STEP);
@@ -176,7 +174,7 @@ static void dump_ipm(struct dump *d, struct slice in, unsigned indent)
         struct ber_tlv part;
 
         if (ber_next(&in, &part)) {
-            ber_dump_tree_dated(in, indent + 2 * STEP, &d->calendar, d->out);
+            ber_dump_tree(in, indent + 2 * STEP, &d->calendar, d->out);
             return;
         }
         buf_printf(d->out, "%*sBodyPart %zu\n", (int)(indent + 2 * STEP), "", i);
@@ -188,7 +186,7 @@ static void dump_ipn(struct dump *d, struct slice tlv, unsigned indent)
 {
     struct ipm_information_object object;
 
-    ber_dump_dated(&ipm_type_information_object, tlv, indent, &d->calendar, d->out);
+    ber_dump(&ipm_type_information_object, tlv, indent, &d->calendar, d->out);
     if (ber_decode(&ipm_type_information_object, tlv, &d->arena, &object, NULL, NULL))
         return;
     dump_extensions(d, &object.ipn.notification_extensions, indent + STEP);

@@ -24,7 +24,7 @@ static const char *mime_type(const struct ipm_part *about)
     const struct slice name = SLICE_LIT("Content-Type: ");
 
     for (size_t i = 0; about->kind == IPM_PART_FILE && i < about->fields.count; i++) {
-        if (slice_eq_nocase(slice_sub(slice_str(about->fields.items[i]), 0, name.len), name))
+        if (slice_starts_with_nocase(slice_str(about->fields.items[i]), name))
             return about->fields.items[i] + name.len;
     }
     return NULL;
@@ -38,8 +38,7 @@ static bool is_named(struct slice name, const char *stem)
         for (end++; end < name.len && ascii_is_digit(name.p[end]);)
             end++;
     }
-    return slice_eq(slice_sub(name, 0, strlen(stem)), slice_str(stem)) &&
-           slice_eq(slice_from(name, end), SLICE_LIT(".txt"));
+    return slice_has_prefix(name, stem) && slice_eq(slice_from(name, end), SLICE_LIT(".txt"));
 }
 
 bool ipm_is_text_file(const struct ipm_opened_part *part, const char *stem)
@@ -47,7 +46,7 @@ bool ipm_is_text_file(const struct ipm_opened_part *part, const char *stem)
     const struct slice label = SLICE_LIT("text/plain; charset=utf-8");
 
     return is_named(part->about.name, stem) &&
-           slice_eq_nocase(slice_sub(slice_str(mime_type(&part->about)), 0, label.len), label);
+           slice_starts_with_nocase(slice_str(mime_type(&part->about)), label);
 }
 
 bool ipm_has_text(const struct ipm_opened_part *part)

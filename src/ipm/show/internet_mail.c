@@ -33,7 +33,7 @@ bool ipm_was_mail(const struct ipm_opened *message)
            (id && !id->user &&
             (slice_find(slice_sub(id->user_relative_identifier, 0, SEARCHED_MAX),
                         SLICE_LIT("(a)")) ||
-             slice_eq(slice_sub(id->user_relative_identifier, 0, 4), SLICE_LIT("x4h."))));
+             slice_starts_with(id->user_relative_identifier, SLICE_LIT("x4h."))));
 }
 
 const char *ipm_mail_field(const struct ipm_opened *message, const char *name)
@@ -118,9 +118,8 @@ static bool take_phrase(struct list_reader *r)
 /* "ann@example.org", or "ann@example.org (Ann)" */
 static struct ipm_mailbox without_brackets(struct slice text)
 {
-    const uint8_t *comment = text.len ? memchr(text.p, '(', text.len) : NULL;
-    const size_t len = comment ? (size_t)(comment - text.p) : text.len;
-    struct ipm_mailbox out = {slice_from(text, len + 1), text_trim(slice_sub(text, 0, len))};
+    const struct slice address = slice_take_until(&text, '(');
+    struct ipm_mailbox out = {text, text_trim(address)};
 
     if (out.name.len && out.name.p[out.name.len - 1] == ')')
         out.name.len--;
@@ -145,7 +144,7 @@ static struct ipm_mailbox take_mailbox(struct list_reader *r, struct arena *aren
 struct ipm_mailboxes ipm_mailboxes(const char *value, struct arena *arena)
 {
     struct list_reader r = {.at = value ? value : ""};
-    struct ipm_mailbox *items = NULL;
+    const struct ipm_mailbox *items;
     struct buf list;
     size_t count = 0;
 
@@ -160,11 +159,7 @@ struct ipm_mailboxes ipm_mailboxes(const char *value, struct arena *arena)
             count++;
         }
     }
-    if (count && !list.error)
-        items = arena_array(arena, count, sizeof(*items));
-    if (items)
-        memcpy(items, list.p, list.len);
-    buf_free(&list);
+    items = count ? (const void *)arena_keep(arena, &list).p : NULL;
     buf_free(&r.phrase);
     return (struct ipm_mailboxes){items, items ? count : 0};
 }
@@ -215,17 +210,8 @@ static bool spell_word(struct slice word, struct buf *out)
     return true;
 }
 
-/* What stood between a name and the same in another script. */
-static struct slice without_separators(struct slice text)
-{
-    static const char signs[] = " /|,;:-";
-
-    while (text.len && memchr(signs, text.p[0], strlen(signs)))
-        text = slice_from(text, 1);
-    while (text.len && memchr(signs, text.p[text.len - 1], strlen(signs)))
-        text.len--;
-    return text;
-}
+/* These may have stood between a name and the same name in another script, which is left out. */
+#define SEPARATORS " /|,;:-"
 
 void ipm_spell_name(struct slice utf8, struct buf *out)
 {
@@ -240,18 +226,12 @@ void ipm_spell_name(struct slice utf8, struct buf *out)
         has_gaps |= spell_word(slice_sub(rest, 0, len), &t61);
         rest = slice_from(rest, len);
     }
-    if (!out->error)
-        out->error = t61.error;
+    buf_fail(out, t61.error);
     if (!has_gaps)
         charset_to_utf8(buf_view(&t61), CHARSET_T61, out);
     else if (count_letters(buf_view(&t61)) > 1)
-        charset_to_utf8(without_separators(buf_view(&t61)), CHARSET_T61, out);
+        charset_to_utf8(slice_trim(buf_view(&t61), SEPARATORS), CHARSET_T61, out);
     buf_free(&t61);
-}
-
-static bool begins_with(struct slice text, struct slice beginning)
-{
-    return slice_eq_nocase(slice_sub(text, 0, beginning.len), beginning);
 }
 
 /* A long name is cut, the local part stands for one of which nothing is left, and there may have
@@ -264,14 +244,15 @@ bool ipm_name_stands_for(struct slice free_form_name, const struct ipm_mailbox *
 
     if (!free_form_name.len || !mailbox->name.len)
         return false;
-    if (begins_with(mailbox->address, free_form_name) &&
-        (is_cut || begins_with(slice_from(mailbox->address, free_form_name.len), SLICE_LIT("@"))))
+    if (slice_starts_with_nocase(mailbox->address, free_form_name) &&
+        (is_cut || slice_starts_with_nocase(slice_from(mailbox->address, free_form_name.len),
+                                            SLICE_LIT("@"))))
         return true;
     buf_init(&given, SPELT_MAX);
     buf_init(&spelt, SPELT_MAX);
     charset_to_utf8(slice_sub(free_form_name, 0, NAME_MAX_OCTETS), CHARSET_T61, &given);
     ipm_spell_name(mailbox->name, &spelt);
-    same = given.len && begins_with(buf_view(&spelt), buf_view(&given)) &&
+    same = given.len && slice_starts_with_nocase(buf_view(&spelt), buf_view(&given)) &&
            (given.len == spelt.len || is_cut || ipm_mailbox_is_downgraded(mailbox));
     buf_free(&given);
     buf_free(&spelt);

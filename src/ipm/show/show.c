@@ -173,7 +173,7 @@ static bool is_subject(const struct show *s, struct slice field)
 {
     const struct slice name = SLICE_LIT("Subject: ");
 
-    return slice_eq_nocase(slice_sub(field, 0, name.len), name) &&
+    return slice_starts_with_nocase(field, name) &&
            slice_eq(slice_from(field, name.len), slice_str(s->subject));
 }
 

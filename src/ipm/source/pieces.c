@@ -5,6 +5,8 @@
 #include "ber/ber.h"
 #include "text/transfer.h"
 
+#include <assert.h>
+
 enum {
     ROOM_AT_FIRST = 4,
     LINES_AT_ONCE = 64,
@@ -26,7 +28,7 @@ void ipm_pieces_init(struct ipm_pieces *p, const struct ipm_source *source, stru
     *p = (struct ipm_pieces){.source = *source, .arena = arena};
 }
 
-static void fail_pieces(struct ipm_pieces *p, int error)
+void ipm_pieces_fail(struct ipm_pieces *p, int error)
 {
     if (!p->error)
         p->error = error;
@@ -36,14 +38,12 @@ static void add(struct ipm_pieces *p, struct ipm_piece piece)
 {
     if (p->count == p->room && !p->error) {
         const size_t room = p->room ? p->room * 2 : ROOM_AT_FIRST;
-        struct ipm_piece *items = arena_array(p->arena, room, sizeof(*items));
+        struct ipm_piece *items = arena_grow(p->arena, p->items, p->count, room, sizeof(*items));
 
         if (!items) {
-            fail_pieces(p, arena_error(p->arena));
+            ipm_pieces_fail(p, arena_error(p->arena));
             return;
         }
-        if (p->count)
-            memcpy(items, p->items, p->count * sizeof(*items));
         p->items = items;
         p->room = room;
     }
@@ -61,7 +61,7 @@ void ipm_pieces_put(struct ipm_pieces *p, struct slice octets)
     if (slice_present(own))
         add(p, (struct ipm_piece){.kind = OWN, .octets = own.p, .len = own.len});
     else
-        fail_pieces(p, arena_error(p->arena));
+        ipm_pieces_fail(p, arena_error(p->arena));
 }
 
 void ipm_pieces_run(struct ipm_pieces *p, uint64_t from, uint64_t len)
@@ -85,7 +85,7 @@ void ipm_pieces_other(struct ipm_pieces *p, const struct ipm_source *other)
     if (kept)
         *kept = *other;
     else
-        fail_pieces(p, arena_error(p->arena));
+        ipm_pieces_fail(p, arena_error(p->arena));
     add(p, (struct ipm_piece){.kind = OTHER, .other = kept, .len = other->len});
 }
 
@@ -110,15 +110,15 @@ void ipm_pieces_close(struct ipm_pieces *p, size_t opened, uint32_t tag, bool co
 
     if (p->error)
         return;
+    assert(opened < p->count);
     head = &p->items[opened];
     buf_init(&header, HEADER_MAX);
     ber_put_header(&header, tag, constructed, (size_t)(p->len - head->at));
-    head->octets = arena_dup(p->arena, buf_view(&header)).p;
     head->len = header.len;
-    p->len += header.len;
-    if (!head->octets || header.error)
-        fail_pieces(p, arena_error(p->arena));
-    buf_free(&header);
+    head->octets = arena_keep(p->arena, &header).p;
+    p->len += head->len;
+    if (!head->octets)
+        ipm_pieces_fail(p, arena_error(p->arena));
     for (size_t i = opened + 1; i < p->count; i++)
         p->items[i].at += head->len;
 }
@@ -127,6 +127,7 @@ void ipm_pieces_undo(struct ipm_pieces *p, size_t opened)
 {
     if (p->error)
         return;
+    assert(opened < p->count);
     p->len = p->items[opened].at;
     p->count = opened;
 }
@@ -180,6 +181,7 @@ static const struct ipm_piece *find(const struct ipm_pieces *p, uint64_t offset)
 {
     size_t low = 0, high = p->count;
 
+    assert(offset < p->len);
     while (high - low > 1) {
         const size_t middle = low + (high - low) / 2;
 

@@ -20,6 +20,9 @@ struct ipm_pieces {
 };
 
 void ipm_pieces_init(struct ipm_pieces *p, const struct ipm_source *source, struct arena *arena);
+/* Records a failure of the caller, unless there was an error before. */
+void ipm_pieces_fail(struct ipm_pieces *p, int error);
+
 /* Appends a copy of octets, */
 void ipm_pieces_put(struct ipm_pieces *p, struct slice octets);
 /* a run of the other content, */

@@ -217,7 +217,7 @@ enum ipm_extended ipm_extended_find(struct slice oid, bool ep, struct slice *res
         struct slice own = slice_make(ep ? e->ep : e->et, sizeof(e->et));
         struct slice after = slice_from(oid, own.len);
 
-        if (!slice_eq(slice_sub(oid, 0, own.len), own))
+        if (!slice_starts_with(oid, own))
             continue;
         if (after.len > 0 && e->type != IPM_EXT_CONTENT)
             continue;

@@ -99,8 +99,6 @@ static void put_file(struct composer *c, const struct ipm_new_part *part, struct
     struct ipm_extension fields;
     struct slice related;
 
-    p.contents_type.which = 1;
-    p.contents_type.document_type.name = ipm_oid_unstructured_binary;
     p.environment = part->application || part->description ? &environment : NULL;
     if (part->application)
         set_application(c, part, &environment.application_reference);
@@ -123,7 +121,7 @@ static void put_file(struct composer *c, const struct ipm_new_part *part, struct
     }
     if (c->error)
         return;
-    ipm_nest_file(&nest, &p);
+    ipm_nest_file(&nest, p);
     finish(&nest, &data);
     c->written->types.file = c->needs_p22 = true;
 }

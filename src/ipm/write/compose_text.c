@@ -112,8 +112,7 @@ static size_t write_block(void *state, struct slice in, bool more, struct buf *o
     }
     buf_slice(&lines, slice_from(in, from));
     speller_feed(&w->speller, buf_view(&lines), more, out);
-    if (!out->error)
-        out->error = lines.error;
+    buf_fail(out, lines.error);
     buf_free(&lines);
     return in.len;
 }

@@ -37,16 +37,13 @@ void *composer_alloc(struct composer *c, size_t count, size_t size)
 
 struct slice composer_keep(struct composer *c, struct buf *b)
 {
-    struct slice out = SLICE_NONE;
+    struct slice kept;
 
-    if (b->error)
-        composer_fail(c, b->error);
-    else
-        out = arena_dup(&c->arena, buf_view(b));
-    if (!slice_present(out))
+    composer_fail(c, b->error);
+    kept = arena_keep(&c->arena, b);
+    if (!slice_present(kept))
         composer_fail(c, X4_ENOMEM);
-    buf_free(b);
-    return out;
+    return kept;
 }
 
 struct slice composer_encode(struct composer *c, const struct ber_type *type, const void *value)

@@ -6,6 +6,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "ber/constraint.h"
+#include "mts/amend.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -105,16 +106,12 @@ static int encode_name(struct control_envelope *r, struct slice text, struct or_
                        struct buf *why)
 {
     struct or_name name;
-    struct buf octets;
     int error = or_name_check(text, &r->scratch, &name, why);
 
     if (error)
         return error;
-    buf_init(&octets, LIMIT_ENVELOPE);
-    error = ber_encode(&ber_type_or_name, &name, &octets, NULL);
-    *out = (struct or_name){.raw = error ? SLICE_NONE : arena_dup(&r->arena, buf_view(&octets))};
-    buf_free(&octets);
-    return error || slice_present(out->raw) ? error : X4_ENOMEM;
+    *out = (struct or_name){.raw = SLICE_NONE};
+    return mts_encode(&ber_type_or_name, &name, &r->arena, &out->raw);
 }
 
 static int read_name(struct control_envelope *r, const char *text, struct or_name *out)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* An interpersonal notification becomes a message disposition notification (RFC 8098 8.1), with the
  * words of RFC 2156 5.3.5. */
+#include "ber/walk.h"
 #include "ipm/open/open.h"
 #include "ipm/open/part.h"
 #include "ipm/show/extract.h"
@@ -130,7 +131,7 @@ static void put_others(struct letter *l, const struct ber_list *others)
         if ((!is_absence && !slice_eq(e->type, SLICE_LIT(CHANGE_OF_ADDRESS_ADVICE))) ||
             ber_single(e->value, &advice)) {
             buf_text(&l->words, "The notification is of a kind that the gateway does not know:\n");
-            ber_dump_tree(e->raw, 1, &l->words);
+            ber_dump_tree(e->raw, 1, NULL, &l->words);
             continue;
         }
         buf_printf(&l->words, "The recipient %s:\n", is_absence ? "is away" : "has a new address");

@@ -240,11 +240,6 @@ static bool begin(struct writing *w)
     return w->txn != NULL;
 }
 
-static bool same_text(struct slice a, struct slice b)
-{
-    return a.len == b.len && (a.len == 0 || slice_eq(a, b));
-}
-
 static struct store_node_state node_row(const struct mta *mta, enum mta_node_state state)
 {
     return (struct store_node_state){.directory = mta->node.directory,
@@ -269,8 +264,8 @@ static void write_node(struct writing *w, const struct store_node_state *seen)
     const struct store_node_state state = node_row(w->mta, w->mta->node.state);
 
     w->urgent = state.directory != seen->directory || state.flags != seen->flags ||
-                !same_text(state.addresses, seen->addresses);
-    if ((w->urgent || !same_text(state.json, seen->json)) && begin(w))
+                !slice_eq(state.addresses, seen->addresses);
+    if ((w->urgent || !slice_eq(state.json, seen->json)) && begin(w))
         store_set_node(w->txn, &state);
 }
 
@@ -294,7 +289,7 @@ static void write_queue(struct writing *w, const struct store_queue *row)
     snprintf(json, sizeof(json), "{\"traits\":%" PRId64 "}", packed_profile(q));
     state = state_of(q, json);
     if ((state.activation != seen->activation || state.open_retry != seen->open_retry ||
-         (w->with_lengths && state.length != seen->length) || !same_text(state.json, seen->json)) &&
+         (w->with_lengths && state.length != seen->length) || !slice_eq(state.json, seen->json)) &&
         begin(w))
         store_set_queue(w->txn, row->dn, &state);
 }

@@ -58,6 +58,12 @@ enum stack_event_type {
     STACK_EV_ABORTED,         /* u.abort; the association is over */
 };
 
+/* Is the association over after an event of this type? */
+static inline bool stack_event_is_last(enum stack_event_type type)
+{
+    return type == STACK_EV_REFUSED || type == STACK_EV_CLOSED || type == STACK_EV_ABORTED;
+}
+
 /* What the other side offered or answered. */
 struct stack_open {
     enum stack_mode mode;

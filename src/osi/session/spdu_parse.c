@@ -24,16 +24,6 @@ static int fail_spdu(const char **wrong, int err, const char *text)
     return err;
 }
 
-static int parse_number(struct slice value, uint32_t *number)
-{
-    uint32_t n = 0;
-
-    for (size_t i = 0; i < value.len; i++)
-        n = n << 8 | value.p[i];
-    *number = n;
-    return X4_OK;
-}
-
 static int parse_digits(struct slice value, uint32_t *number)
 {
     uint32_t n = 0;
@@ -54,7 +44,7 @@ static int take_value(struct spdu *s, enum spdu_param p, struct slice value)
 
     switch (spdu_params[p].kind) {
     case KIND_OCTETS: s->param[p].octets = value; break;
-    case KIND_NUMBER: err = parse_number(value, &s->param[p].number); break;
+    case KIND_NUMBER: s->param[p].number = (uint32_t)slice_big_endian(value); break;
     case KIND_DIGITS: err = parse_digits(value, &s->param[p].number); break;
     case KIND_DATA:
         s->param[p].octets = value;

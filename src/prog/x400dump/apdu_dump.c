@@ -58,7 +58,7 @@ void content_record(struct out *o, const struct out_where *where,
     if (interpersonal)
         ipm_dump(content, 0, calendar.now_ms, &text);
     else if (ber_single(content, &tlv) == X4_OK && tlv.constructed)
-        ber_dump_tree_dated(content, 0, &calendar, &text);
+        ber_dump_tree(content, 0, &calendar, &text);
     if (text.len > 0)
         out_block(o, "tree", &text);
     buf_reset(&text);
@@ -85,7 +85,7 @@ static void put_extensions(const char *of, const struct ber_list *list,
         mts_extension_print_id(e, out);
         buf_u8(out, '\n');
         if (info && info->type && slice_present(e->value))
-            ber_dump_dated(info->type, e->value, 2, calendar, out);
+            ber_dump(info->type, e->value, 2, calendar, out);
     }
 }
 
@@ -184,7 +184,7 @@ void apdu_record(struct out *o, const struct out_where *where, const struct mts_
     out_begin(o, where, "mts", names[kind], NULL);
     put_head(o, apdu, octets.len);
     buf_init(&text, TEXT_MAX);
-    ber_dump_dated(&ber_type_mts_apdu, octets, 0, &calendar, &text);
+    ber_dump(&ber_type_mts_apdu, octets, 0, &calendar, &text);
     out_block(o, "tree", &text);
     buf_free(&text);
     extensions_block(o, apdu, &calendar);
@@ -229,7 +229,7 @@ void assoc_apdu(struct assoc *a, struct slice octets)
                     x4_strerror(error));
         out_begin(a->out, &a->where, "mts", "APDU", "as TLVs");
         buf_init(&text, TEXT_MAX);
-        ber_dump_tree_dated(inner, 0, &calendar, &text);
+        ber_dump_tree(inner, 0, &calendar, &text);
         out_block(a->out, "tree", &text);
         buf_free(&text);
         out_end(a->out);

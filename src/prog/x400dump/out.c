@@ -117,13 +117,9 @@ static void json_block(struct out *o, const char *name, struct slice text)
     json_string(b, slice_str(name));
     buf_text(b, ":[");
     while (text.len > 0) {
-        const uint8_t *end = memchr(text.p, '\n', text.len);
-        size_t len = end ? (size_t)(end - text.p) : text.len;
-
         if (!first)
             buf_u8(b, ',');
-        json_string(b, slice_sub(text, 0, len));
-        text = slice_from(text, len + 1);
+        json_string(b, slice_take_until(&text, '\n'));
         first = false;
     }
     buf_u8(b, ']');
@@ -158,17 +154,13 @@ static void text_end(struct out *o)
     bool one_line = fits_line(o);
 
     for (unsigned n = 0; rest.len > 0; n++) {
-        const uint8_t *end = memchr(rest.p, '\n', rest.len);
-        size_t len = end ? (size_t)(end - rest.p) : rest.len;
-
         if (one_line)
             buf_text(&o->head, n ? ", " : "  ");
         else
             buf_printf(&o->head, "\n%*s", INDENT, "");
         o->write(o->ctx, buf_view(&o->head));
         buf_reset(&o->head);
-        o->write(o->ctx, slice_sub(rest, 0, len));
-        rest = slice_from(rest, len + 1);
+        o->write(o->ctx, slice_take_until(&rest, '\n'));
     }
     buf_u8(&o->head, '\n');
     o->write(o->ctx, buf_view(&o->head));
@@ -179,13 +171,9 @@ static void text_block(struct out *o, const char *name, struct slice text)
 {
     buf_printf(&o->blocks, "%*s%s:\n", INDENT, "", name);
     while (text.len > 0) {
-        const uint8_t *end = memchr(text.p, '\n', text.len);
-        size_t len = end ? (size_t)(end - text.p) : text.len;
-
         buf_printf(&o->blocks, "%*s", INDENT + 2, "");
-        buf_slice(&o->blocks, slice_sub(text, 0, len));
+        buf_slice(&o->blocks, slice_take_until(&text, '\n'));
         buf_u8(&o->blocks, '\n');
-        text = slice_from(text, len + 1);
     }
 }
 
@@ -233,14 +221,6 @@ void out_field(struct out *o, const char *name, const char *format, ...)
     put_field(o, name, slice_str(text));
 }
 
-static bool is_text(struct slice s)
-{
-    for (size_t i = 0; i < s.len; i++)
-        if (s.p[i] < 0x20 || s.p[i] > 0x7e)
-            return false;
-    return true;
-}
-
 void out_octets(struct out *o, const char *name, struct slice value)
 {
     struct buf b;
@@ -250,7 +230,7 @@ void out_octets(struct out *o, const char *name, struct slice value)
     buf_init(&b, value.len * 2 + 16);
     if (value.len == 0) {
         buf_text(&b, "(empty)");
-    } else if (is_text(value)) {
+    } else if (slice_is_visible(value)) {
         buf_u8(&b, '"');
         buf_slice(&b, value);
         buf_u8(&b, '"');

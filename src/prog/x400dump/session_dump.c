@@ -33,11 +33,7 @@ enum {
 
 static unsigned number(struct slice v)
 {
-    unsigned n = 0;
-
-    for (size_t i = 0; i < v.len && i < 4; i++)
-        n = n << 8 | v.p[i];
-    return n;
+    return (unsigned)slice_big_endian(slice_sub(v, 0, 4));
 }
 
 struct bit_name {

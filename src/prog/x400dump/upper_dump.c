@@ -30,7 +30,7 @@ static void put_tree(struct assoc *a, const char *name, struct slice tlv)
     struct buf text;
 
     buf_init(&text, tlv.len * 64 + 4096);
-    ber_dump_tree_dated(tlv, 0, &calendar, &text);
+    ber_dump_tree(tlv, 0, &calendar, &text);
     out_block(a->out, name, &text);
     buf_free(&text);
 }
@@ -74,7 +74,7 @@ static void put_strong(struct assoc *a, struct slice tlv)
     struct buf text;
 
     buf_init(&text, tlv.len * 64 + 4096);
-    ber_dump_dated(&ber_type_strong_credentials, tlv, 0, &calendar, &text);
+    ber_dump(&ber_type_strong_credentials, tlv, 0, &calendar, &text);
     out_block(a->out, "strong-credentials", &text);
     buf_free(&text);
 }
@@ -271,7 +271,7 @@ static bool is_without_rtse(struct slice context_name)
     struct slice prefix = slice_make(application_context, sizeof(application_context));
 
     return context_name.len == sizeof(application_context) + 1 &&
-           slice_eq(slice_sub(context_name, 0, prefix.len), prefix) &&
+           slice_starts_with(context_name, prefix) &&
            !memchr(with_rtse, context_name.p[prefix.len], sizeof(with_rtse));
 }
 

@@ -57,7 +57,7 @@ bool stamp_parse(struct slice line, struct stamp *out)
     uint64_t run, recipients, time;
     struct slice mark = SLICE_LIT(MARK);
 
-    if (line.len < STAMP_LEN || !slice_eq(slice_sub(line, 0, mark.len), mark))
+    if (line.len < STAMP_LEN || !slice_starts_with(line, mark))
         return false;
     line = slice_sub(line, mark.len, STAMP_LEN - mark.len);
     if (!take(&line, DIGITS_RUN, HEX, &run) || !take(&line, DIGITS_NUMBER, DECIMAL, &out->number) ||
@@ -92,7 +92,7 @@ bool stamp_local_id_parse(struct slice local, uint32_t *run, uint64_t *number)
     struct slice left;
     uint64_t value;
 
-    if (local.len != STAMP_LOCAL_ID_LEN || !slice_eq(slice_sub(local, 0, mark.len), mark))
+    if (local.len != STAMP_LOCAL_ID_LEN || !slice_starts_with(local, mark))
         return false;
     memcpy(ended, local.p, local.len);
     left = slice_from(slice_make(ended, sizeof(ended)), mark.len);

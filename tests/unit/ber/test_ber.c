@@ -5,6 +5,7 @@
 #include "base/ascii.h"
 #include "base/error.h"
 #include "base/limits.h"
+#include "ber/walk.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -295,7 +296,7 @@ static void nesting_is_limited(void **state)
         buf_be16(&deep, 0x3080);
     in = buf_view(&deep);
     assert_int_equal(ber_next(&in, &tlv), X4_ELIMIT);
-    ber_dump_tree(buf_view(&deep), 0, &f->out);
+    ber_dump_tree(buf_view(&deep), 0, NULL, &f->out);
     assert_int_equal(f->out.error, X4_OK);
     buf_free(&deep);
 }
@@ -527,7 +528,7 @@ static void dump_names_members(void **state)
 {
     struct fixture *f = *state;
 
-    ber_dump(&trial_type, hex(f, "63(16024142 800107 6104 13024742 9f2a 01 ff)"), 0, &f->out);
+    ber_dump(&trial_type, hex(f, "63(16024142 800107 6104 13024742 9f2a 01 ff)"), 0, NULL, &f->out);
     assert_string_equal(buf_cstr(&f->out), "Trial\n"
                                            "  name: \"AB\"\n"
                                            "  number: 7\n"

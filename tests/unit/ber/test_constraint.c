@@ -3,6 +3,7 @@
 #include "base/error.h"
 #include "ber/define.h"
 #include "ber/strict.h"
+#include "ber/walk.h"
 
 #include <setjmp.h>
 #include <signal.h>
@@ -57,7 +58,7 @@ static void assert_mark(const struct ber_type *type, struct slice octets, const 
     struct buf text;
 
     buf_init(&text, ROOM);
-    ber_dump(type, octets, 0, &text);
+    ber_dump(type, octets, 0, NULL, &text);
     assert_null(strstr(buf_cstr(&text), "not decoded"));
     mark = strstr(buf_cstr(&text), "  !! ");
     if (mark)

@@ -91,18 +91,18 @@ static void converts_wide_strings(void **state)
     struct slice text;
     struct slice octets;
 
-    assert_int_equal(or_text_from_bmp(hex(f, "0041 000a 0410 d800 20ac"), &f->arena, &text), X4_OK);
+    assert_int_equal(or_text_from_wide(hex(f, "0041 000a 0410 d800 20ac"), 2, &f->arena, &text),
+                     X4_OK);
     assert_octets(text, slice_str("A\xef\x9c\x8a\xd0\x90\xef\x9c\x80\xe2\x82\xac"));
-    assert_int_equal(or_text_from_bmp(hex(f, "0041 42"), &f->arena, &text), X4_OK);
+    assert_int_equal(or_text_from_wide(hex(f, "0041 42"), 2, &f->arena, &text), X4_OK);
     assert_octets(text, slice_str("A\xef\x9d\x82"));
-    assert_int_equal(or_text_to_bmp(slice_str("A\xef\x9c\x8a"), &f->arena, &octets), X4_OK);
+    assert_int_equal(or_text_to_wide(slice_str("A\xef\x9c\x8a"), 2, &f->arena, &octets), X4_OK);
     assert_octets(octets, hex(f, "0041 000a"));
-    assert_int_equal(or_text_to_bmp(slice_str("\xf0\x9f\x98\x80"), &f->arena, &octets), X4_EUNSUPP);
-    assert_int_equal(or_text_to_universal(slice_str("\xf0\x9f\x98\x80"), &f->arena, &octets),
-                     X4_OK);
+    assert_int_equal(or_text_to_wide(slice_str("\xf0\x9f\x98\x80"), 2, &f->arena, &octets),
+                     X4_EUNSUPP);
+    assert_int_equal(or_text_to_wide(slice_str("\xf0\x9f\x98\x80"), 4, &f->arena, &octets), X4_OK);
     assert_octets(octets, hex(f, "0001f600"));
-    assert_int_equal(or_text_from_universal(hex(f, "0001f600 ffffffff 00"), &f->arena, &text),
-                     X4_OK);
+    assert_int_equal(or_text_from_wide(hex(f, "0001f600 ffffffff 00"), 4, &f->arena, &text), X4_OK);
     assert_octets(text, slice_str("\xf0\x9f\x98\x80\xef\x9f\xbf\xef\x9c\x80"));
 }
 

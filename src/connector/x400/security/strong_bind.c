@@ -35,9 +35,8 @@ static int sign(const struct tls_bundle *own, struct arena *arena, struct p1_str
     if (!slice_present(s->token.algorithm))
         return X4_ECONFIG;
     buf_init(&der, LIMIT_CN_USER_DATA);
-    if (p1_token_build(&s->token, &der) == X4_OK)
-        s->der = arena_dup(arena, buf_view(&der));
-    buf_free(&der);
+    buf_fail(&der, p1_token_build(&s->token, &der));
+    s->der = arena_keep(arena, &der);
     if (slice_present(s->der))
         s->signature = tls_sign(own, s->der, arena);
     return slice_present(s->signature) ? X4_OK : X4_ENOMEM;

@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Changes some members of an encoded value and copies all others octet for octet.
+ *
+ * A relay must pass on what it does not understand, so it cannot decode a value and encode it
+ * again. Instead the caller gives a rule for each tag whose member has to change. Envelopes (p1/)
+ * and the headings of contents (ipm/convert) are edited in this way.
+ *
+ * All functions append to out. They return the first error of an edit, of ber_next() or of the
+ * buffer. ctx is passed on to the edits. */
+#pragma once
+
+#include "ber/ber.h"
+
+/* Appends what becomes of a member. If it appends nothing, the member is left out. */
+typedef int (*ber_edit)(void *ctx, const struct ber_tlv *tlv, struct buf *out);
+
+/* A list of rules ends with the tag BER_TAG_NONE. */
+struct ber_edit_rule {
+    uint32_t tag;
+    ber_edit edit; /* NULL: the member is left out */
+};
+
+/* Edits a run of TLVs. */
+int ber_edit_members(void *ctx, struct slice members, const struct ber_edit_rule *rules,
+                     struct buf *out);
+
+/* Edits the members of a SET or SEQUENCE, and puts its tag around them again. */
+int ber_edit_within(void *ctx, const struct ber_tlv *tlv, const struct ber_edit_rule *rules,
+                    struct buf *out);
+
+/* What becomes of a list of which no item is left. */
+enum ber_empty_list { BER_KEEP_EMPTY, BER_DROP_EMPTY };
+
+/* Edits each item of a SET OF or SEQUENCE OF, and puts its tag around them again. */
+int ber_edit_each(void *ctx, const struct ber_tlv *list, ber_edit edit, enum ber_empty_list empty,
+                  struct buf *out);
+
+/* Decodes a member that stands under an implicit tag. It is first copied into the arena under the
+ * tag of its type. Errors: those of ber_decode(). */
+int ber_decode_member(const struct ber_type *type, const struct ber_tlv *tlv, struct arena *arena,
+                      void *value);
