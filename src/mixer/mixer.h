@@ -40,7 +40,7 @@ struct mixer_mail {
 
 /* All of it is valid during the sink's call only. */
 struct mixer_apdu {
-    struct slice stored;              /* see mts/envelope.h, p1_whole_prefix() */
+    struct slice stored;              /* see mts/envelope.h, p1_unedited_prefix() */
     const struct ipm_source *content; /* to be read once, in order; NULL: a report without one */
     /* Indices of the RCPTs that it is for; in a message, covers[i] is the i-th P1 recipient. */
     const size_t *covers;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mts/envelope.h"
 
-#include "mts/delivered.h"
+#include "mts/report_delivery.h"
 #include "mts/table.h"
 
 /* ---- PerDomainBilateralInformation ----------------------------------------------------------- */

@@ -1,7 +1,7 @@
 lib_oraddr = static_library('oraddr',
   ['attr.c', 'build.c', 'charset.c', 'check.c', 'compare.c', 'country.c', 'fold.c', 'group.c',
-   'parse.c', 'print.c', 'psap.c', 'readable.c', 'scan.c', 'to_1984.c', 'typed.c', 'types.c', 'types_ext.c',
-   'view.c'],
+   'input_check.c', 'parse.c', 'print.c', 'psap.c', 'readable.c', 'scan.c', 'to_1984.c', 'types.c',
+   'types_ext.c', 'view.c'],
   c_args: inlining,
   include_directories: src_inc,
   dependencies: [dep_lib_ber, dep_lib_text])

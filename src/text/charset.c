@@ -39,7 +39,7 @@ uint32_t charset_windows_1252(uint8_t octet)
 /* ---- UTF-8 ---------------------------------------------------------------------------------- */
 
 /* Takes off what follows an ESC, if that is a control sequence which only changes looks. */
-static bool skip_looks(struct slice *in)
+static bool skip_emphasis(struct slice *in)
 {
     enum sequence_state state = in->len && in->p[0] == '[' ? SEQUENCE_PARAMETERS : SEQUENCE_NONE;
     size_t len = 1;
@@ -56,7 +56,8 @@ void utf8_put_safe(struct slice in, unsigned indent, struct buf *out)
     while (in.len > 0) {
         uint32_t code = utf8_next(&in);
 
-        if ((code == '\r' && in.len > 0 && in.p[0] == '\n') || (code == '\x1b' && skip_looks(&in)))
+        if ((code == '\r' && in.len > 0 && in.p[0] == '\n') ||
+            (code == '\x1b' && skip_emphasis(&in)))
             continue;
         if (code == '\n')
             buf_printf(out, "\n%*s", (int)indent, "");

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Decodes a text block by block into UTF-8. decoder.h has the contract. */
-#include "text/decoding.h"
+#include "text/decoder_internal.h"
 #include "text/graphic_sets.h"
 
 #include <assert.h>
@@ -166,7 +166,7 @@ static size_t take(struct decoding *x, struct slice in, size_t limit)
 
     if (limit && !d->at.begun) {
         d->at.begun = true;
-        done = verdict_at_beginning(d, in);
+        done = detect_at_beginning(d, in);
     }
     while (done < limit) {
         const size_t plain = plain_run(d, slice_sub(in, done, limit - done));
@@ -231,13 +231,13 @@ void text_decoder_feed(struct text_decoder *d, struct slice in, bool more, struc
 
 bool text_decoder_reconsider(struct text_decoder *d)
 {
-    if (!d->settled && verdict_at_end(d)) {
+    if (!d->settled && detect_at_end(d)) {
         d->attempt++;
         text_decoder_rewind(d);
         return true;
     }
     d->settled = true;
-    d->report.charset = verdict_name(d);
+    d->report.charset = detected_charset_name(d);
     return false;
 }
 

@@ -2,7 +2,7 @@
 /* The character sets of Internet mail by their labels: those of the WHATWG Encoding Standard, which
  * reads many labels as a superset, and those that only mail has. */
 #include "base/ascii.h"
-#include "text/decoding.h"
+#include "text/decoder_internal.h"
 #include "text/graphic_sets.h"
 
 enum { LABEL_MAX = 48 };

@@ -3,7 +3,7 @@
  * Escape sequences designate sets as G0 to G3; shifts invoke one of these into the left half of the
  * code (octets below 128) or into the right. */
 #include "text/control_sequence.h"
-#include "text/decoding.h"
+#include "text/decoder_internal.h"
 #include "text/graphic_sets.h"
 #include "text/t61.h"
 

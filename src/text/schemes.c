@@ -2,7 +2,7 @@
 /* One character in each way of grouping octets. After a bad one the decoder is in step again: a
  * first octet takes its second with it, unless that is ASCII, which may be the next character. */
 #include "base/ascii.h"
-#include "text/decoding.h"
+#include "text/decoder_internal.h"
 #include "text/transfer.h"
 
 enum { HIGH_SURROGATE = 0xd800, LOW_SURROGATE = 0xdc00, SURROGATES = 0x400, PLANE_1 = 0x10000 };

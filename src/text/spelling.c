@@ -298,7 +298,7 @@ struct spelling_cost spelling_write_printable(struct slice utf8, struct buf *out
 /* ---- blocks ---------------------------------------------------------------------------------- */
 
 /* Is its spelling the same whatever stands beside it, and does it leave theirs alone? */
-static bool is_aloof(uint32_t code)
+static bool is_independent(uint32_t code)
 {
     ucs4_t parts[UC_DECOMPOSITION_MAX_LENGTH];
     int tag = UC_DECOMP_CANONICAL;
@@ -328,7 +328,7 @@ static size_t settled_part(struct slice text)
             return 0;
         left = character_at(text, before);
         right = character_at(text, at);
-        if (!joins(right) && ((left | right) < 0x80 || is_aloof(left)))
+        if (!joins(right) && ((left | right) < 0x80 || is_independent(left)))
             return at;
         at = before;
     }

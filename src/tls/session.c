@@ -158,7 +158,7 @@ static bool goes_on(struct tls_session *s, int result)
 static void shake(struct tls_session *s)
 {
     ERR_clear_error();
-    if (s->state != TLS_SHAKING || !goes_on(s, SSL_do_handshake(s->ssl)))
+    if (s->state != TLS_HANDSHAKING || !goes_on(s, SSL_do_handshake(s->ssl)))
         return;
     s->state = TLS_OPEN;
     s->proven = true;

@@ -9,7 +9,7 @@
 
 enum { TLS_FIRST_OCTET = 22 }; /* a handshake record; a TPKT begins with 3 */
 
-enum tls_state { TLS_SHAKING, TLS_OPEN, TLS_CLOSED, TLS_FAILED };
+enum tls_state { TLS_HANDSHAKING, TLS_OPEN, TLS_CLOSED, TLS_FAILED };
 
 struct tls_session;
 

@@ -5,7 +5,7 @@
 #include "base/json.h"
 #include "base/limits.h"
 #include "text/transfer.h"
-#include "ua/text.h"
+#include "ua/json_text.h"
 
 enum { FORM_LINE_MAX = 256 * 1024 };
 #define DEFERRAL_MAX_MS (INT64_C(3650) * 24 * 3600 * 1000)

@@ -11,8 +11,8 @@
 #include "ipm/show/show.h"
 #include "text/spelling.h"
 #include "text/transfer.h"
-#include "ua/answering.h"
-#include "ua/text.h"
+#include "ua/json_text.h"
+#include "ua/reply_check.h"
 
 #include <stdlib.h>
 
@@ -146,7 +146,7 @@ static json_t *subject_octets_json(struct slice subject)
 /* What only Internet mail has. */
 static void put_mail(struct reader *r, const struct ipm_opened *c, json_t *out)
 {
-    const struct ua_answering answering = ua_answering(c, &r->arena);
+    const struct ua_reply_check answering = ua_reply_check(c, &r->arena);
     const struct slice date = ipm_mail_text(c, "Date", &r->arena);
     const struct slice name = ipm_mail_text(c, IPM_FORWARDED_AS_FIELD, &r->arena);
 

@@ -10,7 +10,7 @@
 #include "text/ascii_text.h"
 #include "text/iso2022.h"
 #include "text/utf8.h"
-#include "ua/text.h"
+#include "ua/json_text.h"
 
 #include <sys/random.h>
 #include <time.h>

@@ -4,8 +4,8 @@
 #include "ber/table.h"
 #include "differential/kinds.h"
 #include "differential/opaque.h"
-#include "mts/delivered.h"
 #include "mts/envelope.h"
+#include "mts/report_delivery.h"
 #include "p1/p1_strong.h"
 
 #include <inttypes.h>

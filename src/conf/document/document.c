@@ -4,7 +4,7 @@
 
 #include "base/buf.h"
 #include "base/error.h"
-#include "text/decode.h"
+#include "text/text_file.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -453,7 +453,7 @@ int conf_document_parse(struct slice text, struct conf_document *out, struct con
         return X4_ELIMIT;
     }
     buf_init(&held, 2 * CONF_FILE_MAX);
-    text = plain_spaces(text_decode(text, &held), &held);
+    text = plain_spaces(text_file_to_utf8(text, &held), &held);
     r = (struct reader){.text = text, .errors = errors};
     while (read_text(&r, &held)) {
         json_decref(r.root);

@@ -8,7 +8,7 @@
 #include "base/error.h"
 #include "base/json.h"
 #include "mta/core/digest.h"
-#include "tls/kept_lists.h"
+#include "tls/saved_revocations.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -13,7 +13,7 @@ static bool is_described(const struct ipm_file_parameters *p)
 
 int ipm_file_to_bilateral(struct ipm_conversion *c, const struct ipm_located *x)
 {
-    struct ipm_nest nest = {.out = c->out};
+    struct ipm_frame frame = {.out = c->out};
     struct ipm_file_parameters p;
     int error;
 
@@ -27,18 +27,18 @@ int ipm_file_to_bilateral(struct ipm_conversion *c, const struct ipm_located *x)
         return ipm_cannot(c->result, IPM_NO_PLAIN_FILE);
     c->result->lost |= is_described(&p);
     ipm_types_add_basic(&c->result->types, BER_CONTEXT(14));
-    ipm_nest_open(&nest, BER_CONTEXT(14), false);
+    ipm_frame_open(&frame, BER_CONTEXT(14), false);
     error = ipm_gather_file(&c->elements, x, &p, c->out);
     if (error == X4_EUNSUPP)
         return ipm_cannot(c->result, IPM_NO_PLAIN_FILE);
-    return error ? error : ipm_nest_close(&nest);
+    return error ? error : ipm_frame_close(&frame);
 }
 
 int ipm_bilateral_to_file(struct ipm_conversion *c, const struct ipm_located *x)
 {
     struct ipm_file_attributes attributes = {.object_size = {.which = 2}};
     struct ipm_pieces file;
-    struct ipm_nest nest = {.out = c->out};
+    struct ipm_frame frame = {.out = c->out};
     int error;
 
     if (!ipm_may_make(&c->target, IPM_AS_FILE))
@@ -48,8 +48,8 @@ int ipm_bilateral_to_file(struct ipm_conversion *c, const struct ipm_located *x)
     attributes.object_size.octets = (int64_t)file.len;
     if (error)
         return error;
-    ipm_nest_file(&nest, (struct ipm_file_parameters){.file_attributes = &attributes});
+    ipm_frame_file(&frame, (struct ipm_file_parameters){.file_attributes = &attributes});
     ipm_pieces_append(c->out, &file);
     c->result->types.file = c->result->extended = true;
-    return ipm_nest_close(&nest);
+    return ipm_frame_close(&frame);
 }

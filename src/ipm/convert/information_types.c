@@ -160,7 +160,7 @@ static int64_t registration_of(struct slice oid)
 }
 
 /* A text of ASCII gets the plainest form; of any other, the richest is assumed. */
-static int foresee_text(const struct ipm_target *target, enum charset set,
+static int predict_text(const struct ipm_target *target, enum charset set,
                         struct ipm_converted *out)
 {
     struct ipm_text_form forms[IPM_TEXT_FORMS], to;
@@ -176,7 +176,7 @@ static int foresee_text(const struct ipm_target *target, enum charset set,
     return X4_OK;
 }
 
-static int foresee_file(const struct ipm_target *target, struct ipm_converted *out)
+static int predict_file(const struct ipm_target *target, struct ipm_converted *out)
 {
     out->types.file = !(target->refused_forms & IPM_AS_FILE);
     if (out->types.file)
@@ -187,7 +187,7 @@ static int foresee_file(const struct ipm_target *target, struct ipm_converted *o
                                                   : ipm_cannot(out, IPM_NO_ATTACHMENT_TAKEN);
 }
 
-static int foresee_extended(const struct ber_list *oids, const struct ipm_target *target,
+static int predict_extended(const struct ber_list *oids, const struct ipm_target *target,
                             struct ipm_converted *out)
 {
     const bool refused = target->refused_forms & IPM_AS_GENERAL_TEXT;
@@ -202,18 +202,18 @@ static int foresee_extended(const struct ber_list *oids, const struct ipm_target
         if (slice_eq(oid, MIXER))
             continue;
         if (slice_eq(oid, FILE_TRANSFER)) {
-            error = foresee_file(target, out);
+            error = predict_file(target, out);
         } else if (!registration || (!refused && ipm_takes_set(target, registration))) {
             ipm_types_add_set(&out->types, registration);
         } else if (set == CHARSET_ASCII) {
             lower = true;
         } else {
             upper = true;
-            error = foresee_text(
+            error = predict_text(
                 target, ipm_converts_set(target, registration) ? CHARSET_UTF8 : CHARSET_NONE, out);
         }
     }
-    return !error && lower && !upper ? foresee_text(target, CHARSET_ASCII, out) : error;
+    return !error && lower && !upper ? predict_text(target, CHARSET_ASCII, out) : error;
 }
 
 int ipm_convert_types(const struct mts_eits *eits, const struct ipm_target *target,
@@ -226,13 +226,13 @@ int ipm_convert_types(const struct mts_eits *eits, const struct ipm_target *targ
         if (!ber_bit(&eits->built_in, n))
             continue;
         if (n == MTS_EIT_IA5_TEXT && target->refused_forms & IPM_AS_IA5)
-            error = foresee_text(target, CHARSET_ASCII, out);
+            error = predict_text(target, CHARSET_ASCII, out);
         else if (n == MTS_EIT_TELETEX && target->refused_forms & IPM_AS_TELETEX)
-            error = foresee_text(target, CHARSET_T61, out);
+            error = predict_text(target, CHARSET_T61, out);
         else
             out->types.built_in |= 1u << n;
     }
-    return error ? error : foresee_extended(&eits->extended, target, out);
+    return error ? error : predict_extended(&eits->extended, target, out);
 }
 
 struct ipm_types ipm_types_of(const struct mts_eits *eits)

@@ -57,17 +57,17 @@ static bool choose_text(const struct ipm_target *target, struct survey s, enum c
     return false;
 }
 
-static int open_attachment(struct ipm_conversion *c, uint64_t len, struct ipm_nest *nest)
+static int open_attachment(struct ipm_conversion *c, uint64_t len, struct ipm_frame *frame)
 {
     struct slice name = SLICE_LIT("interchange.edi");
     struct ipm_file_attributes attributes = {.pathname = {.which = 1, .names = {&name, 1}},
                                              .object_size = {.which = 2, .octets = (int64_t)len}};
 
     if (ipm_may_make(&c->target, IPM_AS_FILE)) {
-        ipm_nest_file(nest, (struct ipm_file_parameters){.file_attributes = &attributes});
+        ipm_frame_file(frame, (struct ipm_file_parameters){.file_attributes = &attributes});
         c->result->types.file = c->result->extended = true;
     } else if (ipm_may_make(&c->target, IPM_AS_BILATERAL)) {
-        ipm_nest_open(nest, BER_CONTEXT(14), false);
+        ipm_frame_open(frame, BER_CONTEXT(14), false);
         ipm_types_add_basic(&c->result->types, BER_CONTEXT(14));
     } else {
         return ipm_cannot(c->result, IPM_NO_ATTACHMENT_TAKEN);
@@ -77,21 +77,21 @@ static int open_attachment(struct ipm_conversion *c, uint64_t len, struct ipm_ne
 
 static int put_part(struct ipm_conversion *c, const struct ipm_repacking *r)
 {
-    struct ipm_nest nest = {.out = c->out};
+    struct ipm_frame frame = {.out = c->out};
     struct ipm_text_form form;
 
     if (choose_text(&c->target, r->survey, ipm_interchange_set(r->head.level), &form)) {
-        ipm_nest_text(&nest, form);
+        ipm_frame_text(&frame, form);
         ipm_types_add_text(&c->result->types, form);
         c->result->extended |= form.form == IPM_AS_GENERAL_TEXT;
     } else {
-        const int error = open_attachment(c, r->octets.len, &nest);
+        const int error = open_attachment(c, r->octets.len, &frame);
 
         if (error)
             return error;
     }
     ipm_pieces_other(c->out, &r->octets);
-    return ipm_nest_close(&nest);
+    return ipm_frame_close(&frame);
 }
 
 /* ---- the passes ------------------------------------------------------------------------------ */

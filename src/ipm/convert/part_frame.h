@@ -7,7 +7,7 @@
 #include "ipm/types/names.h"
 #include "ipm/types/types.h"
 
-struct ipm_nest {
+struct ipm_frame {
     struct ipm_pieces *out; /* the rest begins zeroed */
     struct {
         size_t opened;
@@ -22,16 +22,16 @@ struct ipm_text_form {
     enum charset set;
 };
 
-void ipm_nest_open(struct ipm_nest *nest, uint32_t tag, bool constructed);
+void ipm_frame_open(struct ipm_frame *frame, uint32_t tag, bool constructed);
 /* Appends a whole value. */
-void ipm_nest_value(struct ipm_nest *nest, const struct ber_type *type, const void *value);
+void ipm_frame_value(struct ipm_frame *frame, const struct ber_type *type, const void *value);
 /* An extended body part, up to the TLV of its data. parameters: their TLV, or absent. */
-void ipm_nest_any(struct ipm_nest *nest, struct slice oid, struct slice parameters_oid,
-                  struct slice parameters);
+void ipm_frame_any(struct ipm_frame *frame, struct slice oid, struct slice parameters_oid,
+                   struct slice parameters);
 /* The same for a type of X.420, with the struct of its parameters. */
-void ipm_nest_extended(struct ipm_nest *nest, enum ipm_extended type, const void *parameters);
+void ipm_frame_extended(struct ipm_frame *frame, enum ipm_extended type, const void *parameters);
 /* Up to the first character, and to the first octet. */
-void ipm_nest_text(struct ipm_nest *nest, struct ipm_text_form form);
-void ipm_nest_file(struct ipm_nest *nest, struct ipm_file_parameters parameters);
+void ipm_frame_text(struct ipm_frame *frame, struct ipm_text_form form);
+void ipm_frame_file(struct ipm_frame *frame, struct ipm_file_parameters parameters);
 /* Returns the error of the pieces. */
-int ipm_nest_close(struct ipm_nest *nest);
+int ipm_frame_close(struct ipm_frame *frame);

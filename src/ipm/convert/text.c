@@ -18,7 +18,7 @@ struct ipm_recoding {
     uint64_t at;
     struct recoder recoder;
     struct ipm_text_form to; /* form 0: not chosen yet */
-    struct ipm_nest nest;
+    struct ipm_frame frame;
 };
 
 /* ---- blocks ---------------------------------------------------------------------------------- */
@@ -115,7 +115,7 @@ int ipm_text_step(struct ipm_conversion *c)
         return t->to.form ? put_block(c, t) : count_block(c, t);
     if (t->to.form) {
         c->text = NULL;
-        return ipm_nest_close(&t->nest);
+        return ipm_frame_close(&t->frame);
     }
     if (text_decoder_reconsider(&t->recoder.from)) {
         begin_census(c);
@@ -130,7 +130,7 @@ int ipm_text_step(struct ipm_conversion *c)
                                      .first_edition = c->target.first_edition,
                                      .in_iso_2022 = t->to.form != IPM_AS_IA5};
     c->result->extended |= t->to.form == IPM_AS_GENERAL_TEXT;
-    ipm_nest_text(&t->nest, t->to);
+    ipm_frame_text(&t->frame, t->to);
     return X4_OK;
 }
 
@@ -166,7 +166,7 @@ int ipm_text_begin(struct ipm_conversion *c, const struct ipm_located *x,
         return ipm_cannot(c->result, IPM_UNKNOWN_SET);
     if (c->target.first_edition)
         text_decoder_take_literally(&t->recoder.from);
-    t->nest.out = c->out;
+    t->frame.out = c->out;
     c->text = t;
     begin_census(c);
     return X4_OK;

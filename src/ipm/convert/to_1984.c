@@ -51,34 +51,34 @@ uint32_t ipm_basic_tag(enum ipm_extended type)
 
 /* ---- texts in the manner of MIME (RFC 1496 3.2) ---------------------------------------------- */
 
-static struct ipm_nest open_text(struct ipm_conversion *c)
+static struct ipm_frame open_text(struct ipm_conversion *c)
 {
     const struct ipm_text_form form = {IPM_AS_IA5, CHARSET_ASCII};
-    struct ipm_nest nest = {.out = c->out};
+    struct ipm_frame frame = {.out = c->out};
 
-    ipm_nest_text(&nest, form);
+    ipm_frame_text(&frame, form);
     ipm_types_add_text(&c->result->types, form);
-    return nest;
+    return frame;
 }
 
 static void put_text(struct ipm_conversion *c, struct slice text)
 {
-    struct ipm_nest nest = open_text(c);
+    struct ipm_frame frame = open_text(c);
 
     ipm_pieces_put(c->out, text);
-    ipm_nest_close(&nest);
+    ipm_frame_close(&frame);
 }
 
 /* type: the Content-type, with its parameters */
 static int put_base64(struct ipm_conversion *c, struct slice type, uint64_t from, uint64_t len)
 {
-    struct ipm_nest nest = open_text(c);
+    struct ipm_frame frame = open_text(c);
 
     ipm_pieces_put(c->out, SLICE_LIT("MIME-version: 1.0\r\nContent-type: "));
     ipm_pieces_put(c->out, type);
     ipm_pieces_put(c->out, SLICE_LIT("\r\nContent-transfer-encoding: base64\r\n\r\n"));
     ipm_pieces_base64(c->out, from, len);
-    ipm_nest_close(&nest);
+    ipm_frame_close(&frame);
     c->result->converted = c->result->lost = true;
     return c->out->error;
 }
@@ -340,9 +340,9 @@ int ipm_extended_to_1984(struct ipm_conversion *c, const struct ipm_located *x)
 /* RFC 2156 appendix B */
 void ipm_fields_to_1984(struct ipm_conversion *c, struct slice fields)
 {
-    struct ipm_nest nest = open_text(c);
+    struct ipm_frame frame = open_text(c);
 
     ipm_pieces_put(c->out, SLICE_LIT("RFC-822-Headers:\r\n"));
     ipm_pieces_put(c->out, fields);
-    ipm_nest_close(&nest);
+    ipm_frame_close(&frame);
 }

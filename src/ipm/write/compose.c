@@ -209,20 +209,20 @@ static int check_message(const struct ipm_message *m)
 void compose_ipm(struct composer *c, const struct ipm_message *message, uint32_t tag)
 {
     struct ipm_heading heading = {.raw = SLICE_NONE};
-    struct ipm_nest nest = {.out = &c->out};
+    struct ipm_frame frame = {.out = &c->out};
 
     composer_fail(c, c->depth > DEPTH_MAX ? X4_ELIMIT : check_message(message));
     set_heading(c, message, &heading);
     if (c->error)
         return;
-    ipm_nest_open(&nest, tag, true);
-    ipm_nest_value(&nest, &ipm_type_heading, &heading);
-    ipm_nest_open(&nest, BER_T_SEQUENCE, true);
+    ipm_frame_open(&frame, tag, true);
+    ipm_frame_value(&frame, &ipm_type_heading, &heading);
+    ipm_frame_open(&frame, BER_T_SEQUENCE, true);
     c->depth++;
     for (size_t i = 0; i < message->part_count && !c->error; i++)
         compose_part(c, &message->parts[i]);
     c->depth--;
-    composer_fail(c, ipm_nest_close(&nest));
+    composer_fail(c, ipm_frame_close(&frame));
 }
 
 /* Sets up *c, which the caller frees. */

@@ -11,10 +11,10 @@
 enum { STRING_MAX = 256, DESIGNATION_OCTETS = 3 };
 
 /* Ends a body part that has been opened up to its data. */
-static void finish(struct ipm_nest *nest, const struct ipm_source *data)
+static void finish(struct ipm_frame *frame, const struct ipm_source *data)
 {
-    ipm_pieces_other(nest->out, data);
-    ipm_nest_close(nest);
+    ipm_pieces_other(frame->out, data);
+    ipm_frame_close(frame);
 }
 
 static int only_element(const struct ipm_source *tlv, struct ipm_element *out)
@@ -95,7 +95,7 @@ static void put_file(struct composer *c, const struct ipm_new_part *part, struct
         .object_size = {.which = 2, .octets = (int64_t)data.len}};
     struct ipm_environment environment = {.raw = SLICE_NONE};
     struct ipm_file_parameters p = {.file_attributes = &attributes};
-    struct ipm_nest nest = {.out = &c->out};
+    struct ipm_frame frame = {.out = &c->out};
     struct ipm_extension fields;
     struct slice related;
 
@@ -121,15 +121,15 @@ static void put_file(struct composer *c, const struct ipm_new_part *part, struct
     }
     if (c->error)
         return;
-    ipm_nest_file(&nest, p);
-    finish(&nest, &data);
+    ipm_frame_file(&frame, p);
+    finish(&frame, &data);
     c->written->types.file = c->needs_p22 = true;
 }
 
 /* ---- forwarded ------------------------------------------------------------------------------ */
 
 /* An IPM or IPN, which is given under one of these tags, under the first. */
-static int finish_forwarded(struct ipm_nest *nest, struct ipm_source data, uint32_t bare,
+static int finish_forwarded(struct ipm_frame *frame, struct ipm_source data, uint32_t bare,
                             uint32_t in_content)
 {
     struct ipm_element x;
@@ -140,10 +140,10 @@ static int finish_forwarded(struct ipm_nest *nest, struct ipm_source data, uint3
     if (!x.constructed || (x.tag != bare && x.tag != in_content))
         return X4_EINVAL;
     if (x.tag != bare) {
-        ipm_nest_open(nest, bare, true);
-        error = ipm_source_run(&data, x.value, x.value_end - x.value, nest->out->arena, &data);
+        ipm_frame_open(frame, bare, true);
+        error = ipm_source_run(&data, x.value, x.value_end - x.value, frame->out->arena, &data);
     }
-    finish(nest, &data);
+    finish(frame, &data);
     return error;
 }
 
@@ -151,21 +151,21 @@ static void put_forwarded(struct composer *c, const struct ipm_new_part *part,
                           struct ipm_source data)
 {
     const struct ipm_message_parameters p = {.delivery_time = composer_utctime(c, part->delivered)};
-    struct ipm_nest nest = {.out = &c->out};
+    struct ipm_frame frame = {.out = &c->out};
 
     if (part->kind == IPM_PART_NOTIFICATION) {
-        ipm_nest_extended(&nest, IPM_EXT_NOTIFICATION, &p);
-        composer_fail(c, finish_forwarded(&nest, data, BER_T_SET, BER_CONTEXT(1)));
+        ipm_frame_extended(&frame, IPM_EXT_NOTIFICATION, &p);
+        composer_fail(c, finish_forwarded(&frame, data, BER_T_SET, BER_CONTEXT(1)));
         c->needs_p22 = true;
         return;
     }
-    ipm_nest_open(&nest, BER_CONTEXT(9), true);
-    ipm_nest_value(&nest, &ipm_type_message_parameters, &p);
+    ipm_frame_open(&frame, BER_CONTEXT(9), true);
+    ipm_frame_value(&frame, &ipm_type_message_parameters, &p);
     if (part->message) {
         compose_ipm(c, part->message, BER_T_SEQUENCE);
-        ipm_nest_close(&nest);
+        ipm_frame_close(&frame);
     } else {
-        composer_fail(c, finish_forwarded(&nest, data, BER_T_SEQUENCE, BER_CONTEXT(0)));
+        composer_fail(c, finish_forwarded(&frame, data, BER_T_SEQUENCE, BER_CONTEXT(0)));
     }
 }
 
@@ -180,13 +180,13 @@ static void note_tag(struct composer *c, uint32_t tag)
 static void put_defined(struct composer *c, bool nationally, struct ipm_source data)
 {
     const uint32_t tag = nationally ? BER_CONTEXT(7) : BER_CONTEXT(14);
-    struct ipm_nest nest = {.out = &c->out};
+    struct ipm_frame frame = {.out = &c->out};
     struct ipm_element x;
 
     if (nationally)
         composer_fail(c, only_element(&data, &x));
-    ipm_nest_open(&nest, tag, nationally);
-    finish(&nest, &data);
+    ipm_frame_open(&frame, tag, nationally);
+    finish(&frame, &data);
     note_tag(c, tag);
 }
 
@@ -194,7 +194,7 @@ static void put_extended(struct composer *c, const struct ipm_new_part *part,
                          struct ipm_source data)
 {
     struct slice oid, parameters_oid = SLICE_NONE;
-    struct ipm_nest nest = {.out = &c->out};
+    struct ipm_frame frame = {.out = &c->out};
     struct ber_tlv tlv;
 
     composer_fail(c, ber_oid_parse(part->oid, &c->arena, &oid));
@@ -206,9 +206,9 @@ static void put_extended(struct composer *c, const struct ipm_new_part *part,
     }
     if (c->error)
         return;
-    ipm_nest_any(&nest, oid, parameters_oid, part->parameters);
-    ipm_nest_open(&nest, BER_T_OCTET_STRING, false);
-    finish(&nest, &data);
+    ipm_frame_any(&frame, oid, parameters_oid, part->parameters);
+    ipm_frame_open(&frame, BER_T_OCTET_STRING, false);
+    finish(&frame, &data);
     note_tag(c, BER_CONTEXT(15));
 }
 

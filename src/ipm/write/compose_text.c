@@ -121,7 +121,7 @@ void compose_text(struct composer *c, const struct ipm_new_part *part, struct ip
 {
     struct text_writer w = {.keeps_lines = part->is_data};
     const struct ipm_filter filter = {write_block, &w, sizeof(w)};
-    struct ipm_nest nest = {.out = &c->out};
+    struct ipm_frame frame = {.out = &c->out};
     struct ipm_text_form form;
     struct ipm_source text;
     struct spelling_cost cost;
@@ -139,11 +139,11 @@ void compose_text(struct composer *c, const struct ipm_new_part *part, struct ip
     form.form = w.speller.set == CHARSET_ASCII ? IPM_AS_IA5
                 : w.speller.set == CHARSET_T61 ? IPM_AS_TELETEX
                                                : IPM_AS_GENERAL_TEXT;
-    ipm_nest_text(&nest, form);
+    ipm_frame_text(&frame, form);
     if (part->locking_shift && form.form == IPM_AS_GENERAL_TEXT && w.speller.set != CHARSET_UTF8)
         ipm_pieces_put(&c->out, SLICE_LIT("\x1b~"));
     ipm_pieces_other(&c->out, &text);
-    ipm_nest_close(&nest);
+    ipm_frame_close(&frame);
     ipm_types_add_text(&c->written->types, form);
     c->written->replaced += spelling_missing(cost);
     c->needs_p22 |= form.form == IPM_AS_GENERAL_TEXT;

@@ -9,7 +9,7 @@
 #include "management/object/object.h"
 #include "mta/retain/archive.h"
 #include "mta/spool/damage.h"
-#include "p1/p1_whole.h"
+#include "p1/p1_unedited.h"
 #include "store/inspect.h"
 
 struct download {
@@ -43,7 +43,7 @@ static struct download *download_new(const struct lookup *q, enum part part)
     buf_init(&r->head, CONTROL_ARENA);
     if (part == ENVELOPE)
         buf_slice(&r->head, o->envelope);
-    if (part == WHOLE ? p1_whole_prefix(o->envelope, content_len, &r->head) : r->head.error) {
+    if (part == WHOLE ? p1_unedited_prefix(o->envelope, content_len, &r->head) : r->head.error) {
         task_finish(r, X4_ENOMEM);
         return NULL;
     }

@@ -6,7 +6,7 @@
 #include "mixer/notice/letter.h"
 #include "mixer/notice/notice.h"
 #include "mixer/notice/sent.h"
-#include "mts/delivered.h"
+#include "mts/report_delivery.h"
 
 #define ENVID_PREFIX "SMTP/NOTARY ENVID: "
 

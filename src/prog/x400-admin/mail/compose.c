@@ -9,7 +9,7 @@
 #include "prog/x400-admin/mail/sandbox_job.h"
 #include "prog/x400-admin/proxy/proxy.h"
 #include "ua/form.h"
-#include "ua/text.h"
+#include "ua/json_text.h"
 
 #include <unistd.h>
 

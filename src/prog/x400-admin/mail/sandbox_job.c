@@ -8,7 +8,7 @@
 #include "confine/sandbox.h"
 #include "prog/x400-admin/common/http_syntax.h"
 #include "prog/x400-admin/proxy/proxy.h"
-#include "ua/text.h"
+#include "ua/json_text.h"
 
 #include <stdlib.h>
 #include <sys/socket.h>

@@ -8,8 +8,8 @@
 #include "base/json.h"
 #include "confine/sandbox.h"
 #include "ua/form.h"
+#include "ua/json_text.h"
 #include "ua/reading.h"
-#include "ua/text.h"
 
 #include <unistd.h>
 

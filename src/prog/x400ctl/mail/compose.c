@@ -6,7 +6,7 @@
 #include "ipm/open/interchange.h"
 #include "mts/time.h"
 #include "oraddr/oraddr.h"
-#include "text/decode.h"
+#include "text/text_file.h"
 #include "text/utf8.h"
 #include "ua/submission.h"
 
@@ -225,7 +225,7 @@ static struct slice text_of(struct buf *data)
     if (ipm_begins_interchange(buf_view(data)))
         return buf_view(data);
     buf_init(&room, data->max);
-    text = text_decode(buf_view(data), &room);
+    text = text_file_to_utf8(buf_view(data), &room);
     if (room.error || !room.len) {
         buf_free(&room);
         return text;

@@ -5,7 +5,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "ipm/write/notification.h"
-#include "ua/answering.h"
+#include "ua/reply_check.h"
 #include "ua/submission.h"
 
 #include <strings.h>
@@ -137,7 +137,7 @@ static void add_references(struct reply *r, const struct ipm_opened *message)
 static int send_reply(struct ctl *ctl, struct reply *r, const json_t *entry,
                       const struct ipm_opened *message)
 {
-    const struct ua_answering answering = ua_answering(message, &r->arena);
+    const struct ua_reply_check answering = ua_reply_check(message, &r->arena);
 
     if (answering.reaches_nobody)
         return complain(EXIT_REFUSED, "%s; mailbox read shows the address", answering.problem);

@@ -5,7 +5,7 @@
 #include "prog/x400gw/converter/process.h"
 
 #include "mime/read/read.h"
-#include "p1/p1_whole.h"
+#include "p1/p1_unedited.h"
 #include "prog/x400gw/converter/frame.h"
 #include "prog/x400gw/converter/mapping.h"
 
@@ -162,7 +162,7 @@ static int take_apdu(void *ctx, const struct mixer_apdu *apdu)
     int error = begin_apdu(c, apdu);
 
     if (!error)
-        error = p1_whole_prefix(apdu->stored, content.len, &c->data);
+        error = p1_unedited_prefix(apdu->stored, content.len, &c->data);
     while (!error && content.len > 0) {
         const struct slice piece = run_take(&content, buffer, sizeof(buffer));
 

@@ -8,7 +8,7 @@
 #include "gateway/state/progress.h"
 #include "gateway/state/quarantine.h"
 #include "mixer/result.h"
-#include "p1/p1_whole.h"
+#include "p1/p1_unedited.h"
 #include "prog/x400gw/converter/converter.h"
 #include "prog/x400gw/converter/frame.h"
 #include "prog/x400gw/to_internet/smtp_connection.h"
@@ -185,7 +185,7 @@ static int send_report(void *ctx, const struct mixer_apdu *report)
     int error;
 
     buf_init(&head, FRAME_MAX);
-    error = p1_whole_prefix(report->stored, content.len, &head);
+    error = p1_unedited_prefix(report->stored, content.len, &head);
     if (!error && p1_pool_send(p->gateway->pool, buf_view(&head), content,
                                gateway_deadline(p->gateway), &p->c.why))
         error = X4_EBUSY;
@@ -309,7 +309,7 @@ static int quarantine_apdu(struct passage *p, struct slice head, enum mts_reason
 
     buf_init(&prefix, FRAME_MAX);
     if (p->received.stored.p &&
-        p1_whole_prefix(p->received.stored, p->content.len, &prefix) == X4_OK)
+        p1_unedited_prefix(p->received.stored, p->content.len, &prefix) == X4_OK)
         head = buf_view(&prefix);
     kept = quarantine(p->gateway, &(struct quarantine_copy){&p->c.digest, ".p1", head, p->c.input},
                       p->c.why.text);

@@ -11,7 +11,7 @@
 #include "mts/envelope.h"
 #include "mts/extension.h"
 #include "mts/time.h"
-#include "ua/text.h"
+#include "ua/json_text.h"
 
 enum {
     NODES_SHOWN = 20000,

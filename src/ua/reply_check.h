@@ -5,10 +5,10 @@
 
 #include "ipm/open/open.h"
 
-struct ua_answering {
+struct ua_reply_check {
     const char *problem; /* a sentence without its full stop; NULL: none */
     bool reaches_nobody; /* the originator of the envelope must not get it instead */
 };
 
 /* message has a heading. */
-struct ua_answering ua_answering(const struct ipm_opened *message, struct arena *arena);
+struct ua_reply_check ua_reply_check(const struct ipm_opened *message, struct arena *arena);

@@ -6,4 +6,4 @@
 
 /* Appends the octets of a message or report up to its content, which follows and completes it.
  * Errors: those of ber_next() and of the buffer. */
-int p1_whole_prefix(struct slice stored, uint64_t content_len, struct buf *out);
+int p1_unedited_prefix(struct slice stored, uint64_t content_len, struct buf *out);

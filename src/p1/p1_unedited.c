@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "p1/p1_whole.h"
+#include "p1/p1_unedited.h"
 
 #include "mts/envelope.h"
 
@@ -28,7 +28,7 @@ static int put_report(struct ber_tlv apdu, size_t len, struct buf *out)
     return out->error;
 }
 
-int p1_whole_prefix(struct slice stored, uint64_t content_len, struct buf *out)
+int p1_unedited_prefix(struct slice stored, uint64_t content_len, struct buf *out)
 {
     const size_t len = (size_t)content_len;
     struct ber_tlv apdu;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "ua/answering.h"
+#include "ua/reply_check.h"
 
 #include "ipm/show/internet_mail.h"
 
@@ -35,7 +35,7 @@ static bool has_address_as_name(const struct ipm_opened *message)
            slice_find(originator->free_form_name, SLICE_LIT("@"));
 }
 
-struct ua_answering ua_answering(const struct ipm_opened *message, struct arena *arena)
+struct ua_reply_check ua_reply_check(const struct ipm_opened *message, struct arena *arena)
 {
     const struct ipm_heading *h = message->heading;
     const size_t named = count_reachable(h->reply_recipients);
@@ -44,19 +44,20 @@ struct ua_answering ua_answering(const struct ipm_opened *message, struct arena 
     const bool lacks_author = lacks_address(ipm_mail_field(message, "From"), authors, arena);
 
     if ((lacks_author || has_address_as_name(message)) && !named && !authors)
-        return (struct ua_answering){"X.400 cannot hold the author's Internet address, so no "
-                                     "answer from here can reach the author",
-                                     true};
+        return (struct ua_reply_check){"X.400 cannot hold the author's Internet address, so no "
+                                       "answer from here can reach the author",
+                                       true};
     if (lacks_address(ipm_mail_field(message, "Reply-To"), named, arena))
-        return (struct ua_answering){
+        return (struct ua_reply_check){
             .problem = "the author asks for answers at an Internet address that X.400 cannot hold "
                        "(Reply-To), and this answer does not go there"};
     if (lacks_author && authors)
-        return (struct ua_answering){.problem = "X.400 cannot hold the Internet address of one of "
-                                                "the authors, and this answer does not go there"};
+        return (struct ua_reply_check){.problem =
+                                           "X.400 cannot hold the Internet address of one of "
+                                           "the authors, and this answer does not go there"};
     if (!named && !authors && ipm_was_mail(message))
-        return (struct ua_answering){
+        return (struct ua_reply_check){
             .problem =
                 "the mail names no address of its author, so this answer goes to its sender"};
-    return (struct ua_answering){0};
+    return (struct ua_reply_check){0};
 }

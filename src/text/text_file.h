@@ -7,4 +7,4 @@
 /* The text without its byte order mark. UTF-16, which Windows calls Unicode, is recognised with and
  * without a mark and becomes UTF-8 in room; anything else is left as it is. When room has no
  * memory, the text is the given one. */
-struct slice text_decode(struct slice in, struct buf *room);
+struct slice text_file_to_utf8(struct slice in, struct buf *room);

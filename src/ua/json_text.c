@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "ua/text.h"
+#include "ua/json_text.h"
 
 #include "base/error.h"
 #include "base/limits.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "text/decode.h"
+#include "text/text_file.h"
 
 #include "text/decoder.h"
 
@@ -19,7 +19,7 @@ static bool has_zeros_at(struct slice in, size_t first)
     return true;
 }
 
-struct slice text_decode(struct slice in, struct buf *room)
+struct slice text_file_to_utf8(struct slice in, struct buf *room)
 {
     const struct slice front = slice_sub(in, 0, 2);
 

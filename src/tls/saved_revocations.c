@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "tls/kept_lists.h"
+#include "tls/saved_revocations.h"
 
 #include "tls/internal.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What to do when label and octets disagree. docs/internals/text.md has the rules as a table. */
 #include "base/ascii.h"
-#include "text/decoding.h"
+#include "text/decoder_internal.h"
 #include "text/graphic_sets.h"
 
 enum {
@@ -167,7 +167,7 @@ static uint8_t wide_order(uint8_t encoding, struct slice in)
     return big_endian > 0 ? ENCODING_UTF16_BE : ENCODING_UTF16_LE;
 }
 
-size_t verdict_at_beginning(struct text_decoder *d, struct slice in)
+size_t detect_at_beginning(struct text_decoder *d, struct slice in)
 {
     uint8_t marked = ENCODING_NONE;
     const size_t len = d->encoding == ENCODING_X400 ? 0 : byte_order_mark(d, in, &marked);
@@ -356,7 +356,7 @@ static bool seems_mistaken(const struct text_decoder *d)
     }
 }
 
-bool verdict_at_end(struct text_decoder *d)
+bool detect_at_end(struct text_decoder *d)
 {
     const enum scheme scheme = encodings[d->encoding].scheme;
 
@@ -403,7 +403,7 @@ static const char *name_in_x400(const struct text_decoder *d)
     return d->at.g[1] == SET_GB_2312 ? encodings[ENCODING_2022_CN].name : "iso-2022-jp-2";
 }
 
-const char *verdict_name(const struct text_decoder *d)
+const char *detected_charset_name(const struct text_decoder *d)
 {
     const bool by_escapes = d->encoding == ENCODING_2022_JP && d->claimed != ENCODING_2022_JP;
 

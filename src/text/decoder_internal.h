@@ -83,8 +83,8 @@ uint32_t scheme_square_at(enum code_table_id table, uint8_t row, uint8_t cell);
 
 void evidence_gather(struct text_evidence *seen, struct slice in, bool more);
 /* By the first octets: a byte order mark, whose length is returned, or the order of UTF-16. */
-size_t verdict_at_beginning(struct text_decoder *d, struct slice in);
+size_t detect_at_beginning(struct text_decoder *d, struct slice in);
 /* True: it has chosen another way to read the text. */
-bool verdict_at_end(struct text_decoder *d);
+bool detect_at_end(struct text_decoder *d);
 /* For text_report.charset. */
-const char *verdict_name(const struct text_decoder *d);
+const char *detected_charset_name(const struct text_decoder *d);
