@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Periodic work: items whose retry is due, expired items, old records. */
-
+/* The periodic work of the MTA, every five seconds and whenever a retry is due: it wakes waiting
+ * items, starts batches, trims caches, watches the disk and the length of the queues, and once an
+ * hour removes old records. */
 #include "mta/housekeeping.h"
 #include "base/units.h"
 #include "mta/accept/accept.h"
@@ -14,7 +15,8 @@
 enum { CLEAN_UP_MS = 3600 * 1000 };
 
 /* What a retention removes is gone for good. The store may be an old backup, or the clock wrong,
- * and the operator can change a retention only in a running MTA: so the first round is left out. */
+ * and the operator can change a retention only in a running MTA. So nothing is removed in the first
+ * hour after a start. */
 static void clean_up(struct mta *mta, int64_t now)
 {
     const int64_t grace_ms = mta->started_ms + CLEAN_UP_MS - mta_now(mta);
@@ -52,7 +54,7 @@ static void mta_check_queues(struct mta *mta)
     }
 }
 
-static void tell_failed(struct mta *mta)
+static void complete_failed(struct mta *mta)
 {
     while (!list_empty(&mta->works->failed))
         mta_pending_committed(LIST_ITEM(mta->works->failed.next, struct mta_pending, link), X4_OK);
@@ -65,7 +67,7 @@ void mta_housekeeping(void *ctx)
     int64_t next = now + MTA_HOUSEKEEPING_MS;
 
     mta->housekeeping_at = 0;
-    tell_failed(mta);
+    complete_failed(mta);
     mta_retry_deletes(mta);
     mta_damage_review(mta);
     mta_discard_review_if_due(mta);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The periodic work of the MTA. */
+/* The function that does the periodic work of the MTA, for the timer that mta.c makes. */
 #pragma once
 
 struct mta;

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Makes an MTA of its rooms, configures it, loads its queues from the store, and frees it. */
 #include "mta/active/active.h"
 
 #include "mta/accept/accept.h"
@@ -72,7 +73,7 @@ int mta_new(const struct mta_params *params, struct mta **out)
     list_init(&mta->works->deciding);
     mta_serializer_init(&mta->works->serializer);
     list_init(&mta->works->redeciding);
-    list_init(&mta->spool->envelopes.kept);
+    list_init(&mta->spool->envelopes.entries);
     mta_row_cache_init(&mta->spool->rows);
     list_init(&mta->accept->partials);
     list_init(&mta->works->confirmed_events);

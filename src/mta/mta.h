@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The message transfer agent: accepts objects, routes or delivers to each recipient, queues, and
  * reports. It knows no protocol below P1 and no means of delivery: those are connectors, which
- * serve a queue (mta/send/outbound.h) or deliver locally (struct mta_local). Everything runs on the
+ * serve a queue (mta/send/outbound.h) or deliver locally (mta/core/local.h). Everything runs on the
  * event loop's thread. Each accepted object is one transaction: envelope, content, queue items,
  * deliveries and reports become durable together or not at all, and only then the object is
- * acknowledged. */
+ * acknowledged.
+ *
+ * This header makes and frees an MTA, and includes what most of its users need.
+ * docs/internals/mta.md has a map of the rooms. */
 #pragma once
 
 #include "mta/config/config.h"

@@ -16,7 +16,7 @@ struct mta_accept {
     struct mta_refresh *refresh; /* of those that other nodes have */
 };
 
-/* Checks the free space on the disk. */
+/* Checks the free space on the disk, and sets what mta_has_room() says. */
 void mta_check_room(struct mta *mta);
 /* Completes at once the decisions that are being made in portions, or frees them. */
 void mta_in_decide_all(struct mta *mta);

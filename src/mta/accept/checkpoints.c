@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Makes a reception durable before its checkpoints are confirmed, so that it can be taken up again
- * (resumption.c). */
+/* Makes a reception durable before its checkpoints are confirmed. A peer may discard what we have
+ * confirmed, and after a broken connection goes on from there (resumption.c). Saving is delayed a
+ * little, so that a message that arrives without a pause is not written twice. */
 #include "mta/accept/resumable.h"
 
 #include "store/bulk.h"
@@ -8,12 +9,14 @@
 #include <stdlib.h>
 
 enum {
-    PATIENCE_MS = 10, /* a checkpoint waits so long for the end of the APDU, or for further ones */
+    SAVE_DELAY_MS =
+        10, /* a checkpoint waits so long for the end of the APDU, or for further ones */
     UNCOMPARED_MAX = 4 * LIMIT_CHUNK, /* with more repeated octets the peer has to wait */
 };
 
-/* A shared store does not answer, or another node has been quicker: the peer is to ask again. */
-static bool is_passing(int error)
+/* A shared store does not answer, or another node has been quicker. The peer should then ask
+ * again. */
+static bool is_transient(int error)
 {
     return error == X4_EAGAIN || error == X4_ESTALE;
 }
@@ -22,9 +25,9 @@ void mta_resumable_fail(struct mta_in *in, int error)
 {
     if (in->error)
         return;
-    if (is_passing(error) && in->resumable->partial)
+    if (is_transient(error) && in->resumable->partial)
         mta_resumable_leave(in);
-    in->error = is_passing(error) ? X4_EBUSY : error;
+    in->error = is_transient(error) ? X4_EBUSY : error;
 }
 
 void mta_resumable_refuse(struct mta_in *in, const char *why)
@@ -55,7 +58,7 @@ struct mta_in_key mta_resumable_copy_key(struct mta_resumable *r, const struct m
     return (struct mta_in_key){copy_name(r, key->connection), copy_name(r, key->activity)};
 }
 
-static void patience_over(void *ctx)
+static void delay_over(void *ctx)
 {
     struct mta_in *in = ctx;
 
@@ -94,7 +97,7 @@ static void stop_confirming(struct mta_in *in)
         in->mta->io->ops->timer_free(&in->resumable->timer);
 }
 
-/* The error stops all further writing. */
+/* Setting the error stops all further writing. */
 void mta_resumable_leave(struct mta_in *in)
 {
     struct mta_resumable *r = in->resumable;
@@ -267,9 +270,9 @@ void mta_resumable_save_if_due(struct mta_in *in)
     if (!r->secured || r->saving || r->comparing || !r->unsaved)
         return;
     if (!r->timer)
-        r->timer = io->ops->timer_new(io, patience_over, in);
+        r->timer = io->ops->timer_new(io, delay_over, in);
     if (r->timer && !r->eager && r->unsaved < (r->window + 1) / 2) {
-        io->ops->timer_set(r->timer, PATIENCE_MS);
+        io->ops->timer_set(r->timer, SAVE_DELAY_MS);
         return;
     }
     if (r->timer)
@@ -322,7 +325,8 @@ void mta_resumable_end(struct mta_in *in)
     stop_confirming(in);
     if (r->resumed)
         mta_resumption_end(in);
-    /* The last checkpoint is confirmed just before the end, and the line may break in between. */
+    /* The last checkpoint is confirmed just before the end, and the connection may break in
+     * between. */
     if (!r->partial && r->state.mark_count && !r->is_unsavable && !in->error)
         mta_resumable_fail(in, enter_in_list(in));
     if (!r->partial)

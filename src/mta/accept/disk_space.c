@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds out early that the disk cannot hold what is being received. Otherwise one long APDU would
- * fill it at each attempt, and all other mail would be refused meanwhile. */
+/* Watches the free space on the disk. New mail is refused below minimum-free-disk, and a long
+ * reception is stopped early if the disk cannot hold it. Otherwise it would fill the disk at each
+ * attempt, and all other mail would be refused meanwhile. */
 #include "base/units.h"
 #include "mta/accept/reception.h"
 #include "mta/retain/sweep.h"
 
-/* Other receptions use the disk too, and a length may be indefinite. So we look again and again. */
-enum { LOOK_EVERY = 16 * LIMIT_CHUNK };
+/* Other receptions use the disk too, and a length may be indefinite. So the check is repeated after
+ * so many octets. */
+enum { CHECK_EVERY = 16 * LIMIT_CHUNK };
 
 static uint64_t held_for_resumption(const struct mta *mta)
 {
@@ -29,9 +31,9 @@ uint64_t mta_in_lacking(struct mta_in *in)
     uint64_t rest, lacking;
     int64_t spare;
 
-    if (!in->chunks || in->content_len < in->room_until)
+    if (!in->chunks || in->content_len < in->check_space_at)
         return 0;
-    in->room_until = in->content_len + LOOK_EVERY;
+    in->check_space_at = in->content_len + CHECK_EVERY;
     rest = p1_in_announced(&in->split);
     rest = rest < INT64_MAX / 4 ? rest : INT64_MAX / 4;
     spare = store_free_space(mta->store) - mta->settings->min_free;

@@ -104,14 +104,14 @@ struct mta_refresh_wait {
     void *ctx;
     struct list link;
 };
-/* Only on a shared store, before mta_in_resume() and mta_in_scan_partials(): fetches what the other
- * nodes keep by now. Never calls back from inside. wait may be NULL. */
+/* Only on a shared store, before mta_in_resume() and mta_in_scan_partials(): fetches the partials
+ * that the other nodes have by now. Never calls back from inside. wait may be NULL. */
 void mta_in_refresh_partials(struct mta *mta, struct mta_refresh_wait *wait);
 bool mta_refresh_is_awaited(const struct mta_refresh_wait *wait);
 void mta_refresh_cancel(struct mta_refresh_wait *wait);
 
-/* Connector (DN) and note of the kept receptions, complete or not, with this connection in a key
- * (absent: all), newest first, until each() returns false. */
+/* Passes on the connector (DN) and the note of each saved reception, complete or not, that has this
+ * connection in a key (absent: of all), newest first, until each() returns false. */
 void mta_in_scan_partials(const struct mta *mta, struct slice connection,
                           bool (*each)(void *ctx, const char *connector, struct slice note),
                           void *ctx);

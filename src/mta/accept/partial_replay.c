@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Reads a saved reception back from the store on a reading thread, to compare it with the octets
+ * that a peer repeats, or to make its digest (partial_replay.h). */
 #include "mta/accept/partial_replay.h"
 
 #include "ipm/open/excerpt.h"

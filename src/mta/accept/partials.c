@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Keeps the list of saved receptions (partials.h): encodes their state, finds them by the names
+ * that a peer gives, and gives them up when they are too old, too many or too large. */
 #include "mta/accept/reception.h"
 
 #include "base/cursor.h"
@@ -80,8 +82,8 @@ int mta_partial_decode(struct slice encoded, struct mta_partial_state *out)
 /* A sender that was restarted goes back to the checkpoint that it has stored, which may be older
  * than our marks. Senders cut evenly, so its place can be worked out. If that is wrong, the octets
  * that it repeats differ from ours. */
-static bool reckon_back(const struct mta_partial_state *s, uint32_t checkpoint,
-                        struct mta_mark *out)
+static bool estimate_mark(const struct mta_partial_state *s, uint32_t checkpoint,
+                          struct mta_mark *out)
 {
     const struct mta_mark *oldest = &s->marks[0];
     uint64_t step, steps;
@@ -106,12 +108,12 @@ bool mta_partial_mark(const struct mta_partial_state *state, uint32_t checkpoint
             return true;
         }
     }
-    return reckon_back(state, checkpoint, out);
+    return estimate_mark(state, checkpoint, out);
 }
 
 /* ---- the list -------------------------------------------------------------------------------- */
 
-static struct mta_partial *kept_at(struct list *link)
+static struct mta_partial *partial_at(struct list *link)
 {
     return LIST_ITEM(link, struct mta_partial, link);
 }
@@ -164,13 +166,13 @@ void mta_partials_free(struct mta *mta)
 {
     LIST_EACH_SAFE(it, &mta->accept->partials)
     {
-        struct mta_partial *k = kept_at(it);
+        struct mta_partial *k = partial_at(it);
 
         partial_free(&k);
     }
 }
 
-static int enlist(struct mta *mta, const struct store_partial *row, struct mta_partial **out)
+static int add_from_row(struct mta *mta, const struct store_partial *row, struct mta_partial **out)
 {
     struct mta_partial_state state;
     int error;
@@ -187,12 +189,12 @@ static int enlist(struct mta *mta, const struct store_partial *row, struct mta_p
     return error;
 }
 
-/* What cannot be loaded is sent anew. */
+/* A partial that cannot be loaded is deleted, and its peer sends the message anew. */
 static bool load(void *mta, const struct store_partial *row)
 {
     struct mta_partial *k;
 
-    if (enlist(mta, row, &k))
+    if (add_from_row(mta, row, &k))
         mta_drop_chunks(mta, row->object_id);
     return true;
 }
@@ -202,7 +204,7 @@ int mta_partials_load(struct mta *mta)
     return store_scan_partials(mta->store, load, mta);
 }
 
-/* activity NULL: any. */
+/* Has the partial this name? If activity is NULL, any activity of the connection will do. */
 static bool is_called(const struct mta_partial *k, struct slice connection,
                       const struct slice *activity)
 {
@@ -220,7 +222,7 @@ struct mta_partial *mta_partial_find(const struct mta *mta, const char *connecto
 {
     LIST_EACH(it, &mta->accept->partials)
     {
-        struct mta_partial *k = kept_at(it);
+        struct mta_partial *k = partial_at(it);
 
         if (k != except && is_called(k, key->connection, &key->activity) &&
             strcmp(connector_of(k), connector) == 0)
@@ -235,7 +237,7 @@ void mta_in_scan_partials(const struct mta *mta, struct slice connection,
 {
     LIST_EACH(it, &mta->accept->partials)
     {
-        const struct mta_partial *k = kept_at(it);
+        const struct mta_partial *k = partial_at(it);
 
         if ((!slice_present(connection) || is_called(k, connection, NULL)) &&
             !each(ctx, connector_of(k), k->state.note))
@@ -259,7 +261,8 @@ static bool answers_as_accepted(const struct mta *mta, const struct mta_partial 
                                    (k->ending && !mta->node.ops->shares_partials));
 }
 
-/* For one that is ending, the store is told by mta_partial_ended(). */
+/* Marks a completed partial as ambiguous, in the store too. For one that is still ending,
+ * mta_partial_ended() writes that. */
 static void doubt_completed(struct mta *mta, struct mta_partial *k)
 {
     struct store_txn *txn;
@@ -277,15 +280,15 @@ static void doubt_completed(struct mta *mta, struct mta_partial *k)
     buf_free(&encoded);
 }
 
-/* If the peer repeats its names, a completed one would now answer "accepted before" for this one,
- * and the peer would delete a message that we do not have. */
+/* A peer may use the same names again. A completed partial would then answer "accepted before" for
+ * the one that is lost, and the peer would delete a message that we do not have. */
 void mta_partial_lose(struct mta *mta, struct mta_partial **partial)
 {
     if (!*partial)
         return;
     LIST_EACH(it, &mta->accept->partials)
     {
-        struct mta_partial *k = kept_at(it);
+        struct mta_partial *k = partial_at(it);
 
         if (k != *partial && answers_as_accepted(mta, k) && share_a_connection(k, *partial))
             doubt_completed(mta, k);
@@ -324,7 +327,7 @@ void mta_partial_drop_previous(struct mta *mta, const struct mta_partial *partia
 
     LIST_EACH(it, &mta->accept->partials)
     {
-        struct mta_partial *k = kept_at(it);
+        struct mta_partial *k = partial_at(it);
 
         if (is_idle(k) && k->state.kind == MTA_PARTIAL_COMPLETE && !k->state.ambiguous &&
             slice_eq(k->state.keys[MTA_KEY_LAST].connection, connection) &&
@@ -373,13 +376,13 @@ int64_t mta_partials_trim(struct mta *mta, int64_t lacking)
 
     LIST_EACH(it, &mta->accept->partials)
     {
-        if (!may_give_up(mta, kept_at(it)))
+        if (!may_give_up(mta, partial_at(it)))
             continue;
-        count[kept_at(it)->state.kind]++;
-        chunks += kept_at(it)->chunks;
+        count[partial_at(it)->state.kind]++;
+        chunks += partial_at(it)->chunks;
     }
     for (struct list *it = mta->accept->partials.prev; it != &mta->accept->partials;) {
-        struct mta_partial *k = kept_at(it);
+        struct mta_partial *k = partial_at(it);
         const char *why = NULL;
 
         it = it->prev;
@@ -416,12 +419,12 @@ bool mta_partial_awaits_commit(const struct mta *mta, const struct mta_partial *
            (k->ending || !k->saved);
 }
 
-/* Ours stand first in the list. */
+/* Our own partials stand first in the list. */
 static struct mta_partial *find_own(const struct mta *mta, int64_t id)
 {
     LIST_EACH(it, &mta->accept->partials)
     {
-        struct mta_partial *k = kept_at(it);
+        struct mta_partial *k = partial_at(it);
 
         if (mta_partial_is_foreign(mta, k))
             break;
@@ -449,7 +452,7 @@ struct refresh {
     int error;
 };
 
-/* One of ours that is not listed is being dropped. */
+/* A partial of our own that is not in the list is being deleted, and is not added again. */
 static void note_partial(struct refresh *s, const struct store_partial *row)
 {
     struct mta_partial *k = find_own(s->mta, row->object_id);
@@ -458,7 +461,7 @@ static void note_partial(struct refresh *s, const struct store_partial *row)
         k->missing = false;
     if (k || store_epoch_of(row->object_id) == store_epoch(s->mta->store))
         return;
-    if (enlist(s->mta, row, &k) == X4_ENOMEM)
+    if (add_from_row(s->mta, row, &k) == X4_ENOMEM)
         s->error = X4_ENOMEM;
     if (k) {
         list_remove(&k->link);
@@ -470,7 +473,7 @@ static void forget_taken(struct mta *mta)
 {
     LIST_EACH_SAFE(it, &mta->accept->partials)
     {
-        struct mta_partial *k = kept_at(it);
+        struct mta_partial *k = partial_at(it);
 
         if (!k->missing || k->ending)
             continue;
@@ -481,12 +484,12 @@ static void forget_taken(struct mta *mta)
     }
 }
 
-/* The survey may run before the commits that are under way, so it need not find their partials. */
+/* The fetch may run before the commits that are under way, so it need not find their partials. */
 void mta_partials_begin_refresh(struct mta *mta)
 {
     LIST_EACH(it, &mta->accept->partials)
     {
-        struct mta_partial *k = kept_at(it);
+        struct mta_partial *k = partial_at(it);
 
         k->missing = k->saved && !k->ending;
     }
@@ -498,7 +501,7 @@ int mta_partials_end_refresh(struct mta *mta, const struct store_partial *partia
 
     LIST_EACH_SAFE(it, &mta->accept->partials)
     {
-        struct mta_partial *k = kept_at(it);
+        struct mta_partial *k = partial_at(it);
 
         if (mta_partial_is_foreign(mta, k))
             partial_free(&k);

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The receptions that the store keeps for resumption: their names, and how long they stay. */
+/* A partial is a reception that has been saved so that its peer can resume it. This is the list of
+ * them in memory: under which names a peer may ask for each, and how long they stay. A completed
+ * reception stays too, for a peer that has missed our acknowledgement. */
 #pragma once
 
 #include "mta/accept/inbound.h"
@@ -21,8 +23,9 @@ enum mta_partial_kind {
     MTA_PARTIAL_COMPLETE = 2, /* accepted, but the peer may have missed our acknowledgement */
 };
 
-/* A peer may name a reception as it began, as it was last resumed, or as it went on then; or by its
- * first connection and its last activity. */
+/* A peer may name a reception by the key with which it began, the one under which it was last
+ * resumed, or the one with which it went on then. It may also combine the first connection with the
+ * last activity. */
 enum { MTA_KEY_FIRST, MTA_KEY_NAMED, MTA_KEY_LAST, MTA_KEYS };
 
 struct mta_mark {
@@ -30,7 +33,7 @@ struct mta_mark {
     uint64_t offset; /* in the APDU */
 };
 
-/* The state of a partial. */
+/* What the store keeps of a partial besides its octets. */
 struct mta_partial_state {
     enum mta_partial_kind kind;
     bool ambiguous;   /* the peer has used the key twice, so it names nothing */
@@ -53,13 +56,13 @@ struct mta_partial {
     /* On a shared store: */
     bool saved;        /* the commit that makes or takes its partial has ended; */
     int64_t former_id; /* until then it may have this id */
-    bool missing;      /* the survey in hand has to find it */
+    bool missing;      /* the refresh under way has yet to find it */
     struct mta_partial_state state;
     struct buf encoded; /* the state, whose slices point here */
 };
 
 int mta_partial_decode(struct slice encoded, struct mta_partial_state *out); /* X4_EIO */
-/* False: there is no such checkpoint. */
+/* Finds the offset of a checkpoint. False: there is no such checkpoint. */
 bool mta_partial_mark(const struct mta_partial_state *state, uint32_t checkpoint,
                       struct mta_mark *out);
 
@@ -69,21 +72,23 @@ void mta_partials_free(struct mta *mta);
 struct mta_partial *mta_partial_new(struct mta *mta, int64_t id);
 int mta_partial_set(struct mta *mta, struct mta_partial *partial,
                     const struct mta_partial_state *state);
-/* Instead of mta_partial_free(), for one that the peer may still ask for. */
+/* Frees a partial that the peer may still ask for. Completed ones of the same connection become
+ * ambiguous, so that they cannot answer in its place. */
 void mta_partial_lose(struct mta *mta, struct mta_partial **partial);
-/* A new transfer has this key: a completed one must not answer for it. */
+/* Notes that a new transfer has this key, so that a completed one does not answer for it. */
 void mta_partial_reuse(struct mta *mta, const char *connector, const struct mta_in_key *key);
 
 /* One with this key, other than except; or NULL. */
 struct mta_partial *mta_partial_find(const struct mta *mta, const char *connector,
                                      const struct mta_in_key *key,
                                      const struct mta_partial *except);
-/* This one is ending, so the peer has our acknowledgement of the one before on its connection. */
+/* Deletes the completed partial that came before this one on its connection. The peer has gone on,
+ * so it must have our acknowledgement. */
 void mta_partial_drop_previous(struct mta *mta, const struct mta_partial *partial);
 /* The transaction that was to accept the APDU has ended. */
 void mta_partial_ended(struct mta *mta, struct mta_partial *partial, int result);
-/* Gives up what exceeds the limits, and more if the disk lacks octets. Returns how many it frees.
- */
+/* Gives up what exceeds the limits, and more if the disk lacks so many octets. Returns how many
+ * octets that frees. */
 int64_t mta_partials_trim(struct mta *mta, int64_t lacking);
 
 /* A transaction that puts the partial with this id has ended. */
@@ -92,15 +97,17 @@ void mta_partial_saved(struct mta *mta, int64_t id);
 bool mta_partial_is_foreign(const struct mta *mta, const struct mta_partial *partial);
 /* Is it ours, in a shared store, and has the commit that takes or ends it not come back yet? */
 bool mta_partial_awaits_commit(const struct mta *mta, const struct mta_partial *partial);
-/* A survey of a shared store is handed over, */
+/* These are called when the fetch of a refresh is handed over, and when it has found these
+ * partials. X4_OK, X4_ENOMEM. */
 void mta_partials_begin_refresh(struct mta *mta);
 /* and has found these partials. X4_OK, X4_ENOMEM. */
 int mta_partials_end_refresh(struct mta *mta, const struct store_partial *partials, size_t count);
 
-/* ---- kept_survey.c --------------------------------------------------------------------------- */
+/* ---- partials_refresh.c ---------------------------------------------------------------------- */
 
 /* NULL: out of memory. */
 struct mta_refresh *mta_refresh_new(struct mta *mta);
 void mta_refresh_free(struct mta_refresh **refresh);
-/* A partial has been taken from another node, and the survey in hand may show it under both ids. */
+/* Has the refresh that is under way repeated, because a partial has been taken over from another
+ * node and it may show that under both ids. */
 void mta_refresh_repeat(struct mta_refresh *refresh);

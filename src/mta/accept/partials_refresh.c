@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Fetches the partials of a shared store, so that the list of kept receptions has those of the
- * other nodes too. One fetch serves all who were waiting when it began. */
-
+/* In a cluster a peer may resume its transfer at any node. This fetches the partials of the shared
+ * store, so that our list has those of the other nodes too. One fetch serves all who were waiting
+ * when it began. */
 #include "mta/accept/accept.h"
 #include "mta/accept/partials.h"
 #include "mta/core/state.h"
@@ -9,14 +9,14 @@
 
 #include <stdlib.h>
 
-enum { SURVEY_MEMORY = 256 * 1024 * 1024 };
+enum { REFRESH_MEMORY = 256 * 1024 * 1024 };
 
 struct mta_refresh {
-    struct mta *mta; /* NULL: it is gone, and the fetch in hand frees this */
+    struct mta *mta; /* NULL: it is gone, and the fetch under way frees this */
     struct store_fetch fetch;
-    bool in_hand;
+    bool is_fetching;
     bool outdated;
-    struct list served, waiting; /* by the fetch in hand, and for the next one */
+    struct list served, waiting; /* by the fetch under way, and for the next one */
     /* The reading thread's: */
     struct arena states;
     struct buf partials; /* an array of struct store_partial */
@@ -46,15 +46,15 @@ static int read_partials(struct store *reader, void *ctx)
 static void begin(struct mta_refresh *s)
 {
     list_move_all(&s->served, &s->waiting);
-    arena_init(&s->states, SURVEY_MEMORY);
-    buf_init(&s->partials, SURVEY_MEMORY);
-    s->in_hand = true;
+    arena_init(&s->states, REFRESH_MEMORY);
+    buf_init(&s->partials, REFRESH_MEMORY);
+    s->is_fetching = true;
     s->outdated = s->lacks_memory = false;
     mta_partials_begin_refresh(s->mta);
     store_fetch(s->mta->store, &s->fetch);
 }
 
-static void tell_served(struct mta_refresh *s, int result)
+static void notify_served(struct mta_refresh *s, int result)
 {
     result = result == X4_ESTATE ? X4_EBUSY : mta_read_result(s->mta, result);
     while (!list_empty(&s->served)) {
@@ -80,8 +80,8 @@ static void fetched(void *ctx, int result)
         return;
     }
     if (!repeats)
-        tell_served(s, result);
-    s->in_hand = false;
+        notify_served(s, result);
+    s->is_fetching = false;
     if (repeats || !list_empty(&s->waiting))
         begin(s);
 }
@@ -90,7 +90,7 @@ void mta_in_refresh_partials(struct mta *mta, struct mta_refresh_wait *wait)
 {
     if (wait)
         list_push_back(&mta->accept->refresh->waiting, &wait->link);
-    if (!mta->accept->refresh->in_hand)
+    if (!mta->accept->refresh->is_fetching)
         begin(mta->accept->refresh);
 }
 
@@ -128,7 +128,7 @@ struct mta_refresh *mta_refresh_new(struct mta *mta)
 
 void mta_refresh_free(struct mta_refresh **refresh)
 {
-    if (*refresh && (*refresh)->in_hand)
+    if (*refresh && (*refresh)->is_fetching)
         (*refresh)->mta = NULL;
     else
         free(*refresh);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What inbound.c, which receives an APDU, shares with resume.c, which lets it outlive its line. */
+/* The state of one reception, which inbound.c shares with checkpoints.c and resumption.c, where it
+ * is made to outlive its connection. */
 #pragma once
 
 #include "mta/accept/accept.h"
@@ -8,7 +9,7 @@
 #include "p1/p1_in.h"
 
 struct mta_in {
-    struct list link;       /* of mta.deciding, or by itself */
+    struct list link;       /* of mta_works.deciding, or by itself */
     struct io_timer *timer; /* for the next portion of a decision; NULL: it was one */
     struct mta *mta;
     char *source; /* DN; "" = submitted here */
@@ -36,21 +37,21 @@ struct mta_in {
     uint32_t chunks;                  /* given to the store */
     unsigned outstanding;             /* transactions and reads that have not ended */
     uint64_t content_len;
-    uint64_t room_until; /* content_len at which the free space is looked at again */
-    int error;           /* first failure of a chunk */
-    bool ending;         /* mta_in_end() waits for the chunks */
-    bool taken;          /* the object is to be decided upon */
+    uint64_t check_space_at; /* content_len at which the free space is looked at again */
+    int error;               /* first failure of a chunk */
+    bool ending;             /* mta_in_end() waits for the chunks */
+    bool taken;              /* the object is to be decided upon */
     bool dropped;
     struct mta_pending *pending;
     struct mta_resumable *resumable; /* or NULL */
 };
 
-/* One of the outstanding has ended. May free the reception. */
+/* Ends one of the reception's outstanding transactions and reads. That may free the reception. */
 void mta_in_step_done(void *in, int result);
-/* Decides upon a reception that has ended, or lets it wait in line. */
+/* Decides upon a reception that has ended, or lets it wait for another copy of the same message. */
 void mta_in_finish(struct mta_in *in);
 
-/* ---- resume.c; these do nothing for a reception that is not resumable ------------------------ */
+/* ---- checkpoints.c; these do nothing for a reception that is not resumable ------------------- */
 
 /* Passes the octets on, like mta_in_put(). False: it is not resumable. */
 bool mta_resumable_put(struct mta_in *in, struct slice octets);

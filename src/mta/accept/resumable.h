@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What resume.c, which keeps a reception, shares with resumption.c, which takes one up again. */
+/* The state of a reception that can be resumed. checkpoints.c saves such a reception, and
+ * resumption.c takes one up again. */
 #pragma once
 
 #include "mta/accept/partial_replay.h"
@@ -25,8 +26,8 @@ struct mta_resumable {
     uint32_t checkpoint;       /* the last one, */
     uint32_t being_saved;      /* and the last one when saving began */
     bool saving;
-    bool eager;        /* the peer is slow, or waits for us: no more patience */
-    bool is_unsavable; /* it cannot be kept */
+    bool eager;        /* the peer is slow, or waits for us, so saving is not delayed */
+    bool is_unsavable; /* it is malformed, or exceeds a limit */
     bool resumed;
     bool left; /* what the store has is no longer this reception's */
     struct mta_partial_state state;
@@ -34,23 +35,23 @@ struct mta_resumable {
     uint8_t names[MTA_RESUMABLE_NAMES]; /* what the state points to */
 };
 
-/* ---- resume.c -------------------------------------------------------------------------------- */
+/* ---- checkpoints.c --------------------------------------------------------------------------- */
 
 /* Makes this the reception's error, unless it is X4_OK or there is one. */
 void mta_resumable_fail(struct mta_in *in, int error);
 /* The same, and logs why, if what the peer sends does not fit what is kept. */
 void mta_resumable_refuse(struct mta_in *in, const char *why);
-/* The copy lies in the names. */
+/* Copies a key into r->names. */
 struct mta_in_key mta_resumable_copy_key(struct mta_resumable *r, const struct mta_in_key *key);
-/* Saves all that has come, as one of the outstanding. If there is nothing to write, the empty
- * transaction calls back in turn. former_state: as it was read, if the partial is taken from
- * another node with this commit. */
+/* Saves all that has come, as one of the outstanding transactions. If there is nothing to write, an
+ * empty transaction still calls done in its turn. If this commit takes the partial over from
+ * another node, former_state is its state as it was read. */
 void mta_resumable_save(struct mta_in *in, struct slice former_state, mta_done_fn *done);
 void mta_resumable_save_if_due(struct mta_in *in);
 
 /* ---- resumption.c ---------------------------------------------------------------------------- */
 
-/* Has what the peer repeats compared, and returns the rest. */
+/* Has those octets compared that the peer repeats, and returns the rest. */
 struct slice mta_resumption_put(struct mta_in *in, struct slice octets);
 /* The splitter has finished: makes the digest, as one of the outstanding. */
 void mta_resumption_end(struct mta_in *in);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Takes up a reception that was kept (resume.c). It always goes on from the store, so a broken line
- * and a restart are the same case. Taking it up reads no content: the digest is made once, at the
- * end, however often the line has broken. */
+/* Takes up a reception that was saved (checkpoints.c). It always goes on from the store, so a
+ * broken connection and a restart are the same case. Taking it up reads no content: the digest is
+ * made once, at the end, however often the connection has broken. */
 #include "mta/accept/resumable.h"
 
 #include "mta/retain/track.h"
@@ -9,13 +9,13 @@
 
 #include <stdlib.h>
 
-/* The fetch of a partial, which is one of the reception's outstanding. */
+/* The fetch of a partial, which counts among the reception's outstanding reads. */
 struct resumption {
     struct store_fetch fetch;
     struct mta_in *in;
     uint32_t checkpoint;
     int64_t id;
-    unsigned resumptions; /* of the kept reception, when the fetch began */
+    unsigned resumptions; /* of the partial, when the fetch began */
     struct arena arena;
     struct store_partial partial;
 };
@@ -131,8 +131,8 @@ static void resumption_saved(void *ctx, int result)
     mta_in_step_done(in, result);
 }
 
-/* Its commit undoes what a former reception at this node has added since the partial was read, or
- * still has on its way. */
+/* Makes the reception the owner of the partial. Its first commit undoes whatever a former owner at
+ * this node has added since the partial was read, or still has on its way. */
 static void take_up(struct mta_in *in, struct mta_partial *k, struct slice stored_state)
 {
     struct mta_resumable *r = in->resumable;
@@ -182,7 +182,7 @@ static int find(const struct mta_in *in, const struct mta_in_key *old, uint32_t 
     return X4_OK;
 }
 
-/* During the fetch the kept reception may have ended, been given up, or been resumed by another
+/* During the fetch the partial may have been completed, given up, or resumed by another
  * association. So it is looked for again. */
 static int go_on(struct mta_in *in, const struct resumption *f, int result)
 {

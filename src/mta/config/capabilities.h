@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a next hop takes of interpersonal contents. Zeroed: everything. */
+/* The capabilities of a next hop: which content types, body parts and character sets of
+ * interpersonal messages it accepts. A zeroed struct means that it accepts everything. */
 #pragma once
 
 #include <stdbool.h>
@@ -10,8 +11,8 @@ enum mta_downgrade { MTA_DOWNGRADE_WITH_P1, MTA_DOWNGRADE_ALWAYS, MTA_DOWNGRADE_
 struct mta_capabilities {
     enum mta_downgrade downgrade;
     unsigned refused_forms, refused_sets; /* as in struct ipm_target */
-    bool convert_relayed;                 /* else these two are for what was composed here */
-    bool first_edition;                   /* only in terms that release 0.2 has stored */
+    bool convert_relayed; /* else the two above apply only to what was composed here */
+    bool first_edition;   /* convert as release 0.2 did; only set in rules that it stored */
 };
 
 static inline bool mta_downgrades(enum mta_downgrade downgrade, bool p1_of_1984)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The MTS identifiers that this MTA makes show its name and its domain. Reports on them still come
- * after either has changed, so the former ones are kept, in memory and as notes in the store. */
+/* Makes and recognizes the MTS identifiers of this MTA, which show its name and its domain. Reports
+ * on a message still arrive after either has changed, so the former names and domains are
+ * remembered, in memory and as notes in the store. */
 #pragma once
 
 #include "mta/config/config.h"
@@ -9,12 +10,14 @@
  * with the usual lifetimes. */
 #define MTA_FORMER_MS (INT64_C(60) * 24 * 3600 * 1000)
 
-/* In the transaction of a change of the directory, on any thread. */
+/* If the next settings rename the MTA, notes its present name in the transaction that changes the
+ * directory. On any thread. */
 void mta_identifiers_note(struct store_txn *txn, const struct mta *mta,
                           const struct mta_settings *next, int64_t now_ms);
-/* New settings are in force. before: NULL if they are the first. */
+/* Remembers the former name in memory once new settings are in force. before is NULL if they are
+ * the first. */
 void mta_identifiers_follow(struct mta *mta, const struct mta_settings *before);
-/* At the start. X4_OK, or an error of reading the store. */
+/* Loads the former names at the start. X4_OK, or an error of reading the store. */
 int mta_identifiers_load(struct mta *mta);
 
 /* Does this identifier look like ours, whatever domain the site has had then? */

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads lists in the directory. */
+/* Reads the members, owner, restrictions and report policy of distribution lists from the
+ * directory. */
 #include "mta/config/lists.h"
 
 #include "base/units.h"

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Distribution lists (X.411 clause 14, R3.4, R4.4, R4.7). */
+/* Reads distribution lists in the directory: who their members and owners are, whom they accept
+ * mail from, and which results they report (X.411 clause 14, R3.4, R4.4, R4.7). Lists are expanded
+ * in decide/expand.c. */
 #pragma once
 
 #include "mta/config/config.h"
@@ -11,22 +13,23 @@ enum {
     MTA_MEMBERS_AT_ONCE = 256,
 };
 
-/* Who is meant by a member, an owner or a recipient. */
+/* A party is whoever a member, an owner or a recipient stands for. Several addresses may mean the
+ * same mailbox or list, so parties are compared by their keys. */
 struct mta_party {
     struct or_name name;
     const struct conf_object *object; /* the mailbox or list; NULL: there is none here */
     const char *key;                  /* the same for all that mean the same: DN or address */
 };
-/* From an item of an attribute of a list, or from a name. The results are in the arena. X4_OK,
- * X4_ENOMEM. */
+/* These find the party of a value in an attribute of a list, or of a name. The results are in the
+ * arena. X4_OK, X4_ENOMEM. */
 int mta_party_read(const struct directory *directory, const struct conf_object *list,
                    const char *item, struct arena *arena, struct mta_party *out);
 int mta_party_of(const struct directory *directory, const struct or_name *name, struct arena *arena,
                  struct mta_party *out);
 bool mta_party_is_list(const struct mta_party *party);
 
-/* Has neither the list nor any within it a member that is no list? Reads a portion of members at
- * most. 1, 0, or X4_ENOMEM. */
+/* Returns 1 if the list has no members but lists that have none either, else 0, or X4_ENOMEM. To
+ * bound the cost, it reads at most MTA_MEMBERS_AT_ONCE members and then says 0. */
 int mta_list_reaches_nobody(const struct directory *directory, const struct conf_object *list);
 #define MTA_TO_AN_EMPTY_LIST "redirected to a list without members"
 
@@ -36,10 +39,10 @@ int mta_list_record(const struct conf_object *list, int64_t now_ms, struct ber_l
 
 /* Which results a list reports. */
 struct mta_list_policy {
-    bool own_delivery;   /* to the originator, or the list before: */
-    bool deliveries;     /* of members, likewise */
-    bool failures;       /* of members, likewise */
-    bool owner_failures; /* of members, to the owner */
+    bool own_delivery;   /* the arrival at the list is reported to the sender */
+    bool deliveries;     /* so are deliveries to members */
+    bool failures;       /* so are failures of members */
+    bool owner_failures; /* failures of members are reported to the owner */
 };
 struct mta_list_policy mta_list_policy(const struct conf_object *list);
 
@@ -52,10 +55,11 @@ struct mta_reporting_list {
 struct mta_reporting_list mta_reporting_list_of(const struct directory *directory,
                                                 const struct conf_object *list);
 
-/* Why a list does not take a message that has passed depth lists. envelope NULL: of any sender. */
+/* Why a list does not accept a message that has already passed `depth` lists. If the envelope is
+ * NULL, the sender is not checked. */
 struct mta_list_refusal {
     int64_t diagnostic;
-    const char *why; /* NULL: it does */
+    const char *why; /* NULL: it accepts it */
     int error;       /* X4_OK, X4_ENOMEM */
 };
 struct mta_list_refusal mta_list_refusal(struct mta *mta, const struct conf_object *list,

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Checks the senders of a message against accept-from and reject-from of a mailbox, list or
+ * connector. */
 #include "mta/config/restrictions.h"
 #include "mta/config/settings.h"
 #include "mta/core/state.h"
@@ -32,7 +34,8 @@ static enum mta_permission judge(struct mta_settings *s, const struct conf_objec
     return rejected ? MTA_REJECTED : accepted ? MTA_PERMITTED : MTA_NOT_ACCEPTED;
 }
 
-/* Decodes no other name of the history, since this is asked for each recipient. */
+/* Reads the list that has expanded the message last. The other names of the history are skipped
+ * without decoding, because this runs for each recipient. */
 static int read_last_list(const struct mts_envelope *envelope, struct arena *arena,
                           struct or_name *out)
 {

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Delivery restrictions: who may send to a mailbox or list, or over a connector. */
+/* Delivery restrictions: the attributes accept-from and reject-from say who may send to a mailbox
+ * or list, or over a connector. */
 #pragma once
 
 #include "mta/config/config.h"
@@ -16,18 +17,19 @@ bool mta_has_restrictions(const struct conf_object *object);
  * be in the object's reject-from, and one must be in accept-from unless that is empty. */
 enum mta_permission mta_permission(struct mta *mta, const struct conf_object *object,
                                    const struct mts_envelope *envelope);
-/* The recipients that redirections have led to the lists of a member's copy. The copy's own history
- * begins anew, so this is known only within the transaction that expands the lists. */
+/* A chain of the recipients whose redirection has led to the list that a member's copy comes from.
+ * That copy begins a new redirection history, so the chain is known only within the transaction
+ * that expands the lists. */
 struct mta_redirectors {
     const struct mts_recipient *recipient;
     const struct mta_redirectors *before;
 };
 
-/* For a connector. Whoever has handed the recipient's mail to a deputy sends it too, and must not
- * be in reject-from either. */
+/* May a recipient that has been redirected use this connector? A mailbox that passes its mail to a
+ * deputy counts as a sender too, so it must not be in the connector's reject-from. */
 enum mta_permission mta_permission_redirected(struct mta *mta, const struct conf_object *connector,
                                               const struct mts_recipient *recipient);
-/* The same for those who have handed it to a list; redirectors may be NULL. */
+/* The same for each recipient of the chain, which may be NULL. */
 enum mta_permission mta_permission_redirectors(struct mta *mta, const struct conf_object *connector,
                                                const struct mta_redirectors *redirectors);
 /* For operators: "the sender is in reject-from". */

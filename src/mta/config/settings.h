@@ -9,7 +9,7 @@
 #include "mts/report.h"
 #include "route/route.h"
 
-enum { MTA_SENDERS = 2 }; /* of a message, see restrict.h */
+enum { MTA_SENDERS = 2 }; /* of a message, see restrictions.h */
 
 /* Everything that follows from the directory. mta_adopt() replaces it as a whole. */
 struct mta_settings {

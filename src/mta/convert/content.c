@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Examines and converts the content of a copy for a next hop that does not accept it as it is, and
+ * decides whether the originator and X.420 allow that. Long contents are examined and converted on
+ * a reading thread. */
 #include "mta/convert/content.h"
 
 #include "ipm/convert/convert.h"
@@ -24,7 +27,7 @@ struct mta_content {
     struct ipm_target target;
     struct slice types;
     const char *summary;
-    bool may_come_back;        /* so the copy needs a checksum, see loops.c */
+    bool may_come_back;        /* so the copy needs a checksum, see hidden_loops.c */
     bool sealed;               /* the copy's envelope has a signature of the stored octets */
     struct mta_content *other; /* of the same item, for the other content type */
     bool busy;                 /* the store's reading thread has the members below, and the arena */
@@ -118,7 +121,8 @@ static void ask_for_portion(struct mta_content *c)
     store_fetch(c->mta->store, &c->fetch);
 }
 
-/* A read that fails must never pass for a property of the content. */
+/* A read that fails must never pass for a property of the content, which would return the
+ * message. */
 static void portion_done(void *ctx, int result)
 {
     struct mta_content *c = ctx;
@@ -137,7 +141,8 @@ static void portion_done(void *ctx, int result)
     release(c);
 }
 
-/* A probe has no content, and an encrypted one cannot be read: the envelope has to tell. */
+/* A probe has no content, and an encrypted one cannot be read. These are judged by the encoded
+ * information types in their envelope. */
 static bool is_judged_by_types(const struct mta_work *w, const struct ipm_target *target)
 {
     return w->kind == STORE_PROBE ||
@@ -237,7 +242,8 @@ static const struct refusal too_complex = {
 static const struct refusal malformed = {
     MTS_UNABLE_TO_TRANSFER, MTS_CONTENT_SYNTAX_ERROR,
     "the next hop takes certain body parts only, and the content cannot be read"};
-/* index: adapted */
+/* The index of these two says whether a body part had to be adapted, and not just the content
+ * type. */
 static const struct refusal conversion_prohibited[] = {
     {MTS_CONVERSION_NOT_PERFORMED, MTS_IMPLICIT_CONVERSION_NOT_ALLOWED,
      "the next hop knows P2 only, and the originator forbids to convert body parts"},
@@ -270,7 +276,8 @@ static bool is_protected(const struct mts_envelope *env)
     return has_protection(&env->extensions);
 }
 
-/* NULL: there is none. For type 2 alone, a content that is not what its type says goes as it is. */
+/* Returns why the copy cannot be made, or NULL. If only the content type has to change, a content
+ * that cannot be read goes as it is. */
 static const struct refusal *find_refusal(const struct mta_content *c,
                                           const struct mts_envelope *env)
 {

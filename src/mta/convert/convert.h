@@ -22,7 +22,7 @@ struct mta_peer {
     enum p1_internal_trace internal_trace;
     bool strip_bilateral;
     enum p1_extensions extensions;
-    /* "auto": replaced by what the peer has shown, see peer.h */
+    /* "auto": replaced by what the peer has shown, see convert.h */
     bool adapt_extensions; /* extensions */
     bool adapt_domain;     /* same_domain, and with it internal_trace */
     bool looks_foreign;    /* none of its address spaces can be in our domain */
@@ -36,21 +36,24 @@ struct mta_peer {
     uint32_t association; /* for the log */
 };
 
-/* The peer sent the work's object; queue: of the connector, or NULL. */
+/* Adds to the profile of a peer what the work's object, which it has sent, shows about it. queue is
+ * that of its connector, or NULL. */
 void mta_peer_learn(const struct mta_work *w, struct mta_queue *queue);
-/* The connector is gone, or may lead to another MTA from now on. */
+/* Forgets the profile, because the connector is gone or may lead to another MTA from now on. */
 void mta_peer_forget(struct mta *mta, struct mta_queue *queue);
-/* Gives the work's item what has been learnt since. True: that changes its copy, so it must be
- * stored before an octet is sent. */
+/* Gives the work's item the traits that have been learnt since it was stored. True: that changes
+ * its copy, so the item must be stored before an octet is sent. */
 bool mta_peer_adapt(const struct mta_peer *peer, struct mta_work *w);
 /* The peer's properties for the copy of the work's item. If the item is in doubt they are those of
  * the copy that the peer may have, because it recognizes duplicates by their octets. */
 struct mta_peer mta_peer_for(const struct mta_peer *peer, const struct mta_work *w);
-/* The properties that change the octets of a copy, packed; never 0. */
+/* The form of a copy: those properties of the peer that change its octets, packed into one octet
+ * that is never 0. */
 uint8_t mta_peer_form(const struct mta_peer *peer);
 /* May the peer have a copy that went in 1988 P1? */
 bool mta_peer_may_have_1988(const struct mta_item *item);
-/* The transfer of a copy failed. whole: the peer got all of it. */
+/* Notes in the item that the transfer of a copy in this form has failed. whole says that the peer
+ * got all of it, and so may have it. */
 void mta_peer_failed(struct mta_item *item, uint8_t form, const struct mta_failed *failed,
                      bool whole);
 /* Describes the copy for this peer, which is the result of mta_peer_for(). */

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Each item keeps the traits by which its copies are made, so that a copy is the same after a
- * crash. */
-
+/* Chooses the form of a copy: its edition of P1, its internal trace and the encoding of its
+ * extensions. Where the configuration says "auto", that follows what has been learnt about the
+ * peer. But a copy that the peer may have already keeps its form, so that the peer can recognize
+ * the duplicate. */
 #include "mta/convert/extension_encoding.h"
 #include "mta/convert/rules.h"
 #include "mta/retain/sweep.h"
@@ -141,7 +142,8 @@ bool mta_peer_may_have_1988(const struct mta_item *item)
     return item->in_doubt && !(item->form & FORM_1984);
 }
 
-/* A peer that had the message would have recognized it the second time. */
+/* A peer that had the message would recognize it when it is offered again. So after repeated
+ * denials the item is no longer bound to its form. */
 void mta_peer_failed(struct mta_item *item, uint8_t form, const struct mta_failed *f, bool whole)
 {
     const bool denied = f->refused || f->dropped;

@@ -1,16 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* No refusal says that extensions were its reason, and a passing fault looks the same. So an object
- * is offered in each encoding more than once, in those that lose nothing first, and what is
- * concluded from refusals holds for a while only. */
+/* Finds the encoding of extensions that a peer can read. A refusal never says that extensions were
+ * its reason, and a passing fault looks the same. So an object is offered more than once in each
+ * encoding, first in those that lose nothing, and what is concluded from refusals holds only for a
+ * while. */
 #include "mta/convert/extension_encoding.h"
 
 #include "mta/config/identifiers.h"
 #include "mta/retain/sweep.h"
 #include "mta/work/work.h"
 
-/* An encoding is given up for an object at ENOUGH strikes. A crash or a broken line looks like a
- * hang-up, so that counts less as long as the copy is in its original encoding, or in
- * the one that the peer is known to read. */
+/* Each denial of a copy counts as strikes against its encoding, which is given up for that object
+ * at ENOUGH. A crash or a broken connection looks like a hang-up. So that counts less than a
+ * refusal as long as the copy is in its original encoding, or in the one that the peer is known to
+ * read. */
 enum { HANG_UP = 1, REFUSAL = 2, ENOUGH = 4 };
 
 /* Hang-ups in a row over different objects, after which new objects begin with another encoding. */
@@ -148,14 +150,16 @@ static bool was_denied(const struct mta_item *item)
     return false;
 }
 
-/* That the peer could not be reached afterwards explains its hang-ups better. */
+/* Counts the hang-ups in a row over different objects. They do not count if the peer could not be
+ * reached afterwards, because that explains them better. */
 static unsigned evidence(const struct mta_queue *q)
 {
     return q->profile.open_failures == q->open_failures ? q->profile.evidence : 0;
 }
 
 /* An object that was denied goes behind the others, and each hang-up lengthens the pause between
- * calls. So in a long queue none would get to its second step, unless they shared the way. */
+ * calls. So in a long queue no object would ever get to its second encoding. Instead, hang-ups over
+ * different objects add up, and new objects begin at a later step. */
 static size_t suspected_step(const struct ladder *ladder, const struct mta_queue *q)
 {
     size_t step = evidence(q) / SUSPICION;
@@ -238,8 +242,8 @@ void mta_encoding_denied(struct mta *mta, struct mta_item *item,
 
 /* ---- from what it takes ---------------------------------------------------------------------- */
 
-static void conclude(struct mta_peer_profile *profile, enum mta_reads reads, bool shown,
-                     int64_t until_ms)
+static void set_reads(struct mta_peer_profile *profile, enum mta_reads reads, bool shown,
+                      int64_t until_ms)
 {
     profile->reads = reads;
     profile->shown = shown;
@@ -264,11 +268,12 @@ bool mta_encoding_may_go_unread(const struct mta_queue *queue,
 static void took_standard(struct mta_peer_profile *profile, const struct mta_encoding_offer *offer)
 {
     if (profile->reads != MTA_READS_ALL && !(offer->confirms_unread && profile->shown))
-        conclude(profile, MTA_READS_ALL, !offer->confirms_unread, 0);
+        set_reads(profile, MTA_READS_ALL, !offer->confirms_unread, 0);
 }
 
-/* The peer may just have recovered. So the next object is offered as usual, unless it has been
- * like this before, or the signs are strong and the conclusion loses nothing. */
+/* The peer has accepted another encoding after denials, but it may just have recovered from a
+ * fault. So the next object is offered as usual, unless this has happened before, or the signs are
+ * strong and the other encoding loses nothing. */
 static void took_instead(struct mta *mta, const struct mta_item *item, enum mta_reads reads)
 {
     struct mta_peer_profile *profile = &item->queue->profile;
@@ -279,14 +284,14 @@ static void took_instead(struct mta *mta, const struct mta_item *item, enum mta_
     if (mta_profile_reads(profile, now) != MTA_READS_UNKNOWN || !(suspected || was_denied(item)))
         return;
     if (profile->hint == reads || (lossless && (suspected || item->hung_up)))
-        conclude(profile, reads, false, now + (lossless ? EXPLICIT_HOLDS_MS : CRITICAL_HOLDS_MS));
+        set_reads(profile, reads, false, now + (lossless ? EXPLICIT_HOLDS_MS : CRITICAL_HOLDS_MS));
     profile->hint = reads;
 }
 
 /* Each object that has lost something has its event. The internal trace alone is worth one only
  * while the peer is being tried. */
-static void tell_left_out(struct mta *mta, struct mta_queue *queue,
-                          const struct mta_encoding_offer *offer, const char *mts_id)
+static void log_left_out(struct mta *mta, struct mta_queue *queue,
+                         const struct mta_encoding_offer *offer, const char *mts_id)
 {
     const int64_t now = mta_wall(mta);
 
@@ -310,7 +315,7 @@ void mta_encoding_taken(struct mta *mta, const struct mta_item *item,
     } else if (offer->encoding == P1_EXTENSIONS_CRITICAL) {
         if (!(offer->carries & MTA_CARRIES_OPTIONAL))
             return;
-        tell_left_out(mta, queue, offer, mts_id);
+        log_left_out(mta, queue, offer, mts_id);
         took_instead(mta, item, MTA_READS_CRITICAL);
     } else if (has_standard_types(offer)) {
         took_standard(&queue->profile, offer);
@@ -335,9 +340,9 @@ void mta_encoding_learn(const struct mta_work *w, struct mta_queue *queue)
         (was_shown || !mts_extension_find(extensions, MTS_EXT_INTERNAL_TRACE_INFORMATION));
 
     if (carries & MTA_CARRIES_STANDARD)
-        conclude(profile, MTA_READS_ALL, true, 0);
+        set_reads(profile, MTA_READS_ALL, true, 0);
     else if (carries && !(was_trusted && may_be_foreign))
-        conclude(profile, MTA_READS_EXPLICIT, true, 0);
+        set_reads(profile, MTA_READS_EXPLICIT, true, 0);
     if (was_shown || !profile->shown)
         return;
     mta_sweep_expect(w->mta->discard_review);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* "extensions: auto": finds the encoding of extensions that a peer can read, from what it sends,
- * takes and refuses. */
+/* Implements "extensions: auto". Some peers cannot read extensions as X.411 encodes them: PP 6.0
+ * wants an explicit tag at their type, and others refuse all that are not critical. This finds the
+ * encoding that a peer can read, from what it sends, accepts and refuses. */
 #pragma once
 
 #include "mta/convert/convert.h"
@@ -26,21 +27,22 @@ struct mta_encoding_offer {
     bool adapts;          /* false: the encoding is configured */
     bool confirms_unread; /* see struct mta_peer */
 };
-/* Might the peer be PP, and confirm it without reading it? See perhaps_unread.h. */
+/* Might the peer be PP, which would confirm this copy and discard it? See send/silent_discard.h. */
 bool mta_encoding_may_go_unread(const struct mta_queue *queue,
                                 const struct mta_encoding_offer *offer);
-/* The peer has accepted it. */
+/* Learns from a copy that the peer has accepted. */
 void mta_encoding_taken(struct mta *mta, const struct mta_item *item,
                         const struct mta_encoding_offer *offer, const char *mts_id);
 /* The peer has refused it, or hung up when all of it was sent. Changes when the next attempt is
  * made, and whether this one counts, if that is part of the search for an encoding. */
 void mta_encoding_denied(struct mta *mta, struct mta_item *item,
                          const struct mta_encoding_offer *offer, struct mta_failed *failed);
-/* The peer has sent the work's object. */
+/* Learns from the work's object, which the peer has sent. */
 void mta_encoding_learn(const struct mta_work *w, struct mta_queue *queue);
 
-/* The end of the local identifier of such a probe. No user can choose that. */
+/* The local identifiers of the MTA's own probes end with this. No user can choose an identifier. */
 #define MTA_ENCODING_PROBE_SUFFIX ".enc"
-/* Is the work's object such a probe, or a report on one? */
+/* Is the work's object a probe that the MTA has sent to make a peer show its encoding
+ * (send/encoding_probe.c), or a report on one? */
 bool mta_is_encoding_probe(const struct mta_work *work);
 bool mta_is_encoding_probe_report(const struct mta_work *work);

@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Packs the capabilities of a next hop into the number that is stored with an item as its
+ * conversion rules, and says when these may be renewed (rules.h). */
 #include "mta/convert/rules.h"
 
 #include "ipm/convert/convert.h"
 
-/* Stores have this layout. 0: the item is a report, or older than terms. */
+/* This layout is a stored format. 0 means that the item is a report, or was stored by a release
+ * without rules. */
 enum { KNOWN = 1, DOWNGRADE_SHIFT = 1, DOWNGRADE_MASK = 3, FORMS_SHIFT = 3, SETS_SHIFT = 8 };
-/* Copies are made as they are today. Release 0.2 stored its terms without this. */
+/* Without this bit, copies are made exactly as release 0.2 made them. */
 enum { SECOND_EDITION = 1 << 30 };
 
 /* Reading a connector's attributes costs too much to do it for each message. */

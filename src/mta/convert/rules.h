@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The terms of an item: the rules by which its content is converted. They are stored when it enters
- * a queue, so before any octet is sent, and follow the connector only while the next hop cannot
- * have a copy. That keeps the octets of a repeated copy the same, whatever happens in between. */
+/* The conversion rules of an item are the capabilities of its next hop, as they were when the item
+ * entered the queue. They are stored with it, and so before any octet is sent. They follow a change
+ * of the connector only as long as the next hop cannot have a copy. That keeps the octets of a
+ * repeated copy the same, whatever happens in between. */
 #pragma once
 
 #include "mta/work/work.h"
 
-/* For the work's object in this queue, by the configuration in force; packed. */
+/* Packs the rules for the work's object in this queue, by the configuration in force. */
 uint32_t mta_rules_for(const struct mta_work *w, struct mta_queue *queue);
 /* Those that are stored with the work's item. */
 uint32_t mta_rules_of(const struct mta_work *w);

@@ -23,7 +23,7 @@ enum {
      * when it has reached one of these: */
     MTA_BATCH = 16,                 /* items processed */
     MTA_BATCH_OCTETS = 64 * 1024,   /* octets of their envelopes: some have 32767 recipients */
-    MTA_BATCH_LOOKS = 1024,         /* items whose age was checked */
+    MTA_BATCH_AGES = 1024,          /* items whose age was checked */
     MTA_RECIPIENTS_AT_ONCE = 1024,  /* recipients of a new object that were decided upon */
     MTA_REPORTED_AT_ONCE = 2048,    /* recipients in a report that is made here */
     MTA_BATCH_PENDING = 256 * 1024, /* octets that wait for the disk. Then the next batch comes */
@@ -39,8 +39,7 @@ enum {
     MTA_DOUBT_MS = 60 * 60 * 1000, /* an item in doubt is kept so much longer than its age allows */
 };
 
-/* Orders of operators. X4_ENOTFOUND; X4_ESTATE: the item is being sent. done is called when the
- * order is durable. */
+/* Tells the result of something that has had to wait, mostly for a commit. */
 typedef void mta_done_fn(void *ctx, int result);
 
 struct mta_done {
@@ -74,6 +73,7 @@ void mta_housekeeping_by(struct mta *mta, int64_t wall_ms);
 
 /* Logs that a commit has failed, unless the store tells that itself. */
 void mta_log_write_failure(struct mta *mta, int error);
+/* A hash for tables, in which case does not count. */
 uint64_t mta_hash(struct slice text); /* whatever its case */
 /* Names for output: "message", "report", "probe", "quarantine"; "urgent", "normal", "non-urgent".
  */

@@ -10,7 +10,7 @@ struct mta_lookups;
 /* The delivery of an object to one local recipient. */
 struct mta_delivery {
     struct store_txn *txn;       /* for what must become durable with it */
-    struct mta_lookups *lookups; /* of the decision, see answers.h */
+    struct mta_lookups *lookups; /* of the decision, see lookups.h */
     int64_t object_id;
     const struct mts_apdu *apdu;
     uint32_t recipient; /* index; of a report: 0 */

@@ -17,15 +17,17 @@
 bool mta_decide(struct mta_work *work);
 /* Delivers or routes one recipient of a message or probe. */
 void mta_decide_recipient(struct mta_work *work, uint32_t recipient);
-/* A further message or probe with the parent's content and this envelope: a changed copy of the
- * parent's (mts/amend.h), in which a changed recipient has no raw. Out of memory is also the
- * parent's error. After other errors (too large, trace full) the caller fails the recipient. */
+/* Adds a task that decides upon a further message or probe with the parent's content and this
+ * envelope. That is a changed copy of the parent's (mts/amend.h), in which a changed recipient has
+ * no raw. Out of memory is also the parent's error. After other errors (too large, trace full) the
+ * caller fails the recipient. */
 int mta_decide_further(struct mta_work *parent, const struct mts_envelope *envelope,
                        unsigned actions, const struct mta_redirectors *redirectors);
 
 /* ---- failure.c ------------------------------------------------------------------------------- */
 
-/* The recipient fails. That is reported, unless it was before, or it has an alternate. */
+/* Fails a recipient. It is redirected if it has an alternate, and else reported, unless an earlier
+ * copy has been. */
 void mta_fail_recipient(struct mta_work *work, uint32_t recipient, int64_t reason,
                         int64_t diagnostic, const char *text);
 /* The recipient, or the report, is in a loop that mta_loop_is_found() has found. */

@@ -43,7 +43,8 @@ static void refuse(struct mta_work *w, uint32_t i, const struct conf_object *lis
         diagnostic == MTS_NO_DL_SUBMIT_PERMISSION ? "the sender may not use this list" : why);
 }
 
-/* R4.4b. The work has the history from before the list, which is the way of the report. */
+/* Records that the list has got the message (R4.4b). The work still has the history from before the
+ * list, which is the way that the report must take. */
 static void succeed(struct mta_work *w, uint32_t i, bool reported)
 {
     const struct mts_outcome outcome = {.recipient = i,
@@ -71,9 +72,9 @@ static void leave_out(struct mta_work *w, const struct mta_party *party)
     mta_claim_note(w, (struct mta_claim){.fact = MTA_FACT_LISTED, .party = party->key});
 }
 
-/* Notes a portion of those who get no copy: whom the originator has exempted, and the message's own
- * recipients. Not lists among these, which may refuse the originator and accept this list. False:
- * there are more. */
+/* Notes a portion of those who get no copy from a list: whom the originator has exempted, and the
+ * message's own recipients. Lists among the recipients are not noted, because they may refuse the
+ * originator and yet accept this list. False: there are more to note. */
 static bool note_others(struct mta_work *w)
 {
     struct mta_work *root = w->root;
@@ -123,7 +124,8 @@ static bool has_passed(const struct expansion *x, const char *key)
     return false;
 }
 
-/* Mailboxes and lists make a lasting claim of their own when they get the message. */
+/* Is this member to get a copy? For a mailbox or list of ours a note is enough here, because it
+ * makes a lasting claim of its own when it gets the message. */
 static bool is_due(struct mta_work *w, const struct mta_party *member)
 {
     const struct mta_claim claim = {.fact = MTA_FACT_LISTED, .party = member->key};
@@ -134,8 +136,8 @@ static bool is_due(struct mta_work *w, const struct mta_party *member)
            mta_claim_exists(w, (struct mta_claim){.fact = MTA_FACT_ABSENT, .party = member->key});
 }
 
-/* A recipient whose deputy is a list does not count as served. If it is a member too, its copy
- * comes back to the list; left out, it could end the message in silence. */
+/* A recipient whose deputy is a list does not count as served. If it is a member too, it gets a
+ * copy, which comes back to the list. Were it left out, the message could end in silence. */
 static void note_absent(struct mta_work *w, uint32_t i)
 {
     struct arena scratch;
@@ -271,8 +273,9 @@ static void release(struct mta_task *task)
     directory_unref(&LIST_ITEM(&task->link, struct expansion, task.link)->directory);
 }
 
-/* If the message is for the list itself too, this expansion may serve the members for both. Then no
- * mailbox whose deputy it is must bar their way. */
+/* Returns the chain of mailboxes whose redirection has led to this expansion, for the restrictions
+ * of connectors. If the message also names the list itself, the members are served for that too,
+ * and then a mailbox whose deputy the list is must not bar their way. */
 static const struct mta_redirectors *redirectors_of(struct mta_work *w, const struct expansion *x)
 {
     const struct mta_claim named = {.fact = MTA_FACT_SERVED, .party = x->list->dn};
@@ -306,7 +309,7 @@ static bool begin(struct mta_work *w, const struct expansion *draft, struct ber_
     x->passed[x->passed_count++] = x->list->dn;
     x->directory = directory_ref(w->mta->settings->directory);
     mta_work_add_task(w, &x->task);
-    mta_list_claim_way(w, x->recipient, x->list);
+    mta_list_claim_route(w, x->recipient, x->list);
     mta_list_deputy_note_expansion(w, x->recipient, x->list);
     mta_track_work(w, "expanded",
                    json_pack("{s:s, s:s, s:I}", "list", x->list->dn, "address",
@@ -371,7 +374,7 @@ static void end_second_visit(struct mta_work *w, uint32_t i, const struct conf_o
     }
 }
 
-/* R5.5: for the list itself. */
+/* A probe is answered for the list itself, and not for its members (R5.5). */
 static void answer_probe(struct mta_work *w, uint32_t i, const struct conf_object *list)
 {
     MTA_WORK_EVENT(w, EVENT_PROBE_ANSWERED, EV_STR("mts-id", w->mts_id),

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Looks for one member who does not lead back to the list. Such a member gets the message, or its
- * failure is reported, so the message cannot end in silence. The directory shows where our own
- * mailboxes lead. Members elsewhere count until their copies come back; then the last one fails. */
-
+/* Handles a list that is the deputy of its own members. When the copy of a member comes back to the
+ * list, this looks for a "taker": one member who does not lead back. That member gets the message,
+ * or its failure is reported, so the message cannot end in silence. The directory shows where our
+ * own mailboxes lead. Members at other MTAs count as takers until their copies come back, and then
+ * the last of them fails. */
 #include "mta/dedup/claim.h"
 #include "mta/routing/resolve.h"
 
@@ -13,7 +14,7 @@ enum taker { NOBODY, ELSEWHERE, HERE };
 
 struct search {
     struct mta_work *w;
-    const struct conf_object *lists[MTA_MEMBERS_AT_ONCE]; /* the team, and those that it leads to */
+    const struct conf_object *lists[MTA_MEMBERS_AT_ONCE]; /* the deputy, and the lists in it */
     size_t count;
     size_t returned; /* members whose copies are known to have come back */
 };
@@ -24,12 +25,12 @@ static struct mta_claim led_back(const struct conf_object *deputy_list, const ch
         .fact = MTA_FACT_LED_BACK, .party = member, .passage = deputy_list->dn};
 }
 
-/* What is known of the team as a whole. The words are a stored format. */
+/* What is known of the list as a whole. The words are a stored format. */
 #define EXPANDED  "expanded"             /* for the recipient of one number */
 #define RELIED_ON "relied on"            /* only members elsewhere may have the message */
 #define UNNAMED   "unnamed has returned" /* a copy without histories, perhaps a member's */
 
-static struct mta_claim of_team(const struct conf_object *deputy_list, const char *word,
+static struct mta_claim of_list(const struct conf_object *deputy_list, const char *word,
                                 int64_t number)
 {
     return (struct mta_claim){
@@ -59,8 +60,8 @@ static const char *key_of(struct mta_work *w, const struct or_name *name, struct
     return party.key;
 }
 
-/* Two nodes may each take the other's member for one who has the message. So returns are numbered,
- * and the node that loses its number decides again. */
+/* In a cluster two nodes may each take the other's member for a taker. So each copy that comes back
+ * claims the next free number, and a node that loses its number decides again. */
 static void number_return(struct mta_work *w, const struct conf_object *deputy_list)
 {
     struct mta_claim claim = led_back(deputy_list, deputy_list->dn);
@@ -76,8 +77,9 @@ static void number_return(struct mta_work *w, const struct conf_object *deputy_l
         (void)mta_claim_is_stored(w, claim);
 }
 
-/* The member is the name with which the redirections began. If it is in a list of another MTA,
- * nothing shows that this list has anybody else. */
+/* Notes whose copy has come back: the name with which its redirections began. If that came through
+ * a list of another MTA, the whole of that list stops counting, because nothing shows that it has
+ * anybody else. */
 static void note_return(struct mta_work *w, uint32_t i, const struct conf_object *deputy_list)
 {
     const struct mts_recipient *r = mta_work_fields(w, i);
@@ -161,9 +163,9 @@ static enum taker judge_member(struct search *s, const struct conf_object *list,
                          : judge_elsewhere(w, &member.name.address);
 }
 
-/* Reads one portion of members at most. If all of these lead back, that is reported. Behind the
- * first taker it looks at as many more as have come back, whose answers the next round of the
- * decision may need: else it would take a round for each. */
+/* Reads at most MTA_MEMBERS_AT_ONCE members. After the first taker it goes on for as many members
+ * as have come back. Their lookups are then fetched at once, and do not each take a round of the
+ * decision. */
 static enum taker find_taker(struct mta_work *w, const struct conf_object *deputy_list)
 {
     struct search s = {.w = w, .lists = {deputy_list}, .count = 1};
@@ -197,8 +199,8 @@ bool mta_list_deputy_has_taker(struct mta_work *w, uint32_t recipient,
 {
     const struct mta_claim taken = {.fact = MTA_FACT_TAKEN, .party = list->dn};
     const struct mta_claim deserted = led_back(list, list->dn);
-    const struct mta_claim unnamed = of_team(list, UNNAMED, 0);
-    const struct mta_claim relied_on = of_team(list, RELIED_ON, 0);
+    const struct mta_claim unnamed = of_list(list, UNNAMED, 0);
+    const struct mta_claim relied_on = of_list(list, RELIED_ON, 0);
     enum taker taker;
 
     if (mta_claim_exists(w, taken))
@@ -222,18 +224,18 @@ bool mta_list_deputy_has_taker(struct mta_work *w, uint32_t recipient,
 void mta_list_deputy_note_expansion(struct mta_work *w, uint32_t recipient,
                                     const struct conf_object *list)
 {
-    mta_claim_add(w, of_team(list, EXPANDED, mta_work_recipient_number(w, recipient)));
+    mta_claim_add(w, of_list(list, EXPANDED, mta_work_recipient_number(w, recipient)));
 }
 
-/* Members have the number of their list. Nothing shows whose copy this is, so from now on no member
- * elsewhere counts. */
+/* A copy without histories can only be recognized by its number, which members share with their
+ * list. Nothing shows whose copy it is, so from now on no member elsewhere counts as a taker. */
 bool mta_list_deputy_fail_unnamed(struct mta_work *w, uint32_t recipient,
                                   const struct conf_object *list)
 {
     const struct mta_claim expanded =
-        of_team(list, EXPANDED, mta_work_recipient_number(w, recipient));
-    const struct mta_claim unnamed = of_team(list, UNNAMED, 0);
-    const struct mta_claim relied_on = of_team(list, RELIED_ON, 0);
+        of_list(list, EXPANDED, mta_work_recipient_number(w, recipient));
+    const struct mta_claim unnamed = of_list(list, UNNAMED, 0);
+    const struct mta_claim relied_on = of_list(list, RELIED_ON, 0);
 
     if (w->kind != STORE_MESSAGE || !*w->root->source || mta_work_is_expanded(w) ||
         !mta_claim_is_stored(w, expanded) || !mta_claim_add(w, unnamed))

@@ -10,7 +10,7 @@
 #include <string.h>
 
 /* The connector within our domain behind which all members are, or NULL. */
-static const struct mta_queue *only_way(struct mta_work *w, const struct conf_object *list)
+static const struct mta_queue *only_queue(struct mta_work *w, const struct conf_object *list)
 {
     const size_t count = conf_count(list, "members");
     const struct mta_queue *way = NULL;
@@ -36,8 +36,8 @@ static const struct mta_queue *only_way(struct mta_work *w, const struct conf_ob
     return way;
 }
 
-/* It holds for any form of the content, which 1984 P1 may have changed. */
-static struct mta_claim way_of_list(struct mta_work *w, uint32_t recipient,
+/* This claim holds for any form of the content, because 1984 P1 may have changed that. */
+static struct mta_claim route_claim(struct mta_work *w, uint32_t recipient,
                                     const struct conf_object *list, const char *connector)
 {
     return (struct mta_claim){.fact = MTA_FACT_BY_LIST,
@@ -46,19 +46,20 @@ static struct mta_claim way_of_list(struct mta_work *w, uint32_t recipient,
                               .number = mta_work_recipient_number(w, recipient)};
 }
 
-/* From where the message came, a second copy is a duplicate; that MTA has to find the loop. */
-void mta_list_claim_way(struct mta_work *w, uint32_t recipient, const struct conf_object *list)
+/* A second copy from the connector that the message came from is a duplicate, so that connector is
+ * not claimed. The MTA behind it has to find the loop. */
+void mta_list_claim_route(struct mta_work *w, uint32_t recipient, const struct conf_object *list)
 {
-    const struct mta_queue *way = only_way(w, list);
+    const struct mta_queue *way = only_queue(w, list);
 
     if (way && strcmp(way->dn, w->root->source) != 0)
-        mta_claim_add(w, way_of_list(w, recipient, list, way->dn));
+        mta_claim_add(w, route_claim(w, recipient, list, way->dn));
 }
 
 bool mta_list_end_hidden_loop(struct mta_work *w, uint32_t recipient,
                               const struct conf_object *list)
 {
-    const struct mta_claim way = way_of_list(w, recipient, list, w->source);
+    const struct mta_claim way = route_claim(w, recipient, list, w->source);
     const struct mta_claim looped = mta_claim_for(w, recipient, MTA_FACT_LOOPED);
 
     if (w->kind != STORE_MESSAGE || !*w->source || mta_work_is_expanded(w) ||

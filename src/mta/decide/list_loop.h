@@ -9,19 +9,23 @@
 
 /* ---- list_loop.c ----------------------------------------------------------------------------- */
 
-/* Without its history, a message that all members lead back to the list looks like a second copy.
- * So an expansion claims the way of its members, and what returns from there is reported (true). */
-void mta_list_claim_way(struct mta_work *work, uint32_t recipient, const struct conf_object *list);
+/* If all members of the list are behind one connector within our domain, claims that the list has
+ * sent the message there. */
+void mta_list_claim_route(struct mta_work *work, uint32_t recipient,
+                          const struct conf_object *list);
+/* True: the message has come back from that connector without its history, and the recipient has
+ * been failed as a loop. */
 bool mta_list_end_hidden_loop(struct mta_work *work, uint32_t recipient,
                               const struct conf_object *list);
 
 /* ---- list_deputy.c --------------------------------------------------------------------------- */
 
-/* For a recipient that has been redirected to a list which has the message already. False: all
- * members lead back to the list, so nobody has it. */
+/* A list may be the deputy of its own members, so the copy of a member who is away comes back to
+ * it. That is no failure as long as another member takes the message. False: all members lead back
+ * to the list, so nobody has it. */
 bool mta_list_deputy_has_taker(struct mta_work *work, uint32_t recipient,
                                const struct conf_object *list);
-/* The list is being expanded for this recipient. */
+/* Notes that the list is being expanded for this recipient. */
 void mta_list_deputy_note_expansion(struct mta_work *work, uint32_t recipient,
                                     const struct conf_object *list);
 /* For a recipient that is the list or leads to it, and may be a member's copy whose histories 1984

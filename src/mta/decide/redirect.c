@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Redirects recipients to deputies and alternate recipients (R3.3), and detects redirections that
+ * lead in a circle, also where 1984 P1 has dropped their history. */
 #include "mta/decide/redirect.h"
 
 #include "mta/decide/decide.h"
@@ -26,7 +28,8 @@ struct mta_redirected {
     size_t count;
 };
 
-/* The others are only named. */
+/* Copies all recipients without their responsibility bit, so that the further message only
+ * discloses them. False: one cannot be copied. */
 static bool put_others(const struct mta_work *w, struct mts_recipient *all, struct arena *arena)
 {
     for (size_t i = 0; i < mta_work_envelope(w)->recipients.count; i++) {
@@ -139,7 +142,7 @@ static int prepare(struct mta_work *w, struct redirection *r)
     return !error && or_address_absent(&r->to.address) ? X4_EMISSING : error;
 }
 
-/* R3.3d */
+/* Is the new name in the history already, or is that too long (R3.3d)? */
 static bool is_loop(const struct redirection *r)
 {
     bool profile = r->history.count > MTA_REDIRECTIONS;
@@ -151,7 +154,7 @@ static bool is_loop(const struct redirection *r)
     return profile;
 }
 
-static void tell(struct mta_work *w, const struct redirection *r, enum result result)
+static void log_redirection(struct mta_work *w, const struct redirection *r, enum result result)
 {
     const char *from = mta_work_recipient(w, r->recipient);
     const int64_t number = mta_work_recipient_number(w, r->recipient);
@@ -170,7 +173,7 @@ static void tell(struct mta_work *w, const struct redirection *r, enum result re
     buf_free(&to);
 }
 
-/* Time and MTA of the first internal trace element. */
+/* Returns the time and the MTA of the first internal trace element as text, or NULL. */
 static const char *read_trace_start(struct mta_work *w)
 {
     const char *start = NULL;
@@ -191,7 +194,8 @@ static const char *read_trace_start(struct mta_work *w)
 }
 
 /* The claim that a copy was redirected whose internal trace began like this one's. 1984 P1 drops
- * that trace, so it begins anew in what has gone round. Without a trace there is no passage. */
+ * that trace, so it begins anew in a copy that has gone round a loop, but not in a mere
+ * repetition. */
 static struct mta_claim claim_of_start(struct mta_work *w, uint32_t i)
 {
     struct mta_claim claim = mta_claim_for(w, i, MTA_FACT_REDIRECTED);
@@ -227,12 +231,12 @@ static int rename_recipient(struct mta_work *w, struct redirection *r)
         mta_claim_add(w, claim);
         mta_claim_add(w, start);
     }
-    tell(w, r, REDIRECTED);
+    log_redirection(w, r, REDIRECTED);
     return X4_OK;
 }
 
-/* Under the name with which the recipient's redirections began. scratch: as for
- * mta_work_redirections(). */
+/* The claim that the recipient has ended here, under the name with which its redirections began.
+ * scratch is as for mta_work_redirections(). */
 static struct mta_claim claim_of_end(struct mta_work *w, uint32_t i, struct arena *scratch)
 {
     struct mta_claim claim = mta_claim_for(w, i, MTA_FACT_LED_HERE);
@@ -264,13 +268,13 @@ static bool has_led_here(struct mta_work *w, uint32_t i)
     return has;
 }
 
-/* In a copy with this submission time. */
+/* Has this MTA redirected the recipient in a copy with the same submission time? */
 static bool was_redirected(struct mta_work *w, uint32_t i)
 {
     return mta_claim_is_stored(w, mta_claim_for(w, i, MTA_FACT_REDIRECTED));
 }
 
-/* False: that has been reported before. */
+/* Fails a recipient whose redirections lead in a circle. False: that has been reported before. */
 static bool give_up_circle(struct mta_work *w, uint32_t i)
 {
     if (!mta_claim_add(w, mta_claim_for(w, i, MTA_FACT_LOOPED)))
@@ -297,8 +301,9 @@ static bool is_back_with_new_trace(struct mta_work *w, uint32_t i)
            mta_resubmission_has_returned(w) && !was_redirected(w, i);
 }
 
-/* For a recipient that looks like a duplicate or a loop, and has or leads to this name. */
-static bool end_at_team(struct mta_work *w, uint32_t i, const struct or_name *name)
+/* For a recipient that looks like a duplicate or a loop: if this name is a list, it may be the copy
+ * of a member that has come back. True: the recipient has failed for that. */
+static bool end_at_deputy_list(struct mta_work *w, uint32_t i, const struct or_name *name)
 {
     const struct conf_object *list = mta_work_list(w, name);
 
@@ -325,7 +330,7 @@ static enum result redirect(struct mta_work *w, struct redirection r)
     error = prepare(w, &r);
     if (!error && is_loop(&r)) {
         result = LOOPS;
-        tell(w, &r, result);
+        log_redirection(w, &r, result);
     } else if (!error && mta_dedup_may_deliver(w, r.recipient)) {
         if (mta_resubmission_ends_loop(w, r.recipient))
             result = LOOPS;
@@ -333,7 +338,7 @@ static enum result redirect(struct mta_work *w, struct redirection r)
             error = rename_recipient(w, &r);
     } else if (!error && is_back_with_new_trace(w, r.recipient)) {
         give_up_circle(w, r.recipient);
-    } else if (!error && !end_at_team(w, r.recipient, &r.to) && may_be_back(w, &r)) {
+    } else if (!error && !end_at_deputy_list(w, r.recipient, &r.to) && may_be_back(w, &r)) {
         end_hidden_loop(w, r.recipient);
     }
     if (error == X4_ENOMEM && !r.arena.full)
@@ -391,7 +396,7 @@ static bool to_default(struct mta_work *w, const struct mts_outcome *failure)
     return r.address && redirect(w, r) == REDIRECTED;
 }
 
-/* Not if the message itself is at fault, or the next MTA may have it. */
+/* No alternate is tried if the message itself is at fault, or if the next MTA may have it. */
 static bool may_go_elsewhere(struct mta_work *w, const struct mts_outcome *failure)
 {
     const int64_t latest = mts_latest_delivery_time(mta_work_abridged(w), w->arrival_ms);
@@ -408,8 +413,8 @@ bool mta_redirect_failed(struct mta_work *w, struct mts_outcome *failure)
     enum result result = NOT_POSSIBLE;
 
     if (failure->diagnostic == MTS_LOOP_DETECTED)
-        return end_hidden_loop(w, i) ||
-               (!mta_work_fields(w, i)->unread && end_at_team(w, i, &mta_work_fields(w, i)->name));
+        return end_hidden_loop(w, i) || (!mta_work_fields(w, i)->unread &&
+                                         end_at_deputy_list(w, i, &mta_work_fields(w, i)->name));
     if (!may_go_elsewhere(w, failure))
         return false;
     if (mts_extension_find(&mta_work_fields(w, i)->extensions,

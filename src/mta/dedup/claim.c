@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Makes the digests of claims, looks them up and adds them to a decision (claim.h). What goes into
+ * a digest is a stored format: a change would let duplicates pass after an upgrade. */
 #include "mta/dedup/claim.h"
 
 #include "mta/config/identifiers.h"
@@ -20,7 +22,8 @@ static void put_text(struct buf *out, struct slice text)
     buf_slice(out, text);
 }
 
-/* In its canonical form, because 1984 P1 encodes the same address differently. */
+/* Addresses are taken in their canonical form, because 1984 P1 encodes the same address
+ * differently. */
 static void put_address(struct mta_work *w, const struct or_address *address, struct buf *out)
 {
     int error = or_address_key(address, out);
@@ -173,7 +176,7 @@ static void put_subject(struct mta_work *w, const struct mta_claim *claim, struc
         claim->result ? &claim->result->subject : &mts_apdu_envelope(&w->apdu)->identifier;
 
     mts_identifier_print(subject, out);
-    buf_u8(out, (unsigned)claim->told);
+    buf_u8(out, (unsigned)claim->result_type);
     if (claim->intended)
         put_address(w, claim->intended, out);
     if (claim->reader)
@@ -253,7 +256,6 @@ struct key {
     uint8_t digest[MTA_DIGEST];
 };
 
-/* Keys are a stored format: a change makes duplicates pass after an upgrade. */
 static struct key key_of(struct mta_work *w, const struct mta_claim *claim)
 {
     struct key key = {{0}};
@@ -272,7 +274,7 @@ static struct key key_of(struct mta_work *w, const struct mta_claim *claim)
 
 /* ---- the keys of earlier releases, which are read but never written -------------------------- */
 
-/* 0.2.0 had the submission time in every key. */
+/* Release 0.2.0 had the submission time in every key. */
 static bool has_timed_key(struct mta_work *w, struct mta_claim claim)
 {
     if (!is_timeless(w, &claim))
@@ -281,8 +283,8 @@ static bool has_timed_key(struct mta_work *w, struct mta_claim claim)
     return mta_work_finds(w, key_of(w, &claim).digest);
 }
 
-/* 0.1.0 knew an object by its identifier alone, and had one claim for every end of a recipient. It
- * had no shared store. */
+/* Release 0.1.0 knew an object by its identifier alone, and had one claim for every end of a
+ * recipient. It had no shared store. */
 static bool has_first_key(struct mta_work *w, const struct mta_claim *claim)
 {
     const bool is_result = claim->fact == MTA_FACT_REPORTED && claim->result && !claim->reader;
@@ -295,7 +297,7 @@ static bool has_first_key(struct mta_work *w, const struct mta_claim *claim)
     buf_init(&text, LIMIT_ENVELOPE);
     mts_identifier_print(is_result ? &claim->result->subject : &mta_work_envelope(w)->identifier,
                          &text);
-    buf_u8(&text, (unsigned)claim->told);
+    buf_u8(&text, (unsigned)claim->result_type);
     put_number(&text, claim->number);
     put_address(w, claim->address, &text);
     put_passage(w, claim, &text);
@@ -311,7 +313,7 @@ static bool has_former_key(struct mta_work *w, const struct mta_claim *claim)
 
 /* ---- in the store, and in this decision ------------------------------------------------------ */
 
-/* A peer may name a recipient twice in one APDU. */
+/* A peer may name a recipient twice in one APDU, so the claims of this decision count too. */
 static bool is_known(struct mta_work *w, const uint8_t key[MTA_DIGEST])
 {
     return mta_lookups_is_used(mta_work_lookups(w), key) || mta_work_finds(w, key);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Claims: each is a digest of a recipient and of what has happened to it, which a transaction
- * stores and which can be stored only once.
+/* A claim records that something has happened to a recipient of an object. It is a digest of both,
+ * which a transaction stores and which can be stored only once. So of two copies of a message, only
+ * one can claim a delivery.
  *
  * An MTS-identifier is not enough to identify an object: some systems make it from the clock and
  * use it for two messages within a second, or for a probe and the message after it. So the digest
@@ -10,39 +11,41 @@
 
 #include "mta/work/work.h"
 
+/* What a claim records. The numbers are part of the stored digests. */
 enum mta_fact {
     MTA_FACT_DELIVERED,  /* or the probe answered */
     MTA_FACT_RETURNED,   /* failed here, and reported if that was requested */
     MTA_FACT_LOOPED,     /* the same, because of a loop */
     MTA_FACT_DELETED,    /* by an operator */
-    MTA_FACT_FORWARDED,  /* sent to a next hop that hides the trace, see loops.c */
+    MTA_FACT_FORWARDED,  /* sent to a next hop that hides the trace, see hidden_loops.c */
     MTA_FACT_REPORTED,   /* the originator has the result */
     MTA_FACT_REDIRECTED, /* besides MTA_FACT_DELIVERED */
-    /* Of a party, whatever its number and whichever lists have led to it: */
+    /* These are about a party (config/lists.h), whatever its number and its way through lists. */
     MTA_FACT_LISTED,   /* a list has made it a recipient */
     MTA_FACT_ABSENT,   /* its copy has been redirected to a list */
     MTA_FACT_SERVED,   /* the mailbox or list has the message */
     MTA_FACT_BY_LIST,  /* the same, and a list was on the way; holds for any form of the content */
     MTA_FACT_LED_HERE, /* the redirections that began with this name have ended at this MTA */
     MTA_FACT_DEPUTY_SERVED, /* delivered after a redirection, whatever its history */
-    /* Of a list that stands in for its members, see team.c: */
+    /* These are about a list that is the deputy of its own members, see list_deputy.c: */
     MTA_FACT_LED_BACK, /* the member's copy has come back to it, in any form of the content */
     MTA_FACT_EXEMPTED, /* the originator wants no copy for the party */
     MTA_FACT_TAKEN,    /* one of its members ends here */
-    /* Of any list: */
+    /* This one is about any list. */
     MTA_FACT_BEGUN, /* the object of this number is being expanded by it */
 };
 
-/* The recipient number alone is ambiguous, because all members of a list have the list's number. */
+/* Everything that goes into the digest of a claim. The recipient number alone would be ambiguous,
+ * because all members of a list have the number of the list. */
 struct mta_claim {
     enum mta_fact fact;
-    const uint8_t *identity; /* of a converted copy, see loops.c; NULL: that of the work */
+    const uint8_t *identity; /* of a converted copy, see hidden_loops.c; NULL: that of the work */
     int64_t resend_count;    /* of the object, see resend.c */
     int64_t number;
     const struct or_address *address;
     const struct ber_list *extensions;       /* with the redirection history */
     const struct mts_report_content *result; /* MTA_FACT_REPORTED: the report, or NULL: */
-    int told;                                /* enum mts_report_type_kind */
+    int result_type;                         /* enum mts_report_type_kind */
     const struct or_address *reader;         /* of the result; see dedup.c */
     const struct or_address *intended;       /* in whose place the result is, or NULL */
     const char *passage;                     /* MTA_FACT_FORWARDED: the connector */
@@ -61,13 +64,14 @@ bool mta_claim_is_stored(struct mta_work *work, struct mta_claim claim);
 bool mta_claim_is_noted(struct mta_work *work, struct mta_claim claim);
 /* Adds the claim. False: it existed. */
 bool mta_claim_add(struct mta_work *work, struct mta_claim claim);
-/* The same for this transaction only: nothing is stored. */
+/* The same for this decision only, as a way to remember a fact; nothing is stored. */
 bool mta_claim_note(struct mta_work *work, struct mta_claim claim);
 
-/* Adds a claim that the work has looked for, and on whose absence it has acted. */
+/* Adds a claim without looking whether it exists, so that the commit fails if it does. That is for
+ * a claim on whose absence the work has already acted. */
 void mta_claim_insist(struct mta_work *work, struct mta_claim claim);
 
-/* Claims a digest until then. False: another transaction has. */
+/* Claims a digest until that time only. False: another transaction has claimed it. */
 bool mta_claim_briefly(struct mta_work *work, const uint8_t key[MTA_DIGEST], int64_t until_ms);
 /* A digest that identifies the object in every copy of one submission time. */
 const uint8_t *mta_claim_identity(struct mta_work *work);

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Each recipient is delivered to once, and each result is reported once. An MTA that got no
- * confirmation may send a message again over another route or in another protocol, so that the same
- * recipient arrives here in other octets, and the digest of the APDU does not match. So every
- * recipient that ends here (delivered, reported, returned) is claimed in the same transaction. A
- * recipient that was returned can still be delivered to when a later copy makes that possible, but
- * is not reported as failed again. */
+/* Sees to it that each recipient is delivered to once, and each result is reported once. An MTA
+ * that got no confirmation may send a message again over another route or in another protocol. The
+ * same recipient then arrives here in other octets, and the digest of the APDU does not match. So
+ * every recipient that ends here (delivered, reported, returned) is claimed in the same
+ * transaction. A recipient that was returned can still be delivered to when a later copy makes that
+ * possible, but is not reported as failed again. */
 #include "mta/config/identifiers.h"
 #include "mta/dedup/claim.h"
 #include "mta/dedup/resend.h"
@@ -49,7 +49,8 @@ void mta_dedup_note_delivered(struct mta_work *w, uint32_t recipient)
         mta_resend_log(w, recipient);
 }
 
-/* A second copy may have lost the redirection history, and with it the claim of the first. */
+/* The claim of a delivery to a deputy leaves out the redirection history, because a second copy may
+ * have lost it in 1984 P1. */
 static struct mta_claim as_deputy(struct mta_work *w, uint32_t recipient)
 {
     struct mta_claim claim = mta_claim_for(w, recipient, MTA_FACT_DEPUTY_SERVED);
@@ -96,8 +97,8 @@ static struct mta_claim copy_claim(struct mta_work *w, uint32_t recipient, const
     return claim;
 }
 
-/* A later copy needs no history, which 1984 P1 drops. But a mailbox that the originator names twice
- * in one envelope gets two. */
+/* A later copy is recognized without the history of its lists, which 1984 P1 drops. But a mailbox
+ * that the originator names twice in one envelope gets two copies. */
 bool mta_dedup_has_copy(struct mta_work *w, uint32_t recipient, const char *dn)
 {
     const struct mta_claim served = copy_claim(w, recipient, dn, MTA_FACT_SERVED);
@@ -153,10 +154,10 @@ static bool is_back_from_list(struct mta_work *w, uint32_t recipient)
 
 /* ---- what has arrived all the same ----------------------------------------------------------- */
 
-/* Lists, their owners and the originator may all be here, and each reader is told once, under
- * whichever name and through whichever lists the recipient has ended. Every result needs its
- * reader, since after 1984 P1 the report for an owner looks like any other. scratch: as for
- * mta_work_redirections(). */
+/* Turns the claim of a result into one for its reader. Lists, their owners and the originator may
+ * all be at this MTA, and each of them is told once, under whichever name and through whichever
+ * lists the recipient has ended. The reader is always part of the claim, because after 1984 P1 the
+ * report for an owner looks like any other. scratch is as for mta_work_redirections(). */
 static struct mta_claim for_reader(struct mta_work *w, struct mta_claim claim,
                                    struct arena *scratch)
 {
@@ -171,28 +172,30 @@ static struct mta_claim for_reader(struct mta_work *w, struct mta_claim claim,
     return claim;
 }
 
-/* A store may have claims without a reader, from a version without lists. */
-static bool was_told(struct mta_work *w, struct mta_claim claim, int result)
+/* Has a result of this type been reported? The store may also have claims without a reader, from a
+ * release without lists. */
+static bool was_reported_as(struct mta_work *w, struct mta_claim claim, int result)
 {
     struct arena scratch;
-    bool told;
+    bool known;
 
-    claim.told = result;
+    claim.result_type = result;
     if (mta_claim_is_stored(w, claim))
         return true;
     claim = for_reader(w, claim, &scratch);
-    told = mta_claim_exists(w, claim);
+    known = mta_claim_exists(w, claim);
     claim.intended = claim.address; /* see is_news_of_intended() */
-    told = told || mta_claim_exists(w, claim);
+    known = known || mta_claim_exists(w, claim);
     arena_free(&scratch);
-    return told;
+    return known;
 }
 
 static bool was_reported(struct mta_work *w, uint32_t recipient)
 {
     const struct mta_claim claim = mta_claim_for(w, recipient, MTA_FACT_REPORTED);
 
-    return was_told(w, claim, MTS_REPORT_DELIVERY) || was_told(w, claim, MTS_REPORT_NON_DELIVERY);
+    return was_reported_as(w, claim, MTS_REPORT_DELIVERY) ||
+           was_reported_as(w, claim, MTS_REPORT_NON_DELIVERY);
 }
 
 /* A report on one recipient of an unconfirmed item shows that the next hop has the item. It is then
@@ -257,7 +260,7 @@ static bool is_news_of_intended(struct mta_work *w, const struct mts_reported_re
 
     if (!or_address_equal(claim.address, intended)) {
         claim.address = intended;
-        if (claim.told != MTS_REPORT_DELIVERY && mta_claim_exists(w, claim))
+        if (claim.result_type != MTS_REPORT_DELIVERY && mta_claim_exists(w, claim))
             return false;
         claim.intended = intended;
         mta_claim_add(w, claim);
@@ -275,13 +278,14 @@ static bool is_news(struct mta_work *w, const struct mts_reported_recipient *r)
                               .address = &r->actual.address,
                               .extensions = &r->extensions,
                               .result = &w->apdu.report.content,
-                              .told = r->last_trace.report_type.which};
+                              .result_type = r->last_trace.report_type.which};
     struct arena scratch;
     bool news;
 
-    if (mta_claim_is_stored(w, claim) || /* see was_told() */
-        (claim.told != MTS_REPORT_DELIVERY &&
-         (was_told(w, claim, MTS_REPORT_DELIVERY) || was_told(w, claim, claim.told))))
+    if (mta_claim_is_stored(w, claim) || /* see was_reported_as() */
+        (claim.result_type != MTS_REPORT_DELIVERY &&
+         (was_reported_as(w, claim, MTS_REPORT_DELIVERY) ||
+          was_reported_as(w, claim, claim.result_type))))
         return false;
     claim = for_reader(w, claim, &scratch);
     news = mta_claim_add(w, claim) && (!r->originally_intended || is_news_of_intended(w, r, claim));

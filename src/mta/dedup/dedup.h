@@ -12,15 +12,17 @@
 
 /* ---- the same APDU again (repeated_apdu.c) --------------------------------------------------- */
 
-/* Gives the work its digest, and says whether that APDU is known to have been accepted, durably. If
- * not, the claim finds it. exact: the digest of its octets. */
+/* Sets work->digest, and says whether that APDU is known to have been accepted before. If it has
+ * been but the decision does not know yet, the commit of its claim finds out. exact is the digest
+ * of all its octets. */
 bool mta_apdu_is_repeated(struct mta_work *work, const uint8_t exact[MTA_DIGEST], bool decoded);
-/* For duplicate-memory, in the work's transaction. */
+/* Claims the digest of an APDU for the time of duplicate-memory, in the work's transaction. */
 void mta_apdu_claim(struct mta_work *work, const uint8_t digest[MTA_DIGEST]);
 
 /* ---- the same recipient in another APDU (dedup.c) -------------------------------------------- */
 
-/* May the recipient be delivered to? Not when it was before. */
+/* May the recipient be delivered to? Not if an earlier copy has been, which is then logged as a
+ * duplicate. */
 bool mta_dedup_may_deliver(struct mta_work *work, uint32_t recipient);
 void mta_dedup_note_delivered(struct mta_work *work, uint32_t recipient);
 /* Has the mailbox got this recipient's copy through a redirection? Noted at each delivery. */
@@ -29,7 +31,8 @@ void mta_dedup_note_deputy_copy(struct mta_work *work, uint32_t recipient);
 /* Has the mailbox or list with this DN got the message already, under any number? */
 bool mta_dedup_has_copy(struct mta_work *work, uint32_t recipient, const char *dn);
 void mta_dedup_note_copy(struct mta_work *work, uint32_t recipient, const char *dn, bool is_list);
-/* It gets no second copy. True: the originator has named it, and is owed a result all the same. */
+/* Logs and tracks that the mailbox or list gets no second copy. True: the originator has named it,
+ * and is owed a result all the same. */
 bool mta_dedup_spare_copy(struct mta_work *work, uint32_t recipient, const char *dn);
 /* May the recipient be reported as failed? Claims it. looped: because of a loop. */
 bool mta_dedup_may_give_up(struct mta_work *work, uint32_t recipient, bool looped);

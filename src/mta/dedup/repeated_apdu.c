@@ -1,9 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Recognizes an APDU that a peer sends again. Some peers stamp the trace anew at each attempt, so
+ * the repetition has other octets. If we relayed it, every MTA behind us that compares octets would
+ * deliver it twice. So where that is safe, the digest leaves out the times of the trace. */
 
 #include "mta/dedup/dedup.h"
 
-/* The trace begins where the identifier was made, so nobody has renewed it. And it does not have
- * our domain, within which a loop can be hidden (loops.c). */
+/* Leaving out the times is safe only if the object cannot be in a loop. Its trace must begin where
+ * its identifier was made, so nobody has renewed it. And it must not have our domain, within which
+ * a loop can be hidden (routing/hidden_loops.c). */
 static bool is_new_to_our_domain(const struct mta_work *w, const struct ber_list *trace,
                                  const struct mts_identifier *identifier)
 {
@@ -15,7 +19,8 @@ static bool is_new_to_our_domain(const struct mta_work *w, const struct ber_list
     return mts_trace_begins_with(trace, &identifier->gdi);
 }
 
-/* A string that came in pieces was put together elsewhere, and stays as it is. */
+/* Sets the octets of a part to zero in the copy of the envelope. A string that came in pieces was
+ * put together elsewhere, and stays as it is. */
 static void blank(uint8_t *copy, struct slice envelope, struct slice part)
 {
     const uintptr_t at = (uintptr_t)part.p - (uintptr_t)envelope.p;
@@ -24,9 +29,9 @@ static void blank(uint8_t *copy, struct slice envelope, struct slice part)
         memset(copy + at, 0, part.len);
 }
 
-/* Of the object and its connector, without the times in its trace and without the internal trace.
- * False: it has none, because the object may have been here before, and only those times would show
- * it. */
+/* Makes a digest of the object and its connector, without the times in its trace and without the
+ * internal trace. False: it has none, because the object may have been here before, and only those
+ * times would show that. */
 static bool make_timeless_digest(struct mta_work *w, uint8_t out[MTA_DIGEST])
 {
     const struct ber_list *trace = mts_apdu_trace(&w->apdu);
@@ -62,8 +67,8 @@ void mta_apdu_claim(struct mta_work *w, const uint8_t digest[MTA_DIGEST])
                     w->arrival_ms + w->mta->settings->duplicate_ms);
 }
 
-/* 0.2.0 knows an APDU only by its octets, and may be running on another node. So in a cluster these
- * are claimed too. */
+/* Release 0.2.0 knows an APDU only by its exact octets, and may be running on another node. So in a
+ * cluster that digest is claimed too. */
 bool mta_apdu_is_repeated(struct mta_work *w, const uint8_t exact[MTA_DIGEST], bool decoded)
 {
     if (!decoded || !make_timeless_digest(w, w->digest)) {

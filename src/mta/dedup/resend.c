@@ -38,7 +38,8 @@ static bool make_next(struct mta_work *w, const uint8_t digest[MTA_DIGEST],
     return make_digest(w, "sent again", slice_make(digest, MTA_DIGEST), next);
 }
 
-/* Asks for those after it, so that they do not each take a round of the decision. */
+/* Looks up the digests of further resends too, so that they are fetched together and do not each
+ * take a round of the decision. */
 static void ask_for_later(struct mta_work *w, const uint8_t digest[MTA_DIGEST], int64_t count)
 {
     uint8_t next[MTA_DIGEST];
@@ -48,8 +49,9 @@ static void ask_for_later(struct mta_work *w, const uint8_t digest[MTA_DIGEST], 
         (void)mta_work_finds(w, next);
 }
 
-/* Finds the last accepted resend. False: there were too many. twin: NULL, or the digest from which
- * a node of 0.2.0 would count; it becomes that of the next resend. */
+/* Follows the chain of digests to the last accepted resend. False: there were too many. A node of
+ * release 0.2.0 would begin the chain at another digest, its twin; unless that is NULL, it is
+ * followed too. */
 static bool find_last_resend(struct mta_work *w, uint8_t *twin)
 {
     uint8_t next[MTA_DIGEST] = {0};

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A failed open counts for every item of the queue, but cannot rewrite a million rows. So a note
- * has the times of the failures, and an item that is loaded gets those since it came. Nobody waits
- * for the note's commit: a lost one only delays a return. */
+/* Keeps the times of the failed opens of each queue in a note. A failed open counts as an attempt
+ * for every item of the queue, but rewriting a million rows would cost too much. Instead an item
+ * that is loaded is charged with the failures since it came. Nobody waits for the commit of the
+ * note, because losing it only delays the return of a message. */
 #include "mta/queue/failed_opens.h"
 
 #include "base/json.h"
@@ -60,7 +61,8 @@ static void take_out(struct mta_failed_opens *f, size_t at, size_t count)
     memmove(f->list + at, f->list + at + count, (f->count - at) * sizeof(*f->list));
 }
 
-/* Of those between the first and the last, the one whose loss makes the smallest gap. */
+/* Chooses the entry to drop from a full list: the one, other than the first and the last, that
+ * leaves the smallest gap. */
 static size_t least_needed(const struct mta_failed_opens *f)
 {
     const struct mta_failed_open *l = f->list;

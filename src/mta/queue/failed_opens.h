@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Lets the failed opens of a queue count for its items after a restart or a failover. */
+/* Remembers in the store when attempts to open an association for a queue have failed. They count
+ * as attempts for all items that were waiting, and that must still hold after a restart or a
+ * failover. */
 #pragma once
 
 #include "base/buf.h"
@@ -18,11 +20,13 @@ struct mta_failed_opens {
     int64_t inherited_ms; /* of the last one, if an earlier run or home has counted it; else 0 */
 };
 
-/* An open has failed, and counts. */
+/* Records a failed open that counts as an attempt. */
 void mta_failed_opens_note(struct mta *mta, struct mta_queue *queue);
-/* How many came later than that time. It may be too few, but never too many. */
+/* Returns how many opens have failed after that time. Because a long list is thinned out, the
+ * result may be too low, but never too high. */
 unsigned mta_failed_opens_since(const struct mta_queue *queue, int64_t wall_ms);
-/* At the start, before items are loaded: of all queues. X4_OK, or an error of reading the store. */
+/* Loads the failed opens of all queues at the start, before the items. X4_OK, or an error of
+ * reading the store. */
 int mta_failed_opens_load(struct mta *mta);
 /* The same for a queue that comes to this node, in two steps. The first is for a fetch, and leaves
  * note empty if there is none. */

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Visits all items in steps. */
+/* Visits all items in memory, a few hash buckets at a time, so that counting or searching a million
+ * of them does not hold up the event loop. */
 #include "mta/core/state.h"
 #include "mta/queue/queue.h"
 
 enum { BUCKETS_AT_ONCE = 64, AHEAD = 16, CACHE_LINE = 64 };
 
-/* Items lie all over the heap, so a walk spends its time waiting for memory. */
+/* Items lie all over the heap, so a scan would spend its time waiting for memory. This has the
+ * processor load an item into its cache ahead of time. */
 static void ask_for(const struct list *link)
 {
     for (size_t at = 0; at < sizeof(struct mta_item); at += CACHE_LINE)

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Packs, merges, stores and loads what the MTA has learnt about each peer (peer_profile.h). */
 #include "mta/queue/peer_profile.h"
 
 #include "base/json.h"
@@ -9,7 +10,7 @@
 
 #define TOPIC SLICE_LIT("peer")
 
-/* The packed form continues the traits. Its time is in seconds. */
+/* The lowest bits of a packed profile are its traits. The highest have until_ms, in seconds. */
 enum { PACKED_SHOWN = 1 << 5, HINT_SHIFT = 6, UNTIL_SHIFT = 8 };
 
 enum mta_reads mta_profile_reads(const struct mta_peer_profile *profile, int64_t now_ms)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What is known of the peer of a queue. It outlasts the process: as a note in a store of our own,
- * and in the queue's row in a shared one (home_rows.c). */
+/* The profile of a peer is what the MTA has learnt about it from its traffic: whether it is in our
+ * domain, and which encoding of extensions it can read. Attributes that are set to "auto" follow
+ * it. It outlasts the process, as a note and in a cluster also in the queue's row. */
 #pragma once
 
 #include <jansson.h>
@@ -33,11 +34,12 @@ struct mta_peer_profile {
     unsigned open_failures; /* of the queue, at the last one */
     uint64_t left_out;      /* copies that went without extensions */
     int64_t left_out_ms;    /* the last one */
-    unsigned unanswered_probes; /* see encoding_probe.h */
+    unsigned unanswered_probes; /* see encoding_probe.c */
     int64_t next_probe_at;      /* monotonic */
 };
 
-/* Traits are the part that decides about the octets of a copy. Each item is stored with them. */
+/* Traits are the part of a profile that decides about the octets of a copy. Each item is stored
+ * with the traits by which its copy is made. */
 enum {
     MTA_TRAIT_READS = 3, /* enum mta_reads */
     MTA_TRAIT_ELSEWHERE = 1 << 2,
@@ -45,22 +47,22 @@ enum {
     MTA_TRAIT_STANDARD = 1 << 4, /* of items only: explicit types are encoded anew */
 };
 int64_t mta_profile_traits(const struct mta_peer_profile *profile, int64_t now_ms);
-/* Unknown again when a guess has had its time. */
+/* What the peer reads. A guess that has expired gives MTA_READS_UNKNOWN. */
 enum mta_reads mta_profile_reads(const struct mta_peer_profile *profile, int64_t now_ms);
 
-/* All that is kept, as one number; 0: nothing is known. */
+/* Packs the durable part of a profile into one number, which is 0 if nothing is known. */
 int64_t mta_profile_pack(const struct mta_peer_profile *profile);
-/* Adds what such a number knows. A guess in it does not replace what the peer has shown. */
+/* Adds what a packed profile knows. A guess in it does not replace what the peer has shown. */
 void mta_profile_merge(struct mta_peer_profile *profile, int64_t packed);
 
-/* Has the peer shown what it reads, according to such a number? */
+/* Does a packed profile say that the peer has proved what it reads? */
 bool mta_profile_is_shown(int64_t packed);
 
-/* Stores the queue's knowledge, if that has changed. */
+/* Stores the queue's profile, if that has changed. */
 void mta_profile_save(struct mta *mta, struct mta_queue *queue);
-/* At the start, for all queues. */
+/* Loads the profiles of all queues at the start. */
 int mta_profile_load(struct mta *mta);
-/* The connector has been renamed. */
+/* Passes the profile on to the queue of a connector that has been renamed. */
 void mta_profile_inherit(struct mta *mta, struct mta_queue *successor,
                          const struct mta_queue *queue);
 /* Our own domain has changed, and with it the answer to whether a peer is in another one. */

@@ -2,7 +2,11 @@
 /* The queues in memory: one for each connector, with an item for each store_item. Items are small,
  * so that a million of them fit; envelopes stay in the store until they are needed. An item is in
  * exactly one place: the ready list of its rank, the waiting list (until next_ms), the held list,
- * or taken (a connector is sending it). */
+ * or taken (a connector is sending it, or the MTA is deciding upon it).
+ *
+ * This room only keeps items in order and finds them; moving one changes nothing in the store,
+ * which is the job of spool/. It also keeps what is known about the peer of each queue. It runs on
+ * the event loop. Read queue.c first. */
 #pragma once
 
 #include "base/buf.h"
@@ -41,7 +45,7 @@ struct mta_item {
     struct list by_age;   /* of struct mta_ages */
     struct mta_queue *queue;
     struct mta_content *content; /* being made for its next copy, see content.h; mostly NULL */
-    struct mta_rows *rows;       /* see rows.h; mostly NULL */
+    struct mta_rows *rows;       /* see row_cache.h; mostly NULL */
     int64_t id;
     int64_t object_id;
     int64_t arrival_ms;
@@ -59,28 +63,31 @@ struct mta_item {
     bool ranked;        /* by an operator */
     bool rewritten;     /* its row has changed since it was made or loaded */
     bool in_doubt; /* the next hop may have it already, and would recognize a duplicate (R2.14e) */
-    bool refused_in_doubt;  /* once, since the last copy that it may have */
-    bool unoffered;         /* its row says that the next hop cannot have it, see offers.c */
-    bool uncleared;         /* the commit that clears it for sending has not ended */
-    uint8_t breaks;         /* associations lost within its transfers */
-    uint8_t early_retries;  /* that came before the interval, and did not count */
-    bool interrupted;       /* a transfer that could be resumed has broken before */
-    bool told_damaged;      /* an event has said why it cannot expire */
+    bool refused_in_doubt; /* the peer has refused it once while it was in doubt */
+    bool unoffered;        /* its row says that the next hop cannot have it, see send_clearance.c */
+    bool uncleared;        /* the commit that clears it for sending has not ended */
+    uint8_t breaks;        /* associations lost within its transfers */
+    uint8_t early_retries; /* that came before the interval, and did not count */
+    bool interrupted;      /* a transfer that could be resumed has broken before */
+    bool is_damage_logged; /* an event has said why it cannot expire */
     bool too_long_at_start; /* for the size limit of its connector */
     bool is_announced;      /* it is being committed for another home */
     uint8_t form;           /* of the copy that it may have, see mta_peer_form(); 0: unknown */
     uint8_t denials;        /* how often the peer has refused that copy */
-    uint8_t strikes[MTA_ENCODINGS]; /* against each encoding of its extensions, see encoding.c */
-    bool hung_up;                   /* the peer has, over one of them */
-    uint8_t waits;                  /* how often it could not be offered again, see unfit.c */
+    uint8_t strikes[MTA_ENCODINGS]; /* against each encoding of its extensions, see
+                                       extension_encoding.c */
+    bool hung_up;                   /* the peer has hung up on one of these */
+    uint8_t waits;                  /* how often it could not be offered again, see peer_check.c */
     uint32_t claimed_copy; /* tag of the converted copy whose transfer has its claims; 0: none */
     uint32_t no_route;     /* mta.route_changes when no other route was found; 0: not tried */
 };
 
-/* A peer that had the copy would have recognized it by then. */
+/* A peer that already had a copy would recognize it as a duplicate and confirm it. After so many
+ * refusals of the same copy we conclude that it does not have it. */
 enum { MTA_CONCLUSIVE_DENIALS = 2 };
 
-/* One break is mostly the line's fault. After so many the item is suspected of causing them. */
+/* One broken association is mostly the network's fault. After so many within its transfers, an item
+ * is suspected of causing them. */
 enum { MTA_BREAKS_TO_SUSPECT = 2 };
 
 static inline bool mta_item_is_suspect(const struct mta_item *item)
@@ -102,7 +109,7 @@ struct mta_failed {
     const char *text;
     bool refused;   /* RETRY: the peer refused this item; not a broken connection */
     bool dropped;   /* RETRY: the peer ended the association at this item, and may have it */
-    bool hung_up;   /* RETRY: perhaps that, perhaps the line; a hint for the encoding only */
+    bool hung_up;   /* RETRY: the peer or the network ended it; a hint for the encoding */
     bool uncounted; /* RETRY: it is no attempt that counts towards max_attempts */
     bool broke;     /* RETRY: the association was lost within the transfer */
     bool early;     /* RETRY: the first ones come sooner than delay_ms, and do not count */
@@ -143,7 +150,7 @@ struct mta_rerouting {
     char why[256];
 };
 
-/* See breakers.c. */
+/* How long the suspect items of a queue let others pass, see send/suspect_items.c. */
 struct mta_suspects {
     int64_t wait_until; /* monotonic: so long other items go first */
     int64_t broke_at;   /* monotonic: the last break */
@@ -151,7 +158,7 @@ struct mta_suspects {
     uint64_t shortest;  /* and the shortest content that had one */
 };
 
-/* See offers.c. */
+/* How fast a queue sends, and which of its items are being cleared, see spool/send_clearance.c. */
 struct mta_clearance {
     int64_t second;                 /* monotonic */
     unsigned sent[2];               /* items in that second, and in the one before */
@@ -163,7 +170,7 @@ struct mta_clearance {
     int64_t cleared_at;             /* monotonic: when the last commit that cleared an item ended */
 };
 
-/* See supply.c. */
+/* The fetch of the rows of the next items, see send/prefetch.c. */
 struct mta_prefetch {
     struct mta *mta;
     struct mta_request *request; /* for the next items */
@@ -171,7 +178,8 @@ struct mta_prefetch {
     bool has_failed; /* since the last housekeeping */
 };
 
-/* What only a look at every item can tell. management/queue/statistics.c counts it. */
+/* Figures that can only be found by visiting every item. The management counts them in the
+ * background. */
 struct mta_census {
     struct {
         size_t count, late;
@@ -208,10 +216,10 @@ struct mta_queue {
     unsigned open_failures; /* since the start, see mta_item.open_base */
     struct mta_failed_opens failed_opens;
     struct mta_rerouting rerouting;
-    int64_t orphans_rest_until; /* monotonic; its connector is gone, see housekeeping.c */
+    int64_t orphans_rest_until; /* monotonic; its connector is gone, see requeue/batch.c */
     bool backlog;               /* a long queue was reported, and has not shrunk yet */
     struct mta_peer_profile profile;
-    struct mta_capabilities capabilities; /* see terms.c */
+    struct mta_capabilities capabilities; /* see rules.c */
     uint32_t capabilities_read;           /* mta.route_changes then */
     bool wanted;     /* items in other queues could take this route if it worked */
     bool open_retry; /* the last open failed: prefer other routes */
@@ -233,6 +241,7 @@ struct mta_item *mta_queue_first(const struct mta_queue *q, enum mta_rank worst)
 struct mta_item *mta_queue_after(const struct mta_item *item);
 /* Makes waiting items ready whose time has come. Returns how many. */
 size_t mta_queue_wake(struct mta_queue *q, int64_t now_ms);
+/* The state that the row of an item in this place has. */
 enum store_item_state mta_stored_state(enum mta_place where);
 /* Transfers and failed opens since the item came. */
 int mta_item_attempts(const struct mta_item *item);
@@ -285,6 +294,7 @@ struct mta_queues {
 };
 
 int mta_queues_init(struct mta *mta); /* X4_OK, X4_ENOMEM */
+/* The queues must not have items any more, see mta_spool_free(). */
 void mta_queues_free(struct mta *mta);
 /* The queue of a connector; made if there is none. NULL: out of memory. */
 struct mta_queue *mta_queue_of(struct mta *mta, const char *dn);
@@ -300,7 +310,8 @@ struct mta_item *mta_find_item(const struct mta *mta, int64_t id);
 size_t mta_item_count(const struct mta *mta);
 size_t mta_quarantine_count(const struct mta *mta);
 
-/* Visits all items in steps. Items that come or go meanwhile may be seen or not. */
+/* Visits all items in steps, between which the event loop may run. Items that come or go meanwhile
+ * may be seen or not. */
 struct mta_item_scan {
     void (*each)(void *ctx, const struct mta_item *item);
     void *ctx;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The ready lists of a queue, for queue.c. */
+/* Keeps the ready items of a queue in the order in which they are sent. Only queue.c uses this. */
 #pragma once
 
 #include "mta/queue/queue.h"

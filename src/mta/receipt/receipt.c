@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Makes and submits the receipts and non-receipts of mailboxes. A note under the number of the
+ * mailbox's entry records that one was sent. It is written in the transaction of the submission, so
+ * there is never a second. */
 #include "mta/receipt/receipt.h"
 
 #include "base/json.h"
@@ -8,8 +11,9 @@
 
 #include <stdlib.h>
 
-/* A note outlives its entry, because a rule may still be waiting on the shelf. */
-#define AFTERLIFE_MS (INT64_C(60) * 24 * 3600 * 1000)
+/* A note outlives its entry by this time, because a rule may still be waiting to be applied to
+ * that. */
+#define NOTE_KEPT_MS (INT64_C(60) * 24 * 3600 * 1000)
 
 enum { NOTE_MAX = 1024, CHECKED_AT_ONCE = MTA_RECEIPT_PORTION };
 
@@ -17,27 +21,28 @@ struct mta_receipts {
     struct mta *mta;
     struct mta_sweep *sweep;
     struct list sendings;
-    struct check *check; /* in hand, or NULL */
+    struct check *check; /* under way, or NULL */
 };
 
-/* A notification whose note a fetch may miss: from its submission until its check, which follows
- * all fetches that began before its commit had ended. */
+/* A notification whose note a fetch may still miss, so that only this list prevents a second one.
+ * It is listed from its submission until its check, which runs after all fetches that began before
+ * its commit had ended. */
 struct sending {
     struct list link;
     struct mta *mta;
     int64_t entry, object_id;
-    int64_t rule_row; /* as in struct order */
+    int64_t rule_row; /* as in struct notification */
     char *subject;    /* MTS identifier */
     json_t *note;
     bool is_committed;
-    bool lasting; /* its note has no end, because the entry was there */
-    bool deleted; /* the entry, meanwhile */
-    json_t *told; /* for tracking and the event */
+    bool lasting;    /* its note has no end, because the entry was there */
+    bool deleted;    /* the entry, meanwhile */
+    json_t *details; /* for tracking and the event */
     struct mta_done done;
 };
 
-/* A deletion and a notification that are committed side by side have not seen each other. So the
- * entries are looked for once more. */
+/* A deletion and a notification that are committed side by side have not seen each other, and the
+ * note would then stay for ever. So after the commit the entries are looked for once more. */
 struct check {
     struct store_fetch fetch;
     struct mta_receipts *receipts; /* NULL: they are gone */
@@ -51,7 +56,7 @@ struct notification {
     struct mta *mta;
     const struct mta_receipt_facts *facts;
     struct ipm_notice notice;
-    int64_t rule_row; /* its row on the shelf; 0: by hand */
+    int64_t rule_row; /* its entry in MTA_RECEIPTS; 0: it is sent by hand */
     struct mta_done done;
     json_t *state; /* gets the members of the note; may be NULL */
 };
@@ -104,12 +109,13 @@ void mta_receipt_forget(struct mta *mta, struct store_txn *txn,
     if (s)
         s->deleted = true;
     if (slice_present(facts->note))
-        put_note(txn, facts->entry.id, facts->note, mta_wall(mta) + AFTERLIFE_MS);
+        put_note(txn, facts->entry.id, facts->note, mta_wall(mta) + NOTE_KEPT_MS);
 }
 
 /* ---- what is requested ----------------------------------------------------------------------- */
 
-/* Is the entry in the mailbox that has the address, or had it then? A dead letter is not. */
+/* Is the entry in the mailbox that has the address of its recipient, or had it on arrival? A dead
+ * letter is not, and gets no notification. */
 static int has_reached(const struct notification *o, bool *reached)
 {
     const struct mta_receipt_facts *f = o->facts;
@@ -181,7 +187,8 @@ static int write_content(const struct notification *o, struct buf *out)
     return ipm_notify(&notice, out);
 }
 
-/* It has the priority and content type of its subject, and wants neither report nor conversion. */
+/* A notification has the priority and content type of its subject, and allows neither reports nor
+ * conversion. */
 static int write_envelope(const struct notification *o, struct buf *out)
 {
     const struct mts_envelope *env = &o->facts->mail->apdu.message.envelope;
@@ -208,7 +215,7 @@ static int write_envelope(const struct notification *o, struct buf *out)
 static void sending_free(struct sending *s)
 {
     list_remove(&s->link);
-    json_decref(s->told);
+    json_decref(s->details);
     json_decref(s->note);
     free(s->subject);
     free(s);
@@ -225,7 +232,7 @@ static void let_note_expire(const struct sending *s)
 {
     struct store_txn *txn = store_begin(s->mta->store);
 
-    if (txn && put_note_of(txn, s, mta_wall(s->mta) + AFTERLIFE_MS) == X4_OK)
+    if (txn && put_note_of(txn, s, mta_wall(s->mta) + NOTE_KEPT_MS) == X4_OK)
         store_commit(&txn, NULL, NULL);
     else
         store_abandon(&txn);
@@ -253,7 +260,8 @@ static void checked(void *ctx, int result)
     check_next(r);
 }
 
-/* Without memory they wait for the next one that is sent. */
+/* Starts the check of the notifications that are committed. If memory is short, they wait for the
+ * next one that is sent. */
 static void check_next(struct mta_receipts *r)
 {
     struct check *c = r->check ? NULL : calloc(1, sizeof(*c));
@@ -289,10 +297,10 @@ static void sent(void *ctx, int result)
 
     if (result == X4_OK)
         LOG_EVENT(s->mta->log, mta_wall(s->mta), EVENT_RECEIPT_SENT, EV_STR("mts-id", s->subject),
-                  EV_STR("mailbox", x4_json_text(s->told, "mailbox")),
-                  EV_STR("kind", x4_json_text(s->told, "kind")),
-                  EV_STR("notification", x4_json_text(s->told, "notification")),
-                  EV_STR("user", x4_json_text(s->told, "user")));
+                  EV_STR("mailbox", x4_json_text(s->details, "mailbox")),
+                  EV_STR("kind", x4_json_text(s->details, "kind")),
+                  EV_STR("notification", x4_json_text(s->details, "notification")),
+                  EV_STR("user", x4_json_text(s->details, "user")));
     s->is_committed = result == X4_OK;
     if (s->is_committed)
         check_next(s->mta->receipts);
@@ -301,16 +309,16 @@ static void sent(void *ctx, int result)
     done.fn(done.ctx, result);
 }
 
-/* In the transaction of the submission, which makes it exactly once. The claim is against another
- * node that has not seen the note either. */
+/* Adds the note to the transaction of the submission. The claim is for a cluster, in which another
+ * node may not have seen the note either. */
 static int record(void *sending, struct store_txn *txn)
 {
     const struct sending *s = sending;
-    const int64_t until_ms = mta_wall(s->mta) + AFTERLIFE_MS;
+    const int64_t until_ms = mta_wall(s->mta) + NOTE_KEPT_MS;
     char key[MTA_RECEIPT_KEY];
 
     s->mta->node.ops->claim(txn, mta_receipt_key(s->entry, key), until_ms);
-    mta_track(s->mta, txn, s->subject, "notified", json_incref(s->told));
+    mta_track(s->mta, txn, s->subject, "notified", json_incref(s->details));
     if (s->rule_row)
         store_delete_delivery(txn, s->rule_row, s->object_id);
     return put_note_of(txn, s, s->lasting ? INT64_MAX : until_ms);
@@ -328,12 +336,12 @@ static bool describe(struct sending *s, const struct notification *o, const char
     s->note =
         json_pack("{s:s, s:I, s:s, s:b}", "state", "sent", "sent-ms", (json_int_t)mta_wall(o->mta),
                   "mts-id", mts_id, "automatic", o->notice.automatic);
-    s->told = json_pack("{s:s, s:s, s:s, s:o*}", "kind",
-                        o->notice.kind == IPM_NOTIFY_RECEIPT ? "receipt" : "non-receipt", "mailbox",
-                        o->facts->entry.mailbox, "notification", mts_id, "user",
-                        json_string(o->done.user));
+    s->details = json_pack("{s:s, s:s, s:s, s:o*}", "kind",
+                           o->notice.kind == IPM_NOTIFY_RECEIPT ? "receipt" : "non-receipt",
+                           "mailbox", o->facts->entry.mailbox, "notification", mts_id, "user",
+                           json_string(o->done.user));
     json_object_update(o->state, s->note);
-    return s->subject && s->note && s->told;
+    return s->subject && s->note && s->details;
 }
 
 static int submit(const struct notification *o, struct slice envelope, struct slice content)

@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Reads, on a reading thread, the facts that receipts need for many entries at once: their notes,
+ * messages, requests and former addresses. Each kind takes one round trip, and a message is decoded
+ * once for all its entries. */
 #include "mta/receipt/receipt_facts.h"
 
 #include "base/json.h"
@@ -87,7 +90,8 @@ static int find_specifier(struct mta_receipt_facts *f, const struct mts_recipien
     return error;
 }
 
-/* Without a sound row, the message is there already, or a read of its own says what is wrong. */
+/* If the row has no sound object, either the message has been read for an earlier entry, or a read
+ * of its own will say what is wrong. */
 static int take_mail(struct store *reader, struct mta_receipt_facts *f, const struct store_row *row,
                      size_t *octets)
 {
@@ -245,10 +249,11 @@ int mta_receipt_read(struct store *reader, struct mta_receipt_facts *facts, size
     return error ? error : read_former_holders(reader, facts, *count, arena);
 }
 
-/* ---- the shelf ------------------------------------------------------------------------------- */
+/* ---- the sweep ------------------------------------------------------------------------------- */
 
 /* The messages of a portion, each decoded only once. A long list makes one for every few hundred
- * members, and with PostgreSQL their rows are mingled on the shelf, because ids go by mailbox. */
+ * members, and with PostgreSQL their rows are mingled in the system mailbox, because ids go by
+ * mailbox. */
 struct mails {
     struct mta_mail *mail[MTA_RECEIPT_PORTION];
     size_t count;

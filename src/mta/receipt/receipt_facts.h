@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What must be read before a notification can be made for an entry of a mailbox. These functions
- * are for a fetch in STORE_FETCH_ADMIN: receipt.c relies on the order within that lane. */
+/* Reads what is needed to make a receipt for an entry of a mailbox: whether one was sent already,
+ * and what the heading of the message requests. These functions are for a fetch in the lane
+ * STORE_FETCH_ADMIN, because receipt.c relies on the order within that lane. */
 #pragma once
 
 #include "ipm/write/notification.h"
@@ -53,7 +54,7 @@ int mta_receipt_read_notes(struct store *reader, struct mta_receipt_facts *facts
 int mta_find_gone_entries(struct store *reader, const int64_t *entries, size_t count,
                           bool *is_gone);
 
-/* For the sweep of the shelf. The facts are an array; a mailbox is NULL if its label is unreadable.
- */
+/* The read function of the sweep through MTA_RECEIPTS. It makes an array of facts, in which a
+ * mailbox is NULL if its label cannot be read. */
 int mta_receipt_read_portion(struct store *reader, struct mta_sweep_portion *portion);
 void mta_receipt_free_carried(void *carried);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reports on members come back to their list, which passes them on as its policy says (R4.7c). */
+/* Reports on the members of a list come back to that list. This passes them on to the sender and to
+ * the list's owner, as the policy of the list says (R4.7c). */
 #include "mta/retain/track.h"
 #include "mta/work/derive.h"
 
@@ -9,8 +10,9 @@
 
 #include <stdlib.h>
 
-/* The name before the list in the report's history; NULL: none. A history that has the list twice
- * cannot send the report round, because the first place counts. */
+/* Returns the name before the list in the report's history, to which the report goes next, or NULL.
+ * The first place of the list counts, so a history that has it twice cannot send the report
+ * round. */
 static const struct or_name *way_back(struct mta_work *w, const struct mta_reporting_list *list)
 {
     const struct ber_list history = mta_work_history(w, &w->apdu.report.envelope.extensions,
@@ -84,8 +86,8 @@ void mta_report_pass_on(struct mta_work *w, const struct mta_reporting_list *lis
 
 /* The owner's MTA delivers by the originator's request (R4.2c), so the list puts in its own. The
  * content is not the owner's to read. */
-static void tell_owner(struct mta_work *w, const struct mta_reporting_list *list,
-                       struct mts_apdu copy)
+static void report_to_owner(struct mta_work *w, const struct mta_reporting_list *list,
+                            struct mts_apdu copy)
 {
     static const uint8_t request = 0x80 >> MTS_RESPONSIBILITY | 0x80 >> MTS_ORIGINATING_MTA_REPORT |
                                    0x80 >> MTS_ORIGINATOR_REPORT;
@@ -140,7 +142,7 @@ static void apply_policy(struct mta_work *w, const struct mta_reporting_list *li
     back.report.envelope.destination = *before;
     mta_report_pass_on(w, list, &back, any_failed && policy.failures);
     if (any_failed && policy.owner_failures)
-        tell_owner(w, list, failed);
+        report_to_owner(w, list, failed);
     else if (back.report.content.recipients.count == 0)
         mta_track_work(w, "report-absorbed", json_pack("{s:s}", "list", list->dn));
 }
@@ -165,6 +167,6 @@ bool mta_list_report(struct mta_work *w, const struct mta_reporting_list *list)
     if (before)
         apply_policy(w, list, before);
     else
-        tell_owner(w, list, select_results(w, true, true));
+        report_to_owner(w, list, select_results(w, true, true));
     return true;
 }

@@ -11,7 +11,7 @@ enum { FOR_A_BATCH = 4 * MTA_BATCH }; /* items whose rows are fetched at once */
 /* ---- fetching the rows ----------------------------------------------------------------------- */
 
 /* After a failure, housekeeping runs the batch again. */
-static void came_for_batch(void *ctx, int result, size_t count)
+static void fetched_for_batch(void *ctx, int result, size_t count)
 {
     struct mta *mta = ctx;
 
@@ -31,7 +31,7 @@ bool mta_batch_must_wait(struct mta *mta, struct mta_item *item, bool expired)
 {
     const size_t most = mta_row_cache_is_full(mta) ? 1 : FOR_A_BATCH;
     int64_t ids[FOR_A_BATCH];
-    struct mta_items_wanted wanted = {.ids = ids, .done = came_for_batch, .ctx = mta};
+    struct mta_items_wanted wanted = {.ids = ids, .done = fetched_for_batch, .ctx = mta};
 
     if (mta_item_is_cached(item))
         return false;
@@ -83,7 +83,7 @@ static size_t expire_some(struct mta *mta, size_t most)
     struct mta_item *item;
     size_t returned = 0;
 
-    for (size_t i = 0; i < MTA_BATCH_LOOKS && returned < most && !mta_batch_is_full(mta); i++) {
+    for (size_t i = 0; i < MTA_BATCH_AGES && returned < most && !mta_batch_is_full(mta); i++) {
         item = mta_ages_next(&mta->queues->ages, now);
         if (!item)
             return returned;
@@ -104,7 +104,7 @@ static size_t expire_some(struct mta *mta, size_t most)
 
 /* ---- connectors that are gone, or fail ------------------------------------------------------- */
 
-/* Its connector was removed, or has been given to another server. */
+/* Has the queue's connector been removed, or given to another server? */
 static bool is_orphan(const struct mta *mta, const struct mta_queue *q)
 {
     struct mta_next_hop hop;
@@ -116,8 +116,9 @@ static bool is_orphan(const struct mta *mta, const struct mta_queue *q)
     return !q->ops && mta_describe_next_hop(mta, q->dn, &hop) && hop.server != mta_server(mta);
 }
 
-/* What waits for a retry does not wait any longer, or a new connector of that name would get it.
- * But an item also waits when it could not be read or written, and must not be tried at once. */
+/* The waiting items of a removed connector are made ready at once, or a new connector of that name
+ * would get them. But an item also waits after it could not be read or written, so this is done
+ * only once a minute. */
 static void wake_orphans(const struct mta *mta, struct mta_queue *q)
 {
     const int64_t now = mta_now(mta);
@@ -159,7 +160,7 @@ static size_t leave_what_fails(struct mta *mta, size_t most)
 
 /* ---- a batch --------------------------------------------------------------------------------- */
 
-/* It is then run again by what it waits for. */
+/* A batch that waits is run again by what it waits for. */
 static bool batch_waits(const struct mta *mta)
 {
     return mta->batch->request || mta_item_decisions_are_busy(mta) || mta_is_halted(mta);

@@ -1,30 +1,31 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Ends the work on an item. Its decision may take several rounds, each from the work as it was
- * loaded. A round goes in portions: a message that is released, or fails and has an alternate
- * recipient, may be for a long list. One such goes on at a time, since each holds its transaction
- * in memory. */
+/* Runs a decision upon a queued item through its rounds and commits it. Each round starts from the
+ * work as it was loaded. A round may be long, because a message that is released or goes to an
+ * alternate recipient may be for a large list. It is then done in portions, and only one such round
+ * goes on at a time, because each holds its whole transaction in memory. */
 #include "mta/work/derive.h"
 
 #include "mta/report/report.h"
 #include "mta/requeue/batch.h"
 #include "mta/requeue/item_decision.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
-/* Batches pause while so many works wait for answers: store_pending() does not show their memory.
- */
+/* Batches pause while so many decisions wait for their lookups, because store_pending() does not
+ * show the memory that these take. */
 enum { WAITING_MAX = 64 };
 
 struct mta_item_decision {
-    struct list link;       /* of mta.concluding, or by itself */
+    struct list link;       /* of mta_works.redeciding, or by itself */
     struct io_timer *timer; /* for the next portion, while it is in that list */
     struct mta_work *work;
     struct mta_work loaded; /* the work before its first round */
     struct arena arena;     /* of the round under way */
     struct mta_decision decision;
     mta_decide_fn *decide;
-    bool has_changes; /* its result */
-    bool is_waiting;  /* it counts in mta.awaiting_lookups */
+    bool has_changes; /* what that has returned */
+    bool is_waiting;  /* it counts in mta_batch.awaiting_lookups */
     struct mta_pending *pending;
     struct mta_done done;
     struct mta_command command;
@@ -97,7 +98,7 @@ static int give_up(struct mta_work **work, int error)
     struct mta *mta = (*work)->mta;
     struct mta_item *item = (*work)->replaced;
 
-    if (error == X4_EDAMAGED) /* while the work still keeps the item at hand */
+    if (error == X4_EDAMAGED) /* while the work still keeps the item cached */
         mta_damage_hold(mta, item);
     else
         mta_item_retry_later(mta, item);
@@ -113,7 +114,8 @@ static void commit(struct mta_work *w, struct mta_pending *p, struct mta_done do
     mta_work_commit(w, p);
 }
 
-/* After an error the work is gone, and done has not been called. */
+/* Commits the round, or has its lookups fetched for the next. After an error the work is gone, and
+ * done has not been called. */
 static int end_round(struct mta_item_decision *c)
 {
     struct mta_work *w = c->work;
@@ -149,7 +151,8 @@ static struct mta_item_decision *first(struct mta *mta)
     return LIST_ITEM(mta->works->redeciding.next, struct mta_item_decision, link);
 }
 
-/* Batches wait until all is concluded. */
+/* Sets the timer for the next portion of a decision, or for the batch that has waited for all of
+ * them. */
 static void plan_next(struct mta *mta)
 {
     mta->io->ops->timer_set(
@@ -161,13 +164,13 @@ static bool take_step(struct mta_work *w)
     return w->requeue.step ? w->requeue.step(w) : mta_report_some(w);
 }
 
-static void tell_failure(struct mta_done done, int error)
+static void notify_failure(struct mta_done done, int error)
 {
     if (error && done.fn)
         done.fn(done.ctx, error);
 }
 
-static void go_on(void *ctx)
+static void next_portion(void *ctx)
 {
     struct mta_item_decision *c = ctx;
     struct mta *mta = c->work->mta;
@@ -180,10 +183,10 @@ static void go_on(void *ctx)
     }
     plan_next(mta);
     if (is_complete)
-        tell_failure(done, end_round(c));
+        notify_failure(done, end_round(c));
 }
 
-/* What follows the decider: tasks, reports, and the end of the round. */
+/* Does what follows the decide function: tasks, reports, and the end of the round. */
 static int complete_round(struct mta_item_decision *c)
 {
     struct mta_work *w = c->work;
@@ -193,7 +196,7 @@ static int complete_round(struct mta_item_decision *c)
     if (!c->has_changes || w->error || (!is_long && w->report.count == 0))
         return end_round(c);
     if (is_long && !mta->is_stopping)
-        c->timer = mta->io->ops->timer_new(mta->io, go_on, c);
+        c->timer = mta->io->ops->timer_new(mta->io, next_portion, c);
     if (c->timer) {
         list_push_back(&mta->works->redeciding, &c->link);
         plan_next(mta);
@@ -204,7 +207,7 @@ static int complete_round(struct mta_item_decision *c)
     return end_round(c);
 }
 
-/* ---- the decision's owner -------------------------------------------------------------------- */
+/* ---- struct mta_decision_ops ----------------------------------------------------------------- */
 
 static void decide_again(void *ctx, int error)
 {
@@ -217,12 +220,12 @@ static void decide_again(void *ctx, int error)
         mta->io->ops->timer_set(mta->batch->timer, 0);
     c->is_waiting = false;
     if (error) {
-        tell_failure(done, give_up(&w, error));
+        notify_failure(done, give_up(&w, error));
         return;
     }
     restore_work(c);
     begin_round(c);
-    tell_failure(done, complete_round(c));
+    notify_failure(done, complete_round(c));
 }
 
 static void drop(void *ctx)
@@ -251,6 +254,7 @@ static const char *copy_text(struct mta_work *w, const char *text)
 
 bool mta_item_decide(struct mta_work *w, mta_decide_fn *decide, struct mta_command command)
 {
+    assert(w->replaced && !w->requeue.decision);
     static const struct mta_decision_ops ops = {decide_again, end, drop};
     struct mta_item_decision *c = w->requeue.decision = calloc(1, sizeof(*c) + command.detail.len);
 
@@ -340,7 +344,7 @@ bool mta_item_decisions_are_busy(const struct mta *mta)
 void mta_item_decisions_finish(struct mta *mta)
 {
     while (!list_empty(&mta->works->redeciding))
-        go_on(first(mta));
+        next_portion(first(mta));
 }
 
 void mta_item_decisions_free(struct mta *mta)

@@ -14,29 +14,31 @@ struct mta_command {
     struct slice detail; /* a struct of the caller's; what that points to must outlive the work */
 };
 
-/* One round of a decision upon an item. It may leave the rest to work->step, which is called until
- * it returns true. False: the item is to stay as it is; that must not rest on a digest being
- * absent, since no commit checks it. */
+/* Makes one round of a decision upon an item. It may leave the rest to work->requeue.step, which is
+ * then called until it returns true. False means that the item is to stay as it is. That must not
+ * rest on a digest being absent, because without a commit nothing checks the guess. */
 typedef bool mta_decide_fn(struct mta_work *work, const struct mta_command *command);
-/* Runs the first round on a work that has changed nothing yet. The order is copied for further
- * rounds, so what it points to must live as long as the work. False: the item stays, and the work
- * is as it was. Otherwise conclude it. */
+/* Runs the first round on a work that has changed nothing yet. The command and its texts are copied
+ * for further rounds. False: the item stays, and the work is as it was. Otherwise the caller
+ * commits or abandons the work. */
 bool mta_item_decide(struct mta_work *work, mta_decide_fn *decide, struct mta_command command);
-/* Does the tasks and reports, and commits. The item is deleted with that, or tried again later if
- * it fails. done gets the outcome of the last round; X4_EEXIST: the item has stayed after all. If
- * an error is returned, done will not be called. */
+/* Does the tasks and reports, commits, and frees the work. The item is deleted with that commit, or
+ * tried again later if it fails. done gets the outcome of the last round, which is X4_EEXIST if the
+ * item has stayed after all. If an error is returned, done is not called. */
 int mta_item_commit(struct mta_work **work, struct mta_done done);
 /* Takes the item, loads it, decides and commits. An item that cannot be loaded is set aside. */
 int mta_item_carry_out(struct mta *mta, struct mta_item *item, mta_decide_fn *decide,
                        struct mta_command command, struct mta_done done);
 /* Frees a work that has been decided upon, instead of committing it. */
 void mta_item_abandon(struct mta_work **work);
-/* A delivery does not read the content, and yet reports success. So an item is checked before it is
- * decided upon again. False: this round is over. What is damaged will be held. */
+/* A delivery does not read the content, and yet reports success. So a stored content is checked
+ * before its item is routed anew. False: this round is over, because the check has yet to be
+ * fetched or has failed. A damaged item will be held. */
 bool mta_item_check_content(struct mta_work *work);
 
-/* Must batches wait for works on items? They are run again by these. */
+/* Must batches wait for decisions upon items? These run the batch again when they are done. */
 bool mta_item_decisions_are_busy(const struct mta *mta);
+/* These complete at once, or free, the decisions that are being made in portions. */
 void mta_item_decisions_finish(struct mta *mta);
 void mta_item_decisions_free(struct mta *mta);
 
@@ -64,8 +66,8 @@ size_t mta_queue_reroute(struct mta *mta, struct mta_queue *queue, size_t most);
 int mta_item_redecide(struct mta *mta, struct mta_item *item, bool is_early, struct mta_done done);
 /* Routes the ready items of a queue anew, at most so many. Returns how many. */
 size_t mta_queue_redecide(struct mta *mta, struct mta_queue *queue, size_t most);
-/* Recipients with cannot[i] can never use this connector: they get another route, or fail with this
- * error. The others stay. */
+/* Recipients with cannot[i] can never use this connector, so they get another route or fail with
+ * this error. The others stay. */
 void mta_reroute_rejected(struct mta_work *work, const bool *cannot,
                           const struct mta_failed *failed);
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What operators do with items: hold, release, reorder, reroute, delete, return. */
+/* Carries out the commands of operators on one item: hold, release, change its rank, reroute,
+ * delete and return. */
 #include "mta/retain/track.h"
 
 #include "mta/convert/rules.h"
@@ -20,7 +21,7 @@ static int find_movable(struct mta *mta, int64_t id, struct mta_item **item)
     return (*item)->place == MTA_PLACE_TAKEN ? X4_ESTATE : X4_OK;
 }
 
-/* Tracks who gave the order. */
+/* Records who gave the command. */
 static void track_command(struct mta *mta, struct store_txn *txn, const struct mta_item *item,
                           enum store_item_state state, const char *user)
 {
@@ -89,13 +90,14 @@ static int check_outlived(struct mta_lookups *lookups, struct mta_item *item, bo
     return error ? error : mta_was_removed_since(lookups, item->queue->dn, since_ms, has_outlived);
 }
 
-/* What an order does with an item that still belongs in its queue. */
+/* What a release does with an item that still belongs in its queue. */
 typedef int release_fn(struct mta *mta, struct mta_item *item, struct mta_done done);
 
-/* An order that waits for the notes on its item's connector. */
+/* The release of a held item, which waits for the lookup whether the item's connector has been
+ * replaced. */
 struct release {
     struct mta_lookups lookups;
-    struct mta_rows *rows; /* keep the item at hand */
+    struct mta_rows *rows; /* keep the item cached */
     release_fn *in_its_queue;
     struct mta_done done;
     char user[];
@@ -110,7 +112,7 @@ static void release_free(struct release *r)
 
 static void notes_fetched(void *release, int error);
 
-/* After an error the caller frees it. */
+/* Frees the release once it is carried out. After an error the caller frees it. */
 static int try_release(struct release *r)
 {
     struct mta *mta = r->lookups.mta;
@@ -213,7 +215,7 @@ int mta_undo_hold(struct mta *mta, int64_t id, struct mta_done done)
     return release_held(mta, item, put_back, done);
 }
 
-/* ---- other orders ---------------------------------------------------------------------------- */
+/* ---- other commands -------------------------------------------------------------------------- */
 
 int mta_set_rank(struct mta *mta, int64_t id, enum mta_rank rank, struct mta_done done)
 {

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Operators can release or return APDUs in quarantine: a later version or another limit may allow
- * to decode them. */
-
+/* An APDU that cannot be decoded is kept in quarantine. This releases or returns it when an
+ * operator says so: a later release of x400d or a higher limit may be able to decode it. */
 #include "mta/decide/decide.h"
 #include "mta/report/report.h"
 #include "mta/requeue/item_decision.h"

@@ -26,7 +26,7 @@ int mta_undo_hold(struct mta *mta, int64_t item, struct mta_done done);
 /* Changes its place in the queue; the envelope keeps its priority. */
 int mta_set_rank(struct mta *mta, int64_t item, enum mta_rank rank, struct mta_done done);
 /* Moves an item of a connector to another, or (to NULL) to where its recipients would be routed
- * now, with today's terms of conversion. Recipients without another route stay; X4_EEXIST: nothing
+ * now, with today's conversion rules. Recipients without another route stay; X4_EEXIST: nothing
  * would change. The caller decides about items in doubt. */
 int mta_reroute(struct mta *mta, int64_t item, const char *to, struct mta_done done);
 int mta_delete(struct mta *mta, int64_t item, struct mta_done done);

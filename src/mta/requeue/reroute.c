@@ -78,7 +78,8 @@ static bool may_reroute(const struct mta *mta, const struct mta_item *item, bool
            item->no_route != mta->route_changes;
 }
 
-/* In the first round the caller returns what cannot be moved. */
+/* If nothing can be moved in the first round, the caller of mta_item_reroute() returns the item. In
+ * a later round it is returned here. */
 static bool decide_rerouting(struct mta_work *w, const struct mta_command *r)
 {
 
@@ -189,9 +190,9 @@ static bool works(const struct mta_queue *q)
     return !q->open_retry && mta_queue_activation(q) == MTA_ACTIVE;
 }
 
-/* What has found no other way is read again only when there may be one: after a change of the
- * configuration, or when a connector works that it would have taken. */
-static void look_for_ways(struct mta *mta)
+/* An item that has found no other route is read again only when there may be one: after a change of
+ * the configuration, or when a connector works that it would have taken. */
+static void look_for_routes(struct mta *mta)
 {
     LIST_EACH(it, &mta->queues->all)
     {
@@ -211,7 +212,7 @@ void mta_queue_open_failed_early(struct mta *mta, struct mta_queue *q, int max_a
     q->rerouting.left = MTA_REROUTE_BATCH;
     q->rerouting.max_attempts = max_attempts;
     snprintf(q->rerouting.why, sizeof(q->rerouting.why), "%s", text ? text : "");
-    look_for_ways(mta);
+    look_for_routes(mta);
     mta_run_batch(mta);
     mta_clearance_withdraw(mta, q);
 }

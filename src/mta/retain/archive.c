@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Adds submitted and delivered messages to the archive, and removes the entries that are older than
+ * archive-retention. */
 #include "mta/retain/archive.h"
 
 #include "mta/work/work.h"
@@ -34,7 +36,7 @@ static enum mta_swept expire(struct mta *mta, const struct mta_sweep_portion *po
 {
     const int64_t age = mta_wall(mta) - portion->rows[n].delivered_ms;
 
-    if (age < 0) /* of a clock that was ahead: older rows may follow */
+    if (age < 0) /* the clock was ahead then, so older entries may follow */
         return MTA_SWEPT_KEEP;
     return age > mta->settings->archive_ms ? MTA_SWEPT_REMOVE : MTA_SWEPT_END;
 }

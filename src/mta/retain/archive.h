@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The archive: a shelf with a row for each submission and each delivery, written in the same
- * transaction. A label has direction, mailbox and user, as the API shows them. */
+/* The archive is a system mailbox with an entry for each submission and each delivery, written in
+ * the same transaction. The label of an entry has the direction, the mailbox and the user, as the
+ * API shows them. */
 #pragma once
 
 #include "mta/core/local.h"

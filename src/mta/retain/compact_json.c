@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* A fast printer of JSON for tracking records. It handles the common values itself, and leaves all
+ * others to jansson. */
 #include "mta/retain/compact_json.h"
 
 #include "base/decimal.h"

@@ -13,7 +13,6 @@
 
 #include <jansson.h>
 
-/* Puts an object on a shelf. Takes the reference to label. X4_OK, X4_ENOMEM. */
 struct mta_system_entry {
     const char *mailbox;
     int64_t object_id;

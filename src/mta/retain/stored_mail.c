@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Decodes the envelope of a stored message and the heading of its content, reading no more of the
+ * content than the heading needs. */
 #include "mta/retain/stored_mail.h"
 
 #include "ipm/write/notification.h"
@@ -20,7 +22,8 @@ static bool is_interpersonal(const struct mta_mail *m)
     return m->object.kind == STORE_MESSAGE && mts_is_interpersonal(&m->apdu.message.envelope);
 }
 
-/* head: its first octets if they are at hand. */
+/* Reads ever longer beginnings of the content until the heading is complete. head has the first
+ * octets if the caller has read them already. */
 static int read_heading(struct mta_mail *m, struct store *store, struct slice head)
 {
     int error = head.len ? ipm_open_beginning(head, &m->arena, &m->ipm) : X4_EAGAIN;

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A stored object as its users see it: the envelope, and the heading of its content. */
+/* Reads a stored message as mailboxes, the archive and receipts need it: the decoded envelope and
+ * the heading of the content, without the body. These functions read the store, and so are for a
+ * reading thread. */
 #pragma once
 
 #include "ipm/open/open.h"
@@ -19,11 +21,11 @@ struct mta_mail {
     bool damaged; /* that read has failed with X4_EDAMAGED */
 };
 
-/* Does nothing if it has this object already, as for the next member of a list. Else adds the
- * octets that it decodes to *octets. Errors: those of the store; X4_EDAMAGED is
- * about the envelope. */
+/* Reads the object, and adds the octets that it has decoded to *octets. Does nothing if the mail
+ * has this object already, as for the next member of a list. The errors are those of the store;
+ * X4_EDAMAGED is about the envelope. */
 int mta_mail_read(struct mta_mail *mail, struct store *store, int64_t object_id, size_t *octets);
-/* The same for an object that has been read with its head. It reads only if the heading is longer.
- */
+/* The same for an object that has been read together with the beginning of its content. It reads
+ * more only if the heading is longer. */
 int mta_mail_take(struct mta_mail *mail, struct store *store, const struct store_row *row);
 void mta_mail_clear(struct mta_mail *mail);

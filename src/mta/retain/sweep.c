@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Puts entries into system mailboxes, and sweeps through these in portions (sweep.h). */
 #include "mta/retain/sweep.h"
 
 #include "base/json.h"
@@ -6,12 +7,13 @@
 #include "store/deliver.h"
 #include "store/fetch.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 enum { EXPECT_MS = 50, LABEL_MAX = 4 * LIMIT_ORADDR_TEXT };
 
 struct mta_sweep {
-    struct mta *mta; /* NULL: it is gone, and the fetch in hand frees this */
+    struct mta *mta; /* NULL: it is gone, and the fetch under way frees this */
     const struct mta_sweep_ops *ops;
     struct io_timer *timer;
     unsigned waits; /* calls of mta_sweep_done() before the next step */
@@ -55,12 +57,12 @@ json_t *mta_system_mailbox_label(const struct store_delivery *row)
 static bool keep_row(void *sweep, const struct store_delivery *row)
 {
     struct mta_sweep *s = sweep;
-    struct store_delivery *carried = &s->portion.rows[s->portion.count++];
+    struct store_delivery *copy = &s->portion.rows[s->portion.count++];
 
-    *carried = *row;
-    carried->mailbox = slice_str(s->ops->mailbox);
-    carried->envelope = arena_dup(&s->portion.arena, row->envelope);
-    s->lacks_memory = carried->envelope.len != row->envelope.len;
+    *copy = *row;
+    copy->mailbox = slice_str(s->ops->mailbox);
+    copy->envelope = arena_dup(&s->portion.arena, row->envelope);
+    s->lacks_memory = copy->envelope.len != row->envelope.len;
     s->octets += row->envelope.len;
     s->is_cut = s->portion.count == s->ops->portion || s->octets >= MTA_BATCH_OCTETS;
     return !s->is_cut && !s->lacks_memory;
@@ -99,6 +101,7 @@ void mta_sweep_done(void *sweep, int result)
 {
     struct mta_sweep *s = sweep;
 
+    assert(s->waits > 0);
     s->failed |= result != X4_OK;
     if (--s->waits == 0)
         step_in(s, 0);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A shelf is a mailbox of the MTA's own, whose name is no DN: its deliveries keep objects in the
- * store, and no user can reach them. A sweep goes through one in the background, oldest first, in
- * portions that are fetched. */
+/* A sweep goes through a system mailbox (retain.h) in the background, oldest entry first, and asks
+ * its owner what to do with each. The entries are fetched in portions. In a cluster only the node
+ * that does the upkeep sweeps. */
 #pragma once
 
 #include "mta/retain/retain.h"
@@ -11,7 +11,7 @@ enum mta_swept {
     MTA_SWEPT_KEEP,
     MTA_SWEPT_BUSY,        /* mta_sweep_done() will be called for it */
     MTA_SWEPT_FAILED,      /* it needs another pass, later */
-    MTA_SWEPT_NEEDS_FACTS, /* it needs facts: the next portion begins with it, and has them */
+    MTA_SWEPT_NEEDS_FACTS, /* the next portion begins with it, after read() has run */
     MTA_SWEPT_END,         /* of this pass */
 };
 
@@ -26,8 +26,8 @@ struct mta_sweep_portion {
 struct mta_sweep_ops {
     const char *mailbox;
     unsigned portion; /* rows */
-    /* On the reading thread, if each() has asked for it. It lowers the count, but not to 0, when it
-     * has read enough for one fetch. */
+    /* Reads further facts about the entries, on the reading thread, if each() has asked for them.
+     * It lowers the count, but not to 0, when it has read enough for one fetch. */
     int (*read)(struct store *reader, struct mta_sweep_portion *portion);
     enum mta_swept (*each)(struct mta *mta, const struct mta_sweep_portion *portion, size_t n);
     void (*free_carried)(void *carried); /* at the end of a pass */
@@ -39,6 +39,8 @@ struct mta_sweep *mta_sweep_new(struct mta *mta, const struct mta_sweep_ops *ops
 void mta_sweep_free(struct mta_sweep **sweep);
 /* Begins a pass, unless there is one. */
 void mta_sweep_start(struct mta_sweep *sweep);
-/* A transaction that has not ended puts a row: passes are repeated until one must have seen it. */
+/* Announces an entry whose transaction has not ended yet. Passes are repeated until one must have
+ * seen it. */
 void mta_sweep_expect(struct mta_sweep *sweep);
+/* Ends the work on an entry for which each() has returned MTA_SWEPT_BUSY. */
 void mta_sweep_done(void *sweep, int result);

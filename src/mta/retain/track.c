@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Tracking records: who sent what to whom, what became of it, and which operator gave an order.
- * They are written in the message's own transaction. Also the texts of addresses in events. */
+/* Writes the tracking records: who sent what to whom, what became of it, and which operator gave a
+ * command. They are part of the message's own transaction, so they are never missing after a
+ * crash. */
 #include "mta/retain/track.h"
 
 #include "ipm/open/excerpt.h"
@@ -85,7 +86,8 @@ void mta_track_work(struct mta_work *w, const char *action, json_t *detail)
     mta_track(w->mta, w->txn, w->mts_id, action, detail);
 }
 
-/* The positions among a record's recipients of those with a report request. */
+/* Adds the positions of those of the record's recipients for which a delivery report was
+ * requested. */
 static void add_report_requests(json_t *record, const json_t *reports, size_t from)
 {
     json_t *positions = json_array();

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Tracking records, and addresses as text for events. */
+/* Writes tracking records: one for each step of a message, in the transaction in which that step
+ * happens. `x400ctl track` shows them. */
 #pragma once
 
 #include "ipm/open/excerpt.h"
@@ -14,10 +15,11 @@ void mta_track_work(struct mta_work *work, const char *action, json_t *detail);
 /* The object was received, or submitted by this user of the API. Subject and this-IPM are taken
  * from the beginning of its content, which may be absent. */
 void mta_track_arrival(struct mta_work *work, const char *user, struct slice beginning);
-/* Keeps what that needs of the beginning of a long content, or of an excerpt of it. */
+/* Keeps what mta_track_arrival() needs of the beginning of a long content, whose first chunk is no
+ * longer in memory by then. */
 void mta_track_keep_excerpt(struct buf *kept, struct slice beginning);
-/* What the detail of an arrival has of the content; 0: nothing. It is only for those who may
- * read contents. */
+/* Copies out the excerpt of the content that is hidden in the detail of an arrival, and returns its
+ * length, which may be 0. It must be shown only to those who may read contents. */
 size_t mta_track_excerpt(struct slice detail, uint8_t to[IPM_EXCERPT_MAX]);
 void mta_track_report_made(struct mta_work *report);
 void mta_track_delivered(struct mta_work *work, uint32_t recipient, const char *mailbox);
@@ -25,7 +27,8 @@ void mta_track_delivered(struct mta_work *work, uint32_t recipient, const char *
 void mta_track_members(struct mta_work *work, const char *list, const struct ber_list *recipients,
                        struct arena *arena);
 void mta_track_failed(struct mta_work *work, const struct mts_outcome *outcome);
-/* An operator's order about the item; user NULL: no order, nothing is written. */
+/* Records an operator's command about the work's item. If user is NULL there was none, and nothing
+ * is written. */
 void mta_track_command(struct mta_work *work, const char *action, const char *user);
 struct mta_tracked {
     const char *mts_id, *action;
@@ -33,7 +36,7 @@ struct mta_tracked {
     json_t *reports;      /* for each, whether a delivery report was requested; may be NULL */
     struct slice excerpt; /* of an arrival, for its first record */
 };
-/* The same without a work. Writes as many records as the recipients need. Takes ownership of
- * detail. */
+/* Writes a record that lists recipients, without a work, or several records if they are many. Takes
+ * ownership of detail. */
 void mta_track_recipients(struct mta *mta, struct store_txn *txn, const struct mta_tracked *tracked,
                           json_t *detail);

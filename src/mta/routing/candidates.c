@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Ranks the connectors whose address spaces match a recipient. A message may have thousands of
+ * recipients and an address space hundreds of connectors, so the ranking is remembered for the
+ * further recipients of the same object. */
 #include "mta/routing/candidates.h"
 
 #include "mta/config/restrictions.h"
@@ -8,7 +11,9 @@
 
 #include <stdlib.h>
 
-enum { CROWD = 4 }; /* connectors of one address space, from which on a choice is remembered */
+enum {
+    MANY_CONNECTORS = 4
+}; /* connectors of one address space, from which on a choice is remembered */
 
 bool mta_candidate_works(const struct mta_hop_candidate *c)
 {
@@ -180,8 +185,9 @@ static bool prefer(struct mta_hop_candidate *best, const struct mta_hop_candidat
     return c->why != MTA_ROUTE_NOMEM;
 }
 
-static struct mta_hop_candidate way_of(const struct search *s, const struct route_candidate *row,
-                                       const struct mts_recipient *redirect)
+static struct mta_hop_candidate candidate_of(const struct search *s,
+                                             const struct route_candidate *row,
+                                             const struct mts_recipient *redirect)
 {
     const struct mta_next_hop *hop = &s->mta->settings->next_hops[row->target];
     struct mta_hop_candidate c = {
@@ -205,7 +211,7 @@ static struct mta_hop_candidate best_in_space(const struct search *s,
     struct mta_hop_candidate best = {.why = MTA_ROUTE_UNKNOWN};
 
     for (size_t i = 0; i < space->count; i++) {
-        struct mta_hop_candidate c = way_of(s, &space->rows[i], s->redirect);
+        struct mta_hop_candidate c = candidate_of(s, &space->rows[i], s->redirect);
 
         /* The traces are not searched for one that loses anyway. */
         if (s->traces && c.queue && (!best.queue || better(&c, &best)))
@@ -218,16 +224,16 @@ static struct mta_hop_candidate best_in_space(const struct search *s,
 
 /* ---- what is remembered for further recipients ----------------------------------------------- */
 
-/* All ways of an address space for a recipient that nobody has redirected, in the order in which
- * prefer() would take them. */
+/* All candidates of an address space for a recipient that nobody has redirected, in the order in
+ * which prefer() would take them. */
 struct ranking {
-    struct mta_hop_candidate *ways;
+    struct mta_hop_candidate *candidates;
     size_t count;
-    size_t sifted; /* the first ones, see sift() */
+    size_t checked; /* the first ones, see sift() */
 };
 
-/* What has come of one address space. obstacle() asks only two things about a recipient: whether it
- * has a 1984 form, and who has redirected it. */
+/* The remembered result for one address space. obstacle() depends on only two properties of a
+ * recipient: whether it has a 1984 form, and who has redirected it. */
 struct mta_choice {
     struct mta_choice *next;
     const struct route_candidate *rows;
@@ -241,7 +247,8 @@ struct mta_choice {
     } by_1984[2];               /* by whether the recipient lacks a 1984 form */
 };
 
-/* NULL: out of memory, and then it is only slower. */
+/* Finds or adds what is remembered of an address space. NULL means that memory is short, and then
+ * routing is only slower. */
 static struct mta_choice *choice_for(const struct search *s, const struct route_match *space)
 {
     const struct mta_route_query *query = s->query;
@@ -270,7 +277,7 @@ static struct mta_choice *choice_for(const struct search *s, const struct route_
     return *bucket = c;
 }
 
-static int compare_ways(const void *x, const void *y)
+static int compare_candidates(const void *x, const void *y)
 {
     const struct mta_hop_candidate *a = x, *b = y;
 
@@ -284,45 +291,47 @@ static int compare_ways(const void *x, const void *y)
 /* False: out of memory. */
 static bool rank(const struct search *s, const struct route_match *space, struct ranking *out)
 {
-    struct mta_hop_candidate *ways =
-        arena_array(s->query->choices->arena, space->count, sizeof(*ways));
+    struct mta_hop_candidate *candidates =
+        arena_array(s->query->choices->arena, space->count, sizeof(*candidates));
 
-    if (!ways)
+    if (!candidates)
         return false;
     for (size_t i = 0; i < space->count; i++) {
-        ways[i] = way_of(s, &space->rows[i], NULL);
-        if (ways[i].why == MTA_ROUTE_NOMEM)
+        candidates[i] = candidate_of(s, &space->rows[i], NULL);
+        if (candidates[i].why == MTA_ROUTE_NOMEM)
             return false;
     }
-    qsort(ways, space->count, sizeof(*ways), compare_ways);
-    *out = (struct ranking){.ways = ways, .count = space->count};
+    qsort(candidates, space->count, sizeof(*candidates), compare_candidates);
+    *out = (struct ranking){.candidates = candidates, .count = space->count};
     return true;
 }
 
-/* The way at this place has rejected a recipient. Those right behind it that have the same
- * reject-from can never do better, and are taken out: a site tends to give all of them the same. */
-static void sift(struct ranking *r, size_t at)
+/* The candidate at this place has rejected a recipient. Those right behind it that have the same
+ * reject-from can never do better, and are taken out. That pays because a site tends to give all
+ * its connectors the same. */
+static void drop_alike(struct ranking *r, size_t at)
 {
-    const struct conf_object *rejecting = r->ways[at].hop->restricted;
+    const struct conf_object *rejecting = r->candidates[at].hop->restricted;
     size_t end = at + 1;
 
-    if (at < r->sifted)
+    if (at < r->checked)
         return;
-    while (end < r->count && r->ways[end].hop->restricted &&
-           conf_same_parties(rejecting, r->ways[end].hop->restricted, "reject-from"))
+    while (end < r->count && r->candidates[end].hop->restricted &&
+           conf_same_parties(rejecting, r->candidates[end].hop->restricted, "reject-from"))
         end++;
-    r->sifted = at + 1;
-    if (end == r->sifted)
+    r->checked = at + 1;
+    if (end == r->checked)
         return;
-    memmove(r->ways + r->sifted, r->ways + end, (r->count - end) * sizeof(*r->ways));
-    r->count -= end - r->sifted;
+    memmove(r->candidates + r->checked, r->candidates + end,
+            (r->count - end) * sizeof(*r->candidates));
+    r->count -= end - r->checked;
 }
 
 /* Asks the connectors in their order, so that as a rule only the best is asked. */
 static struct mta_hop_candidate first_to_permit(const struct search *s, struct ranking *r)
 {
     for (size_t i = 0; i < r->count; i++) {
-        const struct mta_hop_candidate *c = &r->ways[i];
+        const struct mta_hop_candidate *c = &r->candidates[i];
         enum mta_permission permission = MTA_PERMITTED;
 
         if (!c->queue && c->why <= MTA_ROUTE_RESTRICTED)
@@ -333,7 +342,7 @@ static struct mta_hop_candidate first_to_permit(const struct search *s, struct r
             return *c;
         if (permission == MTA_PERMISSION_NOMEM)
             return (struct mta_hop_candidate){.why = MTA_ROUTE_NOMEM};
-        sift(r, i);
+        drop_alike(r, i);
     }
     return (struct mta_hop_candidate){.why = MTA_ROUTE_RESTRICTED};
 }
@@ -342,7 +351,8 @@ static struct mta_hop_candidate first_to_permit(const struct search *s, struct r
 static struct mta_hop_candidate recall_best(const struct search *s, const struct route_match *space)
 {
     const struct mta_route_query *query = s->query;
-    struct mta_choice *c = query->choices && space->count >= CROWD ? choice_for(s, space) : NULL;
+    struct mta_choice *c =
+        query->choices && space->count >= MANY_CONNECTORS ? choice_for(s, space) : NULL;
     enum p1_downgrade down = P1_DOWN_OK;
     bool kind;
 
@@ -354,7 +364,7 @@ static struct mta_hop_candidate recall_best(const struct search *s, const struct
     if (c->asks_for_redirections && s->redirect) {
         struct ranking *r = &c->by_1984[kind].ranking;
 
-        return r->ways || rank(s, space, r) ? first_to_permit(s, r) : best_in_space(s, space);
+        return r->candidates || rank(s, space, r) ? first_to_permit(s, r) : best_in_space(s, space);
     }
     if (!c->by_1984[kind].is_known)
         c->by_1984[kind].best = best_in_space(s, space);

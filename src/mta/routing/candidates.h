@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Compares the connectors whose address spaces match a recipient (R2.11), for routes.c. */
+/* Chooses among the connectors whose address spaces match a recipient (R2.11). Only routes.c uses
+ * this. */
 #pragma once
 
 #include "mta/routing/routes.h"
 #include "route/route.h"
 
-/* A matching route with the properties that decide. */
+/* A connector whose address space matches, with the properties by which it is ranked. */
 struct mta_hop_candidate {
     struct mta_queue *queue; /* NULL: there is none, */
     enum mta_no_route why;   /* for this reason */
@@ -16,16 +17,17 @@ struct mta_hop_candidate {
     bool passed; /* the report has been there */
 };
 
+/* Does its connector send at present? */
 bool mta_candidate_works(const struct mta_hop_candidate *way);
 enum mta_activation mta_candidate_activation(const struct mta_queue *queue,
                                              const struct mta_next_hop *hop);
-/* Why this next hop cannot take it; MTA_ROUTE_FOUND: it can. */
+/* Says why this next hop cannot take the recipient, or MTA_ROUTE_FOUND if it can. */
 enum mta_no_route mta_candidate_obstacle(struct mta *mta, const struct mta_next_hop *hop,
                                          const struct mta_route_query *query);
 /* Do the traces of a report show this next hop? The arena is for the internal one. */
 bool mta_report_has_passed(const struct mta *mta, const struct mts_report *report,
                            const struct mta_next_hop *hop, struct arena *arena);
-/* The best of the most specific group that has a usable one. */
+/* Returns the best candidate of the most specific address spaces that have a usable one. */
 struct mta_hop_candidate mta_best_candidate(struct mta *mta, const struct route_matches *all,
                                             const struct mta_route_query *query,
                                             struct arena *arena);

@@ -8,6 +8,7 @@
 #include "mta/routing/routing.h"
 #include "mta/spool/send_clearance.h"
 
+#include <assert.h>
 #include <string.h>
 
 enum { GROUPS_MIN = 8 };
@@ -25,19 +26,19 @@ static struct mta_group **place_of(const struct mta_work *w, const struct mta_qu
     return &w->routing.group_by_queue[at];
 }
 
-static bool make_room_for_group(struct mta_work *w)
+static bool grow_groups(struct mta_work *w)
 {
-    size_t room = w->routing.group_capacity ? w->routing.group_capacity * 2 : GROUPS_MIN;
+    size_t capacity = w->routing.group_capacity ? w->routing.group_capacity * 2 : GROUPS_MIN;
     struct mta_group *more, **places;
 
     if (w->routing.group_count < w->routing.group_capacity)
         return true;
-    more = arena_array(w->arena, room, sizeof(*more));
-    places = arena_array(w->arena, 2 * room, sizeof(*places));
+    more = arena_array(w->arena, capacity, sizeof(*more));
+    places = arena_array(w->arena, 2 * capacity, sizeof(*places));
     if (!more || !places)
         return false;
     w->routing.group_by_queue = places;
-    w->routing.group_capacity = room;
+    w->routing.group_capacity = capacity;
     for (size_t i = 0; i < w->routing.group_count; i++) {
         more[i] = w->routing.groups[i];
         *place_of(w, more[i].queue) = &more[i];
@@ -51,7 +52,7 @@ static struct mta_group *group_of(struct mta_work *w, struct mta_queue *queue)
 {
     struct mta_group *g = w->routing.group_count ? *place_of(w, queue) : NULL;
 
-    if (g || !make_room_for_group(w))
+    if (g || !grow_groups(w))
         return g;
     g = &w->routing.groups[w->routing.group_count++];
     g->queue = queue;
@@ -63,6 +64,7 @@ void mta_enqueue_recipient(struct mta_work *w, const struct mta_route *route, ui
     struct mta_group *g = group_of(w, route->queue);
     uint32_t *all = g ? mta_work_grow(w, g->recipients, g->count, sizeof(*all)) : NULL;
 
+    assert(route->queue);
     if (!all) {
         w->error = X4_ENOMEM;
         return;

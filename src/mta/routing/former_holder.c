@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A note is named by a digest of the address and the time of the change, so the first one after a
- * time tells who had the address then. A removed object leaves such a note under its DN too, by
- * which it is told from a later one of the same name. That of a connector says where it has led. */
+/* Writes and reads the notes on who has had an address before (former_holder.h). The key of a note
+ * is a digest of the address followed by the time of the change, so the first note after a given
+ * time tells who had the address then. A removed object also leaves a note under its DN, by which
+ * it is told from a later object of the same name. For a connector, that note says where it has
+ * led. */
 #include "mta/routing/former_holder.h"
 
 #include "base/json.h"
@@ -302,7 +304,7 @@ static int find_arrival(struct mta_work *w, int64_t *time_ms)
     return error == X4_ELIMIT ? X4_OK : error;
 }
 
-/* Nearly always the first look finds no note, and is the only one. */
+/* Nearly always the first lookup finds no note, and is the only one. */
 struct mta_former_holder mta_former_holder_of_report(struct mta_work *w, bool is_in_use)
 {
     const struct or_address *address = &w->apdu.report.envelope.destination.address;

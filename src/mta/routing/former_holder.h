@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reports and receipts come back to the address under which a message has left, perhaps days later.
  * By then the mailbox or list may have another address, or be gone. So a change of the directory
- * notes who has had each address that it takes away. These notes are in the store: a result holds
- * only if it leaves the answers complete. */
+ * notes who has had each address that it takes away, and where each removed connector has led.
+ * These notes are in the store, so a result holds only if it leaves the lookups complete. */
 #pragma once
 
 #include "mta/config/lists.h"
@@ -10,7 +10,8 @@
 
 struct mta_work;
 
-/* In the transaction of the change, on any thread. after: NULL if the object is removed. */
+/* Notes the addresses that an object loses, in the transaction of the change, on any thread. after
+ * is NULL if the object is removed. */
 void mta_former_holder_note(struct store_txn *txn, const struct directory *directory_before,
                             const struct conf_object *before, const struct conf_object *after,
                             int64_t now_ms);
@@ -22,11 +23,12 @@ void mta_former_peer_note(const struct mta *mta, struct store_txn *txn,
  * it is a namesake. X4_OK, X4_ENOMEM. */
 int mta_was_removed_since(struct mta_lookups *lookups, const char *dn, int64_t since_ms, bool *out);
 
-/* The test for that, where both connectors are at hand. */
+/* To rename a connector is to remove it and to add another. A new one counts as the successor of a
+ * removed one if this says that both lead to the same MTA. */
 bool mta_leads_to_same_peer(const struct mta *mta, const struct conf_object *a,
                             const struct conf_object *b);
-/* mta_follow_rename() for the connector that the work's object came from; "": none. An error is
- * the work's. */
+/* The DN of the connector that the work's object came from, or of its successor if it has been
+ * renamed since; "" if there is none. An error is the work's. */
 const char *mta_current_source(struct mta_work *work);
 
 struct mta_former_holder {
@@ -35,8 +37,9 @@ struct mta_former_holder {
     struct mta_reporting_list list;   /* also of one that is removed; dn NULL: it was no list */
 };
 
-/* Who had the address at that time, and has lost it since. MTS_NO_TIME: who has lost it last. All
- * zeros: nobody. Texts are in the arena. X4_OK, X4_ENOMEM. */
+/* Finds who had the address at that time and has lost it since, or for MTS_NO_TIME who has lost it
+ * last. The result is all zeros if there is nobody. Its texts are in the arena. X4_OK,
+ * X4_ENOMEM. */
 int mta_former_holder_at(struct mta_lookups *lookups, const struct or_address *address,
                          int64_t time_ms, struct arena *arena, struct mta_former_holder *out);
 /* The same for the destination of a report, at the time when its subject was here. If that tells
@@ -51,8 +54,9 @@ struct mta_removal_query {
     int64_t since_ms;
     struct slice note; /* absent: no connector of that name has been removed since */
 };
-/* mta_follow_rename() in two halves. The first is for a reading thread, and takes one round trip.
- * The second yields X4_OK or X4_ENOMEM. */
+/* Finds the successors of removed connectors in two steps. The first is for a reading thread, and
+ * takes one round trip. The second replaces *dn if the connector has a successor, and returns X4_OK
+ * or X4_ENOMEM. */
 int mta_read_removals(struct store *reader, struct mta_removal_query *queries, size_t count,
                       struct arena *arena);
 int mta_follow_removal(const struct mta *mta, struct slice note, const char **dn);
@@ -62,6 +66,6 @@ struct mta_holder_query {
     int64_t time_ms;
     const char *dn; /* who had it then and has lost it since, unless that was removed; or NULL */
 };
-/* For a reading thread. It takes at most two round trips. */
+/* As mta_former_holder_at(), for a reading thread. It takes at most two round trips. */
 int mta_read_former_holders(struct store *reader, struct mta_holder_query *queries, size_t count,
                             struct arena *arena);

@@ -73,9 +73,10 @@ static void claim_passage(struct mta_work *w, const struct passage *p)
         mta_claim_add(w, passage_of(w, p, form));
 }
 
-/* A 1984 MTA cannot tell what was redirected, here or elsewhere, from what it got before under that
- * name. It may drop the copy of a second list. But a member who went there as the recipient of this
- * number has led to the list himself. */
+/* Has the object made this passage before? A next hop with 1984 P1 gets no histories, so for it the
+ * claim without them counts: it would drop a copy that differs only by a redirection or a list as a
+ * duplicate. The exception is a list's copy for a member who has gone there under the same number
+ * before, which is compared with its histories. */
 static bool was_sent_there(struct mta_work *w, const struct passage *p, bool to_1984)
 {
     const struct mta_claim member = passage_as_member(w, p);
@@ -143,8 +144,9 @@ static void forget_passages(struct mta_decision *d)
     mta_loop_cache_remove(d->lookups.mta->loop_cache, d->sender);
 }
 
-/* Notes the passage for a second. True: it was noted already, and in a single node by another
- * sender. Among several nodes the ring may lead to another one, so memory is not enough. */
+/* Notes the passage for one second. True: it was noted already, and on a single node by another
+ * APDU. In a cluster the loop may come back to another node, so there the note is a claim in the
+ * store. */
 static bool was_just_sent_there(struct mta_work *w, const struct passage *p, int64_t second,
                                 const uint8_t sender[MTA_DIGEST])
 {
@@ -158,7 +160,8 @@ static bool was_just_sent_there(struct mta_work *w, const struct passage *p, int
             key[i] ^= (uint8_t)(second >> 8 * i);
         return !mta_claim_briefly(w, key, (second + 2) * SECOND_MS);
     }
-    /* What a duplicate finds there is the original's, and stays when this round is given up. */
+    /* An entry that exists already is that of the original, and must stay if this round is given
+     * up. */
     if (!mta_loop_cache_has(w->mta->loop_cache, second, key) && !d->undo) {
         d->undo = forget_passages;
         memcpy(d->sender, sender, MTA_DIGEST);
@@ -231,8 +234,8 @@ static enum mta_copy_passage pass_hidden(struct mta_work *w, const struct conver
     return MTA_COPY_CLAIMED;
 }
 
-/* The trace has the time of arrival, so only what comes back in that second gets the same octets.
- */
+/* For a next hop that gets our trace. That has the time of arrival, so only an object that comes
+ * back within the same second would have the same octets. */
 static enum mta_copy_passage pass_shown(struct mta_work *w, const struct converted_passage *p)
 {
     const int64_t second = this_second(w);

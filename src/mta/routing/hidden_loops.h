@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Loops of copies whose content is converted. What they are sent as is known only when an
- * association takes them, long after mta_loop_is_found() was asked. */
+/* Detects loops inside our domain that the trace does not show, because an MTA on the way drops the
+ * internal trace. Each transfer to such a next hop, called a passage, is remembered; an object that
+ * would make the same passage again is in a loop. */
 #pragma once
 
 #include "mta/routing/routes.h"
@@ -14,6 +15,8 @@ void mta_loop_claim_passage(struct mta_work *work, uint32_t recipient,
 /* Counts and logs a loop that has been found here. Returns the reason for the report. */
 const char *mta_loop_log(struct mta_work *work);
 
+/* Whether a content is converted is known only when an association takes the item, long after
+ * mta_loop_is_found() was asked. So a converted copy is checked once more. */
 enum mta_copy_passage {
     MTA_COPY_MAY_GO,
     MTA_COPY_CLAIMED, /* it may go once the work is durable */

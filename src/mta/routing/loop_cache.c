@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* A hash table of the transfers of the current second, which hidden_loops.c uses to detect fast
+ * loops. */
 #include "mta/routing/loop_cache.h"
 
 #include "base/error.h"
@@ -7,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { ROOM_MIN = 256 };
+enum { CAPACITY_MIN = 256 };
 
 struct mta_loop_cache_entry {
     bool used, passed;
@@ -21,7 +23,7 @@ static struct mta_loop_cache_entry *slot(const struct mta_loop_cache *r,
     size_t at;
 
     memcpy(&at, passage, sizeof(at));
-    for (at &= r->room - 1; r->entry[at].used; at = (at + 1) & (r->room - 1)) {
+    for (at &= r->capacity - 1; r->entry[at].used; at = (at + 1) & (r->capacity - 1)) {
         if (memcmp(r->entry[at].passage, passage, MTA_DIGEST) == 0)
             break;
     }
@@ -32,11 +34,11 @@ static int grow(struct mta_loop_cache *r)
 {
     struct mta_loop_cache more = *r;
 
-    more.room = r->room ? r->room * 2 : ROOM_MIN;
-    more.entry = calloc(more.room, sizeof(*more.entry));
+    more.capacity = r->capacity ? r->capacity * 2 : CAPACITY_MIN;
+    more.entry = calloc(more.capacity, sizeof(*more.entry));
     if (!more.entry)
         return X4_ENOMEM;
-    for (size_t i = 0; i < r->room; i++) {
+    for (size_t i = 0; i < r->capacity; i++) {
         if (r->entry[i].used)
             *slot(&more, r->entry[i].passage) = r->entry[i];
     }
@@ -53,7 +55,7 @@ int mta_loop_cache_add(struct mta_loop_cache *r, int64_t second, const uint8_t p
     if (second != r->second)
         mta_loop_cache_free(r);
     r->second = second;
-    if (r->count >= r->room / 2 && r->count < LIMIT_LOOP_CACHE && grow(r))
+    if (r->count >= r->capacity / 2 && r->count < LIMIT_LOOP_CACHE && grow(r))
         return X4_ENOMEM;
     e = slot(r, passage);
     if (e->used && e->passed && memcmp(e->apdu, apdu, MTA_DIGEST) != 0)
@@ -75,7 +77,7 @@ bool mta_loop_cache_has(const struct mta_loop_cache *r, int64_t second,
 
 void mta_loop_cache_remove(struct mta_loop_cache *r, const uint8_t apdu[MTA_DIGEST])
 {
-    for (size_t i = 0; i < r->room; i++) {
+    for (size_t i = 0; i < r->capacity; i++) {
         if (r->entry[i].used && memcmp(r->entry[i].apdu, apdu, MTA_DIGEST) == 0)
             r->entry[i].passed = false;
     }

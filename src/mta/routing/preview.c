@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Routes a queued item under settings that are not in force, without changing anything, to preview
+ * a change of the configuration. */
 #include "mta/routing/preview.h"
 
 #include "mta/routing/routes.h"
@@ -12,8 +14,8 @@ bool mta_item_is_routed(const struct mta *mta, const struct mta_item *item)
            item->place != MTA_PLACE_TAKEN;
 }
 
-/* A DN, or "". Routing and the mailboxes both ask the MTA for its settings, so these stand in for
- * the time of one decision. */
+/* Returns the DN of the mailbox or connector, or "". Routing and the mailboxes both ask the MTA for
+ * its settings, so the given ones are swapped in for the time of this call. */
 static const char *destination(struct mta_work *w, struct mta_settings *settings,
                                const struct mta_route_query *query)
 {
@@ -29,7 +31,7 @@ static const char *destination(struct mta_work *w, struct mta_settings *settings
     return dn ? dn : "";
 }
 
-/* supposed: the choices under the new settings; the work has those under the present ones. */
+/* supposed has the choices under the new settings; the work has those under the present ones. */
 static bool goes_elsewhere(struct mta_work *w, uint32_t recipient, const struct mta_preview *f,
                            struct mta_choices *supposed)
 {

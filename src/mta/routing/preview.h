@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What routing would decide for a queued item under settings that are prepared but not in force. */
+/* Shows an operator which queued items would take another route under settings that are prepared
+ * but not yet in force. */
 #pragma once
 
 #include "mta/config/config.h"

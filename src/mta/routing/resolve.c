@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Follows an address through deputies and lists to its mailbox or connector, or to the obstacle at
+ * which mail for it would be returned (resolve.h). */
 #include "mta/routing/resolve.h"
 
 #include "mta/config/lists.h"

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Where a message would go, with the redirections on its way. */
+/* Finds out where a message to an address would end, following the redirections on its way, without
+ * sending anything. Operators ask this, and so does a list that is the deputy of its members. */
 #pragma once
 
 #include "mta/routing/routes.h"
@@ -30,7 +31,8 @@ struct mta_route_resolved {
     const char *default_recipient;    /* without a route: if the originator allows it; or NULL */
     enum mta_obstacle obstacle;
 };
-/* The result is final unless it leaves the answers incomplete: quotas need the store. */
+/* Quotas need the store. So the result is final only if it does not leave the lookups
+ * incomplete. */
 int mta_route_resolve(struct mta_lookups *lookups, struct mta_route_question question,
                       struct arena *arena, struct mta_route_resolved *out);
 

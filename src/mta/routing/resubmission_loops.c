@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The counts are marks in the table of digests, one for each round, so they outlast a restart and
- * hold for all nodes. Two transactions may set the same mark; a circle then lasts a round longer.
- */
+/* Counts how often a content comes back to a list or a redirection as a new message, and ends the
+ * loop at a limit. The difficulty is to tell a loop from a "bulletin": a content that its sender
+ * repeats on purpose, as weather services do.
+ *
+ * A counter is a series of marks in the table of digests, one for each round, so it outlasts a
+ * restart and holds for all nodes. Two transactions may set the same mark; a loop then lasts one
+ * round longer. */
 #include "mta/routing/resubmission_loops.h"
 
 #include "mta/dedup/claim.h"
@@ -57,8 +61,9 @@ static struct mark nth(struct mark counter, unsigned n)
     return counter;
 }
 
-/* The marks are set in order, so the first free one is found by halving. Most counters are 0. Of
- * the others all marks are asked for, or each step would take a round of the decision. */
+/* The marks are set in order, so the first free one is found by a binary search. Most counters are
+ * 0. For the others all marks are looked up first, so that one fetch gets them and the search does
+ * not take a round of the decision for each step. */
 static unsigned value_of(struct mta_work *w, struct mark counter, unsigned limit)
 {
     unsigned low = 0, high = limit;
@@ -93,7 +98,8 @@ static struct mark in_period(struct mark counter, int64_t period)
     return counter;
 }
 
-/* The same for a counter that forgets: a circle turns as fast as it can, a bulletin does not. */
+/* The same for a counter that only covers this period and the last. A loop turns as fast as it can,
+ * and a bulletin does not. */
 static bool count_recent(struct mta_work *w, struct mark counter, unsigned limit)
 {
     const int64_t period = mta_wall(w->mta) / PERIOD_MS;
@@ -109,7 +115,8 @@ static bool has_content(const struct mta_work *w)
 
 /* ---- lists and deputies ---------------------------------------------------------------------- */
 
-/* Such a content has an identifier of its own, so two people do not write the same by chance. */
+/* An IPM or EDIM has an identifier of its own in its content, so two people do not write the same
+ * octets by chance. */
 static bool names_itself(struct mta_work *w)
 {
     const struct mts_content_type *type = &mta_work_envelope(w)->content_type;
@@ -119,7 +126,7 @@ static bool names_itself(struct mta_work *w)
             type->built_in == MTS_CONTENT_EDI);
 }
 
-/* A mark that has to outlast all rounds of a slow circle. */
+/* A mark that has to outlast all rounds of a slow loop. */
 static struct mark lasting_mark(struct mta_work *w, const char *word, const char *first,
                                 const char *second)
 {
@@ -155,8 +162,8 @@ bool mta_resubmission_has_returned(struct mta_work *w)
     return *w->source && has_content(w) && is_set(w, content_mark(w, "left by", w->source, NULL));
 }
 
-/* In a circle the first originator has sent it once, and a bulletin he repeats. And a circle dies
- * of a refusal, so what still comes a day later is a bulletin too. */
+/* In a loop the first originator has sent the content once, but a bulletin he repeats. And one
+ * refusal ends a loop, so a content that still comes a day later is a bulletin too. */
 static bool may_be_a_bulletin(struct mta_work *w)
 {
     return !names_itself(w) || is_set(w, content_mark(w, "repeated", NULL, NULL)) ||
@@ -172,7 +179,8 @@ static void note_end(struct mta_work *w)
     set(w, content_mark(w, "ended today", NULL, NULL));
 }
 
-/* A neighbour that calls once an hour or once a day makes a circle as slow as a bulletin. */
+/* Counts one round. False: the limit is reached. A neighbour that calls only once an hour or once a
+ * day makes a loop as slow as a bulletin, so there is also a counter for many days. */
 static bool count_return(struct mta_work *w, const char *party, const char *originator)
 {
     const struct mark rounds = content_mark(w, "round", party, originator);
@@ -187,8 +195,9 @@ static bool count_return(struct mta_work *w, const char *party, const char *orig
     return false;
 }
 
-/* A neighbour may keep the originator. The content then does not come the way that he has sent it,
- * but from where we have sent it, or from outside although he is our own user. */
+/* A neighbour may keep the originator when it submits anew. Then the sign of a loop is that the
+ * content does not come the way that it came first: it comes from where we have sent it, or from
+ * outside although it was submitted here. */
 static bool has_come_another_way(struct mta_work *w)
 {
     return !is_set(w, content_mark(w, "first by", w->source, NULL)) && !may_be_a_bulletin(w) &&
@@ -196,7 +205,7 @@ static bool has_come_another_way(struct mta_work *w)
 }
 
 /* Rounds are counted for each originator, because several may have sent the same octets. The
- * connector alone is no sign of a circle, since a sender may be behind the same one as a member. */
+ * connector alone is no sign of a loop, since a sender may be behind the same one as a member. */
 static bool count_round(struct mta_work *w, const char *party)
 {
     const char *originator = mta_work_originator(w);
@@ -208,7 +217,7 @@ static bool count_round(struct mta_work *w, const char *party)
     return count_recent(w, content_mark(w, "repetition", party, NULL), REPETITIONS);
 }
 
-/* A content that has never left cannot be in a circle. Copies of one message are one round. */
+/* A content that has never left cannot be in a loop. Copies of one message are one round. */
 bool mta_resubmission_ends_loop(struct mta_work *w, uint32_t recipient)
 {
     const struct mts_recipient *r = mta_work_fields(w, recipient);
@@ -258,7 +267,7 @@ static bool is_made_of_ours(const struct mta_work *root)
 }
 
 /* Each round has a new content, so what is counted is that the same is said to the same people.
- * Failures in a queue are left alone: after an outage there are many, and they are no circle. */
+ * Failures in a queue are left alone: after an outage there are many, and they are no loop. */
 bool mta_resubmission_withholds_report(struct mta_work *w, uint32_t recipient)
 {
     struct mta_work *root = w->root;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Routing of one recipient: which connector takes it next. */
+/* Finds the route of one recipient, which is the connector that takes it next, and explains that
+ * choice to operators. */
 #pragma once
 
 #include "mta/config/next_hop.h"

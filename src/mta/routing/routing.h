@@ -17,13 +17,13 @@ void mta_enqueue_recipient(struct mta_work *work, const struct mta_route *route,
                            uint32_t recipient);
 /* The recipient stays in the queue of the item being processed. */
 void mta_enqueue_staying(struct mta_work *work, uint32_t recipient);
-/* Makes the items of all groups. */
+/* Makes one item for each group of recipients. */
 void mta_enqueue_groups(struct mta_work *work);
 /* Replaces the item by one with the same recipients, and the history as it is now. */
 void mta_enqueue_again(struct mta_work *w);
 /* Makes one new item; one that stays in its queue keeps its attempts. NULL: out of memory. */
 struct mta_item *mta_enqueue_item(struct mta_work *work, struct mta_queue *queue,
                                   struct slice recipients);
-/* Writes an item as it is now. */
+/* Writes the row of a new item again after it has been changed. */
 void mta_enqueue_put_item(struct mta_work *work, const struct mta_item *item,
                           struct slice recipients, const char *reason);

@@ -20,7 +20,7 @@
 struct mta_out {
     struct mta *mta;
     struct mta_item *item;
-    struct mta_rows *rows; /* keep it at hand for whatever follows a failure */
+    struct mta_rows *rows; /* keep it cached for whatever follows a failure */
     char *mts_id;
     char *originator, *to;         /* for the log */
     json_t *recipients;            /* for tracking */
@@ -339,7 +339,7 @@ uint64_t mta_out_content_len(const struct mta_out *o)
     return o->content_len;
 }
 
-/* A stored content never changes, and form and terms decide how it is converted. */
+/* A stored content never changes, and form and conversion rules decide how it is converted. */
 int mta_out_fingerprint(const struct mta_out *o, uint8_t print[MTA_DIGEST])
 {
     const uint64_t content[] = {(uint64_t)o->item->object_id, o->content_len, o->form, o->rules};

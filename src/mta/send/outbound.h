@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Objects on their way out: what a connector that serves a queue does with an item.
  *
- *     item = mta_out_take(mta, queue, worst rank);
+ *     item = mta_out_take(mta, mta_out_next(mta, queue, worst rank));
  *     mta_out_open(mta, item, &peer, &out);          ... MTA_OUT_READY
  *     mta_out_read(out, offset, to, len, &got);      ... until mta_out_len(out) octets are sent
  *     mta_out_sent(&out)  or  mta_out_failed(&out, ...)
@@ -14,9 +14,12 @@
 #include "mta/send/suspect_items.h"
 #include "p1/p1_out.h"
 
-/* The same for a ready item that the connector has chosen, of the rank of that one; or NULL. */
+/* Takes a ready item that the connector has chosen, of the same rank as that of mta_out_next().
+ * Returns NULL if item is NULL, or has to be fetched, converted or cleared first; the queue is then
+ * kicked afterwards. */
 struct mta_item *mta_out_take(struct mta *mta, struct mta_item *item);
-/* For a connector that takes a cleared item by itself. False: the queue is kicked when it is. */
+/* For a connector that takes a cleared item by itself: is the item cached? If not, it is fetched,
+ * and the queue is kicked afterwards. */
 bool mta_out_prefetch(struct mta *mta, struct mta_item *item);
 /* Does the next item wait to be fetched, converted or cleared? */
 bool mta_out_is_preparing(const struct mta_queue *queue);
@@ -27,7 +30,7 @@ struct mta_out;
 
 enum mta_out_outcome {
     MTA_OUT_READY,
-    MTA_OUT_DIVERTED, /* unfit for this peer, or something has to be done first: the MTA handles it
+    MTA_OUT_DIVERTED, /* the MTA does something else with it, at least first
                        */
     MTA_OUT_FAILED,   /* no copy could be made: it is retried later or returned */
 };

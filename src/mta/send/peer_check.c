@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Checks an item against the peer of an association just before its copy is made. It may be too
+ * long, have no 1984 form, need a conversion that is not allowed, or be in a loop that only this
+ * association reveals. The item is then replaced by a new decision instead of being sent. */
 
 #include "mta/convert/content.h"
 #include "mta/convert/rules.h"
@@ -20,8 +23,9 @@ struct rejected {
     struct mta_failed failed;
 };
 
-/* After a start every item of an older release is in doubt. But one that was above the limit then,
- * and for which no transfer has failed, was hardly being sent. */
+/* May the peer have this item? After a start, every item of an older release is in doubt. But one
+ * that was above the size limit then, and for which no transfer has failed, can hardly have been
+ * sent. */
 static bool was_sent(const struct mta_item *item)
 {
     return item->in_doubt && (!item->too_long_at_start || item->attempts > 0 || item->refusals > 0);
@@ -104,7 +108,8 @@ static bool must_wait(const struct mta_item *item, const struct mta_peer *peer)
     return peer->to_1984 && mta_peer_may_have_1988(item) && item->waits < DOUBT_WAITS;
 }
 
-/* The unfit recipients wait in an item of their own, for an association of 1988 or a report. */
+/* The rejected recipients wait in an item of their own, for an association of 1988 or a report that
+ * shows their arrival. */
 static int wait_in_doubt(struct mta_work *w, const bool *rejected)
 {
     struct mta_recipients waiting = {.history = w->recipients.history};
@@ -270,7 +275,8 @@ static bool claim_passages(struct mta_work *w, const struct mta_peer *peer, stru
                            (struct mta_command){.detail = slice_make(&t, sizeof(t))});
 }
 
-/* The item that takes the place of this one need not examine the content again. */
+/* Passes the examined content on to the item that takes the place of this one, so that it need not
+ * be examined again. */
 static void hand_on(struct mta_work *w, struct mta_content **converted)
 {
     LIST_EACH(it, &w->items)

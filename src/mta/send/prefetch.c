@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Requests items before they are sent or processed in a batch. A queue asks for about as many as it
- * sends in two seconds, and asks again long before these are used up: so a distant database costs
- * a backlog no speed, and a slow queue keeps little in memory. */
-
+/* Hands out the next item of a queue to its connector, and fetches the rows of those behind it in
+ * advance. A queue asks for about as many items as it sends in two seconds, and asks again long
+ * before these are used up. So a distant database does not slow a backlog down, and a slow queue
+ * keeps little in memory. */
 #include "base/units.h"
 #include "mta/convert/content.h"
 #include "mta/send/send.h"
@@ -13,15 +13,13 @@ enum {
     TAKES_PER_REQUEST = 16,
 };
 
-/* ---- sending --------------------------------------------------------------------------------- */
-
 static void fail(struct mta_queue *q)
 {
     q->prefetch.has_failed = true;
     mta_housekeeping_by(q->prefetch.mta, mta_wall(q->prefetch.mta) + SECOND_MS);
 }
 
-static void came_for_sending(void *ctx, int result, size_t count)
+static void fetched_for_sending(void *ctx, int result, size_t count)
 {
     struct mta_queue *q = ctx;
 
@@ -29,7 +27,8 @@ static void came_for_sending(void *ctx, int result, size_t count)
     mta_request_let_linger(q->prefetch.mta, count);
     if (!result)
         mta_kick(q);
-    else if (result != X4_ESTATE && !mta_is_stalled(q->prefetch.mta)) /* whose end kicks it */
+    else if (result != X4_ESTATE &&
+             !mta_is_stalled(q->prefetch.mta)) /* the end of a stall kicks it */
         fail(q);
 }
 
@@ -41,14 +40,14 @@ void mta_prefetch_review(struct mta_queue *q)
     mta_kick(q);
 }
 
-/* Requests what is missing of this ready item and those behind it. */
+/* Requests the rows that are missing for this ready item and those behind it. */
 static void prefetch(struct mta *mta, struct mta_item *item)
 {
     struct mta_queue *q = item->queue;
     const size_t ahead =
         mta_row_cache_is_full(mta) ? 1 : AHEAD_AT_LEAST + 2 * (size_t)mta_clearance_pace(mta, q);
     int64_t ids[MTA_REQUEST_MAX];
-    struct mta_items_wanted wanted = {ids, 0, .with_content = true, .done = came_for_sending,
+    struct mta_items_wanted wanted = {ids, 0, .with_content = true, .done = fetched_for_sending,
                                       .ctx = q};
 
     if (q->prefetch.request || q->prefetch.has_failed)

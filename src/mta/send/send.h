@@ -19,20 +19,20 @@ struct mta_send {
 
 /* ---- prefetch.c ------------------------------------------------------------------------------ */
 
-/* The queue's part of housekeeping. */
+/* Part of housekeeping: lets a queue try again after a fetch has failed. */
 void mta_prefetch_review(struct mta_queue *queue);
 
 /* ---- peer_check.c ---------------------------------------------------------------------------- */
 
-/* Can a copy be made for this peer? If not, *decided is true, and w has the decisions that replace
- * the transfer. *converted and X4_EAGAIN: see mta_content_open(). */
+/* Can a copy be made for this peer? If not, *decided is true, and the work has the decision that
+ * replaces the transfer. For *converted and X4_EAGAIN see mta_content_open(). */
 int mta_peer_check(struct mta_work *w, const struct mta_peer *peer, struct mta_content **converted,
                    bool *decided);
 
 /* ---- item_delete.c --------------------------------------------------------------------------- */
 
 /* Deletes an item that was sent, in this transaction, which it commits. If the disk fails, the
- * deletion is tried again. discard_label: see perhaps_unread.h. */
+ * deletion is tried again. For discard_label see silent_discard.h. */
 void mta_delete_sent(struct mta *mta, const struct mta_item *item, struct slice discard_label,
                      struct store_txn **txn);
 void mta_retry_deletes(struct mta *mta);

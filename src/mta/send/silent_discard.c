@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Keeps the copies that a peer may have confirmed and discarded (silent_discard.h), and reviews
+ * them: they are sent again if the peer turns out to be PP, and deleted if it does not or they grow
+ * old. */
 #include "mta/send/silent_discard.h"
 
 #include "mta/routing/former_holder.h"
@@ -11,20 +14,21 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* A peer gets a little time to speak of itself before it is probed. The pause between probes then
- * doubles, since a peer may also ignore them. */
+/* A peer gets a little time to send something by itself before it is probed. The pause between
+ * probes then doubles, because a peer may also ignore them. */
 enum { PROBE_AFTER_MS = 2 * 60 * 1000, PROBE_AGAIN_MS = 30 * 60 * 1000, PROBE_DOUBLINGS = 6 };
 
-/* Until a copy that another node has just sent is on the shelf for sure. */
-enum { SHELVED_WITHIN_MS = 10 * 1000 };
+/* The time after which a copy that another node has just sent is in the system mailbox for sure. */
+enum { KEPT_WITHIN_MS = 10 * 1000 };
 
-/* A row's envelope has these, the texts each with their NUL. */
+/* The label of a kept copy, which is stored as the `envelope` of its entry. The texts end with
+ * their NUL. */
 struct label {
     const char *connector, *peer;
     struct slice recipients; /* as an item has them */
 };
 
-/* Of a row. Most rows are judged without them. */
+/* What is read for a kept copy on demand. Most are judged by their label alone. */
 struct facts {
     int error; /* of reading the object */
     struct store_object object;
@@ -77,7 +81,7 @@ static void review_in(struct mta *mta, int64_t delay_ms)
 
 void mta_discard_review_soon(struct mta *mta)
 {
-    review_in(mta, SHELVED_WITHIN_MS);
+    review_in(mta, KEPT_WITHIN_MS);
 }
 
 void mta_discard_review_if_due(struct mta *mta)
@@ -108,7 +112,8 @@ void mta_discard_keep_copy(struct mta *mta, struct store_txn *txn, int64_t objec
                                                          .envelope = label});
 }
 
-/* Against a node that has had the upkeep a moment ago, and does the same. */
+/* Another node may have done the upkeep a moment ago, and be sending the same copy again. Only one
+ * of the two commits may succeed. */
 static void claim_row(struct mta_work *w, int64_t row)
 {
     char key[32];
@@ -175,7 +180,7 @@ static bool is_old(const struct mta *mta, const struct store_delivery *row)
     return mta_wall(mta) - row->delivered_ms > mta->settings->ages.by_priority_ms[MTS_NORMAL];
 }
 
-/* The row stays if the cause may pass, or be mended. */
+/* The copy is kept if the cause of the error may pass or be mended. */
 static enum mta_swept judge_failure(struct mta *mta, const struct store_delivery *row, int error)
 {
     if (error == X4_EDAMAGED) {
@@ -223,7 +228,7 @@ static enum mta_swept queue_from(struct mta *mta, const struct store_delivery *r
     return MTA_SWEPT_BUSY;
 }
 
-/* What the operator says of the peer, or what it has shown itself. */
+/* What the peer reads, as the operator has configured or as it has shown itself. */
 static enum mta_reads known_of(const struct mta *mta, const struct mta_next_hop *hop)
 {
     const struct mta_queue *queue = mta_find_queue(mta, hop->dn);

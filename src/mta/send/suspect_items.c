@@ -1,18 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* When transfers break, the cause is either a message or the peer. A *breaker* is an item that has
- * had breaks of its own. All others go before it, whatever their rank, until they have had some
- * seconds of a working line.
+/* Keeps a message that breaks associations from blocking its queue. When transfers break, the cause
+ * is either a message or the peer. An item that has had repeated breaks of its own is a suspect.
+ * All others go before it, whatever their rank, until they have had some seconds of working
+ * transfers.
  *
  * If the breaks go on, the peer is in trouble and should be left in peace. Or all these items were
- * too long for it: so one that is much shorter is still worth a try. */
+ * too long for it, so one that is much shorter is still worth a try. */
 #include "mta/send/suspect_items.h"
 
 enum {
-    WAIT_MS = 10 * 1000, /* of breakers, after another item has got through */
+    WAIT_MS = 10 * 1000, /* of suspects, after another item has got through */
     BLAME_THE_PEER = 6,  /* breaks in a row */
     ASIDE_MS = 2000,     /* until an item that was passed is looked at again */
     TOGETHER_MS = 500,   /* associations that break within this time count as one */
-    LOOKS = 1024,        /* ready items, in the search for one that may pass */
+    SCAN_MAX = 1024,     /* ready items, in the search for one that may pass */
 };
 
 static bool suspects_wait(const struct mta *mta, const struct mta_queue *q)
@@ -41,12 +42,12 @@ void mta_suspects_note_sent(const struct mta *mta, struct mta_queue *q)
         q->suspects.wait_until = mta_now(mta) + WAIT_MS;
 }
 
-/* The first ready item that is no breaker and has less content than that; NULL: none. */
+/* Returns the first ready item that is no suspect and has less content than that, or NULL. */
 static struct mta_item *first_other(const struct mta_queue *q, enum mta_rank worst, uint64_t below)
 {
     struct mta_item *item = mta_queue_first(q, worst);
 
-    for (unsigned n = 0; item && item->rank <= worst && n < LOOKS; n++) {
+    for (unsigned n = 0; item && item->rank <= worst && n < SCAN_MAX; n++) {
         if (!mta_item_is_suspect(item) && item->content_len < below)
             return item;
         item = mta_queue_after(item);

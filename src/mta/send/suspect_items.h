@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Lets other items pass those in whose transfers associations keep breaking. */
+/* Chooses the next item of a queue. That is normally the first, but an item in whose transfers
+ * associations keep breaking lets the others pass, so that one message cannot block a queue. */
 #pragma once
 
 #include "mta/queue/queue.h"
@@ -7,11 +8,12 @@
 /* The next item to send of at least that urgency, or NULL. */
 struct mta_item *mta_out_next(const struct mta *mta, const struct mta_queue *queue,
                               enum mta_rank worst);
-/* That item is about to be taken: more urgent ones that it passes wait for a moment. */
+/* Is called before this item is taken. More urgent items that it passes are made to wait for a
+ * moment. */
 void mta_suspects_step_aside(struct mta *mta, const struct mta_item *item);
 /* Is an item ready that may well get through, although the last transfers broke? */
 bool mta_out_is_worth_a_call(const struct mta *mta, const struct mta_queue *queue);
-/* An association was lost within the transfer of this item. */
+/* Notes that an association was lost within the transfer of this item. */
 void mta_suspects_note_break(const struct mta *mta, struct mta_item *item);
-/* The next hop has confirmed an item of the queue. */
+/* Notes that the next hop has confirmed an item of the queue. */
 void mta_suspects_note_sent(const struct mta *mta, struct mta_queue *queue);

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Logs damaged objects, holds their items, and finds out when the last of them has left the
+ * store. */
 #include "mta/spool/damage.h"
 
 #include "mta/core/state.h"
@@ -8,7 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* False: it was known. */
+/* Adds the object to the latest damaged ones. False: it was among them already. */
 static bool remember(struct mta_damage *d, int64_t object_id)
 {
     for (size_t i = 0; i < STORE_TRUNCATED_NAMED; i++) {
@@ -19,7 +21,7 @@ static bool remember(struct mta_damage *d, int64_t object_id)
     return true;
 }
 
-static void tell(struct mta *mta, struct slice mts_id, const char *what)
+static void log_damage(struct mta *mta, struct slice mts_id, const char *what)
 {
     LOG_EVENT(mta->log, mta_wall(mta), EVENT_CONTENT_DAMAGED,
               EV_SLICE("mts-id", mts_id.len ? mts_id : SLICE_LIT("-")), EV_STR("detail", what));
@@ -49,17 +51,17 @@ static int read_identifier(struct store *reader, void *ctx)
     return error;
 }
 
-static void tell_finding(void *ctx, int result)
+static void log_finding(void *ctx, int result)
 {
     struct finding *f = ctx;
 
     (void)result;
-    tell(f->mta, slice_str(f->mts_id ? f->mts_id : ""), f->what);
+    log_damage(f->mta, slice_str(f->mts_id ? f->mts_id : ""), f->what);
     free(f->mts_id);
     free(f);
 }
 
-/* NULL: there is nothing more to tell. */
+/* NULL: the object is known as damaged, or has been logged here without its identifier. */
 static struct finding *finding_new(struct mta *mta, int64_t object_id, const char *what)
 {
     const size_t size = strlen(what) + 1;
@@ -69,10 +71,10 @@ static struct finding *finding_new(struct mta *mta, int64_t object_id, const cha
         return NULL;
     f = malloc(sizeof(*f) + size);
     if (!f) {
-        tell(mta, SLICE_NONE, what);
+        log_damage(mta, SLICE_NONE, what);
         return NULL;
     }
-    *f = (struct finding){{STORE_FETCH_MAIL, read_identifier, tell_finding, f}, mta, object_id};
+    *f = (struct finding){{STORE_FETCH_MAIL, read_identifier, log_finding, f}, mta, object_id};
     memcpy(f->what, what, size);
     return f;
 }
@@ -97,7 +99,7 @@ void mta_damage_load(struct mta *mta)
             finding_new(mta, cut->object_ids[i], "the file of contents is too short");
 
         if (f) /* the event loop is not running yet */
-            tell_finding(f, read_identifier(mta->store, f));
+            log_finding(f, read_identifier(mta->store, f));
     }
 }
 
@@ -112,7 +114,7 @@ static void hold(struct mta *mta, struct mta_item *item, const char *part)
     snprintf(reason, sizeof(reason), "its %s is damaged in the store", part);
     snprintf(what, sizeof(what), "item %lld is held for its %s", (long long)item->id, part);
     remember(&mta->spool->damage, item->object_id);
-    tell(mta, e ? e->object->mts_id : SLICE_NONE, what);
+    log_damage(mta, e ? e->object->mts_id : SLICE_NONE, what);
     if (e && item->queue != mta->quarantine &&
         mta_item_rewrite(mta, item, STORE_HELD, reason, &txn) == X4_OK)
         store_commit(&txn, NULL, NULL);
@@ -125,17 +127,17 @@ void mta_damage_hold(struct mta *mta, struct mta_item *item)
     hold(mta, item, "content");
 }
 
-/* Without an envelope nobody can be told, so the item stays when its time is over. Waiting puts its
- * expiry off, and leaves a held item held. */
+/* Without an envelope no report can be made, so the item stays when its time is over. Letting it
+ * wait puts its expiry off, and leaves a held item held. */
 void mta_damage_set_aside(struct mta *mta, struct mta_item *item, int error)
 {
     if (error == X4_EDAMAGED && item->taken_from != MTA_PLACE_HELD) {
         hold(mta, item, "envelope");
         return;
     }
-    if (error == X4_EDAMAGED && !item->told_damaged)
+    if (error == X4_EDAMAGED && !item->is_damage_logged)
         mta_damage_found(mta, item->object_id, "without its envelope it stays held");
-    item->told_damaged |= error == X4_EDAMAGED;
+    item->is_damage_logged |= error == X4_EDAMAGED;
     mta_item_end_lingering(item); /* the next try reads it again */
     mta_item_retry_later(mta, item);
 }
@@ -156,7 +158,8 @@ bool mta_damage_remains(const struct mta *mta)
     return false;
 }
 
-/* One that is still there is enough, which mostly is the first. */
+/* The warning stays as long as one object is left, so the search ends at the first that is still
+ * there. */
 int mta_damage_read(struct store *reader, struct mta_damage_review *review)
 {
     for (review->gone = 0; review->gone < STORE_TRUNCATED_NAMED; review->gone++) {

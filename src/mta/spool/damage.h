@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Contents and envelopes that the store has lost, or finds changed. They are neither sent,
- * delivered nor shown. */
+/* Deals with contents and envelopes that the store has lost, or whose checksum no longer fits. They
+ * are never sent, delivered or shown. Their items are held for an operator, and the status warns
+ * for as long as such an object exists. */
 #pragma once
 
 #include "mta/queue/queue.h"
@@ -13,27 +14,29 @@ struct mta_damage {
     bool is_in_review;
 };
 
-/* Tells of what the store has missed at its opening. */
+/* Logs the contents that the store found missing when it was opened. */
 void mta_damage_load(struct mta *mta);
 /* Raises the event soon, unless the object is known as damaged. what: the consequence, for people.
  */
 void mta_damage_found(struct mta *mta, int64_t object_id, const char *what);
-/* Holds an item that is taken and at hand. It goes on when an operator releases it, if its content
- * is whole again by then, and expires like any other. */
+/* Holds an item that is taken and cached, because its content is damaged. An operator can release
+ * it once the content is whole again; otherwise it expires like any other. */
 void mta_damage_hold(struct mta *mta, struct mta_item *item);
 /* For an item that is taken, after reading it or its object has failed: holds it if it is damaged,
  * and else lets it wait for another try. */
 void mta_damage_set_aside(struct mta *mta, struct mta_item *item, int error);
-/* What an error of decoding means for octets that were decoded before they were stored. */
+/* Everything was decoded before it was stored. So this turns an error of decoding stored octets
+ * into X4_EDAMAGED, unless memory was short. */
 int mta_damage_of_decoding(int error);
-/* Are these not the recipients of an item as they were stored? (item_record.c) */
+/* Are the stored recipients of an item damaged? */
 bool mta_damage_in_recipients(struct slice octets);
-/* Had the store still any of the objects that were found damaged, at the last review? */
+/* Did the store still have any of the damaged objects at the last review? */
 bool mta_damage_remains(const struct mta *mta);
-/* Begins a review, which housekeeping does too. */
+/* Begins a review: a fetch that finds out which of the damaged objects have been deleted since. */
 void mta_damage_review(struct mta *mta);
 
-/* A review in its three steps, for who must know when it has ended. The second is for a fetch. */
+/* The three steps of a review, for a caller that must know when it has ended. The second runs on a
+ * reading thread. */
 struct mta_damage_review {
     int64_t object_ids[STORE_TRUNCATED_NAMED];
     size_t gone; /* the first so many */

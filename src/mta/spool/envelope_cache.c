@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Counts the users of the objects that queued items share, and keeps the large decoded envelopes
+ * that were used last. */
 #include "mta/spool/envelope_cache.h"
 
 #include "base/limits.h"
@@ -73,7 +75,7 @@ size_t mta_envelope_read_content(const struct mta_envelope *e, uint64_t offset, 
     return part.len;
 }
 
-/* ---- those that are kept decoded ------------------------------------------------------------- */
+/* ---- the cache of decoded envelopes ---------------------------------------------------------- */
 
 static size_t size_of(const struct mta_envelope *e)
 {
@@ -82,7 +84,7 @@ static size_t size_of(const struct mta_envelope *e)
 
 static struct mta_envelope *oldest(const struct mta_envelope_cache *all)
 {
-    return LIST_ITEM(all->kept.prev, struct mta_envelope, link);
+    return LIST_ITEM(all->entries.prev, struct mta_envelope, link);
 }
 
 static void forget_oldest(struct mta_envelope_cache *all)
@@ -96,14 +98,14 @@ static void forget_oldest(struct mta_envelope_cache *all)
 
 void mta_envelope_cache_forget(struct mta_envelope_cache *all, int64_t since_ms)
 {
-    while (!list_empty(&all->kept) && oldest(all)->used_ms < since_ms)
+    while (!list_empty(&all->entries) && oldest(all)->used_ms < since_ms)
         forget_oldest(all);
 }
 
 struct mta_envelope *mta_envelope_cache_find(const struct mta_envelope_cache *all,
                                              int64_t object_id)
 {
-    LIST_EACH(it, &all->kept)
+    LIST_EACH(it, &all->entries)
     {
         struct mta_envelope *e = LIST_ITEM(it, struct mta_envelope, link);
 
@@ -122,5 +124,5 @@ void mta_envelope_cache_put(struct mta_envelope_cache *all, struct mta_envelope 
     }
     e->used_ms = now_ms;
     list_remove(&e->link);
-    list_push_front(&all->kept, &e->link);
+    list_push_front(&all->entries, &e->link);
 }

@@ -5,6 +5,7 @@
 #include "mta/core/state.h"
 #include "mta/spool/spool.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 struct mta_item *mta_item_new(int64_t id, int64_t object_id)
@@ -69,6 +70,7 @@ void mta_item_retry_later(struct mta *mta, struct mta_item *item)
 {
     const int64_t later = mta_wall(mta) + MTA_REPAIR_MS;
 
+    assert(item->place == MTA_PLACE_TAKEN);
     if (mta->node.is_stalled) { /* nothing is taken until the store answers */
         mta_queue_move(item, (enum mta_place)item->taken_from);
         return;

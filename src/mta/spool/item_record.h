@@ -7,14 +7,15 @@
 #include "mts/envelope.h"
 #include "store/txn.h"
 
-/* Does the transfer of an item to its next hop have a claim (see loops.c)? */
+/* Has the transfer of an item to its next hop been claimed (routing/hidden_loops.c)? */
 enum mta_passage {
     MTA_PASSAGE_OPEN,    /* no */
     MTA_PASSAGE_CLAIMED, /* yes */
     MTA_PASSAGE_ANEW,    /* no, and a claim that is found may be the object's own */
 };
 
-/* How the next hop has treated the item so far: the members of struct mta_item with these names. */
+/* How the next hop has treated the item so far. These are the members of struct mta_item with the
+ * same names, so that they count on after a restart. */
 struct mta_setbacks {
     struct slice raw;
     int64_t refusals, early_retries, breaks;
@@ -36,7 +37,7 @@ struct mta_history {
     int64_t first_arrival_ms; /* of such an object, if it ended in doubt; else 0 */
     struct slice apdu;        /* in quarantine: digest of the APDU */
     int64_t form;             /* of the copy that the next hop may have, see mta_peer_form() */
-    int64_t rules;            /* by which the content is converted, see terms.h */
+    int64_t rules;            /* by which the content is converted, see rules.h */
     int64_t traits; /* of the next hop, by which copies are made; see mta_profile_traits() */
     bool composed;  /* by a user agent of this MTA */
     struct ber_optint rank; /* enum mta_rank that an operator has given it */
@@ -52,9 +53,10 @@ struct mta_recipients {
     struct mta_history history;
 };
 
-/* To and from the store's form. Reading: X4_ENOMEM, X4_EDAMAGED, or an error of ber_decode(); the
- * result points into octets. Writing: absent when out of memory. */
+/* Decodes the stored form. The result points into the octets. X4_ENOMEM, X4_EDAMAGED, or an error
+ * of ber_decode(). */
 int mta_recipients_read(struct slice octets, struct arena *arena, struct mta_recipients *out);
+/* Encodes it. The result is absent if memory is short. */
 struct slice mta_recipients_write(struct arena *arena, const struct mta_recipients *recipients);
 /* Gives an item that is being loaded the form and rank of its history. Returns the time from which
  * failed opens count for it. */
@@ -64,7 +66,8 @@ size_t mta_recipients_count(struct slice recipients);
 /* Index of the n-th of them in the envelope; SIZE_MAX for the one after the last. */
 size_t mta_recipients_at(struct slice recipients, size_t n);
 
-/* The row of an item at hand. The rank is that in memory: the order may not be in the store yet. */
+/* Decodes the recipients and the history of a cached item. Rank and setbacks are taken from memory,
+ * because the store may not have their latest changes yet. */
 int mta_item_read(const struct mta_item *item, struct arena *arena, struct mta_recipients *out);
 /* Begins a transaction that writes the row as the item is in memory, but in this state; it must be
  * the next to be committed. Without a reason, the row keeps its own as long as it keeps its state.

@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Counts the users of cached rows and the memory that they take, and frees them with their last
+ * user (row_cache.h). */
 #include "mta/spool/row_cache.h"
 
 #include "mta/core/state.h"
 #include "mta/spool/spool.h"
 #include "store/record.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 enum { FULL_OCTETS = 16 * 1024 * 1024 };
@@ -51,6 +54,7 @@ struct mta_rows *mta_rows_new(struct mta *mta, int64_t id, struct mta_item *item
 /* An envelope that several items share counts for the first. */
 void mta_rows_fill(struct mta_rows *rows, struct store_item *row, struct mta_envelope *envelope)
 {
+    assert(!rows->is_loaded);
     rows->is_loaded = true;
     rows->row = row;
     rows->envelope = mta_envelope_use(envelope);
@@ -192,6 +196,7 @@ int mta_rows_change(struct mta_rows *rows, const struct store_item *row)
 {
     struct store_item *copy = record_clone(&record_item, row);
 
+    assert(rows->is_loaded);
     if (!copy)
         return X4_ENOMEM;
     free(rows->row);

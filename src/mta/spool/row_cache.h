@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The rows of items in memory (see row_cache.h). They stay as long as they have users: a request, a
- * work, a transfer, a change that is not yet committed, or the list of those that linger.
+/* The cache of the rows of items. Rows stay in it as long as they have users: a request
+ * (row_fetch.h), a work, a transfer, or a change that is not yet committed. Rows that will be
+ * needed soon may also "linger" for some seconds without another user.
  *
- * Only the home changes an item, and only when it has the rows. These then stay until the commit
- * has ended. So no fetch overlaps a change, and what is at hand is never older than the store. */
+ * Only the home of a queue changes an item, and only while it is cached. The changed rows then stay
+ * until the commit has ended. So no fetch overlaps a change, and what is cached is never older than
+ * the store. */
 #pragma once
 
 #include "base/list.h"
@@ -46,14 +48,15 @@ struct mta_row_cache {
     int64_t sent_at;             /* monotonic: when a transfer began last; 0: never */
 };
 
-/* ---- rows.c ---------------------------------------------------------------------------------- */
+/* ---- row_cache.c ----------------------------------------------------------------------------- */
 
 void mta_row_cache_init(struct mta_row_cache *all);
 /* After all other users have gone. */
 void mta_row_cache_free(struct mta *mta);
-/* Lets go of what was changed and is committed, or has lingered since that time (monotonic). */
+/* Lets go of the rows whose changes are committed, and of those that began to linger before that
+ * time (monotonic). */
 void mta_row_cache_trim(struct mta *mta, int64_t since_ms);
-/* Then only what is needed at once is fetched, and nothing new is kept. */
+/* While the cache is full, only what is needed at once is fetched, and new items are not cached. */
 bool mta_row_cache_is_full(const struct mta *mta);
 
 /* A placeholder with one user. item may be NULL. NULL: out of memory. */
@@ -65,13 +68,13 @@ struct mta_rows *mta_rows_use(struct mta_rows *rows);
 void mta_rows_release(struct mta_rows **rows);
 /* X4_OK, or what keeps the item from being loaded: X4_ENOTFOUND, X4_EDAMAGED, X4_EIO. */
 int mta_rows_error(const struct mta_rows *rows);
-/* The next commit writes this row. X4_ENOMEM. */
+/* Replaces the cached row by the one that the next commit writes. X4_ENOMEM. */
 int mta_rows_change(struct mta_rows *rows, const struct store_item *row);
 
-/* What the item has at hand stays for some seconds without another user, or no longer does. */
+/* These let the item's rows stay for some seconds without another user, and end that. */
 void mta_item_linger(struct mta_item *item);
 void mta_item_end_lingering(struct mta_item *item);
-/* The item is no longer at hand, whoever uses its rows. */
+/* Detaches the item from its rows, so that it is no longer cached. Other users keep them. */
 void mta_item_forget_rows(struct mta_item *item);
 
 /* ---- row_cache.c -------------------------------------------------------------------------------
@@ -80,6 +83,6 @@ void mta_item_forget_rows(struct mta_item *item);
 /* Lends the cached rows of an item. They may also be those of another node's item, while the done()
  * of a request for it is running. NULL: they are not cached. */
 struct mta_rows *mta_rows_find(const struct mta *mta, int64_t id);
-/* Lets the first so many items of that request linger. */
+/* Within the done() of a request: lets its first `count` items linger. */
 void mta_request_let_linger(struct mta *mta, size_t count);
 void mta_requests_free(struct mta *mta);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Requests for items, and the fetches that serve them. A request puts a placeholder where rows are
- * missing. A fetch fills the placeholders of all requests, and each is answered when it has its
- * own. A placeholder whose item has gone meanwhile is no longer that item's, and misleads nobody.
- */
+/* Serves requests for the rows of items (row_fetch.h). A request puts a placeholder into the cache
+ * for each item that is missing there. One fetch at a time fills the placeholders of all requests,
+ * and a request is answered when it has its own. If an item leaves meanwhile, its placeholder is
+ * detached from it, so a stale row never reaches it. */
 #include "mta/spool/row_fetch.h"
 
 #include "mta/core/state.h"
@@ -23,10 +23,10 @@ struct mta_request {
 };
 
 /* One item of a fetch. */
-struct place {
+struct slot {
     struct mta_rows *rows;
     struct mta_envelope *envelope; /* is known already, or else the reading thread makes it */
-    struct place *shares_with;     /* an earlier one that has the same object, or NULL */
+    struct slot *shares_with;      /* an earlier one that has the same object, or NULL */
     int item_error, object_error;
     struct store_item *row;
 };
@@ -38,16 +38,17 @@ struct mta_row_fetch {
     bool out_of_memory;
     int64_t ids[MTA_REQUEST_MAX];
     enum store_part parts[MTA_REQUEST_MAX];
-    struct place places[MTA_REQUEST_MAX];
+    struct slot slots[MTA_REQUEST_MAX];
 };
 
 /* ---- on the reading thread ------------------------------------------------------------------- */
 
-/* Whoever needs a content that is left out here reads it again, and learns what is wrong. */
+/* A content that is damaged is left out here. Whoever needs it reads it again, and then learns what
+ * is wrong. */
 static bool take_found(void *ctx, const struct store_row *found)
 {
     struct mta_row_fetch *f = ctx;
-    struct place *p = &f->places[f->found++];
+    struct slot *p = &f->slots[f->found++];
     const bool lacks_object =
         !found->item.id || found->error == X4_EMISSING || f->parts[found->index] == STORE_PART_NONE;
     struct store_object object = found->object;
@@ -127,8 +128,9 @@ void mta_request_cancel(struct mta_request **request)
         request_free(*request);
 }
 
-/* How many of its items can be answered; 0: it has to wait. An item may have come to this node
- * since, or have been told to forget its rows. */
+/* Returns how many items of the request can be answered, or 0 if it has to wait. Since the request
+ * was made, an item may have come to this node or have lost its rows, and then needs a new
+ * placeholder. */
 static size_t count_answered(struct mta *mta, struct mta_request *r, int *error)
 {
     size_t octets = 0, ready = 0;
@@ -206,15 +208,14 @@ void mta_request_let_linger(struct mta *mta, size_t count)
 /* ---- fetches --------------------------------------------------------------------------------- */
 
 /* A message may have an item in each of hundreds of queues, and its envelope is read once. */
-static void add_place(struct mta_row_fetch *f, struct mta_rows *rows)
+static void add_slot(struct mta_row_fetch *f, struct mta_rows *rows)
 {
-    struct place *p = &f->places[f->count];
+    struct slot *p = &f->slots[f->count];
 
-    *p = (struct place){.rows = mta_rows_use(rows)};
+    *p = (struct slot){.rows = mta_rows_use(rows)};
     p->envelope =
         mta_envelope_use(mta_envelope_cache_find(&f->mta->spool->envelopes, rows->object_id));
-    for (struct place *other = f->places; other < p && rows->object_id && !p->shares_with;
-         other++) {
+    for (struct slot *other = f->slots; other < p && rows->object_id && !p->shares_with; other++) {
         if (other->rows->object_id == rows->object_id)
             p->shares_with = other;
     }
@@ -222,17 +223,17 @@ static void add_place(struct mta_row_fetch *f, struct mta_rows *rows)
     f->parts[f->count++] = p->envelope || p->shares_with ? STORE_PART_NONE : rows->part;
 }
 
-/* That is told when the read ends, not when the item is loaded. */
-static void tell_failure(const struct mta_rows *rows)
+/* A row that cannot be read is logged here, once, and not each time that the item is loaded. */
+static void log_failure(const struct mta_rows *rows)
 {
     LOG_EVENT(rows->mta->log, mta_wall(rows->mta), EVENT_INTERNAL_ERROR,
               EV_STR("where", "reading a queued item"), EV_INT("item", rows->id),
               EV_STR("detail", x4_strerror(X4_EIO)));
 }
 
-static void install(struct place *p, bool has_own_object)
+static void install(struct slot *p, bool has_own_object)
 {
-    const struct place *owner = p->shares_with ? p->shares_with : p;
+    const struct slot *owner = p->shares_with ? p->shares_with : p;
     const bool owner_has_another =
         owner->envelope && owner->envelope->object->id != p->rows->object_id;
 
@@ -244,14 +245,16 @@ static void install(struct place *p, bool has_own_object)
     mta_rows_fill(p->rows, p->row, p->envelope ? p->envelope : owner->envelope);
     p->row = NULL;
     if (mta_rows_error(p->rows) == X4_EIO)
-        tell_failure(p->rows);
+        log_failure(p->rows);
 }
 
-/* A node that wakes from a pause misses what the next home has sent, which counts as no answer. */
+/* A node that wakes from a pause may have lost its queues, and then misses the items that their
+ * next home has sent. That is no damage, so without a lease it counts as if the store had not
+ * answered. */
 static int doubt_missing(const struct mta_row_fetch *f)
 {
     for (size_t i = 0; i < f->found; i++) {
-        if (f->places[i].item_error == X4_ENOTFOUND && f->places[i].rows->item &&
+        if (f->slots[i].item_error == X4_ENOTFOUND && f->slots[i].rows->item &&
             !mta_has_lease(f->mta))
             return X4_EAGAIN;
     }
@@ -261,9 +264,9 @@ static int doubt_missing(const struct mta_row_fetch *f)
 static void fetch_free(struct mta_row_fetch *f)
 {
     for (size_t i = 0; i < f->count; i++) {
-        mta_rows_release(&f->places[i].rows);
-        mta_envelope_release(&f->places[i].envelope);
-        free(f->places[i].row);
+        mta_rows_release(&f->slots[i].rows);
+        mta_envelope_release(&f->slots[i].envelope);
+        free(f->slots[i].row);
     }
     free(f);
 }
@@ -273,7 +276,7 @@ static int install_all(struct mta_row_fetch *f, int result)
     if (!result)
         result = doubt_missing(f);
     for (size_t i = 0; !result && i < f->found; i++)
-        install(&f->places[i], f->parts[i] != STORE_PART_NONE);
+        install(&f->slots[i], f->parts[i] != STORE_PART_NONE);
     return result;
 }
 
@@ -296,7 +299,8 @@ static void fetched(void *ctx, int result)
         answer_requests(mta, X4_ENOMEM);
 }
 
-/* Also if no rows are wanted, since done() is never called from within a request. */
+/* Starts a fetch even if no rows are missing, because done() is never called from within a
+ * request. */
 static int start_fetch(struct mta *mta)
 {
     struct mta_row_cache *all = &mta->spool->rows;
@@ -313,7 +317,7 @@ static int start_fetch(struct mta *mta)
     f->out_of_memory = false;
     for (struct list *it = all->wanted.next; it != &all->wanted && f->count < MTA_REQUEST_MAX;
          it = it->next)
-        add_place(f, LIST_ITEM(it, struct mta_rows, wanted));
+        add_slot(f, LIST_ITEM(it, struct mta_rows, wanted));
     all->fetch = f;
     store_fetch(mta->store, &f->fetch);
     return X4_OK;
@@ -357,9 +361,9 @@ void mta_requests_free(struct mta *mta)
     if (!f)
         return;
     for (size_t i = 0; i < f->count; i++) {
-        mta_rows_release(&f->places[i].rows);
+        mta_rows_release(&f->slots[i].rows);
         if (f->parts[i] == STORE_PART_NONE) /* else it is the reading thread's */
-            mta_envelope_release(&f->places[i].envelope);
+            mta_envelope_release(&f->slots[i].envelope);
     }
     f->mta = NULL;
 }

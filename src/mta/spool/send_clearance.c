@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* After a crash, an item that may have been in transfer is in doubt, and stays with its next hop.
- * All others must be free to take another route. So an item's row either says "unoffered", or the
- * item is *cleared*, and only an item that is durably cleared is sent.
+/* Clears items for sending. After a crash, an item that may have been in transfer is in doubt and
+ * has to stay with its next hop, while all others should be free to take another route. So the row
+ * of an item says either that it has never been offered, or that it is cleared, and only an item
+ * that is durably cleared is sent.
  *
  * A commit before each transfer would cost too much. Instead, what will be sent within about a
  * second is cleared in advance: a new item by the transaction that makes it, and a backlog in
@@ -21,7 +22,7 @@ enum {
     SLOW_PACE = 64,
     SHORT_ELSEWHERE = 1000, /* items at another node, whose pace is not known here */
     WITHDRAW_ROWS = 128,    /* at once, */
-    WITHDRAW_LOOKS = 16384, /* among so many ready items */
+    WITHDRAW_SCAN = 16384,  /* among so many ready items */
 };
 
 static int64_t this_second(const struct mta *mta)
@@ -39,8 +40,8 @@ static unsigned sent_lately(const struct mta *mta, const struct mta_queue *q)
     return age == 0 && o->sent[1] > o->sent[0] ? o->sent[1] : o->sent[0];
 }
 
-/* While commits are slow, a queue sends only as much as was cleared for it. So its past says
- * nothing, and would keep it at one item for each commit. */
+/* While commits are slow, a queue sends only as much as was cleared for it. Its measured pace would
+ * then keep it at one item for each commit, so a minimum applies. */
 unsigned mta_clearance_pace(const struct mta *mta, const struct mta_queue *q)
 {
     const unsigned sent = sent_lately(mta, q);
@@ -216,7 +217,8 @@ bool mta_clearance_obtain(struct mta *mta, struct mta_item *item)
 
 /* ---- taking it back -------------------------------------------------------------------------- */
 
-/* A transfer that is to be resumed binds the terms of its copy, as a doubt does. */
+/* An item whose transfer is to be resumed stays cleared, because the next hop has a part of its
+ * copy. */
 static bool may_withdraw(const struct mta_item *item)
 {
     return !item->unoffered && !item->uncleared && !item->in_doubt && !item->interrupted &&
@@ -237,19 +239,20 @@ static bool withdraw(struct mta *mta, struct mta_item *item)
     return true;
 }
 
-static void came_for_withdrawal(void *ctx, int result, size_t count);
+static void fetched_for_withdrawal(void *ctx, int result, size_t count);
 
-/* What is not at hand is requested, or else left for the next time. */
+/* Items that are not cached are requested if may_request is set, and else left for the next
+ * time. */
 static void withdraw_some(struct mta *mta, struct mta_queue *q, bool may_request)
 {
     struct mta_item *item = mta_queue_first(q, MTA_RANK_NON_URGENT);
     int64_t ids[WITHDRAW_ROWS];
-    struct mta_items_wanted missing = {.ids = ids, .done = came_for_withdrawal, .ctx = q};
+    struct mta_items_wanted missing = {.ids = ids, .done = fetched_for_withdrawal, .ctx = q};
     unsigned rows = 0;
 
     if (!q->clearance.has_cleared || *q->dn != '/' || !mta_may_send(mta, q))
         return;
-    for (unsigned n = 0; item && n < WITHDRAW_LOOKS; n++, item = mta_queue_after(item)) {
+    for (unsigned n = 0; item && n < WITHDRAW_SCAN; n++, item = mta_queue_after(item)) {
         if (!may_withdraw(item))
             continue;
         if (rows++ == WITHDRAW_ROWS)
@@ -265,7 +268,7 @@ static void withdraw_some(struct mta *mta, struct mta_queue *q, bool may_request
         (void)mta_request_items(mta, &missing, &q->clearance.withdrawal);
 }
 
-static void came_for_withdrawal(void *ctx, int result, size_t count)
+static void fetched_for_withdrawal(void *ctx, int result, size_t count)
 {
     struct mta_queue *q = ctx;
 
@@ -279,7 +282,8 @@ void mta_clearance_withdraw(struct mta *mta, struct mta_queue *q)
     withdraw_some(mta, q, true);
 }
 
-/* Not if it only waits for slow commits: clearing its items again would take another. */
+/* A queue that only waits for slow commits does not count, because clearing its items again would
+ * take yet another. */
 static bool stands_still(const struct mta *mta, const struct mta_queue *q)
 {
     return sent_lately(mta, q) == 0 && !q->pending_io && mta_has_lease(mta) &&

@@ -6,6 +6,7 @@
 #include "store/bulk.h"
 #include "store/database.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 static void place_item(struct mta *mta, struct mta_item *item)
@@ -32,7 +33,7 @@ static void place_items(struct mta_pending *p)
     }
 }
 
-/* Out of memory: they are deleted at the next start. */
+/* If memory is short, the chunks stay until the next start deletes them. */
 void mta_drop_chunks(struct mta *mta, int64_t object_id)
 {
     struct store_txn *txn = store_begin_bulk(mta->store);
@@ -46,7 +47,7 @@ void mta_drop_chunks(struct mta *mta, int64_t object_id)
 static void undo(struct mta_pending *p, int result)
 {
     if (result != X4_EBUSY && result != X4_EFENCED && p->result != X4_EINVAL &&
-        p->result != X4_ESTATE) /* see resume.c */
+        p->result != X4_ESTATE) /* see checkpoints.c */
         mta_log_write_failure(p->mta, result);
     if (p->replaced && result == X4_ENOTFOUND &&
         p->mta->node.ops->shares_queues) /* see store_end_item() */
@@ -56,7 +57,8 @@ static void undo(struct mta_pending *p, int result)
     mta_free_items(&p->items);
 }
 
-/* X4_EEXIST is the commit's objection. True: the decision goes on with another round. */
+/* X4_EEXIST means that the commit has found a guess of the decision wrong. True: the decision goes
+ * on with another round. */
 static bool settle_decision(struct mta_pending *p, int result)
 {
     struct mta_decision *d = p->decision;
@@ -121,6 +123,7 @@ void mta_pending_fail(struct mta_pending *p, int error)
 
 void mta_work_commit(struct mta_work *w, struct mta_pending *p)
 {
+    assert(w->root == w);
     mta_work_cache_rows(w);
     p->mta = w->mta;
     p->replaced = w->replaced;

@@ -24,8 +24,11 @@ struct mta_pending {
     void *ctx;
 };
 
-/* The same, but leaves the work, without its transaction and new items. */
+/* Commits the transaction of the work. When that is durable, the new items enter their queues and
+ * pending->done is called. Takes over pending, which must come from calloc(). The caller still
+ * frees the work. */
 void mta_work_commit(struct mta_work *work, struct mta_pending *pending);
+/* The completion of that commit. */
 void mta_pending_committed(void *pending, int result);
 /* Ends a pending work with an error. Its callback comes later, never from inside. */
 void mta_pending_fail(struct mta_pending *pending, int error);
@@ -40,13 +43,14 @@ struct mta_chunk {
     struct buf *data;
 };
 
-/* The work is about to be committed. Its items that will be sent soon get their rows from the
- * transaction, so that nothing is read for them. */
+/* Just before the commit, caches the rows of the new items that will be sent soon. They are taken
+ * from the transaction, so that nothing has to be read for them. */
 void mta_work_cache_rows(struct mta_work *work);
-/* As store_give_chunk(). While mail is being sent, and as far as there is room, the chunks of a
- * content also stay in *kept, which begins as NULL and is the caller's to release. */
+/* As store_give_chunk(). While mail is being sent and memory allows, the chunks of a content are
+ * also collected in *kept, so that it can be sent without a read. *kept begins as NULL, and the
+ * caller releases it. */
 void mta_write_chunk(struct mta *mta, struct store_txn *txn, struct mta_chunk chunk,
                      struct content_buffer **kept);
-/* Gives the new envelope of a message that the work has received what that has decoded and printed,
- * unless it needs much memory. */
+/* Hands what the work of a reception has decoded and printed over to the envelope that its items
+ * share, so that sending need not do it again. Does nothing if that takes much memory. */
 void mta_envelope_inherit(struct mta_envelope *envelope, struct mta_work *work);

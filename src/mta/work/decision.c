@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Runs the rounds of a decision, and holds back its events and counters until it is committed
+ * (decision.h). */
 #include "mta/work/decision.h"
 
 #include "mta/work/work.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 enum {
@@ -19,7 +22,7 @@ enum {
 
 /* The events of a confirmed decision that have not been logged yet. */
 struct backlog {
-    struct list link; /* of mta.confirmed_events */
+    struct list link; /* of mta_works.confirmed_events */
     struct mta *mta;
     struct io_timer *timer;
     struct mta_held_events events;
@@ -153,13 +156,15 @@ void mta_decision_free(struct mta_decision *d)
 
 void mta_decision_begin(struct mta_decision *d, struct mta_work *w)
 {
+    assert(w->root == w);
     d->rounds++;
     mta_lookups_begin(&d->lookups);
     w->decision = d;
     w->counters = &d->counted;
 }
 
-/* A transaction may also have claims that the decision knows nothing of, see mta_in_record(). */
+/* A commit can also fail for a claim that the decision knows nothing of, see mta_in_record(). No
+ * fetch explains that, so such failures are counted and limited. */
 static void fetched(void *decision, int error)
 {
     struct mta_decision *d = decision;

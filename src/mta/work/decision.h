@@ -1,14 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A decision says what becomes of a work's recipients. It is made in rounds (answers.h), of which
- * nearly always the first is stored. A round that is not stored must leave no trace, so its events
- * and counters wait here for the commit. */
+/* A decision says what becomes of the recipients of a work. It cannot wait for the store, so it
+ * guesses (lookups.h), and is made again in a further "round" if a guess was wrong. Nearly always
+ * the first round is committed. One that is not must leave no trace, so its events and counters are
+ * held here until the commit has succeeded. */
 #pragma once
 
 #include "mta/work/lookups.h"
 
 struct mta_work;
 
-/* Whose decision it is: a reception (inbound.c), or the work on an item (conclude.c). */
+/* The owner of a decision: a reception (accept/inbound.c), or the work on a queued item
+ * (requeue/item_decision.c). */
 struct mta_decision_ops {
     /* Begins the next round; or, with an error, lets the work fail. */
     void (*again)(void *ctx, int error);
@@ -35,8 +37,8 @@ struct mta_decision {
     void *ctx;
     struct mta_lookups lookups;
     unsigned rounds;      /* that have begun */
-    unsigned fruitless;   /* objections for which the fetch has found no reason */
-    bool was_objected_to; /* the last round */
+    unsigned fruitless;   /* failed commits that no fetch has explained */
+    bool was_objected_to; /* the last round's commit found a guess wrong */
     /* of the round under way: */
     struct mta_counters counted;
     struct mta_held_events events;
@@ -51,8 +53,8 @@ void mta_decision_init(struct mta_decision *decision, struct mta *mta,
 void mta_decision_free(struct mta_decision *decision);
 /* Begins a round, which decides upon this work. */
 void mta_decision_begin(struct mta_decision *decision, struct mta_work *work);
-/* Gives the round up, because its answers are incomplete or the commit has objected. Fetches what
- * it has asked for, and then calls again(). False: there have been too many rounds. */
+/* Gives the round up, because its lookups are incomplete or the commit has found a guess wrong.
+ * Fetches what it has looked up, and then calls again(). False: there have been too many rounds. */
 bool mta_decision_revise(struct mta_decision *decision, bool was_objected_to);
 /* The round is final: its events are logged and its counters added. */
 void mta_decision_confirm(struct mta_decision *decision);
@@ -63,6 +65,7 @@ void mta_decision_confirm(struct mta_decision *decision);
                    sizeof((const struct event_field[]){__VA_ARGS__}) / sizeof(struct event_field))
 void mta_work_event(const struct mta_work *work, enum event_number number,
                     const struct event_field *fields, size_t count);
-/* Thousands of events of one decision are logged in portions. These end that: at once, or never. */
+/* A decision with thousands of events has them logged in portions. The first of these functions
+ * logs the next portions at once, the second discards them. */
 void mta_log_confirmed_events(struct mta *mta);
 void mta_free_confirmed_events(struct mta *mta);

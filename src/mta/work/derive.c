@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Begins, stores and ends the objects that are made within the transaction of another, and runs a
+ * work's tasks in portions (derive.h). */
 #include "mta/work/derive.h"
 
 #include "mts/amend.h"
+
+#include <assert.h>
 
 void mta_derive_begin(struct mta_work *parent, struct mta_work *w, struct arena *arena,
                       int64_t now_ms)
@@ -41,6 +45,7 @@ bool mta_work_is_needed(const struct mta_work *w)
 
 void mta_derive_end(struct mta_work *parent, struct mta_work *w)
 {
+    assert(w->root == parent->root);
     if (!parent->error)
         parent->error = w->error;
     if (!mta_work_is_needed(w)) /* deletes the object, which nothing refers to */

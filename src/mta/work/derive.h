@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Derived objects: reports and further messages, made within the transaction of their parent. They
- * count as made here: their trace has this passage, and they may leave over any connector. */
+/* Derived objects are the reports and further messages that follow from an object. They are made
+ * within its transaction, so that they become durable together with it. They count as made here:
+ * their trace records this MTA, and they may leave over any connector. */
 #pragma once
 
 #include "mta/work/work.h"
 
-/* ---- at once --------------------------------------------------------------------------------- */
+/* ---- objects --------------------------------------------------------------------------------- */
 
 /* Starts a further object in the transaction of parent. The caller then sets w->stored and calls
  * mta_work_decode(); in the end it frees w->mts_id and the arena. */
@@ -15,14 +16,15 @@ void mta_derive_begin(struct mta_work *parent, struct mta_work *w, struct arena 
 void mta_derive_put(const struct mta_work *parent, struct mta_work *w, bool with_content);
 /* Passes its queue items and its error to parent, whose commit decides for both. */
 void mta_derive_end(struct mta_work *parent, struct mta_work *w);
-/* The stored form, in the parent's arena, of a changed copy of its APDU, with this passage and its
- * actions (enum mts_other_actions) in the traces. Out of memory is also the parent's error. */
+/* Encodes a changed copy of the parent's APDU into the parent's arena, and adds this MTA with its
+ * actions (enum mts_other_actions) to the traces. Out of memory is also the parent's error. */
 int mta_derive_encode(struct mta_work *parent, struct mts_apdu apdu, unsigned actions,
                       struct slice *stored);
 
-/* ---- in portions: after the parent's own recipients, before its reports ---------------------- */
+/* ---- tasks ----------------------------------------------------------------------------------- */
 
-/* Something that a work has still to do. */
+/* A long piece of work, such as the expansion of a list, which is done in portions. Tasks run after
+ * the work's own recipients have been decided upon, and before its reports are made. */
 struct mta_task {
     struct list link;
     /* Does one portion. True: it was the last. Tasks that it adds come before its next portion. */

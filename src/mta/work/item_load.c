@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Decodes the rows of a queued item into a work (work.h), so that it can be sent or decided on. */
+/* Decodes the cached rows of a queued item into a work (work.h), so that it can be sent or decided
+ * upon. The items of one object share its decoded envelope where that saves time. */
 #include "mta/work/work.h"
 
 enum {
@@ -38,11 +39,11 @@ static void take_decoded(struct mta_envelope *e, struct mta_work *w)
 static bool borrow_envelope(struct mta_envelope_cache *all, struct mta_envelope *e,
                             struct mta_work *w)
 {
-    struct mta_envelope *kept = mta_envelope_cache_find(all, w->object_id);
+    struct mta_envelope *cached = mta_envelope_cache_find(all, w->object_id);
 
-    if (kept) {
-        mta_envelope_cache_put(all, kept, mta_now(w->mta));
-        e = kept;
+    if (cached) {
+        mta_envelope_cache_put(all, cached, mta_now(w->mta));
+        e = cached;
     }
     w->object_exists = true;
     w->kind = e->object->kind;
@@ -84,7 +85,7 @@ void mta_envelope_inherit(struct mta_envelope *e, struct mta_work *w)
 
 /* ---- loading --------------------------------------------------------------------------------- */
 
-/* Items of older versions have no seal, and an index must not lead out of the envelope. */
+/* Items of older releases have no checksum, so their indices are checked against the envelope. */
 static bool has_its_recipients(const struct mta_work *w)
 {
     if (w->kind != STORE_MESSAGE && w->kind != STORE_PROBE)
@@ -119,8 +120,6 @@ static int read_item(struct mta_work *w)
     return error;
 }
 
-/* Loads the object and the recipients of an item. X4_EDAMAGED, without an event: the object is
- * missing, or its envelope is not what was stored. */
 int mta_work_load(struct mta *mta, struct mta_item *item, struct mta_work **out)
 {
     struct mta_work *w = mta_work_new(mta, item->object_id);

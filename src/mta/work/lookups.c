@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Records what a decision looks up in the store and which digests it writes, and adds both to its
+ * transaction (lookups.h). */
 #include "mta/work/lookups_private.h"
 
 #include "mta/work/lookups.h"
@@ -71,7 +73,7 @@ bool mta_lookups_are_incomplete(const struct mta_lookups *a)
 /* The slot of a key, used or free. */
 static uint32_t *slot(const struct mta_lookups *a, const uint8_t key[MTA_DIGEST])
 {
-    const size_t mask = a->index_room - 1;
+    const size_t mask = a->index_size - 1;
     size_t at;
 
     memcpy(&at, key, sizeof(at));
@@ -82,28 +84,28 @@ static uint32_t *slot(const struct mta_lookups *a, const uint8_t key[MTA_DIGEST]
     return &a->index[at];
 }
 
-static bool make_room(struct mta_lookups *a)
+static bool grow_index(struct mta_lookups *a)
 {
-    const size_t count = mta_digest_lookups(a), room = a->index ? a->index_room * 4 : INDEX_MIN;
+    const size_t count = mta_digest_lookups(a), size = a->index ? a->index_size * 4 : INDEX_MIN;
     uint32_t *index;
 
-    if (a->index && count < a->index_room / 2)
+    if (a->index && count < a->index_size / 2)
         return true;
-    index = calloc(room, sizeof(*index));
+    index = calloc(size, sizeof(*index));
     if (!index)
         return false;
     free(a->index);
     a->index = index;
-    a->index_room = room;
+    a->index_size = size;
     for (size_t n = 0; n < count; n++)
         *slot(a, mta_digest_lookup(a, n)->key) = (uint32_t)n + 1;
     return true;
 }
 
-/* Valid until the next call. NULL: out of memory. */
+/* Finds or adds the entry of a digest, which is valid until the next call. NULL: out of memory. */
 static struct mta_digest_lookup *digest_of(struct mta_lookups *a, const uint8_t key[MTA_DIGEST])
 {
-    uint32_t *number = make_room(a) ? slot(a, key) : NULL;
+    uint32_t *number = grow_index(a) ? slot(a, key) : NULL;
 
     if (number && !*number) {
         struct mta_digest_lookup new = {.presence = MTA_UNFETCHED};
@@ -159,7 +161,8 @@ bool mta_lookups_use(struct mta_lookups *a, const uint8_t digest[MTA_DIGEST],
     return true;
 }
 
-/* To claim a digest is to put it and to check its absence in one. */
+/* A claim puts a digest and checks its absence in one operation. So a digest that is put, and was
+ * taken for absent, is claimed. */
 void mta_lookups_write(struct mta_lookups *a, struct store_txn *txn)
 {
     struct buf absent;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Fetches from the store what decisions have asked for (answers.h). One fetch is under way on a
- * lane at a time, and the next serves all who have come meanwhile: a thousand duplicates must not
- * cost a thousand round trips in a row. */
+/* Fetches from the store what decisions have looked up (lookups.h). Only one fetch is under way on
+ * a lane at a time, and the next one serves all decisions that have come meanwhile. So a thousand
+ * duplicates do not cost a thousand round trips in a row. */
 #include "mta/work/lookups_private.h"
 
 #include "mta/work/work.h"
@@ -12,19 +12,20 @@
 #include <stdlib.h>
 
 enum {
-    ASKERS_AT_ONCE = 256,
-    DIGESTS_AT_ONCE = 64 * 1024, /* no further asker is taken beyond so many */
+    LOOKUPS_AT_ONCE = 256,
+    DIGESTS_AT_ONCE = 64 * 1024, /* a fetch takes no further decision beyond so many */
     CHECKED_AT_ONCE = 1024 * 1024,
-    QUESTIONS_OCTETS_MAX = 256 * 1024 * 1024,
+    WANTED_OCTETS_MAX = 256 * 1024 * 1024,
     SILENCE_MS = 250, /* until a store that has not answered is asked again */
     SILENCES_MAX = 120,
 };
 
-/* While it is under way, it outlives an MTA that is freed before its store. */
+/* One fetch, with the lookups that it serves. While it is under way, it outlives an MTA that is
+ * freed before its store. */
 struct batch {
     struct store_fetch fetch;
     struct lane *lane; /* NULL: the MTA is gone */
-    struct list askers;
+    struct list members;
     struct store *reader;
     int result;
 };
@@ -35,7 +36,7 @@ struct lane {
     struct list waiting;
     struct batch *batch;
     bool is_busy;           /* that is under way */
-    struct io_timer *timer; /* ends a rest */
+    struct io_timer *timer; /* ends the pause after a fetch without an answer */
     bool rests;
 };
 
@@ -43,7 +44,7 @@ struct mta_lookup_lanes {
     struct lane mail, content;
 };
 
-static struct mta_lookups *asker_at(struct list *link)
+static struct mta_lookups *lookups_at(struct list *link)
 {
     return LIST_ITEM(link, struct mta_lookups, link);
 }
@@ -71,11 +72,11 @@ static int read_digests(struct batch *b)
     const bool *next;
     int error;
 
-    buf_init(&keys, QUESTIONS_OCTETS_MAX);
-    LIST_EACH(it, &b->askers)
+    buf_init(&keys, WANTED_OCTETS_MAX);
+    LIST_EACH(it, &b->members)
     {
-        for (size_t n = 0; n < mta_digest_lookups(asker_at(it)); n++) {
-            const struct mta_digest_lookup *d = mta_digest_lookup(asker_at(it), n);
+        for (size_t n = 0; n < mta_digest_lookups(lookups_at(it)); n++) {
+            const struct mta_digest_lookup *d = mta_digest_lookup(lookups_at(it), n);
             const struct slice key = slice_make(d->key, MTA_DIGEST);
 
             if (d->is_wanted)
@@ -85,30 +86,31 @@ static int read_digests(struct batch *b)
     count = keys.len / sizeof(struct slice);
     next = stored = keys.error ? NULL : calloc(count + 1, sizeof(*stored));
     error = stored ? store_find_digests(b->reader, (const void *)keys.p, count, stored) : X4_ENOMEM;
-    for (struct list *it = b->askers.next; !error && it != &b->askers; it = it->next)
-        take_digests(asker_at(it), &next);
+    for (struct list *it = b->members.next; !error && it != &b->members; it = it->next)
+        take_digests(lookups_at(it), &next);
     free(stored);
     buf_free(&keys);
     return error;
 }
 
-struct question {
-    struct mta_lookups *asker;
+struct wanted_fact {
+    struct mta_lookups *owner;
     struct mta_fact_lookup *fact;
 };
 
-static void list_questions(struct batch *b, enum mta_fact_kind kind, struct buf *out)
+static void list_facts(struct batch *b, enum mta_fact_kind kind, struct buf *out)
 {
-    LIST_EACH(it, &b->askers)
+    LIST_EACH(it, &b->members)
     {
-        for (struct mta_fact_lookup *f = asker_at(it)->facts; f; f = f->next) {
+        for (struct mta_fact_lookup *f = lookups_at(it)->facts; f; f = f->next) {
             if (f->kind == kind)
-                buf_append(out, &(struct question){asker_at(it), f}, sizeof(struct question));
+                buf_append(out, &(struct wanted_fact){lookups_at(it), f},
+                           sizeof(struct wanted_fact));
         }
     }
 }
 
-static int read_counts(struct store *reader, struct question *q, size_t count)
+static int read_counts(struct store *reader, struct wanted_fact *q, size_t count)
 {
     struct store_count *counts = calloc(count, sizeof(*counts));
     int error;
@@ -119,23 +121,23 @@ static int read_counts(struct store *reader, struct question *q, size_t count)
         counts[n] = (struct store_count){q[n].fact->key, q[n].fact->u.count.quota};
     error = store_count_deliveries(reader, counts, count);
     for (size_t n = 0; n < count && !error; n++) {
-        q[n].asker->found_new |= q[n].fact->u.count.stored != counts[n].entries;
+        q[n].owner->found_new |= q[n].fact->u.count.stored != counts[n].entries;
         q[n].fact->u.count.stored = counts[n].entries;
     }
     free(counts);
     return error;
 }
 
-static void take_note(void *questions, size_t n, const struct store_note *note)
+static void take_note(void *facts_wanted, size_t n, const struct store_note *note)
 {
-    const struct question *q = (struct question *)questions + n;
+    const struct wanted_fact *q = (struct wanted_fact *)facts_wanted + n;
 
-    q->fact->u.note.json = arena_dup(q->asker->note_arena, note->json);
+    q->fact->u.note.json = arena_dup(q->owner->note_arena, note->json);
     if (!slice_present(q->fact->u.note.json))
-        q->asker->error = X4_ENOMEM;
+        q->owner->error = X4_ENOMEM;
 }
 
-static int read_notes(struct store *reader, struct question *q, size_t count)
+static int read_notes(struct store *reader, struct wanted_fact *q, size_t count)
 {
     struct store_note_range *ranges = calloc(count, sizeof(*ranges));
     int error;
@@ -159,8 +161,9 @@ static bool take_track(void *fact, const struct store_track *record)
     return f->u.track_ms == MTS_NO_TIME;
 }
 
-/* One by one: only a report to an address that has changed hands asks for this. */
-static int read_tracks(struct store *reader, struct question *q, size_t count)
+/* These are read one by one, because only a report to an address that has changed hands needs
+ * them. */
+static int read_tracks(struct store *reader, struct wanted_fact *q, size_t count)
 {
     for (size_t n = 0; n < count; n++) {
         int error;
@@ -177,22 +180,22 @@ static int read_tracks(struct store *reader, struct question *q, size_t count)
 
 static int read_facts(struct batch *b, enum mta_fact_kind kind)
 {
-    static int (*const read[])(struct store *, struct question *,
+    static int (*const read[])(struct store *, struct wanted_fact *,
                                size_t) = {[MTA_LOOKUP_COUNT] = read_counts,
                                           [MTA_LOOKUP_NOTE] = read_notes,
                                           [MTA_LOOKUP_TRACK] = read_tracks};
-    struct question *questions;
+    struct wanted_fact *facts_wanted;
     struct buf list;
     size_t count;
     int error;
 
-    buf_init(&list, QUESTIONS_OCTETS_MAX);
-    list_questions(b, kind, &list);
-    questions = (void *)list.p;
-    count = list.len / sizeof(*questions);
-    error = list.error ? X4_ENOMEM : count ? read[kind](b->reader, questions, count) : X4_OK;
+    buf_init(&list, WANTED_OCTETS_MAX);
+    list_facts(b, kind, &list);
+    facts_wanted = (void *)list.p;
+    count = list.len / sizeof(*facts_wanted);
+    error = list.error ? X4_ENOMEM : count ? read[kind](b->reader, facts_wanted, count) : X4_OK;
     for (size_t n = 0; n < count && !error; n++)
-        questions[n].fact->is_fetched = true;
+        facts_wanted[n].fact->is_fetched = true;
     buf_free(&list);
     return error;
 }
@@ -204,8 +207,8 @@ bool mta_lookups_read_notes(struct mta_lookups *a, struct store *reader)
 
     if (a->error || !mta_lookups_are_incomplete(a))
         return false;
-    list_init(&b.askers);
-    list_push_back(&b.askers, &a->link);
+    list_init(&b.members);
+    list_push_back(&b.members, &a->link);
     error = read_facts(&b, MTA_LOOKUP_NOTE);
     list_remove(&a->link);
     a->error = error ? error : a->error;
@@ -222,22 +225,22 @@ static void read_for_mail(void *batch)
         b->result = read_facts(b, (enum mta_fact_kind)kind);
 }
 
-/* A portion at a time, because the lane also serves transfers. */
+/* Checks only a portion of the contents in each fetch, because the same lane serves transfers. */
 static int read_contents(struct batch *b)
 {
-    uint64_t room = CHECKED_AT_ONCE;
+    uint64_t budget = CHECKED_AT_ONCE;
 
-    for (struct list *it = b->askers.next; room && it != &b->askers; it = it->next) {
-        struct mta_lookups *a = asker_at(it);
+    for (struct list *it = b->members.next; budget && it != &b->members; it = it->next) {
+        struct mta_lookups *a = lookups_at(it);
         const uint64_t from = a->content.checked, left = a->content.len - from;
-        const uint64_t len = left < room ? left : room;
+        const uint64_t len = left < budget ? left : budget;
         const int error = store_check_content(b->reader, a->content.object_id, from, from + len);
 
         if (error == X4_EAGAIN)
             return error;
         a->content.error = error;
         a->content.checked += len;
-        room -= len < LIMIT_CHUNK && room >= LIMIT_CHUNK ? LIMIT_CHUNK : len;
+        budget -= len < LIMIT_CHUNK && budget >= LIMIT_CHUNK ? LIMIT_CHUNK : len;
     }
     return X4_OK;
 }
@@ -267,15 +270,15 @@ static void start(struct lane *lane)
     lane->is_busy = true;
     b->fetch = (struct store_fetch){lane->which, read_batch, fetched, b};
     b->lane = lane;
-    list_init(&b->askers);
+    list_init(&b->members);
     for (unsigned n = 0;
-         n < ASKERS_AT_ONCE && digests < DIGESTS_AT_ONCE && !list_empty(&lane->waiting); n++) {
+         n < LOOKUPS_AT_ONCE && digests < DIGESTS_AT_ONCE && !list_empty(&lane->waiting); n++) {
         struct list *link = lane->waiting.next;
 
-        digests += mta_digest_lookups(asker_at(link));
+        digests += mta_digest_lookups(lookups_at(link));
         if (lane->which == STORE_FETCH_MAIL)
-            asker_at(link)->revision = directory_revision(mta_directory(lane->mta));
-        list_move_back(&b->askers, link);
+            lookups_at(link)->revision = directory_revision(mta_directory(lane->mta));
+        list_move_back(&b->members, link);
     }
     store_fetch(lane->mta->store, &b->fetch);
 }
@@ -325,8 +328,8 @@ static void fetched(void *batch, int result)
     lane->rests = result == X4_EAGAIN;
     if (lane->rests)
         lane->mta->io->ops->timer_set(lane->timer, SILENCE_MS);
-    while (!list_empty(&b->askers)) {
-        struct mta_lookups *a = asker_at(b->askers.next);
+    while (!list_empty(&b->members)) {
+        struct mta_lookups *a = lookups_at(b->members.next);
 
         list_remove(&a->link);
         serve(b, a, result);
@@ -380,10 +383,10 @@ void mta_lookup_lanes_hurry(struct mta_lookup_lanes *all)
     end_rest(&all->content);
 }
 
-static void dismiss(struct list *askers)
+static void dismiss(struct list *members)
 {
-    while (!list_empty(askers)) {
-        struct mta_lookups *a = asker_at(askers->next);
+    while (!list_empty(members)) {
+        struct mta_lookups *a = lookups_at(members->next);
 
         list_remove(&a->link);
         a->done(a->ctx, X4_ESTATE);
@@ -394,7 +397,7 @@ static void dismiss(struct list *askers)
 static void free_lane(struct lane *lane)
 {
     if (lane->is_busy) {
-        dismiss(&lane->batch->askers);
+        dismiss(&lane->batch->members);
         lane->batch->lane = NULL;
     } else {
         free(lane->batch);

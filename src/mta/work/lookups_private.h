@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What answers.c, which collects questions, shares with answers_fetch.c, which has them answered.
- */
+/* The entries of struct mta_lookups, which lookups.c makes and lookups_fetch.c fills from the
+ * store. */
 #pragma once
 
 #include "mta/work/lookups.h"

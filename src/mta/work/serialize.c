@@ -1,13 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Lets the decisions upon copies of one message, and upon reports on it, wait for each other
+ * (serialize.h). */
 #include "mta/work/serialize.h"
 
-void mta_serializer_init(struct mta_serializer *lines)
+#include <assert.h>
+
+void mta_serializer_init(struct mta_serializer *all)
 {
     for (size_t i = 0; i < MTA_SERIALIZER_BUCKETS; i++)
-        list_init(&lines->bucket[i]);
+        list_init(&all->bucket[i]);
 }
 
-/* Two messages with one key only cost a wait. */
+/* If two different messages have the same key, one of them only waits needlessly. */
 static uint64_t key_of(const struct mts_apdu *apdu)
 {
     const struct mts_envelope *env = mts_apdu_envelope(apdu);
@@ -15,24 +19,24 @@ static uint64_t key_of(const struct mts_apdu *apdu)
     return mta_hash(env ? env->identifier.local : apdu->report.content.subject.local);
 }
 
-size_t mta_serializer_count(const struct mta_serializer *lines, const struct mts_apdu *apdu)
+size_t mta_serializer_count(const struct mta_serializer *all, const struct mts_apdu *apdu)
 {
     const uint64_t key = key_of(apdu);
     size_t length = 0;
 
-    LIST_EACH(it, &lines->bucket[key % MTA_SERIALIZER_BUCKETS])
+    LIST_EACH(it, &all->bucket[key % MTA_SERIALIZER_BUCKETS])
     {
         length += LIST_ITEM(it, struct mta_ticket, link)->key == key;
     }
     return length;
 }
 
-bool mta_serializer_enter(struct mta_serializer *lines, struct mta_ticket *t,
+bool mta_serializer_enter(struct mta_serializer *all, struct mta_ticket *t,
                           const struct mts_apdu *apdu, struct mta_decision *decision)
 {
     const uint64_t key = key_of(apdu);
-    struct list *bucket = &lines->bucket[key % MTA_SERIALIZER_BUCKETS];
-    const size_t before = mta_serializer_count(lines, apdu);
+    struct list *bucket = &all->bucket[key % MTA_SERIALIZER_BUCKETS];
+    const size_t before = mta_serializer_count(all, apdu);
 
     if (t->bucket || before == MTA_SERIALIZER_DEPTH)
         return false;
@@ -51,6 +55,7 @@ struct mta_decision *mta_serializer_leave(struct mta_ticket *t)
 {
     struct list *bucket = t->bucket;
 
+    assert(!t->waiting);
     if (!bucket)
         return NULL;
     take_out(t);
@@ -67,11 +72,11 @@ struct mta_decision *mta_serializer_leave(struct mta_ticket *t)
     return NULL;
 }
 
-void mta_serializer_clear(struct mta_serializer *lines)
+void mta_serializer_clear(struct mta_serializer *all)
 {
     for (size_t i = 0; i < MTA_SERIALIZER_BUCKETS; i++) {
-        while (!list_empty(&lines->bucket[i])) {
-            struct mta_ticket *t = LIST_ITEM(lines->bucket[i].next, struct mta_ticket, link);
+        while (!list_empty(&all->bucket[i])) {
+            struct mta_ticket *t = LIST_ITEM(all->bucket[i].next, struct mta_ticket, link);
 
             take_out(t);
             if (t->waiting)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Copies of one message, and reports on it, may make the same claims (claim.h), which others see
- * only when they are durable. So those that arrive together stand in line: each is decided upon
- * when the commit of the one before has ended. */
+/* Copies of one message, and reports on it, may make the same claims (dedup/claim.h), and a claim
+ * is seen by others only when it is durable. So objects about the same message that arrive together
+ * are serialized: each is decided upon when the commit of the one before has ended. */
 #pragma once
 
 #include "mta/work/decision.h"
@@ -12,14 +12,14 @@ struct mts_apdu;
 
 enum {
     MTA_SERIALIZER_BUCKETS = 256,
-    MTA_SERIALIZER_DEPTH = 64, /* limited, since a reception outlives its association */
+    MTA_SERIALIZER_DEPTH = 64, /* for one message; a reception outlives its association */
 };
 
 struct mta_serializer {
     struct list bucket[MTA_SERIALIZER_BUCKETS];
 };
 
-/* A place in a line; zeroed: none. */
+/* The place of a decision among those about the same message. Zeroed, it has none. */
 struct mta_ticket {
     struct list link;
     struct list *bucket;
@@ -27,14 +27,15 @@ struct mta_ticket {
     struct mta_decision *waiting; /* NULL: it is first */
 };
 
-void mta_serializer_init(struct mta_serializer *lines);
-/* Copies of this message, and reports on it, that are not durable yet. */
-size_t mta_serializer_count(const struct mta_serializer *lines, const struct mts_apdu *apdu);
-/* Puts a reception in line, unless it is already. True: it must wait. If the line is full it goes
- * ahead, and its commit may fail. */
-bool mta_serializer_enter(struct mta_serializer *lines, struct mta_ticket *ticket,
+void mta_serializer_init(struct mta_serializer *all);
+/* Counts the copies of this message, and the reports on it, that are not durable yet. */
+size_t mta_serializer_count(const struct mta_serializer *all, const struct mts_apdu *apdu);
+/* Gives a decision its place, unless it has one. True: it must wait for its turn. If too many are
+ * waiting it goes ahead, and its commit may then fail. */
+bool mta_serializer_enter(struct mta_serializer *all, struct mta_ticket *ticket,
                           const struct mts_apdu *apdu, struct mta_decision *decision);
-/* The first leaves. Returns whose turn it is now, or NULL. */
+/* Is called when the commit of the first has ended. Returns the decision whose turn it is now, or
+ * NULL. */
 struct mta_decision *mta_serializer_leave(struct mta_ticket *ticket);
-/* Empties all lines, and passes on those that wait. */
-void mta_serializer_clear(struct mta_serializer *lines);
+/* Drops all waiting decisions, when the MTA is freed. */
+void mta_serializer_clear(struct mta_serializer *all);

@@ -1,7 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A work is one object being processed: a message, probe or report that has just arrived, or an
- * item of a queue that is looked at again. Everything that becomes of its recipients is collected
- * in one store transaction, and takes effect when that is durable. */
+ * item of a queue that is decided upon again. Everything that becomes of its recipients is
+ * collected in one transaction, and takes effect when that is durable.
+ *
+ * This room is the frame in which the rooms above decide; it knows no rule of X.411 itself. It
+ * decodes the object, lets a decision ask the store without waiting (lookups.h), repeats the
+ * decision if a guess was wrong (decision.h, the file to read next), and commits it (commit.h). A
+ * function that fails sets work->error instead of returning it, so that a decision need not check
+ * each step; such a work is never committed. All of it runs on the event loop. */
 #pragma once
 
 #include "mta/config/settings.h"
@@ -90,7 +96,8 @@ struct mta_lookups *mta_work_lookups(const struct mta_work *work);
  * must be NULL or a result of this function, whose capacity follows from the count. NULL: memory is
  * short, which is the work's error. */
 void *mta_work_grow(struct mta_work *work, void *array, size_t count, size_t size);
-/* Loads the object of an item that is at hand (row_cache.h), to process the item again. */
+/* Makes the work of a cached item (spool/row_fetch.h). X4_EDAMAGED, without an event: its object is
+ * missing, or its envelope is not what was stored. */
 int mta_work_load(struct mta *mta, struct mta_item *item, struct mta_work **out);
 
 /* Decodes work->stored. X4_OK; X4_ELIMIT: larger than LIMIT_ENVELOPE_ARENA; or the decoder's error,
@@ -105,8 +112,9 @@ int mta_work_set_mts_id(struct mta_work *work);
 const struct mts_envelope *mta_work_envelope(const struct mta_work *work);
 /* The per-recipient fields of the recipient with this index in it. */
 const struct mts_recipient *mta_work_fields(const struct mta_work *work, size_t recipient);
-/* The same for what is asked again for each recipient, where a search among thousands of extensions
- * would multiply the cost. It lacks those that no decision reads, so it is never copied or sent. */
+/* The same without the extensions that no decision reads. A peer may send thousands of them, and
+ * searching these again for each recipient would multiply the cost. It must never be copied or
+ * sent. */
 const struct mts_envelope *mta_work_abridged(struct mta_work *work);
 /* Length of a message's content, or the length that a probe states (R5.2). */
 uint64_t mta_work_length(const struct mta_work *work);
@@ -146,5 +154,5 @@ bool mta_work_is_expanded(struct mta_work *work);
 
 /* SHA-256; a failure is the work's error. */
 bool mta_work_hash(struct mta_work *work, const struct buf *text, uint8_t out[MTA_DIGEST]);
-/* Is the digest in the store, as far as the decision knows (answers.h)? */
+/* Is the digest in the store, as far as the decision knows (lookups.h)? */
 bool mta_work_finds(struct mta_work *work, const uint8_t digest[MTA_DIGEST]);

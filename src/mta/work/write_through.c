@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What this node has just received, and will send within a second or so, is sent from memory. The
- * rows are taken from the transaction that writes them, so they are what a read would give. */
+/* Caches the rows and the content of a message while they are written, if it will be sent within a
+ * second or so. Mail that flows is then never read back from the store. The rows are taken from the
+ * transaction itself, so they are exactly what a read would give. */
 #include "mta/work/work.h"
 #include "store/content_buffer.h"
 #include "store/record.h"
@@ -9,7 +10,7 @@
 
 enum {
     CONTENTS_OCTETS = 32 * 1024 * 1024, /* of all long contents in memory */
-    DECODED_OCTETS = 1024 * 1024, /* with more at hand, the room is better used for further rows */
+    DECODED_OCTETS = 1024 * 1024,       /* beyond this, memory is better used for further rows */
 };
 
 /* ---- long contents --------------------------------------------------------------------------- */
@@ -38,9 +39,10 @@ void mta_write_chunk(struct mta *mta, struct store_txn *txn, struct mta_chunk ch
 
 /* ---- rows ------------------------------------------------------------------------------------ */
 
-/* Items follow their object in a transaction, and are in the order of the work's list. Where that
- * is not so, an item is fetched later. */
-struct keeping {
+/* The state of a pass over the operations of a transaction. It expects each item after its object,
+ * and the items in the order of the work's list. An item for which that is not so is simply fetched
+ * later. */
+struct caching {
     struct mta_work *work;
     const struct store_object *object; /* the last that was put */
     struct mta_envelope *envelope;     /* of that, once an item needs it */
@@ -58,7 +60,7 @@ static bool goes_soon(const struct mta_item *item)
 
 static void see_object(void *ctx, const struct store_object *object)
 {
-    struct keeping *k = ctx;
+    struct caching *k = ctx;
 
     mta_envelope_release(&k->envelope);
     k->object = object;
@@ -67,7 +69,7 @@ static void see_object(void *ctx, const struct store_object *object)
 
 static void see_chunk(void *ctx, int64_t object_id, uint32_t seq, struct slice data)
 {
-    struct keeping *k = ctx;
+    struct caching *k = ctx;
 
     if (object_id == k->work->object_id) {
         k->last_seq = seq;
@@ -76,7 +78,7 @@ static void see_chunk(void *ctx, int64_t object_id, uint32_t seq, struct slice d
 }
 
 /* An earlier decision upon the same reception may have added the last chunk. */
-static void attach_content(const struct keeping *k, struct mta_envelope *e)
+static void attach_content(const struct caching *k, struct mta_envelope *e)
 {
     struct content_buffer *content = k->work->chunks;
     struct buf last;
@@ -92,7 +94,7 @@ static void attach_content(const struct keeping *k, struct mta_envelope *e)
         e->content = content_buffer_ref(content);
 }
 
-static struct mta_envelope *envelope_for(struct keeping *k, int64_t object_id)
+static struct mta_envelope *envelope_for(struct caching *k, int64_t object_id)
 {
     const struct mta_work *w = k->work;
 
@@ -108,7 +110,7 @@ static struct mta_envelope *envelope_for(struct keeping *k, int64_t object_id)
 }
 
 /* An item may be put twice in a row. */
-static struct mta_item *item_for(struct keeping *k, int64_t id)
+static struct mta_item *item_for(struct caching *k, int64_t id)
 {
     for (struct list *it = k->next_item; it != &k->work->items; it = it->next) {
         struct mta_item *item = LIST_ITEM(it, struct mta_item, in_place);
@@ -123,7 +125,7 @@ static struct mta_item *item_for(struct keeping *k, int64_t id)
 
 static void see_item(void *ctx, const struct store_item *row)
 {
-    struct keeping *k = ctx;
+    struct caching *k = ctx;
     struct mta *mta = k->work->mta;
     struct mta_item *item = item_for(k, row->id);
     struct mta_envelope *envelope;
@@ -149,7 +151,7 @@ static void see_item(void *ctx, const struct store_item *row)
 void mta_work_cache_rows(struct mta_work *w)
 {
     static const struct store_put_visitor visitor = {see_object, see_chunk, see_item};
-    struct keeping k = {.work = w, .next_item = w->items.next};
+    struct caching k = {.work = w, .next_item = w->items.next};
 
     if (!list_empty(&w->items))
         store_visit_puts(w->txn, &visitor, &k);
