@@ -5,12 +5,12 @@
 
 #include <string.h>
 
-int words_index(const char *words, const char *value)
+int words_find(const char *words, struct slice value)
 {
     for (int i = 0;; i++) {
         const size_t n = strcspn(words, "|");
 
-        if (slice_eq_nocase(slice_make(words, n), slice_str(value)))
+        if (slice_eq_nocase(slice_make(words, n), value))
             return i;
         if (!words[n])
             return -1;

@@ -5,7 +5,13 @@
 #include "base/buf.h"
 
 /* Which of them it is, in any case, 0 the first; -1: none. */
-int words_index(const char *words, const char *value);
+int words_find(const char *words, struct slice value);
+
+static inline int words_index(const char *words, const char *value)
+{
+    return words_find(words, slice_str(value));
+}
+
 /* Appends "low, normal or high". */
 void words_print(const char *words, struct buf *out);
 

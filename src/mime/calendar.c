@@ -3,6 +3,8 @@
 
 #include "base/ascii.h"
 #include "base/error.h"
+#include "base/scan.h"
+#include "base/words.h"
 
 #include <stdlib.h>
 
@@ -31,14 +33,12 @@ static const struct {
     {"LOCATION", "Where"},  {"COMMENT", "Comment"},   {"DESCRIPTION", "Description"},
 };
 
-static const char *const methods[][2] = {
-    {"REQUEST", "Invitation"},
-    {"CANCEL", "Cancellation"},
-    {"REPLY", "Answer to an invitation"},
-    {"COUNTER", "Counterproposal to an invitation"},
-};
-
 /* Pairs of a word of RFC 5545 and ours. */
+static const char *const methods[] = {"REQUEST", "Invitation",
+                                      "CANCEL",  "Cancellation",
+                                      "REPLY",   "Answer to an invitation",
+                                      "COUNTER", "Counterproposal to an invitation",
+                                      NULL};
 static const char *const answers[] = {"ACCEPTED",  "accepted",  "DECLINED",
                                       "declined",  "TENTATIVE", "tentatively accepted",
                                       "DELEGATED", "delegated", NULL};
@@ -66,27 +66,12 @@ struct event {
     bool has_exceptions; /* to its repetition */
 };
 
-static bool is(struct slice text, const char *word)
-{
-    return slice_eq_nocase(text, slice_str(word));
-}
-
 /* NULL: it is not among the pairs. */
 static const char *in_words(struct slice word, const char *const *pairs)
 {
-    while (*pairs && !is(word, *pairs))
+    while (*pairs && !scan_is(word, *pairs))
         pairs += 2;
     return *pairs ? pairs[1] : NULL;
-}
-
-/* Takes what stands before the separator, and that. */
-static struct slice take_item(struct slice *text, char separator)
-{
-    const uint8_t *end = text->len ? memchr(text->p, separator, text->len) : NULL;
-    const struct slice item = slice_sub(*text, 0, end ? (size_t)(end - text->p) : text->len);
-
-    *text = slice_from(*text, item.len + 1);
-    return item;
 }
 
 /* In place; returns the new length. Lines end in LF afterwards. */
@@ -106,22 +91,22 @@ static size_t unfold(uint8_t *text, size_t len)
 /* Takes "NAME;TZID=zone:value" and its line end. */
 static struct line take_line(struct slice *text)
 {
-    const struct slice all = take_item(text, '\n');
+    const struct slice all = slice_take_until(text, '\n');
     struct line line = {.name = SLICE_NONE};
     bool quoted = false;
 
     for (size_t i = 0, from = 0; i < all.len && !slice_present(line.value); i++) {
-        const struct slice item = slice_sub(all, from, i - from);
+        struct slice item = slice_sub(all, from, i - from);
 
         quoted = quoted != (all.p[i] == '"');
         if (quoted || (all.p[i] != ';' && all.p[i] != ':'))
             continue;
         if (!from)
             line.name = item;
-        else if (is(slice_sub(item, 0, strlen("TZID=")), "TZID="))
-            line.zone = slice_from(item, strlen("TZID="));
-        else if (is(slice_sub(item, 0, strlen("PARTSTAT=")), "PARTSTAT="))
-            line.status = slice_from(item, strlen("PARTSTAT="));
+        else if (scan_skip(&item, "TZID="))
+            line.zone = item;
+        else if (scan_skip(&item, "PARTSTAT="))
+            line.status = item;
         if (all.p[i] == ':')
             line.value = slice_from(all, i + 1);
         from = i + 1;
@@ -137,15 +122,17 @@ static void read_event(struct slice text, struct event *e)
     while (text.len) {
         const struct line line = take_line(&text);
 
-        if (is(line.name, "BEGIN") && (depth || (is(line.value, "VEVENT") && !e->count++)))
+        if (scan_is(line.name, "BEGIN") &&
+            (depth || (scan_is(line.value, "VEVENT") && !e->count++)))
             depth++;
-        else if (is(line.name, "END") && depth)
+        else if (scan_is(line.name, "END") && depth)
             depth--;
-        else if (is(line.name, "METHOD"))
+        else if (scan_is(line.name, "METHOD"))
             e->method = line.value;
-        e->has_exceptions |= depth == 1 && (is(line.name, "EXDATE") || is(line.name, "RDATE"));
+        e->has_exceptions |=
+            depth == 1 && (scan_is(line.name, "EXDATE") || scan_is(line.name, "RDATE"));
         for (enum property p = ATTENDEE; depth == 1 && p < PROPERTIES; p++) {
-            if (is(line.name, properties[p].name) &&
+            if (scan_is(line.name, properties[p].name) &&
                 (p != ATTENDEE || in_words(line.status, answers)))
                 e->lines[p] = line;
         }
@@ -197,41 +184,29 @@ static void put_time(struct line line, bool is_end, struct buf *out)
 
 enum rule_part { FREQ, INTERVAL, BYDAY, BYMONTHDAY, BYMONTH, COUNT, UNTIL, WKST, RULE_PARTS };
 
-static bool is_number(struct slice text)
-{
-    for (size_t i = 0; i < text.len; i++) {
-        if (!ascii_is_digit(text.p[i]))
-            return false;
-    }
-    return true;
-}
-
 /* false, here and below: we have no words for it. */
 static bool read_rule(struct slice rule, struct slice parts[RULE_PARTS])
 {
-    static const char *const names[RULE_PARTS] = {"FREQ",    "INTERVAL", "BYDAY", "BYMONTHDAY",
-                                                  "BYMONTH", "COUNT",    "UNTIL", "WKST"};
+    static const char names[] = "FREQ|INTERVAL|BYDAY|BYMONTHDAY|BYMONTH|COUNT|UNTIL|WKST";
 
     while (rule.len) {
-        struct slice value = take_item(&rule, ';');
-        const struct slice name = take_item(&value, '=');
-        enum rule_part p = FREQ;
+        struct slice value = slice_take_until(&rule, ';');
+        const int p = words_find(names, slice_take_until(&value, '='));
 
-        while (p < RULE_PARTS && !is(name, names[p]))
-            p++;
-        if (p == RULE_PARTS)
+        if (p < 0)
             return false;
         parts[p] = value;
     }
-    return is_number(parts[INTERVAL]) && is_number(parts[BYMONTHDAY]) && is_number(parts[COUNT]) &&
-           (!parts[UNTIL].len || is_time(parts[UNTIL]));
+    return scan_has_only(parts[INTERVAL], SCAN_DIGITS) &&
+           scan_has_only(parts[BYMONTHDAY], SCAN_DIGITS) &&
+           scan_has_only(parts[COUNT], SCAN_DIGITS) && (!parts[UNTIL].len || is_time(parts[UNTIL]));
 }
 
 /* "MO,-1FR" */
 static bool put_days(struct slice list, struct buf *out)
 {
     for (const char *before = " on "; list.len; before = ", ") {
-        const struct slice item = take_item(&list, ',');
+        const struct slice item = slice_take_until(&list, ',');
         const size_t digits = item.len > strlen("MO") ? item.len - strlen("MO") : 0;
         const char *which = in_words(slice_sub(item, 0, digits), ordinals);
         const char *day = in_words(slice_from(item, digits), days);
@@ -254,7 +229,7 @@ static bool put_rule(struct slice rule, struct buf *out)
     month = in_words(parts[BYMONTH], months);
     if (!period || (parts[BYMONTH].len && !month))
         return false;
-    if (parts[INTERVAL].len && !is(parts[INTERVAL], "1"))
+    if (parts[INTERVAL].len && !scan_is(parts[INTERVAL], "1"))
         buf_printf(out, "every %.*s %ss", SLICE_ARG(parts[INTERVAL]), period);
     else
         buf_printf(out, "every %s", period);
@@ -265,7 +240,8 @@ static bool put_rule(struct slice rule, struct buf *out)
     if (month)
         buf_printf(out, " in %s", month);
     if (parts[COUNT].len)
-        buf_printf(out, ", %.*s time%s", SLICE_ARG(parts[COUNT]), is(parts[COUNT], "1") ? "" : "s");
+        buf_printf(out, ", %.*s time%s", SLICE_ARG(parts[COUNT]),
+                   scan_is(parts[COUNT], "1") ? "" : "s");
     if (parts[UNTIL].len) {
         buf_text(out, ", until ");
         put_time((struct line){.value = parts[UNTIL]}, false, out);
@@ -289,26 +265,21 @@ static void put_repetition(const struct event *e, struct buf *out)
 static void put_answer(struct line attendee, struct buf *out)
 {
     const char *answer = in_words(attendee.status, answers);
-    const size_t scheme = strlen("mailto:");
 
     buf_printf(out, "%s by ", answer ? answer : "given");
-    put_text(slice_from(attendee.value,
-                        is(slice_sub(attendee.value, 0, scheme), "mailto:") ? scheme : 0),
-             " ", out);
+    scan_skip(&attendee.value, "mailto:");
+    put_text(attendee.value, " ", out);
 }
 
 /* Further lines of a text are indented, so that they cannot pass for a time or a place. */
 static void put_event(const struct event *e, struct buf *out)
 {
-    const char *kind = "Calendar entry";
+    const char *kind = in_words(e->method, methods);
 
-    for (size_t i = 0; i < sizeof(methods) / sizeof(*methods); i++) {
-        if (is(e->method, methods[i][0]))
-            kind = methods[i][1];
-    }
-    buf_printf(out, "%s%s\r\n", kind, e->count > 1 ? " (the first of several events)" : "");
-    for (enum property p = is(e->method, "REPLY") ? ATTENDEE : SUMMARY; p < PROPERTIES; p++) {
-        if (!e->lines[p].value.len || is(e->lines[p].value, "\\n")) /* only a line end */
+    buf_printf(out, "%s%s\r\n", kind ? kind : "Calendar entry",
+               e->count > 1 ? " (the first of several events)" : "");
+    for (enum property p = scan_is(e->method, "REPLY") ? ATTENDEE : SUMMARY; p < PROPERTIES; p++) {
+        if (!e->lines[p].value.len || scan_is(e->lines[p].value, "\\n")) /* only a line end */
             continue;
         buf_printf(out, "%s: ", properties[p].label);
         if ((p == DTSTART || p == DTEND) && is_time(e->lines[p].value))

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mime/enriched.h"
 
+#include "base/scan.h"
 #include "ipm/source/filter.h"
 
 enum { COMMAND_MAX = 64 }; /* with its brackets */
@@ -12,20 +13,19 @@ struct reading {
 
 static void obey(struct reading *r, struct slice command)
 {
-    const bool opening = !command.len || command.p[0] != '/';
-    const struct slice name = slice_from(command, opening ? 0 : 1);
+    const bool opening = !scan_skip(&command, "/");
 
-    if (slice_eq_nocase(name, SLICE_LIT("param")))
+    if (scan_is(command, "param"))
         r->in_parameter = opening;
-    if (slice_eq_nocase(name, SLICE_LIT("nofill")))
+    if (scan_is(command, "nofill"))
         r->unfilled = opening;
 }
 
 /* Returns how many octets it has taken. */
 static size_t take(struct reading *r, struct slice text, struct buf *out)
 {
-    const bool is_line_end = slice_eq(slice_sub(text, 0, 2), SLICE_LIT("\r\n"));
-    const bool is_bracket = slice_eq(slice_sub(text, 0, 2), SLICE_LIT("<<"));
+    const bool is_line_end = slice_has_prefix(text, "\r\n");
+    const bool is_bracket = slice_has_prefix(text, "<<");
     const uint8_t *end = text.p[0] == '<' && !is_bracket
                              ? slice_find(slice_sub(text, 0, COMMAND_MAX), SLICE_LIT(">"))
                              : NULL;

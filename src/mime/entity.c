@@ -49,12 +49,8 @@ int mime_find_word(const struct mime_entity *entity, const char *name, const cha
 {
     const char *value = mime_find_raw(entity, name);
     const size_t len = value ? strcspn(value, " \t;(") : 0;
-    char word[WORDS_FAR] = "";
 
-    if (len == 0 || len >= sizeof(word))
-        return -1;
-    memcpy(word, value, len);
-    return words_index(words, word);
+    return len ? words_find(words, slice_make(value, len)) : -1;
 }
 
 const char *mime_label_parameter(const struct mime_label *label, const char *name)
@@ -73,6 +69,12 @@ const char *mime_file_name(const struct mime_entity *entity)
     if (!name || !*name)
         name = mime_label_parameter(&entity->type, "name");
     return name && *name ? name : NULL;
+}
+
+bool mime_is_inline(const struct mime_entity *entity, const char *types)
+{
+    return mime_is(entity, types) && !mime_file_name(entity) &&
+           strcmp(entity->disposition.value, "attachment") != 0;
 }
 
 bool mime_name_in(const char *name, const char *list)
@@ -116,4 +118,11 @@ struct slice mime_next_id(struct slice *value)
     }
     *value = SLICE_NONE;
     return SLICE_NONE;
+}
+
+struct slice mime_find_id(const struct mime_entity *entity, const char *name)
+{
+    struct slice value = slice_str(mime_find_raw(entity, name));
+
+    return mime_next_id(&value);
 }

@@ -111,6 +111,12 @@ static inline bool mime_is(const struct mime_entity *entity, const char *types)
     return mime_name_in(entity->type.value, types);
 }
 
+/* Is it of one of these types, and meant to be read in place rather than saved as a file? */
+bool mime_is_inline(const struct mime_entity *entity, const char *types);
+
 /* Takes the next <identifier> off the value of Message-ID or References, and returns it without the
  * brackets, octet for octet. Absent: there is no more. */
 struct slice mime_next_id(struct slice *value);
+
+/* The first identifier of the first field of that name, as mime_next_id() returns it. */
+struct slice mime_find_id(const struct mime_entity *entity, const char *name);

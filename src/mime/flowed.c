@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mime/flowed.h"
 
+#include "base/scan.h"
 #include "ipm/source/filter.h"
 
 struct flow {
@@ -22,14 +23,11 @@ static bool strip_last(struct slice *line, uint8_t c)
  * although it ends in a blank (4.3). */
 static bool begin_line(struct flow *f, struct slice *line, struct buf *out)
 {
-    struct slice marks = slice_sub(*line, 0, 0);
+    const struct slice marks = slice_sub(*line, 0, scan_span(*line, ">"));
     bool signature;
 
-    while (marks.len < line->len && line->p[marks.len] == '>')
-        marks.len++;
     *line = slice_from(*line, marks.len);
-    if (line->len && line->p[0] == ' ')
-        *line = slice_from(*line, 1);
+    scan_skip(line, " ");
     signature = slice_eq(*line, SLICE_LIT("-- "));
     if (f->soft && !signature && marks.len == f->quotes) /* 4.5: another depth ends a paragraph */
         return true;

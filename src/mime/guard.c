@@ -5,8 +5,11 @@
 
 #include "base/ascii.h"
 #include "base/limits.h"
+#include "base/scan.h"
 
 #include <stdlib.h>
+
+#define SPACE " \t\r\n"
 
 enum { MAX_BOUNDARY = 200 }; /* RFC 2046 5.1.1 allows 70 */
 /* Fields, addresses and parameters of all headers: each is an object of some 500 octets. */
@@ -32,28 +35,12 @@ struct mime_guard {
     uint8_t line[LIMIT_MIME_HEADER + 1]; /* the start of the current line */
 };
 
-static bool is_space(uint8_t c)
-{
-    return c == ' ' || c == '\t' || c == '\r' || c == '\n';
-}
-
-static struct slice trimmed(struct slice s)
-{
-    while (s.len && is_space(s.p[0]))
-        s = slice_from(s, 1);
-    while (s.len && is_space(s.p[s.len - 1]))
-        s.len--;
-    return s;
-}
-
 /* Takes the word, in any case, and the space after it. */
 static bool skip(struct slice *s, const char *word)
 {
-    size_t len = strlen(word);
-
-    if (!slice_eq_nocase(slice_sub(*s, 0, len), slice_make(word, len)))
+    if (!scan_skip(s, word))
         return false;
-    *s = trimmed(slice_from(*s, len));
+    *s = slice_trim(*s, SPACE);
     return true;
 }
 
@@ -91,7 +78,7 @@ static struct slice plain_boundary(struct slice type)
     if ((rest.len && !skip(&rest, ";")) || has(rest, "boundary") || has(type, "=?") ||
         value.len > MAX_BOUNDARY)
         return SLICE_NONE;
-    return trimmed(value).len == value.len ? value : SLICE_NONE;
+    return slice_trim(value, SPACE).len == value.len ? value : SLICE_NONE;
 }
 
 static void begin_part(struct mime_guard *g)
@@ -127,13 +114,14 @@ static void end_header(struct mime_guard *g)
 
 static void header_line(struct mime_guard *g, struct slice line)
 {
-    struct slice text = trimmed(line);
+    const bool begins_field = scan_span(line, SPACE) == 0;
+    struct slice text = slice_trim(line, SPACE);
 
     if (slice_eq(line, SLICE_LIT("\r\n")) || slice_eq(line, SLICE_LIT("\n"))) {
         end_header(g);
         return;
     }
-    if (!is_space(line.p[0])) {
+    if (begins_field) {
         g->in_type = skip(&text, "content-type") && skip(&text, ":");
         /* Probably a body that lacks its empty line; but parsers go on looking for fields. */
         if (!memchr(line.p, ':', line.len))
@@ -141,7 +129,7 @@ static void header_line(struct mime_guard *g, struct slice line)
     }
     g->header += line.len;
     g->all_headers += line.len;
-    g->items += !is_space(line.p[0]);
+    g->items += begins_field;
     for (size_t i = 0; i < line.len; i++)
         g->items += line.p[i] == ',' || line.p[i] == ';' || line.p[i] == '@';
     if (g->items > MAX_ITEMS) {
@@ -168,9 +156,9 @@ static bool delimiter(struct mime_guard *g, struct slice text)
 
         if (level->multipart && !boundary.len && !unsure)
             unsure = depth;
-        if (!boundary.len || !slice_eq(slice_sub(text, 0, boundary.len), boundary))
+        if (!boundary.len || !slice_starts_with(text, boundary))
             continue;
-        rest = trimmed(slice_from(text, boundary.len));
+        rest = slice_trim(slice_from(text, boundary.len), SPACE);
         if (rest.len && !slice_eq(rest, SLICE_LIT("--")))
             continue;
         /* A closed multipart is kept: to a parser that line may have been something else. */
@@ -193,7 +181,7 @@ static void end_line(struct mime_guard *g)
     struct slice line = slice_make(g->line, g->line_len);
 
     g->line_len = 0;
-    if (slice_eq(slice_sub(line, 0, 2), SLICE_LIT("--")) && delimiter(g, slice_from(line, 2)))
+    if (slice_has_prefix(line, "--") && delimiter(g, slice_from(line, 2)))
         return;
     if (!g->in_body)
         header_line(g, line);

@@ -4,6 +4,7 @@
 #include "mime/html.h"
 
 #include "base/error.h"
+#include "base/scan.h"
 #include "mime/html_font.h"
 #include "mime/html_layout.h"
 
@@ -116,7 +117,7 @@ static unsigned breaks_of(const struct layout *l, const struct element *e)
     if (e->rank == PHRASE && (l->style.traits & HTML_BLOCK))
         return HTML_LINE;
     /* Word makes a paragraph without margins of each line. */
-    return e->rank == PARAGRAPH && html_take_prefix(&class, "Mso") ? HTML_LINE : e->breaks;
+    return e->rank == PARAGRAPH && scan_skip(&class, "Mso") ? HTML_LINE : e->breaks;
 }
 
 static unsigned marks_of(const struct open_element *o, const struct open_element *parent)
@@ -167,7 +168,7 @@ static void open_tag(struct layout *l, const struct element *e, uint64_t tag)
     struct open_element *parent, *o;
 
     html_sheet_read(buf_view(&l->reader.css), &l->sheet);
-    l->is_partial |= source.len && !html_take_prefix(&source, "cid:");
+    l->is_partial |= source.len && !scan_skip(&source, "cid:");
     l->is_partial |= strcmp(e->name, "a") != 0 && attribute(l, HTML_HREF).len && e->rank != VOID;
     close_implied(l, e);
     if (l->depth == DEPTH_MAX)

@@ -3,7 +3,8 @@
 #include "mime/html.h"
 
 #include "base/error.h"
-#include "mime/html_page.h"
+#include "base/scan.h"
+#include "mime/html_token.h"
 
 #include <stdlib.h>
 
@@ -12,7 +13,7 @@ static struct slice label_in(struct slice content)
 {
     size_t len = 0;
 
-    while (content.len && !html_take_prefix(&content, "charset"))
+    while (content.len && !scan_skip(&content, "charset"))
         content = slice_from(content, 1);
     while (content.len && strchr(" =\"'", content.p[0]))
         content = slice_from(content, 1);
@@ -52,7 +53,7 @@ int mime_html_charset(const struct ipm_source *octets, struct arena *arena, cons
     found = find_label(r);
     error = r->error;
     /* A tag that can be read as ASCII is not in UTF-16, whatever it says. */
-    if (!error && found.len && !slice_eq_nocase(slice_sub(found, 0, 6), SLICE_LIT("utf-16"))) {
+    if (!error && found.len && !slice_starts_with_nocase(found, SLICE_LIT("utf-16"))) {
         *label = arena_str(arena, found);
         error = *label ? X4_OK : arena_error(arena);
     }

@@ -2,6 +2,7 @@
 /* What is known while HTML is laid out as text. Private to html.c and html_element.c. */
 #pragma once
 
+#include "base/scan.h"
 #include "mime/html_page.h"
 #include "mime/html_style.h"
 
@@ -77,7 +78,7 @@ static inline struct slice attribute(const struct layout *l, enum html_attribute
 static inline bool attribute_is(const struct layout *l, enum html_attribute which,
                                 const char *value)
 {
-    return slice_eq_nocase(attribute(l, which), slice_str(value));
+    return scan_is(attribute(l, which), value);
 }
 
 /* That of any tag which does nothing to the text. */

@@ -2,7 +2,9 @@
 #include "mime/html_page.h"
 
 #include "base/ascii.h"
+#include "base/scan.h"
 #include "mime/entity.h"
+#include "mime/wording.h"
 #include "text/utf8.h"
 
 #include <stdio.h>
@@ -195,29 +197,12 @@ void html_owe_label(struct html_page *p, char kind, long n)
 
 /* ---- links ----------------------------------------------------------------------------------- */
 
-bool html_take_prefix(struct slice *text, const char *prefix)
-{
-    const struct slice wanted = slice_str(prefix);
-    const bool found = slice_eq_nocase(slice_sub(*text, 0, wanted.len), wanted);
-
-    if (found)
-        *text = slice_from(*text, wanted.len);
-    return found;
-}
-
 /* Leaves what people write of a URL. False: it leads nowhere from a text, like "#top" or "cid:". */
 static bool shorten(struct slice *url)
 {
-    static const char *const schemes[] = {"https://", "http://", "mailto:", "tel:",     "ftp://",
-                                          "sftp://",  "file:",   "sip:",    "webcal://"};
-
     if (url->len && url->p[url->len - 1] == '/')
         url->len--;
-    for (size_t i = 0; i < sizeof(schemes) / sizeof(schemes[0]); i++) {
-        if (html_take_prefix(url, schemes[i]))
-            return true;
-    }
-    return false;
+    return mime_skip_scheme(url);
 }
 
 static void close_link(struct html_page *p)
@@ -227,7 +212,7 @@ static void close_link(struct html_page *p)
 
     p->link.len = 0;
     if (!shorten(&target)) {
-        p->has_lost_link |= url.len && url.p[0] != '#' && !html_take_prefix(&url, "cid:");
+        p->has_lost_link |= url.len && url.p[0] != '#' && !scan_skip(&url, "cid:");
         return;
     }
     shorten(&text);
@@ -291,7 +276,7 @@ static bool simplify(struct html_page *p, enum html_mark kind, size_t begin)
     if (octets.len > SHORT_MAX)
         return false;
     memcpy(text, octets.p, octets.len);
-    is_number = strspn(text, "0123456789") == octets.len;
+    is_number = scan_has_only(octets, SCAN_DIGITS);
     if (kind == HTML_POWER && mime_name_in(text, "st|nd|rd|th|er|re|ème|®|™|©|°|º|ª"))
         take_back(p, begin, strlen("^("));
     else if (is_number || octets.len == 1)

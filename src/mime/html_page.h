@@ -70,5 +70,3 @@ bool html_open_mark(struct html_page *p, enum html_mark kind);
 void html_close_mark(struct html_page *p);
 /* Ends the link that is open, and begins one unless href is empty. */
 void html_set_link(struct html_page *p, struct slice href);
-/* In any case. */
-bool html_take_prefix(struct slice *text, const char *prefix);

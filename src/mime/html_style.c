@@ -3,8 +3,8 @@
 
 #include "base/ascii.h"
 #include "base/hash.h"
+#include "base/scan.h"
 #include "mime/entity.h"
-#include "mime/wording.h"
 
 enum {
     WORD_MAX = 31,
@@ -75,11 +75,7 @@ static const struct {
 
 uint64_t html_hash(struct slice name)
 {
-    uint64_t hash = HASH_START;
-
-    for (size_t i = 0; i < name.len; i++)
-        hash = hash_unit(hash, ascii_lower(name.p[i]));
-    return hash | 1;
+    return hash_caseless(HASH_START, name) | 1;
 }
 
 /* Takes what stands before the first of these characters, and that one. */
@@ -241,7 +237,7 @@ void html_style_read(struct slice declarations, struct html_style *style)
             declare_font(values, style);
         else if (strcmp(property, "font-family") == 0)
             declare_family(values, style);
-        while ((word = take_word(&values)).len && !slice_eq_nocase(word, SLICE_LIT("important"))) {
+        while ((word = take_word(&values)).len && !scan_is(word, "important")) {
             declare(property, as_value(word, value), style);
             if (strcmp(property, "font-size") == 0)
                 declare_size(as_string(word, value), style);
@@ -251,15 +247,7 @@ void html_style_read(struct slice declarations, struct html_style *style)
 
 /* ---- style sheets ---------------------------------------------------------------------------- */
 
-static bool is_name(struct slice text)
-{
-    for (size_t i = 0; i < text.len; i++) {
-        if (!ascii_is_alpha(text.p[i]) && !ascii_is_digit(text.p[i]) && text.p[i] != '-' &&
-            text.p[i] != '_')
-            return false;
-    }
-    return true;
-}
+static const char NAME[] = SCAN_ALNUM "-_"; /* the characters of a tag, class or identifier */
 
 static unsigned lifted_by(struct html_style style)
 {
@@ -274,7 +262,8 @@ static bool add_simple_rule(struct slice selector, struct html_style style,
     struct slice name = whole;
     const struct slice tag = take_until(&name, ".#");
 
-    if ((!tag.len && !name.len) || !is_name(tag) || !is_name(name) || take_word(&selector).len)
+    if ((!tag.len && !name.len) || !scan_has_only(tag, NAME) || !scan_has_only(name, NAME) ||
+        take_word(&selector).len)
         return false;
     if (tag.len && name.len) /* it outweighs later rules for the class alone */
         style.lifted |= lifted_by(style);

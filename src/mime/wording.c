@@ -4,6 +4,7 @@
 #include "base/ascii.h"
 #include "base/error.h"
 #include "base/hash.h"
+#include "base/scan.h"
 #include "ipm/source/filter.h"
 #include "text/utf8.h"
 
@@ -126,25 +127,28 @@ static void end_word(struct splitter *s)
     s->word = s->link = 0;
 }
 
-/* The scheme is passed over, since people leave it out or change "http" to "https". */
-static bool begin_link(struct splitter *s, struct slice *text)
+bool mime_skip_scheme(struct slice *text)
 {
     static const char *const schemes[] = {"http://", "https://", "ftp://",    "sftp://", "mailto:",
                                           "tel:",    "sip:",     "webcal://", "file:"};
 
+    /* This is asked at the start of every word, and the second letter rules out most of them. */
     if (text->len < 2 || !strchr("tfaeip", ascii_lower(text->p[1])))
         return false;
     for (size_t i = 0; i < sizeof(schemes) / sizeof(*schemes); i++) {
-        const struct slice scheme = slice_str(schemes[i]);
-
-        if (ascii_lower(text->p[0]) == scheme.p[0] &&
-            slice_eq_nocase(slice_sub(*text, 0, scheme.len), scheme)) {
-            *text = slice_from(*text, scheme.len);
-            s->link = s->link_end = HASH_START;
+        if (ascii_lower(text->p[0]) == (uint8_t)*schemes[i] && scan_skip(text, schemes[i]))
             return true;
-        }
     }
     return false;
+}
+
+/* The scheme is passed over, since people leave it out or change "http" to "https". */
+static bool begin_link(struct splitter *s, struct slice *text)
+{
+    if (!mime_skip_scheme(text))
+        return false;
+    s->link = s->link_end = HASH_START;
+    return true;
 }
 
 /* false: the link has ended before this character. */
@@ -171,11 +175,7 @@ static bool is_in_number(const struct splitter *s, uint32_t code, struct slice r
 static size_t span_of(struct slice text, const char *wanted)
 {
     enum { SPAN_MAX = 8 }; /* well within AHEAD */
-    size_t len = 0;
-
-    while (len < text.len && len < SPAN_MAX && text.p[len] && strchr(wanted, text.p[len]))
-        len++;
-    return len;
+    return scan_span(slice_sub(text, 0, SPAN_MAX), wanted);
 }
 
 /* "x <= 5", "6 / 2". Not the marks of a quotation, an address, a rule or a list. */
@@ -341,20 +341,16 @@ int mime_wording_add(struct mime_wording *w, const struct ipm_source *text)
 
 static int compare(const void *a, const void *b)
 {
-    uint64_t x, y;
+    const uint64_t x = *(const uint64_t *)a >> PLACE_BITS, y = *(const uint64_t *)b >> PLACE_BITS;
 
-    memcpy(&x, a, sizeof(x));
-    memcpy(&y, b, sizeof(y));
-    return (x >> PLACE_BITS > y >> PLACE_BITS) - (x >> PLACE_BITS < y >> PLACE_BITS);
+    return (x > y) - (x < y);
 }
 
 static bool is_same_word(const void *a, const void *b)
 {
-    uint64_t x, y;
+    const uint64_t x = *(const uint64_t *)a, y = *(const uint64_t *)b;
 
-    memcpy(&x, a, sizeof(x));
-    memcpy(&y, b, sizeof(y));
-    return !((x ^ y) >> PLACE_BITS) && (!((x ^ y) & CASE_MASK) || (x | y) & IN_ANY_CASE);
+    return compare(a, b) == 0 && (!((x ^ y) & CASE_MASK) || (x | y) & IN_ANY_CASE);
 }
 
 /* Of the word at this offset. The end is as the beginning of a sentence. */

@@ -36,3 +36,7 @@ int mime_wording_add(struct mime_wording *w, const struct ipm_source *text);
 /* X4_ENOMEM */
 int mime_wording_compare(const struct mime_wording *text, const struct mime_wording *known,
                          struct mime_news *out);
+
+/* If the text begins with the scheme of a link that a reader of plain text can follow, such as
+ * "https://" or "mailto:", this moves *text behind the scheme. */
+bool mime_skip_scheme(struct slice *text);

@@ -2,6 +2,7 @@
 #include "mime/write.h"
 
 #include "base/ascii.h"
+#include "base/scan.h"
 #include "text/utf8.h"
 
 enum {
@@ -25,11 +26,8 @@ static bool is_graphic_but(uint8_t c, const char *specials)
 
 static bool all_graphic_but(struct slice text, const char *specials)
 {
-    for (size_t i = 0; i < text.len; i++) {
-        if (!is_graphic_but(text.p[i], specials))
-            return false;
-    }
-    return text.len > 0;
+    return text.len && slice_is_visible(text) && !scan_has_any(text, " ") &&
+           !scan_has_any(text, specials);
 }
 
 #define SPECIALS       "()<>@,;:\\\"[]."
@@ -98,8 +96,7 @@ void mime_put_field(struct buf *out, const char *name, struct slice value)
 
 void mime_put_built(struct buf *out, const char *name, struct buf *value)
 {
-    if (!out->error)
-        out->error = value->error;
+    buf_fail(out, value->error);
     if (value->len)
         mime_put_field(out, name, buf_view(value));
     buf_reset(value);

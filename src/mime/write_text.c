@@ -73,8 +73,7 @@ void mime_put_text_part(struct buf *out, const char *type, struct slice utf8)
 
     buf_init(&text, out->max);
     mime_lines_add(&lines, utf8, &text);
-    if (!out->error)
-        out->error = text.error;
+    buf_fail(out, text.error);
     encoder.encoding = mime_lines_encoding(&lines, false);
     mime_put_text_type(out, type, &lines);
     mime_end_header(out, encoder.encoding);

@@ -4,6 +4,7 @@
 
 #include "base/ascii.h"
 #include "base/cursor.h"
+#include "base/scan.h"
 #include "base/units.h"
 #include "mime/entity.h"
 
@@ -73,13 +74,9 @@ static int take_number(struct cursor *c, unsigned most_digits)
 bool mixer_utctime_read(struct slice text, int64_t now_ms, struct mixer_time *out)
 {
     int64_t ms, wall_ms;
-    size_t zone = 0;
+    const struct slice digits = slice_sub(text, 0, scan_span(text, SCAN_DIGITS));
 
-    if (mts_utctime_parse(text, now_ms, &ms))
-        return false;
-    while (zone < text.len && ascii_is_digit(text.p[zone]))
-        zone++;
-    if (mts_utctime_parse(slice_sub(text, 0, zone), now_ms, &wall_ms))
+    if (mts_utctime_parse(text, now_ms, &ms) || mts_utctime_parse(digits, now_ms, &wall_ms))
         return false;
     *out = (struct mixer_time){ms, (int)((wall_ms - ms) / MINUTE_MS)};
     return true;
@@ -106,7 +103,7 @@ static int take_month(struct cursor *c)
     word = slice_sub(take_word(c), 0, 3);
     take_mark(c, '-');
     for (int i = 0; i < 12; i++) {
-        if (slice_eq_nocase(word, slice_str(months[i])))
+        if (scan_is(word, months[i]))
             return i + 1;
     }
     return 0;
@@ -139,7 +136,7 @@ static int take_zone(struct cursor *c, bool *is_certain)
         return west ? -hhmm : hhmm;
     }
     for (size_t i = 0; i < sizeof(zones) / sizeof(zones[0]); i++) {
-        if (slice_eq_nocase(name, slice_str(zones[i].name))) {
+        if (scan_is(name, zones[i].name)) {
             *is_certain = i < STANDARD;
             return zones[i].hhmm;
         }

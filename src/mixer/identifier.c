@@ -7,7 +7,6 @@
  *                            else                    x4i.DIGEST@gateway, and the same row */
 #include "mixer/identifier.h"
 
-#include "base/ascii.h"
 #include "base/limits.h"
 #include "mime/entity.h"
 #include "mixer/address/address.h"
@@ -20,21 +19,15 @@ enum {
     THREAD_MAX = 2048, /* octets of the newest references, which are kept with the first */
 };
 
-bool mixer_id_is_hashed(const struct ipm_id *id)
-{
-    return message_id_is_hashed(slice_str(id->local));
-}
-
 static int spell_x400_born(const struct mixer *m, const struct ipm_identifier *id,
                            struct slice *out)
 {
     struct buf text;
-    int error, kept;
 
     buf_init(&text, LIMIT_ENVELOPE);
-    error = message_id_spell(id->user_relative_identifier, id->user, m->settings->domain, &text);
-    kept = mixer_keep(m, &text, out);
-    return error ? error : kept;
+    text.error =
+        message_id_spell(id->user_relative_identifier, id->user, m->settings->domain, &text);
+    return mixer_keep(m, &text, out);
 }
 
 /* Under its own tag, whatever field it stands in. */
@@ -42,15 +35,13 @@ static int encode(const struct mixer *m, const struct ipm_identifier *id, struct
 {
     struct ber_tlv tlv;
     struct buf octets;
-    int error = X4_OK, kept;
 
     buf_init(&octets, LIMIT_ENVELOPE);
     if (ber_single(id->raw, &tlv) == X4_OK)
         ber_put_tlv(&octets, ipm_type_identifier.tag, true, tlv.value);
     else
-        error = ber_encode(&ipm_type_identifier, id, &octets, NULL);
-    kept = mixer_keep(m, &octets, out);
-    return error ? error : kept;
+        buf_fail(&octets, ber_encode(&ipm_type_identifier, id, &octets, NULL));
+    return mixer_keep(m, &octets, out);
 }
 
 /* The first spelling stays, so that no later message can change what an identifier means. It is

@@ -11,8 +11,7 @@
 
 /* id: with or without < >. */
 int mixer_id_to_x400(const struct mixer *m, struct slice id, struct ipm_id *out);
-/* Does it stand for a Message-ID that was too long, and that only the memory has? */
-bool mixer_id_is_hashed(const struct ipm_id *id);
+
 /* *out: with < >; printing ASCII that fits into a line. */
 int mixer_id_to_internet(const struct mixer *m, const struct ipm_identifier *id, const char **out);
 

@@ -14,20 +14,6 @@
 #define DSN_PARTS "message/delivery-status|message/global-delivery-status"
 #define MDN_PARTS "message/disposition-notification|message/global-disposition-notification"
 
-struct inbound {
-    const struct mixer *m;
-    const struct mixer_mail *mail;
-    const struct mixer_apdu_sink *sink;
-};
-
-static int note_and_take(void *ctx, const struct mixer_apdu *apdu)
-{
-    const struct inbound *in = ctx;
-    const int error = mixer_note_mail(in->m, in->mail, apdu);
-
-    return error ? error : in->sink->take(in->sink->ctx, apdu);
-}
-
 static const struct mime_entity *report_part(const struct mime_entity *message, const char *types)
 {
     for (size_t i = 0; mime_is(message, "multipart/report") && i < message->part_count; i++) {
@@ -56,37 +42,36 @@ static struct mixer_notice notice_of(const struct mixer_mail *mail, const struct
 }
 
 /* Leaves the verdict alone if the mail has to go as a message. */
-static int try_as_notice(const struct inbound *in, const struct mime_entity *part,
+static int try_as_notice(const struct mixer *m, struct mixer_notice notice,
+                         const struct mime_entity *part, const struct mixer_apdu_sink *sink,
                          struct smtp_reply *verdict)
 {
-    const struct smtp_envelope *e = in->mail->envelope;
-    struct mixer_notice notice = notice_of(in->mail, part);
+    const struct smtp_envelope *e = notice.mail->envelope;
     struct smtp_reply rcpt;
     int error = X4_OK;
 
     if (e->recipient_count != 1 || part->group_count == 0 ||
         part->group_count > LIMIT_SMTP_RECIPIENTS + 1)
         return X4_OK;
-    if (in->mail->addressee)
-        notice.recipient = *in->mail->addressee;
+    if (notice.mail->addressee)
+        notice.recipient = *notice.mail->addressee;
     else
-        error = mixer_check_recipient(in->m, e->reverse_path, e->recipients[0].address,
+        error = mixer_check_recipient(m, e->reverse_path, e->recipients[0].address,
                                       &notice.recipient, &rcpt);
     if (error || or_address_absent(&notice.recipient.address))
         return error;
     if (mime_is(part, MDN_PARTS)) /* mail programs send it with their user's reverse path */
-        return mixer_mdn_to_x400(in->m, &notice, in->sink, verdict);
-    return *e->reverse_path ? X4_OK : mixer_dsn_to_x400(in->m, &notice, in->sink, verdict);
+        return mixer_mdn_to_x400(m, &notice, sink, verdict);
+    return *e->reverse_path ? X4_OK : mixer_dsn_to_x400(m, &notice, sink, verdict);
 }
 
 /* A notice is never answered, also when it goes as a message. */
-static int without_reports(const struct inbound *in, struct smtp_reply *verdicts)
+static int without_reports(const struct mixer *m, struct mixer_mail mail,
+                           const struct mixer_apdu_sink *sink, struct smtp_reply *verdicts)
 {
-    struct smtp_envelope e = *in->mail->envelope;
-    struct mixer_mail mail = *in->mail;
-    struct inbound quiet = {in->m, &mail, in->sink};
+    struct smtp_envelope e = *mail.envelope;
 
-    e.recipients = arena_array(in->m->arena, e.recipient_count, sizeof(*e.recipients));
+    e.recipients = arena_array(m->arena, e.recipient_count, sizeof(*e.recipients));
     if (!e.recipients)
         return X4_ENOMEM;
     for (size_t i = 0; i < e.recipient_count; i++) {
@@ -94,8 +79,7 @@ static int without_reports(const struct inbound *in, struct smtp_reply *verdicts
         e.recipients[i].notify = SMTP_NOTIFY_NEVER;
     }
     mail.envelope = &e;
-    return mixer_message_to_x400(in->m, &mail, &(struct mixer_apdu_sink){note_and_take, &quiet},
-                                 verdicts);
+    return mixer_message_to_x400(m, &mail, sink, verdicts);
 }
 
 /* Does the mail name a message that its one recipient has sent? part: that of a notice, or NULL. */
@@ -120,8 +104,6 @@ static int pass_mail(const struct mixer *m, const struct mixer_mail *mail,
                      const struct mime_entity *part, const struct mixer_apdu_sink *sink,
                      struct smtp_reply *verdicts)
 {
-    struct inbound in = {m, mail, sink};
-    const struct mixer_apdu_sink noting = {note_and_take, &in};
     struct smtp_reply verdict = {.code = 0};
     /* The null sender has passed allow-from unseen, and anybody can be that. */
     bool allowed = *mail->envelope->reverse_path || address_allows_all(m->settings->map);
@@ -133,10 +115,10 @@ static int pass_mail(const struct mixer *m, const struct mixer_mail *mail,
     if (error || !allowed)
         return error;
     if (!part)
-        return mixer_message_to_x400(m, mail, &noting, verdicts);
-    error = try_as_notice(&in, part, &verdict);
+        return mixer_message_to_x400(m, mail, sink, verdicts);
+    error = try_as_notice(m, notice_of(mail, part), part, sink, &verdict);
     if (error || !verdict.code)
-        return error ? error : without_reports(&in, verdicts);
+        return error ? error : without_reports(m, *mail, sink, verdicts);
     verdicts[0] = verdict;
     return X4_OK;
 }

@@ -1,23 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mixer/no_text.h"
 
-/* The line is IA5, which every user agent shows and no MTA converts. */
-static bool can_be_named(struct slice name)
-{
-    for (size_t i = 0; i < name.len; i++) {
-        if (name.p[i] < ' ' || name.p[i] > '~')
-            return false;
-    }
-    return name.len > 0;
-}
-
 const char *mixer_no_text_line(const struct slice names[MIXER_NAMED_FILES], size_t count,
                                struct arena *arena)
 {
     const char *list = "";
     size_t named = 0;
 
-    for (; list && named < count && named < MIXER_NAMED_FILES && can_be_named(names[named]);
+    /* The line is IA5, which every user agent shows and no MTA converts. */
+    for (; list && named < count && named < MIXER_NAMED_FILES && names[named].len &&
+           slice_is_visible(names[named]);
          named++)
         list = arena_printf(arena, "%s%s%.*s", list, named ? ", " : "", SLICE_ARG(names[named]));
     if (!list)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mixer/rows.h"
 
-#include "mixer/address/address.h"
+#include "mixer/address/mailbox.h"
 
 enum { KEY_DIGEST = 32 };
 
@@ -35,10 +35,7 @@ int mixer_remember(const struct mixer *m, enum mixer_row kind, struct slice name
 
 int mixer_keep(const struct mixer *m, struct buf *built, struct slice *out)
 {
-    const int error = built->error ? built->error : X4_ENOMEM;
-    const char *copy = built->error ? NULL : arena_str(m->arena, buf_view(built));
+    const int error = built->error, kept = address_keep(built, m->arena, out);
 
-    *out = slice_make(copy, copy ? built->len : 0);
-    buf_free(built);
-    return copy ? X4_OK : error;
+    return error ? error : kept;
 }

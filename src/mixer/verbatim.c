@@ -17,7 +17,7 @@ static void look_at_line(struct search *s, struct slice text)
 
     if (ipm_begins_interchange(text))
         s->found = s->has_text ? MIXER_HAS_DATA : MIXER_IS_DATA;
-    else if (slice_eq(slice_sub(text, 0, signed_text.len), signed_text))
+    else if (slice_starts_with(text, signed_text))
         s->found = MIXER_HAS_DATA;
     s->in_line = s->has_text = true;
 }
@@ -27,7 +27,7 @@ static size_t search_block(void *state, struct slice in, bool more, struct buf *
     const struct slice mark = SLICE_LIT("\xef\xbb\xbf"); /* of the byte order */
     const size_t end = more ? in.len - AHEAD : in.len;
     struct search *s = state;
-    size_t at = slice_eq(slice_sub(in, 0, mark.len), mark) ? mark.len : 0;
+    size_t at = slice_starts_with(in, mark) ? mark.len : 0;
 
     (void)out;
     while (at < end && !s->found) {

@@ -3,8 +3,11 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "base/scan.h"
+#include "base/words.h"
 #include "smtp/command.h"
 #include "smtp/wire.h"
+#include "text/ascii_text.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -151,14 +154,12 @@ static void (*const CELLS[DONE][4])(struct smtp_client *c) = {
 
 static void note_extension(struct smtp_client *c, struct slice line)
 {
-    /* In the order of their bits. */
-    static const char *const NAMES[] = {"PIPELINING", "8BITMIME",    "SMTPUTF8", "DSN",
-                                        "SIZE",       "MT-PRIORITY", NULL};
-    struct slice name = wire_until(&line, ' ');
+    /* These are in the order of their bits in enum smtp_extension. */
+    const int bit = words_find("PIPELINING|8BITMIME|SMTPUTF8|DSN|SIZE|MT-PRIORITY",
+                               slice_take_until(&line, ' '));
 
-    for (unsigned i = 0; NAMES[i]; i++)
-        if (slice_eq_nocase(name, slice_str(NAMES[i])))
-            c->offered |= 1U << i;
+    if (bit >= 0)
+        c->offered |= 1U << bit;
 }
 
 /* Each line repeats the status (RFC 2034 4); their texts are joined. */
@@ -169,7 +170,7 @@ static void add_text(struct smtp_reply *reply, struct slice line)
     struct slice rest = line;
 
     if (smtp_status_take(&rest, &status) && status.class == reply->code / 100 &&
-        (!rest.len || wire_skip(&rest, " "))) {
+        (!rest.len || scan_skip(&rest, " "))) {
         reply->status = status;
         line = rest;
     }
@@ -191,8 +192,8 @@ static int read_reply(struct smtp_client *c)
             return rc;
         if (!wire_number(&line, 3, &code) || code < 200 || code > 599)
             return X4_ESYNTAX;
-        more = wire_skip(&line, "-");
-        if (!more && line.len && !wire_skip(&line, " "))
+        more = scan_skip(&line, "-");
+        if (!more && line.len && !scan_skip(&line, " "))
             return X4_ESYNTAX;
         if (c->lines == 0)
             c->reply = (struct smtp_reply){(unsigned)code, {(unsigned)code / 100}};
@@ -248,7 +249,7 @@ static struct smtp_reply check_address(const char *address, bool smtputf8, const
 {
     if (!smtp_address_fits(slice_str(address)))
         return smtp_reply_make(553, status, "bad syntax of the address %s", address);
-    if (!smtputf8 && !smtp_address_is_ascii(address))
+    if (!smtputf8 && !text_is_ascii(slice_str(address)))
         return smtp_reply_make(553, "5.6.7", "the address %s is not ASCII", address);
     return (struct smtp_reply){0};
 }

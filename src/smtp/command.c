@@ -3,6 +3,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "base/scan.h"
 #include "smtp/client.h"
 #include "smtp/wire.h"
 
@@ -42,15 +43,7 @@ bool smtp_address_fits(struct slice address)
 
     if (address.len > LIMIT_SMTP_LINE / 2 || address_length(address, &at) != address.len)
         return false;
-    return at ? at + 1 < address.len && address.p[0] != '@'
-              : slice_eq_nocase(address, SLICE_LIT("postmaster"));
-}
-
-bool smtp_address_is_ascii(const char *address)
-{
-    while (*address && (uint8_t)*address < 0x80)
-        address++;
-    return !*address;
+    return at ? at + 1 < address.len && address.p[0] != '@' : scan_is(address, "postmaster");
 }
 
 static int take_path(struct slice *text, struct arena *arena, const char **path)
@@ -59,15 +52,15 @@ static int take_path(struct slice *text, struct arena *arena, const char **path)
     bool routed;
     size_t at;
 
-    wire_skip(text, " "); /* forbidden, and common */
-    if (!wire_skip(text, "<"))
+    scan_skip(text, " "); /* forbidden, and common */
+    if (!scan_skip(text, "<"))
         return X4_EINVAL;
-    routed = wire_skip(text, "@"); /* to be ignored, RFC 5321 4.1.1.3 */
+    routed = scan_skip(text, "@"); /* to be ignored, RFC 5321 4.1.1.3 */
     if (routed)
-        wire_until(text, ':');
+        slice_take_until(text, ':');
     address = slice_sub(*text, 0, address_length(*text, &at));
     *text = slice_from(*text, address.len);
-    if (!wire_skip(text, ">") || ((address.len || routed) && !smtp_address_fits(address)))
+    if (!scan_skip(text, ">") || ((address.len || routed) && !smtp_address_fits(address)))
         return X4_EINVAL;
     *path = arena_str(arena, address);
     return *path ? X4_OK : X4_ENOMEM;
@@ -103,8 +96,8 @@ static int read_size(struct slice value, const struct target *to)
 
 static int read_body(struct slice value, const struct target *to)
 {
-    to->envelope->eight_bit = slice_eq_nocase(value, SLICE_LIT("8BITMIME"));
-    return well_formed(to->envelope->eight_bit || slice_eq_nocase(value, SLICE_LIT("7BIT")));
+    to->envelope->eight_bit = scan_is(value, "8BITMIME");
+    return well_formed(to->envelope->eight_bit || scan_is(value, "7BIT"));
 }
 
 static int read_smtputf8(struct slice value, const struct target *to)
@@ -115,10 +108,10 @@ static int read_smtputf8(struct slice value, const struct target *to)
 
 static int read_ret(struct slice value, const struct target *to)
 {
-    bool full = slice_eq_nocase(value, SLICE_LIT("FULL"));
+    bool full = scan_is(value, "FULL");
 
     to->envelope->ret = full ? SMTP_RET_FULL : SMTP_RET_HDRS;
-    return well_formed(full || slice_eq_nocase(value, SLICE_LIT("HDRS")));
+    return well_formed(full || scan_is(value, "HDRS"));
 }
 
 static int read_envid(struct slice value, const struct target *to)
@@ -128,7 +121,7 @@ static int read_envid(struct slice value, const struct target *to)
 
 static int read_priority(struct slice value, const struct target *to)
 {
-    int sign = wire_skip(&value, "-") ? -1 : 1;
+    int sign = scan_skip(&value, "-") ? -1 : 1;
     uint64_t digit;
 
     if (!wire_number(&value, 1, &digit) || value.len)
@@ -145,7 +138,7 @@ static int read_notify(struct slice value, const struct target *to)
 
 static int read_orcpt(struct slice value, const struct target *to)
 {
-    struct slice rest = value, type = wire_until(&rest, ';');
+    struct slice rest = value, type = slice_take_until(&rest, ';');
 
     if (!type.len || type.len == value.len)
         return X4_ESYNTAX;
@@ -180,13 +173,13 @@ static int read_parameters(struct slice text, const struct parameter *known,
     unsigned seen = 0;
 
     while (rc == X4_OK && text.len) {
-        struct slice value = wire_until(&text, ' '), name;
+        struct slice value = slice_take_until(&text, ' '), name;
         unsigned i = 0;
 
         if (!value.len)
             continue;
-        name = wire_until(&value, '=');
-        while (known[i].name && !slice_eq_nocase(name, slice_str(known[i].name)))
+        name = slice_take_until(&value, '=');
+        while (known[i].name && !scan_is(name, known[i].name))
             i++;
         if (!known[i].name)
             return X4_EUNSUPP;
@@ -201,7 +194,7 @@ int smtp_mail_parse(struct slice text, struct arena *arena, struct smtp_envelope
     int rc;
 
     *envelope = (struct smtp_envelope){0};
-    rc = wire_skip(&text, "FROM:") ? take_path(&text, arena, &envelope->reverse_path) : X4_ESYNTAX;
+    rc = scan_skip(&text, "FROM:") ? take_path(&text, arena, &envelope->reverse_path) : X4_ESYNTAX;
     return rc ? rc : read_parameters(text, OF_MAIL, &(struct target){arena, envelope, NULL});
 }
 
@@ -210,7 +203,7 @@ int smtp_rcpt_parse(struct slice text, struct arena *arena, struct smtp_recipien
     int rc;
 
     *recipient = (struct smtp_recipient){0};
-    rc = wire_skip(&text, "TO:") ? take_path(&text, arena, &recipient->address) : X4_ESYNTAX;
+    rc = scan_skip(&text, "TO:") ? take_path(&text, arena, &recipient->address) : X4_ESYNTAX;
     if (rc == X4_OK && !*recipient->address)
         return X4_EINVAL;
     return rc ? rc : read_parameters(text, OF_RCPT, &(struct target){arena, NULL, recipient});
@@ -221,11 +214,8 @@ static void write_xtext(const char *name, const char *value, struct buf *out)
 {
     size_t start = out->len;
 
-    if (!value || !*value || strlen(value) > MAX_PARAMETER)
+    if (!value || !*value || strlen(value) > MAX_PARAMETER || !slice_is_visible(slice_str(value)))
         return;
-    for (const char *c = value; *c; c++)
-        if (wire_printable((uint8_t)*c) != *c)
-            return;
     buf_printf(out, " %s=", name);
     smtp_xtext_encode(slice_str(value), out);
     if (out->len - start > MAX_PARAMETER + 1)

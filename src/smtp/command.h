@@ -17,4 +17,3 @@ void smtp_rcpt_write(const struct smtp_recipient *recipient, unsigned offered, s
 /* It can stand between < and > without changing the command. Finer points of its syntax are left
  * to those who interpret it. */
 bool smtp_address_fits(struct slice address);
-bool smtp_address_is_ascii(const char *address);

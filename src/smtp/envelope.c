@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "smtp/envelope.h"
 
-#include "base/ascii.h"
 #include "base/cursor.h"
+#include "base/scan.h"
 #include "smtp/wire.h"
 
 #include <stdio.h>
@@ -39,8 +39,8 @@ bool smtp_status_take(struct slice *text, struct smtp_status *status)
     struct slice rest = *text;
     uint64_t class, subject, detail;
 
-    if (!wire_number(&rest, 1, &class) || !wire_skip(&rest, ".") ||
-        !wire_number(&rest, 3, &subject) || !wire_skip(&rest, ".") ||
+    if (!wire_number(&rest, 1, &class) || !scan_skip(&rest, ".") ||
+        !wire_number(&rest, 3, &subject) || !scan_skip(&rest, ".") ||
         !wire_number(&rest, 3, &detail) || (class != 2 && class != 4 && class != 5))
         return false;
     *status = (struct smtp_status){(unsigned)class, (unsigned)subject, (unsigned)detail};
@@ -55,12 +55,12 @@ int smtp_notify_parse(struct slice text, unsigned *notify)
     do {
         unsigned i = 0;
 
-        while (NOTIFY[i] && !wire_skip(&text, NOTIFY[i]))
+        while (NOTIFY[i] && !scan_skip(&text, NOTIFY[i]))
             i++;
         if (!NOTIFY[i])
             return X4_ESYNTAX;
         bits |= 1U << i;
-    } while (wire_skip(&text, ","));
+    } while (scan_skip(&text, ","));
     if (text.len || ((bits & SMTP_NOTIFY_NEVER) && bits != SMTP_NOTIFY_NEVER))
         return X4_ESYNTAX;
     *notify = bits;
@@ -96,19 +96,13 @@ int smtp_xtext_decode(struct slice xtext, struct buf *out)
     struct cursor in = cursor_make(xtext);
 
     while (cursor_left(&in)) {
-        unsigned c = cursor_u8(&in);
+        int c = (int)cursor_u8(&in);
 
-        if (c == '+') {
-            int high = ascii_hex_value((uint8_t)cursor_u8(&in));
-            int low = ascii_hex_value((uint8_t)cursor_u8(&in));
-
-            if (high < 0 || low < 0)
-                return X4_ESYNTAX;
-            c = (unsigned)(high * 16 + low);
-        }
-        if (wire_is_control((uint8_t)c))
+        if (c == '+')
+            c = scan_hex_octet(cursor_take(&in, 2));
+        if (c < 0 || wire_is_control((uint8_t)c))
             return X4_ESYNTAX;
-        buf_u8(out, c);
+        buf_u8(out, (unsigned)c);
     }
     return out->error;
 }

@@ -3,8 +3,10 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "base/scan.h"
 #include "smtp/command.h"
 #include "smtp/wire.h"
+#include "text/ascii_text.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -119,7 +121,7 @@ static void on_mail(struct smtp_server *s, struct slice text)
     s->envelope.recipients = s->recipients;
     if (rc)
         say(s, refusal(rc, "501 5.1.7 Bad syntax of the sender's address"));
-    else if (!s->envelope.smtputf8 && !smtp_address_is_ascii(s->envelope.reverse_path))
+    else if (!s->envelope.smtputf8 && !text_is_ascii(slice_str(s->envelope.reverse_path)))
         say(s, NEEDS_UTF8);
     else if (too_long(s, s->envelope.size))
         say(s, TOO_LONG);
@@ -134,7 +136,7 @@ static void on_rcpt(struct smtp_server *s, struct slice text)
 
     if (rc) {
         say(s, refusal(rc, "501 5.1.3 Bad syntax of the recipient's address"));
-    } else if (!s->envelope.smtputf8 && !smtp_address_is_ascii(recipient.address)) {
+    } else if (!s->envelope.smtputf8 && !text_is_ascii(slice_str(recipient.address))) {
         say(s, NEEDS_UTF8);
     } else if (s->envelope.recipient_count == (s->lmtp ? s->max_recipients : 1)) {
         say(s, "452 4.5.3 Too many recipients for one transaction");
@@ -214,8 +216,8 @@ static bool read_command(struct smtp_server *s)
                                     : "421 4.5.2 Lines must end with <CR><LF>");
         return true;
     }
-    verb = wire_until(&line, ' ');
-    while (c->verb && !slice_eq_nocase(verb, slice_str(c->verb)))
+    verb = slice_take_until(&line, ' ');
+    while (c->verb && !scan_is(verb, c->verb))
         c++;
     /* Refused recipients do not count, or they would hold up the good ones for ever. */
     if (!c->verb && ++s->errors > LIMIT_SMTP_ERRORS)

@@ -5,16 +5,6 @@
 #include "base/error.h"
 #include "base/limits.h"
 
-bool wire_skip(struct slice *text, const char *prefix)
-{
-    struct slice wanted = slice_str(prefix);
-
-    if (!slice_eq_nocase(slice_sub(*text, 0, wanted.len), wanted))
-        return false;
-    *text = slice_from(*text, wanted.len);
-    return true;
-}
-
 bool wire_number(struct slice *text, size_t max_digits, uint64_t *number)
 {
     uint64_t value = 0;
@@ -27,15 +17,6 @@ bool wire_number(struct slice *text, size_t max_digits, uint64_t *number)
     *number = value;
     *text = slice_from(*text, n);
     return true;
-}
-
-struct slice wire_until(struct slice *text, char separator)
-{
-    const uint8_t *found = text->len ? memchr(text->p, separator, text->len) : NULL;
-    struct slice before = slice_sub(*text, 0, found ? (size_t)(found - text->p) : text->len);
-
-    *text = slice_from(*text, before.len + 1);
-    return before;
 }
 
 static struct slice unread(const struct wire_input *in)
@@ -54,7 +35,7 @@ void wire_feed(struct wire_input *in, struct slice octets)
 int wire_line(struct wire_input *in, struct slice *line)
 {
     struct slice rest = unread(in);
-    struct slice text = wire_until(&rest, '\n');
+    struct slice text = slice_take_until(&rest, '\n');
 
     if (text.len >= LIMIT_SMTP_LINE)
         return X4_ELIMIT;

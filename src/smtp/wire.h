@@ -14,11 +14,9 @@ static inline char wire_printable(uint8_t c)
     return (char)(c < ' ' || c > '~' ? '?' : c);
 }
 
-/* These take something from the start of *text, and leave it as it is if they return false. */
-bool wire_skip(struct slice *text, const char *prefix); /* in any case */
+/* Takes a decimal number off the start of *text. If there is none, or it has too many digits, this
+ * returns false and leaves *text as it is. */
 bool wire_number(struct slice *text, size_t max_digits, uint64_t *number);
-/* What stands before the separator, which is taken too; without one, everything. */
-struct slice wire_until(struct slice *text, char separator);
 
 /* What has been received. Slices of it are valid until it is fed again. */
 struct wire_input {

@@ -4,6 +4,7 @@
 #include "mime/html.h"
 #include "mime/read/lines.h"
 #include "mime/read/reader.h"
+#include "mime/write.h"
 
 enum {
     BLOCK = 32 * 1024,
@@ -14,7 +15,7 @@ enum {
 struct body {
     struct mime_reader *reader;
     struct ipm_source encoded;
-    GMimeContentEncoding encoding;
+    enum mime_encoding encoding;
     bool is_text;
     bool of_text;             /* it is a text, or the octets of one */
     bool with_footer;         /* clear text behind its base64 is part of it */
@@ -30,8 +31,8 @@ struct mime_decoder {
     struct buf block;  /* of a text: UTF-8, with the line ends that it came with */
     struct buf window; /* what was decoded last */
     uint64_t window_at;
-    bool after_cr;
-    bool within_line; /* that is where the encoded text ends so far */
+    struct mime_lines lines; /* turns every kind of line end into CR LF */
+    bool within_line;        /* that is where the encoded text ends so far */
 };
 
 struct ipm_source mime_reader_run(struct mime_reader *r, const struct ipm_source *source,
@@ -71,24 +72,6 @@ static void restart(const struct body *body)
     buf_init(&d->window, WINDOW_MAX);
 }
 
-/* Every kind of line end becomes CR LF, and NULs go. */
-static void put_text(struct mime_decoder *d, struct slice text)
-{
-    while (text.len) {
-        size_t len = 0;
-
-        while (len < text.len && text.p[len] && text.p[len] != '\r' && text.p[len] != '\n')
-            len++;
-        if (len)
-            buf_append(&d->window, text.p, len);
-        else if (text.p[0] == '\r' || (text.p[0] == '\n' && !d->after_cr))
-            buf_text(&d->window, "\r\n");
-        if (text.p[0])
-            d->after_cr = text.p[0] == '\r';
-        text = slice_from(text, MAX(len, 1));
-    }
-}
-
 static bool finished(const struct mime_decoder *d)
 {
     return d->taken == d->body->encoded.len;
@@ -101,9 +84,9 @@ static struct slice undo_encoding(struct mime_decoder *d, uint8_t *in, size_t go
 
     if (d->base64.has_ended)
         len = d->body->with_footer || !d->base64.has_begun ? got : 0;
-    else if (d->body->encoding == GMIME_CONTENT_ENCODING_BASE64)
+    else if (d->body->encoding == MIME_BASE64)
         len = mime_undo_base64(&d->base64, in, &got, more);
-    else if (d->body->encoding == GMIME_CONTENT_ENCODING_QUOTEDPRINTABLE)
+    else if (d->body->encoding == MIME_QUOTED_PRINTABLE)
         len = mime_undo_quoted(in, &got, more);
     d->taken += got;
     if (d->base64.has_ended && d->base64.has_begun && !d->footer)
@@ -133,7 +116,7 @@ static int decode_block(struct mime_decoder *d)
         if (octets.len)
             d->within_line = !is_clear && octets.p[octets.len - 1] != '\n';
         text_decoder_feed(&d->text, octets, !finished(d), &d->block);
-        put_text(d, buf_view(&d->block));
+        mime_lines_add(&d->lines, buf_view(&d->block), &d->window);
     } else {
         buf_slice(&d->window, octets);
     }
@@ -239,36 +222,29 @@ const struct mime_entity *mime_reader_afterword(struct mime_reader *r, struct ip
     if (!text)
         return NULL;
     *text = (struct mime_entity){.type = {"text/plain"}, .disposition = {""}, .encoded = octets};
-    mime_reader_body(r, GMIME_CONTENT_ENCODING_DEFAULT, text);
+    mime_reader_body(r, MIME_UNENCODED, text);
     return text;
 }
 
-/* A footer goes on where a plain text ends. It would spoil a file, and is no HTML. */
-static bool takes_footer(const struct mime_entity *leaf)
-{
-    return mime_is(leaf, "text/plain") && !mime_file_name(leaf) &&
-           strcmp(leaf->disposition.value, "attachment") != 0;
-}
-
-void mime_reader_body(struct mime_reader *r, GMimeContentEncoding encoding,
-                      struct mime_entity *leaf)
+void mime_reader_body(struct mime_reader *r, enum mime_encoding encoding, struct mime_entity *leaf)
 {
     struct body body = {.reader = r,
                         .encoded = leaf->encoded,
                         .encoding = encoding,
                         .of_text = mime_is(leaf, "text/*")};
+    /* A footer goes on where a plain text ends. It would spoil a file, and is no HTML. */
+    const bool takes_footer = mime_is_inline(leaf, "text/plain");
 
     leaf->body = leaf->encoded;
-    if (encoding == GMIME_CONTENT_ENCODING_BASE64 ||
-        encoding == GMIME_CONTENT_ENCODING_QUOTEDPRINTABLE)
+    if (encoding == MIME_BASE64 || encoding == MIME_QUOTED_PRINTABLE)
         measure(body, &leaf->body, NULL);
-    if (!r->error && encoding == GMIME_CONTENT_ENCODING_BASE64 && r->decoder->footer)
-        *(takes_footer(leaf) ? &leaf->footer : &leaf->epilogue) = mime_reader_afterword(
+    if (!r->error && encoding == MIME_BASE64 && r->decoder->footer)
+        *(takes_footer ? &leaf->footer : &leaf->epilogue) = mime_reader_afterword(
             r, mime_reader_run(r, &leaf->encoded, r->decoder->footer, leaf->encoded.len), NULL);
     if (!mime_is(leaf, "text/*|message/*"))
         return;
     body.is_text = true;
-    body.with_footer = takes_footer(leaf);
+    body.with_footer = takes_footer;
     body.text = text_decoder_for_label(label_of(r, leaf), r->fallback);
     measure(body, &leaf->text, &leaf->reading);
 }

@@ -8,7 +8,7 @@ static bool is_delimiter(const struct mime_lines_in *l, const struct mime_enclos
 {
     struct slice line = slice_make(l->text, l->len);
 
-    if (!slice_eq(slice_sub(line, 0, 2), SLICE_LIT("--")))
+    if (!slice_has_prefix(line, "--"))
         return false;
     while (g_ascii_isspace(line.p[line.len - 1]))
         line.len--;

@@ -102,10 +102,8 @@ static const char *set_of_text(GMimeObject *object)
 {
     const char *label;
 
-    for (unsigned depth = 0; GMIME_IS_MULTIPART(object) && depth < LIMIT_MIME_DEPTH; depth++) {
-        if (g_mime_multipart_get_count((GMimeMultipart *)object) > 0)
-            object = g_mime_multipart_get_part((GMimeMultipart *)object, 0);
-    }
+    for (unsigned depth = 0; mime_has_parts(object) && depth < LIMIT_MIME_DEPTH; depth++)
+        object = g_mime_multipart_get_part((GMimeMultipart *)object, 0);
     label = object ? g_mime_object_get_content_type_parameter(object, "charset") : NULL;
     return text_label_can_fall_back(label) ? text_label_name(label) : NULL;
 }

@@ -2,7 +2,7 @@
 /* Content-Type, Content-Disposition and Content-Transfer-Encoding (RFC 2045, 2183, 2231), also as
  * programs get them wrong. GMime ends at the first fault, and a file would lose its name or stay
  * encoded. Where something is said twice the first counts, as in mail programs. */
-#include "base/ascii.h"
+#include "base/scan.h"
 #include "mime/read/reader.h"
 #include "mime/read/syntax.h"
 
@@ -143,8 +143,7 @@ static const struct section *next_section(const GArray *sections, const char *na
 /* Cuts charset'language' off the text, and returns the first, to be freed; NULL: it has none. */
 static char *take_charset(const char **text)
 {
-    static const char letters[] =
-        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.:";
+    static const char letters[] = SCAN_ALNUM "-_.:";
     const char *charset = *text, *first = charset + strspn(charset, letters);
     const char *second = *first == '\'' ? first + 1 + strspn(first + 1, letters) : first;
 
@@ -160,11 +159,12 @@ static void unescape(GString *text)
     size_t len = 0;
 
     for (size_t i = 0; i < text->len; i++) {
-        const int high = text->str[i] == '%' ? ascii_hex_value((uint8_t)text->str[i + 1]) : -1;
-        const int low = high >= 0 ? ascii_hex_value((uint8_t)text->str[i + 2]) : -1;
+        const int octet = text->str[i] == '%'
+                              ? scan_hex_octet(slice_make(text->str + i + 1, text->len - i - 1))
+                              : -1;
 
-        text->str[len++] = low >= 0 ? (char)(high * 16 + low) : text->str[i];
-        i += low >= 0 ? 2 : 0;
+        text->str[len++] = octet >= 0 ? (char)octet : text->str[i];
+        i += octet >= 0 ? 2 : 0;
     }
     g_string_truncate(text, len);
 }
@@ -245,8 +245,7 @@ static const char *take_label(const char *at, GString *out)
     return at + (*at && strchr(":\"'", *at));
 }
 
-/* Further fields of that name add their parameters if they are about the same. */
-static struct mime_label read_label(struct mime_reader *r, const struct mime_entity *entity,
+struct mime_label mime_reader_label(struct mime_reader *r, const struct mime_entity *entity,
                                     const char *name, const char *wanted)
 {
     GArray *sections = g_array_new(FALSE, FALSE, sizeof(struct section));
@@ -283,18 +282,12 @@ static const char *whole_type(const struct mime_entity *entity)
     return "application/octet-stream";
 }
 
-struct mime_label mime_reader_first_type(struct mime_reader *r, const struct mime_entity *entity)
-{
-    return read_label(r, entity, "Content-Type", NULL);
-}
-
 void mime_reader_labels(struct mime_reader *r, GMimeObject *object, struct mime_entity *out)
 {
     const char *found = NULL;
 
     /* What GMime has found parts in stays that, whatever another Content-Type says. */
-    if (GMIME_IS_MESSAGE_PART(object) ||
-        (GMIME_IS_MULTIPART(object) && g_mime_multipart_get_count((GMimeMultipart *)object) > 0)) {
+    if (GMIME_IS_MESSAGE_PART(object) || mime_has_parts(object)) {
         char *type = g_mime_content_type_get_mime_type(g_mime_object_get_content_type(object));
 
         for (char *c = type; *c; c++)
@@ -302,9 +295,9 @@ void mime_reader_labels(struct mime_reader *r, GMimeObject *object, struct mime_
         found = mime_reader_text(r, type);
         g_free(type);
     }
-    out->type = read_label(r, out, "Content-Type", found);
+    out->type = mime_reader_label(r, out, "Content-Type", found);
     out->type.value = whole_type(out);
-    out->disposition = read_label(r, out, "Content-Disposition", NULL);
+    out->disposition = mime_reader_label(r, out, "Content-Disposition", NULL);
     if (!*out->disposition.value && mime_label_parameter(&out->disposition, "filename"))
         out->disposition.value = "attachment";
 }

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mime/read/lines.h"
 
-#include "base/error.h"
-
 static bool refill(struct mime_lines_in *l)
 {
     const uint64_t left = l->source->len - l->at;

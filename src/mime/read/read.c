@@ -40,15 +40,22 @@ bool mime_reader_load(struct mime_reader *r, struct ipm_source *source, struct s
     return !r->error;
 }
 
+struct mime_label mime_reader_made_label(struct mime_reader *r, const char *value, const char *name,
+                                         const char *parameter)
+{
+    struct mime_attribute *item = reader_alloc(r, 1, sizeof(*item));
+
+    if (item)
+        *item = (struct mime_attribute){name, parameter};
+    return (struct mime_label){value, item, item && parameter ? 1 : 0};
+}
+
 struct mime_entity mime_reader_file(struct mime_reader *r, const char *name, struct ipm_source body)
 {
-    struct mime_attribute *parameter = reader_alloc(r, 1, sizeof(*parameter));
-
-    if (parameter)
-        *parameter = (struct mime_attribute){"name", name};
-    return (struct mime_entity){.type = {"application/octet-stream", parameter, parameter ? 1 : 0},
-                                .disposition = {"attachment"},
-                                .body = body};
+    return (struct mime_entity){
+        .type = mime_reader_made_label(r, "application/octet-stream", "name", name),
+        .disposition = {"attachment"},
+        .body = body};
 }
 
 static struct mime_entity *add_parts(struct mime_reader *r, size_t count,
@@ -68,22 +75,17 @@ static struct mime_entity *add_parts(struct mime_reader *r, size_t count,
  * gets the one that macOS gives it on foreign disks, so that the file is not mistaken for it. */
 static void name_apple_double(struct mime_reader *r, struct mime_entity parts[2])
 {
-    const char *name = mime_file_name(&parts[1]);
-    const char *names[2];
+    const char *own = mime_file_name(&parts[1]), *name = own ? own : mime_file_name(&parts[0]);
+    const char *hidden;
 
-    names[1] = name ? name : mime_file_name(&parts[0]);
-    if (!names[1] || !mime_is(&parts[0], "application/applefile"))
+    if (!name || !mime_is(&parts[0], "application/applefile"))
         return;
-    names[1] += !name && *names[1] == '%';
-    names[0] = arena_printf(&r->arena, "._%s", names[1]);
-    for (size_t i = 0; names[0] && i < 2; i++) {
-        struct mime_attribute *parameter = reader_alloc(r, 1, sizeof(*parameter));
-
-        if (!parameter || (i == 1 && name))
-            return;
-        *parameter = (struct mime_attribute){"filename", names[i]};
-        parts[i].disposition = (struct mime_label){"attachment", parameter, 1};
-    }
+    name += !own && *name == '%';
+    hidden = arena_printf(&r->arena, "._%s", name);
+    if (hidden)
+        parts[0].disposition = mime_reader_made_label(r, "attachment", "filename", hidden);
+    if (hidden && !own)
+        parts[1].disposition = mime_reader_made_label(r, "attachment", "filename", name);
 }
 
 static struct ipm_source extent_of(struct mime_reader *r, GMimeObject *object,
@@ -96,7 +98,7 @@ static struct ipm_source extent_of(struct mime_reader *r, GMimeObject *object,
                               within);
 }
 
-static bool has_parts(GMimeObject *object)
+bool mime_has_parts(GMimeObject *object)
 {
     return GMIME_IS_MULTIPART(object) && g_mime_multipart_get_count((GMimeMultipart *)object) > 0;
 }
@@ -116,7 +118,7 @@ static bool read_preamble(struct mime_reader *r, GMimeObject *object,
 
     if (!first || !mime_find_next(multipart, "Content-Type", first))
         return false;
-    *out = (struct mime_entity){.type = mime_reader_first_type(r, multipart),
+    *out = (struct mime_entity){.type = mime_reader_label(r, multipart, "Content-Type", NULL),
                                 .disposition = {""},
                                 .fields = mime_find(multipart, "Content-Transfer-Encoding")};
     if (r->error || !mime_is(out, "text/*"))
@@ -260,7 +262,7 @@ static void reopen(struct mime_reader *r, bool is_decoded, const struct mime_enc
     r->source = relabelled(r, leaf, &body);
     if (passes_guard(r, &r->source))
         object = parse(r);
-    if (has_parts(object))
+    if (mime_has_parts(object))
         read_multipart(r, object, &alone, leaf);
     else if (GMIME_IS_MESSAGE_PART(object))
         read_enclosed(r, (GMimeMessagePart *)object, &alone, leaf);
@@ -307,11 +309,7 @@ static void decode_leaf(struct mime_reader *r, enum mime_encoding encoding,
 
     if (!r->error && (encoding == MIME_UUENCODE || encoding == MIME_YENC))
         leaf->encoded = mime_reader_unlined(r, &as_it_came, encoding);
-    mime_reader_body(r,
-                     encoding == MIME_BASE64             ? GMIME_CONTENT_ENCODING_BASE64
-                     : encoding == MIME_QUOTED_PRINTABLE ? GMIME_CONTENT_ENCODING_QUOTEDPRINTABLE
-                                                         : GMIME_CONTENT_ENCODING_DEFAULT,
-                     leaf);
+    mime_reader_body(r, encoding, leaf);
     leaf->encoded = as_it_came;
 }
 
@@ -367,8 +365,7 @@ static void read_leaf(struct mime_reader *r, const struct mime_enclosure *within
         mime_reader_groups(r, out);
     else if (mime_is(out, "message/rfc822|message/global"))
         open_message(r, within, out);
-    else if (mime_is(out, "text/plain") && !mime_file_name(out) &&
-             strcmp(out->disposition.value, "attachment") != 0)
+    else if (mime_is_inline(out, "text/plain"))
         mime_reader_embedded(r, out);
     else if (mime_is(out, "application/pkcs7-mime|application/x-pkcs7-mime"))
         open_signed(r, within, out);
@@ -398,7 +395,7 @@ static void read_entity(struct mime_reader *r, GMimeObject *object,
     if (outer)
         object = g_mime_message_get_mime_part((GMimeMessage *)outer);
     mime_reader_fields(r, outer, object, out);
-    if (has_parts(object)) {
+    if (mime_has_parts(object)) {
         read_multipart(r, object, within, out);
     } else if (GMIME_IS_MESSAGE_PART(object)) {
         read_enclosed(r, (GMimeMessagePart *)object, within, out);

@@ -72,13 +72,20 @@ void mime_reader_mailboxes(struct mime_reader *r, struct mime_header_field *fiel
 
 /* label.c. Type and disposition, from the fields; object may be NULL. */
 void mime_reader_labels(struct mime_reader *r, GMimeObject *object, struct mime_entity *out);
-/* What the first Content-Type says. */
-struct mime_label mime_reader_first_type(struct mime_reader *r, const struct mime_entity *entity);
+/* Reads the fields of that name as a label. Its value is wanted, or if that is NULL, that of the
+ * first field. Further fields add their parameters if they have the same value. */
+struct mime_label mime_reader_label(struct mime_reader *r, const struct mime_entity *entity,
+                                    const char *name, const char *wanted);
 enum mime_encoding { MIME_UNENCODED, MIME_BASE64, MIME_QUOTED_PRINTABLE, MIME_UUENCODE, MIME_YENC };
 enum mime_encoding mime_encoding_of(const struct mime_entity *entity);
 
 /* read.c. Makes the source one of a copy in the arena. false: the message has had its share. */
 bool mime_reader_load(struct mime_reader *r, struct ipm_source *source, struct slice *octets);
+/* Is it a multipart in which GMime has found parts? */
+bool mime_has_parts(GMimeObject *object);
+/* A label that was not in the mail. It has one parameter, or none if parameter is NULL. */
+struct mime_label mime_reader_made_label(struct mime_reader *r, const char *value, const char *name,
+                                         const char *parameter);
 /* An attachment that was packed in a leaf. */
 struct mime_entity mime_reader_file(struct mime_reader *r, const char *name,
                                     struct ipm_source body);
@@ -91,8 +98,7 @@ void mime_reader_embedded(struct mime_reader *r, struct mime_entity *leaf);
 /* body.c. A run of a source, which it borrows; then body and text of a leaf, from its encoded. */
 struct ipm_source mime_reader_run(struct mime_reader *r, const struct ipm_source *source,
                                   uint64_t from, uint64_t to);
-void mime_reader_body(struct mime_reader *r, GMimeContentEncoding encoding,
-                      struct mime_entity *leaf);
+void mime_reader_body(struct mime_reader *r, enum mime_encoding encoding, struct mime_entity *leaf);
 /* An epilogue or a footer, as a plain text; NULL: it has no words. boundary: of the multipart that
  * it follows, or NULL. */
 const struct mime_entity *mime_reader_afterword(struct mime_reader *r, struct ipm_source octets,

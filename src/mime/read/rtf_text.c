@@ -3,6 +3,7 @@
  * what is struck out are written as in mime/html.h. The document itself stays a file. */
 #include "base/ascii.h"
 #include "base/cursor.h"
+#include "base/scan.h"
 #include "mime/read/reader.h"
 #include "text/ascii_text.h"
 #include "text/utf8.h"
@@ -170,10 +171,9 @@ static void take_control(struct rtf *d)
     long number = NO_NUMBER;
 
     if (*name == '\'') {
-        const int high = ascii_hex_value((uint8_t)cursor_u8(&d->in));
-        const int low = ascii_hex_value((uint8_t)cursor_u8(&d->in));
+        const int octet = scan_hex_octet(cursor_take(&d->in, MIN(cursor_left(&d->in), 2)));
 
-        put_octet(d, high >= 0 && low >= 0 ? (unsigned)(high * 16 + low) : '?');
+        put_octet(d, octet >= 0 ? (unsigned)octet : '?');
         return;
     }
     if (strchr("\\{}", *name)) {

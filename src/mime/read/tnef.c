@@ -226,14 +226,14 @@ static const char *charset_of(struct tnef *t, struct property_value p)
 static void add_letter(struct tnef *t, const char *type, const char *charset,
                        struct ipm_source octets)
 {
-    struct mime_attribute *label = reader_alloc(t->reader, 1, sizeof(*label));
-    struct mime_entity letter = {
-        .type = {type, label, charset ? 1 : 0}, .disposition = {""}, .encoded = octets};
+    struct mime_entity letter = {.type =
+                                     mime_reader_made_label(t->reader, type, "charset", charset),
+                                 .disposition = {""},
+                                 .encoded = octets};
 
-    if (!label)
+    if (t->reader->error)
         return;
-    *label = (struct mime_attribute){"charset", charset};
-    mime_reader_body(t->reader, GMIME_CONTENT_ENCODING_DEFAULT, &letter);
+    mime_reader_body(t->reader, MIME_UNENCODED, &letter);
     g_array_append_val(t->files, letter);
 }
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Undoing base64 and quoted-printable (RFC 2045 6.7, 6.8). GMime's decoders lose data without a
  * word: all that follows the first padding, and a last group that has none. */
-#include "base/ascii.h"
+#include "base/scan.h"
 #include "mime/read/reader.h"
 #include "text/ascii_text.h"
 #include "text/utf8.h"
@@ -107,10 +107,8 @@ size_t mime_undo_base64(struct mime_base64 *s, uint8_t *octets, size_t *len, boo
 /* Of the text behind an equals sign; 0: it is no soft line break. Transport may add blanks. */
 static size_t soft_break_len(struct slice rest)
 {
-    size_t len = 0;
+    const size_t len = scan_span(rest, " \t\r");
 
-    while (len < rest.len && (rest.p[len] == ' ' || rest.p[len] == '\t' || rest.p[len] == '\r'))
-        len++;
     return len < rest.len && rest.p[len] == '\n' ? len + 1 : 0;
 }
 
@@ -124,9 +122,8 @@ size_t mime_undo_quoted(uint8_t *octets, size_t *len, bool more)
         const struct slice rest =
             slice_make(octets + taken, c == '=' ? MIN(*len - taken, MIME_TRANSFER_AHEAD) : 0);
 
-        if (rest.len >= 2 && ascii_hex_value(rest.p[0]) >= 0 && ascii_hex_value(rest.p[1]) >= 0) {
-            octets[made++] =
-                (uint8_t)(ascii_hex_value(rest.p[0]) * 16 + ascii_hex_value(rest.p[1]));
+        if (scan_hex_octet(rest) >= 0) {
+            octets[made++] = (uint8_t)scan_hex_octet(rest);
             taken += 2;
         } else if (c == '=' && (rest.len == 0 || soft_break_len(rest))) {
             taken += soft_break_len(rest);

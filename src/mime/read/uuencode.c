@@ -5,6 +5,7 @@
  *
  * Each line can be decoded alone. So a file is read from the nearest of some marks, and shares no
  * state with the decoder of the body that it stands in. */
+#include "base/scan.h"
 #include "mime/read/lines.h"
 #include "mime/read/reader.h"
 
@@ -247,15 +248,12 @@ static bool add_rest(struct mime_reader *r, const struct mime_entity *leaf,
 {
     struct mime_entity text = {.type = leaf->type, .disposition = leaf->disposition};
     struct slice octets;
-    size_t blanks = 0;
 
     reader_fail(r, ipm_pieces_source(rest, &text.encoded));
     if (!mime_reader_load(r, &text.encoded, &octets))
         return false;
-    while (blanks < octets.len && g_ascii_isspace(octets.p[blanks]))
-        blanks++;
-    mime_reader_body(r, GMIME_CONTENT_ENCODING_DEFAULT, &text);
-    if (blanks < octets.len)
+    mime_reader_body(r, MIME_UNENCODED, &text);
+    if (!scan_has_only(octets, " \t\n\f\r"))
         g_array_prepend_val(packed, text);
     return true;
 }

@@ -98,11 +98,7 @@ static void put_raw(struct mime_reader *r, struct slice raw, GString *out)
 
         for (; len < raw.len && !strchr(signs, raw.p[len]); len++)
             needed |= needs_encoding(raw.p[len]);
-        inner = slice_sub(raw, 0, len);
-        while (inner.len && inner.p[0] == ' ')
-            inner = slice_from(inner, 1);
-        while (inner.len && inner.p[inner.len - 1] == ' ')
-            inner.len--;
+        inner = slice_trim(slice_sub(raw, 0, len), " ");
         if (needed) {
             g_string_append_len(out, (const char *)raw.p, inner.p - raw.p);
             put_as_words(r, inner, out);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* How an address of one world is written inside one of the other. */
 #include "base/ascii.h"
+#include "base/scan.h"
 #include "mixer/address/internal.h"
 
 /* ---- attributes as a local part (RFC 2156 4.1) ----------------------------------------------- */
@@ -22,7 +23,7 @@ int address_read_local(struct slice local, struct arena *arena, struct or_attrib
     if (!may_be_encoded(local))
         return X4_ENOTFOUND;
     /* With "=" it is never taken for a name: a mistyped label would become somebody's surname. */
-    if (address_has_any(local, "=")) {
+    if (scan_has_any(local, "=")) {
         error = or_attributes_parse(local, OR_PARSE_STD, arena, out, NULL);
     } else if (or_text_is_printable(local)) {
         const char *name = arena_printf(arena, "PN=%.*s", SLICE_ARG(local));
@@ -109,8 +110,7 @@ int address_print_std(const struct or_address *x400, bool with_blank_admd, struc
 
 bool address_is_imcea(struct slice local)
 {
-    return slice_eq_nocase(slice_sub(local, 0, 5), SLICE_LIT("IMCEA")) &&
-           address_has_any(local, "-");
+    return slice_starts_with_nocase(local, SLICE_LIT("IMCEA")) && scan_has_any(local, "-");
 }
 
 int address_read_imcea(struct slice local, struct arena *arena, struct or_address *out)
@@ -121,19 +121,13 @@ int address_read_imcea(struct slice local, struct arena *arena, struct or_addres
 
     if (!text)
         return X4_ENOMEM;
-    if (!slice_eq_nocase(address_take(&local, '-'), SLICE_LIT("IMCEAX400")))
+    if (!scan_is(slice_take_until(&local, '-'), "IMCEAX400"))
         return X4_EDENIED;
     for (size_t i = 0; i < local.len; i++) {
-        const int high =
-            local.p[i] == '+' && i + 2 < local.len ? ascii_hex_value(local.p[i + 1]) : -1;
-        const int low = high < 0 ? -1 : ascii_hex_value(local.p[i + 2]);
+        const int octet = local.p[i] == '+' ? scan_hex_octet(slice_from(local, i + 1)) : -1;
 
-        if (low < 0) {
-            text[len++] = local.p[i] == '_' ? '/' : local.p[i];
-        } else {
-            text[len++] = (uint8_t)(high * 16 + low);
-            i += 2;
-        }
+        text[len++] = octet >= 0 ? (uint8_t)octet : local.p[i] == '_' ? '/' : local.p[i];
+        i += octet >= 0 ? 2 : 0;
     }
     error = or_address_check(slice_make(text, len), arena, out, NULL);
     return error && error != X4_ENOMEM ? X4_ENOTFOUND : error;
@@ -147,7 +141,7 @@ enum { DDAS = sizeof(dda_types) / sizeof(dda_types[0]) };
 static const struct or_attribute *find_dda(const struct or_attributes *in, const char *type)
 {
     for (size_t i = 0; i < in->count; i++)
-        if (slice_eq_nocase(text_trim(in->items[i].type), slice_str(type)))
+        if (scan_is(text_trim(in->items[i].type), type))
             return &in->items[i];
     return NULL;
 }
@@ -180,7 +174,7 @@ int address_read_dda(const struct or_attributes *attributes, struct arena *arena
     error = address_keep(&joined, arena, &text);
     if (!error)
         error = or_printable_to_ascii(text, arena, &text);
-    if (!error && !address_has_any(text, "@")) /* Exchange escaped some twice (KB 254725) */
+    if (!error && !scan_has_any(text, "@")) /* Exchange escaped some twice (KB 254725) */
         error = or_printable_to_ascii(text, arena, &text);
     if (!error)
         error = address_mailbox_parse(text_trim(text), arena, out);

@@ -1,28 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mixer/address/mailbox.h"
 
-#include "base/ascii.h"
 #include "base/limits.h"
+#include "base/scan.h"
 #include "oraddr/attr.h"
 #include "oraddr/charset.h"
 #include "text/punycode.h"
-
-struct slice address_take(struct slice *text, char separator)
-{
-    const uint8_t *at = text->len ? memchr(text->p, separator, text->len) : NULL;
-    const struct slice first = slice_sub(*text, 0, at ? (size_t)(at - text->p) : text->len);
-
-    *text = slice_from(*text, first.len + 1);
-    return first;
-}
-
-bool address_has_any(struct slice text, const char *characters)
-{
-    for (; text.len && *characters; characters++)
-        if (memchr(text.p, *characters, text.len))
-            return true;
-    return false;
-}
 
 int address_keep(struct buf *text, struct arena *arena, struct slice *out)
 {
@@ -33,25 +16,12 @@ int address_keep(struct buf *text, struct arena *arena, struct slice *out)
     return copy ? X4_OK : X4_ENOMEM;
 }
 
-static bool is_alphanumeric_or(uint8_t c, const char *others)
-{
-    return ascii_is_alpha(c) || ascii_is_digit(c) || (c && strchr(others, c));
-}
-
-static bool is_word(struct slice text, const char *others)
-{
-    for (size_t i = 0; i < text.len; i++)
-        if (!is_alphanumeric_or(text.p[i], others))
-            return false;
-    return text.len > 0;
-}
-
 /* ---- domains --------------------------------------------------------------------------------- */
 
 bool address_is_label(struct slice text)
 {
-    return is_word(text, "-") && text.len <= MAILBOX_LABEL_MAX && text.p[0] != '-' &&
-           text.p[text.len - 1] != '-';
+    return text.len && scan_has_only(text, SCAN_ALNUM "-") && text.len <= MAILBOX_LABEL_MAX &&
+           text.p[0] != '-' && text.p[text.len - 1] != '-';
 }
 
 /* U-labels are in their normal form by definition (RFC 5890 2.3.2.1); capitals are forgiven, and
@@ -73,7 +43,8 @@ static int put_label(struct slice label, struct arena *arena, struct buf *out)
     if (out->error)
         return X4_ENOMEM;
     label = slice_from(buf_view(out), start);
-    return is_word(label, "-_") && label.len <= MAILBOX_LABEL_MAX && out->len <= MAILBOX_DOMAIN_MAX
+    return label.len && scan_has_only(label, SCAN_ALNUM "-_") && label.len <= MAILBOX_LABEL_MAX &&
+                   out->len <= MAILBOX_DOMAIN_MAX
                ? X4_OK
                : X4_ESYNTAX;
 }
@@ -88,7 +59,7 @@ int address_domain_parse(struct slice text, struct arena *arena, struct slice *o
     buf_init(&name, 2 * LIMIT_ORADDR_TEXT);
     while (!error && text.len) {
         buf_text(&name, name.len ? "." : "");
-        error = put_label(address_take(&text, '.'), arena, &name);
+        error = put_label(slice_take_until(&text, '.'), arena, &name);
     }
     if (!error)
         error = address_keep(&name, arena, out);
@@ -99,14 +70,15 @@ int address_domain_parse(struct slice text, struct arena *arena, struct slice *o
 static bool is_literal(struct slice text)
 {
     return text.len > 2 && text.len <= MAILBOX_DOMAIN_MAX && text.p[0] == '[' &&
-           text.p[text.len - 1] == ']' && is_word(slice_sub(text, 1, text.len - 2), ".:-");
+           text.p[text.len - 1] == ']' &&
+           scan_has_only(slice_sub(text, 1, text.len - 2), SCAN_ALNUM ".:-");
 }
 
 /* ---- local parts ----------------------------------------------------------------------------- */
 
 static bool is_atext(uint8_t c)
 {
-    return c >= 0x80 || is_alphanumeric_or(c, "!#$%&'*+-/=?^_`{|}~");
+    return c >= 0x80 || (c && strchr(SCAN_ALNUM "!#$%&'*+-/=?^_`{|}~", c));
 }
 
 static bool needs_quotes(struct slice text)
@@ -160,7 +132,7 @@ int address_mailbox_parse(struct slice text, struct arena *arena, struct address
     if (!text.len || text.len > LIMIT_ORADDR_TEXT || !or_text_valid(text))
         return X4_ESYNTAX;
     if (text.p[0] == '@')
-        address_take(&text, ':');
+        slice_take_until(&text, ':');
     error = take_local(&text, arena, &out->local);
     out->domain = text;
     return error || is_literal(text) ? error : address_domain_parse(text, arena, &out->domain);

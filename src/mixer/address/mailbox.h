@@ -26,8 +26,5 @@ int address_domain_parse(struct slice text, struct arena *arena, struct slice *o
 /* Letters, digits and inner hyphens: domain-syntax of RFC 2156 4.2. */
 bool address_is_label(struct slice text);
 
-/* Takes what is in front of the first separator off *text, and the separator. */
-struct slice address_take(struct slice *text, char separator);
-bool address_has_any(struct slice text, const char *characters);
 /* Copies a buffer into the arena, with a NUL behind it, and frees it. */
 int address_keep(struct buf *text, struct arena *arena, struct slice *out);

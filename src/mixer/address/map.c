@@ -35,7 +35,7 @@ const struct address_row *address_find_domain(const struct address_map *map, uns
 {
     const struct address_row *row = NULL;
 
-    for (; !row && domain.len; address_take(&domain, '.'))
+    for (; !row && domain.len; slice_take_until(&domain, '.'))
         row = address_find(map, table, domain);
     return row;
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mixer/address/message_id.h"
 
-#include "base/ascii.h"
+#include "base/scan.h"
 #include "mixer/address/address.h"
 #include "oraddr/charset.h"
 
@@ -9,28 +9,14 @@
 
 enum { ID_MAX = 975 }; /* behind "Original-Message-ID: " it fills a line */
 
-static bool all_are(struct slice text, bool (*is)(uint8_t))
-{
-    for (size_t i = 0; i < text.len; i++) {
-        if (!is(text.p[i]))
-            return false;
-    }
-    return true;
-}
-
-static bool is_id_character(uint8_t c)
-{
-    return c >= ' ' && c <= '~' && c != '<' && c != '>';
-}
-
 bool message_id_is_writable(struct slice id)
 {
-    return id.len > 0 && id.len <= ID_MAX && all_are(id, is_id_character);
+    return id.len > 0 && id.len <= ID_MAX && slice_is_visible(id) && !scan_has_any(id, "<>");
 }
 
 static bool is_local_identifier(struct slice text)
 {
-    return text.len <= MESSAGE_ID_LOCAL_MAX && all_are(text, ascii_is_printablestring);
+    return text.len <= MESSAGE_ID_LOCAL_MAX && or_text_is_printable(text);
 }
 
 struct slice message_id_without_brackets(struct slice id)
@@ -41,7 +27,7 @@ struct slice message_id_without_brackets(struct slice id)
 
 static bool ends_in_mhs(struct slice id)
 {
-    return id.len > 4 && slice_eq_nocase(slice_from(id, id.len - 4), SLICE_LIT("@MHS"));
+    return id.len > 4 && scan_is(slice_from(id, id.len - 4), "@MHS");
 }
 
 /* Wider than RFC 5322, as mail is. */
@@ -53,8 +39,7 @@ bool message_id_is_internet_born(struct slice id)
 
 bool message_id_is_hashed(struct slice local)
 {
-    return local.len == strlen(HASHED) + MESSAGE_ID_LONG_DIGEST &&
-           slice_eq(slice_sub(local, 0, strlen(HASHED)), SLICE_LIT(HASHED));
+    return local.len == strlen(HASHED) + MESSAGE_ID_LONG_DIGEST && slice_has_prefix(local, HASHED);
 }
 
 int message_id_to_local(struct slice id, struct arena *arena, struct slice *local)
@@ -100,15 +85,12 @@ int message_id_spell(struct slice local, const struct or_name *name, const char 
 bool message_id_split(struct slice id, struct slice *local, struct slice *user)
 {
     struct slice left = slice_sub(id, 0, id.len - 4);
-    size_t star = 0;
 
     if (!ends_in_mhs(id) || !message_id_is_writable(id))
         return false;
     if (left.len > 2 && left.p[0] == '"' && left.p[left.len - 1] == '"')
         left = slice_sub(left, 1, left.len - 2);
-    while (star < left.len && left.p[star] != '*')
-        star++;
-    *local = slice_sub(left, 0, star);
-    *user = slice_from(left, star + 1);
-    return star < left.len && is_local_identifier(*local);
+    *local = slice_take_until(&left, '*');
+    *user = left;
+    return slice_present(left) && is_local_identifier(*local);
 }

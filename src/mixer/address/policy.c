@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Who may send where, and the words for what was decided. */
+#include "base/scan.h"
 #include "mixer/address/internal.h"
 #include "route/route.h"
 
@@ -64,7 +65,7 @@ const char *address_rule_text(enum address_rule rule)
 /* The nearest domain at or above it that is named decides. */
 bool address_is_x400_domain(const struct address_map *map, struct slice domain)
 {
-    for (; domain.len; address_take(&domain, '.')) {
+    for (; domain.len; slice_take_until(&domain, '.')) {
         if (address_find(map, ADDRESS_LOCAL_DOMAINS, domain))
             return false;
         if (slice_eq_nocase(domain, map->domain) || address_find(map, ADDRESS_DOMAIN_TO_OR, domain))
@@ -120,7 +121,7 @@ static int check_local(const struct address_map *map, struct slice internet, str
     struct address_mailbox mailbox;
     int error = address_mailbox_parse(internet, arena, &mailbox);
 
-    *local = !error && !address_has_any(mailbox.local, "%!@") &&
+    *local = !error && !scan_has_any(mailbox.local, "%!@") &&
              address_find_domain(map, ADDRESS_LOCAL_DOMAINS, mailbox.domain) &&
              !address_is_x400_domain(map, mailbox.domain);
     return error == X4_ESYNTAX ? X4_OK : error;

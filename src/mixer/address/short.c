@@ -34,7 +34,7 @@ int address_digest(struct slice data, size_t len, char *out)
 bool address_is_short(struct slice local)
 {
     return local.len == PREFIX_LEN + DIGEST_LEN &&
-           slice_eq_nocase(slice_sub(local, 0, PREFIX_LEN), SLICE_LIT(PREFIX));
+           slice_starts_with_nocase(local, SLICE_LIT(PREFIX));
 }
 
 int address_read_short(const struct mixer_memory *memory, struct slice local, struct arena *arena,

@@ -3,6 +3,8 @@
  *
  *     acme.example.com#PRMD$Acme.ADMD$NetOne.C$XA#
  *     O$@.PRMD$Dots\.Org.ADMD$ .C$XA#dots.example.org# */
+#include "base/scan.h"
+#include "base/words.h"
 #include "mixer/address/internal.h"
 
 #include <stdio.h>
@@ -17,13 +19,9 @@ struct reader {
 
 enum address_table address_table_find(struct slice name)
 {
-    static const char *const names[] = {"domain-to-or", "or-to-domain", "domain-to-gateway",
-                                        "or-to-gateway"};
+    const int i = words_find("domain-to-or|or-to-domain|domain-to-gateway|or-to-gateway", name);
 
-    for (unsigned i = 0; i < sizeof(names) / sizeof(names[0]); i++)
-        if (slice_eq_nocase(name, slice_str(names[i])))
-            return (enum address_table)i;
-    return ADDRESS_TABLES;
+    return i < 0 ? ADDRESS_TABLES : (enum address_table)i;
 }
 
 /* As people write it; OUs without a number have the most significant last there too. */
@@ -51,10 +49,10 @@ static int refuse(struct reader *r, const char *text)
 
 static int read_mapping(struct reader *r, struct slice text)
 {
-    const struct slice first = address_take(&text, '#');
-    const bool closed = address_has_any(text, "#");
-    const struct slice second = address_take(&text, '#');
-    const bool prefix_first = address_has_any(first, "$");
+    const struct slice first = slice_take_until(&text, '#');
+    const bool closed = scan_has_any(text, "#");
+    const struct slice second = slice_take_until(&text, '#');
+    const bool prefix_first = scan_has_any(first, "$");
     struct address_line line = {.table = r->table, .name = r->name};
 
     if (line.table == ADDRESS_TABLES)
@@ -96,7 +94,7 @@ int address_tables_read(struct slice text, enum address_table table, address_lin
     buf_init(&r.why, LIMIT_EVENT_TEXT);
     for (size_t number = 1; !error && text.len; number++) {
         snprintf(r.name, sizeof(r.name), "line %zu", number);
-        error = read_line(&r, text_trim(address_take(&text, '\n')));
+        error = read_line(&r, text_trim(slice_take_until(&text, '\n')));
     }
     if (error && why)
         buf_printf(why, "%s: %.*s", r.name, SLICE_ARG(buf_view(&r.why)));

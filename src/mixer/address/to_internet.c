@@ -4,6 +4,7 @@
  * An address is only written if it reads back as the same O/R address. So a subdomain with a line
  * of its own, a name that an alias has taken, or one that looks like something else, never sends
  * the reply to a stranger: a plainer form is used, in the end a short address. */
+#include "base/scan.h"
 #include "mixer/address/internal.h"
 
 struct task {
@@ -99,7 +100,7 @@ static int try_depth(struct task *t, unsigned depth)
         buf_printf(&domain, "%.*s.", SLICE_ARG(t->prefix.level[i - 1]));
     buf_slice(&domain, line->internet);
     error = address_keep(&domain, t->base.arena, &mailbox->domain);
-    if (error || !address_has_any(mailbox->domain, ".")) /* 4.3.5 (3): it leads to no gateway */
+    if (error || !scan_has_any(mailbox->domain, ".")) /* 4.3.5 (3): it leads to no gateway */
         return error ? error : X4_ENOTFOUND;
     error = address_write_name(&left, t->base.arena, &mailbox->local);
     if (!error)

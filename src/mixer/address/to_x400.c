@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Internet addresses to O/R addresses (RFC 2156 4.3.4): the first rule that applies decides. */
+#include "base/scan.h"
 #include "mixer/address/internal.h"
 
 static int refuse(struct address_task *t, const struct address_refusal *refusal)
@@ -45,7 +46,7 @@ static int by_alias(struct address_task *t, struct or_address *out)
 
 static int by_null_sender(struct address_task *t, struct or_address *out)
 {
-    if (!at_gateway(t) || !slice_eq_nocase(t->mailbox.local, SLICE_LIT("Mailer-Daemon")))
+    if (!at_gateway(t) || !scan_is(t->mailbox.local, "Mailer-Daemon"))
         return X4_ENOTFOUND;
     *out = t->map->null_sender;
     return X4_OK;
@@ -54,7 +55,7 @@ static int by_null_sender(struct address_task *t, struct or_address *out)
 /* RFC 1648 3, RFC 5321 4.5.1 */
 static int by_postmaster(struct address_task *t, struct or_address *out)
 {
-    if (!t->map->postmaster.len || !slice_eq_nocase(t->mailbox.local, SLICE_LIT("postmaster")) ||
+    if (!t->map->postmaster.len || !scan_is(t->mailbox.local, "postmaster") ||
         !(at_gateway(t) || address_is_x400_domain(t->map, t->mailbox.domain)))
         return X4_ENOTFOUND;
     return or_address_parse(t->map->postmaster, t->arena, out, NULL);
@@ -164,7 +165,7 @@ static const struct address_refusal *why_no_recipient(const struct address_task 
 
     if (!at_our_domains(t))
         return &address_not_ours;
-    if (address_has_any(t->mailbox.local, "%!@") ||
+    if (scan_has_any(t->mailbox.local, "%!@") ||
         (!or_attributes_parse(t->mailbox.local, OR_PARSE_STD, t->arena, &left, NULL) &&
          address_has_dda(&left)))
         return &address_encapsulated;
@@ -213,7 +214,7 @@ static int map(struct address_task *t, struct slice internet)
         return X4_OK;
     }
     t->mailbox = (struct address_mailbox){internet, t->map->domain};
-    if (!slice_eq_nocase(internet, SLICE_LIT("postmaster"))) /* RFC 5321 4.1.1.3 */
+    if (!scan_is(internet, "postmaster")) /* RFC 5321 4.1.1.3 */
         error = address_mailbox_parse(internet, t->arena, &t->mailbox);
     if (!error)
         error = or_attribute_fold(OR_O, t->mailbox.domain, t->arena, &t->mailbox.domain);

@@ -28,8 +28,7 @@ struct reading {
 
 static int read_envids(struct reading *r)
 {
-    struct slice field = slice_str(mime_find_raw(r->notice->original, "Message-ID"));
-    const struct slice message_id = mime_next_id(&field);
+    const struct slice message_id = mime_find_id(r->notice->original, "Message-ID");
     struct buf decoded;
 
     r->envids[AS_GIVEN] = slice_str(mime_find_raw(r->notice->groups, "Original-Envelope-Id"));
@@ -211,7 +210,9 @@ int mixer_dsn_to_x400(const struct mixer *m, const struct mixer_notice *notice,
         .m = m,
         .notice = notice,
         .sender = notice->mail->envelope->recipients[0].address,
-        .findings = {.time_ms = mixer_mail_arrival(m, notice->mail->message).ms, .of_dsn = true},
+        .findings = {.sink = sink,
+                     .time_ms = mixer_mail_arrival(m, notice->mail->message).ms,
+                     .of_dsn = true},
     };
     int error = read_envids(&r);
 
@@ -223,7 +224,7 @@ int mixer_dsn_to_x400(const struct mixer *m, const struct mixer_notice *notice,
     if (!error)
         error = leave_out_latecomers(&r);
     if (!error && r.findings.count > 0)
-        error = mixer_report_findings(m, &r.findings, sink);
+        error = mixer_report_findings(m, &r.findings);
     if (error || r.untold > 0)
         return error;
     if (r.findings.reports > 0)

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A report becomes a delivery status notification (RFC 2156 5.3.8, RFC 3464). */
+#include "base/scan.h"
 #include "mime/write.h"
 #include "mixer/notice/codes.h"
 #include "mixer/notice/forwarded.h"
@@ -121,7 +122,7 @@ static void put_message(struct dsn *d)
         get_extension(l, &c->extensions, MTS_EXT_CONTENT_CORRELATOR, &correlator) &&
         correlator.which == MTS_CORRELATOR_IA5)
         text = correlator.value;
-    if (slice_eq(slice_sub(text, 0, strlen(ENVID_PREFIX)), SLICE_LIT(ENVID_PREFIX))) {
+    if (slice_has_prefix(text, ENVID_PREFIX)) {
         envid = slice_from(text, strlen(ENVID_PREFIX));
         text = SLICE_NONE;
     }
@@ -156,7 +157,7 @@ static struct smtp_recipient rcpt_of(struct dsn *d, const struct mts_reported_re
         return d->sent.recipients[r->number - 1];
     mapped.address = letter_address(&d->l, name, ADDRESS_HEADING);
     for (size_t i = 0; i < d->sent.recipient_count; i++) {
-        if (slice_eq_nocase(slice_str(d->sent.recipients[i].address), slice_str(mapped.address)))
+        if (scan_is(slice_str(d->sent.recipients[i].address), mapped.address))
             return d->sent.recipients[i];
     }
     return mapped;

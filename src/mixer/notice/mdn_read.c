@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A message disposition notification becomes an interpersonal notification (RFC 8098 8.2). */
 #include "base/limits.h"
+#include "base/words.h"
 #include "ipm/write/write.h"
 #include "mixer/addresses.h"
 #include "mixer/date.h"
@@ -11,16 +12,9 @@
 
 #include <strings.h>
 
-static const struct disposition {
-    const char *type;
-    enum ipm_notification_kind kind;
-    int non_receipt_reason;
-} dispositions[] = {
-    {"displayed", IPM_NOTIFY_RECEIPT},
-    {"processed", IPM_NOTIFY_RECEIPT},
-    {"deleted", IPM_NOTIFY_NON_RECEIPT, 0},
-    {"dispatched", IPM_NOTIFY_NON_RECEIPT, 1},
-};
+/* The types of disposition that X.420 can express. The first two are receipts. */
+#define DISPOSITIONS "displayed|processed|deleted|dispatched"
+enum disposition { UNKNOWN = -1, DISPLAYED, PROCESSED, DELETED, DISPATCHED };
 
 /* Of a field "type; value". */
 static const char *second_half(const struct mime_entity *fields, const char *name)
@@ -35,34 +29,25 @@ static const char *second_half(const struct mime_entity *fields, const char *nam
 static bool read_disposition(const struct mime_entity *fields, struct ipm_notification *out)
 {
     const char *rest = second_half(fields, "Disposition");
-    const struct slice type = slice_make(rest, strcspn(rest, " \t("));
+    const enum disposition type = words_find(DISPOSITIONS, slice_make(rest, strcspn(rest, " \t(")));
 
-    for (size_t i = 0; i < sizeof(dispositions) / sizeof(dispositions[0]); i++) {
-        if (slice_eq_nocase(type, slice_str(dispositions[i].type)) && !strchr(rest, '/')) {
-            out->kind = dispositions[i].kind;
-            out->non_receipt_reason = dispositions[i].non_receipt_reason;
-            out->automatic = strcasestr(mime_find_raw(fields, "Disposition"), "-automatically");
-            return true;
-        }
-    }
-    return false;
+    if (type == UNKNOWN || strchr(rest, '/'))
+        return false;
+    out->kind = type <= PROCESSED ? IPM_NOTIFY_RECEIPT : IPM_NOTIFY_NON_RECEIPT;
+    out->non_receipt_reason = type == DISPATCHED; /* 0 is discarded, 1 is auto-forwarded */
+    out->automatic = strcasestr(mime_find_raw(fields, "Disposition"), "-automatically");
+    return true;
 }
 
 /* Exchange names the message in the header only. */
 struct slice mixer_answered_id(const struct mixer_notice *notice)
 {
-    const char *const places[] = {
-        notice->group_count ? mime_find_raw(notice->groups, "Original-Message-ID") : NULL,
-        mime_find_raw(notice->original, "Message-ID"),
-        mime_find_raw(notice->mail->message, "In-Reply-To")};
-    struct slice id = SLICE_NONE;
+    struct slice id =
+        notice->group_count ? mime_find_id(notice->groups, "Original-Message-ID") : SLICE_NONE;
 
-    for (size_t i = 0; i < sizeof(places) / sizeof(places[0]) && id.len == 0; i++) {
-        struct slice field = slice_str(places[i]);
-
-        id = mime_next_id(&field);
-    }
-    return id;
+    if (!id.len)
+        id = mime_find_id(notice->original, "Message-ID");
+    return id.len ? id : mime_find_id(notice->mail->message, "In-Reply-To");
 }
 
 /* A notification begins with a new trace. So one that has been in X.400 and was forwarded on the
@@ -71,11 +56,9 @@ static bool may_be_looping(const struct mixer *m, const struct mixer_notice *not
 {
     const struct mime_entity *message = notice->mail->message;
 
-    for (size_t i = 0; i < message->field_count; i++) {
-        const struct mime_header_field *f = &message->fields[i];
-
-        if (strcasecmp(f->name, "X400-Received") == 0 &&
-            (strcasestr(f->raw, "Redirected") || strcasestr(f->raw, "Expanded")))
+    for (const struct mime_header_field *f = NULL;
+         (f = mime_find_next(message, "X400-Received", f));) {
+        if (strcasestr(f->raw, "Redirected") || strcasestr(f->raw, "Expanded"))
             return true;
     }
     return strcasecmp(second_half(notice->groups, "MDN-Gateway"), m->settings->domain) == 0;

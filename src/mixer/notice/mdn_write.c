@@ -3,7 +3,6 @@
  * words of RFC 2156 5.3.5. */
 #include "ber/walk.h"
 #include "ipm/open/open.h"
-#include "ipm/open/part.h"
 #include "ipm/show/extract.h"
 #include "mime/write.h"
 #include "mixer/identifier.h"
@@ -63,9 +62,7 @@ static void put_receipt(struct letter *l, const struct ipm_receipt *receipt, boo
     if (mixer_utctime_read(receipt->receipt_time, l->m->now_ms, &t))
         buf_printf(&l->words, " at %s", mixer_date(t).text);
     buf_printf(&l->words, "\n\nThis notification was generated %s.\n", mode);
-    if (!subject_is_told ||
-        !slice_eq(slice_sub(receipt->suppl_receipt_info, 0, strlen("Subject: ")),
-                  SLICE_LIT("Subject: ")))
+    if (!subject_is_told || !slice_has_prefix(receipt->suppl_receipt_info, "Subject: "))
         letter_quote(l, "The following extra information was given:\n ",
                      receipt->suppl_receipt_info);
     buf_printf(&l->fields, "Disposition: manual-action/MDN-sent-%s; displayed\r\n", mode);

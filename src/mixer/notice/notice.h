@@ -37,6 +37,7 @@ int mixer_answer_probe(const struct mixer *m, const struct mts_envelope *probe,
 
 /* What has become of some recipients of an X.400 message. */
 struct mixer_findings {
+    const struct mixer_apdu_sink *sink; /* takes the reports */
     struct mixer_object subject;
     struct mts_outcome *outcomes;
     size_t count;
@@ -44,5 +45,4 @@ struct mixer_findings {
     bool of_dsn;    /* the reports cover its recipient */
     size_t reports; /* result: how many were due */
 };
-int mixer_report_findings(const struct mixer *m, struct mixer_findings *findings,
-                          const struct mixer_apdu_sink *sink);
+int mixer_report_findings(const struct mixer *m, struct mixer_findings *findings);

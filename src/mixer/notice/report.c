@@ -76,18 +76,12 @@ static int build(const struct mixer *m, struct mts_report_params p, enum mts_rep
     return error;
 }
 
-struct reporting {
-    const struct mixer *m;
-    struct mixer_findings *findings;
-    const struct mixer_apdu_sink *sink;
-};
-
-static int report_class(const struct reporting *r, struct mts_report_params p,
-                        enum mts_report_class class, unsigned halvings)
+static int report_class(const struct mixer *m, struct mixer_findings *findings,
+                        struct mts_report_params p, enum mts_report_class class, unsigned halvings)
 {
     static const size_t only_recipient = 0;
-    const struct ipm_source *content = r->findings->subject.content;
-    struct mixer_apdu apdu = {.covers = &only_recipient, .cover_count = r->findings->of_dsn};
+    const struct ipm_source *content = findings->subject.content;
+    struct mixer_apdu apdu = {.covers = &only_recipient, .cover_count = findings->of_dsn};
     struct mts_report_params rest = p;
     struct buf stored;
     bool fits;
@@ -98,45 +92,43 @@ static int report_class(const struct reporting *r, struct mts_report_params p,
     if (content && mts_report_returns_content(&p, class, content->len, LIMIT_MIXER_RETURNED))
         apdu.content = content;
     buf_init(&stored, LIMIT_ENVELOPE - LIMIT_CHUNK); /* MTAs add their trace */
-    error = build(r->m, p, class, &stored);
+    error = build(m, p, class, &stored);
     fits = error != X4_ELIMIT;
     apdu.stored = buf_view(&stored);
     if (!error)
-        error = r->sink->take(r->sink->ctx, &apdu);
+        error = findings->sink->take(findings->sink->ctx, &apdu);
     buf_free(&stored);
-    r->findings->reports += fits;
+    findings->reports += fits;
     if (fits)
         return error;
     p.outcome_count /= 2;
     rest.outcomes += p.outcome_count;
     rest.outcome_count -= p.outcome_count;
-    error = report_class(r, p, class, halvings + 1);
-    return error ? error : report_class(r, rest, class, halvings + 1);
+    error = report_class(m, findings, p, class, halvings + 1);
+    return error ? error : report_class(m, findings, rest, class, halvings + 1);
 }
 
-int mixer_report_findings(const struct mixer *m, struct mixer_findings *findings,
-                          const struct mixer_apdu_sink *sink)
+int mixer_report_findings(const struct mixer *m, struct mixer_findings *findings)
 {
     struct mts_report_params p = {.own = &m->settings->own,
                                   .now_ms = findings->time_ms,
                                   .subject = findings->subject.apdu,
                                   .outcomes = findings->outcomes,
                                   .outcome_count = findings->count};
-    const struct reporting r = {m, findings, sink};
     int error = last_seen(m, mts_apdu_envelope(p.subject), &p.subject_arrival_ms);
 
     for (size_t i = 0; i < findings->count && !error; i++)
         error = make_printable(m, &findings->outcomes[i].supplementary);
     if (!error)
-        error = report_class(&r, p, MTS_REPORT_PLAIN, 0);
-    return error ? error : report_class(&r, p, MTS_REPORT_AUDITED, 0);
+        error = report_class(m, findings, p, MTS_REPORT_PLAIN, 0);
+    return error ? error : report_class(m, findings, p, MTS_REPORT_AUDITED, 0);
 }
 
 int mixer_report(const struct mixer *m, const struct mixer_object *object,
                  const struct mixer_outcome *outcomes, const struct mixer_apdu_sink *sink)
 {
     const struct mts_envelope *subject = mts_apdu_envelope(object->apdu);
-    struct mixer_findings f = {.subject = *object};
+    struct mixer_findings f = {.sink = sink, .subject = *object};
 
     if (!subject)
         return X4_OK;
@@ -155,7 +147,7 @@ int mixer_report(const struct mixer *m, const struct mixer_object *object,
                                                          .diagnostic = o->diagnostic,
                                                          .supplementary = o->text};
     }
-    return mixer_report_findings(m, &f, sink);
+    return mixer_report_findings(m, &f);
 }
 
 void mixer_outcome_of_reply(const struct smtp_reply *reply, struct mixer_outcome *out)

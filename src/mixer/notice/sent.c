@@ -182,8 +182,8 @@ static int note_request(const struct mixer *m, const struct mixer_mail *mail,
                         const struct or_name *originator)
 {
     const struct mime_entity *message = mail->message;
-    struct slice field = slice_str(mime_find_raw(message, "Message-ID")), name;
-    const struct slice id = mime_next_id(&field);
+    const struct slice id = mime_find_id(message, "Message-ID");
+    struct slice name;
     struct buf value;
 
     if (!slice_present(id) || !mime_find(message, "Disposition-Notification-To") ||

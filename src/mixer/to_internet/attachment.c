@@ -3,6 +3,7 @@
  * application/x400-bp, so that no part is lost. */
 #include "mixer/to_internet/draft.h"
 
+#include "base/scan.h"
 #include "ipm/show/fax.h"
 #include "mime/entity.h"
 #include "mixer/body_types.h"
@@ -69,11 +70,8 @@ static const struct mixer_media *media_of(struct draft *d, const struct ipm_open
 
 static bool is_private_reference(struct slice reference)
 {
-    for (size_t i = 0; i < reference.len; i++) {
-        if (!reference.p[i] || !strchr("0123456789.", reference.p[i]))
-            return false;
-    }
-    return reference.len && mixer_media_by_oid(reference) == &mixer_media_unknown &&
+    return reference.len && scan_has_only(reference, SCAN_DIGITS ".") &&
+           mixer_media_by_oid(reference) == &mixer_media_unknown &&
            !slice_eq(reference, SLICE_LIT(MIXER_APPLICATION_UNKNOWN)) &&
            !slice_eq(reference, SLICE_LIT(MIXER_APPLICATION_MIME));
 }
@@ -129,9 +127,9 @@ static void put_file(struct draft *d, const struct ipm_opened_part *part, size_t
 
 /* ---- MIME that X.400 has only carried (3.1.1, 3.1.2) ----------------------------------------- */
 
-static bool put_mime(struct draft *d, const struct ipm_opened_part *part,
-                     const struct carried *fields, size_t number)
+static bool put_mime(struct draft *d, const struct ipm_opened_part *part, size_t number)
 {
+    const struct carried carried = draft_mime_fields(d, part), *fields = &carried;
     const struct slice value = carried_find(fields, "content-type");
     const char *type = draft_media_type(d, value), *name;
 
@@ -193,13 +191,6 @@ struct carried draft_mime_fields(struct draft *d, const struct ipm_opened_part *
     return fields;
 }
 
-static bool put_carried_mime(struct draft *d, const struct ipm_opened_part *part, size_t number)
-{
-    const struct carried fields = draft_mime_fields(d, part);
-
-    return put_mime(d, part, &fields, number);
-}
-
 /* ---- the choice ------------------------------------------------------------------------------ */
 
 static bool is_file(const struct draft *d, const struct ipm_opened_part *part)
@@ -234,7 +225,7 @@ void draft_attachment(struct draft *d, const struct ipm_opened_part *part, size_
 {
     struct ipm_source tiff;
 
-    if (part->about.kind == IPM_PART_FILE && put_carried_mime(d, part, number))
+    if (part->about.kind == IPM_PART_FILE && put_mime(d, part, number))
         return;
     if (is_file(d, part))
         put_file(d, part, number);

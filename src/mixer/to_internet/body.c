@@ -2,11 +2,13 @@
 /* The structure of a body: multiparts and what is forwarded (RFC 2157 2.2, 6.5, 6.6). */
 #include "mixer/to_internet/draft.h"
 
+#include "base/scan.h"
 #include "ipm/show/doubtful_strings.h"
 #include "mixer/body_types.h"
 #include "mixer/no_text.h"
 #include "mixer/notice/forwarded.h"
 #include "mixer/remarks.h"
+#include "mixer/rows.h"
 
 enum { MEDIA_TYPE_MAX = 255 }; /* RFC 6838 4.2 */
 
@@ -107,11 +109,7 @@ static struct slice doubtful_strings(struct draft *d, const struct ipm_opened *i
         ipm_put_heading_doubts(ipm->heading, &lines);
     for (size_t i = 0; i < ipm->part_count; i++)
         ipm_put_name_doubts(&ipm->parts[i], d->m->arena, &lines);
-    if (draft_ok(d, lines.error) && lines.len) {
-        kept = arena_dup(d->m->arena, buf_view(&lines));
-        draft_ok(d, slice_present(kept) ? X4_OK : X4_ENOMEM);
-    }
-    buf_free(&lines);
+    draft_ok(d, mixer_keep(d->m, &lines, &kept));
     return kept;
 }
 
@@ -243,10 +241,10 @@ static void put_part(struct draft *d, const struct draft_part *planned)
  * part (RFC 2387 3.1, RFC 6522 3). place: of part i, whose first field is its type. */
 static bool add_type_parameter(struct draft *d, struct slice subtype, size_t i, size_t place)
 {
-    const bool related = i == 0 && slice_eq_nocase(subtype, SLICE_LIT("related"));
+    const bool related = i == 0 && scan_is(subtype, "related");
     const char *type;
 
-    if (!related && !(i == 1 && slice_eq_nocase(subtype, SLICE_LIT("report"))))
+    if (!related && !(i == 1 && scan_is(subtype, "report")))
         return false;
     type = draft_media_type(
         d, slice_sub(buf_view(&d->text), place + strlen("Content-Type: "), MEDIA_TYPE_MAX));
@@ -360,8 +358,7 @@ static bool is_digest(const struct ipm_opened *ipm)
 /* These hold only with their very octets, which are gone. */
 static bool is_protected(struct slice subtype)
 {
-    return slice_eq_nocase(subtype, SLICE_LIT("signed")) ||
-           slice_eq_nocase(subtype, SLICE_LIT("encrypted"));
+    return scan_is(subtype, "signed") || scan_is(subtype, "encrypted");
 }
 
 static void put_body(struct draft *d, const struct draft_message *message)

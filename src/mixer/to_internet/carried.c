@@ -2,7 +2,7 @@
 /* Internet fields in an rfc-822-field-list or in an ia5-text (RFC 2156 5.1.2, appendix B). */
 #include "mixer/to_internet/draft.h"
 
-#include "base/ascii.h"
+#include "base/scan.h"
 #include "mime/entity.h"
 #include "mixer/original.h"
 
@@ -20,34 +20,25 @@ static const char single[] =
     "priority|sensitivity|autoforwarded|auto-submitted|incomplete-copy|conversion*|delivery-date|"
     "deferred-delivery|latest-delivery-time";
 
-static bool is_space(uint8_t c)
-{
-    return c == ' ' || c == '\t';
-}
-
 static struct slice unfolded(struct draft *d, struct slice value)
 {
     uint8_t *to = draft_array(d, value.len + 1, 1);
     size_t len = 0;
 
+    value = slice_trim(value, " \t\r\n");
     for (size_t i = 0; to && i < value.len; i++) {
-        if (value.p[i] != '\r' && value.p[i] != '\n' && (len || !is_space(value.p[i])))
+        if (value.p[i] != '\r' && value.p[i] != '\n')
             to[len++] = value.p[i];
     }
-    while (len && is_space(to[len - 1]))
-        to[--len] = 0;
     return slice_make(to, len);
 }
 
 bool carried_add(struct draft *d, struct carried *fields, struct slice line)
 {
     struct carried_field *field;
-    size_t len = 0;
+    const size_t len = scan_span(line, SCAN_ALNUM "-");
 
-    while (len < line.len && (ascii_is_alpha(line.p[len]) || ascii_is_digit(line.p[len]) ||
-                              (len && line.p[len] == '-')))
-        len++;
-    if (!len || len > FIELD_NAME_MAX || len == line.len || line.p[len] != ':')
+    if (!len || line.p[0] == '-' || len > FIELD_NAME_MAX || len == line.len || line.p[len] != ':')
         return false;
     field = draft_array(d, 1, sizeof(*field));
     if (!field)
@@ -106,7 +97,8 @@ static struct slice first_line(struct slice text)
     for (size_t len = 1; len < text.len; len++) {
         const struct slice line = slice_sub(text, 0, len);
 
-        if (text.p[len - 1] == '\n' && (!is_space(text.p[len]) || is_empty_line(line)))
+        if (text.p[len - 1] == '\n' &&
+            ((text.p[len] != ' ' && text.p[len] != '\t') || is_empty_line(line)))
             return line;
     }
     return text;
@@ -169,8 +161,7 @@ static bool is_written(const struct draft *d, const char *name)
     struct slice header = slice_from(buf_view(&d->text), d->header_place);
 
     for (; header.len > wanted.len; header = slice_from(header, first_line(header).len)) {
-        if (header.p[wanted.len] == ':' &&
-            slice_eq_nocase(slice_sub(header, 0, wanted.len), wanted))
+        if (header.p[wanted.len] == ':' && slice_starts_with_nocase(header, wanted))
             return true;
     }
     return false;

@@ -126,7 +126,7 @@ void draft_original(struct draft *d, const struct draft_part *original)
     if (original->kind == MIXER_WAS_ENTITY && put_entity(d, original->part))
         return;
     if (original->kind == MIXER_WAS_ALTERNATIVE ||
-        !slice_eq_nocase(slice_sub(type, 0, strlen("text/")), SLICE_LIT("text/"))) {
+        !slice_starts_with_nocase(type, SLICE_LIT("text/"))) {
         draft_attachment(d, original->part, original->number);
         return;
     }

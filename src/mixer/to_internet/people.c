@@ -2,7 +2,7 @@
 /* O/R descriptors as mailboxes (RFC 2156 4.7.2), and the fields that name people (5.3.4). */
 #include "mixer/to_internet/draft.h"
 
-#include "mixer/address/mailbox.h"
+#include "base/scan.h"
 #include "mixer/addresses.h"
 #include "mixer/notice/sent.h"
 #include "text/decoder.h"
@@ -111,7 +111,7 @@ static struct slice whole_name(struct draft *d, struct slice name, const char *a
     const struct slice whole = address ? carried_take_name(&d->names, address) : SLICE_NONE;
 
     if (name.len <= NAME_MAX_OCTETS && carried_is_encoded(d, name) &&
-        (whole.len || !address_has_any(name, "()<>@,;:\\\"[]")))
+        (whole.len || !scan_has_any(name, "()<>@,;:\\\"[]")))
         return whole.len || !address ? whole : name;
     return is_carried || name.len >= NAME_CUT ||
                    (name.len && slice_eq_nocase(name, slice_sub(slice_str(address), 0, name.len)))
@@ -292,7 +292,7 @@ static void put_origin(struct draft *d, const struct draft_message *message, boo
         put_senders(d, message, submitter);
     }
     take_names(d, reply_to);
-    if (borrowed || address_has_any(d->names, "@") || !answers_go_to_authors(heading))
+    if (borrowed || scan_has_any(d->names, "@") || !answers_go_to_authors(heading))
         add_reachable(d, &heading->reply_recipients, ADDRESS_HEADING);
     add_downgraded(d, reply_to);
     if (borrowed && !d->value.len)

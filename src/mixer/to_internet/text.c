@@ -4,7 +4,6 @@
 
 #include "ipm/open/interchange.h"
 #include "ipm/source/filter.h"
-#include "ipm/write/write.h"
 #include "mime/entity.h"
 #include "mime/guard.h"
 #include "mixer/verbatim.h"
@@ -26,9 +25,7 @@ bool draft_text_begins(struct draft *d, const struct ipm_opened_part *part, cons
     uint8_t room[128];
 
     return part->about.kind == IPM_PART_TEXT && part->type == IPM_EXT_IA5_TEXT &&
-           slice_eq_nocase(
-               slice_sub(draft_read(d, &part->undecoded, 0, room, sizeof(room)), 0, wanted.len),
-               wanted);
+           slice_starts_with_nocase(draft_read(d, &part->undecoded, 0, room, sizeof(room)), wanted);
 }
 
 const char *draft_media_type(struct draft *d, struct slice value)
@@ -118,8 +115,7 @@ bool draft_carried_body(struct draft *d, const struct draft_message *message)
     const struct carried with_type = {&plain, message->fields.last};
     const bool has_type = carried_find(&message->fields, "content-type").len > 0;
 
-    if (!slice_eq(slice_sub(carried_find(&message->fields, "mime-version"), 0, 1),
-                  SLICE_LIT("1")) ||
+    if (!slice_has_prefix(carried_find(&message->fields, "mime-version"), "1") ||
         message->ipm.part_count != 1 || part->type != IPM_EXT_IA5_TEXT ||
         part->about.kind != IPM_PART_TEXT || draft_text_begins(d, part, "MIME-Version:") ||
         (!has_type && !carried_find(&message->fields, "content-transfer-encoding").len))

@@ -34,10 +34,13 @@ struct body {
 
 static void add_entity(struct body *b, const struct mime_entity *entity);
 
-static void add_all(struct body *b, const struct mime_entity *multipart)
+/* Adds the parts of a multipart but the one with this index, which may be SIZE_MAX. */
+static void add_parts_except(struct body *b, const struct mime_entity *multipart, size_t except)
 {
-    for (size_t i = 0; i < multipart->part_count; i++)
-        add_entity(b, &multipart->parts[i]);
+    for (size_t i = 0; i < multipart->part_count; i++) {
+        if (i != except)
+            add_entity(b, &multipart->parts[i]);
+    }
 }
 
 /* ---- multipart/alternative ------------------------------------------------------------------- */
@@ -53,17 +56,18 @@ static bool is_blank(struct inbound *in, const struct ipm_source *text)
 
 static bool says_nothing(struct inbound *in, const struct mime_entity *leaf)
 {
-    bool is_partial = true, blank = false;
+    struct mime_rendition html;
+    bool blank;
     struct ipm_source text;
     struct arena arena;
 
     if (!inbound_is_shown(leaf, INBOUND_LETTERS) || leaf->epilogue)
         return false;
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    text = inbound_readable(in, leaf, &arena, &is_partial);
+    text = inbound_readable(in, leaf, &arena, &html);
     blank = !in->error && is_blank(in, &text);
     arena_free(&arena);
-    return blank && !is_partial;
+    return blank && !html.is_partial;
 }
 
 static bool may_be_blank(const struct mime_entity *leaf)
@@ -103,14 +107,14 @@ static void read_wording(struct inbound *in, const struct mime_entity *leaf,
     enum mixer_verbatim data = MIXER_PROSE;
     struct ipm_source text;
     struct arena arena;
-    bool is_partial;
+    struct mime_rendition html;
 
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    text = inbound_readable(in, leaf, &arena, &is_partial);
+    text = inbound_readable(in, leaf, &arena, &html);
     out->is_of_html = mime_is(leaf, INBOUND_HTML);
     if (!in->error && inbound_ok(in, mime_wording_add(out, &text)) && mime_is(leaf, "text/plain"))
         inbound_ok(in, mixer_find_verbatim(&text, &data));
-    out->is_partial |= is_partial || data || text_is_doubtful(&leaf->reading);
+    out->is_partial |= html.is_partial || data || text_is_doubtful(&leaf->reading);
     arena_free(&arena);
 }
 
@@ -142,16 +146,16 @@ static void withdraw_plain(struct body *b, const struct mime_wording *html)
 /* The line is for the X.400 reader alone, so the file takes its place on the way back. */
 static void add_html_file(struct body *b, const struct mime_entity *leaf, bool has_other_words)
 {
-    const struct inbound_file file = {leaf, inbound_own_name(b->in, "message.html")};
+    const struct inbound_file file = {leaf, inbound_own_name(b->in, "message.html"),
+                                      .kind = MIXER_WAS_ALTERNATIVE};
     const size_t from = b->parts.len;
     const char *remark = arena_printf(
         b->in->m->arena, "[The HTML form of this letter %s. It is in the attachment %s.]",
         has_other_words ? "is worded differently" : "has more, such as links or pictures",
         file.name);
 
-    if (inbound_ok(b->in, remark ? X4_OK : X4_ENOMEM))
-        inbound_add_remark(b->in, remark, &b->parts);
-    inbound_add_original_as(b->in, file, MIXER_WAS_ALTERNATIVE, from, &b->parts);
+    inbound_add_remark(b->in, inbound_printed(b->in, remark), &b->parts);
+    inbound_add_original(b->in, file, from, &b->parts);
 }
 
 /* A text that was not chosen is left out only if all its words and links have been said. HTML that
@@ -199,10 +203,7 @@ static void add_alternatives(struct body *b, const struct mime_entity *multipart
     b->alternatives = a;
     add_entity(b, &multipart->parts[chosen]);
     a->in_chosen = false;
-    for (size_t i = 0; i < multipart->part_count; i++) {
-        if (i != chosen)
-            add_entity(b, &multipart->parts[i]);
-    }
+    add_parts_except(b, multipart, chosen);
     a->in_chosen = in_chosen;
     b->alternatives = outer;
     mime_wording_free(&own.said);
@@ -227,10 +228,7 @@ static void add_related(struct body *b, const struct mime_entity *multipart)
     const size_t root = root_of(multipart);
 
     add_entity(b, &multipart->parts[root]);
-    for (size_t i = 0; i < multipart->part_count; i++) {
-        if (i != root)
-            add_entity(b, &multipart->parts[i]);
-    }
+    add_parts_except(b, multipart, root);
 }
 
 /* ---- signed and encrypted mail --------------------------------------------------------------- */
@@ -259,7 +257,7 @@ static void add_readable(struct body *b, const struct mime_entity *entity)
     if (entity->signed_content) {
         add_entity(b, entity->signed_content);
     } else if (mime_is(entity, "multipart/signed")) {
-        add_all(b, entity);
+        add_parts_except(b, entity, SIZE_MAX);
     } else {
         inbound_add_remark(b->in, kind && mime_name_in(kind, "signed-data") ? SEALED : ENCRYPTED,
                            &b->parts);
@@ -318,8 +316,7 @@ static void add_protected(struct body *b, const struct mime_entity *entity)
     in->is_protected = is_within;
     in->without_files = without_files;
     if (entity->kind == MIME_LEAF)
-        inbound_add_original(in, (struct inbound_file){.leaf = entity}, outer.parts.len, 0,
-                             &b->parts);
+        inbound_add_original(in, (struct inbound_file){.leaf = entity}, outer.parts.len, &b->parts);
     else if (!is_within && has_original)
         inbound_add_protected(in, entity, outer.parts.len, &b->parts);
     else if (!is_within)
@@ -341,8 +338,8 @@ static void add_leaf(struct body *b, const struct mime_entity *leaf)
     if (b->alternatives && inbound_is_shown(leaf, INBOUND_LETTERS))
         add_alternative_text(b, leaf);
     else if (is_invitation(b, leaf))
-        inbound_add_original_as(b->in, (struct inbound_file){.leaf = leaf}, MIXER_WAS_INVITATION,
-                                b->parts.len, &b->parts);
+        inbound_add_original(b->in, (struct inbound_file){leaf, .kind = MIXER_WAS_INVITATION},
+                             b->parts.len, &b->parts);
     else if (b->in->without_files && is_large_file(leaf))
         inbound_add_remark(b->in, "[A large file is only in the attached original of this mail.]",
                            &b->parts);
@@ -495,7 +492,7 @@ static void make_body(struct inbound *in, const struct mime_entity *entity, bool
                                                      .is_a_message = is_a_message},
                            out);
         inbound_list_parameters(in, entity, &out->extensions.fields);
-        add_all(&b, entity);
+        add_parts_except(&b, entity, SIZE_MAX);
     } else if (!in->strict && needs_naming_line(in, entity)) {
         add_documents(&b, entity);
     } else {
@@ -523,16 +520,13 @@ static const char *multipart_subject(struct inbound *in, const struct mime_entit
         {"multipart/digest", "Message Digest"},
         {"multipart/parallel", "Body Parts interpreted in parallel"},
     };
-    const char *other;
 
     for (size_t i = 0; i < sizeof(subjects) / sizeof(*subjects); i++) {
         if (mime_is(multipart, subjects[i][0]))
             return subjects[i][1];
     }
-    other =
-        arena_printf(in->m->arena, "Multipart Message (%.*s)", SLICE_ARG(subtype_of(multipart)));
-    inbound_ok(in, other ? X4_OK : X4_ENOMEM);
-    return other;
+    return inbound_printed(in, arena_printf(in->m->arena, "Multipart Message (%.*s)",
+                                            SLICE_ARG(subtype_of(multipart))));
 }
 
 /* An enclosed message, or a multipart under a made-up heading. */
@@ -577,7 +571,7 @@ static void add_entity(struct body *b, const struct mime_entity *entity)
     else if (mime_is(entity, "multipart/related"))
         add_related(b, entity);
     else
-        add_all(b, entity);
+        add_parts_except(b, entity, SIZE_MAX);
     if (b->in->strict)
         return;
     if (entity->epilogue)

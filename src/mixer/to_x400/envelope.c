@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The P1 envelope, from the SMTP envelope and the header (RFC 2156 5.1.5 to 5.1.7, appendix A). */
-#include "base/ascii.h"
 #include "mime/write.h"
 #include "mixer/addresses.h"
 #include "mixer/date.h"
@@ -18,7 +17,7 @@ enum { HISTORY_MAX = 50 }; /* Received fields, and expansions of lists: the newe
 
 static struct slice content_identifier(struct inbound *in)
 {
-    struct slice subject = slice_str(mime_find_text(in->mail->message, "Subject")), out;
+    struct slice subject = slice_str(mime_find_text(in->mail->message, "Subject"));
     struct buf text = inbound_list();
 
     (void)spelling_write_printable(subject, &text);
@@ -26,8 +25,8 @@ static struct slice content_identifier(struct inbound *in)
         text.len = MTS_UB_CONTENT_ID - strlen("...");
         buf_text(&text, "...");
     }
-    out.p = inbound_items(in, &text, 1, &out.len);
-    return out.len ? out : SLICE_NONE;
+    subject = inbound_text(in, &text);
+    return subject.len ? subject : SLICE_NONE;
 }
 
 static struct slice correlator(struct inbound *in)
@@ -49,7 +48,7 @@ static struct slice correlator(struct inbound *in)
                 buf_printf(&text, "%s%s", text.len ? "\r\n" : "", line);
         }
     }
-    out.p = inbound_items(in, &text, 1, &out.len);
+    out = inbound_text(in, &text);
     return out.len ? slice_sub(out, 0, MTS_UB_CONTENT_CORRELATOR) : SLICE_NONE;
 }
 
@@ -116,7 +115,6 @@ static struct slice submit(struct inbound *in, const struct inbound_copy *copy,
                            const struct mts_eits *eits)
 {
     struct buf recipients = inbound_list(), stored = inbound_list();
-    struct slice out;
     struct mts_submission s = {
         .kind = MTS_MESSAGE,
         .own = &in->m->settings->own,
@@ -145,8 +143,7 @@ static struct slice submit(struct inbound *in, const struct inbound_copy *copy,
     if (inbound_ok(in, mixer_made_mts_id(in->m, slice_make(in->mail->digest, MIXER_DIGEST),
                                          copy->number, &s.identifier)))
         inbound_ok(in, mts_submit(&s, &stored));
-    out.p = inbound_items(in, &stored, 1, &out.len);
-    return out;
+    return inbound_text(in, &stored);
 }
 
 /* ---- where the mail has been ----------------------------------------------------------------- */

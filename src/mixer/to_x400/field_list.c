@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Fields that X.400 has no place for travel as text, in an rfc-822-field-list (RFC 2156 5.1.2). */
+#include "base/scan.h"
 #include "ipm/show/internet_mail.h"
 #include "mime/write.h"
 #include "mixer/original.h"
@@ -74,7 +75,7 @@ static const char *keep_line(struct inbound *in, struct buf *line)
             line->p[len++] = line->p[i] < ' ' || line->p[i] > '~' ? ' ' : line->p[i];
     }
     line->len = len;
-    return inbound_items(in, line, 1, &len);
+    return (const char *)inbound_text(in, line).p;
 }
 
 const char *inbound_field(struct inbound *in, const struct mime_entity *entity,
@@ -109,7 +110,7 @@ static bool is_our_result(const struct inbound *in, const struct mime_entity *me
 
     return host && message == in->mail->message &&
            mime_name_in(field->name, "Authentication-Results") &&
-           slice_eq_nocase(slice_make(field->raw, strcspn(field->raw, " \t;")), slice_str(host));
+           scan_is(slice_make(field->raw, strcspn(field->raw, " \t;")), host);
 }
 
 /* X.400 notifies the originator of the envelope alone. That a receipt is wanted elsewhere, the
@@ -120,8 +121,7 @@ static bool is_unserved_request(const struct inbound *in, const struct mime_enti
     return message == in->mail->message &&
            mime_name_in(field->name, "Disposition-Notification-To") &&
            (field->mailbox_count != 1 ||
-            !slice_eq_nocase(slice_str(field->mailboxes->address),
-                             slice_str(in->mail->envelope->reverse_path)));
+            !scan_is(slice_str(field->mailboxes->address), in->mail->envelope->reverse_path));
 }
 
 static bool is_listed(const struct inbound *in, const struct mime_header_field *field,

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A header becomes a heading (RFC 2156 5.1.3). */
 #include "base/ascii.h"
+#include "mixer/address/message_id.h"
 #include "mixer/date.h"
 #include "mixer/identifier.h"
 #include "mixer/to_x400/inbound.h"
@@ -114,7 +115,8 @@ static struct ipm_id map_id(struct heading *h, const char *field, struct slice t
 {
     struct ipm_id id = {0};
 
-    if (inbound_ok(h->in, mixer_id_to_x400(h->in->m, text, &id)) && mixer_id_is_hashed(&id))
+    if (inbound_ok(h->in, mixer_id_to_x400(h->in->m, text, &id)) &&
+        message_id_is_hashed(slice_str(id.local)))
         note_cut(h, field);
     return id;
 }

@@ -39,33 +39,41 @@ void *inbound_items(struct inbound *in, struct buf *list, size_t size, size_t *c
     return items;
 }
 
-static const char *time_text(struct inbound *in, const char *date,
-                             struct mixer_time_text (*print)(struct mixer_time))
+struct slice inbound_text(struct inbound *in, struct buf *text)
 {
-    struct mixer_time time;
-    struct mixer_time_text printed;
+    struct slice kept;
 
-    if (!mixer_date_read(slice_str(date), &time))
-        return NULL;
-    printed = print(time);
-    return inbound_keep(in, printed.text, strlen(printed.text));
+    kept.p = inbound_items(in, text, 1, &kept.len);
+    return kept;
+}
+
+const char *inbound_printed(struct inbound *in, const char *text)
+{
+    inbound_ok(in, text ? X4_OK : X4_ENOMEM);
+    return text ? text : "";
 }
 
 const char *inbound_utctime(struct inbound *in, const char *date)
 {
-    const char *text = time_text(in, date, mixer_utctime);
     struct mixer_time meant, read;
+    struct mixer_time_text printed;
 
+    if (!mixer_date_read(slice_str(date), &meant))
+        return NULL;
+    printed = mixer_utctime(meant);
     /* Its readers would take a year that is too far ahead for one of the last century. */
-    return mixer_date_read(slice_str(date), &meant) &&
-                   mixer_utctime_read(slice_str(text), in->arrival_ms, &read) && read.ms == meant.ms
-               ? text
-               : NULL;
+    if (!mixer_utctime_read(slice_str(printed.text), in->arrival_ms, &read) || read.ms != meant.ms)
+        return NULL;
+    return inbound_keep(in, printed.text, strlen(printed.text));
 }
 
 const char *inbound_generalized(struct inbound *in, const char *date)
 {
-    return time_text(in, date, mixer_generalized);
+    struct mixer_time time;
+
+    if (!mixer_date_read(slice_str(date), &time))
+        return NULL;
+    return inbound_printed(in, arena_str(in->m->arena, slice_str(mixer_generalized(time).text)));
 }
 
 bool inbound_prohibits(const struct inbound *in, const char *field)

@@ -6,6 +6,7 @@
 
 #include "ipm/types/types.h"
 #include "ipm/write/write.h"
+#include "mime/html.h"
 #include "mixer/body_types.h"
 #include "mixer/original.h"
 #include "mixer/to_x400/message.h"
@@ -56,6 +57,10 @@ void *inbound_keep(struct inbound *in, const void *value, size_t size);
 /* A buffer for the items of a list; and those in the arena, which frees it. */
 struct buf inbound_list(void);
 void *inbound_items(struct inbound *in, struct buf *list, size_t size, size_t *count);
+/* Moves a text into the arena, where a NUL follows it, and frees the buffer. */
+struct slice inbound_text(struct inbound *in, struct buf *text);
+/* Checks the result of arena_printf(). If that is NULL, it notes the error and returns "". */
+const char *inbound_printed(struct inbound *in, const char *text);
 /* An RFC 5322 date as UTCTime or GeneralizedTime; NULL: absent or unreadable. */
 const char *inbound_utctime(struct inbound *in, const char *date);
 const char *inbound_generalized(struct inbound *in, const char *date);
@@ -114,6 +119,9 @@ struct inbound_file {
     const struct mime_entity *leaf;
     const char *name;        /* NULL: the one that it has, or gets for its type */
     const char *original_of; /* the field of mixer/original.h; NULL: none */
+    /* Only for inbound_add_original(): */
+    enum mixer_original_kind kind;
+    size_t after; /* how many of the last parts it stands in front of */
 };
 
 /* Is it of these types, and meant to be read rather than saved? */
@@ -121,13 +129,9 @@ bool inbound_is_shown(const struct mime_entity *entity, const char *types);
 void inbound_add(struct inbound *in, struct ipm_new_part part, const struct ipm_source *data,
                  struct buf *parts);
 void inbound_add_file(struct inbound *in, struct inbound_file file, struct buf *parts);
-/* Adds the file in front of the last few parts, as the original of all that were added since parts
- * had the length from. */
-void inbound_add_original(struct inbound *in, struct inbound_file file, size_t from, size_t after,
+/* Adds the file as the original of all parts that were added since parts had the length from. */
+void inbound_add_original(struct inbound *in, struct inbound_file file, size_t from,
                           struct buf *parts);
-/* The same for any kind of original, behind its rendition. */
-void inbound_add_original_as(struct inbound *in, struct inbound_file file,
-                             enum mixer_original_kind kind, size_t from, struct buf *parts);
 /* Is there room for a text as it came, beside the parts that were found in it? */
 bool inbound_may_repeat(const struct inbound *in, const struct mime_entity *text);
 void inbound_add_leaf(struct inbound *in, const struct mime_entity *leaf, struct buf *parts);
@@ -136,9 +140,10 @@ void inbound_add_harpoon(struct inbound *in, const struct mime_entity *entity, s
 void inbound_add_protected(struct inbound *in, const struct mime_entity *entity, size_t from,
                            struct buf *parts);
 
-/* A leaf that is shown, as plain text in UTF-8; it needs the arena. *is_partial: it has more. */
+/* Returns a leaf that is shown as plain text in UTF-8, which needs the arena. *html says what the
+ * text lacks of the HTML, and is zeroed for other types. */
 struct ipm_source inbound_readable(struct inbound *in, const struct mime_entity *leaf,
-                                   struct arena *arena, bool *is_partial);
+                                   struct arena *arena, struct mime_rendition *html);
 void inbound_add_letter(struct inbound *in, const struct mime_entity *leaf, struct buf *parts);
 /* A calendar that comes without a letter, behind a text that says what is in it. */
 void inbound_add_invitation(struct inbound *in, const struct mime_entity *calendar,

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What a mail program would show becomes a text part. If that is not all that was sent, the
  * original comes along as a file (mixer/original.h), and a line tells the reader of any loss. */
+#include "base/scan.h"
 #include "ipm/show/internet_mail.h"
 #include "mime/calendar.h"
 #include "mime/enriched.h"
@@ -46,54 +47,36 @@ struct letter {
 
 static bool parameter_is(const struct mime_entity *leaf, const char *name, const char *value)
 {
-    return slice_eq_nocase(slice_str(mime_label_parameter(&leaf->type, name)), slice_str(value));
+    return scan_is(slice_str(mime_label_parameter(&leaf->type, name)), value);
 }
 
-static struct ipm_source readable(struct inbound *in, const struct mime_entity *leaf,
-                                  struct arena *arena, struct mime_rendition *out)
+struct ipm_source inbound_readable(struct inbound *in, const struct mime_entity *leaf,
+                                   struct arena *arena, struct mime_rendition *html)
 {
     struct ipm_source text = leaf->text;
-    struct mime_rendition html = {.is_partial = false};
 
+    *html = (struct mime_rendition){.is_partial = false};
     if (mime_is(leaf, INBOUND_HTML)) {
         if (in->effort < EFFORT_MAX)
-            inbound_ok(in, mime_html_to_text(&leaf->text, arena, &html));
+            inbound_ok(in, mime_html_to_text(&leaf->text, arena, html));
         else
-            html = (struct mime_rendition){.text = SLICE_LIT(""), .is_partial = true};
-        in->effort += html.effort;
+            *html = (struct mime_rendition){.text = SLICE_LIT(""), .is_partial = true};
+        in->effort += html->effort;
         if (!in->error)
-            inbound_ok(in, ipm_source_borrow(html.text, arena, &text));
+            inbound_ok(in, ipm_source_borrow(html->text, arena, &text));
     } else if (mime_is(leaf, "text/enriched|text/richtext")) {
         inbound_ok(in, mime_enriched_to_text(&leaf->text, arena, &text));
     } else if (parameter_is(leaf, "format", "flowed")) {
         inbound_ok(in, mime_unflow(&leaf->text, parameter_is(leaf, "delsp", "yes"), arena, &text));
     }
-    *out = html;
     return text;
-}
-
-struct ipm_source inbound_readable(struct inbound *in, const struct mime_entity *leaf,
-                                   struct arena *arena, bool *is_partial)
-{
-    struct mime_rendition html;
-    const struct ipm_source text = readable(in, leaf, arena, &html);
-
-    *is_partial = html.is_partial;
-    return text;
-}
-
-static const char *kept(struct inbound *in, const char *text)
-{
-    inbound_ok(in, text ? X4_OK : X4_ENOMEM);
-    return text ? text : "";
 }
 
 void inbound_add_remark(struct inbound *in, const char *line, struct buf *parts)
 {
-    const char *text = arena_printf(in->m->arena, "%s\r\n", line);
+    const char *text = inbound_printed(in, arena_printf(in->m->arena, "%s\r\n", line));
     const struct ipm_new_part part = {.kind = IPM_PART_TEXT, .data = slice_str(text)};
 
-    inbound_ok(in, text ? X4_OK : X4_ENOMEM);
     buf_append(parts, &part, sizeof(part));
 }
 
@@ -173,19 +156,19 @@ static const char *remark_on(struct letter *l, const char *exact)
     const char *remark = NULL;
 
     if (text_is_doubtful(&l->leaf->reading))
-        remark = kept(l->in, arena_printf(arena, DOUBTFUL, l->original));
+        remark = inbound_printed(l->in, arena_printf(arena, DOUBTFUL, l->original));
     else if (l->html.is_partial && !l->text.len)
-        remark = kept(l->in, arena_printf(arena, UNSHOWN, l->original));
+        remark = inbound_printed(l->in, arena_printf(arena, UNSHOWN, l->original));
     else if (l->fit == WITH_LOSS)
-        remark = kept(l->in, arena_printf(arena, IPM_REPLACED_REMARK, exact));
+        remark = inbound_printed(l->in, arena_printf(arena, IPM_REPLACED_REMARK, exact));
     else if (l->fit == UNREADABLE)
-        remark = kept(l->in, arena_printf(arena, ELSEWHERE, exact));
+        remark = inbound_printed(l->in, arena_printf(arena, ELSEWHERE, exact));
     if (l->data && !text_is_doubtful(&l->leaf->reading))
-        remark = kept(l->in, arena_printf(arena, "%s%s" VERBATIM, remark ? remark : "",
-                                          remark ? "\r\n" : "", l->original));
+        remark = inbound_printed(l->in, arena_printf(arena, "%s%s" VERBATIM, remark ? remark : "",
+                                                     remark ? "\r\n" : "", l->original));
     if (l->html.is_doubtful)
-        remark = kept(l->in, arena_printf(arena, "%s%s" LAID_OUT, remark ? remark : "",
-                                          remark ? "\r\n" : "", l->original));
+        remark = inbound_printed(l->in, arena_printf(arena, "%s%s" LAID_OUT, remark ? remark : "",
+                                                     remark ? "\r\n" : "", l->original));
     return remark;
 }
 
@@ -197,7 +180,7 @@ static void add_rendition(struct letter *l, struct buf *parts)
     static const struct mime_attribute utf8 = {"charset", "utf-8"};
     const struct mime_entity leaf = {
         .type = {"text/plain", &utf8, 1}, .disposition = {"attachment"}, .body = l->text};
-    struct inbound_file file = {.leaf = &leaf};
+    struct inbound_file file = {.leaf = &leaf, .after = l->fit == UNREADABLE};
     const size_t from = parts->len;
     const char *remark;
 
@@ -214,7 +197,7 @@ static void add_rendition(struct letter *l, struct buf *parts)
     if (l->fit == UNREADABLE && remark)
         inbound_add_remark(l->in, remark, parts);
     if (!l->original)
-        inbound_add_original(l->in, file, from, l->fit == UNREADABLE, parts);
+        inbound_add_original(l->in, file, from, parts);
 }
 
 /* ---- the original ---------------------------------------------------------------------------- */
@@ -268,7 +251,7 @@ static void render(struct letter *l)
 
     l->html.is_partial = true;
     if (!is_html || l->in->rendered < INBOUND_RENDERED_MAX)
-        l->text = readable(l->in, l->leaf, l->in->m->arena, &l->html);
+        l->text = inbound_readable(l->in, l->leaf, l->in->m->arena, &l->html);
     else
         inbound_ok(l->in, ipm_source_borrow(SLICE_LIT(""), l->in->m->arena, &l->text));
     l->in->rendered += is_html ? l->text.len : 0;
@@ -300,7 +283,7 @@ void inbound_add_letter(struct inbound *in, const struct mime_entity *leaf, stru
     if (l.data != MIXER_IS_DATA)
         add_rendition(&l, parts);
     if (needs_original)
-        inbound_add_original(in, original, from, 0, parts);
+        inbound_add_original(in, original, from, parts);
     if (needs_original && leaf->footer) /* the original, which takes the text's place, lacks it */
         inbound_add_letter(in, leaf->footer, parts);
 }
@@ -323,6 +306,6 @@ void inbound_add_invitation(struct inbound *in, const struct mime_entity *calend
     if (inbound_ok(in, ipm_source_borrow(summary, in->m->arena, &l.text)))
         choose_set(&l);
     if (!in->error)
-        add_text(&l, kept(in, remark), parts);
-    inbound_add_original(in, file, from, 0, parts);
+        add_text(&l, inbound_printed(in, remark), parts);
+    inbound_add_original(in, file, from, parts);
 }

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Who gets which copy of a mail, and what each RCPT is answered. */
 #include "base/limits.h"
+#include "base/scan.h"
 #include "mixer/addresses.h"
 #include "mixer/date.h"
 #include "mixer/identifier.h"
+#include "mixer/notice/sent.h"
 #include "mixer/to_x400/inbound.h"
 
 #include <inttypes.h>
@@ -35,7 +37,6 @@ struct posting {
 
 static void map_recipient(struct posting *p, size_t i)
 {
-    struct slice *key = &p->addressees[i].key;
     struct buf text = inbound_list();
     struct address_result to = {.refusal = NULL};
 
@@ -52,7 +53,7 @@ static void map_recipient(struct posting *p, size_t i)
     } else {
         p->names[i] = to.x400;
         inbound_ok(&p->in, or_address_key(&to.x400.address, &text));
-        key->p = inbound_items(&p->in, &text, 1, &key->len);
+        p->addressees[i].key = inbound_text(&p->in, &text);
     }
 }
 
@@ -86,7 +87,7 @@ static bool asks_for_receipt(const struct inbound *in)
         mime_find_mailbox(in->mail->message, "Disposition-Notification-To");
 
     return to && !inbound_is_bulk(in) && !mime_is(in->mail->message, "multipart/report") &&
-           slice_eq_nocase(slice_str(to->address), slice_str(in->mail->envelope->reverse_path));
+           scan_is(slice_str(to->address), in->mail->envelope->reverse_path);
 }
 
 static void request_receipts(struct posting *p, struct ipm_people *people)
@@ -191,7 +192,8 @@ static struct smtp_reply write_copy(struct posting *p, struct inbound *in,
     apdu.stored = inbound_envelope(in, copy);
     if (in->error)
         return refusal_at_limit(in);
-    inbound_ok(in, p->sink->take(p->sink->ctx, &apdu));
+    if (inbound_ok(in, mixer_note_mail(p->in.m, in->mail, &apdu)))
+        inbound_ok(in, p->sink->take(p->sink->ctx, &apdu));
     return smtp_reply_make(250, "2.0.0", "passed to X.400");
 }
 

@@ -34,8 +34,7 @@ void inbound_add(struct inbound *in, struct ipm_new_part part, const struct ipm_
 
 bool inbound_is_shown(const struct mime_entity *entity, const char *types)
 {
-    return entity->text.read && mime_is(entity, types) && !mime_file_name(entity) &&
-           strcmp(entity->disposition.value, "attachment") != 0;
+    return entity->text.read && mime_is_inline(entity, types);
 }
 
 /* ---- files ----------------------------------------------------------------------------------- */
@@ -103,8 +102,7 @@ static bool has_only_its_type(const struct mime_entity *leaf, const struct ipm_n
 
 static void add_line(struct inbound *in, struct buf *line, struct buf *lines)
 {
-    size_t len;
-    const char *kept = inbound_items(in, line, 1, &len);
+    const char *kept = (const char *)inbound_text(in, line).p;
 
     if (kept)
         buf_append(lines, &kept, sizeof(kept));
@@ -169,7 +167,7 @@ static struct ipm_new_part file_transfer(struct inbound *in, struct inbound_file
 {
     const struct mime_entity *leaf = file.leaf;
     const struct mime_label *about = &leaf->disposition;
-    struct slice id = slice_str(mime_find_raw(leaf, "Content-ID"));
+    const struct slice id = mime_find_id(leaf, "Content-ID");
     struct ipm_new_part part = {
         .kind = IPM_PART_FILE,
         .name = file_name(in, file, number),
@@ -181,7 +179,6 @@ static struct ipm_new_part file_transfer(struct inbound *in, struct inbound_file
         .designate_latin1 = true,
     };
 
-    id = mime_next_id(&id);
     if (id.len)
         inbound_ok(in, mixer_id_to_x400(in->m, id, &part.content_id));
     if (mime_find(leaf, "Content-Type") &&
@@ -219,8 +216,8 @@ static struct ipm_mime_parameter mime_parameter(struct inbound *in,
         for (size_t i = 0; i < text.len; i++)
             buf_printf(&value, "%%%02X", text.p[i]);
     }
-    out.name.p = inbound_items(in, &name, 1, &out.name.len);
-    out.value.p = inbound_items(in, &value, 1, &out.value.len);
+    out.name = inbound_text(in, &name);
+    out.value = inbound_text(in, &value);
     return out;
 }
 
@@ -299,16 +296,17 @@ static void digest_parts(struct inbound *in, struct slice list, struct mixer_ori
     arena_free(&arena);
 }
 
-static void add_original(struct inbound *in, struct inbound_file file,
-                         struct mixer_original original, struct buf *parts)
+void inbound_add_original(struct inbound *in, struct inbound_file file, size_t from,
+                          struct buf *parts)
 {
     struct ipm_new_part added, *place;
-    const size_t rendition = (original.before + original.after) * sizeof(added);
+    const size_t count = (parts->len - from) / sizeof(added);
+    struct mixer_original original = {file.kind, count - file.after, file.after};
 
     if (!inbound_ok(in, parts->error))
         return;
     if (!in->strict && in->m->settings->attachments != MIXER_ATTACH_BP14) {
-        digest_parts(in, slice_from(buf_view(parts), parts->len - rendition), &original);
+        digest_parts(in, slice_from(buf_view(parts), from), &original);
         file.original_of = mixer_original_write(&original, in->m->arena);
         inbound_ok(in, file.original_of ? X4_OK : X4_ENOMEM);
     }
@@ -319,26 +317,6 @@ static void add_original(struct inbound *in, struct inbound_file file,
     added = place[original.after];
     memmove(place + 1, place, original.after * sizeof(added));
     *place = added;
-}
-
-static size_t count_since(const struct buf *parts, size_t from)
-{
-    return (parts->len - from) / sizeof(struct ipm_new_part);
-}
-
-void inbound_add_original(struct inbound *in, struct inbound_file file, size_t from, size_t after,
-                          struct buf *parts)
-{
-    add_original(
-        in, file,
-        (struct mixer_original){.before = count_since(parts, from) - after, .after = after}, parts);
-}
-
-void inbound_add_original_as(struct inbound *in, struct inbound_file file,
-                             enum mixer_original_kind kind, size_t from, struct buf *parts)
-{
-    add_original(in, file,
-                 (struct mixer_original){.kind = kind, .before = count_since(parts, from)}, parts);
 }
 
 /* ---- MIME that stays as it is ---------------------------------------------------------------- */
@@ -380,9 +358,10 @@ void inbound_add_harpoon(struct inbound *in, const struct mime_entity *entity, s
     const int error = in->error ? in->error : ipm_choose_set(&whole.body, ia5.sets, &set, &cost);
 
     if (error == X4_EINVAL || spelling_missing(cost))
-        inbound_add_original_as(
-            in, (struct inbound_file){.leaf = &whole, .name = inbound_own_name(in, "message.eml")},
-            MIXER_WAS_ENTITY, parts->len, parts);
+        inbound_add_original(in,
+                             (struct inbound_file){&whole, inbound_own_name(in, "message.eml"),
+                                                   .kind = MIXER_WAS_ENTITY},
+                             parts->len, parts);
     else if (inbound_ok(in, error))
         inbound_add(in, ia5, &whole.body, parts);
 }
@@ -394,9 +373,9 @@ void inbound_add_protected(struct inbound *in, const struct mime_entity *entity,
     const struct mime_entity whole = unchanged(in, entity, "From|Sender|Date|Subject");
     const char *name = mime_is(entity, "multipart/signed") ? "signed.eml" : "encrypted.eml";
 
-    inbound_add_original_as(
-        in, (struct inbound_file){.leaf = &whole, .name = inbound_own_name(in, name)},
-        MIXER_WAS_ENTITY, from, parts);
+    inbound_add_original(
+        in, (struct inbound_file){&whole, inbound_own_name(in, name), .kind = MIXER_WAS_ENTITY},
+        from, parts);
 }
 
 /* ---- a leaf ---------------------------------------------------------------------------------- */
@@ -420,7 +399,7 @@ static bool is_news(struct inbound *in, const struct mime_entity *letter, const 
     struct mime_wording said, wording;
     struct ipm_source text;
     struct arena arena;
-    bool is_partial;
+    struct mime_rendition html;
 
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
     mime_wording_init(&said);
@@ -429,7 +408,7 @@ static bool is_news(struct inbound *in, const struct mime_entity *letter, const 
         if (all[i].kind == IPM_PART_TEXT && all[i].source)
             inbound_ok(in, mime_wording_add(&said, all[i].source));
     }
-    text = inbound_readable(in, letter, &arena, &is_partial);
+    text = inbound_readable(in, letter, &arena, &html);
     if (!in->error && inbound_ok(in, mime_wording_add(&wording, &text)))
         inbound_ok(in, mime_wording_compare(&wording, &said, &news));
     mime_wording_free(&said);
@@ -476,7 +455,7 @@ static void add_unpacked(struct inbound *in, const struct mime_entity *leaf, str
     else if (inbound_is_shown(leaf, "text/plain") && inbound_may_repeat(in, leaf))
         inbound_add_original(
             in, (struct inbound_file){.leaf = leaf, .name = inbound_own_name(in, "original.txt")},
-            from, 0, parts);
+            from, parts);
     if (leaf->footer)
         inbound_add_letter(in, leaf->footer, parts);
 }

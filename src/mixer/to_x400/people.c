@@ -31,11 +31,9 @@ static void put_as_name(const struct mime_mailbox *mailbox, struct buf *out)
 struct slice inbound_as_name(struct inbound *in, const struct mime_mailbox *mailbox)
 {
     struct buf text = inbound_list();
-    struct slice out;
 
     put_as_name(mailbox, &text);
-    out.p = inbound_items(in, &text, 1, &out.len);
-    return out;
+    return inbound_text(in, &text);
 }
 
 /* An address with a substitute in it would be somebody else's. */
