@@ -248,7 +248,7 @@ static void put_token(struct layout *l, enum html_token token)
         l->page.space = true;
 }
 
-static void lay_out(struct layout *l, const struct ipm_source *html, struct foresight known)
+static void lay_out(struct layout *l, const struct ipm_source *html, struct first_pass known)
 {
     enum html_token token;
 
@@ -281,7 +281,7 @@ int mime_html_to_text(const struct ipm_source *html, struct arena *arena,
     *out = (struct mime_rendition){.is_partial = true};
     if (!l)
         return X4_ENOMEM;
-    lay_out(l, html, (struct foresight){0});
+    lay_out(l, html, (struct first_pass){0});
     if (l->found.is_needed && !l->reader.error) {
         buf_free(&l->page.out);
         lay_out(l, html, l->found);

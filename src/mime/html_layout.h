@@ -37,7 +37,7 @@ struct open_element {
 };
 
 /* What only a first reading can tell. */
-struct foresight {
+struct first_pass {
     bool is_needed;
     bool has_endless_span; /* a hidden one, which must not swallow the message */
     long items[COUNTDOWNS];
@@ -45,7 +45,7 @@ struct foresight {
 
 struct layout {
     struct html_page page;
-    struct foresight known, found;
+    struct first_pass known, found;
     struct html_sheet sheet;
     struct html_style style;                 /* of the tag that was read */
     struct open_element open[DEPTH_MAX + 1]; /* the first is the document */

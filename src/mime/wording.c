@@ -425,13 +425,13 @@ static int count_unknown(const struct buf *list, const struct buf *known, size_t
 }
 
 int mime_wording_compare(const struct mime_wording *text, const struct mime_wording *known,
-                         struct mime_news *out)
+                         struct mime_difference *out)
 {
     const bool in_order = has_sentences(&known->words, &text->words, true);
     size_t links = 0;
     int error = X4_OK;
 
-    *out = (struct mime_news){.of_words = text->words.len / sizeof(uint64_t)};
+    *out = (struct mime_difference){.of_words = text->words.len / sizeof(uint64_t)};
     if (!in_order)
         error = count_unknown(&text->words, &known->words, &out->words);
     if (!error && !is_within(&text->links, &known->links)) /* they may be listed at the end */

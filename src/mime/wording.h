@@ -23,7 +23,7 @@ struct mime_wording {
 };
 
 /* What a text has beyond another one. */
-struct mime_news {
+struct mime_difference {
     size_t words, of_words;
     bool is_reworded; /* its sentences differ, not only what is in brackets, such as pictures */
     bool any;         /* also a link, or what has not been read */
@@ -35,7 +35,7 @@ void mime_wording_free(struct mime_wording *w);
 int mime_wording_add(struct mime_wording *w, const struct ipm_source *text);
 /* X4_ENOMEM */
 int mime_wording_compare(const struct mime_wording *text, const struct mime_wording *known,
-                         struct mime_news *out);
+                         struct mime_difference *out);
 
 /* If the text begins with the scheme of a link that a reader of plain text can follow, such as
  * "https://" or "mailto:", this moves *text behind the scheme. */

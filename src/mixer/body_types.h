@@ -9,7 +9,7 @@ extern const struct slice mixer_oid_eit, /* marks a conversion in the trace */
     mixer_oid_mime_data, mixer_oid_multipart;
 /* mixer_oid_eit as X400-Received has it (RFC 2156 3.3.7) */
 #define MIXER_EIT_TEXT "(1)(3)(6)(1)(7)(1)(3)(5)"
-enum { MIXER_PASSES_MAX = 5 }; /* conversions in one direction (RFC 2156 5.1.5) */
+enum { MIXER_CONVERSIONS_MAX = 5 }; /* conversions in one direction (RFC 2156 5.1.5) */
 
 /* The extended body part that holds any MIME entity (3.1.2) */
 #define MIXER_MIME_PART            "1.3.6.1.7.1.2.1.1"

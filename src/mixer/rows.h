@@ -20,7 +20,7 @@ enum mixer_row {
     MIXER_ROW_RECIPIENT = 'r', /* ENVID, reverse path, recipient: the envelope, and places in it */
     MIXER_ROW_SENDER = 'o',    /* ENVID, reverse path: the O/R name that the path led to then */
     MIXER_ROW_PATH = 'a',      /* a reverse path that has such a row: the last ENVID */
-    MIXER_ROW_TOLD =
+    MIXER_ROW_REPORTED =
         't', /* an envelope, a place in it: digest of the first DSN that was reported */
 };
 

@@ -21,7 +21,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct ipm_source plain;
     struct mime_rendition html;
     struct mime_wording words;
-    struct mime_news news;
+    struct mime_difference news;
     struct arena arena;
 
     arena_init(&arena, 2 * MIME_HTML_TEXT_MAX + 5 * size);

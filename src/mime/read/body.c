@@ -213,8 +213,8 @@ static bool has_words(struct mime_reader *r, const struct ipm_source *text, cons
     return false;
 }
 
-const struct mime_entity *mime_reader_afterword(struct mime_reader *r, struct ipm_source octets,
-                                                const char *boundary)
+const struct mime_entity *mime_reader_trailing_text(struct mime_reader *r, struct ipm_source octets,
+                                                    const char *boundary)
 {
     struct mime_entity *text =
         !r->error && has_words(r, &octets, boundary) ? reader_alloc(r, 1, sizeof(*text)) : NULL;
@@ -239,7 +239,7 @@ void mime_reader_body(struct mime_reader *r, enum mime_encoding encoding, struct
     if (encoding == MIME_BASE64 || encoding == MIME_QUOTED_PRINTABLE)
         measure(body, &leaf->body, NULL);
     if (!r->error && encoding == MIME_BASE64 && r->decoder->footer)
-        *(takes_footer ? &leaf->footer : &leaf->epilogue) = mime_reader_afterword(
+        *(takes_footer ? &leaf->footer : &leaf->epilogue) = mime_reader_trailing_text(
             r, mime_reader_run(r, &leaf->encoded, r->decoder->footer, leaf->encoded.len), NULL);
     if (!mime_is(leaf, "text/*|message/*"))
         return;

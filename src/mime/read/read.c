@@ -152,7 +152,7 @@ static void read_epilogue(struct mime_reader *r, GMimeObject *object, struct mim
 
     if (text_trim(octets).len && mime_reader_load(r, &source, &copy))
         out->epilogue =
-            mime_reader_afterword(r, source, mime_label_parameter(&out->type, "boundary"));
+            mime_reader_trailing_text(r, source, mime_label_parameter(&out->type, "boundary"));
 }
 
 static void read_multipart(struct mime_reader *r, GMimeObject *object,
@@ -308,15 +308,15 @@ static void decode_leaf(struct mime_reader *r, enum mime_encoding encoding,
     const struct ipm_source as_it_came = leaf->encoded;
 
     if (!r->error && (encoding == MIME_UUENCODE || encoding == MIME_YENC))
-        leaf->encoded = mime_reader_unlined(r, &as_it_came, encoding);
+        leaf->encoded = mime_reader_decode_lines(r, &as_it_came, encoding);
     mime_reader_body(r, encoding, leaf);
     leaf->encoded = as_it_came;
 }
 
 /* A multipart may bear the transfer encoding of its parts, so it is first taken as it is. If no
  * boundary comes, all is preamble, which nobody would see. */
-static void read_unparted(struct mime_reader *r, const struct mime_enclosure *within,
-                          struct mime_entity *out)
+static void read_unsplit_multipart(struct mime_reader *r, const struct mime_enclosure *within,
+                                   struct mime_entity *out)
 {
     const enum mime_encoding encoding = mime_encoding_of(out);
 
@@ -356,7 +356,7 @@ static void read_leaf(struct mime_reader *r, const struct mime_enclosure *within
     const enum mime_encoding encoding = mime_encoding_of(out);
 
     if (mime_is(out, "multipart/*"))
-        read_unparted(r, within, out);
+        read_unsplit_multipart(r, within, out);
     else
         decode_leaf(r, encoding, out);
     if (r->error || out->kind != MIME_LEAF)

@@ -91,8 +91,8 @@ struct mime_entity mime_reader_file(struct mime_reader *r, const char *name,
                                     struct ipm_source body);
 
 /* uuencode.c. A body in MIME_UUENCODE or MIME_YENC, decoded; and the files within a text. */
-struct ipm_source mime_reader_unlined(struct mime_reader *r, const struct ipm_source *body,
-                                      enum mime_encoding encoding);
+struct ipm_source mime_reader_decode_lines(struct mime_reader *r, const struct ipm_source *body,
+                                           enum mime_encoding encoding);
 void mime_reader_embedded(struct mime_reader *r, struct mime_entity *leaf);
 
 /* body.c. A run of a source, which it borrows; then body and text of a leaf, from its encoded. */
@@ -101,8 +101,8 @@ struct ipm_source mime_reader_run(struct mime_reader *r, const struct ipm_source
 void mime_reader_body(struct mime_reader *r, enum mime_encoding encoding, struct mime_entity *leaf);
 /* An epilogue or a footer, as a plain text; NULL: it has no words. boundary: of the multipart that
  * it follows, or NULL. */
-const struct mime_entity *mime_reader_afterword(struct mime_reader *r, struct ipm_source octets,
-                                                const char *boundary);
+const struct mime_entity *mime_reader_trailing_text(struct mime_reader *r, struct ipm_source octets,
+                                                    const char *boundary);
 void mime_decoder_free(struct mime_decoder **decoder);
 
 /* transfer.c. Both decode in place, and return the new length. *len becomes what was taken: if more

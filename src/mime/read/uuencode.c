@@ -154,8 +154,8 @@ static bool is_uuencoded_end(const struct mime_lines_in *l)
     return mime_line_begins(l, "end") && !l->text[3 + strspn(l->text + 3, " \t")];
 }
 
-struct ipm_source mime_reader_unlined(struct mime_reader *r, const struct ipm_source *body,
-                                      enum mime_encoding encoding)
+struct ipm_source mime_reader_decode_lines(struct mime_reader *r, const struct ipm_source *body,
+                                           enum mime_encoding encoding)
 {
     struct mime_lines_in l = {.source = body};
     uint64_t from = body->len;

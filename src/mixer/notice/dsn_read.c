@@ -23,7 +23,7 @@ struct reading {
     const char *envelope; /* of the first recipient that is known */
     struct mixer_findings findings;
     size_t delayed, outdated; /* recipients of whom nothing is told, */
-    size_t untold;            /* and of whom a message has to tell */
+    size_t unreportable;      /* and of whom a message has to tell */
 };
 
 static int read_envids(struct reading *r)
@@ -164,7 +164,7 @@ static int read_recipient(struct reading *r, const struct mime_entity *group)
     if (sent.place_count == 0 || !r->findings.subject.apdu ||
         strcmp(sent.envelope, r->envelope) != 0 || action == UNKNOWN ||
         (is_relayed && r->m->settings->relayed_as_ipm)) {
-        r->untold++;
+        r->unreportable++;
     } else if (action == DELAYED) {
         r->delayed++;
     } else {
@@ -178,7 +178,7 @@ static int read_recipient(struct reading *r, const struct mime_entity *group)
 /* A mail can fail after it was "relayed". An MTA takes a second report on one recipient for a
  * duplicate and drops it, so that failure has to be told in a message. In the other order, which
  * Postfix has for an alias, "expanded" must not turn the failure into a success. */
-static int leave_out_latecomers(struct reading *r)
+static int leave_out_second_results(struct reading *r)
 {
     struct mixer_findings *f = &r->findings;
     size_t kept = 0;
@@ -191,13 +191,13 @@ static int leave_out_latecomers(struct reading *r)
         bool is_first = true;
 
         if (!o.delivered || mts_report_rule(&recipient->indicators)->on_success)
-            error = mixer_note_told(r->m, r->envelope, o.recipient, r->notice->mail, &is_first);
+            error = mixer_note_reported(r->m, r->envelope, o.recipient, r->notice->mail, &is_first);
         if (is_first || (o.delivered && o.type_of_user != MTS_USER_OTHER))
             f->outcomes[kept++] = o;
         else if (o.delivered)
             r->outdated++;
         else
-            r->untold++;
+            r->unreportable++;
     }
     f->count = kept;
     return error;
@@ -222,10 +222,10 @@ int mixer_dsn_to_x400(const struct mixer *m, const struct mixer_notice *notice,
             error = read_recipient(&r, &notice->groups[i]);
     }
     if (!error)
-        error = leave_out_latecomers(&r);
+        error = leave_out_second_results(&r);
     if (!error && r.findings.count > 0)
         error = mixer_report_findings(m, &r.findings);
-    if (error || r.untold > 0)
+    if (error || r.unreportable > 0)
         return error;
     if (r.findings.reports > 0)
         *verdict = smtp_reply_make(250, "2.0.0", "passed on as a report");

@@ -7,9 +7,9 @@
 #include "mime/write.h"
 #include "mixer/identifier.h"
 #include "mixer/notice/forwarded.h"
-#include "mixer/notice/letter.h"
 #include "mixer/notice/notice.h"
 #include "mixer/notice/sent.h"
+#include "mixer/notice/writer.h"
 #include "mixer/to_internet/message.h"
 
 /* 2.6.1.19.0 and 2.6.1.19.1 */
@@ -26,49 +26,50 @@ struct mdn {
     const char *subject; /* of the original; NULL: not known */
 };
 
-static bool may_be_from(struct letter *l, const struct mdn *mdn, const struct or_name *name)
+static bool may_be_from(struct notice_writer *w, const struct mdn *mdn, const struct or_name *name)
 {
-    bool may = letter_address(l, name, ADDRESS_ORIGINATOR) != NULL;
+    bool may = notice_address(w, name, ADDRESS_ORIGINATOR) != NULL;
 
     if (may && mdn->envelope)
-        letter_note(l, mixer_check_author(l->m, mdn->envelope, name, &may));
+        notice_note_error(w, mixer_check_author(w->m, mdn->envelope, name, &may));
     return may;
 }
 
 /* Returns its address. */
-static const char *put_from(struct letter *l, const struct mdn *mdn)
+static const char *put_from(struct notice_writer *w, const struct mdn *mdn)
 {
-    struct or_name fallback = {.address = *address_map_null_sender(l->m->settings->map)};
+    struct or_name fallback = {.address = *address_map_null_sender(w->m->settings->map)};
     struct ipm_or_descriptor from = {.formal_name = NULL};
     const char *address = NULL;
 
     if (mdn->ipn->originator)
         from = *mdn->ipn->originator;
-    if (mdn->envelope && may_be_from(l, mdn, &mdn->envelope->originator))
+    if (mdn->envelope && may_be_from(w, mdn, &mdn->envelope->originator))
         fallback = mdn->envelope->originator;
-    if (!may_be_from(l, mdn, from.formal_name))
+    if (!may_be_from(w, mdn, from.formal_name))
         from.formal_name = &fallback;
-    letter_note(l, mixer_add_descriptor(l->m, &from, &l->value, &address));
-    mime_put_built(&l->header, "From", &l->value);
+    notice_note_error(w, mixer_add_descriptor(w->m, &from, &w->value, &address));
+    mime_put_built(&w->header, "From", &w->value);
     return address ? address : "postmaster";
 }
 
-static void put_receipt(struct letter *l, const struct ipm_receipt *receipt, bool subject_is_told)
+static void put_receipt(struct notice_writer *w, const struct ipm_receipt *receipt,
+                        bool subject_is_told)
 {
     const char *mode = receipt->acknowledgment_mode ? "automatically" : "manually";
     struct mixer_time t;
 
-    buf_text(&l->words, "was received");
-    if (mixer_utctime_read(receipt->receipt_time, l->m->now_ms, &t))
-        buf_printf(&l->words, " at %s", mixer_date(t).text);
-    buf_printf(&l->words, "\n\nThis notification was generated %s.\n", mode);
+    buf_text(&w->words, "was received");
+    if (mixer_utctime_read(receipt->receipt_time, w->m->now_ms, &t))
+        buf_printf(&w->words, " at %s", mixer_date(t).text);
+    buf_printf(&w->words, "\n\nThis notification was generated %s.\n", mode);
     if (!subject_is_told || !slice_has_prefix(receipt->suppl_receipt_info, "Subject: "))
-        letter_quote(l, "The following extra information was given:\n ",
+        notice_quote(w, "The following extra information was given:\n ",
                      receipt->suppl_receipt_info);
-    buf_printf(&l->fields, "Disposition: manual-action/MDN-sent-%s; displayed\r\n", mode);
+    buf_printf(&w->fields, "Disposition: manual-action/MDN-sent-%s; displayed\r\n", mode);
 }
 
-static void put_non_receipt(struct letter *l, const struct ipm_non_receipt *non_receipt)
+static void put_non_receipt(struct notice_writer *w, const struct ipm_non_receipt *non_receipt)
 {
     static const char *const reasons[] = {"it had expired", "another message has replaced it",
                                           "the recipient's subscription has ended",
@@ -76,18 +77,18 @@ static void put_non_receipt(struct letter *l, const struct ipm_non_receipt *non_
     const struct ber_optint why = non_receipt->discard_reason;
 
     if (non_receipt->reason == AUTO_FORWARDED)
-        buf_text(&l->words, "was automatically forwarded.\n");
+        buf_text(&w->words, "was automatically forwarded.\n");
     else if (why.present && (uint64_t)why.value < sizeof(reasons) / sizeof(reasons[0]))
-        buf_printf(&l->words, "was discarded unread: %s.\n", reasons[why.value]);
+        buf_printf(&w->words, "was discarded unread: %s.\n", reasons[why.value]);
     else
-        buf_text(&l->words, "was discarded unread.\n");
-    letter_quote(l, "The following comment was made: ", non_receipt->auto_forward_comment);
-    letter_field(l, "Disposition", "automatic-action/MDN-sent-automatically; ",
+        buf_text(&w->words, "was discarded unread.\n");
+    notice_quote(w, "The following comment was made: ", non_receipt->auto_forward_comment);
+    notice_field(w, "Disposition", "automatic-action/MDN-sent-automatically; ",
                  non_receipt->reason == AUTO_FORWARDED ? "dispatched" : "deleted");
 }
 
 /* One member of an AbsenceAdvice or a ChangeOfAddressAdvice. What cannot be read is left out. */
-static void put_advice(struct letter *l, bool is_absence, const struct ber_tlv *member)
+static void put_advice(struct notice_writer *w, bool is_absence, const struct ber_tlv *member)
 {
     struct mixer_time t;
     struct ipm_opened_part part;
@@ -97,29 +98,29 @@ static void put_advice(struct letter *l, bool is_absence, const struct ber_tlv *
     const char *address = NULL;
     int error = X4_OK;
 
-    if (mixer_utctime_read(member->value, l->m->now_ms, &t)) {
-        buf_printf(&l->words, "%s %s\n", is_absence ? "until" : "from", mixer_date(t).text);
+    if (mixer_utctime_read(member->value, w->m->now_ms, &t)) {
+        buf_printf(&w->words, "%s %s\n", is_absence ? "until" : "from", mixer_date(t).text);
     } else if (is_absence) {
-        error = ipm_open_body_part(member->raw, l->m->arena, &part);
+        error = ipm_open_body_part(member->raw, w->m->arena, &part);
         if (!error && part.about.kind == IPM_PART_TEXT &&
-            (error = ipm_readable_text(&part, SIZE_MAX, l->m->arena, &text)) == X4_OK)
-            utf8_put_safe(text, 0, &l->words);
-        buf_u8(&l->words, '\n');
+            (error = ipm_readable_text(&part, SIZE_MAX, w->m->arena, &text)) == X4_OK)
+            utf8_put_safe(text, 0, &w->words);
+        buf_u8(&w->words, '\n');
     } else if (ber_find(member->value, ber_type_or_name.tag, &formal) == X4_OK) {
-        error = ber_decode(&ber_type_or_name, formal.raw, l->m->arena, &name, NULL, NULL);
-        address = error ? NULL : letter_address(l, &name, ADDRESS_HEADING);
+        error = ber_decode(&ber_type_or_name, formal.raw, w->m->arena, &name, NULL, NULL);
+        address = error ? NULL : notice_address(w, &name, ADDRESS_HEADING);
     }
     if (address)
-        buf_printf(&l->words, " %s\n", address);
+        buf_printf(&w->words, " %s\n", address);
     if (error == X4_ENOMEM)
-        letter_note(l, error);
+        notice_note_error(w, error);
 }
 
 /* These are no dispositions, so there is only a text. */
-static void put_others(struct letter *l, const struct ber_list *others)
+static void put_others(struct notice_writer *w, const struct ber_list *others)
 {
-    l->type = NULL;
-    buf_text(&l->words, "was answered automatically.\n\n");
+    w->type = NULL;
+    buf_text(&w->words, "was answered automatically.\n\n");
     for (size_t i = 0; i < others->count; i++) {
         const struct ipm_extension *e = BER_ITEM(*others, struct ipm_extension, i);
         const bool is_absence = slice_eq(e->type, SLICE_LIT(ABSENCE_ADVICE));
@@ -127,61 +128,61 @@ static void put_others(struct letter *l, const struct ber_list *others)
 
         if ((!is_absence && !slice_eq(e->type, SLICE_LIT(CHANGE_OF_ADDRESS_ADVICE))) ||
             ber_single(e->value, &advice)) {
-            buf_text(&l->words, "The notification is of a kind that the gateway does not know:\n");
-            ber_dump_tree(e->raw, 1, NULL, &l->words);
+            buf_text(&w->words, "The notification is of a kind that the gateway does not know:\n");
+            ber_dump_tree(e->raw, 1, NULL, &w->words);
             continue;
         }
-        buf_printf(&l->words, "The recipient %s:\n", is_absence ? "is away" : "has a new address");
+        buf_printf(&w->words, "The recipient %s:\n", is_absence ? "is away" : "has a new address");
         while (ber_next(&advice.value, &member) == X4_OK)
-            put_advice(l, is_absence, &member);
+            put_advice(w, is_absence, &member);
     }
 }
 
-static void compose(struct letter *l, const struct mdn *mdn)
+static void compose(struct notice_writer *w, const struct mdn *mdn)
 {
     const struct ipm_ipn_choice *choice = &mdn->ipn->choice;
     const struct ipm_or_descriptor *preferred = mdn->ipn->intended_recipient;
     const char *intended =
-        preferred ? letter_address(l, preferred->formal_name, ADDRESS_HEADING) : NULL;
-    const char *from = put_from(l, mdn);
+        preferred ? notice_address(w, preferred->formal_name, ADDRESS_HEADING) : NULL;
+    const char *from = put_from(w, mdn);
 
     if (!intended)
         intended = from;
-    buf_printf(&l->header, "Subject: X.400 Inter-Personal Notification%s\r\n",
+    buf_printf(&w->header, "Subject: X.400 Inter-Personal Notification%s\r\n",
                choice->which == IPM_NOTIFY_NON_RECEIPT ? " (failure)" : "");
-    mime_put_field(&l->header, "References", slice_str(mdn->original_id));
-    mime_put_field(&l->header, "In-Reply-To", slice_str(mdn->original_id));
+    mime_put_field(&w->header, "References", slice_str(mdn->original_id));
+    mime_put_field(&w->header, "In-Reply-To", slice_str(mdn->original_id));
 
-    buf_printf(&l->words, "Your message to: %s\n", intended);
+    buf_printf(&w->words, "Your message to: %s\n", intended);
     if (mdn->subject && *mdn->subject)
-        buf_printf(&l->words, "with the subject: %s\n", mdn->subject);
+        buf_printf(&w->words, "with the subject: %s\n", mdn->subject);
 
-    letter_field(l, "Reporting-UA", "", "x400gw");
-    letter_field(l, "MDN-Gateway", "dns; ", l->m->settings->domain);
-    letter_field(l, "Original-Recipient", "rfc822;", intended);
-    letter_field(l, "Final-Recipient", "rfc822;", from);
-    letter_field(l, "Original-Message-ID", "", mdn->original_id);
+    notice_field(w, "Reporting-UA", "", "x400gw");
+    notice_field(w, "MDN-Gateway", "dns; ", w->m->settings->domain);
+    notice_field(w, "Original-Recipient", "rfc822;", intended);
+    notice_field(w, "Final-Recipient", "rfc822;", from);
+    notice_field(w, "Original-Message-ID", "", mdn->original_id);
     switch (choice->which) {
-    case IPM_NOTIFY_RECEIPT: put_receipt(l, &choice->receipt, mdn->subject && *mdn->subject); break;
-    case IPM_NOTIFY_NON_RECEIPT: put_non_receipt(l, &choice->non_receipt); break;
-    default: put_others(l, &choice->other); break;
+    case IPM_NOTIFY_RECEIPT: put_receipt(w, &choice->receipt, mdn->subject && *mdn->subject); break;
+    case IPM_NOTIFY_NON_RECEIPT: put_non_receipt(w, &choice->non_receipt); break;
+    default: put_others(w, &choice->other); break;
     }
     if (mdn->ipn->conversion_eits)
-        buf_text(&l->words, "The message was converted on its way.\n");
-    letter_return(l, mdn->returned);
+        buf_text(&w->words, "The message was converted on its way.\n");
+    notice_return_content(w, mdn->returned);
 }
 
 int mixer_forwarded_ipn(const struct mixer *m, const struct ipm_ipn *ipn, struct buf *out)
 {
     struct mdn mdn = {.ipn = ipn};
     const int error = mixer_id_to_internet(m, &ipn->subject_ipm, &mdn.original_id);
-    struct letter l;
+    struct notice_writer w;
 
     if (error)
         return error;
-    letter_init(&l, m, "disposition-notification");
-    compose(&l, &mdn);
-    return letter_forward(&l, out);
+    notice_init(&w, m, "disposition-notification");
+    compose(&w, &mdn);
+    return notice_forward(&w, out);
 }
 
 static bool is_refused_address(const struct mixer_outcome *checked)
@@ -191,31 +192,31 @@ static bool is_refused_address(const struct mixer_outcome *checked)
 }
 
 /* outcome: that of the envelope's checks. */
-static int notify(const struct mixer *m, struct mdn *mdn, struct letter_addressee to,
+static int notify(const struct mixer *m, struct mdn *mdn, struct notice_addressee to,
                   const struct mixer_mail_sink *sink, struct mixer_outcome *outcome)
 {
     const struct mts_envelope *e = &to.apdu->message.envelope;
     const struct or_name *name = &BER_ITEM(e->recipients, struct mts_recipient, to.index)->name;
     const struct mixer_outcome checked = *outcome;
     struct mixer_sent_request request;
-    struct letter l;
+    struct notice_writer w;
 
-    letter_init(&l, m, "disposition-notification");
-    letter_note(&l, mixer_find_request(m, mdn->original_id, name, &request));
+    notice_init(&w, m, "disposition-notification");
+    notice_note_error(&w, mixer_find_request(m, mdn->original_id, name, &request));
     mdn->subject = request.subject;
     if (checked.fate != MIXER_PASSED)
         to.address = NULL;
     /* Who may not write to the Internet may still give a receipt that was asked for. */
     if (mdn->subject && checked.diagnostic == MTS_NO_BILATERAL_AGREEMENT)
-        to.address = letter_address(&l, name, ADDRESS_RECIPIENT);
+        to.address = notice_address(&w, name, ADDRESS_RECIPIENT);
     /* An alias or a mapping may have changed since the mail came. */
     if (request.reverse_path && (to.address || is_refused_address(&checked)))
         to.address = request.reverse_path;
     if (!to.address)
-        return letter_drop(&l, checked.text, outcome);
-    letter_trace(&l, &e->trace, &e->extensions);
-    compose(&l, mdn);
-    return letter_send(&l, &to, sink, outcome);
+        return notice_drop(&w, checked.text, outcome);
+    notice_trace(&w, &e->trace, &e->extensions);
+    compose(&w, mdn);
+    return notice_send(&w, &to, sink, outcome);
 }
 
 /* A notification is never answered, so what cannot go on is dropped. */
@@ -237,7 +238,7 @@ int mixer_ipn_to_internet(const struct mixer *m, const struct mixer_object *obje
     if (!error)
         error = mixer_id_to_internet(m, &mdn.ipn->subject_ipm, &mdn.original_id);
     for (size_t i = 0; i < e->recipients.count && !error; i++) {
-        const struct letter_addressee to = {object->apdu, i, addresses[i]};
+        const struct notice_addressee to = {object->apdu, i, addresses[i]};
 
         if (outcomes[i].fate == MIXER_NOT_OURS)
             continue;

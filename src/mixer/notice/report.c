@@ -6,7 +6,7 @@
 #include "mixer/identifier.h"
 #include "mixer/notice/codes.h"
 #include "mixer/notice/notice.h"
-#include "mixer/result.h"
+#include "mixer/outcome.h"
 #include "mixer/to_internet/message.h"
 
 /* Recipients and their texts fit after that many. If what is left does not, the subject has
@@ -155,8 +155,8 @@ void mixer_outcome_of_reply(const struct smtp_reply *reply, struct mixer_outcome
     const struct smtp_status s = reply->status;
     const struct mixer_code code = mixer_code_of_status(s, reply->text);
 
-    mixer_fail(out, (int)code.reason, (int)code.diagnostic, "%u %u.%u.%u %s", reply->code, s.class,
-               s.subject, s.detail, reply->text);
+    mixer_outcome_fail(out, (int)code.reason, (int)code.diagnostic, "%u %u.%u.%u %s", reply->code,
+                       s.class, s.subject, s.detail, reply->text);
 }
 
 /* RFC 2156 5.3.9. Every information type can cross, if need be as application/x400-bp. */
@@ -172,7 +172,7 @@ int mixer_answer_probe(const struct mixer *m, const struct mts_envelope *probe,
     error = mixer_check_envelope(m, probe, len > 0 ? (uint64_t)len : 0, outcomes, addresses);
     for (size_t i = 0; i < probe->recipients.count; i++) {
         if (outcomes[i].fate == MIXER_PASSED)
-            mixer_settle(&outcomes[i], MIXER_DELIVERABLE, "probe answered by gateway");
+            mixer_outcome_set(&outcomes[i], MIXER_DELIVERABLE, "probe answered by gateway");
     }
     return error;
 }

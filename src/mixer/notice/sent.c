@@ -445,17 +445,17 @@ int mixer_find_envelope(const struct mixer *m, const char *envelope, const struc
     return error == X4_ENOMEM ? error : X4_OK;
 }
 
-int mixer_note_told(const struct mixer *m, const char *envelope, size_t place,
-                    const struct mixer_mail *dsn, bool *is_first)
+int mixer_note_reported(const struct mixer *m, const char *envelope, size_t place,
+                        const struct mixer_mail *dsn, bool *is_first)
 {
     const struct slice name = slice_str(arena_printf(m->arena, "%s %zu", envelope, place));
     const struct slice digest = slice_make(dsn->digest, MIXER_DIGEST);
     struct slice first;
     const int error =
-        slice_present(name) ? mixer_recall(m, MIXER_ROW_TOLD, name, &first) : X4_ENOMEM;
+        slice_present(name) ? mixer_recall(m, MIXER_ROW_REPORTED, name, &first) : X4_ENOMEM;
 
     if (error)
         return error;
     *is_first = !slice_present(first) || slice_eq(first, digest);
-    return slice_present(first) ? X4_OK : mixer_remember(m, MIXER_ROW_TOLD, name, digest);
+    return slice_present(first) ? X4_OK : mixer_remember(m, MIXER_ROW_REPORTED, name, digest);
 }

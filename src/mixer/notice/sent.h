@@ -64,5 +64,5 @@ int mixer_find_recipient(const struct mixer *m, struct slice envid, const char *
 /* *out: a message, or NULL. */
 int mixer_find_envelope(const struct mixer *m, const char *envelope, const struct mts_apdu **out);
 /* Notes that a DSN is reported for this recipient. *is_first: no other has been. */
-int mixer_note_told(const struct mixer *m, const char *envelope, size_t place,
-                    const struct mixer_mail *dsn, bool *is_first);
+int mixer_note_reported(const struct mixer *m, const char *envelope, size_t place,
+                        const struct mixer_mail *dsn, bool *is_first);

@@ -2,7 +2,7 @@
 #include "mixer/to_internet/draft.h"
 
 #include "mixer/address/address.h"
-#include "mixer/result.h"
+#include "mixer/outcome.h"
 
 #define DELIMITER "--" MIME_BOUNDARY_PREFIX "x4"
 
@@ -64,7 +64,7 @@ void draft_refuse(struct draft *d, int reason, int diagnostic, const char *text)
     if (d->error)
         return;
     d->error = X4_ESYNTAX;
-    mixer_fail(&d->refusal, reason, diagnostic, "%s", text);
+    mixer_outcome_fail(&d->refusal, reason, diagnostic, "%s", text);
 }
 
 void *draft_array(struct draft *d, size_t count, size_t size)

@@ -113,7 +113,7 @@ struct draft_message {
 /* trace.c */
 void draft_trace(struct draft *d);
 /* How often a message has been converted to X.400. */
-unsigned trace_passes(const struct ber_list *trace);
+unsigned trace_count_conversions(const struct ber_list *trace);
 void trace_add_oid(struct buf *value, struct slice oid);
 void trace_add_eits(struct buf *value, const struct mts_eits *eits);
 

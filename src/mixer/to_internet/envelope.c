@@ -4,7 +4,7 @@
 
 #include "mixer/addresses.h"
 #include "mixer/body_types.h"
-#include "mixer/result.h"
+#include "mixer/outcome.h"
 
 #include <inttypes.h>
 
@@ -59,8 +59,9 @@ static void check_extensions(const struct ber_list *extensions, struct mixer_out
             continue;
         buf_init(&name, MIXER_TEXT);
         mts_extension_print_id(e, &name);
-        mixer_fail(out, MTS_UNABLE_TO_TRANSFER, MTS_UNSUPPORTED_CRITICAL_FUNCTION,
-                   "Internet mail cannot honour the extension %.*s", SLICE_ARG(buf_view(&name)));
+        mixer_outcome_fail(out, MTS_UNABLE_TO_TRANSFER, MTS_UNSUPPORTED_CRITICAL_FUNCTION,
+                           "Internet mail cannot honour the extension %.*s",
+                           SLICE_ARG(buf_view(&name)));
         buf_free(&name);
     }
 }
@@ -76,21 +77,22 @@ static int check_message(const struct mixer *m, const struct mts_envelope *envel
 
     if (error)
         return error;
-    if (trace_passes(&envelope->trace) > MIXER_PASSES_MAX)
-        mixer_fail(out, MTS_UNABLE_TO_TRANSFER, MTS_LOOP_DETECTED,
-                   "it has passed between X.400 and the Internet too often");
+    if (trace_count_conversions(&envelope->trace) > MIXER_CONVERSIONS_MAX)
+        mixer_outcome_fail(out, MTS_UNABLE_TO_TRANSFER, MTS_LOOP_DETECTED,
+                           "it has passed between X.400 and the Internet too often");
     else if (latest != MTS_NO_TIME && latest < m->now_ms)
-        mixer_fail(out, MTS_UNABLE_TO_TRANSFER, MTS_MAXIMUM_TIME_EXPIRED,
-                   "its latest delivery time has passed");
+        mixer_outcome_fail(out, MTS_UNABLE_TO_TRANSFER, MTS_MAXIMUM_TIME_EXPIRED,
+                           "its latest delivery time has passed");
     else if (envelope_content(envelope) == CONTENT_OTHER)
-        mixer_fail(out, MTS_UNABLE_TO_TRANSFER, MTS_CONTENT_TYPE_NOT_SUPPORTED,
-                   "only interpersonal messages and S/MIME can become Internet mail");
+        mixer_outcome_fail(out, MTS_UNABLE_TO_TRANSFER, MTS_CONTENT_TYPE_NOT_SUPPORTED,
+                           "only interpersonal messages and S/MIME can become Internet mail");
     else if (max && content_len > max)
-        mixer_fail(out, MTS_UNABLE_TO_TRANSFER, MTS_CONTENT_TOO_LONG,
-                   "it has %" PRIu64 " octets, the gateway takes %" PRIu64, content_len, max);
+        mixer_outcome_fail(out, MTS_UNABLE_TO_TRANSFER, MTS_CONTENT_TOO_LONG,
+                           "it has %" PRIu64 " octets, the gateway takes %" PRIu64, content_len,
+                           max);
     else if (from.refusal)
-        mixer_fail(out, MTS_UNABLE_TO_TRANSFER, MTS_INVALID_ARGUMENTS, "originator: %s",
-                   from.refusal->text);
+        mixer_outcome_fail(out, MTS_UNABLE_TO_TRANSFER, MTS_INVALID_ARGUMENTS, "originator: %s",
+                           from.refusal->text);
     check_extensions(&envelope->extensions, out);
     return X4_OK;
 }
@@ -103,8 +105,8 @@ static int check_recipient(const struct mixer *m, const struct mts_envelope *env
     int error;
 
     if (recipient->unread)
-        mixer_fail(out, MTS_UNABLE_TO_TRANSFER, MTS_INVALID_ARGUMENTS, "its %s is malformed",
-                   recipient->unread);
+        mixer_outcome_fail(out, MTS_UNABLE_TO_TRANSFER, MTS_INVALID_ARGUMENTS,
+                           "its %s is malformed", recipient->unread);
     check_extensions(&recipient->extensions, out);
     if (out->fate != MIXER_PASSED)
         return X4_OK;
@@ -112,13 +114,13 @@ static int check_recipient(const struct mixer *m, const struct mts_envelope *env
     if (error)
         return error;
     if (to.rule == ADDRESS_BY_NULL_SENDER) {
-        mixer_settle(out, MIXER_DROPPED, "it is for the null sender");
+        mixer_outcome_set(out, MIXER_DROPPED, "it is for the null sender");
         return X4_OK;
     }
     if (!to.refusal)
         error = address_check_relay(m->settings->map, &envelope->originator.address, &to);
     if (to.refusal)
-        mixer_fail(out, to.refusal->reason, to.refusal->diagnostic, "%s", to.refusal->text);
+        mixer_outcome_fail(out, to.refusal->reason, to.refusal->diagnostic, "%s", to.refusal->text);
     else
         *address = (const char *)to.internet.p;
     return error;

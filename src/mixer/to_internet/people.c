@@ -230,7 +230,7 @@ static void put_senders(struct draft *d, const struct draft_message *message, co
     draft_built(d, has_authors ? "Sender" : "From");
 }
 
-static bool is_borrowed(struct draft *d, const struct or_name *name)
+static bool is_unverified(struct draft *d, const struct or_name *name)
 {
     bool genuine;
 
@@ -239,16 +239,17 @@ static bool is_borrowed(struct draft *d, const struct or_name *name)
 }
 
 /* An author who cannot be From, or NULL. */
-static const struct ipm_or_descriptor *borrowed_name(struct draft *d, const struct ipm_heading *h)
+static const struct ipm_or_descriptor *unverified_author(struct draft *d,
+                                                         const struct ipm_heading *h)
 {
     for (size_t i = 0; i < h->authorizing_users.count; i++) {
         const struct ipm_or_descriptor *author =
             BER_ITEM(h->authorizing_users, struct ipm_or_descriptor, i);
 
-        if (is_borrowed(d, author->formal_name))
+        if (is_unverified(d, author->formal_name))
             return author;
     }
-    return h->originator && is_borrowed(d, h->originator->formal_name) ? h->originator : NULL;
+    return h->originator && is_unverified(d, h->originator->formal_name) ? h->originator : NULL;
 }
 
 static const char *submitter_of(struct draft *d)
@@ -256,7 +257,7 @@ static const char *submitter_of(struct draft *d)
     const struct or_name *name = &d->envelope->originator;
 
     return address_as(
-        d, is_borrowed(d, name) ? address_map_null_sender(d->m->settings->map) : &name->address,
+        d, is_unverified(d, name) ? address_map_null_sender(d->m->settings->map) : &name->address,
         ADDRESS_ORIGINATOR);
 }
 
@@ -281,22 +282,22 @@ static bool answers_go_to_authors(const struct ipm_heading *h)
 static void put_origin(struct draft *d, const struct draft_message *message, bool outermost)
 {
     const struct ipm_heading *heading = message->ipm.heading;
-    const struct ipm_or_descriptor *borrowed = outermost ? borrowed_name(d, heading) : NULL;
+    const struct ipm_or_descriptor *unverified = outermost ? unverified_author(d, heading) : NULL;
     const struct slice reply_to = carried_find(&message->fields, "Reply-To");
     const char *submitter = outermost ? submitter_of(d) : NULL;
 
-    if (borrowed) {
+    if (unverified) {
         add_person(d, &nobody, submitter);
         draft_built(d, "From");
     } else {
         put_senders(d, message, submitter);
     }
     take_names(d, reply_to);
-    if (borrowed || scan_has_any(d->names, "@") || !answers_go_to_authors(heading))
+    if (unverified || scan_has_any(d->names, "@") || !answers_go_to_authors(heading))
         add_reachable(d, &heading->reply_recipients, ADDRESS_HEADING);
     add_downgraded(d, reply_to);
-    if (borrowed && !d->value.len)
-        draft_add_person(d, borrowed);
+    if (unverified && !d->value.len)
+        draft_add_person(d, unverified);
     draft_built(d, "Reply-To");
 }
 

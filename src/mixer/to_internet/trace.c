@@ -36,7 +36,7 @@ void trace_add_eits(struct buf *value, const struct mts_eits *eits)
         buf_text(value, names[MTS_EIT_UNKNOWN]);
 }
 
-static bool marks_a_pass(const struct mts_eits *eits)
+static bool marks_a_conversion(const struct mts_eits *eits)
 {
     for (size_t i = 0; eits && i < eits->extended.count; i++) {
         if (slice_eq(*BER_ITEM(eits->extended, struct slice, i), mixer_oid_eit))
@@ -45,12 +45,13 @@ static bool marks_a_pass(const struct mts_eits *eits)
     return false;
 }
 
-unsigned trace_passes(const struct ber_list *trace)
+unsigned trace_count_conversions(const struct ber_list *trace)
 {
     unsigned passes = 0;
 
     for (size_t i = 0; i < trace->count; i++)
-        passes += marks_a_pass(BER_ITEM(*trace, struct mts_trace_element, i)->info.converted_eits);
+        passes +=
+            marks_a_conversion(BER_ITEM(*trace, struct mts_trace_element, i)->info.converted_eits);
     return passes;
 }
 
@@ -123,7 +124,7 @@ static bool repeats(const struct mts_internal_element *a, const struct mts_trace
     return slice_eq(a->info.arrival_time, b->info.arrival_time) &&
            a->info.routing_action == b->info.routing_action &&
            !a->info.converted_eits == !b->info.converted_eits &&
-           marks_a_pass(a->info.converted_eits) == marks_a_pass(b->info.converted_eits);
+           marks_a_conversion(a->info.converted_eits) == marks_a_conversion(b->info.converted_eits);
 }
 
 int mixer_put_trace(const struct mixer *m, const struct ber_list *trace,

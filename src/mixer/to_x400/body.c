@@ -118,7 +118,7 @@ static void read_wording(struct inbound *in, const struct mime_entity *leaf,
     arena_free(&arena);
 }
 
-static void say(struct body *b, const struct mime_entity *leaf)
+static void keep_alternative_text(struct body *b, const struct mime_entity *leaf)
 {
     struct alternatives *a = b->alternatives;
     const bool follows_plain = a->plain_to == b->parts.len;
@@ -135,10 +135,10 @@ static void say(struct body *b, const struct mime_entity *leaf)
 static void withdraw_plain(struct body *b, const struct mime_wording *html)
 {
     struct alternatives *a = b->alternatives;
-    struct mime_news news;
+    struct mime_difference difference;
 
     if (a->plain_to != b->parts.len || b->in->rendered >= INBOUND_RENDERED_MAX ||
-        !inbound_ok(b->in, mime_wording_compare(&a->said, html, &news)) || news.any)
+        !inbound_ok(b->in, mime_wording_compare(&a->said, html, &difference)) || difference.any)
         return;
     b->parts.len = a->plain_to = a->plain_from;
 }
@@ -163,21 +163,22 @@ static void add_html_file(struct body *b, const struct mime_entity *leaf, bool h
 static void add_other_text(struct body *b, const struct mime_entity *leaf)
 {
     const bool is_html = mime_is(leaf, INBOUND_HTML);
-    struct mime_news news = {.any = true};
+    struct mime_difference difference = {.any = true};
     struct mime_wording wording;
     bool adds_much;
 
     mime_wording_init(&wording);
     read_wording(b->in, leaf, &wording);
-    inbound_ok(b->in, mime_wording_compare(&wording, &b->alternatives->said, &news));
-    adds_much = news.words >= NEW_WORDS || (news.words && 2 * news.words >= news.of_words);
+    inbound_ok(b->in, mime_wording_compare(&wording, &b->alternatives->said, &difference));
+    adds_much = difference.words >= NEW_WORDS ||
+                (difference.words && 2 * difference.words >= difference.of_words);
     if (is_html && adds_much)
         withdraw_plain(b, &wording);
     mime_wording_free(&wording);
-    if (news.any && is_html && !adds_much)
-        add_html_file(b, leaf, news.is_reworded);
-    else if (news.any)
-        say(b, leaf);
+    if (difference.any && is_html && !adds_much)
+        add_html_file(b, leaf, difference.is_reworded);
+    else if (difference.any)
+        keep_alternative_text(b, leaf);
 }
 
 static void add_alternative_text(struct body *b, const struct mime_entity *leaf)
@@ -185,7 +186,7 @@ static void add_alternative_text(struct body *b, const struct mime_entity *leaf)
     struct alternatives *a = b->alternatives;
 
     if (a->in_chosen || !a->has_text || ++a->compared > COMPARED_MAX)
-        say(b, leaf);
+        keep_alternative_text(b, leaf);
     else
         add_other_text(b, leaf);
 }

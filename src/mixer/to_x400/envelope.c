@@ -148,7 +148,7 @@ static struct slice submit(struct inbound *in, const struct inbound_copy *copy,
 
 /* ---- where the mail has been ----------------------------------------------------------------- */
 
-size_t inbound_passes(const struct mime_entity *message)
+size_t inbound_count_conversions(const struct mime_entity *message)
 {
     size_t count = 0;
 
@@ -170,7 +170,7 @@ static struct ber_list trace(struct inbound *in, struct mts_eits eits)
     add_type(in, &eits, mixer_oid_eit);
     element.info.converted_eits = inbound_keep(in, &eits, sizeof(eits));
     element.info.arrival_time = slice_str(inbound_keep(in, sent.text, strlen(sent.text)));
-    for (size_t left = inbound_passes(in->mail->message) + 1; left; left--)
+    for (size_t left = inbound_count_conversions(in->mail->message) + 1; left; left--)
         buf_append(&list, &element, sizeof(element));
     out.items = inbound_items(in, &list, sizeof(element), &out.count);
     return out;

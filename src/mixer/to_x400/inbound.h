@@ -157,6 +157,6 @@ void inbound_add_remark(struct inbound *in, const char *line, struct buf *parts)
 struct ipm_message inbound_ipm(struct inbound *in, const struct mime_entity *message);
 
 /* How often the mail has been converted to X.400 before. */
-size_t inbound_passes(const struct mime_entity *message);
+size_t inbound_count_conversions(const struct mime_entity *message);
 /* The stored form. */
 struct slice inbound_envelope(struct inbound *in, const struct inbound_copy *copy);

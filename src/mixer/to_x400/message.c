@@ -154,10 +154,10 @@ static struct smtp_reply prepare(struct posting *p)
         inbound_prohibits(in, "Conversion") || inbound_prohibits(in, "Conversion-With-Loss");
     struct address_result from;
 
-    if (inbound_passes(in->mail->message) >= MIXER_PASSES_MAX)
+    if (inbound_count_conversions(in->mail->message) >= MIXER_CONVERSIONS_MAX)
         return smtp_reply_make(554, "5.4.6",
                                "mail loop: the message has been converted to X.400 %d times",
-                               MIXER_PASSES_MAX);
+                               MIXER_CONVERSIONS_MAX);
     if (!inbound_ok(in, mixer_address_to_x400(in->m, in->mail->envelope->reverse_path,
                                               ADDRESS_ORIGINATOR, &from)))
         return refusal_at_limit(in);

@@ -390,12 +390,13 @@ static bool is_body_part(struct inbound *in, const struct mime_entity *leaf)
 }
 
 /* Does it say what the texts just before it do not? */
-static bool is_news(struct inbound *in, const struct mime_entity *letter, const struct buf *parts)
+static bool adds_something(struct inbound *in, const struct mime_entity *letter,
+                           const struct buf *parts)
 {
     enum { PARTS_BACK = 4 };
     const struct ipm_new_part *all = (const void *)parts->p;
     const size_t count = parts->len / sizeof(*all);
-    struct mime_news news = {.words = 1};
+    struct mime_difference difference = {.words = 1};
     struct mime_wording said, wording;
     struct ipm_source text;
     struct arena arena;
@@ -410,18 +411,18 @@ static bool is_news(struct inbound *in, const struct mime_entity *letter, const 
     }
     text = inbound_readable(in, letter, &arena, &html);
     if (!in->error && inbound_ok(in, mime_wording_add(&wording, &text)))
-        inbound_ok(in, mime_wording_compare(&wording, &said, &news));
+        inbound_ok(in, mime_wording_compare(&wording, &said, &difference));
     mime_wording_free(&said);
     mime_wording_free(&wording);
     arena_free(&arena);
-    return mime_is(letter, INBOUND_HTML) ? news.words > 0 : news.any;
+    return mime_is(letter, INBOUND_HTML) ? difference.words > 0 : difference.any;
 }
 
 /* A winmail.dat mostly repeats the text in front of it, which nobody should have to read twice. */
 static void add_packed_letter(struct inbound *in, const struct mime_entity *leaf,
                               const struct mime_entity *letter, struct buf *parts)
 {
-    if (inbound_is_shown(leaf, "text/plain") || is_news(in, letter, parts))
+    if (inbound_is_shown(leaf, "text/plain") || adds_something(in, letter, parts))
         inbound_add_letter(in, letter, parts);
     else if (mime_is(letter, INBOUND_HTML))
         add_file(in, letter, parts);

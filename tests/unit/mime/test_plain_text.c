@@ -251,7 +251,7 @@ static bool says_more(const char *text, const char *than)
 {
     struct slice octets[] = {slice_str(text), slice_str(than)};
     struct mime_wording wordings[2];
-    struct mime_news news;
+    struct mime_difference news;
 
     for (size_t i = 0; i < 2; i++) {
         const struct ipm_source source = ipm_source_of(&octets[i]);

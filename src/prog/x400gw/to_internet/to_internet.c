@@ -7,7 +7,7 @@
 #include "gateway/settings/in_force.h"
 #include "gateway/state/progress.h"
 #include "gateway/state/quarantine.h"
-#include "mixer/result.h"
+#include "mixer/outcome.h"
 #include "p1/p1_unedited.h"
 #include "prog/x400gw/converter/converter.h"
 #include "prog/x400gw/converter/frame.h"
@@ -97,7 +97,7 @@ static int read_replies(struct passage *p, const struct product *t)
             taken++;
         } else {
             error = why_set(&p->c.why, X4_EBUSY, "the mail server says %u %s", r->code, r->text);
-            mixer_settle(outcome, MIXER_PASSED, p->c.why.text);
+            mixer_outcome_set(outcome, MIXER_PASSED, p->c.why.text);
             continue;
         }
         progress_settle(&p->progress, t->covers[i]);
@@ -240,8 +240,8 @@ static void fail_rest(struct passage *p, enum mts_reason reason, enum mts_diagno
         if (p->progress.settled[i] || !mts_responsible(&recipients[i]) ||
             (was.fate != MIXER_NOT_OURS && was.fate != MIXER_PASSED))
             continue;
-        mixer_fail(&p->outcomes[i], (int)reason, diagnostic, "%s",
-                   *was.text ? was.text : p->c.why.text);
+        mixer_outcome_fail(&p->outcomes[i], (int)reason, diagnostic, "%s",
+                           *was.text ? was.text : p->c.why.text);
         progress_settle(&p->progress, i);
     }
     progress_flush(&p->progress);

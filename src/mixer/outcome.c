@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "mixer/result.h"
+#include "mixer/outcome.h"
 
 #include <stdio.h>
 
@@ -9,14 +9,15 @@ static void set_text(char to[MIXER_TEXT], const char *text)
         to[i] = (char)(text[i] >= ' ' && text[i] <= '~' ? text[i] : ' ');
 }
 
-void mixer_settle(struct mixer_outcome *out, enum mixer_fate fate, const char *text)
+void mixer_outcome_set(struct mixer_outcome *out, enum mixer_fate fate, const char *text)
 {
     memset(out, 0, sizeof(*out));
     out->fate = fate;
     set_text(out->text, text);
 }
 
-void mixer_fail(struct mixer_outcome *out, int reason, int diagnostic, const char *format, ...)
+void mixer_outcome_fail(struct mixer_outcome *out, int reason, int diagnostic, const char *format,
+                        ...)
 {
     char text[MIXER_TEXT];
     va_list arguments;
@@ -24,7 +25,7 @@ void mixer_fail(struct mixer_outcome *out, int reason, int diagnostic, const cha
     va_start(arguments, format);
     (void)vsnprintf(text, sizeof(text), format, arguments);
     va_end(arguments);
-    mixer_settle(out, MIXER_FAILED, text);
+    mixer_outcome_set(out, MIXER_FAILED, text);
     out->reason = reason;
     out->diagnostic = diagnostic;
 }
