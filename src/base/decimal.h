@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Numbers as text for what every message passes, such as its log lines: printf() takes ten times as
- * long. */
+/* Prints an integer into a buffer. It is for code that every message passes, such as logging, where
+ * printf() would take ten times as long. */
 #pragma once
 
 #include "base/buf.h"

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Lets a burst of things happen at once, and then one in each period: a token bucket. */
+/* A token bucket, which limits how often something may happen: a burst at once, and after that once
+ * in each period. */
 #pragma once
 
 #include <stdint.h>
 
-/* One has happened now. Takes and returns the earliest time for the next, which is 0 at first. */
+/* Counts one occurrence. next_ms is the earliest time at which it was allowed, and 0 at first.
+ * Returns that time for the next one. */
 static inline int64_t throttle_count(int64_t next_ms, int64_t now_ms, int period_ms, int burst)
 {
     const int64_t earliest_ms = now_ms - (int64_t)burst * period_ms;

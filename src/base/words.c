@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Looks a typed value up in a list of allowed words, prints such a list for an error message, and
+ * finds the word that was probably meant by its edit distance. */
 #include "base/words.h"
 
 #include "base/ascii.h"

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The words that a value may be, in one string: "low|normal|high". */
+/* Handles the words that an option or attribute allows. They are given in one string, as in
+ * "low|normal|high". */
 #pragma once
 
 #include "base/buf.h"
 
-/* Which of them it is, in any case, 0 the first; -1: none. */
+/* Returns the index of the value among the words, ignoring case, or -1 if it is none of them. */
 int words_find(const char *words, struct slice value);
 
 static inline int words_index(const char *words, const char *value)

@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Checks a value against the constraints of its ASN.1 type (range, size, alphabet, syntax of
+ * times), and says in words which one it breaks. It works on decoded values and on encoded octets
+ * alike. */
 #include "ber/constraint.h"
 
 #include "base/ascii.h"

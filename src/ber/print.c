@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Single values as text for people. */
+/* Prints single BER values, tags and type names as short ASCII text, for x400dump and the web
+ * interface. Any input can be printed: what is malformed appears in hexadecimal. */
 #include "ber/walk.h"
 
 #include "ber/table.h"

@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Implements X400_STRICT_BER, the switch by which tests make the process abort when it encodes a
+ * value outside its ASN.1 constraints. Faulty values that were received are remembered in a bit
+ * set, so that relaying them is still allowed. */
 #include "ber/strict.h"
 
 #include "base/hash.h"

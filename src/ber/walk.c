@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Walks over encoded BER and matches each value with its descriptor table, in order to display it.
+ * Unlike the decoder it never gives up, so malformed and truncated input can be examined too. */
 #include "ber/walk.h"
 
 #include "base/error.h"

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Changes the extensions and the trace of a decoded envelope, when the MTA makes a new copy of a
+ * message for a redirection or the expansion of a list. */
 #include "mts/amend.h"
 
 #include "base/limits.h"

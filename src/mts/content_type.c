@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Names the content types that are known in X.400, such as EDI and P772, so that a person is told
+ * what a message is that cannot be shown. */
 #include "mts/content_type.h"
 
 #include "base/limits.h"
 
-/* By what mts_content_type_print() gives. A built-in type has an object identifier as well. */
+/* The key is what mts_content_type_print() gives. A built-in type has a second row for its object
+ * identifier. */
 static const struct known_type {
     const char *printed;
     const char *words; /* NULL: interpersonal */

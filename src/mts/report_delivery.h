@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A report as its reader gets it, and may forward it in a body part. */
+/* The ASN.1 type of a report as it is delivered to a user, which differs from the form in transfer.
+ * A user may forward it in a body part. */
 #pragma once
 
 #include "mts/envelope.h"

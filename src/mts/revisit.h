@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A message that is back although its trace shows no reason for that. Some MTAs record a
- * redirection or an expansion in its history only, and not in the trace (R2.6h). */
+/* Tells a routing loop from a legitimate return when a message comes back and its trace shows no
+ * reason. Some MTAs record a redirection or the expansion of a list only in its history, and not in
+ * the trace (R2.6h). */
 #pragma once
 
 #include "mts/trace.h"

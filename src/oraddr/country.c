@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Countries (ISO 3166-1): an address has the two letters, people also write the three or the name.
- */
+/* The countries of ISO 3166-1. An O/R address has a country's two letters or its number, but people
+ * also type the three letters or the name, and these tables find the two letters. */
 #include "oraddr/labels.h"
 
 /* clang-format off */

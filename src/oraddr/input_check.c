@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What somebody types. The text forms take nearly everything as a value, so a mistaken separator
- * gives an address with one long attribute, which nobody has. */
+/* Checks an O/R address or an address space that a person has typed, and suggests a correction. The
+ * parser accepts nearly anything as a value, so a mistaken separator would otherwise give a valid
+ * address with one long attribute, which nobody has. */
 #include "oraddr/charset.h"
 #include "oraddr/labels.h"
 #include "oraddr/scan.h"
@@ -155,7 +156,7 @@ static int judge_space(struct slice text, struct arena *arena, struct or_address
 
 typedef int judge(struct slice text, struct arena *arena, struct or_address *out, struct buf *why);
 
-/* Says what was probably meant, if that is right. */
+/* Appends a suggestion, but only if the mended text passes the check. */
 static void suggest(judge *judged, struct slice text, struct arena *arena, struct buf *why)
 {
     struct or_address address;

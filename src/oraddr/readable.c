@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Undoes the escapes in an Internet address that is carried within a printed O/R address, so that
+ * people read fred@x instead of fred(a)x. */
 #include "oraddr/readable.h"
 
 #include "base/ascii.h"

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Printed addresses for people. */
+/* Makes the Internet addresses within printed O/R addresses easier to read. */
 #pragma once
 
 #include "base/buf.h"
 
 /* Appends a text that may contain addresses of OR_TEXT_B, with "/DD.RFC-822=fred@x/" in place of
- * "/DD.RFC-822=fred(a)x/". Each still parses to the same octets. */
+ * "/DD.RFC-822=fred(a)x/". Each address still parses to the same octets. */
 void or_text_readable(struct slice text, struct buf *out);

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Downgrades an O/R name for a system of X.400 (1984), which knows neither extension attributes nor
+ * directory names. The name is refused if it would no longer identify its owner (RFC 1328). */
 #include "oraddr/to_1984.h"
 
 #include "ber/edit.h"
@@ -17,7 +19,8 @@ static const struct or_extension *find_attribute(const struct or_address *a, int
     return NULL;
 }
 
-/* Does 1984 have this in another form, or is it a twin of what it has? Rules 2 and 3. */
+/* Can the attribute be dropped or moved? That is so if 1984 has it in another form, or if it
+ * repeats a standard attribute in another character set. Rules 2 and 3. */
 static bool is_expressible(const struct or_address *a, const struct or_extension *ext)
 {
     const struct or_standard_attributes *s = &a->standard;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Extensions for peers that cannot read them as they are: a second walk over members that
- * are ready otherwise. */
+/* Rewrites the extensions of an outgoing envelope for a peer that cannot read them as they are.
+ * Depending on the connector, their types get explicit or standard tags, or those that are not
+ * critical are left out. This is a second pass, after all other edits. */
 #include "p1/edit.h"
 
 /* type [0] INTEGER or [3] OBJECT IDENTIFIER, the tag taken for explicit */

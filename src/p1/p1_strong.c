@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Encodes and decodes the credentials of strong authentication in a P1 bind: a signed token and the
+ * signer's certificates. The signatures themselves are made and checked in tls/. */
 #include "p1/p1_strong.h"
 
 #include "base/error.h"

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Joins a stored envelope and its content into the whole APDU again, without the edits of a relay.
+ * The store keeps the two apart, so the lengths around the content have to be written anew. */
 #include "p1/p1_unedited.h"
 
 #include "mts/envelope.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* An APDU as it was accepted, without the edits of a relay. */
+/* Rebuilds a stored message or report as it was accepted, without the edits of a relay. */
 #pragma once
 
 #include "base/buf.h"

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Runs of octets in the protocols of the Internet. */
+/* Small helpers for the text of Internet protocols, which is ASCII: testing for it, and trimming
+ * blanks. */
 #pragma once
 
 #include "base/slice.h"
@@ -19,7 +20,7 @@ static inline bool text_is_blank(uint8_t c)
     return c <= ' ' || c == 0x7f;
 }
 
-/* Without those at its ends. */
+/* Returns the text without spaces and control characters at its two ends. */
 static inline struct slice text_trim(struct slice text)
 {
     while (text.len && text_is_blank(text.p[0]))

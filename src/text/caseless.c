@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Folds the case of UTF-8 text with libunistring, so that a search finds a word however it is
+ * capitalised and however its accents are composed. */
 #include "text/caseless.h"
 
 #include "base/error.h"

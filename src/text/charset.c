@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Encodes characters in the sets that we write into X.400, and gives the names, registration
+ * numbers and escape sequences of these sets. It also makes a stranger's text safe to display. */
 #include "text/charset.h"
 
 #include "text/control_sequence.h"

@@ -11,7 +11,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Stores have these numbers. */
+/* These numbers are stored, so they cannot change. */
 enum charset {
     CHARSET_ASCII,  /* nothing in the upper half */
     CHARSET_8859_1, /* those of ISO 8859: the part is the upper half, ASCII the lower */
@@ -44,7 +44,8 @@ enum charset charset_by_registration(int64_t registration);
 /* Also of the sets that are only read: "KS X 1001". NULL: we do not have it. */
 const char *charset_registration_name(int64_t registration);
 
-/* A block of UTF-8; if more follows, without its last character, which may be incomplete. */
+/* Returns the part of a block of UTF-8 that can be processed. If more follows, the last character
+ * is left out, because it may be incomplete. */
 struct slice charset_utf8_block(struct slice in, bool more);
 /* The character of an octet. The five that have none stand for the controls of their number. */
 uint32_t charset_windows_1252(uint8_t octet);

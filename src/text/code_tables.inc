@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The code tables, and what iconv calls them. The second name fills the holes of the first; the
- * prefix brings iconv to the plane that is wanted. */
+/* Lists the code tables that are made when the program is built, each with its name in iconv. A
+ * second name fills the holes of the first, and a prefix brings iconv to the plane that is
+ * wanted. */
 
 /* clang-format off */
 OCTETS(8859_1, "ISO-8859-1")    OCTETS(8859_2, "ISO-8859-2")    OCTETS(8859_3, "ISO-8859-3")

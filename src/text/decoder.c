@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Decodes a text block by block into UTF-8. decoder.h has the contract. */
+/* Decodes a text of any character set into UTF-8, a block at a time. This file sets a decoder up
+ * from a MIME label or from X.400's parameters, and carries a character that is cut in two from one
+ * block to the next. schemes.c and iso2022.c decode the characters, and detection.c decides whether
+ * the label was true. */
 #include "text/decoder_internal.h"
 #include "text/graphic_sets.h"
 
@@ -79,7 +82,8 @@ struct text_decoder text_decoder_for_set(enum charset upper, const char *fallbac
     return for_g1(upper == CHARSET_NONE ? SET_UNKNOWN : (uint8_t)upper, fallback);
 }
 
-/* Of several sets, the last that belongs in the right half is there at first. */
+/* General text may name several sets without saying which is in the right half at first. This ranks
+ * them, and of those with the highest rank the last is taken. */
 static int claim_to_right_half(uint8_t set)
 {
     const enum code_table_id table = graphic_sets[set].table;
@@ -178,7 +182,8 @@ static size_t take(struct decoding *x, struct slice in, size_t limit)
     return done;
 }
 
-/* Up to where a character can begin that is sure to be whole. */
+/* Returns the offset before which any character that begins is sure to be complete in this
+ * block. */
 static size_t sure_part(struct slice in, bool more)
 {
     if (!more)

@@ -15,7 +15,7 @@
 #include "text/charset.h"
 #include "text/utf8.h"
 
-/* Why a text was read as it was. */
+/* Says on what grounds the character set of a text was chosen. */
 enum text_basis {
     TEXT_AS_LABELLED,
     TEXT_EVIDENT, /* the octets show their set: byte order mark, UTF-8, escape sequences */
@@ -57,7 +57,7 @@ struct text_evidence {
     bool utf8_in_word;   /* what may be UTF-8 stands beside a small letter of ASCII */
 };
 
-/* Where in its coding a text is. */
+/* The state of a coding at some point of a text. */
 struct text_position {
     uint8_t g[4], left, right, single_shift; /* ISO 2022: G0 to G3, and which are invoked */
     bool has_g1;
@@ -108,8 +108,8 @@ void text_decoder_take_literally(struct text_decoder *d);
  * makes no difference. Control characters stay, but for the control functions of ISO 2022 and
  * teletex, and a byte order mark at the beginning. */
 void text_decoder_feed(struct text_decoder *d, struct slice in, bool more, struct buf *out);
-/* After the last block. True, at most three times: the decoder is at the beginning again and knows
- * better. */
+/* Call this after the last block. If it returns true, the decoder has chosen another character set
+ * and must be fed the text again from the start. That happens at most three times. */
 bool text_decoder_reconsider(struct text_decoder *d);
 /* After reconsidering: to read the same text once more, in the same way. */
 void text_decoder_rewind(struct text_decoder *d);
@@ -117,7 +117,7 @@ void text_decoder_rewind(struct text_decoder *d);
 /* After reconsidering: was the text good UTF-8, of which at most a mark was left out? */
 bool text_decoder_only_omits(const struct text_decoder *d);
 
-/* All of that for a text in memory, which is appended to out. */
+/* Runs all passes over a text in memory, and appends the result to out. */
 struct text_report text_decoder_run(struct text_decoder d, struct slice in, struct buf *out);
 /* The same with text_decoder_for_set(); returns the number of characters lost. */
 size_t charset_to_utf8(struct slice in, enum charset upper, struct buf *out);
@@ -127,5 +127,5 @@ size_t charset_wide_to_utf8(struct slice in, unsigned width, struct buf *out);
 /* Our name for the set of a label, the same for all its labels; NULL: it names none that we know.
  */
 const char *text_label_name(const char *label);
-/* Is it of use as a fallback? Any other counts as NULL. */
+/* Can this label serve as a fallback? One that cannot is treated like NULL. */
 bool text_label_can_fall_back(const char *label);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the files behind decoder.h share. Private to text/. */
+/* Connects the parts of the text decoder: the table of encodings, the code that decodes one
+ * character of each, and the detection of wrong labels. Private to text/. */
 #pragma once
 
 #include "text/code_tables.h"
@@ -79,12 +80,13 @@ void decoding_put(struct decoding *x, uint32_t code);
 /* A character of a set of 94 by 94; the high bits of the octets do not matter. */
 uint32_t scheme_square_at(enum code_table_id table, uint8_t row, uint8_t cell);
 
-/* ---- verdict.c ------------------------------------------------------------------------------- */
+/* ---- detection.c ----------------------------------------------------------------------------- */
 
 void evidence_gather(struct text_evidence *seen, struct slice in, bool more);
-/* By the first octets: a byte order mark, whose length is returned, or the order of UTF-16. */
+/* Looks at the first octets for a byte order mark, whose length is returned, or for the byte order
+ * of UTF-16. */
 size_t detect_at_beginning(struct text_decoder *d, struct slice in);
-/* True: it has chosen another way to read the text. */
+/* Weighs the evidence after a pass. Returns true if it has chosen another way to read the text. */
 bool detect_at_end(struct text_decoder *d);
-/* For text_report.charset. */
+/* Returns the name for text_report.charset. */
 const char *detected_charset_name(const struct text_decoder *d);

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What to do when label and octets disagree. docs/internals/text.md has the rules as a table. */
+/* Detects the true character set of a text, because labels in mail are often missing or wrong. It
+ * gathers evidence while the text is decoded by its label, and at the end decides whether to decode
+ * it again in another set. docs/internals/text.md has the rules as a table. */
 #include "base/ascii.h"
 #include "text/decoder_internal.h"
 #include "text/graphic_sets.h"
@@ -9,7 +11,8 @@ enum {
     LAST_LATIN = 0x24f,
     ONE_CROWDED_IN = 8, /* accented letters stand alone or in twos, but for so few */
     ONE_LOST_IN = 8,    /* octets above 127; fewer are damage, and not another set */
-    /* Sequences of UTF-8 with two octets that are no chance, by the kind of set that is stated. */
+    /* So many two-octet sequences of UTF-8 are no longer chance. The number depends on the kind of
+     * set that the label names. */
     TELLING_IN_LATIN = 2,
     TELLING_IN_ALPHABETS = 4,
     TELLING_IN_PAIRS = 8,

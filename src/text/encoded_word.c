@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Decodes the encoded words of an Internet header field, such as =?utf-8?Q?M=C3=BCller?=, and any
+ * raw octets between them into UTF-8 (RFC 2047). */
 #include "text/encoded_word.h"
 
 #include "base/ascii.h"

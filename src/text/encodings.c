@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The character sets of Internet mail by their labels: those of the WHATWG Encoding Standard, which
- * reads many labels as a superset, and those that only mail has. */
+/* The table of the character sets of Internet mail, and the lookup of a MIME charset label in it.
+ * It has the labels of the WHATWG Encoding Standard, which reads many of them as a superset, and
+ * those that occur only in mail. */
 #include "base/ascii.h"
 #include "text/decoder_internal.h"
 #include "text/graphic_sets.h"

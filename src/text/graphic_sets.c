@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The table of the character sets that X.400's general text and other ISO 2022 texts can name, with
+ * the lookup by registration number and by escape sequence. */
 #include "text/graphic_sets.h"
 
 const struct graphic_set graphic_sets[] = {

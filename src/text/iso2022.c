@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* ISO 2022, which general text (RFC 1502), teletex and the ISO-2022-* of Internet mail all are.
- * Escape sequences designate sets as G0 to G3; shifts invoke one of these into the left half of the
- * code (octets below 128) or into the right. */
+/* Decodes texts that switch between character sets by ISO 2022: X.400's general text (RFC 1502) and
+ * teletex, and the ISO-2022-* sets of Internet mail. Escape sequences designate sets as G0 to G3.
+ * Shifts invoke one of these into the left half of the code (octets below 128) or into the
+ * right. */
 #include "text/control_sequence.h"
 #include "text/decoder_internal.h"
 #include "text/graphic_sets.h"

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Encodes a label of an international domain name in ASCII by Punycode (RFC 3492). The numbers in
+ * the comments are sections of that RFC. */
 #include "text/punycode.h"
 
 #include "text/utf8.h"

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One character in each way of grouping octets. After a bad one the decoder is in step again: a
- * first octet takes its second with it, unless that is ASCII, which may be the next character. */
+/* Decodes one character of each encoding scheme other than ISO 2022: single octets, UTF-8, UTF-16
+ * and UTF-7, and the multi-octet codes of East Asia.
+ *
+ * After a bad character the decoder must be in step again. So a first octet takes its second with
+ * it, unless that is ASCII and may be the next character. */
 #include "base/ascii.h"
 #include "text/decoder_internal.h"
 #include "text/transfer.h"

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a spelling needs beyond the single character: the normal form, the neighbours of a number,
- * and places where a text can be cut without harm to either. */
+/* Writes UTF-8 text in a smaller character set, with the substitutes of substitutes.c for what that
+ * set lacks. This file does what depends on more than one character: it normalises the text, keeps
+ * substitutes from running into neighbouring digits, and cuts blocks where neither is harmed. It
+ * also counts the characters of a text, so that a caller can choose the best set. */
 #include "text/spelling.h"
 
 #include "base/ascii.h"
@@ -55,7 +57,8 @@ static void put_normal(struct slice valid, struct buf *out)
         free(normal);
 }
 
-/* Normal as it stands, unless an accent follows: most characters of most texts. */
+/* Is the character in normal form unless an accent follows? That is true for most characters of
+ * most texts. */
 static bool is_plainly_normal(uint32_t code)
 {
     static const uint32_t ranges[][2] = {
@@ -119,7 +122,7 @@ void spelling_normalize(struct slice utf8, struct buf *out)
 
 /* ---- writing --------------------------------------------------------------------------------- */
 
-/* Finding these out means searching tables. */
+/* What is known about a character. It is cached, because finding it out means searching tables. */
 struct character {
     uint32_t code; /* 0: none yet */
     struct spelling spelling;

@@ -38,7 +38,8 @@ struct spelling_cost spelling_write_printable(struct slice utf8, struct buf *out
 
 enum { SPELLING_HELD = 45, SPELLING_GROWTH = 5 };
 
-/* Zeroed but for the first three members. It owns nothing, and may be copied. */
+/* The state of spelling a text in blocks. The caller sets the first three members and zeroes the
+ * rest. It owns nothing, and may be copied. */
 struct speller {
     enum charset set;
     /* As release 0.2 has spelt: not normalised, with fewer substitutes, which all count as lost. */
@@ -69,5 +70,5 @@ struct spelling_census {
 /* X4_OK, X4_ENOMEM. */
 int spelling_count(struct spelling_census *census, struct slice utf8, bool more);
 struct spelling_cost spelling_cost_in(const struct spelling_census *census, enum charset set);
-/* What in_iso_2022 loses besides, in any set. */
+/* Returns the number of ESC, SO and SI in the text, which in_iso_2022 loses in any set. */
 uint64_t spelling_switches(const struct spelling_census *census);

@@ -1,6 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A change here changes the octets of copies that are in doubt during an upgrade. So a new
- * substitute needs a new edition, which the MTA stores with an item (mta/convert/rules.c). */
+/* Finds what to write for a character that a smaller set lacks, such as EUR for the euro sign, from
+ * a table and from Unicode's decompositions.
+ *
+ * A message that is sent again after an upgrade must have the same octets, or the peer would not
+ * recognise the repetition. So a new substitute needs a new edition of these rules, and the MTA
+ * stores the edition with each item (mta/convert/rules.c). */
 #include "text/substitutes.h"
 
 #include "text/t61.h"

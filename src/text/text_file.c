@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Reads a text file that a user has saved, whether as UTF-8 with a byte order mark or as the UTF-16
+ * that programs on Windows write. */
 #include "text/text_file.h"
 
 #include "text/decoder.h"

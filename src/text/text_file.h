@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Text files as editors, shells and spreadsheets save them. */
+/* Accepts text files in the forms in which editors, shells and spreadsheets save them. */
 #pragma once
 
 #include "base/buf.h"

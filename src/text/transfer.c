@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Encodes base64 and quoted-printable, the transfer encodings of MIME (RFC 2045), and decodes
+ * base64. The state is kept between calls, so data can be passed in blocks of any size. */
 #include "text/transfer.h"
 
 enum { QUOTED_LINE = 76 };

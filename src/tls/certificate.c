@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Holds certificates, keys and revocation lists, and describes them. */
+/* Implements the bundle, a reference-counted set of certificates, revocation lists or a key as they
+ * were read from files. It also tells the dates, names and fingerprints of what a bundle holds. */
 #include "tls/internal.h"
 
 #include "base/error.h"

@@ -31,7 +31,7 @@ struct tls_bundle *tls_bundle_parse(enum tls_content content, const struct tls_f
                                     char why[TLS_TEXT]);
 /* Appends a certificate; a bundle that is NULL is made. X4_ESYNTAX, X4_ENOMEM. */
 int tls_bundle_add(struct tls_bundle **bundle, struct slice der);
-/* Likewise all certificates of more, which may be NULL, as far as there is memory. */
+/* Appends all certificates of more, which may be NULL, as far as there is memory. */
 void tls_bundle_join(struct tls_bundle **bundle, const struct tls_bundle *more);
 /* Another reference, for the same thread. */
 struct tls_bundle *tls_bundle_ref(struct tls_bundle *bundle);
@@ -43,7 +43,7 @@ bool tls_bundle_is_leaf(const struct tls_bundle *bundle);
 /* Both borrow. NULL: there is none. */
 X509 *tls_bundle_certificate(const struct tls_bundle *bundle, int n);
 EVP_PKEY *tls_bundle_key(const struct tls_bundle *identity);
-/* When it must have been replaced; INT64_MAX: never. */
+/* Returns the time by which the bundle has to be renewed, or INT64_MAX if it never ends. */
 int64_t tls_bundle_ends(const struct tls_bundle *bundle);
 /* The next time at which anything in it begins or ends; INT64_MAX: none, or bundle is NULL. */
 int64_t tls_bundle_next_date(const struct tls_bundle *bundle, int64_t now_ms);
@@ -81,7 +81,7 @@ struct tls_verdict {
     enum tls_check failed;
     char text[TLS_TEXT];
 };
-/* Fills the verdict in. Returns false. */
+/* Records a failure in the verdict. It returns false, so that a check can return its result. */
 bool tls_fail(struct tls_verdict *verdict, enum tls_check check, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 

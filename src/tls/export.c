@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Writes certificates and private keys as PEM, for a library that does its own TLS, such as the web
+ * server's. */
 #include "tls/export.h"
 
 #include "tls/internal.h"

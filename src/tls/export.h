@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* For libraries that speak TLS by themselves. They get what we have read and tried in the one form
- * that all of them know, and are told the machine's lowest version, which they would override. */
+/* Hands our certificates and keys to libraries that speak TLS by themselves. They get PEM, the one
+ * form that all of them know. They must also be told the lowest version of TLS that the machine
+ * allows, because they would override it. */
 #pragma once
 
 #include "base/buf.h"

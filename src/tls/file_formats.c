@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads certificates, keys and revocation lists in the forms in which authorities hand them out.
- * The octets tell the form; names of files and labels of PEM blocks often do not. */
+/* Parses certificates, keys and revocation lists in the forms in which authorities hand them out:
+ * PEM, DER, PKCS #7 and PKCS #12. The form is recognised from the octets, because names of files
+ * and labels of PEM blocks are often wrong. */
 #include "tls/internal.h"
 
 #include "base/error.h"
@@ -48,7 +49,7 @@ static void keep_list(struct reader *r, X509_CRL *list)
         fail(r, x4_strerror(X4_ENOMEM));
 }
 
-/* Unlike the others, it takes the key over. */
+/* Unlike the two functions above, this one takes ownership of its argument. */
 static void keep_key(struct reader *r, EVP_PKEY *key)
 {
     if (key && r->bundle->content == TLS_IDENTITY) {

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the files of tls/ share. */
+/* The members of a bundle, and the helpers around OpenSSL that the files of tls/ share. Private to
+ * tls/. */
 #pragma once
 
 #include "base/buf.h"
@@ -22,7 +23,7 @@ struct tls_bundle {
     STACK_OF(X509) * certificates;
     STACK_OF(X509_CRL) * lists;
     STACK_OF(X509_CRL) * unsound; /* borrowed: the lists that a trial has found forged or unclear */
-    STACK_OF(X509_CRL) * heads;   /* of newer lists than these; see kept_lists.h */
+    STACK_OF(X509_CRL) * heads;   /* of lists too large to save; see saved_revocations.h */
     EVP_PKEY *key;
     SSL_CTX *context; /* of an identity */
 };
@@ -46,7 +47,7 @@ int tls_policy_level(enum tls_role role);
 /* session.c. NULL: see tls_reason(). */
 SSL_CTX *tls_context_new(const struct tls_bundle *identity);
 
-/* check.c, name.c: parts of tls_check_peer(). */
+/* peer_check.c and name_check.c have the parts of tls_check_peer(). */
 bool tls_check_dates_of(const X509 *certificate, int64_t now_ms, struct tls_verdict *verdict);
 bool tls_check_path(const struct tls_bundle *shown, const struct tls_expected *expected,
                     struct tls_verdict *verdict);
@@ -56,7 +57,7 @@ bool tls_check_name_in(const X509 *certificate, const struct tls_expected *expec
 /* export.c. Frees pem. */
 bool tls_append_pem(BIO *pem, bool written, struct buf *out);
 
-/* lists.c */
+/* revocation.c */
 /* Adds those of more that are neither there nor in except, which may be NULL. False: no memory. */
 bool tls_lists_join(STACK_OF(X509_CRL) * lists, STACK_OF(X509_CRL) * more,
                     STACK_OF(X509_CRL) * except);

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Is a certificate for an MTA of a name? Only the most specific kind of name that it has counts:
- * the alternative name mta-name of X.402, else DNS names, else common names. IP addresses count
- * beside DNS names if one is expected. Case is ignored; there are no wildcards. */
+/* Checks that a certificate was issued for the MTA that we expect. Only the most specific kind of
+ * name in it counts: the alternative name mta-name of X.402, else DNS names, else common names. If
+ * an IP address is expected, addresses count beside DNS names. Case is ignored, and there are no
+ * wildcards. */
 #include "tls/internal.h"
 
 #include "ber/define.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Judges what a peer has shown: by a pin, or by its name and a path to a trust anchor (RFC 5280).
- */
+/* Decides whether the certificate that a peer has shown is acceptable. It must either be pinned, or
+ * have the expected name and a valid path to a trust anchor (RFC 5280). A refusal names the check
+ * that failed, in words for the operator. */
 #include "tls/internal.h"
 
 #include "base/error.h"

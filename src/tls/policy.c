@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Which versions, ciphers, groups and key sizes are allowed. A new context of OpenSSL has those of
- * the machine (openssl.cnf), and we only take away from them. */
+/* Decides which versions of TLS, ciphers, groups and key sizes are allowed. A new context of
+ * OpenSSL starts with the settings of the machine (openssl.cnf). We only narrow these, so a
+ * stricter policy of the administrator always holds. */
 #include "tls/internal.h"
 
 #include "base/cursor.h"

@@ -1,4 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Tries a certificate, a set of trust anchors or revocation lists that were just read from a file,
+ * before they replace those in use. A renewal that has gone wrong, such as a certificate that is
+ * not valid yet or an older list, is held back, so that it cannot stop the mail or undo a
+ * revocation. */
 #include "tls/renewal.h"
 
 #include "base/error.h"
@@ -7,7 +11,7 @@
 
 enum { FLIGHTS = 4, PLAIN_MAX = 1024 * 1024 };
 
-/* The gravest finding is the one that is told. */
+/* Only the most serious finding is reported. */
 static void note(struct tls_outcome *outcome, enum tls_finding finding, const char *text)
 {
     if (finding <= outcome->finding)
@@ -18,8 +22,9 @@ static void note(struct tls_outcome *outcome, enum tls_finding finding, const ch
 
 /* ---- our certificate and key ----------------------------------------------------------------- */
 
-/* How far an identity gets, from worst to best. Peers need not have our anchors, so FOREIGN is no
- * fault by itself. But after one that was TRUSTED it is most likely the wrong file. */
+/* The grades of an identity, from worst to best. FOREIGN means that it is sound but does not lead
+ * to our own anchors. That is no fault, since peers may have other anchors, but after a TRUSTED one
+ * it is most likely the wrong file. */
 enum grade { OUT_OF_DATE, NO_HANDSHAKE, REFUSED, FOREIGN, TRUSTED };
 
 static void pass_on(struct tls_session *from, struct tls_session *to)
@@ -68,7 +73,7 @@ static bool passes(const struct tls_bundle *identity, const struct tls_bundle *a
     return tls_check_path(identity, &e, verdict);
 }
 
-/* As a peer would judge it that trusts the top of its chain. */
+/* Judges the identity as a peer would that trusts the top of its chain. */
 static bool passes_by_itself(const struct tls_bundle *identity, const struct tls_trial *t,
                              struct tls_verdict *verdict)
 {
@@ -412,7 +417,8 @@ static struct tls_bundle *renew_lists(const struct tls_bundle *offered,
     return next;
 }
 
-/* What is recalled counts as in use. NULL: out of memory. */
+/* Renews the lists as if those saved by an earlier run or another node were in use too. Returns
+ * NULL if memory is short. */
 static struct tls_bundle *renew_recalled(const struct tls_bundle *offered,
                                          const struct tls_bundle *in_use, const struct tls_trial *t,
                                          struct tls_outcome *outcome)

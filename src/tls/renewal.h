@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Whether what has been read from a file takes the place of what is in use. It does so unless a
- * trial shows that it would do worse. */
+/* Decides whether certificates or revocation lists that were read from a file replace those in use.
+ * They do, unless a trial shows that they would work less well. */
 #pragma once
 
 #include "tls/certificate.h"
@@ -15,7 +15,7 @@ struct tls_trial {
     bool is_named_anew; /* the operator has chosen this file, so it may be from anybody */
     /* For revocation lists: certificates among which their issuers may be. */
     const struct tls_bundle *issuers;
-    /* Lists that an earlier run or another node has had in use (kept_lists.h). */
+    /* Lists that an earlier run or another node has had in use (saved_revocations.h). */
     const struct tls_bundle *recalled;
 };
 

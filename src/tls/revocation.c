@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Whom the revocation lists revoke (RFC 5280 5). Every list counts, complete or delta, and whatever
- * its dates: a revocation does not end with the list that tells of it. */
+/* Checks a certificate and its issuers against the certificate revocation lists (RFC 5280 5), and
+ * compares such lists with each other. Every list counts, whether complete or delta and whatever
+ * its dates, because a revocation does not end with the list that reports it. */
 #include "tls/internal.h"
 
 static bool has_list(STACK_OF(X509_CRL) * lists, const X509_CRL *list)

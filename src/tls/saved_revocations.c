@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Writes the certificate revocation lists that are in use as PEM, and reads them back. They are
+ * saved so that after a restart an older file cannot bring a revoked certificate back into use. */
 #include "tls/saved_revocations.h"
 
 #include "tls/internal.h"

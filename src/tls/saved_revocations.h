@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Revocation lists in a form that outlasts the process, so that the next trial (renewal.h) knows
- * what has been in use. Of a list for which there is no room only the head is kept: issuer, dates,
- * scope and number. It revokes nobody, but shows that a file has gone back. */
+/* Saves revocation lists beyond the life of the process, so that the next renewal (renewal.h) knows
+ * which have been in use. Of a list that is too large only its head is saved: issuer, dates, scope
+ * and number. A head revokes nobody, but it shows when a file has been replaced by an older one. */
 #pragma once
 
 #include "base/buf.h"

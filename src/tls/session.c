@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Runs TLS on one connection with OpenSSL, but without a socket. OpenSSL reads and writes through a
+ * BIO of ours that is backed by memory, so the caller's event loop or a test moves the octets. */
 #include "tls/session.h"
 
 #include "base/error.h"

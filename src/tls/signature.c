@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Signs and verifies data with the keys of X.509 certificates, for the tokens of strong
+ * authentication in an X.400 bind. */
 #include "tls/signature.h"
 
 #include <openssl/err.h>

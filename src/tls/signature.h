@@ -18,8 +18,8 @@ bool tls_is_accepted(struct slice algorithm);
 struct slice tls_sign(const struct tls_bundle *identity, struct slice data, struct arena *arena);
 /* With the key of the bundle's first certificate. */
 bool tls_verify(const struct tls_bundle *signer, const struct tls_signed *what);
-/* The same for the same key and data, unlike the signature: anybody can make a second one from one
- * of ECDSA. */
+/* Computes a digest by which a signed value is recognised when it is replayed. The signature itself
+ * would not do, because anybody can turn one of ECDSA into a second valid one. */
 bool tls_signed_digest(const struct tls_bundle *signer, struct slice data, uint8_t out[TLS_DIGEST]);
 
 /* Certificate n of the bundle. Absent: there is none, or no memory. */

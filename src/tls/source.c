@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Reads the files of a certificate, its key and its passphrase through the caller's function,
+ * within size limits, and wipes them from memory once they are parsed. */
 #include "tls/source.h"
 
 enum {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The nodes of a content or an envelope, with the types that X.411 and X.420 give by identifiers.
- */
+/* Lists the BER values of a content or an envelope as JSON, for the tree that the web interface
+ * shows beside a hex dump. Extensions and extended body parts get their types from the identifiers
+ * that X.411 and X.420 define. */
 #include "ua/reading.h"
 
 #include "base/error.h"
@@ -49,7 +50,7 @@ static struct meaning meaning_of_external(struct slice oid)
     }
 }
 
-/* first: the first member of a value of this type. */
+/* Looks up what the first member of a value, if it is an identifier, says about the others. */
 static struct meaning meaning_of(const struct ber_type *type, const struct ber_tlv *first)
 {
     int64_t number;

@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Checks the JSON that the web interface sends when somebody writes a message or probe, and turns
+ * it into submissions for the MTA's API. An error names the field of the form, so that the page can
+ * mark it. */
 #include "ua/form.h"
 
 #include "base/error.h"

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Turns texts and addresses from a message into JSON strings. They come from strangers, so
+ * malformed UTF-8 and control characters are replaced first. */
 #include "ua/json_text.h"
 
 #include "base/error.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Texts from messages as JSON strings, and JSON as text. */
+/* Makes JSON strings that are safe to display from the texts and addresses of a message. */
 #pragma once
 
 #include "oraddr/oraddr.h"

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A content as people read it. */
+/* Describes a content as JSON for the web interface's view of a message: people, subject, texts,
+ * attachments and forwarded messages. Only as much is included as a page can show. The file also
+ * finds a body part by its number, for a download. */
 #include "ua/reading.h"
 
 #include "base/ascii.h"
@@ -30,7 +32,7 @@ struct reader {
 
 static json_t *content_json(struct reader *r, struct slice content, const char *path);
 
-/* If only its beginning can be read, *content becomes that. */
+/* Opens a content. If only its beginning can be read, *content is replaced by that part. */
 static int open_readable(struct slice *content, struct arena *arena, struct ipm_opened *out)
 {
     struct slice salvaged = SLICE_NONE;
@@ -114,7 +116,7 @@ static json_t *subject_json(const struct ipm_opened *c)
     }
 }
 
-/* As x400ctl prints them, as many as fit. */
+/* Returns the fields of the heading as x400ctl prints them, as many as fit. */
 static json_t *fields_json(const struct reader *r, struct slice content)
 {
     struct buf text;
@@ -124,7 +126,8 @@ static json_t *fields_json(const struct reader *r, struct slice content)
     return ua_take_text(&text);
 }
 
-/* For a reply to repeat, in base64. NULL: we would write the same octets for its text anyway. */
+/* Returns the original octets of the subject in base64, so that a reply can repeat them. Returns
+ * NULL if we would write the same octets for its text anyway. */
 static json_t *subject_octets_json(struct slice subject)
 {
     uint8_t digits[(IPM_SUBJECT_MAX + 2) / 3 * 4];
@@ -143,10 +146,10 @@ static json_t *subject_octets_json(struct slice subject)
     return same ? NULL : json_stringn((const char *)digits, base64_write(subject, digits));
 }
 
-/* What only Internet mail has. */
+/* Adds the members that only a message from the Internet has. */
 static void put_mail(struct reader *r, const struct ipm_opened *c, json_t *out)
 {
-    const struct ua_reply_check answering = ua_reply_check(c, &r->arena);
+    const struct ua_reply_check check = ua_reply_check(c, &r->arena);
     const struct slice date = ipm_mail_text(c, "Date", &r->arena);
     const struct slice name = ipm_mail_text(c, IPM_FORWARDED_AS_FIELD, &r->arena);
 
@@ -154,7 +157,7 @@ static void put_mail(struct reader *r, const struct ipm_opened *c, json_t *out)
                         json_pack("{s:o*, s:o*, s:s*, s:b}", "date",
                                   ua_text(slice_sub(date, 0, LIMIT_ORADDR_TEXT)), "file-name",
                                   ua_text(slice_sub(name, 0, LIMIT_ORADDR_TEXT)), "reply-problem",
-                                  answering.problem, "unanswerable", answering.reaches_nobody));
+                                  check.problem, "unanswerable", check.reaches_nobody));
 }
 
 static void put_heading(struct reader *r, const struct ipm_opened *c, json_t *out)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Contents as JSON for the Administrator; web/src/mail.d.ts describes it. Any input gives a result,
- * also the mere beginning of a content. NULL: out of memory. */
+/* Presents contents and envelopes as JSON for the web interface, whose types are in
+ * web/src/mail.d.ts. Any input gives a result, even the mere beginning of a content. NULL means
+ * that memory is short. */
 #pragma once
 
 #include "ipm/open/open.h"
@@ -12,11 +13,13 @@ enum ua_syntax {
     UA_IPM, /* however malformed */
     UA_APDU,
 };
-/* A list of TreeNode, parents before their children. length: of the whole that in begins. */
+/* Returns a list of TreeNode, with parents before their children. in may be only the beginning of a
+ * value, whose full length is given. */
 json_t *ua_tree(struct slice in, uint64_t length, enum ua_syntax syntax, int64_t now_ms);
-/* A Reading. now_ms decides the century of its times. */
+/* Returns a Reading. now_ms decides the century of its two-digit years. */
 json_t *ua_reading(struct slice content, int64_t now_ms);
-/* A string; null if it has none, or is not interpersonal. */
+/* Returns the subject as a string, or JSON's null if the content is not interpersonal or has
+ * none. */
 json_t *ua_subject(struct slice content);
 bool ua_is_interpersonal(struct slice content);
 

@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Checks before a reply whether it would reach the author of a message that was Internet mail. It
+ * compares the addresses in the original header fields with the people whom the X.400 heading
+ * names. */
 #include "ua/reply_check.h"
 
 #include "ipm/show/internet_mail.h"
@@ -26,7 +29,8 @@ static bool lacks_address(const char *field, size_t reachable, struct arena *are
     return count > reachable;
 }
 
-/* All that is left of it, if the gateway writes no field list. */
+/* If the gateway writes no field list, an address that X.400 cannot hold is left only as the
+ * originator's free-form name. */
 static bool has_address_as_name(const struct ipm_opened *message)
 {
     const struct ipm_or_descriptor *originator = message->heading->originator;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Whether an answer reaches those whom it is for. Internet mail may name addresses that X.400
- * cannot hold, and its envelope often has a robot that collects bounces. */
+/* Tells whether a reply reaches those whom it is meant for. Internet mail may name addresses that
+ * X.400 cannot hold, and the originator in its envelope is often a robot that collects bounces. */
 #pragma once
 
 #include "ipm/open/open.h"
@@ -10,5 +10,5 @@ struct ua_reply_check {
     bool reaches_nobody; /* the originator of the envelope must not get it instead */
 };
 
-/* message has a heading. */
+/* The message must have a heading, so it cannot be a notification. */
 struct ua_reply_check ua_reply_check(const struct ipm_opened *message, struct arena *arena);

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* What x400ctl and the web interface both do to submit a message: make its identifier, choose the
+ * body part for a text, write the content, and declare its types in the envelope. */
 #include "ua/submission.h"
 
 #include "base/error.h"

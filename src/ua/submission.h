@@ -14,7 +14,8 @@ enum {
     UA_PARTS_MAX = 256,
 };
 
-/* A this-IPM that is unique for the originator: time and chance. */
+/* Makes a message identifier (this-IPM) from the time and random bits, so that it is unique for the
+ * originator. */
 void ua_new_identifier(char text[UA_IDENTIFIER_MAX + 1]);
 bool ua_is_identifier(const char *text);
 bool ua_subject_fits(const char *subject);
@@ -22,17 +23,17 @@ bool ua_subject_fits(const char *subject);
 bool ua_subject_is_teletex(const char *subject);
 
 enum ua_text_origin { UA_TYPED, UA_FROM_FILE };
-/* The body part for a text. An EDI interchange keeps its line ends. From a file it keeps all its
- * octets; typed, it has only characters, and gets the set that it names. */
+/* Returns the body part for a text. An EDI interchange keeps its line ends. One from a file keeps
+ * all its octets, while a typed one is written in the character set that it names. */
 struct ipm_new_part ua_text_part(struct slice utf8, enum ua_text_origin origin);
 /* Sets the kind of a part whose data is a content to forward. Errors: those of ipm_open(). */
 int ua_set_forwarded_kind(struct ipm_new_part *part);
 
 /* An element of the envelope's recipients. */
 json_t *ua_recipient(const char *address, const char *report);
-/* Writes the content into an empty buffer, and its types into the envelope. blind: NULL, or the
- * recipient of a blind copy. Nobody may learn of him from a heading, an envelope or a report, so he
- * gets a submission of his own. Errors: those of ipm_compose(). */
+/* Writes the content into an empty buffer, and its types into the envelope. blind is the recipient
+ * of a blind copy, or NULL. Each blind copy is a submission of its own, so that no heading,
+ * envelope or report reveals it to the others. Errors: those of ipm_compose(). */
 int ua_compose(const struct ipm_message *message, const struct ipm_person *blind, json_t *envelope,
                struct buf *content);
 /* Appends the line that goes before a content of this length. */

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Attachments: file transfer body parts and bilaterally defined ones, each as the other. */
+/* Converts an attachment for a peer that accepts only the other of X.420's two forms. A file
+ * transfer body part has a name and dates, while a bilaterally defined one is only octets. The
+ * octets are not copied: the new body part refers to them in the old content. */
 #include "ipm/convert/internal.h"
 
 /* Do the parameters tell a reader more than the octets do? */

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Walks a content and its forwarded messages, and decides what becomes of each body part. */
+/* The driver of a content conversion. It walks the body parts of a message and of the messages that
+ * it forwards, keeps those that the peer accepts, and passes the others to the file that converts
+ * their kind. The walk has a stack of its own, so that it can pause after any step. */
 #include "ipm/convert/internal.h"
 
 #include "base/limits.h"
@@ -13,7 +15,8 @@ static int put_unchanged(struct ipm_conversion *c, const struct ipm_element *ele
     return c->out->error;
 }
 
-/* What is no body part changes for 1984 only. */
+/* Headings, notifications and the parameters of forwarded messages are edited only for a peer of
+ * 1984. For any other peer they are copied. */
 static int put_edited(struct ipm_conversion *c, const struct ipm_element *element,
                       int (*edit)(struct ipm_edit *e, struct slice in, struct buf *out),
                       struct buf *fields)
@@ -62,7 +65,7 @@ static int find_signatures(struct ipm_conversion *c, const struct ipm_element *h
     return error == X4_ENOTFOUND ? X4_OK : error;
 }
 
-/* opened_part: the body part that forwards it */
+/* Begins the walk over a message. opened_part marks the TLV of the body part that forwards it. */
 static int enter(struct ipm_conversion *c, const struct ipm_element *ipm, size_t opened_part)
 {
     struct ipm_level level = {.opened_part = opened_part,
@@ -123,7 +126,7 @@ static int leave(struct ipm_conversion *c)
 
 /* ---- body parts ------------------------------------------------------------------------------ */
 
-/* enum ipm_form; 0: it is never converted. */
+/* Returns the enum ipm_form of a type of body part, or 0 if that type is never converted. */
 static unsigned form_of(enum ipm_extended type)
 {
     switch (type) {

@@ -13,7 +13,7 @@
 #include "mts/common.h"
 #include "text/charset.h"
 
-/* The body parts that can be converted. Stores have these numbers. */
+/* The kinds of body part that can be converted. The numbers are stored, so they cannot change. */
 enum ipm_form {
     IPM_AS_IA5 = 1,
     IPM_AS_TELETEX = 2,
@@ -23,15 +23,16 @@ enum ipm_form {
     IPM_AS_ANY = 31,
 };
 
-/* Among sets as 1 << enum charset: all but ISO 8859 and UTF-8. */
+/* In a mask of character sets (1 << enum charset), this bit stands for every set other than ISO
+ * 8859 and UTF-8. */
 enum { IPM_OTHER_SETS = 1 << CHARSET_T61 };
 
-/* Zeroed, it takes everything. */
+/* Describes what a peer accepts. A zeroed target accepts everything. */
 struct ipm_target {
     unsigned refused_forms; /* enum ipm_form */
     unsigned refused_sets;  /* of general text, 1 << enum charset */
     bool basic_only;        /* no extended body part may be made */
-    bool to_1984;           /* and those that are there go, see to_1984.h */
+    bool to_1984;           /* existing ones are replaced too, see to_1984.h */
     bool first_edition;     /* texts are read and spelt as by release 0.2, for the same octets */
 };
 
@@ -63,7 +64,7 @@ struct ipm_converted {
     struct ipm_types types;     /* of all body parts afterwards */
     bool edited;                /* for type 2, more has changed than forms of length */
     bool converted;             /* a body part became something else than its basic form */
-    bool adapted;               /* and that because its form or character set is refused */
+    bool adapted;               /* it did so because its form or set is refused */
     bool extended;              /* an extended body part was made, which needs type 22 */
     bool lost;                  /* characters, a file's name, the type of a part, heading fields */
     uint64_t replaced;          /* characters that the new set does not have */
@@ -72,7 +73,8 @@ struct ipm_converted {
 
 struct ipm_conversion;
 
-/* It lies in the arena, which has to live as long as *out is read. NULL: out of memory. */
+/* Begins a conversion, or returns NULL if memory is short. The conversion is allocated in the
+ * arena, which has to live for as long as *out is read. */
 struct ipm_conversion *ipm_conversion_new(const struct ipm_source *source,
                                           const struct ipm_target *target, struct arena *arena,
                                           struct ipm_converted *out);
@@ -80,16 +82,19 @@ struct ipm_conversion *ipm_conversion_new(const struct ipm_source *source,
  * Errors: X4_EUNSUPP see obstacle; X4_ELIMIT; X4_ENOMEM; those of read(); any other: the content is
  * malformed. */
 int ipm_conversion_step(struct ipm_conversion *c);
-/* Both, to the end. */
+/* Runs a whole conversion without pausing. */
 int ipm_convert(const struct ipm_source *source, const struct ipm_target *target,
                 struct arena *arena, struct ipm_converted *out);
 
-/* What would become of a content of these types? lost: it cannot be ruled out. X4_EUNSUPP. */
+/* Predicts the conversion from the encoded information types alone, for an object without a
+ * content. out->lost then says that a loss cannot be ruled out. X4_EUNSUPP: the conversion would be
+ * impossible. */
 int ipm_convert_types(const struct mts_eits *eits, const struct ipm_target *target,
                       struct ipm_converted *out);
 /* Extended types of other kinds count as "unknown". */
 struct ipm_types ipm_types_of(const struct mts_eits *eits);
-/* The TLV of EncodedInformationTypes; of_1984: extended ones are "unknown". Absent: no memory. */
+/* Returns the TLV of EncodedInformationTypes, which is absent if memory is short. With of_1984 the
+ * extended types are written as "unknown". */
 struct slice ipm_types_encode(const struct ipm_types *types, bool of_1984, struct arena *arena);
 /* "ia5-text, general-text (ISO 8859-1)" */
 void ipm_types_print(const struct ipm_types *types, struct buf *out);

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* How release 0.2 read the strings that it rewrote for 1984. A peer knows a repeated copy by its
- * octets, so what is wrong here has to stay wrong (docs/internals/conversion.md). */
+/* Reads general texts and file names exactly as release 0.2 did when it converted them for 1984.
+ *
+ * A message that was queued before an upgrade may have to be sent again, and the peer recognises
+ * the repetition by its octets. So the old reading is kept for these messages, faults included
+ * (docs/internals/conversion.md). */
 #include "ipm/convert/internal.h"
 
 enum { GROWTH = 3 /* octets of UTF-8 for one octet of any set */ };
@@ -32,7 +35,7 @@ static int find_octets(const struct ber_external *data, struct arena *arena, str
     return X4_OK;
 }
 
-/* The last of the sets that we write; any other is passed over. */
+/* Of the character sets that the parameters name, this finds the last one that we can write. */
 static int find_upper_half(const struct ber_external *parameters, struct arena *arena,
                            enum charset *out)
 {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The members of headings, notifications and delivery envelopes, walked as TLVs: those without a
- * rule are copied as they came. */
+/* Edits the heading of a message, a notification, or the envelope of a forwarded message for a
+ * system of X.400 (1984). What was added in 1988 is left out or turned into text, and addresses get
+ * their 1984 form. Members without a rule are copied octet for octet (ber/edit.h). */
 #include "ipm/convert/to_1984.h"
 
 #include "base/limits.h"
@@ -95,7 +96,8 @@ static void put_directory_name(struct ipm_edit *e, struct slice name, struct buf
         buf_u8(out, ')');
 }
 
-/* free-form-name, with what formal-name says beyond the address. */
+/* Appends the free-form-name, followed by the directory name as text, since 1984 has no directory
+ * names. */
 static int put_free_form(struct ipm_edit *e, const struct ber_tlv *descriptor, struct slice name,
                          struct buf *out)
 {
@@ -331,7 +333,8 @@ static int edit_information_types(void *ctx, const struct ber_tlv *tlv, struct b
     return out->error;
 }
 
-/* Names that have to be there, and a content type by number: without them no envelope is shown. */
+/* A delivery envelope has a 1984 form only if its mandatory names have one and its content type is
+ * a number. Otherwise the whole envelope is left out. */
 static bool is_expressible(struct ipm_edit *e, const struct ipm_delivery_fields *f)
 {
     struct or_name originator = f->originator, recipient = f->this_recipient;
@@ -384,7 +387,8 @@ static int no_1984_form(void *ctx, const struct ber_tlv *tlv, struct buf *out)
     return X4_EUNSUPP;
 }
 
-/* The message that comes back with it is one of 1988, and its sender has it. */
+/* The returned message is left out, because it is in the form of 1988 and its sender has it
+ * anyway. */
 static int edit_non_receipt(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
     static const struct ber_edit_rule rules[] = {

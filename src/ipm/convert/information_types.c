@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a target takes, and the encoded information types before and after a conversion. */
+/* Answers which body parts and character sets a peer accepts, and keeps account of the encoded
+ * information types that a converted content has, for the envelope and its trace. It also predicts
+ * a conversion from the types alone, because a probe has no content to look at. */
 #include "ipm/convert/internal.h"
 
 #include "mts/amend.h"
@@ -146,7 +148,8 @@ void ipm_types_print(const struct ipm_types *types, struct buf *out)
 
 /* ---- without a content ----------------------------------------------------------------------- */
 
-/* 0: the type is no character set. */
+/* Returns the registration number of the character set that an extended type stands for, or 0 if it
+ * stands for none. */
 static int64_t registration_of(struct slice oid)
 {
     const struct slice prefix = CHARACTER_SET;
@@ -159,7 +162,8 @@ static int64_t registration_of(struct slice oid)
     return number;
 }
 
-/* A text of ASCII gets the plainest form; of any other, the richest is assumed. */
+/* A text in ASCII is expected to get the plainest form that the peer accepts, and any other text
+ * the richest. */
 static int predict_text(const struct ipm_target *target, enum charset set,
                         struct ipm_converted *out)
 {

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* An interchange for a peer that does not take its body part. It keeps its octets or does not go:
- * the usual substitute for a missing character, '?', is EDIFACT's release character.
- * Like any other text it is read a block at a time, since the MTA's other work waits for a step. */
+/* Moves an EDI interchange (EDIFACT, X12) into a kind of body part that the peer accepts.
+ *
+ * Unlike a letter, an interchange must keep its octets: the usual substitute for a missing
+ * character, '?', is EDIFACT's release character and would change the data. So it goes as a text if
+ * that preserves the octets, else as an attachment, else not at all. It is read a block at a time,
+ * because the MTA's other work waits during each step. */
 #include "ipm/convert/internal.h"
 
 #include "ipm/open/interchange.h"
@@ -12,7 +15,8 @@ struct survey {
     bool beyond_ascii, has_switch;
 };
 
-/* The passes over it, in their order. */
+/* The interchange is read up to three times: to learn its character set, to remove escape
+ * sequences, and to see which kinds of text can hold the result. */
 enum pass { READING, REWRITING, SURVEYING };
 
 struct ipm_repacking {
@@ -41,7 +45,8 @@ static size_t survey_block(void *state, struct slice in, bool more, struct buf *
     return in.len;
 }
 
-/* A text that gives back these very octets. False: the peer takes none. */
+/* Chooses a kind of text from which a reader gets exactly these octets. Returns false if the peer
+ * accepts none. */
 static bool choose_text(const struct ipm_target *target, struct survey s, enum charset named,
                         struct ipm_text_form *out)
 {

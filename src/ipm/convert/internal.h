@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the files behind convert.h share. Private to ipm/. */
+/* The state of a conversion, and the functions by which its driver (convert.c) reaches the
+ * converters of the several kinds of body part. Private to ipm/. */
 #pragma once
 
 #include "ipm/convert/convert.h"
@@ -36,7 +37,7 @@ static inline int ipm_cannot(struct ipm_converted *result, enum ipm_obstacle obs
     return X4_EUNSUPP;
 }
 
-/* ---- convert_types.c ------------------------------------------------------------------------- */
+/* ---- information_types.c --------------------------------------------------------------------- */
 
 enum { IPM_TEXT_FORMS = CHARSET_COUNT + 1 };
 
@@ -50,14 +51,15 @@ void ipm_types_add_basic(struct ipm_types *types, uint32_t tag);
 void ipm_types_add_set(struct ipm_types *types, int64_t registration);
 void ipm_types_add_text(struct ipm_types *types, struct ipm_text_form form);
 
-/* ---- convert_text.c, convert_interchange.c, convert_file.c, to_1984.c ------------------------ */
+/* ---- text.c, interchange.c, attachment.c, to_1984.c ------------------------------------------ */
 
-/* Sets c->text, which the last step clears. sets: the parameters of a general text. */
+/* Begins to convert a text and sets c->text, which the last call of ipm_text_step() clears. sets
+ * are the parameters of a general text. */
 int ipm_text_begin(struct ipm_conversion *c, const struct ipm_located *x,
                    const struct ber_list *sets);
 int ipm_text_step(struct ipm_conversion *c);
-/* The same with c->interchange. text: the octets of the part; decoder: a new one for them.
- * X4_ENOTFOUND: they are no interchange. */
+/* Likewise for an EDI interchange and c->interchange. text has the octets of the body part, and
+ * decoder is a new decoder for them. X4_ENOTFOUND: the text is no interchange. */
 int ipm_interchange_begin(struct ipm_conversion *c, const struct ipm_located *x,
                           const struct ipm_source *text, const struct text_decoder *decoder);
 int ipm_interchange_step(struct ipm_conversion *c);
@@ -69,7 +71,7 @@ void ipm_fields_to_1984(struct ipm_conversion *c, struct slice fields);
 /* The tag of the basic body part of this type; that of extended ones if there is none. */
 uint32_t ipm_basic_tag(enum ipm_extended type);
 
-/* ---- first_edition.c ------------------------------------------------------------------------- */
+/* ---- earlier_spelling.c ---------------------------------------------------------------------- */
 
 /* Both give UTF-8. part: the TLV of a general text; any error but X4_ENOMEM: it is unreadable. */
 int ipm_first_edition_text(struct slice part, struct arena *arena, struct slice *out);

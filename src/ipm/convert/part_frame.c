@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Writes the tags and parameters that X.420 puts around the data of each kind of body part. Both
+ * the writer of new messages and the conversion use it, so that their body parts look alike. */
 #include "ipm/convert/part_frame.h"
 
 #include "base/limits.h"

@@ -25,13 +25,14 @@ struct ipm_text_form {
 void ipm_frame_open(struct ipm_frame *frame, uint32_t tag, bool constructed);
 /* Appends a whole value. */
 void ipm_frame_value(struct ipm_frame *frame, const struct ber_type *type, const void *value);
-/* An extended body part, up to the TLV of its data. parameters: their TLV, or absent. */
+/* Opens an extended body part up to the TLV of its data. parameters is their TLV, or absent. */
 void ipm_frame_any(struct ipm_frame *frame, struct slice oid, struct slice parameters_oid,
                    struct slice parameters);
 /* The same for a type of X.420, with the struct of its parameters. */
 void ipm_frame_extended(struct ipm_frame *frame, enum ipm_extended type, const void *parameters);
-/* Up to the first character, and to the first octet. */
+/* These open a text up to its first character, and a file of unstructured octets up to its first
+ * octet. */
 void ipm_frame_text(struct ipm_frame *frame, struct ipm_text_form form);
 void ipm_frame_file(struct ipm_frame *frame, struct ipm_file_parameters parameters);
-/* Returns the error of the pieces. */
+/* Closes all TLVs of the frame. Returns the first error of the pieces. */
 int ipm_frame_close(struct ipm_frame *frame);

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A text in another body part or character set. It is read three times, a block at a time: to find
- * the set that holds most of it, to learn its new length, and when it is sent. Only the state of
- * decoder and speller at the start of each block is kept. */
+/* Converts a text body part into a kind and a character set that the peer accepts.
+ *
+ * A text may be larger than memory, so it is read three times, a block at a time: to find the set
+ * that holds most of it, to learn its new length, and when it is sent. Only the state of the
+ * decoder and the speller at the start of each block is kept. */
 #include "ipm/convert/internal.h"
 
 #include "ipm/source/filter.h"

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Extended body parts for systems of 1984, see to_1984.h. */
+/* Replaces the extended body parts of 1988 for a system of X.400 (1984), which does not know them.
+ * A body part that has a basic form gets that form. Any other becomes an IA5 text with MIME
+ * headers, as RFC 1496 describes, so that its recipient can still recover it. */
 #include "ipm/convert/internal.h"
 
 #include "base/ascii.h"
@@ -83,7 +85,7 @@ static int put_base64(struct ipm_conversion *c, struct slice type, uint64_t from
     return c->out->error;
 }
 
-/* Any body part, whole (RFC 2157 3.2). */
+/* The last resort for any body part is its whole TLV in base64 (RFC 2157 3.2). */
 static int put_any_part(struct ipm_conversion *c, const struct ipm_element *part, struct slice oid)
 {
     char number[LIMIT_OID * 2];
@@ -101,7 +103,7 @@ static bool ends_line(struct slice in, size_t i)
     return i + 1 == in.len || in.p[i + 1] == '\r' || in.p[i + 1] == '\n';
 }
 
-/* exact: a CR or LF that stands alone is data, and no end of a line. */
+/* With exact, a CR or LF that stands alone is data and not the end of a line. */
 static void put_quoted_printable(struct slice in, bool exact, struct buf *out)
 {
     size_t line = out->len;
@@ -185,7 +187,7 @@ static int put_basic(struct ipm_conversion *c, const struct ipm_located *x,
     return c->out->error;
 }
 
-/* NULL: it has no basic form, or not as it is. */
+/* Returns NULL if the type has no basic form, or the data is not encoded as that form needs it. */
 static const struct basic *find_basic(enum ipm_extended type, const struct ipm_external *data)
 {
     for (size_t i = 0; i < sizeof(basics) / sizeof(basics[0]); i++) {

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reading one body part where it lies. */
+/* Opens one body part of a message: finds out its kind, decodes its parameters, and makes a source
+ * for its text, file or forwarded content without copying it. A malformed body part is marked with
+ * a problem instead of failing, so that the rest of the message stays readable. */
 #include "ipm/open/internal.h"
 
 #include "ipm/open/interchange.h"
@@ -152,7 +154,8 @@ static int open_data(struct ipm_elements *e, const struct ipm_located *x,
 
 /* ---- the frame ------------------------------------------------------------------------------- */
 
-/* Octet-aligned data in segments: the TLV in it can be found only when they are joined. */
+/* Octet-aligned data may come in segments, which must be joined before the TLV in them can be
+ * found. */
 static int open_segmented(struct ipm_elements *e, struct ipm_located x, struct ipm_opened_part *out)
 {
     struct ipm_source joined = {.len = 0};

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* This runs for every message that is relayed. So it only steps over the members of the heading,
+/* Cuts the identifier and the subject out of a content, so that tracking can find a message by them
+ * later.
+ *
+ * This runs for every message that is relayed. So it only steps over the members of the heading,
  * copies three of them as they are, and allocates nothing. */
 #include "ipm/open/excerpt.h"
 
@@ -15,7 +18,8 @@ enum {
     TAG_EXTENSIONS = 15,
 };
 
-/* The contents of the constructed value in front, as far as they are there. */
+/* Moves *in into the constructed value at its front, of which the end may be missing. Returns false
+ * if there is none with this tag. */
 static bool enter(struct slice *in, uint32_t tag)
 {
     struct ber_header header;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What is needed to find a message again, cut out of its content without decoding it. */
+/* An excerpt is a tiny content with only the identifier and the subject of a message. The MTA
+ * stores it with a tracking record, so that the message can be searched for after it has left. */
 #pragma once
 
 #include "base/slice.h"

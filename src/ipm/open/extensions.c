@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reading the extensions of a heading or a file. */
+/* Decodes the extensions of a heading or a file that we understand: languages, Internet header
+ * fields, the extended subject and some flags. Unknown and malformed ones are passed on as they
+ * are. */
 #include "ipm/open/part.h"
 
 #include "base/error.h"

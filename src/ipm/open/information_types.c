@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The encoded information types of a content. Its envelope declares them, so that MTAs on the way
- * know whether the recipient can read it. */
+/* Lists the encoded information types of a content, such as ia5-text or a character set, by looking
+ * at its body parts. A sender declares them in the envelope, so that MTAs on the way know whether
+ * the recipient can read the message. */
 #include "ipm/open/open.h"
 #include "ipm/open/part.h"
 

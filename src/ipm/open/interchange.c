@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Recognises an EDI interchange in a text body part by its first segment, and recovers the octets
+ * that its sender's application wrote. User agents add escape sequences of ISO 2022 to a text,
+ * which an EDI translator would take for data. */
 #include "ipm/open/interchange.h"
 
 #include "base/ascii.h"

@@ -17,13 +17,14 @@ struct ipm_interchange_head {
     uint8_t level;
     size_t lead; /* octets of escape sequences and shifts, with which a body part begins */
 };
-/* Of octets in any set that has ASCII. Blanks, a byte order mark, escape sequences and the ends of
- * pages are passed over. Errors: those of read(). */
+/* Examines the beginning of a text in any set that contains ASCII. Blanks, a byte order mark,
+ * escape sequences and the ends of pages are skipped. Errors: those of read(). */
 int ipm_interchange_head(const struct ipm_source *text, struct ipm_interchange_head *out);
 /* The set that a level stands for (ISO 9735-1, data element 0001); CHARSET_NONE: no single one. */
 enum charset ipm_interchange_set(uint8_t level);
 
-/* How the octets are got from those of the body part, for callers that work a block at a time. */
+/* The ways to get an interchange from the octets of its body part. Callers that work a block at a
+ * time need to know which one applies. */
 enum ipm_verbatim_way {
     IPM_VERBATIM_AS_SENT,   /* all behind the lead */
     IPM_VERBATIM_UNESCAPED, /* by the filter below; but as sent if that finds a change of set */
@@ -45,8 +46,8 @@ struct ipm_verbatim {
     const char *charset; /* the MIME name of the set that they can be shown in */
     bool has_escapes;    /* they are in several sets, so the escape sequences among them stay */
 };
-/* The octets that a TEXT was made of: without the escape sequences and shifts by which general text
- * says what MIME says with a label. */
+/* Gives the octets that a text body part was made of. The escape sequences and shifts by which
+ * general text names its character sets are removed, since MIME has a label for that. */
 int ipm_verbatim(const struct ipm_opened_part *part, struct arena *arena, struct ipm_verbatim *out);
 /* The same for a part that is an interchange. X4_ENOTFOUND: it is none. */
 int ipm_interchange(const struct ipm_opened_part *part, struct arena *arena,

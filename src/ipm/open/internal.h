@@ -1,17 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the files behind open.h share. Private to ipm/. */
+/* The steps of opening a content that open.c, body_part.c and text.c call in each other. Private to
+ * ipm/. */
 #pragma once
 
 #include "base/error.h"
 #include "ipm/open/open.h"
 #include "ipm/open/part_members.h"
 
-/* What is malformed in it is no error, but its problem. */
+/* Opens one body part. If it is malformed, that is recorded as its problem and is not an error. */
 int ipm_open_part(struct ipm_elements *e, const struct ipm_element *part,
                   struct ipm_opened_part *out);
-/* Makes data of type, parameters and undecoded. X4_EUNSUPP: much of it is in a character set that
- * is not known. */
+/* Sets part->data to the text in UTF-8, given the part's type, parameters and undecoded octets.
+ * X4_EUNSUPP: much of it is in a character set that we do not know. */
 int ipm_open_text(struct ipm_opened_part *part, struct arena *arena);
-/* An IPM or IPN as the content that it was: InformationObject with this tag, [0] or [1]. */
+/* Makes a content of its own from a forwarded message or notification, by giving it the tag of
+ * InformationObject: [0] for a message, [1] for a notification. */
 int ipm_as_content(struct ipm_elements *e, const struct ipm_element *inner, uint32_t tag,
                    struct ipm_source *out);

@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Opens an interpersonal content: tells a message from a notification, decodes its heading and
+ * subject into the arena, and has body_part.c open each body part. Only the small parts of the
+ * content are loaded into memory. */
 #include "ipm/open/internal.h"
 
 #include "base/limits.h"
@@ -76,7 +79,7 @@ static int open_message(struct ipm_elements *e, const struct ipm_element *ipm,
     return error ? error : open_body(e, &body, out);
 }
 
-/* Copies a notification but for its returned-ipm, which may be of any size. */
+/* Copies a notification without the message that it returns, because that may be of any size. */
 static int split_returned(struct ipm_elements *e, const struct ipm_element *parent, unsigned depth,
                           struct ipm_pieces *rest, struct ipm_source *returned)
 {

@@ -52,7 +52,8 @@ int ipm_open_slice(struct slice content, struct arena *arena, struct ipm_opened 
 /* Opens a message without its body, or a notification, from the beginning of a content. X4_EAGAIN:
  * more octets may help. */
 int ipm_open_beginning(struct slice beginning, struct arena *arena, struct ipm_opened *out);
-/* Opens the TLV of one BodyPart. What is malformed within it is no error, but its problem. */
+/* Opens the TLV of one BodyPart. If it is malformed within, that is recorded as its problem and is
+ * not an error. */
 int ipm_open_body_part(struct slice tlv, struct arena *arena, struct ipm_opened_part *out);
 
 /* The encoded information types of a content, each once: X.411's names of the built-in ones

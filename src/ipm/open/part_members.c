@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Finds the parameters and the data of a body part within a content, and collects the ranges that
+ * make up its text or file. BER allows many encodings of the same body part, with segments, pages
+ * and EXTERNALs of three kinds. This file hides them from opening and from conversion. */
 #include "ipm/open/part_members.h"
 
 #include "base/limits.h"

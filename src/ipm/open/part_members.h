@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds the members of a body part where it lies. Private to ipm/. */
+/* Locates the members of a body part as offsets into its content, so that a text or file of any
+ * size can be used without being loaded. Private to ipm/. */
 #pragma once
 
 #include "ipm/open/part.h"
@@ -12,7 +13,7 @@ struct ipm_external {
     struct slice oid;
     struct ipm_element value;   /* end 0: it holds none */
     struct ipm_element aligned; /* the octets, if it is octet-aligned; else end 0 */
-    bool bare;                  /* value is that too, because they are no TLV */
+    bool bare;                  /* the octets are no TLV, so value is the same as aligned */
 };
 
 /* A body part where it lies. Of a basic text, only the type is known. */
@@ -22,13 +23,13 @@ struct ipm_located {
     struct ipm_external parameters, data;
 };
 
-/* Of an EXTERNAL whose octets these are. */
+/* Fills in an EXTERNAL that is octet-aligned, given the element that has its octets. */
 int ipm_locate_aligned(struct ipm_elements *e, const struct ipm_element *octets,
                        struct ipm_external *out);
 int ipm_locate(struct ipm_elements *e, const struct ipm_element *part, struct ipm_located *out);
 int ipm_locate_external(struct ipm_elements *e, const struct ipm_element *element,
                         struct ipm_external *out);
-/* The first two members. */
+/* Finds the first two members of parent. X4_EMISSING: it has fewer. */
 int ipm_locate_pair(struct ipm_elements *e, const struct ipm_element *parent,
                     struct ipm_element *first, struct ipm_element *second);
 /* Decodes the parameters; *value is zeroed if there are none. */
@@ -39,10 +40,12 @@ int ipm_gather(struct ipm_elements *e, const struct ipm_element *string, struct 
 /* The same for the string with this tag that an EXTERNAL holds, or for its bare octets. */
 int ipm_gather_external(struct ipm_elements *e, const struct ipm_external *external, uint32_t tag,
                         struct ipm_pieces *to);
-/* The octets of any kind of text, if paged with a form feed between the pages of teletex, */
+/* Makes a source of the octets of any kind of text. With paged, a form feed stands between the
+ * pages of teletex. */
 int ipm_text_octets(struct ipm_elements *e, const struct ipm_located *x, bool paged,
                     struct ipm_source *out);
-/* and those of a file; X4_EUNSUPP: it has data elements that are neither octets nor lines. */
+/* Appends the octets of a file. X4_EUNSUPP: it has data elements that are neither octets nor
+ * lines. */
 int ipm_gather_file(struct ipm_elements *e, const struct ipm_located *x,
                     const struct ipm_file_parameters *p, struct ipm_pieces *to);
 /* Is the file uncompressed, and of this document type or none? */

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What can be read of a message whose end is missing. */
+/* Makes a well-formed message from the beginning of one, by keeping the heading fields and body
+ * parts that are complete. So a content that is cut off, or too large to fetch, can still be
+ * shown. */
 
 #include "base/error.h"
 #include "ber/walk.h"

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The text of a body part as UTF-8. */
+/* Decodes a text body part (IA5, teletex or general text) into UTF-8, with the decoder that its
+ * type and parameters call for. */
 #include "ipm/open/internal.h"
 
 #include "ipm/source/filter.h"
@@ -11,7 +12,7 @@ struct text_decoder ipm_text_decoder(enum ipm_extended type, const struct ber_li
     return text_decoder_for_set(type == IPM_EXT_TELETEX ? CHARSET_T61 : CHARSET_IA5, NULL);
 }
 
-/* A third of it or more, where what could be read is counted in octets. */
+/* Is a third of the text or more unreadable? What could be read is counted in octets. */
 static bool is_largely_lost(const struct ipm_opened_part *part)
 {
     const uint64_t lost = part->reading.lost, replacements = lost * strlen("\ufffd");

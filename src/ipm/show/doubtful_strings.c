@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Finds the names, subjects and file names of a message whose character set had to be guessed or
+ * could not be read in full, and lists their original octets. */
 #include "ipm/show/doubtful_strings.h"
 
 #include "base/error.h"

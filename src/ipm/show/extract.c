@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Decides what a person gets of a body part: which octets are saved, under which harmless file
+ * name, and with which warning. All programs ask here, so a download is the same from each. */
 #include "ipm/show/extract.h"
 
 #include "base/ascii.h"
@@ -93,7 +95,8 @@ int ipm_readable_text(const struct ipm_opened_part *part, size_t max, struct are
     return X4_OK;
 }
 
-/* With their registrations, which is what another program needs in order to read the octets. */
+/* The warning names the registration numbers of the sets, because another program needs them in
+ * order to read the octets. */
 static const char *unknown_sets(const struct ipm_opened_part *part, struct arena *arena)
 {
     static const char unknown[] = "its character set is not known";

@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Turns a G3 facsimile body part into a TIFF file that an image viewer can open. TIFF can hold
+ * pages in the codes of T.4 as they are, so they are only scanned for their height and bit order,
+ * and each gets a TIFF directory in front of it. */
 #include "ipm/show/fax.h"
 
 #include "base/limits.h"
@@ -38,7 +41,8 @@ struct fax {
     struct ipm_pieces tiff;
 };
 
-/* What is seen of a page in one order of bits. Eleven zeros occur only in an end of line (EOL). */
+/* The result of scanning a page in one order of bits. Lines can be counted without decoding them,
+ * because eleven zeros occur only in an end of line (EOL). */
 struct scan {
     bool two_dimensional, lowest_first;
     uint64_t zeros;

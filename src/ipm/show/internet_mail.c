@@ -1,4 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Recovers what a mail gateway has packed into an X.400 message: the original header fields, the
+ * exact names of people, and the exact text of a letter. The gateway's own rules for fitting names
+ * and letters into X.400's character sets are here too, because a reader recognises its work by
+ * applying them again. */
 #include "ipm/show/internet_mail.h"
 
 #include "base/ascii.h"
@@ -49,7 +53,7 @@ const char *ipm_mail_field(const struct ipm_opened *message, const char *name)
     return NULL;
 }
 
-/* In one line. */
+/* Decodes the encoded words of a field into one line of UTF-8. */
 static struct slice decoded(const char *text, struct arena *arena)
 {
     struct slice out;
@@ -91,7 +95,8 @@ static bool take_encoded_word(struct list_reader *r)
     return true;
 }
 
-/* Up to an angle bracket or a separator. Returns whether it has an @ that is not quoted. */
+/* Reads a display name or a bare address, up to an angle bracket or a separator. Returns whether it
+ * has an @ that is not quoted. */
 static bool take_phrase(struct list_reader *r)
 {
     bool quoted = false, in_comment = false, has_at = false;
@@ -190,8 +195,8 @@ static size_t count_letters(struct slice t61)
     return count;
 }
 
-/* In T.61. Returns whether it has a character without a substitute. One question mark stands for a
- * run of those, and a word of nothing else is left out. */
+/* Appends one word in T.61. Returns whether it has a character without a substitute. One question
+ * mark stands for a run of those, and a word of nothing else is left out. */
 static bool spell_word(struct slice word, struct buf *out)
 {
     const size_t before = out->len;
@@ -234,8 +239,8 @@ void ipm_spell_name(struct slice utf8, struct buf *out)
     buf_free(&t61);
 }
 
-/* A long name is cut, the local part stands for one of which nothing is left, and there may have
- * been no room for a downgraded address. */
+/* The two need not be equal. The gateway cuts a long name, uses the local part if nothing is left
+ * of a name, and may have had no room for a downgraded address. */
 bool ipm_name_stands_for(struct slice free_form_name, const struct ipm_mailbox *mailbox)
 {
     const bool is_cut = free_form_name.len >= NAME_CUT;

@@ -30,7 +30,8 @@ struct ipm_mailboxes {
     size_t count;
 };
 
-/* Those of the value of a field such as From, which may be NULL; none without memory. */
+/* Parses the value of an address field such as From, which may be NULL. The list is empty if memory
+ * is short. */
 struct ipm_mailboxes ipm_mailboxes(const char *value, struct arena *arena);
 /* Is it an address that only SMTPUTF8 could reach, as the name of a group (RFC 6857 3.1.8)? */
 bool ipm_mailbox_is_downgraded(const struct ipm_mailbox *mailbox);
@@ -40,8 +41,9 @@ bool ipm_mailbox_is_downgraded(const struct ipm_mailbox *mailbox);
 void ipm_spell_name(struct slice utf8, struct buf *out);
 /* Is this free-form name, in T.61, what a gateway has made of the mailbox? */
 bool ipm_name_stands_for(struct slice free_form_name, const struct ipm_mailbox *mailbox);
-/* The name of a person in UTF-8: that of its mailbox, if this is among the next ones, which move
- * on; else the free-form name. Absent: it has none. */
+/* Returns the best name of a person in UTF-8, or absent if there is none. If one of the next
+ * mailboxes in *rest is that person's, its exact name is returned and *rest moves behind it.
+ * Otherwise the free-form name is used. */
 struct slice ipm_exact_name(const struct ipm_or_descriptor *person, struct ipm_mailboxes *rest,
                             struct arena *arena);
 
@@ -55,8 +57,9 @@ struct slice ipm_exact_name(const struct ipm_or_descriptor *person, struct ipm_m
 int ipm_fit_letter(struct ipm_source *utf8, unsigned sets, struct arena *arena, enum charset *set,
                    struct spelling_cost *cost);
 
-/* A letter may be there twice: as a text with substitutes, and exactly as a file behind it. People
- * get it once, but only if the text is just what ipm_fit_letter() and its set make of the file. */
+/* A gateway may send a letter twice: as a text with substitutes, and exactly as a file behind it. A
+ * view shows it only once. The text is hidden only if it is exactly what ipm_fit_letter() makes of
+ * the file, so that nobody can hide another text in this way. */
 struct ipm_view {
     struct ipm_opened_part part; /* for ipm_readable_text(); it needs the arena */
     bool has_text;

@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Finds the TLVs of a content by reading only their headers from its source, through a small
+ * window. The depth and the number of headers are limited, so that a hostile content cannot keep
+ * the thread busy for long. */
 #include "ipm/source/elements.h"
 
 #include "base/error.h"
@@ -6,7 +9,7 @@
 
 enum { HEADER_MAX = 32 };
 
-/* Some octets from at: those of one header at least, if there are so many. */
+/* Gives the octets from offset at on: enough for one header, unless the source ends sooner. */
 static int peek(struct ipm_elements *e, uint64_t at, struct slice *out)
 {
     const uint64_t left = at < e->source->len ? e->source->len - at : 0;
@@ -27,7 +30,7 @@ static int peek(struct ipm_elements *e, uint64_t at, struct slice *out)
 static int find(struct ipm_elements *e, uint64_t at, uint64_t limit, unsigned depth,
                 struct ipm_element *out);
 
-/* Of a TLV without a length: where its end-of-contents octets are. */
+/* Finds the end-of-contents octets of a TLV of indefinite length. */
 static int find_end(struct ipm_elements *e, uint64_t limit, unsigned depth, struct ipm_element *out)
 {
     uint64_t at = out->value;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The TLVs of a content that is read where it lies: only their headers are looked at. */
+/* Walks the TLVs of a content that is not in memory. An element is a set of offsets into the
+ * source, and its value is loaded only on request. */
 #pragma once
 
 #include "ber/ber.h"
@@ -14,7 +15,7 @@ struct ipm_elements {
     uint8_t window[IPM_WINDOW]; /* what was read last */
     uint64_t window_at;
     size_t window_len;
-    uint64_t looked_at; /* headers so far: there is an end to it */
+    uint64_t looked_at; /* the number of headers read, which is limited */
 };
 
 /* One TLV: offsets in the content. */
@@ -24,14 +25,16 @@ struct ipm_element {
     uint64_t at, value, value_end, end;
 };
 
-/* The one that begins at offset at and ends at limit or before. X4_ETRUNC also when at is limit. */
+/* Finds the element that begins at offset at and ends at or before limit. X4_ETRUNC also if at
+ * equals limit. */
 int ipm_element_at(struct ipm_elements *e, uint64_t at, uint64_t limit, struct ipm_element *out);
-/* The one that is all of the source. */
+/* Finds the element that takes up the whole source. */
 int ipm_element_only(struct ipm_elements *e, struct ipm_element *out);
-/* The next one in parent, after *child; zeroed: the first. X4_ENOTFOUND: there is no more. */
+/* Moves *child to the next element in parent, or to the first if *child is zeroed. X4_ENOTFOUND:
+ * there are no more. */
 int ipm_element_next(struct ipm_elements *e, const struct ipm_element *parent,
                      struct ipm_element *child);
-/* All of it, in the arena; X4_ELIMIT: it has more than max octets. */
+/* Loads a whole element into the arena. X4_ELIMIT: it has more than max octets. */
 int ipm_element_load(struct ipm_elements *e, const struct ipm_element *element, size_t max,
                      struct arena *arena, struct slice *out);
 

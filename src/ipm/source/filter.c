@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Makes a source whose octets are computed from another one, such as a text in another character
+ * set. The filter runs over the input once, and its state before each block is saved. A later read
+ * runs it again on the blocks that it needs, so the output never has to be stored. */
 #include "ipm/source/filter.h"
 
 #include "base/error.h"

@@ -23,7 +23,8 @@ int ipm_filter_source(const struct ipm_filter *filter, const struct ipm_source *
                       struct arena *arena, struct ipm_source *out);
 /* The same, but nothing is kept: for filters that only look. */
 int ipm_filter_scan(const struct ipm_filter *filter, const struct ipm_source *in);
-/* One block, from *at, which moves on. It is appended to out unless that is NULL. */
+/* Filters the one block at *at, and moves *at on. The result is appended to out unless that is
+ * NULL. */
 int ipm_filter_step(const struct ipm_filter *filter, const struct ipm_source *in, uint64_t *at,
                     struct ipm_pieces *out);
 
@@ -33,6 +34,7 @@ struct ipm_decoding {
 };
 /* The filter that makes UTF-8 without NULs of a text. */
 struct ipm_filter ipm_decoding_filter(struct ipm_decoding *state);
-/* All passes of that. The decoder is a new one, and has its report afterwards. */
+/* Decodes a whole text, in as many passes as the decoder asks for. The decoder must be a new one,
+ * and has its report afterwards. */
 int ipm_filter_decode(struct text_decoder *decoder, const struct ipm_source *in,
                       struct arena *arena, struct ipm_source *out);

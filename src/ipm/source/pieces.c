@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Builds a content as a list of pieces, each either new octets or a range of another source, and
+ * reads any range of that list back. The basic sources over memory are here too. */
 #include "ipm/source/pieces.h"
 
 #include "base/error.h"
@@ -134,7 +136,8 @@ void ipm_pieces_undo(struct ipm_pieces *p, size_t opened)
 
 /* ---- reading --------------------------------------------------------------------------------- */
 
-/* The lines around offset, some at once; *got octets of them are wanted. */
+/* Encodes several lines from the one that holds offset on. *got is the number of octets wanted, and
+ * may become smaller. */
 static int read_base64(const struct ipm_pieces *p, const struct ipm_piece *piece, uint64_t offset,
                        uint8_t *to, size_t *got)
 {

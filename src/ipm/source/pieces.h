@@ -23,11 +23,11 @@ void ipm_pieces_init(struct ipm_pieces *p, const struct ipm_source *source, stru
 /* Records a failure of the caller, unless there was an error before. */
 void ipm_pieces_fail(struct ipm_pieces *p, int error);
 
-/* Appends a copy of octets, */
+/* Appends a copy of the octets. */
 void ipm_pieces_put(struct ipm_pieces *p, struct slice octets);
-/* a run of the other content, */
+/* Appends a range of the source. */
 void ipm_pieces_run(struct ipm_pieces *p, uint64_t from, uint64_t len);
-/* or that run in base64, in lines of 76 characters. */
+/* Appends a range of the source in base64, in lines of 76 characters. */
 void ipm_pieces_base64(struct ipm_pieces *p, uint64_t from, uint64_t len);
 /* Appends all of a further source. What it reads from has to live as long as the pieces. */
 void ipm_pieces_other(struct ipm_pieces *p, const struct ipm_source *other);
@@ -40,7 +40,7 @@ void ipm_pieces_close(struct ipm_pieces *p, size_t opened, uint32_t tag, bool co
 /* Instead of closing: forgets the TLV and all that is in it. */
 void ipm_pieces_undo(struct ipm_pieces *p, size_t opened);
 
-/* Once nothing more is appended. *got is less than len at the end only, or with an error. */
+/* Reads from the finished pieces. *got is less than len only at the end, or with an error. */
 int ipm_pieces_read(const struct ipm_pieces *p, uint64_t offset, void *to, size_t len, size_t *got);
 /* The same as a source, which needs the arena but not *p. Returns the error of the pieces. */
 int ipm_pieces_source(const struct ipm_pieces *p, struct ipm_source *out);

@@ -19,17 +19,17 @@ struct ipm_source {
     uint64_t len;
 };
 
-/* Of octets in memory. It borrows them and the slice, */
+/* Makes a source of octets in memory. It borrows both the octets and the slice. */
 struct ipm_source ipm_source_of(struct slice *octets);
-/* or only them. */
+/* The same, but the slice is copied into the arena. */
 int ipm_source_borrow(struct slice octets, struct arena *arena, struct ipm_source *out);
-/* Of a run of another source; out may be whole. */
+/* Makes a source of a range of another one. out may be the same as whole. */
 int ipm_source_run(const struct ipm_source *whole, uint64_t from, uint64_t len, struct arena *arena,
                    struct ipm_source *out);
-/* Exactly len octets, or X4_ETRUNC. */
+/* Reads exactly len octets, or fails with X4_ETRUNC. */
 int ipm_source_read(const struct ipm_source *source, uint64_t offset, void *to, size_t len);
 /* Appends all of it. After an error out has its old length. */
 int ipm_source_append(const struct ipm_source *source, struct buf *out);
-/* All of it, in the arena; X4_ELIMIT: it has more than max octets. */
+/* Loads a whole source into the arena. X4_ELIMIT: it has more than max octets. */
 int ipm_source_load(const struct ipm_source *source, size_t max, struct arena *arena,
                     struct slice *out);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Writing a text, a block at a time, in the character set that suits it. */
+/* Writes the text body part of a new message. It counts the characters of the text to choose the
+ * character set that loses least, and then spells the text in that set, a block at a time. */
 #include "ipm/write/compose.h"
 
 #include "ipm/convert/internal.h"
@@ -54,7 +55,8 @@ static size_t read_block(void *state, struct slice in, bool more, struct buf *ou
     return in.len;
 }
 
-/* IA5 may have escapes, but not such as its readers take for the designation of a set. */
+/* An IA5 text may contain ESC, but no sequence that its readers would take for the designation of a
+ * set. This asks our own decoder whether it would. */
 static int find_designation(const struct ipm_source *utf8, bool *found)
 {
     struct text_decoder reader = text_decoder_for_set(CHARSET_IA5, NULL);

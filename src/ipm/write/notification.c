@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Writes the receipt or non-receipt notification that a mailbox sends about a delivered message,
+ * from the opened heading of that message. */
 #include "ipm/write/notification.h"
 
 #include "base/ascii.h"
@@ -37,7 +39,8 @@ unsigned ipm_requests_of(const struct ipm_recipient_specifier *specifier)
     return requests;
 }
 
-/* People do not know their messages by identifier. The field is a PrintableString. */
+/* Quotes the subject, because people do not know their messages by identifier. The field that holds
+ * it is a PrintableString. */
 static struct slice quote_subject(struct composer *c, const char *subject)
 {
     struct slice rest = slice_str(subject);

@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Builds and compares the identifiers of session connections and activities, by which RTSE finds an
+ * interrupted transfer again. Peers encode the same identifier in different ways, so only its text
+ * is compared. */
 #include "osi/rtse/reference.h"
 
 #include "base/error.h"
