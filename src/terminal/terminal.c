@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Replaces stdout and stderr by streams that filter control characters, so that text from
+ * strangers cannot send commands to the terminal of whoever reads it. */
 #include "terminal/terminal.h"
 
 #include "text/control.h"
 #include "text/utf8.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdarg.h>
@@ -16,8 +19,8 @@ enum { BLOCK = 8192, ESCAPE_LEN = 6 };
 struct guard {
     int fd;
     enum { AS_TEXT, AS_JSON, AS_DATA } mode;
-    /* The end of the last write, if only the next one can tell what it is: a carriage return, or a
-     * part of a character. */
+    /* The last octets of a write are held back if their meaning depends on the next write. That is
+     * so for a carriage return and for an incomplete UTF-8 character. */
     uint8_t held[UTF8_MAX];
     size_t held_len;
 };
@@ -66,13 +69,14 @@ static size_t show_character(const struct guard *g, struct slice *text, uint8_t 
     return ESCAPE_LEN;
 }
 
-/* At most BLOCK octets. */
+/* Filters and writes one block. */
 static bool write_block(struct guard *g, struct slice block)
 {
     uint8_t joined[UTF8_MAX + BLOCK], shown[BLOCK + ESCAPE_LEN + 1];
     struct slice text;
     size_t len = 0;
 
+    assert(block.len <= BLOCK && g->held_len < UTF8_MAX);
     memcpy(joined, g->held, g->held_len);
     memcpy(joined + g->held_len, block.p, block.len);
     text = slice_make(joined, g->held_len + block.len);

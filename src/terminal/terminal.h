@@ -9,10 +9,12 @@
 
 #include <stdio.h>
 
-/* The first call of main(). From then on such a character is written as '?', except for line feed
- * and tab; a carriage return before a line feed is left out; what is not UTF-8 becomes U+FFFD. */
+/* Call this first in main(). From then on a control character is written as '?', except for line
+ * feed and tab. A carriage return before a line feed is left out, and what is not UTF-8 becomes
+ * U+FFFD. */
 void terminal_guard(void);
-/* The output is JSON: they are written as \u escapes instead, which keeps every value exact. */
+/* The output is JSON, so control characters are written as \u escapes, which keeps every value
+ * exact. */
 void terminal_expect_json(void);
 /* The rest of standard output is data, such as a file: it passes unchanged, unless it goes to a
  * terminal. */
@@ -22,5 +24,5 @@ void terminal_expect_data(void);
 __attribute__((format(printf, 1, 2))) void terminal_error(const char *format, ...);
 /* Opens a file for data as fopen(path, "w") does, with the same guard if it is a terminal. */
 FILE *terminal_open_output(const char *path);
-/* Writes a sequence of the program's own to stdout or stderr. */
+/* Writes an escape sequence of the program's own to stdout or stderr, past the filter. */
 void terminal_command(FILE *to, const char *sequence);

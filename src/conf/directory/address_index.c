@@ -1,13 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Index of the O/R addresses in a directory. The MTA looks up recipients in it, and it ensures that
- * no two objects have the same address. */
+/* The index from O/R addresses to the mailboxes and lists that have them. The MTA looks up
+ * recipients in it, and building it ensures that no two objects have the same address.
+ *
+ * Keys begin with the domain, organization and units, here together called the unit. So the same
+ * index also answers whether any object belongs to a unit. */
 #include "base/error.h"
 #include "conf/directory/conf_internal.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { UNIT_END = 1 }; /* sorts before anything that may follow */
+enum { UNIT_END = 1 }; /* ends the attributes of the unit, and sorts before all text */
 
 /* ---- keys ------------------------------------------------------------------------------------ */
 
@@ -19,7 +22,7 @@ static bool is_of_unit(const char *attribute)
            strncmp(attribute, "ou", 2) == 0;
 }
 
-/* Attributes end with ';'. Inside of them it is doubled. */
+/* In a key each attribute ends with ';', and a ';' within a value is doubled. */
 static size_t attribute_len(const char *attribute)
 {
     size_t i = 0;

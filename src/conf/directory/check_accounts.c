@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Checks the rules for accounts. */
+/* Checks the accounts of the web interface, and refuses a change that would lock all
+ * administrators out. */
 #include "conf/directory/conf_internal.h"
 
 #include <time.h>
@@ -44,7 +45,7 @@ void conf_check_account(const struct slot *slot, struct conf_errors *errors)
         refuse(slot, "wall-screens", "only for a viewer who may not read contents", errors);
 }
 
-/* An enabled one; if possible, one who does not expire. */
+/* Finds an enabled administrator, if possible one who does not expire. NULL: there is none. */
 static const struct conf_object *best_administrator(const struct directory *directory)
 {
     const struct sorted *all = &directory->objects;

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Checks the objects that a change affects, and no others. */
+/* Decides which objects must be checked after a change: those that have changed, and those that
+ * may depend on them. Checking all would make every change to a large directory slow. */
 #include "conf/directory/conf_internal.h"
 
 struct checking {
     const struct directory *before, *directory;
     struct conf_errors *errors;
-    struct entry *checked; /* a list */
+    struct entry *checked; /* a list, linked by entry->next */
     unsigned changed;      /* classes with added, removed or changed objects */
     unsigned removed;      /* classes with removed objects */
 };

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Checks values that name recipients and senders. */
+/* Checks that each mailbox or list that an attribute names as a recipient or sender exists, and
+ * that a short name cannot mean both a mailbox and a list. */
 #include "conf/directory/conf_internal.h"
 #include "conf/directory/parties.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Summary of a change, in one line for the log. */
+/* Summarises a change of the directory in one line, for the event log and the list of revisions. */
 #include "base/json.h"
 #include "conf/directory/directory.h"
 

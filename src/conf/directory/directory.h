@@ -7,6 +7,8 @@
  * A snapshot may be read, referenced and freed on any thread, but directory_next() only on one
  * at a time. Changes are made one after the other, on any thread.
  *
+ * Read apply.c first, which reads a document, and then builder.c, which makes the snapshot.
+ *
  * DNs are written /o=Acme/ou=London/cn=Configuration/cn=Connections/cn=to Paris, compared without
  * regard to case (ASCII). The form in files and in the API:
  *

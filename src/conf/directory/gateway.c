@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Builds the address map of each gateway to Internet mail from its aliases and mappings, as part
+ * of a new snapshot. Building it is also how these objects are checked, so a contradiction
+ * refuses the change. */
 #include "conf/directory/gateway.h"
 
 #include "conf/directory/conf_internal.h"
@@ -12,7 +15,8 @@ enum {
     LINES = 1u << CONF_ALIAS | 1u << CONF_MAPPING,
 };
 
-/* A list, shared by snapshots until a gateway, an alias or a mapping changes. */
+/* The maps of all gateways, as a linked list. Snapshots share it until a gateway, an alias or a
+ * mapping changes. */
 struct gateway_maps {
     atomic_uint refs;
     struct entry *gateway;
@@ -27,6 +31,7 @@ struct map_builder {
     int error;
 };
 
+/* If a step of building has failed, adds its reason as an error of this attribute. */
 static void report(struct map_builder *m, int error, const struct slot *slot, const char *attribute)
 {
     const struct conf_spot spot = conf_spot_of(slot, attribute, m->errors);

@@ -6,10 +6,11 @@
 #include "conf/directory/directory.h"
 #include "mixer/address/address.h"
 
-/* By name or DN; NULL stands for the only one. If there is not exactly one, why says so. */
+/* Finds a gateway by its name or DN, or with NULL the only one. If not exactly one fits, returns
+ * NULL and writes the reason to why. */
 const struct conf_object *conf_gateway_find(const struct directory *directory, const char *name,
                                             struct buf *why);
-/* It lives as long as the snapshot. */
+/* The address map of a gateway, which lives as long as the snapshot. */
 const struct address_map *conf_gateway_map(const struct directory *directory,
                                            const struct conf_object *gateway);
 

@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Tries an address, for x400ctl and the Administrator. */
+/* Shows an administrator how a gateway would map an address, and map the result back, without
+ * sending any mail. It serves "x400ctl gateway map" and the web interface. */
 #include "base/limits.h"
 #include "conf/directory/gateway.h"
 
-/* Only x400gw has the short addresses. This memory of one row lets a new one find its way back. */
+/* The table of short addresses is in the state of x400gw, which is not at hand here. key and value
+ * stand in for it with a single row, so that a short address that was just made can be mapped back.
+ */
 struct explanation {
     struct address_mapper mapper;
     struct arena arena;
@@ -86,7 +89,8 @@ static json_t *role_json(struct explanation *t, enum address_role role, const ch
                      "back", step_json(&back, !t->to_x400));
 }
 
-/* Either kind may have "@" and "=". What can be an Internet address is taken for one. */
+/* Both Internet and O/R addresses may contain "@" and "=". A text that is valid as an Internet
+ * address is taken for one. */
 static int read_address(struct explanation *t, struct slice text, struct buf *why)
 {
     struct address_result tried;

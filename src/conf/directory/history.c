@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Reverts a stored change of the directory, and adds successive changes up to their net effect. */
 #include "conf/directory/history.h"
 
 #include "base/json.h"
@@ -8,7 +9,7 @@ static bool was(const json_t *change, const char *what)
     return x4_json_text_is(change, "change", what);
 }
 
-/* "from" or "to" of an attribute; NULL: absent. */
+/* The value of an attribute before ("from") or after ("to") a change. NULL: it was absent. */
 static json_t *side(const json_t *change, const struct conf_attribute *a, const char *which)
 {
     json_t *value =
@@ -17,7 +18,7 @@ static json_t *side(const json_t *change, const struct conf_attribute *a, const 
     return json_is_null(value) ? NULL : value;
 }
 
-/* Of a secret it is only known whether there is one. */
+/* Differences do not keep secrets, so two secrets count as the same if both are present. */
 static bool is_same(const struct conf_attribute *a, const json_t *x, const json_t *y)
 {
     return x && y ? (a->flags & CONF_SECRET) || json_equal(x, y) : x == y;

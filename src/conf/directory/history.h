@@ -1,18 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Computes with differences, as directory_diff_json() makes them. They contain no secrets. */
+/* Works with the differences that revisions store, in the form of directory_diff_json(): takes
+ * one back, or adds several up to compare two revisions. Differences contain no secrets. */
 #pragma once
 
 #include "conf/directory/directory.h"
 
-/* Adds to objects, those of a document, what takes one change back in the present directory. What
- * has been changed again since stays as it is, and a secret cannot come back: each such thing is
- * appended to left as {object, attribute, why}. X4_OK, X4_ENOMEM, X4_ESYNTAX: it is no change. */
+/* Takes one change back. What must be applied to the present directory for that is added to
+ * objects, the member of that name in a document. Attributes that have been changed again since
+ * stay as they are, and secrets cannot be restored; each such case is appended to left as {object,
+ * attribute, why}. X4_OK, X4_ENOMEM; X4_ESYNTAX: change is malformed. */
 int conf_change_revert(const struct directory *present, const json_t *change, json_t *objects,
                        json_t *left);
 
-/* Adds a later change to a sum, which begins as an empty object and has the net change of each
- * object as a member. It keeps and alters the change. X4_OK, X4_ENOMEM, X4_ESYNTAX; X4_ELIMIT: the
- * sum has the most objects already, and this is another. */
+/* Adds a later change to a sum. The sum begins as an empty object, and has a member with the net
+ * change of each object. It may keep a reference to the change and alter it. X4_OK, X4_ENOMEM,
+ * X4_ESYNTAX; X4_ELIMIT: the change concerns a further object, and the sum already has most. */
 int conf_change_add(json_t *sum, json_t *change, size_t most);
 /* Have the changes in this member of a sum cancelled each other? */
 bool conf_change_is_void(const json_t *change);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Index from the members of lists to the lists. Restrictions ask which lists a sender is in, and
- * the answer must not take a look at every list. */
+/* The index from the members of distribution lists to the lists that have them. Restrictions on
+ * senders ask which lists a sender is in, and the answer must not need a search through all
+ * lists. */
 #include "base/error.h"
 #include "conf/directory/conf_internal.h"
 
@@ -26,7 +27,8 @@ static void drop(void *item)
 
 const struct sorted_kind conf_memberships = {compare, take, drop, NULL};
 
-/* Of a member that stays in its list, the new key comes first and replaces the old one. */
+/* A member that stays in a changed list is both removed and added. The addition sorts first, so
+ * that it is the one kept, and replaces the old key. */
 static int compare_changes(const void *a, const void *b)
 {
     const struct sorted_change *x = a, *y = b;

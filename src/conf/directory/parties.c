@@ -8,6 +8,7 @@
 #include "conf/schema/values.h"
 #include "route/route.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -35,7 +36,7 @@ bool conf_class_receives(const struct conf_class *class_)
     return conf_attribute_find(class_, "addresses") != NULL;
 }
 
-/* Of a DN or a shape. */
+/* The length of the part of a DN or shape that names the site. */
 static size_t site_len(const char *dn)
 {
     const char *p = dn;
@@ -212,7 +213,7 @@ struct reference {
     char key[2 * LIMIT_ORADDR_TEXT + 1];
 };
 
-/* The n-th of them. False: there are no more. */
+/* Gives the n-th text by which items can name the object. False: there are no more. */
 static bool nth_reference(const struct conf_object *object, size_t n, struct reference *out)
 {
     const struct entry *entry = ((const struct slot *)object)->entry;
@@ -279,13 +280,14 @@ void conf_sender_free(struct conf_sender *s)
 enum { OBJECTS_MIN = 8 };
 #define GOLDEN_RATIO UINT64_C(0x9e3779b97f4a7c15) /* spreads addresses that lie close together */
 
-/* Where the object is, or would be. */
+/* The place in the hash set where the object is, or where it would be added. */
 static const struct conf_object **place_of(const struct conf_sender *s,
                                            const struct conf_object *object)
 {
     const size_t mask = 2 * s->capacity - 1;
     size_t at = (size_t)((uintptr_t)object * GOLDEN_RATIO >> 32) & mask;
 
+    assert(s->capacity > 0 && (s->capacity & (s->capacity - 1)) == 0);
     while (s->hashed[at] && s->hashed[at] != object)
         at = (at + 1) & mask;
     return &s->hashed[at];
@@ -323,8 +325,8 @@ static bool add_object(struct conf_sender *s, const struct conf_object *object)
     return true;
 }
 
-/* Goes through the shorter side: a sender may be in thousands of lists, and an attribute name
- * thousands. */
+/* Does the attribute name one of the objects of the sender? Either side can have thousands of
+ * items, so this goes through the shorter one and looks each item up in the other. */
 static bool has_any(const struct directory *directory, const struct conf_object *holder,
                     const struct party_index *index, const struct conf_sender *s)
 {
@@ -385,7 +387,8 @@ static int find_objects(struct conf_sender *s, const struct directory *directory
     return good ? X4_OK : X4_ENOMEM;
 }
 
-/* An address that is too long for a key is nobody's. */
+/* Fills the cache for this sender, unless it has that one already. An address that is too long for
+ * a key belongs to no object. */
 static int identify(struct conf_sender *s, const struct directory *directory,
                     const struct or_address *address)
 {

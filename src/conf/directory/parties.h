@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Values that name recipients and senders. An item is the name of a mailbox or list of the same
- * site ("ann"), the DN of one, or an O/R address; among senders, an address is an address space. */
+/* Looks up the parties that attributes name, that is, recipients and senders such as a deputy,
+ * the members of a list or accept-from. An item is the name of a mailbox or list of the same
+ * site ("ann"), the DN of one, or an O/R address. Among senders, an address stands for an
+ * address space. */
 #pragma once
 
 #include "conf/directory/directory.h"
@@ -17,16 +19,18 @@ const char *conf_party_address(const struct directory *directory, const struct c
 int conf_assigned(const struct conf_object *holder, const char *attribute,
                   const struct or_address *address, const char **item);
 
-/* Do two objects name the same in this attribute, in the same words? */
+/* Do two objects have the same items in this attribute? They must be of one site, because short
+ * names mean something else in another. */
 bool conf_same_parties(const struct conf_object *a, const struct conf_object *b,
                        const char *attribute);
 
-/* The objects that stand for a sender: its own, and the lists that have it, at any depth. They are
- * remembered until another sender is asked for. Begins as zeros; for one directory only. */
+/* A cache of the objects that stand for one sender: its own mailbox or list, and the lists that
+ * contain it at any depth. It is filled anew when another sender is asked for. Initialise it with
+ * zeros, and use it with one directory only. */
 struct conf_sender {
     char *key;
-    const struct conf_object **objects; /* as they were found */
-    const struct conf_object **hashed;  /* the same, in 2 * room places */
+    const struct conf_object **objects; /* in the order in which they were found */
+    const struct conf_object **hashed;  /* the same as a hash set of 2 * capacity places */
     size_t count, capacity;
 };
 void conf_sender_free(struct conf_sender *sender);

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Matches short names and search words against the objects of the directory. x400ctl and the API
+ * both use it, so that they agree on what a name means. */
 #include "conf/directory/search.h"
 
 #include "base/ascii.h"
 
 #include <string.h>
 
-/* Case does not matter, nor what stands between words. */
+/* In a loose match case does not matter, and blank, hyphen and underscore are the same. */
 static uint8_t loose(uint8_t c)
 {
     return c == '-' || c == '_' ? ' ' : ascii_lower(c);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds objects by what people type. */
+/* Finds objects of the directory by what people type: a short name in place of a DN, or words to
+ * search for. */
 #pragma once
 
 #include "conf/directory/directory.h"

@@ -1,8 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The immutable sorted sets that hold the objects of a directory snapshot and its indexes. A
+ * change copies only the pages that it touches, and a comparison skips the pages that two sets
+ * share. */
 #include "conf/directory/sorted.h"
 
 #include "base/error.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -58,6 +62,7 @@ static void make_page(struct set_builder *m, void **items, size_t count)
         m->error = X4_ENOMEM;
         return;
     }
+    assert(count > 0 && count <= SORTED_PAGE);
     page->refs = 1;
     page->count = (unsigned)count;
     for (size_t i = 0; i < count; i++) {
@@ -152,6 +157,9 @@ int sorted_change(const struct sorted *from, const struct sorted_change *changes
     struct set_builder m = {.out = out};
     size_t page = 0, done = 0;
 
+    assert(out != from);
+    for (size_t i = 1; i < count; i++)
+        assert(from->kind->compare(changes[i - 1].item, changes[i].item) < 0);
     *out = (struct sorted){.kind = from->kind};
     if (from->page_count == 0)
         merge_page(&m, NULL, changes, count);
@@ -229,7 +237,8 @@ static bool has_mark(const struct sorted *set, struct sorted_at at, unsigned mar
     return !set->kind->mark || (set->kind->mark(sorted_get(set, at)) & marks);
 }
 
-/* Goes on to an item that has one of the marks; stays if the present one has. */
+/* Advances to an item that has one of the marks, unless the present one has. Pages without such an
+ * item are skipped whole. */
 static void skip(const struct sorted *set, struct sorted_at *at, unsigned marks)
 {
     while (at->page < set->page_count) {

@@ -13,8 +13,8 @@ enum { SORTED_PAGE = 128 };
 struct sorted_kind {
     int (*compare)(const void *a, const void *b); /* two items; no two of a set are equal */
     void (*take)(void *item);                     /* one more page refers to it */
-    void (*drop)(void *item);                     /* one page less */
-    unsigned (*mark)(const void *item);           /* a bit by which to find it; NULL: none */
+    void (*drop)(void *item);                     /* one page fewer refers to it */
+    unsigned (*mark)(const void *item);           /* bits by which to find it; may be NULL */
 };
 
 struct sorted_page {
@@ -41,8 +41,8 @@ struct sorted_at {
     size_t index;
 };
 
-/* Makes the set after these changes. They must be sorted, with only one for each item. out: another
- * set, which is empty. X4_OK, X4_ENOMEM. */
+/* Makes a new set in out, which is from with these changes. The changes must be sorted, with at
+ * most one for each item. X4_OK, X4_ENOMEM. */
 int sorted_change(const struct sorted *from, const struct sorted_change *changes, size_t count,
                   struct sorted *out);
 void sorted_free(struct sorted *set);

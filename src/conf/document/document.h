@@ -1,6 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A configuration text as a tree: YAML (or JSON, which is YAML) read into jansson, with the line
- * and column of every value kept beside it. */
+ * and column of every value kept beside it.
+ *
+ * This room reads and prints such texts, and collects errors with their positions (error.h). It
+ * knows nothing of the schema. It keeps no state, so any thread may use it. Read document.c
+ * first. */
 #pragma once
 
 #include "base/slice.h"

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The table of the keys of x400-admin.conf, and the checks that a row cannot express: listeners,
+ * peers, and keys that need each other. */
 #include "conf/node/console.h"
 
 #include "base/error.h"

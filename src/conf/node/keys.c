@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Reads one mapping of a node file by a table of keys, and the addresses on which programs
+ * listen. */
 #include "conf/node/keys.h"
 
 #include "conf/schema/normal_form.h"

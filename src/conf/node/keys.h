@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Shared by the readers of the files of x400-admin and x400gw. */
+/* The parts from which x400-admin and the gateways describe and read their node files. Each key
+ * is a row like an attribute of the schema, so it gets the same checks and messages. */
 #pragma once
 
 #include "conf/node/node.h"
 
+/* A key with its type, bounds, default (as JSON text) and unit. */
 #define KEY(n, t, lo, hi, d, u)                                                                    \
     {                                                                                              \
         .name = (n), .type = CONF_##t, .min = (lo), .max = (hi), .def = (d), .unit = (u)           \
@@ -14,7 +16,8 @@
         .name = (n), .type = CONF_##t, .min = 1, .max = (hi), .flags = CONF_REQUIRED,              \
         .doc = (text)                                                                              \
     }
-/* Has a function of its own; the row lets a misspelt key be recognised. */
+/* A key whose value the caller reads itself. It has a row so that the key is not refused as
+ * unknown, and can be suggested for a misspelt one. */
 #define NESTED(n)                                                                                  \
     {                                                                                              \
         .name = (n), .type = CONF_TYPE_COUNT                                                       \
@@ -25,11 +28,13 @@
         .count = sizeof(keys) / sizeof((keys)[0])                                                  \
     }
 
+/* The position of a key within the mapping at the spot. */
 struct conf_spot conf_at_key(struct conf_spot spot, const char *key);
-/* Less its NESTED keys; for conf_node_free(). */
+/* Checks a mapping against the rows of a class, leaving out its NESTED keys. Errors are added at
+ * the spot. The result needs conf_node_free() in any case. */
 struct conf_object conf_read_mapping(struct conf_spot spot, const struct conf_class *class_,
                                      json_t *value);
-/* "192.0.2.1:102", "[::1]:102" or a path. */
+/* Reads "192.0.2.1:102", "[::1]:102" or the path of a Unix socket. False: it is none of them. */
 bool conf_parse_listener(const char *text, struct conf_listener *out);
-/* A path, or a loopback address? */
+/* Can only this machine connect to it? That holds for Unix sockets and loopback addresses. */
 bool conf_is_local(const char *address);

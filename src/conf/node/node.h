@@ -1,5 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Where a program listens. */
+/* Reads the node files: the settings that a program needs before it can reach the directory,
+ * such as its sockets and its log. Each is read once, at the start, and becomes a struct
+ * conf_object with the same getters and messages as an object of the directory.
+ *
+ * node.c reads the file of x400d, and console.c that of x400-admin. keys.h has the parts from
+ * which a program makes the table of its own keys; read console.c to see them in use. */
 #pragma once
 
 #include "conf/document/document.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds classes and attributes by name, and says what manual and messages call the types of values
- * and the moments of taking effect. */
+/* Finds classes and attributes of the schema by name, and has the words for types and for the
+ * moments when a change takes effect, as manual pages and error messages use them. */
 #include "conf/schema/schema.h"
 
 #include "base/json.h"

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Checks the attributes of an object, and brings each into its normal form. */
+/* Checks a whole object against its class: unknown attributes, missing ones, and secrets that
+ * are written as "***". Each single value is checked in value.c. */
 #include "conf/schema/normal_form.h"
 
 /* The present value of a secret, if the document has "***" for it. */

@@ -3,7 +3,10 @@
  * JSON of the API, x400ctl and the manual pages read it; a test fails where they differ.
  *
  * An object is a JSON object of attributes. Attributes that are absent have their default: first
- * that of the site's mta-defaults object (CONF_INHERIT), then the schema's. The getters know. */
+ * that of the site's mta-defaults object (CONF_INHERIT), then the schema's. The getters know.
+ *
+ * This room judges one object at a time; rules between objects are in conf/directory. It keeps
+ * no state, so any thread may use it. Read the table in schema.c first, and then normal_form.h. */
 #pragma once
 
 #include "base/slice.h"

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The part of schema.c for gateways to Internet mail. gateway.c checks the addresses. */
+/* The part of the table in schema.c that describes gateways to Internet mail, with their aliases
+ * and mappings. The addresses in them are checked later, when conf/directory/gateway.c makes the
+ * address map. */
 
 #define GATEWAY_SHAPE "/o=*/ou=*/cn=Configuration/cn=Gateways/cn=*"
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The table of all commands, for main.c. */
+/* Declares the table of all commands of x400ctl, which main.c hands to the parser of the command
+ * line. */
 #pragma once
 
 #include "prog/x400ctl/options/options.h"

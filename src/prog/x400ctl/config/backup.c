@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A backup to a file: what was there stays until the new one is whole and on the disk. */
+/* "x400ctl backup": downloads a copy of the store from the running MTA. An existing file is
+ * replaced only when the new one is complete and on the disk. */
 #include "prog/x400ctl/config/config.h"
 
 #include "prog/x400ctl/request/paging.h"
@@ -11,8 +12,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* For its owner alone, as there are passwords and contents in it: so it is a new file, and not one
- * that somebody else has made in a directory for all. */
+/* A backup contains passwords and messages, so only its owner may read it. The file must be new,
+ * because in a shared directory somebody else could have created one of that name. */
 static FILE *create_private(const char *path)
 {
     int fd;
@@ -73,7 +74,8 @@ static int make_backup(struct ctl *ctl, const char *path)
     return status;
 }
 
-/* A backup copies files, and so their damage too. It is the best one to be had all the same. */
+/* A backup copies files, including any damage in them. It is kept nevertheless, because no better
+ * one can be had, but the operator must know. */
 static void warn_of_damage(struct ctl *ctl)
 {
     struct request r = request_begin(ctl, "POST", "/v1/store/check");

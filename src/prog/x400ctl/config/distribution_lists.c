@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* x400ctl list: the distribution lists, or what one expands to. */
+/* "x400ctl list": shows the distribution lists, or the recipients to whom a message for one of
+ * them would go. */
 #include "prog/x400ctl/config/config.h"
 
 #include <string.h>

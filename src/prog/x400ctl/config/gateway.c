@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* x400ctl gateway map, gateway import. */
+/* "x400ctl gateway map" shows how a gateway to Internet mail maps an address. "x400ctl gateway
+ * import" turns a mapping table of RFC 2156 into objects of the directory. */
 #include "prog/x400ctl/config/config.h"
 
 #include "base/limits.h"
@@ -50,7 +51,7 @@ static void show_map(const json_t *json)
     }
 }
 
-/* NULL after messages. */
+/* Reads a site file into a directory of its own. Returns NULL after printing its errors. */
 static struct directory *load_site(const char *file)
 {
     struct directory *empty = directory_empty(), *directory = NULL;
@@ -137,7 +138,7 @@ int cmd_gateway_map(struct ctl *ctl)
 enum { NAME_OCTETS = 64, NAME_DIGEST = 8 };
 
 struct import {
-    struct address_map *map; /* only to find mistakes while their lines are known */
+    struct address_map *map; /* finds mistakes while their line numbers are still known */
     json_t *objects;
 };
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Differences, and revisions: list, show, compare, revert. */
+/* The commands that list, show, compare and revert revisions of the configuration. This file
+ * also prints the difference that follows every other change. */
 #include "prog/x400ctl/config/config.h"
 
 #include "conf/directory/directory.h"

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* set: attributes as people write them on a command line. */
+/* "x400ctl set": changes attributes of one object, given as NAME=VALUE on the command line.
+ * Without such arguments it lists the attributes that can be set. */
 #include "prog/x400ctl/config/config.h"
 
 #include "base/error.h"
@@ -19,7 +20,7 @@ static const struct conf_attribute *find_attribute(const char *name)
     return a;
 }
 
-/* A list or a mapping? */
+/* Is the value of the attribute a list or a mapping? a may be NULL. */
 static bool is_structured(const struct conf_attribute *a)
 {
     return a && (a->type == CONF_ADDRESSES || a->type == CONF_HOSTS || a->type == CONF_SPACES ||
@@ -83,7 +84,8 @@ static json_t *parse_assignments(const struct args *args)
     return changes;
 }
 
-/* "always, never or remote-initiated", "1 to 64 KiB", "list of hosts" */
+/* Describes the allowed values: "always, never or remote-initiated", "1 to 64 KiB", "list of
+ * hosts". */
 static void value_allowed(const struct conf_attribute *a, struct buf *out)
 {
     if (a->type == CONF_BOOL) {
@@ -101,7 +103,7 @@ static void value_allowed(const struct conf_attribute *a, struct buf *out)
     }
 }
 
-/* [{attribute, value, meaning}] */
+/* The attributes of a class, as [{attribute, value, meaning}]. */
 static json_t *allowed_in(const struct conf_class *class_)
 {
     json_t *list = json_array();
@@ -130,7 +132,7 @@ static void show_allowed(const json_t *list)
     show_list(list, columns, "");
 }
 
-/* What can be set in the object that the command names. */
+/* Lists what can be set in the object that the command names. */
 static int list_attributes(struct ctl *ctl)
 {
     struct request r = object_request(ctl, "GET");

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* archive list, export, delete, prune. */
+/* The commands that list, export, delete and prune the archive, in which the MTA keeps copies of
+ * the messages of its mailboxes. */
 #include "prog/x400ctl/request/paging.h"
 
 #include "conf/directory/directory.h"
@@ -12,7 +13,8 @@
 
 enum { LISTED = 100 };
 
-/* The entries that match --filter, newest first, a page at a time: there may be millions. */
+/* Passes the entries that match --filter to each(), newest first. There may be millions, so only
+ * one page is in memory at a time. */
 static int each_entry(struct ctl *ctl, int64_t limit, search_row_fn *each, void *ctx)
 {
     struct search search = {"/v1/archive", args_option(&ctl->args, "filter"),
@@ -130,7 +132,7 @@ static int export_entry(struct ctl *ctl, json_t *entry, void *ctx)
     if (fclose(file) != 0 && status == EXIT_DONE)
         status = cannot_write(path);
     if (status != EXIT_DONE) {
-        remove(path); /* it would pass for the message */
+        remove(path); /* a partial file could be mistaken for the message */
         return status;
     }
     run->count++;

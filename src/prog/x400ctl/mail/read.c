@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* mailbox read: a message or report as its reader wants it, or with all of its envelope. */
+/* "x400ctl mailbox read": prints a message or report for its reader, or with all of its
+ * envelope, and marks it as read. */
 #include "prog/x400ctl/mail/mail.h"
 
 #include "base/error.h"
@@ -12,15 +13,15 @@
 #include <time.h>
 
 enum { SHOWN_MAX = 64 * 1024 * 1024, ARENA_MAX = 256 * 1024 * 1024, LABEL_WIDTH = 14 };
-enum { SLOW_MS = 60 * 1000 }; /* a delivery that took longer is told of */
+enum { SLOW_MS = 60 * 1000 }; /* after this long, the time of delivery is shown too */
 
 static bool is_report(const json_t *entry)
 {
     return x4_json_text_is(entry, "kind", "report");
 }
 
-/* The content as people read it; of one that came back with a report only the heading, which says
- * what message it was. For programs "From:" is always the originator. */
+/* Writes the content as text. Of a content that a report has returned only the heading is shown,
+ * which is enough to recognise the message. For programs "From:" is always the originator. */
 static void describe(const json_t *entry, struct slice content, bool for_program, struct buf *out)
 {
     const unsigned what = (is_report(entry) ? IPM_SHOW_HEADINGS : IPM_SHOW_ALL) |
@@ -59,7 +60,7 @@ static void show_result(const json_t *result)
     buf_init(&line, PATH_MAX_LEN);
     buf_text(&line, x4_json_flag(result, "delivered") ? "Delivered to " : "Not delivered to ");
     buf_text(&line, x4_json_text_or(result, "address", "?"));
-    if (x4_json_text(result, "intended")) /* whom the sender knows */
+    if (x4_json_text(result, "intended")) /* the address that the sender wrote */
         buf_printf(&line, " in the place of %s", x4_json_text(result, "intended"));
     if (x4_json_int(result, "delivery-ms")) {
         zoned_time_text(x4_json_int(result, "delivery-ms"), when);
@@ -105,7 +106,8 @@ static void show_redirections(const json_t *recipient)
     }
 }
 
-/* The Date of Internet mail comes along where the trace cannot hold it. false: there is none. */
+/* A gateway passes on the Date field of Internet mail if the trace cannot express it. Shows that
+ * field; returns false if there is none. */
 static bool show_mail_date(const json_t *entry, struct slice content)
 {
     enum { DATE_MAX = 80 };
@@ -124,7 +126,7 @@ static bool show_mail_date(const json_t *entry, struct slice content)
     return date.len > 0;
 }
 
-/* When it was sent, which the envelope knows: contents have no date. */
+/* Shows when the message was sent. A heading has no date, so it is taken from the envelope. */
 static void show_date(const json_t *entry)
 {
     const json_t *first = json_array_get(json_object_get(entry, "trace"), 0);
@@ -141,8 +143,8 @@ static void show_date(const json_t *entry)
     show_line("Date:", text);
 }
 
-/* The label for the originator that the envelope names; NULL: the message names the same. It may
- * name anybody. */
+/* A heading can claim any originator, so the one in the envelope is shown too if it differs.
+ * Returns the label for that line, or NULL if both name the same address. */
 static const char *sender_label(struct slice content, const char *sender)
 {
     const struct ipm_or_descriptor *named = NULL;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* remains list, export, give, delete: the entries of mailboxes that were removed. */
+/* The commands for remains, which are the entries that a removed mailbox has left in the store.
+ * An operator can list and export them, give them to another mailbox, or delete them. */
 #include "prog/x400ctl/mail/mail.h"
 
 static void show_remains(const json_t *json)

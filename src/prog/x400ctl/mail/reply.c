@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* mailbox confirm, reply. A reply is a send whose other options come from the message. */
+/* "x400ctl mailbox confirm" sends a receipt for a message, and "mailbox reply" answers it. A
+ * reply works out recipients, subject and references from the message, adds them as options, and
+ * then runs the command send. */
 #include "prog/x400ctl/mail/mail.h"
 
 #include "base/error.h"
@@ -26,7 +28,7 @@ int cmd_mailbox_confirm(struct ctl *ctl)
 struct reply {
     struct args *args;
     struct arena arena;
-    json_t *named; /* keys of the addresses that need no copy */
+    json_t *named; /* keys of the addresses that are already among the recipients */
     bool overflow;
 };
 
@@ -42,7 +44,7 @@ static void add_option(struct reply *r, const char *name, const char *value)
     r->args->option[r->args->option_count++].value = value;
 }
 
-/* NULL: it has no O/R address. */
+/* The O/R address of a name as text; NULL: it has none. */
 static const char *address_of(struct reply *r, const struct or_name *name)
 {
     const char *kept = NULL;
@@ -56,7 +58,7 @@ static const char *address_of(struct reply *r, const struct or_name *name)
     return kept;
 }
 
-/* False: it was named before, in any spelling. */
+/* Remembers an address. Returns false if it was named before, in any spelling. */
 static bool note_address(struct reply *r, const char *text)
 {
     struct or_address address;
@@ -95,9 +97,9 @@ static void add_addressees(struct reply *r, struct ber_list field)
                       address_of(r, BER_ITEM(field, struct ipm_or_descriptor, i)->formal_name));
 }
 
-/* To those whom the message names for replies (X.420 7.2.13), else to those on whose behalf it was
- * sent, else to its originator. The authorizing users are the From of Internet mail that has a
- * Sender, such as the robot of a list (RFC 2156 5.1.3). */
+/* A reply goes to those whom the message names for replies (X.420 7.2.13), else to those on whose
+ * behalf it was sent, else to its originator. The authorizing users are the From of Internet mail
+ * that has a Sender, such as the robot of a list (RFC 2156 5.1.3). */
 static void add_people(struct reply *r, const json_t *entry, const struct ipm_heading *h)
 {
     const char *own = x4_json_text(json_object_get(entry, "this-recipient"), "address");

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* events: list, follow, acknowledge, explain. */
+/* The commands for the event log: they list, search, follow and acknowledge events, and explain
+ * what an event number means. */
 #include "prog/x400ctl/request/paging.h"
 
 #include "base/words.h"
@@ -16,11 +17,11 @@ enum { LIMIT = 100, ACKNOWLEDGED_AT_ONCE = 100, CASES = 3 };
 
 struct watching {
     struct ctl *ctl;
-    int least; /* severity */
+    int least; /* the lowest severity that is shown */
     int64_t after;
 };
 
-/* One line for each event. */
+/* Prints one event as a line. Returns false if the output has been closed. */
 static bool show_event(void *ctx, int64_t seq, const json_t *event)
 {
     struct watching *w = ctx;
@@ -73,7 +74,7 @@ static int show_stored(struct watching *w)
     return request_end(&r);
 }
 
-/* The stream knows no filters, so following means asking again. */
+/* The stream of events cannot be filtered, so --follow repeats the search every second. */
 static int show_matching(struct ctl *ctl, struct search *search)
 {
     const bool follow = args_option(&ctl->args, "follow") != NULL;
@@ -99,7 +100,8 @@ static void add_to(json_t *sum, const json_t *part, const char *name)
     json_integer_set(json_object_get(sum, name), x4_json_int(sum, name) + x4_json_int(part, name));
 }
 
-/* A group can have a part in each answer. */
+/* The MTA groups the events of each page separately, so the parts of one group must be added up
+ * here. */
 static int find_groups(struct ctl *ctl, struct search *search, json_t *groups)
 {
     json_t *parts, *part, *by_key = json_object();

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* node: list, ready, drain, resume, forget. */
+/* The commands for the nodes of a cluster: they list them, ask whether one is ready, drain it
+ * for maintenance, resume it, and forget one that is gone. */
 #include "prog/x400ctl/operate/operate.h"
 
 #include "clock/clock.h"

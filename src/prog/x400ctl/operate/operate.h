@@ -14,5 +14,6 @@ command_fn cmd_queue_list, cmd_queue_show, cmd_queue_hold, cmd_queue_release, cm
 command_fn cmd_top;
 command_fn cmd_track;
 
-/* Starts the job that the command names, and waits for its end. done: "held". */
+/* Starts the job that the command names, and waits for its end. done is the word for what has
+ * happened to the items, such as "held". */
 int run_as_job(struct ctl *ctl, const char *done);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Orders about queued items that the MTA carries out as a job: preview, start, wait. */
+/* Carries out a command about queued items as a job of the MTA. It first asks which items are
+ * selected, then starts the job for exactly those, and waits for its end. */
 #include "prog/x400ctl/operate/operate.h"
 
 #include "api/spec/refusals.h"
@@ -14,7 +15,7 @@ static void put_text(struct ctl *ctl, json_t *body, const char *name)
     const char *value = args_option(&ctl->args, name);
     json_t *text = value ? json_string(value) : NULL;
 
-    if (value) /* null makes the MTA refuse what is not UTF-8 */
+    if (value) /* a value that is not UTF-8 becomes null, which the MTA refuses */
         json_object_set_new(body, name, text ? text : json_null());
 }
 
@@ -26,7 +27,7 @@ static void put_connector(struct ctl *ctl, json_t *body, const char *name, int *
         *status = complain(EXIT_USAGE, "--%s: not UTF-8", name);
 }
 
-/* Options have the names of the members. */
+/* Copies the options that say how to treat the items into members of the same names. */
 static void put_action_options(struct ctl *ctl, json_t *body)
 {
     static const char *const numbers[] = {"reason", "diagnostic"}, *const switches[] = {"now",

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* top: whether mail flows, what needs attention, and the connectors, anew every second. */
+/* "x400ctl top": a view that fills the terminal and is redrawn every second. It shows whether
+ * mail flows, what needs attention, and the state of each connector. */
 #include "prog/x400ctl/operate/operate.h"
 
 #include "base/units.h"
@@ -28,7 +29,7 @@ static int fetch(struct ctl *ctl, json_t **view)
 }
 
 struct top {
-    json_t *view, *before; /* before: NULL at first */
+    json_t *view, *before; /* the last two results of fetch(); before is NULL at first */
     bool lost;             /* x400d does not answer, and view is the last one */
 };
 
@@ -37,7 +38,7 @@ static long long status_int(const json_t *view, const char *name)
     return x4_json_int(json_object_get(view, "status"), name);
 }
 
-/* The time between now and an instant. */
+/* The time between now and an instant, such as "5 min". */
 static const char *span(const struct top *t, int64_t instant, char cell[CELL])
 {
     static const struct {

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* track: what happened to a message, or who sent what to whom. */
+/* "x400ctl track": shows what has happened to one message, or searches the tracking records for
+ * messages by sender, recipient and time. */
 #include "prog/x400ctl/operate/operate.h"
 
 #include "base/error.h"
@@ -57,7 +58,8 @@ static void show_records(const json_t *records, const char *mts_id)
     table_end(&table, "nothing is known about this message");
 }
 
-/* Messages of several domains may share the last part of their identifiers. */
+/* The user may give only the last part of an identifier, which messages of several domains can
+ * share. Each of them then gets a table of its own. */
 static void show_track(const json_t *records)
 {
     const char *first = x4_json_text(json_array_get(records, 0), "mts-id");
@@ -123,7 +125,8 @@ static int64_t midnight(int days_ago)
     return (int64_t)mktime(&tm) * 1000;
 }
 
-/* A time that is over: "today", "yesterday", "2026-11-22", "-2h", or as elsewhere. */
+/* Reads a time in the past: "today", "yesterday", "-2h", or what value_time() accepts. Returns
+ * false after a message. */
 static bool past_time(const char *option, const char *text, int64_t *ms)
 {
     const int64_t now = clock_wall_ms();
@@ -175,7 +178,8 @@ static void show_messages(const json_t *json)
     table_end(&table, "no such message was found");
 }
 
-/* How to see those that were left out. Some of them may be of the same second. */
+/* Tells how to see the older messages. One second is added because some of them may be from the
+ * same second as the oldest one shown. */
 static void suggest_more(const json_t *found)
 {
     const json_t *oldest = json_array_get(json_object_get(found, "messages"), 0);
@@ -230,7 +234,7 @@ static int track_people(struct ctl *ctl)
     return request_end(&r);
 }
 
-/* The other options, as further terms of the filter. False after a message. */
+/* Writes --filter, with the other options as further terms. Returns false after a message. */
 static bool put_terms(const struct args *args, struct buf *filter)
 {
     static const char *const people[] = {"from", "to"}, *const times[] = {"since", "until"};

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Draws a view on the alternate screen of a terminal with ANSI sequences, and reads single keys,
+ * for "x400ctl top". It restores the terminal at the end and on signals. */
 #include "prog/x400ctl/output/full_screen.h"
 
 #include "prog/x400ctl/output/output.h"
@@ -29,7 +31,7 @@ static void set_terminal(const struct termios *mode, const char *sequences)
         return; /* the terminal is gone */
 }
 
-/* The alternate screen, without cursor and without wrapping of lines. */
+/* Switches to the alternate screen, hides the cursor, and turns off line wrapping and echo. */
 static void enter(void)
 {
     struct termios keys = original_mode;
@@ -144,7 +146,7 @@ void screen_line(enum screen_style style, const char *format, ...)
     terminal_command(stdout, "\033[m");
 }
 
-/* The cursor rests where an error message does not scroll the picture. */
+/* The cursor is left near the top, so that an error message does not scroll the picture. */
 void screen_end(void)
 {
     if (is_open && drawn < lines)

@@ -39,7 +39,8 @@ struct table {
     size_t count, cap; /* cells */
 };
 
-/* titles: "ITEM|=STATE|>SIZE": one for each column, behind the sign of its kind. */
+/* Begins a table. titles has one title for each column, after the sign of its kind:
+ * "ITEM|=STATE|>SIZE". */
 void table_begin(struct table *table, const char *titles);
 /* A cell; control characters are shown as '?'. NULL and "" show as "-". */
 void table_add(struct table *table, const char *text);
@@ -52,7 +53,7 @@ void table_add_time(struct table *table, const json_t *object, const char *name)
 void table_add_mts_id(struct table *table, const json_t *object, const char *name);
 /* The last value of a DN. */
 void table_add_leaf(struct table *table, const json_t *object, const char *name);
-/* The same with a list of objects. */
+/* A column of show_list(), which prints a table with one row for each object of a list. */
 struct column {
     const char *name;  /* of the member; NULL ends the columns */
     const char *title; /* as above; NULL: not shown; after '?': only if the first row has it */
@@ -62,7 +63,8 @@ void show_list(const json_t *list, const struct column *columns, const char *emp
 /* Prints and frees it; empty is printed when there are no rows. On a terminal a row that is too
  * long takes two lines, and its texts are cut; to anything else all of it goes. */
 void table_end(struct table *table, const char *empty);
-/* A line behind an indent that is there already; on a terminal it is broken at blanks to fit. */
+/* Prints a text and ends the line, of which indent columns are already used. On a terminal it is
+ * broken at blanks, and further lines get the same indent. */
 void print_wrapped(const char *text, int indent);
 /* Two columns: every member of an object, nested ones indented. */
 void print_object(const json_t *object, unsigned indent);
@@ -75,7 +77,7 @@ void time_text(int64_t ms, char text[32]);
 void zoned_time_text(int64_t ms, char text[32]);
 /* An event's time, "2026-11-22T18:30:05.123Z"; on a terminal as above. */
 void event_time_text(const char *utc, char text[32]);
-/* "CET" */
+/* The name of the local zone at that time, such as "CET". */
 enum { ZONE_MAX = 12 };
 void time_zone(int64_t ms, char zone[ZONE_MAX]);
 /* "19:30", with the date unless that is today. */
@@ -88,7 +90,7 @@ void print_safe(FILE *to, const char *text);
 void print_line(FILE *to, const char *format, ...) __attribute__((format(printf, 2, 3)));
 /* Prints a label and a text member of the object, or nothing if there is no such member. */
 void print_labelled(const char *label, const json_t *object, const char *name);
-/* Of a Status; -1: the store is a database without a limit. */
+/* The free space in an answer of /v1/status; -1: the store is a database without a limit. */
 int64_t free_mib(const json_t *status);
 /* "x400ctl: text" on stderr; gives back status. */
 int complain(int status, const char *format, ...) __attribute__((format(printf, 2, 3)));

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Tables for people: whole for programs that read them, fitted to the width of a terminal. */
+/* Prints the tables of x400ctl. On a terminal, columns are cut, wrapped or moved to a second
+ * line until a row fits; a pipe or file gets every value whole. */
 #include "prog/x400ctl/output/output.h"
 
 #include "clock/clock.h"
 #include "conf/directory/directory.h"
 #include "oraddr/readable.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
@@ -52,6 +54,7 @@ static void add_column(struct table *table, const char *title)
 {
     const bool marked = strspn(title, ">=~+") > 0;
 
+    assert(table->columns < TABLE_COLUMNS);
     table->kind[table->columns] = !marked         ? TABLE_CUT
                                   : *title == '>' ? TABLE_RIGHT
                                   : *title == '=' ? TABLE_WHOLE
@@ -113,8 +116,8 @@ void table_add_member(struct table *table, const json_t *object, const char *nam
     buf_free(&text);
 }
 
-/* Puts the zone of now into the title of the next cell, "TIME (CET)"; a time of another, as those
- * of last summer are, has its own behind it. */
+/* Adds the present time zone to the title of the column, as in "TIME (CET)". A time in another
+ * zone, such as one from last summer, gets its own zone appended. */
 static void show_zone(struct table *table, int64_t ms, char text[32])
 {
     char **title = &table->cell[table->count % table->columns];
@@ -183,7 +186,8 @@ static int width_of(const char *text)
     return width_of_head(text, SIZE_MAX);
 }
 
-/* The first columns of a text; "..." stands for the rest, so nothing is left. */
+/* Prints as much of a text as fits, with "..." for the rest. Returns what is left for the next
+ * line, which is nothing. */
 static const char *print_cut(const char *text, int width)
 {
     const int shown = width_of(text) > width ? width - CUT_WIDTH : width;
@@ -199,7 +203,7 @@ static const char *print_cut(const char *text, int width)
     return "";
 }
 
-/* Columns of the terminal, 0: it is none. */
+/* The width of the terminal; 0: the output is no terminal. */
 static int line_width(void)
 {
     struct winsize size = {.ws_col = 0};
@@ -221,7 +225,7 @@ static size_t head_of(const char *text, int width)
     return text[end] && text[end] != ' ' && blank ? blank : end;
 }
 
-/* The head of a text; gives back what is left. */
+/* Prints the first len octets of a text, and returns the rest. */
 static const char *print_head(const char *text, size_t len)
 {
     char *head = strndup(text, len);
@@ -272,7 +276,8 @@ static int line_length(const struct line *line)
     return all;
 }
 
-/* Takes from the widest text until a line fits, or nothing useful would be left. */
+/* Narrows the widest text column until the line fits, or until nothing useful would be left of it.
+ */
 static void fit(const struct table *table, struct line *line, int available)
 {
     for (int over = line_length(line) - available; over > 0; over--) {
@@ -290,7 +295,7 @@ static void fit(const struct table *table, struct line *line, int available)
     }
 }
 
-/* As many lines as the longest text takes of those that are wrapped. */
+/* Prints the cells of a row. Wrapped cells continue on as many further lines as they need. */
 static void print_cells(const struct table *table, const struct line *line, char *const *row)
 {
     const char *rest[TABLE_COLUMNS];
@@ -328,7 +333,8 @@ static bool is_empty(const struct line *line, char *const *row)
     return true;
 }
 
-/* One line for each row if that leaves the columns whole that could go into a second one. */
+/* Can each row be fitted into one line without narrowing a column that could move to a second one?
+ */
 static bool takes_one_line(const struct table *table, struct line *line, int available)
 {
     const struct line whole = *line;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Times for people: local ones, and on a terminal with their zone. Programs that read what is
- * printed have the forms that they know. */
+/* Formats times in the local zone. Only a terminal is shown the name of the zone, because
+ * scripts that read the output rely on its form. */
 #include "prog/x400ctl/output/output.h"
 
 #include <string.h>

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Fetches long lists from the daemon page by page, following the cursor in each answer. */
 #include "prog/x400ctl/request/paging.h"
 
 enum { ASKED_AT_ONCE = 1000 };

@@ -18,8 +18,8 @@ struct search {
     size_t limit;
     int64_t cursor;                      /* of the first page; 0: from the beginning */
     const char *rows_name, *cursor_name; /* NULL: "items" and "cursor" */
-    int64_t after;                       /* events only; becomes the newest that there was */
-    bool is_off;                         /* archive only; the answer has said so */
+    int64_t after; /* for events: only newer ones; is raised to the newest seen */
+    bool is_off;   /* for the archive: is set if the answer says that it is off */
 };
 
 /* Passes the rows to each() in the order of the route, until that fails or there are enough. */
@@ -27,6 +27,6 @@ typedef int search_row_fn(struct ctl *ctl, json_t *row, void *ctx);
 int search_each(struct ctl *ctl, struct search *search, search_row_fn *each, void *ctx);
 /* Appends the row to an array. */
 search_row_fn search_collect;
-/* For a route that gives the newest first. *items is the caller's in any case, and oldest first: so
- * the newest stands beside the prompt. */
+/* Collects all rows of a route that gives the newest first, and reverses them, so that the newest
+ * is printed last, next to the prompt. The caller owns *items in any case. */
 int search_all(struct ctl *ctl, struct search *search, json_t **items);
