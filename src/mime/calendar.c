@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Writes a summary in plain words of the first event of an iCalendar file (RFC 5545), so that an
+ * X.400 user can read an invitation that comes without a letter. */
 #include "mime/calendar.h"
 
 #include "base/ascii.h"
@@ -66,7 +68,7 @@ struct event {
     bool has_exceptions; /* to its repetition */
 };
 
-/* NULL: it is not among the pairs. */
+/* Returns our word for one of RFC 5545, or NULL if it is not among the pairs. */
 static const char *in_words(struct slice word, const char *const *pairs)
 {
     while (*pairs && !scan_is(word, *pairs))
@@ -74,7 +76,7 @@ static const char *in_words(struct slice word, const char *const *pairs)
     return *pairs ? pairs[1] : NULL;
 }
 
-/* In place; returns the new length. Lines end in LF afterwards. */
+/* Joins folded lines in place, and returns the new length. Lines end in LF afterwards. */
 static size_t unfold(uint8_t *text, size_t len)
 {
     size_t kept = 0;
@@ -114,7 +116,8 @@ static struct line take_line(struct slice *text)
     return line;
 }
 
-/* Time zones and alarms have properties of the same names. */
+/* Only the properties of the first event itself are taken, because time zones and alarms have
+ * properties of the same names. */
 static void read_event(struct slice text, struct event *e)
 {
     size_t depth = 0; /* within the first event */
@@ -163,7 +166,8 @@ static bool is_time(struct slice text)
     return text.len == DATE || text.len == DATE_TIME || text.len == DATE_TIME + 1;
 }
 
-/* It stays in its zone. The day that ends an event of whole days is not one of them. */
+/* A time is shown in its own zone. The date that ends an event of whole days is the first day after
+ * it, so it is shown as "before". */
 static void put_time(struct line line, bool is_end, struct buf *out)
 {
     const char *t = (const char *)line.value.p;
@@ -184,7 +188,7 @@ static void put_time(struct line line, bool is_end, struct buf *out)
 
 enum rule_part { FREQ, INTERVAL, BYDAY, BYMONTHDAY, BYMONTH, COUNT, UNTIL, WKST, RULE_PARTS };
 
-/* false, here and below: we have no words for it. */
+/* This and the next two functions return false if we have no words for the rule. */
 static bool read_rule(struct slice rule, struct slice parts[RULE_PARTS])
 {
     static const char names[] = "FREQ|INTERVAL|BYDAY|BYMONTHDAY|BYMONTH|COUNT|UNTIL|WKST";
@@ -202,7 +206,7 @@ static bool read_rule(struct slice rule, struct slice parts[RULE_PARTS])
            scan_has_only(parts[COUNT], SCAN_DIGITS) && (!parts[UNTIL].len || is_time(parts[UNTIL]));
 }
 
-/* "MO,-1FR" */
+/* Puts a list such as "MO,-1FR" into words. */
 static bool put_days(struct slice list, struct buf *out)
 {
     for (const char *before = " on "; list.len; before = ", ") {

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What an invitation (RFC 5545, 5546) says to a reader who has no calendar program. */
+/* Summarises an invitation (RFC 5545, 5546) in plain text, for a reader who has no calendar
+ * program. */
 #pragma once
 
 #include "ipm/source/pieces.h"

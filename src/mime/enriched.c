@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Turns text/enriched (RFC 1896) into plain text, block by block. Its commands and their parameters
+ * are dropped, and its lines are joined as a mail program would join them. */
 #include "mime/enriched.h"
 
 #include "base/scan.h"

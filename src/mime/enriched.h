@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* text/enriched (RFC 1896) without its commands. */
+/* Turns text/enriched (RFC 1896) into plain text, since X.400 user agents would show its formatting
+ * commands. */
 #pragma once
 
 #include "ipm/source/pieces.h"

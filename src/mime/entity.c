@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Looks up header fields, parameters and message identifiers in the tree of a parsed Internet
+ * message. It needs no GMime, so that the mixer can use the tree without it. */
 #include "mime/entity.h"
 
 #include "base/cursor.h"

@@ -89,19 +89,19 @@ struct mime_entity {
 /* The next field of that name, which may be a list as for mime_name_in(); or NULL. */
 const struct mime_header_field *mime_find_next(const struct mime_entity *entity, const char *name,
                                                const struct mime_header_field *after);
-/* The first; */
+/* Each of these looks at the first field of that name, and returns NULL if there is none. */
 const struct mime_header_field *mime_find(const struct mime_entity *entity, const char *name);
-/* its raw value; its text; */
+/* These return the field's raw value and its decoded text. */
 const char *mime_find_raw(const struct mime_entity *entity, const char *name);
 const char *mime_find_text(const struct mime_entity *entity, const char *name);
-/* its first mailbox that has an address. */
+/* Returns the field's first mailbox that has an address. */
 const struct mime_mailbox *mime_find_mailbox(const struct mime_entity *entity, const char *name);
 /* Which of the words ("low|normal|high") its value begins with, 0 the first; -1: none. */
 int mime_find_word(const struct mime_entity *entity, const char *name, const char *words);
 
 /* NULL: there is none. */
 const char *mime_label_parameter(const struct mime_label *label, const char *name);
-/* That of its disposition, else that of its type; NULL: it has none. */
+/* Returns the file name of its disposition, else that of its type, else NULL. */
 const char *mime_file_name(const struct mime_entity *entity);
 /* Is name one of the list, in any case? In "keywords|list-*" a star stands for any ending. */
 bool mime_name_in(const char *name, const char *list);

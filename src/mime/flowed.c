@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Joins the soft line breaks of text in format=flowed (RFC 3676), block by block, because X.400 has
+ * no way to say that the lines of a text may be joined. */
 #include "mime/flowed.h"
 
 #include "base/scan.h"

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Parsers differ on boundaries that are not written plainly (RFC 2231, encoded words, comments, two
- * of them). For those, every line that begins with "--" counts as the start of a part. */
+/* Counts the parts, the nesting and the header octets of an Internet message while it arrives, so
+ * that one which would exhaust the parser is refused first.
+ *
+ * Parsers differ on boundaries that are not written plainly (RFC 2231, encoded words, comments, two
+ * of them). In such a multipart, every line that begins with "--" counts as the start of a part. */
 #include "mime/guard.h"
 
 #include "base/ascii.h"
@@ -138,14 +141,16 @@ static void header_line(struct mime_guard *g, struct slice line)
                line.len + (g->in_type ? g->type_len : 0) > LIMIT_MIME_HEADER) {
         g->refusal = "the header fields of the message are too long";
     } else if (g->in_type) {
-        /* It fits: the line has a name or a space more than the text. */
+        /* The text fits into the array, because the line that was measured above is longer by at
+         * least a name or a space. */
         g->type[g->type_len++] = ' ';
         memcpy(g->type + g->type_len, text.p, text.len);
         g->type_len += text.len;
     }
 }
 
-/* text: what follows "--". That of an outer multipart ends the inner ones (RFC 2046 5.1.2). */
+/* Tells whether the text behind "--" makes the line a boundary. The boundary of an outer multipart
+ * ends the inner ones (RFC 2046 5.1.2). */
 static bool delimiter(struct mime_guard *g, struct slice text)
 {
     size_t unsure = 0;
@@ -161,7 +166,8 @@ static bool delimiter(struct mime_guard *g, struct slice text)
         rest = slice_trim(slice_from(text, boundary.len), SPACE);
         if (rest.len && !slice_eq(rest, SLICE_LIT("--")))
             continue;
-        /* A closed multipart is kept: to a parser that line may have been something else. */
+        /* A multipart stays on the stack after its closing boundary, because a parser may take that
+         * line for something else and find further parts. */
         g->depth = depth;
         if (rest.len)
             g->in_body = true;
@@ -203,7 +209,7 @@ const char *mime_guard_feed(struct mime_guard *g, struct slice piece)
     return g->refusal;
 }
 
-/* To clear the two long arrays would take more time than to guard a letter. */
+/* The two long arrays are not zeroed, which would take more time than checking a short mail. */
 struct mime_guard *mime_guard_new(void)
 {
     struct mime_guard *guard = malloc(sizeof(*guard));

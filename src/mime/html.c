@@ -1,6 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* No tree is built of HTML, and tags need not be balanced: a stack holds the open elements, and one
- * that ends takes those within it along. */
+/* Renders the HTML of a mail as plain text for X.400 users. This file follows the tags and their
+ * styles, and decides what is visible. html_token.c reads the input, html_element.c knows the
+ * elements, and html_page.c writes the text.
+ *
+ * No tree is built, and tags need not be balanced: a stack holds the open elements, and one that
+ * ends also ends those within it. */
 #include "mime/html.h"
 
 #include "base/error.h"
@@ -66,7 +70,8 @@ static bool has_effect(const struct layout *l, size_t i)
     return l->open[i].marks || l->open[i].is_hidden != l->open[i - 1].is_hidden;
 }
 
-/* Tags that are never closed must not keep later ones from having their effect. */
+/* Frees a place on the full stack, so that tags which are never closed do not keep later ones from
+ * having their effect. */
 static void make_room(struct layout *l)
 {
     size_t i = 1;
@@ -94,7 +99,8 @@ static void read_style(struct layout *l, const struct open_element *o, unsigned 
                              &l->style);
     l->reader.effort += tried / RULES_AS_A_TAG;
     html_style_read(attribute(l, HTML_STYLE), &l->style);
-    /* Blocks get letters of no size to close the gaps between their parts, which set it again. */
+    /* Designers give a block the font size 0 to close the gaps between its children, which then set
+     * a size again. So only a phrase is hidden by it. */
     if (o->element->rank != PHRASE)
         l->style.traits &= ~(unsigned)HTML_TINY;
     else if (!(l->style.stated & HTML_TINY))

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The character set that HTML names itself, for when its Content-Type names none. */
+/* Finds the character set that an HTML text names in a "meta" tag. That is needed before the text
+ * is decoded, if its Content-Type names none. */
 #include "mime/html.h"
 
 #include "base/error.h"

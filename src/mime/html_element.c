@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What each element of HTML does to the text. */
+/* The table of HTML elements, with what each does when HTML is rendered as plain text. Lists get
+ * their numbers here, and the cells of tables their columns. */
 #include "mime/html_layout.h"
 
 #include <stdlib.h>
@@ -172,7 +173,7 @@ static void on_input(struct layout *l, bool opening)
         put_bracketed(l, attribute(l, HTML_VALUE));
 }
 
-/* A text cannot do or show what it does. */
+/* Plain text cannot stand for a form, a drawing or a formula, so the rendition is partial. */
 static void on_foreign(struct layout *l, bool opening)
 {
     l->is_partial |= opening;

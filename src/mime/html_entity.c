@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Named character references: all of HTML 4.01 (section 24), and some of HTML5. */
+/* The table that turns named character references such as "&auml;" into characters. It has all
+ * names of HTML 4.01 (section 24), and some of HTML5. */
 #include "mime/html_token.h"
 
 #include <stdlib.h>

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Translates HTML text in the fonts Symbol and Wingdings into the characters that a reader would
+ * see. Without that, Word's "5 µm" would arrive as "5 mm". */
 #include "mime/html_font.h"
 
 #include <uchar.h>

@@ -5,7 +5,7 @@
 
 #include "mime/html_page.h"
 
-/* A character in Symbol; */
+/* Writes what a character looks like in the font Symbol. */
 void html_put_symbol(struct html_page *p, uint32_t code);
-/* one in Wingdings, or in another font of pictures. */
+/* Writes what a character looks like in Wingdings, or in another font of pictures. */
 void html_put_picture(struct html_page *p, uint32_t code, bool is_wingdings);

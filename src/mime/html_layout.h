@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What is known while HTML is laid out as text. Private to html.c and html_element.c. */
+/* The state of rendering one HTML text as plain text: the stack of open elements, and the current
+ * lists and table. Private to html.c and html_element.c. */
 #pragma once
 
 #include "base/scan.h"
@@ -36,7 +37,8 @@ struct open_element {
     bool is_hidden;
 };
 
-/* What only a first reading can tell. */
+/* What can be known only after all of the HTML has been read. If it is needed, the HTML is rendered
+ * a second time with it. */
 struct first_pass {
     bool is_needed;
     bool has_endless_span; /* a hidden one, which must not swallow the message */

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Writes the plain text that HTML is rendered to: line breaks, indentation, the labels of list
+ * items, the targets of links, and marks for powers and deleted words. */
 #include "mime/html_page.h"
 
 #include "base/ascii.h"
@@ -7,6 +9,7 @@
 #include "mime/wording.h"
 #include "text/utf8.h"
 
+#include <assert.h>
 #include <stdio.h>
 
 enum { TAB_WIDTH = 8, NO_BREAK_SPACE = 0xa0, SHORT_MAX = 15, BACKWARDS_MAX = 1024 };
@@ -197,7 +200,8 @@ void html_owe_label(struct html_page *p, char kind, long n)
 
 /* ---- links ----------------------------------------------------------------------------------- */
 
-/* Leaves what people write of a URL. False: it leads nowhere from a text, like "#top" or "cid:". */
+/* Takes the scheme and a last slash off a URL, as people do when they write one. Returns false if
+ * the URL leads nowhere from a text, like "#top" or "cid:". */
 static bool shorten(struct slice *url)
 {
     if (url->len && url->p[url->len - 1] == '/')
@@ -287,7 +291,8 @@ static bool simplify(struct html_page *p, enum html_mark kind, size_t begin)
     return true;
 }
 
-/* Scripts that run from right to left are stored in the order in which they are read. */
+/* Reverses the text that a style displays backwards. Scripts that run from right to left are left
+ * alone, since they are stored in the order in which they are read. */
 static void turn_around(struct html_page *p, size_t begin)
 {
     enum { FIRST_RIGHT_TO_LEFT = 0x590, LAST_RIGHT_TO_LEFT = 0x8ff };
@@ -310,6 +315,7 @@ static void turn_around(struct html_page *p, size_t begin)
 
 void html_close_mark(struct html_page *p)
 {
+    assert(p->mark_count > 0);
     const size_t i = --p->mark_count;
     const enum html_mark kind = p->marks[i].kind;
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The text that is made of HTML. A tag only notes what is owed before the next visible character:
- * empty elements leave no trace, and no line ends in a blank. Private to mime/. */
+/* The plain text that HTML is being rendered to. A tag writes nothing, but notes which breaks and
+ * blanks are owed before the next visible character. So empty elements leave no trace, and no line
+ * ends in a blank. Private to mime/. */
 #pragma once
 
 #include "mime/html_token.h"
@@ -26,8 +27,8 @@ enum html_mark {
     HTML_BACKWARDS,
 };
 
-/* What a blank has to keep from touching the last character. IN_DOUBT: only digits, of which
- * nobody can tell whether they are one number. */
+/* When a blank must separate the next character from the last: between digits that may or may not
+ * be one number, between any digits, or between any words. */
 enum html_gap { HTML_NO_GAP, HTML_GAP_IN_DOUBT, HTML_GAP_IN_NUMBER, HTML_GAP_IN_WORD };
 
 struct html_page {
@@ -58,7 +59,7 @@ struct html_page {
 };
 
 void html_put_character(struct html_page *p, uint32_t code);
-/* On one line */
+/* Writes a text on one line, with blanks for its control characters. */
 void html_put_words(struct html_page *p, struct slice text);
 void html_break_line(struct html_page *p);
 void html_owe_breaks(struct html_page *p, unsigned count);

@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Reads the CSS of an HTML mail, from style attributes and style sheets, and reduces it to the few
+ * traits that change what a plain text has to say: hidden, struck out, raised, set apart, or in a
+ * font of symbols. */
 #include "mime/html_style.h"
 
 #include "base/ascii.h"
@@ -278,7 +281,8 @@ static bool add_simple_rule(struct slice selector, struct html_style style,
     return true;
 }
 
-/* It may or may not hold for the elements that it names last: ".cents" of "p > b.cents:hover". */
+/* Notes a rule whose selector is too complex for us. It may or may not hold for the elements that
+ * it names last, such as ".cents" in "p > b.cents:hover". */
 static void add_uncertain_rule(struct slice selector, struct html_style style,
                                struct html_sheet *sheet)
 {

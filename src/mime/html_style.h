@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The little of CSS that changes what a text says. Private to mime/. */
+/* The part of CSS that matters when HTML is rendered as plain text, because it hides words or
+ * changes their meaning. Private to mime/. */
 #pragma once
 
 #include "base/slice.h"

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Finds the signed content within the CMS structure of an opaque S/MIME message, so that X.400
+ * users can read the letter without a mail program. The signature is not checked. */
 #include "mime/smime.h"
 
 #include "base/error.h"

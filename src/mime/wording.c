@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Tells whether one text says everything that another does, so that the gateway can leave out an
+ * alternative which only repeats the letter. Texts are split into words and links, of which only
+ * hashes are kept. wording.h has the rules. */
 #include "mime/wording.h"
 
 #include "base/ascii.h"
@@ -353,7 +356,8 @@ static bool is_same_word(const void *a, const void *b)
     return compare(a, b) == 0 && (!((x ^ y) & CASE_MASK) || (x | y) & IN_ANY_CASE);
 }
 
-/* Of the word at this offset. The end is as the beginning of a sentence. */
+/* Does the word at this offset stand in such a place? The end of the list counts as the beginning
+ * of a sentence. */
 static bool stands(const struct buf *words, size_t at, unsigned place)
 {
     uint64_t word = BEGINS_SENTENCE;
@@ -363,8 +367,9 @@ static bool stands(const struct buf *words, size_t at, unsigned place)
     return word & place;
 }
 
-/* In the same order, with only whole sentences and asides between them. Where a sentence turns out
- * to be another, the search goes on with the next. It gives up before it takes long. */
+/* Are all the words among the known ones, in the same order, with only whole sentences and asides
+ * between them? Where a sentence turns out to be another, the search goes on with the next. It
+ * gives up after a number of steps that is linear in the length. */
 static bool has_sentences(const struct buf *known, const struct buf *words, bool with_asides)
 {
     enum { WORD = sizeof(uint64_t), PASSES = 8 };
@@ -399,7 +404,7 @@ static bool has_sentences(const struct buf *known, const struct buf *words, bool
     return false;
 }
 
-/* In the same order, with anything between them. */
+/* Is all of the list among the known hashes, in the same order, with anything between them? */
 static bool is_within(const struct buf *list, const struct buf *known)
 {
     size_t found = 0;

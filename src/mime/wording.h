@@ -33,7 +33,7 @@ void mime_wording_init(struct mime_wording *w);
 void mime_wording_free(struct mime_wording *w);
 /* Appends those of a text in UTF-8. Errors: X4_ENOMEM, those of read(). */
 int mime_wording_add(struct mime_wording *w, const struct ipm_source *text);
-/* X4_ENOMEM */
+/* Finds what the text says beyond the known one. The only error is X4_ENOMEM. */
 int mime_wording_compare(const struct mime_wording *text, const struct mime_wording *known,
                          struct mime_difference *out);
 

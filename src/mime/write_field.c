@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Writes the header fields of Internet mail: it folds lines, quotes names, and puts text beyond
+ * ASCII into encoded words (RFC 2047) or extended parameters (RFC 2231). Every string from X.400
+ * passes here, so that none can add a field of its own. */
 #include "mime/write.h"
 
 #include "base/ascii.h"

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Prepares a text for the body of an Internet mail: it turns all line ends into CR LF, and surveys
+ * the lines to choose the character set and the transfer encoding. */
 #include "mime/write.h"
 
 static void count(struct mime_lines *lines, uint8_t c)

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Calls the address mapping with the map and the memory of one conversion, and makes the replies to
+ * MAIL and RCPT of its results. */
 #include "mixer/addresses.h"
 
 int mixer_address_to_x400(const struct mixer *m, const char *internet, enum address_role role,

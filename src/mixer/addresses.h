@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The mapping of mixer/address with the map and the memory of a conversion. */
+/* Shorthands by which the parts of a conversion call the address mapping of mixer/address, with the
+ * map, the memory and the arena of that conversion. */
 #pragma once
 
 #include "mixer/address/address.h"

@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The table that relates MIME types to file extensions, first octets and X.400 object identifiers
+ * (RFC 2157), and the function that makes a sender's file name safe. Both directions of the
+ * conversion use them. */
 #include "mixer/body_types.h"
 
 #include "base/ascii.h"

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What both directions know of the types of body parts (RFC 2157). */
+/* What both directions of the conversion know about attachments and body parts (RFC 2157): object
+ * identifiers, the table of media types, safe file names, and the heading extension for a
+ * multipart. */
 #pragma once
 
 #include "ber/ber.h"

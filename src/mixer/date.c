@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Every form goes through the text of a UTCTime, so that there is one calendar: mts/time.c. */
+/* Converts between the dates of Internet mail (RFC 5322) and the UTCTime and GeneralizedTime of
+ * X.400, and chooses the time that stands for a message. Every form goes through the text of a
+ * UTCTime, so that there is one calendar: mts/time.c. */
 #include "mixer/date.h"
 
 #include "base/ascii.h"

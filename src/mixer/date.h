@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Times on both sides. They keep their zone (RFC 2156 3.3.5). */
+/* Reads and writes the dates of Internet mail and the times of X.400. A time keeps its zone when it
+ * is converted (RFC 2156 3.3.5). */
 #pragma once
 
 #include "mixer/mixer.h"

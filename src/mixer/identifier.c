@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Message-IDs are without their < > in here.
+/* Maps Message-IDs to IPM identifiers and back, and remembers those that do not fit the other side,
+ * so that replies and receipts find their message. It also derives the identifiers that the gateway
+ * makes itself. Within this file, Message-IDs are without their < >.
  *
  *     born on the Internet   left@right     becomes  left(a)right
  *                            else                    x4h.DIGEST, and a row with the Message-ID
  *     born in X.400          local, user             local*USER@MHS, and a row with the TLV
- *                            else                    x4i.DIGEST@gateway, and the same row */
+ *                            else                    x4i.DIGEST@gateway, and the same row
+ */
 #include "mixer/identifier.h"
 
 #include "base/limits.h"
@@ -30,7 +33,7 @@ static int spell_x400_born(const struct mixer *m, const struct ipm_identifier *i
     return mixer_keep(m, &text, out);
 }
 
-/* Under its own tag, whatever field it stands in. */
+/* Encodes an identifier under its own tag, whatever field it stood in. */
 static int encode(const struct mixer *m, const struct ipm_identifier *id, struct slice *out)
 {
     struct ber_tlv tlv;

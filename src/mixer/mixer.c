@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Tells messages from notices, and remembers the messages that cross. */
+/* The entry points of the conversion in both directions. They tell ordinary messages from reports,
+ * receipts and probes, and pass each to its converter in to_x400/, to_internet/ or notice/. */
 #include "mixer/mixer.h"
 
 #include "base/limits.h"
@@ -105,7 +106,8 @@ static int pass_mail(const struct mixer *m, const struct mixer_mail *mail,
                      struct smtp_reply *verdicts)
 {
     struct smtp_reply verdict = {.code = 0};
-    /* The null sender has passed allow-from unseen, and anybody can be that. */
+    /* allow-from could not judge the null sender at MAIL, and anybody can claim to be it. So such
+     * mail must answer a message from X.400. */
     bool allowed = *mail->envelope->reverse_path || address_allows_all(m->settings->map);
     int error = allowed ? X4_OK : check_answer(m, mail, part, &allowed);
 

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Writes the line that tells an X.400 reader that a mail has no text, and names its attachments.
+ * The wording must not change; no_text.h says why. */
 #include "mixer/no_text.h"
 
 const char *mixer_no_text_line(const struct slice names[MIXER_NAMED_FILES], size_t count,

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* "Content-Original-Of: body; before=1; after=0; digest=...". Mailboxes hold it, so it is a stored
- * format, and the size of a block is part of that. */
+/* Writes and reads the field that marks a file as the original of the body parts beside it, and
+ * computes the digest of those parts; see original.h.
+ *
+ * The field reads "Content-Original-Of: body; before=1; after=0; digest=...". Mailboxes hold it, so
+ * it is a stored format, and the size of the digest's blocks is part of that. */
 #include "mixer/original.h"
 
 #include "base/ascii.h"

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Fills in the outcome that says what has become of one recipient of an X.400 message on its way to
+ * the Internet. */
 #include "mixer/outcome.h"
 
 #include <stdio.h>

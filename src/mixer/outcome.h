@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Writing outcomes. Texts are cut to fit, and only printing ASCII stays in them. */
+/* Sets the outcome for one recipient of an X.400 message. Its text may come from a peer and goes
+ * into reports and the log, so it is cut to fit, and only printable ASCII stays in it. */
 #pragma once
 
 #include "mixer/mixer.h"

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The wording of the lines by which the gateway warns X.400 readers about a mail's header. The way
+ * back to the Internet recognises them by these words, so they must not change. */
 #include "mixer/remarks.h"
 
 const char *mixer_remark(enum mixer_remark which)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Rows of the tables "ids" and "sent". A key is the letter of the kind and a digest of the row's
- * name. Letters, names and values are a stored format. */
+/* The kinds of rows that the gateway keeps in the tables "ids" and "sent" of its memory. A key is
+ * the letter of the kind and a digest of the row's name. Letters, names and values are a stored
+ * format. */
 #pragma once
 
 #include "mixer/mixer.h"

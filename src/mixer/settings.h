@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What an operator decides about the mapping. Among the options, zero is the default. */
+/* The settings by which an operator steers the conversion between Internet mail and X.400.
+ * mixer/configured fills them from the configuration. For each option, zero is the default. */
 #pragma once
 
 #include "mts/common.h"

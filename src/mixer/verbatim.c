@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Scans a text for what a conversion would spoil: an EDI interchange or an OpenPGP signature. Both
+ * directions pass such a text on with its octets unchanged. */
 #include "mixer/verbatim.h"
 
 #include "ipm/open/interchange.h"

@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The state machine of the SMTP client, by which the gateway hands mail to the local mail server. A
+ * table says what each class of reply means in each state. The caller moves the octets; see
+ * client.h. */
 #include "smtp/client.h"
 
 #include "base/error.h"
@@ -15,7 +18,7 @@
 
 enum { WINDOW = 50 }; /* RCPT commands without a reply */
 
-/* Most are named after what the next reply answers. */
+/* Most states are named after the command that the next reply answers. */
 enum state { CONNECT, EHLO, HELO, READY, MAIL, RCPT, DATA, SENDING, DOT, RSET, QUIT, DONE, CLOSED };
 
 struct smtp_client {
@@ -91,7 +94,7 @@ static void sending(struct smtp_client *c)
     enter(c, SENDING);
 }
 
-/* The reply holds for each recipient that has no refusal of its own. */
+/* Ends the transaction. The last reply counts for each recipient that has no refusal of its own. */
 static void finish(struct smtp_client *c)
 {
     for (size_t i = 0; i < c->count; i++)
@@ -113,7 +116,8 @@ static void after_recipients(struct smtp_client *c)
         finish(c);
 }
 
-/* DATA is not sent ahead: after its 354 only closing could hold the message back. */
+/* Sends the next RCPT commands. DATA is not pipelined with them, because after its reply 354 we
+ * could hold the message back only by closing the connection. */
 static void ask(struct smtp_client *c)
 {
     size_t window = c->offered & SMTP_PIPELINING ? WINDOW : 1;

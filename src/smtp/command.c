@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Parses the commands MAIL and RCPT with their parameters for the server, and writes them for the
+ * client. */
 #include "smtp/command.h"
 
 #include "base/error.h"
@@ -14,7 +16,8 @@ enum {
     MAX_PARAMETER = 500, /* that of ORCPT, RFC 3461 4.2 */
 };
 
-/* How much of the text can be an address. Its last @ outside quotes is at *at, or that is 0. */
+/* Returns how much of the text can be an address. *at becomes the offset of its last @ outside
+ * quotes, or 0. */
 static size_t address_length(struct slice text, size_t *at)
 {
     bool quoted = false, escaped = false;

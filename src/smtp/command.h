@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Within smtp/: the commands MAIL and RCPT, read and written. */
+/* The syntax of the commands MAIL and RCPT and of the addresses in them. The server parses them and
+ * the client writes them. Private to smtp/. */
 #pragma once
 
 #include "base/arena.h"

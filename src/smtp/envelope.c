@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The text forms of the values that SMTP carries: replies, enhanced status codes, the parameter
+ * NOTIFY, and xtext (RFC 3461). */
 #include "smtp/envelope.h"
 
 #include "base/cursor.h"
@@ -29,7 +31,7 @@ void smtp_reply_write(const struct smtp_reply *reply, struct buf *out)
 {
     buf_printf(out, "%03u %u.%u.%u ", reply->code, reply->status.class, reply->status.subject,
                reply->status.detail);
-    /* It may have come from a process that is not trusted. */
+    /* The text may have come from a process that is not trusted. */
     for (size_t i = 0; i < sizeof reply->text && reply->text[i]; i++)
         buf_u8(out, (uint8_t)wire_printable((uint8_t)reply->text[i]));
 }

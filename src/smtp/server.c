@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The state machine of the LMTP and SMTP server, by which the gateway takes mail from the local
+ * mail server. A table says which command is allowed in which state. The caller moves the octets
+ * and decides on senders, recipients and messages; see server.h. */
 #include "smtp/server.h"
 
 #include "base/error.h"
@@ -219,7 +222,8 @@ static bool read_command(struct smtp_server *s)
     verb = slice_take_until(&line, ' ');
     while (c->verb && !scan_is(verb, c->verb))
         c++;
-    /* Refused recipients do not count, or they would hold up the good ones for ever. */
+    /* Only unknown commands count as errors. If refused recipients did, a mail with many of them
+     * would never reach its good ones. */
     if (!c->verb && ++s->errors > LIMIT_SMTP_ERRORS)
         say_last(s, "421 4.7.0 Too many errors");
     else if (c->cell[s->state])

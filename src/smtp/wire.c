@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Cuts the octets of an SMTP connection into lines, and reads and writes the text of a message, in
+ * which a leading dot is doubled and a lone dot marks the end. Client and server share it. */
 #include "smtp/wire.h"
 
 #include "base/ascii.h"

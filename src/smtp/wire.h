@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Within smtp/: words, lines, and the text between DATA and the final dot. */
+/* The framing of SMTP, which client and server share: numbers, lines, and the text between DATA and
+ * the final dot. Private to smtp/. */
 #pragma once
 
 #include "base/buf.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Bodies as sources: transfer encoding, character set and line ends are undone block by block. Each
- * body is decoded once to learn its length, and again when it is read. */
+/* Makes the body of each MIME part readable as a source, without holding it in memory. Transfer
+ * encoding, character set and line ends are undone block by block. Each body is decoded once to
+ * learn its length, and again when it is read. */
 #include "mime/html.h"
 #include "mime/read/lines.h"
 #include "mime/read/reader.h"
@@ -184,7 +185,8 @@ static const char *label_of(struct mime_reader *r, const struct mime_entity *lea
     return own ? own : label;
 }
 
-/* Of the multipart, or what looks like that of another one. "--Jane" does not. */
+/* Is the line a boundary of the multipart, or does it look like that of another one? A signature
+ * such as "--Jane" does not. */
 static bool is_delimiter(const char *line, const char *boundary)
 {
     if (!g_str_has_prefix(line, "--"))

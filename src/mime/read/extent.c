@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Where the body of a multipart lies. GMime says that of leaves only, and a signature holds only
- * for the very octets that came. */
+/* Finds the offsets at which the body of a multipart begins and ends in the message. GMime tells
+ * that of leaves only, but a signed multipart has to be passed on with exactly the octets that
+ * came. */
 #include "mime/read/lines.h"
 #include "mime/read/reader.h"
 

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Header fields as plain strings in the arena. */
+/* Copies header fields from GMime's objects into the tree of mime/entity.h, as unfolded and decoded
+ * strings. It also reads the bodies that consist of fields, such as that of a delivery status
+ * notification. */
 #include "mime/read/reader.h"
 
 /* GMime calls itself for each group within a group, without limit. */

@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Content-Type, Content-Disposition and Content-Transfer-Encoding (RFC 2045, 2183, 2231), also as
- * programs get them wrong. GMime ends at the first fault, and a file would lose its name or stay
- * encoded. Where something is said twice the first counts, as in mail programs. */
+/* Parses Content-Type, Content-Disposition and Content-Transfer-Encoding (RFC 2045, 2183, 2231),
+ * including the forms that programs get wrong. GMime stops at the first fault, so that a file would
+ * lose its name or stay encoded. Where something is said twice the first counts, as in mail
+ * programs. */
 #include "base/scan.h"
 #include "mime/read/reader.h"
 #include "mime/read/syntax.h"
 
 #include <stdlib.h>
 
-/* Each is compared with all before it. */
+/* The number of sections is limited because each is compared with all before it. */
 enum { SECTIONS_MAX = 200 };
 
 static const char FILE_NAMES[] = "name|filename";
@@ -125,7 +126,8 @@ static void clear_section(void *section)
     g_free(((struct section *)section)->value);
 }
 
-/* That of the lowest number behind the given one; numbers may begin anywhere and have gaps. */
+/* Returns the section with the lowest number above the given one. Numbers may begin anywhere and
+ * have gaps. */
 static const struct section *next_section(const GArray *sections, const char *name, long after)
 {
     const struct section *best = NULL;

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Reads a source line by line through a buffer of fixed size, for the searches for boundaries and
+ * for uuencoded files. Of a long line only the beginning is kept. */
 #include "mime/read/lines.h"
 
 static bool refill(struct mime_lines_in *l)

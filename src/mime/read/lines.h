@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A source, line by line. Private to mime/read. */
+/* Reads a source line by line, with the offsets of each line, in bounded memory. Private to
+ * mime/read. */
 #pragma once
 
 #include "mime/entity.h"

@@ -41,7 +41,7 @@ static size_t scheme_len(const char *text)
 
 /* ---- tokens ---------------------------------------------------------------------------------- */
 
-/* Of what cannot be parted: one octet at least. */
+/* Returns the length of a quoted string or an encoded word, which must not be split, and else 1. */
 static size_t piece_len(const char *text)
 {
     const size_t len = mime_quoted_len(text) + mime_encoded_word_len(text);
@@ -269,7 +269,7 @@ static size_t item_end(const struct address_list *l, size_t from)
     return from;
 }
 
-/* to: there is none. */
+/* Returns the index of the first token of that kind, or to if there is none. */
 static size_t find_kind(const struct address_list *l, size_t from, size_t to, enum token_kind kind)
 {
     while (from < to && l->tokens[from].kind != kind)
@@ -287,8 +287,9 @@ static bool is_encoded_mailbox(const struct address_list *l, size_t from, size_t
            (to == l->count || l->tokens[to].kind != COLON);
 }
 
-/* Between two separators; more than one mailbox if commas are missing. Before angle brackets even a
- * word with an @ is a name, as in "ann@example.org <ann@example.org>". */
+/* Adds what stands between two separators, which is more than one mailbox if commas are missing.
+ * Before angle brackets even a word with an @ is a name, as in "ann@example.org
+ * <ann@example.org>". */
 static void add_item(struct address_list *l, size_t from, size_t to)
 {
     size_t angle = find_kind(l, from, to, ANGLE);

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* From GMime's objects to the tree of mime/entity.h. None of them outlives mime_read(). */
+/* Parses an Internet message with GMime, and builds the tree of mime/entity.h from its objects,
+ * none of which outlives mime_read(). Where GMime misses parts or drops lines, the input is
+ * repaired and parsed again. */
 #include "mime/guard.h"
 #include "mime/read/reader.h"
 #include "mime/smime.h"
@@ -129,7 +131,8 @@ static bool read_preamble(struct mime_reader *r, GMimeObject *object,
     return !r->error && out->body.len > 0;
 }
 
-/* That is how mail programs show it: boundaries and all. */
+/* Reads the whole body of a multipart as one text, boundaries and all, which is how mail programs
+ * show it if its first Content-Type says so. */
 static void read_as_text(struct mime_reader *r, GMimeObject *object,
                          const struct mime_enclosure *within, const struct mime_entity *letter,
                          struct mime_entity *out)
@@ -177,7 +180,8 @@ static void read_multipart(struct mime_reader *r, GMimeObject *object,
         name_apple_double(r, parts);
     if (before && mime_is(&letter, "text/plain"))
         read_as_text(r, object, within, &letter, out);
-    /* It would pass for a part of what is signed. */
+    /* The epilogue of a signed multipart is left out, because it would pass for a part of what is
+     * signed. */
     if (!mime_is(out, "multipart/signed|multipart/encrypted"))
         read_epilogue(r, object, out);
 }
@@ -195,7 +199,7 @@ static void read_enclosed(struct mime_reader *r, GMimeMessagePart *object,
 
 /* ---- parts that GMime has not found ---------------------------------------------------------- */
 
-/* The body behind a Content-Type that leaves no doubt. */
+/* Returns the body with a well-formed Content-Type in front of it, so that GMime can parse it. */
 static struct ipm_source relabelled(struct mime_reader *r, const struct mime_entity *leaf,
                                     const struct ipm_source *body)
 {
@@ -273,7 +277,8 @@ static void reopen(struct mime_reader *r, bool is_decoded, const struct mime_enc
     r->source = outer;
 }
 
-/* What is signed need not be a letter. One that is too deep or too large stays within. */
+/* Reads the letter within an opaque signature. What is signed need not be a letter, and one that is
+ * too deep or too large is left unread. */
 static void open_signed(struct mime_reader *r, const struct mime_enclosure *within,
                         struct mime_entity *leaf)
 {
@@ -334,7 +339,8 @@ static void read_unsplit_multipart(struct mime_reader *r, const struct mime_encl
     }
 }
 
-/* A message in a transfer encoding is a good file too, and no reason to refuse the mail. */
+/* Parses an enclosed message that has a transfer encoding. If it exceeds a limit it stays a file,
+ * which is no reason to refuse the mail. */
 static void open_message(struct mime_reader *r, const struct mime_enclosure *within,
                          struct mime_entity *leaf)
 {

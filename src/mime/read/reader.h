@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the files of mime/read share. Private. */
+/* The state of parsing one Internet message, and the functions by which the files of mime/read call
+ * each other. The first error stays in the reader, and later steps then do nothing. Private. */
 #pragma once
 
 #include "base/error.h"
@@ -79,7 +80,8 @@ struct mime_label mime_reader_label(struct mime_reader *r, const struct mime_ent
 enum mime_encoding { MIME_UNENCODED, MIME_BASE64, MIME_QUOTED_PRINTABLE, MIME_UUENCODE, MIME_YENC };
 enum mime_encoding mime_encoding_of(const struct mime_entity *entity);
 
-/* read.c. Makes the source one of a copy in the arena. false: the message has had its share. */
+/* read.c. Copies a source into the arena, and makes it read from there. Returns false if the copies
+ * for this message have reached their limit. */
 bool mime_reader_load(struct mime_reader *r, struct ipm_source *source, struct slice *octets);
 /* Is it a multipart in which GMime has found parts? */
 bool mime_has_parts(GMimeObject *object);

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Outlook's compressed RTF. A header of four numbers: size, plain size, method, checksum. Then each
- * bit of a control octet announces a plain octet, or a run of the last 4096. */
+/* Decompresses the RTF in which Outlook stores the text of a letter in a winmail.dat.
+ *
+ * The format begins with four numbers: size, plain size, method and checksum. Then each bit of a
+ * control octet announces either a plain octet, or a run to be copied from the last 4096. */
 #include "base/cursor.h"
 #include "mime/read/reader.h"
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The words of an RTF document, which is all that many a winmail.dat has of its letter. Powers and
- * what is struck out are written as in mime/html.h. The document itself stays a file. */
+/* Extracts the plain text of an RTF document, because many a winmail.dat has its letter in no other
+ * form. Powers and struck-out words are written as in mime/html.h. The document itself is passed on
+ * as a file. */
 #include "base/ascii.h"
 #include "base/cursor.h"
 #include "base/scan.h"

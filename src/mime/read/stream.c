@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A source as a GMimeStream. Because it can seek, the parser notes where a body lies, as the bounds
- * of a substream, and keeps none of it. */
+/* Presents the source of a message to GMime's parser as a GMimeStream. Because the stream can seek,
+ * the parser only notes where a body lies, as the bounds of a substream, and keeps none of it in
+ * memory. */
 #include "mime/read/reader.h"
 
 struct source_stream {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What stands as one piece in a structured field, whatever is inside: comments, quoted strings and
- * encoded words (RFC 5322 3.2, RFC 2047 2). */
+/* Measures the pieces of a structured header field within which separators do not count: comments,
+ * quoted strings, domain literals and encoded words (RFC 5322 3.2, RFC 2047 2). The parsers of
+ * addresses and of parameters share it. */
 #include "mime/read/syntax.h"
 
 #include <string.h>

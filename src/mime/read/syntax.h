@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The pieces of structured header fields. Private to mime/read. */
+/* Finds the ends of comments, quoted strings and encoded words in a structured header field.
+ * Private to mime/read. */
 #pragma once
 
 #include <stddef.h>

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The files in a winmail.dat (Transport Neutral Encapsulation Format). It is a signature, a key and
- * attributes: level, type, length, value, checksum. Some values are lists of MAPI properties. All
- * numbers are little-endian. Files are not copied, and nothing in them is opened. */
+/* Unpacks the files and the text in Outlook's winmail.dat (Transport Neutral Encapsulation Format),
+ * which X.400 user agents cannot open. Files are not copied, and nothing in them is opened.
+ *
+ * The format is a signature, a key and attributes: level, type, length, value, checksum. Some
+ * values are lists of MAPI properties. All numbers are little-endian. */
 #include "mime/read/reader.h"
 
 enum {
@@ -171,7 +173,7 @@ static void note_of_message(struct tnef *t, struct property_value p)
         t->html_code_page = take_number(t, &p.octets);
 }
 
-/* If they cannot be read, the files still can. */
+/* If the properties of the message are malformed, its files can still be read. */
 static void read_message_properties(struct tnef *t, struct span in)
 {
     if (t->broken)
@@ -222,7 +224,8 @@ static const char *charset_of(struct tnef *t, struct property_value p)
     return page == KOI8_R ? "koi8-r" : page ? mime_reader_text(t->reader, label) : NULL;
 }
 
-/* As a leaf that is shown. The octets are in memory, since all bodies share one decoder. */
+/* Adds a text as a leaf that is shown inline. Its octets must be in memory, since all bodies share
+ * one decoder. */
 static void add_letter(struct tnef *t, const char *type, const char *charset,
                        struct ipm_source octets)
 {

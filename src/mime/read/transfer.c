@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Undoing base64 and quoted-printable (RFC 2045 6.7, 6.8). GMime's decoders lose data without a
- * word: all that follows the first padding, and a last group that has none. */
+/* Decodes bodies in base64 and quoted-printable (RFC 2045 6.7, 6.8), and notices clear text behind
+ * base64, such as the footer of a mailing list. GMime's decoders silently lose all that follows the
+ * first padding, and a last group that has none. */
 #include "base/scan.h"
 #include "mime/read/reader.h"
 #include "text/ascii_text.h"
 #include "text/utf8.h"
+
+#include <assert.h>
 
 enum {
     GROUP = 4,     /* digits of base64 */
@@ -46,7 +49,8 @@ static bool decodes_to_text(struct slice line)
     return len && utf8_valid(slice_make(octets, len));
 }
 
-/* rest begins with something that is no blank. At the very beginning the label has more weight. */
+/* Does clear text begin here? rest must not begin with a blank. At the very beginning of the body,
+ * the label "base64" is given more weight. */
 static bool is_clear(const struct mime_base64 *s, struct slice rest)
 {
     const struct slice ahead = slice_sub(rest, 0, MIME_TRANSFER_AHEAD);
@@ -83,6 +87,7 @@ size_t mime_undo_base64(struct mime_base64 *s, uint8_t *octets, size_t *len, boo
     const size_t end = more ? *len - MIME_TRANSFER_AHEAD : *len;
     size_t taken = 0, made = 0;
 
+    assert(!more || *len > MIME_TRANSFER_AHEAD);
     while (taken < end && !s->has_ended) {
         if (s->is_within) {
             const struct slice run = take_digits(s, slice_make(octets + taken, end - taken));
@@ -117,6 +122,7 @@ size_t mime_undo_quoted(uint8_t *octets, size_t *len, bool more)
     const size_t end = more ? *len - MIME_TRANSFER_AHEAD : *len;
     size_t taken = 0, made = 0;
 
+    assert(!more || *len > MIME_TRANSFER_AHEAD);
     while (taken < end) {
         const uint8_t c = octets[taken++];
         const struct slice rest =

@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Files that are written as lines, from before MIME and beside it: uuencode (POSIX), yEnc, and
- * BinHex 4 (RFC 1741), which is only cut out, as mail programs do. They stand in the midst of a
- * text, or are a whole body.
+/* Finds and decodes files in uuencode (POSIX) and yEnc, which stand within a plain text or are a
+ * whole body. BinHex 4 (RFC 1741) is only cut out, as mail programs do.
  *
- * Each line can be decoded alone. So a file is read from the nearest of some marks, and shares no
- * state with the decoder of the body that it stands in. */
+ * Each line can be decoded alone. So reading starts at the nearest of some remembered offsets, and
+ * shares no state with the decoder of the body that the file stands in. */
 #include "base/scan.h"
 #include "mime/read/lines.h"
 #include "mime/read/reader.h"
@@ -258,8 +257,9 @@ static bool add_rest(struct mime_reader *r, const struct mime_entity *leaf,
     return true;
 }
 
-/* To read a long file again, a text in a transfer encoding is decoded from its beginning. So that
- * time stays linear, a message has a share of that. false: it is used up. */
+/* To read a long file a second time, the text around it has to be decoded from its beginning if it
+ * has a transfer encoding. So that time stays linear, a message may decode only so much again.
+ * Returns false once that is used up. */
 static bool may_go_back(struct mime_reader *r, const struct mime_entity *leaf,
                         const struct block *b)
 {

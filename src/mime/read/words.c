@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The texts of a header as strings of the tree. */
+/* Decodes the text of header fields to UTF-8, from encoded words (RFC 2047) or raw octets. Where
+ * the character set is in doubt, it also writes the original octets in an ASCII form, so that they
+ * can be passed on. */
 #include "mime/read/reader.h"
 #include "text/encoded_word.h"
 

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* How an address of one world is written inside one of the other. */
+/* Reads and writes the forms in which an address of one side is embedded in one of the other: an
+ * O/R address as the local part of an Internet address, Exchange's IMCEA encapsulation, and an
+ * Internet address in domain-defined attributes. */
 #include "base/ascii.h"
 #include "base/scan.h"
 #include "mixer/address/internal.h"
@@ -72,7 +74,8 @@ int address_write_name(const struct or_attributes *left, struct arena *arena, st
     return address_keep(&text, arena, out);
 }
 
-/* A country implies it, and without the blank the local part needs no quotes. */
+/* A blank ADMD can be left out because the country implies it, and without the blank the local part
+ * needs no quotes. */
 void address_drop_blank_admd(struct or_attributes *attributes)
 {
     struct or_attribute *items = attributes->items;

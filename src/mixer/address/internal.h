@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Shared by the files of mixer/address/. Where a function tries one rule, X4_ENOTFOUND says that
- * the rule does not apply. */
+/* The structure of an address map, and the functions by which the files of mixer/address call each
+ * other. Where a function tries one mapping rule, X4_ENOTFOUND says that the rule does not apply.
+ * Private. */
 #pragma once
 
 #include "base/limits.h"

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Parses an Internet address into local part and domain, and prints it with the quotes that it
+ * needs. International domains become Punycode, so that the mapping sees one spelling of each. */
 #include "mixer/address/mailbox.h"
 
 #include "base/limits.h"

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Inside mixer/address/: the syntax of Internet addresses (RFC 5321 4.1.2, RFC 6531). */
+/* The syntax of Internet addresses and domains (RFC 5321 4.1.2, RFC 6531), as the address mapping
+ * reads and writes them. */
 #pragma once
 
 #include "mixer/address/address.h"

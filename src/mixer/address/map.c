@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Each table is an array of rows, sorted by a key in which case does not matter. */
+/* Builds a gateway's address map from its configured aliases, mappings and permissions, and looks
+ * rows up in it. Each table is an array of rows, sorted by a key in which case does not matter. */
 #include "base/ascii.h"
 #include "mixer/address/internal.h"
 #include "route/route.h"
@@ -123,7 +124,8 @@ static int read_prefix(struct address_map *map, const char *text, struct address
     return error;
 }
 
-/* The text is kept, not the address: it takes a tenth of the memory. key may be NULL. */
+/* The text is kept instead of the parsed address, because it takes a tenth of the memory. key may
+ * be NULL. */
 static int read_address(struct address_map *map, const char *text, struct slice *out,
                         struct slice *key, struct buf *why)
 {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the gateway remembers from one message to the next. Keys and values are octets. Whoever
- * provides the tables may forget rows: that costs comfort, never mail. */
+/* The interface to the tables in which the gateway remembers identifiers, sent messages and short
+ * addresses from one message to the next. Keys and values are octets. Whoever provides the tables
+ * may forget rows: that can break a thread or the match of a report, but loses no mail. */
 #pragma once
 
 #include "base/arena.h"

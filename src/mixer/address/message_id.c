@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Converts between the spelling of a Message-ID and that of an IPM identifier (RFC 2156 4.7.3), as
+ * far as that needs no memory. It is apart from mixer/identifier.c because x400d's search uses it
+ * too. */
 #include "mixer/address/message_id.h"
 
 #include "base/scan.h"

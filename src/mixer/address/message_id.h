@@ -6,9 +6,8 @@
 
 #include "oraddr/oraddr.h"
 
-#define MESSAGE_ID_MADE                                                                            \
-    "x4i." /* begins what stands for an IPM identifier that cannot be spelled                      \
-            */
+/* This begins the Message-ID for an IPM identifier that cannot be spelled in one. */
+#define MESSAGE_ID_MADE "x4i."
 
 enum {
     MESSAGE_ID_LOCAL_MAX = 64,   /* X.420 ub-local-ipm-identifier */

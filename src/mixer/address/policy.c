@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Who may send where, and the words for what was decided. */
+/* Checks who may send through the gateway and to where (allow-from, relay-from, local-domains,
+ * trusted-gateways), so that it is no open relay. The texts of all refusals and the names of the
+ * mapping rules are here too. */
 #include "base/scan.h"
 #include "mixer/address/internal.h"
 #include "route/route.h"

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The upper attributes of an O/R address, for which a domain stands (RFC 2156 4.2). */
+/* Works with prefixes of O/R addresses, which are the levels C, ADMD, PRMD, O and OU that an
+ * Internet domain stands for (RFC 2156 4.2). It parses them, makes their keys for the tables, and
+ * joins one with further attributes to a whole address. */
 #include "mixer/address/internal.h"
 
 static enum or_attr attr_of(unsigned level)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Short addresses, for O/R addresses that no local part can hold: "x4." and 80 bits of a digest.
- * The memory has the BER of each under the local part. */
+/* Makes and resolves short Internet addresses for O/R addresses that no local part can hold. One
+ * consists of "x4." and 80 bits of a digest, and the gateway's memory has the O/R address under
+ * that name. The digest function for the whole mixer is here too. */
 #include "ber/strict.h"
 #include "mixer/address/internal.h"
 

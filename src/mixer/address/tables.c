@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The text format of RFC 2156 appendix F:
+/* Reads mapping tables between domains and O/R prefixes in the text format of RFC 2156 appendix F,
+ * in which other gateways keep them:
  *
  *     acme.example.com#PRMD$Acme.ADMD$NetOne.C$XA#
- *     O$@.PRMD$Dots\.Org.ADMD$ .C$XA#dots.example.org# */
+ *     O$@.PRMD$Dots\.Org.ADMD$ .C$XA#dots.example.org#
+ */
 #include "base/scan.h"
 #include "base/words.h"
 #include "mixer/address/internal.h"

@@ -203,7 +203,8 @@ static int check_recipient(struct task *t)
     return error == X4_ENOTFOUND ? X4_OK : error;
 }
 
-/* Far beyond all bounds it is not worth a row of the memory. */
+/* An address that is empty or far beyond all bounds is refused, rather than given a short address
+ * in the memory. */
 static bool is_address(const struct or_attributes *attributes)
 {
     size_t size = 0;

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Internet addresses to O/R addresses (RFC 2156 4.3.4): the first rule that applies decides. */
+/* Maps an Internet address to an O/R address (RFC 2156 4.3.4). The rules that recognise an X.400
+ * user are tried in order. If none applies, the address belongs to somebody on the Internet, and is
+ * put into a domain-defined attribute. */
 #include "base/scan.h"
 #include "mixer/address/internal.h"
 
@@ -137,7 +139,7 @@ int address_recognize(struct address_task *t)
 
 /* ---- stage II: somebody on the Internet ------------------------------------------------------ */
 
-/* Where a reply had best leave X.400. */
+/* Puts the address below the prefix of the gateway at which a reply had best leave X.400. */
 static int place_for_replies(struct address_task *t, const struct or_attributes *dda)
 {
     const struct address_row *row =
@@ -158,7 +160,8 @@ static int place_for_replies(struct address_task *t, const struct or_attributes 
     return error;
 }
 
-/* As a recipient it would come straight back out (4.4.1). */
+/* Chooses the refusal for a recipient who is on the Internet. Mail for such an address would come
+ * straight back out (4.4.1). */
 static const struct address_refusal *why_no_recipient(const struct address_task *t)
 {
     struct or_attributes left;
@@ -192,7 +195,8 @@ static int encapsulate(struct address_task *t)
 
 /* ---- the whole ------------------------------------------------------------------------------- */
 
-/* The mail server's test against relaying sees only our domain. */
+/* Refuses a recipient that hides another Internet address in a domain-defined attribute. The mail
+ * server's test against relaying cannot see that, as it looks at our domain only. */
 static int check_recipient(struct address_task *t)
 {
     struct or_attributes attributes;

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Fills the mixer's settings from a gateway object of the configuration. It is a folder of its own
+ * so that the mixer does not depend on conf/. */
 #include "mixer/configured/configured.h"
 
 #include <stdlib.h>

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The settings of the mapping from a gateway object of the directory. */
+/* Makes the settings of the mixer from a gateway object in the directory, which is the site's
+ * configuration. */
 #pragma once
 
 #include "conf/directory/gateway.h"

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Why a message was not delivered, as each side says it (RFC 2156 5.1.8.4, 5.3.8.2). */
+/* Translates why a message was not delivered between X.400's reason and diagnostic and the status
+ * codes of Internet mail (RFC 2156 5.1.8.4, 5.3.8.2). */
 #pragma once
 
 #include "mixer/mixer.h"

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A delivery status notification becomes a report (RFC 3464, RFC 2156 5.1.8). */
+/* Converts a delivery status notification from the Internet into an X.400 report (RFC 3464, RFC
+ * 2156 5.1.8). The report is built from the envelope that the gateway remembered when the message
+ * left. */
 #include "base/limits.h"
 #include "mime/entity.h"
 #include "mixer/date.h"

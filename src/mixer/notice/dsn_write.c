@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A report becomes a delivery status notification (RFC 2156 5.3.8, RFC 3464). */
+/* Converts an X.400 report into a delivery status notification for the Internet sender of the
+ * message (RFC 2156 5.3.8, RFC 3464), with an explanation in words and the fields for programs. */
 #include "base/scan.h"
 #include "mime/write.h"
 #include "mixer/notice/codes.h"
@@ -20,7 +21,7 @@ struct dsn {
     const char *last_recipient;
 };
 
-/* One that cannot be read is as if it were not there. */
+/* An extension that is malformed counts as absent. */
 static bool get_extension(struct notice_writer *w, const struct ber_list *extensions, int number,
                           void *value)
 {

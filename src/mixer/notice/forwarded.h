@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reports and notifications that are body parts of a message. Both calls append a whole MDN or DSN,
- * header and body, in 7-bit lines, whose boundary is MIME_BOUNDARY_PREFIX "notice".
+/* Converts X.400 reports and notifications that somebody has forwarded as body parts of a message.
+ * Both calls append a whole MDN or DSN, header and body, in 7-bit lines, whose boundary is
+ * MIME_BOUNDARY_PREFIX "notice".
  *
  * Errors: X4_EUNSUPP (malformed, or something would be lost), X4_ENOMEM, those of the memory. */
 #pragma once

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A message disposition notification becomes an interpersonal notification (RFC 8098 8.2). */
+/* Converts a read receipt from the Internet, a message disposition notification (MDN), into an
+ * X.400 interpersonal notification (RFC 8098 8.2). */
 #include "base/limits.h"
 #include "base/words.h"
 #include "ipm/write/write.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* An interpersonal notification becomes a message disposition notification (RFC 8098 8.1), with the
- * words of RFC 2156 5.3.5. */
+/* Converts an X.400 receipt or non-receipt notification into a read receipt for the Internet, a
+ * message disposition notification (RFC 8098 8.1), with the words of RFC 2156 5.3.5. */
 #include "ber/walk.h"
 #include "ipm/open/open.h"
 #include "ipm/show/extract.h"
@@ -35,7 +35,7 @@ static bool may_be_from(struct notice_writer *w, const struct mdn *mdn, const st
     return may;
 }
 
-/* Returns its address. */
+/* Writes From, and returns the address in it. */
 static const char *put_from(struct notice_writer *w, const struct mdn *mdn)
 {
     struct or_name fallback = {.address = *address_map_null_sender(w->m->settings->map)};
@@ -116,7 +116,8 @@ static void put_advice(struct notice_writer *w, bool is_absence, const struct be
         notice_note_error(w, error);
 }
 
-/* These are no dispositions, so there is only a text. */
+/* Other kinds of notification have no disposition in an MDN, so they become a mail with a text
+ * only. */
 static void put_others(struct notice_writer *w, const struct ber_list *others)
 {
     w->type = NULL;

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The X.400 reports that the gateway makes: for what it cannot pass on, for probes, for DSNs. */
+/* Builds the X.400 reports that the gateway itself originates: for recipients that it cannot pass
+ * on, as the answer to a probe, and for the results that a DSN has brought. Each has the same
+ * octets if it is made again. */
 #include "base/ascii.h"
 #include "base/limits.h"
 #include "mixer/date.h"
@@ -9,8 +11,9 @@
 #include "mixer/outcome.h"
 #include "mixer/to_internet/message.h"
 
-/* Recipients and their texts fit after that many. If what is left does not, the subject has
- * fields of megabytes that each report repeats, and there can be none. */
+/* A report that is too large is split in halves. All recipients and their texts fit after this many
+ * splits. If a part still does not, the subject has fields of megabytes that each report repeats,
+ * and no report is made. */
 enum { HALVINGS_MAX = 3 };
 
 /* The latest time of the subject's traces. The clock would differ when the report is made again. */
@@ -33,7 +36,8 @@ static int last_seen(const struct mixer *m, const struct mts_envelope *subject, 
     return error;
 }
 
-/* Addresses in it stay readable, and words stay apart. */
+/* Makes a PrintableString of a text, in such a way that addresses in it stay readable and words
+ * stay apart. */
 static int make_printable(const struct mixer *m, const char **text)
 {
     char out[MIXER_TEXT + 2];

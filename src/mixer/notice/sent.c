@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A value of several items is a run of strings, each with its NUL; numbers are in decimal. */
+/* Writes and reads the rows of the gateway's memory about messages that have crossed, by which
+ * later reports and receipts are matched with them. The rows are a stored format. A value of
+ * several items is a run of strings, each with its NUL, and numbers are in decimal. */
 #include "mixer/notice/sent.h"
 
 #include "base/ascii.h"
@@ -66,7 +68,8 @@ static int remember(const struct mixer *m, enum mixer_row kind, struct slice nam
 
 /* ---- names ----------------------------------------------------------------------------------- */
 
-/* Without what changes on the way: folding, quotes, brackets, and the case of addresses. */
+/* Appends a text to the name of a row, without what may change on the way: folding, quotes,
+ * brackets, and the case of addresses. */
 static void put_bare(struct buf *name, struct slice text, bool is_address)
 {
     for (size_t i = 0; i < text.len; i++) {
@@ -168,7 +171,8 @@ static void put_mail(const struct mixer_mail *mail, const struct mixer_apdu *apd
     put_authors(mail, value);
 }
 
-/* As the mapping spells it. *out NULL: path is NULL or no address. */
+/* Returns a reverse path as the mapping spells it. *out becomes NULL if the path is NULL or no
+ * address. */
 static int spell_path(const struct mixer *m, const char *path, const char **out)
 {
     struct address_result r = {.internet = SLICE_NONE};

@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Assembles a delivery status notification or a read receipt for the Internet as a
+ * multipart/report, from the pieces that dsn_write.c and mdn_write.c have filled, and sends it from
+ * the null sender. */
 #include "mixer/notice/writer.h"
 
 #include "base/limits.h"
@@ -84,7 +87,8 @@ void notice_trace(struct notice_writer *w, const struct ber_list *trace,
     mime_put_field(&w->header, "Date", slice_str(mixer_date(mixer_trace_time(w->m, trace)).text));
 }
 
-/* A notice that is refused for its size is lost, as nobody is told. */
+/* Only a small content is returned, because a notice that is refused for its size is lost without
+ * anybody being told. */
 void notice_return_content(struct notice_writer *w, const struct ipm_source *content)
 {
     if (content && content->len > 0 && content->len <= LIMIT_MIXER_RETURNED) {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Writing a multipart/report (RFC 6522): what a DSN and an MDN have in common. Its pieces are
- * filled in any order. As with a buffer the first error stays, and is looked at in the end. */
+/* Writes a multipart/report (RFC 6522), which is what delivery status notifications and read
+ * receipts for the Internet have in common. Its pieces are filled in any order. As with a buffer,
+ * the first error stays and is checked at the end. */
 #pragma once
 
 #include "mixer/addresses.h"

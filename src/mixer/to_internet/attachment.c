@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Body parts that become files (RFC 2157 2.3, 3, 6.3, 6.4). What has no MIME form goes whole, as
- * application/x400-bp, so that no part is lost. */
+/* Converts the X.400 body parts that are neither text nor message into MIME attachments, and
+ * chooses their type and file name (RFC 2157 2.3, 3, 6.3, 6.4). What has no MIME form goes whole,
+ * as application/x400-bp, so that no part is lost. */
 #include "mixer/to_internet/draft.h"
 
 #include "base/scan.h"

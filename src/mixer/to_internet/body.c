@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The structure of a body: multiparts and what is forwarded (RFC 2157 2.2, 6.5, 6.6). */
+/* Gives the body of an X.400 message its MIME structure: multiparts, and forwarded messages,
+ * reports and receipts (RFC 2157 2.2, 6.5, 6.6). It also takes out the remarks that a gateway added
+ * on the way into X.400. */
 #include "mixer/to_internet/draft.h"
 
 #include "base/scan.h"
@@ -9,6 +11,8 @@
 #include "mixer/notice/forwarded.h"
 #include "mixer/remarks.h"
 #include "mixer/rows.h"
+
+#include <assert.h>
 
 enum { MEDIA_TYPE_MAX = 255 }; /* RFC 6838 4.2 */
 
@@ -82,7 +86,8 @@ bool draft_open(struct draft *d, const struct ipm_source *content, struct draft_
     return !d->error;
 }
 
-/* Without a subtype if the message was no multipart. */
+/* Returns the extension that says which multipart the message was. It has no subtype if the message
+ * was none. */
 static struct mixer_multipart multipart_of(struct draft *d, const struct ipm_opened *ipm)
 {
     for (size_t i = 0; i < ipm->extensions.other_count; i++) {
@@ -255,7 +260,8 @@ static bool add_type_parameter(struct draft *d, struct slice subtype, size_t i, 
     return type != NULL;
 }
 
-/* With a boundary of their own, a text could pass for parts that nobody has checked. */
+/* Carried parameters must not name a boundary. With one, a text could pass for parts that nobody
+ * has checked. */
 static struct slice carried_parameters(const struct draft_message *message)
 {
     const struct slice text = carried_find(&message->fields, MIXER_MULTIPART_PARAMETERS);
@@ -288,6 +294,7 @@ void draft_next_part(struct draft *d, unsigned multipart)
 void draft_end_multipart(struct draft *d, unsigned multipart)
 {
     buf_printf(&d->text, "\r\n%s.%u.--\r\n", d->delimiter, multipart);
+    assert(d->open_multiparts > 0);
     d->open_multiparts--;
     d->depth--;
 }
@@ -311,7 +318,8 @@ static void put_multipart(struct draft *d, const struct draft_message *message,
     draft_end_multipart(d, multipart);
 }
 
-/* Where it is among the parts of a body that begins with a letter; 0: there is none. */
+/* Returns the index of the invitation in a body that begins with a letter, or 0 if there is
+ * none. */
 static size_t find_invitation(const struct draft_part *parts, size_t count)
 {
     const bool is_letter = parts->is_original ? parts->kind == MIXER_WAS_BODY
@@ -355,7 +363,8 @@ static bool is_digest(const struct ipm_opened *ipm)
     return true;
 }
 
-/* These hold only with their very octets, which are gone. */
+/* Signed and encrypted multiparts are valid only with their exact octets, which the conversion has
+ * not kept. */
 static bool is_protected(struct slice subtype)
 {
     return scan_is(subtype, "signed") || scan_is(subtype, "encrypted");

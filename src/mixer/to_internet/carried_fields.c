@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Internet fields in an rfc-822-field-list or in an ia5-text (RFC 2156 5.1.2, appendix B). */
+/* Restores the Internet header fields that X.400 has carried as text, in an rfc-822-field-list or
+ * an ia5-text (RFC 2156 5.1.2, appendix B). Any X.400 user can write such fields, so those that
+ * name people, trace or checks are never copied into the header. */
 #include "mixer/to_internet/draft.h"
 
 #include "base/scan.h"
@@ -8,7 +10,8 @@
 
 enum { FIELD_NAME_MAX = 76, FIELDS_MAX = 256 /* that are written */ };
 
-/* They say who takes part, which way the mail took or who has checked it, or order an answer. */
+/* These fields are never restored, because they say who takes part, which way the mail took or who
+ * has checked it, or ask for an answer. */
 static const char forbidden[] =
     "from|sender|reply-to|to|cc|bcc|resent-bcc|apparently-to|message-id|mime-version|content-*|"
     "received|received-spf|return-path|delivered-to|x-original-to|x400-*|discarded-*|"
@@ -91,7 +94,7 @@ static bool is_empty_line(struct slice line)
     return slice_eq(line, SLICE_LIT("\r\n")) || slice_eq(line, SLICE_LIT("\n"));
 }
 
-/* With the lines that continue it. */
+/* Returns the first line of a header, with the lines that continue it. */
 static struct slice first_line(struct slice text)
 {
     for (size_t len = 1; len < text.len; len++) {
@@ -133,7 +136,8 @@ struct slice carried_find(const struct carried *fields, const char *name)
 
 struct slice carried_take_name(struct slice *mailboxes, const char *address)
 {
-    /* Not all of it: the search is made for each of thousands. */
+    /* Only the next part of the list is searched, because this is called for each of thousands of
+     * addresses. */
     const struct slice next = slice_sub(*mailboxes, 0, MIME_LINE_MAX), wanted = slice_str(address);
     bool quoted = false;
 

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The basic operations on the draft of an Internet mail: noting errors, adding header fields and
+ * bodies, and finally writing it to the sink, which is when the bodies are read and encoded. */
 #include "mixer/to_internet/draft.h"
 
 #include "mixer/address/address.h"

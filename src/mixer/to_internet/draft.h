@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A mail before it is sent: its headers and boundaries in memory, and where its bodies lie. So
- * whatever stops a conversion is known before the first octet leaves, and copies cost no second
- * conversion. Private to this folder.
+/* The draft of an Internet mail that is made from an X.400 message, and the functions by which the
+ * files of this folder fill it. A draft has its headers and boundaries in memory, and only refers
+ * to its bodies. So whatever stops a conversion is known before the first octet leaves, and further
+ * copies cost no second conversion.
  *
- * As with a buffer the first error stays, and is looked at in the end. */
+ * As with a buffer, the first error stays and is checked at the end. Private to this folder. */
 #pragma once
 
 #include "base/limits.h"
@@ -72,7 +73,7 @@ struct slice draft_read(struct draft *d, const struct ipm_source *source, uint64
 void draft_survey(struct draft *d, const struct draft_body *body, struct mime_lines *lines);
 int draft_write(struct draft *d, struct slice copy_fields, const struct mixer_mail_sink *sink);
 
-/* ---- carried.c: Internet fields that came through X.400, and may be anybody's ---------------- */
+/* ---- carried_fields.c: Internet fields that came through X.400, and may be anybody's --------- */
 
 struct carried_field {
     const char *name;
@@ -181,6 +182,7 @@ void draft_attachment(struct draft *d, const struct ipm_opened_part *part, size_
 struct carried draft_mime_fields(struct draft *d, const struct ipm_opened_part *part);
 void draft_file(struct draft *d, const char *type, const char *name, const struct ipm_source *data);
 
-/* copies.c: addresses has those of the recipients that get it, else NULL. */
+/* transactions.c. addresses has one for each recipient of the envelope, or NULL for one who does
+ * not get the mail. */
 void draft_send(struct draft *d, const struct ipm_heading *heading, const char *const *addresses,
                 const struct mixer_mail_sink *sink);

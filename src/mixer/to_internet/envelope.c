@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Who gets a message, as far as its envelope says. */
+/* Decides from the P1 envelope alone which recipients of a message or probe can be passed to the
+ * Internet, and why the others fail: a loop, expiry, the content's type or size, a critical
+ * extension, or an address that is refused. */
 #include "mixer/to_internet/draft.h"
 
 #include "mixer/addresses.h"
@@ -24,7 +26,8 @@ enum envelope_content envelope_content(const struct mts_envelope *envelope)
     return slice_eq(type->extended, SLICE_LIT(OID_CMS)) ? CONTENT_CMS : CONTENT_OTHER;
 }
 
-/* Fewer than a mailbox does: labels and proofs would not reach the recipient (RFC 2156 5.3.6). */
+/* The gateway honours fewer extensions than a mailbox does, because labels and proofs would not
+ * reach the recipient (RFC 2156 5.3.6). */
 bool envelope_honours(const struct mts_extension *extension)
 {
     switch (mts_extension_id(extension).standard) {

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The header fields that come from the envelope (RFC 2156 5.3.6). */
+/* Writes the Internet header fields that stand for the P1 envelope of a message, such as Date,
+ * Priority, DL-Expansion-History and X400-MTS-Identifier (RFC 2156 5.3.6). */
 #include "mixer/to_internet/draft.h"
 
 #include <inttypes.h>
@@ -115,7 +116,8 @@ void draft_envelope_fields(struct draft *d, const struct draft_message *message)
     put_expansions(d);
     put_requests(d);
     put_discarded(d);
-    /* The trace could not hold it. What is no date for us comes back only in mail that had it. */
+    /* A Date is carried if the trace could not hold it. One that we cannot read is restored only in
+     * mail that is known to have come from the Internet. */
     if (date.len && date.len < MIME_LINE_MAX &&
         (mixer_date_read(date, &time) || draft_is_known_mail(d)))
         mime_put_field(&d->text, "Date", date);

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A heading as header fields (RFC 2156 5.3.4). */
+/* Converts the heading of an interpersonal message into Internet header fields: subject,
+ * identifiers and references, importance and the like (RFC 2156 5.3.4). The fields that name people
+ * are in people.c. */
 #include "mixer/to_internet/draft.h"
 
 #include "mime/entity.h"
@@ -41,7 +43,7 @@ static void add_ids(struct draft *d, const struct ber_list *ids)
         add_id(d, message_id(d, BER_ITEM(*ids, struct ipm_identifier, i)));
 }
 
-/* A message may have only one such field. */
+/* Merges further carried References fields into the first, since a message may have only one. */
 static void add_further_references(struct draft *d, const struct carried *fields)
 {
     unsigned count = 0;
@@ -114,7 +116,8 @@ static void put_marks(struct draft *d, const struct draft_message *message)
                                                 "Company-Confidential"};
     const bool high = h->importance == IPM_IMPORTANCE_HIGH;
 
-    /* One that is carried says more, and follows with the others. */
+    /* A carried field is more exact than the heading, and is written later with the other carried
+     * ones. */
     if (!carried_find(&message->fields, "expires").len)
         draft_time(d, "Expires", h->expiry_time);
     if (!carried_find(&message->fields, "reply-by").len)

@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Runs the conversion of an X.400 message to Internet mail: it checks the envelope, has the draft
+ * built, and sends it, or fails the recipients if the content cannot be converted. Read this file
+ * first. */
 #include "mixer/to_internet/message.h"
 
 #include "mixer/to_internet/draft.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* An interpersonal message as Internet mail (RFC 2156 5.3, RFC 2157), and what reports, receipts
- * and probes share with it. */
+/* This folder converts an X.400 message into Internet mail (RFC 2156 5.3, RFC 2157). mixer.c calls
+ * it, and notice/ uses some of its steps for reports, receipts and probes. Nothing reaches the sink
+ * before the whole message is known to be convertible. Read message.c and draft.h first. */
 #pragma once
 
 #include "ipm/types/types.h"

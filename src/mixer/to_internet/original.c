@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Mail that came in leaves as what it was: an original takes the place of its rendition. */
+/* Restores mail that came from the Internet and now returns there. If a file is marked as the
+ * original of the parts beside it and those are unchanged, it is sent in their place
+ * (mixer/original.h). */
 #include "mixer/to_internet/draft.h"
 
 #include "mime/entity.h"
@@ -17,7 +19,7 @@ static bool put_entity(struct draft *d, const struct ipm_opened_part *part)
     return body.from && lines.len == body.source.len - body.from && draft_entity(d, &fields, body);
 }
 
-/* It is tried, and taken back. */
+/* Finds out whether the entity can be sent as it is, by writing it and taking it back. */
 static bool entity_fits(struct draft *d, const struct ipm_opened_part *part)
 {
     const size_t len = d->text.len, header_place = d->header_place;
@@ -105,7 +107,8 @@ const struct draft_part *draft_parts(struct draft *d, const struct ipm_opened *i
     return parts ? parts + first : NULL;
 }
 
-/* No mail program sees a signature in the parts before it. */
+/* No mail program finds the signature in the converted parts, so a line points to the attachment
+ * that can be verified. */
 void draft_point_to_signed(struct draft *d, const struct ipm_opened_part *file)
 {
     const struct slice name = file->about.name;
@@ -117,7 +120,8 @@ void draft_point_to_signed(struct draft *d, const struct ipm_opened_part *file)
         mime_put_text_part(&d->text, "text/plain", slice_str(line));
 }
 
-/* A text had no name, or it would not have been rendered. */
+/* Sends an original in place of its rendition. A text goes without a file name, since one that had
+ * a name would not have been rendered. */
 void draft_original(struct draft *d, const struct draft_part *original)
 {
     const struct carried fields = draft_mime_fields(d, original->part);

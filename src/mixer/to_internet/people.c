@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* O/R descriptors as mailboxes (RFC 2156 4.7.2), and the fields that name people (5.3.4). */
+/* Writes From, Sender, Reply-To, To and Cc from the O/R descriptors of a heading (RFC 2156 4.7.2,
+ * 5.3.4). It keeps an X.400 user from sending with somebody else's Internet address as From. */
 #include "mixer/to_internet/draft.h"
 
 #include "base/scan.h"
@@ -94,7 +95,8 @@ static void take_names(struct draft *d, struct slice field)
     d->mailboxes = ipm_mailboxes((const char *)field.p, d->m->arena);
 }
 
-/* Towards X.400 a name may be cut, respelt or replaced by the local part. Absent: it was not. */
+/* On the way into X.400 a name may have been cut, respelt or replaced by the local part. Returns
+ * the name that the mail had, or absent if it was not changed. */
 static struct slice exact_name(struct draft *d, const struct ipm_or_descriptor *person)
 {
     const size_t left = d->mailboxes.count;
@@ -104,7 +106,8 @@ static struct slice exact_name(struct draft *d, const struct ipm_or_descriptor *
     return d->mailboxes.count < left ? name : SLICE_NONE;
 }
 
-/* The same as it was written, which keeps the octets of a name that is in doubt. */
+/* Returns that name as it was written in the mail, which keeps the octets of one whose character
+ * set is in doubt. */
 static struct slice whole_name(struct draft *d, struct slice name, const char *address,
                                bool is_carried)
 {
@@ -159,7 +162,7 @@ static void add_recipients(struct draft *d, const struct ber_list *list)
     }
 }
 
-/* Those with an address. */
+/* Adds those people of the list who have an Internet address. */
 static void add_reachable(struct draft *d, const struct ber_list *list, enum address_role role)
 {
     for (size_t i = 0; i < list->count; i++) {
@@ -238,7 +241,8 @@ static bool is_unverified(struct draft *d, const struct or_name *name)
            draft_ok(d, mixer_check_author(d->m, d->envelope, name, &genuine)) && !genuine;
 }
 
-/* An author who cannot be From, or NULL. */
+/* Returns an author who may not be From, because nothing shows that the Internet address is theirs;
+ * else NULL. */
 static const struct ipm_or_descriptor *unverified_author(struct draft *d,
                                                          const struct ipm_heading *h)
 {

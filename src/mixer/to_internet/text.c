@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Texts (RFC 2157 6.1, 6.2, 6.7), and MIME entities that have come as text (3.1.3). */
+/* Converts the text parts of an X.400 message into MIME (RFC 2157 6.1, 6.2, 6.7). Prose becomes
+ * UTF-8, while data and text of a doubtful character set keep their octets. A MIME entity that has
+ * travelled as a text (3.1.3) becomes that entity again. */
 #include "mixer/to_internet/draft.h"
 
 #include "ipm/open/interchange.h"
@@ -42,7 +44,8 @@ const char *draft_media_type(struct draft *d, struct slice value)
     return type ? memcpy(type, value.p, len) : NULL;
 }
 
-/* We send nothing that we would refuse as a bomb. */
+/* An entity that came as a text is sent only if it passes the limits that we apply to incoming
+ * mail. */
 static bool within_limits(struct draft *d, struct slice header, const struct draft_body *body)
 {
     struct mime_guard *guard = mime_guard_new();
@@ -92,7 +95,8 @@ bool draft_entity(struct draft *d, const struct carried *fields, struct draft_bo
     return true;
 }
 
-/* With any other field it is a text that quotes a header, or tries to add to ours. */
+/* Sends a text that is a MIME entity as that entity. If it has fields other than Content-*, it
+ * quotes a header or tries to add to ours, and stays a text. */
 static bool put_encapsulated(struct draft *d, const struct ipm_opened_part *part)
 {
     struct draft_body body = {.source = part->undecoded};

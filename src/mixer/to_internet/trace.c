@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Trace as X400-Received fields (RFC 2156 5.3.7), and the count of conversions that ends loops. */
+/* Writes the trace of an X.400 object as X400-Received fields (RFC 2156 5.3.7), and counts the
+ * conversions in it, which is how a loop between X.400 and the Internet is ended. */
 #include "mixer/to_internet/draft.h"
 
 #include "mixer/body_types.h"

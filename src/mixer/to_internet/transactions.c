@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The SMTP transactions of a mail (RFC 2156 appendix A). Recipients share one unless their headers
- * differ: only some are asked for a receipt (RFC 8098 2.1), and a Bcc field is for the one whom it
- * names (RFC 5322 3.6.3). */
+/* Divides the recipients of a converted message among SMTP transactions, and sends the draft once
+ * for each (RFC 2156 appendix A). Recipients share one unless their headers differ: only some are
+ * asked for a receipt (RFC 8098 2.1), and a Bcc field is only for the recipient whom it names (RFC
+ * 5322 3.6.3). */
 #include "mixer/to_internet/draft.h"
 
 #include "ipm/write/notification.h"
@@ -103,7 +104,7 @@ static int by_name(const void *a, const void *b)
     return order ? order : by_place(a, b);
 }
 
-/* Those of one kind can share a transaction, but for the last. */
+/* Copies of one kind can share a transaction, but each blind copy has its own. */
 enum kind { WITH_RECEIPT, PLAIN, BLIND };
 
 static enum kind kind_of(const struct copy *copy)
@@ -118,7 +119,8 @@ static int by_kind(const void *a, const void *b)
     return order ? order : by_place(a, b);
 }
 
-/* By Internet addresses, because one has many O/R addresses. The copies are in their order. */
+/* Marks the copies that are blind or ask for a receipt. They are matched by Internet address,
+ * because one of those can have many O/R addresses, and they must be sorted by it. */
 static void mark(struct draft *d, struct copies *copies, const struct ber_list *list, bool blind)
 {
     for (size_t i = 0; i < list->count; i++) {

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The structure of a body. Plain: one flat list of what an X.400 user can read. Strict: every
- * multipart is a message of its own, and nothing is left out (RFC 2157 6.6, 7). */
+/* Turns the MIME tree of a mail into the list of body parts of an X.400 message. The plain mapping
+ * makes one flat list of what a user can read, and leaves out alternatives that only repeat the
+ * letter. The strict mapping makes each multipart a message of its own, and leaves out nothing (RFC
+ * 2157 6.6, 7). */
 #include "base/limits.h"
 #include "mime/wording.h"
 #include "mime/write.h"
@@ -86,7 +88,8 @@ static bool has_text(struct inbound *in, const struct mime_entity *entity, const
     return found;
 }
 
-/* The one that comes first: the plain text, else the HTML, else what there is. */
+/* Chooses the alternative that is put first: the plain text, else the HTML, else whatever there
+ * is. */
 static size_t choose_alternative(struct inbound *in, const struct mime_entity *multipart)
 {
     static const char *const preferred[] = {"text/plain", "text/html", INBOUND_LETTERS};
@@ -100,7 +103,8 @@ static size_t choose_alternative(struct inbound *in, const struct mime_entity *m
     return 0;
 }
 
-/* Words are not all that counts in an interchange or a signed text. */
+/* Reads the words of a text for comparing. An interchange or a signed text is marked as partial,
+ * since more than its words counts. */
 static void read_wording(struct inbound *in, const struct mime_entity *leaf,
                          struct mime_wording *out)
 {
@@ -143,7 +147,8 @@ static void withdraw_plain(struct body *b, const struct mime_wording *html)
     b->parts.len = a->plain_to = a->plain_from;
 }
 
-/* The line is for the X.400 reader alone, so the file takes its place on the way back. */
+/* Adds the HTML as a file behind a remark. The remark is for the X.400 reader alone, so the file
+ * takes its place on the way back. */
 static void add_html_file(struct body *b, const struct mime_entity *leaf, bool has_other_words)
 {
     const struct inbound_file file = {leaf, inbound_own_name(b->in, "message.html"),
@@ -191,7 +196,8 @@ static void add_alternative_text(struct body *b, const struct mime_entity *leaf)
         add_other_text(b, leaf);
 }
 
-/* Invitations, and all attachments of Apple Mail, are in the other alternatives. */
+/* The alternatives that were not chosen are searched too, because invitations and all attachments
+ * of Apple Mail are in them. */
 static void add_alternatives(struct body *b, const struct mime_entity *multipart)
 {
     struct alternatives own = {
@@ -269,7 +275,7 @@ static void add_readable(struct body *b, const struct mime_entity *entity)
     }
 }
 
-/* What would be left in the original alone. */
+/* Such a file is left in the original alone if signed mail would otherwise be too large. */
 static bool is_large_file(const struct mime_entity *leaf)
 {
     enum { SMALL = 64 * 1024 };
@@ -300,8 +306,9 @@ static bool fits_with_original(const struct inbound *in, const struct mime_entit
     return !max || in->mail->message->whole.len + readable_size(entity, with_files) + MARGIN <= max;
 }
 
-/* What can be read of it, and the original. One original serves all that is protected within it. A
- * mail is not refused for the size that we add. */
+/* Adds what can be read of a signed or encrypted entity, and then its original. One original serves
+ * all that is protected within it. Less is added if the mail would otherwise be refused for its
+ * size. */
 static void add_protected(struct body *b, const struct mime_entity *entity)
 {
     struct inbound *in = b->in;
@@ -324,14 +331,15 @@ static void add_protected(struct body *b, const struct mime_entity *entity)
         inbound_add_remark(in, TOO_LARGE, &b->parts);
 }
 
-/* The way back makes it an alternative to the first text, so it must have been that. */
+/* The way back makes an invitation an alternative to the first text, so a calendar counts as one
+ * only if it was that. */
 static bool is_invitation(const struct body *b, const struct mime_entity *leaf)
 {
     return b->alternatives && b->alternatives->plain_from == 0 && !b->in->without_files &&
            inbound_is_shown(leaf, "text/calendar");
 }
 
-/* Of a file that is left in the original, the reader is told. */
+/* Adds one leaf. If a file is left in the original alone, a remark tells the reader. */
 static void add_leaf(struct body *b, const struct mime_entity *leaf)
 {
     if (b->has_blank_letter && may_be_blank(leaf) && says_nothing(b->in, leaf))

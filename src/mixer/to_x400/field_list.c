@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Fields that X.400 has no place for travel as text, in an rfc-822-field-list (RFC 2156 5.1.2). */
+/* Chooses and writes the Internet header fields that travel through X.400 as text, in an
+ * rfc-822-field-list (RFC 2156 5.1.2), because the heading or a body part has no place for them or
+ * holds them only in part. */
 #include "base/scan.h"
 #include "ipm/show/internet_mail.h"
 #include "mime/write.h"
@@ -8,17 +10,18 @@
 
 static const char USUAL[] = "Comments|Keywords|Resent-*|List-*";
 
-/* They have a place of their own. */
+/* These fields have a place of their own in the heading or the envelope. */
 static const char MAPPED[] =
     "From|Sender|Reply-To|To|Cc|Subject|Date|Message-ID|In-Reply-To|References|Supersedes|"
     "Obsoletes|Expires|Expiry-Date|Reply-By|Importance|X-Priority|X-MSMail-Priority|Sensitivity|"
     "Autoforwarded|Auto-Submitted|Autosubmitted|Incomplete-Copy|Priority|Conversion|"
     "Conversion-With-Loss|DL-Expansion-History|Delivery-Date|MIME-Version|Content-*";
 
-/* Their place is for text, which may not have been read for certain. */
+/* These fields are carried as well if their text could not be read for certain. */
 static const char WITH_TEXT[] = "From|Sender|Reply-To|To|Cc|Subject";
 
-/* They give away blind copies, ask for answers, or are true of this transfer only (5.1.7). */
+/* These fields are never carried, because they give away blind copies, ask for answers, or are true
+ * of this transfer only (5.1.7). */
 static const char NEVER[] =
     "Bcc|Resent-Bcc|Delivered-To|X-Original-To|Envelope-To|Original-Recipient|"
     "Disposition-Notification-*|Return-Receipt-To|X-Confirm-Reading-To|"

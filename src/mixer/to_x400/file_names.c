@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The names of the files that the gateway adds. A sender's file keeps its name, so ours gives way.
- */
+/* Chooses the names of the files that the gateway adds to a message, such as "text.txt". A sender's
+ * file keeps its name, so ours gets a number if the name is taken. */
 #include "mixer/to_x400/inbound.h"
 
 /* Not counting enclosed messages, whose files are listed apart. */

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A header becomes a heading (RFC 2156 5.1.3). */
+/* Converts the header of an Internet message into the heading of an interpersonal message (RFC 2156
+ * 5.1.3). It notes each field that the heading cannot hold in full, so that field_list.c carries it
+ * as text. */
 #include "base/ascii.h"
 #include "mixer/address/message_id.h"
 #include "mixer/date.h"

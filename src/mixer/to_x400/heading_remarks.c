@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Few user agents show a field list. So where a heading would mislead, the body says so. */
+/* Adds a warning to the end of the body where the X.400 heading would mislead its reader: a
+ * character set is in doubt, or answers cannot reach the author. The field list has the facts too,
+ * but few user agents show it. */
 #include "mixer/remarks.h"
 #include "mixer/to_x400/inbound.h"
 #include "mixer/verbatim.h"

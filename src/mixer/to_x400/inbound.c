@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Small helpers for all steps of converting a mail to X.400: they note the first error, move lists
+ * and texts into the arena, and convert dates. */
 #include "mixer/to_x400/inbound.h"
 
 #include "base/limits.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the files of mixer/to_x400 share. Private.
- *
- * As with a buffer the first error stays, and is looked at in the end. */
+/* The state of converting one Internet mail to X.400, and the functions by which the files of this
+ * folder call each other. As with a buffer, the first error stays and is checked at the end.
+ * Private. */
 #pragma once
 
 #include "ipm/types/types.h"
@@ -99,7 +99,7 @@ void inbound_list_file_name(struct inbound *in, const struct mime_entity *enclos
 void inbound_add_heading_remarks(struct inbound *in, const struct mime_entity *message,
                                  const struct ipm_message *heading, struct buf *parts);
 
-/* ---- names.c --------------------------------------------------------------------------------- */
+/* ---- file_names.c ---------------------------------------------------------------------------- */
 
 /* "text.txt", or "text-2.txt" if the sender or the gateway has taken that in this body. */
 const char *inbound_own_name(struct inbound *in, const char *wanted);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a mail program would show becomes a text part. If that is not all that was sent, the
- * original comes along as a file (mixer/original.h), and a line tells the reader of any loss. */
+/* Converts the letter of a mail, which is the text that a mail program would show, into an X.400
+ * text part. If that part cannot hold all that was sent, the original comes along as a file
+ * (mixer/original.h), and a remark tells the reader of any loss. */
 #include "base/scan.h"
 #include "ipm/show/internet_mail.h"
 #include "mime/calendar.h"
@@ -82,8 +83,8 @@ void inbound_add_remark(struct inbound *in, const char *line, struct buf *parts)
 
 /* ---- the text part --------------------------------------------------------------------------- */
 
-/* As ia5-text, the next gateway would take it for fields (RFC 2157 2.2), or the way back for a line
- * of ours, which it leaves out. */
+/* Would the text be misread as an ia5-text? The next gateway may take it for header fields (RFC
+ * 2157 2.2), and the way back for one of our remarks, which it leaves out. */
 static bool would_be_mistaken(struct inbound *in, const struct ipm_source *text)
 {
     char start[128] = "";
@@ -149,7 +150,8 @@ static void add_text(struct letter *l, const char *remark, struct buf *parts)
     inbound_add(l->in, part, &text, parts);
 }
 
-/* NULL: none. exact: the name of the file that has the text in UTF-8. */
+/* Returns the remark for the reader, or NULL. exact is the name of the file that has the text in
+ * UTF-8. */
 static const char *remark_on(struct letter *l, const char *exact)
 {
     struct arena *arena = l->in->m->arena;
@@ -202,7 +204,7 @@ static void add_rendition(struct letter *l, struct buf *parts)
 
 /* ---- the original ---------------------------------------------------------------------------- */
 
-/* What is in it that a text part would spoil. */
+/* Finds out whether the text has data that a text part would spoil. */
 static enum mixer_verbatim find_data(struct letter *l)
 {
     enum mixer_verbatim found = MIXER_PROSE;
@@ -244,7 +246,8 @@ static const char *original_name(const struct mime_entity *leaf, enum mixer_verb
     return mime_is(leaf, INBOUND_HTML) ? "message.html" : "original.txt";
 }
 
-/* A rendition in memory is left out once the mail has had its share. */
+/* Renditions of HTML are kept in memory, so no more are made once those of this mail have reached
+ * their limit. */
 static void render(struct letter *l)
 {
     const bool is_html = mime_is(l->leaf, INBOUND_HTML);

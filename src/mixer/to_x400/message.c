@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Who gets which copy of a mail, and what each RCPT is answered. */
+/* Runs the conversion of an Internet mail to X.400. It maps the recipients, has the content built,
+ * makes one P1 message for all and one for each blind copy, and gives the reply for each RCPT. Read
+ * this file first. */
 #include "base/limits.h"
 #include "base/scan.h"
 #include "mixer/addresses.h"
@@ -10,7 +12,8 @@
 
 #include <inttypes.h>
 
-/* Each has the whole content. Further blind recipients get the common copy, which names none. */
+/* Blind copies are limited because each has the whole content. Further blind recipients get the
+ * common copy, which names none of them. */
 enum { BLIND_COPIES_MAX = MIXER_BLIND_COPIES };
 
 struct addressee {

@@ -1,11 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The body part for a leaf of the tree, and for MIME that stays as it is (RFC 2157). */
+/* Converts one leaf of the MIME tree into an X.400 body part, mostly a file with its name and type
+ * (RFC 2157). It also adds the originals of renditions, and MIME entities that have to stay
+ * unchanged, such as signed ones. Numbers in comments are clauses of RFC 2157. */
 #include "base/limits.h"
 #include "mime/wording.h"
 #include "mime/write.h"
 #include "mixer/identifier.h"
 #include "mixer/to_x400/inbound.h"
 #include "mts/amend.h"
+
+#include <assert.h>
 
 static const char REPORTS[] =
     "text/rfc822-headers|message/delivery-status|"
@@ -140,7 +144,8 @@ static struct ipm_strings labels(struct inbound *in, struct inbound_file file, c
     return out;
 }
 
-/* Then its field comes along, from which somebody can make out the file's name. */
+/* If a parameter is in doubt, its field comes along, so that somebody can make out the file's
+ * name. */
 static bool is_doubtful(const struct mime_label *label)
 {
     for (size_t i = 0; i < label->parameter_count; i++) {
@@ -161,7 +166,7 @@ static bool has_ambiguous_name(const struct mime_entity *leaf)
     return name && strpbrk(name, "/\\") && !strchr("/\\~", *name) && !strstr(name, "..");
 }
 
-/* 2.3, 3.1.1 */
+/* Makes a file transfer body part (2.3, 3.1.1). */
 static struct ipm_new_part file_transfer(struct inbound *in, struct inbound_file file,
                                          size_t number)
 {
@@ -221,7 +226,7 @@ static struct ipm_mime_parameter mime_parameter(struct inbound *in,
     return out;
 }
 
-/* 3.1.2 */
+/* Makes a MIME body part, which holds any entity with its fields (3.1.2). */
 static struct ipm_new_part mime_body_part(struct inbound *in, struct inbound_file file)
 {
     const struct mime_entity *leaf = file.leaf;
@@ -305,6 +310,7 @@ void inbound_add_original(struct inbound *in, struct inbound_file file, size_t f
 
     if (!inbound_ok(in, parts->error))
         return;
+    assert(from <= parts->len && file.after <= count);
     if (!in->strict && in->m->settings->attachments != MIXER_ATTACH_BP14) {
         digest_parts(in, slice_from(buf_view(parts), from), &original);
         file.original_of = mixer_original_write(&original, in->m->arena);
@@ -348,7 +354,8 @@ static struct mime_entity unchanged(struct inbound *in, const struct mime_entity
     return file;
 }
 
-/* 3.1.3. Octets that IA5 does not have make it a file, which a mail program can open. */
+/* Encapsulates an entity unchanged in an ia5-text, by the method that is known as HARPOON (3.1.3).
+ * If it has octets that IA5 lacks, it becomes a file that a mail program can open. */
 void inbound_add_harpoon(struct inbound *in, const struct mime_entity *entity, struct buf *parts)
 {
     const struct ipm_new_part ia5 = {.kind = IPM_PART_TEXT, .sets = 1u << CHARSET_ASCII};
@@ -366,7 +373,8 @@ void inbound_add_harpoon(struct inbound *in, const struct mime_entity *entity, s
         inbound_add(in, ia5, &whole.body, parts);
 }
 
-/* A mail program compares the signer with From. */
+/* From and a few other fields go into the file, because a mail program compares the signer with
+ * From. */
 void inbound_add_protected(struct inbound *in, const struct mime_entity *entity, size_t from,
                            struct buf *parts)
 {
@@ -380,7 +388,7 @@ void inbound_add_protected(struct inbound *in, const struct mime_entity *entity,
 
 /* ---- a leaf ---------------------------------------------------------------------------------- */
 
-/* 3.2 */
+/* Is it a well-formed X.400 body part that has travelled as application/x400-bp (3.2)? */
 static bool is_body_part(struct inbound *in, const struct mime_entity *leaf)
 {
     const int error =
@@ -428,7 +436,8 @@ static void add_packed_letter(struct inbound *in, const struct mime_entity *leaf
         add_file(in, letter, parts);
 }
 
-/* Nobody quotes a megabyte of code by way of example, and no mail is refused for what we add. */
+/* A text in which files were found comes along in case they were only quoted as examples. That is
+ * unlikely beyond a megabyte, and no mail shall be refused for what we add. */
 bool inbound_may_repeat(const struct inbound *in, const struct mime_entity *text)
 {
     enum { REPEATED_MAX = 1024 * 1024, MARGIN = 16 * 1024 };

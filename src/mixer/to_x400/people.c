@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Mailboxes become O/R descriptors (RFC 2156 4.7.1). */
+/* Converts the mailboxes in From, To and similar fields into O/R descriptors (RFC 2156 4.7.1): an
+ * O/R name for the address, and as much of the display name as T.61 can hold. */
 #include "base/limits.h"
 #include "ipm/show/internet_mail.h"
 #include "mixer/addresses.h"
@@ -9,7 +10,7 @@
 
 enum { FREE_FORM_MAX = 64 };
 
-/* What T.61 makes of it; *len gets the octets. */
+/* Returns what is lost if the text is written in T.61. *len becomes the number of octets. */
 static struct spelling_cost in_teletex(struct slice text, size_t *len)
 {
     struct buf octets = inbound_list();
