@@ -109,7 +109,7 @@ struct slice bench_octets(struct bench *b, struct mta_out *out);
 struct slice bench_send(struct bench *b, const char *connector);
 /* The same for a peer that speaks 1984 P1. */
 struct slice bench_send_1984(struct bench *b, const char *connector);
-/* Has the first ready items of a queue at hand for some seconds, as far as one request goes. */
+/* Caches the first ready items of a queue for some seconds, as far as one request goes. */
 void bench_cache_queue(struct bench *b, const char *connector);
 size_t bench_queued(const struct bench *b, const char *connector);
 /* Entries of a mailbox, and the decoded APDU of entry i (0 = first). */

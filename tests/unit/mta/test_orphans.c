@@ -40,7 +40,7 @@ static void orphans_that_cannot_be_read_rest(void **state)
 
     for (int i = 0; i < MANY; i++) /* more than a batch, so that the next one follows at once */
         bench_submit(b, &(struct letter){.recipients = {EVA}}, CONTENT);
-    bench_advance(b, 15 * SECOND_MS); /* none is at hand any more */
+    bench_advance(b, 15 * SECOND_MS); /* none is cached any more */
     failures_left = FAILURES;
     conf_errors_init(&errors, "test");
     assert_int_equal(directory_delete(b->directory, TO_BERLIN, &after, &errors), X4_OK);
