@@ -37,9 +37,9 @@
 
 /* objects: one row per APDU; content is there when it fits one chunk, and comes last, so that
  *     reading the other columns does not touch it.
- * places: longer contents, which lie in the file "contents", see store/disk/contents.h. The numbers
- * of the blocks, 4 octets each, the first chunk's first. Objects that share a content have the
- *     same.
+ * places: longer contents, which lie in the file "contents", see store/disk/contents.h. The
+ *     numbers of the blocks, 4 octets each, the first chunk's first. Objects that share a content
+ *     have the same.
  * partials, frames: see struct store_partial. A frame is in pieces, so that each is written once.
  * items: repeats what a queue scan needs of the object, so that 100,000 are read from compact pages
  *     without touching envelopes. rank is the order of service: 0 urgent, 1 normal, 2 non-urgent.

@@ -351,7 +351,7 @@ static void tables_of_the_last_release_get_the_wider_key(void **state)
     pg_close(&e->writer.conn);
     COMMIT_OK(f, (void)txn);
     assert_int_equal(server_sql("SELECT beat FROM nodes"), 71);
-    assert_int_equal(server_sql("SELECT value FROM meta WHERE name = 'schema'"), 1);
+    assert_int_equal(server_sql("SELECT value FROM meta WHERE name = 'schema'"), pg_schema.version);
 }
 
 #define ON_SERVER(name) cmocka_unit_test_setup_teardown(name, setup, teardown)

@@ -12,7 +12,9 @@
 
 /* Ends a search for the row that has that key. An index has an entry for each page with versions of
  * the row, in the order of the pages, and a table whose pages cannot be cleaned grows at its end:
- * so a scan backward meets the living version first. With "=" the planner would drop the order. */
+ * so a scan backward meets the living version first. After a vacuum has freed earlier pages, new
+ * versions go there, and a search reads the later pages too; that cost does not go on growing.
+ * With "=" the planner would drop the order. */
 #define PG_NEWEST(column, key) " WHERE " column " BETWEEN " key " AND " key " ORDER BY " column " DESC LIMIT 1"
 
 /* Whenever a row moves to another page, the server checks that its key is unique, and for that

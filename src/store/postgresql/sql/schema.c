@@ -15,12 +15,15 @@
 #define DRAWN  " BIGINT GENERATED ALWAYS AS IDENTITY"
 
 /* The tables are those of store/sqlite/sql.c, those for store/shared.h, and these:
- *   chunks      longer contents, by a number of their own, which objects.chunked or loose.content
- * has loose       contents that are being received, and by which node doomed      contents that
- * have lost an owner; they are removed unless they have another events_new  events that have no
- * number yet Mail is not compressed, because most of it is gone within a second. An index that
- * repeats a key has "id + 0" instead. Otherwise the planner would take either index for the other
- * while the table is empty, and keep that plan. */
+ *
+ * - chunks: longer contents, by a number of their own, which objects.chunked or loose.content has.
+ * - loose: contents that are being received, and by which node.
+ * - doomed: contents that have lost an owner; they are removed unless they have another.
+ * - events_new: events that have no number yet.
+ *
+ * Mail is not compressed, because most of it is gone within a second. An index that repeats a key
+ * has "id + 0" instead. Otherwise the planner would take either index for the other while the table
+ * is empty, and keep that plan. */
 static const char *const version_1[] = {
     /* IF NOT EXISTS would need the right to create one, even if it exists. */
     "DO $$BEGIN IF " PG_NAMESPACE " IS NULL"
