@@ -5,15 +5,6 @@
  * note under its id; objects of release 0.2 and earlier have none. */
 #include "store/sqlite/sqlite.h"
 
-static struct query about(struct conn *c, enum sql_id id, const char *topic, int64_t object_id)
-{
-    struct query q = query_begin(c, id);
-
-    query_text(&q, slice_str(topic));
-    query_int(&q, object_id);
-    return q;
-}
-
 /* ---- writing --------------------------------------------------------------------------------- */
 
 static void begin_sums(struct buf *sums, uint64_t of_envelope)
@@ -27,14 +18,10 @@ static void begin_sums(struct buf *sums, uint64_t of_envelope)
 static int store_sums(struct conn *c, enum sql_id how, const char *topic, int64_t object_id,
                       struct buf *sums)
 {
-    int rc = sums->error ? conn_refuse(c, X4_ENOMEM, "out of memory: object", object_id) : X4_OK;
+    const int rc = sums->error ? conn_refuse(c, X4_ENOMEM, "out of memory: object", object_id)
+                               : query_run(QUERY(c, how, AS_TEXT(slice_str(topic)),
+                                                 AS_INT(object_id), AS_BLOB(buf_view(sums))));
 
-    if (!rc) {
-        struct query q = about(c, how, topic, object_id);
-
-        query_blob(&q, buf_view(sums));
-        rc = query_run(&q);
-    }
     buf_free(sums);
     return rc;
 }
@@ -60,20 +47,10 @@ int sums_put_object(struct engine_sqlite *e, const struct store_object *object)
     return store_sums(&e->writer, SQL_PUT_ENVELOPE_SUM, SQL_OBJECT_SUMS, object->id, &sums);
 }
 
-int sums_share(struct engine_sqlite *e, const struct op_share *share)
-{
-    struct query q = query_begin(&e->writer, SQL_SHARE_SUMS);
-
-    query_int(&q, share->from);
-    query_int(&q, share->to);
-    return query_run(&q);
-}
-
 int sums_delete(struct engine_sqlite *e, const char *topic, int64_t object_id)
 {
-    struct query q = about(&e->writer, SQL_DELETE_SUMS, topic, object_id);
-
-    return query_run(&q);
+    return query_run(
+        QUERY(&e->writer, SQL_DELETE_SUMS, AS_TEXT(slice_str(topic)), AS_INT(object_id)));
 }
 
 /* ---- opening --------------------------------------------------------------------------------- */
@@ -88,7 +65,8 @@ struct placed_content {
 /* Chunks without a sum get CHECKSUM_TRUNCATED if they do not lie within a file of that size. */
 static int mark_cut(struct conn *c, const struct placed_content *content, int64_t size)
 {
-    struct query q = about(c, SQL_GET_SUMS, content->topic, content->object_id);
+    struct query q =
+        QUERY(c, SQL_GET_SUMS, AS_TEXT(slice_str(content->topic)), AS_INT(content->object_id));
     const struct slice known = query_row(&q) ? query_get(&q, 0) : SLICE_NONE;
     struct place place;
     struct buf sums;
@@ -114,7 +92,7 @@ static int mark_cut(struct conn *c, const struct placed_content *content, int64_
 
 static int find_cut_objects(struct engine_sqlite *e, int64_t size)
 {
-    struct query q = query_begin(&e->writer, SQL_SCAN_PLACES);
+    struct query q = query_begin(&e->writer, SQL_SCAN_PLACES, NULL);
     struct store_truncated *cut = &e->base.cut;
     int failed = X4_OK;
 
@@ -134,7 +112,8 @@ static int find_cut_objects(struct engine_sqlite *e, int64_t size)
 
 static int restore_sums(struct engine_sqlite *e, int64_t object_id)
 {
-    struct query q = about(&e->writer, SQL_GET_SUMS, SQL_PARTIAL_SUMS, object_id);
+    struct query q =
+        QUERY(&e->writer, SQL_GET_SUMS, AS_TEXT(slice_str(SQL_PARTIAL_SUMS)), AS_INT(object_id));
 
     if (query_row(&q))
         contents_restore_sums(&e->contents, object_id, query_get(&q, 0));
@@ -143,7 +122,7 @@ static int restore_sums(struct engine_sqlite *e, int64_t object_id)
 
 static int open_partials(struct engine_sqlite *e, int64_t size)
 {
-    struct query q = query_begin(&e->writer, SQL_SCAN_PARTIALS);
+    struct query q = query_begin(&e->writer, SQL_SCAN_PARTIALS, NULL);
     int failed = X4_OK;
 
     while (!failed && query_row(&q)) {
@@ -180,7 +159,8 @@ int sums_open(struct engine_sqlite *e)
 
 int sums_of_partial(struct engine_sqlite *e, int64_t object_id, uint32_t seq, uint64_t *sum)
 {
-    struct query q = about(&e->reader, SQL_GET_SUMS, SQL_PARTIAL_SUMS, object_id);
+    struct query q =
+        QUERY(&e->reader, SQL_GET_SUMS, AS_TEXT(slice_str(SQL_PARTIAL_SUMS)), AS_INT(object_id));
 
     *sum = query_row(&q) ? checksum_at(query_get(&q, 0), seq) : CHECKSUM_UNKNOWN;
     return query_end(&q);

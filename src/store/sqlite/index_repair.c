@@ -39,22 +39,12 @@ int index_repair_rebuild(struct engine_sqlite *e)
     return rc;
 }
 
-/* Leaves *id as it is if there is no row. */
-static int next_id(struct engine_sqlite *e, enum sql_id statement, int64_t *id)
-{
-    struct query q = query_begin_id(&e->writer, statement, *id);
-
-    if (query_row(&q))
-        *id = query_get_int(&q, 0);
-    return query_end(&q);
-}
-
 /* Nobody knows which object a damaged row referred to. So objects without a reference stay until
  * the last damaged row has gone, and are deleted then. */
 static int delete_orphans(struct engine_sqlite *e)
 {
     int64_t id = 0;
-    int rc = next_id(e, SQL_ANY_REFERENCE_BELOW, &id);
+    int rc = query_number(QUERY(&e->writer, SQL_ANY_REFERENCE_BELOW, AS_INT(id)), &id);
 
     if (rc || id)
         return rc;
@@ -62,7 +52,7 @@ static int delete_orphans(struct engine_sqlite *e)
     for (;;) {
         const int64_t last = id;
 
-        rc = next_id(e, SQL_NEXT_ORPHAN, &id);
+        rc = query_number(QUERY(&e->writer, SQL_NEXT_ORPHAN, AS_INT(id)), &id);
         if (!rc && id != last)
             rc = content_settle_delete(e, id);
         if (rc || id == last)

@@ -12,23 +12,15 @@ enum { TAILS_WORTH_FREEING = 1024 * 1024 };
 
 static int replace_frame(struct conn *c, int64_t object_id, uint32_t start, struct slice octets)
 {
-    struct query q = query_begin_id(c, SQL_CUT_FRAME, object_id);
-    int rc;
+    const int rc = query_run(QUERY(c, SQL_CUT_FRAME, AS_INT(object_id), AS_INT(start)));
 
-    query_int(&q, start);
-    rc = query_run(&q);
     if (rc || octets.len == 0)
         return rc;
-    q = query_begin(c, SQL_PUT_FRAME);
-    query_int(&q, object_id);
-    query_int(&q, start);
-    query_blob(&q, octets);
-    return query_run(&q);
+    return query_run(QUERY(c, SQL_PUT_FRAME, AS_INT(object_id), AS_INT(start), AS_BLOB(octets)));
 }
 
-int partial_put(struct engine_sqlite *e, const struct op *op)
+int partial_put(struct engine_sqlite *e, const struct store_partial *p)
 {
-    const struct store_partial *p = &op->u.partial;
     struct buf blocks;
     int rc;
 
@@ -37,14 +29,9 @@ int partial_put(struct engine_sqlite *e, const struct op *op)
     e->adopted |= p->chunks > 0;
     buf_init(&blocks, CONTENTS_BLOCKS_OCTETS);
     rc = content_keep_error(e, contents_keep(&e->contents, p->object_id, p->chunks, &blocks));
-    if (!rc) {
-        struct query q = query_begin_id(&e->writer, SQL_PUT_PARTIAL, p->object_id);
-
-        query_blob(&q, p->state);
-        query_blob(&q, buf_view(&blocks));
-        query_blob(&q, p->tail);
-        rc = query_run(&q);
-    }
+    if (!rc)
+        rc = query_run(QUERY(&e->writer, SQL_PUT_PARTIAL, AS_INT(p->object_id), AS_BLOB(p->state),
+                             AS_BLOB(buf_view(&blocks)), AS_BLOB(p->tail)));
     buf_free(&blocks);
     if (!rc)
         rc = p->chunks || p->tail.len ? sums_put(e, SQL_PARTIAL_SUMS, p->object_id, p->tail)
@@ -52,10 +39,9 @@ int partial_put(struct engine_sqlite *e, const struct op *op)
     return rc ? rc : replace_frame(&e->writer, p->object_id, p->frame_at, p->frame);
 }
 
-int partial_delete(struct engine_sqlite *e, const struct op *op)
+int partial_delete(struct engine_sqlite *e, int64_t id)
 {
-    const int64_t id = op->u.chunk.object_id;
-    int rc = conn_run_id(&e->writer, SQL_DELETE_PARTIAL, id);
+    int rc = query_run(QUERY(&e->writer, SQL_DELETE_PARTIAL, AS_INT(id)));
 
     contents_keep_none(&e->contents, id);
     if (!rc)
@@ -73,7 +59,7 @@ void partial_free_cache(struct engine_sqlite *e)
 
 int partial_restore_all(struct engine_sqlite *e)
 {
-    struct query q = query_begin(&e->writer, SQL_SCAN_PARTIALS);
+    struct query q = query_begin(&e->writer, SQL_SCAN_PARTIALS, NULL);
     int failed = X4_OK;
     int rc;
 
@@ -108,7 +94,7 @@ static int check_tail(struct engine_sqlite *e, const struct query *q)
 /* X4_EIO also if the pieces do not follow each other. */
 static int join_frame(struct conn *c, int64_t object_id, struct buf *frame)
 {
-    struct query q = query_begin_id(c, SQL_GET_FRAME, object_id);
+    struct query q = QUERY(c, SQL_GET_FRAME, AS_INT(object_id));
     int failed = X4_OK;
 
     while (!failed && query_row(&q)) {
@@ -123,12 +109,11 @@ static int join_frame(struct conn *c, int64_t object_id, struct buf *frame)
 int sqlite_get_partial(struct engine *engine, int64_t object_id, struct arena *arena,
                        struct store_partial *out)
 {
-    struct query q = query_begin(&sqlite_of(engine)->reader, SQL_GET_PARTIAL);
+    struct query q = QUERY(&sqlite_of(engine)->reader, SQL_GET_PARTIAL, AS_INT(object_id));
     struct buf frame;
     int failed;
 
     buf_init(&frame, arena->max);
-    query_int(&q, object_id);
     failed = query_row(&q) ? join_frame(q.conn, object_id, &frame) : X4_ENOTFOUND;
     if (!failed)
         failed = check_tail(sqlite_of(engine), &q);
@@ -147,7 +132,7 @@ int sqlite_read_partial(struct engine *engine, int64_t object_id, uint32_t seq, 
                         size_t *got)
 {
     struct engine_sqlite *e = sqlite_of(engine);
-    struct query q = query_begin_id(&e->reader, SQL_GET_PARTIAL, object_id);
+    struct query q = QUERY(&e->reader, SQL_GET_PARTIAL, AS_INT(object_id));
     int failed = X4_OK;
 
     if (!query_row(&q) || seq > partial_of(&q).chunks) {
@@ -172,7 +157,7 @@ int sqlite_read_partial(struct engine *engine, int64_t object_id, uint32_t seq, 
 
 int sqlite_scan_partials(struct engine *engine, store_partial_fn *each, void *ctx)
 {
-    struct query q = query_begin(&sqlite_of(engine)->reader, SQL_SCAN_PARTIALS);
+    struct query q = query_begin(&sqlite_of(engine)->reader, SQL_SCAN_PARTIALS, NULL);
     bool go_on = true;
 
     while (go_on && query_row(&q)) {

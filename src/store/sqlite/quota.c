@@ -42,25 +42,17 @@ static struct fill *add(struct quotas *quotas, struct slice mailbox)
     return NULL;
 }
 
-static int count(struct conn *c, struct slice mailbox, int64_t enough, int64_t *entries)
-{
-    struct query q = query_begin(c, SQL_COUNT_DELIVERIES);
-
-    query_text(&q, mailbox);
-    query_int(&q, enough);
-    *entries = query_row(&q) ? query_get_int(&q, 0) : 0;
-    return query_end(&q);
-}
-
 int quota_check(struct engine_sqlite *e, const struct op_addition *a)
 {
     struct fill *fill = a->quota ? find(&e->quotas, a->row.mailbox) : NULL;
-    int64_t entries;
+    int64_t entries = 0;
     int rc;
 
     if (!a->quota || (fill && fill->at_most < a->quota))
         return X4_OK;
-    rc = count(&e->writer, a->row.mailbox, a->quota, &entries);
+    rc = query_number(
+        QUERY(&e->writer, SQL_COUNT_DELIVERIES, AS_TEXT(a->row.mailbox), AS_INT(a->quota)),
+        &entries);
     if (rc)
         return rc;
     if (entries == a->quota)

@@ -56,10 +56,10 @@ int space_open(struct engine_sqlite *e)
 {
     const struct store_files *files = e->files;
     int64_t pages = 0;
-    int rc = conn_ask(&e->writer, SQL_PAGE_SIZE, &e->page_size);
+    int rc = query_number(query_begin(&e->writer, SQL_PAGE_SIZE, NULL), &e->page_size);
 
     if (!rc)
-        rc = conn_ask(&e->writer, SQL_PAGE_COUNT, &pages);
+        rc = query_number(query_begin(&e->writer, SQL_PAGE_COUNT, NULL), &pages);
     if (rc)
         return rc;
     e->allocated = files->size(files->ctx, e->file);
@@ -74,12 +74,12 @@ int space_open(struct engine_sqlite *e)
 
 int space_reserve(struct engine_sqlite *e)
 {
-    int64_t pages;
+    int64_t pages = 0;
     int64_t unused = 0;
-    int rc = conn_ask(&e->writer, SQL_PAGE_COUNT, &pages);
+    int rc = query_number(query_begin(&e->writer, SQL_PAGE_COUNT, NULL), &pages);
 
     if (!rc)
-        rc = conn_ask(&e->writer, SQL_FREE_PAGES, &unused);
+        rc = query_number(query_begin(&e->writer, SQL_FREE_PAGES, NULL), &unused);
     if (rc)
         return rc;
     take_ahead(e, pages * e->page_size);

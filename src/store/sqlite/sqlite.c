@@ -74,9 +74,8 @@ static int make_file(struct engine_sqlite *e, const char *directory, char *text)
 
 static int get_meta(struct conn *c, const char *name, int64_t *value)
 {
-    struct query q = query_begin(c, SQL_GET_META);
+    struct query q = QUERY(c, SQL_GET_META, AS_TEXT(slice_str(name)));
 
-    query_text(&q, slice_str(name));
     if (!query_row(&q))
         return query_end_with(&q, X4_ENOTFOUND);
     *value = query_get_int(&q, 0);
@@ -85,11 +84,7 @@ static int get_meta(struct conn *c, const char *name, int64_t *value)
 
 static int set_meta(struct conn *c, const char *name, int64_t value)
 {
-    struct query q = query_begin(c, SQL_SET_META);
-
-    query_text(&q, slice_str(name));
-    query_int(&q, value);
-    return query_run(&q);
+    return query_run(QUERY(c, SQL_SET_META, AS_TEXT(slice_str(name)), AS_INT(value)));
 }
 
 /* 0: the database is empty. */
@@ -161,7 +156,7 @@ static int start_epoch(struct engine_sqlite *e, int64_t now_ms)
     if (!rc)
         rc = get_meta(c, "epoch", &stored);
     if (!rc)
-        rc = conn_ask(c, SQL_MAX_ID, &top);
+        rc = query_number(query_begin(c, SQL_MAX_ID, NULL), &top);
     e->base.epoch = (stored > top >> 32 ? stored : top >> 32) + 1;
     if (e->base.epoch < clock_epoch(now_ms))
         e->base.epoch = clock_epoch(now_ms);
@@ -422,11 +417,11 @@ static int engine_begin(struct engine *engine)
         rc = log_checkpoint(e);
     e->full = false;
     if (!rc)
-        rc = conn_run(&e->writer, SQL_BEGIN);
+        rc = query_run(query_begin(&e->writer, SQL_BEGIN, NULL));
     if (!rc && !e->numbers_known) {
-        rc = conn_ask(&e->writer, SQL_LAST_EVENT, &e->last_event);
+        rc = query_number(query_begin(&e->writer, SQL_LAST_EVENT, NULL), &e->last_event);
         if (!rc)
-            rc = conn_ask(&e->writer, SQL_LAST_TRACK, &e->last_track);
+            rc = query_number(query_begin(&e->writer, SQL_LAST_TRACK, NULL), &e->last_track);
         e->numbers_known = !rc;
     }
     if (rc)
@@ -444,7 +439,7 @@ static int engine_commit(struct engine *engine)
     if (!rc)
         rc = space_reserve(e);
     if (!rc)
-        rc = conn_run(&e->writer, SQL_COMMIT);
+        rc = query_run(query_begin(&e->writer, SQL_COMMIT, NULL));
     e->full = rc == X4_EFULL;
     if (!rc) {
         if (e->backup)

@@ -156,9 +156,8 @@ int sqlite_expire_portion(struct engine_sqlite *e);
 /* ---- sqlite_content.c: the writer's side of contents */
 /* Reports an error of the file of contents like one of the database. */
 int content_keep_error(struct engine_sqlite *e, int rc);
-int content_put_chunk(struct engine_sqlite *e, const struct op *op);
-int content_drop_chunks(struct engine_sqlite *e, const struct op *op);
-int content_share(struct engine_sqlite *e, const struct op *op);
+int content_put_chunk(struct engine_sqlite *e, const struct op_chunk *chunk);
+int content_share(struct engine_sqlite *e, const struct op_share *share);
 /* Checks that the content of a changed object is complete at the end of the transaction. */
 int content_settle(struct engine_sqlite *e, int64_t object_id);
 /* Deletes the object and its content if nothing refers to it. */
@@ -171,7 +170,6 @@ int content_claim_all(struct engine_sqlite *e);
 int sums_put(struct engine_sqlite *e, const char *topic, int64_t object_id, struct slice in_row);
 /* Stores the sum of its envelope, and that of its content if it has one. */
 int sums_put_object(struct engine_sqlite *e, const struct store_object *object);
-int sums_share(struct engine_sqlite *e, const struct op_share *share);
 int sums_delete(struct engine_sqlite *e, const char *topic, int64_t object_id);
 /* At opening, before the file of contents can grow: notes what it lacks, and gives the chunks of
  * partials their sums. */
@@ -182,8 +180,8 @@ int sums_of_partial(struct engine_sqlite *e, int64_t object_id, uint32_t seq, ui
 int sums_read(struct engine_sqlite *e, struct place place, size_t offset, void *to, size_t len);
 
 /* ---- partials.c */
-int partial_put(struct engine_sqlite *e, const struct op *op);
-int partial_delete(struct engine_sqlite *e, const struct op *op);
+int partial_put(struct engine_sqlite *e, const struct store_partial *partial);
+int partial_delete(struct engine_sqlite *e, int64_t id);
 /* At opening: their chunks become receptions again. */
 int partial_restore_all(struct engine_sqlite *e);
 /* When the last reception has ended, the pages of their tails are of no more use. */

@@ -127,28 +127,6 @@ int conn_prepare(struct conn *c, const char *sql, unsigned flags, sqlite3_stmt *
     return rc;
 }
 
-int conn_run(struct conn *c, enum sql_id id)
-{
-    struct query q = query_begin(c, id);
-
-    return query_run(&q);
-}
-
-int conn_run_id(struct conn *c, enum sql_id id, int64_t value)
-{
-    struct query q = query_begin_id(c, id, value);
-
-    return query_run(&q);
-}
-
-int conn_ask(struct conn *c, enum sql_id id, int64_t *value)
-{
-    struct query q = query_begin(c, id);
-
-    *value = query_row(&q) ? query_get_int(&q, 0) : 0;
-    return query_end(&q);
-}
-
 int conn_refuse(struct conn *c, int error, const char *what, int64_t id)
 {
     snprintf(c->text, sizeof(c->text), "%s %lld", what, (long long)id);
@@ -196,7 +174,50 @@ static void end_reading(struct readers *readers)
         ;
 }
 
-struct query query_begin(struct conn *c, enum sql_id id)
+static void note(struct query *q, int rc)
+{
+    if (rc != SQLITE_OK && !q->error)
+        q->error = conn_error(q->conn);
+}
+
+static void bind_int(struct query *q, int64_t value)
+{
+    note(q, sqlite3_bind_int64(q->stmt, ++q->bound, value));
+}
+
+static void bind_octets(struct query *q, struct slice value, bool is_binary)
+{
+    const char *p = value.p ? (const char *)value.p : "";
+
+    if (is_binary)
+        note(q, sqlite3_bind_blob64(q->stmt, ++q->bound, p, value.len, SQLITE_STATIC));
+    else
+        note(q, sqlite3_bind_text64(q->stmt, ++q->bound, p, value.len, SQLITE_STATIC, SQLITE_UTF8));
+}
+
+static void bind_columns(struct query *q, const struct record_shape *shape, const void *record)
+{
+    for (const struct record_field *f = shape->fields; f->size; f++) {
+        if (f->use == RECORD_COLUMN && f->is_slice)
+            bind_octets(q, record_slice(f, record), f->is_binary);
+        else if (f->use == RECORD_COLUMN)
+            bind_int(q, record_number(f, record));
+    }
+}
+
+static void bind_value(struct query *q, const struct sql_value *v)
+{
+    if (v->as == BIND_INT)
+        bind_int(q, v->number);
+    else if (v->as == BIND_COLUMNS)
+        bind_columns(q, v->shape, v->record);
+    else if (v->as == BIND_BLOB_OR_NULL && !slice_present(v->octets))
+        note(q, sqlite3_bind_null(q->stmt, ++q->bound));
+    else
+        bind_octets(q, v->octets, v->as != BIND_TEXT);
+}
+
+struct query query_begin(struct conn *c, enum sql_id id, const struct sql_value *values)
 {
     struct query q = {.conn = c, .id = id, .stmt = c->cached[id]};
 
@@ -205,59 +226,9 @@ struct query query_begin(struct conn *c, enum sql_id id)
         c->readers->state++;
     if (!q.stmt)
         q.error = conn_prepare(c, sql_text[id], SQLITE_PREPARE_PERSISTENT, &q.stmt);
+    for (; values && values->as != BIND_END && !q.error; values++)
+        bind_value(&q, values);
     return q;
-}
-
-struct query query_begin_id(struct conn *c, enum sql_id id, int64_t value)
-{
-    struct query q = query_begin(c, id);
-
-    query_int(&q, value);
-    return q;
-}
-
-static void note(struct query *q, int rc)
-{
-    if (rc != SQLITE_OK && !q->error)
-        q->error = conn_error(q->conn);
-}
-
-void query_int(struct query *q, int64_t value)
-{
-    if (!q->error)
-        note(q, sqlite3_bind_int64(q->stmt, ++q->bound, value));
-}
-
-void query_text(struct query *q, struct slice value)
-{
-    const char *p = value.p ? (const char *)value.p : "";
-
-    if (!q->error)
-        note(q, sqlite3_bind_text64(q->stmt, ++q->bound, p, value.len, SQLITE_STATIC, SQLITE_UTF8));
-}
-
-void query_blob(struct query *q, struct slice value)
-{
-    const void *p = value.p ? (const void *)value.p : "";
-
-    if (!q->error)
-        note(q, sqlite3_bind_blob64(q->stmt, ++q->bound, p, value.len, SQLITE_STATIC));
-}
-
-void query_null(struct query *q)
-{
-    if (!q->error)
-        note(q, sqlite3_bind_null(q->stmt, ++q->bound));
-}
-
-void query_columns(struct query *q, const struct record_shape *shape, const void *record)
-{
-    for (const struct record_field *f = shape->fields; f->size; f++) {
-        if (f->use == RECORD_COLUMN && f->is_slice)
-            (f->is_binary ? query_blob : query_text)(q, record_slice(f, record));
-        else if (f->use == RECORD_COLUMN)
-            query_int(q, record_number(f, record));
-    }
 }
 
 bool query_row(struct query *q)
@@ -318,14 +289,21 @@ int query_end_with(struct query *q, int result)
     return rc ? rc : result;
 }
 
-int query_find(struct query *q)
+int query_run(struct query q)
 {
-    return query_end_with(q, query_row(q) ? X4_OK : X4_ENOTFOUND);
+    while (query_row(&q))
+        ;
+    return query_end(&q);
 }
 
-int query_run(struct query *q)
+int query_find(struct query q)
 {
-    while (query_row(q))
-        ;
-    return query_end(q);
+    return query_end_with(&q, query_row(&q) ? X4_OK : X4_ENOTFOUND);
+}
+
+int query_number(struct query q, int64_t *value)
+{
+    if (query_row(&q))
+        *value = query_get_int(&q, 0);
+    return query_end(&q);
 }

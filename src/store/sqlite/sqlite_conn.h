@@ -45,17 +45,32 @@ int conn_changes(const struct conn *c);
 /* Prepares a statement, which may be a template (store/sql_template.h). flags: SQLITE_PREPARE_...
  */
 int conn_prepare(struct conn *c, const char *sql, unsigned flags, sqlite3_stmt **out);
-/* Runs a statement without parameters. */
-int conn_run(struct conn *c, enum sql_id id);
-/* Runs a statement whose only parameter is an id. */
-int conn_run_id(struct conn *c, enum sql_id id, int64_t value);
-/* Asks for one number, with a statement without parameters; 0 if there is no row. */
-int conn_ask(struct conn *c, enum sql_id id, int64_t *value);
 /* Sets the error text to "what id" and returns error. */
 int conn_refuse(struct conn *c, int error, const char *what, int64_t id);
 
-/* One execution of a statement. The first error sticks, so that binding reads straight down.
- * Octets that are bound must stay until query_end(). Executions of the same statement may nest. */
+/* The value of a parameter. An absent slice is bound as an empty one, unless it may be NULL.
+ * AS_COLUMNS stands for as many parameters as the record has columns, without its keys. */
+struct sql_value {
+    enum { BIND_END, BIND_INT, BIND_TEXT, BIND_BLOB, BIND_BLOB_OR_NULL, BIND_COLUMNS } as;
+    union {
+        int64_t number;
+        struct slice octets;
+        struct {
+            const struct record_shape *shape;
+            const void *record;
+        };
+    };
+};
+/* clang-format off */
+#define AS_INT(value)           {BIND_INT, .number = (value)}
+#define AS_TEXT(value)          {BIND_TEXT, .octets = (value)}
+#define AS_BLOB(value)          {BIND_BLOB, .octets = (value)}
+#define AS_BLOB_OR_NULL(value)  {BIND_BLOB_OR_NULL, .octets = (value)}
+#define AS_COLUMNS(kind, value) {BIND_COLUMNS, .shape = (kind), .record = (value)}
+/* clang-format on */
+
+/* One execution of a statement. Its first error is kept until query_end(), and so must be the
+ * octets that are bound. Executions of the same statement may nest. */
 struct query {
     struct conn *conn;
     enum sql_id id;
@@ -63,15 +78,9 @@ struct query {
     int bound;
     int error;
 };
-struct query query_begin(struct conn *c, enum sql_id id);
-/* The same, and binds an id as the first parameter. */
-struct query query_begin_id(struct conn *c, enum sql_id id, int64_t value);
-void query_int(struct query *q, int64_t value);
-void query_text(struct query *q, struct slice value); /* absent: "" */
-void query_blob(struct query *q, struct slice value); /* absent: empty */
-void query_null(struct query *q);
-/* Binds the columns of a record, but not its keys. */
-void query_columns(struct query *q, const struct record_shape *shape, const void *record);
+/* values ends with BIND_END, or is NULL if there are no parameters. */
+struct query query_begin(struct conn *c, enum sql_id id, const struct sql_value *values);
+#define QUERY(c, id, ...) query_begin(c, id, (const struct sql_value[]){__VA_ARGS__, {BIND_END}})
 /* True when there is a (next) row; false at the end and after an error. */
 bool query_row(struct query *q);
 int64_t query_get_int(const struct query *q, int column);
@@ -84,7 +93,10 @@ int query_get_record(const struct query *q, int column, const struct record_shap
 int query_end(struct query *q);
 /* The same, but without an error of its own it returns that result. */
 int query_end_with(struct query *q, int result);
-/* Runs a statement and ends the execution. X4_ENOTFOUND: it gives no row. */
-int query_find(struct query *q);
-/* Runs a statement that gives no rows, and ends the execution. */
-int query_run(struct query *q);
+
+/* These three run a statement and end its execution. This one is for those that give no rows. */
+int query_run(struct query q);
+/* X4_ENOTFOUND: it gives no row. */
+int query_find(struct query q);
+/* Takes the number in its first row. *value stays as it is if there is none. */
+int query_number(struct query q, int64_t *value);

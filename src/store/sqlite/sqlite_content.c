@@ -19,26 +19,17 @@ static int refuse_second(struct engine_sqlite *e, int64_t object_id)
     return conn_refuse(&e->writer, X4_EEXIST, "content is there already: object", object_id);
 }
 
-int content_put_chunk(struct engine_sqlite *e, const struct op *op)
+int content_put_chunk(struct engine_sqlite *e, const struct op_chunk *chunk)
 {
-    const struct op_chunk *chunk = &op->u.chunk;
     const struct reception *r = contents_reception(&e->contents, chunk->object_id);
     int there = r && chunk->seq < r->kept ? X4_OK : X4_ENOTFOUND;
 
-    if (!r) {
-        struct query q = query_begin_id(&e->writer, SQL_HAS_PLACES, chunk->object_id);
-
-        there = query_find(&q);
-    }
+    if (!r)
+        there = query_find(QUERY(&e->writer, SQL_HAS_PLACES, AS_INT(chunk->object_id)));
     if (there != X4_ENOTFOUND)
         return there ? there : refuse_second(e, chunk->object_id);
     return content_keep_error(
         e, contents_put(&e->contents, chunk->object_id, chunk->seq, chunk->data));
-}
-
-int content_drop_chunks(struct engine_sqlite *e, const struct op *op)
-{
-    return content_keep_error(e, contents_drop(&e->contents, op->u.chunk.object_id));
 }
 
 /* ---- at the end of a transaction ------------------------------------------------------------- */
@@ -46,7 +37,7 @@ int content_drop_chunks(struct engine_sqlite *e, const struct op *op)
 /* X4_ENOTFOUND: no such object. */
 static int object_size(struct conn *c, int64_t id, struct content_size *size)
 {
-    struct query q = query_begin_id(c, SQL_OBJECT_SIZE, id);
+    struct query q = QUERY(c, SQL_OBJECT_SIZE, AS_INT(id));
 
     if (!query_row(&q))
         return query_end_with(&q, X4_ENOTFOUND);
@@ -56,17 +47,6 @@ static int object_size(struct conn *c, int64_t id, struct content_size *size)
     size->inside = (uint64_t)query_get_int(&q, 2);
     size->sum = size->end = (uint64_t)query_get_int(&q, 3);
     return query_end(&q);
-}
-
-static int put_places(struct engine_sqlite *e, int64_t object_id, uint64_t len, struct slice blocks)
-{
-    struct query q = query_begin(&e->writer, SQL_PUT_PLACES);
-
-    e->adopted = true;
-    query_int(&q, object_id);
-    query_int(&q, (int64_t)len);
-    query_blob(&q, blocks);
-    return query_run(&q);
 }
 
 /* Assigns the received chunks to the existing object; *len: their octets. */
@@ -81,8 +61,10 @@ static int adopt(struct engine_sqlite *e, int64_t object_id, uint64_t *len)
     rc = sums_put(e, SQL_OBJECT_SUMS, object_id, SLICE_NONE);
     if (!rc)
         rc = content_keep_error(e, contents_adopt(&e->contents, object_id, &blocks, len));
+    e->adopted |= !rc;
     if (!rc)
-        rc = put_places(e, object_id, *len, buf_view(&blocks));
+        rc = query_run(QUERY(&e->writer, SQL_PUT_PLACES, AS_INT(object_id), AS_INT((int64_t)*len),
+                             AS_BLOB(buf_view(&blocks))));
     buf_free(&blocks);
     return rc;
 }
@@ -108,18 +90,16 @@ int content_settle(struct engine_sqlite *e, int64_t object_id)
 /* Frees the blocks unless another object shares them. */
 static int free_blocks(struct engine_sqlite *e, struct slice blocks)
 {
-    struct query q = query_begin(&e->writer, SQL_ANY_OWNER);
-    int rc;
+    const int rc = query_find(
+        QUERY(&e->writer, SQL_ANY_OWNER, AS_BLOB(slice_sub(blocks, 0, CONTENTS_NUMBER))));
 
-    query_blob(&q, slice_sub(blocks, 0, CONTENTS_NUMBER));
-    rc = query_find(&q);
     return rc != X4_ENOTFOUND ? rc : content_keep_error(e, contents_free(&e->contents, blocks));
 }
 
 /* Frees the blocks of the object, and chunks received for it. */
 static int free_places(struct engine_sqlite *e, int64_t object_id)
 {
-    struct query q = query_begin_id(&e->writer, SQL_TAKE_PLACES, object_id);
+    struct query q = QUERY(&e->writer, SQL_TAKE_PLACES, AS_INT(object_id));
     int failed = X4_OK;
     int rc;
 
@@ -132,16 +112,12 @@ static int free_places(struct engine_sqlite *e, int64_t object_id)
 int content_settle_delete(struct engine_sqlite *e, int64_t object_id)
 {
     struct conn *c = &e->writer;
-    struct query q = query_begin_id(c, SQL_UNUSED_OBJECT, object_id);
-    bool unused, placed;
-    int rc;
+    int64_t placed = -1; /* this stays if the object is in use, or gone */
+    int rc = query_number(QUERY(c, SQL_UNUSED_OBJECT, AS_INT(object_id)), &placed);
 
-    unused = query_row(&q);
-    placed = unused && query_get_int(&q, 0) != 0;
-    rc = query_end(&q);
-    if (rc || !unused)
+    if (rc || placed < 0)
         return rc;
-    rc = conn_run_id(c, SQL_DELETE_OBJECT, object_id);
+    rc = query_run(QUERY(c, SQL_DELETE_OBJECT, AS_INT(object_id)));
     if (!rc)
         rc = sums_delete(e, SQL_OBJECT_SUMS, object_id);
     return rc || !placed ? rc : free_places(e, object_id);
@@ -161,12 +137,10 @@ static int shared_size(struct engine_sqlite *e, int64_t object_id, struct conten
 
 /* A content in the object's row is copied, because it is short; otherwise both objects list the
  * same blocks. */
-int content_share(struct engine_sqlite *e, const struct op *op)
+int content_share(struct engine_sqlite *e, const struct op_share *share)
 {
-    const struct op_share *share = &op->u.share;
     struct content_size from = {.sum = 0};
     struct content_size to = {.sum = 0};
-    struct query q;
     int rc = content_settle(e, share->from); /* it may be new in this transaction */
 
     if (!rc)
@@ -177,18 +151,18 @@ int content_share(struct engine_sqlite *e, const struct op *op)
         return rc;
     if (to.is_inside || to.sum > 0 || contents_reception(&e->contents, share->to))
         return refuse_second(e, share->to);
-    q = query_begin(&e->writer, from.is_inside ? SQL_SHARE_INSIDE : SQL_SHARE_PLACES);
-    query_int(&q, share->from);
-    query_int(&q, share->to);
-    rc = query_run(&q);
-    return rc ? rc : sums_share(e, share);
+    rc = query_run(QUERY(&e->writer, from.is_inside ? SQL_SHARE_INSIDE : SQL_SHARE_PLACES,
+                         AS_INT(share->from), AS_INT(share->to)));
+    return rc ? rc
+              : query_run(
+                    QUERY(&e->writer, SQL_SHARE_SUMS, AS_INT(share->from), AS_INT(share->to)));
 }
 
 /* ---- opening --------------------------------------------------------------------------------- */
 
 int content_claim_all(struct engine_sqlite *e)
 {
-    struct query q = query_begin(&e->writer, SQL_SCAN_PLACES);
+    struct query q = query_begin(&e->writer, SQL_SCAN_PLACES, NULL);
     int failed = X4_OK;
     int rc;
 

@@ -5,6 +5,11 @@
 
 #include <stdio.h>
 
+static struct conn *reader_of(struct engine *engine)
+{
+    return &sqlite_of(engine)->reader;
+}
+
 /* Reads the record with that id, and copies it into the caller's arena. */
 static int look_up(struct query q, const struct record_shape *shape, struct arena *arena, void *out)
 {
@@ -23,7 +28,7 @@ static bool next_record(struct query *q, const struct record_shape *shape, void 
 /* SQLite keeps its lock while any statement is open. If this one fails, each takes its own. */
 void sqlite_read_together(struct engine *engine, void (*read)(void *ctx), void *ctx)
 {
-    struct query q = query_begin(&sqlite_of(engine)->reader, SQL_ANY_ROW);
+    struct query q = query_begin(reader_of(engine), SQL_ANY_ROW, NULL);
 
     (void)query_row(&q);
     read(ctx);
@@ -36,7 +41,7 @@ int sqlite_get_object(struct engine *engine, int64_t id, struct arena *arena,
                       struct store_object *out)
 {
     struct engine_sqlite *e = sqlite_of(engine);
-    struct query q = query_begin_id(&e->reader, SQL_GET_OBJECT, id);
+    struct query q = QUERY(&e->reader, SQL_GET_OBJECT, AS_INT(id));
     int found = X4_ENOTFOUND;
 
     if (query_row(&q)) {
@@ -89,28 +94,19 @@ static int read_blocks(struct engine_sqlite *e, const struct query *q, struct co
     return rc;
 }
 
-/* A server in another process may reuse blocks that were just read, so checks that the object still
- * exists. */
-static int check_still_there(struct conn *c, int64_t object_id)
-{
-    struct query q = query_begin_id(c, SQL_HAS_PLACES, object_id);
-
-    return query_find(&q);
-}
-
 /* The statement stays open while blocks are read, so that they are not reused, see
  * contents_commit(). Missing content is damage, except for a probe, whose content nobody reads. */
 int sqlite_read_content(struct engine *engine, int64_t object_id, struct content_span *span)
 {
     struct engine_sqlite *e = sqlite_of(engine);
-    struct query q = query_begin(&e->reader, SQL_GET_CONTENT);
+    const int64_t blocks_at = (int64_t)(1 + span->offset / LIMIT_CHUNK * CONTENTS_NUMBER);
+    const int64_t blocks_len = (int64_t)((span->len / LIMIT_CHUNK + 2) * CONTENTS_NUMBER);
+    struct query q = QUERY(&e->reader, SQL_GET_CONTENT, AS_INT(blocks_at), AS_INT(blocks_len),
+                           AS_INT(object_id));
     bool in_file = false;
     int failed = X4_ENOTFOUND;
     int rc;
 
-    query_int(&q, (int64_t)(1 + span->offset / LIMIT_CHUNK * 4));
-    query_int(&q, (int64_t)((span->len / LIMIT_CHUNK + 2) * 4));
-    query_int(&q, object_id);
     if (query_row(&q)) {
         in_file = slice_present(query_get(&q, COLUMN_BLOCKS));
         failed = X4_OK;
@@ -122,15 +118,16 @@ int sqlite_read_content(struct engine *engine, int64_t object_id, struct content
             failed = X4_EDAMAGED;
     }
     rc = query_end(&q);
+    /* A server in another process may have reused the blocks, unless the object still exists. */
     if (!rc && in_file && !e->reader.readers)
-        rc = check_still_there(&e->reader, object_id);
+        rc = query_find(QUERY(&e->reader, SQL_HAS_PLACES, AS_INT(object_id)));
     return rc ? rc : failed;
 }
 
 int sqlite_scan_objects(struct engine *engine, int64_t after, store_object_summary_fn *each,
                         void *ctx)
 {
-    struct query q = query_begin_id(&sqlite_of(engine)->reader, SQL_SCAN_OBJECTS, after);
+    struct query q = QUERY(reader_of(engine), SQL_SCAN_OBJECTS, AS_INT(after));
     struct store_object_summary summary;
 
     while (next_record(&q, &record_summary, &summary) && each(ctx, &summary))
@@ -142,13 +139,12 @@ int sqlite_scan_objects(struct engine *engine, int64_t after, store_object_summa
 
 int sqlite_get_item(struct engine *engine, int64_t id, struct arena *arena, struct store_item *out)
 {
-    return look_up(query_begin_id(&sqlite_of(engine)->reader, SQL_GET_ITEM, id), &record_item,
-                   arena, out);
+    return look_up(QUERY(reader_of(engine), SQL_GET_ITEM, AS_INT(id)), &record_item, arena, out);
 }
 
 int sqlite_scan_items(struct engine *engine, store_queued_fn *each, void *ctx)
 {
-    struct query q = query_begin(&sqlite_of(engine)->reader, SQL_SCAN_ITEMS);
+    struct query q = query_begin(reader_of(engine), SQL_SCAN_ITEMS, NULL);
     struct store_queued queued;
     bool go_on = true;
 
@@ -167,19 +163,18 @@ int sqlite_scan_items(struct engine *engine, store_queued_fn *each, void *ctx)
 int sqlite_get_delivery(struct engine *engine, int64_t id, struct arena *arena,
                         struct store_delivery *out)
 {
-    return look_up(query_begin_id(&sqlite_of(engine)->reader, SQL_GET_DELIVERY, id),
-                   &record_delivery, arena, out);
+    return look_up(QUERY(reader_of(engine), SQL_GET_DELIVERY, AS_INT(id)), &record_delivery, arena,
+                   out);
 }
 
 int sqlite_scan_deliveries(struct engine *engine, const struct delivery_range *range,
                            store_delivery_fn *each, void *ctx)
 {
-    struct query q = query_begin(&sqlite_of(engine)->reader,
-                                 range->before ? SQL_SCAN_DELIVERIES_BEFORE : SQL_SCAN_DELIVERIES);
+    struct query q =
+        QUERY(reader_of(engine), range->before ? SQL_SCAN_DELIVERIES_BEFORE : SQL_SCAN_DELIVERIES,
+              AS_TEXT(range->mailbox), AS_INT(range->before ? range->before : range->after));
     struct store_delivery delivery;
 
-    query_text(&q, range->mailbox);
-    query_int(&q, range->before ? range->before : range->after);
     while (next_record(&q, &record_delivery, &delivery) && each(ctx, &delivery))
         ;
     return query_end(&q);
@@ -187,11 +182,9 @@ int sqlite_scan_deliveries(struct engine *engine, const struct delivery_range *r
 
 int sqlite_tally_deliveries(struct engine *engine, struct slice mailbox, struct store_tally *out)
 {
-    struct query q = query_begin(&sqlite_of(engine)->reader, SQL_TALLY_DELIVERIES);
+    struct query q = QUERY(reader_of(engine), SQL_TALLY_DELIVERIES, AS_TEXT(mailbox),
+                           AS_INT(out->last), AS_INT(STORE_TALLY_STEP));
 
-    query_text(&q, mailbox);
-    query_int(&q, out->last);
-    query_int(&q, STORE_TALLY_STEP);
     if (query_row(&q)) {
         out->entries += query_get_int(&q, 0);
         out->unread += query_get_int(&q, 1);
@@ -203,10 +196,8 @@ int sqlite_tally_deliveries(struct engine *engine, struct slice mailbox, struct 
 int sqlite_scan_mailboxes(struct engine *engine, struct slice after, unsigned limit,
                           store_name_fn *each, void *ctx)
 {
-    struct query q = query_begin(&sqlite_of(engine)->reader, SQL_SCAN_MAILBOXES);
+    struct query q = QUERY(reader_of(engine), SQL_SCAN_MAILBOXES, AS_TEXT(after), AS_INT(limit));
 
-    query_text(&q, after);
-    query_int(&q, limit);
     while (query_row(&q))
         each(ctx, query_get(&q, 0));
     return query_end(&q);
@@ -216,46 +207,40 @@ int sqlite_scan_mailboxes(struct engine *engine, struct slice after, unsigned li
 
 int sqlite_has_digest(struct engine *engine, struct slice digest, bool *out)
 {
-    struct query q = query_begin(&sqlite_of(engine)->reader, SQL_HAS_DIGEST);
+    struct query q = QUERY(reader_of(engine), SQL_HAS_DIGEST, AS_BLOB(digest));
 
-    query_blob(&q, digest);
     *out = query_row(&q);
     return query_end(&q);
 }
 
 int sqlite_scan_digests(struct engine *engine, store_digest_fn *each, void *ctx)
 {
-    struct query q = query_begin(&sqlite_of(engine)->reader, SQL_SCAN_DIGESTS);
+    struct query q = query_begin(reader_of(engine), SQL_SCAN_DIGESTS, NULL);
 
     while (query_row(&q) && each(ctx, query_get(&q, 0), query_get_int(&q, 1)))
         ;
     return query_end(&q);
 }
 
-static int read_track(struct query *q, store_track_fn *each, void *ctx)
+static int read_track(struct query q, store_track_fn *each, void *ctx)
 {
     struct store_track track;
 
-    while (next_record(q, &record_track, &track) && each(ctx, &track))
+    while (next_record(&q, &record_track, &track) && each(ctx, &track))
         ;
-    return query_end(q);
+    return query_end(&q);
 }
 
 int sqlite_scan_track(struct engine *engine, struct slice local_id, int64_t after,
                       store_track_fn *each, void *ctx)
 {
-    struct query q = query_begin(&sqlite_of(engine)->reader, SQL_SCAN_TRACK);
-
-    query_text(&q, local_id);
-    query_int(&q, after);
-    return read_track(&q, each, ctx);
+    return read_track(QUERY(reader_of(engine), SQL_SCAN_TRACK, AS_TEXT(local_id), AS_INT(after)),
+                      each, ctx);
 }
 
 int sqlite_scan_track_before(struct engine *engine, int64_t before, store_track_fn *each, void *ctx)
 {
-    struct query q = query_begin_id(&sqlite_of(engine)->reader, SQL_SCAN_TRACK_BEFORE, before);
-
-    return read_track(&q, each, ctx);
+    return read_track(QUERY(reader_of(engine), SQL_SCAN_TRACK_BEFORE, AS_INT(before)), each, ctx);
 }
 
 int sqlite_scan_events(struct engine *engine, const struct store_event_filter *range,
@@ -268,48 +253,42 @@ int sqlite_scan_events(struct engine *engine, const struct store_event_filter *r
     static const enum sql_id statements[2][WAYS] = {
         {SQL_SCAN_EVENTS_AFTER, SQL_SCAN_EVENTS_LAST, SQL_SCAN_EVENTS_BEFORE},
         {SQL_SCAN_GRAVE_AFTER, SQL_SCAN_GRAVE_LAST, SQL_SCAN_GRAVE_BEFORE}};
-    struct query q = query_begin(&sqlite_of(engine)->reader, statements[grave][way]);
+    struct conn *c = reader_of(engine);
+    struct query q = grave ? QUERY(c, statements[1][way], AS_INT(range->least), AS_INT(bounds[way]))
+                           : QUERY(c, statements[0][way], AS_INT(bounds[way]));
     struct store_event event;
 
-    if (grave)
-        query_int(&q, range->least);
-    query_int(&q, bounds[way]);
     while (next_record(&q, &record_event, &event) && each(ctx, &event))
         ;
     return query_end(&q);
 }
 
-static int read_notes(struct query *q, store_note_fn *each, void *ctx)
+static int read_notes(struct query q, store_note_fn *each, void *ctx)
 {
     struct store_note note;
 
-    while (next_record(q, &record_note, &note) && each(ctx, &note))
+    while (next_record(&q, &record_note, &note) && each(ctx, &note))
         ;
-    return query_end(q);
+    return query_end(&q);
 }
 
 int sqlite_scan_notes(struct engine *engine, const struct store_note_range *range,
                       store_note_fn *each, void *ctx)
 {
-    struct query q = query_begin(&sqlite_of(engine)->reader,
-                                 range->backward ? SQL_SCAN_NOTES_BACKWARD : SQL_SCAN_NOTES);
-
-    query_text(&q, range->topic);
-    query_text(&q, range->first);
-    query_text(&q, range->last);
-    return read_notes(&q, each, ctx);
+    return read_notes(QUERY(reader_of(engine),
+                            range->backward ? SQL_SCAN_NOTES_BACKWARD : SQL_SCAN_NOTES,
+                            AS_TEXT(range->topic), AS_TEXT(range->first), AS_TEXT(range->last)),
+                      each, ctx);
 }
 
 int sqlite_scan_all_notes(struct engine *engine, store_note_fn *each, void *ctx)
 {
-    struct query q = query_begin(&sqlite_of(engine)->reader, SQL_SCAN_ALL_NOTES);
-
-    return read_notes(&q, each, ctx);
+    return read_notes(query_begin(reader_of(engine), SQL_SCAN_ALL_NOTES, NULL), each, ctx);
 }
 
 int sqlite_scan_entries(struct engine *engine, store_entry_fn *each, void *ctx)
 {
-    struct query q = query_begin(&sqlite_of(engine)->reader, SQL_SCAN_ENTRIES);
+    struct query q = query_begin(reader_of(engine), SQL_SCAN_ENTRIES, NULL);
     struct store_entry entry;
 
     while (next_record(&q, &record_entry, &entry) && each(ctx, &entry))
@@ -370,13 +349,12 @@ static int inspect(struct inspection *i, struct slice blocks, uint64_t len, cons
 /* Are the blocks of all contents within the file, and does each belong to only one? */
 static int check_places(struct engine_sqlite *e, char *text, size_t size)
 {
-    struct query q = query_begin(&e->reader, SQL_SCAN_PLACES_BY_CONTENT);
+    struct query q = QUERY(&e->reader, SQL_SCAN_PLACES_BY_CONTENT, AS_INT(LIMIT_CHUNK));
     struct inspection i = {.file = &e->contents, .seen = {.file = -1}};
     const char *what = NULL;
     int failed = X4_OK;
     int rc;
 
-    query_int(&q, LIMIT_CHUNK);
     buf_init(&i.blocks, CONTENTS_BLOCKS_OCTETS);
     while (!failed && !what && query_row(&q)) {
         failed = inspect(&i, query_get(&q, 2), (uint64_t)query_get_int(&q, 1), &what);
@@ -391,7 +369,7 @@ static int check_places(struct engine_sqlite *e, char *text, size_t size)
 
 int sqlite_check(struct engine *engine, char *text, size_t size)
 {
-    struct conn *c = &sqlite_of(engine)->reader;
+    struct conn *c = reader_of(engine);
     char value[ENGINE_TEXT] = "";
     bool found = false;
     int rc = run_check(c, "PRAGMA integrity_check(1)", value, sizeof(value), &found);

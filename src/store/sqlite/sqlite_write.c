@@ -7,15 +7,8 @@
 
 static int write_object(struct conn *c, enum sql_id id, const struct store_object *object)
 {
-    struct query q = query_begin_id(c, id, object->id);
-
-    query_blob(&q, object->envelope);
-    if (slice_present(object->content))
-        query_blob(&q, object->content);
-    else
-        query_null(&q);
-    query_columns(&q, &record_object, object);
-    return query_run(&q);
+    return query_run(QUERY(c, id, AS_INT(object->id), AS_BLOB(object->envelope),
+                           AS_BLOB_OR_NULL(object->content), AS_COLUMNS(&record_object, object)));
 }
 
 static int change_object(struct conn *c, const struct store_object *object)
@@ -25,12 +18,11 @@ static int change_object(struct conn *c, const struct store_object *object)
     if (slice_present(object->content))
         return conn_refuse(c, X4_EEXIST, "content is there already: object", object->id);
     rc = write_object(c, SQL_UPDATE_OBJECT, object);
-    return rc ? rc : conn_run_id(c, SQL_UPDATE_ITEMS_OF_OBJECT, object->id);
+    return rc ? rc : query_run(QUERY(c, SQL_UPDATE_ITEMS_OF_OBJECT, AS_INT(object->id)));
 }
 
-static int put_object(struct engine_sqlite *e, const struct op *op)
+static int put_object(struct engine_sqlite *e, const struct store_object *object)
 {
-    const struct store_object *object = &op->u.object;
     struct conn *c = &e->writer;
     int rc = write_object(c, SQL_INSERT_OBJECT, object);
 
@@ -43,16 +35,12 @@ static int put_object(struct engine_sqlite *e, const struct op *op)
 
 static int write_item(struct conn *c, enum sql_id id, const struct store_item *item)
 {
-    struct query q = query_begin_id(c, id, item->id);
-
-    query_int(&q, item->object_id);
-    query_columns(&q, &record_item, item);
-    return query_run(&q);
+    return query_run(
+        QUERY(c, id, AS_INT(item->id), AS_INT(item->object_id), AS_COLUMNS(&record_item, item)));
 }
 
-static int put_item(struct engine_sqlite *e, const struct op *op)
+static int put_item(struct engine_sqlite *e, const struct store_item *item)
 {
-    const struct store_item *item = &op->u.item;
     int rc = write_item(&e->writer, SQL_INSERT_ITEM, item);
 
     if (!rc && conn_changes(&e->writer) == 0)
@@ -63,69 +51,32 @@ static int put_item(struct engine_sqlite *e, const struct op *op)
     return rc;
 }
 
-static int delete_item(struct engine_sqlite *e, const struct op *op)
+static int put_delivery(struct engine_sqlite *e, const struct store_delivery *d)
 {
-    return conn_run_id(&e->writer, SQL_DELETE_ITEM, op->u.gone.id);
-}
+    int rc = query_run(QUERY(&e->writer, SQL_PUT_DELIVERY, AS_INT(d->id), AS_INT(d->object_id),
+                             AS_COLUMNS(&record_delivery, d)));
 
-static int put_delivery(struct engine_sqlite *e, const struct op *op)
-{
-    const struct store_delivery *delivery = &op->u.delivery;
-    struct query q = query_begin_id(&e->writer, SQL_PUT_DELIVERY, delivery->id);
-    int rc;
-
-    quota_note_delivery(&e->quotas, delivery->mailbox);
-    query_int(&q, delivery->object_id);
-    query_columns(&q, &record_delivery, delivery);
-    rc = query_run(&q);
+    quota_note_delivery(&e->quotas, d->mailbox);
     if (!rc && conn_changes(&e->writer) == 0)
         rc = conn_refuse(&e->writer, X4_ENOTFOUND,
-                         "delivery of an object that is not there:", delivery->object_id);
+                         "delivery of an object that is not there:", d->object_id);
     return rc;
 }
 
-static int add_delivery(struct engine_sqlite *e, const struct op *op)
+static int add_delivery(struct engine_sqlite *e, const struct op_addition *addition)
 {
-    const int rc = quota_check(e, &op->u.addition);
+    const int rc = quota_check(e, addition);
 
-    return rc ? rc : put_delivery(e, op);
+    return rc ? rc : put_delivery(e, &addition->row);
 }
 
-static int delete_delivery(struct engine_sqlite *e, const struct op *op)
+/* ---- digests, tracking, events --------------------------------------------------------------- */
+
+static int put_digest(struct engine_sqlite *e, const struct op_digest *digest)
 {
-    return conn_run_id(&e->writer, SQL_DELETE_DELIVERY, op->u.gone.id);
-}
+    int rc = query_run(QUERY(&e->writer, digest->claim ? SQL_CLAIM_DIGEST : SQL_PUT_DIGEST,
+                             AS_BLOB(digest->digest), AS_INT(digest->until_ms)));
 
-static int set_read(struct engine_sqlite *e, const struct op *op)
-{
-    struct query q = query_begin(&e->writer, SQL_SET_READ);
-
-    query_int(&q, op->u.flag.read);
-    query_int(&q, op->u.flag.id);
-    return query_run(&q);
-}
-
-static int move_deliveries(struct engine_sqlite *e, const struct op *op)
-{
-    struct query q = query_begin(&e->writer, SQL_MOVE_DELIVERIES);
-
-    quota_forget(&e->quotas);
-    query_text(&q, op->u.move.to);
-    query_text(&q, op->u.move.from);
-    return query_run(&q);
-}
-
-/* ---- digests, tracking, events, directory ---------------------------------------------------- */
-
-static int put_digest(struct engine_sqlite *e, const struct op *op)
-{
-    const struct op_digest *digest = &op->u.digest;
-    struct query q = query_begin(&e->writer, digest->claim ? SQL_CLAIM_DIGEST : SQL_PUT_DIGEST);
-    int rc;
-
-    query_blob(&q, digest->digest);
-    query_int(&q, digest->until_ms);
-    rc = query_run(&q);
     if (!rc && digest->claim && conn_changes(&e->writer) == 0)
         rc = conn_refuse(&e->writer, X4_EEXIST, "duplicate; digest known, new one until",
                          digest->until_ms);
@@ -134,11 +85,8 @@ static int put_digest(struct engine_sqlite *e, const struct op *op)
 
 static int check_absent(struct conn *c, struct slice digest)
 {
-    struct query q = query_begin(c, SQL_HAS_DIGEST);
-    int rc;
+    int rc = query_find(QUERY(c, SQL_HAS_DIGEST, AS_BLOB(digest)));
 
-    query_blob(&q, digest);
-    rc = query_find(&q);
     if (!rc)
         return conn_refuse(c, X4_EEXIST, "duplicate; digests known:", 1);
     return rc == X4_ENOTFOUND ? X4_OK : rc;
@@ -153,71 +101,22 @@ static int expect_absent(struct engine_sqlite *e, const struct op *op)
     return rc;
 }
 
-static int put_track(struct engine_sqlite *e, const struct op *op)
+static int put_track(struct conn *c, int64_t number, const struct store_track *track)
 {
-    const struct store_track *track = &op->u.track;
-    struct query q = query_begin(&e->writer, SQL_PUT_TRACK);
-
-    query_int(&q, op->kind == OP_COPY_TRACK ? track->number : ++e->last_track);
-    query_columns(&q, &record_track, track);
-    return query_run(&q);
+    return query_run(QUERY(c, SQL_PUT_TRACK, AS_INT(number), AS_COLUMNS(&record_track, track)));
 }
 
-static int put_event(struct engine_sqlite *e, const struct op *op)
+static int put_event(struct conn *c, int64_t seq, const struct store_event *event)
 {
-    const struct store_event *event = &op->u.event;
-    struct query q = query_begin(&e->writer, SQL_PUT_EVENT);
-
-    query_int(&q, op->kind == OP_COPY_EVENT ? event->seq : ++e->last_event);
-    query_columns(&q, &record_event, event);
-    return query_run(&q);
-}
-
-static int put_entry(struct engine_sqlite *e, const struct op *op)
-{
-    struct query q = query_begin(&e->writer, SQL_PUT_ENTRY);
-
-    query_text(&q, op->u.entry.dn);
-    query_columns(&q, &record_entry, &op->u.entry);
-    return query_run(&q);
-}
-
-static int delete_entry(struct engine_sqlite *e, const struct op *op)
-{
-    struct query q = query_begin(&e->writer, SQL_DELETE_ENTRY);
-
-    query_text(&q, op->u.entry.dn);
-    return query_run(&q);
-}
-
-static int put_note(struct engine_sqlite *e, const struct op *op)
-{
-    struct query q = query_begin(&e->writer, SQL_PUT_NOTE);
-
-    query_text(&q, op->u.note.topic);
-    query_text(&q, op->u.note.key);
-    query_columns(&q, &record_note, &op->u.note);
-    return query_run(&q);
-}
-
-static int delete_note(struct engine_sqlite *e, const struct op *op)
-{
-    struct query q = query_begin(&e->writer, SQL_DELETE_NOTE);
-
-    query_text(&q, op->u.note.topic);
-    query_text(&q, op->u.note.key);
-    return query_run(&q);
+    return query_run(QUERY(c, SQL_PUT_EVENT, AS_INT(seq), AS_COLUMNS(&record_event, event)));
 }
 
 /* ---- expiry ---------------------------------------------------------------------------------- */
 
 static int expire_table(struct engine_sqlite *e, enum sql_id id, int64_t before)
 {
-    struct query q = query_begin_id(&e->writer, id, before);
-    int rc;
+    int rc = query_run(QUERY(&e->writer, id, AS_INT(before), AS_INT(EXPIRE_PORTION)));
 
-    query_int(&q, EXPIRE_PORTION);
-    rc = query_run(&q);
     if (!rc && conn_changes(&e->writer) == EXPIRE_PORTION)
         e->expiring = true;
     return rc;
@@ -238,64 +137,69 @@ int sqlite_expire_portion(struct engine_sqlite *e)
     return rc;
 }
 
-static int expire(struct engine_sqlite *e, const struct op *op)
-{
-    e->expire = op->u.expire;
-    return sqlite_expire_portion(e);
-}
-
 /* ---- dispatch -------------------------------------------------------------------------------- */
 
-static int begin_backup(struct engine_sqlite *e, const struct op *op)
+static int begin_backup(struct engine_sqlite *e, struct store_snapshot *snapshot)
 {
     if (e->backup || atomic_load(&e->hold) != BACKUP_NONE) {
         snprintf(e->writer.text, sizeof(e->writer.text), "another backup is being made");
         return X4_EBUSY;
     }
-    e->backup = op->u.snapshot;
+    e->backup = snapshot;
     return X4_OK;
 }
 
-static int raise_ids(struct engine_sqlite *e, const struct op *op)
+static int apply(struct engine_sqlite *e, const struct op *op)
 {
-    return conn_run_id(&e->writer, SQL_RAISE_EPOCH, op->u.number);
+    const struct store_entry *entry = &op->u.entry;
+    const struct store_note *note = &op->u.note;
+    struct conn *c = &e->writer;
+
+    switch (op->kind) {
+    case OP_PUT_OBJECT: return put_object(e, &op->u.object);
+    case OP_PUT_CHUNK: return content_put_chunk(e, &op->u.chunk);
+    case OP_DROP_CHUNKS:
+        return content_keep_error(e, contents_drop(&e->contents, op->u.chunk.object_id));
+    case OP_PUT_PARTIAL: return partial_put(e, &op->u.partial);
+    case OP_DELETE_PARTIAL: return partial_delete(e, op->u.chunk.object_id);
+    case OP_SHARE_CONTENT: return content_share(e, &op->u.share);
+    case OP_PUT_ITEM: return put_item(e, &op->u.item);
+    case OP_DELETE_ITEM: return query_run(QUERY(c, SQL_DELETE_ITEM, AS_INT(op->u.gone.id)));
+    case OP_PUT_DELIVERY: return put_delivery(e, &op->u.delivery);
+    case OP_ADD_DELIVERY: return add_delivery(e, &op->u.addition);
+    case OP_DELETE_DELIVERY: return query_run(QUERY(c, SQL_DELETE_DELIVERY, AS_INT(op->u.gone.id)));
+    case OP_SET_READ:
+        return query_run(QUERY(c, SQL_SET_READ, AS_INT(op->u.flag.read), AS_INT(op->u.flag.id)));
+    case OP_MOVE_DELIVERIES:
+        quota_forget(&e->quotas);
+        return query_run(
+            QUERY(c, SQL_MOVE_DELIVERIES, AS_TEXT(op->u.move.to), AS_TEXT(op->u.move.from)));
+    case OP_PUT_DIGEST: return put_digest(e, &op->u.digest);
+    case OP_EXPECT_ABSENT: return expect_absent(e, op);
+    case OP_PUT_TRACK: return put_track(c, ++e->last_track, &op->u.track);
+    case OP_COPY_TRACK: return put_track(c, op->u.track.number, &op->u.track);
+    case OP_PUT_EVENT: return put_event(c, ++e->last_event, &op->u.event);
+    case OP_COPY_EVENT: return put_event(c, op->u.event.seq, &op->u.event);
+    case OP_PUT_ENTRY:
+        return query_run(
+            QUERY(c, SQL_PUT_ENTRY, AS_TEXT(entry->dn), AS_COLUMNS(&record_entry, entry)));
+    case OP_DELETE_ENTRY: return query_run(QUERY(c, SQL_DELETE_ENTRY, AS_TEXT(entry->dn)));
+    case OP_PUT_NOTE:
+        return query_run(QUERY(c, SQL_PUT_NOTE, AS_TEXT(note->topic), AS_TEXT(note->key),
+                               AS_COLUMNS(&record_note, note)));
+    case OP_DELETE_NOTE:
+        return query_run(QUERY(c, SQL_DELETE_NOTE, AS_TEXT(note->topic), AS_TEXT(note->key)));
+    case OP_EXPIRE: e->expire = op->u.expire; return sqlite_expire_portion(e);
+    case OP_BACKUP: return begin_backup(e, op->u.snapshot);
+    case OP_RAISE_IDS: return query_run(QUERY(c, SQL_RAISE_EPOCH, AS_INT(op->u.number)));
+    default: return X4_EUNSUPP; /* txn.c gives the others only to a shared store */
+    }
 }
-
-typedef int operation(struct engine_sqlite *e, const struct op *op);
-
-static operation *const operations[OP_COUNT] = {
-    [OP_PUT_OBJECT] = put_object,
-    [OP_PUT_CHUNK] = content_put_chunk,
-    [OP_DROP_CHUNKS] = content_drop_chunks,
-    [OP_PUT_PARTIAL] = partial_put,
-    [OP_DELETE_PARTIAL] = partial_delete,
-    [OP_SHARE_CONTENT] = content_share,
-    [OP_PUT_ITEM] = put_item,
-    [OP_DELETE_ITEM] = delete_item,
-    [OP_PUT_DELIVERY] = put_delivery,
-    [OP_DELETE_DELIVERY] = delete_delivery,
-    [OP_SET_READ] = set_read,
-    [OP_MOVE_DELIVERIES] = move_deliveries,
-    [OP_PUT_DIGEST] = put_digest,
-    [OP_EXPECT_ABSENT] = expect_absent,
-    [OP_PUT_TRACK] = put_track,
-    [OP_PUT_EVENT] = put_event,
-    [OP_PUT_ENTRY] = put_entry,
-    [OP_DELETE_ENTRY] = delete_entry,
-    [OP_PUT_NOTE] = put_note,
-    [OP_DELETE_NOTE] = delete_note,
-    [OP_EXPIRE] = expire,
-    [OP_BACKUP] = begin_backup,
-    [OP_COPY_TRACK] = put_track,
-    [OP_COPY_EVENT] = put_event,
-    [OP_RAISE_IDS] = raise_ids,
-    [OP_ADD_DELIVERY] = add_delivery,
-};
 
 int sqlite_apply(struct engine *engine, const struct op *op)
 {
     struct engine_sqlite *e = sqlite_of(engine);
-    int rc = operations[op->kind](e, op);
+    int rc = apply(e, op);
 
     e->taking |= op->kind == OP_PUT_OBJECT && op->u.object.source.len > 0;
     e->secret |= op->kind == OP_PUT_ENTRY || op->kind == OP_DELETE_ENTRY;
