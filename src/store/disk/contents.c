@@ -21,12 +21,12 @@ struct undo {
 
 static int note(struct contents *c, int64_t error)
 {
-    return files_error((int)error, c->path, c->text, sizeof(c->text));
+    return files_error((int)error, c->path, c->text, CONTENTS_TEXT);
 }
 
 static int out_of_memory(struct contents *c)
 {
-    snprintf(c->text, sizeof(c->text), FILE_NAME ": out of memory");
+    snprintf(c->text, CONTENTS_TEXT, FILE_NAME ": out of memory");
     return X4_ENOMEM;
 }
 
@@ -44,11 +44,11 @@ static void *grown(void *items, size_t count, size_t *room, size_t size)
 /* ---- opening --------------------------------------------------------------------------------- */
 
 int contents_open(struct contents *c, const struct store_files *files, const char *directory,
-                  bool make)
+                  bool make, char *text)
 {
     int rc;
 
-    *c = (struct contents){.files = files, .file = -1};
+    *c = (struct contents){.files = files, .file = -1, .text = text};
     list_init(&c->receptions);
     if (asprintf(&c->path, "%s/" FILE_NAME, directory) < 0) {
         c->path = NULL;
@@ -367,7 +367,7 @@ int contents_drop(struct contents *c, int64_t object_id)
 
 static int incomplete(struct contents *c, int64_t object_id)
 {
-    snprintf(c->text, sizeof(c->text), "content is incomplete: object %lld", (long long)object_id);
+    snprintf(c->text, CONTENTS_TEXT, "content is incomplete: object %lld", (long long)object_id);
     return X4_EMISSING;
 }
 

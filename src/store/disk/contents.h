@@ -57,7 +57,7 @@ struct contents {
     int file; /* < 0: none */
     char *path;
     struct checksummer *checksummer; /* the writer's */
-    char text[CONTENTS_TEXT];        /* of the last error */
+    char *text;                      /* the owner's, for the last error */
     uint64_t *used;                  /* a bit for each block */
     uint32_t words;
     uint32_t lowest;  /* no word before this has a free block */
@@ -80,9 +80,10 @@ struct contents {
 };
 
 /* Opens the file in directory; make: creates it if it is missing, otherwise it may be missing.
- * Returns an enum x4_error, explained in c->text, like all functions below. */
+ * Like all functions below it returns an enum x4_error, and explains it in text (CONTENTS_TEXT
+ * octets), which must stay until the file is closed. */
 int contents_open(struct contents *c, const struct store_files *files, const char *directory,
-                  bool make);
+                  bool make, char *text);
 /* May be called after a failed open, and for zeroed memory. */
 void contents_close(struct contents *c);
 

@@ -149,10 +149,7 @@ int sums_open(struct engine_sqlite *e)
         rc = find_cut_objects(e, size);
     if (!rc)
         rc = open_partials(e, size);
-    if (!rc)
-        rc = conn_exec(&e->writer, "COMMIT");
-    conn_rollback(&e->writer);
-    return rc;
+    return conn_finish(&e->writer, rc);
 }
 
 /* ---- reading --------------------------------------------------------------------------------- */

@@ -28,7 +28,7 @@ int partial_put(struct engine_sqlite *e, const struct store_partial *p)
     e->tails += p->tail.len;
     e->adopted |= p->chunks > 0;
     buf_init(&blocks, CONTENTS_BLOCKS_OCTETS);
-    rc = content_keep_error(e, contents_keep(&e->contents, p->object_id, p->chunks, &blocks));
+    rc = contents_keep(&e->contents, p->object_id, p->chunks, &blocks);
     if (!rc)
         rc = query_run(QUERY(&e->writer, SQL_PUT_PARTIAL, AS_INT(p->object_id), AS_BLOB(p->state),
                              AS_BLOB(buf_view(&blocks)), AS_BLOB(p->tail)));
@@ -61,13 +61,11 @@ int partial_restore_all(struct engine_sqlite *e)
 {
     struct query q = query_begin(&e->writer, SQL_SCAN_PARTIALS, NULL);
     int failed = X4_OK;
-    int rc;
 
     while (!failed && query_row(&q))
         failed = contents_restore(&e->contents, query_get_int(&q, COLUMN_ID),
                                   query_get(&q, COLUMN_BLOCKS));
-    rc = query_end(&q);
-    return rc ? rc : content_keep_error(e, failed);
+    return query_end_with(&q, failed);
 }
 
 /* ---- reading --------------------------------------------------------------------------------- */

@@ -31,7 +31,8 @@
 /* So many free blocks at the end of the file of contents are worth truncating it: 64 MiB, or 1 MiB
  * if the disk is nearly full. */
 enum { TRIM_BLOCKS = 1024, TRIM_BLOCKS_TIGHT = 16 };
-_Static_assert((int)LOCK_TEXT <= (int)ENGINE_TEXT, "a text for opening takes a text for locking");
+_Static_assert((int)LOCK_TEXT <= (int)ENGINE_TEXT && (int)CONTENTS_TEXT <= (int)ENGINE_TEXT,
+               "the writer's text takes those of the lock and of the contents");
 
 /* Epochs are seconds since 2020-01-01, so that a restored backup starts above all ids that were
  * used after it was made. An epoch is always greater than all epochs in the database. */
@@ -133,10 +134,7 @@ static int upgrade(struct conn *c, int64_t version)
         rc = run_schemas(c, sql_steps[version]);
     if (!rc)
         rc = set_meta(c, "schema", SQL_SCHEMA_VERSION);
-    if (!rc)
-        rc = conn_exec(c, "COMMIT");
-    conn_rollback(c);
-    return rc;
+    return conn_finish(c, rc);
 }
 
 static int64_t clock_epoch(int64_t now_ms)
@@ -162,10 +160,7 @@ static int start_epoch(struct engine_sqlite *e, int64_t now_ms)
         e->base.epoch = clock_epoch(now_ms);
     if (!rc)
         rc = set_meta(c, "epoch", e->base.epoch);
-    if (!rc)
-        rc = conn_exec(c, "COMMIT");
-    conn_rollback(c);
-    return rc;
+    return conn_finish(c, rc);
 }
 
 /* ---- opening --------------------------------------------------------------------------------- */
@@ -215,8 +210,9 @@ static int first_commits(struct engine_sqlite *e, int64_t now_ms)
     return rc ? rc : upgrade_and_start(e, now_ms);
 }
 
-static int open_for_writing(struct engine_sqlite *e, int64_t now_ms, char *text)
+static int open_for_writing(struct engine_sqlite *e, int64_t now_ms)
 {
+    char *text = e->writer.text;
     int64_t version;
     int rc = log_vfs_new(e->vfs, &e->log);
 
@@ -245,8 +241,6 @@ static int open_for_writing(struct engine_sqlite *e, int64_t now_ms, char *text)
         rc = sums_open(e);
     if (!rc)
         rc = space_open(e);
-    if (rc)
-        snprintf(text, ENGINE_TEXT, "%s", e->writer.text);
     if (rc != X4_EBUSY)
         return rc;
     /* not another x400d, because we hold the lock */
@@ -300,17 +294,10 @@ static void engine_close(struct engine **engine)
     *engine = NULL;
 }
 
-static int open_contents(struct engine_sqlite *e, const char *directory, bool make, char *text)
+/* Until the reader is opened, all failures are explained in the writer's text. */
+static int open_locked(struct engine_sqlite *e, const struct store_params *params)
 {
-    int rc = contents_open(&e->contents, e->files, directory, make);
-
-    if (rc)
-        snprintf(text, ENGINE_TEXT, "%s", e->contents.text);
-    return rc;
-}
-
-static int open_locked(struct engine_sqlite *e, const struct store_params *params, char *text)
-{
+    char *text = e->writer.text;
     const int64_t now_ms = params->now_ms ? params->now_ms : clock_wall_ms();
     const struct lock_owner owner = {.name = params->owner, .now_ms = now_ms};
     int rc = make_directory(e->files, params->directory, text);
@@ -320,12 +307,12 @@ static int open_locked(struct engine_sqlite *e, const struct store_params *param
     if (!rc)
         rc = make_file(e, params->directory, text);
     if (!rc)
-        rc = open_contents(e, params->directory, true, text);
+        rc = contents_open(&e->contents, e->files, params->directory, true, text);
     if (!rc)
         rc = log_examine(e, text);
     if (!rc)
         rc = log_rewrite(e, text);
-    return rc ? rc : open_for_writing(e, now_ms, text);
+    return rc ? rc : open_for_writing(e, now_ms);
 }
 
 static int engine_open(const struct store_params *params, struct engine **out, char *text)
@@ -352,16 +339,20 @@ static int engine_open(const struct store_params *params, struct engine **out, c
     e->checksummer = checksummer_new();
     e->chunk = malloc(LIMIT_CHUNK);
     if (!e->log_path || (params->vfs && !e->vfs) || !e->checksummer || !e->chunk) {
-        snprintf(text, ENGINE_TEXT, "%s", params->directory ? "out of memory" : "no directory");
+        snprintf(e->writer.text, ENGINE_TEXT, "%s",
+                 params->directory ? "out of memory" : "no directory");
         rc = params->directory ? X4_ENOMEM : X4_EINVAL;
     } else if (!params->read_only) {
-        rc = open_locked(e, params, text);
+        rc = open_locked(e, params);
     } else {
         rc = e->files->exists(e->files->ctx, e->path);
-        rc = rc < 0 ? files_error(rc, e->path, text, ENGINE_TEXT)
-                    : open_contents(e, params->directory, false, text);
+        rc = rc < 0
+                 ? files_error(rc, e->path, e->writer.text, ENGINE_TEXT)
+                 : contents_open(&e->contents, e->files, params->directory, false, e->writer.text);
     }
-    if (!rc)
+    if (rc)
+        snprintf(text, ENGINE_TEXT, "%s", e->writer.text);
+    else
         rc = open_reader(e, text);
     if (rc)
         engine_close(out);
@@ -434,7 +425,7 @@ static int engine_commit(struct engine *engine)
 {
     struct engine_sqlite *e = sqlite_of(engine);
     const bool sync = e->adopted || contents_are_due(&e->contents);
-    int rc = sync ? content_keep_error(e, contents_sync(&e->contents)) : X4_OK;
+    int rc = sync ? contents_sync(&e->contents) : X4_OK;
 
     if (!rc)
         rc = space_reserve(e);

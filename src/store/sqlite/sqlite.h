@@ -114,9 +114,6 @@ int64_t log_octets(const struct engine_sqlite *e);
 /* Is a checkpoint due? */
 bool log_is_long(const struct engine_sqlite *e);
 int log_checkpoint(struct engine_sqlite *e);
-/* Is a backup reading the files? Then the log must not be moved, unless the store itself needs the
- * space. */
-bool log_is_held(struct engine_sqlite *e);
 /* After a commit: makes the present files the backup. */
 void log_hold(struct engine_sqlite *e);
 /* Moves the log into the database and overwrites it. If a reader uses it, this is done later. */
@@ -154,8 +151,6 @@ int sqlite_settle(struct engine *engine, const struct op *op);
 int sqlite_expire_portion(struct engine_sqlite *e);
 
 /* ---- sqlite_content.c: the writer's side of contents */
-/* Reports an error of the file of contents like one of the database. */
-int content_keep_error(struct engine_sqlite *e, int rc);
 int content_put_chunk(struct engine_sqlite *e, const struct op_chunk *chunk);
 int content_share(struct engine_sqlite *e, const struct op_share *share);
 /* Checks that the content of a changed object is complete at the end of the transaction. */

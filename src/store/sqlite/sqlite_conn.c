@@ -109,6 +109,14 @@ void conn_rollback(struct conn *c)
         sqlite3_exec(c->db, "ROLLBACK", NULL, NULL, NULL);
 }
 
+int conn_finish(struct conn *c, int result)
+{
+    const int rc = result ? result : conn_exec(c, "COMMIT");
+
+    conn_rollback(c);
+    return rc;
+}
+
 int conn_changes(const struct conn *c)
 {
     return sqlite3_changes(c->db);

@@ -40,6 +40,8 @@ void conn_keep_log(struct conn *c);
 /* Statements without parameters and results. */
 int conn_exec(struct conn *c, const char *sql);
 void conn_rollback(struct conn *c);
+/* Commits if the work so far had this result without an error, and else rolls back. */
+int conn_finish(struct conn *c, int result);
 /* Rows the last statement has inserted, changed or deleted. */
 int conn_changes(const struct conn *c);
 /* Prepares a statement, which may be a template (store/sql_template.h). flags: SQLITE_PREPARE_...

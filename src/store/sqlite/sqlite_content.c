@@ -3,15 +3,6 @@
 #include "base/limits.h"
 #include "store/sqlite/sqlite.h"
 
-#include <stdio.h>
-
-int content_keep_error(struct engine_sqlite *e, int rc)
-{
-    if (rc)
-        snprintf(e->writer.text, sizeof(e->writer.text), "%s", e->contents.text);
-    return rc;
-}
-
 /* ---- coming in ------------------------------------------------------------------------------- */
 
 static int refuse_second(struct engine_sqlite *e, int64_t object_id)
@@ -28,8 +19,7 @@ int content_put_chunk(struct engine_sqlite *e, const struct op_chunk *chunk)
         there = query_find(QUERY(&e->writer, SQL_HAS_PLACES, AS_INT(chunk->object_id)));
     if (there != X4_ENOTFOUND)
         return there ? there : refuse_second(e, chunk->object_id);
-    return content_keep_error(
-        e, contents_put(&e->contents, chunk->object_id, chunk->seq, chunk->data));
+    return contents_put(&e->contents, chunk->object_id, chunk->seq, chunk->data);
 }
 
 /* ---- at the end of a transaction ------------------------------------------------------------- */
@@ -60,7 +50,7 @@ static int adopt(struct engine_sqlite *e, int64_t object_id, uint64_t *len)
     buf_init(&blocks, CONTENTS_BLOCKS_OCTETS);
     rc = sums_put(e, SQL_OBJECT_SUMS, object_id, SLICE_NONE);
     if (!rc)
-        rc = content_keep_error(e, contents_adopt(&e->contents, object_id, &blocks, len));
+        rc = contents_adopt(&e->contents, object_id, &blocks, len);
     e->adopted |= !rc;
     if (!rc)
         rc = query_run(QUERY(&e->writer, SQL_PUT_PLACES, AS_INT(object_id), AS_INT((int64_t)*len),
@@ -93,7 +83,7 @@ static int free_blocks(struct engine_sqlite *e, struct slice blocks)
     const int rc = query_find(
         QUERY(&e->writer, SQL_ANY_OWNER, AS_BLOB(slice_sub(blocks, 0, CONTENTS_NUMBER))));
 
-    return rc != X4_ENOTFOUND ? rc : content_keep_error(e, contents_free(&e->contents, blocks));
+    return rc != X4_ENOTFOUND ? rc : contents_free(&e->contents, blocks);
 }
 
 /* Frees the blocks of the object, and chunks received for it. */
@@ -106,7 +96,7 @@ static int free_places(struct engine_sqlite *e, int64_t object_id)
     while (query_row(&q))
         failed = free_blocks(e, query_get(&q, 0));
     rc = query_end_with(&q, failed);
-    return rc ? rc : content_keep_error(e, contents_drop(&e->contents, object_id));
+    return rc ? rc : contents_drop(&e->contents, object_id);
 }
 
 int content_settle_delete(struct engine_sqlite *e, int64_t object_id)
@@ -164,13 +154,11 @@ int content_claim_all(struct engine_sqlite *e)
 {
     struct query q = query_begin(&e->writer, SQL_SCAN_PLACES, NULL);
     int failed = X4_OK;
-    int rc;
 
     while (!failed && query_row(&q)) {
         failed = contents_claim(&e->contents, query_get(&q, 2));
         if (failed == X4_EDUP) /* shared, or damage, which sqlite_check() names */
             failed = X4_OK;
     }
-    rc = query_end(&q);
-    return rc ? rc : content_keep_error(e, failed);
+    return query_end_with(&q, failed);
 }

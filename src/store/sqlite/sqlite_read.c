@@ -350,7 +350,7 @@ static int inspect(struct inspection *i, struct slice blocks, uint64_t len, cons
 static int check_places(struct engine_sqlite *e, char *text, size_t size)
 {
     struct query q = QUERY(&e->reader, SQL_SCAN_PLACES_BY_CONTENT, AS_INT(LIMIT_CHUNK));
-    struct inspection i = {.file = &e->contents, .seen = {.file = -1}};
+    struct inspection i = {.file = &e->contents, .seen = {.file = -1, .text = e->reader.text}};
     const char *what = NULL;
     int failed = X4_OK;
     int rc;

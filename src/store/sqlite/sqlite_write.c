@@ -158,8 +158,7 @@ static int apply(struct engine_sqlite *e, const struct op *op)
     switch (op->kind) {
     case OP_PUT_OBJECT: return put_object(e, &op->u.object);
     case OP_PUT_CHUNK: return content_put_chunk(e, &op->u.chunk);
-    case OP_DROP_CHUNKS:
-        return content_keep_error(e, contents_drop(&e->contents, op->u.chunk.object_id));
+    case OP_DROP_CHUNKS: return contents_drop(&e->contents, op->u.chunk.object_id);
     case OP_PUT_PARTIAL: return partial_put(e, &op->u.partial);
     case OP_DELETE_PARTIAL: return partial_delete(e, op->u.chunk.object_id);
     case OP_SHARE_CONTENT: return content_share(e, &op->u.share);

@@ -14,7 +14,6 @@ enum {
      * short checkpoint. */
     CHECKPOINT_PAGES = 8192,
     REWRITE_OCTETS = 256 * 1024,
-
     WIPE_WAIT_MS = 100, /* for readers of other processes: the store's own take less time */
 };
 
@@ -161,7 +160,9 @@ bool log_is_long(const struct engine_sqlite *e)
 
 /* ---- backups --------------------------------------------------------------------------------- */
 
-bool log_is_held(struct engine_sqlite *e)
+/* Is a backup reading the files? Then the log must not be moved, unless the store itself needs the
+ * space. */
+static bool log_is_held(struct engine_sqlite *e)
 {
     int held = BACKUP_HELD;
 

@@ -14,6 +14,7 @@ struct ground {
     struct sim_disk *disk;
     struct sim_process *process;
     struct contents c;
+    char text[CONTENTS_TEXT];
     struct buf blocks; /* of what was adopted last */
 };
 
@@ -27,7 +28,7 @@ static int setup(void **state)
     sim_process_params(g.process, &params);
     assert_int_equal(params.files->make_directory(params.files->ctx, "/store"), 0);
     assert_int_equal(params.files->sync_directory(params.files->ctx, "/"), 0);
-    assert_int_equal(contents_open(&g.c, params.files, "/store", true), X4_OK);
+    assert_int_equal(contents_open(&g.c, params.files, "/store", true, g.text), X4_OK);
     buf_init(&g.blocks, 1000);
     *state = &g;
     return 0;
