@@ -5,7 +5,8 @@
  *
  * One connection writes, on the writer's thread. Each thread that reads has an engine and a
  * connection of its own. Read sqlite.c first, which opens, commits, recovers and does the upkeep;
- * then sql.c, which has the tables and all statements. This header is for the room's own files. */
+ * then sql.c and statements.inc, which have the tables and all statements. This header is for the
+ * room's own files. */
 #pragma once
 
 #include "store/disk/contents.h"

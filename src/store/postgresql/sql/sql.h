@@ -5,7 +5,7 @@
  * The functions here work on one connection that the caller has opened, on the caller's thread, and
  * know nothing of a node's other connections. Nodes of the previous release use the same tables at
  * the same time, so no name, lock or stored value here may change its meaning. Read schema.c first,
- * then statements.c.
+ * then statements.inc.
  *
  * This header has the fragments of SQL that several files use. */
 #pragma once

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Translates the operations of a transaction (store/engine.h) into rows for the statements of
- * sql/statements.c. Nothing is sent here; commit.c does that for the whole group. */
+ * sql/statements.inc. Nothing is sent here; commit.c does that for the whole group. */
 #include "base/limits.h"
 #include "clock/clock.h"
 #include "store/postgresql/write/write.h"
