@@ -84,14 +84,10 @@ const struct record_shape record_partial = {sizeof(struct store_partial), FIELDS
 const struct record_shape record_digest = {sizeof(struct op_digest), FIELDS(
     {MEMBER(op_digest, digest)}, {MEMBER(op_digest, until_ms)})};
 const struct record_shape record_addition = {sizeof(struct op_addition), delivery_fields};
-const struct record_shape record_move = {sizeof(struct op_move), FIELDS(
-    {MEMBER(op_move, from)}, {MEMBER(op_move, to)})};
-const struct record_shape record_chunk = {sizeof(struct op_chunk), FIELDS({MEMBER(op_chunk, data)})};
 const struct record_shape record_node = {sizeof(struct store_node), FIELDS(
     {MEMBER(store_node, name)}, {MEMBER(store_node, state.addresses)}, {MEMBER(store_node, state.json)})};
 const struct record_shape record_queue = {sizeof(struct store_queue), FIELDS(
     {MEMBER(store_queue, dn)}, {MEMBER(store_queue, state.json)})};
-const struct record_shape record_call = {sizeof(struct op_call), FIELDS({MEMBER(op_call, queue)})};
 
 /* These are read in this order. */
 const struct record_shape record_request = {sizeof(struct store_request), FIELDS(

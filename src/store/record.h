@@ -49,16 +49,13 @@ extern const struct record_shape record_partial;
 extern const struct record_shape record_item;
 extern const struct record_shape record_delivery;
 extern const struct record_shape record_addition;
-extern const struct record_shape record_move;   /* struct op_move */
 extern const struct record_shape record_digest; /* struct op_digest */
-extern const struct record_shape record_chunk;  /* struct op_chunk */
 extern const struct record_shape record_track;
 extern const struct record_shape record_event;
 extern const struct record_shape record_entry;
 extern const struct record_shape record_note;
 extern const struct record_shape record_node;
 extern const struct record_shape record_queue;
-extern const struct record_shape record_call; /* struct op_call */
 extern const struct record_shape record_request;
 extern const struct record_shape record_summary; /* struct store_object_summary */
 

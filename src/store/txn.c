@@ -44,47 +44,39 @@ void store_fail(struct store_txn *txn, int error)
         txn->result = error;
 }
 
-/* A new operation, not yet part of the transaction, or NULL. */
-static struct op *new_op(struct store_txn *txn, enum op_kind kind)
+/* Appends an operation whose octets, if any, the transaction has already. */
+static void add(struct store_txn *txn, const struct op *operation)
 {
     struct op *op = txn->result ? NULL : arena_alloc(&txn->arena, sizeof(*op));
 
-    if (op)
-        op->kind = kind;
-    else
+    if (!op) {
         store_fail(txn, X4_ENOMEM);
-    return op;
-}
-
-static void add(struct store_txn *txn, struct op *op)
-{
+        return;
+    }
+    *op = *operation;
     *txn->last = op;
     txn->last = &op->next;
 }
 
-/* Adds an operation whose argument has no octets to copy. */
-static void add_plain(struct store_txn *txn, const struct op *plain)
-{
-    struct op *op = new_op(txn, plain->kind);
-
-    if (!op)
-        return;
-    op->u = plain->u;
-    add(txn, op);
-}
-
-/* Adds an operation whose argument is a record. */
+/* Appends an operation whose argument is a record. */
 static void add_record(struct store_txn *txn, enum op_kind kind, const struct record_shape *shape,
                        const void *record)
 {
-    struct op *op = new_op(txn, kind);
+    struct op op = {.kind = kind};
 
-    if (!op)
-        return;
-    if (record_copy(shape, &txn->arena, record, &op->u))
+    if (!txn->result)
+        txn->result = record_copy(shape, &txn->arena, record, &op.u);
+    add(txn, &op);
+}
+
+/* Returns a copy of the octets for an operation. Without memory the transaction fails. */
+static struct slice keep(struct store_txn *txn, struct slice octets)
+{
+    const struct slice copy = arena_dup(&txn->arena, octets);
+
+    if (slice_present(octets) && !slice_present(copy))
         store_fail(txn, X4_ENOMEM);
-    else
-        add(txn, op);
+    return copy;
 }
 
 static bool check_id(struct store_txn *txn, int64_t id)
@@ -116,53 +108,51 @@ void store_put_object(struct store_txn *txn, const struct store_object *object)
         add_record(txn, OP_PUT_OBJECT, &record_object, object);
 }
 
+/* False: the transaction has failed, now or before. */
+static bool check_chunk(struct store_txn *txn, int64_t object_id, size_t len)
+{
+    if (len == 0 || len > LIMIT_CHUNK || object_id <= 0)
+        store_fail(txn, X4_EINVAL);
+    return !txn->result;
+}
+
+/* The data is absent if there was no memory to keep it. */
+static void add_chunk(struct store_txn *txn, int64_t object_id, uint32_t seq, struct slice data)
+{
+    if (!slice_present(data))
+        store_fail(txn, X4_ENOMEM);
+    add(txn, &(struct op){.kind = OP_PUT_CHUNK, .u.chunk = {object_id, seq, data}});
+}
+
 void store_put_chunk(struct store_txn *txn, int64_t object_id, uint32_t seq, struct slice data)
 {
-    const struct op_chunk chunk = {.object_id = object_id, .seq = seq, .data = data};
-
-    if (data.len == 0 || data.len > LIMIT_CHUNK)
-        store_fail(txn, X4_EINVAL);
-    else if (check_id(txn, object_id))
-        add_record(txn, OP_PUT_CHUNK, &record_chunk, &chunk);
+    if (check_chunk(txn, object_id, data.len))
+        add_chunk(txn, object_id, seq, arena_dup(&txn->arena, data));
 }
 
 void store_give_chunk(struct store_txn *txn, int64_t object_id, uint32_t seq, struct buf *data)
 {
-    struct op *op = NULL;
-
-    if (data->len == 0 || data->len > LIMIT_CHUNK)
-        store_fail(txn, X4_EINVAL);
-    else if (check_id(txn, object_id))
-        op = new_op(txn, OP_PUT_CHUNK);
-    if (!op)
-        return;
-    op->u.chunk.object_id = object_id;
-    op->u.chunk.seq = seq;
-    op->u.chunk.data = arena_adopt(&txn->arena, data);
-    if (slice_present(op->u.chunk.data))
-        add(txn, op);
-    else
-        store_fail(txn, X4_ENOMEM);
+    if (check_chunk(txn, object_id, data->len))
+        add_chunk(txn, object_id, seq, arena_adopt(&txn->arena, data));
 }
 
 void store_lend_chunk(struct store_txn *txn, int64_t object_id, uint32_t seq,
                       struct content_buffer *content)
 {
-    struct op *op = check_id(txn, object_id) ? new_op(txn, OP_PUT_CHUNK) : NULL;
+    const struct slice data = content_buffer_chunk(content, seq);
 
-    if (!op)
+    if (!check_chunk(txn, object_id, data.len))
         return;
     assert(!txn->content);
     txn->content = content_buffer_ref(content);
-    op->u.chunk = (struct op_chunk){object_id, seq, content_buffer_chunk(content, seq)};
-    txn->arena.used += op->u.chunk.data.len; /* they count as pending all the same */
-    add(txn, op);
+    add_chunk(txn, object_id, seq, data);
+    txn->arena.used += data.len; /* they count as pending all the same */
 }
 
 void store_drop_chunks(struct store_txn *txn, int64_t object_id)
 {
     store_delete_partial(txn, object_id);
-    add_record(txn, OP_DROP_CHUNKS, &record_chunk, &(struct op_chunk){.object_id = object_id});
+    add(txn, &(struct op){.kind = OP_DROP_CHUNKS, .u.chunk.object_id = object_id});
 }
 
 void store_put_partial(struct store_txn *txn, const struct store_partial *partial)
@@ -175,7 +165,7 @@ void store_put_partial(struct store_txn *txn, const struct store_partial *partia
 
 void store_delete_partial(struct store_txn *txn, int64_t object_id)
 {
-    add_record(txn, OP_DELETE_PARTIAL, &record_chunk, &(struct op_chunk){.object_id = object_id});
+    add(txn, &(struct op){.kind = OP_DELETE_PARTIAL, .u.chunk.object_id = object_id});
 }
 
 void store_share_content(struct store_txn *txn, int64_t from, int64_t to)
@@ -183,7 +173,7 @@ void store_share_content(struct store_txn *txn, int64_t from, int64_t to)
     if (from == to)
         store_fail(txn, X4_EINVAL);
     else if (check_id(txn, to))
-        add_plain(txn, &(struct op){.kind = OP_SHARE_CONTENT, .u.share = {from, to}});
+        add(txn, &(struct op){.kind = OP_SHARE_CONTENT, .u.share = {from, to}});
 }
 
 void store_put_item(struct store_txn *txn, const struct store_item *item)
@@ -225,7 +215,7 @@ void store_deliver_unordered(struct store_txn *txn, const struct store_delivery 
 
 static void add_delete(struct store_txn *txn, enum op_kind kind, int64_t id, int64_t object_id)
 {
-    add_plain(txn, &(struct op){.kind = kind, .u.gone = {id, object_id}});
+    add(txn, &(struct op){.kind = kind, .u.gone = {id, object_id}});
 }
 
 void store_delete_item(struct store_txn *txn, int64_t item_id, int64_t object_id)
@@ -241,12 +231,13 @@ void store_delete_delivery(struct store_txn *txn, int64_t id, int64_t object_id)
 void store_move_deliveries(struct store_txn *txn, struct slice from, struct slice to)
 {
     if (check_key(txn, from) && check_key(txn, to))
-        add_record(txn, OP_MOVE_DELIVERIES, &record_move, &(struct op_move){from, to});
+        add(txn,
+            &(struct op){.kind = OP_MOVE_DELIVERIES, .u.move = {keep(txn, from), keep(txn, to)}});
 }
 
 void store_set_read(struct store_txn *txn, int64_t delivery_id, bool read)
 {
-    add_plain(txn, &(struct op){.kind = OP_SET_READ, .u.flag = {delivery_id, read}});
+    add(txn, &(struct op){.kind = OP_SET_READ, .u.flag = {delivery_id, read}});
 }
 
 static void add_digest(struct store_txn *txn, const struct op_digest *digest)
@@ -267,15 +258,9 @@ void store_claim_digest(struct store_txn *txn, struct slice digest, int64_t unti
 
 void store_expect_absent(struct store_txn *txn, struct store_digests digests)
 {
-    struct op *op = digests.octets.len ? new_op(txn, OP_EXPECT_ABSENT) : NULL;
-
-    if (!op || !check_key(txn, store_digests_at(digests, 0)))
-        return;
-    op->u.digests = (struct store_digests){arena_dup(&txn->arena, digests.octets), digests.size};
-    if (slice_present(op->u.digests.octets))
-        add(txn, op);
-    else
-        store_fail(txn, X4_ENOMEM);
+    if (digests.octets.len && check_key(txn, store_digests_at(digests, 0)))
+        add(txn, &(struct op){.kind = OP_EXPECT_ABSENT,
+                              .u.digests = {keep(txn, digests.octets), digests.size}});
 }
 
 void store_put_track(struct store_txn *txn, const struct store_track *track)
@@ -297,10 +282,8 @@ void store_put_entry(struct store_txn *txn, const struct store_entry *entry)
 
 void store_delete_entry(struct store_txn *txn, struct slice dn)
 {
-    const struct store_entry entry = {.dn = dn};
-
     if (check_key(txn, dn))
-        add_record(txn, OP_DELETE_ENTRY, &record_entry, &entry);
+        add(txn, &(struct op){.kind = OP_DELETE_ENTRY, .u.entry.dn = keep(txn, dn)});
 }
 
 void store_put_note(struct store_txn *txn, const struct store_note *note)
@@ -322,38 +305,34 @@ void store_expire(struct store_txn *txn, int64_t track_before_ms, int64_t events
 {
     const struct op_expire expire = {track_before_ms, events_before_ms, now_ms};
 
-    add_plain(txn, &(struct op){.kind = OP_EXPIRE, .u.expire = expire});
+    add(txn, &(struct op){.kind = OP_EXPIRE, .u.expire = expire});
 }
 
 void store_take_snapshot(struct store_txn *txn, struct store_snapshot *snapshot)
 {
-    add_plain(txn, &(struct op){.kind = OP_BACKUP, .u.snapshot = snapshot});
+    add(txn, &(struct op){.kind = OP_BACKUP, .u.snapshot = snapshot});
 }
 
 /* ---- shared stores --------------------------------------------------------------------------- */
 
-static void add_shared(struct store_txn *txn, enum op_kind kind, const struct record_shape *shape,
-                       const void *record)
+static bool check_shared(struct store_txn *txn)
 {
-    if (store_is_shared(txn->store))
-        add_record(txn, kind, shape, record);
-    else
+    if (!store_is_shared(txn->store))
         store_fail(txn, X4_EUNSUPP);
+    return store_is_shared(txn->store);
 }
 
 static void add_number(struct store_txn *txn, enum op_kind kind, int64_t number)
 {
-    if (store_is_shared(txn->store))
-        add_plain(txn, &(struct op){.kind = kind, .u.number = number});
-    else
-        store_fail(txn, X4_EUNSUPP);
+    if (check_shared(txn))
+        add(txn, &(struct op){.kind = kind, .u.number = number});
 }
 
 void store_notify(struct store_txn *txn, enum store_notification_kind kind, int64_t id,
                   int64_t about)
 {
     if (store_is_shared(txn->store))
-        add_plain(txn, &(struct op){.kind = OP_NOTIFY, .u.notification = {kind, id, about}});
+        add(txn, &(struct op){.kind = OP_NOTIFY, .u.notification = {kind, id, about}});
 }
 
 void store_set_item(struct store_txn *txn, const struct store_item *item)
@@ -376,7 +355,8 @@ void store_expect(struct store_txn *txn, int64_t directory)
 
 void store_set_node(struct store_txn *txn, const struct store_node_state *state)
 {
-    add_shared(txn, OP_SET_NODE, &record_node, &(struct store_node){.state = *state});
+    if (check_shared(txn))
+        add_record(txn, OP_SET_NODE, &record_node, &(struct store_node){.state = *state});
 }
 
 void store_take_node(struct store_txn *txn, const struct store_node *seen)
@@ -386,7 +366,8 @@ void store_take_node(struct store_txn *txn, const struct store_node *seen)
 
     if (seen->epoch == store_epoch(txn->store))
         store_fail(txn, X4_EINVAL);
-    add_shared(txn, OP_TAKE_NODE, &record_node, &node);
+    if (check_shared(txn))
+        add_record(txn, OP_TAKE_NODE, &record_node, &node);
 }
 
 void store_forget_node(struct store_txn *txn, int64_t epoch)
@@ -396,8 +377,8 @@ void store_forget_node(struct store_txn *txn, int64_t epoch)
 
 static void add_queue(struct store_txn *txn, enum op_kind kind, const struct store_queue *queue)
 {
-    if (check_key(txn, queue->dn))
-        add_shared(txn, kind, &record_queue, queue);
+    if (check_key(txn, queue->dn) && check_shared(txn))
+        add_record(txn, kind, &record_queue, queue);
 }
 
 void store_add_queue(struct store_txn *txn, struct slice dn)
@@ -423,9 +404,9 @@ void store_drop_queue(struct store_txn *txn, struct slice dn)
 
 void store_take_call(struct store_txn *txn, const struct store_call *call, int limit)
 {
-    if (check_id(txn, call->id) && check_key(txn, call->queue))
-        add_shared(txn, OP_TAKE_CALL, &record_call,
-                   &(struct op_call){call->id, call->queue, limit});
+    if (check_id(txn, call->id) && check_key(txn, call->queue) && check_shared(txn))
+        add(txn, &(struct op){.kind = OP_TAKE_CALL,
+                              .u.call = {call->id, keep(txn, call->queue), limit}});
 }
 
 void store_end_call(struct store_txn *txn, int64_t id)
@@ -435,8 +416,8 @@ void store_end_call(struct store_txn *txn, int64_t id)
 
 void store_put_request(struct store_txn *txn, const struct store_request *order)
 {
-    if (check_id(txn, order->id))
-        add_shared(txn, OP_PUT_REQUEST, &record_request, order);
+    if (check_id(txn, order->id) && check_shared(txn))
+        add_record(txn, OP_PUT_REQUEST, &record_request, order);
     store_notify(txn, STORE_NOTIFY_REQUEST, order->id, order->to);
 }
 
@@ -444,8 +425,9 @@ void store_answer_request(struct store_txn *txn, int64_t id, struct slice answer
 {
     if (!slice_present(answer))
         store_fail(txn, X4_EINVAL);
-    add_shared(txn, OP_ANSWER_REQUEST, &record_request,
-               &(struct store_request){id, .answer = answer});
+    if (check_shared(txn))
+        add_record(txn, OP_ANSWER_REQUEST, &record_request,
+                   &(struct store_request){id, .answer = answer});
     store_notify(txn, STORE_NOTIFY_REQUEST, id, store_epoch_of(id));
 }
 
@@ -473,7 +455,7 @@ void store_number_events(struct store_txn *txn)
 
 void store_raise_ids(struct store_txn *txn, int64_t epoch)
 {
-    add_plain(txn, &(struct op){.kind = OP_RAISE_IDS, .u.number = epoch});
+    add(txn, &(struct op){.kind = OP_RAISE_IDS, .u.number = epoch});
 }
 
 void store_visit_puts(const struct store_txn *txn, const struct store_put_visitor *visitor,

@@ -31,6 +31,10 @@ static int refuse_second(struct engine_memory *e, int64_t object_id)
     return memory_refuse(e, X4_EEXIST, "content is there already: object", object_id);
 }
 
+static const struct record_shape record_chunk = {
+    sizeof(struct op_chunk),
+    (const struct record_field[]){{RECORD_FIELD(op_chunk, data)}, {.size = 0}}};
+
 int memory_put_chunk(struct engine_memory *e, const struct op *op)
 {
     const int64_t object_id = op->u.chunk.object_id;
