@@ -71,7 +71,7 @@ struct store_tracks_wanted {
     int64_t after; /* of the first identifier, only records with greater numbers */
 };
 typedef bool store_tracks_fn(void *ctx, size_t index, const struct store_track *track);
-/* As store_scan_track() for one identifier after the other. */
+/* As store_scan_track_after() for one identifier after the other. */
 int store_scan_tracks(struct store *store, const struct store_tracks_wanted *wanted,
                       store_tracks_fn *each, void *ctx);
 /* The number that separates records from before that time (below it) from later ones; INT64_MAX if

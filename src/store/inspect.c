@@ -50,8 +50,8 @@ static void walk_mailbox(void *ctx, struct slice name)
         return;
     if (++w->names == NAMES_AT_ONCE)
         buf_slice(&w->last, name);
-    w->error =
-        w->last.error ? w->last.error : store_scan_deliveries(w->store, name, pass_delivery, w);
+    w->error = w->last.error ? w->last.error
+                             : store_scan_deliveries_after(w->store, name, 0, pass_delivery, w);
 }
 
 int store_scan_all_deliveries(struct store *store, store_delivery_fn *each, void *ctx)

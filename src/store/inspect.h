@@ -22,7 +22,7 @@ int store_scan_objects(struct store *store, int64_t after, store_object_summary_
 typedef void store_name_fn(void *ctx, struct slice name);
 int store_scan_mailboxes(struct store *store, struct slice after, unsigned limit,
                          store_name_fn *each, void *ctx);
-/* Mailbox by mailbox, as store_scan_deliveries(). */
+/* Mailbox by mailbox, as store_scan_deliveries_after(). */
 int store_scan_all_deliveries(struct store *store, store_delivery_fn *each, void *ctx);
 /* Octets that are in use in the store's files; 0: unknown. */
 int64_t store_used_space(struct store *store);

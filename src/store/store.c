@@ -188,8 +188,8 @@ void store_write(struct store *store)
 {
     if (store->main.writer.threaded)
         return;
-    store_run_fetches(
-        store); /* first, so that results are as much out of date as threads make them */
+    /* These go first, so that results are as much out of date as threads make them. */
+    store_run_fetches(store);
     write_lane(&store->main);
     write_lane(&store->bulk);
 }
@@ -290,12 +290,6 @@ int store_scan_items(struct store *store, store_queued_fn *each, void *ctx)
     return store->engine->ops->scan_items(engine_to_read(store), each, ctx);
 }
 
-int store_scan_deliveries(struct store *store, struct slice mailbox, store_delivery_fn *each,
-                          void *ctx)
-{
-    return store_scan_deliveries_after(store, mailbox, 0, each, ctx);
-}
-
 int store_scan_deliveries_after(struct store *store, struct slice mailbox, int64_t after,
                                 store_delivery_fn *each, void *ctx)
 {
@@ -323,11 +317,6 @@ struct slice store_local_id(struct slice mts_id)
     const uint8_t *end = mts_id.len ? memchr(mts_id.p, ';', mts_id.len) : NULL;
 
     return end ? slice_from(mts_id, (size_t)(end - mts_id.p) + 1) : mts_id;
-}
-
-int store_scan_track(struct store *store, struct slice mts_id, store_track_fn *each, void *ctx)
-{
-    return store_scan_track_after(store, mts_id, 0, each, ctx);
 }
 
 int store_scan_track_after(struct store *store, struct slice mts_id, int64_t after,

@@ -284,10 +284,7 @@ int store_get_item(struct store *store, int64_t id, struct arena *arena, struct 
 void store_read_together(struct store *store, void (*read)(void *ctx), void *ctx);
 /* Urgent first, then normal, then non-urgent; within each by arrival. */
 int store_scan_items(struct store *store, store_queued_fn *each, void *ctx);
-/* Oldest id first. */
-int store_scan_deliveries(struct store *store, struct slice mailbox, store_delivery_fn *each,
-                          void *ctx);
-/* The same, for ids greater than after. */
+/* Oldest first, for ids greater than after. */
 int store_scan_deliveries_after(struct store *store, struct slice mailbox, int64_t after,
                                 store_delivery_fn *each, void *ctx);
 /* Newest first, for ids less than before, which is above 0. */
@@ -299,9 +296,7 @@ int store_get_delivery(struct store *store, int64_t id, struct arena *arena,
  * is none. */
 struct slice store_local_id(struct slice mts_id);
 /* Records of all messages whose identifiers have the same local part as mts_id, in the order in
- * which they were put. */
-int store_scan_track(struct store *store, struct slice mts_id, store_track_fn *each, void *ctx);
-/* The same, for numbers greater than after. */
+ * which they were put, for numbers greater than after. */
 int store_scan_track_after(struct store *store, struct slice mts_id, int64_t after,
                            store_track_fn *each, void *ctx);
 /* Records of all messages with number < before, newest first. */

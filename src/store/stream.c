@@ -104,9 +104,7 @@ void store_stream_free(struct store_stream **stream)
 
 void streams_close(struct store *store)
 {
-    while (!list_empty(&store->streams)) {
-        struct store_stream *s = LIST_ITEM(store->streams.next, struct store_stream, link);
-
+    LIST_FOR_SAFE(struct store_stream, s, &store->streams, link) {
         list_remove(&s->link);
         s->store = NULL;
     }

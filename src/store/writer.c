@@ -182,10 +182,7 @@ static void fail_on_device(struct writer *w, struct list *from, const struct lis
 /* Transactions that failed while they were built; they have no operations. */
 static void note_unbuilt(struct writer *w, struct list *group)
 {
-    LIST_EACH(link, group)
-    {
-        const struct store_txn *txn = txn_of(link);
-
+    LIST_FOR(const struct store_txn, txn, group, link) {
         if (txn->result && txn->result != X4_EFENCED && !txn->done)
             note_fault(w, txn->result, x4_strerror(txn->result));
     }
@@ -360,23 +357,13 @@ static unsigned take_group(struct writer *w, struct list *group)
         octets += txn_of(link)->arena.used;
         if (n > 0 && octets > GROUP_OCTETS_MAX)
             break;
-        list_remove(link);
-        list_push_back(group, link);
+        list_move_back(group, link);
         w->queued--;
         w->awaited -= !txn_of(link)->lazy;
         messages += brings_message(w, txn_of(link));
     }
     w->delay.queued -= messages;
     return messages;
-}
-
-static void move_all(struct list *from, struct list *to)
-{
-    LIST_EACH_SAFE(link, from)
-    {
-        list_remove(link);
-        list_push_back(to, link);
-    }
 }
 
 /* Executes one group, if there is one, and a part of the upkeep. The lock is held at entry and at
@@ -396,7 +383,7 @@ static void work_once(struct writer *w)
     commit_delay_begin(&w->delay, messages, began_ns, now_ns());
     first = list_empty(&w->ended) && !list_empty(&w->group);
     w->engine->awaited = !list_empty(&w->queue);
-    move_all(&w->group, &w->ended);
+    list_move_all(&w->ended, &w->group);
     pthread_cond_signal(&w->progress);
     pthread_mutex_unlock(&w->lock);
     if (first && w->wake)
@@ -557,7 +544,7 @@ void writer_trouble(struct writer *w, struct writer_fault *out)
 void writer_collect(struct writer *w, struct list *to, struct writer_fault *fault)
 {
     pthread_mutex_lock(&w->lock);
-    move_all(&w->ended, to);
+    list_move_all(to, &w->ended);
     *fault = w->fault;
     w->fault.error = X4_OK;
     pthread_mutex_unlock(&w->lock);
@@ -565,7 +552,6 @@ void writer_collect(struct writer *w, struct list *to, struct writer_fault *faul
 
 int writer_start(struct writer *w, struct engine *engine, const struct store_params *params)
 {
-
     *w = (struct writer){
         .engine = engine, .threaded = params->threaded && !params->read_only, .upkeep_due = true};
     if (w->threaded) {

@@ -68,7 +68,7 @@ static bool keeps_what_pp_has_discarded(const struct sim_world *w)
         snprintf(d.connector, sizeof(d.connector), "=%s", r->name);
         n = &w->node[sim_get(r->entry, "a")];
         sim_node_allow_reads(n);
-        store_scan_deliveries(n->store, SLICE_LIT(MTA_DISCARD_COPIES), find_discarded, &d);
+        store_scan_deliveries_after(n->store, SLICE_LIT(MTA_DISCARD_COPIES), 0, find_discarded, &d);
         sim_node_forbid_reads(n);
         if (d.found)
             return true;

@@ -197,7 +197,7 @@ static struct finding find(const struct sim_node *n, const char *mailbox, const 
 
     snprintf(f.id, sizeof(f.id), "%d", (int)(m - n->world->offices.memo));
     sim_node_allow_reads(n);
-    store_scan_deliveries(n->store, slice_str(mailbox), look_at, &f);
+    store_scan_deliveries_after(n->store, slice_str(mailbox), 0, look_at, &f);
     sim_node_forbid_reads(n);
     return f;
 }
@@ -314,9 +314,9 @@ static void judge_archive(struct sim_world *w, struct sim_node *n)
     struct balance b = {n, json_object()};
     const struct conf_object *o = NULL;
 
-    store_scan_deliveries(n->store, SLICE_LIT(MTA_ARCHIVE), credit, &b);
+    store_scan_deliveries_after(n->store, SLICE_LIT(MTA_ARCHIVE), 0, credit, &b);
     while ((o = directory_next(mta_directory(n->mta), CONF_MAILBOX, o)))
-        store_scan_deliveries(n->store, slice_str(o->dn), debit, &b);
+        store_scan_deliveries_after(n->store, slice_str(o->dn), 0, debit, &b);
     for (size_t i = 0; i < w->ledger.count; i++) {
         const struct sim_letter *l = w->ledger.letter[i];
 

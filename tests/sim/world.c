@@ -455,7 +455,7 @@ static unsigned nodes_that_delete(struct sim_world *w)
             continue;
         found = n->mta->next_expire_ms <= mta_wall(n->mta) + IDLE_MS + PUT_AWAY_MS;
         sim_node_allow_reads(n);
-        store_scan_deliveries(n->store, SLICE_LIT(MTA_DISCARD_COPIES), note_found, &found);
+        store_scan_deliveries_after(n->store, SLICE_LIT(MTA_DISCARD_COPIES), 0, note_found, &found);
         sim_node_forbid_reads(n);
         nodes |= (unsigned)found << i;
     }

@@ -171,7 +171,7 @@ static int read_tracks(struct store *reader, struct wanted_fact *q, size_t count
         if (q[n].fact->is_fetched)
             continue;
         q[n].fact->u.track_ms = MTS_NO_TIME;
-        error = store_scan_track(reader, q[n].fact->key, take_track, q[n].fact);
+        error = store_scan_track_after(reader, q[n].fact->key, 0, take_track, q[n].fact);
         if (error && error != X4_ENOTFOUND)
             return error;
     }

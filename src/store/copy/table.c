@@ -162,7 +162,6 @@ static int walk_objects(struct walker *w)
 
 static void take_whole_partial(struct walker *w, struct store_partial *p)
 {
-
     size_t got = 0;
 
     hash_record(w, &record_partial, p);

@@ -47,6 +47,7 @@ int contents_open(struct contents *c, const struct store_files *files, const cha
                   bool make, char *text)
 {
     int rc;
+    int64_t size;
 
     *c = (struct contents){.files = files, .file = -1, .text = text};
     list_init(&c->receptions);
@@ -63,14 +64,11 @@ int contents_open(struct contents *c, const struct store_files *files, const cha
         c->file = rc;
         rc = make ? files->sync_directory(files->ctx, directory) : 0;
     }
-    if (rc >= 0) {
-        const int64_t size = files->size(files->ctx, c->file);
-
-        if (size < 0)
-            return note(c, size);
-        c->written = (uint32_t)((size + LIMIT_CHUNK - 1) / LIMIT_CHUNK);
-    }
-    return rc < 0 ? note(c, rc) : X4_OK;
+    size = rc < 0 ? rc : contents_size(c);
+    if (size < 0)
+        return note(c, size);
+    c->written = (uint32_t)((size + LIMIT_CHUNK - 1) / LIMIT_CHUNK);
+    return X4_OK;
 }
 
 static void free_reception(struct reception *r)
@@ -246,10 +244,7 @@ int contents_free(struct contents *c, struct slice blocks)
 
 static struct reception *find(const struct contents *c, int64_t object_id)
 {
-    LIST_EACH(link, &c->receptions)
-    {
-        struct reception *r = LIST_ITEM(link, struct reception, link);
-
+    LIST_FOR(struct reception, r, &c->receptions, link) {
         if (r->object_id == object_id)
             return r;
     }
@@ -465,10 +460,7 @@ static void end_transaction(struct contents *c, bool committed)
     c->undo_count = 0;
     c->taken.count = 0;
     c->freed.count = 0;
-    LIST_EACH_SAFE(link, &c->receptions)
-    {
-        struct reception *r = LIST_ITEM(link, struct reception, link);
-
+    LIST_FOR_SAFE(struct reception, r, &c->receptions, link) {
         r->kept = r->kept_before = committed ? r->kept : r->kept_before;
         if (r->filled == 0)
             free_reception(r);
@@ -501,10 +493,7 @@ void contents_commit(struct contents *c, uint64_t readings, bool reading)
 
 static void forget_unkept(struct contents *c)
 {
-    LIST_EACH(link, &c->receptions)
-    {
-        struct reception *r = LIST_ITEM(link, struct reception, link);
-
+    LIST_FOR(struct reception, r, &c->receptions, link) {
         for (uint32_t seq = r->kept_before; seq < r->count; seq++) {
             if (r->places[seq].len > 0)
                 mark_free(c, r->places[seq].block);

@@ -359,7 +359,7 @@ static struct tally count(const struct site *s)
 {
     struct tally t = {0, 0};
 
-    store_scan_deliveries(s->store, slice_str(s->mailbox), count_entry, &t);
+    store_scan_deliveries_after(s->store, slice_str(s->mailbox), 0, count_entry, &t);
     return t;
 }
 

@@ -620,7 +620,7 @@ size_t bench_entries(struct bench *b, const char *mailbox)
 {
     struct found f = {.count = 0};
 
-    store_scan_deliveries(b->store, slice_str(mailbox), note_object, &f);
+    store_scan_deliveries_after(b->store, slice_str(mailbox), 0, note_object, &f);
     return f.count;
 }
 
@@ -639,7 +639,7 @@ struct mts_apdu *bench_entry(struct bench *b, const char *mailbox, size_t i)
     struct store_object object;
     int error;
 
-    store_scan_deliveries(b->store, slice_str(mailbox), note_object, &f);
+    store_scan_deliveries_after(b->store, slice_str(mailbox), 0, note_object, &f);
     assert(i < f.count);
     error = store_get_object(b->store, f.ids[i], &b->arena, &object);
     assert(!error);

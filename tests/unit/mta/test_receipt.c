@@ -353,7 +353,8 @@ static void all_who_share_a_message_return_it(void **state)
     shelve_mingled(b, 4 * MESSAGES, MTA_ENTRY_DELETED_UNREAD);
     bench_settle(b);
     assert_int_equal(bench_entries(b, BOX_JIM), 4 * MESSAGES);
-    assert_int_equal(store_scan_deliveries(b->store, SLICE_LIT(BOX_JIM), take_entry, &last), X4_OK);
+    assert_int_equal(
+        store_scan_deliveries_after(b->store, SLICE_LIT(BOX_JIM), 0, take_entry, &last), X4_OK);
     assert_int_equal(store_get_object(b->store, last.object_id, &b->arena, &object), X4_OK);
     assert_true(object.content_len > BODY_OCTETS);
 }

@@ -29,7 +29,8 @@ static size_t records_of(struct bench *b, const char *mts_id)
 {
     size_t count = 0;
 
-    assert_int_equal(store_scan_track(b->store, slice_str(mts_id), count_track, &count), 0);
+    assert_int_equal(store_scan_track_after(b->store, slice_str(mts_id), 0, count_track, &count),
+                     0);
     return count;
 }
 
@@ -40,7 +41,8 @@ static void fill_archive(struct bench *b)
     struct store_txn *txn = store_begin(b->store);
     struct store_delivery row;
 
-    assert_int_equal(store_scan_deliveries(b->store, SLICE_LIT(MTA_ARCHIVE), take_first, &row), 0);
+    assert_int_equal(
+        store_scan_deliveries_after(b->store, SLICE_LIT(MTA_ARCHIVE), 0, take_first, &row), 0);
     row.mailbox = SLICE_LIT(MTA_ARCHIVE);
     row.envelope = SLICE_LIT("{}");
     for (int i = 0; i < ROWS; i++) {

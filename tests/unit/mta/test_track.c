@@ -45,7 +45,7 @@ static void assert_story(const struct bench *b, const char *mts_id, const char *
 {
     struct story s = {.len = 0};
 
-    assert_int_equal(store_scan_track(b->store, slice_str(mts_id), tell, &s), X4_OK);
+    assert_int_equal(store_scan_track_after(b->store, slice_str(mts_id), 0, tell, &s), X4_OK);
     assert_string_equal(s.text, expected);
 }
 

@@ -135,8 +135,8 @@ static void columns_of_deliveries_come_back(void **state)
 
     fill(f, &record_delivery, &delivery, 2);
     COMMIT_OK(f, store_put_object(txn, &object); store_deliver(txn, &delivery, 0));
-    ASSERT_ONE(e, store_scan_deliveries(f->store, delivery.mailbox, compare_delivery, &e));
-    store_scan_deliveries(f->store, delivery.mailbox, keep_id, &delivery.id);
+    ASSERT_ONE(e, store_scan_deliveries_after(f->store, delivery.mailbox, 0, compare_delivery, &e));
+    store_scan_deliveries_after(f->store, delivery.mailbox, 0, keep_id, &delivery.id);
     fill(f, &record_delivery, &delivery, 3);
     COMMIT_OK(f, store_put_delivery(txn, &delivery));
     assert_int_equal(store_get_delivery(f->store, delivery.id, &f->arena, &got), X4_OK);
@@ -157,7 +157,7 @@ static void columns_of_the_other_tables_come_back(void **state)
     fill(f, &record_track, &track, 1);
     fill(f, &record_event, &event, 2);
     COMMIT_OK(f, store_put_track(txn, &track); store_put_event(txn, &event));
-    ASSERT_ONE(e, store_scan_track(f->store, track.mts_id, compare_track, &e));
+    ASSERT_ONE(e, store_scan_track_after(f->store, track.mts_id, 0, compare_track, &e));
     e.record = &event;
     ASSERT_ONE(e, store_scan_events(f->store, 0, 1, compare_event, &e));
     for (int round = 3; round <= 4; round++) {

@@ -293,9 +293,9 @@ static void dump_text_tables(struct dump *d)
     for (int i = 0; i < 6; i++) {
         const struct slice s = slice_make(texts[i], lens[i]);
 
-        store_scan_deliveries(d->store, s, add_delivery, d);
+        store_scan_deliveries_after(d->store, s, 0, add_delivery, d);
         store_scan_deliveries_before(d->store, s, INT64_MAX, add_delivery, d);
-        store_scan_track(d->store, s, add_track, d);
+        store_scan_track_after(d->store, s, 0, add_track, d);
         buf_printf(&d->text, "digest %d\n", store_has_digest(d->store, s));
     }
 }

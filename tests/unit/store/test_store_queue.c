@@ -212,8 +212,9 @@ static void mailboxes_are_apart(void **state)
     COMMIT_OK(f, store_put_delivery(txn, &delivery));
     COMMIT_OK(f, store_set_read(txn, 5, true));
     COMMIT_OK(f, store_set_read(txn, 99, true)); /* not there: nothing happens */
-    assert_int_equal(store_scan_deliveries(f->store, SLICE_LIT("/cn=anna"), see_delivery, &seen),
-                     X4_OK);
+    assert_int_equal(
+        store_scan_deliveries_after(f->store, SLICE_LIT("/cn=anna"), 0, see_delivery, &seen),
+        X4_OK);
     assert_string_equal(seen.text, "4 5r ");
     seen = (struct seen){.stop_after = 0};
     assert_int_equal(

@@ -347,7 +347,7 @@ static bool look_up_locally(void *ctx, const struct store_track *track)
     char id[FIXTURE_TEXT];
 
     snprintf(id, sizeof(id), "[;%.*s", (int)local.len, (const char *)local.p);
-    assert_int_equal(store_scan_track(s->f->store, slice_str(id), is_number, &one), X4_OK);
+    assert_int_equal(store_scan_track_after(s->f->store, slice_str(id), 0, is_number, &one), X4_OK);
     assert_true(one.found);
     s->count++;
     return true;

@@ -57,13 +57,13 @@ static void tracking_tells_one_messages_story_in_order(void **state)
     put_track(f, "m1", 30, "transfer-in");
     put_track(f, "m2", 10, "transfer-in");
     put_track(f, "m1", 20, "delivered");
-    assert_int_equal(store_scan_track(f->store, SLICE_LIT("m1"), see_track, &seen), X4_OK);
+    assert_int_equal(store_scan_track_after(f->store, SLICE_LIT("m1"), 0, see_track, &seen), X4_OK);
     assert_string_equal(seen.text, "30:transfer-in:{} 20:delivered:{} ");
     COMMIT_OK(f, store_expire(txn, 25, 0, 0));
     seen.text[0] = 0;
-    assert_int_equal(store_scan_track(f->store, SLICE_LIT("m2"), see_track, &seen), X4_OK);
+    assert_int_equal(store_scan_track_after(f->store, SLICE_LIT("m2"), 0, see_track, &seen), X4_OK);
     assert_string_equal(seen.text, "");
-    assert_int_equal(store_scan_track(f->store, SLICE_LIT("m1"), see_track, &seen), X4_OK);
+    assert_int_equal(store_scan_track_after(f->store, SLICE_LIT("m1"), 0, see_track, &seen), X4_OK);
     assert_string_equal(seen.text, "30:transfer-in:{} 20:delivered:{} "); /* the newest stays */
 }
 
@@ -76,7 +76,8 @@ static void tracking_is_found_by_the_local_part_of_an_identifier(void **state)
     put_track(f, "[/PRMD=A/ADMD= /C=GB/;EX1.1]", 10, "transfer-in");
     put_track(f, "[/PRMD=B/ADMD= /C=GB/;EX1.1]", 20, "transfer-in");
     put_track(f, "[/PRMD=A/ADMD= /C=GB/;EX1.10]", 30, "transfer-in");
-    assert_int_equal(store_scan_track(f->store, SLICE_LIT("[;EX1.1]"), see_track, &seen), X4_OK);
+    assert_int_equal(store_scan_track_after(f->store, SLICE_LIT("[;EX1.1]"), 0, see_track, &seen),
+                     X4_OK);
     assert_string_equal(seen.text, "10:transfer-in:{} 20:transfer-in:{} ");
 }
 
