@@ -214,8 +214,8 @@ static int open_for_writing(struct engine_pg *e, char *text)
     int rc = with_text(pg_connect(writer), writer, text);
 
     if (!rc) {
-        pg_publish_server(
-            e, &writer->server); /* joining checks the tables before the others use them */
+        /* Joining checks the tables before the others use them. */
+        pg_publish_server(e, &writer->server);
         rc = with_text(pg_listen(e), watcher, text);
     }
     if (!rc)
@@ -304,7 +304,6 @@ static const struct engine_ops ops = {
     .settle = pg_settle,
     .commit = pg_commit_group,
     .rollback = pg_rollback,
-
     .upkeep = pg_expire_more,
     .text = engine_text,
     .get_object = pg_get_object,

@@ -204,7 +204,7 @@ static int run_round(struct engine_pg *e, struct progress *progress, int64_t *mo
         rc = pg_upgrade(&e->maintenance.conn, &pg_schema);
     /* Under an old snapshot, finding the oldest item means reading all that were sent since. */
     if (!rc && !pg_condition(&e->base, DATABASE_OLD_SNAPSHOT, NULL, 0))
-        rc = pg_record_evidence(&e->maintenance.conn);
+        rc = pg_run(&e->maintenance.conn, &pg_record_evidence, NULL, NULL);
     return rc;
 }
 

@@ -10,7 +10,6 @@ enum {
     RETRY_MS = 200,
     HEALTH_MS = 1000,
     IDLE_READER_MS = 1000,
-
     POLL_OCTETS_MAX = 256 * 1024 * 1024,
 };
 

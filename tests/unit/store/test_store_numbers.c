@@ -320,7 +320,7 @@ static void a_copy_of_a_running_site_lacks_only_what_has_ended(void **state)
     store_set_upkeep(f->store, false);
     queue_and_archive();
     server_sql(TRACK("submitted") "; INSERT INTO queues (dn, id, length) VALUES ('q', 1, 1)");
-    assert_int_equal(pg_record_evidence(&engine()->reader.conn), X4_OK);
+    assert_int_equal(pg_run(&engine()->reader.conn, &pg_record_evidence, NULL, NULL), X4_OK);
     server_sql(COPY_MARK);
     assert_missed("items");
     assert_missed("digests");

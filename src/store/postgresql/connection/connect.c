@@ -150,24 +150,17 @@ static void name_session(struct pg_connection *conn)
  * pooler is recognised by the process id that it makes up. */
 static int set_up(struct pg_connection *conn, int64_t *identity)
 {
-    struct pg_row row = {.row = 0};
-    PGresult *rows;
-    bool is_standby, is_read_only;
+    int64_t process, is_standby, is_read_only;
 
     name_session(conn);
     pg_send_once(conn, "UNLISTEN *");
     pg_send(conn, &settings,
             PG_VALUES({.b = slice_str(conn->schema)}, {.b = slice_str(conn->session)}));
-    if (pg_run(conn, &about, NULL, &rows)) {
+    if (pg_run_ints(conn, &about, NULL, PG_INTO(identity, &process, &is_standby, &is_read_only))) {
         pg_close(conn);
         return X4_ELOST;
     }
-    row.rows = rows;
-    *identity = pg_int(&row);
-    conn->behind_pooler = pg_int(&row) != PQbackendPID(conn->pq);
-    is_standby = pg_int(&row);
-    is_read_only = pg_int(&row);
-    PQclear(rows);
+    conn->behind_pooler = process != PQbackendPID(conn->pq);
     if (is_standby || is_read_only)
         return pg_drop(conn, is_standby ? "it is a standby, and read-only" : "it is read-only");
     return X4_OK;

@@ -393,15 +393,22 @@ int pg_run(struct pg_connection *conn, const struct pg_statement *statement,
     return pg_commit(conn, rows);
 }
 
-int pg_run_int(struct pg_connection *conn, const struct pg_statement *statement,
-               const union pg_value *values, int64_t *out)
+int pg_run_ints(struct pg_connection *conn, const struct pg_statement *statement,
+                const union pg_value *values, int64_t *const *out)
 {
     PGresult *rows;
     const int rc = pg_run(conn, statement, values, &rows);
 
-    *out = PQntuples(rows) ? pg_int(&(struct pg_row){.rows = rows}) : 0;
+    for (struct pg_row row = {.rows = rows}; *out; out++)
+        **out = pg_int(&row);
     PQclear(rows);
     return rc;
+}
+
+int pg_run_int(struct pg_connection *conn, const struct pg_statement *statement,
+               const union pg_value *values, int64_t *out)
+{
+    return pg_run_ints(conn, statement, values, PG_INTO(out));
 }
 
 /* If its wait for the standby is cancelled, a commit succeeds with a mere warning. */

@@ -122,7 +122,11 @@ int pg_commit(struct pg_connection *conn, PGresult **rows);
 /* Sends and commits. */
 int pg_run(struct pg_connection *conn, const struct pg_statement *statement,
            const union pg_value *values, PGresult **rows);
-/* The same for a single number, which is 0 if there is no row. */
+/* The same for one row of numbers, which are 0 if there is none. out: from PG_INTO(). */
+#define PG_INTO(...) ((int64_t *const[]){__VA_ARGS__, NULL})
+int pg_run_ints(struct pg_connection *conn, const struct pg_statement *statement,
+                const union pg_value *values, int64_t *const *out);
+/* The same for a single number. */
 int pg_run_int(struct pg_connection *conn, const struct pg_statement *statement,
                const union pg_value *values, int64_t *out);
 /* The same for a commit that must have reached the synchronous standby, if there is one. */

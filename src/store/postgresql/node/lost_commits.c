@@ -150,14 +150,10 @@ static int find_loss(const struct engine_pg *e, struct pg_connection *conn,
               "  (SELECT time_ms FROM track WHERE time_ms < $2 ORDER BY id DESC LIMIT 1),"
               "  (SELECT time_ms FROM events WHERE time_ms < $2 ORDER BY seq DESC LIMIT 1)) END"
               " FROM meta WHERE name = 'epoch'"};
-    PGresult *rows;
-    const int rc = pg_run(conn, &ask, PG_VALUES({h->epoch}, {h->samples[0].wall_ms}), &rows);
-    struct pg_row row = {.rows = rows};
-    const int64_t heartbeat = pg_int(&row);
-    const bool never_joined = pg_int(&row);
-    int64_t from_ms = pg_int(&row);
+    int64_t heartbeat, never_joined, from_ms;
+    const int rc = pg_run_ints(conn, &ask, PG_VALUES({h->epoch}, {h->samples[0].wall_ms}),
+                               PG_INTO(&heartbeat, &never_joined, &from_ms));
 
-    PQclear(rows);
     *text = '\0';
     if (rc || (heartbeat < 0 ? !never_joined : heartbeat >= h->samples[h->count - 1].heartbeat))
         return rc;

@@ -17,8 +17,7 @@ int pg_scan_ids(struct engine *engine, const int64_t *ids, size_t count, store_q
 
     for (size_t n = 0; n < count; n++)
         pg_add_key(&c, PG_VALUES({ids[n]}));
-    pg_each_queued(&c, each, ctx);
-    return pg_end(&c);
+    return pg_give_queued(c, each, ctx);
 }
 
 /* clang-format off */

@@ -141,12 +141,12 @@ static bool fits_sum(struct pg_cursor *c, struct slice octets)
 int pg_get_partial(struct engine *engine, int64_t object_id, struct arena *arena,
                    struct store_partial *out)
 {
-    static const struct pg_scan get = {
-        {"i", "SELECT chunks, state, object_id, tail, f.*," PG_TAIL_SUM(
-                  "p") " FROM partials p, (SELECT"
-                       " COALESCE(string_agg(octets, '' ORDER BY start), ''), MAX(start + "
-                       "length(octets))"
-                       " FROM frames WHERE object_id = $1) f WHERE object_id = $1"}};
+    /* clang-format off */
+    static const struct pg_scan get = {{"i",
+        "SELECT chunks, state, object_id, tail, f.*," PG_TAIL_SUM("p") " FROM partials p,"
+        " (SELECT COALESCE(string_agg(octets, '' ORDER BY start), ''), MAX(start + length(octets))"
+        " FROM frames WHERE object_id = $1) f WHERE object_id = $1"}};
+    /* clang-format on */
     struct pg_cursor c = pg_cursor(engine, &get, PG_VALUES({object_id}));
 
     if (pg_find(&c)) {
@@ -164,15 +164,14 @@ int pg_get_partial(struct engine *engine, int64_t object_id, struct arena *arena
 
 int pg_read_partial(struct engine *engine, int64_t object_id, uint32_t seq, void *to, size_t *got)
 {
-    static const struct pg_scan get = {
-        {"ii", "SELECT CASE WHEN $2 = p.chunks THEN tail ELSE data END,"
-               " CASE WHEN $2 = p.chunks THEN" PG_TAIL_SUM(
-                   "p") " ELSE sum END"
-                        " FROM partials p LEFT JOIN (SELECT data," PG_CHUNK_SUM(
-                            "k") " AS sum FROM chunks k"
-                                 " WHERE content = (SELECT content FROM loose WHERE object_id = "
-                                 "$1) AND seq = $2"
-                                 " OFFSET 0) c ON TRUE WHERE object_id = $1 AND $2 <= p.chunks"}};
+    /* clang-format off */
+    static const struct pg_scan get = {{"ii",
+        "SELECT CASE WHEN $2 = p.chunks THEN tail ELSE data END,"
+        " CASE WHEN $2 = p.chunks THEN" PG_TAIL_SUM("p") " ELSE sum END"
+        " FROM partials p LEFT JOIN (SELECT data," PG_CHUNK_SUM("k") " AS sum FROM chunks k"
+        " WHERE content = (SELECT content FROM loose WHERE object_id = $1) AND seq = $2"
+        " OFFSET 0) c ON TRUE WHERE object_id = $1 AND $2 <= p.chunks"}};
+    /* clang-format on */
     struct pg_cursor c = pg_cursor(engine, &get, PG_VALUES({object_id}, {seq}));
 
     if (pg_find(&c)) {

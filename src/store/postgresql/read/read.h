@@ -52,13 +52,14 @@ bool pg_find(struct pg_cursor *c);
 /* As pg_next(), and takes a record from the beginning of the row. */
 bool pg_next_record(struct pg_cursor *c, const struct record_shape *shape, void *out);
 
-/* What a statement selects for pg_record(), and for pg_each_queued(). */
+/* What a statement selects for pg_record(), and for pg_give_queued(). */
 #define PG_ITEM     "id, object_id, {item*}"
 #define PG_QUEUED   PG_ITEM ", {object*}"
 #define PG_DELIVERY "id, object_id, {delivery*}"
 #define PG_TRACK    "id, {track*}"
 #define PG_NOTE     "topic, name, {note*}"
-void pg_each_queued(struct pg_cursor *c, store_queued_fn *each, void *ctx);
+/* Passes each row on, and ends the cursor. */
+int pg_give_queued(struct pg_cursor c, store_queued_fn *each, void *ctx);
 
 /* ---- poll.c ---- */
 extern const struct pg_statement pg_poll_cluster; /* takes the epoch */

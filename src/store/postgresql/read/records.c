@@ -50,15 +50,16 @@ int pg_get_item(struct engine *engine, int64_t id, struct arena *arena, struct s
     return get_record(pg_cursor(engine, &get, PG_VALUES({id})), &record_item, arena, out);
 }
 
-void pg_each_queued(struct pg_cursor *c, store_queued_fn *each, void *ctx)
+int pg_give_queued(struct pg_cursor c, store_queued_fn *each, void *ctx)
 {
     struct store_queued queued;
 
-    for (bool go_on = true; go_on && pg_next_record(c, &record_item, &queued.item);) {
+    for (bool go_on = true; go_on && pg_next_record(&c, &record_item, &queued.item);) {
         queued.object = (struct store_object){.id = queued.item.object_id};
-        pg_record(&c->row, &record_object, &queued.object);
+        pg_record(&c.row, &record_object, &queued.object);
         go_on = each(ctx, &queued);
     }
+    return pg_end(&c);
 }
 
 #define PAGE_OF(queue)                                                                             \
@@ -76,10 +77,8 @@ int pg_scan_items(struct engine *engine, store_queued_fn *each, void *ctx)
          " LATERAL (SELECT *" PAGE_OF("dn") ") i ORDER BY rank, arrival_ms, id LIMIT $1"},
         .keys = 3,
         .page_max = PAGE};
-    struct pg_cursor c = pg_cursor(engine, &scan, PG_VALUES({-1}));
 
-    pg_each_queued(&c, each, ctx);
-    return pg_end(&c);
+    return pg_give_queued(pg_cursor(engine, &scan, PG_VALUES({-1})), each, ctx);
 }
 
 int pg_scan_queue(struct engine *engine, const struct store_page *page, store_queued_fn *each,
@@ -89,10 +88,8 @@ int pg_scan_queue(struct engine *engine, const struct store_page *page, store_qu
     const struct store_place *after = &page->after;
     const union pg_value *values = PG_VALUES({page->limit}, {after->rank}, {after->arrival_ms},
                                              {after->id}, {.b = page->queue});
-    struct pg_cursor c = pg_cursor(engine, &scan, values);
 
-    pg_each_queued(&c, each, ctx);
-    return pg_end(&c);
+    return pg_give_queued(pg_cursor(engine, &scan, values), each, ctx);
 }
 
 int pg_scan_lengths(struct engine *engine, store_length_fn *each, void *ctx)

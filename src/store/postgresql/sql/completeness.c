@@ -62,7 +62,7 @@ static const struct pg_statement find_gap = {"ii",
  * (checksums.h). This writes them together again where no node of release 0.2 can have replaced the
  * octets. Such a node would have given the reception an id of its own epoch, under which the tail
  * has no sum. */
-static const struct pg_statement mark_original = {"",
+const struct pg_statement pg_mark_original = {"",
     "WITH l AS MATERIALIZED (SELECT content FROM loose WHERE content >> 32 = object_id >> 32 AND " PG_IS_COPIED "),"
     " c AS (UPDATE chunks SET seq = seq WHERE content = ANY (ARRAY(TABLE l))),"
     " s AS (UPDATE notes SET json = json WHERE topic = " PG_CHUNK_TOPIC
@@ -73,7 +73,7 @@ static const struct pg_statement mark_original = {"",
     " ON CONFLICT (name) DO UPDATE SET value = excluded.value"};
 
 /* The time of the digests is rounded down to the hour, so that it seldom has to be written. */
-static const struct pg_statement record_while_serving = {"",
+const struct pg_statement pg_record_evidence = {"",
     "WITH o AS (SELECT object_id FROM items ORDER BY id LIMIT 1)"
     " INSERT INTO meta SELECT * FROM (VALUES ('queued object', COALESCE((TABLE o), 0)),"
     "  ('queued tracking', COALESCE(" TRACKING_OF("(TABLE o)") ", 0)::BIGINT),"
@@ -82,28 +82,13 @@ static const struct pg_statement record_while_serving = {"",
     " ON CONFLICT (name) DO UPDATE SET value = excluded.value"};
 
 #define IF_FILLED(table) "CASE WHEN EXISTS (SELECT FROM " table ") THEN 'stopped with " table "' END"
-static const struct pg_statement record_at_stop = {"",
+const struct pg_statement pg_record_evidence_at_stop = {"",
     "INSERT INTO meta SELECT filled, " META("epoch") " FROM unnest(ARRAY[" IF_FILLED("entries") ","
     IF_FILLED("items") "," IF_FILLED("deliveries") "," IF_FILLED("digests") "]) filled"
     " WHERE filled IS NOT NULL AND NOT EXISTS (SELECT FROM nodes WHERE dead = 0) AND NOT (" PG_IS_COPIED ")"
     " ON CONFLICT (name) DO UPDATE SET value = excluded.value"};
 
 /* clang-format on */
-
-int pg_record_evidence(struct pg_connection *conn)
-{
-    return pg_run(conn, &record_while_serving, NULL, NULL);
-}
-
-int pg_record_evidence_at_stop(struct pg_connection *conn)
-{
-    return pg_run(conn, &record_at_stop, NULL, NULL);
-}
-
-void pg_send_mark_of_original(struct pg_connection *conn)
-{
-    pg_send(conn, &mark_original, NULL);
-}
 
 int pg_check_copy(struct pg_connection *conn)
 {

@@ -17,9 +17,9 @@
  * lacks rows. */
 int pg_check_copy(struct pg_connection *conn);
 /* No reference would show that all rows of items, deliveries, digests or entries are missing. So
- * these two leave evidence of such rows in meta. The maintenance calls the first in each round. A
- * node calls the second after it has left, which has an effect only if it was the last. */
-int pg_record_evidence(struct pg_connection *conn);
-int pg_record_evidence_at_stop(struct pg_connection *conn);
-/* Marks the tables as the original, within the current transaction. */
-void pg_send_mark_of_original(struct pg_connection *conn);
+ * these two leave evidence of such rows in meta. The maintenance runs the first in each round. A
+ * node runs the second after it has left, which has an effect only if it was the last. */
+extern const struct pg_statement pg_record_evidence;
+extern const struct pg_statement pg_record_evidence_at_stop;
+/* Marks the tables as the original. */
+extern const struct pg_statement pg_mark_original;

@@ -166,15 +166,9 @@ static int check_tables(struct pg_connection *conn, const struct pg_schema *sche
     static const struct pg_statement get = {
         "", "SELECT " VERSION ", " PG_IS_COPIED ", (SELECT COUNT(*) FROM meta"
             " WHERE name IN ('schema', 'epoch', 'directory')) = 3"};
-    PGresult *rows;
-    int rc = pg_run(conn, &get, NULL, &rows);
-    struct pg_row row = {.rows = rows};
-    bool is_copied, has_rows;
+    int64_t is_copied, has_rows;
+    int rc = pg_run_ints(conn, &get, NULL, PG_INTO(version, &is_copied, &has_rows));
 
-    *version = pg_int(&row);
-    is_copied = pg_int(&row);
-    has_rows = pg_int(&row);
-    PQclear(rows);
     if (rc)
         return rc;
     if (!has_rows) {
@@ -207,8 +201,7 @@ int pg_check_schema(struct pg_connection *conn, const struct pg_schema *schema, 
         return rc ? rc : check_tables(conn, schema, version);
     if (found == ONLY_OTHERS)
         return check_parts(conn, schema, 1);
-    snprintf(conn->text, sizeof(conn->text), "no MTA has used this database yet");
-    return X4_ENOTFOUND;
+    return pg_fail(conn, X4_ENOTFOUND, "no MTA has used this database yet");
 }
 
 int pg_adopt_copy(struct pg_connection *conn, const struct pg_schema *schema)
@@ -220,10 +213,7 @@ int pg_adopt_copy(struct pg_connection *conn, const struct pg_schema *schema)
     if (rc || !is_copied)
         return rc;
     rc = pg_check_schema(conn, schema, &version);
-    if (rc)
-        return rc;
-    pg_send_mark_of_original(conn);
-    return pg_commit(conn, NULL);
+    return rc ? rc : pg_run(conn, &pg_mark_original, NULL, NULL);
 }
 
 /* Takes the lock that keeps nodes from joining while the schema changes. */
@@ -321,7 +311,7 @@ int pg_join(struct pg_connection *conn, const struct pg_schema *schema, const ch
     if (rc)
         return rc;
     lock_schema(conn);
-    pg_send_mark_of_original(conn);
+    pg_send(conn, &pg_mark_original, NULL);
     return pg_run_int(conn, &join, PG_VALUES({.b = slice_str(name)}, {schema->version}), epoch);
 }
 

@@ -101,14 +101,8 @@ static const char *text(const struct engine *engine)
 struct engine *pg_bulk(struct engine *engine)
 {
     static const struct engine_shared_ops shared = {.reconnect = reconnect};
-    static const struct engine_ops ops = {.shared = &shared,
-
-                                          .apply = apply,
-
-                                          .commit = commit,
-                                          .rollback = clear,
-
-                                          .text = text};
+    static const struct engine_ops ops = {
+        .shared = &shared, .apply = apply, .commit = commit, .rollback = clear, .text = text};
     struct pg_bulk *b = &pg_of(engine)->bulk;
 
     b->base = (struct engine){.ops = &ops, .epoch = engine->epoch};

@@ -9,8 +9,6 @@
 #include "store/postgresql/sql/completeness.h"
 #include "store/postgresql/write/write.h"
 
-#include <stdio.h>
-
 enum {
     LEAVING_MS = 2000,
     LOCKED_MS = 2000,
@@ -282,5 +280,5 @@ void pg_leave(struct engine_pg *e)
     if (e->params.must_be_unused)
         pg_send(conn, &pg_write_statements[STMT_FORGET_NODE].statement, epoch);
     if (pg_commit(conn, NULL) == X4_OK)
-        (void)pg_record_evidence_at_stop(conn);
+        (void)pg_run(conn, &pg_record_evidence_at_stop, NULL, NULL);
 }

@@ -94,8 +94,7 @@ static void mark_takeovers(struct list *from, const struct list *to)
     for (struct list *link = from; link != to; link = link->next) {
         struct store_txn *txn = LIST_ITEM(link, struct store_txn, link);
 
-        for (const struct op *op = txn->first; op; op = op->next)
-            txn->is_culprit |= op->kind == OP_TAKE_NODE;
+        txn->is_culprit |= txn_has_op(txn, OP_TAKE_NODE);
     }
 }
 

@@ -29,7 +29,6 @@ static void put_object(struct pg_writer *w, const struct store_object *o)
     w->txn.has_bare_object = slice_present(o->content);
     if (w->txn.has_bare_object) {
         w->made = o->id;
-        lock_object(w, o->id);
         w->txn.object_at = ADD_RECORD(w, STMT_NEW_OBJECTS, o, {o->id}, {.b = o->envelope},
                                       {.b = o->content}, {sum}, {sum_value(&w->group, o->content)});
     } else {
