@@ -10,8 +10,6 @@
 #include "store/sqlite/wal_audit.h"
 
 #include <errno.h>
-#include <stdlib.h>
-#include <time.h>
 #include <unistd.h>
 
 /* The members of a backup, in its order, and what opening them adds. */

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Writing of contents. Those that come in chunks are in a file, see store/disk/contents.h. */
-#include "base/limits.h"
 #include "store/sqlite/sqlite.h"
 
 /* ---- coming in ------------------------------------------------------------------------------- */

@@ -24,6 +24,7 @@ STATEMENT(SQL_LAST_TRACK, "SELECT COALESCE(MAX(id), 0) FROM track")
 /* ---- objects and contents ---- */
 STATEMENT(SQL_INSERT_OBJECT, "INSERT INTO objects (id, envelope, content, {object})"
     " VALUES ($1, $2, $3, {object:$#}) ON CONFLICT DO NOTHING")
+/* It is run only if the row exists. The form of an insertion lets it take the same parameters. */
 STATEMENT(SQL_UPDATE_OBJECT, "INSERT INTO objects (id, envelope, content, {object})"
     " VALUES ($1, $2, $3, {object:$#})"
     " ON CONFLICT (id) DO UPDATE SET envelope = $2, {object:# = $#}")

@@ -8,7 +8,6 @@
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <time.h>
 
 enum { OID_BYTEA_ARRAY = 1001, OID_BIGINT_ARRAY = 1016, BINARY = 1 };
 
