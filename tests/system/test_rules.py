@@ -65,7 +65,7 @@ def test_layers_list_what_is_used(tree):
     assert 'mta includes nothing of base' in said
 
 
-ROOMS = 'base:\nio: base\nosi/session:\nmta/*: base\nmta/queue:\nmta/accept: mta/queue\n'
+ROOMS = 'base:\nio: base\nosi/session:\nmta/*: base\nmta/queue:\nmta/accept: ../queue\n'
 
 
 @pytest.mark.parametrize('path, text, wanted', [
@@ -76,7 +76,7 @@ ROOMS = 'base:\nio: base\nosi/session:\nmta/*: base\nmta/queue:\nmta/accept: mta
     ('mta/report/r.c', '', 'no line in src/LAYERS'),
     ('LAYERS', ROOMS.replace('queue:', 'queue: mta/accept'), 'mta/accept, which has no line above it'),
     ('LAYERS', ROOMS.replace('io: base', 'io: base mta/*'), 'mta/*, which has no line above it'),
-    ('LAYERS', ROOMS.replace('accept: mta/queue', 'accept: mta/*'), 'mta/*, which has no line above it'),
+    ('LAYERS', ROOMS.replace('accept: ../queue', 'accept: mta/*'), 'mta/*, which has no line above it'),
 ])
 def test_rooms(tree, path, text, wanted):
     files = {'LAYERS': ROOMS, 'mta/queue/queue.h': '/* What a queue is. */',
