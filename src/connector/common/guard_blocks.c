@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps the guard's blocks as notes in the store, so that a restart or a failover gives nobody new
- * guesses at a password. Nobody waits for these commits. */
+/* Stores the guard's blocks of callers as notes, and gives them back to the guard after a restart
+ * or on another node, so that neither gives anybody new guesses at a password. Nobody waits for
+ * these commits. */
 #include "connector/common/kind.h"
 
 #include "base/error.h"
 #include "base/json.h"
+#include "mta/core/notes.h"
 
 #include <stdio.h>
 
@@ -19,7 +21,7 @@ static struct slice key_of(const struct guard_ticket *ticket, char space[IO_ADDR
     return slice_str(space);
 }
 
-/* If they are too many, the oldest is left to expire. */
+/* If there are too many keys, the oldest is forgotten, and its note is left to expire. */
 static void remember_key(struct guard_blocks *b, struct slice key)
 {
     char text[IO_ADDR_TEXT];
@@ -37,26 +39,17 @@ void guard_blocks_save(struct connectors *all, const struct guard_ticket *ticket
                        const struct io_addr *peer, int64_t block_ms)
 {
     const int64_t until_ms = connectors_wall(all) + block_ms;
-    char address[IO_ADDR_TEXT], key[IO_ADDR_TEXT], *text;
-    struct store_txn *txn;
-    json_t *json;
+    struct store_txn *txn = store_begin(mta_store(all->mta));
+    char address[IO_ADDR_TEXT], key[IO_ADDR_TEXT];
 
-    io_addr_print(peer, false, address);
-    json = json_pack(FORMAT, "address", address, "until", (json_int_t)until_ms, "length",
-                     (json_int_t)block_ms);
-    text = json ? json_dumps(json, JSON_COMPACT) : NULL;
-    json_decref(json);
-    if (!text)
+    if (!txn)
         return;
-    txn = store_begin(mta_store(all->mta));
-    if (txn) {
-        store_put_note(txn, &(struct store_note){TOPIC, key_of(ticket, key),
-                                                 until_ms + GUARD_FORGET_FACTOR * block_ms,
-                                                 slice_str(text)});
-        remember_key(&all->blocks, slice_str(key));
-        store_commit(&txn, NULL, NULL);
-    }
-    conf_json_text_free(text);
+    io_addr_print(peer, false, address);
+    mta_note_put(txn, TOPIC, key_of(ticket, key), until_ms + GUARD_FORGET_FACTOR * block_ms,
+                 json_pack(FORMAT, "address", address, "until", (json_int_t)until_ms, "length",
+                           (json_int_t)block_ms));
+    remember_key(&all->blocks, slice_str(key));
+    store_commit(&txn, NULL, NULL);
 }
 
 void guard_blocks_delete(struct connectors *all, const struct guard_ticket *ticket)

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Hosts, as the API shows them: those of a connector, and names that are not configured yet. */
+/* Looks up host names for the API, so that an operator can try a name before a connector is given
+ * it. Only a few run at once, each for a limited time. */
 #include "connector/common/kind.h"
 
 #include "base/error.h"

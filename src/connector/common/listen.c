@@ -95,8 +95,8 @@ static struct listener *who_hears(const struct listener *l)
 }
 
 /* A socket for all addresses can be opened beside those for single addresses only if these permit
- * it. They do so just while it is opened, so nothing has changed for them if that fails. True:
- * there are such sockets. */
+ * it. They permit it only for that moment, so nothing has changed for them if it fails. Returns
+ * whether there are such sockets. */
 static bool let_in(const struct listener *l, bool let)
 {
     bool any = false;
@@ -191,7 +191,8 @@ static void tell_listening(const struct listener *l)
               EV_STR("stack", l->stack->dn), EV_STR("local", l->text));
 }
 
-/* Another stack has the socket. */
+/* Another stack has the socket, so this one is reached through that, unless an earlier stack takes
+ * its calls. */
 static void share(struct listener *l)
 {
     const struct connector_stack *other = who_is_in_front(l);
@@ -336,7 +337,7 @@ static void close_unwanted(struct connector_stack *s)
     }
 }
 
-/* True: not all of them could be opened. */
+/* Returns true if a listener could not be opened. */
 static bool open_missing(struct connector_stack *s)
 {
     struct io_addr wanted[CONNECTOR_STACK_ADDRESSES + 2];
@@ -370,7 +371,7 @@ void connectors_listen(void *ctx)
 
     if (all->draining || mta_is_inquiry(all->mta))
         return;
-    /* first, because another stack may need the address */
+    /* All are closed first, because another stack may need the address. */
     LIST_FOR(struct connector_stack, s, &all->stacks, link)
         close_unwanted(s);
     LIST_FOR(struct connector_stack, s, &all->stacks, link)

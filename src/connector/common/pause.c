@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A paused connector sends nothing, or only what is urgent; it still receives. The pause is a note
- * in the store, so it outlasts a restart and moves with the cluster.
+/* Stores and restores the pauses of connectors. A pause is a note in the store, so it outlasts a
+ * restart and holds on every node.
  *
- * When a connector is renamed, its note is stored under the new name. The old one is marked as
- * moved and stays for a while, or nodes that have not followed the change yet would take the pause
- * for ended. */
+ * When a connector is renamed, its note is stored under the new name. The old note is marked as
+ * moved and stays for a while, because nodes that have not followed the change yet would otherwise
+ * conclude that the pause has ended. */
 #include "connector/common/kind.h"
 
 #include "base/error.h"
 #include "base/json.h"
 #include "base/units.h"
+#include "mta/core/notes.h"
 #include "mta/routing/former_holder.h"
 
 #include <stdlib.h>
@@ -76,21 +77,19 @@ static void adopt(struct connectors *all, const char *dn, json_t *pause)
 }
 
 /* A transaction that stores the pause, or its end. NULL: out of memory. */
-static struct store_txn *write_note(struct connectors *all, const char *dn, const json_t *pause)
+static struct store_txn *write_note(struct connectors *all, const char *dn, json_t *pause)
 {
     char space[CONF_DN_MAX + 1];
     const struct slice key = conf_dn_key(slice_str(dn), space);
-    char *text = pause ? json_dumps(pause, JSON_COMPACT) : NULL;
-    struct store_txn *txn = text || !pause ? store_begin(mta_store(all->mta)) : NULL;
+    struct store_txn *txn = store_begin(mta_store(all->mta));
 
-    if (txn && pause)
-        store_put_note(txn, &(struct store_note){TOPIC, key, end_of(pause), slice_str(text)});
-    else if (txn)
+    if (!txn)
+        return NULL;
+    if (pause)
+        mta_note_put(txn, TOPIC, key, end_of(pause), json_incref(pause));
+    else
         store_delete_note(txn, TOPIC, key);
-    if (txn)
-        store_notify(txn, STORE_NOTIFY_NOTE, 0, 0);
-    if (text)
-        conf_json_text_free(text);
+    store_notify(txn, STORE_NOTIFY_NOTE, 0, 0);
     return txn;
 }
 
@@ -132,7 +131,8 @@ static bool is_moved(const struct store_note *note)
     return slice_eq(note->json, SLICE_LIT(MOVED));
 }
 
-/* The note of a connector that is gone may not have been moved yet. */
+/* The note of a renamed connector may not have been moved yet, and then stands for its successor.
+ */
 static void confirm_successors(struct connectors *all, const char *dn)
 {
     LIST_FOR(struct connector, c, &all->connectors, link) {
@@ -175,7 +175,7 @@ static void inherit(struct connector *successor, const char *dn, json_t *pause)
     successor->pause.former = strdup(dn);
 }
 
-/* Before the event loop runs. */
+/* Changes *dn to the successor of a connector that was renamed. This waits for the store. */
 static int follow_rename(struct mta *mta, const char **dn)
 {
     struct mta_removal_query removal = {*dn, MTS_NO_TIME};
@@ -220,7 +220,7 @@ static void mark_all_stale(struct connectors *all)
         c->pause.stale = true;
 }
 
-/* Those without a note have been ended at another node. */
+/* A pause for which no note was found has been ended at another node. */
 static void end_stale(struct connectors *all)
 {
     LIST_FOR(const struct connector, c, &all->connectors, link) {
@@ -284,7 +284,7 @@ static void committed(void *ctx, int result)
 
     if (result == X4_OK) {
         adopt(p->all, p->dn, p->pause);
-        pause_invalidate(p->all); /* also because another node may have been later */
+        pause_invalidate(p->all); /* and read again, as another node may have come later */
     }
     p->done.fn(p->done.ctx, result);
     json_decref(p->pause);
@@ -305,7 +305,7 @@ int connectors_pause(struct connectors *all, const char *dn, json_t *pause, stru
         free(p);
         return X4_ENOMEM;
     }
-    if (c->pause.move) /* it would come after this commit, and undo it */
+    if (c->pause.move) /* the pending move would undo this commit */
         mark_as_moved(all, txn, c->pause.move->from);
     end_move(&c->pause);
     *p = (struct pending){.all = all, .pause = json_incref(pause), .done = done};
@@ -319,13 +319,14 @@ static void move_unless_moved(void *ctx, int result, struct store_notes notes)
 {
     struct connector *successor = ctx;
 
-    (void)result; /* in doubt the pause holds */
+    (void)result; /* if the read has failed, the pause holds */
     if (!notes.count || !is_moved(&notes.note[0]))
         move_note(successor->all, successor->pause.move->from, successor);
     end_move(&successor->pause);
 }
 
-/* False: out of memory. */
+/* Reads the old note first, in case another node has moved it. Returns false if memory is lacking.
+ */
 static bool begin_move(struct connector *successor, const char *from)
 {
     struct pause_move *move = calloc(1, sizeof(*move));

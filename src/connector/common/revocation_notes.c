@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A key is a digest of the file's name and one of the note's text. So nodes whose files differ
+/* Reads and writes the notes in which the store keeps the revocation lists that are in use. A key
+ * is a digest of the file's name followed by one of the note's text. So nodes whose files differ
  * never overwrite each other's notes: each replaces only those that it has taken into account. */
 #include "connector/common/kind.h"
 
@@ -25,7 +26,7 @@ enum {
 
 struct revocation_commit {
     struct connectors *all;
-    struct revocation_notes *notes; /* NULL: they are gone, and perhaps all too */
+    struct revocation_notes *notes; /* NULL: they have been freed, and perhaps all too */
 };
 
 static bool put_digest(struct slice text, char *half)
@@ -111,7 +112,8 @@ static void read_notes(struct revocation_notes *n, const char *prefix)
         buf_init(&r.found, KNOWN_MAX);
         end_recall(&r, store_scan_notes(store, &range, recall_one, &r));
     } else {
-        (void)store_fetch_notes(store, &range, fetched, n, &n->fetch); /* or at the next call */
+        (void)store_fetch_notes(store, &range, fetched, n,
+                                &n->fetch); /* after a failure the next call tries again */
     }
 }
 
@@ -171,7 +173,8 @@ static void committed(void *ctx, int result)
     if (result == X4_OK) {
         buf_reset(&n->known);
         buf_text(&n->known, n->own);
-        if (n->is_due || n->list_changes != all->list_changes) /* they have had to wait for this */
+        if (n->is_due ||
+            n->list_changes != all->list_changes) /* both had to wait for this commit */
             all->io->ops->timer_set(all->files_timer, 0);
     } else {
         *n->own = '\0';

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Keeps the revocation lists that are in use as notes in the store, under the name of their file.
- * So a stale copy of the file admits nobody again after a restart, or at another node. */
+ * So an outdated copy of the file cannot admit a revoked peer again, after a restart or at another
+ * node. */
 #pragma once
 
 #include "base/buf.h"
@@ -14,11 +15,11 @@ enum {
     REVOCATION_NOTES_KEY = 65,
 };
 
-/* Of one file. Begins as all zeros. */
+/* The notes of one file. It begins as all zeros. */
 struct revocation_notes {
-    struct tls_bundle *recalled; /* for the next trial, or NULL */
+    struct tls_bundle *recalled; /* lists from the store for the next trial, or NULL */
     struct connectors *all;
-    struct store_note_fetch *fetch; /* in hand, or NULL */
+    struct store_note_fetch *fetch; /* under way, or NULL */
     bool is_read;
     unsigned list_changes;            /* connectors.list_changes when they were read */
     struct buf known;                 /* the keys of those that were read or written */
@@ -27,8 +28,8 @@ struct revocation_notes {
     struct revocation_commit *commit; /* in progress, or NULL */
 };
 
-/* True: there is something new in recalled. If they may have changed they are fetched, and the
- * files looked at again afterwards; at the start they are read at once. */
+/* Returns true if recalled has lists for a trial. If the notes may have changed they are fetched,
+ * and the files are checked again afterwards; at the start they are read at once. */
 bool revocation_notes_recall(struct connectors *all, struct revocation_notes *n, const char *path);
 /* A trial has taken recalled into account. */
 void revocation_notes_tried(struct revocation_notes *n);

@@ -1,4 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Keeps the certificates, keys and revocation lists of stacks and connectors loaded, and renews
+ * them while the MTA runs. Each file is read once, however many objects name it, and again when it
+ * has changed. What is new replaces what is in use only after a trial (tls/renewal.h), so a faulty
+ * file does not stop the mail. */
 #include "connector/common/trust.h"
 #include "connector/common/kind.h"
 
@@ -28,17 +32,17 @@ struct file {
     struct trust_source source;
     const struct conf_object *user; /* the first that names it; NULL: only a draft does */
     char *user_dn;                  /* outlasts user when the configuration changes */
-    struct tls_bundle *offered;     /* what is in the file; NULL: see unread */
+    struct tls_bundle *offered;     /* what is in the file; NULL: unread says why not */
     uint64_t stamp;                 /* of what was read last */
     char unread[TRUST_TEXT];
     struct parsing *parsing;   /* of the successor of offered, or NULL */
-    bool large;                /* it is, or once was */
+    bool large;                /* it is, or once was, above TRUST_LARGE */
     struct tls_bundle *bundle; /* what is in use; NULL: it has never been usable */
     bool inherited;            /* bundle is from the file that the stack named before */
     struct tls_outcome outcome;
-    int64_t tried_ms, due_ms; /* between these the outcome holds */
+    int64_t tried_ms, due_ms; /* the outcome holds between these times */
     bool fresh;               /* offered has not been tried yet */
-    bool untold;
+    bool untold;              /* its state has changed, and the event is still to be logged */
     struct revocation_notes notes;
     char names[];
 };
@@ -71,7 +75,7 @@ static void free_bundle(void *ctx)
     tls_bundle_free(&bundle);
 }
 
-/* Even to free a large list takes tenths of a second. */
+/* Even freeing a large list takes tenths of a second, so another thread does that. */
 static void discard(struct connectors *all, const struct file *f, struct tls_bundle **bundle)
 {
     if (f->large && *bundle && !tls_bundle_is_shared(*bundle) &&
@@ -99,7 +103,7 @@ static void parse(void *ctx)
 
 static void on_parsed(void *ctx);
 
-/* True: it has taken the texts over, and on_parsed() follows. */
+/* Returns true if it has taken the texts over; then on_parsed() follows. */
 static bool parse_aside(struct connectors *all, struct file *f, const struct tls_texts *texts)
 {
     struct parsing *p = malloc(sizeof(*p));
@@ -113,9 +117,9 @@ static bool parse_aside(struct connectors *all, struct file *f, const struct tls
     return f->parsing != NULL;
 }
 
-/* One that could not be read is read each time: the reason need not be in the file. The first time
- * the loop waits, because its associations would be refused meanwhile; but a large one has been
- * read ahead then, unless the MTA is starting. */
+/* A file that could not be read is tried each time, because the reason need not lie in the file. A
+ * large one is parsed on another thread, except the first time, because its associations would be
+ * refused meanwhile. Unless the MTA is starting, it has been parsed ahead then. */
 static void read_if_changed(struct connectors *all, struct file *f)
 {
     const uint64_t stamp = trust_source_stamp(all->io, &f->source);
@@ -162,7 +166,8 @@ static bool is_due(const struct file *f, int64_t now)
     return f->offered && (f->fresh || now >= f->due_ms || now < f->tried_ms);
 }
 
-/* Puts into use what the trial prefers. True: that may change who passes. */
+/* Puts into use what the trial prefers, the new content or the old. Returns true if that may change
+ * who passes. */
 static bool try_file(struct connectors *all, struct file *f, const struct conf_object *user)
 {
     const struct file *lists = find(all, trust_source_of(user, TRUST_LISTS));
@@ -269,8 +274,8 @@ static bool has_large_file(const struct connectors *all)
     return false;
 }
 
-/* How an identity fares depends on the other files and on the configuration. True: see
- * try_file(). */
+/* Tries the files of one kind that are due. Our own certificates are also tried when other files or
+ * the configuration have changed, since they depend on those. Returns as try_file(). */
 static bool try_kind(struct connectors *all, enum trust_kind kind, bool others_changed)
 {
     bool changed = false;
@@ -289,7 +294,8 @@ static bool try_kind(struct connectors *all, enum trust_kind kind, bool others_c
     return changed;
 }
 
-/* What waits for its time is taken then, and not up to LOOK_MS later. -1: there is no file. */
+/* The time to the next check of the files, or -1 if there are none. A certificate that becomes
+ * valid before the regular check is taken at that moment. */
 static int64_t until_next_look(const struct connectors *all)
 {
     const int64_t now = connectors_wall(all);
@@ -304,7 +310,7 @@ static int64_t until_next_look(const struct connectors *all)
 
 static void try_all(struct connectors *all, bool configured)
 {
-    /* Each is tried with those before it. */
+    /* The trial of each kind uses those before it. */
     static const enum trust_kind order[TRUST_KINDS] = {TRUST_ANCHORS, TRUST_PINS, TRUST_LISTS,
                                                        TRUST_OWN, TRUST_CLIENT};
     bool renewed = false;
@@ -331,8 +337,8 @@ static bool is_parsing(const struct connectors *all)
     return false;
 }
 
-/* Files that were replaced together are tried together, so all wait for a large one. Only a new
- * configuration cannot wait. */
+/* Files that were replaced together must be tried together, so all wait until a large one is
+ * parsed. Only a new configuration cannot wait. */
 static void renew(struct connectors *all, bool configured)
 {
     LIST_FOR_SAFE(struct file, f, &all->files, link) {
@@ -358,7 +364,7 @@ static void on_parsed(void *ctx)
         set_offered(all, f, p->bundle, p->why);
         if (!is_parsing(all))
             try_all(all, false);
-        /* A signal that came meanwhile has passed this file by. */
+        /* A request to renew that came during the parsing has skipped this file. */
         if (trust_source_stamp(all->io, &f->source) != f->stamp)
             all->io->ops->timer_set(all->files_timer, 0);
     } else {
@@ -372,8 +378,9 @@ void trust_renew(struct connectors *all)
     renew(all, false);
 }
 
-/* A certificate under a new name is a renewal like any other. Not so what says whom we trust: that
- * must not outlive its place in the configuration. */
+/* When a stack names another file for its certificate, that is a renewal like any other, and the
+ * old certificate stays in use until the new one is fit. This does not apply to files that say whom
+ * we trust, which must not outlive their place in the configuration. */
 static void inherit(struct connectors *all, struct file *f, const char *stack_dn)
 {
     LIST_FOR(const struct file, old, &all->files, link) {
@@ -450,7 +457,8 @@ void trust_free(struct connectors *all)
 
 /* ---- using them ------------------------------------------------------------------------------ */
 
-/* NULL: none is named; or it cannot be used, which the verdict says then. */
+/* What is in use of the file that the object names. Returns NULL if it names none, or if the file
+ * cannot be used, which the verdict then says. A file that only a draft names is read here. */
 static const struct tls_bundle *need(struct connectors *all, const struct conf_object *o,
                                      enum trust_kind kind, struct tls_verdict *verdict)
 {
@@ -511,7 +519,8 @@ static bool is_usable(const struct connectors *all, const struct file *f)
     return f->bundle && connectors_wall(all) < tls_bundle_ends(f->bundle);
 }
 
-/* The connectors with TLS that have nothing else to show, as callers or when called. NULL: none. */
+/* The connectors with TLS that have no other certificate to show than this one, as callers or when
+ * called; NULL if there are none. */
 static json_t *connectors_showing(const struct connectors *all, const struct file *f)
 {
     json_t *names = NULL;

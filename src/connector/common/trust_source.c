@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Finds the files of TLS that the configuration names, and reads them. It also tries them without
+ * putting them into use, so that a change of the configuration and `x400d -t` can warn of a bad
+ * one. */
 #include "connector/common/trust_source.h"
 
 #include "connector/common/common.h"
@@ -165,7 +168,8 @@ static bool is_of_server(const struct file_check *v, const struct conf_object *o
            directory_above(v->directory, o, CONF_SERVER) == v->server;
 }
 
-/* What is wrong with it is told when its own turn comes. */
+/* Reads a file that the trial of another needs. Its own problems are reported when it is tried
+ * itself. */
 static struct tls_bundle *read_quietly(struct file_check *v, const struct conf_object *o,
                                        enum trust_kind kind)
 {

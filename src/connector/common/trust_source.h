@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Where the configuration says that certificates, keys and revocation lists are, and reading them
- * from there. */
+/* A trust source is a file with certificates, a key or revocation lists, as an attribute of a stack
+ * or connector names it. These functions keep no state; trust.c has what is in use. */
 #pragma once
 
 #include "conf/directory/directory.h"
@@ -41,9 +41,9 @@ struct trust_read_ahead {
 /* o may be NULL. */
 struct trust_source trust_source_of(const struct conf_object *o, enum trust_kind kind);
 bool trust_source_is_same(struct trust_source a, struct trust_source b);
-/* Changes whenever one of its files does. */
+/* A number that changes whenever one of its files does. */
 uint64_t trust_source_stamp(struct io *io, const struct trust_source *s);
-/* False: problem says why. Otherwise tls_texts_parse() must follow. */
+/* Returns false with the reason in problem. Otherwise tls_texts_parse() must follow. */
 bool trust_source_read(struct io *io, const struct trust_source *s, struct tls_texts *out,
                        char problem[TRUST_TEXT]);
 /* The attributes tls and stack of a connector; off and NULL if its class does not have them. */

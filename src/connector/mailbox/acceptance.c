@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Decides whether a mailbox accepts a message now: by its delivery restrictions, and by whether it
+ * is disabled, full or its owner away. In those three cases the message may go to a deputy. */
 #include "connector/mailbox/acceptance.h"
 
 #include "conf/directory/parties.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Does a mailbox take a message now, and if not, does its deputy? */
+/* Whether a mailbox accepts a message now, and if not, whether its deputy gets it. */
 #pragma once
 
 #include "mta/mta.h"

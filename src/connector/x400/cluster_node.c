@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Lets associations follow the state of the node, and their queue from home to home. */
+/* Makes associations follow the state of this node in a cluster. They end when the node drains or
+ * loses the database, and when their queue moves to another node. It also acts on what other nodes
+ * report of a peer. */
 #include "connector/x400/x400.h"
 
 #include "base/error.h"
@@ -37,7 +39,8 @@ static void end_by(struct x400_assoc *a, int64_t deadline, const char *why)
         x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, why);
 }
 
-/* False: it may stay. */
+/* Ends an association if the state of the node or of its queue demands that. Returns false if
+ * nothing is to be waited for. */
 static bool wind_down(struct x400_assoc *a)
 {
     const struct x400_node *n = &a->x->node;
@@ -62,7 +65,8 @@ static bool wind_down(struct x400_assoc *a)
     return true;
 }
 
-/* What it knew of the peer's state will be out of date if the queue comes back. */
+/* When the queue has left, what the connector knows of its peer would be out of date by the time
+ * that the queue comes back. */
 static void forget_attempts(struct x400_connector *c)
 {
     x400_connector_may_call(c);
@@ -114,8 +118,9 @@ void x400_node_changed(void *state)
     x->io->ops->timer_set(x->node.timer, 0);
 }
 
-/* ---- looks and news -------------------------------------------------------------------------- */
+/* ---- polls and notifications ----------------------------------------------------------------- */
 
+/* A peer that collects its mail at this node gets it only if the queue moves here. */
 static void ask_for_queues(struct x400 *x)
 {
     LIST_FOR(struct x400_connector, c, &x->connectors, link) {

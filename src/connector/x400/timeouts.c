@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* How long an association waits for its peer. The timers of the protocol machines are not here, but
- * in their state tables; stack_deadline() returns the next one. */
+/* The timeouts by which an association gives up on its peer, as one table: each row says when it
+ * expires and what is done then. The timers of the protocol machines are not here, but in their
+ * state tables; stack_deadline() returns the next of those. */
 #include "connector/x400/x400.h"
 
 #include "base/units.h"
@@ -12,7 +13,8 @@ static int64_t after(int64_t since, int64_t ms)
 
 /* ---- it is idle ------------------------------------------------------------------------------ */
 
-/* Or a short lifetime would mean call after call while the next item is being prepared. */
+/* An idle association waits so long for an item that is being converted. Otherwise a short
+ * association-lifetime would mean one call after another. */
 enum { CONVERSION_WAIT_MS = 30 * 1000 };
 
 static int64_t idle_until(const struct x400_assoc *a)
@@ -90,7 +92,7 @@ static int64_t reader_timeout_ms(const struct x400_assoc *a)
 
 static int64_t reader_until(const struct x400_assoc *a)
 {
-    if (a->line.unread_since == INT64_MAX) /* mostly, and the timeout is costly to look up */
+    if (a->line.unread_since == INT64_MAX) /* the usual case, which saves looking up the timeout */
         return INT64_MAX;
     return a->line.unread_since + reader_timeout_ms(a);
 }

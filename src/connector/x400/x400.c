@@ -5,6 +5,7 @@
 
 #include "base/error.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 /* ---- the kind as a whole --------------------------------------------------------------------- */
@@ -161,6 +162,7 @@ static void release(struct connector *base)
 {
     struct x400_connector *c = x400_connector_of(base);
 
+    assert(!is_busy(base));
     x400_hosts_cancel(c);
     list_remove(&c->link);
     x400_resume_points_free(c);

@@ -14,6 +14,7 @@
 #include "management/mailbox/dead_letters.h"
 #include "management/storage/disk_usage.h"
 #include "mta/core/node.h"
+#include "mta/core/notes.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -447,8 +448,8 @@ static void commit_note(struct attention *a, const struct matter *m, struct admi
 
     if (!txn)
         return;
-    control_put_note(txn, TOPIC, slice_str(m->id), until_ms,
-                     json_pack("{s:I, s:O}", "since-ms", (json_int_t)m->since_ms, "note", m->note));
+    mta_note_put(txn, slice_str(TOPIC), slice_str(m->id), until_ms,
+                 json_pack("{s:I, s:O}", "since-ms", (json_int_t)m->since_ms, "note", m->note));
     task_commit(t, &txn, NULL);
 }
 

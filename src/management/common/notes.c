@@ -1,21 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Converts between JSON values and the notes in which the store keeps them. */
+/* Reads the notes of a topic from the store as JSON values. */
 #include "management/common/notes.h"
-
-#include "base/error.h"
-
-void control_put_note(struct store_txn *txn, const char *topic, struct slice key, int64_t until_ms,
-                      json_t *json)
-{
-    char *text = json_dumps(json, JSON_COMPACT | JSON_ENCODE_ANY);
-
-    if (text)
-        store_put_note(txn, &(struct store_note){slice_str(topic), key, until_ms, slice_str(text)});
-    else
-        store_fail(txn, X4_ENOMEM);
-    conf_json_text_free(text);
-    json_decref(json);
-}
 
 static bool take_note(void *by_key, const struct store_note *note)
 {

@@ -5,8 +5,5 @@
 
 #include "management/common/common.h"
 
-/* Takes the reference. If json is NULL or memory is short, the commit fails with X4_ENOMEM. */
-void control_put_note(struct store_txn *txn, const char *topic, struct slice key, int64_t until_ms,
-                      json_t *json);
 /* Adds all notes of a topic to an object, under their keys. On any thread. */
 int control_read_notes(struct store *reader, const char *topic, json_t *by_key);

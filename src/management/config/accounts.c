@@ -11,6 +11,7 @@
 #include "management/common/printing.h"
 #include "management/common/task.h"
 #include "management/config/config.h"
+#include "mta/core/notes.h"
 
 enum { NOTE_MAX = 1024, ACCOUNTS_LOGGED_MAX = 100 };
 
@@ -143,7 +144,8 @@ void control_account_note(void *ctx, const struct admin_query *query, struct adm
         return;
     json_object_foreach(query->body, topic, value)
     {
-        control_put_note(txn, topic, slice_str(query->object->dn), INT64_MAX, json_incref(value));
+        mta_note_put(txn, slice_str(topic), slice_str(query->object->dn), INT64_MAX,
+                     json_incref(value));
     }
     task_commit(t, &txn, NULL);
 }

@@ -7,9 +7,9 @@
 #include "base/error.h"
 #include "base/json.h"
 #include "management/common/context.h"
-#include "management/common/notes.h"
 #include "management/common/task.h"
 #include "management/config/config.h"
+#include "mta/core/notes.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -137,11 +137,11 @@ int revision_put(struct store_txn *txn, const struct admin_change *change, const
 
     if (error)
         return error;
-    control_put_note(txn, RECORDS, key_of(revision, key), w.until_ms,
-                     record_of(change, count, first, *part));
+    mta_note_put(txn, slice_str(RECORDS), key_of(revision, key), w.until_ms,
+                 record_of(change, count, first, *part));
     forget(&w, RECORDS, revision - REVISIONS_KEPT);
-    control_put_note(txn, HEAD, key_of(0, key), INT64_MAX,
-                     json_pack("{s:I, s:I}", "revision", revision, "part", (json_int_t)*part));
+    mta_note_put(txn, slice_str(HEAD), key_of(0, key), INT64_MAX,
+                 json_pack("{s:I, s:I}", "revision", revision, "part", (json_int_t)*part));
     return X4_OK;
 }
 

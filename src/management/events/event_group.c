@@ -6,7 +6,7 @@
 
 #include "base/error.h"
 #include "base/json.h"
-#include "management/common/notes.h"
+#include "mta/core/notes.h"
 #include "store/batch.h"
 
 #include <inttypes.h>
@@ -55,8 +55,8 @@ void event_group_put(struct store_txn *txn, const char *group, enum event_note k
 {
     char key[KEY_MAX];
 
-    control_put_note(txn, topics[kind], key_of(group, x4_json_int(note, "up-to"), key), until_ms,
-                     note);
+    mta_note_put(txn, slice_str(topics[kind]), key_of(group, x4_json_int(note, "up-to"), key),
+                 until_ms, note);
 }
 
 void event_group_give_back(struct store_txn *txn, const char *group)

@@ -75,15 +75,21 @@ static void put_class(struct buf *out, const struct conf_class *class_)
     buf_text(out, ".El\n");
 }
 
-static const struct conf_class *class_named(const char *name, size_t len)
+/* The node file has the first bit, and the classes of the directory have the following ones. */
+static const struct conf_class *class_after(const struct conf_class *class_)
 {
-    for (int i = 0; i < CONF_CLASS_COUNT; i++) {
-        const struct conf_class *class_ = conf_class((enum conf_class_id)i);
+    return conf_next_class(class_->id == CONF_NODE ? NULL : class_);
+}
 
+static const struct conf_class *class_named(const char *name, size_t len, unsigned *bit)
+{
+    const struct conf_class *class_ = conf_class(CONF_NODE);
+
+    for (*bit = 1; class_; class_ = class_after(class_), *bit *= 2) {
         if (strlen(class_->name) == len && memcmp(class_->name, name, len) == 0)
-            return class_;
+            break;
     }
-    return NULL;
+    return class_;
 }
 
 /* The page with the lists as they must be; *seen: a bit for each class. */
@@ -94,14 +100,15 @@ static bool rebuild(const char *page, struct buf *out, unsigned *seen)
     while ((begin = strstr(page, BEGIN))) {
         const char *name = begin + strlen(BEGIN);
         size_t len = strcspn(name, "\n");
-        const struct conf_class *class_ = class_named(name, len);
+        unsigned bit;
+        const struct conf_class *class_ = class_named(name, len, &bit);
         const char *end = strstr(name, END);
 
         if (!class_ || !end)
             return false;
         buf_append(out, page, (size_t)(name + len + 1 - page));
         put_class(out, class_);
-        *seen |= 1u << class_->id;
+        *seen |= bit;
         page = end;
         buf_text(out, END);
         page += strlen(END);
@@ -129,10 +136,12 @@ int main(int argc, char **argv)
     bool write = argc == 3 && strcmp(argv[1], "--write") == 0;
     const char *path = argv[argc - 1];
     char *page = argc >= 2 ? read_page(path) : NULL;
-    unsigned node = 1u << CONF_NODE, all = (1u << CONF_CLASS_COUNT) - 1, seen = 0;
+    unsigned node = 1, all = node, seen = 0;
     struct buf out;
     int status = 1;
 
+    for (const struct conf_class *c = NULL; (c = conf_next_class(c)) != NULL;)
+        all = 2 * all + 1;
     buf_init(&out, PAGE_MAX);
     if (!page || !rebuild(page, &out, &seen)) {
         fprintf(stderr, "%s: cannot be read, or a list of attributes is not closed\n", path);

@@ -23,3 +23,9 @@ foreach name : ['association', 'collect', 'fair', 'far', 'full', 'listen', 'name
       link_args: wrapped.get(name, []), dependencies: [dep_pair, dep_cmocka]),
     suite: 'unit', timeout: 120)
 endforeach
+
+# A further kind of connector, with a schema that has its class.
+test('kind', executable('test_kind', 'test_kind.c', '../../../src/conf/schema/schema.c',
+    c_args: ['-include', meson.current_source_dir() / 'memory_class.h'],
+    dependencies: [dep_pair, dep_cmocka]),
+  suite: 'unit')

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Association-recovery (X.228 7.8.3). It has no bind, so the identifier of the lost connection
- * stands for name and password, and everything else must be as it was when they were checked. */
+/* RTSE's association recovery (X.228 7.8.3), by which a lost association goes on over a new
+ * connection, in both roles. A recovery has no bind. So the identifier of the lost connection
+ * stands for name and password, and everything else must be as it was when those were checked. */
 #include "connector/x400/bind/bind.h"
 
 #include "base/error.h"
@@ -10,7 +11,7 @@
 
 enum { GUESSES_MAX = 32 };
 
-/* Short, for old peers that may have less room for it than X.225 allows. */
+/* It is kept short, because old peers may have less space for it than X.225 allows. */
 void x400_user_reference(const char *mta_name, char out[LIMIT_SESSION_REF])
 {
     unsigned long long chance = 0;
@@ -20,13 +21,14 @@ void x400_user_reference(const char *mta_name, char out[LIMIT_SESSION_REF])
     snprintf(out, LIMIT_SESSION_REF, "%.9s %012llx", mta_name, chance & 0xffffffffffff);
 }
 
-/* RTORQ recover has no credentials: it would be a way round a strong bind. */
+/* A recovery has no credentials, so it would be a way round a strong bind. */
 static bool may_recover(const struct x400_connector *c)
 {
     return !c->base.removed && c->profile.resumes && !c->profile.strong;
 }
 
-/* Role, the peer's address, the modes, TLS, and what the connector demands of a bind. */
+/* The stamp is a digest of what must not have changed for a recovery: our role, the peer's address,
+ * the modes, TLS, and what the connector demands of a bind. */
 static bool make_stamp(const struct x400_assoc *a, const struct x400_profile *p,
                        enum stack_mode mode, bool two_way, uint8_t stamp[MTA_DIGEST])
 {
@@ -86,8 +88,8 @@ void x400_recover_plan(struct x400_assoc *a, struct x400_opening *opening)
     }
 }
 
-/* No failed attempt: an ordinary call follows at once. If the peer was only busy or did not answer,
- * the transfer is resumed there. */
+/* This does not count as a failed attempt, and an ordinary call follows at once. If the peer was
+ * only busy or did not answer, the transfer is resumed on that association. */
 void x400_recover_failed(struct x400_assoc *a, const struct stack_refusal *refusal)
 {
     struct x400_connector *c = a->connector;
@@ -103,8 +105,9 @@ void x400_recover_failed(struct x400_assoc *a, const struct stack_refusal *refus
     if (!b)
         return;
     x400_resume_point_release(c, b);
-    /* Of an association that confirmed nothing the peer may have no record, and yet the octets.
-     * After a failover it may only dislike the address that we call from. */
+    /* Any other refusal means that the peer does not resume. But it may have the octets without a
+     * record of an association that confirmed nothing, and after a failover it may only dislike the
+     * address that we call from. */
     if (!refusal->transient && !line_broke && !b->fruitless && !b->restored) {
         x400_peer_refused(c, X400_RESUME);
         x400_resume_point_end(c, b);
@@ -113,7 +116,7 @@ void x400_recover_failed(struct x400_assoc *a, const struct stack_refusal *refus
 
 /* ---- as responder ---------------------------------------------------------------------------- */
 
-/* What we were sending on the lost connection. */
+/* The resume point of what we were sending on the lost connection, or NULL. */
 static struct x400_resume_point *point_on(const struct x400_connector *c,
                                           const struct rt_connection *lost,
                                           const uint8_t stamp[MTA_DIGEST])
@@ -126,7 +129,8 @@ static struct x400_resume_point *point_on(const struct x400_connector *c,
     return NULL;
 }
 
-/* The peer has noticed the break before us. False: there is no such association. */
+/* Ends the old association if the peer has noticed its loss before us. Returns false if there is no
+ * such association. */
 static bool end_old(struct x400_connector *c, const struct rt_connection *lost,
                     const uint8_t stamp[MTA_DIGEST])
 {
@@ -157,7 +161,8 @@ static bool had_connection(struct x400_assoc *a, struct x400_connector *c,
            x400_reception_has_origin(c, e->mode, lost, stamp);
 }
 
-/* Other MTAs make identifiers of their name and the time, so guessing must end soon. */
+/* Other MTAs make their identifiers from their name and the time. These can be guessed, so only a
+ * few wrong ones are allowed. */
 static bool fits_but_for_tls(const struct x400_assoc *a, const struct x400_connector *c,
                              const struct x400_evidence *e)
 {
@@ -227,7 +232,7 @@ static void check_identifier(struct x400_assoc *a)
         a->resuming.ambiguous = true;
 }
 
-/* The peer does not recover, so nothing needs to wait for that. */
+/* The peer has made a new bind instead of a recovery, so no item needs to wait for one. */
 static void bound_anew(struct x400_connector *c)
 {
     c->recovery.guesses = 0;

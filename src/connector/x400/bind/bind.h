@@ -56,7 +56,7 @@ void x400_peer_has_called(struct x400_connector *c);
 
 /* Makes a calling SS-user reference that is not repeated and cannot be guessed. */
 void x400_user_reference(const char *mta_name, char out[LIMIT_SESSION_REF]);
-/* Turns a call of ours that has just connected into a recovery, if a break waits for one. */
+/* Turns a call of ours that has just connected into a recovery, if a resume point waits for one. */
 void x400_recover_plan(struct x400_assoc *a, struct x400_opening *opening);
 void x400_recover_failed(struct x400_assoc *a, const struct stack_refusal *refusal);
 /* Finds the connector whose association the caller may recover, and ends that association if it

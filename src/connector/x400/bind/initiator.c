@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* MTABind as initiator: the request, and the check of its result. */
+/* MTABind when we are the caller: makes the request, checks that the result is from the MTA that we
+ * wanted, and then starts the sending. */
 #include "connector/x400/bind/bind.h"
 
 #include "base/error.h"
@@ -157,7 +158,8 @@ static void begin_work(struct x400_assoc *a)
     x400_send_next(a);
 }
 
-/* A store that is full is emptied only by sending, and the token was not found in it. */
+/* A full store is no reason to refuse: it is emptied only by sending, and the token was not found
+ * in it. */
 static void after_claim(struct x400_assoc *a, int result)
 {
     struct x400_proof proof = {.signer = NULL};
@@ -181,7 +183,8 @@ static void claimed(void *claim, int result)
         after_claim(a, result);
 }
 
-/* The responder gets neither mail nor the turn until no other node can accept its token. */
+/* The peer gets neither mail nor the turn until it is certain that no other node accepts the same
+ * token. */
 static void claim_token(struct x400_assoc *a, const uint8_t digest[TLS_DIGEST])
 {
     struct store_txn *txn = store_begin(mta_store(a->x->mta));
@@ -205,7 +208,8 @@ void x400_opened(struct x400_assoc *a, const struct stack_open *open)
     int spent = X4_OK;
 
     buf_init(&space, LIMIT_EVENT_TEXT);
-    if (!open->recover || a->connector->profile.strong) /* it may have become so meanwhile */
+    if (!open->recover ||
+        a->connector->profile.strong) /* it may have become strong since the call */
         problem = x400_result_problem(a->x, &a->connector->profile, open->bind, &space, &proof);
     if (proof.signer && x400_await_token(a, open, proof.digest, &spent)) {
         tls_bundle_free(&proof.signer);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* How long a connector waits with its next call, after one that failed and after a break. */
+/* Computes how long a connector waits with its next call, after a call that has failed and after an
+ * association that was lost during a transfer. */
 #include "connector/x400/calling/calling.h"
 
 #include "base/units.h"
@@ -7,7 +8,7 @@
 enum {
     PERMANENT_FACTOR = 2,
     BREAKS_MAX = 20,          /* doublings of the delay after a lost association */
-    BRIEF_MS = 4 * SECOND_MS, /* the longest that it keeps back what has not caused a break */
+    BRIEF_MS = 4 * SECOND_MS, /* the longest delay for messages that have caused no break */
 };
 
 /* ---- after a failed open --------------------------------------------------------------------- */
@@ -17,9 +18,9 @@ int64_t x400_open_interval(const struct x400_connector *c, bool permanent)
     return c->profile.open_interval_ms * (permanent ? PERMANENT_FACTOR : 1);
 }
 
-/* Each row adds up to the built-in interval, so that the attempts which count come when they would
- * without these. A peer that refuses for good is asked less often: it may block who keeps trying.
- */
+/* The early retries of each row add up to the built-in interval, so the attempts that count come
+ * when they would without them. The second row is for a permanent refusal. Such a peer is asked
+ * less often, because it may block a caller that keeps trying. */
 int64_t x400_retry_delay(struct x400_connector *c, bool permanent)
 {
     static const int early_s[][X400_EARLY_OPENS] = {{2, 4, 8, 16, 30, 60, 120, 360},

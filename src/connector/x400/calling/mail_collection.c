@@ -1,12 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Collects the mail of a peer that never calls. At the configured times we open a two-way alternate
+ * association, and give the peer the turn although it has not asked for it. A collection is
+ * complete when the turn is back. */
 #include "connector/x400/calling/calling.h"
 
 #include "base/error.h"
 #include "base/units.h"
 
+#include <assert.h>
+
 enum {
     QUIET_MS = 10 * SECOND_MS, /* some peers keep the turn until they are asked for it */
-    CLOCK_MS = 60 * SECOND_MS, /* between two looks at the system clock, which may be set */
+    CLOCK_MS = 60 * SECOND_MS, /* between two checks of the system clock, which may be set */
     SEARCH_STEPS = 2000,       /* for a time that both schedules allow */
 };
 
@@ -67,7 +72,7 @@ bool x400_collect_is_due(struct x400_connector *c)
            !c->collect.with && x400_may_open(c);
 }
 
-/* The next change of the times of collect; INT64_MAX: there are none. Wall. */
+/* When the times of collect next begin or end, by the wall clock; INT64_MAX if there are none. */
 static int64_t times_change(struct x400_connector *c)
 {
     is_within_times(c);
@@ -144,7 +149,7 @@ static void complete(struct x400_connector *c, uint64_t count)
     start_interval(c);
 }
 
-/* Takes why. The same reason is logged once. An order is for one attempt. */
+/* Takes why over. The same reason is logged only once. A command to collect is for one attempt. */
 static void fail(struct x400_connector *c, json_t *why)
 {
     struct x400_collection *k = &c->collect;
@@ -204,10 +209,11 @@ static void begin(struct x400_assoc *a)
 {
     struct x400_connector *c = a->connector;
 
-    if (!a->initiator) { /* it has called after all, and has the turn unless we are sending */
+    if (!a->initiator) { /* the peer has called after all, and gets the turn anyway */
         complete(c, 0);
         return;
     }
+    assert(!c->collect.with); /* a connector has one collection at a time */
     c->collect.with = a;
     c->collect.before = a->received;
     hand_over(a);
@@ -247,14 +253,15 @@ void x400_collect_turn_is_back(struct x400_assoc *a)
     if (!x400_is_collecting(a) || a->state != X400_OPEN)
         return;
     if (a->asked_turn && a->received > c->collect.before_turn) {
-        hand_over(a); /* we may have interrupted it */
+        hand_over(a); /* our request for the turn may have interrupted the peer */
         return;
     }
     if (c->collect.failure)
         c->breaks = 0;
     complete(c, a->received - c->collect.before);
     x400_kick_limited(a->x);
-    /* Or frequent collections would keep it from ever being idle for long enough. */
+    /* It is released now, because frequent collections would keep it from ever being idle for long
+     * enough. */
     if (!c->collect.last_count && !c->base.queue->count)
         x400_assoc_finish(a);
 }

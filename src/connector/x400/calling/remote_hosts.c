@@ -13,7 +13,7 @@ enum {
     HOLDS_MS = 5 * 60 * 1000, /* a name is resolved again after this time */
     AGAIN_MS = 5 * 1000,      /* after a failure; doubles each time, */
     DOUBLINGS = 4,            /* up to so many times */
-    REFRESH_MS = 5 * 1000,    /* a failed call does not refresh a newer answer */
+    REFRESH_MS = 5 * 1000,    /* a younger answer is not refreshed after a failed call */
     REFRESH_ALL_MS = 10 * 1000,
     LOOK_MS = 1000,
 };
@@ -60,7 +60,8 @@ static struct x400_host *host_of(const struct x400_lookup *l)
 
 /* ---- when ------------------------------------------------------------------------------------ */
 
-/* Checks all connectors at this time, but not too often, as there may be thousands. */
+/* Makes sure that all connectors are checked by this time, but not more than once a second, as
+ * there may be thousands. */
 static void look_at(struct x400 *x, int64_t at)
 {
     const int64_t soonest = x400_now(x) + LOOK_MS;

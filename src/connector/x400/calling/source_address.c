@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The addresses that calls come from. Among several nodes they move from machine to machine, and a
- * connector's queue follows them. */
+/* Chooses the local address that a connector calls from, because peers recognize us by it. In a
+ * cluster such addresses move from machine to machine, so this file also finds out which of them
+ * this node has. A connector's queue then moves to a node that has its address. */
 #include "connector/x400/calling/calling.h"
 
 #include "base/error.h"
 
-enum { MOVE_MS = 15 * 1000 }; /* until an address that is nowhere counts as a failure */
+enum { MOVE_MS = 15 * 1000 }; /* how long a queue waits for an address that no node has */
 
 static bool is_among(const struct io_addr *address, struct slice list)
 {
@@ -22,7 +23,7 @@ static bool is_among(const struct io_addr *address, struct slice list)
     return false;
 }
 
-/* Returns how many; 0: the system chooses. */
+/* The addresses that a connector may call from. Returns how many; with none the system chooses. */
 static unsigned sources_of(const struct x400 *x, const struct x400_profile *p,
                            const struct io_addr **out)
 {
@@ -97,7 +98,8 @@ static void try_all(struct x400 *x, struct address_check *s)
     }
 }
 
-/* TCP would notice only after minutes, while they keep a queue here or count against a limit. */
+/* Aborts the associations whose address has left this machine. TCP would notice only after minutes,
+ * and meanwhile they would keep a queue here or count against a limit. */
 static void abort_stranded(struct x400 *x, struct slice elsewhere)
 {
     LIST_FOR(struct x400_assoc, a, &x->associations, link) {

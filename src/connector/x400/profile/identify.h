@@ -28,7 +28,7 @@ enum x400_mismatch {
     X400_CALLED = 1 << 6,
 };
 
-/* With strong authentication the credentials are still to be judged: strong.h. */
+/* With strong authentication the credentials are still to be judged: strong_bind.c. */
 unsigned x400_mismatches(const struct x400_profile *p, const struct connector_stack_profile *stack,
                          const struct x400_evidence *e);
 /* Do the calling selectors match those of the connector? */

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Tells the MTA what it needs to know about X.400 connectors for routing. */
+/* Tells the MTA's routing what the attributes of an X.400 connector say about the peer: its domain,
+ * which protocol and contents it takes, and how it is recognized under another connector's name. */
 #include "connector/x400/profile/profile.h"
 
 #include "ipm/convert/convert.h"

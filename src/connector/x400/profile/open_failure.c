@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Turns the failure of a call into advice for the operator. For each cause a table has the layer,
+ * the side that refused, a summary, and the attributes to check at both ends. */
 #include "connector/x400/profile/open_failure.h"
 
 #include "p1/p1_bind.h"

@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Checks the certificates of open associations again after files or attributes have changed whom we
+ * trust, and aborts those that would be refused now. Otherwise a revoked peer could stay for as
+ * long as it keeps its association open. */
 #include "connector/x400/security/security.h"
 
 static void withdraw(struct x400_assoc *a, const struct tls_verdict *verdict, const char *why)
@@ -52,7 +55,8 @@ void x400_recheck_next(void *ctx)
     }
 }
 
-/* Each check hashes the issuer's list, so with a large one mail goes on between any two. */
+/* Checks one association in each turn of the loop. Each check hashes the issuer's revocation list,
+ * so with a large list mail has to go on between them. */
 static void x400_recheck_gradually(struct x400 *x)
 {
     LIST_FOR(struct x400_assoc, a, &x->associations, link)

@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Strong authentication of a bind (X.411), in place of passwords: each MTA signs a token with the
+ * other's name, the time and a random number. This file makes our credentials and checks the
+ * peer's. Argument and result are alike. */
 #include "connector/x400/security/security.h"
 
 #include "base/error.h"
@@ -106,7 +109,7 @@ struct trial {
     struct x400_proof *proof;
 };
 
-/* Writes the text, in printable ASCII; false. */
+/* Puts the reason into the proof, in printable ASCII, and yields false. */
 #define FAIL(proof, ...) tls_fail(&(proof)->verdict, TLS_CHECK_HANDSHAKE, __VA_ARGS__)
 
 static bool is_strong(struct trial *t)
@@ -145,7 +148,8 @@ static bool has_signed(struct trial *t, struct slice data)
     return tls_verify(t->signer, &what) && tls_signed_digest(t->signer, data, t->proof->digest);
 }
 
-/* Our DER lacks members that we do not know, so the octets as they came may be what was signed. */
+/* The DER that we make of the token lacks members that we do not know, so the signature is also
+ * tried on the octets as they came. */
 static bool is_signed(struct trial *t)
 {
     return has_signed(t, t->got.der) ||
@@ -162,8 +166,9 @@ static bool is_trusted(struct trial *t)
     return false;
 }
 
-/* Credentials need not have a certificate, and in version 1 of the session none fits. A renewed
- * certificate may be pinned beside an old one with the same key. */
+/* Credentials need not include a certificate, and with version 1 of the session none fits. Then
+ * each pinned certificate is tried, since a renewed one may be pinned beside an old one with the
+ * same key. */
 static bool has_signer(struct trial *t)
 {
     const struct tls_bundle *pinned = trust_pinned(t->x->all, t->p->object);

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Decides which connections use TLS, whose certificate passes for which connector, and what is
+ * logged about that. TLS itself runs in link/ and tls/. */
 #include "connector/x400/security/security.h"
 
 #include "base/error.h"
@@ -53,8 +55,8 @@ void x400_tls_tell_refusal(struct x400_assoc *a, const char *connector,
                   EV_STR("detail", verdict->text));
 }
 
-/* The T-selector comes only later. So of the stacks at the address, the first one answers that
- * takes this kind of call. NULL: none does. */
+/* TLS begins before the T-selector is known. So the first of the stacks at the address answers that
+ * takes this kind of call. Returns NULL if none does. */
 static const struct connector_stack *who_answers(const struct x400_assoc *a, bool with_tls)
 {
     const enum conf_tls refusing = with_tls ? CONF_TLS_OFF : CONF_TLS_REQUIRED;

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* On a shared store each incoming association has a call there, so that its connector's limit holds
- * for all nodes together. The bind waits for that commit. */
+/* Keeps a peer within its limit of incoming associations. An idle association is ended to make way
+ * for a new one. In an active/active cluster the limit holds for all nodes together, so each
+ * incoming association reserves a row in the store, and its bind waits for that commit. */
 #include "connector/x400/state/state.h"
 
 #include "base/error.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 enum {
@@ -14,7 +16,7 @@ enum {
 };
 
 struct x400_reservation {
-    struct x400_assoc *a; /* NULL: it has ended before the commit */
+    struct x400_assoc *a; /* NULL: the association has ended before the commit */
     enum { RESERVATION_TO_ASK, RESERVATION_ASKED, RESERVATION_ANSWERED, RESERVATION_DONE } step;
     int64_t id;
     int result;
@@ -78,7 +80,7 @@ static void answered(void *ctx, int result)
     link_wake(&s->a->line);
 }
 
-/* Without the survey the bind goes on: a resumption looks for namesakes again. */
+/* The bind goes on even if this has failed, because a resumption checks the identifier again. */
 static void partials_refreshed(void *ctx, int result)
 {
     struct x400_reservation *s = ctx;
@@ -87,8 +89,8 @@ static void partials_refreshed(void *ctx, int result)
     link_wake(&s->a->line);
 }
 
-/* The survey runs beside the commit. It shows whether the peer has used this connection identifier
- * at another node (x400_recover_opened()). */
+/* The list of partial receptions is refreshed beside the commit. It shows whether the peer has used
+ * this connection identifier at another node (x400_recover_opened()). */
 static void ask(struct x400_reservation *s)
 {
     const struct x400_connector *c = s->a->connector;
@@ -101,7 +103,8 @@ static void ask(struct x400_reservation *s)
     s->step = RESERVATION_ASKED;
     s->result = X4_OK;
     s->tries++;
-    /* Another node may just be ending an association, or have died with the peer's. */
+    /* A refusal is final only when all nodes are known to be alive, because one that has died may
+     * still hold reservations for this peer. */
     s->last_try =
         mta_all_nodes_lived_at(c->x->mta, s->since) || x400_now(c->x) > s->since + WAIT_MS;
     store_take_call(txn, &(struct store_call){s->id, slice_str(c->base.queue->dn)},
@@ -119,6 +122,7 @@ int x400_reservation_ask(struct x400_assoc *a, const struct x400_caller *caller)
 
     if (!s)
         return X4_ENOMEM;
+    assert(!a->reservation && !a->initiator);
     a->reservation = s;
     s->a = a;
     s->partials = (struct mta_refresh_wait){.done = partials_refreshed, .ctx = s};
@@ -126,7 +130,7 @@ int x400_reservation_ask(struct x400_assoc *a, const struct x400_caller *caller)
     s->id = store_new_id(mta_store(a->x->mta));
     s->caller.kind = caller->kind;
     s->caller.open = (struct stack_open){
-        /* without what the event only lends */
+        /* The members that the event only lends are left out. */
         .mode = caller->open.mode,
         .two_way_alternate = caller->open.two_way_alternate,
         .offers_version_2 = caller->open.offers_version_2,

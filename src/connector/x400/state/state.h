@@ -103,8 +103,8 @@ struct x400_assoc {
     struct x400_connector *connector;
     struct connector_stack *called;       /* responder: the stack that was called */
     struct guard_ticket ticket;           /* responder */
-    struct x400_reservation *reservation; /* responder on a shared store */
-    struct x400_assoc **claim;            /* initiator there: no transfer yet, see initiator.c */
+    struct x400_reservation *reservation; /* responder in an active/active cluster */
+    struct x400_assoc **claim;            /* initiator: sends nothing until its token is claimed */
     struct x400_postponed *postponed;     /* its open, while that waits for the store */
     struct link line;
     struct stack *stack;       /* of line */
@@ -138,7 +138,7 @@ struct x400_assoc {
     uint64_t out_offset;
     int64_t out_deadline;
     int64_t out_limit_ms;
-    int64_t out_long_at; /* when it begins to hold others up; INT64_MAX: it has */
+    int64_t out_long_at; /* when it becomes a long transfer; INT64_MAX: it is one */
     int64_t out_since;
     bool out_in_turn;   /* it has overtaken nothing */
     size_t put_off;     /* octets that the stack has asked for, and that wait for the store */
@@ -202,7 +202,7 @@ struct x400 {
     struct x400_ahead ahead;
     struct io_timer *names_timer;
     int64_t names_at;         /* when it fires */
-    int64_t refreshed_all_at; /* when all host names were last looked up ahead of time */
+    int64_t refreshed_all_at; /* when all host names were last refreshed early */
     struct io_timer *recheck_timer;
     struct x400_node node;
     struct x400_checkpoint_fetch checkpoint_fetch;

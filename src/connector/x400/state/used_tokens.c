@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Keeps a recorded strong bind from being replayed, by remembering each token that has been
+ * accepted. Tokens are notes in the store, and the latest are also in a ring in memory. */
 #include "connector/x400/state/used_tokens.h"
 
 #include "base/error.h"
@@ -17,7 +19,7 @@ enum {
 
 enum spent_state {
     SPENT_NONE,     /* the place is free */
-    SPENT_FETCHING, /* its note, if there is one */
+    SPENT_FETCHING, /* the store is asked whether it has a note */
     SPENT_WRITING,
     SPENT_UNSTORED, /* the commit has failed, so only the memory knows it */
     SPENT_STORED,
@@ -77,8 +79,8 @@ static void write_note(struct x400_spent *token)
     store_commit(&txn, written, token);
 }
 
-/* A token leaves the memory only when a lookup would find it, or it is of no use any more. NULL:
- * there is no such place. */
+/* Finds a place in the ring, or returns NULL. A token may leave the memory only when a lookup in
+ * the store would find it, or when it has expired. */
 static struct x400_spent *free_place(struct x400_used_tokens *r, int64_t now_ms)
 {
     for (size_t tried = 0; tried < X400_RECENT_TOKENS; tried++) {

@@ -19,9 +19,9 @@ struct x400_spending {
     struct x400_spent *token; /* NULL: nothing is under way */
 };
 
-/* Uses a token up. *replay is made if it is NULL. X4_OK: spending->done() will get the result;
- * anything else is the result. X4_EEXIST: the token has been used before. Other errors: that is not
- * known, or could not be remembered. */
+/* Uses a token up; *replay is made if it is NULL. With X4_OK the result is not known yet, and
+ * spending->done() will get it. X4_EEXIST: the token has been used before. Other errors: that
+ * cannot be found out, or the token cannot be remembered. */
 int x400_spend_token(struct x400_used_tokens **replay, struct mta *mta,
                      const uint8_t digest[TLS_DIGEST], struct x400_spending *spending);
 /* done() will not be called, but the token is used up all the same. */
@@ -29,7 +29,7 @@ void x400_cancel_spending(struct x400_spending *spending);
 /* Uses up a token that we have just made, which therefore need not be looked up. */
 int x400_spend_own_token(struct x400_used_tokens **replay, struct mta *mta,
                          const uint8_t digest[TLS_DIGEST]);
-/* On a shared store another node may be spending the same token. The commit of this transaction
- * decides: X4_EEXIST. */
+/* In a cluster another node may be spending the same token. Then this makes one of the two
+ * transactions fail with X4_EEXIST. */
 void x400_claim_token(struct store_txn *txn, struct mta *mta, const uint8_t digest[TLS_DIGEST]);
 void x400_used_tokens_free(struct x400_used_tokens **replay);

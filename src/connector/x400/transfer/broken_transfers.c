@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a connector remembers of broken transfers, and of how its peer takes a resumption. */
+/* What a connector remembers of transfers that broke: a resume point for each, a window that suits
+ * a connection which keeps breaking, and whether the peer grants or refuses resumptions. */
 #include "connector/x400/transfer/transfer.h"
 
 #include "base/units.h"
@@ -10,8 +11,8 @@ enum {
     BREAKS_MAX = 256,
     WINDOW_MIN = 3,
     WINDOWS_PER_BREAK = 10,
-    NARROWING = 3,          /* of the window, with each further break without progress */
-    NARROW_MS = 60 * 1000,  /* it stays so much longer than the next attempt can be away */
+    NARROWING = 3,          /* divides the window with each further break without progress */
+    NARROW_MS = 60 * 1000,  /* how much longer than the next attempt that is remembered */
     REFUSALS_THAT_TELL = 2, /* one may only mean that the peer has lost this transfer */
     NOT_ASKED_S = 3600,
 };
@@ -65,8 +66,8 @@ static void make_room(struct x400_connector *c)
         x400_resume_point_free(LIST_ITEM(c->recovery.breaks.next, struct x400_resume_point, link));
 }
 
-/* A break costs up to a window of octets, so that should be a small part of what the line carries
- * between two breaks. */
+/* A break wastes up to a window of octets, so the window should be a small part of what a
+ * connection carries before it breaks. */
 static unsigned suitable_window(const struct x400_assoc *a)
 {
     const uint64_t kib = (a->line.sent + a->line.received) / KIB / WINDOWS_PER_BREAK;
@@ -77,8 +78,9 @@ static unsigned suitable_window(const struct x400_assoc *a)
                                    : LIMIT_WINDOW;
 }
 
-/* A fast line can carry all that it will before the receiver's first flush has ended. Only a window
- * that makes the sender wait for it leaves a confirmed checkpoint. One break may be chance. */
+/* A fast connection can break before the receiver has finished its first flush. Only a window that
+ * makes the sender wait for that flush leaves a confirmed checkpoint. One break may be chance, so
+ * the window shrinks from the second on. */
 void x400_window_narrow(const struct x400_assoc *a)
 {
     struct x400_connector *c = a->connector;
@@ -87,7 +89,7 @@ void x400_window_narrow(const struct x400_assoc *a)
     if (!a->initiator || !x400_may_ask(c, X400_RESUME))
         return;
     if ((a->line.sent + a->line.received) / KIB >= (uint64_t)2 * a->window * a->checkpoint_kib)
-        return; /* the line carries more than a window, or there are no checkpoints */
+        return; /* the connection carried two windows, or has no checkpoints */
     if (x400_now(c->x) >= c->recovery.window_until)
         c->recovery.window = 0;
     else

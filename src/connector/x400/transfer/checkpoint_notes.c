@@ -1,15 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A bookmark is a note in the store with the last checkpoint of a transfer that we send. After a
- * restart or a failover it becomes a break, and the transfer is resumed like any other.
+/* Stores the last confirmed checkpoint of each long transfer that we send, as a note. After a
+ * restart or a failover the note becomes a resume point, so the transfer need not begin again.
  *
- * Nobody waits for these commits. A bookmark that is behind only means that more is sent again, and
- * one that has outlived its transfer is refused by the peer. */
+ * Nobody waits for these commits. A note that is behind only means that more is sent again, and one
+ * that has outlived its transfer is refused by the peer. */
 #include "connector/x400/transfer/transfer.h"
 
 #include "base/ascii.h"
 #include "base/error.h"
 #include "base/json.h"
+#include "base/units.h"
+#include "mta/core/notes.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>
 
@@ -17,7 +20,6 @@
 
 enum {
     EVERY_MS = 100, /* a transfer that is over sooner costs no commit */
-    KEPT_MS = 24 * 3600 * 1000,
     KEY = 17,
     AGAIN_MS = 200, /* after a fetch that the store has not answered */
 };
@@ -42,7 +44,7 @@ static json_t *hex_json(const uint8_t *octets, size_t len)
     return json;
 }
 
-/* The number of octets; negative if the text is no such, or too long. */
+/* Returns the number of octets, or -1 if the text is not hexadecimal or too long. */
 static int read_hex(const json_t *json, uint8_t *to, size_t room)
 {
     const char *text = json_string_value(json);
@@ -104,7 +106,7 @@ static json_t *point_json(const struct x400_connector *c, const struct x400_resu
                      (int)b->window);
 }
 
-/* False: it is another connector's, or cannot be read. */
+/* Returns false if the note is another connector's, or cannot be read. */
 static bool read_point(const struct x400_connector *c, json_t *json, struct x400_resume_point *b)
 {
     json_t *connection, *activity, *copy, *stamp, *origin, *last;
@@ -137,19 +139,14 @@ static bool read_point(const struct x400_connector *c, json_t *json, struct x400
 
 void x400_checkpoint_note_put(struct x400_connector *c, const struct x400_resume_point *b)
 {
-    json_t *json = point_json(c, b);
-    char *text = json ? json_dumps(json, JSON_COMPACT) : NULL;
-    struct store_txn *txn = text ? store_begin(mta_store(c->x->mta)) : NULL;
+    struct store_txn *txn = store_begin(mta_store(c->x->mta));
     char space[KEY];
 
-    if (txn) {
-        store_put_note(txn, &(struct store_note){TOPIC, key_of(b->item, space),
-                                                 x400_wall(c->x) + KEPT_MS, slice_str(text)});
-        store_commit(&txn, NULL, NULL);
-    }
-    if (text)
-        conf_json_text_free(text);
-    json_decref(json);
+    assert(b->item); /* only what we send has a note */
+    if (!txn)
+        return;
+    mta_note_put(txn, TOPIC, key_of(b->item, space), x400_wall(c->x) + DAY_MS, point_json(c, b));
+    store_commit(&txn, NULL, NULL);
 }
 
 void x400_checkpoint_note_delete(struct x400_connector *c, int64_t item)
@@ -191,6 +188,7 @@ int64_t x400_checkpoint_note_update(struct x400_assoc *a)
 
 /* ---- reading --------------------------------------------------------------------------------- */
 
+/* It changes whenever the queue moves to another node, and is never 0. */
 static int64_t ownership_number(const struct x400_connector *c)
 {
     return c->base.queue->ownership.moves + 1;
@@ -220,7 +218,8 @@ static void restore(struct x400 *x, const struct store_note *note)
     json_decref(json);
 }
 
-/* After an error other than silence the transfers start anew. */
+/* If the store has not answered, it is asked again. After any other error the transfers start anew.
+ */
 static void fetched(void *ctx, int result, struct store_notes notes)
 {
     struct x400 *x = ctx;

@@ -8,6 +8,8 @@
 
 #include "base/units.h"
 
+#include <assert.h>
+
 enum {
     /* Memory that a transfer may need for data not yet on disk. It is reserved when the transfer
      * begins, because others may begin before it is really in use. */
@@ -57,6 +59,7 @@ static void settle(struct x400 *x)
 
 static void set_aside(struct x400_assoc *a, size_t octets)
 {
+    assert(a->x->receiving >= a->set_aside);
     a->x->receiving += octets;
     a->x->receiving -= a->set_aside;
     a->set_aside = octets;

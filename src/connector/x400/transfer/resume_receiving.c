@@ -1,16 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Lets a peer resume what it was sending. The MTA keeps the octets (mta/accept/inbound.h) under the
- * names that they have in RTSE, and with them a note: stamp and origin of the association. */
+/* Lets a peer resume a transfer to us that broke. The MTA keeps the octets received so far
+ * (mta/accept/inbound.h) under the RTSE identifiers of connection and activity. With them it keeps
+ * the stamp and the first connection of the association, which a recovery has to match. */
 #include "connector/x400/transfer/transfer.h"
 
 #include "base/error.h"
 
 enum { KEY = 1 + RT_CONNECTION_KEY, NOTE = MTA_DIGEST + KEY };
 
-/* In place of a stamp. */
+/* This stands in place of the stamp if the peer has used a connection identifier twice. */
 static const uint8_t ambiguous[MTA_DIGEST];
 
-/* With the mode, because that decides what the octets are. */
+/* The key includes the mode, because the same octets mean something else in another mode. */
 static struct slice key_of(enum stack_mode mode, const struct rt_connection *id, uint8_t space[KEY])
 {
     space[0] = (uint8_t)mode;
@@ -26,7 +27,7 @@ static struct slice note_of(const uint8_t stamp[MTA_DIGEST], enum stack_mode mod
 
 struct search {
     const char *connector;
-    struct slice note; /* how it begins */
+    struct slice note; /* what the note has to begin with */
     bool found;
 };
 
@@ -61,7 +62,7 @@ bool x400_reception_has_origin(const struct x400_connector *c, enum stack_mode m
     return s.found;
 }
 
-/* NULL: the error is ours, and may pass. */
+/* Returns NULL if the error is ours, and may pass. */
 static const char *refusal_text(int error)
 {
     switch (error) {
@@ -140,7 +141,7 @@ static struct mta_in_resumable keeping(struct x400_assoc *a, struct names *names
     };
 
     names->unnamed = a->number;
-    if (a->resuming.ambiguous) /* kept only to bar its namesake, also after a restart */
+    if (a->resuming.ambiguous) /* it is only kept to bar another of this identifier */
         how.key.activity = slice_make(&names->unnamed, sizeof(names->unnamed));
     return how;
 }

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Resumes what we were sending, or falls back to sending it anew.
+/* Resumes a transfer of ours that broke, from its last confirmed checkpoint, or sends the message
+ * anew if the peer refuses that.
  *
- * A break after progress is no attempt, nor is a refused resumption. It ends all the same: progress
- * is bounded by the length, and only an item's first start from octet 0 is free. */
+ * Neither a break after progress nor a refused resumption counts as an attempt for the message.
+ * Still it cannot go on for ever: progress is bounded by the length, and only the first start from
+ * octet 0 is not counted. */
 #include "connector/x400/transfer/transfer.h"
 
 #include "base/error.h"
@@ -11,7 +13,7 @@
 enum {
     HOLD_MS = 5 * 1000, /* other associations leave the item to the one that is being recovered */
     FRUITLESS_MAX = 2,  /* breaks without progress: some peers refuse by hanging up */
-    FRUITLESS_MAX_GRANTED = 10, /* with a peer that has resumed before, it is rather the line */
+    FRUITLESS_MAX_GRANTED = 10, /* a peer that has resumed before is less likely the cause */
     SEQUENCE_ERROR = 3,         /* reason of an exception report */
 };
 
@@ -42,8 +44,8 @@ static void start_again(struct x400_assoc *a, const char *why)
 
 /* ---- beginning ------------------------------------------------------------------------------- */
 
-/* What is more urgent goes first, even at the risk that the peer then forgets its part. So
- * does all else, if this item keeps breaking associations. */
+/* A resumed item has no precedence over what is more urgent, even at the risk that the peer then
+ * forgets its part. If it keeps breaking associations, all others go first. */
 static bool is_next(const struct x400_assoc *a, const struct mta_item *item)
 {
     const struct mta_item *first = mta_out_next(a->x->mta, item->queue, x400_worst_rank(a));
@@ -70,7 +72,7 @@ struct mta_item *x400_resume_take(struct x400_assoc *a)
     return item;
 }
 
-/* NULL: nothing speaks against resuming. */
+/* Why the transfer cannot be resumed, or NULL if it can. */
 static const char *obstacle(const struct x400_assoc *a, const struct x400_resume_point *b)
 {
     uint8_t copy[MTA_DIGEST];
@@ -122,7 +124,8 @@ void x400_resume_sent(struct x400_assoc *a)
     forget(a);
 }
 
-/* The peer may drop its part although the line breaks before it has confirmed that. */
+/* The resume point goes at once, because the peer may drop its part even if the connection breaks
+ * before it has confirmed that. */
 void x400_resume_discarded(struct x400_assoc *a)
 {
     forget(a);
@@ -136,7 +139,8 @@ bool x400_resume_end_has_left(const struct x400_assoc *a)
     return a->out_offset == mta_out_len(a->out) || (b && b->ended);
 }
 
-/* NULL: no checkpoint was confirmed in this activity, or it is not to be resumed. */
+/* Makes a resume point. Returns NULL if no checkpoint was confirmed in this activity, or if it is
+ * not to be resumed. */
 static struct x400_resume_point *note_progress(struct x400_assoc *a)
 {
     struct x400_resume_point *b;
@@ -158,7 +162,8 @@ static struct x400_resume_point *note_progress(struct x400_assoc *a)
     return b;
 }
 
-/* Puts the item back without counting an attempt. False: it has begun at octet 0 once too often. */
+/* Puts the item back without counting an attempt. Returns false if it has been started from octet 0
+ * before, so that this attempt has to count. */
 static bool hold(struct x400_assoc *a, struct x400_resume_point *b, const char *text)
 {
     const int64_t longest = a->connector->profile.recovery_ms;
@@ -245,7 +250,7 @@ static bool lost_without_progress(struct x400_assoc *a, const struct stack_abort
     return true;
 }
 
-/* The line broke after checkpoints had left, but before one was confirmed. */
+/* Did the connection break after checkpoints had been sent, but before one was confirmed? */
 static bool was_in_vain(const struct x400_assoc *a, const struct stack_abort *abort)
 {
     const struct x400_resume_point *b = a->resuming.resumed ? own_point(a) : NULL;

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Items of one rank go in their order until long ones hold up the rest. Then much shorter ones
- * overtake: beside a slow transfer, and for a spell after long or broken ones. Only an item that
- * was taken in its turn gives cause for that, so the queue's first item never starves.
+/* Chooses the next item to send, so that short messages do not wait behind long transfers. Items of
+ * one rank go in their order until long ones hold up the rest. Then much shorter ones overtake:
+ * while a transfer is slow, and for a short period after long or broken ones. Only an item that was
+ * taken in its turn can cause that, so the first item of the queue never starves.
  *
  * A transfer cannot be put aside, so long ones also leave the last association free. */
 #include "connector/x400/transfer/transfer.h"
@@ -9,10 +10,10 @@
 #include "base/units.h"
 
 enum {
-    SHORT = 4 * KIB, /* less content holds up nothing, */
-    LONG = 64 * KIB, /* and so much may, before its transfer has shown that */
-    MUCH = 8,        /* times shorter */
-    LOOKS = 1024,    /* ready items, in the search for one that may overtake */
+    SHORT = 4 * KIB, /* less content never holds anything up */
+    LONG = 64 * KIB, /* so much counts as long even before its transfer is slow */
+    MUCH = 8,        /* only what is so many times shorter overtakes */
+    LOOKS = 1024,    /* so many ready items are searched for one that may overtake */
 };
 
 static bool is_much_shorter(const struct mta_item *item, uint64_t than)
@@ -32,7 +33,8 @@ static bool is_long(const struct x400_assoc *a)
 
 /* ---- the choice ------------------------------------------------------------------------------ */
 
-/* Transfers of a lower rank do not count: the item must not wait for their sake. */
+/* Only long transfers of at least its own urgency count, because the item must not wait for the
+ * sake of less urgent ones. */
 bool x400_is_one_too_many(const struct x400_connector *c, const struct mta_item *item)
 {
     const unsigned limit = c->profile.max_associations +
@@ -57,7 +59,7 @@ static bool short_ones_go_first(const struct x400_connector *c)
     return c->overtaking.is_due || x400_now(c->x) < c->overtaking.until;
 }
 
-/* What has failed itself was put behind the others on purpose. */
+/* An item that has failed was put behind the others on purpose, and so does not overtake. */
 static bool may_overtake(const struct mta_item *item)
 {
     return !item->refusals && !item->early_retries && !mta_item_is_suspect(item) &&

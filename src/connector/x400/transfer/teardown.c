@@ -3,6 +3,7 @@
  * it was receiving is kept for a resumption or dropped. */
 #include "connector/x400/transfer/transfer.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 static void tell_connector(struct x400_connector *c)
@@ -36,6 +37,7 @@ void x400_assoc_free(struct x400_assoc *a)
     list_remove(&a->link);
     list_remove(&a->in_connector);
     guard_end(a->x->all->guard, &a->ticket);
+    assert(!a->out && !a->in && a->x->memory >= a->memory);
     a->x->memory -= a->memory;
     x400_room_leave(a);
     a->x->association_count--;
@@ -70,6 +72,7 @@ void x400_assoc_evict(struct guard_ticket *ticket)
 {
     struct x400_assoc *a = LIST_ITEM(ticket, struct x400_assoc, ticket);
 
+    assert(ticket->unbound);
     link_reset(&a->line);
     x400_assoc_free(a);
 }

@@ -106,14 +106,14 @@ void x400_assoc_room_changed(struct x400_assoc *a);
 
 /* ---- broken_transfers.c ---------------------------------------------------------------------- */
 
-/* Notes a break of this association, in place of an earlier one of the item. Returns NULL if memory
- * is lacking. */
+/* Makes a resume point for this association, in place of an earlier one of the item. Returns NULL
+ * if memory is lacking. */
 struct x400_resume_point *x400_resume_point_new(struct x400_assoc *a, int64_t item);
 /* The same for one that was read from the store. */
 void x400_resume_point_restore(struct x400_connector *c, const struct x400_resume_point *stored);
-/* What a break of the association would be now, without mark and copy. */
+/* What its resume point would be now, without mark and copy. */
 struct x400_resume_point x400_resume_point_now(const struct x400_assoc *a, int64_t item);
-/* Makes this association the one that is to be recovered for the break. */
+/* Makes this association the one that is to be recovered for the point. */
 void x400_resume_point_move(struct x400_resume_point *b, const struct x400_assoc *a);
 /* Returns NULL if the item has none. */
 struct x400_resume_point *x400_resume_point_of(const struct x400_connector *c, int64_t item);
@@ -129,7 +129,7 @@ void x400_resume_points_free(struct x400_connector *c);
 /* Makes the window of later calls smaller, because the association broke before the sender had a
  * new checkpoint to go on from. */
 void x400_window_narrow(const struct x400_assoc *a);
-/* The window for a call; 0: the connector's. b: the break that the call is made for, or NULL. */
+/* The window for a call; 0: the connector's. b: the point that the call is made for, or NULL. */
 unsigned x400_window_for(const struct x400_connector *c, const struct x400_resume_point *b);
 /* A peer that has refused such requests repeatedly is not asked again for an hour. */
 bool x400_may_ask(const struct x400_connector *c, enum x400_request request);
@@ -144,8 +144,9 @@ void x400_checkpoint_note_begin(struct x400_assoc *a);
 int64_t x400_checkpoint_note_update(struct x400_assoc *a);
 void x400_checkpoint_note_put(struct x400_connector *c, const struct x400_resume_point *b);
 void x400_checkpoint_note_delete(struct x400_connector *c, int64_t item);
-/* Makes breaks of what an earlier run or home has stored, unless that has been done. Returns true
- * while they are being fetched: the connector must neither call nor send, and is kicked afterwards.
+/* Makes resume points of what an earlier run or home has stored, unless that has been done. Returns
+ * true while they are being fetched: the connector must neither call nor send, and is kicked
+ * afterwards.
  */
 bool x400_await_checkpoints(struct x400_connector *c);
 
