@@ -101,7 +101,7 @@ struct connector_kind {
     enum mta_associations (*open_associations)(void *connector);
 
     /* These complete what has been filled in for any connector. A failure in the figures is what
-     * makes `x400ctl attention` say that mail is stopped. */
+     * tells operators that mail is stopped (docs/attention.md). */
     void (*figures)(struct connector *c, struct connector_figures *figures);
     void (*view)(struct connector *c, struct connector_view *view);
 

@@ -124,6 +124,8 @@ void control_ping(void *ctx, const json_t *params, struct admin_reply *reply)
         admin_reply_error(reply, error, "%s: no such connector of this server", dn);
     else if (error == X4_ENOTFOUND)
         admin_reply_error(reply, error, "there is no connector whose MTA names the test could use");
+    else if (error == X4_EUNSUPP)
+        admin_reply_error(reply, error, "%s: this kind of connector has no test", dn);
     else if (error == X4_EINVAL)
         admin_reply_error(reply, error, "host must be a name or an address, and port 1 to 65535");
     else if (error)
