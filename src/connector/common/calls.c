@@ -5,7 +5,6 @@
 
 #include "base/units.h"
 
-#include <stdlib.h>
 #include <sys/random.h>
 
 int calls_init(struct connectors *all)

@@ -4,8 +4,6 @@
 #include "base/error.h"
 #include "base/limits.h"
 
-#include <stdio.h>
-
 int x400_bind_build(struct x400 *x, const struct x400_profile *p, enum p1_credentials kind,
                     bool roomy, struct buf *out)
 {

@@ -7,7 +7,6 @@
  * octet 0 is not counted. */
 #include "connector/x400/transfer/transfer.h"
 
-#include "base/error.h"
 #include "base/units.h"
 
 enum {
