@@ -216,8 +216,10 @@ static json_t *parameters(const struct api_route *route)
                       "distinguished name with its leading '/', its slashes not escaped");
     if (strstr(route->path, "{id}"))
         add_parameter(list, "id", "path", "integer", "number of the item or entry");
-    for (const struct api_param *param = route->params; param && param->name; param++)
-        add_parameter(list, param->name, "query", param->type, param->doc);
+    for (const struct api_param *param = route->params; param && param->name; param++) {
+        if (param->doc)
+            add_parameter(list, param->name, "query", param->type, param->doc);
+    }
     return list;
 }
 

@@ -17,8 +17,8 @@
 /* A parameter in the query of a URL. */
 struct api_param {
     const char *name;
-    const char *type; /* as OpenAPI names it: "string", "integer" or "boolean" */
-    const char *doc;
+    const char *type;   /* as OpenAPI names it: "string", "integer" or "boolean" */
+    const char *doc;    /* NULL: it is checked, but left out of the OpenAPI document */
     int64_t min, max;   /* of an integer; max 0: there is no upper bound */
     const char *words;  /* "a|b": the only values that a string may have; NULL: any */
     const char *unless; /* it is ignored, and not even checked, if this other parameter is given */
