@@ -42,25 +42,17 @@ static bool print_objects(void *ctx, struct buf *out)
     return true;
 }
 
-static void clear(void *ctx)
-{
-    struct object_list *l = ctx;
-
-    directory_unref(&l->directory);
-    json_decref(l->data);
-}
-
 void control_list_objects(struct control *c, enum conf_class_id id, control_element_fn *element,
                           json_t *data, struct admin_reply *reply)
 {
-    struct object_list *l = task_new(c, reply, sizeof(*l), clear);
+    struct object_list *l = task_new(c, reply, sizeof(*l), NULL);
 
     if (!l)
         return;
-    l->directory = directory_ref(mta_directory(control_mta(c)));
+    l->directory = task_directory(l);
     l->class_ = id;
     l->element = element;
-    l->data = json_incref(data);
+    l->data = task_keep(l, json_incref(data));
     task_print(l, "[", NULL, print_objects);
 }
 

@@ -26,10 +26,12 @@ void *task_new(struct control *c, struct admin_reply *reply, size_t size, task_f
     struct task *t = calloc(1, size);
 
     assert(size >= sizeof(*t));
-    if (t)
+    if (t) {
         *t = (struct task){.c = c, .reply = reply, .clear = clear};
-    else if (reply)
+        arena_init(&t->arena, CONTROL_ARENA);
+    } else if (reply) {
         control_reply_unread(reply, X4_ENOMEM);
+    }
     return t;
 }
 
@@ -45,6 +47,24 @@ void *task_new_with_timer(struct control *c, struct admin_reply *reply, size_t s
         control_reply_unread(reply, X4_ENOMEM);
     free(t);
     return NULL;
+}
+
+json_t *task_keep(void *task, json_t *value)
+{
+    struct task *t = task;
+
+    if (!t->kept)
+        t->kept = json_array();
+    return json_array_append_new(t->kept, value) == 0 ? value : NULL;
+}
+
+struct directory *task_directory(void *task)
+{
+    struct task *t = task;
+
+    assert(!t->directory);
+    t->directory = directory_ref(mta_directory(control_mta(t->c)));
+    return t->directory;
 }
 
 void task_wake_in(void *task, int64_t ms)
@@ -80,6 +100,9 @@ void task_free(void *task)
     if (t->clear)
         t->clear(t);
     json_decref(t->answer);
+    json_decref(t->kept);
+    directory_unref(&t->directory);
+    arena_free(&t->arena);
     free(t);
 }
 

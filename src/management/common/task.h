@@ -27,12 +27,15 @@ typedef bool task_print_fn(void *task, struct buf *out);
 struct task {
     struct control *c;
     struct admin_reply *reply;
-    json_t *answer;  /* what task_finish() replies */
-    bool any;        /* for control_print(): the answer has an element */
-    bool is_reading; /* the reading thread has the struct */
+    json_t *answer;     /* what task_finish() replies */
+    bool any;           /* for control_print(): the answer has an element */
+    bool is_reading;    /* the reading thread has the struct */
+    struct arena arena; /* for what lives as long as the task */
 
     /* The rest is for task.c only. */
     task_fn *clear, *then;
+    json_t *kept;                /* see task_keep() */
+    struct directory *directory; /* see task_directory() */
     task_result_fn *done;
     task_print_fn *print;
     const char *opening; /* of the answer, until it has been printed */
@@ -54,6 +57,13 @@ struct task *task_with_answer(struct control *c, struct admin_reply *reply, json
 /* Takes NULL. During a read the task is freed when that returns, and its next step is not called.
  * By then its struct control may be gone. */
 void task_free(void *task);
+
+/* Takes the reference, and gives it up when the task is freed. Returns the value, or NULL if that
+ * is NULL or memory is short. */
+json_t *task_keep(void *task, json_t *value);
+/* The directory that is in force now. Later changes do not affect it, and it lasts as long as the
+ * task. Call this at most once. */
+struct directory *task_directory(void *task);
 
 /* Sets the timer. 0 lets the loop do other work first, and -1 stops it. */
 void task_wake_in(void *task, int64_t ms);

@@ -43,19 +43,15 @@ static const struct note_kind {
     {NULL, NULL, NULL},
 };
 
-struct listing {
-    struct task task;
-    json_t *notes; /* {topic: {DN: value}} */
-};
-
+/* The task collects the notes in its member answer, as {topic: {DN: value}}. */
 static int read_notes(struct store *reader, void *ctx)
 {
-    const struct listing *l = ctx;
+    json_t *notes = ((struct task *)ctx)->answer;
     int error = X4_OK;
 
     for (const struct note_kind *k = kinds; k->name && !control_is_unanswered(error); k++) {
-        json_object_set_new(l->notes, k->name, json_object());
-        error = control_read_notes(reader, k->name, json_object_get(l->notes, k->name));
+        json_object_set_new(notes, k->name, json_object());
+        error = control_read_notes(reader, k->name, json_object_get(notes, k->name));
     }
     return error;
 }
@@ -66,7 +62,6 @@ static json_t *account_json(struct control *c, const struct conf_object *o, cons
     bool failed = false;
 
     (void)c;
-
     for (const struct note_kind *k = kinds; k->name; k++) {
         json_t *note = json_object_get(json_object_get(notes, k->name), o->dn);
 
@@ -81,31 +76,24 @@ static json_t *account_json(struct control *c, const struct conf_object *o, cons
     return account;
 }
 
-static void clear(void *ctx)
-{
-    json_decref(((struct listing *)ctx)->notes);
-}
-
 /* A store that fails must not lock out those who come to look at it. So the accounts are listed
  * even if their notes cannot be read. */
 static void answer(void *ctx, int result)
 {
-    struct listing *l = ctx;
+    struct task *t = ctx;
 
     (void)result;
-    control_list_objects(l->task.c, CONF_ACCOUNT, account_json, l->notes, l->task.reply);
-    task_free(l);
+    control_list_objects(t->c, CONF_ACCOUNT, account_json, t->answer, t->reply);
+    task_free(t);
 }
 
 void control_accounts(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    struct listing *l = task_new(ctx, reply, sizeof(*l), clear);
+    struct task *t = task_with_answer(ctx, reply, json_object());
 
     (void)query;
-    if (!l)
-        return;
-    l->notes = json_object();
-    task_try_read(l, read_notes, answer);
+    if (t)
+        task_try_read(t, read_notes, answer);
 }
 
 /* False after an error reply. */

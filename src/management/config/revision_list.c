@@ -30,10 +30,8 @@ static void clear(void *ctx)
 {
     struct reader *r = ctx;
 
-    json_decref(r->query.params);
     json_decref(r->record);
     json_decref(r->difference.changes);
-    json_decref(r->sum);
     revision_reader_free(&r->revisions);
     buf_free(&r->text);
 }
@@ -46,7 +44,8 @@ static struct reader *reader_new(struct control *c, const struct admin_query *qu
 
     if (!r)
         return NULL;
-    r->query = (struct admin_query){.id = query->id, .params = json_deep_copy(query->params)};
+    r->query = (struct admin_query){.id = query->id,
+                                    .params = task_keep(r, json_deep_copy(query->params))};
     revision_reader_init(&r->revisions, c, backward);
     buf_init(&r->text, CONTROL_ARENA);
     return r;
@@ -271,7 +270,7 @@ void control_revisions_compare(void *ctx, const struct admin_query *query,
     r = reader_new(ctx, query, false, reply);
     if (!r)
         return;
-    r->sum = json_object();
+    r->sum = task_keep(r, json_object());
     r->left = to - from;
     r->difference.revision = from + 1;
     reply_in_steps(r, "{\"changes\":[", compare_more);

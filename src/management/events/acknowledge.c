@@ -39,11 +39,7 @@ struct operator_action {
 
 static void clear(void *ctx)
 {
-    struct operator_action *o = ctx;
-
-    event_batch_clear(&o->found);
-    json_decref(o->note);
-    json_decref(o->rows);
+    event_batch_clear(&((struct operator_action *)ctx)->found);
 }
 
 /* ---- the request; each function returns false after refusing it ------------------------------ */
@@ -85,9 +81,9 @@ static bool read_body(struct operator_action *o, json_t *body)
         o->named[o->count] = json_integer_value(json_array_get(events, o->count));
     }
     qsort(o->named, o->count, sizeof(*o->named), control_compare_ids);
-    o->note =
-        json_pack("{s:s, s:I, s:s*}", "user", admin_reply_user(o->task.reply), "time-ms",
-                  (json_int_t)mta_wall(o->task.c->p.mta), "comment", *comment ? comment : NULL);
+    o->note = task_keep(o, json_pack("{s:s, s:I, s:s*}", "user", admin_reply_user(o->task.reply),
+                                     "time-ms", (json_int_t)mta_wall(o->task.c->p.mta), "comment",
+                                     *comment ? comment : NULL));
     return !option || read_option(o, option);
 }
 
@@ -277,7 +273,7 @@ static void begin(struct control *c, enum action action, json_t *body, struct ad
     if (!o)
         return;
     o->action = action;
-    o->rows = json_object();
+    o->rows = task_keep(o, json_object());
     o->quiet_s = -1;
     event_batch_init(&o->found, true);
     if (read_body(o, body))

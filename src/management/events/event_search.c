@@ -383,7 +383,7 @@ static bool count_event(struct search *s, void *row)
     g = &e->groups[place ? (size_t)json_integer_value(place) : count];
     if (!place) {
         g->last.event = *event;
-        g->last.event.json = arena_dup(&s->arena, event->json);
+        g->last.event.json = arena_dup(&s->task.arena, event->json);
         if (!slice_present(g->last.event.json) ||
             json_object_set_new_nocheck(e->places, key, json_integer((json_int_t)count)))
             search_check(s, X4_ENOMEM);
@@ -426,7 +426,6 @@ static const struct search_pass *go_on_to_groups(struct search *s)
 static void clear(struct search *s)
 {
     event_notes_clear(&events_of(s)->notes);
-    json_decref(events_of(s)->places);
 }
 
 static const struct search_source source = {sizeof(struct events), fields, clear};
@@ -468,8 +467,8 @@ void control_event_groups(void *ctx, const struct admin_query *query, struct adm
         return;
     e->search.pass = &counting;
     e->search.rows_left = INT64_MAX;
-    e->groups = arena_array(&e->search.arena, GROUPS_MOST, sizeof(*e->groups));
-    e->places = json_object();
+    e->groups = arena_array(&e->search.task.arena, GROUPS_MOST, sizeof(*e->groups));
+    e->places = task_keep(e, json_object());
     search_check(&e->search, e->groups && e->places ? X4_OK : X4_ENOMEM);
     search_answer(&e->search);
 }

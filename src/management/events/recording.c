@@ -3,7 +3,6 @@
  * clients that follow the log. */
 #include "base/error.h"
 #include "management/common/context.h"
-#include "management/common/printing.h"
 #include "management/common/task.h"
 #include "management/events/alerts.h"
 #include "management/events/events.h"
@@ -58,12 +57,11 @@ static bool is_per_message(int number)
 static void put_signed(struct control *c, struct store_event event)
 {
     struct buf json;
-    bool any = false;
 
     buf_init(&json, CONTROL_ARENA);
     buf_slice(&json, slice_sub(event.json, 0, event.json.len - 1));
     buf_text(&json, ",\"node\":");
-    control_print(control_text(slice_str(c->p.node)), &any, &json);
+    x4_json_print_new(control_text(slice_str(c->p.node)), &json);
     buf_u8(&json, '}');
     if (!json.error)
         event.json = buf_view(&json);
@@ -103,7 +101,6 @@ struct next_events {
     struct task task;
     struct admin_event_reader reader;
     struct store_event_filter range;
-    struct arena arena;
     struct admin_event events[EVENTS_AT_ONCE];
     size_t count;
 };
@@ -112,7 +109,7 @@ static bool keep_event(void *ctx, const struct store_event *event)
 {
     struct next_events *n = ctx;
 
-    n->events[n->count] = (struct admin_event){event->seq, arena_dup(&n->arena, event->json)};
+    n->events[n->count] = (struct admin_event){event->seq, arena_dup(&n->task.arena, event->json)};
     return slice_present(n->events[n->count].json) && ++n->count < n->range.limit;
 }
 
@@ -130,7 +127,6 @@ static void pass_events(void *ctx, int result)
     for (size_t i = 0; i < n->count && n->reader.each(n->reader.ctx, &n->events[i]); i++)
         ;
     n->reader.done(n->reader.ctx, result);
-    arena_free(&n->arena);
     task_free(n);
 }
 
@@ -145,6 +141,5 @@ void control_next_events(void *ctx, int64_t after, const struct admin_event_read
     n->reader = *reader;
     n->range.after = after < 0 ? 0 : after;
     n->range.limit = after < 0 ? 1 : EVENTS_AT_ONCE;
-    arena_init(&n->arena, CONTROL_ARENA);
     task_try_read(n, read_events, pass_events);
 }

@@ -236,7 +236,7 @@ static struct entries *begin(struct control *c, const char *dn, const char *filt
     s->stored = (struct store_rows_wanted){
         STORE_OF_DELIVERIES, .part = search_uses_contents(s) ? STORE_PART_HEAD : STORE_PART_OBJECT};
     s->offer_stored = offer_entry;
-    e->mailbox = search_copy(s, dn, &s->arena);
+    e->mailbox = search_copy(s, dn, &s->task.arena);
     e->shows_all_results = control_is_dead_letter_mailbox(c, dn);
     e->total = -1;
     return e;

@@ -186,7 +186,7 @@ static json_t *end_page(struct search *s)
 static bool read_cursor(struct mailboxes *m, const char *text)
 {
     const struct directory *directory = m->search.directory;
-    const char *kept = arena_str(&m->search.arena, slice_str(text));
+    const char *kept = arena_str(&m->search.task.arena, slice_str(text));
     char *dn = NULL;
     const int64_t count = kept ? strtoll(kept, &dn, 10) : 0;
 
@@ -233,7 +233,7 @@ void control_mailbox_search(void *ctx, const struct admin_query *query, struct a
     m->total = admin_query_flag(query, "total") ? 0 : -1;
     m->ends_early = sort == BY_DN && !reversed && m->total < 0;
     m->counts = sort >= BY_ENTRIES || search_uses(s, ENTRIES) || search_uses(s, UNREAD);
-    search_check(s, ranking_init(&m->ranking, limit, &s->arena));
+    search_check(s, ranking_init(&m->ranking, limit, &s->task.arena));
     if (!cursor || !*cursor || read_cursor(m, cursor))
         search_answer(s);
     else

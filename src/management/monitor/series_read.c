@@ -275,7 +275,7 @@ static void answer(void *ctx)
     const struct period p = r->period = choose_period(r);
     const int64_t block_s = series_scales[p.scale].rows * series_scales[p.scale].row_s;
 
-    r->point = calloc((size_t)p.points, sizeof(*r->point));
+    r->point = arena_array(&r->task.arena, (size_t)p.points, sizeof(*r->point));
     if (!r->point) {
         task_finish(r, X4_ENOMEM);
         return;
@@ -286,24 +286,16 @@ static void answer(void *ctx)
     task_print(r, "", read_more, print_when_read);
 }
 
-static void clear(void *ctx)
-{
-    struct reading *r = ctx;
-
-    json_decref(r->histories);
-    free(r->point);
-}
-
 void control_series(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     struct control *c = ctx;
     const char *dn = admin_query_text(query, "connector");
     const size_t dn_len = dn ? strlen(dn) : 0;
-    struct reading *r = task_new(c, reply, sizeof(*r) + dn_len + 1, clear);
+    struct reading *r = task_new(c, reply, sizeof(*r) + dn_len + 1, NULL);
 
     if (!r)
         return;
-    r->histories = json_object();
+    r->histories = task_keep(r, json_object());
     r->kinds = choose_kinds(admin_query_text(query, "of"), !dn);
     r->started_ms = series_started_ms(c->series);
     memcpy(r->dn, dn ? dn : "", dn_len);

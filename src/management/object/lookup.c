@@ -15,7 +15,6 @@
 struct lookup_task {
     struct task task;
     struct lookup q;
-    struct arena arena;
     struct mta_mail mail;
     int64_t now_ms;
     bool may_be_elsewhere;
@@ -37,7 +36,8 @@ void lookup_reply_not_found(const struct lookup *q)
         admin_reply_error(q->reply, X4_ENOTFOUND, "no item %lld in the queue", (long long)q->id);
 }
 
-bool lookup_is_dangling(const struct store_delivery *entry)
+/* Whether the row's reference to its message or to its mailbox is damaged. */
+static bool is_dangling(const struct store_delivery *entry)
 {
     return entry->object_id < 0;
 }
@@ -47,7 +47,7 @@ struct mta_entry lookup_entry(const struct lookup *q)
     const struct store_delivery *d = &q->entry;
 
     return (struct mta_entry){d->id, d->object_id, q->dn,
-                              lookup_is_dangling(d) ? -1 : store_delivery_recipient(d->envelope)};
+                              is_dangling(d) ? -1 : store_delivery_recipient(d->envelope)};
 }
 
 /* ---- on the reading thread ------------------------------------------------------------------- */
@@ -56,10 +56,10 @@ struct mta_entry lookup_entry(const struct lookup *q)
 static int read_entry(struct store *reader, struct lookup_task *l)
 {
     struct lookup *q = &l->q;
-    const int error = store_get_delivery(reader, q->id, &l->arena, &q->entry);
+    const int error = store_get_delivery(reader, q->id, &l->task.arena, &q->entry);
 
     l->found = !error && (slice_eq_nocase(q->entry.mailbox, slice_str(q->dn)) ||
-                          (q->change == LOOKUP_DELETE && lookup_is_dangling(&q->entry)));
+                          (q->change == LOOKUP_DELETE && is_dangling(&q->entry)));
     q->object_id = q->entry.object_id;
     return error == X4_ENOTFOUND ? X4_OK : error;
 }
@@ -69,7 +69,7 @@ static int read_item(struct store *reader, struct lookup_task *l)
 {
     struct lookup *q = &l->q;
     const bool is_in_memory = q->object_id != 0;
-    const int error = store_get_item(reader, q->id, &l->arena, &q->item);
+    const int error = store_get_item(reader, q->id, &l->task.arena, &q->item);
 
     if (error)
         q->item = (struct store_item){.id = 0};
@@ -88,7 +88,7 @@ static int check_row_again(struct store *reader, struct lookup_task *l)
 
     if (l->q.dn)
         return read_entry(reader, l);
-    error = store_get_item(reader, l->q.id, &l->arena, &item);
+    error = store_get_item(reader, l->q.id, &l->task.arena, &item);
     l->found = error != X4_ENOTFOUND;
     return control_is_unanswered(error) ? error : X4_OK;
 }
@@ -99,8 +99,9 @@ static int read_receipt(struct store *reader, struct lookup_task *l)
     size_t count = 1;
 
     q->receipt = (struct mta_receipt_facts){lookup_entry(q), &l->mail};
-    return q->change == LOOKUP_DELETE ? mta_receipt_read_notes(reader, &q->receipt, 1, &l->arena)
-                                      : mta_receipt_read(reader, &q->receipt, &count, &l->arena);
+    return q->change == LOOKUP_DELETE
+               ? mta_receipt_read_notes(reader, &q->receipt, 1, &l->task.arena)
+               : mta_receipt_read(reader, &q->receipt, &count, &l->task.arena);
 }
 
 static int read_subject(struct store *reader, void *ctx)
@@ -113,7 +114,7 @@ static int read_subject(struct store *reader, void *ctx)
         error = read_receipt(reader, l);
     if (error || !l->found || q->depth == LOOKUP_ROW)
         return error;
-    q->object_error = store_get_object(reader, q->object_id, &l->arena, &q->object);
+    q->object_error = store_get_object(reader, q->object_id, &l->task.arena, &q->object);
     if (q->object_error == X4_ENOTFOUND)
         return check_row_again(reader, l);
     if (!q->object_error && q->depth == LOOKUP_DESCRIPTION)
@@ -129,7 +130,6 @@ static void clear(void *ctx)
 
     json_decref(l->q.description);
     mta_mail_clear(&l->mail);
-    arena_free(&l->arena);
 }
 
 static void run(void *ctx)
@@ -158,6 +158,5 @@ void control_look_up(const struct lookup *q)
     if (q->dn)
         l->q.dn = memcpy(l->dn, q->dn, dn_size);
     l->q.object_id = item ? item->object_id : 0;
-    arena_init(&l->arena, CONTROL_ARENA);
     task_read(l, read_subject, run);
 }

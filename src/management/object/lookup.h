@@ -38,6 +38,4 @@ void control_look_up(const struct lookup *lookup);
 /* Says in words where the item or entry is. */
 const char *lookup_place(const struct lookup *lookup);
 void lookup_reply_not_found(const struct lookup *lookup);
-/* Whether the row's reference to its message or to its mailbox is damaged. */
-bool lookup_is_dangling(const struct store_delivery *entry);
 struct mta_entry lookup_entry(const struct lookup *lookup);

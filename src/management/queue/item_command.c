@@ -18,7 +18,6 @@ struct running_command {
     mta_done_fn *done; /* called at the end */
     void *ctx;
     struct admin_queue_order command;
-    struct arena arena;
     const char *mts_id;
     const char *connector; /* NULL: there is no such item */
     struct mta_correspondents people;
@@ -33,31 +32,25 @@ static void find_subject(struct running_command *o)
 
     if (!item)
         return;
-    o->connector = arena_str(&o->arena, slice_str(item->queue->dn));
+    o->connector = arena_str(&o->task.arena, slice_str(item->queue->dn));
     error = mta_item_rows(control_mta(o->task.c), item->id, &rows);
-    o->mts_id = arena_str(&o->arena, rows.object.mts_id);
-    if (error)
-        return;
-    o->people = mta_item_correspondents(control_mta(o->task.c), o->command.item, &o->arena);
-}
-
-static void clear(void *ctx)
-{
-    arena_free(&((struct running_command *)ctx)->arena);
+    o->mts_id = arena_str(&o->task.arena, rows.object.mts_id);
+    if (!error)
+        o->people =
+            mta_item_correspondents(control_mta(o->task.c), o->command.item, &o->task.arena);
 }
 
 /* Returns NULL if there is no memory. */
 static struct running_command *
 command_new(struct control *c, const struct admin_queue_order *command, struct mta_done done)
 {
-    struct running_command *o = task_new(c, NULL, sizeof(*o), clear);
+    struct running_command *o = task_new(c, NULL, sizeof(*o), NULL);
 
     if (!o)
         return NULL;
     o->command = *command;
     o->done = done.fn;
     o->ctx = done.ctx;
-    arena_init(&o->arena, CONTROL_ARENA);
     snprintf(o->user, sizeof(o->user), "%s", done.user);
     find_subject(o);
     return o;

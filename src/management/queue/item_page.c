@@ -205,7 +205,7 @@ void control_queue(void *ctx, const struct admin_query *query, struct admin_repl
     p->queue.next = go_on_to_page;
     p->after = admin_query_int(query, "after", 0);
     s->rest = end_page;
-    search_check(s, ranking_init(&p->ranking, limit, &s->arena));
+    search_check(s, ranking_init(&p->ranking, limit, &s->task.arena));
     if (read_sort_and_cursor(p, query, reply))
         search_answer(s);
     else

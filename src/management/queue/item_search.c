@@ -249,10 +249,11 @@ void *queue_search_new(struct control *c, const struct search_source *source,
         STORE_OF_ITEMS,
         .part = search_uses_contents(&q->search) ? STORE_PART_HEAD : STORE_PART_OBJECT};
     q->search.offer_stored = offer_item;
-    q->connector = search_copy(&q->search, filter->value[QUEUE_BY_CONNECTOR], &q->search.arena);
-    q->state = search_copy(&q->search, filter->value[QUEUE_BY_STATE], &q->search.arena);
+    q->connector =
+        search_copy(&q->search, filter->value[QUEUE_BY_CONNECTOR], &q->search.task.arena);
+    q->state = search_copy(&q->search, filter->value[QUEUE_BY_STATE], &q->search.task.arena);
     q->scan = (struct mta_item_scan){.each = copy_item, .ctx = q};
-    q->connectors = json_object();
+    q->connectors = task_keep(q, json_object());
     buf_init(&q->copies, CONTROL_ARENA);
     buf_init(&q->unread, SIZE_MAX / 2); /* The rows take less memory than the items themselves. */
     arena_init(&q->texts, CONTROL_ARENA);
@@ -265,7 +266,6 @@ void queue_search_clear(struct search *s)
 {
     struct queue_search *q = queue_of(s);
 
-    json_decref(q->connectors);
     buf_free(&q->copies);
     buf_free(&q->unread);
     arena_free(&q->texts);

@@ -66,7 +66,6 @@ static bool is_connector(struct mta *mta, const char *dn)
 /* The request waits for the store if a mailbox on the way has a quota. */
 struct route_request {
     struct task task;
-    struct arena arena;
     const char *address;
     struct or_address parsed;
     struct mts_envelope sent_as;
@@ -74,12 +73,9 @@ struct route_request {
     struct mta_lookups lookups;
 };
 
-static void clear(void *route_request)
+static void clear(void *ctx)
 {
-    struct route_request *q = route_request;
-
-    mta_lookups_free(&q->lookups);
-    arena_free(&q->arena);
+    mta_lookups_free(&((struct route_request *)ctx)->lookups);
 }
 
 static void answer(void *route_request, int error)
@@ -90,7 +86,7 @@ static void answer(void *route_request, int error)
     mta_lookups_begin(&q->lookups);
     if (error) {
         control_reply_unread(q->task.reply, error == X4_EBUSY ? X4_EAGAIN : error);
-    } else if (mta_route_resolve(&q->lookups, q->question, &q->arena, &followed)) {
+    } else if (mta_route_resolve(&q->lookups, q->question, &q->task.arena, &followed)) {
         admin_reply_error(q->task.reply, X4_ENOMEM, "out of memory");
     } else if (mta_lookups_are_incomplete(&q->lookups)) {
         mta_lookups_fetch(&q->lookups, answer, q);
@@ -106,17 +102,17 @@ static bool read_query(struct route_request *q, const struct admin_query *query,
 {
     const char *from = admin_query_text(query, "originator"),
                *via = admin_query_text(query, "source");
-    const struct slice originator = arena_dup(&q->arena, slice_str(from));
-    const char *source = via ? arena_str(&q->arena, slice_str(via)) : NULL;
+    const struct slice originator = arena_dup(&q->task.arena, slice_str(from));
+    const char *source = via ? arena_str(&q->task.arena, slice_str(via)) : NULL;
 
-    q->address = arena_str(&q->arena, slice_str(admin_query_text(query, "address")));
+    q->address = arena_str(&q->task.arena, slice_str(admin_query_text(query, "address")));
     q->question = (struct mta_route_question){
         &q->parsed, source, (uint64_t)admin_query_int(query, "size", 0), from ? &q->sent_as : NULL};
     if (!q->address || (from && !slice_present(originator)) || (via && !source))
         admin_reply_error(q->task.reply, X4_ENOMEM, "out of memory");
-    else if (or_address_check(slice_str(q->address), &q->arena, &q->parsed, why))
+    else if (or_address_check(slice_str(q->address), &q->task.arena, &q->parsed, why))
         admin_reply_error(q->task.reply, X4_ESYNTAX, "%.*s", SLICE_ARG(buf_view(why)));
-    else if (from && or_name_check(originator, &q->arena, &q->sent_as.originator, why))
+    else if (from && or_name_check(originator, &q->task.arena, &q->sent_as.originator, why))
         admin_reply_error(q->task.reply, X4_ESYNTAX, "originator: %.*s", SLICE_ARG(buf_view(why)));
     else if (source && !is_connector(q->lookups.mta, source))
         admin_reply_error(q->task.reply, X4_ENOTFOUND, "source: there is no connector %s", source);
@@ -133,7 +129,6 @@ void control_route(void *ctx, const struct admin_query *query, struct admin_repl
     if (!q)
         return;
     q->sent_as.priority = MTS_NORMAL;
-    arena_init(&q->arena, CONTROL_ARENA);
     mta_lookups_init(&q->lookups, control_mta(ctx));
     buf_init(&why, LIMIT_EVENT_TEXT);
     if (read_query(q, query, &why))

@@ -114,12 +114,13 @@ static const char *clue_of(const struct or_attributes *all, struct arena *arena)
 static void add_pattern(struct search *s, struct address_pattern **list,
                         struct or_attributes attributes, bool is_whole)
 {
-    struct address_pattern *p = arena_alloc(&s->arena, sizeof(*p));
+    struct address_pattern *p = arena_alloc(&s->task.arena, sizeof(*p));
 
-    if (!p || fold(&attributes, &s->arena)) {
+    if (!p || fold(&attributes, &s->task.arena)) {
         search_check(s, X4_ENOMEM);
     } else if (attributes.count) {
-        *p = (struct address_pattern){*list, attributes, is_whole, clue_of(&attributes, &s->arena)};
+        *p = (struct address_pattern){*list, attributes, is_whole,
+                                      clue_of(&attributes, &s->task.arena)};
         *list = p;
     }
 }
@@ -128,7 +129,8 @@ static void add_attributes(struct search *s, struct address_pattern **list, stru
                            bool is_whole)
 {
     struct or_attributes attributes;
-    const int error = or_attributes_parse(text, OR_PARSE_ADDRESS, &s->arena, &attributes, NULL);
+    const int error =
+        or_attributes_parse(text, OR_PARSE_ADDRESS, &s->task.arena, &attributes, NULL);
 
     if (!error)
         add_pattern(s, list, attributes, is_whole);
@@ -165,7 +167,7 @@ struct slice search_with_semicolons(struct slice text, struct arena *arena)
 /* A comma or a blank may separate attributes, or be part of a value. */
 static void add_typed_attributes(struct search *s, struct address_pattern **list, struct slice text)
 {
-    const struct slice separated = search_with_semicolons(text, &s->arena);
+    const struct slice separated = search_with_semicolons(text, &s->task.arena);
 
     add_attributes(s, list, text, false);
     if (search_check(s, slice_present(separated) ? X4_OK : X4_ENOMEM) && !slice_eq(separated, text))
@@ -175,7 +177,7 @@ static void add_typed_attributes(struct search *s, struct address_pattern **list
 /* "Ann.B.Smith", as in the local part of an Internet address (RFC 2156 4.1.2). */
 static void add_dotted_name(struct search *s, struct address_pattern **list, struct slice name)
 {
-    const char *text = arena_printf(&s->arena, "PN=%.*s", SLICE_ARG(name));
+    const char *text = arena_printf(&s->task.arena, "PN=%.*s", SLICE_ARG(name));
 
     if (search_check(s, text ? X4_OK : X4_ENOMEM))
         add_attributes(s, list, slice_str(text), false);
@@ -206,7 +208,7 @@ static struct slice without_display_name(struct slice text)
  * attributes by a gateway. */
 static void add_internet(struct search *s, struct address_pattern **list, struct slice internet)
 {
-    struct or_attribute *carried = arena_alloc(&s->arena, sizeof(*carried));
+    struct or_attribute *carried = arena_alloc(&s->task.arena, sizeof(*carried));
     const struct conf_object *gateway = NULL;
 
     if (!search_check(s, carried ? X4_OK : X4_ENOMEM) || !carried)
@@ -219,10 +221,11 @@ static void add_internet(struct search *s, struct address_pattern **list, struct
         struct address_result mapped;
 
         if (mapper.map &&
-            search_check(s,
-                         address_to_x400(&mapper, internet, ADDRESS_HEADING, &s->arena, &mapped)) &&
+            search_check(
+                s, address_to_x400(&mapper, internet, ADDRESS_HEADING, &s->task.arena, &mapped)) &&
             !mapped.refusal &&
-            search_check(s, or_address_attributes(&mapped.x400.address, &s->arena, &attributes)))
+            search_check(s,
+                         or_address_attributes(&mapped.x400.address, &s->task.arena, &attributes)))
             add_pattern(s, list, attributes, true);
     }
 }
@@ -254,7 +257,7 @@ static const struct address_pattern *patterns_of(struct search *s, const struct 
     assert(value->index < FILTER_VALUES_MAX);
     if (*list)
         return *list;
-    *list = arena_alloc(&s->arena, sizeof(**list));
+    *list = arena_alloc(&s->task.arena, sizeof(**list));
     if (!search_check(s, *list ? X4_OK : X4_ENOMEM))
         return NULL;
     if (slice_find(value->text, SLICE_LIT("=")))

@@ -119,8 +119,9 @@ static bool read_x400_born(struct search *s, struct slice text, struct id_patter
         out->local = slice_sub(text, 0, (size_t)(of - text.p));
     else if (!message_id_split(text, &out->local, &user))
         return false;
-    out->user = user.len ? arena_alloc(&s->arena, sizeof(*out->user)) : NULL;
-    return !user.len || (out->user && or_address_parse(user, &s->arena, out->user, NULL) == X4_OK);
+    out->user = user.len ? arena_alloc(&s->task.arena, sizeof(*out->user)) : NULL;
+    return !user.len ||
+           (out->user && or_address_parse(user, &s->task.arena, out->user, NULL) == X4_OK);
 }
 
 static const struct id_pattern *pattern_of(struct search *s, const struct filter_value *value)
@@ -130,11 +131,11 @@ static const struct id_pattern *pattern_of(struct search *s, const struct filter
 
     if (p)
         return p;
-    p = s->ids[value->index] = arena_alloc(&s->arena, sizeof(*p));
+    p = s->ids[value->index] = arena_alloc(&s->task.arena, sizeof(*p));
     search_check(s, p ? X4_OK : X4_ENOMEM);
     if (p && !read_x400_born(s, id, p)) {
         p->user = NULL;
-        search_check(s, message_id_to_local(id, &s->arena, &p->local));
+        search_check(s, message_id_to_local(id, &s->task.arena, &p->local));
     }
     return p;
 }

@@ -43,10 +43,10 @@ bool search_read_filter(struct search *s, const char *text, struct admin_reply *
     struct filter_error why;
     int error = X4_ENOMEM;
 
-    s->filter_text = arena_str(&s->arena, slice_str(text ? text : ""));
+    s->filter_text = arena_str(&s->task.arena, slice_str(text ? text : ""));
     if (s->filter_text)
         error = filter_parse(&(struct filter_source){s->filter_text, s->source->fields, s->now_ms},
-                             &s->arena, &s->filter, &why);
+                             &s->task.arena, &s->filter, &why);
     if (error == X4_ESYNTAX)
         refuse_syntax(&why, reply);
     else if (error && reply)
@@ -78,11 +78,11 @@ const char *search_redacted_filter(struct search *s)
     for (const struct filter_term *t; text && (t = next_about_contents(s, rest.p));) {
         const size_t before = (size_t)(t->typed.p - rest.p);
 
-        text = arena_printf(&s->arena, "%s%.*s%s%s:(withheld)", text, (int)before, rest.p,
+        text = arena_printf(&s->task.arena, "%s%.*s%s%s:(withheld)", text, (int)before, rest.p,
                             t->negated ? "-" : "", s->source->fields[t->field].name);
         rest = slice_from(rest, before + t->typed.len);
     }
-    text = text ? arena_printf(&s->arena, "%s%.*s", text, SLICE_ARG(rest)) : NULL;
+    text = text ? arena_printf(&s->task.arena, "%s%.*s", text, SLICE_ARG(rest)) : NULL;
     return text ? text : "(withheld)";
 }
 

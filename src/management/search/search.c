@@ -413,11 +413,9 @@ static void clear(void *ctx)
 
     if (s->source->clear)
         s->source->clear(s);
-    directory_unref(&s->directory);
     buf_free(&s->progress->damage);
     buf_free(&s->text);
     arena_free(&s->batch);
-    arena_free(&s->arena);
 }
 
 void *search_new(struct control *c, const struct search_source *source, const char *filter,
@@ -430,14 +428,13 @@ void *search_new(struct control *c, const struct search_source *source, const ch
         return NULL;
     *s = (struct search){.task = s->task,
                          .source = source,
-                         .directory = directory_ref(mta_directory(control_mta(c))),
                          .now_ms = mta_wall(control_mta(c)),
                          .rows_left = INT64_MAX,
                          .goes_to_end = true,
                          .opening = "{\"items\":[",
                          .progress = (void *)((char *)s + source->size)};
+    s->directory = task_directory(s);
     s->work_most = store_is_shared(control_store(c)) ? WORK_MOST_WITH_A_DATABASE : SEARCH_PORTION;
-    arena_init(&s->arena, CONTROL_ARENA);
     arena_init(&s->batch, CONTROL_ARENA);
     buf_init(&s->text, CONTROL_ARENA);
     buf_init(&s->progress->damage, CONTROL_ARENA);

@@ -65,7 +65,6 @@ extern const struct filter_field search_no_fields[];
 struct search {
     struct task task;
     const struct search_source *source;
-    struct arena arena;          /* for the whole search */
     struct directory *directory; /* as it was at the beginning */
     int64_t now_ms;
     const struct filter *filter;

@@ -339,7 +339,6 @@ static json_t *end_page(struct search *s)
 static void clear(struct search *s)
 {
     mta_mail_clear(&archive_of(s)->mail);
-    json_decref(archive_of(s)->histories);
 }
 
 void control_archive_search(void *ctx, const struct admin_query *query, struct admin_reply *reply)
@@ -356,7 +355,7 @@ void control_archive_search(void *ctx, const struct admin_query *query, struct a
     s->rest = end_page;
     s->stored = (struct store_rows_wanted){STORE_OF_DELIVERIES, .part = STORE_PART_HEAD};
     s->offer_stored = offer;
-    a->histories = json_object();
+    a->histories = task_keep(a, json_object());
     LOG_EVENT(mta_log(control_mta(ctx)), s->now_ms, EVENT_ARCHIVE_SEARCHED,
               EV_STR("user", admin_reply_user(reply)),
               EV_STR("filter", *s->filter_text ? search_redacted_filter(s) : "everything"));

@@ -99,17 +99,12 @@ static int read_stored_name(struct store *reader, void *ctx)
 {
     struct remains_request *f = ctx;
     struct store_delivery row;
-    struct arena arena;
-    int error;
+    const int error = store_get_delivery(reader, f->entry, &f->task.arena, &row);
 
-    arena_init(&arena, CONTROL_ARENA);
-    error = store_get_delivery(reader, f->entry, &arena, &row);
-    if (!error) {
-        snprintf(f->stored_name, sizeof(f->stored_name), "%.*s", SLICE_ARG(row.mailbox));
-        error = store_directory_version(reader, &f->directory);
-    }
-    arena_free(&arena);
-    return error == X4_ENOTFOUND ? X4_OK : error;
+    if (error)
+        return error == X4_ENOTFOUND ? X4_OK : error;
+    snprintf(f->stored_name, sizeof(f->stored_name), "%.*s", SLICE_ARG(row.mailbox));
+    return store_directory_version(reader, &f->directory);
 }
 
 static void run_if_found(void *ctx)
@@ -212,19 +207,14 @@ static bool print_some(void *ctx, struct buf *out)
     return l->seen == NAMES_AT_ONCE;
 }
 
-static void clear_listing(void *ctx)
-{
-    directory_unref(&((struct listing *)ctx)->directory);
-}
-
 void control_remains(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    struct listing *l = task_new(ctx, reply, sizeof(*l), clear_listing);
+    struct listing *l = task_new(ctx, reply, sizeof(*l), NULL);
 
     (void)query;
     if (!l)
         return;
-    l->directory = directory_ref(mta_directory(control_mta(ctx)));
+    l->directory = task_directory(l);
     task_print(l, "[", read_some, print_some);
 }
 

@@ -6,6 +6,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "ber/constraint.h"
+#include "management/common/task.h"
 #include "mts/amend.h"
 
 #include <stdio.h>
@@ -14,8 +15,7 @@
 enum { INDICATOR = 0x80 };
 
 struct control_envelope {
-    struct control *c;
-    struct arena arena;
+    struct task task;
     struct arena scratch; /* for one address at a time */
     json_t *json;
     struct mts_submission s;
@@ -111,7 +111,7 @@ static int encode_name(struct control_envelope *r, struct slice text, struct or_
     if (error)
         return error;
     *out = (struct or_name){.raw = SLICE_NONE};
-    return mts_encode(&ber_type_or_name, &name, &r->arena, &out->raw);
+    return mts_encode(&ber_type_or_name, &name, &r->task.arena, &out->raw);
 }
 
 static int read_name(struct control_envelope *r, const char *text, struct or_name *out)
@@ -140,7 +140,7 @@ static int read_alternate(struct control_envelope *r, const json_t *json,
 
     if (!text)
         return X4_OK;
-    out->alternate = name = arena_alloc(&r->arena, sizeof(*name));
+    out->alternate = name = arena_alloc(&r->task.arena, sizeof(*name));
     return name ? read_name(r, text, name) : X4_ENOMEM;
 }
 
@@ -148,7 +148,7 @@ static int read_recipient(struct control_envelope *r, const json_t *json,
                           struct mts_submit_recipient *out)
 {
     const char *report = x4_json_text(json, "report");
-    struct or_name *name = arena_alloc(&r->arena, sizeof(*name));
+    struct or_name *name = arena_alloc(&r->task.arena, sizeof(*name));
     int error = name ? check_members(r, json, recipient_members) : X4_ENOMEM;
 
     if (error)
@@ -174,7 +174,7 @@ static int begin_recipients(struct control_envelope *r)
         return problem(r, "recipients", "", "at least one is needed");
     if (count > LIMIT_RECIPIENTS)
         return problem(r, "recipients", "", "there are too many");
-    r->recipients = arena_array(&r->arena, count, sizeof(*r->recipients));
+    r->recipients = arena_array(&r->task.arena, count, sizeof(*r->recipients));
     r->s.recipients = r->recipients;
     return r->recipients ? X4_OK : X4_ENOMEM;
 }
@@ -233,7 +233,7 @@ static int read_content_type(struct control_envelope *r)
         }
     }
     r->s.content_type.which = MTS_CONTENT_EXTENDED;
-    if (ber_oid_parse(text, &r->arena, &r->s.content_type.extended))
+    if (ber_oid_parse(text, &r->task.arena, &r->s.content_type.extended))
         return problem(r, "content-type", text, "is neither a known name nor an object identifier");
     return X4_OK;
 }
@@ -249,8 +249,8 @@ static int read_information_types(struct control_envelope *r)
 
     if (count == 0)
         return X4_OK;
-    eits = arena_alloc(&r->arena, sizeof(*eits));
-    extended = arena_array(&r->arena, count, sizeof(*extended));
+    eits = arena_alloc(&r->task.arena, sizeof(*eits));
+    extended = arena_array(&r->task.arena, count, sizeof(*extended));
     if (!eits || !extended)
         return X4_ENOMEM;
     for (size_t i = 0; i < count; i++) {
@@ -259,7 +259,7 @@ static int read_information_types(struct control_envelope *r)
 
         if (bit >= 0)
             bits |= 1u << bit;
-        else if (!text || ber_oid_parse(text, &r->arena, &extended[eits->extended.count++]))
+        else if (!text || ber_oid_parse(text, &r->task.arena, &extended[eits->extended.count++]))
             return problem(r, "encoded-information-types", text ? text : "",
                            "is neither a known name nor an object identifier");
     }
@@ -269,7 +269,7 @@ static int read_information_types(struct control_envelope *r)
     if (eits->extended.count > 0) /* SET SIZE (1..ub): absent, never empty */
         eits->extended.items = extended;
     r->s.eits = eits;
-    return mts_eits_set_built_in(eits, bits, &r->arena);
+    return mts_eits_set_built_in(eits, bits, &r->task.arena);
 }
 
 static void read_indicators(struct control_envelope *r)
@@ -305,8 +305,8 @@ static int read_request(struct control_envelope *r)
     if (!error)
         error = read_name(r, x4_json_text(r->json, "originator"), &r->originator);
     r->s.originator = &r->originator;
-    r->s.own = mta_identity(control_mta(r->c));
-    r->s.now_ms = mta_wall(control_mta(r->c));
+    r->s.own = mta_identity(control_mta(r->task.c));
+    r->s.now_ms = mta_wall(control_mta(r->task.c));
     r->s.deferred_ms = read_time(r, "deferred-until-ms");
     r->s.latest_ms = read_time(r, "latest-delivery-ms");
     r->s.content_length = json_is_integer(length) ? json_integer_value(length) : -1;
@@ -329,39 +329,33 @@ static int read_request(struct control_envelope *r)
     if (!error)
         error = read_information_types(r);
     if (!error)
-        error = mta_new_identifier(control_mta(r->c), &r->arena, &r->s.identifier);
+        error = mta_new_identifier(control_mta(r->task.c), &r->task.arena, &r->s.identifier);
     return error;
 }
 
 /* ---- in portions ----------------------------------------------------------------------------- */
 
-struct control_envelope *control_envelope_new(struct control *c, enum mts_kind kind,
-                                              const json_t *json)
+static void clear(void *ctx)
 {
-    struct control_envelope *r = calloc(1, sizeof(*r));
+    struct control_envelope *r = ctx;
 
-    if (!r)
-        return NULL;
-    *r = (struct control_envelope){
-        .c = c, .json = json_incref((json_t *)(uintptr_t)json), .s = {.kind = kind}};
-    arena_init(&r->arena, CONTROL_ARENA);
-    arena_init(&r->scratch, CONTROL_ARENA);
-    buf_init(&r->stored, LIMIT_ENVELOPE);
-    return r;
-}
-
-void control_envelope_free(struct control_envelope **envelope)
-{
-    struct control_envelope *r = *envelope;
-
-    *envelope = NULL;
-    if (!r)
-        return;
     json_decref(r->json);
     buf_free(&r->stored);
     arena_free(&r->scratch);
-    arena_free(&r->arena);
-    free(r);
+}
+
+struct control_envelope *control_envelope_new(struct control *c, enum mts_kind kind,
+                                              const json_t *json)
+{
+    struct control_envelope *r = task_new(c, NULL, sizeof(*r), clear);
+
+    if (!r)
+        return NULL;
+    r->json = json_incref((json_t *)(uintptr_t)json);
+    r->s.kind = kind;
+    arena_init(&r->scratch, CONTROL_ARENA);
+    buf_init(&r->stored, LIMIT_ENVELOPE);
+    return r;
 }
 
 const char *control_envelope_why(const struct control_envelope *r)

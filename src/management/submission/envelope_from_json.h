@@ -7,10 +7,9 @@
 
 enum { CONTROL_NAMES_AT_ONCE = 512 }; /* recipients read in one portion */
 
-struct control_envelope;
+/* It is a task, which task_free() ends. NULL: out of memory. */
 struct control_envelope *control_envelope_new(struct control *c, enum mts_kind kind,
                                               const json_t *json);
-void control_envelope_free(struct control_envelope **envelope);
 /* Reads the next portion. *stored is absent until the last, and then what mta_submit() takes. */
 int control_envelope_read(struct control_envelope *envelope, struct slice *stored);
 const char *control_envelope_why(const struct control_envelope *envelope); /* the error, or "" */

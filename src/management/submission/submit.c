@@ -39,7 +39,8 @@ struct submission {
 static void submission_free(struct submission *s)
 {
     list_remove(&s->link);
-    control_envelope_free(&s->envelope);
+    task_free(s->envelope);
+    s->envelope = NULL;
     mta_in_drop(&s->in);
     buf_free(&s->early);
     if (s->timer)
@@ -66,7 +67,8 @@ static int read_on(struct submission *s)
     if (s->early.len)
         mta_in_content(s->in, buf_view(&s->early));
     buf_free(&s->early);
-    control_envelope_free(&s->envelope);
+    task_free(s->envelope);
+    s->envelope = NULL;
     return X4_OK;
 }
 
@@ -76,7 +78,8 @@ static void fail_submission(struct submission *s, int error)
 
     s->error = error;
     snprintf(s->why, sizeof(s->why), "%s", *why ? why : x4_strerror(error));
-    control_envelope_free(&s->envelope);
+    task_free(s->envelope);
+    s->envelope = NULL;
 }
 
 static void end_without_key(struct submission *s)

@@ -88,13 +88,6 @@ static int scan(struct search *s, struct store *reader)
     return X4_OK;
 }
 
-static void clear(struct search *s)
-{
-    json_decref(((struct round *)s)->again);
-    json_decref(((struct round *)s)->awaited);
-    tracking_clear(s);
-}
-
 /* After an error the last result stands, and the next round goes over the same records. */
 static void end_round(void *ctx, int error)
 {
@@ -111,7 +104,8 @@ static void end_round(void *ctx, int error)
 
 static void begin_round(struct control *c, struct overdue_watch *w)
 {
-    static const struct search_source source = {sizeof(struct round), search_no_fields, clear};
+    static const struct search_source source = {sizeof(struct round), search_no_fields,
+                                                tracking_clear};
     static const struct search_pass pass = {scan, tracking_load, NULL, count_message};
     struct round *r = tracking_new(c, &source, NULL, NULL);
 
@@ -121,8 +115,8 @@ static void begin_round(struct control *c, struct overdue_watch *w)
     if (!r)
         return;
     r->tracking.search.pass = &pass;
-    r->again = w->awaited ? json_copy(w->awaited) : json_object();
-    r->awaited = json_object();
+    r->again = task_keep(r, w->awaited ? json_copy(w->awaited) : json_object());
+    r->awaited = task_keep(r, json_object());
     r->seen = r->newest = w->seen;
     search_check(&r->tracking.search, r->again && r->awaited ? X4_OK : X4_ENOMEM);
     search_run(&r->tracking.search, end_round, w);

@@ -357,7 +357,7 @@ void *tracking_new(struct control *c, const struct search_source *source, const 
 
 bool tracking_read_id(struct tracking_search *t, const char *text, struct admin_reply *reply)
 {
-    struct arena *arena = &t->search.arena;
+    struct arena *arena = &t->search.task.arena;
     const char *copy = arena_str(arena, slice_str(text));
     int error = copy ? mts_identifier_read(slice_str(copy), arena, &t->wanted) : X4_ENOMEM;
     struct buf key;
