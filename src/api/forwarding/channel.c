@@ -10,8 +10,8 @@
 #include "base/hash.h"
 #include "base/json.h"
 #include "management/common/cluster_view.h"
+#include "management/common/task.h"
 #include "mta/active/active.h"
-#include "store/fetch.h"
 #include "store/record.h"
 #include "store/shared.h"
 
@@ -30,24 +30,20 @@ enum {
 };
 
 struct channel {
+    struct task task;
     struct mta *mta;
-    struct control *control;
     struct admin *admin;
     struct store_listener listener;
-    struct io_timer *timer;
     struct list calls;  /* that wait for their answers */
     struct list served; /* struct exchange, for the requests of other nodes */
     size_t served_count;
     bool stopped;
 
-    /* The read of the rows that concern this node. While it runs, these are the reading thread's.
-     */
-    struct store_fetch fetch;
-    struct arena arena;
+    /* The read of the rows that concern this node. While it runs, these and the task's arena are
+     * the reading thread's. */
     struct buf rows;   /* struct store_request */
     bool is_cut_short; /* there are more rows than these */
 
-    bool fetching;
     bool fetch_again;  /* a notification came that the running fetch may have missed */
     bool has_answered; /* since the fetch began, so it may show a row as open that is not */
 };
@@ -66,11 +62,6 @@ struct exchange {
     int64_t asked_at; /* when its row was last seen, by the monotonic clock */
 };
 
-static int64_t now_of(const struct channel *ch)
-{
-    return mta_io(ch->mta)->ops->now(mta_io(ch->mta));
-}
-
 /* The time of the database, so that nodes whose clocks differ agree on deadlines. */
 static int64_t database_time(const struct channel *ch)
 {
@@ -79,7 +70,7 @@ static int64_t database_time(const struct channel *ch)
 
 static uint32_t coverage_of(const struct channel *ch, bool all)
 {
-    const struct cluster_snapshot *view = cluster_snapshot(ch->control);
+    const struct cluster_snapshot *view = cluster_snapshot(ch->task.c);
     uint32_t sum = 0;
 
     for (size_t i = 0; i < view->queue_count; i++) {
@@ -124,10 +115,9 @@ static void print_answer(const struct exchange *e, unsigned status, struct slice
 
 static struct channel_call *find_call(const struct channel *ch, int64_t id)
 {
-    LIST_EACH(it, &ch->calls)
-    {
-        if (LIST_ITEM(it, struct channel_call, link)->id == id)
-            return LIST_ITEM(it, struct channel_call, link);
+    LIST_FOR(struct channel_call, call, &ch->calls, link) {
+        if (call->id == id)
+            return call;
     }
     return NULL;
 }
@@ -302,10 +292,9 @@ static void answer_row(void *ctx, unsigned status, struct slice body)
 
 static struct exchange *find_served(const struct channel *ch, int64_t id)
 {
-    LIST_EACH(it, &ch->served)
-    {
-        if (LIST_ITEM(it, struct exchange, link)->id == id)
-            return LIST_ITEM(it, struct exchange, link);
+    LIST_FOR(struct exchange, e, &ch->served, link) {
+        if (e->id == id)
+            return e;
     }
     return NULL;
 }
@@ -321,7 +310,7 @@ static void begin_serving(struct channel *ch, int64_t id, json_t *request)
     if (!e)
         return;
     e->busy = true;
-    e->asked_at = now_of(ch);
+    e->asked_at = control_now(ch->task.c);
     buf_init(&e->answer, ANSWER_MAX);
     list_push_back(&ch->served, &e->link);
     ch->served_count++;
@@ -348,7 +337,7 @@ static void serve(struct channel *ch, const struct store_request *row)
         e = find_served(ch, x4_json_int(request, "rest-of"));
     if (e) {
         e->id = row->id;
-        e->asked_at = now_of(ch);
+        e->asked_at = control_now(ch->task.c);
         if (!e->busy)
             store_slice(e);
     } else if (ch->served_count < SERVED_MAX) {
@@ -364,8 +353,8 @@ static bool keep_row(void *ctx, const struct store_request *row)
     struct channel *ch = ctx;
     struct store_request copy;
 
-    ch->is_cut_short =
-        ch->arena.used > FETCH_OCTETS || record_copy(&record_request, &ch->arena, row, &copy);
+    ch->is_cut_short = ch->task.arena.used > FETCH_OCTETS ||
+                       record_copy(&record_request, &ch->task.arena, row, &copy);
     if (!ch->is_cut_short)
         buf_append(&ch->rows, &copy, sizeof(copy));
     return !ch->is_cut_short;
@@ -400,20 +389,12 @@ static void take_row(struct channel *ch, const struct store_request *row)
  * rows for this node, or that there are none. */
 static void forget_unwanted(struct channel *ch)
 {
-    const int64_t now = now_of(ch);
+    const int64_t now = control_now(ch->task.c);
 
-    LIST_EACH_SAFE(it, &ch->served)
-    {
-        struct exchange *e = LIST_ITEM(it, struct exchange, link);
-
+    LIST_FOR_SAFE(struct exchange, e, &ch->served, link) {
         if (!e->busy && e->asked_at < now - KEPT_MS)
             forget(e);
     }
-}
-
-static void fetch_soon(const struct channel *ch)
-{
-    mta_io(ch->mta)->ops->timer_set(ch->timer, 0);
 }
 
 /* After a failure, the next poll of the store leads to another attempt. */
@@ -427,25 +408,22 @@ static void rows_read(void *ctx, int result)
         take_row(ch, &rows[i]);
     if (usable && !ch->has_answered && !ch->is_cut_short)
         forget_unwanted(ch);
-    arena_free(&ch->arena);
+    arena_free(&ch->task.arena);
     buf_free(&ch->rows);
-    ch->fetching = false;
     if (usable && ch->fetch_again)
-        fetch_soon(ch);
+        task_wake_in(ch, 0);
 }
 
 static void fetch_rows(void *ctx)
 {
     struct channel *ch = ctx;
 
-    ch->fetch_again = ch->fetching;
-    if (ch->fetching)
+    ch->fetch_again = ch->task.is_reading;
+    if (ch->task.is_reading)
         return;
-    ch->fetching = true;
     ch->has_answered = ch->is_cut_short = false;
-    arena_init(&ch->arena, FETCH_OCTETS + ANSWER_MAX);
     buf_init(&ch->rows, ANSWER_MAX);
-    store_fetch(mta_store(ch->mta), &ch->fetch);
+    task_try_read(ch, read_rows, rows_read);
 }
 
 static void polled(void *ctx, const struct store_poll *poll)
@@ -453,42 +431,40 @@ static void polled(void *ctx, const struct store_poll *poll)
     struct channel *ch = ctx;
 
     if (poll && poll->has_requests)
-        fetch_soon(ch);
+        task_wake_in(ch, 0);
     else if (poll)
         forget_unwanted(ch);
 }
 
 static void notified(void *ctx, const struct store_notification *notification, size_t count)
 {
-    const struct channel *ch = ctx;
+    struct channel *ch = ctx;
 
     for (size_t i = 0; i < count; i++) {
         if (notification[i].kind == STORE_NOTIFY_REQUEST &&
             notification[i].about == store_epoch(mta_store(ch->mta)))
-            fetch_soon(ch);
+            task_wake_in(ch, 0);
     }
 }
 
-struct channel *channel_new(struct mta *mta, struct control *control, struct admin *admin)
+static void clear(void *ctx)
 {
-    struct channel *ch = malloc(sizeof(*ch));
-    struct io *io = mta_io(mta);
+    LIST_FOR_SAFE(struct exchange, e, &((struct channel *)ctx)->served, link)
+        forget(e);
+}
+
+struct channel *channel_new(struct control *control, struct admin *admin)
+{
+    struct channel *ch = task_new_with_timer(control, NULL, sizeof(*ch), clear, fetch_rows);
 
     if (!ch)
         return NULL;
-    *ch = (struct channel){mta,
-                           control,
-                           admin,
-                           {.polled = polled, .notified = notified, .ctx = ch},
-                           .timer = io->ops->timer_new(io, fetch_rows, ch)};
-    if (!ch->timer) {
-        free(ch);
-        return NULL;
-    }
-    ch->fetch = (struct store_fetch){STORE_FETCH_ADMIN, read_rows, rows_read, ch};
+    ch->mta = control_mta(control);
+    ch->admin = admin;
+    ch->listener = (struct store_listener){.polled = polled, .notified = notified, .ctx = ch};
     list_init(&ch->calls);
     list_init(&ch->served);
-    store_listen(mta_store(mta), &ch->listener);
+    store_listen(mta_store(ch->mta), &ch->listener);
     return ch;
 }
 
@@ -496,17 +472,5 @@ void channel_stop(struct channel *ch)
 {
     ch->stopped = true;
     store_unlisten(mta_store(ch->mta), &ch->listener);
-    mta_io(ch->mta)->ops->timer_free(&ch->timer);
-}
-
-void channel_free(struct channel **handle)
-{
-    struct channel *ch = *handle;
-
-    *handle = NULL;
-    LIST_EACH_SAFE(it, &ch->served)
-    {
-        forget(LIST_ITEM(it, struct exchange, link));
-    }
-    free(ch);
+    task_wake_in(ch, -1);
 }

@@ -28,10 +28,10 @@ struct channel_call {
     int64_t id; /* of its row; 0: the call has ended */
 };
 
-/* From now on this node also answers the requests of others. NULL: out of memory. */
-struct channel *channel_new(struct mta *mta, struct control *control, struct admin *admin);
+/* From now on this node also answers the requests of others. It is a task, which task_free() ends
+ * after the store is closed. NULL: out of memory. */
+struct channel *channel_new(struct control *control, struct admin *admin);
 void channel_stop(struct channel *channel);
-void channel_free(struct channel **channel);
 
 /* ended() is called later, unless the call has already ended when this returns. */
 void channel_send(struct channel *channel, struct channel_call *call, json_t *request);

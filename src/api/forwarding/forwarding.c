@@ -13,6 +13,7 @@
 #include "base/error.h"
 #include "base/json.h"
 #include "management/common/cluster_view.h"
+#include "management/common/task.h"
 #include "management/queue/queue.h"
 #include "mta/core/node.h"
 #include "mta/spool/row_fetch.h"
@@ -67,10 +68,9 @@ struct round {
 
 /* A client's request, from when it is taken from the server until its reply is finished. */
 struct client_request {
+    struct task task;
     struct list link; /* in requests, except while its answers are being merged */
     struct forwarding *fw;
-    struct admin_reply *reply;
-    struct io_timer *timer;
     json_t *request;
     json_t *first;      /* the answer of the first of two rounds */
     int64_t began;      /* by the monotonic clock; the second round begins anew */
@@ -81,14 +81,7 @@ struct client_request {
 
 static int64_t age_of(const struct client_request *q)
 {
-    struct io *io = mta_io(q->fw->mta);
-
-    return io->ops->now(io) - q->began;
-}
-
-static void continue_in(const struct client_request *q, int64_t ms)
-{
-    mta_io(q->fw->mta)->ops->timer_set(q->timer, ms);
+    return control_now(q->task.c) - q->began;
 }
 
 /* This node has no lease, so it can neither reach other nodes nor trust its view of them. */
@@ -117,31 +110,24 @@ static void end_round(struct client_request *q)
     *r = (struct round){.parts = NULL};
 }
 
-static void end(struct client_request *q)
+static void clear(void *ctx)
 {
+    struct client_request *q = ctx;
+
     end_round(q);
     list_remove(&q->link);
-    mta_io(q->fw->mta)->ops->timer_free(&q->timer);
     json_decref(q->request);
-    json_decref(q->first);
-    free(q);
-}
-
-static void fail(struct client_request *q, int error, const char *why)
-{
-    admin_reply_error(q->reply, error, "%s", why);
-    end(q);
 }
 
 /* Tries the round again shortly. If the time for that is over, why becomes the answer. */
 static void repeat(struct client_request *q, const char *why)
 {
     if (age_of(q) >= SETTLE_MS) {
-        fail(q, X4_EBUSY, why);
+        task_refuse(q, X4_EBUSY, "%s", why);
         return;
     }
     end_round(q);
-    continue_in(q, TICK_MS);
+    task_wake_in(q, TICK_MS);
 }
 
 /* ---- who is asked ---------------------------------------------------------------------------- */
@@ -153,7 +139,7 @@ static const char MOVING[] = "a queue is between two homes, or no node is ready;
 
 static void call_ended(void *ctx)
 {
-    continue_in(ctx, 0);
+    task_wake_in(ctx, 0);
 }
 
 static const char *ask(struct client_request *q, int64_t epoch)
@@ -255,7 +241,7 @@ static void send_round(struct client_request *q)
 
     r->parts = calloc(cluster_snapshot(fw->control)->node_count + 1, sizeof(*r->parts));
     if (!r->parts) {
-        fail(q, X4_ENOMEM, "out of memory");
+        task_refuse(q, X4_ENOMEM, "out of memory");
         return;
     }
     why = choose_nodes(q);
@@ -267,7 +253,7 @@ static void send_round(struct client_request *q)
         json_object_set_new(r->request, "harmless", json_true());
     for (size_t i = 0; i < r->count; i++)
         channel_send(fw->channel, &r->parts[i].call, r->request);
-    continue_in(q, TICK_MS);
+    task_wake_in(q, TICK_MS);
 }
 
 static void item_fetched(void *ctx, int result, size_t count)
@@ -293,7 +279,7 @@ static void begin_round(struct client_request *q)
     if (r->rule && r->rule->audience != TO_ITEM_HOME)
         send_round(q);
     else if (!r->rule || mta_request_items(q->fw->mta, &wanted, &r->item))
-        fail(q, X4_ENOMEM, "out of memory");
+        task_refuse(q, X4_ENOMEM, "out of memory");
 }
 
 /* ---- what they have said --------------------------------------------------------------------- */
@@ -380,20 +366,18 @@ static void handle_missing(struct client_request *q)
     if (q->round.rule->is_repeatable && !part->call.error)
         repeat(q, why);
     else
-        fail(q, X4_EBUSY, why);
+        task_refuse(q, X4_EBUSY, "%s", why);
 }
 
 static void begin_second_round(struct client_request *q)
 {
     json_int_t found;
 
-    q->first = x4_json_parse(slice_str(q->round.text));
+    q->first = task_keep(q, x4_json_parse(slice_str(q->round.text)));
     if (!q->first) {
-        fail(q, X4_ENOMEM, "out of memory");
+        task_refuse(q, X4_ENOMEM, "out of memory");
     } else if (rounds_count_differs(q->request, q->first, &found)) {
-        admin_reply_error(q->reply, X4_ESTATE, "count: %lld items are selected; nothing was done",
-                          found);
-        end(q);
+        task_refuse(q, X4_ESTATE, "count: %lld items are selected; nothing was done", found);
     } else {
         end_round(q);
         q->began += age_of(q);
@@ -412,21 +396,21 @@ static void conclude(void *ctx)
 
     list_push_back(&q->fw->requests, &q->link);
     if (q->fw->stopped) {
-        fail(q, X4_EBUSY, "the MTA is stopping");
+        task_refuse(q, X4_EBUSY, "the MTA is stopping");
     } else if (r->missing && (r->rule->audience != TO_AVAILABLE_NODES || !r->status)) {
         handle_missing(q);
     } else if (!r->text) {
-        fail(q, X4_ENOMEM, "out of memory");
+        task_refuse(q, X4_ENOMEM, "out of memory");
     } else if ((misses_queue && r->rule->is_repeatable) || (r->at_home && r->status == NOT_FOUND)) {
         repeat(q, MOVING);
     } else if (misses_queue) {
-        fail(q, X4_EBUSY,
-             "a queue has moved meanwhile, and may have been left out; repeat the order");
+        task_refuse(q, X4_EBUSY,
+                    "a queue has moved meanwhile, and may have been left out; repeat the order");
     } else if (r->status < FIRST_ERROR && !q->first && rounds_are_two(q->request)) {
         begin_second_round(q);
     } else {
-        admin_reply_printed(q->reply, r->status, slice_str(r->text), r->incomplete);
-        end(q);
+        admin_reply_printed(q->task.reply, r->status, slice_str(r->text), r->incomplete);
+        task_free(q);
     }
 }
 
@@ -450,7 +434,7 @@ static void await_answers(struct client_request *q)
         struct channel_call *call = &r->parts[i].call;
 
         if (call->id && is_worth_waiting(q, call->to)) {
-            continue_in(q, TICK_MS);
+            task_wake_in(q, TICK_MS);
             return;
         }
         channel_cancel(q->fw->channel, call);
@@ -483,21 +467,14 @@ static void step(void *ctx)
 
 static void forward(struct forwarding *fw, json_t *request, struct admin_reply *reply)
 {
-    struct io *io = mta_io(fw->mta);
-    struct client_request *q = malloc(sizeof(*q));
-    struct io_timer *timer = q ? io->ops->timer_new(io, step, q) : NULL;
+    struct client_request *q = task_new_with_timer(fw->control, reply, sizeof(*q), clear, step);
 
-    if (!timer) {
-        free(q);
-        admin_reply_error(reply, X4_ENOMEM, "out of memory");
+    if (!q)
         return;
-    }
-    *q = (struct client_request){.fw = fw,
-                                 .reply = reply,
-                                 .timer = timer,
-                                 .request = json_incref(request),
-                                 .job_id = store_new_id(mta_store(fw->mta)),
-                                 .began = io->ops->now(io)};
+    q->fw = fw;
+    q->request = json_incref(request);
+    q->job_id = store_new_id(mta_store(fw->mta));
+    q->began = control_now(fw->control);
     list_push_back(&fw->requests, &q->link);
     begin_round(q);
 }
@@ -534,7 +511,7 @@ struct forwarding *forwarding_new(struct mta *mta, struct control *control, stru
 
     if (!fw)
         return NULL;
-    *fw = (struct forwarding){mta, control, admin, .channel = channel_new(mta, control, admin)};
+    *fw = (struct forwarding){mta, control, admin, .channel = channel_new(control, admin)};
     if (!fw->channel) {
         free(fw);
         return NULL;
@@ -548,10 +525,8 @@ void forwarding_stop(struct forwarding *fw)
 {
     fw->stopped = true;
     admin_divert(fw->admin, NULL, NULL);
-    LIST_EACH_SAFE(it, &fw->requests)
-    {
-        fail(LIST_ITEM(it, struct client_request, link), X4_EBUSY, "the MTA is stopping");
-    }
+    LIST_FOR_SAFE(struct client_request, q, &fw->requests, link)
+        task_refuse(q, X4_EBUSY, "the MTA is stopping");
     channel_stop(fw->channel);
 }
 
@@ -562,6 +537,6 @@ void forwarding_free(struct forwarding **handle)
     *handle = NULL;
     assert(!fw || list_empty(&fw->requests));
     if (fw)
-        channel_free(&fw->channel);
+        task_free(fw->channel);
     free(fw);
 }

@@ -27,7 +27,7 @@ void *task_new(struct control *c, struct admin_reply *reply, size_t size, task_f
 
     assert(size >= sizeof(*t));
     if (t) {
-        *t = (struct task){.c = c, .reply = reply, .clear = clear};
+        *t = (struct task){.c = c, .reply = reply, .lane = STORE_FETCH_ADMIN, .clear = clear};
         arena_init(&t->arena, CONTROL_ARENA);
     } else if (reply) {
         control_reply_unread(reply, X4_ENOMEM);
@@ -95,7 +95,7 @@ void task_free(void *task)
     if (t->timer)
         mta_io(control_mta(t->c))->ops->timer_free(&t->timer);
     t->is_abandoned = true;
-    if (t->is_reading)
+    if (t->holds)
         return;
     if (t->clear)
         t->clear(t);
@@ -104,6 +104,23 @@ void task_free(void *task)
     directory_unref(&t->directory);
     arena_free(&t->arena);
     free(t);
+}
+
+void task_hold(void *task)
+{
+    ((struct task *)task)->holds++;
+}
+
+bool task_release(void *task)
+{
+    struct task *t = task;
+
+    assert(t->holds > 0);
+    t->holds--;
+    if (!t->is_abandoned)
+        return true;
+    task_free(t);
+    return false;
 }
 
 void task_answer(void *task, json_t *body)
@@ -139,9 +156,7 @@ static void fetched(void *task, int result)
     struct task *t = task;
 
     t->is_reading = false;
-    if (t->is_abandoned)
-        task_free(t);
-    else
+    if (task_release(t))
         t->done(t, result);
 }
 
@@ -151,8 +166,9 @@ void task_try_read(void *task, task_read_fn *read, task_result_fn *done)
 
     assert(!t->is_reading && !t->is_abandoned);
     t->is_reading = true;
+    task_hold(t);
     t->done = done;
-    t->fetch = (struct store_fetch){STORE_FETCH_ADMIN, read, fetched, t};
+    t->fetch = (struct store_fetch){t->lane, read, fetched, t};
     store_fetch(control_store(t->c), &t->fetch);
 }
 

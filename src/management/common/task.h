@@ -27,10 +27,12 @@ typedef bool task_print_fn(void *task, struct buf *out);
 struct task {
     struct control *c;
     struct admin_reply *reply;
-    json_t *answer;     /* what task_finish() replies */
-    bool any;           /* for control_print(): the answer has an element */
-    bool is_reading;    /* the reading thread has the struct */
-    struct arena arena; /* for what lives as long as the task */
+    json_t *answer;             /* what task_finish() replies */
+    bool any;                   /* for control_print(): the answer has an element */
+    bool is_reading;            /* the reading thread has the struct */
+    unsigned holds;             /* callbacks that are still to come, see task_hold() */
+    enum store_fetch_lane lane; /* of its reads; that for operators unless the owner sets another */
+    struct arena arena;         /* for what lives as long as the task */
 
     /* The rest is for task.c only. */
     task_fn *clear, *then;
@@ -43,7 +45,7 @@ struct task {
     struct store_fetch fetch;
     int result;        /* of the portion that waits to be printed */
     bool has_portion;  /* there is one */
-    bool is_abandoned; /* it was freed during a read */
+    bool is_abandoned; /* it was freed while it was held */
 };
 
 /* Allocates the owner's struct, filled with zeros. clear() frees what else it holds; it may be
@@ -57,6 +59,10 @@ struct task *task_with_answer(struct control *c, struct admin_reply *reply, json
 /* Takes NULL. During a read the task is freed when that returns, and its next step is not called.
  * By then its struct control may be gone. */
 void task_free(void *task);
+/* Gives the same protection for another callback that cannot be cancelled. That callback begins
+ * with task_release(), which returns false if the task has been freed meanwhile. */
+void task_hold(void *task);
+bool task_release(void *task);
 
 /* Takes the reference, and gives it up when the task is freed. Returns the value, or NULL if that
  * is NULL or memory is short. */
@@ -75,7 +81,7 @@ void task_refuse(void *task, int error, const char *format, ...)
 /* Replies with the error, or else with task.answer. It fits as the completion of a commit. */
 void task_finish(void *task, int result);
 
-/* Runs read() on the reading thread for operators, and then() if that has succeeded. */
+/* Runs read() on a reading thread, and then() if that has succeeded. */
 void task_read(void *task, task_read_fn *read, task_fn *then);
 /* The same for a task that deals with a failure itself: done() is called in any case. */
 void task_try_read(void *task, task_read_fn *read, task_result_fn *done);

@@ -50,11 +50,6 @@ const char *job_action_name(enum admin_queue_action action)
     return names[action];
 }
 
-static void continue_in(struct job *job, int64_t ms)
-{
-    mta_io(control_mta(job->c))->ops->timer_set(job->timer, ms);
-}
-
 static bool is_at_rest(const struct job *job)
 {
     return job->state == JOB_SELECTED || job->state >= JOB_DONE;
@@ -64,52 +59,34 @@ static void enter(struct job *job, enum job_state state)
 {
     job->state = state;
     job->at = 0;
-    job->due_ms = state == JOB_WAITING ? mta_wall(control_mta(job->c)) + job->delay_ms : 0;
+    job->due_ms = state == JOB_WAITING ? mta_wall(control_mta(job->task.c)) + job->delay_ms : 0;
     if (state >= JOB_DONE)
         buf_free(&job->items);
-    continue_in(job, is_at_rest(job) ? KEPT_MS : state == JOB_WAITING ? job->delay_ms : 0);
+    task_wake_in(job, is_at_rest(job) ? KEPT_MS : state == JOB_WAITING ? job->delay_ms : 0);
+}
+
+static void clear(void *ctx)
+{
+    struct job *job = ctx;
+
+    buf_free(&job->items);
+    json_decref(job->request);
 }
 
 /* The store may still call back after the MTA has gone, so only the job's own memory is left. */
 void job_drop(struct job *job)
 {
-    if (job->timer)
-        mta_io(control_mta(job->c))->ops->timer_free(&job->timer);
     mta_request_cancel(&job->portion);
     list_remove(&job->link);
-    job->dropped = true;
     task_free(job->search);
-    job->search = NULL;
-    if (job->waiting)
-        return;
-    free(job->filter);
-    buf_free(&job->items);
-    json_decref(job->request);
-    json_decref(job->by_connector);
-    json_decref(job->by_priority);
-    json_decref(job->skipped);
-    json_decref(job->refused);
-    free(job);
+    task_free(job);
 }
 
 static void abandon(struct job *job, int error, const char *why)
 {
-    if (job->reply)
-        admin_reply_error(job->reply, error, "%s", why);
+    if (job->task.reply)
+        admin_reply_error(job->task.reply, error, "%s", why);
     job_drop(job);
-}
-
-/* Notes that one commit has ended. Returns false if the job has been dropped meanwhile. */
-static bool resume(struct job *job)
-{
-    assert(job->waiting > 0);
-    job->waiting--;
-    if (job->dropped) {
-        job_drop(job);
-        return false;
-    }
-    continue_in(job, 0);
-    return true;
 }
 
 /* ---- selecting ------------------------------------------------------------------------------- */
@@ -118,7 +95,7 @@ static void select_item(void *ctx, const struct mta_item *item)
 {
     struct job *job = ctx;
     const int obstacle =
-        job->selected ? queue_command_obstacle(job->c, &job->command, item) : X4_OK;
+        job->selected ? queue_command_obstacle(job->task.c, &job->command, item) : X4_OK;
 
     if (obstacle) {
         control_count(job->skipped, queue_command_refusal(&job->command, obstacle), 1);
@@ -152,20 +129,20 @@ static void search_ended(void *ctx, int error)
     struct job *job = ctx;
 
     if (job->command.filter.value[QUEUE_BY_FILTER])
-        job->filter = strdup(search_redacted_filter(job->search));
+        job->filter = arena_str(&job->task.arena, slice_str(search_redacted_filter(job->search)));
     job->search = NULL;
     if (!error) {
         end_selection(job);
         return;
     }
-    control_reply_unread(job->reply, error);
+    control_reply_unread(job->task.reply, error);
     job_drop(job);
 }
 
 static void select_named(struct job *job, const json_t *ids)
 {
     const size_t count = json_array_size(ids);
-    struct job_item *named = calloc(count + 1, sizeof(*named));
+    struct job_item *named = arena_array(&job->task.arena, count, sizeof(*named));
 
     if (!named) {
         abandon(job, X4_ENOMEM, "out of memory");
@@ -175,7 +152,7 @@ static void select_named(struct job *job, const json_t *ids)
         named[i].id = control_read_id(json_array_get(ids, i));
     qsort(named, count, sizeof(*named), control_compare_ids);
     for (size_t i = 0; i < count; i++) {
-        const struct mta_item *item = mta_find_item(control_mta(job->c), named[i].id);
+        const struct mta_item *item = mta_find_item(control_mta(job->task.c), named[i].id);
 
         if (i > 0 && named[i].id == named[i - 1].id)
             continue;
@@ -184,7 +161,6 @@ static void select_named(struct job *job, const json_t *ids)
         else
             control_count(job->skipped, queue_command_refusal(&job->command, X4_ENOTFOUND), 1);
     }
-    free(named);
     end_selection(job);
 }
 
@@ -195,8 +171,8 @@ void job_select(struct job *job, const json_t *ids)
         return;
     }
     job->search =
-        queue_select(job->c, &job->command.filter,
-                     &(struct queue_selector){select_item, search_ended, job}, job->reply);
+        queue_select(job->task.c, &job->command.filter,
+                     &(struct queue_selector){select_item, search_ended, job}, job->task.reply);
     if (!job->search)
         job_drop(job);
 }
@@ -219,14 +195,17 @@ static void count_result(struct job *job, int result)
 
 static void on_carried_out(void *ctx, int result)
 {
-    if (resume(ctx))
-        count_result(ctx, result);
+    if (!task_release(ctx))
+        return;
+    count_result(ctx, result);
+    task_wake_in(ctx, 0);
 }
 
 static void on_moved(void *ctx, int result)
 {
     (void)result; /* Even after an error the item is where it belongs in memory. */
-    resume(ctx);
+    if (task_release(ctx))
+        task_wake_in(ctx, 0);
 }
 
 /* For an item that is not in memory: whether it still exists, in a queue that another node
@@ -235,8 +214,8 @@ static bool has_moved(const struct job *job, int64_t id)
 {
     const struct mta_queue *queue;
 
-    return mta_node_ops(control_mta(job->c))->shares_queues &&
-           control_find_queue_of(job->c, id, &queue) && !(queue && mta_queue_is_loaded(queue));
+    return mta_node_ops(control_mta(job->task.c))->shares_queues &&
+           control_find_queue_of(job->task.c, id, &queue) && !(queue && mta_queue_is_loaded(queue));
 }
 
 /* A job ends with a restart, and does not follow an item to another home. The reason is stored with
@@ -246,12 +225,12 @@ static bool hold(const struct job *job, int64_t id, struct mta_done done)
     char reason[2 * CONTROL_TEXT];
 
     snprintf(reason, sizeof(reason), "held for deletion by %s", job->user);
-    return mta_hold(control_mta(job->c), id, reason, done) == X4_OK;
+    return mta_hold(control_mta(job->task.c), id, reason, done) == X4_OK;
 }
 
 static bool put_back(struct job *job, int64_t id, struct mta_done done)
 {
-    struct mta *mta = control_mta(job->c);
+    struct mta *mta = control_mta(job->task.c);
 
     if (!mta_find_item(mta, id) && has_moved(job, id))
         count_refusal(job, "its queue has moved to another node; it stays held until released");
@@ -262,7 +241,7 @@ static bool put_back(struct job *job, int64_t id, struct mta_done done)
  * counted, and the item is tried again. */
 static bool treat(struct job *job, struct job_item *entry)
 {
-    struct mta *mta = control_mta(job->c);
+    struct mta *mta = control_mta(job->task.c);
     const struct mta_item *item = mta_find_item(mta, entry->id);
     const struct mta_done moved = {on_moved, job, job->user};
     int error;
@@ -283,8 +262,8 @@ static bool treat(struct job *job, struct job_item *entry)
         return false;
     }
     job->command.item = entry->id;
-    error =
-        queue_command_run(job->c, &job->command, (struct mta_done){on_carried_out, job, job->user});
+    error = queue_command_run(job->task.c, &job->command,
+                              (struct mta_done){on_carried_out, job, job->user});
     if (error && !mta_is_stalled(mta))
         count_result(job, error);
     return !error;
@@ -294,12 +273,12 @@ static size_t envelope_octets(const struct job *job, int64_t id)
 {
     struct store_queued rows;
 
-    return mta_item_rows(control_mta(job->c), id, &rows) ? 0 : rows.object.envelope.len;
+    return mta_item_rows(control_mta(job->task.c), id, &rows) ? 0 : rows.object.envelope.len;
 }
 
 static void treat_portion(struct job *job, size_t count)
 {
-    const struct mta *mta = control_mta(job->c);
+    const struct mta *mta = control_mta(job->task.c);
 
     for (size_t octets = 0; count > 0 && octets < CONTROL_DECODED_AT_ONCE && !mta_is_stalled(mta);
          count--) {
@@ -307,9 +286,9 @@ static void treat_portion(struct job *job, size_t count)
         bool begun;
 
         octets += envelope_octets(job, entry->id);
-        job->waiting++;
         begun = treat(job, entry);
-        job->waiting -= !begun;
+        if (begun)
+            task_hold(job);
         job->at += begun || !mta_is_stalled(mta);
     }
 }
@@ -322,7 +301,7 @@ static void portion_fetched(void *ctx, int result, size_t count)
     if (result == X4_ESTATE)
         return;
     if (control_is_unanswered(result)) {
-        continue_in(job, UNANSWERED_MS);
+        task_wake_in(job, UNANSWERED_MS);
         return;
     }
     if (result) { /* The next attempt begins after this item, so the job comes to an end. */
@@ -330,7 +309,7 @@ static void portion_fetched(void *ctx, int result, size_t count)
         job->at++;
     }
     treat_portion(job, count);
-    continue_in(job, 0);
+    task_wake_in(job, 0);
 }
 
 static void fetch_portion(struct job *job)
@@ -340,8 +319,8 @@ static void fetch_portion(struct job *job)
 
     for (; wanted.count < ITEMS_AT_ONCE && job->at + wanted.count < job->count; wanted.count++)
         ids[wanted.count] = items_of(job)[job->at + wanted.count].id;
-    if (mta_request_items(control_mta(job->c), &wanted, &job->portion))
-        continue_in(job, UNANSWERED_MS);
+    if (mta_request_items(control_mta(job->task.c), &wanted, &job->portion))
+        task_wake_in(job, UNANSWERED_MS);
 }
 
 static void end_pass(struct job *job)
@@ -349,30 +328,30 @@ static void end_pass(struct job *job)
     static const enum job_state next[] = {
         [JOB_HOLDING] = JOB_WAITING, [JOB_RUNNING] = JOB_DONE, [JOB_UNDOING] = JOB_STOPPED};
 
-    assert(job->at == job->count && !job->waiting);
+    assert(job->at == job->count && !job->task.holds);
     enter(job, next[job->state]);
-    if (!job->reply)
+    if (!job->task.reply)
         return;
-    admin_reply_json(job->reply, json_pack("{s:I, s:I}", "done", (json_int_t)job->done, "refused",
-                                           (json_int_t)job->failed));
+    admin_reply_json(job->task.reply, json_pack("{s:I, s:I}", "done", (json_int_t)job->done,
+                                                "refused", (json_int_t)job->failed));
     job_drop(job);
 }
 
 static bool is_store_behind(const struct job *job)
 {
-    return store_pending(control_store(job->c)) > PENDING_MAX ||
-           (job->c->cluster_view && job->waiting > SHARED_WAITING_MAX) ||
-           mta_is_stalled(control_mta(job->c));
+    return store_pending(control_store(job->task.c)) > PENDING_MAX ||
+           (job->task.c->cluster_view && job->task.holds > SHARED_WAITING_MAX) ||
+           mta_is_stalled(control_mta(job->task.c));
 }
 
 static void pass_on(struct job *job)
 {
-    if (job->portion || (job->at == job->count && job->waiting))
+    if (job->portion || (job->at == job->count && job->task.holds))
         return;
     if (job->at == job->count)
         end_pass(job);
     else if (is_store_behind(job))
-        continue_in(job, BEHIND_MS);
+        task_wake_in(job, BEHIND_MS);
     else
         fetch_portion(job);
 }
@@ -398,8 +377,8 @@ static void on_timer(void *ctx)
 void job_run(struct job *job)
 {
     assert(job->state == JOB_SELECTED);
-    if (job->count || !job->c->cluster_view)
-        CONTROL_EVENT(job->c, EVENT_ORDER_GIVEN, EV_STR("user", job->user),
+    if (job->count || !job->task.c->cluster_view)
+        CONTROL_EVENT(job->task.c, EVENT_ORDER_GIVEN, EV_STR("user", job->user),
                       EV_STR("action", job_action_name(job->command.action)),
                       EV_INT("count", job->count), EV_STR("filter", job->filter),
                       EV_STR("comment", x4_json_text(job->request, "comment")));
@@ -421,10 +400,7 @@ bool job_stop(struct job *job)
 
 struct job *job_find(const struct control *c, int64_t id)
 {
-    LIST_EACH(it, &c->jobs)
-    {
-        struct job *job = LIST_ITEM(it, struct job, link);
-
+    LIST_FOR(struct job, job, &c->jobs, link) {
         if (job->id == id && job->state != JOB_SELECTING)
             return job;
     }
@@ -437,10 +413,7 @@ static bool evict_oldest_job(struct control *c)
     struct job *oldest = NULL;
     size_t count = 0;
 
-    LIST_EACH(it, &c->jobs)
-    {
-        struct job *job = LIST_ITEM(it, struct job, link);
-
+    LIST_FOR(struct job, job, &c->jobs, link) {
         count++;
         if (!oldest && is_at_rest(job))
             oldest = job;
@@ -454,38 +427,31 @@ static bool evict_oldest_job(struct control *c)
 struct job *job_new(struct control *c, const struct admin_queue_order *command,
                     struct admin_reply *reply)
 {
-    struct io *io = mta_io(control_mta(c));
-    struct job *job = evict_oldest_job(c) ? malloc(sizeof(*job)) : NULL;
+    struct job *job = NULL;
 
-    if (!job) {
+    if (evict_oldest_job(c))
+        job = task_new_with_timer(c, reply, sizeof(*job), clear, on_timer);
+    else
         admin_reply_error(reply, X4_EBUSY,
                           "too many orders are being carried out; try again later");
+    if (!job)
         return NULL;
-    }
     /* The store's ids are not used again after a restart, so an old selection is never taken for a
      * new one. */
-    *job = (struct job){.c = c,
-                        .id = store_new_id(control_store(c)),
-                        .command = *command,
-                        .reply = reply,
-                        .by_connector = json_object(),
-                        .by_priority = json_object(),
-                        .skipped = json_object(),
-                        .refused = json_object(),
-                        .timer = io->ops->timer_new(io, on_timer, job)};
+    job->id = store_new_id(control_store(c));
+    job->command = *command;
+    job->by_connector = task_keep(job, json_object());
+    job->by_priority = task_keep(job, json_object());
+    job->skipped = task_keep(job, json_object());
+    job->refused = task_keep(job, json_object());
     buf_init(&job->items, CONTROL_ARENA);
     snprintf(job->user, sizeof(job->user), "%s", admin_reply_user(reply));
     list_push_back(&c->jobs, &job->link);
-    if (job->timer)
-        return job;
-    abandon(job, X4_ENOMEM, "out of memory");
-    return NULL;
+    return job;
 }
 
 void control_end_jobs(struct control *c)
 {
-    LIST_EACH_SAFE(it, &c->jobs)
-    {
-        abandon(LIST_ITEM(it, struct job, link), X4_EBUSY, "the MTA is stopping");
-    }
+    LIST_FOR_SAFE(struct job, job, &c->jobs, link)
+        abandon(job, X4_EBUSY, "the MTA is stopping");
 }

@@ -3,6 +3,7 @@
  * bulk_job.c runs it, and bulk_requests.c answers the API about it. */
 #pragma once
 
+#include "management/common/task.h"
 #include "management/queue/queue.h"
 
 enum job_state {
@@ -18,8 +19,8 @@ enum job_state {
 
 /* The set of items is fixed before the first one is touched. */
 struct job {
+    struct task task; /* Its reply is NULL once answered. Each command under way holds it. */
     struct list link; /* in control.jobs */
-    struct control *c;
     int64_t id;
     enum job_state state;
     struct admin_queue_order command;
@@ -27,23 +28,19 @@ struct job {
     char user[CONTROL_TEXT];
     int64_t delay_ms, due_ms; /* how long the items are held first, and until when */
 
-    struct admin_reply *reply; /* not answered yet, or NULL */
     /* Answers when the items are selected. If it is NULL, the job runs at once and answers at its
      * end. */
     void (*selected)(struct job *job);
     struct search *search; /* while it selects by a filter */
-    char *filter;          /* as the event shows it; may be NULL */
+    const char *filter;    /* as the event shows it; may be NULL */
     struct buf items;      /* struct job_item */
     size_t count;
     json_t *by_connector, *by_priority; /* {name: count} of the selection */
     json_t *skipped, *refused;          /* {why: count} during selection; during the run */
     int64_t oldest_ms;
 
-    struct io_timer *timer;
     size_t at, done, failed;
-    size_t waiting;              /* commands that wait for the disk */
     struct mta_request *portion; /* the next items, while they are fetched */
-    bool dropped;                /* to be freed when nothing waits */
 };
 
 /* NULL after an error reply. */

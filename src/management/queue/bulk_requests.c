@@ -15,7 +15,7 @@ static json_t *job_json(const struct job *job)
 {
     static const char *const states[] = {"selecting", "selected", "holding", "waiting",
                                          "running",   "undoing",  "done",    "stopped"};
-    const bool is_part = job->c->cluster_view && job->state > JOB_SELECTED;
+    const bool is_part = job->task.c->cluster_view && job->state > JOB_SELECTED;
 
     return json_pack("{s:o, s:s, s:s, s:s, s:I, s:I, s:o, s:o?, s:O*}", "job", control_id(job->id),
                      "action", job_action_name(job->command.action), "user", job->user, "state",
@@ -27,13 +27,13 @@ static json_t *job_json(const struct job *job)
 
 static void answer_preview(struct job *job)
 {
-    admin_reply_json(job->reply,
+    admin_reply_json(job->task.reply,
                      json_pack("{s:o, s:I, s:O, s:{s:O, s:O}, s:o?}", "selection",
                                control_id(job->id), "matched", (json_int_t)job->count, "skipped",
                                job->skipped, "by", "connector", job->by_connector, "priority",
                                job->by_priority, "oldest-ms",
                                job->count ? json_integer(job->oldest_ms) : NULL));
-    job->reply = NULL;
+    job->task.reply = NULL;
 }
 
 /* Checks the number of items that the client expects, and returns false after an error reply. In a
@@ -43,7 +43,7 @@ static bool has_count(const struct job *job, const json_t *request, struct admin
     const json_t *count = json_object_get(request, "count");
 
     if (!count || json_integer_value(count) == (json_int_t)job->count ||
-        (job->c->cluster_view && json_integer_value(count) > (json_int_t)job->count))
+        (job->task.c->cluster_view && json_integer_value(count) > (json_int_t)job->count))
         return true;
     admin_reply_error(reply, X4_ESTATE, "count: %zu items are selected; nothing was done",
                       job->count);
@@ -52,9 +52,9 @@ static bool has_count(const struct job *job, const json_t *request, struct admin
 
 static void answer_and_run(struct job *job)
 {
-    struct admin_reply *reply = job->reply;
+    struct admin_reply *reply = job->task.reply;
 
-    job->reply = NULL;
+    job->task.reply = NULL;
     if (!has_count(job, job->request, reply))
         return;
     job_run(job);
@@ -164,7 +164,7 @@ static void run_selection(struct control *c, const struct job_request *w, json_t
         admin_reply_json_status(reply, ACCEPTED, job_json(job));
     } else {
         adopt(job, w, body);
-        job->reply = reply;
+        job->task.reply = reply;
         answer_and_run(job);
     }
 }
@@ -173,7 +173,7 @@ static void run_selection(struct control *c, const struct job_request *w, json_t
  * earlier selection. */
 static void make_part_of(struct job *job, int64_t id)
 {
-    struct job *earlier = job_find(job->c, id);
+    struct job *earlier = job_find(job->task.c, id);
 
     if (earlier && earlier->state == JOB_SELECTED)
         job_drop(earlier);
@@ -210,10 +210,7 @@ void control_jobs(void *ctx, const struct admin_query *query, struct admin_reply
     json_t *list = json_array();
 
     (void)query;
-    LIST_EACH(it, &c->jobs)
-    {
-        const struct job *job = LIST_ITEM(it, struct job, link);
-
+    LIST_FOR(struct job, job, &c->jobs, link) {
         if (job->state > JOB_SELECTED)
             json_array_append_new(list, job_json(job));
     }

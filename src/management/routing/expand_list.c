@@ -5,6 +5,7 @@
 #include "base/error.h"
 #include "management/common/handlers.h"
 #include "management/common/printing.h"
+#include "management/common/task.h"
 #include "mta/config/lists.h"
 #include "mta/routing/resolve.h"
 #include "mta/routing/routes.h"
@@ -34,12 +35,11 @@ struct level {
 };
 
 struct expansion {
+    struct task task;
     struct mta *mta;
-    struct admin_reply *reply;   /* NULL if the answer has ended while we waited */
     struct mta_lookups lookups;  /* for one portion of members */
     bool is_waiting, has_waited; /* for these lookups */
     struct directory *directory; /* a snapshot of the lists */
-    struct arena arena;
     struct mta_party asked;
     bool has_originator;
     uint64_t size;
@@ -53,7 +53,6 @@ struct expansion {
     const struct level *chosen_at; /* the list for whose members they were chosen */
     json_t *served;                /* key of a party: name of the list that serves it */
     int64_t count[OUTCOMES];
-    bool any;
     int error;
 };
 
@@ -64,7 +63,7 @@ static const struct mts_envelope *sent_as(const struct expansion *w, const struc
 
 static int descend(struct expansion *w, struct level *at, const struct conf_object *list)
 {
-    struct level *below = arena_alloc(&w->arena, sizeof(*below));
+    struct level *below = arena_alloc(&w->task.arena, sizeof(*below));
 
     if (!below)
         return X4_ENOMEM;
@@ -73,7 +72,7 @@ static int descend(struct expansion *w, struct level *at, const struct conf_obje
     /* It is expanded before the rest of the list above. */
     list_push_back(at->list ? &at->link : &w->levels, &below->link);
     return mta_list_record(list, mta_wall(w->mta), (struct ber_list){.count = 0}, &below->envelope,
-                           &w->arena);
+                           &w->task.arena);
 }
 
 static struct row enter(struct expansion *w, struct level *at, const struct conf_object *list)
@@ -146,19 +145,10 @@ static void print_row(struct expansion *w, struct level *at, const struct mta_pa
                             control_address(&party->name.address), "list",
                             at->list ? at->list->dn : NULL, "outcome", outcome, "to", row.to, "why",
                             row.why),
-                  &w->any, out);
+                  &w->task.any, out);
 }
 
 /* ---- quotas ---------------------------------------------------------------------------------- */
-
-static void expansion_free(struct expansion *w)
-{
-    mta_lookups_free(&w->lookups);
-    json_decref(w->served);
-    arena_free(&w->arena);
-    directory_unref(&w->directory);
-    free(w);
-}
 
 static void fetched(void *expansion, int error)
 {
@@ -166,10 +156,8 @@ static void fetched(void *expansion, int error)
 
     w->error = error;
     w->is_waiting = false;
-    if (w->reply)
-        admin_reply_resume(w->reply);
-    else
-        expansion_free(w);
+    if (task_release(w))
+        admin_reply_resume(w->task.reply);
 }
 
 static void ask_about(struct expansion *w, const struct level *at, const struct mta_party *party,
@@ -210,11 +198,13 @@ static bool knows_quotas(struct expansion *w, struct level *at)
         arena_free(&arena);
     }
     w->is_waiting = w->has_waited = !w->error && mta_lookups_are_incomplete(&w->lookups);
-    if (w->is_waiting)
-        mta_lookups_fetch(&w->lookups, fetched, w);
-    else
+    if (!w->is_waiting) {
         at->asked = end;
-    return !w->is_waiting && !w->error;
+        return !w->error;
+    }
+    task_hold(w);
+    mta_lookups_fetch(&w->lookups, fetched, w);
+    return false;
 }
 
 /* ---- the answer ------------------------------------------------------------------------------ */
@@ -252,7 +242,7 @@ static bool print_some(void *ctx, struct buf *out)
     } else if (!w->error && knows_quotas(w, &w->top)) {
         buf_text(out, "{\"items\":[");
         w->top.next++;
-        print_row(w, &w->top, &w->asked, &w->arena, out);
+        print_row(w, &w->top, &w->asked, &w->task.arena, out);
     }
     for (int n = 0; n < ROWS_AT_ONCE && !w->error && !w->is_waiting && !list_empty(&w->levels);
          n++) {
@@ -274,25 +264,21 @@ static bool print_some(void *ctx, struct buf *out)
     return false;
 }
 
-static void end_expansion(void *expansion)
+static void clear(void *ctx)
 {
-    struct expansion *w = expansion;
-
-    w->reply = NULL;
-    if (!w->is_waiting)
-        expansion_free(w);
+    mta_lookups_free(&((struct expansion *)ctx)->lookups);
 }
 
 static int read_name(struct expansion *w, const char *what, const char *text, struct or_name *name,
                      struct buf *why)
 {
-    const char *kept = arena_str(&w->arena, slice_str(text));
+    const char *kept = arena_str(&w->task.arena, slice_str(text));
 
     buf_reset(why);
     buf_printf(why, "%s: ", what);
     if (!kept)
         return X4_ENOMEM;
-    return or_name_check(slice_str(kept), &w->arena, name, why) ? X4_ESYNTAX : X4_OK;
+    return or_name_check(slice_str(kept), &w->task.arena, name, why) ? X4_ESYNTAX : X4_OK;
 }
 
 static int read_question(struct expansion *w, const struct admin_query *query, struct buf *why)
@@ -313,38 +299,32 @@ static int read_question(struct expansion *w, const struct admin_query *query, s
     w->has_originator = originator != NULL;
     if (!error && originator)
         error = read_name(w, "originator", originator, &w->top.envelope.originator, why);
-    return error ? error : mta_party_of(w->directory, &name, &w->arena, &w->asked);
+    return error ? error : mta_party_of(w->directory, &name, &w->task.arena, &w->asked);
 }
 
 void control_expansion(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    struct expansion *w = calloc(1, sizeof(*w));
+    struct expansion *w = task_new(ctx, reply, sizeof(*w), clear);
     struct buf why;
     int error;
 
-    if (!w) {
-        admin_reply_error(reply, X4_ENOMEM, "out of memory");
+    if (!w)
         return;
-    }
-    *w = (struct expansion){.mta = control_mta(ctx),
-                            .reply = reply,
-                            .directory = directory_ref(mta_directory(control_mta(ctx))),
-                            .size = (uint64_t)admin_query_int(query, "size", 0),
-                            .rows_left = admin_query_int(query, "limit", INT64_MAX),
-                            .only_failing = admin_query_flag(query, "failing"),
-                            .served = json_object()};
+    w->mta = control_mta(ctx);
+    w->directory = task_directory(w);
+    w->size = (uint64_t)admin_query_int(query, "size", 0);
+    w->rows_left = admin_query_int(query, "limit", INT64_MAX);
+    w->only_failing = admin_query_flag(query, "failing");
+    w->served = task_keep(w, json_object());
     mta_lookups_init(&w->lookups, w->mta);
     list_init(&w->levels);
-    arena_init(&w->arena, CONTROL_ARENA);
     buf_init(&why, LIMIT_EVENT_TEXT);
     error = read_question(w, query, &why);
-    if (error) {
-        admin_reply_error(reply, error, "%.*s", SLICE_ARG(buf_view(&why)));
-        expansion_free(w);
-    } else {
-        admin_reply_pieces(
-            reply, &(struct admin_pieces){"application/json", print_some, end_expansion, w});
-    }
+    if (error)
+        task_refuse(w, error, "%.*s", SLICE_ARG(buf_view(&why)));
+    else
+        admin_reply_pieces(reply,
+                           &(struct admin_pieces){"application/json", print_some, task_free, w});
     buf_free(&why);
 }
 

@@ -9,8 +9,8 @@
 #include "base/error.h"
 #include "base/json.h"
 #include "management/common/context.h"
+#include "management/common/task.h"
 #include "mta/accept/reception.h"
-#include "store/fetch.h"
 #include "store/shared.h"
 
 #include <assert.h>
@@ -29,33 +29,22 @@ enum {
 };
 
 struct keyed_submission {
-    struct list link; /* in control.keyed */
-    struct control *c;
-    struct admin_reply *reply;
-    json_t *note; /* of this request */
-    char name[NAME_SIZE];
-    struct mta_in *in;      /* until it is handed to the MTA */
-    bool is_submitted;      /* It has been handed to the MTA. */
-    unsigned attempts;      /* to commit it */
-    bool was_under_way;     /* Another request with this key was running when this one came. */
-    bool ended;             /* The MTA has finished with it, or never gets it. */
-    int result;             /* how it has ended */
+    struct task task;
+    struct list link;     /* in control.keyed */
+    json_t *note;         /* of this request */
+    char name[NAME_SIZE]; /* of the note and the claim; it has the user, so users cannot collide */
+    struct mta_in *in;    /* until it is handed to the MTA */
+    bool is_submitted;    /* It has been handed to the MTA. */
+    unsigned attempts;    /* to commit it */
+    bool was_under_way;   /* Another request with this key was running when this one came. */
+    bool ended;           /* The MTA has finished with it, or never gets it. */
+    int result;           /* how it has ended */
     char why[CONTROL_TEXT]; /* the text of that error, or "" */
 
     json_t *first; /* the note of the first request, once it has been found */
-    struct store_fetch fetch;
-    /* what follows the running fetch; NULL: none runs */
-    void (*then)(struct keyed_submission *o, int error);
-    json_t *found; /* by that fetch */
+    void (*then)(struct keyed_submission *o, int error); /* what follows the running fetch */
+    json_t *found;                                       /* by that fetch */
 };
-
-/* Makes the name of the note and of the claim. It includes the user, so that users cannot
- * collide. */
-static const char *name_of(const struct admin_reply *reply, char name[NAME_SIZE])
-{
-    snprintf(name, NAME_SIZE, TOPIC "\n%s\n%s", admin_reply_user(reply), admin_reply_key(reply));
-    return name;
-}
 
 /* ---- looking the key up ---------------------------------------------------------------------- */
 
@@ -82,21 +71,17 @@ static int read_note(struct store *reader, void *keyed_submission)
 static void note_fetched(void *keyed_submission, int result)
 {
     struct keyed_submission *o = keyed_submission;
-    void (*const then)(struct keyed_submission * o, int error) = o->then;
 
     json_decref(o->first);
     o->first = json_is_null(o->found) ? NULL : o->found;
     o->found = NULL;
-    o->then = NULL;
-    then(o, result == X4_ESTATE ? X4_EBUSY : result);
+    o->then(o, result == X4_ESTATE ? X4_EBUSY : result);
 }
 
 static void look_up(struct keyed_submission *o, void (*then)(struct keyed_submission *o, int error))
 {
-    assert(!o->then);
     o->then = then;
-    o->fetch = (struct store_fetch){STORE_FETCH_MAIL, read_note, note_fetched, o};
-    store_fetch(control_store(o->c), &o->fetch);
+    task_try_read(o, read_note, note_fetched);
 }
 
 /* ---- answering ------------------------------------------------------------------------------- */
@@ -104,22 +89,23 @@ static void look_up(struct keyed_submission *o, void (*then)(struct keyed_submis
 /* Answers the request, and frees it. */
 static void answer(struct keyed_submission *o, const json_t *first, int error)
 {
-    assert(!o->then);
+    assert(!o->task.is_reading);
     if (error && *o->why)
-        admin_reply_error(o->reply, error, "%s", o->why);
+        admin_reply_error(o->task.reply, error, "%s", o->why);
     else if (error)
-        admin_reply_error(o->reply, error, "%s; repeat the request with the same Idempotency-Key",
+        admin_reply_error(o->task.reply, error,
+                          "%s; repeat the request with the same Idempotency-Key",
                           x4_strerror(error));
     else if (!json_equal(json_object_get(first, "digest"), json_object_get(o->note, "digest")))
-        admin_reply_error(o->reply, X4_EEXIST,
+        admin_reply_error(o->task.reply, X4_EEXIST,
                           "this Idempotency-Key was used with another envelope or content");
     else
-        admin_reply_json(o->reply, json_pack("{s:O}", "mts-id", json_object_get(first, "mts-id")));
+        admin_reply_json(o->task.reply,
+                         json_pack("{s:O}", "mts-id", json_object_get(first, "mts-id")));
     list_remove(&o->link);
     mta_in_drop(&o->in);
-    json_decref(o->note);
     json_decref(o->first);
-    free(o);
+    task_free(o);
 }
 
 static void answer_as_first(struct keyed_submission *o, int error)
@@ -140,7 +126,7 @@ static void replicated(void *keyed_submission, int result)
  * the standby, and read the note again. */
 static void repeat(struct keyed_submission *o)
 {
-    struct store *store = control_store(o->c);
+    struct store *store = control_store(o->task.c);
     struct store_txn *txn = store_is_shared(store) ? store_begin(store) : NULL;
 
     *o->why = '\0';
@@ -157,8 +143,8 @@ static void repeat_or_refuse(struct keyed_submission *o, int error)
 {
     if (o->first) {
         repeat(o);
-        /* It is unknown whether the message was sent before. */
     } else if (error && o->result != X4_ELOST) {
+        /* It is unknown whether the message was sent before. */
         *o->why = '\0';
         answer(o, NULL, error);
     } else {
@@ -172,7 +158,7 @@ static void repeat_or_refuse(struct keyed_submission *o, int error)
 static void go_on_when_idle(struct keyed_submission *o, int error)
 {
     (void)error; /* If the submission has failed, the key is looked up again anyway. */
-    if (!o->ended || o->then)
+    if (!o->ended || o->task.is_reading)
         return;
     if (o->result)
         look_up(o, repeat_or_refuse);
@@ -195,7 +181,7 @@ static void ended(void *keyed_submission, int result)
 static int record(void *keyed_submission, struct store_txn *txn)
 {
     struct keyed_submission *o = keyed_submission;
-    const int64_t until_ms = mta_wall(control_mta(o->c)) + KEEP_MS;
+    const int64_t until_ms = mta_wall(control_mta(o->task.c)) + KEEP_MS;
     char text[NOTE_MAX];
     const size_t len = json_dumpb(o->note, text, sizeof(text), JSON_COMPACT);
 
@@ -203,7 +189,7 @@ static int record(void *keyed_submission, struct store_txn *txn)
         return X4_ENOMEM;
     if (o->first)
         return X4_EEXIST;
-    if (o->attempts++ && !o->then)
+    if (o->attempts++ && !o->task.is_reading)
         look_up(o, go_on_when_idle);
     store_claim_digest(txn, slice_str(o->name), until_ms);
     store_put_note(txn, &(struct store_note){SLICE_LIT(TOPIC), slice_str(o->name),
@@ -215,10 +201,7 @@ static int record(void *keyed_submission, struct store_txn *txn)
  * repetitions do not pile up behind a slow store. */
 static bool is_under_way(const struct keyed_submission *o)
 {
-    LIST_EACH(it, &o->c->keyed)
-    {
-        const struct keyed_submission *other = LIST_ITEM(it, struct keyed_submission, link);
-
+    LIST_FOR(struct keyed_submission, other, &o->task.c->keyed, link) {
         if (other != o && other->is_submitted && strcmp(other->name, o->name) == 0)
             return true;
     }
@@ -244,18 +227,18 @@ static void submit_or_repeat(struct keyed_submission *o, int error)
 static struct keyed_submission *submission_new(struct control *c, struct admin_reply *reply,
                                                const char *mts_id)
 {
-    struct keyed_submission *o = malloc(sizeof(*o));
-    json_t *note =
-        json_pack("{s:I, s:s*}", "digest", (json_int_t)admin_reply_digest(reply), "mts-id", mts_id);
+    struct keyed_submission *o = task_new(c, reply, sizeof(*o), NULL);
 
-    if (!o || !note) {
-        free(o);
-        json_decref(note);
-        admin_reply_error(reply, X4_ENOMEM, "out of memory");
+    if (!o)
+        return NULL;
+    o->task.lane = STORE_FETCH_MAIL;
+    o->note = task_keep(o, json_pack("{s:I, s:s*}", "digest", (json_int_t)admin_reply_digest(reply),
+                                     "mts-id", mts_id));
+    if (!o->note) {
+        task_finish(o, X4_ENOMEM);
         return NULL;
     }
-    *o = (struct keyed_submission){.c = c, .reply = reply, .note = note};
-    name_of(reply, o->name);
+    snprintf(o->name, NAME_SIZE, TOPIC "\n%s\n%s", admin_reply_user(reply), admin_reply_key(reply));
     list_push_back(&c->keyed, &o->link);
     return o;
 }

@@ -19,13 +19,10 @@ enum { CONGESTION_POLL_MS = 10 };
 /* A submission in progress. An envelope with many recipients is read in portions. If the client
  * sends faster than this, or than the disk can write, it has to wait. */
 struct submission {
+    struct task task; /* its timer reads the next portion, or checks the disk again */
     struct list link; /* in control.submissions */
-    struct control *c;
     struct control_envelope *envelope; /* until the MTA has taken it over */
     struct mta_in *in;
-    struct io *io;
-    struct io_timer *timer; /* reads the next portion, or checks the disk again */
-    struct admin_reply *reply;
     bool composed;
     bool is_long;        /* read in portions */
     struct slice stored; /* the encoded envelope, when it is complete */
@@ -36,16 +33,14 @@ struct submission {
     char why[CONTROL_TEXT];
 };
 
-static void submission_free(struct submission *s)
+static void clear(void *ctx)
 {
+    struct submission *s = ctx;
+
     list_remove(&s->link);
     task_free(s->envelope);
-    s->envelope = NULL;
     mta_in_drop(&s->in);
     buf_free(&s->early);
-    if (s->timer)
-        s->io->ops->timer_free(&s->timer);
-    free(s);
 }
 
 /* Reads the next portion of the envelope. When it is complete, gives it to the MTA. */
@@ -58,10 +53,10 @@ static int read_on(struct submission *s)
         if (error || s->is_long || !slice_present(s->stored))
             return error;
     }
-    s->in = mta_submit(s->c->p.mta, s->stored);
+    s->in = mta_submit(s->task.c->p.mta, s->stored);
     if (!s->in)
         return X4_ENOMEM;
-    mta_in_user(s->in, admin_reply_user(s->reply));
+    mta_in_user(s->in, admin_reply_user(s->task.reply));
     if (s->composed)
         mta_in_composed(s->in);
     if (s->early.len)
@@ -84,8 +79,8 @@ static void fail_submission(struct submission *s, int error)
 
 static void end_without_key(struct submission *s)
 {
-    struct task *t =
-        task_with_answer(s->c, s->reply, json_pack("{s:s}", "mts-id", mta_in_mts_id(s->in)));
+    struct task *t = task_with_answer(s->task.c, s->task.reply,
+                                      json_pack("{s:s}", "mts-id", mta_in_mts_id(s->in)));
 
     if (t)
         mta_in_end(&s->in, task_finish, t);
@@ -94,15 +89,15 @@ static void end_without_key(struct submission *s)
 /* Submits the object, or replies with the error. Frees s. */
 static void end(struct submission *s)
 {
-    if (s->error && admin_reply_key(s->reply))
-        idempotency_refuse(s->c, s->error, s->why, s->reply);
+    if (s->error && admin_reply_key(s->task.reply))
+        idempotency_refuse(s->task.c, s->error, s->why, s->task.reply);
     else if (s->error)
-        admin_reply_error(s->reply, s->error, "%s", s->why);
-    else if (admin_reply_key(s->reply))
-        idempotency_submit(s->c, &s->in, s->reply);
+        admin_reply_error(s->task.reply, s->error, "%s", s->why);
+    else if (admin_reply_key(s->task.reply))
+        idempotency_submit(s->task.c, &s->in, s->task.reply);
     else
         end_without_key(s);
-    submission_free(s);
+    task_free(s);
 }
 
 static void go_on(void *ctx)
@@ -113,14 +108,14 @@ static void go_on(void *ctx)
     if (error)
         fail_submission(s, error);
     if (s->envelope) {
-        s->io->ops->timer_set(s->timer, 0);
+        task_wake_in(s, 0);
     } else if (s->ends) {
         end(s);
     } else if (s->waits && s->in && mta_in_congested(s->in)) {
-        s->io->ops->timer_set(s->timer, CONGESTION_POLL_MS);
+        task_wake_in(s, CONGESTION_POLL_MS);
     } else if (s->waits) {
         s->waits = false;
-        admin_reply_resume(s->reply);
+        admin_reply_resume(s->task.reply);
     }
 }
 
@@ -136,19 +131,15 @@ static struct submission *begin_submission(struct control *c, enum mts_kind kind
         admin_reply_error(reply, X4_ESTATE, "x400d was started for an inquiry, and takes no mail");
         return NULL;
     }
-    s = calloc(1, sizeof(*s));
-    if (!s) {
-        admin_reply_error(reply, X4_ENOMEM, "out of memory");
+    s = task_new_with_timer(c, reply, sizeof(*s), clear, go_on);
+    if (!s)
         return NULL;
-    }
-    *s = (struct submission){.c = c, .io = mta_io(c->p.mta), .reply = reply};
     list_push_back(&c->submissions, &s->link);
     buf_init(&s->early, LIMIT_ENVELOPE);
     s->is_long = json_array_size(json_object_get(json, "recipients")) > CONTROL_NAMES_AT_ONCE;
-    s->composed = json_is_true(json_object_get(json, "composed"));
+    s->composed = x4_json_flag(json, "composed");
     s->envelope = control_envelope_new(c, kind, json);
-    s->timer = s->io->ops->timer_new(s->io, go_on, s);
-    if (!s->envelope || !s->timer)
+    if (!s->envelope)
         error = X4_ENOMEM;
     if (!error && control_commits_wait(c))
         error = X4_ELOST;
@@ -158,24 +149,20 @@ static struct submission *begin_submission(struct control *c, enum mts_kind kind
         error = read_on(s);
     if (!error) {
         if (s->envelope)
-            s->io->ops->timer_set(s->timer, 0);
+            task_wake_in(s, 0);
         return s;
     }
     fail_submission(s, error);
     if (admin_reply_key(reply)) /* it may be a repetition, which the digest of all of it tells */
         return s;
-    admin_reply_error(reply, error, "%s", s->why);
-    submission_free(s);
+    task_refuse(s, error, "%s", s->why);
     return NULL;
 }
 
 /* Answers clients that have sent everything. The others see that their upload is refused. */
 void control_end_submissions(struct control *c)
 {
-    LIST_EACH_SAFE(it, &c->submissions)
-    {
-        struct submission *s = LIST_ITEM(it, struct submission, link);
-
+    LIST_FOR_SAFE(struct submission, s, &c->submissions, link) {
         if (!s->ends)
             continue;
         fail_submission(s, X4_EBUSY);
@@ -203,7 +190,7 @@ int control_submit_data(void *ctx, void *submission, struct slice octets)
     if (!s->waits)
         mta_in_content(s->in, octets);
     else if (s->in)
-        s->io->ops->timer_set(s->timer, CONGESTION_POLL_MS);
+        task_wake_in(s, CONGESTION_POLL_MS);
     return s->waits ? X4_EAGAIN : X4_OK;
 }
 
@@ -224,7 +211,7 @@ void control_submit_end(void *ctx, void *submission, struct admin_reply *reply)
 void control_submit_abandon(void *ctx, void *submission)
 {
     (void)ctx;
-    submission_free(submission);
+    task_free(submission);
 }
 
 void control_probe(void *ctx, const json_t *envelope, struct admin_reply *reply)
