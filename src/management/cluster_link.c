@@ -18,6 +18,7 @@
 struct cluster_link {
     struct task task;
     struct store_listener listener;
+    struct cluster_snapshot view;
     int64_t last_event;
     json_t *published;
 };
@@ -90,7 +91,10 @@ void cluster_link_start(struct cluster_link *l)
 
 static void clear(void *ctx)
 {
-    json_decref(((struct cluster_link *)ctx)->published);
+    struct cluster_link *l = ctx;
+
+    json_decref(l->published);
+    arena_free(&l->view.arena);
 }
 
 struct cluster_link *cluster_link_new(struct control *c)
@@ -100,6 +104,7 @@ struct cluster_link *cluster_link_new(struct control *c)
     if (!l)
         return NULL;
     l->listener = (struct store_listener){.polled = polled, .notified = notified, .ctx = l};
+    c->cluster_view = &l->view;
     store_listen(control_store(c), &l->listener);
     return l;
 }

@@ -6,7 +6,8 @@
 
 #include "management/common/common.h"
 
-/* It is a task, which task_free() ends after the store is closed. NULL: out of memory. */
+/* Sets the context's cluster_view. It is a task, which task_free() ends after the store is closed.
+ * NULL: out of memory. */
 struct cluster_link *cluster_link_new(struct control *c);
 /* Begins to tell the others this node's figures. */
 void cluster_link_start(struct cluster_link *link);

@@ -6,7 +6,6 @@
 #include "base/error.h"
 #include "management/attention/attention.h"
 #include "management/cluster_link.h"
-#include "management/common/cluster_view.h"
 #include "management/common/handlers.h"
 #include "management/common/task.h"
 #include "management/config/config.h"
@@ -31,9 +30,8 @@ static struct directory *directory(void *ctx)
 
 static bool join(struct control *c)
 {
-    c->cluster_view = cluster_view_new();
     c->reload = reload_new(c);
-    c->link = c->cluster_view && c->reload ? cluster_link_new(c) : NULL;
+    c->link = c->reload ? cluster_link_new(c) : NULL;
     return c->link != NULL;
 }
 
@@ -95,7 +93,6 @@ void control_free(struct control **handle)
     task_free(c->attention);
     task_free(c->series);
     task_free(c->link);
-    cluster_view_free(&c->cluster_view);
     task_free(c->reload);
     task_free(c->statistics);
     task_free(c->disk_usage);

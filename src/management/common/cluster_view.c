@@ -88,16 +88,3 @@ void cluster_view_update(struct cluster_snapshot *view, const struct store_poll 
     arena_free(&view->arena);
     *view = next;
 }
-
-struct cluster_snapshot *cluster_view_new(void)
-{
-    return calloc(1, sizeof(struct cluster_snapshot));
-}
-
-void cluster_view_free(struct cluster_snapshot **view)
-{
-    if (*view)
-        arena_free(&(*view)->arena);
-    free(*view);
-    *view = NULL;
-}

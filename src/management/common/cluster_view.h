@@ -26,8 +26,6 @@ struct cluster_snapshot {
 
 struct store_poll;
 
-struct cluster_snapshot *cluster_view_new(void); /* NULL: out of memory */
-void cluster_view_free(struct cluster_snapshot **view);
 /* Takes over the result of a poll. If memory is short, the last view stays. */
 void cluster_view_update(struct cluster_snapshot *view, const struct store_poll *poll);
 /* Empty unless the store is shared. */

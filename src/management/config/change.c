@@ -138,6 +138,10 @@ struct change {
     json_t *not_reverted; /* what a revert could not take back */
     int64_t reverts;
     const char *comment; /* lives as long as the reply */
+
+    /* While the answer is printed: */
+    size_t list, at; /* the next element */
+    json_t *rest;    /* the members after the lists */
 };
 
 static void drop_json(void *json)
@@ -145,18 +149,25 @@ static void drop_json(void *json)
     json_decref(json);
 }
 
-static void clear_change(void *ctx)
+/* Lets the next change begin. */
+static void give_way(struct change *ch)
 {
-    struct change *ch = ctx;
-
     if (ch->task.c->changing == ch)
         ch->task.c->changing = NULL;
     task_free(ch->preview);
     if (ch->prepared)
         control_free_aside(ch->task.c, prepared_free, ch->prepared);
+    ch->preview = NULL;
+    ch->prepared = NULL;
+}
+
+static void clear_change(void *ctx)
+{
+    struct change *ch = ctx;
+
+    give_way(ch);
     control_free_aside(ch->task.c, drop_json, ch->changes);
-    json_decref(ch->warnings);
-    json_decref(ch->stranded);
+    control_free_aside(ch->task.c, drop_json, ch->warnings);
     control_free_aside(ch->task.c, drop_json, ch->not_reverted);
 }
 
@@ -170,43 +181,26 @@ static void refuse_change(struct change *ch, int error)
 
 /* ---- the answer ------------------------------------------------------------------------------ */
 
-/* The lists of an answer, each of which can be as long as the directory. */
-static const char *const lists[] = {"changes", "warnings", "not-reverted"};
-enum { LISTS = sizeof(lists) / sizeof(*lists) };
-
-struct printing {
-    struct task task;
-    json_t *list[LISTS]; /* The last may be NULL. */
-    json_t *rest;
-    size_t which, at;
-};
-
+/* Each list of the answer can be as long as the directory. */
 static bool print_some(void *ctx, struct buf *out)
 {
-    struct printing *p = ctx;
-    const json_t *list = p->list[p->which];
-    bool any = p->at > 0;
+    static const char *const names[] = {"changes", "warnings", "not-reverted"};
+    struct change *ch = ctx;
+    const json_t *const lists[] = {ch->changes, ch->warnings, ch->not_reverted, NULL};
+    const json_t *list = lists[ch->list];
+    bool any = ch->at > 0;
 
     if (!any)
-        buf_printf(out, "%s\"%s\":[", p->which ? "]," : "{", lists[p->which]);
-    for (size_t n = 0; n < CONTROL_PRINTED_AT_ONCE && p->at < json_array_size(list); n++, p->at++)
-        control_print(json_incref(json_array_get(list, p->at)), &any, out);
-    if (p->at < json_array_size(list))
+        buf_printf(out, "%s\"%s\":[", ch->list ? "]," : "{", names[ch->list]);
+    for (size_t n = 0; n < CONTROL_PRINTED_AT_ONCE && ch->at < json_array_size(list); n++, ch->at++)
+        control_print(json_incref(json_array_get(list, ch->at)), &any, out);
+    if (ch->at < json_array_size(list))
         return true;
-    p->at = 0;
-    if (++p->which < LISTS && p->list[p->which])
+    ch->at = 0;
+    if (lists[++ch->list])
         return true;
-    control_print_rest(p->rest, out);
+    control_print_rest(ch->rest, out);
     return false;
-}
-
-static void printed(void *ctx)
-{
-    struct printing *p = ctx;
-
-    for (size_t i = 0; i < LISTS; i++)
-        control_free_aside(p->task.c, drop_json, p->list[i]);
-    json_decref(p->rest);
 }
 
 static json_int_t revision_in_force(const struct change *ch)
@@ -214,18 +208,14 @@ static json_int_t revision_in_force(const struct change *ch)
     return directory_revision(mta_directory(ch->task.c->p.mta));
 }
 
+/* The next change need not wait until a slow client has read the answer. */
 static void answer(struct change *ch)
 {
-    struct printing *p = task_new(ch->task.c, ch->task.reply, sizeof(*p), printed);
-
-    if (p) {
-        p->list[0] = json_incref(ch->changes);
-        p->list[1] = json_incref(ch->warnings);
-        p->list[2] = json_incref(ch->not_reverted);
-        p->rest = json_pack("{s:I, s:O*}", "revision", revision_in_force(ch), "queued", ch->queued);
-        task_print(p, "", NULL, print_some);
-    }
-    task_free(ch);
+    ch->rest = task_keep(
+        ch, json_pack("{s:I, s:O*}", "revision", revision_in_force(ch), "queued", ch->queued));
+    give_way(ch);
+    task_wake_in(ch, -1);
+    task_print(ch, "", NULL, print_some);
 }
 
 /* ---- when it is durable ---------------------------------------------------------------------- */
@@ -261,12 +251,6 @@ static bool contains(const json_t *array, const json_t *value)
     return false;
 }
 
-static void warn_of(json_t *warnings, const json_t *problem)
-{
-    json_array_append_new(warnings, json_sprintf("%s: %s", x4_json_text(problem, "object"),
-                                                 x4_json_text(problem, "text")));
-}
-
 /* Puts the change in force. Problems that were not there before become warnings. */
 static void put_in_force(struct change *ch)
 {
@@ -282,7 +266,9 @@ static void put_in_force(struct change *ch)
     json_array_foreach(after, i, problem)
     {
         if (!contains(before, problem))
-            warn_of(ch->warnings, problem);
+            json_array_append_new(ch->warnings,
+                                  json_sprintf("%s: %s", x4_json_text(problem, "object"),
+                                               x4_json_text(problem, "text")));
     }
     json_decref(before);
     json_decref(after);
@@ -434,11 +420,10 @@ static void warn_of_files(struct change *ch)
 static bool check_next_removal(struct change *ch)
 {
     const json_t *item = json_array_get(ch->changes, ch->checked);
-    const char *change = x4_json_text(item, "change");
     const struct conf_class *class_;
     const char *dn = x4_json_text(item, "object");
 
-    if (!change || strcmp(change, "removed") != 0)
+    if (!x4_json_text_is(item, "change", "removed"))
         return false;
     class_ = conf_class_find(x4_json_text(item, "class"));
     if (class_->id == CONF_CONNECTOR)
@@ -526,8 +511,8 @@ void control_change(void *ctx, const struct admin_change *request, struct admin_
                           .not_reverted = json_incref(request->not_reverted),
                           .reverts = request->reverts,
                           .comment = request->comment ? request->comment : "",
-                          .warnings = json_array(),
-                          .stranded = json_array()};
+                          .warnings = json_array()};
+    ch->stranded = task_keep(ch, json_array());
     c->changing = ch;
     warn_of_files(ch);
     if (ch->warnings && ch->stranded)

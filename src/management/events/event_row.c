@@ -7,6 +7,7 @@
 #include "base/json.h"
 #include "management/common/handlers.h"
 #include "management/common/task.h"
+#include "management/events/event_batch.h"
 
 #include <inttypes.h>
 
@@ -64,60 +65,58 @@ json_t *event_row(const struct store_event *event, const struct event_notes *not
     return row;
 }
 
+const char *event_row_field(const json_t *row, const char *name)
+{
+    return x4_json_text(json_object_get(row, "fields"), name);
+}
+
 struct event_request {
     struct task task;
-    struct store *reader;
-    int64_t seq, now_ms;
-    int error;
+    int64_t seq;
+    struct event_batch found;
 };
 
 static bool take_event(void *ctx, const struct store_event *event)
 {
     struct event_request *w = ctx;
-    struct event_notes notes = {.for_rows = true};
 
-    if (event->seq != w->seq)
-        return false;
-    w->error = event_notes_read(&notes, w->reader, &event, 1);
-    if (!w->error && !(w->task.answer = event_row(event, &notes, w->now_ms)))
-        w->error = X4_ENOMEM;
-    event_notes_clear(&notes);
+    if (event->seq == w->seq)
+        event_batch_add(&w->found, event);
     return false;
 }
 
 static int read_event(struct store *reader, void *ctx)
 {
     struct event_request *w = ctx;
-    int error;
+    const int error = w->seq > 0 ? store_scan_events(reader, w->seq - 1, 0, take_event, w) : X4_OK;
 
-    w->reader = reader;
-    error = w->seq > 0 ? store_scan_events(reader, w->seq - 1, 0, take_event, w) : X4_OK;
-    return error ? error : w->error;
-}
-
-const char *event_row_field(const json_t *row, const char *name)
-{
-    return x4_json_text(json_object_get(row, "fields"), name);
+    return error ? error : event_batch_read_notes(&w->found, reader);
 }
 
 static void show_event(void *ctx)
 {
     struct event_request *w = ctx;
 
-    if (w->task.answer)
-        task_finish(w, X4_OK);
+    if (w->found.count)
+        task_answer(
+            w, event_row(w->found.events[0], &w->found.notes, mta_wall(control_mta(w->task.c))));
     else
         task_refuse(w, X4_ENOTFOUND, "the store has no event #%" PRId64, w->seq);
 }
 
+static void clear(void *ctx)
+{
+    event_batch_clear(&((struct event_request *)ctx)->found);
+}
+
 void control_event_show(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    struct event_request *w = task_new(ctx, reply, sizeof(*w), NULL);
+    struct event_request *w = task_new(ctx, reply, sizeof(*w), clear);
 
     if (!w)
         return;
     w->seq = query->id;
-    w->now_ms = mta_wall(control_mta(ctx));
+    event_batch_init(&w->found, true);
     task_read(w, read_event, show_event);
 }
 

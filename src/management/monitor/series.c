@@ -61,7 +61,13 @@ struct series {
     struct subject whole; /* followed by one for each queue, in their order */
     struct subject *tail;
     struct subject *turn; /* the next to be sampled in this round */
-    struct names *names;  /* the fetch of their name histories, or NULL */
+
+    /* The read of the histories of all queues' names. The reading thread has these and the task's
+     * arena while it runs. */
+    int64_t revision; /* of the directory, before it */
+    const char **dns;
+    size_t count;
+    json_t *histories;
 };
 
 void series_row_add(struct series_row *to, const struct series_row *row)
@@ -306,101 +312,70 @@ static void follow_queues(struct series *s)
 
 /* ---- names that change hands ----------------------------------------------------------------- */
 
-/* A fetch of the histories of all queues' names. */
-struct names {
-    struct task task;
-    struct series *series;
-    int64_t revision; /* of the directory, before it */
-    struct arena arena;
-    const char **dns;
-    size_t count;
-    json_t *histories;
-};
-
-static void clear_names(void *ctx)
-{
-    struct names *n = ctx;
-
-    json_decref(n->histories);
-    arena_free(&n->arena);
-}
-
 static int read_names(struct store *reader, void *ctx)
 {
-    const struct names *n = ctx;
+    const struct series *s = ctx;
 
-    return name_history_read(reader, n->dns, n->count, n->histories);
+    return name_history_read(reader, s->dns, s->count, s->histories);
 }
 
 /* When a name has passed to another connector, new blocks are opened. So each block belongs to one
  * connector, and a reader can tell which by the time of its opening. */
-static void follow_name(struct series *s, struct subject *subject, const struct names *n)
+static void follow_name(struct series *s, struct subject *subject)
 {
     const int64_t reassigned_ms =
-        name_history_last_ms(json_object_get(n->histories, subject->queue->dn));
+        name_history_last_ms(json_object_get(s->histories, subject->queue->dn));
 
     if (subject->revision && reassigned_ms != subject->reassigned_ms) {
         save(s, subject);
         free_blocks(subject);
     }
-    subject->revision = n->revision;
+    subject->revision = s->revision;
     subject->reassigned_ms = reassigned_ms;
 }
 
 /* After a failure, the next round tries again. */
 static void names_fetched(void *ctx, int result)
 {
-    struct names *n = ctx;
-    struct series *s = n->series;
+    struct series *s = ctx;
+    struct subject *subject = s->whole.next;
 
-    s->names = NULL;
-    if (!result) {
-        struct subject *subject = s->whole.next;
-
-        for (size_t i = 0; i < n->count; i++, subject = subject->next)
-            follow_name(s, subject, n);
-        series_follow_names(s);
-    }
-    task_free(n);
+    if (result)
+        return;
+    for (size_t i = 0; i < s->count; i++, subject = subject->next)
+        follow_name(s, subject);
+    series_follow_names(s);
 }
 
-static bool list_names(struct names *n, const struct subject *first)
+static bool list_names(struct series *s)
 {
+    const struct subject *first = s->whole.next;
     size_t count = 0;
 
     for (const struct subject *subject = first; subject; subject = subject->next)
         count++;
-    n->dns = arena_array(&n->arena, count, sizeof(const char *));
-    for (const struct subject *subject = first; n->dns && subject; subject = subject->next) {
-        n->dns[n->count] = arena_str(&n->arena, slice_str(subject->queue->dn));
-        if (!n->dns[n->count++])
+    arena_reset(&s->task.arena);
+    s->count = 0;
+    s->dns = arena_array(&s->task.arena, count, sizeof(const char *));
+    for (const struct subject *subject = first; s->dns && subject; subject = subject->next) {
+        s->dns[s->count] = arena_str(&s->task.arena, slice_str(subject->queue->dn));
+        if (!s->dns[s->count++])
             return false;
     }
-    return n->dns != NULL;
+    return s->dns != NULL;
 }
 
 /* The newest subject is the last whose history is read. So if that is up to date, all are. */
 void series_follow_names(struct series *s)
 {
     const int64_t revision = directory_revision(mta_directory(s->mta));
-    struct names *n;
 
     follow_queues(s);
-    n = s->names || !s->tail->queue || s->tail->revision == revision
-            ? NULL
-            : task_new(s->task.c, NULL, sizeof(*n), clear_names);
-    if (!n)
+    if (s->task.is_reading || !s->tail->queue || s->tail->revision == revision || !list_names(s))
         return;
-    n->series = s;
-    n->revision = revision;
-    n->histories = json_object();
-    arena_init(&n->arena, CONTROL_ARENA);
-    if (!list_names(n, s->whole.next)) {
-        task_free(n);
-        return;
-    }
-    s->names = n;
-    task_try_read(n, read_names, names_fetched);
+    s->revision = revision;
+    json_object_clear(s->histories);
+    task_try_read(s, read_names, names_fetched);
 }
 
 /* ---- the whole ------------------------------------------------------------------------------- */
@@ -447,7 +422,6 @@ static void clear(void *ctx)
 {
     struct series *s = ctx;
 
-    task_free(s->names);
     for (struct subject *subject = &s->whole, *next; subject; subject = next) {
         next = subject->next;
         free_blocks(subject);
@@ -465,6 +439,7 @@ struct series *series_new(struct control *c)
     s->mta = control_mta(c);
     s->started_ms = mta_wall(s->mta);
     s->tail = &s->whole;
+    s->histories = task_keep(s, json_object());
     task_wake_in(s, 0);
     return s;
 }

@@ -28,16 +28,16 @@ struct reroute_preview {
     struct task *owner; /* is woken when the next step is due */
     struct mta_settings *settings;
     struct mta_item_scan scan;
-    int64_t *ids;
+    int64_t ids[EXAMINED];
     size_t count, total; /* of ids; of all routed items */
     bool searching;
     json_t *others;              /* DNs of the queues that have another home */
     size_t other;                /* the one of them that is being read from the store */
     struct store_place after;    /* how far it has been read */
+    size_t in_page;              /* how many items the running read has seen */
     size_t of_other;             /* how many of its items have been seen */
     size_t at;                   /* how many of the ids have been examined */
     struct mta_request *portion; /* the next items, while they are fetched */
-    struct page *page;           /* of the other queue, while it is fetched */
     json_t *result;
     bool failed; /* out of memory */
 };
@@ -81,87 +81,58 @@ static json_t *other_queues(const struct control *c)
     return names;
 }
 
-struct page {
-    struct task task;
-    struct reroute_preview *preview;
-    char dn[CONF_DN_MAX + 1];
-    struct store_place after;
-    int64_t ids[PAGE];
-    size_t count;
-};
-
 static bool collect_stored(void *ctx, const struct store_queued *queued)
 {
-    struct page *p = ctx;
+    struct reroute_preview *s = ctx;
 
-    p->after = store_place_of(queued);
-    p->ids[p->count++] = queued->item.id;
-    return p->count < PAGE;
+    s->after = store_place_of(queued);
+    if (s->count < EXAMINED)
+        s->ids[s->count++] = queued->item.id;
+    return ++s->in_page < PAGE;
+}
+
+static const char *other_dn(const struct reroute_preview *s)
+{
+    return json_string_value(json_array_get(s->others, s->other));
 }
 
 static int read_page(struct store *reader, void *ctx)
 {
-    struct page *p = ctx;
+    struct reroute_preview *s = ctx;
 
-    return store_scan_queue(reader, &(struct store_page){slice_str(p->dn), p->after, PAGE},
-                            collect_stored, p);
+    return store_scan_queue(reader, &(struct store_page){slice_str(other_dn(s)), s->after, PAGE},
+                            collect_stored, s);
 }
 
 /* If a queue was not read to its end, the rest counts as not examined. Its length is then the one
  * that its home has published. */
 static void end_other(struct reroute_preview *s, bool cut_short)
 {
-    const struct mta_queue *q = mta_find_queue(
-        control_mta(s->task.c), json_string_value(json_array_get(s->others, s->other++)));
+    const struct mta_queue *q = mta_find_queue(control_mta(s->task.c), other_dn(s));
     const size_t published = q ? mta_queue_length(q) : 0;
 
     s->total += cut_short && published > s->of_other ? published : s->of_other;
     s->after = (struct store_place){.id = 0};
     s->of_other = 0;
+    s->other++;
 }
 
 static void page_fetched(void *ctx, int result)
 {
-    struct page *p = ctx;
-    struct reroute_preview *s = p->preview;
+    struct reroute_preview *s = ctx;
 
-    for (size_t i = 0; i < p->count && s->count < EXAMINED; i++)
-        s->ids[s->count++] = p->ids[i];
-    s->of_other += p->count;
-    s->after = p->after;
-    s->page = NULL;
-    if (result || p->count < PAGE)
+    s->of_other += s->in_page;
+    if (result || s->in_page < PAGE)
         end_other(s, result != X4_OK);
+    s->in_page = 0;
     task_wake_in(s->owner, 0);
-    task_free(p);
-}
-
-static void collect_other(struct reroute_preview *s)
-{
-    struct page *p = s->count < EXAMINED ? task_new(s->task.c, NULL, sizeof(*p), NULL) : NULL;
-
-    if (!p) {
-        end_other(s, true);
-        return;
-    }
-    p->preview = s;
-    p->after = s->after;
-    snprintf(p->dn, sizeof(p->dn), "%s", json_string_value(json_array_get(s->others, s->other)));
-    s->page = p;
-    task_try_read(p, read_page, page_fetched);
 }
 
 /* ---- the preview ----------------------------------------------------------------------------- */
 
 static void clear(void *ctx)
 {
-    struct reroute_preview *s = ctx;
-
-    task_free(s->page);
-    mta_request_cancel(&s->portion);
-    json_decref(s->others);
-    free(s->ids);
-    json_decref(s->result);
+    mta_request_cancel(&((struct reroute_preview *)ctx)->portion);
 }
 
 struct reroute_preview *reroute_preview_new(struct task *owner, struct mta_settings *settings)
@@ -174,10 +145,10 @@ struct reroute_preview *reroute_preview_new(struct task *owner, struct mta_setti
     s->settings = settings;
     s->scan = (struct mta_item_scan){.each = collect, .ctx = s};
     s->searching = true;
-    s->others = other_queues(owner->c);
-    s->ids = calloc(EXAMINED, sizeof(*s->ids));
-    s->result = json_pack("{s:i, s:i, s:[]}", "count", 0, "not-examined", 0, "routes");
-    if (s->result && s->ids && s->others)
+    s->others = task_keep(s, other_queues(owner->c));
+    s->result =
+        task_keep(s, json_pack("{s:i, s:i, s:[]}", "count", 0, "not-examined", 0, "routes"));
+    if (s->result && s->others)
         return s;
     task_free(s);
     return NULL;
@@ -258,19 +229,22 @@ static void fetch_portion(struct reroute_preview *s)
 
 int reroute_preview_step(struct reroute_preview *s, json_t **result)
 {
-    assert(!s->page && !s->portion);
+    assert(!s->task.is_reading && !s->portion);
     *result = NULL;
     if (s->searching) {
         s->searching = mta_item_scan_step(control_mta(s->task.c), &s->scan);
     } else if (s->other < json_array_size(s->others)) {
-        collect_other(s);
+        if (s->count < EXAMINED)
+            task_try_read(s, read_page, page_fetched);
+        else
+            end_other(s, true);
     } else if (s->at < s->count) {
         fetch_portion(s);
     } else {
         control_count(s->result, "not-examined", s->total - s->count);
         *result = s->result;
     }
-    if (!*result && !s->page && !s->portion)
+    if (!*result && !s->task.is_reading && !s->portion)
         task_wake_in(s->owner, 0);
     return s->failed ? X4_ENOMEM : X4_OK;
 }
