@@ -286,9 +286,10 @@ static void treat_portion(struct job *job, size_t count)
         bool begun;
 
         octets += envelope_octets(job, entry->id);
+        task_hold(job);
         begun = treat(job, entry);
-        if (begun)
-            task_hold(job);
+        if (!begun)
+            task_release(job);
         job->at += begun || !mta_is_stalled(mta);
     }
 }
