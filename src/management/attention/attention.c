@@ -10,6 +10,7 @@
 #include "conf/node/console.h"
 #include "management/common/handlers.h"
 #include "management/common/notes.h"
+#include "management/common/sorted_table.h"
 #include "management/common/task.h"
 #include "management/mailbox/dead_letters.h"
 #include "management/storage/disk_usage.h"
@@ -37,6 +38,7 @@ enum {
 #define TOPIC "attention"
 
 struct matter {
+    const char *id; /* first, for sorted_table.h */
     /* The latest finding. If it has no text, the matter is known only from its note. */
     struct finding finding;
     bool found; /* by the last evaluation */
@@ -46,7 +48,6 @@ struct matter {
     /* In a cluster: the evaluation since which its note has been waiting to be read; or 0. */
     unsigned unread_since;
     bool is_unlogged; /* It is still to be logged as new, unless it turns out to have a note. */
-    char id[];
 };
 
 struct attention {
@@ -64,36 +65,11 @@ const char *const attention_levels[] = {
     [ATTENTION_STOPPED] = "stopped", [ATTENTION_LATE] = "late", [ATTENTION_REFUSED] = "refused",
     [ATTENTION_LOOK] = "look",       [ATTENTION_SOON] = "soon", [ATTENTION_SOLVED] = "solved"};
 
-/* Sets *at to the index that the matter has, or would have. */
-static struct matter *find(const struct attention *a, const char *id, size_t *at)
-{
-    size_t end = a->count;
-
-    for (*at = 0; *at < end;) {
-        const size_t middle = (*at + end) / 2;
-
-        if (strcmp(a->by_id[middle]->id, id) < 0)
-            *at = middle + 1;
-        else
-            end = middle;
-    }
-    return *at < a->count && strcmp(a->by_id[*at]->id, id) == 0 ? a->by_id[*at] : NULL;
-}
-
 static struct matter *find_or_add(struct attention *a, const char *id)
 {
-    size_t at;
-    struct matter *m = find(a, id, &at);
+    struct matter *m = sorted_table_find(a->by_id, a->count, id);
 
-    if (m || a->count == MATTERS_MAX)
-        return m;
-    m = calloc(1, sizeof(*m) + strlen(id) + 1);
-    if (!m)
-        return NULL;
-    memcpy(m->id, id, strlen(id) + 1);
-    memmove(&a->by_id[at + 1], &a->by_id[at], (a->count++ - at) * sizeof(struct matter *));
-    a->by_id[at] = m;
-    return m;
+    return m || a->count == MATTERS_MAX ? m : sorted_table_add(a->by_id, &a->count, id, sizeof(*m));
 }
 
 /* ---- what consoles observe ------------------------------------------------------------------- */
@@ -388,7 +364,6 @@ static void notes_fetched(void *ctx, int result)
     else if (f->task.reply)
         admin_reply_error(f->task.reply, X4_EBUSY, "the MTA is stopping");
     list_remove(&f->link);
-    json_decref(f->by_id);
     task_free(f);
 }
 
@@ -407,7 +382,7 @@ static bool fetch_notes(struct attention *a, struct admin_reply *reply)
     f->task.reply = reply;
     f->a = a;
     f->evaluation = a->evaluations;
-    f->by_id = json_object();
+    f->by_id = task_keep(f, json_object());
     list_push_back(&a->fetches, &f->link);
     task_try_read(f, read_notes, notes_fetched);
     return true;
@@ -461,7 +436,6 @@ void control_attend(void *ctx, const struct admin_query *query, struct admin_rep
     int take = -1;
     struct matter *m;
     json_t *before;
-    size_t at;
 
     if (json_unpack(query->body, "{s:s, s?b, s?s !}", "id", &id, "take", &take, "comment",
                     &comment) ||
@@ -471,7 +445,7 @@ void control_attend(void *ctx, const struct admin_query *query, struct admin_rep
                           COMMENT_MAX);
         return;
     }
-    m = find(c->attention, id, &at);
+    m = sorted_table_find(c->attention->by_id, c->attention->count, id);
     if (!m || !m->finding.text) {
         admin_reply_error(reply, X4_ENOTFOUND, "this no longer needs attention");
         return;
@@ -498,12 +472,10 @@ static void clear(void *ctx)
         json_decref(a->by_id[i]->note);
         free(a->by_id[i]);
     }
-    LIST_EACH_SAFE(it, &a->fetches)
-    {
-        LIST_ITEM(it, struct note_fetch, link)->a = NULL;
-        list_remove(it);
+    LIST_FOR_SAFE(struct note_fetch, f, &a->fetches, link) {
+        f->a = NULL;
+        list_remove(&f->link);
     }
-    json_decref(a->consoles);
     arena_free(&a->arenas[0]);
     arena_free(&a->arenas[1]);
 }
@@ -515,7 +487,7 @@ struct attention *attention_new(struct control *c)
     if (!a)
         return NULL;
     list_init(&a->fetches);
-    a->consoles = json_array();
+    a->consoles = task_keep(a, json_array());
     arena_init(&a->arenas[0], CONTROL_ARENA);
     arena_init(&a->arenas[1], CONTROL_ARENA);
     if (!c->cluster_view)

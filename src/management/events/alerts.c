@@ -9,6 +9,7 @@
 #include "management/events/alerts.h"
 
 #include "management/common/context.h"
+#include "management/common/sorted_table.h"
 #include "management/common/task.h"
 #include "management/events/event_batch.h"
 #include "management/events/event_row.h"
@@ -32,6 +33,7 @@ struct event_count {
 };
 
 struct group {
+    const char *key; /* first, for sorted_table.h */
     const struct event_entry *entry;
     struct event_mark mark;
     int64_t seen; /* events up to this one have been counted */
@@ -44,7 +46,6 @@ struct group {
     /* The last event that was counted, or else the first that was seen. It owns its JSON. */
     struct store_event last;
     json_t *description; /* {text, connector, peer, mta-name} of the last event shown */
-    char key[];
 };
 
 /* What one fetch reads. */
@@ -74,22 +75,6 @@ struct alerts {
 };
 
 /* ---- the table ------------------------------------------------------------------------------- */
-
-/* Sets *at to the index that the group has, or would have. */
-static struct group *find(const struct alerts *a, const char *key, size_t *at)
-{
-    size_t end = a->count;
-
-    for (*at = 0; *at < end;) {
-        const size_t middle = (*at + end) / 2;
-
-        if (strcmp(a->groups[middle]->key, key) < 0)
-            *at = middle + 1;
-        else
-            end = middle;
-    }
-    return *at < a->count && strcmp(a->groups[*at]->key, key) == 0 ? a->groups[*at] : NULL;
-}
 
 static void free_group(struct group *g)
 {
@@ -138,26 +123,21 @@ static struct group *group_of(struct alerts *a, const struct store_event *event)
 {
     char key[EVENT_GROUP_MAX];
     struct group *g;
-    size_t at;
 
     if (a->count == GROUPS_MOST && !a->omitted)
         evict_idle_groups(a);
     event_group_of(event, key);
-    g = find(a, key, &at);
+    g = sorted_table_find(a->groups, a->count, key);
     if (g || a->count == GROUPS_MOST)
         return g;
-    g = calloc(1, sizeof(*g) + strlen(key) + 1);
+    g = sorted_table_add(a->groups, &a->count, key, sizeof(*g));
     if (!g)
         return NULL;
-    memcpy(g->key, key, strlen(key) + 1);
     g->entry = event_find(event->number);
     keep_as_last(g, event);
     g->mark = event_notes_mark(&a->portion.batch.notes, event);
     set_taken(g, event_notes_latest(&a->portion.batch.notes, event, EVENT_NOTE_TAKEN));
     g->stale = a->notes_changed;
-    for (size_t i = a->count++; i > at; i--)
-        a->groups[i] = a->groups[i - 1];
-    a->groups[at] = g;
     return g;
 }
 
@@ -291,10 +271,9 @@ static void update_stale_groups(struct alerts *a, int result)
         const struct store_event *event = p->batch.events[i];
         char key[EVENT_GROUP_MAX];
         struct group *g;
-        size_t at;
 
         event_group_of(event, key);
-        g = find(a, key, &at);
+        g = sorted_table_find(a->groups, a->count, key);
         if (g && result)
             g->stale = true;
         if (!g || g->stale)
@@ -398,12 +377,11 @@ void control_alert_changed(struct control *c, const struct alert_change *change)
     struct alerts *a = c->alerts;
     struct event_mark mark;
     struct group *g;
-    size_t at;
 
     if (!a)
         return;
     a->notes_changed = true;
-    g = find(a, change->group, &at);
+    g = sorted_table_find(a->groups, a->count, change->group);
     if (!g)
         return;
     mark = g->mark;
