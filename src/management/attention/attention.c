@@ -245,7 +245,6 @@ static void evaluate(struct attention *a)
         a->by_id[i]->found = false;
     drop_observations(a, NULL);
     attention_find(a->task.c, a->consoles, arena, found, a);
-    attention_find_nodes(a->task.c, arena, found, a);
     for (size_t i = 0; i < a->count; i++) {
         struct matter *m = a->by_id[i];
 

@@ -49,8 +49,6 @@ struct finding {
 typedef void finding_fn(void *ctx, const struct finding *finding);
 void attention_find(struct control *c, const json_t *consoles, struct arena *arena,
                     finding_fn *found, void *ctx);
-/* Tests the rules about nodes. */
-void attention_find_nodes(struct control *c, struct arena *arena, finding_fn *found, void *ctx);
 
 /* It is a task, which task_free() ends. NULL: out of memory. */
 struct attention *attention_new(struct control *c);

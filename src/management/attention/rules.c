@@ -2,10 +2,10 @@
 /* The rules by which something needs an operator: a stopped connector, late mail, a full disk, a
  * certificate that ends and so on. Each rule is a function and a row of the table at the end. They
  * run every second while somebody watches, so they read counters only, never the items. */
+#include "management/attention/rules.h"
 #include "base/units.h"
-#include "management/attention/attention.h"
+#include "base/words.h"
 #include "management/common/context.h"
-#include "management/events/alerts.h"
 #include "management/mailbox/dead_letters.h"
 #include "management/monitor/monitor.h"
 #include "management/queue/queue.h"
@@ -17,26 +17,6 @@
 
 enum { HOUR_MIN = 60 };
 enum { CERTIFICATE_DAYS = 21, CLOCK_TOLERANCE_S = 30 };
-
-/* What a rule is tested against. The comments name the scope (enum scope) in which a member is
- * set. */
-struct subject {
-    struct control *c;
-    struct arena *arena;
-    finding_fn *found;
-    void *ctx;
-    const json_t *problem;         /* EACH_PROBLEM */
-    const struct mta_queue *queue; /* EACH_QUEUE: of a connector, not empty */
-    const struct mta_queue *duty;
-    const char *name;
-    struct connector_figures connector;
-    const struct control_alert *alert; /* EACH_ALERT */
-    const json_t *console;             /* EACH_CONSOLE: what it has observed */
-    const json_t *peer;                /* EACH_PEER: of a console */
-    const json_t *file;                /* EACH_FILE: a CertificateFile */
-};
-
-#define TEXT(...) arena_printf(s->arena, __VA_ARGS__)
 
 static void offer(struct finding *f, const char *action, const char *with)
 {
@@ -307,9 +287,12 @@ static bool cannot_collect(const struct subject *s, struct finding *f)
     return true;
 }
 
-/* Where another rule says why mail waits, only urgent mail is worth a second entry. */
-static bool is_late(const struct subject *s, struct finding *f, enum mta_rank rank)
+/* There is a row "late-PRIORITY" for each priority. Where another rule says why mail waits, only
+ * urgent mail is worth a second entry. */
+static bool is_late(const struct subject *s, struct finding *f)
 {
+    const enum mta_rank rank =
+        (enum mta_rank)words_index(API_PRIORITIES, f->rule + strlen("late-"));
     const struct mta_census *n = &s->queue->census;
     const long long minutes = n->late_ms[rank] / MINUTE_MS;
     const bool explained = is_stopped(s) || (s->connector.activation != MTA_ACTIVE &&
@@ -326,21 +309,6 @@ static bool is_late(const struct subject *s, struct finding *f, enum mta_rank ra
     offer_items(s, f, TEXT("priority:%s age>%lldm -state:held", control_rank_name(rank), minutes),
                 "reroute");
     return true;
-}
-
-static bool urgent_late(const struct subject *s, struct finding *f)
-{
-    return is_late(s, f, MTA_RANK_URGENT);
-}
-
-static bool normal_late(const struct subject *s, struct finding *f)
-{
-    return is_late(s, f, MTA_RANK_NORMAL);
-}
-
-static bool non_urgent_late(const struct subject *s, struct finding *f)
-{
-    return is_late(s, f, MTA_RANK_NON_URGENT);
 }
 
 static bool expires_soon(const struct subject *s, struct finding *f)
@@ -489,7 +457,9 @@ enum scope {
     EACH_ALERT,
     EACH_CONSOLE,
     EACH_PEER,
-    EACH_FILE
+    EACH_FILE,
+    THIS_NODE,
+    EACH_NODE
 };
 
 static const struct rule {
@@ -497,16 +467,16 @@ static const struct rule {
     enum scope scope;
     enum attention_level level;
     bool alarm;
-    bool (*holds)(const struct subject *s, struct finding *f);
+    rule_fn *holds;
 } rules[] = {
     {"store", EACH_PROBLEM, ATTENTION_STOPPED, true, store_refuses},
     {"listener", EACH_PROBLEM, ATTENTION_STOPPED, true, does_not_listen},
     {"lost-commits", EACH_ALERT, ATTENTION_STOPPED, true, commits_lost},
     {"cannot-open", EACH_QUEUE, ATTENTION_STOPPED, true, cannot_open},
     {"cannot-collect", EACH_CONNECTOR, ATTENTION_STOPPED, true, cannot_collect},
-    {"late-urgent", EACH_QUEUE, ATTENTION_LATE, true, urgent_late},
-    {"late-normal", EACH_QUEUE, ATTENTION_LATE, false, normal_late},
-    {"late-non-urgent", EACH_QUEUE, ATTENTION_LATE, false, non_urgent_late},
+    {"late-urgent", EACH_QUEUE, ATTENTION_LATE, true, is_late},
+    {"late-normal", EACH_QUEUE, ATTENTION_LATE, false, is_late},
+    {"late-non-urgent", EACH_QUEUE, ATTENTION_LATE, false, is_late},
     {"expiring", EACH_QUEUE, ATTENTION_LATE, false, expires_soon},
     {"backlog", EACH_QUEUE, ATTENTION_LATE, false, has_backlog},
     {"report-overdue", ONCE, ATTENTION_LATE, false, report_overdue},
@@ -521,6 +491,9 @@ static const struct rule {
     {"mta-certificate", EACH_FILE, ATTENTION_SOON, false, file_needs_renewal},
     {"clock", EACH_PEER, ATTENTION_SOON, false, clocks_differ},
     {"standby", EACH_PEER, ATTENTION_SOON, false, standby_missing},
+    {"node-not-ready", THIS_NODE, ATTENTION_STOPPED, true, node_is_not_ready},
+    {"node-behind", THIS_NODE, ATTENTION_LOOK, true, node_is_behind},
+    {"node-gone", EACH_NODE, ATTENTION_LOOK, true, node_is_gone},
 };
 
 static void test_rules(const struct subject *s, enum scope scope)
@@ -561,8 +534,10 @@ void attention_find(struct control *c, const json_t *consoles, struct arena *are
     struct subject s = {.c = c, .arena = arena, .found = found, .ctx = ctx};
     json_t *problems = control_problems(c);
     json_t *files = trust_files(c->p.connectors);
+    json_t *nodes = c->cluster_view && mta_does_upkeep(c->p.mta) ? control_all_nodes(c) : NULL;
 
     queue_statistics_refresh(c->statistics);
+    test_rules(&s, THIS_NODE);
     for (size_t i = 0; (s.problem = json_array_get(problems, i)) != NULL; i++)
         test_rules(&s, EACH_PROBLEM);
     json_decref(problems);
@@ -590,4 +565,7 @@ void attention_find(struct control *c, const json_t *consoles, struct arena *are
     s.duty = mta_find_queue(c->p.mta, MTA_UPKEEP_QUEUE);
     test_rules(&s, ONCE);
     control_each_alert(c, test_alert, &s);
+    for (size_t i = 0; (s.node = json_array_get(nodes, i)) != NULL; i++)
+        test_rules(&s, EACH_NODE);
+    json_decref(nodes);
 }
