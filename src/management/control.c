@@ -124,7 +124,6 @@ const struct admin_backend control_backend = {
     .probe = control_probe,
     .next_events = control_next_events,
     .ping = control_ping,
-    .ping_draft = control_ping_draft,
     .metrics = control_metrics,
 #define ROUTE(...)
 #define CALL(method, path, right, body, answer, name, ...) .name = control_##name,

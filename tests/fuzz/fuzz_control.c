@@ -182,7 +182,7 @@ static void with_json(struct desk *d, char kind, const char *text)
     else if (json_is_object(json) && kind == 'p')
         control_backend.probe(d->control, json, ask(d));
     else if (json_is_object(json))
-        control_backend.ping(d->control, json, ask(d));
+        control_backend.ping(d->control, NULL, json, ask(d));
     json_decref(json);
 }
 

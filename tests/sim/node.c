@@ -100,7 +100,7 @@ static int load(struct sim_node *n, struct directory **out)
     int error;
 
     conf_errors_init(&errors, n->name);
-    error = control_load_directory(n->store, out, &errors);
+    error = control_load_directory(n->store, NULL, out, &errors);
     conf_errors_free(&errors);
     return error == X4_ENOTFOUND ? seed(n, out) : error;
 }

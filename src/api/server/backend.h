@@ -62,6 +62,13 @@ void admin_reply_pieces(struct admin_reply *reply, const struct admin_pieces *pi
 const char *admin_reply_user(const struct admin_reply *reply);
 /* What that user may do: enum api_right. */
 unsigned admin_reply_rights(const struct admin_reply *reply);
+/* A client that has no answer to a submission cannot know whether its message was stored. With the
+ * header Idempotency-Key it can safely repeat the request, and the backend remembers the keys.
+ * NULL if the request has none. The text lives as long as the reply. */
+enum { ADMIN_KEY_MAX = 128 };
+const char *admin_reply_key(const struct admin_reply *reply);
+/* The digest of the envelope of such a request, and of as much of the content as has come. */
+uint64_t admin_reply_digest(const struct admin_reply *reply);
 /* The upload that submit_data() answered with X4_EAGAIN may go on. Optional: without it the data is
  * offered again every few milliseconds. */
 void admin_reply_resume(struct admin_reply *reply);
@@ -178,11 +185,10 @@ struct admin_backend {
      * newest one, and then calls done(). Both happen on the loop, within the call or later. */
     void (*next_events)(void *ctx, int64_t after, const struct admin_event_reader *reader);
 
-    /* A test bind. params: {connector: DN} or {host, port}. Finishes with a Ping. */
-    void (*ping)(void *ctx, const json_t *params, struct admin_reply *reply);
-    /* The same for a connector of a directory that is not in force. */
-    void (*ping_draft)(void *ctx, struct directory *draft, const json_t *params,
-                       struct admin_reply *reply);
+    /* A test bind. params: {connector: DN} or {host, port}. Finishes with a Ping. The connector is
+     * that of the draft, a directory that is not in force, unless that is NULL. */
+    void (*ping)(void *ctx, struct directory *draft, const json_t *params,
+                 struct admin_reply *reply);
 
     void (*metrics)(void *ctx, struct admin_metrics *out);
 };

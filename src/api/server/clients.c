@@ -109,10 +109,7 @@ void admin_clients_check(struct admin *admin)
 {
     int64_t now = clock_ms();
 
-    LIST_EACH(it, &admin->clients)
-    {
-        struct client *client = LIST_ITEM(it, struct client, link);
-
+    LIST_FOR(struct client, client, &admin->clients, link) {
         if (patience_ends(client) > now)
             continue;
         hang_up(client);
@@ -124,11 +121,9 @@ int64_t admin_clients_next_ms(const struct admin *admin)
 {
     int64_t least = INT64_MAX;
 
-    LIST_EACH(it, &admin->clients)
-    {
-        int64_t ends = patience_ends(LIST_ITEM(it, struct client, link));
-
-        least = ends < least ? ends : least;
+    LIST_FOR(struct client, client, &admin->clients, link) {
+        if (patience_ends(client) < least)
+            least = patience_ends(client);
     }
     return least;
 }

@@ -138,10 +138,7 @@ void admin_follow_run(struct admin *admin, bool now)
     if (list_empty(&admin->followers) || (!now && clock < admin->next_poll_ms))
         return;
     admin->next_poll_ms = clock + ADMIN_FOLLOW_POLL_MS;
-    LIST_EACH(it, &admin->followers)
-    {
-        struct follower *f = LIST_ITEM(it, struct follower, link);
-
+    LIST_FOR(struct follower, f, &admin->followers, link) {
         f->may_have_new = true;
         if (!f->reading)
             admin_reply_resume(f->reply);

@@ -2,7 +2,6 @@
 /* Computes the digest of a submission or probe that has the header Idempotency-Key. The backend
  * stores it with the key. By it, a repeated request can be told from another message that wrongly
  * has the same key. */
-#include "api/server/idempotency.h"
 
 #include "api/server/admin_internal.h"
 #include "base/error.h"

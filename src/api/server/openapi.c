@@ -40,23 +40,17 @@ static json_t *space_type(void)
                      100, "required", "space");
 }
 
-static json_t *gdi_type(void)
+/* An object with these members, which are texts. third may be NULL. Takes the reference of
+ * required. */
+static json_t *texts_type(const char *first, const char *second, const char *third,
+                          json_t *required)
 {
-    return json_pack("{s:s, s:{s:{s:s}, s:{s:s}, s:{s:s}}, s:[s]}", "type", "object", "properties",
-                     "country", "type", "string", "admd", "type", "string", "prmd", "type",
-                     "string", "required", "country");
-}
+    json_t *properties = json_pack("{s:o, s:o}", first, text_type(NULL), second, text_type(NULL));
 
-static json_t *sink_type(void)
-{
-    return json_pack("{s:s, s:{s:{s:s}, s:{s:s}}, s:[s]}", "type", "object", "properties", "to",
-                     "type", "string", "level", "type", "string", "required", "to");
-}
-
-static json_t *assignment_type(void)
-{
-    return json_pack("{s:s, s:{s:{s:s}, s:{s:s}}, s:[s, s]}", "type", "object", "properties",
-                     "space", "type", "string", "to", "type", "string", "required", "space", "to");
+    if (third)
+        json_object_set_new(properties, third, text_type(NULL));
+    return json_pack("{s:s, s:o, s:o}", "type", "object", "properties", properties, "required",
+                     required);
 }
 
 static json_t *type_of(const struct conf_attribute *a)
@@ -75,9 +69,10 @@ static json_t *type_of(const struct conf_attribute *a)
     case CONF_SENDERS:
     case CONF_ORADDRS: return list_of(text_type(NULL));
     case CONF_SPACES: return list_of(space_type());
-    case CONF_ASSIGNMENTS: return list_of(assignment_type());
-    case CONF_SINKS: return list_of(sink_type());
-    case CONF_GDI: return gdi_type();
+    case CONF_ASSIGNMENTS:
+        return list_of(texts_type("space", "to", NULL, json_pack("[s, s]", "space", "to")));
+    case CONF_SINKS: return list_of(texts_type("to", "level", NULL, json_pack("[s]", "to")));
+    case CONF_GDI: return texts_type("country", "admd", "prmd", json_pack("[s]", "country"));
     case CONF_IA5:
     case CONF_TEXT:
         if (a->flags & CONF_SECRET)
@@ -320,11 +315,9 @@ json_t *admin_openapi(const char *version)
         add_route(paths, &api_routes[i], shapes_of(types, &api_routes[i]));
     json_object_update(schemas, json_object_get(types, "schemas"));
     json_decref(types);
-    json_object_set_new(schemas, "error",
-                        json_pack("{s:s, s:{s:{s:s}, s:{s:s}, s:{s:s}}, s:[s, s]}", "type",
-                                  "object", "properties", "error", "type", "string", "message",
-                                  "type", "string", "where", "type", "string", "required", "error",
-                                  "message"));
+    json_object_set_new(
+        schemas, "error",
+        texts_type("error", "message", "where", json_pack("[s, s]", "error", "message")));
     return json_pack("{s:s, s:{s:s, s:s, s:s}, s:o, s:{s:o}}", "openapi", "3.0.3", "info", "title",
                      "x400d", "version", version, "description",
                      "Administration of the X.400 MTA over its control socket", "paths", paths,

@@ -55,7 +55,7 @@ static void hand_over(void *ctx)
     else if (d->result)
         admin_reply_error(reply, d->result, "draft: %s", x4_strerror(d->result));
     else
-        admin->params.backend->ping_draft(admin->params.backend_ctx, d->after, d->body, reply);
+        admin->params.backend->ping(admin->params.backend_ctx, d->after, d->body, reply);
     background_run(admin->background, draft_free, NULL, d);
 }
 
@@ -102,7 +102,7 @@ static void test(struct request *request, json_t *body)
     else if (draft)
         test_draft(request, body);
     else
-        params->backend->ping(params->backend_ctx, body, &request->reply);
+        params->backend->ping(params->backend_ctx, NULL, body, &request->reply);
 }
 
 void admin_post_ping(struct request *request)

@@ -143,13 +143,12 @@ void admin_reply_errors(struct admin_reply *reply, const struct conf_errors *lis
 {
     json_t *all = conf_errors_json(list);
     const json_t *first = json_array_get(all, 0);
-    const char *text = json_string_value(json_object_get(first, "text"));
-    const char *where = json_string_value(json_object_get(first, "object"));
 
     reply_json(reply, MHD_HTTP_UNPROCESSABLE_CONTENT,
                json_pack("{s:s, s:s, s:s, s:i, s:o}", "error", "configuration", "message",
-                         text ? text : "the configuration is wrong", "where", where ? where : "",
-                         "count", (int)list->count, "errors", all));
+                         x4_json_text_or(first, "text", "the configuration is wrong"), "where",
+                         x4_json_text_or(first, "object", ""), "count", (int)list->count, "errors",
+                         all));
 }
 
 /* ---- in pieces ------------------------------------------------------------------------------- */

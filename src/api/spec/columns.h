@@ -48,9 +48,10 @@
 /* Which items are listed, or a command is about: parameters of the API and options of x400ctl.
  *
  * X(name, placeholder, words, doc, index)
- *   placeholder  "N", "TIME"... (prog/x400ctl/options/values.c); CONNECTOR: x400ctl takes short
- * names words        "a|b": the values there are; NULL: any index        in
- * admin_queue_filter.value
+ *   placeholder  "N", "TIME"... (prog/x400ctl/options/values.c). For CONNECTOR x400ctl takes short
+ *                names.
+ *   words        "a|b": the values there are; NULL: any.
+ *   index        in admin_queue_filter.value.
  *
  * A further criterion is a field of the filter, in management/queue/item_search.c. */
 #define QUEUE_FILTERS(X)                                                                           \

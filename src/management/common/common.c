@@ -26,16 +26,21 @@ const char *control_node_name(const struct control *c)
     return c->p.node;
 }
 
+json_t *control_string_of(struct buf *text, const char *otherwise)
+{
+    json_t *string = json_string(buf_cstr(text) ? buf_cstr(text) : otherwise);
+
+    buf_free(text);
+    return string;
+}
+
 json_t *control_text(struct slice s)
 {
     struct buf escaped;
-    json_t *text;
 
     buf_init(&escaped, LIMIT_EVENT_TEXT);
     event_escape(&escaped, s);
-    text = json_string(buf_cstr(&escaped) ? buf_cstr(&escaped) : "");
-    buf_free(&escaped);
-    return text;
+    return control_string_of(&escaped, "");
 }
 
 json_t *control_id(int64_t id)
@@ -66,13 +71,10 @@ void control_count(json_t *counts, const char *name, size_t by)
 json_t *control_address(const struct or_address *address)
 {
     struct buf text;
-    json_t *out;
 
     buf_init(&text, LIMIT_ORADDR_TEXT);
     or_address_print(address, OR_TEXT_B, &text);
-    out = json_string(buf_cstr(&text) ? buf_cstr(&text) : "?");
-    buf_free(&text);
-    return out;
+    return control_string_of(&text, "?");
 }
 
 void control_add_figures(json_t *sum, const json_t *more)

@@ -48,6 +48,7 @@ int64_t control_now(const struct control *c); /* monotonic, in milliseconds */
     LOG_EVENT(mta_log(control_mta(c)), mta_wall(control_mta(c)), number, __VA_ARGS__)
 
 /* Values as the API spells them. Each function returns NULL if there is no memory. */
+json_t *control_string_of(struct buf *text, const char *otherwise); /* frees the buffer */
 json_t *control_address(const struct or_address *address);
 json_t *control_text(struct slice s); /* with control characters escaped */
 /* An id is sent as text, because JavaScript would round a number of 64 bits. */

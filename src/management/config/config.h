@@ -14,15 +14,13 @@
 /* Puts all objects of a directory into a transaction. X4_OK, X4_ENOMEM: not all are there. */
 int control_put_entries(struct store_txn *txn, const struct directory *directory);
 /* The directory as the store has it. X4_ENOTFOUND: it has none yet; X4_ECONFIG: errors tells;
- * X4_ESYNTAX: an entry is damaged; X4_EIO: it cannot be read. */
-int control_load_directory(struct store *store, struct directory **out, struct conf_errors *errors);
+ * X4_ESYNTAX: an entry is damaged; X4_EIO: it cannot be read. before is the directory in force, or
+ * NULL. Objects that have not changed are shared with it, because connectors point into them. */
+int control_load_directory(struct store *store, const struct directory *before,
+                           struct directory **out, struct conf_errors *errors);
 /* Puts a directory in force in all parts. X4_ECONFIG with text: nothing changed. */
 int control_configure(struct control *control, struct directory *directory, char *text,
                       size_t size);
-/* As control_load_directory(), to succeed the directory in force (NULL: none): connectors go on
- * pointing into the objects that have not changed. */
-int control_load_directory_after(struct store *store, const struct directory *before,
-                                 struct directory **out, struct conf_errors *errors);
 
 /* Stores one object. X4_OK, X4_ENOMEM. */
 int control_put_entry(struct store_txn *txn, const struct conf_object *object);

@@ -61,8 +61,8 @@ int control_read_directory(struct store *store, struct stored_directory *out)
     return error;
 }
 
-int control_load_directory_after(struct store *store, const struct directory *before,
-                                 struct directory **out, struct conf_errors *errors)
+int control_load_directory(struct store *store, const struct directory *before,
+                           struct directory **out, struct conf_errors *errors)
 {
     enum { ATTEMPTS = 10 };
     struct stored_directory stored = {.loaded = NULL};
@@ -78,9 +78,4 @@ int control_load_directory_after(struct store *store, const struct directory *be
         *out = directory_ref(stored.loaded);
     directory_unref(&stored.loaded);
     return error;
-}
-
-int control_load_directory(struct store *store, struct directory **out, struct conf_errors *errors)
-{
-    return control_load_directory_after(store, NULL, out, errors);
 }

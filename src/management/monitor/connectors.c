@@ -45,6 +45,22 @@ void control_connectors(void *ctx, const struct admin_query *query, struct admin
     control_list_objects(c, CONF_CONNECTOR, connector_json, NULL, reply);
 }
 
+static void refuse(struct admin_reply *reply, int error, const char *dn)
+{
+    admin_reply_error(reply, error, "%s: %s", dn,
+                      error == X4_ENOTFOUND ? "no such connector of this server"
+                                            : x4_strerror(error));
+}
+
+/* Logs a command that has been carried out, and answers with what the connector does now. */
+static void confirm(const struct control *c, const char *dn, const char *done, const char *doing,
+                    struct admin_reply *reply)
+{
+    CONTROL_EVENT(c, EVENT_CONNECTOR_STATE, EV_STR("connector", dn), EV_STR("action", done),
+                  EV_STR("user", admin_reply_user(reply)));
+    admin_reply_json(reply, json_pack("{s:s, s:s}", "connector", dn, "action", doing));
+}
+
 void control_connector(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     struct control *c = ctx;
@@ -56,7 +72,7 @@ void control_connector(void *ctx, const struct admin_query *query, struct admin_
     if (body)
         admin_reply_json(reply, body);
     else
-        admin_reply_error(reply, X4_ENOTFOUND, "%s: no such connector of this server", dn);
+        refuse(reply, X4_ENOTFOUND, dn);
 }
 
 /* True after an error reply. */
@@ -76,20 +92,14 @@ static void open_or_close(struct control *c, const char *dn, bool open, struct a
     if (open && inquiry_refuses(c, dn, reply))
         return;
     error = open ? connectors_open(c->p.connectors, dn) : connectors_close(c->p.connectors, dn);
-    if (error) {
-        admin_reply_error(reply, error,
-                          error == X4_ENOTFOUND ? "%s: no such connector of this server"
-                          : error == X4_EBUSY
-                              ? "%s: its limit of associations is reached"
-                              : "%s: disabled, or its schedule does not allow it now",
-                          dn);
-        return;
-    }
-    LOG_EVENT(mta_log(c->p.mta), mta_wall(c->p.mta), EVENT_CONNECTOR_STATE, EV_STR("connector", dn),
-              EV_STR("action", open ? "opened" : "closed"),
-              EV_STR("user", admin_reply_user(reply)));
-    admin_reply_json(
-        reply, json_pack("{s:s, s:s}", "connector", dn, "action", open ? "opening" : "closing"));
+    if (error == X4_ENOTFOUND)
+        refuse(reply, error, dn);
+    else if (error == X4_EBUSY)
+        admin_reply_error(reply, error, "%s: its limit of associations is reached", dn);
+    else if (error)
+        admin_reply_error(reply, error, "%s: disabled, or its schedule does not allow it now", dn);
+    else
+        confirm(c, dn, open ? "opened" : "closed", open ? "opening" : "closing", reply);
 }
 
 void control_open_connector(void *ctx, const struct admin_query *query, struct admin_reply *reply)
@@ -113,15 +123,16 @@ static void answer(void *ctx, json_t *result)
     admin_reply_json(ctx, result);
 }
 
-void control_ping(void *ctx, const json_t *params, struct admin_reply *reply)
+void control_ping(void *ctx, struct directory *draft, const json_t *params,
+                  struct admin_reply *reply)
 {
     struct control *c = ctx;
-    const char *dn = json_string_value(json_object_get(params, "connector"));
+    const char *dn = x4_json_text(params, "connector");
     int error =
-        connectors_ping(c->p.connectors, &(struct connector_ping){params, NULL, answer, reply});
+        connectors_ping(c->p.connectors, &(struct connector_ping){params, draft, answer, reply});
 
-    if (error == X4_ENOTFOUND && dn)
-        admin_reply_error(reply, error, "%s: no such connector of this server", dn);
+    if ((error && draft) || (error == X4_ENOTFOUND && dn))
+        refuse(reply, error, dn);
     else if (error == X4_ENOTFOUND)
         admin_reply_error(reply, error, "there is no connector whose MTA names the test could use");
     else if (error == X4_EUNSUPP)
@@ -130,24 +141,6 @@ void control_ping(void *ctx, const json_t *params, struct admin_reply *reply)
         admin_reply_error(reply, error, "host must be a name or an address, and port 1 to 65535");
     else if (error)
         admin_reply_error(reply, error, "%s", x4_strerror(error));
-}
-
-static void refuse(struct admin_reply *reply, int error, const char *dn)
-{
-    admin_reply_error(reply, error, "%s: %s", dn,
-                      error == X4_ENOTFOUND ? "no such connector of this server"
-                                            : x4_strerror(error));
-}
-
-void control_ping_draft(void *ctx, struct directory *draft, const json_t *params,
-                        struct admin_reply *reply)
-{
-    const struct control *c = ctx;
-    const int error =
-        connectors_ping(c->p.connectors, &(struct connector_ping){params, draft, answer, reply});
-
-    if (error)
-        refuse(reply, error, json_string_value(json_object_get(params, "connector")));
 }
 
 void control_pings(void *ctx, const struct admin_query *query, struct admin_reply *reply)
@@ -192,18 +185,14 @@ void control_collect(void *ctx, const struct admin_query *query, struct admin_re
     if (inquiry_refuses(c, dn, reply))
         return;
     error = connectors_collect(c->p.connectors, dn);
-    if (error == X4_EINVAL) {
+    if (error == X4_EINVAL)
         admin_reply_error(reply, X4_ESTATE, "%s: collecting needs two-way-alternate", dn);
-    } else if (error == X4_ESTATE) {
+    else if (error == X4_ESTATE)
         admin_reply_error(reply, error, "%s: disabled, or its schedule allows no call now", dn);
-    } else if (error) {
+    else if (error)
         refuse(reply, error, dn);
-    } else {
-        LOG_EVENT(mta_log(c->p.mta), mta_wall(c->p.mta), EVENT_CONNECTOR_STATE,
-                  EV_STR("connector", dn), EV_STR("action", "told to collect"),
-                  EV_STR("user", admin_reply_user(reply)));
-        admin_reply_json(reply, json_pack("{s:s, s:s}", "connector", dn, "action", "collecting"));
-    }
+    else
+        confirm(c, dn, "told to collect", "collecting", reply);
 }
 
 struct pausing {
@@ -215,16 +204,11 @@ struct pausing {
 static void pause_stored(void *ctx, int result)
 {
     struct pausing *p = ctx;
-    struct mta *mta = p->task.c->p.mta;
 
-    if (result) {
+    if (result)
         refuse(p->task.reply, result, p->dn);
-    } else {
-        LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_CONNECTOR_STATE, EV_STR("connector", p->dn),
-                  EV_STR("action", p->action), EV_STR("user", admin_reply_user(p->task.reply)));
-        admin_reply_json(p->task.reply,
-                         json_pack("{s:s, s:s}", "connector", p->dn, "action", p->action));
-    }
+    else
+        confirm(p->task.c, p->dn, p->action, p->action, p->task.reply);
     task_free(p);
 }
 

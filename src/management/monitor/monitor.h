@@ -14,6 +14,8 @@ void control_describe(const struct control *control, char *text, size_t size);
 
 /* All present problems of the MTA: [{kind, object, text}]. */
 json_t *control_problems(const struct control *c);
+/* Appends to such a list. Takes the reference of text. */
+void control_add_problem(json_t *problems, const char *kind, const char *object, json_t *text);
 /* The figures of this node that can be added to those of others: Counts of the API. */
 json_t *control_counts(const struct control *c);
 
@@ -31,6 +33,5 @@ void control_node_metrics(const struct control *c, struct admin_metrics *out);
 
 /* For struct admin_backend, which says what they do. ctx is the struct control. */
 void control_metrics(void *ctx, struct admin_metrics *out);
-void control_ping(void *ctx, const json_t *params, struct admin_reply *reply);
-void control_ping_draft(void *ctx, struct directory *draft, const json_t *params,
-                        struct admin_reply *reply);
+void control_ping(void *ctx, struct directory *draft, const json_t *params,
+                  struct admin_reply *reply);

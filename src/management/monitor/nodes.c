@@ -27,19 +27,15 @@ const char *control_why_not_ready(const struct mta *mta)
     return texts[mta_node_state(mta)];
 }
 
-static void add_problem(const struct control *c, json_t *problems, json_t *text)
-{
-    json_array_append_new(
-        problems, json_pack("{s:s, s:s, s:o}", "kind", "node", "object", c->p.node, "text", text));
-}
-
 void control_add_node_problems(const struct control *c, json_t *problems)
 {
     if (control_why_not_ready(c->p.mta))
-        add_problem(c, problems, json_string(control_why_not_ready(c->p.mta)));
+        control_add_problem(problems, "node", c->p.node,
+                            json_string(control_why_not_ready(c->p.mta)));
     if (control_why_outdated(c))
-        add_problem(c, problems,
-                    json_sprintf("keeps an old configuration: %s", control_why_outdated(c)));
+        control_add_problem(
+            problems, "node", c->p.node,
+            json_sprintf("keeps an old configuration: %s", control_why_outdated(c)));
 }
 
 /* Returns a fault that a restart or another node may not have, or NULL. A full store is no such
@@ -258,8 +254,11 @@ static void log_command(const struct control *c, const char *node, const char *a
                   EV_STR("user", admin_reply_user(reply)));
 }
 
-static void drain(struct control *c, bool on, struct admin_reply *reply)
+static void drain(struct control *c, const struct admin_query *query, bool on,
+                  struct admin_reply *reply)
 {
+    if (!is_meant(c, query, reply))
+        return;
     log_command(c, c->p.node, on ? "drain" : "resume", reply);
     mta_node_drain(c->p.mta, on);
     admin_reply_json(reply, this_node(c));
@@ -267,14 +266,12 @@ static void drain(struct control *c, bool on, struct admin_reply *reply)
 
 void control_drain_node(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    if (is_meant(ctx, query, reply))
-        drain(ctx, true, reply);
+    drain(ctx, query, true, reply);
 }
 
 void control_resume_node(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    if (is_meant(ctx, query, reply))
-        drain(ctx, false, reply);
+    drain(ctx, query, false, reply);
 }
 
 /* False after an error reply. */

@@ -28,15 +28,15 @@ static void count_places(const struct mta *mta, json_int_t *queued, json_int_t *
     }
 }
 
-static void add_problem(const struct control *c, json_t *list, const char *kind, json_t *text)
+void control_add_problem(json_t *problems, const char *kind, const char *object, json_t *text)
 {
     json_array_append_new(
-        list, json_pack("{s:s, s:s, s:o}", "kind", kind, "object", c->p.store_path, "text", text));
+        problems, json_pack("{s:s, s:s, s:o}", "kind", kind, "object", object, "text", text));
 }
 
 static void add_store_problem(const struct control *c, json_t *list, json_t *text)
 {
-    add_problem(c, list, "store", text);
+    control_add_problem(list, "store", c->p.store_path, text);
 }
 
 static void add_conditions(const struct control *c, json_t *list, enum database_condition from,
@@ -67,16 +67,6 @@ static void add_conditions(const struct control *c, json_t *list, enum database_
         if (store_has_condition(control_store(c), i, text + len, sizeof(text) - len))
             add_store_problem(c, list, control_text(slice_str(text)));
     }
-}
-
-static void add_warnings(const struct control *c, json_t *body)
-{
-    json_t *list = json_array();
-
-    add_conditions(c, list, DATABASE_FIRST_WARNING, DATABASE_LOSS_AT_START);
-    if (json_array_size(list))
-        json_object_set(body, "warnings", list);
-    json_decref(list);
 }
 
 static void add_store_problems(const struct control *c, json_t *list)
@@ -110,8 +100,8 @@ static void add_store_problems(const struct control *c, json_t *list)
                          "then %s",
                          log_audit_advice(audit->files, audit->database)));
     if (mta_damage_remains(c->p.mta))
-        add_problem(
-            c, list, "content",
+        control_add_problem(
+            list, "content", c->p.store_path,
             json_string(
                 "has messages that are damaged or missing: see event 20101, and x400d --check"));
 }
@@ -122,8 +112,8 @@ static void add_lost_commits(const struct control *c, json_t *list)
     const int64_t count = control_count_losses(c);
 
     if (count)
-        add_problem(
-            c, list, "database",
+        control_add_problem(
+            list, "database", c->p.store_path,
             json_sprintf("has lost commits, and accepted mail may be gone: events %d say when"
                          " (%lld not acknowledged)",
                          EVENT_DATABASE_FORGETFUL, (long long)count));
@@ -174,13 +164,12 @@ static void add_machine(const struct control *c, json_t *body)
     disk_usage_describe(c->disk_usage, json_object_get(body, "disk"));
 }
 
-static void add_certificates(const struct control *c, json_t *body)
+/* Takes the reference. */
+static void put_unless_empty(json_t *body, const char *name, json_t *list)
 {
-    json_t *files = trust_files(c->p.connectors);
-
-    if (json_array_size(files))
-        json_object_set(body, "certificates", files);
-    json_decref(files);
+    if (json_array_size(list))
+        json_object_set(body, name, list);
+    json_decref(list);
 }
 
 json_t *control_counts(const struct control *c)
@@ -220,7 +209,7 @@ json_t *control_counts(const struct control *c)
 static void reply_status(struct control *c, struct admin_reply *reply)
 {
     struct mta *mta = c->p.mta;
-    json_t *body;
+    json_t *warnings = json_array(), *body;
 
     disk_usage_refresh(c->disk_usage);
     body =
@@ -228,8 +217,9 @@ static void reply_status(struct control *c, struct admin_reply *reply)
                   conf_str(mta_server(mta), "mta-name"), "version", c->p.version, "node", c->p.node,
                   "store", c->p.store_path, "calls", connectors_calls(c->p.connectors), "listeners",
                   connectors_listeners(c->p.connectors), "problems", control_problems(c));
-    add_warnings(c, body);
-    add_certificates(c, body);
+    add_conditions(c, warnings, DATABASE_FIRST_WARNING, DATABASE_LOSS_AT_START);
+    put_unless_empty(body, "warnings", warnings);
+    put_unless_empty(body, "certificates", trust_files(c->p.connectors));
     json_object_update_new(body,
                            json_pack("{s:I, s:I, s:I, s:I}", "revision",
                                      (json_int_t)directory_revision(mta_directory(mta)),

@@ -147,13 +147,10 @@ static json_t *recipients_json(const struct mts_envelope *env, int64_t now)
 static json_t *content_type_json(const struct mts_content_type *type)
 {
     struct buf text;
-    json_t *out;
 
     buf_init(&text, LIMIT_EVENT_TEXT);
     mts_content_type_print(type, &text);
-    out = json_string(buf_cstr(&text) ? buf_cstr(&text) : "");
-    buf_free(&text);
-    return out;
+    return control_string_of(&text, "");
 }
 
 json_t *control_content_type_text(const struct mts_content_type *type)
@@ -176,8 +173,7 @@ static json_t *extensions_json(const struct ber_list *extensions)
 
         buf_init(&name, LIMIT_EVENT_TEXT);
         mts_extension_print_id(BER_ITEM(*extensions, struct mts_extension, i), &name);
-        json_array_append_new(list, json_string(buf_cstr(&name) ? buf_cstr(&name) : "?"));
-        buf_free(&name);
+        json_array_append_new(list, control_string_of(&name, "?"));
     }
     return list;
 }
@@ -273,13 +269,10 @@ static json_t *reported_json(const struct mts_reported_recipient *r, int64_t now
 json_t *control_mts_id(const struct mts_identifier *id)
 {
     struct buf text;
-    json_t *out;
 
     buf_init(&text, LIMIT_ORADDR_TEXT);
     mts_identifier_print(id, &text);
-    out = json_string(buf_cstr(&text) ? buf_cstr(&text) : "");
-    buf_free(&text);
-    return out;
+    return control_string_of(&text, "");
 }
 
 static json_t *report_json(const struct mts_report *report, int64_t now)

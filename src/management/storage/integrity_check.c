@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds damage in the store by comparing envelopes and contents with their checksums, in portions
  * on a reading thread. It checks all objects for /v1/store/check, or the object of one archive
- * entry, which may be deleted early only if it is damaged. It also has the helpers of x400d
+ * entry, which may be deleted early only if it is damaged. It also has the advice of x400d
  * --check. */
 #include "base/error.h"
 #include "base/limits.h"
@@ -187,11 +187,6 @@ void control_archive_delete(void *ctx, const struct admin_query *query, struct a
 }
 
 /* ---- for x400d --check ----------------------------------------------------------------------- */
-
-bool control_item_is_damaged(const struct store_item *item)
-{
-    return mta_damage_in_recipients(item->recipients);
-}
 
 /* The other system mailboxes need no advice, because the MTA empties them by itself. */
 void control_advise_on_entry(const struct store_delivery *entry, FILE *to)

@@ -7,13 +7,12 @@
  * and each such request leaves an event.
  *
  * Each file stands by itself; removed_mailboxes.h and name_history.h explain how the MTA tells an
- * object from an earlier one of the same name. The functions below serve x400d --check. */
+ * object from an earlier one of the same name. The function below serves x400d --check. */
 #pragma once
 
 #include "store/store.h"
 
 #include <stdio.h>
 
-bool control_item_is_damaged(const struct store_item *item);
 /* Prints the command that removes an entry, if there is one. */
 void control_advise_on_entry(const struct store_delivery *entry, FILE *to);

@@ -5,7 +5,6 @@
  * envelope or content differs. */
 #include "management/submission/idempotency.h"
 
-#include "api/server/idempotency.h"
 #include "base/error.h"
 #include "base/json.h"
 #include "management/common/context.h"

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Messages and probes submitted through the API. */
 
-#include "api/server/idempotency.h"
 #include "base/error.h"
 #include "base/limits.h"
 #include "management/common/cluster_view.h"

@@ -8,6 +8,7 @@
 #include "confine/confine.h"
 #include "confine/privileges.h"
 #include "management/storage/storage.h"
+#include "mta/spool/damage.h"
 #include "store/backup/restore.h"
 #include "store/batch.h"
 #include "store/inspect.h"
@@ -160,7 +161,7 @@ static bool check_item(void *ctx, const struct store_queued *queued)
 {
     struct findings *found = ctx;
     const long long id = queued->item.id;
-    const bool is_damaged = control_item_is_damaged(&queued->item);
+    const bool is_damaged = mta_damage_in_recipients(queued->item.recipients);
 
     if (is_damaged)
         printf("recipients damaged: item %lld\n", id);

@@ -62,7 +62,7 @@ int start_config_read_stored(struct daemon *d, struct store *store, struct direc
     if (error)
         return error;
     conf_errors_init(&errors, "directory");
-    error = control_load_directory_after(store, in_force, out, &errors);
+    error = control_load_directory(store, in_force, out, &errors);
     conf_errors_print(&errors);
     conf_errors_free(&errors);
     if (error && error != X4_ENOTFOUND)
@@ -161,7 +161,7 @@ static void delete_remains(struct store *store, struct store_txn *txn)
     struct conf_errors errors;
 
     conf_errors_init(&errors, NULL);
-    control_load_directory(store, &old, &errors);
+    control_load_directory(store, NULL, &old, &errors);
     for (int id = 0; old && id < CONF_CLASS_COUNT; id++) {
         const struct conf_object *o = NULL;
 

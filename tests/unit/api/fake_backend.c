@@ -604,11 +604,13 @@ static void fake_next_events(void *ctx, int64_t after, const struct admin_event_
     reader->done(reader->ctx, scan_events(ctx, &filter, reader->each, reader->ctx));
 }
 
-static void fake_ping(void *ctx, const json_t *params, struct admin_reply *reply)
+static void fake_ping(void *ctx, struct directory *draft, const json_t *params,
+                      struct admin_reply *reply)
 {
     char *text = json_dumps(params, JSON_COMPACT);
     bool refused = strstr(text, "refuse") != NULL;
 
+    (void)draft;
     SAY((struct fake *)ctx, "ping %s", text);
     free(text);
     if (refused)

@@ -94,7 +94,7 @@ static void start(struct node *n)
     assert_int_equal(store_open(&store, &n->store, why, sizeof(why)), 0);
     if (n == nodes)
         seed(n->store, &errors);
-    assert_int_equal(control_load_directory(n->store, &directory, &errors), 0);
+    assert_int_equal(control_load_directory(n->store, NULL, &directory, &errors), 0);
     n->log = log_new();
     assert_int_equal(mta_new(&(struct mta_params){n->io, n->store, n->log, "memory"}, &n->mta), 0);
     n->connectors = connectors_new(n->mta, connector_kinds);

@@ -18,7 +18,7 @@ static int load(struct fixture *f, size_t *objects)
     int error;
 
     conf_errors_init(&errors, "directory");
-    error = control_load_directory(f->store, &directory, &errors);
+    error = control_load_directory(f->store, NULL, &directory, &errors);
     *objects = error ? 0 : directory_size(directory);
     assert_int_equal(error == X4_OK, directory != NULL);
     if (directory)
