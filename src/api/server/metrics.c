@@ -3,8 +3,6 @@
 #include "api/server/admin_internal.h"
 #include "base/error.h"
 
-#include <inttypes.h>
-
 enum { METRICS_MAX = 64 * 1024 * 1024 };
 
 struct admin_metrics {

@@ -7,8 +7,6 @@
 #include "base/error.h"
 #include "text/transfer.h"
 
-#include <stdlib.h>
-
 static const struct admin_backend *backend(const struct request *request)
 {
     return request->reply.admin->params.backend;

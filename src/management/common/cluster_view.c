@@ -8,8 +8,6 @@
 #include "store/database.h"
 #include "store/shared.h"
 
-#include <stdlib.h>
-
 const struct cluster_snapshot *cluster_snapshot(const struct control *c)
 {
     static const struct cluster_snapshot none;

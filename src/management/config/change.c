@@ -3,7 +3,6 @@
  * transaction. The event loop then collects warnings about what the change would leave behind,
  * commits it, puts it in force, and waits until the other nodes have done so too. A dry run stops
  * before the commit. Whatever grows with the size of the change is done in portions. */
-#include "api/server/server.h"
 #include "base/error.h"
 #include "base/limits.h"
 #include "management/common/cluster_view.h"

@@ -3,7 +3,6 @@
  * it will expire. The columns are listed in api/spec/columns.h, and this file has the functions
  * that give their values. */
 #include "base/error.h"
-#include "base/units.h"
 #include "management/common/handlers.h"
 #include "management/object/lookup.h"
 #include "management/queue/queue.h"

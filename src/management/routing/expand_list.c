@@ -10,8 +10,6 @@
 #include "mta/routing/resolve.h"
 #include "mta/routing/routes.h"
 
-#include <stdlib.h>
-
 enum { ROWS_AT_ONCE = 32 };
 
 enum outcome { MAILBOX, CONNECTOR, LIST, REPEATED, LOOP, FAILS, OUTCOMES };

@@ -12,8 +12,6 @@
 #include "store/shared.h"
 
 #include <assert.h>
-#include <stdio.h>
-#include <stdlib.h>
 
 enum {
     EXAMINED = 20000, /* at most so many, because other changes wait meanwhile */

@@ -15,7 +15,6 @@
 #include "text/caseless.h"
 
 #include <assert.h>
-#include <strings.h>
 
 enum { WORK_OF_PARSING = 4 };
 

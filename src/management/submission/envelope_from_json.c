@@ -10,7 +10,6 @@
 #include "mts/amend.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 
 enum { INDICATOR = 0x80 };
 

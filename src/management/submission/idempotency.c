@@ -14,7 +14,6 @@
 
 #include <assert.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 #define TOPIC "submission" /* of notes: digest and MTS identifier of the first request */
 

@@ -11,7 +11,6 @@
 #include "management/submission/submission.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 
 enum { CONGESTION_POLL_MS = 10 };
 
