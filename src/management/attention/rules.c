@@ -537,7 +537,6 @@ void attention_find(struct control *c, const json_t *consoles, struct arena *are
     json_t *nodes = c->cluster_view && mta_does_upkeep(c->p.mta) ? control_all_nodes(c) : NULL;
 
     queue_statistics_refresh(c->statistics);
-    test_rules(&s, THIS_NODE);
     for (size_t i = 0; (s.problem = json_array_get(problems, i)) != NULL; i++)
         test_rules(&s, EACH_PROBLEM);
     json_decref(problems);
@@ -568,4 +567,6 @@ void attention_find(struct control *c, const json_t *consoles, struct arena *are
     for (size_t i = 0; (s.node = json_array_get(nodes, i)) != NULL; i++)
         test_rules(&s, EACH_NODE);
     json_decref(nodes);
+    s.duty = NULL;
+    test_rules(&s, THIS_NODE);
 }
