@@ -3,7 +3,21 @@
  * passing mail on, such as P1 to other MTAs. It fills in a struct connector_kind, and nothing
  * outside its folder calls it in any other way. HACKING.md has the recipe.
  *
- * All operations are called on the event loop, except those in routing, and must not block it. */
+ * All operations are called on the event loop, except those in routing, and must not block it.
+ *
+ * The kind reads its attributes from c->object with conf_str() and the like (conf/schema/schema.h).
+ * It describes the receiver of its copies in a struct mta_peer (mta/convert/convert.h), and what
+ * went wrong with one of them in a struct mta_failed (mta/queue/queue.h).
+ *
+ * If the way out fails, whatever the message, the mail has to wait and the operator to be told:
+ *  - Give the item back with MTA_FAIL_ABANDON and a text. Unless the connector is removed, call
+ *    mta_queue_open_failed() too, so that mail can take other routes. With MTA_OPENS_UNLIMITED it
+ *    returns no message.
+ *  - Keep the time of the next attempt. The item is ready again at once, so until then dispatch()
+ *    must only set c->timer; afterwards it calls mta_queue_end_open_retry(). open() and configure()
+ *    should end the wait.
+ *  - Until an attempt succeeds, set failure and failing_since_ms in figures(), and the state
+ *    "retrying" and last_error in view(). The lists of connectors and items then show why. */
 #pragma once
 
 #include "connector/common/context.h"
@@ -27,7 +41,8 @@ struct connector {
     uint64_t sent, received, refused; /* objects, objects and binds, as the kind counts them */
 };
 
-/* The part of a Connector of the API that is not in struct connector_figures. */
+/* The part of a Connector of the API that is not in struct connector_figures (common.h). The types
+ * of the API, such as ConnectorState and OpenRefusal, are in api/spec/types/connectors.d.ts. */
 struct connector_view {
     const char *state; /* a ConnectorState; "disabled" and "paused" take precedence */
     const char *schedule, *conformance, *remote_name, *last_error;
@@ -101,7 +116,8 @@ struct connector_kind {
     enum mta_associations (*open_associations)(void *connector);
 
     /* These complete what has been filled in for any connector. A failure in the figures is what
-     * tells operators that mail is stopped (docs/attention.md). */
+     * tells operators that mail is stopped (docs/attention.md). It and the texts of the view stay
+     * the kind's, and are read after the call has returned. */
     void (*figures)(struct connector *c, struct connector_figures *figures);
     void (*view)(struct connector *c, struct connector_view *view);
 

@@ -104,7 +104,7 @@ enum mta_failure {
 struct mta_failed {
     enum mta_failure what;
     int64_t delay_ms;
-    int max_attempts; /* RETRY: after so many it is returned (transfer-failure) */
+    int max_attempts; /* RETRY: after so many it is returned (transfer-failure); < 0: no limit */
     int64_t reason, diagnostic;
     const char *text;
     bool refused;   /* RETRY: the peer refused this item; not a broken connection */
