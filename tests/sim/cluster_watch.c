@@ -1,4 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The invariants of a cluster: one-home, one-decision, at-home, stays-alive and limits.
+ *
+ * at-home gives the nodes time to get over a fault. It is not checked for 2 s after a death or the
+ * beginning of a fault, and for 4 s after a fault's end. Faults of the store, of notifications and
+ * of polls also suspend it while they last, because no other node can make up for them. Slow
+ * commits allow an item to be late by four of them, and a home to be without a lease during one. A
+ * fault that meets slow commits suspends the invariant until 5 s after the last of them.
+ *
+ * stays-alive also allows the takeover of a node whose slow commit is cut off by an outage of the
+ * store that is too short for the others to notice. To them it looks cut off alone. */
 #include "cluster.h"
 #include "mta/core/state.h"
 #include "store/engine.h"

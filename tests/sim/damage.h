@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* An octet of a queued content changes on the disk. When all faults are over it is right again, as
- * after a restore, so the ledger expects the letter like any other: whole, or not at all. */
+ * after a restore, so the ledger expects the letter like any other: whole, or not at all.
+ *
+ *     900 damage node=1 size=70000 octet=5    in the next queued content of that size
+ */
 #pragma once
 
 #include "node.h"

@@ -1,6 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Redirections in a plan: the entries "deputy" and "default", and the originator's options. A
- * redirected recipient keeps his number, so the ledger has one fate for him, wherever he leads. */
+ * redirected recipient keeps his number, so the ledger has one fate for him, wherever he leads.
+ *
+ *     0 deputy node=1 user=71 to=272               U71 of N1 is away; also disabled=1, or quota=2
+ *     0 deputy node=1 user=72 rejects=200 to=101   U72 takes nothing from U0 of N2
+ *     0 deputy node=1 user=77 quota=9 from=5000 until=9000 to=101
+ *     0 default node=2 to=100                      the default recipient of N2
+ *     900 send node=3 alternate=101 redirect=1 to=171
+ *
+ * redirect=1 prohibits redirection, and redirect=2 allows the default recipient. In such plans,
+ * lists get the absent member U78. */
 #pragma once
 
 #include "plan.h"

@@ -9,57 +9,93 @@ static const struct {
     const char *name;
     const char *earned_by;
 } excuses[SIM_EXCUSES] = {
-    [SIM_X_EXPIRED] = {"expired", "its time had run out by the clock of the MTA that gave it up"},
+    [SIM_X_EXPIRED] = {"expired",
+                       "the letter's time had run out, by the clock of the MTA that gave it up"},
     [SIM_X_RETRIES_USED_UP] = {"retries-used-up",
-                               "more of its transfers had failed than the connector allows"},
-    [SIM_X_UNREACHABLE] = {"unreachable", "more calls had failed since it came, by the clock of "
-                                          "that MTA, than the connector allows"},
+                               "more transfers of the letter had failed than the connector allows"},
+    [SIM_X_UNREACHABLE] =
+        {"unreachable",
+         "more calls had failed since the letter arrived, by that MTA's clock, than the "
+         "connector allows"},
     [SIM_X_TOO_LONG] = {"too-long",
-                        "it was above a size limit in force at the MTA that gave it up"},
-    [SIM_X_NO_1984_FORM] = {"no-1984-form",
-                            "it has a latest delivery time, and that MTA spoke 1984 P1 to a peer"},
-    [SIM_X_DETOUR] = {"detour", "it took an alternate route and came to the same MTA again"},
-    [SIM_X_COPY_LIKE_A_LOOP] = {"copy-like-a-loop",
-                                "a second copy came to an MTA whose next hop gets no trace"},
-    [SIM_X_NO_MAILBOX_YET] = {"no-mailbox-yet", "it was given up before the mailbox was made, or "
-                                                "by a member that had yet to hear of that"},
+                        "the letter was above a size limit in force at the MTA that gave it up"},
+    [SIM_X_NO_1984_FORM] =
+        {"no-1984-form",
+         "the letter has a latest delivery time, and the MTA that gave it up spoke 1984 P1 to "
+         "a peer"},
+    [SIM_X_DETOUR] = {"detour",
+                      "the letter took an alternate route and came to the same MTA again"},
+    [SIM_X_COPY_LIKE_A_LOOP] =
+        {"copy-like-a-loop",
+         "a second copy came to an MTA whose next hop gets no trace, and looked like a loop"},
+    [SIM_X_NO_MAILBOX_YET] =
+        {"no-mailbox-yet",
+         "the letter was given up before the mailbox was made, or by a node of a cluster that "
+         "did not know of it yet"},
     [SIM_X_RETURNED] = {"returned", "an operator returned an item for this recipient"},
-    [SIM_X_HISTORY_LOST] = {"history-lost",
-                            "it or its report went by 1984 P1, which drops lists and redirections"},
-    [SIM_X_DELETED] = {"deleted", "an operator deleted an item for this recipient or his list"},
+    [SIM_X_HISTORY_LOST] =
+        {"history-lost",
+         "the letter or its report went by 1984 P1, which drops the histories of lists and "
+         "redirections"},
+    [SIM_X_DELETED] =
+        {"deleted",
+         "an operator deleted an item for this recipient, or for a list that leads to the "
+         "recipient"},
     [SIM_X_REPORT_DELETED] = {"report-deleted",
                               "an operator deleted or returned the report on this recipient"},
-    [SIM_X_REPORT_EXPIRED] = {"report-expired",
-                              "the report on him was dropped when its time had run out"},
-    [SIM_X_REPORT_REFUSED] = {"report-refused",
-                              "the report on him was dropped when its retries were used up"},
-    [SIM_X_REPORT_DETOUR] = {"report-detour",
-                             "the report on him went round where 1984 P1 had hidden its trace"},
-    [SIM_X_GIVEN_UP_IN_DOUBT] = {"given-up-in-doubt",
-                                 "it was sent, not confirmed, and its retries were used up"},
+    [SIM_X_REPORT_EXPIRED] =
+        {"report-expired", "the report on this recipient was dropped because its time had run out"},
+    [SIM_X_REPORT_REFUSED] =
+        {"report-refused",
+         "the report on this recipient was dropped because its retries were used up"},
+    [SIM_X_REPORT_DETOUR] =
+        {"report-detour",
+         "the report on this recipient ran into a loop after 1984 P1 had dropped its internal "
+         "trace"},
+    [SIM_X_GIVEN_UP_IN_DOUBT] =
+        {"given-up-in-doubt",
+         "a transfer of the letter was in doubt when its retries were used up"},
     [SIM_X_EXPIRED_IN_DOUBT] =
         {"expired-in-doubt",
-         "it was sent, not confirmed, and its extra hour had no association to send it over"},
-    [SIM_X_KEPT_AND_REFUSED] = {"kept-and-refused",
-                                "a robot kept it without a word, and refused the next two copies"},
-    [SIM_X_CANNOT_ASK] = {"cannot-ask", "it could not be offered again in 1984 P1 (event 20112)"},
-    [SIM_X_ORDERED_IN_DOUBT] = {"ordered-in-doubt",
-                                "the item that an operator ended had been sent before"},
-    [SIM_X_SECOND_COPY] = {"second-copy",
-                           "a copy in doubt went again by another route or in another mode"},
-    [SIM_X_SENT_AGAIN] = {"sent-again", "an MTA took this recipient up again (event 20110)"},
-    [SIM_X_FAILED_TWICE] = {"failed-twice",
-                            "two copies were given up, and the reader's MTA cannot match reports"},
-    [SIM_X_OTHER_OCTETS] = {"other-octets",
-                            "a robot got a second copy that had come another way to its MTA"},
-    [SIM_X_DENIED_TWICE] = {"denied-twice",
-                            "a robot denied it twice, and got it again with other extensions"},
-    [SIM_X_TERMS_CHANGED] = {"terms-changed",
-                             "the body parts of its connector changed while the text waited"},
+         "a transfer was in doubt, and no association opened in the extra hour that such a "
+         "letter is given"},
+    [SIM_X_KEPT_AND_REFUSED] =
+        {"kept-and-refused",
+         "a robot kept the letter without confirming it, and refused the next two copies"},
+    [SIM_X_CANNOT_ASK] =
+        {"cannot-ask",
+         "a transfer was in doubt, and the letter could not be offered again in 1984 P1 "
+         "(WAITS_IN_DOUBT, 20112)"},
+    [SIM_X_ORDERED_IN_DOUBT] =
+        {"ordered-in-doubt", "an operator deleted or returned an item whose transfer was in doubt"},
+    [SIM_X_SECOND_COPY] =
+        {"second-copy",
+         "a letter in doubt was sent again by another route or in another protocol mode"},
+    [SIM_X_SENT_AGAIN] =
+        {"sent-again",
+         "the letter came again after it had been returned or deleted, and was accepted "
+         "(SENT_AGAIN, 20110)"},
+    [SIM_X_FAILED_TWICE] =
+        {"failed-twice",
+         "two copies were given up, and both reports went to an MTA that cannot tell that they"
+         " are about the same failure"},
+    [SIM_X_OTHER_OCTETS] =
+        {"other-octets",
+         "a robot got a second copy with other octets, because that had reached the robot's "
+         "neighbour by another way"},
+    [SIM_X_DENIED_TWICE] =
+        {"denied-twice",
+         "a robot seemed to refuse the letter twice, and then got it with its extensions "
+         "changed"},
+    [SIM_X_TERMS_CHANGED] =
+        {"terms-changed",
+         "the body parts that the connector allows were changed while the text waited"},
     [SIM_X_UNQUARANTINED] = {"unquarantined", "an operator took this APDU out of quarantine"},
-    [SIM_X_SERVER_FULL] = {"server-full", "a server was at its limit while the mail waited"},
+    [SIM_X_SERVER_FULL] =
+        {"server-full",
+         "a server was at its limit of connections or associations while the mail waited"},
     [SIM_X_DISK_FAILED] = {"disk-failed",
-                           "the disk of that node failed at that moment, or during that transfer"},
+                           "the disk of that MTA failed at that moment, or during that transfer"},
 };
 
 bool sim_excuse(struct sim_world *w, enum sim_excuse excuse, unsigned serial)

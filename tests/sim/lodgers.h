@@ -2,7 +2,15 @@
 /* An address whose holder changes while mail is under way: U50 of the node that has the entry
  * "lodging". Its lodgers are numbered from 0. Each has a mailbox with a second address, which tells
  * his number, so the directory itself shows which changes have survived a crash. Their letters are
- * in the ledger like all others, as those of one user. */
+ * in the ledger like all others, as those of one user. What a removed mailbox has left behind
+ * counts as delivered if the API lists it.
+ *
+ *     0 lodging node=1
+ *     900 leaves node=1 how=1    0 removed, 1 moved, 2 moved without a successor
+ *
+ * An MTA tells by its clock who had an address when, so there are no lodgers at a node whose clock
+ * the plan sets. In a cluster, a lodger leaves only when all members know of him and the others
+ * have no commit under way. */
 #pragma once
 
 #include "node.h"

@@ -4,7 +4,11 @@
  * - U51 of a node with the entry "team" is a list of U0 and U52, whose deputy is that list.
  * - U53 of a node with the entry "circle" has a robot's U53 as deputy. That submits what it gets to
  *   the first anew, with another identifier, originator and trace. Each round is a letter.
- * - A robot's U54 redirects to U0 of its node, with a history but without the mark in the trace. */
+ * - A robot's U54 redirects to U0 of its node, with a history but without the mark in the trace.
+ *
+ *     0 team node=2
+ *     0 circle node=1 robot=1
+ */
 #pragma once
 
 #include "robot.h"

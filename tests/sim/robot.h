@@ -130,7 +130,15 @@ static inline enum sim_broken sim_broken(const struct sim_entry *e)
 struct mts_identifier;
 bool sim_names_probe_of_mta(const struct mts_identifier *id);
 
-/* By argument "pp" of a robot. The real PP has an internal trace in all that it sends. */
+/* The argument "pp" gives a robot the habits of PP 6.0. It writes and reads the types of extensions
+ * with an explicit tag only. Any other form makes it abort in normal mode, and in X.410 mode it
+ * confirms the APDU and discards it. The MTA learns of that only from an extension that the robot
+ * sends, and has to keep its copies until then. So a generated plan with such a robot in X.410 mode
+ * has no full disk and no short lifetime.
+ *
+ * With pp=1 the plan lets the robot send an extension at some time. With pp=2 all that it sends has
+ * an internal trace, as from the real PP, and the report on a probe of the MTA may be all that it
+ * ever sends. */
 enum sim_pp { SIM_NOT_PP, SIM_PP_WITHOUT_TRACE, SIM_PP };
 
 /* The value of a letter's security label: "confidential". */
