@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* needs: dep_lib_ipm dep_mutate */
 /* slow: 2 */
-/* Contents (P2, P22): read, shown, dumped and taken apart. */
+/* Contents (P2, P22): read, shown, dumped and taken apart. No file name of a part may be a path, an
+ * opened text must be UTF-8, and an opened file must survive being written again. */
 #include "ipm/convert/convert.h"
 #include "ipm/ipm.h"
 #include "ipm/open/excerpt.h"

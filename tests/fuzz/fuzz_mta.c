@@ -5,7 +5,8 @@
  * First octet: the mode of the first association. Then a script (mutate.h), see enum step.
  *
  * Whatever the peer does: the MTA sends only valid SPDUs; it acknowledges no APDU that it has not
- * received, recognised as a duplicate, or quarantined; and at the end queue and store agree. */
+ * received, recognised as a duplicate, or quarantined; and at the end queue and store agree, as
+ * do quarantine and store, and the store is intact. */
 #include "base/error.h"
 #include "hostile.h"
 #include "mts/envelope.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* needs: dep_lib_acse dep_mutate */
-/* Presentation PDUs and the ACSE APDUs in them, as each kind that may arrive. */
+/* Presentation PDUs and the ACSE APDUs in them, as each kind that may arrive. A CP that is accepted
+ * can be answered, and P-DATA gives the same values in whatever pieces it comes. */
 #include "base/error.h"
 #include "mutate.h"
 #include "osi/acse/acse.h"

@@ -2,8 +2,7 @@
 /* needs: dep_lib_rtse dep_mutate */
 /* The RTPM over both providers, fed with session primitives. The first octet chooses provider and
  * role; then comes a script (mutate.h): service; operation, number (of S-DATA: which part), SS-user
- * data. A user answers.
- */
+ * data. A user answers. The association must end exactly once. */
 #include "base/error.h"
 #include "mutate.h"
 #include "osi/rtse/rtpm.h"

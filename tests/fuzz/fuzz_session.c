@@ -3,7 +3,7 @@
 /* A session between an arbitrary user and an arbitrary peer. First octet: bit 0 initiator, bit 1 we
  * answer to the selector "MTA" only. Then a script (mutate.h), see enum step; a record's kind also
  * says which part of a TSDU or SSDU its data are. We must send only valid SPDUs, and no part may
- * come without the preceding one. */
+ * come without the preceding one. No event may come after the end. */
 #include "base/error.h"
 #include "mutate.h"
 #include "osi/session/session.h"

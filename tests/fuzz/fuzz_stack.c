@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* needs: dep_lib_stack dep_mutate */
 /* A whole stack, fed as by TCP. First octet: bits 0-1 the mode, 2 initiator, 3 open the association
- * with an honest peer first, 4 recover and resume. Then a script (mutate.h), see enum step. */
+ * with an honest peer first, 4 recover and resume. Then a script (mutate.h), see enum step.
+ * The association must end exactly once, at the latest when TCP does. */
 #include "base/error.h"
 #include "mutate.h"
 #include "osi/stack/stack.h"

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* needs: dep_lib_conf dep_lib_mts dep_lib_oraddr dep_lib_x400load */
 /* words: src/conf/schema/week.c src/oraddr/psap.c */
-/* Small text formats, selected by the first octet. A parsed value must survive printing and parsing
- * again. */
+/* Small text formats, selected by the first octet: schedules, selectors, UTCTimes, MTS-identifiers,
+ * OIDs, presentation addresses and the messages of x400load. A parsed value must survive printing
+ * and parsing again. */
 #include "base/error.h"
 #include "ber/ber.h"
 #include "conf/schema/values.h"

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* needs: dep_lib_ua dep_mutate */
 /* slow: 8 */
-/* Contents and envelopes as the Administrator shows them: any octets give a tree and a reading. */
+/* Contents and envelopes as the Administrator shows them: any octets give a tree and a reading.
+ * The nodes of the tree cover the octets without a gap, and each part that is offered can be
+ * extracted. */
 #include "base/limits.h"
 #include "ipm/types/types.h"
 #include "mts/envelope.h"
