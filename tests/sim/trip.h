@@ -4,11 +4,11 @@
  * The invariant no-octet-lost says that a sender which resumes finds all that was confirmed to it.
  * The receiver may refuse only in these cases:
  *
- * - The sender resumes after its own restart, from a stored bookmark that is out of date: the
+ * - The sender resumes after its own restart, from a checkpoint note that is out of date: the
  *   transfer has since arrived whole, or the sender has discarded it.
  * - The receiver is a cluster, and the last octet has left the sender. A cluster keeps no note of
  *   the transfers that it has completed.
- * - The bookmark names an association that a later one has replaced. That cannot be recovered, so
+ * - The note names an association that a later one has replaced. That cannot be recovered, so
  *   the transfer must go on after a new bind. */
 #pragma once
 
