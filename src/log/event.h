@@ -108,13 +108,11 @@ enum { LOG_SINKS = 8 };
 int log_add_callback(struct log *log, enum event_severity least, event_sink_fn *fn, void *ctx);
 /* "2026-11-22T19:32:21.104Z warning 9301 Configuration: text"; fd stays the caller's. */
 int log_add_text_fd(struct log *log, enum event_severity least, int fd);
-int log_add_json_fd(struct log *log, enum event_severity least, int fd);
 /* Appends JSON Lines; creates the file with mode 0640. Errors: x4_error_of_errno(), X4_ENOMEM. */
 int log_add_json_file(struct log *log, enum event_severity least, const char *path);
-/* The journal when the machine has one, with each field as X400_NAME=; otherwise syslog(3). ident
- * must stay valid. */
-int log_add_system(struct log *log, enum event_severity least, const char *ident);
-/* By its name in a configuration: "stderr", "system", or a file. */
+/* By its name in a configuration: "stderr", "system", or a file. "system" is the journal if the
+ * machine has one, with each field as X400_NAME=, and otherwise syslog(3). ident must stay valid.
+ */
 int log_add_named(struct log *log, enum event_severity least, const char *to, const char *ident);
 /* Opens the files again, after a rotation. */
 int log_reopen(struct log *log);

@@ -15,15 +15,15 @@
 #include <unistd.h>
 
 struct sink {
+    enum { SINK_CALLBACK, SINK_TEXT, SINK_JSON, SINK_SYSTEM } kind;
     enum event_severity least;
     event_sink_fn *fn;
     void *ctx;
     struct log *log;
     int fd;
-    atomic_int next_fd; /* of a file that has been opened again; -1: none */
-    char *path;         /* a file that is ours to open */
-    const char *ident;  /* system log */
-    log_write_fn *write;
+    atomic_int next_fd;         /* of a file that has been opened again; -1: none */
+    char *path;                 /* a file that is ours to open */
+    const char *ident;          /* system log */
     struct sink_thread *writer; /* NULL: lines are written at once */
     uint64_t refused;           /* lines that found no room there, since that was last told */
 };
@@ -43,7 +43,7 @@ struct log *log_new(void)
 
 static void free_sink(struct sink *sink)
 {
-    if (sink->path && sink->fd >= 0)
+    if (sink->path)
         close(sink->fd);
     if (sink->next_fd >= 0)
         close(sink->next_fd);
@@ -103,23 +103,19 @@ double log_delay(const struct log *log)
     return longest;
 }
 
-static struct sink *add(struct log *log, enum event_severity least, event_sink_fn *fn, void *ctx)
+static int add(struct log *log, struct sink sink)
 {
-    struct sink *sink;
-
     if (log->count == LOG_SINKS)
-        return NULL;
-    sink = &log->sinks[log->count++];
-    *sink =
-        (struct sink){.least = least, .fn = fn, .ctx = ctx, .log = log, .fd = -1, .next_fd = -1};
-    if (!ctx)
-        sink->ctx = sink;
-    return sink;
+        return X4_ENOMEM;
+    sink.log = log;
+    sink.next_fd = -1;
+    log->sinks[log->count++] = sink;
+    return X4_OK;
 }
 
 int log_add_callback(struct log *log, enum event_severity least, event_sink_fn *fn, void *ctx)
 {
-    return add(log, least, fn, ctx) ? X4_OK : X4_ENOMEM;
+    return add(log, (struct sink){SINK_CALLBACK, least, fn, ctx});
 }
 
 /* Waits where the sink is one that does not block by itself. */
@@ -131,9 +127,8 @@ static bool may_go_on(const struct sink *sink)
 }
 
 /* Whole lines in one write, so that those of several writers do not mix. */
-static uint64_t write_to_fd(void *ctx, struct slice lines)
+static uint64_t write_to_fd(struct sink *sink, struct slice lines)
 {
-    struct sink *sink = ctx;
     int next = atomic_exchange(&sink->next_fd, -1);
     uint64_t lost = 0;
 
@@ -154,10 +149,11 @@ static uint64_t write_to_fd(void *ctx, struct slice lines)
     return lost;
 }
 
-static uint64_t write_to_system(void *ctx, struct slice events)
+static uint64_t write_lines(void *ctx, struct slice lines)
 {
-    (void)ctx;
-    return log_system_write(events);
+    struct sink *sink = ctx;
+
+    return sink->kind == SINK_SYSTEM ? log_system_write(lines) : write_to_fd(sink, lines);
 }
 
 static void hand_over(struct sink *sink, const struct buf *line)
@@ -165,76 +161,48 @@ static void hand_over(struct sink *sink, const struct buf *line)
     if (line->error)
         sink->log->lost++;
     else if (!sink->writer)
-        sink->log->lost += sink->write(sink, buf_view(line));
+        sink->log->lost += write_lines(sink, buf_view(line));
     else if (!sink_thread_put(sink->writer, buf_view(line)))
         sink->refused++;
 }
 
-static void text_sink(void *ctx, const struct event_record *record)
+static void print_text_line(struct buf *line, const struct event_record *record)
 {
-    struct sink *sink = ctx;
+    log_print_time(line, record->wall_ms);
+    buf_u8(line, ' ');
+    buf_text(line, event_severity_name(record->entry->severity));
+    buf_u8(line, ' ');
+    decimal_print(line, record->entry->number, 1);
+    buf_u8(line, ' ');
+    buf_text(line, event_category_name(record->entry->category));
+    buf_text(line, ": ");
+    buf_text(line, record->text);
+    buf_u8(line, '\n');
+}
+
+static void deliver(struct sink *sink, const struct event_record *record)
+{
     struct buf line;
 
     buf_init(&line, LOG_LINE_MAX);
-    log_print_time(&line, record->wall_ms);
-    buf_u8(&line, ' ');
-    buf_text(&line, event_severity_name(record->entry->severity));
-    buf_u8(&line, ' ');
-    decimal_print(&line, record->entry->number, 1);
-    buf_u8(&line, ' ');
-    buf_text(&line, event_category_name(record->entry->category));
-    buf_text(&line, ": ");
-    buf_text(&line, record->text);
-    buf_u8(&line, '\n');
-    hand_over(sink, &line);
+    if (sink->kind == SINK_CALLBACK) {
+        sink->fn(sink->ctx, record);
+    } else if (sink->kind == SINK_TEXT) {
+        print_text_line(&line, record);
+    } else if (sink->kind == SINK_SYSTEM) {
+        log_system_print(&line, sink->ident, record);
+    } else if (slice_present(event_json(record))) {
+        buf_slice(&line, event_json(record));
+        buf_u8(&line, '\n');
+    }
+    if (line.len || line.error)
+        hand_over(sink, &line);
     buf_free(&line);
-}
-
-static void json_sink(void *ctx, const struct event_record *record)
-{
-    const struct slice json = event_json(record);
-    struct sink *sink = ctx;
-    struct buf line;
-
-    if (!slice_present(json))
-        return;
-    buf_init(&line, LOG_LINE_MAX);
-    buf_slice(&line, json);
-    buf_u8(&line, '\n');
-    hand_over(sink, &line);
-    buf_free(&line);
-}
-
-static void system_sink(void *ctx, const struct event_record *record)
-{
-    struct sink *sink = ctx;
-    struct buf event;
-
-    buf_init(&event, LOG_LINE_MAX);
-    log_system_print(&event, sink->ident, record);
-    hand_over(sink, &event);
-    buf_free(&event);
-}
-
-static int add_fd(struct log *log, enum event_severity least, event_sink_fn *fn, int fd)
-{
-    struct sink *sink = add(log, least, fn, NULL);
-
-    if (!sink)
-        return X4_ENOMEM;
-    sink->fd = fd;
-    sink->write = write_to_fd;
-    return X4_OK;
 }
 
 int log_add_text_fd(struct log *log, enum event_severity least, int fd)
 {
-    return add_fd(log, least, text_sink, fd);
-}
-
-int log_add_json_fd(struct log *log, enum event_severity least, int fd)
-{
-    return add_fd(log, least, json_sink, fd);
+    return add(log, (struct sink){SINK_TEXT, least, .fd = fd});
 }
 
 static int open_file(const char *path)
@@ -244,44 +212,26 @@ static int open_file(const char *path)
 
 int log_add_json_file(struct log *log, enum event_severity least, const char *path)
 {
-    int fd = open_file(path);
-    struct sink *sink;
-    char *copy;
+    struct sink sink = {SINK_JSON, least, .fd = open_file(path)};
 
-    if (fd < 0)
+    if (sink.fd < 0)
         return x4_error_of_errno(errno);
-    copy = strdup(path);
-    sink = copy ? add(log, least, json_sink, NULL) : NULL;
-    if (!sink) {
-        free(copy);
-        close(fd);
-        return X4_ENOMEM;
-    }
-    sink->fd = fd;
-    sink->path = copy;
-    sink->write = write_to_fd;
-    return X4_OK;
-}
-
-int log_add_system(struct log *log, enum event_severity least, const char *ident)
-{
-    struct sink *sink = add(log, least, system_sink, NULL);
-
-    if (!sink)
-        return X4_ENOMEM;
-    sink->ident = ident;
-    sink->write = write_to_system;
-    log_system_open(ident);
-    return X4_OK;
+    sink.path = strdup(path);
+    if (sink.path && add(log, sink) == X4_OK)
+        return X4_OK;
+    free(sink.path);
+    close(sink.fd);
+    return X4_ENOMEM;
 }
 
 int log_add_named(struct log *log, enum event_severity least, const char *to, const char *ident)
 {
     if (strcmp(to, "stderr") == 0)
         return log_add_text_fd(log, least, STDERR_FILENO);
-    if (strcmp(to, "system") == 0)
-        return log_add_system(log, least, ident);
-    return log_add_json_file(log, least, to);
+    if (strcmp(to, "system") != 0)
+        return log_add_json_file(log, least, to);
+    log_system_open(ident);
+    return add(log, (struct sink){SINK_SYSTEM, least, .ident = ident});
 }
 
 int log_reopen(struct log *log)
@@ -311,9 +261,10 @@ int log_write_behind(struct log *log)
     for (unsigned i = 0; i < log->count; i++) {
         struct sink *sink = &log->sinks[i];
 
-        if (sink->write && !sink->writer)
-            sink->writer = sink_thread_new(sink->write, sink);
-        if (sink->write && !sink->writer)
+        if (sink->kind == SINK_CALLBACK || sink->writer)
+            continue;
+        sink->writer = sink_thread_new(write_lines, sink);
+        if (!sink->writer)
             return X4_ENOMEM;
     }
     return X4_OK;
@@ -374,7 +325,7 @@ void log_event(struct log *log, int64_t wall_ms, enum event_number number,
     record.text = buf_cstr(&text);
     for (unsigned i = 0; record.text && i < log->count; i++)
         if (entry->severity >= log->sinks[i].least)
-            log->sinks[i].fn(log->sinks[i].ctx, &record);
+            deliver(&log->sinks[i], &record);
     log->lost += !record.text || json.error;
     buf_free(&text);
     buf_free(&json);

@@ -16,6 +16,7 @@ bool log_is_secret(const char *name);
 /* The machine's own log (system.c): the journal, or syslog(3) where none answers. An event is given
  * to it as lines that end with an empty one: "PRIORITY text", then the journal's assignments. */
 void log_system_open(const char *ident);
+extern const int log_priorities[]; /* those of syslog(3), by enum event_severity */
 void log_system_print(struct buf *out, const char *ident, const struct event_record *record);
 /* Writes all events that the octets hold, and may block. Returns how many were not taken. */
 uint64_t log_system_write(struct slice events);

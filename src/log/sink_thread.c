@@ -5,7 +5,6 @@
 
 #include "base/buf.h"
 #include "base/error.h"
-#include "base/units.h"
 #include "clock/clock.h"
 #include "io/thread.h"
 
@@ -16,14 +15,14 @@ struct sink_thread {
     log_write_fn *write;
     void *ctx;
     pthread_t thread;
+    _Atomic uint64_t lost;
     pthread_mutex_t lock; /* protects all members below */
     pthread_cond_t more;  /* wakes the thread: there are lines, or it is to end */
     pthread_cond_t less;  /* wakes whoever waits for the end: a block was written */
     struct buf waiting;
     int64_t waiting_since; /* when its first line came, in monotonic nanoseconds */
     int64_t writing_since; /* the same of the block that is being written */
-    uint64_t lost;
-    uint64_t blocks; /* written so far */
+    uint64_t blocks;       /* written so far */
     bool is_writing;
     bool is_idle; /* the thread sleeps until it is told of more */
     bool ending;
@@ -102,21 +101,17 @@ static void *run(void *ctx)
 
 struct sink_thread *sink_thread_new(log_write_fn *write, void *ctx)
 {
-    struct sink_thread *b = calloc(1, sizeof(*b));
+    struct sink_thread *b = malloc(sizeof(*b));
 
     if (!b)
         return NULL;
-    b->write = write;
-    b->ctx = ctx;
+    *b = (struct sink_thread){write, ctx, .lock = PTHREAD_MUTEX_INITIALIZER,
+                              .more = PTHREAD_COND_INITIALIZER, .less = PTHREAD_COND_INITIALIZER};
     buf_init(&b->waiting, LOG_BUFFER_MAX);
-    pthread_mutex_init(&b->lock, NULL);
-    pthread_cond_init(&b->more, NULL);
-    pthread_cond_init(&b->less, NULL);
-    if (io_thread_start(&b->thread, NULL, run, b)) {
-        release(b);
-        return NULL;
-    }
-    return b;
+    if (io_thread_start(&b->thread, NULL, run, b) == 0)
+        return b;
+    release(b);
+    return NULL;
 }
 
 /* Waits as long as the sink makes progress. Returns whether the thread has ended. */
@@ -204,10 +199,5 @@ double sink_thread_delay(struct sink_thread *b)
 
 uint64_t sink_thread_lost(struct sink_thread *b)
 {
-    uint64_t lost;
-
-    pthread_mutex_lock(&b->lock);
-    lost = b->lost;
-    pthread_mutex_unlock(&b->lock);
-    return lost;
+    return b->lost;
 }

@@ -6,7 +6,7 @@
 #include <string.h>
 #include <syslog.h>
 
-static const int priorities[] = {LOG_DEBUG, LOG_INFO, LOG_WARNING, LOG_ERR};
+const int log_priorities[] = {LOG_DEBUG, LOG_INFO, LOG_WARNING, LOG_ERR};
 
 void log_system_open(const char *ident)
 {
@@ -16,8 +16,8 @@ void log_system_open(const char *ident)
 
 void log_system_print(struct buf *out, const char *ident, const struct event_record *record)
 {
-    buf_printf(out, "%d %d %s: %s\n", priorities[record->entry->severity], record->entry->number,
-               event_category_name(record->entry->category), record->text);
+    buf_printf(out, "%d %d %s: %s\n", log_priorities[record->entry->severity],
+               record->entry->number, event_category_name(record->entry->category), record->text);
     log_journal_print(out, ident, record);
     buf_u8(out, '\n');
 }

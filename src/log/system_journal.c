@@ -4,7 +4,6 @@
 
 #include <string.h>
 #include <sys/uio.h>
-#include <syslog.h>
 #include <unistd.h>
 
 #include <systemd/sd-journal.h>
@@ -12,8 +11,6 @@
 #define JOURNAL_SOCKET "/run/systemd/journal/socket"
 
 enum { FIELDS_MAX = 40 };
-
-static const int priorities[] = {LOG_DEBUG, LOG_INFO, LOG_WARNING, LOG_ERR};
 
 bool log_journal_is_there(void)
 {
@@ -44,7 +41,7 @@ void log_journal_print(struct buf *out, const char *ident, const struct event_re
 {
     buf_printf(out,
                "MESSAGE=%s\nPRIORITY=%d\nSYSLOG_IDENTIFIER=%s\nX400_EVENT=%d\nX400_EVENT_NAME=%s\n",
-               record->text, priorities[record->entry->severity], ident, record->entry->number,
+               record->text, log_priorities[record->entry->severity], ident, record->entry->number,
                record->entry->name);
     for (size_t i = 0; i < record->count; i++)
         print_field(out, &record->fields[i]);

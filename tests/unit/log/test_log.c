@@ -343,15 +343,12 @@ static void text_lines_have_time_severity_number_category(void **state)
 static void lost_lines_are_counted(void **state)
 {
     struct log *log = log_new();
-    int fd = open("/dev/full", O_WRONLY);
 
     (void)state;
-    assert_true(fd >= 0);
-    log_add_json_fd(log, SEVERITY_INFO, fd);
+    assert_int_equal(log_add_json_file(log, SEVERITY_INFO, "/dev/full"), X4_OK);
     LOG_EVENT(log, NOON, EVENT_STOPPED, EV_STR("mta-name", "ONE"));
     assert_int_equal(log_lost(log), 1);
     assert_int_equal(log_add_json_file(log, SEVERITY_INFO, "/nonexistent/log"), X4_ENOTFOUND);
-    close(fd);
     log_free(&log);
 }
 
@@ -445,11 +442,13 @@ static void lines_written_behind_are_all_there_at_the_end(void **state)
 {
     struct log *log = log_new();
     struct reading reading = {.text = "ONE"};
+    char path[32];
     int fds[2];
 
     (void)state;
     assert_int_equal(pipe(fds), 0);
-    log_add_json_fd(log, SEVERITY_INFO, fds[1]);
+    snprintf(path, sizeof(path), "/proc/self/fd/%d", fds[1]);
+    assert_int_equal(log_add_json_file(log, SEVERITY_INFO, path), X4_OK);
     assert_int_equal(log_write_behind(log), X4_OK);
     for (int i = 0; i < 100; i++)
         LOG_EVENT(log, NOON, EVENT_STOPPED, EV_STR("mta-name", "ONE"));
