@@ -114,7 +114,7 @@ static int accept_connections(struct server *s)
             continue;
         if (signum != SIGHUP)
             return signum;
-        gateway_reopen_log(s->gateway);
+        log_reopen(s->gateway->log);
         s->reload = true;
     }
 }

@@ -127,7 +127,8 @@ double log_delay(const struct log *log);
 
 /* Is there a sink for events of that severity? Where it costs something to put one together. */
 bool log_wants(const struct log *log, enum event_severity severity);
-/* Writes to all sinks. wall_ms: milliseconds since 1970 UTC. log may be NULL (tools, tests). */
+/* Writes to all sinks. wall_ms: milliseconds since 1970 UTC. log may be NULL (tools, tests).
+ * Once the sinks are added, any thread may call this and log_reopen(). */
 void log_event(struct log *log, int64_t wall_ms, enum event_number number,
                const struct event_field *fields, size_t count);
 #define LOG_EVENT(log, wall_ms, number, ...)                                                       \

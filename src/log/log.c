@@ -10,6 +10,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
+#include <pthread.h>
 #include <stdatomic.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -29,6 +30,7 @@ struct sink {
 };
 
 struct log {
+    pthread_mutex_t lock; /* held during an event; recursive, because one may cause another */
     struct sink sinks[LOG_SINKS];
     unsigned count;
     uint64_t lost;
@@ -38,7 +40,11 @@ struct log {
 
 struct log *log_new(void)
 {
-    return calloc(1, sizeof(struct log));
+    struct log *log = malloc(sizeof(*log));
+
+    if (log)
+        *log = (struct log){.lock = PTHREAD_RECURSIVE_MUTEX_INITIALIZER_NP};
+    return log;
 }
 
 static void free_sink(struct sink *sink)
@@ -318,6 +324,7 @@ void log_event(struct log *log, int64_t wall_ms, enum event_number number,
     assert(entry);
     if (!log || !log_wants(log, entry->severity))
         return;
+    pthread_mutex_lock(&log->lock);
     tell_refused(log, wall_ms);
     buf_init(&text, LOG_LINE_MAX);
     buf_init(&json, LOG_LINE_MAX);
@@ -327,6 +334,7 @@ void log_event(struct log *log, int64_t wall_ms, enum event_number number,
         if (entry->severity >= log->sinks[i].least)
             deliver(&log->sinks[i], &record);
     log->lost += !record.text || json.error;
+    pthread_mutex_unlock(&log->lock);
     buf_free(&text);
     buf_free(&json);
 }

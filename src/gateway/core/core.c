@@ -1,12 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Helpers that all parts of a gateway use: errors in words, limits from the node file, and access
- * to the log from several threads. */
+/* Helpers that all parts of a gateway use: errors in words, and limits from the node file. */
 #include "gateway/core/core.h"
 
 #include <errno.h>
 #include <stdio.h>
-
-static pthread_mutex_t log_lock = PTHREAD_MUTEX_INITIALIZER;
 
 int why_set(struct why *why, int error, const char *format, ...)
 {
@@ -40,19 +37,4 @@ int64_t gateway_deadline(const struct gateway *g)
 uint64_t gateway_max_size(const struct gateway *g)
 {
     return (uint64_t)conf_int(&g->node, "max-message-size") * 1024;
-}
-
-void gateway_event(const struct gateway *g, enum event_number number,
-                   const struct event_field *fields, size_t count)
-{
-    pthread_mutex_lock(&log_lock);
-    log_event(g->log, clock_wall_ms(), number, fields, count);
-    pthread_mutex_unlock(&log_lock);
-}
-
-void gateway_reopen_log(const struct gateway *g)
-{
-    pthread_mutex_lock(&log_lock);
-    log_reopen(g->log);
-    pthread_mutex_unlock(&log_lock);
 }

@@ -62,9 +62,4 @@ int64_t gateway_deadline(const struct gateway *g);
 /* In octets. */
 uint64_t gateway_max_size(const struct gateway *g);
 
-void gateway_event(const struct gateway *g, enum event_number number,
-                   const struct event_field *fields, size_t count);
-#define GATEWAY_EVENT(g, number, ...)                                                              \
-    gateway_event((g), (number), (const struct event_field[]){__VA_ARGS__},                        \
-                  sizeof((const struct event_field[]){__VA_ARGS__}) / sizeof(struct event_field))
-void gateway_reopen_log(const struct gateway *g);
+#define GATEWAY_EVENT(g, number, ...) LOG_EVENT((g)->log, clock_wall_ms(), number, __VA_ARGS__)

@@ -8,7 +8,6 @@
 #include "daemon/listener.h"
 #include "prog/x400-admin/account_commands.h"
 #include "prog/x400-admin/accounts/state_file.h"
-#include "prog/x400-admin/common/audit.h"
 #include "prog/x400-admin/http/connection_limits.h"
 #include "prog/x400-admin/http/http.h"
 #include "prog/x400-admin/https/https.h"
@@ -85,7 +84,7 @@ static void run_until_stopped(struct console *c)
         if (got == SIGTERM)
             return;
         if (got == SIGHUP)
-            audit_reopen(c->audit);
+            log_reopen(c->log);
         clients_close_slow(c->clients, clock_ms());
         account_sync_sweep_sessions(c);
         if (c->tls)

@@ -5,6 +5,7 @@
 
 #include "base/error.h"
 #include "base/units.h"
+#include "daemon/daemon.h"
 #include "prog/x400-admin/accounts/accounts.h"
 #include "prog/x400-admin/accounts/secret.h"
 #include "prog/x400-admin/accounts/sessions.h"
@@ -88,6 +89,7 @@ static int read_proxy_secret(struct console *c)
 
 static int make_parts(struct console *c)
 {
+    c->audit = audit_new(c->log);
     c->accounts = accounts_new();
     c->sessions = sessions_new(conf_int(&c->conf.session, "idle") * MINUTE_MS,
                                conf_int(&c->conf.session, "longest") * MINUTE_MS);
@@ -99,22 +101,25 @@ static int make_parts(struct console *c)
     c->peer_calls = limiter_new(&peer_calls);
     c->streams = limiter_new(&streams);
     c->downloads = limiter_new(&downloads);
-    if (c->accounts && c->sessions && c->throttle && c->clients && c->feed && c->hashing &&
-        c->mta_calls && c->peer_calls && c->streams && c->downloads)
+    if (c->audit && c->accounts && c->sessions && c->throttle && c->clients && c->feed &&
+        c->hashing && c->mta_calls && c->peer_calls && c->streams && c->downloads)
         return X4_OK;
     return console_fail(X4_ENOMEM, "out of memory");
 }
 
 int console_open(struct console *c, bool only_test)
 {
+    char why[CONF_ERROR_TEXT];
     int error = read_proxy_secret(c);
 
     if (error || only_test)
         return error ? error : https_test(c);
     if ((mkdir(c->state, 0700) && errno != EEXIST) || access(c->state, W_OK | X_OK))
         return console_fail(X4_ECONFIG, "state %s: %s", c->state, strerror(errno));
-    error = audit_open(c);
-    if (!error && (conf_bool(&c->conf.top, "tls") || c->conf.peer_count > 0))
+    error = daemon_open_log("x400-admin", &c->conf.top, &c->log, why, sizeof(why));
+    if (error)
+        return console_fail(error == X4_ENOMEM ? error : X4_ECONFIG, "%s", why);
+    if (conf_bool(&c->conf.top, "tls") || c->conf.peer_count > 0)
         error = https_open(c);
     return error ? error : make_parts(c);
 }
@@ -133,5 +138,6 @@ void console_close(struct console *c)
     accounts_free(&c->accounts);
     https_free(&c->tls);
     audit_free(&c->audit);
+    log_free(&c->log);
     conf_console_free(&c->conf);
 }

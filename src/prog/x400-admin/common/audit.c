@@ -3,8 +3,6 @@
  * not stored yet. */
 #include "prog/x400-admin/common/audit.h"
 
-#include "base/error.h"
-#include "daemon/daemon.h"
 #include "text/utf8.h"
 
 #include <stdlib.h>
@@ -24,35 +22,21 @@ struct audit {
     size_t lost;
 };
 
-int audit_open(struct console *c)
+struct audit *audit_new(struct log *log)
 {
     struct audit *a = malloc(sizeof(*a));
-    char why[CONF_ERROR_TEXT];
-    int error;
 
-    c->audit = a;
-    if (!a)
-        return console_fail(X4_ENOMEM, "out of memory");
-    *a = (struct audit){PTHREAD_MUTEX_INITIALIZER, .waiting = json_array()};
-    error = daemon_open_log("x400-admin", &c->conf.top, &a->log, why, sizeof(why));
-    return error ? console_fail(error == X4_ENOMEM ? error : X4_ECONFIG, "%s", why) : X4_OK;
+    if (a)
+        *a = (struct audit){PTHREAD_MUTEX_INITIALIZER, log, json_array()};
+    return a;
 }
 
 void audit_free(struct audit **audit)
 {
-    if (!*audit)
-        return;
-    log_free(&(*audit)->log);
-    json_decref((*audit)->waiting);
+    if (*audit)
+        json_decref((*audit)->waiting);
     free(*audit);
     *audit = NULL;
-}
-
-void audit_reopen(struct audit *a)
-{
-    pthread_mutex_lock(&a->lock);
-    (void)log_reopen(a->log);
-    pthread_mutex_unlock(&a->lock);
 }
 
 static json_t *value_json(struct slice text)
@@ -75,8 +59,8 @@ void audit_event(struct audit *a, enum event_number number, const struct event_f
     for (size_t i = 0; i < count; i++)
         json_object_set_new(values, fields[i].name, value_json(fields[i].text));
     event = json_pack("{s:i, s:I, s:o}", "number", number, "time-ms", now, "fields", values);
-    pthread_mutex_lock(&a->lock);
     log_event(a->log, now, number, fields, count);
+    pthread_mutex_lock(&a->lock);
     if (json_array_size(a->waiting) >= (warns ? WAITING_WARNINGS_MAX : WAITING_MAX) ||
         json_array_append(a->waiting, event))
         a->lost++;

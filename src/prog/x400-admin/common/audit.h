@@ -6,10 +6,9 @@
 
 #include "prog/x400-admin/common/common.h"
 
-/* Sets console->audit, or says on standard error why it cannot. */
-int audit_open(struct console *console);
+/* The log must outlive it. Returns NULL if there is no memory. */
+struct audit *audit_new(struct log *log);
 void audit_free(struct audit **audit);
-void audit_reopen(struct audit *audit);
 
 /* All fields must be text. */
 void audit_event(struct audit *audit, enum event_number number, const struct event_field *fields,

@@ -23,6 +23,7 @@ struct console {
     char host_name[256];
     char proxy_secret[DIGEST_TEXT]; /* the digest of the reverse proxy's secret */
     const struct handler *handlers; /* see http/request.h */
+    struct log *log;
     struct audit *audit;
     struct tls *tls; /* NULL if there is neither TLS nor a peer */
     struct accounts *accounts;
