@@ -11,7 +11,6 @@
 #include "prog/x400-admin/accounts/sessions.h"
 #include "prog/x400-admin/auth/throttle.h"
 #include "prog/x400-admin/common/audit.h"
-#include "prog/x400-admin/common/limiter.h"
 #include "prog/x400-admin/http/connection_limits.h"
 #include "prog/x400-admin/https/https.h"
 #include "prog/x400-admin/upstream/live_feed.h"
@@ -59,6 +58,11 @@ int console_configure(struct console *c, const char *file)
 {
     c->config_file = file;
     c->handlers = console_handlers;
+    limiter_init(&c->hashing, hashing);
+    limiter_init(&c->mta_calls, mta_calls);
+    limiter_init(&c->peer_calls, peer_calls);
+    limiter_init(&c->streams, streams);
+    limiter_init(&c->downloads, downloads);
     if (read_file(c))
         return X4_ECONFIG;
     c->state = conf_str(&c->conf.top, "state");
@@ -96,13 +100,7 @@ static int make_parts(struct console *c)
     c->throttle = throttle_new();
     c->clients = clients_new(conf_int(&c->conf.top, "request-timeout") * 1000);
     c->feed = feed_new((uint64_t)clock_wall_ms() * 1000); /* above the ids of earlier runs */
-    c->hashing = limiter_new(&hashing);
-    c->mta_calls = limiter_new(&mta_calls);
-    c->peer_calls = limiter_new(&peer_calls);
-    c->streams = limiter_new(&streams);
-    c->downloads = limiter_new(&downloads);
-    if (c->audit && c->accounts && c->sessions && c->throttle && c->clients && c->feed &&
-        c->hashing && c->mta_calls && c->peer_calls && c->streams && c->downloads)
+    if (c->audit && c->accounts && c->sessions && c->throttle && c->clients && c->feed)
         return X4_OK;
     return console_fail(X4_ENOMEM, "out of memory");
 }
@@ -126,11 +124,6 @@ int console_open(struct console *c, bool only_test)
 
 void console_close(struct console *c)
 {
-    limiter_free(&c->downloads);
-    limiter_free(&c->streams);
-    limiter_free(&c->peer_calls);
-    limiter_free(&c->mta_calls);
-    limiter_free(&c->hashing);
     feed_free(&c->feed);
     clients_free(&c->clients);
     throttle_free(&c->throttle);

@@ -174,17 +174,19 @@ static void source_waits_despite_successes_and_a_full_table(void **state)
 
 static void gate_keeps_places_for_others(void **state)
 {
-    struct limiter *limiter = limiter_new(&(struct limiter_params){.slots = 2, .per_owner = 1});
-    const char *ann = "ann";
+    struct limiter_slot *ann, *bob, *eve;
+    struct limiter limiter;
 
     (void)state;
-    assert_true(limiter_acquire(limiter, ann));
-    assert_false(limiter_acquire(limiter, ann));
-    assert_true(limiter_acquire(limiter, "bob"));
-    assert_false(limiter_acquire(limiter, "eve"));
-    limiter_release(limiter, ann);
-    assert_true(limiter_acquire(limiter, "eve"));
-    limiter_free(&limiter);
+    limiter_init(&limiter, (struct limiter_params){.slots = 2, .per_owner = 1});
+    assert_non_null(ann = limiter_acquire(&limiter, "ann"));
+    assert_null(limiter_acquire(&limiter, "ann"));
+    assert_non_null(bob = limiter_acquire(&limiter, "bob"));
+    assert_null(limiter_acquire(&limiter, "eve"));
+    limiter_release(ann);
+    assert_non_null(eve = limiter_acquire(&limiter, "eve"));
+    limiter_release(bob);
+    limiter_release(eve);
 }
 
 static void expect_news(struct feed *feed, uint64_t after, const char *text)

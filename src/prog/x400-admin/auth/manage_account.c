@@ -7,7 +7,6 @@
 #include "prog/x400-admin/accounts/state_file.h"
 #include "prog/x400-admin/auth/auth.h"
 #include "prog/x400-admin/auth/totp.h"
-#include "prog/x400-admin/common/limiter.h"
 #include "prog/x400-admin/http/identity.h"
 #include "prog/x400-admin/proxy/proxy.h"
 #include "prog/x400-admin/upstream/upstream.h"
@@ -67,12 +66,10 @@ void auth_end_session(struct request *r)
 /* Returns false after it has replied that we are busy. */
 static bool hash_in_turn(struct request *r, const char *password, char hash[PASSWORD_HASH_TEXT])
 {
-    bool good = limiter_acquire(r->console->hashing, r->person.account);
+    struct limiter_slot *slot = limiter_acquire(&r->console->hashing, r->person.account);
+    const bool good = slot && password_hash(password, hash);
 
-    if (good) {
-        good = password_hash(password, hash);
-        limiter_release(r->console->hashing, r->person.account);
-    }
+    limiter_release(slot);
     if (!good)
         reply_busy(r, "passwords");
     return good;

@@ -10,7 +10,6 @@
 #include "prog/x400-admin/auth/totp.h"
 #include "prog/x400-admin/common/audit.h"
 #include "prog/x400-admin/common/http_syntax.h"
-#include "prog/x400-admin/common/limiter.h"
 #include "prog/x400-admin/http/identity.h"
 #include "prog/x400-admin/upstream/upstream.h"
 
@@ -137,16 +136,16 @@ static json_t *check(struct request *r, const char *source, const json_t *form)
 static json_t *check_in_turn(struct request *r, const json_t *form)
 {
     char source[IO_ADDR_TEXT];
+    struct limiter_slot *slot;
     json_t *account = NULL;
 
     syntax_source(r->from, source);
-    if (!limiter_acquire(r->console->hashing, source)) {
+    slot = limiter_acquire(&r->console->hashing, source);
+    if (!slot)
         reply_busy(r, "attempts to sign in");
-        return NULL;
-    }
-    if (may_try(r, source, x4_json_text_or(form, "name", "")))
+    else if (may_try(r, source, x4_json_text_or(form, "name", "")))
         account = check(r, source, form);
-    limiter_release(r->console->hashing, source);
+    limiter_release(slot);
     return account;
 }
 

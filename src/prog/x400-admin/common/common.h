@@ -12,6 +12,7 @@
 #include "clock/clock.h"
 #include "conf/node/console.h"
 #include "log/event.h"
+#include "prog/x400-admin/common/limiter.h"
 #include "prog/x400-admin/common/person.h"
 
 #include <stdatomic.h>
@@ -32,7 +33,7 @@ struct console {
     struct clients *clients;
     struct feed *feed;
     struct poller *poller;
-    struct limiter *hashing, *mta_calls, *peer_calls, *streams, *downloads;
+    struct limiter hashing, mta_calls, peer_calls, streams, downloads;
     atomic_size_t held; /* the octets of all request bodies that are in memory */
     atomic_bool stopping;
 };

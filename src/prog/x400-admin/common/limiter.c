@@ -5,66 +5,58 @@
 
 #include "clock/clock.h"
 
-#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
-struct limiter {
-    pthread_mutex_t lock;
-    pthread_cond_t freed;
-    struct limiter_params limits;
-    size_t taken;
-    const char *owners[];
+struct limiter_slot {
+    struct list link;
+    struct limiter *limiter;
+    char owner[];
 };
 
-struct limiter *limiter_new(const struct limiter_params *limits)
+void limiter_init(struct limiter *limiter, struct limiter_params limits)
 {
-    struct limiter *limiter = malloc(sizeof(*limiter) + limits->slots * sizeof(limiter->owners[0]));
-
-    if (limiter)
-        *limiter = (struct limiter){PTHREAD_MUTEX_INITIALIZER, PTHREAD_COND_INITIALIZER, *limits};
-    return limiter;
-}
-
-void limiter_free(struct limiter **limiter)
-{
-    free(*limiter);
-    *limiter = NULL;
+    *limiter = (struct limiter){PTHREAD_MUTEX_INITIALIZER, PTHREAD_COND_INITIALIZER, limits};
+    list_init(&limiter->taken);
 }
 
 static bool has_slot(const struct limiter *limiter, const char *owner)
 {
-    size_t own = 0;
+    size_t all = 0, own = 0;
 
-    for (size_t i = 0; i < limiter->taken; i++)
-        own += strcmp(limiter->owners[i], owner) == 0;
-    return limiter->taken < limiter->limits.slots && own < limiter->limits.per_owner;
+    LIST_FOR(const struct limiter_slot, slot, &limiter->taken, link) {
+        all++;
+        own += strcmp(slot->owner, owner) == 0;
+    }
+    return all < limiter->limits.slots && own < limiter->limits.per_owner;
 }
 
-bool limiter_acquire(struct limiter *limiter, const char *owner)
+struct limiter_slot *limiter_acquire(struct limiter *limiter, const char *owner)
 {
     const int64_t until = clock_ms() + limiter->limits.wait_ms;
-    bool entered;
+    const size_t size = strlen(owner) + 1;
+    struct limiter_slot *slot;
 
     pthread_mutex_lock(&limiter->lock);
-    do
-        entered = has_slot(limiter, owner);
-    while (!entered && clock_wait(&limiter->freed, &limiter->lock, until));
-    if (entered)
-        limiter->owners[limiter->taken++] = owner;
+    while (!has_slot(limiter, owner) && clock_wait(&limiter->freed, &limiter->lock, until))
+        continue;
+    slot = has_slot(limiter, owner) ? malloc(sizeof(*slot) + size) : NULL;
+    if (slot) {
+        slot->limiter = limiter;
+        memcpy(slot->owner, owner, size);
+        list_push_back(&limiter->taken, &slot->link);
+    }
     pthread_mutex_unlock(&limiter->lock);
-    return entered;
+    return slot;
 }
 
-void limiter_release(struct limiter *limiter, const char *owner)
+void limiter_release(struct limiter_slot *slot)
 {
-    size_t i = 0;
-
-    pthread_mutex_lock(&limiter->lock);
-    while (i < limiter->taken && limiter->owners[i] != owner)
-        i++;
-    assert(i < limiter->taken);
-    limiter->owners[i] = limiter->owners[--limiter->taken];
-    pthread_cond_broadcast(&limiter->freed);
-    pthread_mutex_unlock(&limiter->lock);
+    if (!slot)
+        return;
+    pthread_mutex_lock(&slot->limiter->lock);
+    list_remove(&slot->link);
+    pthread_cond_broadcast(&slot->limiter->freed);
+    pthread_mutex_unlock(&slot->limiter->lock);
+    free(slot);
 }

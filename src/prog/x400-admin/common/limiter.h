@@ -3,8 +3,9 @@
  * and keeps one owner, such as an account or an address, from taking all slots. */
 #pragma once
 
-#include <stdbool.h>
-#include <stddef.h>
+#include "base/list.h"
+
+#include <pthread.h>
 
 struct limiter_params {
     size_t slots;
@@ -12,9 +13,15 @@ struct limiter_params {
     int wait_ms;
 };
 
-struct limiter *limiter_new(const struct limiter_params *limits);
-void limiter_free(struct limiter **limiter);
-/* Returns false if no slot became free in time. The limiter keeps the pointer owner, and
- * limiter_release() must get that very pointer. */
-bool limiter_acquire(struct limiter *limiter, const char *owner);
-void limiter_release(struct limiter *limiter, const char *owner);
+struct limiter {
+    pthread_mutex_t lock;
+    pthread_cond_t freed;
+    struct limiter_params limits;
+    struct list taken;
+};
+
+void limiter_init(struct limiter *limiter, struct limiter_params limits);
+/* Returns NULL if no slot became free in time, or if there is no memory. */
+struct limiter_slot *limiter_acquire(struct limiter *limiter, const char *owner);
+/* The slot may be NULL. */
+void limiter_release(struct limiter_slot *slot);

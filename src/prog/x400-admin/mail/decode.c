@@ -8,7 +8,6 @@
 #include "api/spec/spec.h"
 #include "confine/sandbox.h"
 #include "prog/x400-admin/common/http_syntax.h"
-#include "prog/x400-admin/common/limiter.h"
 #include "prog/x400-admin/mail/sandbox_job.h"
 
 #include <stdlib.h>
@@ -19,8 +18,7 @@ enum { BEGINNING = 1024 * 1024, TEXT_MAX = 4096 };
 enum { SHORT_RESULT = 320 * 1024 }; /* a message with the longest text that is shown */
 
 struct download {
-    struct limiter *limiter; /* in which it holds a slot; NULL for a short one */
-    char owner[ROUTE_DN_MAX + 1];
+    struct limiter_slot *slot; /* NULL for a short one */
     struct slice unsent;
     uint8_t octets[];
 };
@@ -51,8 +49,7 @@ static void end_download(void *ctx)
 {
     struct download *d = ctx;
 
-    if (d->limiter)
-        limiter_release(d->limiter, d->owner);
+    limiter_release(d->slot);
     free(d);
 }
 
@@ -63,10 +60,11 @@ static struct download *new_download(const struct request *request, size_t lengt
 
     if (!d)
         return NULL;
-    d->limiter = length > SHORT_RESULT ? request->console->downloads : NULL;
     d->unsent = (struct slice){.p = d->octets, .len = length};
-    snprintf(d->owner, sizeof(d->owner), "%s", request->person.account);
-    if (!d->limiter || limiter_acquire(d->limiter, d->owner))
+    d->slot = length > SHORT_RESULT
+                  ? limiter_acquire(&request->console->downloads, request->person.account)
+                  : NULL;
+    if (d->slot || length <= SHORT_RESULT)
         return d;
     free(d);
     return NULL;

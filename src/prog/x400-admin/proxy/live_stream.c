@@ -4,7 +4,6 @@
 #include "prog/x400-admin/proxy/proxy.h"
 
 #include "prog/x400-admin/accounts/sessions.h"
-#include "prog/x400-admin/common/limiter.h"
 #include "prog/x400-admin/http/identity.h"
 #include "prog/x400-admin/upstream/live_feed.h"
 #include "prog/x400-admin/upstream/upstream.h"
@@ -17,7 +16,7 @@ enum { UNSENT_MAX = 64 * 1024 * 1024, WAIT_MS = 500 };
 struct reader {
     struct console *console;
     struct request *request; /* valid in read_frames(), but not in end_frames() */
-    struct person person;
+    struct limiter_slot *slot;
     uint64_t id;
     struct buf unsent;
     bool over;
@@ -70,7 +69,7 @@ static void end_frames(void *ctx)
     struct reader *reader = ctx;
 
     poller_remove_reader(reader->console->poller);
-    limiter_release(reader->console->streams, reader->person.account);
+    limiter_release(reader->slot);
     buf_free(&reader->unsent);
     free(reader);
 }
@@ -78,15 +77,15 @@ static void end_frames(void *ctx)
 void proxy_live_stream(struct request *r)
 {
     const char *last = request_header(r, "Last-Event-ID");
-    struct reader *reader = malloc(sizeof(*reader));
+    struct limiter_slot *slot = limiter_acquire(&r->console->streams, r->person.account);
+    struct reader *reader = slot ? malloc(sizeof(*reader)) : NULL;
 
-    if (reader)
-        *reader = (struct reader){r->console, r, r->person, last ? strtoull(last, NULL, 10) : 0};
-    if (!reader || !limiter_acquire(r->console->streams, reader->person.account)) {
-        free(reader);
+    if (!reader) {
+        limiter_release(slot);
         reply_busy(r, "browsers");
         return;
     }
+    *reader = (struct reader){r->console, r, slot, last ? strtoull(last, NULL, 10) : 0};
     poller_add_reader(r->console->poller);
     buf_init(&reader->unsent, UNSENT_MAX);
     buf_text(&reader->unsent, "retry: 1000\n\n");

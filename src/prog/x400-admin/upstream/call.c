@@ -5,7 +5,6 @@
 
 #include "base/json.h"
 #include "prog/x400-admin/common/http_syntax.h"
-#include "prog/x400-admin/common/limiter.h"
 #include "prog/x400-admin/https/https.h"
 
 #include <stdio.h>
@@ -13,41 +12,15 @@
 
 enum { PATIENCE_S = 120 };
 
-/* A call's slot among those that may be under way at once. */
-struct slot {
-    struct limiter *limiter;
-    char owner[ROUTE_DN_MAX + 1];
-};
-
-static void release_slot(void *ctx)
+static void release_slot(void *slot)
 {
-    struct slot *slot = ctx;
-
-    if (slot)
-        limiter_release(slot->limiter, slot->owner);
-    free(slot);
+    limiter_release(slot);
 }
 
-/* What x400-admin asks for itself is little and needs no slot, so it never waits behind people. */
-static bool acquire_slot(struct console *console, const struct call_params *params, void **taken)
+static struct limiter_slot *acquire_slot(struct console *c, const struct call_params *params)
 {
-    struct limiter *limiter = params->peer ? console->peer_calls : console->mta_calls;
-    struct slot *slot;
-
-    if (!params->as || !limiter)
-        return true;
-    slot = malloc(sizeof(*slot));
-    if (!slot)
-        return false;
-    slot->limiter = limiter;
-    snprintf(slot->owner, sizeof(slot->owner), "%s",
-             params->peer ? conf_str(params->peer, "name") : params->as->account);
-    if (!limiter_acquire(limiter, slot->owner)) {
-        free(slot);
-        return false;
-    }
-    *taken = slot;
-    return true;
+    return params->peer ? limiter_acquire(&c->peer_calls, conf_str(params->peer, "name"))
+                        : limiter_acquire(&c->mta_calls, params->as->account);
 }
 
 /* The header X400-As tells x400d whose rights apply. Without it those of our uid would, so a call
@@ -107,7 +80,9 @@ struct api_call *call_open(struct console *console, const struct call_params *pa
     struct api_call *call = NULL;
     struct buf target;
 
-    if (!acquire_slot(console, params, &request.ctx))
+    /* What x400-admin asks for itself is little and needs no slot, so it never waits behind
+     * people. */
+    if (params->as && !(request.ctx = acquire_slot(console, params)))
         return NULL;
     buf_init(&target, 2 * TARGET_MAX);
     buf_text(&target, params->target);
