@@ -85,7 +85,7 @@ static void run_until_stopped(struct console *c)
             return;
         if (got == SIGHUP)
             log_reopen(c->log);
-        clients_close_slow(c->clients, clock_ms());
+        clients_close_slow(conf_int(&c->conf.top, "request-timeout") * 1000);
         account_sync_sweep_sessions(c);
         if (c->tls)
             https_renew(c);

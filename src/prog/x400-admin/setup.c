@@ -11,7 +11,6 @@
 #include "prog/x400-admin/accounts/sessions.h"
 #include "prog/x400-admin/auth/throttle.h"
 #include "prog/x400-admin/common/audit.h"
-#include "prog/x400-admin/http/connection_limits.h"
 #include "prog/x400-admin/https/https.h"
 #include "prog/x400-admin/upstream/live_feed.h"
 
@@ -98,9 +97,8 @@ static int make_parts(struct console *c)
     c->sessions = sessions_new(conf_int(&c->conf.session, "idle") * MINUTE_MS,
                                conf_int(&c->conf.session, "longest") * MINUTE_MS);
     c->throttle = throttle_new();
-    c->clients = clients_new(conf_int(&c->conf.top, "request-timeout") * 1000);
     c->feed = feed_new((uint64_t)clock_wall_ms() * 1000); /* above the ids of earlier runs */
-    if (c->audit && c->accounts && c->sessions && c->throttle && c->clients && c->feed)
+    if (c->audit && c->accounts && c->sessions && c->throttle && c->feed)
         return X4_OK;
     return console_fail(X4_ENOMEM, "out of memory");
 }
@@ -125,7 +123,6 @@ int console_open(struct console *c, bool only_test)
 void console_close(struct console *c)
 {
     feed_free(&c->feed);
-    clients_free(&c->clients);
     throttle_free(&c->throttle);
     sessions_free(&c->sessions);
     accounts_free(&c->accounts);

@@ -30,7 +30,6 @@ struct console {
     struct accounts *accounts;
     struct sessions *sessions;
     struct throttle *throttle;
-    struct clients *clients;
     struct feed *feed;
     struct poller *poller;
     struct limiter hashing, mta_calls, peer_calls, streams, downloads;

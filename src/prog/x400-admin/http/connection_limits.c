@@ -3,31 +3,12 @@
  * from one address or in all. */
 #include "prog/x400-admin/http/connection_limits.h"
 
-#include <pthread.h>
-#include <stdlib.h>
+#include "clock/clock.h"
 
-struct clients {
-    pthread_mutex_t lock;
-    int64_t patience_ms;
-    struct list all; /* oldest first */
-};
-
-struct clients *clients_new(int64_t patience_ms)
-{
-    struct clients *c = malloc(sizeof(*c));
-
-    if (!c)
-        return NULL;
-    *c = (struct clients){PTHREAD_MUTEX_INITIALIZER, patience_ms};
-    list_init(&c->all);
-    return c;
-}
-
-void clients_free(struct clients **clients)
-{
-    free(*clients);
-    *clients = NULL;
-}
+/* There is one list for all listeners, because they share the threads and descriptors of the
+ * process. The oldest connection comes first. */
+static struct list clients = {&clients, &clients};
+static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 
 /* The connection's own thread notices the end, and closes the socket. */
 static void hang_up(struct client *client)
@@ -37,15 +18,12 @@ static void hang_up(struct client *client)
 }
 
 /* If source is NULL, the connections of all sources count. */
-static void limit_anonymous(struct clients *c, const char *source, size_t max)
+static void limit_anonymous(const char *source, size_t max)
 {
     struct client *oldest = NULL;
     size_t count = 0;
 
-    LIST_EACH(it, &c->all)
-    {
-        struct client *client = LIST_ITEM(it, struct client, link);
-
+    LIST_FOR(struct client, client, &clients, link) {
         if (client->signed_in || (source && strcmp(client->source, source) != 0))
             continue;
         if (count++ == 0)
@@ -55,31 +33,28 @@ static void limit_anonymous(struct clients *c, const char *source, size_t max)
         hang_up(oldest);
 }
 
-void clients_add(struct clients *c, struct client *client)
+void clients_add(struct client *client)
 {
-    pthread_mutex_lock(&c->lock);
-    list_push_back(&c->all, &client->link);
-    limit_anonymous(c, client->source, ANONYMOUS_PER_SOURCE);
-    limit_anonymous(c, NULL, ANONYMOUS_MAX);
-    pthread_mutex_unlock(&c->lock);
+    pthread_mutex_lock(&lock);
+    list_push_back(&clients, &client->link);
+    limit_anonymous(client->source, ANONYMOUS_PER_SOURCE);
+    limit_anonymous(NULL, ANONYMOUS_MAX);
+    pthread_mutex_unlock(&lock);
 }
 
-void clients_remove(struct clients *c, struct client *client)
+void clients_remove(struct client *client)
 {
-    pthread_mutex_lock(&c->lock);
+    pthread_mutex_lock(&lock);
     list_remove(&client->link);
-    pthread_mutex_unlock(&c->lock);
+    pthread_mutex_unlock(&lock);
 }
 
-void clients_close_slow(struct clients *c, int64_t now_ms)
+void clients_close_slow(int64_t patience_ms)
 {
-    pthread_mutex_lock(&c->lock);
-    LIST_EACH_SAFE(it, &c->all)
-    {
-        struct client *client = LIST_ITEM(it, struct client, link);
-
-        if (client->awaited_since_ms <= now_ms - c->patience_ms)
+    pthread_mutex_lock(&lock);
+    LIST_FOR_SAFE(struct client, client, &clients, link) {
+        if (client->awaited_since_ms <= clock_ms() - patience_ms)
             hang_up(client);
     }
-    pthread_mutex_unlock(&c->lock);
+    pthread_mutex_unlock(&lock);
 }

@@ -21,10 +21,8 @@ struct client {
     struct credentials *credentials;
 };
 
-struct clients *clients_new(int64_t patience_ms);
-void clients_free(struct clients **clients);
 /* If there are too many anonymous connections, the oldest is closed, so that a newcomer always gets
  * a chance to sign in. */
-void clients_add(struct clients *clients, struct client *client);
-void clients_remove(struct clients *clients, struct client *client);
-void clients_close_slow(struct clients *clients, int64_t now_ms);
+void clients_add(struct client *client);
+void clients_remove(struct client *client);
+void clients_close_slow(int64_t patience_ms);

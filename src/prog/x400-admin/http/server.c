@@ -46,11 +46,6 @@ struct connection {
     struct request request;
 };
 
-static struct connection *ours(struct MHD_Connection *connection)
-{
-    return MHD_get_connection_info(connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT)->socket_context;
-}
-
 static void clear_request(struct request *r)
 {
     api_call_close(&r->call);
@@ -78,20 +73,19 @@ static struct connection *arrived(struct console *console, struct MHD_Connection
     syntax_source(address, c->client.source);
     if (identity_tls(&c->request))
         c->client.credentials = https_attach(console, identity_tls(&c->request));
-    clients_add(console->clients, &c->client);
+    clients_add(&c->client);
     return c;
 }
 
 static void connection_changed(void *ctx, struct MHD_Connection *connection, void **context,
                                enum MHD_ConnectionNotificationCode what)
 {
-    struct console *console = ctx;
     struct connection *c = *context;
 
     if (what == MHD_CONNECTION_NOTIFY_STARTED) {
-        *context = arrived(console, connection);
+        *context = arrived(ctx, connection);
     } else if (c) {
-        clients_remove(console->clients, &c->client);
+        clients_remove(&c->client);
         clear_request(&c->request);
         https_release(c->client.credentials);
         free(c);
@@ -101,7 +95,8 @@ static void connection_changed(void *ctx, struct MHD_Connection *connection, voi
 /* Only this callback sees the target as it was sent. */
 static void *request_began(void *ctx, const char *target, struct MHD_Connection *connection)
 {
-    struct connection *c = ours(connection);
+    struct connection *c =
+        MHD_get_connection_info(connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT)->socket_context;
 
     (void)ctx;
     if (c) {
