@@ -9,7 +9,6 @@
 #include "prog/x400-admin/upstream/call.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <unistd.h>
 
 enum { LINE_MAX_OCTETS = 1024 };
@@ -22,7 +21,7 @@ static json_t *ask(struct console *c, struct call_params params, json_t *body)
     json_t *answer;
 
     params.as = &caller;
-    answer = call_json(c, &params, body, &result);
+    answer = call_json(c, params, body, &result);
     if (!result.status)
         console_fail(X4_ENET, "x400d does not answer at %s: %s", conf_str(&c->conf.top, "control"),
                      result.why);

@@ -303,10 +303,10 @@ static bool find_trusted(struct console *c, struct certificate_file *f, struct h
     if (!f->in_use || !tls_export_certificates(f->in_use, &out->trusted)) {
         snprintf(out->problem, sizeof(out->problem), "%s: %s", f->blamed,
                  f->in_use ? x4_strerror(X4_ENOMEM) : f->problem);
-        buf_free(&out->trusted);
         return false;
     }
-    out->is_pinned = tls_bundle_is_leaf(f->in_use);
+    out->remote.trusted = buf_view(&out->trusted);
+    out->remote.is_pinned = tls_bundle_is_leaf(f->in_use);
     return true;
 }
 
@@ -316,14 +316,15 @@ bool https_caller_begin(struct console *c, const struct conf_object *peer, struc
     struct certificate_file *f = &tls->peers[peer - c->conf.peers];
     bool found;
 
-    *out = (struct https_caller){.only_1_3 = tls->trial.only_1_3};
+    *out = (struct https_caller){{conf_str(peer, "url"), .only_tls_1_3 = tls->trial.only_1_3}};
     buf_init(&out->trusted, PEM_MAX);
     pthread_mutex_lock(&tls->peers_lock);
     found = !f->source.path || find_trusted(c, f, out);
     pthread_mutex_unlock(&tls->peers_lock);
     if (found) {
         out->held = hold_present(tls);
-        out->own = &out->held->pem;
+        out->remote.certificates = buf_view(&out->held->pem.certificates);
+        out->remote.key = buf_view(&out->held->pem.key);
     }
     return found;
 }

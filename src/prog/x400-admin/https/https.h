@@ -8,6 +8,7 @@
  * and freeing are for the main thread; the rest is for any. Read credentials.c first. */
 #pragma once
 
+#include "api/client/client.h"
 #include "prog/x400-admin/accounts/accounts.h"
 #include "prog/x400-admin/common/common.h"
 #include "tls/certificate.h"
@@ -43,15 +44,13 @@ bool https_client_certificate(gnutls_session_t session, struct client_certificat
 
 /* What a call to a peer needs. */
 struct https_caller {
-    const struct https_pem *own;
-    struct buf trusted; /* PEM; empty: the authorities of the machine */
-    bool is_pinned;     /* trusted is the certificate of the peer itself */
-    bool only_1_3;
+    struct api_remote remote; /* It points into trusted and held. */
+    struct buf trusted;
     char problem[2 * TLS_TEXT];
     struct credentials *held;
 };
 /* peer is one of console->conf.peers; its file is read again if it has changed. After false,
- * out->problem says why; after true, https_caller_end() must follow. */
+ * out->problem says why. https_caller_end() must follow in any case. */
 bool https_caller_begin(struct console *console, const struct conf_object *peer,
                         struct https_caller *out);
 void https_caller_end(struct https_caller *caller);

@@ -28,11 +28,10 @@ static void send_json(int fd, json_t *json)
     struct buf text;
 
     buf_init(&text, OUTPUT_MAX);
-    x4_json_print(json, &text);
+    x4_json_print_new(json, &text);
     send_result(fd, (struct job_result){.error = text.error ? X4_ENOMEM : X4_OK}, "",
                 buf_view(&text));
     buf_free(&text);
-    json_decref(json);
 }
 
 static json_t *tree_json(const struct job *job, struct slice in)

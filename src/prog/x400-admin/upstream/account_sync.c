@@ -7,8 +7,6 @@
 #include "prog/x400-admin/accounts/state_file.h"
 #include "prog/x400-admin/common/audit.h"
 
-#include <stdio.h>
-
 void account_sync_end_session(struct console *c, const char *key, const char *why)
 {
     json_t *session = sessions_get(c->sessions, key);
@@ -40,9 +38,8 @@ void account_sync_sweep_sessions(struct console *c)
 
 void account_sync_fetch(struct console *c, struct call_result *result)
 {
-    const struct call_params params = {.method = "GET", .target = "/v1/accounts", .patience_s = 5};
     const uint64_t ticket = accounts_ticket(c->accounts);
-    json_t *accounts = call_json(c, &params, NULL, result);
+    json_t *accounts = call_json(c, (struct call_params){"GET", "/v1/accounts"}, NULL, result);
 
     if (accounts_set(c->accounts, json_incref(accounts), ticket)) {
         sessions_forget_removed(c->sessions, accounts);
@@ -55,10 +52,7 @@ void account_sync_fetch(struct console *c, struct call_result *result)
 void account_sync_put_notes(struct console *c, const char *dn, json_t *notes,
                             struct call_result *result)
 {
-    const struct call_params params = {
-        .method = "PATCH", .target = "/v1/accounts", .dn = dn, .patience_s = 5};
-
-    json_decref(call_json(c, &params, notes, result));
+    json_decref(call_json(c, (struct call_params){"PATCH", "/v1/accounts", dn}, notes, result));
 }
 
 /* People must be able to sign in while x400d is down or its disk is full, so our own record

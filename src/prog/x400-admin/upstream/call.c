@@ -10,7 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { PATIENCE_S = 120 };
+enum { PERSON_PATIENCE_S = 120, OWN_PATIENCE_S = 5 };
 
 static void release_slot(void *slot)
 {
@@ -54,16 +54,10 @@ static struct api_call *call_peer(struct console *console, const struct conf_obj
     struct https_caller caller;
     struct api_call *call;
 
-    if (!https_caller_begin(console, peer, &caller)) {
+    if (https_caller_begin(console, peer, &caller))
+        request.remote = &caller.remote;
+    else
         request.problem = caller.problem;
-        return api_call_open(&request);
-    }
-    request.remote = &(struct api_remote){.url = conf_str(peer, "url"),
-                                          .certificates = buf_view(&caller.own->certificates),
-                                          .key = buf_view(&caller.own->key),
-                                          .trusted = buf_view(&caller.trusted),
-                                          .is_pinned = caller.is_pinned,
-                                          .only_tls_1_3 = caller.only_1_3};
     call = api_call_open(&request);
     https_caller_end(&caller);
     return call;
@@ -71,10 +65,10 @@ static struct api_call *call_peer(struct console *console, const struct conf_obj
 
 struct api_call *call_open(struct console *console, const struct call_params *params)
 {
+    const int usual_s = params->as ? PERSON_PATIENCE_S : OWN_PATIENCE_S;
     struct api_request request = {.method = params->method,
                                   .length = params->length,
-                                  .patience_s =
-                                      params->patience_s ? params->patience_s : PATIENCE_S,
+                                  .patience_s = params->patience_s ? params->patience_s : usual_s,
                                   .stopping = &console->stopping,
                                   .closed = release_slot};
     struct api_call *call = NULL;
@@ -98,17 +92,16 @@ struct api_call *call_open(struct console *console, const struct call_params *pa
     return call;
 }
 
-json_t *call_json(struct console *console, const struct call_params *params, json_t *body,
+json_t *call_json(struct console *console, struct call_params params, json_t *body,
                   struct call_result *result)
 {
     char *text = json_dumps(body, JSON_COMPACT);
-    struct call_params with_body = *params;
     json_t *answer = NULL;
     struct api_call *call;
 
-    with_body.length = (int64_t)slice_str(text).len;
-    with_body.headers[CALL_HEADERS - 1] = (struct api_header){"Content-Type", "application/json"};
-    call = call_open(console, &with_body);
+    params.length = (int64_t)slice_str(text).len;
+    params.headers[CALL_HEADERS - 1] = (struct api_header){"Content-Type", "application/json"};
+    call = call_open(console, &params);
     *result = (struct call_result){.why = "too many requests at once"};
     if (call) {
         api_call_write(call, slice_str(text));

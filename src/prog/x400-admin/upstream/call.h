@@ -18,7 +18,7 @@ struct call_params {
     int64_t length;                 /* of the body; -1: not known */
     const struct person *as;        /* NULL: x400-admin itself; without a name: our uid */
     const struct conf_object *peer; /* NULL: x400d */
-    int patience_s;                 /* how long silence is borne; 0: two minutes */
+    int patience_s;                 /* with silence; 0: two minutes for a person, else 5 s */
 };
 
 /* Returns NULL if too many calls are under way, or if there is no memory. */
@@ -30,5 +30,5 @@ struct call_result {
 };
 /* Makes a whole call with JSON in both directions. Takes the reference of body, which may be NULL.
  * Returns the answer if its status is 200, and else NULL. */
-json_t *call_json(struct console *console, const struct call_params *params, json_t *body,
+json_t *call_json(struct console *console, struct call_params params, json_t *body,
                   struct call_result *result);

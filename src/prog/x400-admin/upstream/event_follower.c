@@ -12,6 +12,7 @@
 enum {
     LINE_MAX_OCTETS = 1024 * 1024,
     RETRY_MS = 250,
+    SILENCE_S = 120,
     PER_SECOND = 250, /* More would flood the browsers, which can still list them all. */
 };
 
@@ -65,7 +66,8 @@ static void take_lines(struct follower *f, struct buf *text)
  * store, in which that number means nothing. */
 static void follow(struct follower *f)
 {
-    const struct call_params params = {.method = "GET", .target = "/v1/events/stream"};
+    const struct call_params params = {
+        .method = "GET", .target = "/v1/events/stream", .patience_s = SILENCE_S};
     struct api_call *call = call_open(f->console, &params);
     char block[4096];
     struct buf text;

@@ -112,14 +112,9 @@ void feed_set_state(struct feed *f, json_t *state)
     free(text);
 }
 
-json_t *feed_state(struct feed *f)
+json_t *feed_next_state(struct feed *f)
 {
-    json_t *state;
-
-    pthread_mutex_lock(&f->lock);
-    state = json_incref(f->state);
-    pthread_mutex_unlock(&f->lock);
-    return state;
+    return json_copy(f->state);
 }
 
 json_t *feed_copy(struct feed *f, const char *member)

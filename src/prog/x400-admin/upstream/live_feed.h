@@ -14,8 +14,9 @@ struct feed *feed_new(uint64_t first_id);
 void feed_free(struct feed **feed);
 /* Takes the reference of state, which nobody may change afterwards. */
 void feed_set_state(struct feed *feed, json_t *state);
-/* Returns a new reference. Only the thread that sets the state may call it. */
-json_t *feed_state(struct feed *feed);
+/* Returns a shallow copy of the state, from which to make the next one. Only the thread that sets
+ * the state may call it. */
+json_t *feed_next_state(struct feed *feed);
 /* Returns a copy of one member of the state. Any thread may call it. */
 json_t *feed_copy(struct feed *feed, const char *member);
 /* json must not contain a line end. */

@@ -3,7 +3,7 @@
  * so that x400d can warn of a missing peer or a wrong clock. */
 #include "prog/x400-admin/upstream/upstream.h"
 
-enum { ROUND_MS = 10000, PATIENCE_S = 5 };
+enum { ROUND_MS = 10000 };
 
 static json_t *why_missing(struct api_call *call, unsigned status)
 {
@@ -18,9 +18,7 @@ static json_t *why_missing(struct api_call *call, unsigned status)
  * neither. */
 static json_t *observe(struct console *c, const struct conf_object *peer)
 {
-    const struct call_params params = {
-        .method = "GET", .target = "/session", .peer = peer, .patience_s = PATIENCE_S};
-    struct api_call *call = call_open(c, &params);
+    struct api_call *call = call_open(c, &(struct call_params){"GET", "/session", .peer = peer});
     const unsigned status = call ? api_call_status(call) : 0;
     const time_t theirs = status == 200 ? (time_t)api_call_date(call) : -1;
     json_t *observed = NULL;

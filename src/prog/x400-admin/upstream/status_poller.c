@@ -14,7 +14,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-enum { ROUND_MS = 1000, REST_MS = 100, FRESH_WAIT_MS = 2000, PATIENCE_S = 5, THREADS = 3 };
+enum { ROUND_MS = 1000, REST_MS = 100, FRESH_WAIT_MS = 2000, THREADS = 3 };
 
 struct poller {
     struct console *console;
@@ -58,13 +58,11 @@ static const struct part {
 static bool ask_parts(struct poller *w, json_t *state, struct call_result *result)
 {
     for (const struct part *p = parts; p < parts + sizeof(parts) / sizeof(parts[0]); p++) {
-        const struct call_params params = {
-            .method = "GET", .target = p->target, .patience_s = PATIENCE_S};
         json_t *answer;
 
         if (p->for_readers && w->readers == 0 && w->up)
             continue;
-        answer = call_json(w->console, &params, NULL, result);
+        answer = call_json(w->console, (struct call_params){"GET", p->target}, NULL, result);
         if (!result->status)
             return false;
         if (answer)
@@ -78,16 +76,13 @@ static bool ask_parts(struct poller *w, json_t *state, struct call_result *resul
  * false if x400d is gone. */
 static bool post_observations(struct console *c, json_t *peers, struct call_result *result)
 {
-    const struct call_params params = {
-        .method = "POST", .target = "/v1/observations", .patience_s = PATIENCE_S};
+    json_t *body;
 
     if (!c->tls) /* Then there are no peers either. */
         return true;
-    json_decref(
-        call_json(c, &params,
-                  json_pack("{s:s, s:I, s:O}", "certificate", https_certificate_file(c->tls),
-                            "ends-ms", (json_int_t)https_expiry_ms(c->tls), "peers", peers),
-                  result));
+    body = json_pack("{s:s, s:I, s:O}", "certificate", https_certificate_file(c->tls), "ends-ms",
+                     (json_int_t)https_expiry_ms(c->tls), "peers", peers);
+    json_decref(call_json(c, (struct call_params){"POST", "/v1/observations"}, body, result));
     return result->status != 0;
 }
 
@@ -108,14 +103,13 @@ static void print_link_state(struct poller *w, const char *why)
 /* Returns whether events have left the waiting list. */
 static bool deliver_audit(struct console *c)
 {
-    const struct call_params params = {
-        .method = "POST", .target = "/v1/audit", .patience_s = PATIENCE_S};
+    const struct call_params params = {"POST", "/v1/audit"};
     json_t *portion = audit_next_portion(c->audit);
     struct call_result result = {.status = 0};
     bool is_done;
 
     if (portion)
-        json_decref(call_json(c, &params, json_incref(portion), &result));
+        json_decref(call_json(c, params, json_incref(portion), &result));
     /* A portion that is refused as malformed would hold up all the rest for ever. */
     is_done = result.status == 200 || result.status == 400;
     if (is_done)
@@ -137,7 +131,7 @@ static json_t *copy_peers(struct poller *w)
 static void poll_once(struct poller *w)
 {
     struct console *c = w->console;
-    json_t *old = feed_state(c->feed), *state = json_copy(old);
+    json_t *state = feed_next_state(c->feed);
     json_t *peers = copy_peers(w);
     struct call_result result;
     bool up;
@@ -158,7 +152,6 @@ static void poll_once(struct poller *w)
                                   (json_int_t)w->since_ms, "why", w->up ? NULL : result.why));
     if (state)
         feed_set_state(c->feed, state);
-    json_decref(old);
 }
 
 static void *run(void *ctx)
