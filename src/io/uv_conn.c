@@ -38,6 +38,8 @@ static void end_item(struct uv_item *item)
     uv_conn_drop(LIST_ITEM(item, struct io_conn, item), true);
 }
 
+static void conn_end(struct io_conn *conn, int error, const char *text);
+
 static void on_timer(uv_timer_t *timer)
 {
     struct io_conn *conn = timer->data;
@@ -50,7 +52,7 @@ static void on_timer(uv_timer_t *timer)
         conn->error = X4_ETIMEOUT;
         snprintf(conn->text, sizeof(conn->text), "no answer in time");
     }
-    uv_conn_end(conn, conn->error, conn->text);
+    conn_end(conn, conn->error, conn->text);
 }
 
 /* libuv counts from the start of the loop's iteration. Without the update, a long callback would
@@ -70,7 +72,7 @@ static void drain(struct io_conn *conn)
     uv_mark_dirty(conn);
 }
 
-void uv_conn_end(struct io_conn *conn, int error, const char *text)
+static void conn_end(struct io_conn *conn, int error, const char *text)
 {
     const struct io_conn_cb cb = conn->cb;
     bool tell = conn->has_owner;
@@ -91,7 +93,7 @@ void uv_conn_lost(struct io_conn *conn, int status)
 
     io_addr_print(&conn->remote, true, name);
     snprintf(text, sizeof(text), "connection with %s lost: %s", name, uv_reason_of(status));
-    uv_conn_end(conn, uv_error_of(status), text);
+    conn_end(conn, uv_error_of(status), text);
 }
 
 void uv_conn_end_soon(struct io_conn *conn, int error)
@@ -149,17 +151,11 @@ void uv_conns_look(struct io_uv *loop)
     while (!list_empty(&loop->items)) {
         struct uv_item *item = LIST_ITEM(loop->items.next, struct uv_item, link);
 
-        list_remove(&item->link);
-        list_push_back(&seen, &item->link);
+        list_move_back(&seen, &item->link);
         if (item->end == end_item && LIST_ITEM(item, struct io_conn, item)->state == CONN_OPEN)
             look(LIST_ITEM(item, struct io_conn, item));
     }
-    while (!list_empty(&seen)) {
-        struct list *link = seen.next;
-
-        list_remove(link);
-        list_push_back(&loop->items, link);
-    }
+    list_move_all(&loop->items, &seen);
 }
 
 /* ---- reading --------------------------------------------------------------------------------- */
@@ -198,7 +194,7 @@ static void on_read(uv_stream_t *stream, ssize_t nread, const uv_buf_t *buf)
     if (status)
         uv_conn_lost(conn, status);
     else if (open)
-        uv_conn_end(conn, X4_OK, "closed by the peer");
+        conn_end(conn, X4_OK, "closed by the peer");
     else if (conn->shut)
         uv_conn_drop(conn, false);
 }
@@ -268,7 +264,7 @@ static void on_connect(uv_connect_t *req, int status)
     uv_timer_stop(&conn->timer);
     if (status) {
         snprintf(conn->text, sizeof(conn->text), "%s", uv_reason_of(status));
-        uv_conn_end(conn, uv_error_of(status), conn->text);
+        conn_end(conn, uv_error_of(status), conn->text);
         return;
     }
     uv_socket_addrs(&conn->tcp, &conn->local, &conn->remote);

@@ -94,8 +94,7 @@ void uv_mark_dirty(struct io_conn *conn);
 
 /* uv_socket.c: sockets with our options. text gets the error (size octets). */
 int uv_socket_listening(const struct io_listen_params *params, int *fd, char *text, size_t size);
-/* Permits other shared sockets of this user on the same port, or forbids them. */
-void uv_socket_share(const uv_tcp_t *tcp, bool shared);
+void uv_op_listener_share(struct io_listener *l, bool shared);
 /* local may be NULL. */
 int uv_socket_outgoing(const struct io_addr *remote, const struct io_addr *local, int *fd,
                        char *text, size_t size);
@@ -119,7 +118,6 @@ const char *uv_reason_of(int status);
 int uv_op_listen(struct io *io, const struct io_listen_params *params, struct io_listener **out,
                  char *text, size_t size);
 void uv_op_listener_addr(const struct io_listener *l, struct io_addr *out);
-void uv_op_listener_share(struct io_listener *l, bool shared);
 void uv_op_listener_free(struct io_listener **l);
 
 /* uv_conn.c */
@@ -130,11 +128,9 @@ struct io_conn *uv_conn_incoming(struct io_uv *loop, uv_stream_t *listener, int 
 void uv_conns_look(struct io_uv *loop);
 /* Closes it at once, without on_closed(). */
 void uv_conn_drop(struct io_conn *conn, bool reset);
-/* Ends the connection, and calls on_closed(). Only from the loop. */
-void uv_conn_end(struct io_conn *conn, int error, const char *text);
-/* As uv_conn_end(), for libuv's status. */
+/* Ends the connection because of libuv's status, and calls on_closed(). Only from the loop. */
 void uv_conn_lost(struct io_conn *conn, int status);
-/* Like uv_conn_end() with conn->text, but soon, for failures within a call by the owner. */
+/* The same with conn->text, but soon, for failures within a call by the owner. */
 void uv_conn_end_soon(struct io_conn *conn, int error);
 int uv_op_connect(struct io *io, const struct io_connect_params *params,
                   const struct io_conn_cb *cb, void *ctx, struct io_conn **out);

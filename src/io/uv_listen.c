@@ -100,11 +100,6 @@ void uv_op_listener_addr(const struct io_listener *l, struct io_addr *out)
     *out = l->local;
 }
 
-void uv_op_listener_share(struct io_listener *l, bool shared)
-{
-    uv_socket_share(&l->tcp, shared);
-}
-
 void uv_op_listener_free(struct io_listener **l)
 {
     if (*l)

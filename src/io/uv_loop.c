@@ -20,18 +20,13 @@ struct io_timer {
     void *ctx;
 };
 
-struct uv_signal_watch {
-    uv_signal_t handle;
+/* A signal, or a descriptor of somebody else, for which the loop calls back. */
+struct uv_watch {
+    union uv_any_handle uv;
     struct uv_item item;
-    void (*fn)(void *ctx, int signum);
-    void *ctx;
-};
-
-struct uv_fd_watch {
-    uv_poll_t handle;
-    struct uv_item item;
+    void (*on_signal)(void *ctx, int signum);
+    void (*on_readable)(void *ctx); /* NULL for a signal */
     int fd;
-    void (*fn)(void *ctx);
     void *ctx;
 };
 
@@ -118,12 +113,7 @@ static void on_again(uv_idle_t *handle)
         t->round = loop->round;
         t->fire(t->ctx);
     }
-    while (!list_empty(&next)) {
-        struct list *link = next.next;
-
-        list_remove(link);
-        list_push_back(&loop->soon, link);
-    }
+    list_move_all(&loop->soon, &next);
 }
 
 /* A timer without delay fires only once per iteration of the loop, even if its callback sets it
@@ -166,12 +156,7 @@ static void flush_dirty(struct io_uv *loop)
     struct list batch;
 
     list_init(&batch);
-    while (!list_empty(&loop->dirty)) {
-        struct list *link = loop->dirty.next;
-
-        list_remove(link);
-        list_push_back(&batch, link);
-    }
+    list_move_all(&batch, &loop->dirty);
     while (!list_empty(&batch)) {
         struct io_conn *conn = LIST_ITEM(batch.next, struct io_conn, dirty);
 
@@ -237,32 +222,31 @@ static bool op_work(struct io *io, void (*run)(void *ctx), void (*done)(void *ct
 
 static void on_signal(uv_signal_t *handle, int signum)
 {
-    struct uv_signal_watch *watch = handle->data;
+    struct uv_watch *watch = handle->data;
 
-    watch->fn(watch->ctx, signum);
+    watch->on_signal(watch->ctx, signum);
 }
 
-static void signal_end(struct uv_item *item)
+static void watch_end(struct uv_item *item)
 {
-    struct uv_signal_watch *watch = LIST_ITEM(item, struct uv_signal_watch, item);
+    struct uv_watch *watch = LIST_ITEM(item, struct uv_watch, item);
 
     list_remove(&item->link);
-    uv_close((uv_handle_t *)&watch->handle, free_with_data);
+    uv_close(&watch->uv.handle, free_with_data);
 }
 
 int io_uv_signal(struct io *io, int signum, void (*fn)(void *ctx, int signum), void *ctx)
 {
-    struct uv_signal_watch *watch = calloc(1, sizeof(*watch));
+    struct uv_watch *watch = malloc(sizeof(*watch));
 
     if (!watch)
         return X4_ENOMEM;
-    watch->fn = fn;
-    watch->ctx = ctx;
-    uv_signal_init(&uv_of(io)->loop, &watch->handle);
-    watch->handle.data = watch;
-    uv_item_add(uv_of(io), &watch->item, signal_end);
-    if (uv_signal_start(&watch->handle, on_signal, signum)) {
-        signal_end(&watch->item);
+    *watch = (struct uv_watch){.on_signal = fn, .ctx = ctx};
+    uv_signal_init(&uv_of(io)->loop, &watch->uv.signal);
+    watch->uv.handle.data = watch;
+    uv_item_add(uv_of(io), &watch->item, watch_end);
+    if (uv_signal_start(&watch->uv.signal, on_signal, signum)) {
+        watch_end(&watch->item);
         return X4_EINVAL;
     }
     return X4_OK;
@@ -273,29 +257,19 @@ int io_uv_signal(struct io *io, int signum, void (*fn)(void *ctx, int signum), v
 /* An error counts as readable, because the owner then finds it by reading. */
 static void on_readable(uv_poll_t *handle, int status, int events)
 {
-    struct uv_fd_watch *watch = handle->data;
+    struct uv_watch *watch = handle->data;
 
     (void)status;
     (void)events;
-    watch->fn(watch->ctx);
+    watch->on_readable(watch->ctx);
 }
 
-static void poll_end(struct uv_item *item)
+static struct uv_watch *find_poll(struct io_uv *loop, int fd)
 {
-    struct uv_fd_watch *watch = LIST_ITEM(item, struct uv_fd_watch, item);
+    LIST_FOR(struct uv_item, item, &loop->items, link) {
+        struct uv_watch *watch = LIST_ITEM(item, struct uv_watch, item);
 
-    list_remove(&item->link);
-    uv_close((uv_handle_t *)&watch->handle, free_with_data);
-}
-
-static struct uv_fd_watch *find_poll(struct io_uv *loop, int fd)
-{
-    LIST_EACH(link, &loop->items)
-    {
-        struct uv_item *item = LIST_ITEM(link, struct uv_item, link);
-        struct uv_fd_watch *watch = LIST_ITEM(item, struct uv_fd_watch, item);
-
-        if (item->end == poll_end && watch->fd == fd)
+        if (item->end == watch_end && watch->on_readable && watch->fd == fd)
             return watch;
     }
     return NULL;
@@ -303,32 +277,30 @@ static struct uv_fd_watch *find_poll(struct io_uv *loop, int fd)
 
 int io_uv_poll_fd(struct io *io, int fd, void (*fn)(void *ctx), void *ctx)
 {
-    struct uv_fd_watch *watch;
+    struct uv_watch *watch;
 
     if (find_poll(uv_of(io), fd))
         return X4_EEXIST;
-    watch = calloc(1, sizeof(*watch));
+    watch = malloc(sizeof(*watch));
     if (!watch)
         return X4_ENOMEM;
-    watch->fd = fd;
-    watch->fn = fn;
-    watch->ctx = ctx;
-    if (uv_poll_init(&uv_of(io)->loop, &watch->handle, fd)) {
+    *watch = (struct uv_watch){.fd = fd, .on_readable = fn, .ctx = ctx};
+    if (uv_poll_init(&uv_of(io)->loop, &watch->uv.poll, fd)) {
         free(watch);
         return X4_EINVAL;
     }
-    watch->handle.data = watch;
-    uv_item_add(uv_of(io), &watch->item, poll_end);
-    uv_poll_start(&watch->handle, UV_READABLE, on_readable);
+    watch->uv.handle.data = watch;
+    uv_item_add(uv_of(io), &watch->item, watch_end);
+    uv_poll_start(&watch->uv.poll, UV_READABLE, on_readable);
     return X4_OK;
 }
 
 void io_uv_unpoll_fd(struct io *io, int fd)
 {
-    struct uv_fd_watch *watch = find_poll(uv_of(io), fd);
+    struct uv_watch *watch = find_poll(uv_of(io), fd);
 
     if (watch)
-        poll_end(&watch->item);
+        watch_end(&watch->item);
 }
 
 /* ---- life ------------------------------------------------------------------------------------ */

@@ -13,7 +13,6 @@
 #include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 enum {
     ADDRS_MAX = 32,     /* of one name; more would not be tried */
@@ -217,9 +216,7 @@ struct uv_names *uv_names_new(struct io_uv *loop)
 
 static void drop_all(struct list *lookups)
 {
-    while (!list_empty(lookups)) {
-        struct io_lookup *l = LIST_ITEM(lookups->next, struct io_lookup, link);
-
+    LIST_FOR_SAFE(struct io_lookup, l, lookups, link) {
         list_remove(&l->link);
         free(l);
     }

@@ -71,6 +71,14 @@ static void set_option(int fd, int level, int name, int value)
     (void)setsockopt(fd, level, name, &value, sizeof(value));
 }
 
+/* Returns -1 if the handle has no socket, and then every call with it fails. */
+static int fd_of(const uv_tcp_t *tcp)
+{
+    int fd;
+
+    return uv_fileno((const uv_handle_t *)tcp, &fd) == 0 ? fd : -1;
+}
+
 static int open_socket(int family)
 {
     int fd = socket(family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
@@ -112,12 +120,9 @@ int io_uv_try_address(const struct io_listen_params *params, char *text, size_t 
     return X4_OK;
 }
 
-void uv_socket_share(const uv_tcp_t *tcp, bool shared)
+void uv_op_listener_share(struct io_listener *l, bool shared)
 {
-    int fd;
-
-    if (uv_fileno((const uv_handle_t *)tcp, &fd) == 0)
-        set_option(fd, SOL_SOCKET, SO_REUSEPORT, shared);
+    set_option(fd_of(&l->tcp), SOL_SOCKET, SO_REUSEPORT, shared);
 }
 
 /* The error concerns our own address, so the text names it. */
@@ -152,10 +157,8 @@ int uv_socket_outgoing(const struct io_addr *remote, const struct io_addr *local
 
 void uv_socket_tune(const uv_tcp_t *tcp)
 {
-    int fd;
+    const int fd = fd_of(tcp);
 
-    if (uv_fileno((const uv_handle_t *)tcp, &fd))
-        return;
     set_option(fd, IPPROTO_TCP, TCP_NODELAY, 1);
     set_option(fd, SOL_SOCKET, SO_KEEPALIVE, 1);
     set_option(fd, IPPROTO_TCP, TCP_KEEPIDLE, IO_KEEPALIVE_S);
@@ -167,10 +170,8 @@ bool uv_socket_waits(const uv_tcp_t *tcp, int64_t *silent_ms)
 {
     struct tcp_info info = {.tcpi_unacked = 0};
     socklen_t len = sizeof(info);
-    int fd;
 
-    if (uv_fileno((const uv_handle_t *)tcp, &fd) ||
-        getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &len))
+    if (getsockopt(fd_of(tcp), IPPROTO_TCP, TCP_INFO, &info, &len))
         return false;
     *silent_ms = info.tcpi_last_ack_recv;
     return info.tcpi_unacked > 0;
@@ -178,20 +179,15 @@ bool uv_socket_waits(const uv_tcp_t *tcp, int64_t *silent_ms)
 
 void uv_socket_acknowledge(const uv_tcp_t *tcp)
 {
-    int fd;
-
-    if (uv_fileno((const uv_handle_t *)tcp, &fd) == 0)
-        set_option(fd, IPPROTO_TCP, TCP_QUICKACK, 1); /* in effect until the next write */
+    set_option(fd_of(tcp), IPPROTO_TCP, TCP_QUICKACK, 1); /* in effect until the next write */
 }
 
 int uv_socket_status(const uv_tcp_t *tcp)
 {
     int error = 0;
     socklen_t len = sizeof(error);
-    int fd;
 
-    if (uv_fileno((const uv_handle_t *)tcp, &fd) ||
-        getsockopt(fd, SOL_SOCKET, SO_ERROR, &error, &len))
+    if (getsockopt(fd_of(tcp), SOL_SOCKET, SO_ERROR, &error, &len))
         return 0;
     return -error;
 }
@@ -211,9 +207,7 @@ int uv_socket_end(void)
 /* The kernel assigns the lowest free descriptor, so a high one means that the others are in use. */
 bool uv_socket_fits(const uv_tcp_t *tcp, int end)
 {
-    int fd;
-
-    return uv_fileno((const uv_handle_t *)tcp, &fd) == 0 && fd < end;
+    return fd_of(tcp) >= 0 && fd_of(tcp) < end;
 }
 
 void uv_socket_addrs(const uv_tcp_t *tcp, struct io_addr *local, struct io_addr *remote)
