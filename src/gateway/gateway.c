@@ -1,22 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The life of a gateway: loads its configuration, tests it, or opens its parts in the right order
- * and has them serve. */
+/* Loads the configuration of a gateway, tests it for the option -t, and frees the gateway's parts
+ * at the end. server.c runs it in between. */
 #include "gateway/gateway.h"
 
 #include "conf/node/node.h"
-#include "daemon/daemon.h"
 #include "gateway/core/node.h"
 #include "gateway/p1/credentials.h"
 #include "gateway/p1/p1.h"
-#include "gateway/server.h"
 #include "gateway/settings/api.h"
 #include "gateway/settings/in_force.h"
 #include "gateway/state/state.h"
-
-static struct gateway_listener p1_listener(const struct gateway *g)
-{
-    return (struct gateway_listener){{node_address(g, "p1-listen"), IO_DUAL_STACK}, p1_respond};
-}
 
 int gateway_load(struct gateway *g, const char *path, struct why *why)
 {
@@ -27,7 +20,6 @@ int gateway_load(struct gateway *g, const char *path, struct why *why)
 
 int gateway_test(struct gateway *g, const struct gateway_listener *listeners, struct why *why)
 {
-    const struct gateway_listener p1 = p1_listener(g);
     struct settings *s = NULL;
     json_t *extract;
     int error = state_check(g, why);
@@ -40,7 +32,7 @@ int gateway_test(struct gateway *g, const struct gateway_listener *listeners, st
         if (!l->on_failure)
             daemon_test_listener(g->program->name, &l->socket);
     }
-    daemon_test_listener(g->program->name, &p1.socket);
+    daemon_test_listener(g->program->name, &(struct daemon_listener){node_address(g, "p1-listen")});
     error = settings_fetch(g, &extract, why);
     if (error == X4_ENET) { /* The gateway would start, and wait for x400d. */
         printf("the node file is valid; the gateway object is not checked: %s\n", why->text);
@@ -56,23 +48,6 @@ int gateway_test(struct gateway *g, const struct gateway_listener *listeners, st
     settings_unref(&s);
     json_decref(extract);
     return error;
-}
-
-int gateway_run(struct gateway *g, const struct gateway_listener *listeners, struct why *why)
-{
-    const struct gateway_listener p1 = p1_listener(g);
-    int error = daemon_open_log(g->program->name, &g->node, &g->log, why->text, sizeof(why->text));
-
-    if (!error)
-        error = credentials_open(g, false, why);
-    if (!error)
-        error = state_open(g, why);
-    if (!error)
-        error = in_force_open(g, why);
-    if (error)
-        return error;
-    g->pool = p1_pool_new(g);
-    return g->pool ? server_run(g, listeners, &p1, why) : why_no_memory(why);
 }
 
 void gateway_free(struct gateway *g)

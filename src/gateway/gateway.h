@@ -15,6 +15,8 @@
 #include "daemon/listener.h"
 #include "gateway/core/core.h"
 
+enum { GATEWAY_LISTENERS = 4 }; /* the most that a program may have */
+
 /* A socket on which the program listens. A list of them ends with one that has no serve(). */
 struct gateway_listener {
     struct daemon_listener socket;
@@ -31,6 +33,6 @@ int gateway_load(struct gateway *g, const char *path, struct why *why);
 /* For the option -t: tries what a start would need, and says the result on standard output. */
 int gateway_test(struct gateway *g, const struct gateway_listener *listeners, struct why *why);
 /* Confines the process, and serves the listeners and the MTA until a signal says to stop. It needs
- * daemon_prepare_threads(). */
+ * daemon_prepare_threads(). If its threads take too long to end, it ends the process. */
 int gateway_run(struct gateway *g, const struct gateway_listener *listeners, struct why *why);
 void gateway_free(struct gateway *g);

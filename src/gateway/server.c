@@ -1,15 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Accepts a gateway's connections on the main thread and gives each a thread of its own. A further
- * thread renews the settings and certificates, and releases what has been idle. */
-#include "gateway/server.h"
+/* Runs a gateway: opens its parts, accepts connections on the main thread, and gives each a thread
+ * of its own. A further thread renews the settings and certificates, and releases what has been
+ * idle. */
+#include "gateway/gateway.h"
 
 #include "daemon/daemon.h"
 #include "gateway/core/connection.h"
+#include "gateway/core/node.h"
 #include "gateway/p1/credentials.h"
 #include "gateway/p1/p1.h"
 #include "gateway/settings/in_force.h"
 #include "gateway/state/state.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <poll.h>
 #include <signal.h>
@@ -40,9 +43,9 @@ struct listener {
 
 struct server {
     struct gateway *gateway;
-    struct listener *listeners;
-    size_t count;       /* of listeners that are open */
-    struct pollfd *fds; /* one for each of them, and one for the signals */
+    struct listener listeners[GATEWAY_LISTENERS + 1]; /* the program's, and the one for the MTA */
+    size_t count;                                     /* of listeners that are open */
+    struct pollfd fds[GATEWAY_LISTENERS + 2]; /* one for each of them, and one for the signals */
     pthread_t keeper;
     atomic_bool reload;
 };
@@ -141,6 +144,7 @@ static int open_listener(struct server *s, const struct gateway_listener *given,
     int error;
 
     if (fd >= 0) {
+        assert(s->count <= GATEWAY_LISTENERS);
         s->listeners[s->count] = (struct listener){given, fd};
         s->fds[s->count++] = (struct pollfd){fd, POLLIN};
         return X4_OK;
@@ -195,23 +199,32 @@ static void stop(struct server *s, int error)
     g->program->stopped(g);
 }
 
-int server_run(struct gateway *g, const struct gateway_listener *own,
-               const struct gateway_listener *p1, struct why *why)
+static int open_parts(struct gateway *g, struct why *why)
 {
-    struct server s = {.gateway = g};
-    size_t own_count = 0;
-    bool started;
-    int error;
+    int error = daemon_open_log(g->program->name, &g->node, &g->log, why->text, sizeof(why->text));
 
-    while (own[own_count].serve)
-        own_count++;
-    s.listeners = calloc(own_count + 1, sizeof(*s.listeners));
-    s.fds = calloc(own_count + 2, sizeof(*s.fds));
-    error = s.listeners && s.fds ? X4_OK : X4_ENOMEM;
-    if (error)
-        why_no_memory(why);
-    for (size_t i = 0; !error && i <= own_count; i++)
-        error = open_listener(&s, i < own_count ? &own[i] : p1, why);
+    if (!error)
+        error = credentials_open(g, false, why);
+    if (!error)
+        error = state_open(g, why);
+    if (!error)
+        error = in_force_open(g, why);
+    if (!error && !(g->pool = p1_pool_new(g)))
+        error = why_no_memory(why);
+    return error;
+}
+
+int gateway_run(struct gateway *g, const struct gateway_listener *listeners, struct why *why)
+{
+    const struct gateway_listener p1 = {{node_address(g, "p1-listen"), IO_DUAL_STACK}, p1_respond};
+    struct server s = {.gateway = g};
+    int error = open_parts(g, why);
+    bool started;
+
+    for (; !error && listeners->serve; listeners++)
+        error = open_listener(&s, listeners, why);
+    if (!error)
+        error = open_listener(&s, &p1, why);
     if (!error)
         error = start(&s, why);
     started = !error;
@@ -221,7 +234,5 @@ int server_run(struct gateway *g, const struct gateway_listener *own,
     close_listeners(&s);
     if (started)
         stop(&s, error);
-    free(s.listeners);
-    free(s.fds);
     return error;
 }
