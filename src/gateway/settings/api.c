@@ -99,6 +99,16 @@ int api_get(struct api *api, const char *target, json_t **answer, struct why *wh
     return error || *answer ? error : why_set(why, X4_ENET, "the answer of x400d is no JSON");
 }
 
+/* Like api_get(), for a target that has been put together. It frees the target. */
+static int get_built(struct api *api, struct buf *target, json_t **answer, struct why *why)
+{
+    const int error =
+        buf_cstr(target) ? api_get(api, buf_cstr(target), answer, why) : why_no_memory(why);
+
+    buf_free(target);
+    return error;
+}
+
 struct route_query {
     const char *address, *originator, *source; /* the last two may be NULL */
 };
@@ -113,8 +123,7 @@ static int get_route(struct api *api, struct route_query q, json_t **answer, str
     api_add_parameter(&target, "address", q.address);
     api_add_parameter(&target, "originator", q.originator);
     api_add_parameter(&target, "source", q.source);
-    error = buf_cstr(&target) ? api_get(api, buf_cstr(&target), answer, why) : why_no_memory(why);
-    buf_free(&target);
+    error = get_built(api, &target, answer, why);
     /* If x400d cannot read the originator as text, that is no fault of the recipient. */
     if (error == X4_ESYNTAX && q.originator)
         return get_route(api, (struct route_query){q.address, NULL, q.source}, answer, why);
@@ -130,14 +139,12 @@ static enum api_prospect prospect_of(const json_t *answer)
                                             [API_FULL] = "full",
                                             [API_CIRCLE] = "circle",
                                             [API_EMPTY_LIST] = "empty-list"};
-    const char *obstacle = json_string_value(json_object_get(answer, "obstacle"));
 
-    for (enum api_prospect p = API_RESTRICTED; obstacle && p <= API_EMPTY_LIST; p++) {
-        if (strcmp(obstacle, obstacles[p]) == 0)
+    for (enum api_prospect p = API_RESTRICTED; p <= API_EMPTY_LIST; p++) {
+        if (x4_json_text_is(answer, "obstacle", obstacles[p]))
             return p;
     }
-    if (json_is_true(json_object_get(answer, "unknown")) &&
-        !json_object_get(answer, "default-recipient"))
+    if (x4_json_flag(answer, "unknown") && !json_object_get(answer, "default-recipient"))
         return API_UNKNOWN;
     return API_GOES_ON;
 }
@@ -146,7 +153,7 @@ static enum api_prospect prospect_of(const json_t *answer)
  * The message goes on if the list cannot be read, as when it has just been renamed. */
 static bool lacks_members(struct api *api, const json_t *route)
 {
-    const char *list = json_string_value(json_object_get(route, "list"));
+    const char *list = x4_json_text(route, "list");
     const json_t *object, *members;
     json_t *answer = NULL;
     struct buf target;
@@ -158,13 +165,11 @@ static bool lacks_members(struct api *api, const json_t *route)
     buf_init(&target, URL_MAX);
     buf_text(&target, "/v1/objects/");
     api_escape(&target, slice_from(slice_str(list), *list == '/' ? 1 : 0), "");
-    if (buf_cstr(&target))
-        (void)api_get(api, buf_cstr(&target), &answer, &why);
+    (void)get_built(api, &target, &answer, &why);
     object = json_object_get(answer, "object");
     members = json_object_get(object, "members");
     lacks = object && (!members || (json_is_array(members) && !json_array_size(members)));
     json_decref(answer);
-    buf_free(&target);
     return lacks;
 }
 
@@ -172,7 +177,7 @@ static int preview(struct api *api, struct route_query q, struct why *why)
 {
     json_t *answer = NULL, *second = NULL;
     int result = get_route(api, q, &answer, why);
-    const char *substitute = json_string_value(json_object_get(answer, "default-recipient"));
+    const char *substitute = x4_json_text(answer, "default-recipient");
 
     if (substitute) /* A redirected message may go back over its connector. */
         result = get_route(api, (struct route_query){substitute, q.originator, NULL}, &second, why);
@@ -254,19 +259,16 @@ int api_find_arrival(struct api *api, struct slice id, json_t *arrivals, struct 
     buf_init(&target, URL_MAX);
     buf_text(&target, "/v1/track?mts-id=");
     api_escape(&target, id, "");
-    error = buf_cstr(&target) ? api_get(api, buf_cstr(&target), &records, why) : X4_ENOMEM;
+    error = get_built(api, &target, &records, why);
     for (size_t i = 0; !error && i < json_array_size(records); i++) {
         json_t *record = json_array_get(records, i);
-        const char *action = json_string_value(json_object_get(record, "action"));
 
-        if (!action || strcmp(action, "transfer-in") != 0 ||
-            !json_is_string(json_object_get(record, "mts-id")))
+        if (!x4_json_text_is(record, "action", "transfer-in") || !x4_json_text(record, "mts-id"))
             continue;
         found = true;
         error = json_array_append(arrivals, record) ? X4_ENOMEM : X4_OK;
     }
     json_decref(records);
-    buf_free(&target);
     if (error == X4_ENOMEM)
         return why_no_memory(why);
     if (error)

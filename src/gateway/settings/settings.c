@@ -39,17 +39,16 @@ static int make_directory(const struct conf_document *document, struct directory
 static bool take_object(const struct gateway *g, json_t *extract, const char *dn, json_t *object)
 {
     const struct slice name = slice_str(conf_str(&g->node, "mta-name"));
-    const struct slice class_ = slice_str(x4_json_text(object, "class"));
     json_t *objects = json_object_get(json_object_get(extract, "document"), "objects");
 
-    if (slice_eq(class_, SLICE_LIT("connector")))
+    if (x4_json_text_is(object, "class", "connector"))
         return !p1_name_equal(slice_str(x4_json_text(object, "remote-mta-name")), name, false) ||
                json_object_set_new(extract, "connector", json_string(dn)) == 0;
-    if (slice_eq(class_, SLICE_LIT("site")))
+    if (x4_json_text_is(object, "class", "site"))
         return json_object_set_new(objects, dn,
                                    json_pack("{s:O*}", "gdi", json_object_get(object, "gdi"))) == 0;
     for (const char *const *wanted = g->program->settings->classes; *wanted; wanted++) {
-        if (slice_eq(class_, slice_str(*wanted)))
+        if (x4_json_text_is(object, "class", *wanted))
             return json_object_set(objects, dn, object) == 0;
     }
     return true;

@@ -20,9 +20,8 @@ static pthread_cond_t ended = PTHREAD_COND_INITIALIZER;
 
 static bool is_under_way(const struct digest *apdu)
 {
-    LIST_EACH(it, &under_way)
-    {
-        if (memcmp(&LIST_ITEM(it, struct progress, link)->apdu, apdu, sizeof(*apdu)) == 0)
+    LIST_FOR(const struct progress, p, &under_way, link) {
+        if (memcmp(&p->apdu, apdu, sizeof(*apdu)) == 0)
             return true;
     }
     return false;

@@ -302,8 +302,7 @@ void state_withdraw(struct state *s, int64_t entry)
     sqlite3_stmt *q = begin(s, WITHDRAW, &no_table, SLICE_NONE);
 
     sqlite3_bind_int64(q, VALUE, entry);
-    sqlite3_step(q);
-    end(s, q);
+    unlock(s, run(q));
 }
 
 int state_list(struct state *s, const struct state_table *table, struct slice key, struct buf *out)
@@ -333,10 +332,7 @@ int64_t state_add(struct state *s, const struct state_table *table, struct slice
 
 void state_sweep(struct state *s)
 {
-    sqlite3_stmt *q = begin(s, SWEEP, &no_table, SLICE_NONE);
-
-    sqlite3_step(q);
-    end(s, q);
+    unlock(s, run(begin(s, SWEEP, &no_table, SLICE_NONE)));
 }
 
 int why_no_state(struct why *why)

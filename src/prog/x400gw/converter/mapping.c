@@ -3,6 +3,7 @@
  * mapping's memory in the gateway's state. */
 #include "prog/x400gw/converter/mapping.h"
 
+#include "base/json.h"
 #include "conf/directory/gateway.h"
 #include "mixer/configured/configured.h"
 
@@ -16,12 +17,10 @@ static int derive(struct settings *s, struct directory *objects, struct why *why
     int error = X4_OK;
 
     buf_init(&text, LIMIT_EVENT_TEXT);
-    object = conf_gateway_find(objects, json_string_value(json_object_get(s->extract, "gateway")),
-                               &text);
+    object = conf_gateway_find(objects, x4_json_text(s->extract, "gateway"), &text);
     if (object && mixer_settings_make(objects, object, &mixer, &text) == X4_OK) {
-        mixer->own.mta_name = slice_str(json_string_value(json_object_get(s->extract, "mta-name")));
-        mixer->max_content =
-            (uint64_t)json_integer_value(json_object_get(s->extract, "max-content"));
+        mixer->own.mta_name = slice_str(x4_json_text(s->extract, "mta-name"));
+        mixer->max_content = (uint64_t)x4_json_int(s->extract, "max-content");
         s->derived = mixer;
         s->name = mixer->domain;
     } else {

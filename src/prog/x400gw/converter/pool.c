@@ -76,13 +76,13 @@ static bool take_idle(struct converter_pool *pool, enum frame_kind direction,
 static bool take_place(struct converter_pool *pool, struct converter_needs needs,
                        struct converter_handle *out)
 {
-    const struct timespec until = clock_timespec(clock_ms() + pool->patience_ms);
+    const int64_t until = clock_ms() + pool->patience_ms;
     bool late = false;
 
     while (pool->busy_count == pool->at_once) {
         if (late)
             return false;
-        late = pthread_cond_clockwait(&pool->returned, &pool->lock, CLOCK_MONOTONIC, &until) != 0;
+        late = !clock_wait(&pool->returned, &pool->lock, until);
     }
     pool->busy_count++;
     if (!needs.fresh && take_idle(pool, needs.direction, out))

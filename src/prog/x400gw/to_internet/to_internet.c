@@ -160,10 +160,7 @@ static int send_all(struct passage *p)
 {
     bool some_wait = false;
 
-    LIST_EACH(it, &p->c.products)
-    {
-        struct product *rest = LIST_ITEM(it, struct product, link);
-
+    LIST_FOR(struct product, rest, &p->c.products, link) {
         for (struct product t; (t = next_batch(p, rest)).cover_count > 0;) {
             const int error = send_batch(p, t);
 

@@ -3,6 +3,7 @@
  * so that a repetition does not bring it to them again. */
 #include "prog/x400gw/to_x400/arrival.h"
 
+#include "base/json.h"
 #include "gateway/settings/api.h"
 #include "gateway/settings/in_force.h"
 #include "mixer/identifier.h"
@@ -34,7 +35,7 @@ static struct settings *settings_of(const struct search *s, struct arena *arena)
 
 static const char *id_of(const json_t *record)
 {
-    return json_string_value(json_object_get(record, "mts-id"));
+    return x4_json_text(record, "mts-id");
 }
 
 static const json_t *detail_of(const json_t *record, const char *name)
@@ -126,9 +127,8 @@ int arrival_prepare(struct conversion *c, const struct smtp_envelope *envelope)
     if (*envelope->reverse_path || list_empty(&c->products))
         return X4_OK;
     buf_init(&entry, FRAME_MAX);
-    LIST_EACH(it, &c->products)
-    {
-        pack_text(&entry, LIST_ITEM(it, struct product, link)->id);
+    LIST_FOR(const struct product, p, &c->products, link) {
+        pack_text(&entry, p->id);
     }
     pack_text(&entry, NULL);
     number = state_append(c->gateway->state, &offers_table, digest_view(&c->digest), &entry);

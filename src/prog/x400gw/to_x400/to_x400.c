@@ -31,9 +31,7 @@ static int hand_over(struct passage *in, struct conversion *c, const struct smtp
     /* The attempt, and the rows that reports will be matched with, must be durable first. */
     if (state_flush(c->gateway->state))
         return why_no_state(&c->why);
-    LIST_EACH(it, &c->products)
-    {
-        const struct product *p = LIST_ITEM(it, struct product, link);
+    LIST_FOR(const struct product, p, &c->products, link) {
         const int error =
             p1_pool_send(c->gateway->pool, SLICE_NONE, p->octets, in->deadline, &c->why);
 
@@ -102,15 +100,12 @@ static bool is_wanted(const struct attempt *a, const struct passage *p)
 static void drop_overlapping(const struct arrival *arrival, struct conversion *c,
                              struct smtp_reply *verdicts)
 {
-    for (struct list *it = c->products.next, *next; it != &c->products; it = next) {
-        const struct product *product = LIST_ITEM(it, struct product, link);
-
-        next = it->next;
+    LIST_FOR_SAFE(struct product, product, &c->products, link) {
         if (!arrival_overlaps(arrival, product))
             continue;
         for (size_t i = 0; i < product->cover_count; i++)
             verdicts[product->covers[i]].code = 0;
-        list_remove(it);
+        list_remove(&product->link);
     }
 }
 
