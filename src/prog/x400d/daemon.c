@@ -81,11 +81,6 @@ int x400d_load(struct daemon *d, const char *path)
     return X4_OK;
 }
 
-void x400d_unload(struct daemon *d)
-{
-    conf_node_free(&d->node);
-}
-
 /* ---- parts ----------------------------------------------------------------------------------- */
 
 static int make_parts(struct daemon *d)
@@ -120,11 +115,9 @@ static int make_parts(struct daemon *d)
 static void admin_ready(void *ctx)
 {
     struct daemon *d = ctx;
-    int timeout;
 
     admin_run(d->admin);
-    timeout = admin_timeout_ms(d->admin);
-    d->io->ops->timer_set(d->admin_timer, timeout);
+    d->io->ops->timer_set(d->admin_timer, admin_timeout_ms(d->admin));
 }
 
 static int open_admin(struct daemon *d)
@@ -258,10 +251,8 @@ static void take_apart(struct daemon *d)
     }
     if (d->store)
         say_stopped(d);
-    if (d->admin)
-        admin_free(&d->admin);
-    if (d->store)
-        store_close(&d->store);
+    admin_free(&d->admin);
+    store_close(&d->store);
     log_free(&d->log);
     forwarding_free(&d->forwarding);
     control_free(&d->control);
@@ -312,8 +303,7 @@ static int start(struct daemon *d)
         error = control_configure(d->control, directory, d->why, sizeof(d->why));
     if (!error && d->seeded)
         error = keep_seed(d, &directory);
-    if (directory)
-        directory_unref(&directory);
+    directory_unref(&directory);
     if (!error)
         error = open_admin(d);
     if (!error)
@@ -339,12 +329,6 @@ static int give_up_rights(struct daemon *d)
     if (!error && shown && chdir(d->storage.name))
         return X4_OK; /* made by the first start; cores lie there from the second on */
     return error;
-}
-
-static void tell_open_key(const struct daemon *d, const char *text)
-{
-    LOG_EVENT(d->log, d->io->ops->wall(d->io), EVENT_LESS_PROTECTED,
-              EV_STR("measure", "private-key"), EV_STR("detail", text));
 }
 
 static bool logs_to_stderr(const struct daemon *d)
@@ -398,7 +382,7 @@ int x400d_run(struct daemon *d)
                   EV_STR("mta-name", conf_str(mta_server(d->mta), "mta-name")),
                   EV_STR("version", X400D_VERSION), EV_STR("node", d->name),
                   EV_STR("store", d->storage.name));
-        preflight_find_exposed_keys(d, mta_directory(d->mta), tell_open_key);
+        preflight_find_exposed_keys(d, mta_directory(d->mta));
         if (d->inquiry)
             LOG_EVENT(d->log, wall(d), EVENT_INQUIRY, EV_STR("store", d->storage.name));
         daemon_notify_ready();

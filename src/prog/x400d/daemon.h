@@ -42,8 +42,8 @@ struct daemon {
     char state[DAEMON_TEXT]; /* that the service manager was told last */
 };
 
-/* Reads the node file; errors go to stderr. X4_OK, X4_ECONFIG, X4_ENOMEM. */
+/* Reads the node file; errors go to stderr. The caller frees d->node. X4_OK, X4_ECONFIG, X4_ENOMEM.
+ */
 int x400d_load(struct daemon *d, const char *path);
 /* Runs until SIGTERM. */
 int x400d_run(struct daemon *d);
-void x400d_unload(struct daemon *d);

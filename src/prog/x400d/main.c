@@ -90,7 +90,7 @@ int main(int argc, char **argv)
     error = x400d_load(&daemon, command.config);
     if (!error)
         error = act(&daemon, &args);
-    x400d_unload(&daemon);
+    conf_node_free(&daemon.node);
     if (error == X4_EDAMAGED)
         return EXIT_DAMAGED;
     return !error && daemon.impaired ? EXIT_IMPAIRED : daemon_exit_status(error);

@@ -8,7 +8,6 @@
 #include "prog/x400d/start_config.h"
 #include "store/sqlite/wal_audit.h"
 
-#include <limits.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -56,10 +55,8 @@ static int test_as_user(struct daemon *d)
  * and repair the damage. If the files cannot be read, opening says so. */
 static bool has_damaged_log(const struct daemon *d)
 {
-    char path[PATH_MAX];
-    struct log_audit audit = {.files = &files_system, .database = path};
+    struct log_audit audit = {.files = &files_system, .database = d->storage.file};
 
-    snprintf(path, sizeof(path), "%s/store.db", d->storage.name);
     return d->storage.engine == &engine_sqlite && log_audit_look(&audit) == 0 && audit.damaged;
 }
 
@@ -117,12 +114,6 @@ static int test_server(struct daemon *d, struct directory *directory)
     return X4_OK;
 }
 
-static void print_line(const struct daemon *d, const char *text)
-{
-    (void)d;
-    puts(text);
-}
-
 static int test_certificates(struct daemon *d, const struct directory *directory)
 {
     const struct conf_object *server =
@@ -130,7 +121,7 @@ static int test_certificates(struct daemon *d, const struct directory *directory
     struct io *io;
     json_t *files, *file;
 
-    preflight_find_exposed_keys(d, directory, print_line);
+    preflight_find_exposed_keys(d, directory);
     io = io_uv_new();
     if (!io)
         return X4_ENOMEM;

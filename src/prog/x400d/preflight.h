@@ -16,11 +16,9 @@ int preflight_run(struct daemon *d);
  * the systemd unit would keep from it. Returns X4_OK or X4_ECONFIG. */
 int preflight_paths(const struct daemon *d);
 
-typedef void preflight_warn_fn(const struct daemon *d, const char *text);
 /* Warns of each private key that everybody can read, or the group of the control socket, in which
- * x400gw and x400-admin are. A real start calls this too. */
-void preflight_find_exposed_keys(const struct daemon *d, const struct directory *directory,
-                                 preflight_warn_fn *warn);
+ * x400gw and x400-admin are. A real start calls this too, and then the warnings are events. */
+void preflight_find_exposed_keys(const struct daemon *d, const struct directory *directory);
 
 /* Checks the store's lock and the control socket, and sets d->beside_another. Returns X4_ECONFIG if
  * a socket is left over that the start could not remove. */

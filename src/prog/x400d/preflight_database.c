@@ -4,7 +4,6 @@
  * unless sslmode forbids that, and today's server may not ask for what its standby will. */
 #include "prog/x400d/preflight.h"
 
-#include "base/units.h"
 #include "clock/clock.h"
 #include "io/file.h"
 #include "tls/renewal.h"
@@ -14,7 +13,6 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <time.h>
 #include <unistd.h>
 
 enum { FILE_MAX = 64 * 1024 * 1024 };

@@ -5,6 +5,7 @@
 #include "prog/x400d/preflight.h"
 
 #include "base/error.h"
+#include "clock/clock.h"
 
 #include <errno.h>
 #include <libgen.h>
@@ -161,7 +162,7 @@ int preflight_paths(const struct daemon *d)
 
 /* ---- keys ------------------------------------------------------------------------------------ */
 
-static void look_at_key(const struct daemon *d, const char *path, preflight_warn_fn *warn)
+static void look_at_key(const struct daemon *d, const char *path)
 {
     char text[DAEMON_TEXT];
     struct stat st;
@@ -173,16 +174,19 @@ static void look_at_key(const struct daemon *d, const char *path, preflight_warn
         text, sizeof(text),
         "%s: has a private key, but %s can read it; give it to the user of x400d, with mode 600",
         path, st.st_mode & S_IROTH ? "everybody" : "the group of the control socket");
-    warn(d, text);
+    if (d->log)
+        LOG_EVENT(d->log, clock_wall_ms(), EVENT_LESS_PROTECTED, EV_STR("measure", "private-key"),
+                  EV_STR("detail", text));
+    else
+        puts(text);
 }
 
-void preflight_find_exposed_keys(const struct daemon *d, const struct directory *directory,
-                                 preflight_warn_fn *warn)
+void preflight_find_exposed_keys(const struct daemon *d, const struct directory *directory)
 {
     for (const struct conf_object *o = NULL; (o = directory_next(directory, CONF_STACK, o));) {
         const char *key = conf_str(o, "private-key"), *other = conf_str(o, "client-private-key");
 
-        look_at_key(d, key ? key : conf_str(o, "certificate"), warn);
-        look_at_key(d, other ? other : conf_str(o, "client-certificate"), warn);
+        look_at_key(d, key ? key : conf_str(o, "certificate"));
+        look_at_key(d, other ? other : conf_str(o, "client-certificate"));
     }
 }

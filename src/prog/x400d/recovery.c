@@ -4,7 +4,6 @@
 #include "prog/x400d/recovery.h"
 
 #include "base/error.h"
-#include "base/limits.h"
 #include "confine/confine.h"
 #include "confine/privileges.h"
 #include "management/storage/storage.h"
@@ -233,14 +232,12 @@ static int open_and_check(struct daemon *d, const struct store_params *params,
 
 /* Looks for damage in the write-ahead log. Returns false if the store must not be opened, because
  * that would replace the log's index, which the next start needs to find the damage. */
-static bool check_log(const char *name, int *error)
+static bool check_log(const struct storage *s, int *error)
 {
-    char path[PATH_MAX];
+    const char *name = s->name, *path = s->file;
     struct log_audit audit = {.files = &files_system, .database = path};
-    int rc;
+    const int rc = log_audit_look(&audit);
 
-    snprintf(path, sizeof(path), "%s/store.db", name);
-    rc = log_audit_look(&audit);
     *error = audit.damaged || audit.has_copy ? X4_EDAMAGED : X4_OK;
     if (rc < 0) {
         *error = recovery_fail(x4_error_of_errno(-rc), name, strerror(-rc));
@@ -273,7 +270,7 @@ int recovery_check(struct daemon *d)
     struct findings found = {.name = d->storage.name, .advises = true};
     int error = recovery_become_user(d);
 
-    if (error || (params.engine == &engine_sqlite && !check_log(found.name, &error)))
+    if (error || (params.engine == &engine_sqlite && !check_log(&d->storage, &error)))
         return error;
     found.unsound = error == X4_EDAMAGED;
     return open_and_check(d, &params, &found);
@@ -365,12 +362,9 @@ int recovery_restore(struct daemon *d, const char *path, bool force)
 
 /* ---- an inquiry ------------------------------------------------------------------------------ */
 
-int recovery_check_exists(const char *directory)
+int recovery_check_exists(const struct storage *s)
 {
-    char path[PATH_MAX];
-
-    snprintf(path, sizeof(path), "%s/store.db", directory);
-    return access(path, F_OK) == 0 ? X4_OK : recovery_fail(X4_ECONFIG, path, strerror(errno));
+    return access(s->file, F_OK) == 0 ? X4_OK : recovery_fail(X4_ECONFIG, s->file, strerror(errno));
 }
 
 /* A new store would answer every question with "nothing". A database is tested when it is opened,
@@ -378,5 +372,5 @@ int recovery_check_exists(const char *directory)
 int recovery_prepare_inquiry(struct daemon *d)
 {
     d->inquiry = true;
-    return d->storage.engine == &engine_sqlite ? recovery_check_exists(d->storage.name) : X4_OK;
+    return d->storage.engine == &engine_sqlite ? recovery_check_exists(&d->storage) : X4_OK;
 }

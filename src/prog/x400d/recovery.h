@@ -20,4 +20,4 @@ int recovery_prepare_inquiry(struct daemon *d);
 int recovery_fail(int error, const char *subject, const char *text);
 int recovery_make_directory(struct daemon *d); /* of a store on disk, for the daemon's user */
 int recovery_become_user(struct daemon *d);
-int recovery_check_exists(const char *directory); /* X4_ECONFIG: no store is there */
+int recovery_check_exists(const struct storage *s); /* X4_ECONFIG: no store is there */

@@ -10,7 +10,6 @@
 #include "prog/x400d/store_copy.h"
 
 #include <fcntl.h>
-#include <limits.h>
 #include <stdio.h>
 #include <sys/stat.h>
 
@@ -81,11 +80,9 @@ int start_config_read_stored(struct daemon *d, struct store *store, struct direc
 static bool is_edited(const struct daemon *d)
 {
     struct statx store, seed;
-    char path[PATH_MAX];
 
-    snprintf(path, sizeof(path), "%s/store.db", d->storage.name);
-    return statx(AT_FDCWD, path, 0, STATX_BTIME, &store) == 0 && store.stx_mask & STATX_BTIME &&
-           statx(AT_FDCWD, d->seed, 0, STATX_MTIME, &seed) == 0 &&
+    return statx(AT_FDCWD, d->storage.file, 0, STATX_BTIME, &store) == 0 &&
+           store.stx_mask & STATX_BTIME && statx(AT_FDCWD, d->seed, 0, STATX_MTIME, &seed) == 0 &&
            seed.stx_mtime.tv_sec > store.stx_btime.tv_sec;
 }
 

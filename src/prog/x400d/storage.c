@@ -4,21 +4,16 @@
 #include "prog/x400d/daemon.h"
 
 #include "base/error.h"
+#include "clock/clock.h"
 #include "store/sqlite/wal_audit.h"
 #include "tls/export.h"
 
 #include <errno.h>
 #include <fcntl.h>
-#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
-
-static int64_t wall(const struct daemon *d)
-{
-    return d->io->ops->wall(d->io);
-}
 
 int storage_choose_for(const struct daemon *d, const char *place, const char *setting,
                        struct storage *s)
@@ -28,6 +23,7 @@ int storage_choose_for(const struct daemon *d, const char *place, const char *se
     if (*place == '/') {
         s->engine = &engine_sqlite;
         s->name = place;
+        snprintf(s->file, sizeof(s->file), "%s/store.db", place);
         return X4_OK;
     }
     module = database_load(s->address, sizeof(s->address));
@@ -78,7 +74,8 @@ static void on_fault(void *ctx, int error, const char *text)
 
     if (d->store && store_reports_as_condition(d->store, error))
         return;
-    LOG_EVENT(d->log, wall(d), error == X4_EFULL ? EVENT_STORE_FULL : EVENT_STORE_WRITE_FAILED,
+    LOG_EVENT(d->log, clock_wall_ms(),
+              error == X4_EFULL ? EVENT_STORE_FULL : EVENT_STORE_WRITE_FAILED,
               EV_STR("store", d->storage.name), EV_STR("detail", text ? text : x4_strerror(error)));
 }
 
@@ -112,10 +109,10 @@ static void on_condition(void *ctx, enum database_condition condition, const cha
     if (condition == DATABASE_LOSS_AT_START)
         return;
     if (text)
-        LOG_EVENT(d->log, wall(d), conditions[condition].event, EV_STR("store", s->name),
+        LOG_EVENT(d->log, clock_wall_ms(), conditions[condition].event, EV_STR("store", s->name),
                   EV_STR("detail", text));
     else if (conditions[condition].end)
-        LOG_EVENT(d->log, wall(d), EVENT_DATABASE_RECOVERED, EV_STR("store", s->name),
+        LOG_EVENT(d->log, clock_wall_ms(), EVENT_DATABASE_RECOVERED, EV_STR("store", s->name),
                   EV_STR("detail", conditions[condition].end),
                   EV_INT("seconds", (now - s->since_ms[condition] + 500) / 1000));
     s->since_ms[condition] = now;
@@ -137,7 +134,8 @@ static void on_fenced(void *ctx)
 static void tell_not_opened(struct daemon *d, int error)
 {
     if (d->storage.engine == &engine_sqlite)
-        LOG_EVENT(d->log, wall(d), error == X4_EBUSY ? EVENT_STORE_LOCKED : EVENT_STORE_FATAL,
+        LOG_EVENT(d->log, clock_wall_ms(),
+                  error == X4_EBUSY ? EVENT_STORE_LOCKED : EVENT_STORE_FATAL,
                   EV_STR("store", d->storage.name), EV_STR("detail", d->why));
 }
 
@@ -153,11 +151,11 @@ void storage_log_wal_damage(struct daemon *d)
     const struct log_audit *audit = store_log_audit(d->store);
 
     if (audit && audit->lost)
-        LOG_EVENT(d->log, wall(d), EVENT_WAL_LOST, EV_STR("store", d->storage.name),
+        LOG_EVENT(d->log, clock_wall_ms(), EVENT_WAL_LOST, EV_STR("store", d->storage.name),
                   EV_INT("offset", audit->damaged_at), EV_INT("count", audit->lost),
                   EV_STR("detail", fate_of_log(audit)));
     else if (audit && audit->damaged)
-        LOG_EVENT(d->log, wall(d), EVENT_WAL_REPAIRED, EV_STR("store", d->storage.name),
+        LOG_EVENT(d->log, clock_wall_ms(), EVENT_WAL_REPAIRED, EV_STR("store", d->storage.name),
                   EV_INT("offset", audit->damaged_at));
 }
 
@@ -194,7 +192,7 @@ static const char *make_history(struct daemon *d, char path[PATH_MAX])
     snprintf(path, PATH_MAX, "%.*s/commits", (int)strcspn(directories, ":"), directories);
     fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, S_IRUSR | S_IWUSR);
     if (fd < 0) {
-        LOG_EVENT(d->log, wall(d), EVENT_LESS_PROTECTED, EV_STR("measure", path),
+        LOG_EVENT(d->log, clock_wall_ms(), EVENT_LESS_PROTECTED, EV_STR("measure", path),
                   EV_STR("detail", strerror(errno)));
         return NULL;
     }
@@ -234,7 +232,7 @@ int storage_open(struct daemon *d)
         tell_not_opened(d, error);
         return error;
     }
-    LOG_EVENT(d->log, wall(d), EVENT_STORE_OPENED, EV_STR("store", s->name),
+    LOG_EVENT(d->log, clock_wall_ms(), EVENT_STORE_OPENED, EV_STR("store", s->name),
               EV_STR("node", d->name));
     s->listener = (struct store_listener){.fenced = on_fenced, .ctx = d};
     store_listen(d->store, &s->listener);

@@ -6,12 +6,15 @@
 #include "store/database.h"
 #include "store/shared.h"
 
+#include <limits.h>
+
 struct daemon;
 
 struct storage {
     const struct engine_ops *engine;
     const char *name; /* for people: without a password */
     char address[256];
+    char file[PATH_MAX]; /* the main one of a store in files; else empty */
     struct store_listener listener;
     int64_t since_ms[DATABASE_CONDITIONS];
     bool fenced; /* The event loop was stopped because this node has lost its lease. */

@@ -53,7 +53,7 @@ static int open_end(struct daemon *d, struct end *end, bool must_exist)
     int error;
 
     if (params.engine == &engine_sqlite) {
-        error = must_exist ? recovery_check_exists(end->place) : X4_OK;
+        error = must_exist ? recovery_check_exists(&end->storage) : X4_OK;
         if (error)
             return error;
     } else {
