@@ -1,7 +1,6 @@
+io_deps = [dep_lib_base, dep_lib_clock, dep_uv, dep_threads]
 lib_io = static_library('io',
   ['addr.c', 'background.c', 'server_socket.c', 'uv_conn.c', 'uv_file.c', 'uv_listen.c',
    'uv_loop.c', 'uv_output.c', 'uv_resolve.c', 'uv_socket.c'],
-  include_directories: src_inc,
-  dependencies: [dep_lib_base, dep_lib_clock, dep_uv, dep_threads])
-dep_lib_io = declare_dependency(link_with: lib_io, include_directories: src_inc,
-  dependencies: [dep_lib_base, dep_lib_clock, dep_uv, dep_threads])
+  dependencies: io_deps)
+dep_lib_io = declare_dependency(link_with: lib_io, dependencies: io_deps)
