@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "base/heap.h"
+#include "conf/node/keys.h"
 #include "daemon/daemon.h"
 #include "prog/x400d/preflight.h"
 #include "prog/x400d/recovery.h"
