@@ -4,7 +4,6 @@
  * listeners are opened whenever the configuration changes, and not only at the start. */
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
 

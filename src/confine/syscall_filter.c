@@ -54,123 +54,86 @@ static void forbidden(int signum, siginfo_t *info, void *context)
     syscall(SYS_tgkill, getpid(), gettid(), signum);
 }
 
-static int catch_forbidden(void)
-{
-    struct sigaction action = {.sa_sigaction = forbidden, .sa_flags = SA_SIGINFO};
-
-    sigemptyset(&action.sa_mask);
-    return sigaction(SIGSYS, &action, NULL);
-}
-
 /* ---- the filter ------------------------------------------------------------------------------ */
 
 struct rule {
     int call;
     unsigned action;
+    struct scmp_arg_cmp condition; /* on one argument; without an operator there is none */
 };
+
+/* The conditions name an argument by its position, which begins with 0. */
+/* clang-format off */
+#define IS(argument, value)  {(argument), SCMP_CMP_EQ, (value)}
+#define HAS(argument, flag)   {(argument), SCMP_CMP_MASKED_EQ, (flag), (flag)}
+#define LACKS(argument, flag) {(argument), SCMP_CMP_MASKED_EQ, (flag), 0}
+/* clang-format on */
 
 #define ALLOW(name) {SCMP_SYS(name), SCMP_ACT_ALLOW},
 #define FATAL(name) {SCMP_SYS(name), SCMP_ACT_TRAP},
 static const struct rule rules[] = {
 #include "confine/syscall_filter.inc"
+
+    {SCMP_SYS(socket), SCMP_ACT_ALLOW, IS(0, AF_UNIX)},
+    {SCMP_SYS(socket), SCMP_ACT_ALLOW, IS(0, AF_INET)},
+    {SCMP_SYS(socket), SCMP_ACT_ALLOW, IS(0, AF_INET6)},
+    {SCMP_SYS(socket), SCMP_ACT_ALLOW, IS(0, AF_NETLINK)},
+    {SCMP_SYS(socketpair), SCMP_ACT_ALLOW, IS(0, AF_UNIX)},
+    /* Of the requests to terminals only those of stdio are allowed, so that an intruder cannot type
+     * into the terminal of whoever started us. */
+    {SCMP_SYS(ioctl), SCMP_ACT_ALLOW, IS(1, FIONBIO)},
+    {SCMP_SYS(ioctl), SCMP_ACT_ALLOW, IS(1, FIONREAD)},
+    {SCMP_SYS(ioctl), SCMP_ACT_ALLOW, IS(1, FIOCLEX)},
+    {SCMP_SYS(ioctl), SCMP_ACT_ALLOW, IS(1, FIONCLEX)},
+    {SCMP_SYS(ioctl), SCMP_ACT_ALLOW, IS(1, TCGETS)},
+    {SCMP_SYS(ioctl), SCMP_ACT_ALLOW, IS(1, TIOCGWINSZ)},
+    /* Libraries may be loaded (the resolver does), but memory that is written is not executed. */
+    {SCMP_SYS(mmap), SCMP_ACT_ALLOW, LACKS(2, PROT_WRITE)},
+    {SCMP_SYS(mmap), SCMP_ACT_ALLOW, LACKS(2, PROT_EXEC)},
+    {SCMP_SYS(mmap2), SCMP_ACT_ALLOW, LACKS(2, PROT_WRITE)},
+    {SCMP_SYS(mmap2), SCMP_ACT_ALLOW, LACKS(2, PROT_EXEC)},
+    {SCMP_SYS(mprotect), SCMP_ACT_ALLOW, LACKS(2, PROT_EXEC)},
+    /* Threads are allowed, and processes are not. A filter cannot see the arguments of clone3, so
+     * libc is told that there is no such call, and uses clone. libuv is told the same of
+     * io_uring. */
+    {SCMP_SYS(clone), SCMP_ACT_ALLOW, HAS(0, CLONE_THREAD)},
+    {SCMP_SYS(clone), SCMP_ACT_TRAP, LACKS(0, CLONE_THREAD)},
+    {SCMP_SYS(clone3), SCMP_ACT_ERRNO(ENOSYS)},
+    {SCMP_SYS(io_uring_setup), SCMP_ACT_ERRNO(ENOSYS)},
+    {SCMP_SYS(prctl), SCMP_ACT_ALLOW, IS(0, PR_SET_NAME)},
+    {SCMP_SYS(prctl), SCMP_ACT_ALLOW, IS(0, PR_GET_NAME)},
+    /* Limits may be read, but not set. */
+    {SCMP_SYS(prlimit64), SCMP_ACT_ALLOW, IS(2, 0)},
 };
-#undef ALLOW
-#undef FATAL
 
-/* Remembers the first failure, so that the caller need check only once. */
-struct filter {
-    scmp_filter_ctx context;
-    int error;
-};
-
-static void add(struct filter *f, unsigned action, int call, unsigned count,
-                const struct scmp_arg_cmp *arguments)
+/* Returns 0, or a negative errno. */
+static int add(scmp_filter_ctx filter, const struct rule *r)
 {
-    int error = seccomp_rule_add_array(f->context, action, call, count, arguments);
-
-    if (error && !f->error)
-        f->error = error;
-}
-
-static void add_when(struct filter *f, unsigned action, int call, struct scmp_arg_cmp argument)
-{
-    add(f, action, call, 1, &argument);
-}
-
-static void add_sockets(struct filter *f)
-{
-    static const unsigned families[] = {AF_UNIX, AF_INET, AF_INET6, AF_NETLINK};
-
-    for (size_t i = 0; i < sizeof(families) / sizeof(families[0]); i++)
-        add_when(f, SCMP_ACT_ALLOW, SCMP_SYS(socket), SCMP_A0(SCMP_CMP_EQ, families[i]));
-    add_when(f, SCMP_ACT_ALLOW, SCMP_SYS(socketpair), SCMP_A0(SCMP_CMP_EQ, AF_UNIX));
-}
-
-/* Of the requests to terminals only those of stdio are allowed, so that an intruder cannot type
- * into the terminal of whoever started us. */
-static void add_ioctls(struct filter *f)
-{
-    static const unsigned requests[] = {FIONBIO, FIONREAD, FIOCLEX, FIONCLEX, TCGETS, TIOCGWINSZ};
-
-    for (size_t i = 0; i < sizeof(requests) / sizeof(requests[0]); i++)
-        add_when(f, SCMP_ACT_ALLOW, SCMP_SYS(ioctl), SCMP_A1(SCMP_CMP_EQ, requests[i]));
-}
-
-/* Libraries may be loaded (the resolver does), but memory that is written is not executed. */
-static void add_memory(struct filter *f)
-{
-    const struct scmp_arg_cmp not_written = SCMP_A2(SCMP_CMP_MASKED_EQ, PROT_WRITE, 0);
-    const struct scmp_arg_cmp not_executed = SCMP_A2(SCMP_CMP_MASKED_EQ, PROT_EXEC, 0);
-
-    add_when(f, SCMP_ACT_ALLOW, SCMP_SYS(mmap), not_written);
-    add_when(f, SCMP_ACT_ALLOW, SCMP_SYS(mmap), not_executed);
-    add_when(f, SCMP_ACT_ALLOW, SCMP_SYS(mmap2), not_written);
-    add_when(f, SCMP_ACT_ALLOW, SCMP_SYS(mmap2), not_executed);
-    add_when(f, SCMP_ACT_ALLOW, SCMP_SYS(mprotect), not_executed);
-}
-
-/* Threads are allowed, and processes are not. A filter cannot see the arguments of clone3, so libc
- * is told that there is no such call, and uses clone. libuv is told the same of io_uring. */
-static void add_threads(struct filter *f)
-{
-    add_when(f, SCMP_ACT_ALLOW, SCMP_SYS(clone),
-             SCMP_A0(SCMP_CMP_MASKED_EQ, CLONE_THREAD, CLONE_THREAD));
-    add_when(f, SCMP_ACT_TRAP, SCMP_SYS(clone), SCMP_A0(SCMP_CMP_MASKED_EQ, CLONE_THREAD, 0));
-    add(f, SCMP_ACT_ERRNO(ENOSYS), SCMP_SYS(clone3), 0, NULL);
-    add(f, SCMP_ACT_ERRNO(ENOSYS), SCMP_SYS(io_uring_setup), 0, NULL);
-}
-
-static void add_restricted(struct filter *f)
-{
-    add_sockets(f);
-    add_ioctls(f);
-    add_memory(f);
-    add_threads(f);
-    add_when(f, SCMP_ACT_ALLOW, SCMP_SYS(tgkill), SCMP_A0(SCMP_CMP_EQ, (unsigned)getpid()));
-    add_when(f, SCMP_ACT_ALLOW, SCMP_SYS(prctl), SCMP_A0(SCMP_CMP_EQ, PR_SET_NAME));
-    add_when(f, SCMP_ACT_ALLOW, SCMP_SYS(prctl), SCMP_A0(SCMP_CMP_EQ, PR_GET_NAME));
-    add_when(f, SCMP_ACT_ALLOW, SCMP_SYS(prlimit64), SCMP_A2(SCMP_CMP_EQ, 0));
+    return seccomp_rule_add_array(filter, r->action, r->call, r->condition.op ? 1 : 0,
+                                  &r->condition);
 }
 
 int confine_calls(const char *program, char *text, size_t size)
 {
-    struct filter f = {.context = seccomp_init(SCMP_ACT_ERRNO(EPERM))};
+    const struct rule to_itself = {SCMP_SYS(tgkill), SCMP_ACT_ALLOW, IS(0, (unsigned)getpid())};
+    const struct sigaction action = {.sa_sigaction = forbidden, .sa_flags = SA_SIGINFO};
+    scmp_filter_ctx filter = seccomp_init(SCMP_ACT_ERRNO(EPERM));
+    int error;
 
-    if (!f.context) {
+    if (!filter) {
         snprintf(text, size, "out of memory");
         return X4_ENOMEM;
     }
     snprintf(head, sizeof(head), "%s: killed: forbidden system call ", program);
-    f.error = seccomp_attr_set(f.context, SCMP_FLTATR_CTL_TSYNC, 1);
-    for (size_t i = 0; i < sizeof(rules) / sizeof(rules[0]); i++)
-        add(&f, rules[i].action, rules[i].call, 0, NULL);
-    add_restricted(&f);
-    if (!f.error && catch_forbidden())
-        f.error = -errno;
-    if (!f.error)
-        f.error = seccomp_load(f.context);
-    seccomp_release(f.context);
-    if (f.error)
-        snprintf(text, size, "%s", strerror(-f.error));
-    return f.error ? X4_EDENIED : X4_OK;
+    error = seccomp_attr_set(filter, SCMP_FLTATR_CTL_TSYNC, 1);
+    for (size_t i = 0; !error && i < sizeof(rules) / sizeof(rules[0]); i++)
+        error = add(filter, &rules[i]);
+    if (!error)
+        error = add(filter, &to_itself);
+    if (!error)
+        error = sigaction(SIGSYS, &action, NULL) ? -errno : seccomp_load(filter);
+    seccomp_release(filter);
+    if (error)
+        snprintf(text, size, "%s", strerror(-error));
+    return error ? X4_EDENIED : X4_OK;
 }
