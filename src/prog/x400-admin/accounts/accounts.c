@@ -4,13 +4,11 @@
 #include "prog/x400-admin/accounts/accounts.h"
 
 #include "base/ascii.h"
-#include "base/json.h"
 #include "conf/directory/directory.h"
 #include "prog/x400-admin/accounts/secret.h"
+#include "prog/x400-admin/common/common.h"
 #include "prog/x400-admin/common/http_syntax.h"
 
-#include <pthread.h>
-#include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -61,12 +59,7 @@ bool accounts_set(struct accounts *a, json_t *list, uint64_t ticket)
 
 json_t *accounts_all(struct accounts *a)
 {
-    json_t *list;
-
-    pthread_mutex_lock(&a->lock);
-    list = json_deep_copy(a->list);
-    pthread_mutex_unlock(&a->lock);
-    return list;
+    return copy_under_lock(&a->lock, &a->list, NULL);
 }
 
 bool accounts_have(struct accounts *a, const char *attribute)

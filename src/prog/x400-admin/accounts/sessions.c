@@ -3,10 +3,9 @@
  * or lost its account. */
 #include "prog/x400-admin/accounts/sessions.h"
 
-#include "base/json.h"
 #include "prog/x400-admin/accounts/secret.h"
+#include "prog/x400-admin/common/common.h"
 
-#include <pthread.h>
 #include <stdlib.h>
 
 enum { SPENT_STEPS_KEPT = 2880 }; /* a day, in case the clock is set back */
@@ -88,12 +87,7 @@ bool sessions_begin(struct sessions *s, const char *key, const struct sign_in *i
 
 json_t *sessions_get(struct sessions *s, const char *key)
 {
-    json_t *session;
-
-    pthread_mutex_lock(&s->lock);
-    session = json_deep_copy(json_object_get(s->open, key));
-    pthread_mutex_unlock(&s->lock);
-    return session;
+    return copy_under_lock(&s->lock, &s->open, key);
 }
 
 void sessions_note(struct sessions *s, const char *key, const char *member, int64_t now_ms)

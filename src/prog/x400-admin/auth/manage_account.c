@@ -86,7 +86,7 @@ static void store_secret(struct request *r, const char *account, const char *nam
     params.length = snprintf(body, sizeof(body), "{\"%s\":\"%s\"}", name, value);
     /* The role is lent for this one attribute, whose change the caller has allowed. */
     snprintf(r->person.role, sizeof(r->person.role), "administrator");
-    if (proxy_open(r, &params)) {
+    if (proxy_open(r, params)) {
         api_call_write(r->call, slice_str(body));
         proxy_answer_change(r);
     }

@@ -95,12 +95,7 @@ void audit_remove_portion(struct audit *a, const json_t *portion, bool is_stored
 
 json_t *audit_export(struct audit *a)
 {
-    json_t *events;
-
-    pthread_mutex_lock(&a->lock);
-    events = json_deep_copy(a->waiting);
-    pthread_mutex_unlock(&a->lock);
-    return events;
+    return copy_under_lock(&a->lock, &a->waiting, NULL);
 }
 
 void audit_import(struct audit *a, json_t *events)

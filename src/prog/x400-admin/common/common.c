@@ -1,9 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Prints the errors of x400-admin that go to standard error: those of its start, and of the
- * commands that mend an account from the shell. */
+/* Helpers for all rooms of x400-admin: one copies JSON that threads share, and one prints the
+ * errors of its start and of the commands that mend an account from the shell. */
 #include "prog/x400-admin/common/common.h"
 
 #include <stdio.h>
+
+json_t *copy_under_lock(pthread_mutex_t *lock, json_t *const *value, const char *member)
+{
+    json_t *copy;
+
+    pthread_mutex_lock(lock);
+    copy = json_deep_copy(member ? json_object_get(*value, member) : *value);
+    pthread_mutex_unlock(lock);
+    return copy;
+}
 
 int console_fail(int error, const char *format, ...)
 {

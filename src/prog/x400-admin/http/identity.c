@@ -192,33 +192,27 @@ static bool mail_flows(struct feed *feed)
     return flows;
 }
 
-static json_t *peer_urls(const struct conf_console *conf)
-{
-    json_t *urls = json_object();
-
-    for (const struct conf_object *p = conf->peers; p < conf->peers + conf->peer_count; p++)
-        json_object_set_new(urls, conf_str(p, "name"), json_string(conf_str(p, "url")));
-    return urls;
-}
-
 json_t *identity_session_json(const struct request *r)
 {
     struct console *c = r->console;
     const bool in = r->person.rights != 0;
     const bool may_know = in || conf_bool(&c->conf.top, "public-status");
     json_t *status = may_know ? feed_copy(c->feed, "status") : NULL;
-    json_t *certified = identity_by_certificate(r), *peers = json_array(), *answer;
+    json_t *certified = identity_by_certificate(r), *answer;
+    json_t *peers = json_array(), *urls = in ? json_object() : NULL;
 
-    for (size_t i = 0; in && i < c->conf.peer_count; i++)
-        json_array_append_new(peers, json_string(conf_str(&c->conf.peers[i], "name")));
+    for (size_t i = 0; in && i < c->conf.peer_count; i++) {
+        const char *name = conf_str(&c->conf.peers[i], "name");
+
+        json_array_append_new(peers, json_string(name));
+        json_object_set_new(urls, name, json_string(conf_str(&c->conf.peers[i], "url")));
+    }
     answer = json_pack(
-        "{s:o?, s:O?, s:o?, s:o, s:b, s:o?}", "account", in ? person_json(c, &r->person) : NULL,
-        "mta-name", json_object_get(status, "mta-name"), "flows",
-        may_know ? json_boolean(mail_flows(c->feed)) : NULL, "peers", peers, "certificate",
-        certified != NULL, "first-account", account_sync_first_account_hint(c));
-    json_object_set_new(answer, "totp", json_boolean(accounts_have(c->accounts, "totp-secret")));
-    if (in)
-        json_object_set_new(answer, "peer-urls", peer_urls(&c->conf));
+        "{s:o?, s:O?, s:o?, s:o, s:b, s:o?, s:b, s:o*}", "account",
+        in ? person_json(c, &r->person) : NULL, "mta-name", json_object_get(status, "mta-name"),
+        "flows", may_know ? json_boolean(mail_flows(c->feed)) : NULL, "peers", peers, "certificate",
+        certified != NULL, "first-account", account_sync_first_account_hint(c), "totp",
+        accounts_have(c->accounts, "totp-secret"), "peer-urls", urls);
     json_decref(certified);
     json_decref(status);
     return answer;

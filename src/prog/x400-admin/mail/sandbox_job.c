@@ -32,17 +32,15 @@ int job_open(struct request *request)
 
 bool job_fetch(struct request *request, const char *path, const char *suffix)
 {
-    struct call_params params = {.method = "GET", .as = &request->person};
     struct buf target;
     bool good = false;
 
     buf_init(&target, TARGET_MAX);
     api_escape(&target, slice_str(path), "/");
     buf_text(&target, suffix);
-    params.target = buf_cstr(&target);
-    if (!params.target) {
+    if (!buf_cstr(&target)) {
         reply_error(request, 400, "invalid", "the name is too long");
-    } else if (proxy_open(request, &params)) {
+    } else if (proxy_open(request, (struct call_params){"GET", buf_cstr(&target)})) {
         good = api_call_status(request->call) == 200;
         if (!good)
             proxy_answer(request);

@@ -15,15 +15,13 @@
 
 enum { PEER_PATIENCE_S = 10 };
 
-bool proxy_open(struct request *r, const struct call_params *params)
+bool proxy_open(struct request *r, struct call_params params)
 {
-    struct call_params as_person = *params;
-
-    as_person.as = &r->person;
+    params.as = &r->person;
     api_call_close(&r->call);
     if (!request_may(r, API_VIEW))
         return false;
-    r->call = call_open(r->console, &as_person);
+    r->call = call_open(r->console, &params);
     if (!r->call)
         reply_busy(r, "requests");
     return r->call != NULL;
@@ -139,7 +137,7 @@ void proxy_begin(struct request *r)
         params.headers[i] = (struct api_header){passed[i], request_header(r, passed[i])};
     r->route = find_route(r, params.target);
     if (r->route && request_may(r, r->route->rights) && validate_length(r, body_max(r->route)))
-        proxy_open(r, &params);
+        proxy_open(r, params);
 }
 
 void proxy_take(struct request *r, struct slice piece)
@@ -180,7 +178,7 @@ static void ask_peer(struct request *r, const struct conf_object *peer, const ch
     unsigned status;
 
     snprintf(target, sizeof(target), "/api%s", rest);
-    if (!proxy_open(r, &params))
+    if (!proxy_open(r, params))
         return;
     status = api_call_status(r->call);
     /* The page would take a peer's 401 or 403 for ours, and ask for the password. */

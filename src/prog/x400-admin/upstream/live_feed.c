@@ -3,7 +3,7 @@
  * of the MTA and the next. */
 #include "prog/x400-admin/upstream/live_feed.h"
 
-#include "clock/clock.h"
+#include "prog/x400-admin/common/common.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -119,12 +119,7 @@ json_t *feed_next_state(struct feed *f)
 
 json_t *feed_copy(struct feed *f, const char *member)
 {
-    json_t *copy;
-
-    pthread_mutex_lock(&f->lock);
-    copy = json_deep_copy(json_object_get(f->state, member));
-    pthread_mutex_unlock(&f->lock);
-    return copy;
+    return copy_under_lock(&f->lock, &f->state, member);
 }
 
 void feed_add_event(struct feed *f, struct slice json)

@@ -118,21 +118,11 @@ static bool deliver_audit(struct console *c)
     return is_done;
 }
 
-static json_t *copy_peers(struct poller *w)
-{
-    json_t *copy;
-
-    pthread_mutex_lock(&w->lock);
-    copy = json_deep_copy(w->peers);
-    pthread_mutex_unlock(&w->lock);
-    return copy;
-}
-
 static void poll_once(struct poller *w)
 {
     struct console *c = w->console;
     json_t *state = feed_next_state(c->feed);
-    json_t *peers = copy_peers(w);
+    json_t *peers = copy_under_lock(&w->lock, &w->peers, NULL);
     struct call_result result;
     bool up;
 
