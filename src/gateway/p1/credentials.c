@@ -19,12 +19,8 @@ struct credentials {
     pthread_mutex_t lock; /* It is held while a bundle is used or replaced. */
     struct certificate_file files[FILES];
     atomic_uint generation;
+    bool only_1_3;
 };
-
-static bool is_only_1_3(const struct gateway *g)
-{
-    return !conf_bool(&g->node, "allow-tls12");
-}
 
 /* Returns whether the file's contents are now in use. They may have a problem even then. */
 static bool take(const struct gateway *g, struct certificate_file *f)
@@ -33,7 +29,7 @@ static bool take(const struct gateway *g, struct certificate_file *f)
     const struct tls_trial trial = {.anchors = c->files[ANCHORS].in_use,
                                     .calls = true,
                                     .answers = true,
-                                    .only_1_3 = is_only_1_3(g)};
+                                    .only_1_3 = c->only_1_3};
     struct tls_bundle *offered;
     bool taken;
 
@@ -77,7 +73,8 @@ int credentials_open(struct gateway *g, bool is_test, struct why *why)
     g->credentials = malloc(sizeof(*g->credentials));
     if (!g->credentials)
         return why_no_memory(why);
-    *g->credentials = (struct credentials){.lock = PTHREAD_MUTEX_INITIALIZER};
+    *g->credentials = (struct credentials){.lock = PTHREAD_MUTEX_INITIALIZER,
+                                           .only_1_3 = !conf_bool(&g->node, "allow-tls12")};
     for (size_t i = 0; i < FILES; i++) {
         struct certificate_file *f = &g->credentials->files[i];
         const char *path = conf_str(&g->node, keys[i]);
@@ -134,7 +131,7 @@ int credentials_secure(const struct gateway *g, struct link *link, enum tls_role
     int error;
 
     pthread_mutex_lock(&c->lock);
-    error = link_secure(link, c->files[OWN].in_use, own_role, is_only_1_3(g));
+    error = link_secure(link, c->files[OWN].in_use, own_role, c->only_1_3);
     pthread_mutex_unlock(&c->lock);
     return error;
 }

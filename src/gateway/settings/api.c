@@ -32,19 +32,14 @@ int api_open(struct gateway *g, struct why *why)
 {
     const char *socket = conf_str(&g->node, "control");
     const char *problem = api_client_start();
-    struct api *api;
 
     if (problem)
         return why_set(why, X4_EIO, "libcurl is needed to ask x400d: %s", problem);
-    api = malloc(sizeof(*api));
-    if (!api)
-        return why_no_memory(why);
-    *api = (struct api){PTHREAD_MUTEX_INITIALIZER, socket, api_connection_new(),
-                        PTHREAD_MUTEX_INITIALIZER};
-    if (!api->connection)
-        api_free(&api);
-    g->api = api;
-    return api ? X4_OK : why_no_memory(why);
+    g->api = malloc(sizeof(*g->api));
+    if (g->api)
+        *g->api = (struct api){PTHREAD_MUTEX_INITIALIZER, socket, api_connection_new(),
+                               PTHREAD_MUTEX_INITIALIZER};
+    return g->api && g->api->connection ? X4_OK : why_no_memory(why);
 }
 
 void api_free(struct api **api)

@@ -8,7 +8,6 @@
 #include "gateway/gateway.h"
 #include "prog/x400gw/converter/converter.h"
 #include "prog/x400gw/converter/pool.h"
-#include "prog/x400gw/converter/process.h"
 #include "prog/x400gw/to_internet/to_internet.h"
 #include "prog/x400gw/to_x400/to_x400.h"
 

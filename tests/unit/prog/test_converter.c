@@ -9,7 +9,6 @@
 #include "p1/p1_in.h"
 #include "prog/x400gw/converter/converter.h"
 #include "prog/x400gw/converter/pool.h"
-#include "prog/x400gw/converter/process.h"
 
 #include <glob.h>
 #include <setjmp.h>

@@ -9,6 +9,7 @@
 #pragma once
 
 #include "base/list.h"
+#include "confine/sandbox.h"
 #include "prog/x400gw/converter/mapping.h"
 
 /* An APDU or an SMTP transaction that a converter has made. */
@@ -36,6 +37,9 @@ struct conversion {
 
 /* Counts how often converters have failed on a message, by its digest. */
 extern const struct state_table failures_table;
+
+/* The entry points and limits of the converter processes (process.c). */
+extern const struct sandbox_params converter_sandbox;
 
 void conversion_init(struct conversion *c, const struct gateway *g, struct spool *input);
 void conversion_free(struct conversion *c);

@@ -2,12 +2,11 @@
 /* What runs in x400gw's confined converter processes. Each converts one long message, or short ones
  * in turn, with mixer/, and sends the products to the main process. Nothing of a message may stay
  * for the next, so all that is made for it belongs to struct converter. */
-#include "prog/x400gw/converter/process.h"
+#include "prog/x400gw/converter/converter.h"
 
 #include "mime/read/read.h"
 #include "p1/p1_unedited.h"
 #include "prog/x400gw/converter/frame.h"
-#include "prog/x400gw/converter/mapping.h"
 
 #include <malloc.h>
 #include <openssl/sha.h>
