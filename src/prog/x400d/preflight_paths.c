@@ -35,22 +35,15 @@ static const char *why_not_made(const char *path)
     return why_no_access(directory_of(path, copy), W_OK | X_OK);
 }
 
-static const char *why_no_log(const char *path)
+static const char *why_not_writable(const char *path, bool is_directory)
 {
     struct stat st;
 
     if (stat(path, &st))
         return errno == ENOENT ? why_not_made(path) : strerror(errno);
-    return S_ISDIR(st.st_mode) ? strerror(EISDIR) : why_no_access(path, W_OK);
-}
-
-static const char *why_no_store(const char *path)
-{
-    struct stat st;
-
-    if (stat(path, &st))
-        return errno == ENOENT ? why_not_made(path) : strerror(errno);
-    return S_ISDIR(st.st_mode) ? why_no_access(path, R_OK | W_OK | X_OK) : strerror(ENOTDIR);
+    if (S_ISDIR(st.st_mode) != is_directory)
+        return strerror(is_directory ? ENOTDIR : EISDIR);
+    return why_no_access(path, is_directory ? R_OK | W_OK | X_OK : W_OK);
 }
 
 /* The store follows no links, and sets the modes of its files, which only their owner may do. */
@@ -128,7 +121,7 @@ static bool test_store(const struct daemon *d, const char *directory)
                                         "store.db-shm", "contents", NULL};
     bool usable = true;
 
-    if (!is_usable(d, "store", directory, why_no_store(directory)))
+    if (!is_usable(d, "store", directory, why_not_writable(directory, true)))
         return false;
     for (const char *const *name = names; *name; name++) {
         char path[PATH_MAX];
@@ -154,7 +147,7 @@ int preflight_paths(const struct daemon *d)
 
         if (*to != '/')
             continue;
-        usable = is_usable(d, "log", to, why_no_log(to)) && usable;
+        usable = is_usable(d, "log", to, why_not_writable(to, false)) && usable;
         tell_of_unit(directory_of(to, copy));
     }
     return usable ? X4_OK : X4_ECONFIG;
