@@ -9,7 +9,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-static int open_socket(int family)
+int io_socket_open(int family)
 {
     return socket(family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 }
@@ -24,25 +24,24 @@ static int give_up(int fd)
     return -1;
 }
 
-/* Errors are ignored, because the socket is usable without an option that this kernel lacks. */
-static void set_option(int fd, int level, int name, int value)
+void io_socket_set(int fd, int level, int name, int value)
 {
     (void)setsockopt(fd, level, name, &value, sizeof(value));
 }
 
 int io_bind_tcp(const struct io_addr *address, unsigned flags)
 {
-    const int fd = open_socket(address->u.any.sa_family);
+    const int fd = io_socket_open(address->u.any.sa_family);
 
     if (fd < 0)
         return -1;
-    set_option(fd, SOL_SOCKET, SO_REUSEADDR, 1);
+    io_socket_set(fd, SOL_SOCKET, SO_REUSEADDR, 1);
     if (address->u.any.sa_family == AF_INET6 && !(flags & IO_DUAL_STACK))
-        set_option(fd, IPPROTO_IPV6, IPV6_V6ONLY, 1);
+        io_socket_set(fd, IPPROTO_IPV6, IPV6_V6ONLY, 1);
     if (flags & IO_FREEBIND)
-        set_option(fd, IPPROTO_IP, IP_FREEBIND, 1);
+        io_socket_set(fd, IPPROTO_IP, IP_FREEBIND, 1);
     if (flags & IO_SHARED)
-        set_option(fd, SOL_SOCKET, SO_REUSEPORT, 1);
+        io_socket_set(fd, SOL_SOCKET, SO_REUSEPORT, 1);
     return bind(fd, &address->u.any, sizeof(address->u)) ? give_up(fd) : fd;
 }
 
@@ -55,7 +54,7 @@ int io_listen_tcp(const struct io_addr *address, unsigned flags)
     if (listen(fd, SOMAXCONN))
         return give_up(fd);
     if (flags & IO_SHARED) /* Later sockets must not share the address. */
-        set_option(fd, SOL_SOCKET, SO_REUSEPORT, 0);
+        io_socket_set(fd, SOL_SOCKET, SO_REUSEPORT, 0);
     return fd;
 }
 
@@ -70,7 +69,7 @@ static int open_unix(const char *path, struct sockaddr_un *address)
         return -1;
     }
     memcpy(address->sun_path, path, len);
-    return open_socket(AF_UNIX);
+    return io_socket_open(AF_UNIX);
 }
 
 int io_probe_unix(const char *path)

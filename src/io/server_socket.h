@@ -14,6 +14,11 @@ enum io_tcp_flags {
     IO_DUAL_STACK = 4, /* An IPv6 socket also takes connections over IPv4. */
 };
 
+/* These two also serve for connections that we open or have accepted. */
+int io_socket_open(int family);
+/* Errors are ignored, because the socket is usable without an option that this kernel lacks. */
+void io_socket_set(int fd, int level, int name, int value);
+
 int io_listen_tcp(const struct io_addr *address, unsigned flags);
 /* Only binds, so that it takes no connection and is in nobody's way. */
 int io_bind_tcp(const struct io_addr *address, unsigned flags);

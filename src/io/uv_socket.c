@@ -65,27 +65,12 @@ static socklen_t addr_len(const struct io_addr *addr)
     return addr->u.any.sa_family == AF_INET6 ? sizeof(addr->u.v6) : sizeof(addr->u.v4);
 }
 
-/* Ignores errors: the socket is usable without an option that this kernel lacks. */
-static void set_option(int fd, int level, int name, int value)
-{
-    (void)setsockopt(fd, level, name, &value, sizeof(value));
-}
-
 /* Returns -1 if the handle has no socket, and then every call with it fails. */
 static int fd_of(const uv_tcp_t *tcp)
 {
     int fd;
 
     return uv_fileno((const uv_handle_t *)tcp, &fd) == 0 ? fd : -1;
-}
-
-static int open_socket(int family)
-{
-    int fd = socket(family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-
-    if (fd >= 0 && family == AF_INET6)
-        set_option(fd, IPPROTO_IPV6, IPV6_V6ONLY, 1);
-    return fd;
 }
 
 /* Puts the reason for errno into text, and closes the socket. */
@@ -122,7 +107,7 @@ int io_uv_try_address(const struct io_listen_params *params, char *text, size_t 
 
 void uv_op_listener_share(struct io_listener *l, bool shared)
 {
-    set_option(fd_of(&l->tcp), SOL_SOCKET, SO_REUSEPORT, shared);
+    io_socket_set(fd_of(&l->tcp), SOL_SOCKET, SO_REUSEPORT, shared);
 }
 
 /* The error concerns our own address, so the text names it. */
@@ -139,15 +124,17 @@ static int fail_to_leave(int fd, const struct io_addr *local, char *text, size_t
 int uv_socket_outgoing(const struct io_addr *remote, const struct io_addr *local, int *fd,
                        char *text, size_t size)
 {
-    int s = open_socket(remote->u.any.sa_family);
+    const int s = io_socket_open(remote->u.any.sa_family);
 
     if (s < 0)
         return fail_socket(s, text, size);
+    if (remote->u.any.sa_family == AF_INET6)
+        io_socket_set(s, IPPROTO_IPV6, IPV6_V6ONLY, 1);
     if (local) {
-        set_option(s, SOL_SOCKET, SO_REUSEADDR, 1);
+        io_socket_set(s, SOL_SOCKET, SO_REUSEADDR, 1);
         /* The kernel chooses the port when it knows the remote address. So one local address can
          * have more than 64 Ki connections. */
-        set_option(s, IPPROTO_IP, IP_BIND_ADDRESS_NO_PORT, 1);
+        io_socket_set(s, IPPROTO_IP, IP_BIND_ADDRESS_NO_PORT, 1);
         if (bind(s, &local->u.any, addr_len(local)))
             return fail_to_leave(s, local, text, size);
     }
@@ -159,11 +146,11 @@ void uv_socket_tune(const uv_tcp_t *tcp)
 {
     const int fd = fd_of(tcp);
 
-    set_option(fd, IPPROTO_TCP, TCP_NODELAY, 1);
-    set_option(fd, SOL_SOCKET, SO_KEEPALIVE, 1);
-    set_option(fd, IPPROTO_TCP, TCP_KEEPIDLE, IO_KEEPALIVE_S);
-    set_option(fd, IPPROTO_TCP, TCP_KEEPINTVL, KEEPALIVE_INTERVAL_S);
-    set_option(fd, IPPROTO_TCP, TCP_KEEPCNT, KEEPALIVE_PROBES);
+    io_socket_set(fd, IPPROTO_TCP, TCP_NODELAY, 1);
+    io_socket_set(fd, SOL_SOCKET, SO_KEEPALIVE, 1);
+    io_socket_set(fd, IPPROTO_TCP, TCP_KEEPIDLE, IO_KEEPALIVE_S);
+    io_socket_set(fd, IPPROTO_TCP, TCP_KEEPINTVL, KEEPALIVE_INTERVAL_S);
+    io_socket_set(fd, IPPROTO_TCP, TCP_KEEPCNT, KEEPALIVE_PROBES);
 }
 
 bool uv_socket_waits(const uv_tcp_t *tcp, int64_t *silent_ms)
@@ -179,7 +166,7 @@ bool uv_socket_waits(const uv_tcp_t *tcp, int64_t *silent_ms)
 
 void uv_socket_acknowledge(const uv_tcp_t *tcp)
 {
-    set_option(fd_of(tcp), IPPROTO_TCP, TCP_QUICKACK, 1); /* in effect until the next write */
+    io_socket_set(fd_of(tcp), IPPROTO_TCP, TCP_QUICKACK, 1); /* in effect until the next write */
 }
 
 int uv_socket_status(const uv_tcp_t *tcp)

@@ -3,7 +3,7 @@
  * waits in poll(), so that it can keep a deadline and notice that the gateway stops. */
 #include "gateway/core/connection.h"
 
-#include "io/io.h"
+#include "io/server_socket.h"
 
 #include <errno.h>
 #include <limits.h>
@@ -41,12 +41,10 @@ static struct endpoint endpoint_of(const char *address, uint16_t port)
 /* The options are for TCP. On a Unix socket they fail or have no effect. */
 static int tune(int fd)
 {
-    const int on = 1;
-
     if (fd >= 0) {
-        setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
-        setsockopt(fd, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof(on));
-        setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
+        io_socket_set(fd, SOL_SOCKET, SO_REUSEADDR, 1);
+        io_socket_set(fd, SOL_SOCKET, SO_KEEPALIVE, 1);
+        io_socket_set(fd, IPPROTO_TCP, TCP_NODELAY, 1);
     }
     return fd;
 }
@@ -97,7 +95,7 @@ static bool reach(int fd, const struct endpoint *p, int64_t deadline)
 int connection_open(struct conf_listener to, const char *from, int64_t deadline, struct why *why)
 {
     const struct endpoint p = endpoint_of(to.address, to.port);
-    const int fd = tune(socket(p.any.sa_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
+    const int fd = tune(io_socket_open(p.any.sa_family));
 
     if (fd >= 0 && from) {
         const struct endpoint own = endpoint_of(from, 0);
