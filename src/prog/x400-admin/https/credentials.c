@@ -261,11 +261,6 @@ static void warn_of_end(struct console *c)
     AUDIT(c, EVENT_CERTIFICATE_ENDS, EV_STR("file", c->tls->own.source.path), EV_STR("day", day));
 }
 
-static void audit_problem(struct console *c, const struct certificate_file *f)
-{
-    AUDIT(c, EVENT_CONSOLE_FILE, EV_STR("file", f->blamed), EV_STR("detail", f->problem));
-}
-
 /* A file that cannot be read is tried again and again, but its problem is logged only once. */
 static bool take_or_warn(struct console *c, struct certificate_file *f)
 {
@@ -274,7 +269,7 @@ static bool take_or_warn(struct console *c, struct certificate_file *f)
     if (take(c->tls, f))
         return true;
     if (f->read != before.read || strcmp(f->problem, before.problem) != 0)
-        audit_problem(c, f);
+        AUDIT(c, EVENT_CONSOLE_FILE, EV_STR("file", f->blamed), EV_STR("detail", f->problem));
     return false;
 }
 
