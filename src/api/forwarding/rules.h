@@ -6,6 +6,8 @@
 #include "api/forwarding/merge.h"
 #include "api/spec/spec.h"
 
+/* With TO_ALL_QUEUES a handler answers only for the queues whose home is its node (mta_is_home()).
+ * If a queue is missed because it is moving, a request that changes nothing is repeated. */
 enum audience {
     TO_THIS_NODE,       /* the request is not forwarded */
     TO_ITEM_HOME,       /* the home of the queue that has the item {id} */

@@ -195,7 +195,7 @@ struct mta_census {
 struct mta_queue {
     struct list link;                /* in mta->queues->all */
     struct list by_dn;               /* in the MTA's hash table */
-    char *dn;                        /* of the connector */
+    char *dn;                        /* of the connector; or "(deferred)", "(quarantine)" */
     const struct mta_queue_ops *ops; /* NULL while no connector serves it */
     void *ctx;
     uint64_t limit_at_start; /* the size limit of the connector then; 0: none */
@@ -249,7 +249,9 @@ int mta_item_attempts(const struct mta_item *item);
 enum { MTA_OPENS_UNLIMITED = INT_MAX };
 /* The earliest next_ms of a waiting item; INT64_MAX: none. */
 int64_t mta_queue_next(const struct mta_queue *q);
-/* Arrival of the oldest item, 0 when empty. */
+/* The earliest arrival among the first items of the queue's lists; 0 if it is empty. An older item
+ * may be further back, because held and waiting items, for example, are not sorted by arrival. Only
+ * mta_item_scan_step() finds the oldest for certain. */
 int64_t mta_queue_oldest(const struct mta_queue *q);
 
 /* All items by id. */

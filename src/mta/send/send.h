@@ -6,7 +6,11 @@
  * that, the next hop may have the copy or not: the item is then "in doubt", and is offered to the
  * same MTA again, with the same octets. The room knows no protocol below P1, and expects a
  * connector to report the result of each copy exactly once. It runs on the event loop; contents are
- * read and converted on a reading thread. */
+ * read and converted on a reading thread.
+ *
+ * A transfer that fails ends in mta_out_failed(), which rewrites the item's row if it has to wait
+ * for a retry. An association that cannot be opened also counts as an attempt, but it is recorded
+ * once for the whole queue (mta/queue/failed_opens.h). */
 #pragma once
 
 #include "mta/send/outbound.h"
