@@ -72,6 +72,11 @@ def test_pages_refer_only_to_what_exists():
     assert not found, '\n'.join(['these do not exist:', *found])
 
 
+def test_no_page_has_the_marks_of_a_merge():
+    pages = [page for pattern in ('*.md', 'docs/**/*.md', 'man/*') for page in ROOT.glob(pattern)]
+    assert pages and not [page for page in pages if re.search(r'^[<>]{7} ', page.read_text(), re.M)]
+
+
 def test_each_kind_of_fault_is_found(tmp_path):
     (tmp_path / 'src/queue').mkdir(parents=True)
     (tmp_path / 'src/queue/item.c').touch()
