@@ -89,9 +89,7 @@ int mta_new(const struct mta_params *params, struct mta **out)
     mta->accept->refresh = mta_refresh_new(mta);
     mta->works->lanes = mta_lookup_lanes_new(mta);
     if (mta_queues_init(mta) == X4_OK && mta->store_name && mta->housekeeping &&
-        mta->batch->timer &&
-
-        (!store_is_shared(mta->store) || mta_cluster_new(mta) == X4_OK)) {
+        mta->batch->timer && (!store_is_shared(mta->store) || mta_cluster_new(mta) == X4_OK)) {
         mta->deferred = mta_queue_of(mta, DEFERRED_QUEUE);
         mta->quarantine = mta_queue_of(mta, QUARANTINE_QUEUE);
     }

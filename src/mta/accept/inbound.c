@@ -10,7 +10,6 @@
 #include "mta/convert/convert.h"
 #include "mta/decide/decide.h"
 #include "mta/dedup/dedup.h"
-#include "mta/report/report.h"
 #include "mta/routing/routing.h"
 #include "p1/p1_in.h"
 #include "store/bulk.h"
@@ -283,18 +282,6 @@ static int quarantine(struct mta_in *in, struct mta_work *w, const char *why, ui
     return X4_OK;
 }
 
-static void report_violation(struct mta_work *w)
-{
-    const struct mts_envelope *env = mta_work_envelope(w);
-
-    for (uint32_t i = 0; i < env->recipients.count; i++) {
-        if (mta_work_is_responsible(w, i))
-            mta_fail_recipient(w, i, MTS_UNABLE_TO_TRANSFER, MTS_PROTOCOL_VIOLATION,
-                               "the envelope breaks the protocol");
-    }
-    mta_report_all(w);
-}
-
 /* The APDU is complete, but cannot be decoded: keeps it, and reports as far as it is readable. The
  * object is written first, because a report may refer to its content. */
 static int salvage(struct mta_in *in, struct mta_work *w, const struct ber_error *err)
@@ -313,7 +300,8 @@ static int salvage(struct mta_in *in, struct mta_work *w, const struct ber_error
     w->is_retained = true;
     mta_track_arrival(w, NULL, SLICE_NONE);
     mta_peer_learn(w, in->queue); /* or it might not be able to read the report */
-    report_violation(w);
+    mta_fail_all(w, MTS_UNABLE_TO_TRANSFER, MTS_PROTOCOL_VIOLATION,
+                 "the envelope breaks the protocol");
     return X4_OK;
 }
 

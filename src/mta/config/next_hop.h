@@ -9,8 +9,6 @@
 #include "mta/core/local.h"
 #include "mts/common.h"
 
-struct mta;
-
 /* How we can recognize a message that comes back after it was sent to this next hop. */
 enum mta_trace_visibility {
     MTA_TRACE_EXTERNAL, /* the external trace: the next hop is in another domain */

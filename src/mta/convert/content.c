@@ -380,19 +380,16 @@ int mta_content_open(struct mta_work *w, const struct mta_peer *peer, struct mta
     return error;
 }
 
-uint64_t mta_content_len(const struct mta_content *c)
+struct mta_content_info mta_content_info(const struct mta_content *c)
 {
-    return c->sealed ? c->made.content.source.len : c->made.content.len;
-}
-
-bool mta_content_is_as_stored(const struct mta_content *c)
-{
-    return c->sealed;
-}
-
-bool mta_content_is_in_memory(const struct mta_content *c)
-{
-    return c->in_memory;
+    return (struct mta_content_info){
+        .len = c->sealed ? c->made.content.source.len : c->made.content.len,
+        .has_other_octets = !c->sealed,
+        .is_in_memory = c->in_memory,
+        .needs_p22 = c->made.extended,
+        .types = c->types,
+        .summary = c->conversion ? c->summary : NULL,
+    };
 }
 
 int mta_content_read(const struct mta_content *c, uint64_t offset, void *to, size_t len,
@@ -428,19 +425,4 @@ struct store_stream *mta_content_stream(struct mta_content *c, void (*fetched)(v
 struct slice mta_content_checksum(const struct mta_content *c)
 {
     return c && c->digest && !c->sealed ? slice_make(c->checksum, MTA_CHECKSUM) : SLICE_NONE;
-}
-
-struct slice mta_content_types(const struct mta_content *c)
-{
-    return c->types;
-}
-
-bool mta_content_needs_p22(const struct mta_content *c)
-{
-    return c->made.extended;
-}
-
-const char *mta_content_summary(const struct mta_content *c)
-{
-    return c && c->conversion ? c->summary : NULL;
 }

@@ -18,23 +18,24 @@ void mta_content_free(struct mta_content **content);
 /* Is it being examined? content may be NULL. */
 bool mta_content_is_busy(const struct mta_content *content);
 
-uint64_t mta_content_len(const struct mta_content *content);
-/* Does the copy keep the stored octets, because they are signed, and change only its content type?
- * Otherwise it is read from memory or through a stream, with the functions below. */
-bool mta_content_is_as_stored(const struct mta_content *content);
+/* What the copy is like. All zeros but the length describe a content that goes as it is stored. */
+struct mta_content_info {
+    uint64_t len;
+    bool has_other_octets; /* else only its type changes, because the stored octets are signed */
+    bool is_in_memory;     /* so it is read with mta_content_read(), and not through a stream */
+    bool needs_p22;
+    struct slice types;  /* the converted encoded information types as a TLV, or absent */
+    const char *summary; /* says for people what the body has become, or NULL */
+};
+/* The result is valid as long as the content. */
+struct mta_content_info mta_content_info(const struct mta_content *content);
 /* The stream keeps the content alive. NULL: out of memory. */
 struct store_stream *mta_content_stream(struct mta_content *content, void (*fetched)(void *ctx),
                                         void *ctx);
-/* Only for one that is in memory. */
-bool mta_content_is_in_memory(const struct mta_content *content);
+/* Reads a content that is in memory. */
 int mta_content_read(const struct mta_content *content, uint64_t offset, void *to, size_t len,
                      size_t *got);
 /* The checksum of the converted content (mta_digest_content()), by which the copy would be known if
  * it came back in a loop. It is absent if the peer is in another domain, the copy has the stored
  * octets, or content is NULL. */
 struct slice mta_content_checksum(const struct mta_content *content);
-/* For the trace: the converted encoded information types as a TLV; absent: none was converted. */
-struct slice mta_content_types(const struct mta_content *content);
-bool mta_content_needs_p22(const struct mta_content *content);
-/* Says for people what the body has become. NULL: it is unchanged, or content is NULL. */
-const char *mta_content_summary(const struct mta_content *content);

@@ -74,7 +74,7 @@ void mta_housekeeping_by(struct mta *mta, int64_t wall_ms);
 /* Logs that a commit has failed, unless the store tells that itself. */
 void mta_log_write_failure(struct mta *mta, int error);
 /* A hash for tables, in which case does not count. */
-uint64_t mta_hash(struct slice text); /* whatever its case */
+uint64_t mta_hash(struct slice text);
 /* Names for output: "message", "report", "probe", "quarantine"; "urgent", "normal", "non-urgent".
  */
 const char *mta_kind_name(enum store_kind kind);

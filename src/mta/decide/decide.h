@@ -30,6 +30,8 @@ int mta_decide_further(struct mta_work *parent, const struct mts_envelope *envel
  * copy has been. */
 void mta_fail_recipient(struct mta_work *work, uint32_t recipient, int64_t reason,
                         int64_t diagnostic, const char *text);
+/* Fails all recipients that this MTA is responsible for, and makes the reports at once. */
+void mta_fail_all(struct mta_work *work, int64_t reason, int64_t diagnostic, const char *text);
 /* The recipient, or the report, is in a loop that mta_loop_is_found() has found. */
 void mta_fail_loop(struct mta_work *work, uint32_t recipient);
 /* Records a failure that is certain and has not been reported before, without trying an alternate.

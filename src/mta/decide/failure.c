@@ -45,6 +45,16 @@ void mta_fail_recipient(struct mta_work *w, uint32_t recipient, int64_t reason, 
         record(w, &outcome);
 }
 
+void mta_fail_all(struct mta_work *w, int64_t reason, int64_t diagnostic, const char *text)
+{
+    for (uint32_t i = 0; i < mta_work_envelope(w)->recipients.count; i++) {
+        if (mta_work_is_responsible(w, i))
+            mta_fail_recipient(w, i, reason, diagnostic, text);
+    }
+    while (!mta_report_some(w))
+        ;
+}
+
 void mta_fail_loop(struct mta_work *w, uint32_t recipient)
 {
     const char *why = mta_loop_log(w);

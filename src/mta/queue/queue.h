@@ -35,7 +35,6 @@ enum mta_place {
 enum { MTA_ENCODINGS = 4 }; /* of enum p1_extensions */
 
 struct mta_content;
-struct mta_queue;
 struct mta_request;
 struct mta_rows;
 

@@ -302,9 +302,3 @@ bool mta_report_some(struct mta_work *w)
 {
     return mta_work_step_tasks(w) && report_some(w);
 }
-
-void mta_report_all(struct mta_work *w)
-{
-    while (!mta_report_some(w))
-        ;
-}

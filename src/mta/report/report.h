@@ -11,9 +11,8 @@
 
 /* Notes that a recipient has ended here, so that it gets the report that was requested. */
 void mta_report_add_outcome(struct mta_work *work, const struct mts_outcome *outcome);
-/* Does the tasks (derive.h), then makes and routes the reports that the outcomes require. */
-void mta_report_all(struct mta_work *work);
-/* The next portion only. True: that was the last. */
+/* Does the next portion of the tasks (work/derive.h), or after these makes and routes the next of
+ * the reports that the outcomes require. True: that was the last. */
 bool mta_report_some(struct mta_work *work);
 
 /* Delivers or routes a report. False: neither is possible, and it is a dead letter. */

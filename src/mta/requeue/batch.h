@@ -4,7 +4,6 @@
  * in the queues, and so goes on after a crash too. */
 #pragma once
 
-#include "mta/queue/queue.h"
 #include "mta/spool/row_fetch.h"
 
 struct mta_batch {

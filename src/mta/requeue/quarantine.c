@@ -2,7 +2,6 @@
 /* An APDU that cannot be decoded is kept in quarantine. This releases or returns it when an
  * operator says so: a later release of x400d or a higher limit may be able to decode it. */
 #include "mta/decide/decide.h"
-#include "mta/report/report.h"
 #include "mta/requeue/item_decision.h"
 #include "mta/requeue/requeue.h"
 #include "mta/retain/track.h"
@@ -74,15 +73,10 @@ int mta_quarantine_release(struct mta *mta, struct mta_item *item, struct mta_do
     return mta_item_commit(&w, done);
 }
 
-static bool decide_return(struct mta_work *w, const struct mta_command *o)
+static bool decide_return(struct mta_work *w, const struct mta_command *command)
 {
-
-    for (uint32_t i = 0; i < mta_work_envelope(w)->recipients.count; i++) {
-        if (mta_work_is_responsible(w, i))
-            mta_fail_recipient(w, i, o->why.reason, o->why.diagnostic, o->why.text);
-    }
-    mta_report_all(w);
-    mta_track_command(w, "returned", o->user);
+    mta_fail_all(w, command->why.reason, command->why.diagnostic, command->why.text);
+    mta_track_command(w, "returned", command->user);
     return true;
 }
 

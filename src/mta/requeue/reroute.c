@@ -82,7 +82,6 @@ static bool may_reroute(const struct mta *mta, const struct mta_item *item, bool
  * a later round it is returned here. */
 static bool decide_rerouting(struct mta_work *w, const struct mta_command *r)
 {
-
     if (!mta_dedup_has_arrived(w) && w->recipients.history.reroutes < MTA_REROUTES && reroute(w)) {
         MTA_WORK_EVENT(w, EVENT_REROUTED, EV_STR("mts-id", w->mts_id),
                        EV_STR("connector", w->replaced->queue->dn), EV_STR("detail", r->why.text));
@@ -234,7 +233,6 @@ void mta_queue_end_open_retry(struct mta_queue *q)
 
 static bool decide_again(struct mta_work *w, const struct mta_command *command)
 {
-
     if (!mta_item_check_content(w))
         return true;
     mta_track_command(w, "released", command->user);

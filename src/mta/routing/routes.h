@@ -8,7 +8,6 @@
 #include "mta/work/parts.h"
 
 struct mta_redirectors;
-struct mta_work;
 
 struct mta_route_query {
     const struct or_address *to;

@@ -26,7 +26,7 @@ struct mta_out {
     json_t *recipients;            /* for tracking */
     struct buf prefix;             /* the APDU up to the content */
     struct mta_content *converted; /* NULL: as stored */
-    uint64_t content_len;
+    struct mta_content_info content;
     struct store_stream *stream; /* of a content that is not in memory */
     void (*fetched)(void *ctx);
     void *fetched_ctx;
@@ -77,7 +77,7 @@ static int make_prefix(struct mta_work *w, const struct mta_peer *peer, struct m
         .deferred_ms = released_at(w),
         .attempted_domain = w->recipients.history.domain,
         .attempted_mta = w->recipients.history.mta,
-        .converted_eits = o->converted ? mta_content_types(o->converted) : SLICE_NONE,
+        .converted_eits = o->content.types,
     };
     const struct p1_relay relay = {
         .passage = &passage,
@@ -94,11 +94,11 @@ static int make_prefix(struct mta_work *w, const struct mta_peer *peer, struct m
         .strip_deferred = passage.deferred_ms != MTS_NO_TIME,
         .to_1984 = peer->to_1984,
         .to_p2 = peer->to_p2 && (w->kind != STORE_MESSAGE || o->converted),
-        .to_p22 = o->converted && mta_content_needs_p22(o->converted),
+        .to_p22 = o->content.needs_p22,
         .extensions = peer->extensions,
     };
 
-    return p1_out_prefix(w->stored, o->content_len, &relay, &o->prefix);
+    return p1_out_prefix(w->stored, o->content.len, &relay, &o->prefix);
 }
 
 static void out_free(struct mta_out **out)
@@ -140,7 +140,8 @@ static struct mta_out *out_new(struct mta_work *w, const struct mta_peer *peer,
     o->recipients = mta_work_list_recipients(w);
     o->converted = *converted;
     *converted = NULL;
-    o->content_len = o->converted ? mta_content_len(o->converted) : w->content_len;
+    o->content = o->converted ? mta_content_info(o->converted)
+                              : (struct mta_content_info){.len = w->content_len};
     o->priority = mta_work_priority(w);
     buf_init(&o->prefix, LIMIT_ENVELOPE);
     buf_init(&o->discard_label, LIMIT_ENVELOPE);
@@ -239,7 +240,7 @@ enum mta_out_outcome mta_out_open(struct mta *mta, struct mta_item *item,
 
 uint64_t mta_out_len(const struct mta_out *o)
 {
-    return o->prefix.len + o->content_len;
+    return o->prefix.len + o->content.len;
 }
 
 void mta_out_watch(struct mta_out *o, void (*fetched)(void *ctx), void *ctx)
@@ -263,11 +264,11 @@ static int read_stream(struct mta_out *o, uint64_t offset, void *to, size_t len,
     const int64_t now = mta_now(mta);
     int error;
 
-    if (!o->stream && o->converted && !mta_content_is_as_stored(o->converted))
+    if (!o->stream && o->content.has_other_octets)
         o->stream = mta_content_stream(o->converted, window_came, o);
     else if (!o->stream)
         o->stream =
-            store_stream_new(mta->store, o->item->object_id, o->content_len, window_came, o);
+            store_stream_new(mta->store, o->item->object_id, o->content.len, window_came, o);
     if (!o->stream)
         return X4_ENOMEM;
     if (now < o->rest_until)
@@ -284,8 +285,8 @@ static int read_content(struct mta_out *o, uint64_t offset, void *to, size_t len
 {
     const struct mta_envelope *e = o->rows->envelope;
 
-    if (o->converted && !mta_content_is_as_stored(o->converted)) {
-        if (mta_content_is_in_memory(o->converted))
+    if (o->content.has_other_octets) {
+        if (o->content.is_in_memory)
             return mta_content_read(o->converted, offset, to, len, got);
     } else if (mta_envelope_has_content(e)) {
         *got = mta_envelope_read_content(e, offset, to, len);
@@ -308,7 +309,7 @@ int mta_out_read(struct mta_out *o, uint64_t offset, void *to, size_t len, size_
         head = part.len;
         offset += head;
     }
-    if (head < len && offset - o->prefix.len < o->content_len)
+    if (head < len && offset - o->prefix.len < o->content.len)
         error = read_content(o, offset - o->prefix.len, (uint8_t *)to + head, len - head, &more);
     o->damaged |= error == X4_EDAMAGED;
     if (error)
@@ -336,13 +337,13 @@ const char *mta_out_mts_id(const struct mta_out *o)
 
 uint64_t mta_out_content_len(const struct mta_out *o)
 {
-    return o->content_len;
+    return o->content.len;
 }
 
 /* A stored content never changes, and form and conversion rules decide how it is converted. */
 int mta_out_fingerprint(const struct mta_out *o, uint8_t print[MTA_DIGEST])
 {
-    const uint64_t content[] = {(uint64_t)o->item->object_id, o->content_len, o->form, o->rules};
+    const uint64_t content[] = {(uint64_t)o->item->object_id, o->content.len, o->form, o->rules};
     const struct slice parts[] = {buf_view(&o->prefix), slice_make(content, sizeof(content))};
 
     return mta_digest_of(parts, sizeof(parts) / sizeof(parts[0]), print);
@@ -357,8 +358,8 @@ static void track_sent(struct mta_out *o, struct store_txn *txn)
 
     mta_track_recipients(o->mta, txn, &t,
                          json_pack("{s:s, s:I, s:s*}", "connector", o->item->queue->dn,
-                                   "content-length", (json_int_t)o->content_len, "converted",
-                                   mta_content_summary(o->converted)));
+                                   "content-length", (json_int_t)o->content.len, "converted",
+                                   o->content.summary));
 }
 
 void mta_out_sent(struct mta_out **out)
@@ -372,16 +373,15 @@ void mta_out_sent(struct mta_out **out)
     mta_suspects_note_sent(mta, o->item->queue);
     mta->counters.sent++;
     mta->counters.octets_out += mta_out_len(o);
-    if (mta_content_summary(o->converted))
+    if (o->content.summary)
         LOG_EVENT(mta->log, mta_wall(mta), EVENT_CONVERTED, EV_STR("mts-id", o->mts_id),
-                  EV_STR("connector", o->item->queue->dn),
-                  EV_STR("detail", mta_content_summary(o->converted)));
+                  EV_STR("connector", o->item->queue->dn), EV_STR("detail", o->content.summary));
     LOG_EVENT(mta->log, mta_wall(mta), EVENT_MESSAGE_SENT, EV_STR("mts-id", o->mts_id),
               EV_STR("kind", mta_kind_name((enum store_kind)o->item->kind)),
               EV_STR("originator", o->originator), EV_STR("to", o->to),
               EV_STR("connector", o->item->queue->dn), EV_INT("association", o->association),
               EV_STR("priority", mta_priority_name(o->priority)),
-              EV_INT("content-length", o->content_len));
+              EV_INT("content-length", o->content.len));
     if (txn) { /* nobody waits for it, see item_delete.c */
         track_sent(o, txn);
         if (o->discard_label.len)

@@ -90,15 +90,13 @@ static void renew_rules(struct mta_work *w)
 
 static void log_unconvertible(struct mta_work *w, const struct mta_failed *why)
 {
-    const struct mta_capabilities capabilities = mta_rules_unpack(mta_rules_of(w));
+    const struct mta_capabilities rules = mta_rules_unpack(mta_rules_of(w));
 
-    if (capabilities.refused_forms || capabilities.refused_sets)
-        LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_NOT_CONVERTED, EV_STR("mts-id", w->mts_id),
-                  EV_STR("connector", w->replaced->queue->dn), EV_STR("detail", why->text));
-    else
-        LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_DOWNGRADE_FAILED,
-                  EV_STR("mts-id", w->mts_id), EV_STR("connector", w->replaced->queue->dn),
-                  EV_STR("detail", why->text));
+    LOG_EVENT(w->mta->log, mta_wall(w->mta),
+              rules.refused_forms || rules.refused_sets ? EVENT_NOT_CONVERTED
+                                                        : EVENT_DOWNGRADE_FAILED,
+              EV_STR("mts-id", w->mts_id), EV_STR("connector", w->replaced->queue->dn),
+              EV_STR("detail", why->text));
 }
 
 /* A copy that the peer may have got in 1988 P1 cannot be offered again in 1984 P1. A report of

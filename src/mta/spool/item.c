@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The life of an item in memory: how it is made from its row in the store, enters its queue, and is
  * dropped again. */
-#include "mta/config/settings.h"
+#include "mta/config/next_hop.h"
 #include "mta/core/state.h"
 #include "mta/spool/spool.h"
 

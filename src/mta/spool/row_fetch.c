@@ -271,15 +271,6 @@ static void fetch_free(struct mta_row_fetch *f)
     free(f);
 }
 
-static int install_all(struct mta_row_fetch *f, int result)
-{
-    if (!result)
-        result = doubt_missing(f);
-    for (size_t i = 0; !result && i < f->found; i++)
-        install(&f->slots[i], f->parts[i] != STORE_PART_NONE);
-    return result;
-}
-
 static int start_fetch(struct mta *mta);
 
 static void fetched(void *ctx, int result)
@@ -287,8 +278,10 @@ static void fetched(void *ctx, int result)
     struct mta_row_fetch *f = ctx;
     struct mta *mta = f->mta;
 
-    if (mta)
-        result = install_all(f, result);
+    if (mta && !result)
+        result = doubt_missing(f);
+    for (size_t i = 0; mta && !result && i < f->found; i++)
+        install(&f->slots[i], f->parts[i] != STORE_PART_NONE);
     fetch_free(f);
     if (!mta)
         return;

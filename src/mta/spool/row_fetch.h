@@ -22,7 +22,6 @@ bool mta_item_is_cached(const struct mta_item *item);
  * not answer now, X4_ESTATE if it is being closed, or X4_ENOMEM. */
 typedef void mta_items_fn(void *ctx, int result, size_t count);
 
-struct mta_request;
 struct mta_items_wanted {
     const int64_t *ids;
     size_t count;      /* from 1 to MTA_REQUEST_MAX */

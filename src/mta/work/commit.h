@@ -6,8 +6,6 @@
 #include "mta/spool/spool.h"
 #include "mta/work/serialize.h"
 
-struct mta_work;
-
 /* A work whose transaction waits for the disk. */
 struct mta_pending {
     struct list link;

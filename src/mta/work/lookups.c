@@ -65,7 +65,7 @@ bool mta_lookups_are_incomplete(const struct mta_lookups *a)
         if (f->is_guessed)
             return true;
     }
-    return mta_content_is_unchecked(a);
+    return mta_lookups_lack_content_check(a);
 }
 
 /* ---- digests --------------------------------------------------------------------------------- */
@@ -281,5 +281,5 @@ int mta_lookup_check_content(struct mta_lookups *a, int64_t object_id, uint64_t 
 {
     a->content.object_id = object_id;
     a->content.len = len;
-    return mta_content_is_unchecked(a) ? X4_EAGAIN : a->content.error;
+    return mta_lookups_lack_content_check(a) ? X4_EAGAIN : a->content.error;
 }

@@ -303,7 +303,7 @@ static void serve(const struct batch *b, struct mta_lookups *a, int result)
 
     if (result == X4_EAGAIN && ++a->silences < SILENCES_MAX)
         list_push_back(&b->lane->waiting, &a->link);
-    else if (!result && mta_content_is_unchecked(a))
+    else if (!result && mta_lookups_lack_content_check(a))
         list_push_back(&all->content.waiting, &a->link);
     else if (!result && is_outdated(a))
         list_push_back(&all->mail.waiting, &a->link);
@@ -342,7 +342,7 @@ static void fetched(void *batch, int result)
 void mta_lookups_fetch(struct mta_lookups *a, mta_done_fn *done, void *ctx)
 {
     struct mta_lookup_lanes *all = a->mta->works->lanes;
-    const bool is_content_only = !a->facts && !a->digests.len && mta_content_is_unchecked(a);
+    const bool is_content_only = !a->facts && !a->digests.len && mta_lookups_lack_content_check(a);
     struct lane *lane = is_content_only ? &all->content : &all->mail;
 
     a->done = done;

@@ -49,7 +49,7 @@ static inline struct mta_digest_lookup *mta_digest_lookup(const struct mta_looku
     return (struct mta_digest_lookup *)(void *)lookups->digests.p + n;
 }
 
-static inline bool mta_content_is_unchecked(const struct mta_lookups *lookups)
+static inline bool mta_lookups_lack_content_check(const struct mta_lookups *lookups)
 {
     return lookups->content.checked < lookups->content.len && !lookups->content.error;
 }

@@ -30,7 +30,7 @@ static int note(struct mta_loop_cache *r, int64_t second, uint32_t number, const
 static void test_known_again(void **state)
 {
     enum { MANY = 3000 };
-    struct mta_loop_cache r = {.room = 0};
+    struct mta_loop_cache r = {.capacity = 0};
 
     (void)state;
     for (uint32_t i = 0; i < MANY; i++)
@@ -44,7 +44,7 @@ static void test_known_again(void **state)
 
 static void test_another_second(void **state)
 {
-    struct mta_loop_cache r = {.room = 0};
+    struct mta_loop_cache r = {.capacity = 0};
 
     (void)state;
     assert_int_equal(note(&r, NOW, 1, one), X4_OK);
@@ -56,7 +56,7 @@ static void test_another_second(void **state)
 
 static void test_forgotten(void **state)
 {
-    struct mta_loop_cache r = {.room = 0};
+    struct mta_loop_cache r = {.capacity = 0};
 
     (void)state;
     mta_loop_cache_remove(&r, one);
@@ -71,7 +71,7 @@ static void test_forgotten(void **state)
 
 static void test_no_more_than_that(void **state)
 {
-    struct mta_loop_cache r = {.room = 0};
+    struct mta_loop_cache r = {.capacity = 0};
 
     (void)state;
     for (uint32_t i = 0; i < LIMIT_LOOP_CACHE + 100; i++)
