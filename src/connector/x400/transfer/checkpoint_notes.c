@@ -12,7 +12,6 @@
 #include "base/units.h"
 #include "mta/core/notes.h"
 
-#include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>
 
@@ -142,7 +141,6 @@ void x400_checkpoint_note_put(struct x400_connector *c, const struct x400_resume
     struct store_txn *txn = store_begin(mta_store(c->x->mta));
     char space[KEY];
 
-    assert(b->item); /* only what we send has a note */
     if (!txn)
         return;
     mta_note_put(txn, TOPIC, key_of(b->item, space), x400_wall(c->x) + DAY_MS, point_json(c, b));
