@@ -36,7 +36,7 @@ static void end_by(struct x400_assoc *a, int64_t deadline, const char *why)
     else if (x400_now(a->x) < deadline)
         x400_assoc_finish(a);
     else if (!a->abort_why)
-        x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, why);
+        x400_assoc_abort(a, why);
 }
 
 /* Ends an association if the state of the node or of its queue demands that. Returns false if

@@ -44,7 +44,7 @@ static int64_t ending_until(const struct x400_assoc *a)
 
 static void does_not_end(struct x400_assoc *a)
 {
-    x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, "the association was not released in time");
+    x400_assoc_abort(a, "the association was not released in time");
 }
 
 /* ---- the peer has the turn, and neither uses it nor gives it --------------------------------- */
@@ -59,7 +59,7 @@ static void turn_withheld(struct x400_assoc *a)
     LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_TURN_WITHHELD, EV_STR("peer", a->peer_text),
               EV_INT("association", a->number), EV_STR("connector", a->connector->base.dn),
               EV_INT("seconds", X400_TURN_TIMEOUT_MS / SECOND_MS));
-    x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, "the peer kept the turn without sending");
+    x400_assoc_abort(a, "the peer kept the turn without sending");
 }
 
 /* ---- the peer began something, and does not go on -------------------------------------------- */
@@ -71,7 +71,7 @@ static void sends_too_slowly(struct x400_assoc *a)
     LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_RECEIVE_TIMEOUT, EV_STR("peer", a->peer_text),
               EV_INT("association", a->number), EV_STR("connector", a->connector->base.dn),
               EV_INT("seconds", ms / SECOND_MS));
-    x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, "the peer stopped sending");
+    x400_assoc_abort(a, "the peer stopped sending");
 }
 
 static void sends_below_rate(struct x400_assoc *a)
@@ -80,7 +80,7 @@ static void sends_below_rate(struct x400_assoc *a)
               EV_INT("association", a->number), EV_STR("connector", a->connector->base.dn),
               EV_INT("rate", conf_int(mta_server(a->x->mta), "minimum-rate")),
               EV_INT("seconds", X400_RATE_WINDOW_MS / SECOND_MS));
-    x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, "the peer sends too slowly");
+    x400_assoc_abort(a, "the peer sends too slowly");
 }
 
 /* ---- the peer does not read ------------------------------------------------------------------ */
@@ -102,7 +102,7 @@ static void does_not_read(struct x400_assoc *a)
     LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_UNREAD, EV_STR("peer", a->peer_text),
               EV_INT("association", a->number), EV_STR("connector", x400_assoc_dn(a)),
               EV_INT("seconds", reader_timeout_ms(a) / SECOND_MS));
-    x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, "the peer does not read");
+    x400_assoc_abort(a, "the peer does not read");
 }
 
 /* ---- a transfer takes too long --------------------------------------------------------------- */

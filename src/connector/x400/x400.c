@@ -148,9 +148,8 @@ static void remove_connector(struct connector *base)
     struct x400_connector *c = x400_connector_of(base);
 
     x400_hosts_cancel(c);
-    LIST_FOR_SAFE(struct x400_assoc, a, &c->associations, in_connector) {
+    LIST_FOR_SAFE(struct x400_assoc, a, &c->associations, in_connector)
         x400_assoc_drop(a, "its connector was removed");
-    }
 }
 
 static bool is_busy(const struct connector *base)

@@ -505,7 +505,7 @@ static void a_peer_is_held_back_while_what_it_resumes_is_fetched(void **state)
     while (store_dispatch(t->paris.store) || sim_step(t->net))
         ;
     assert_int_equal(a->line.received, received);
-    x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, "a test"); /* it is gone before the answer */
+    x400_assoc_abort(a, "a test"); /* it is gone before the answer */
     while (sim_step(t->net))
         ;
     assert_true(list_empty(&s->x400->associations));

@@ -107,7 +107,7 @@ static void abort_stranded(struct x400 *x, struct slice elsewhere)
 
         if (a->state >= X400_OPEN && link_local_addr(&a->line, &local) &&
             is_among(&local, elsewhere))
-            x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, "its address has left this machine");
+            x400_assoc_abort(a, "its address has left this machine");
     }
 }
 

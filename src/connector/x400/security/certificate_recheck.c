@@ -11,7 +11,7 @@ static void withdraw(struct x400_assoc *a, const struct tls_verdict *verdict, co
               EV_STR("check", tls_check_name(verdict->failed)), EV_STR("detail", verdict->text));
     if (a->state == X400_OPENING)
         a->state = X400_CLOSING; /* so that it does not count as a failed attempt */
-    x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, why);
+    x400_assoc_abort(a, why);
 }
 
 static void recheck(struct x400_assoc *a)

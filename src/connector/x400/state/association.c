@@ -93,8 +93,7 @@ void x400_assoc_finish(struct x400_assoc *a)
     a->idle_since = now;
     if (!a->initiator) { /* only its initiator may release it */
         a->done_with = true;
-        x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM,
-                         "idle, aborted here because only the initiator may release it");
+        x400_assoc_abort(a, "idle, aborted here because only the initiator may release it");
         return;
     }
     if (stack_has_turn(a->stack))
@@ -104,11 +103,11 @@ void x400_assoc_finish(struct x400_assoc *a)
     link_wake(&a->line);
 }
 
-void x400_assoc_abort(struct x400_assoc *a, int rtab_reason, const char *why)
+void x400_assoc_abort(struct x400_assoc *a, const char *why)
 {
     a->abort_why = why;
     x400_postponed_free(a);
     x400_reception_stop_fetching(a);
-    stack_abort(a->stack, rtab_reason, x400_now(a->x));
+    stack_abort(a->stack, RT_ABORT_TEMPORARY_PROBLEM, x400_now(a->x));
     link_wake(&a->line);
 }

@@ -262,8 +262,8 @@ void x400_turn_please(struct x400_assoc *a, int64_t priority);
 /* Ends an idle association: releases it, after asking for the turn if necessary; or aborts it if
  * the peer is the initiator, because only the initiator may release it. */
 void x400_assoc_finish(struct x400_assoc *a);
-/* Aborts the association with this RTAB reason. why: for the log, a static text. */
-void x400_assoc_abort(struct x400_assoc *a, int rtab_reason, const char *why);
+/* Aborts the association as having a temporary problem. why: for the log, a static text. */
+void x400_assoc_abort(struct x400_assoc *a, const char *why);
 /* A resumed reception holds back the association's events until the store has found what it
  * continues. The first lets them go on; the second also drops the reception, if it still waits. */
 void x400_reception_end_fetching(struct x400_assoc *a);

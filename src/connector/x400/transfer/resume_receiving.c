@@ -87,9 +87,8 @@ void x400_reception_refuse(struct x400_assoc *a, int error)
             LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_TRANSFER_REFUSED, EV_STR("mts-id", NULL),
                       EV_STR("connector", a->connector->base.dn),
                       EV_STR("detail", x4_strerror(error)));
-        x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM,
-                         error == X4_EBUSY ? "the store is busy with what the peer resumes"
-                                           : "the received object cannot be stored");
+        x400_assoc_abort(a, error == X4_EBUSY ? "the store is busy with what the peer resumes"
+                                              : "the received object cannot be stored");
         return;
     }
     LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_RESUME_REFUSED,

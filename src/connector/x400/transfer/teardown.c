@@ -62,7 +62,7 @@ void x400_assoc_cut(struct x400_assoc *a, const char *why)
 void x400_assoc_drop(struct x400_assoc *a, const char *why)
 {
     if (a->stack)
-        x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, why);
+        x400_assoc_abort(a, why);
     else
         x400_assoc_free(a);
 }

@@ -348,7 +348,7 @@ void x400_receive_shed(struct x400_assoc *a)
                   EV_INT("association", a->number), EV_STR("connector", x400_assoc_dn(a)),
                   EV_INT("limit", conf_int(mta_server(x->mta), "receive-memory")));
     x->memory_told_until = x400_now(x) + MINUTE_MS;
-    x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, "it uses too much memory");
+    x400_assoc_abort(a, "it uses too much memory");
 }
 
 void x400_receive_start(struct x400_assoc *a, const struct rt_point *resumed)
@@ -366,12 +366,10 @@ void x400_receive_start(struct x400_assoc *a, const struct rt_point *resumed)
     x400_receive_allow(a);
     a->checkpoint = 0;
     a->in = mta_in_new(a->x->mta, &source);
-    if (a->in) {
+    if (a->in)
         x400_reception_begin(a, resumed);
-        return;
-    }
-    a->abort_why = mta_has_room(a->x->mta) ? "out of memory" : "the disk is nearly full";
-    stack_abort(a->stack, RT_ABORT_TEMPORARY_PROBLEM, x400_now(a->x));
+    else
+        x400_assoc_abort(a, mta_has_room(a->x->mta) ? "out of memory" : "the disk is nearly full");
 }
 
 void x400_receive_data(struct x400_assoc *a, struct slice octets)
@@ -390,7 +388,7 @@ void x400_receive_data(struct x400_assoc *a, struct slice octets)
     LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_TRANSFER_REFUSED, EV_STR("mts-id", NULL),
               EV_STR("connector", a->connector->base.dn), EV_STR("detail", text));
     mta_in_drop(&a->in);
-    x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, "the disk has no room for what the peer sends");
+    x400_assoc_abort(a, "the disk has no room for what the peer sends");
 }
 
 static bool congested(const struct x400_assoc *a)
@@ -438,8 +436,7 @@ static void secured(void *ctx, int result)
         LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_TRANSFER_REFUSED, EV_STR("mts-id", NULL),
                   EV_STR("connector", a->connector->base.dn),
                   EV_STR("detail", x4_strerror(result)));
-        a->abort_why = "the received object cannot be stored";
-        stack_abort(a->stack, RT_ABORT_TEMPORARY_PROBLEM, x400_now(a->x));
+        x400_assoc_abort(a, "the received object cannot be stored");
     }
     link_wake(&a->line);
 }

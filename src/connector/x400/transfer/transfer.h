@@ -188,7 +188,7 @@ bool x400_reception_has_origin(const struct x400_connector *c, enum stack_mode m
 void x400_assoc_free(struct x400_assoc *a);
 /* The same with an event, if it was open. */
 void x400_assoc_cut(struct x400_assoc *a, const char *why);
-/* Aborts it as having a temporary problem, or frees it if it has no connection yet. */
+/* Aborts it, or frees it if it has no connection yet. */
 void x400_assoc_drop(struct x400_assoc *a, const char *why);
 /* Resets the connection of a caller that has not bound, and frees its association. */
 void x400_assoc_evict(struct guard_ticket *ticket);
