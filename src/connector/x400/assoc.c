@@ -75,13 +75,6 @@ static void disconnected(void *ctx, int error, const char *text)
     }
 }
 
-static struct stack_selectors own_selectors(const struct connector_stack *s)
-{
-    return (struct stack_selectors){.tsel = connector_selector_slice(&s->profile.called.t),
-                                    .ssel = connector_selector_slice(&s->profile.called.s),
-                                    .psel = connector_selector_slice(&s->profile.called.p)};
-}
-
 /* Selectors of the other stacks that listen at the same address. */
 static size_t find_others(struct connector_stack *s, const struct io_addr *local,
                           struct stack_selectors others[CONNECTOR_STACK_SHARERS])
@@ -90,7 +83,7 @@ static size_t find_others(struct connector_stack *s, const struct io_addr *local
     const unsigned count = connector_stacks_at(s, local, at);
 
     for (unsigned i = 1; i < count; i++)
-        others[i - 1] = own_selectors(at[i]);
+        others[i - 1] = x400_selectors(&at[i]->profile.called, STACK_NORMAL);
     return count - 1;
 }
 
@@ -103,7 +96,7 @@ bool x400_assoc_incoming(void *state, struct connector_stack *s, struct io_conn 
     struct stack_selectors others[CONNECTOR_STACK_SHARERS];
     struct stack_params params = {
         .initiator = false,
-        .called = own_selectors(s),
+        .called = x400_selectors(&s->profile.called, STACK_NORMAL),
         .max_tpdu = s->profile.max_tpdu,
         .checkpoint_kib = LIMIT_CHECKPOINT_KIB,
         .window = LIMIT_WINDOW,

@@ -7,57 +7,25 @@
 
 #include <stdlib.h>
 
-static uint32_t seconds(int64_t ms)
-{
-    return ms > UINT32_MAX ? UINT32_MAX : (uint32_t)ms;
-}
-
-/* The X.410 modes have no session and presentation selectors. */
-static struct stack_selectors called_selectors(const struct x400_profile *p)
-{
-    struct stack_selectors s = {.tsel = connector_selector_slice(&p->outgoing.t)};
-
-    if (p->mode == STACK_NORMAL) {
-        s.ssel = connector_selector_slice(&p->outgoing.s);
-        s.psel = connector_selector_slice(&p->outgoing.p);
-    }
-    return s;
-}
-
-/* own: the connector's stack, or NULL. */
-static struct stack_selectors calling_selectors(const struct connector_stack *own,
-                                                enum stack_mode mode)
-{
-    struct stack_selectors s = {.tsel = SLICE_NONE};
-
-    if (!own)
-        return s;
-    s.tsel = connector_selector_slice(&own->profile.called.t);
-    if (mode == STACK_NORMAL) {
-        s.ssel = connector_selector_slice(&own->profile.called.s);
-        s.psel = connector_selector_slice(&own->profile.called.p);
-    }
-    return s;
-}
-
 int x400_start_open(struct x400 *x, struct link *line, const struct x400_profile *p,
                     const struct x400_opening *opening)
 {
     const struct conf_object *server = mta_server(x->mta);
     const struct connector_stack *own = connector_stack_find(x->all, p->stack_dn);
+    const struct stack_selectors none = {.tsel = SLICE_NONE};
     char reference[LIMIT_SESSION_REF];
     char utctime[MTS_UTCTIME_LEN + 1];
     const struct stack_params params = {
         .initiator = true,
         .mode = p->mode,
-        .calling = calling_selectors(own, p->mode),
-        .called = called_selectors(p),
+        .calling = own ? x400_selectors(&own->profile.called, p->mode) : none,
+        .called = x400_selectors(&p->outgoing, p->mode),
         .max_tpdu = own ? own->profile.max_tpdu : LIMIT_TPDU_DEFAULT,
         .checkpoint_kib = p->checkpoint_kib,
         .window = opening->window ? opening->window : p->window,
         .two_way_alternate = opening->two_way,
-        .open_timeout_ms = seconds(conf_int(server, "open-timeout") * 1000),
-        .answer_timeout_ms = seconds(conf_int(server, "answer-timeout") * 1000),
+        .open_timeout_ms = (uint32_t)conf_int(server, "open-timeout") * 1000,
+        .answer_timeout_ms = (uint32_t)conf_int(server, "answer-timeout") * 1000,
         .connection_number = opening->number,
         .user_reference = reference,
         .resumes = true,

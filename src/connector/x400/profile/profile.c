@@ -161,6 +161,15 @@ void x400_profile_keep_addresses(struct x400_profile *p, const struct x400_profi
     }
 }
 
+struct stack_selectors x400_selectors(const struct connector_selectors *s, enum stack_mode mode)
+{
+    return (struct stack_selectors){
+        .tsel = connector_selector_slice(&s->t),
+        .ssel = mode == STACK_NORMAL ? connector_selector_slice(&s->s) : SLICE_NONE,
+        .psel = mode == STACK_NORMAL ? connector_selector_slice(&s->p) : SLICE_NONE,
+    };
+}
+
 const char *x400_mode_name(enum stack_mode mode)
 {
     static const char *const names[] = {[STACK_NORMAL] = "1988-normal",

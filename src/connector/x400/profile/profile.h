@@ -69,6 +69,8 @@ void x400_profile_load(struct x400_profile *p, const struct directory *directory
 /* Keeps the addresses of host names until they are looked up again: they are called, and identify
  * callers. Reads no strings of before. */
 void x400_profile_keep_addresses(struct x400_profile *p, const struct x400_profile *before);
+/* The selectors as the OSI stack takes them. The X.410 modes have only the transport selector. */
+struct stack_selectors x400_selectors(const struct connector_selectors *s, enum stack_mode mode);
 const char *x400_mode_name(enum stack_mode mode);
 
 /* ---- next_hop.c ------------------------------------------------------------------------------ */
