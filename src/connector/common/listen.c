@@ -59,7 +59,7 @@ static void tell_failed(const struct listener *l)
 /* A stack that listens on all addresses needs no IPv6 socket on a machine without IPv6. */
 static bool is_not_missed(const struct listener *l, int error)
 {
-    return error == X4_EUNSUPP && l->stack->profile.local_count == 0 &&
+    return error == X4_EUNSUPP && l->stack->profile.source_count == 0 &&
            l->wanted.u.any.sa_family == AF_INET6;
 }
 
@@ -269,28 +269,15 @@ static void close_listener(struct listener *l)
 
 /* ---- those of a stack ------------------------------------------------------------------------ */
 
-static unsigned wanted_addresses(const struct connector_stack_profile *p, struct io_addr *out)
-{
-    unsigned n = p->local_count;
-
-    memcpy(out, p->local, sizeof(*out) * n);
-    if (n == 0) { /* all addresses: IPv6 sockets accept IPv6 only */
-        io_addr_parse("0.0.0.0", p->port, &out[n++]);
-        io_addr_parse("::", p->port, &out[n++]);
-    }
-    return n;
-}
-
 bool connector_listen_address(const struct conf_object *stack, unsigned n,
                               struct io_listen_params *out)
 {
-    struct io_addr wanted[CONNECTOR_STACK_ADDRESSES + 2];
     struct connector_stack_profile profile;
 
     connector_stack_profile_load(&profile, stack);
-    if (n >= wanted_addresses(&profile, wanted))
+    if (n >= profile.local_count)
         return false;
-    *out = (struct io_listen_params){.local = wanted[n], .freebind = profile.freebind};
+    *out = (struct io_listen_params){.local = profile.local[n], .freebind = profile.freebind};
     return true;
 }
 
@@ -324,14 +311,11 @@ static struct listener *make_listener(struct connector_stack *s, const struct io
 
 static void close_unwanted(struct connector_stack *s)
 {
-    struct io_addr wanted[CONNECTOR_STACK_ADDRESSES + 2];
-    const unsigned count = wanted_addresses(&s->profile, wanted);
-
     LIST_FOR_SAFE(struct listener, l, &s->listeners, link) {
         bool keep = false;
 
-        for (unsigned i = 0; i < count; i++)
-            keep = keep || same_address(&l->wanted, &wanted[i]);
+        for (unsigned i = 0; i < s->profile.local_count; i++)
+            keep = keep || same_address(&l->wanted, &s->profile.local[i]);
         if (!keep)
             close_listener(l);
     }
@@ -340,15 +324,13 @@ static void close_unwanted(struct connector_stack *s)
 /* Returns true if a listener could not be opened. */
 static bool open_missing(struct connector_stack *s)
 {
-    struct io_addr wanted[CONNECTOR_STACK_ADDRESSES + 2];
-    const unsigned count = wanted_addresses(&s->profile, wanted);
     bool missing = false;
 
-    for (unsigned i = 0; i < count; i++) {
-        struct listener *l = find_listener(s, &wanted[i]);
+    for (unsigned i = 0; i < s->profile.local_count; i++) {
+        struct listener *l = find_listener(s, &s->profile.local[i]);
 
         if (!l)
-            l = make_listener(s, &wanted[i]);
+            l = make_listener(s, &s->profile.local[i]);
         if (l && !l->io)
             open_listener(l);
         missing = missing || !l || *l->why;
@@ -413,13 +395,11 @@ static void add_problem(json_t *problems, const struct connector_stack *s,
 
 void connectors_add_problems(const struct connectors *all, json_t *problems)
 {
+    if (all->draining || mta_is_inquiry(all->mta))
+        return;
     LIST_FOR(const struct connector_stack, s, &all->stacks, link) {
-        struct io_addr wanted[CONNECTOR_STACK_ADDRESSES + 2];
-        const unsigned count =
-            all->draining || mta_is_inquiry(all->mta) ? 0 : wanted_addresses(&s->profile, wanted);
-
-        for (unsigned i = 0; i < count; i++)
-            add_problem(problems, s, &wanted[i]);
+        for (unsigned i = 0; i < s->profile.local_count; i++)
+            add_problem(problems, s, &s->profile.local[i]);
     }
 }
 

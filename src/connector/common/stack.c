@@ -33,17 +33,21 @@ void connector_stack_profile_load(struct connector_stack_profile *p,
                                   const struct conf_object *stack)
 {
     static const char *const called[] = {"t-selector", "s-selector", "p-selector"};
+    const uint16_t port = (uint16_t)conf_int(stack, "port");
 
     memset(p, 0, sizeof(*p));
-    p->port = (uint16_t)conf_int(stack, "port");
     for (size_t i = 0; i < conf_count(stack, "local-addresses") && i < CONNECTOR_STACK_ADDRESSES;
          i++) {
         const char *text = conf_item(stack, "local-addresses", i);
 
-        if (io_addr_parse(text, p->port, &p->local[p->local_count]) == X4_OK)
+        if (io_addr_parse(text, port, &p->local[p->local_count]) == X4_OK)
             p->local_count++;
         if (io_addr_parse(text, 0, &p->source[p->source_count]) == X4_OK)
             p->source_count++;
+    }
+    if (p->local_count == 0) { /* all addresses: IPv6 sockets accept IPv6 only */
+        io_addr_parse("0.0.0.0", port, &p->local[p->local_count++]);
+        io_addr_parse("::", port, &p->local[p->local_count++]);
     }
     connector_selectors_load(&p->called, stack, called);
     p->tls = (enum conf_tls)conf_enum(stack, "tls");
@@ -67,11 +71,11 @@ static struct connector_stack *make_stack(struct connectors *all, const char *dn
 
     if (s)
         return s;
-    s = calloc(1, sizeof(*s));
+    s = calloc(1, sizeof(*s) + strlen(dn) + 1);
     if (!s)
         return NULL;
     s->all = all;
-    s->dn = strdup(dn);
+    memcpy(s->dn, dn, strlen(dn) + 1);
     list_init(&s->listeners);
     list_push_back(&all->stacks, &s->link);
     return s;
@@ -85,7 +89,6 @@ void connector_stack_free(struct connector_stack *s)
     }
     connector_stack_close(s);
     list_remove(&s->link);
-    free(s->dn);
     free(s);
 }
 

@@ -35,12 +35,11 @@ void connector_selectors_load(struct connector_selectors *s, const struct conf_o
 
 /* The attributes of a stack, parsed once after each change. */
 struct connector_stack_profile {
-    struct io_addr local[CONNECTOR_STACK_ADDRESSES];
-    unsigned local_count;                             /* 0: all addresses */
-    struct io_addr source[CONNECTOR_STACK_ADDRESSES]; /* the same with port 0, to call from */
-    unsigned source_count;
-    uint16_t port;
-    struct connector_selectors called; /* those that callers must use; absent: any */
+    struct io_addr local[CONNECTOR_STACK_ADDRESSES]; /* where it listens */
+    unsigned local_count;
+    struct io_addr source[CONNECTOR_STACK_ADDRESSES]; /* those configured, to call from */
+    unsigned source_count;                            /* 0: it listens on all addresses */
+    struct connector_selectors called;                /* those that callers must use; absent: any */
     bool freebind;
     enum conf_tls tls;
     unsigned max_tpdu;
@@ -51,13 +50,13 @@ void connector_stack_profile_load(struct connector_stack_profile *p,
 
 struct connector_stack {
     struct list link;
-    char *dn;
     struct connectors *all;
     const struct conf_object *object; /* in the directory that is followed */
     struct connector_stack_profile profile;
     struct list listeners;
     bool stale;   /* it has not been found yet in the directory that is being followed */
     bool changed; /* its object is a different one than before */
+    char dn[];
 };
 
 /* Returns NULL if this server has no such stack. */
