@@ -124,8 +124,8 @@ struct x400_resume_point x400_resume_point_now(const struct x400_assoc *a, int64
     return b;
 }
 
-/* In place of an earlier one of the item. NULL: no memory. */
-static struct x400_resume_point *add(struct x400_connector *c, const struct x400_resume_point *from)
+struct x400_resume_point *x400_resume_point_add(struct x400_connector *c,
+                                                const struct x400_resume_point *from)
 {
     struct x400_resume_point *b = x400_resume_point_of(c, from->item);
 
@@ -146,17 +146,7 @@ struct x400_resume_point *x400_resume_point_new(struct x400_assoc *a, int64_t it
 {
     const struct x400_resume_point b = x400_resume_point_now(a, item);
 
-    return add(a->connector, &b);
-}
-
-void x400_resume_point_restore(struct x400_connector *c, const struct x400_resume_point *stored)
-{
-    struct x400_resume_point *b = add(c, stored);
-
-    if (!b)
-        return;
-    b->restored = true;
-    b->recover = b->initiator;
+    return x400_resume_point_add(a->connector, &b);
 }
 
 void x400_resume_point_release(struct x400_connector *c, const struct x400_resume_point *b)

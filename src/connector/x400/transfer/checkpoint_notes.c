@@ -124,6 +124,8 @@ static bool read_point(const struct x400_connector *c, json_t *json, struct x400
         .mark = {.point.serial = (uint32_t)serial, .offset = (uint64_t)offset},
         .mode = (enum stack_mode)mode,
         .initiator = initiator,
+        .recover = initiator,
+        .restored = true,
         .ended = ended,
         .window = (unsigned)window,
     };
@@ -212,7 +214,7 @@ static void restore(struct x400 *x, const struct store_note *note)
     struct x400_resume_point b;
 
     if (c && is_served_by_fetch(c) && read_point(c, json, &b))
-        x400_resume_point_restore(c, &b);
+        x400_resume_point_add(c, &b);
     json_decref(json);
 }
 

@@ -110,7 +110,8 @@ void x400_assoc_room_changed(struct x400_assoc *a);
  * if memory is lacking. */
 struct x400_resume_point *x400_resume_point_new(struct x400_assoc *a, int64_t item);
 /* The same for one that was read from the store. */
-void x400_resume_point_restore(struct x400_connector *c, const struct x400_resume_point *stored);
+struct x400_resume_point *x400_resume_point_add(struct x400_connector *c,
+                                                const struct x400_resume_point *from);
 /* What its resume point would be now, without mark and copy. */
 struct x400_resume_point x400_resume_point_now(const struct x400_assoc *a, int64_t item);
 /* Makes this association the one that is to be recovered for the point. */
