@@ -124,14 +124,12 @@ static struct guard_source *source_of(struct guard *g, const struct guard_call *
 
     io_addr_network(call->remote, &network);
     bucket = bucket_of(g, &network);
-    LIST_EACH(it, bucket)
-    {
-        s = LIST_ITEM(it, struct guard_source, in_bucket);
-        if (!io_addr_same_host(&s->network, &network))
+    LIST_FOR(struct guard_source, known, bucket, in_bucket) {
+        if (!io_addr_same_host(&known->network, &network))
             continue;
-        if (call->now >= s->forget_at)
-            clear(s);
-        return s;
+        if (call->now >= known->forget_at)
+            clear(known);
+        return known;
     }
     if (g->source_count >= LIMIT_SOURCES && !list_empty(&g->unused))
         source_free(g, LIST_ITEM(g->unused.next, struct guard_source, in_age));
@@ -322,10 +320,8 @@ void guard_end(struct guard *g, struct guard_ticket *ticket)
 void guard_forgive(struct guard *g)
 {
     for (size_t i = 0; i < BUCKETS; i++) {
-        LIST_EACH(it, &g->bucket[i])
-        {
-            clear(LIST_ITEM(it, struct guard_source, in_bucket));
-        }
+        LIST_FOR(struct guard_source, s, &g->bucket[i], in_bucket)
+            clear(s);
     }
 }
 
@@ -348,9 +344,7 @@ void guard_count(const struct guard *g, int64_t now, struct guard_counters *out)
     *out = g->counters;
     out->sources = g->source_count;
     for (size_t i = 0; i < BUCKETS; i++) {
-        LIST_EACH(it, &g->bucket[i])
-        {
-            out->blocked += now < LIST_ITEM(it, struct guard_source, in_bucket)->blocked_until;
-        }
+        LIST_FOR(const struct guard_source, s, &g->bucket[i], in_bucket)
+            out->blocked += now < s->blocked_until;
     }
 }
