@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Decides whether a mailbox accepts a message now: by its delivery restrictions, and by whether it
  * is disabled, full or its owner away. In those three cases the message may go to a deputy. */
-#include "connector/mailbox/acceptance.h"
+#include "connector/mailbox/mailbox.h"
 
 #include "conf/directory/parties.h"
 #include "mta/config/restrictions.h"
@@ -45,15 +45,15 @@ static void test_conditions(struct mta_lookups *lookups, const struct conf_objec
     }
 }
 
-int mailbox_check_acceptance(struct mta_lookups *lookups, const struct conf_object *o,
-                             const struct mts_envelope *envelope, struct mta_verdict *v)
+int mailbox_screen(void *ctx, const void *mailbox, const struct mts_envelope *envelope,
+                   struct mta_lookups *lookups, struct mta_verdict *v)
 {
     const enum mta_permission permission =
-        envelope ? mta_permission(lookups->mta, o, envelope) : MTA_PERMITTED;
+        envelope ? mta_permission(ctx, mailbox, envelope) : MTA_PERMITTED;
 
     *v = (struct mta_verdict){.delivered = true};
     if (permission == MTA_PERMITTED) {
-        test_conditions(lookups, o, v);
+        test_conditions(lookups, mailbox, v);
         return lookups->error;
     }
     *v = (struct mta_verdict){.reason = MTS_RESTRICTED_DELIVERY,

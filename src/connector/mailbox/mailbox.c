@@ -4,7 +4,6 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "base/units.h"
-#include "connector/mailbox/acceptance.h"
 #include "mta/receipt/receipt.h"
 #include "mta/retain/archive.h"
 #include "mta/work/lookups.h"
@@ -61,13 +60,6 @@ static int is_near(void *ctx, const struct or_address *address, bool *near)
     *near = key && directory_has_unit(mta_directory(mta), key);
     buf_free(&text);
     return error;
-}
-
-static int screen(void *ctx, const void *mailbox, const struct mts_envelope *envelope,
-                  struct mta_lookups *lookups, struct mta_verdict *verdict)
-{
-    (void)ctx;
-    return mailbox_check_acceptance(lookups, mailbox, envelope, verdict);
 }
 
 static const char *dn_of(void *ctx, const void *mailbox)
@@ -136,7 +128,7 @@ static int start(void *state, struct connectors *all)
                                     .find = find,
                                     .find_dn = find_dn,
                                     .is_near = is_near,
-                                    .screen = screen,
+                                    .screen = mailbox_screen,
                                     .deliver = deliver,
                                     .dn = dn_of};
 

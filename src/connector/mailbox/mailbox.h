@@ -6,3 +6,7 @@
 #include "connector/common/kind.h"
 
 extern const struct connector_kind mailbox_kind;
+
+/* For struct mta_local: does the mailbox accept a message now, and if not, does a deputy get it? */
+int mailbox_screen(void *ctx, const void *mailbox, const struct mts_envelope *envelope,
+                   struct mta_lookups *lookups, struct mta_verdict *verdict);
