@@ -13,9 +13,13 @@ enum mta_activation connector_activation(struct connector *c)
     return !c->enabled ? MTA_NEVER : connector_is_paused(c) ? MTA_PAUSED : MTA_ACTIVE;
 }
 
-static struct connector_figures figures_of(struct connector *c)
+bool connector_figures(const struct mta_queue *queue, struct connector_figures *out)
 {
-    struct connector_figures f = {
+    struct connector *c = connector_of_queue(queue);
+
+    if (!c)
+        return false;
+    *out = (struct connector_figures){
         .sent = c->sent,
         .received = c->received,
         .activation = connector_activation(c),
@@ -24,19 +28,9 @@ static struct connector_figures figures_of(struct connector *c)
         .sendable = connector_sendable(c) > 0,
         .max_open_retries = MTA_OPENS_UNLIMITED,
     };
-
     if (c->kind->figures)
-        c->kind->figures(c, &f);
-    return f;
-}
-
-bool connector_figures(const struct mta_queue *queue, struct connector_figures *out)
-{
-    struct connector *c = connector_of_queue(queue);
-
-    if (c)
-        *out = figures_of(c);
-    return c != NULL;
+        c->kind->figures(c, out);
+    return true;
 }
 
 json_t *connectors_show(const struct connectors *all, const char *dn)
@@ -46,9 +40,8 @@ json_t *connectors_show(const struct connectors *all, const char *dn)
     struct connector_figures figures;
     json_t *out;
 
-    if (!c)
+    if (!c || !connector_figures(c->queue, &figures))
         return NULL;
-    figures = figures_of(c);
     if (c->kind->view)
         c->kind->view(c, &view);
     view.state = !c->enabled ? "disabled" : figures.paused ? "paused" : view.state;

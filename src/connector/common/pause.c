@@ -136,10 +136,8 @@ static bool is_moved(const struct store_note *note)
 static void confirm_successors(struct connectors *all, const char *dn)
 {
     LIST_FOR(struct connector, c, &all->connectors, link) {
-        struct connector_pause *pause = &c->pause;
-
-        if (pause->former && conf_dn_equal(pause->former, dn))
-            pause->stale = false;
+        if (c->pause.former && conf_dn_equal(c->pause.former, dn))
+            c->pause.stale = false;
     }
 }
 
@@ -214,12 +212,6 @@ static int finish_moves(struct connectors *all, json_t *orphans)
     return X4_OK;
 }
 
-static void mark_all_stale(struct connectors *all)
-{
-    LIST_FOR(struct connector, c, &all->connectors, link)
-        c->pause.stale = true;
-}
-
 /* A pause for which no note was found has been ended at another node. */
 static void end_stale(struct connectors *all)
 {
@@ -249,7 +241,8 @@ static void refreshed(void *ctx, int result, struct store_notes notes)
         l.all->pauses_stale = true;
         return;
     }
-    mark_all_stale(l.all);
+    LIST_FOR(struct connector, c, &l.all->connectors, link)
+        c->pause.stale = true;
     for (size_t i = 0; i < notes.count; i++)
         load(&l, &notes.note[i]);
     end_stale(l.all);

@@ -25,8 +25,7 @@ enum {
 };
 
 struct revocation_commit {
-    struct connectors *all;
-    struct revocation_notes *notes; /* NULL: they have been freed, and perhaps all too */
+    struct revocation_notes *notes; /* NULL: they have been freed */
 };
 
 static bool put_digest(struct slice text, char *half)
@@ -112,8 +111,8 @@ static void read_notes(struct revocation_notes *n, const char *prefix)
         buf_init(&r.found, KNOWN_MAX);
         end_recall(&r, store_scan_notes(store, &range, recall_one, &r));
     } else {
-        (void)store_fetch_notes(store, &range, fetched, n,
-                                &n->fetch); /* after a failure the next call tries again */
+        /* After a failure the next call tries again. */
+        (void)store_fetch_notes(store, &range, fetched, n, &n->fetch);
     }
 }
 
@@ -164,7 +163,6 @@ static void committed(void *ctx, int result)
 {
     struct revocation_commit *commit = ctx;
     struct revocation_notes *n = commit->notes;
-    struct connectors *all = commit->all;
 
     free(commit);
     if (!n)
@@ -173,9 +171,9 @@ static void committed(void *ctx, int result)
     if (result == X4_OK) {
         buf_reset(&n->known);
         buf_text(&n->known, n->own);
-        if (n->is_due ||
-            n->list_changes != all->list_changes) /* both had to wait for this commit */
-            all->io->ops->timer_set(all->files_timer, 0);
+        /* Both had to wait for this commit. */
+        if (n->is_due || n->list_changes != n->all->list_changes)
+            n->all->io->ops->timer_set(n->all->files_timer, 0);
     } else {
         *n->own = '\0';
         n->is_due = true;
@@ -193,7 +191,7 @@ static bool replace_known(struct connectors *all, struct revocation_notes *n,
         store_abandon(&txn);
         return false;
     }
-    *n->commit = (struct revocation_commit){all, n};
+    n->commit->notes = n;
     delete_known(txn, n);
     store_put_note(txn, note);
     store_notify(txn, STORE_NOTIFY_NOTE, 0, REVOCATION_NOTES_CHANGED);

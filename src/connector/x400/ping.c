@@ -373,22 +373,19 @@ static int begin_ping(struct x400_ping *p, const json_t *params)
     return X4_OK;
 }
 
-/* The first that is not removed: a removed one may have associations, but has no valid profile. */
-static const struct x400_connector *any_connector(const struct x400 *x)
+/* The connector to test. If only a host is given, the first one supplies name and selectors; but
+ * not a removed one, which has no valid profile. */
+static const struct x400_connector *connector_for(struct x400 *x, const json_t *params)
 {
+    const char *dn = json_string_value(json_object_get(params, "connector"));
+
+    if (dn)
+        return x400_find(x, dn);
     LIST_FOR(const struct x400_connector, c, &x->connectors, link) {
         if (!c->base.removed)
             return c;
     }
     return NULL;
-}
-
-/* The connector to test. If only a host is given, the first one supplies name and selectors. */
-static const struct x400_connector *connector_for(struct x400 *x, const json_t *params)
-{
-    const char *dn = json_string_value(json_object_get(params, "connector"));
-
-    return dn ? x400_find(x, dn) : any_connector(x);
 }
 
 static bool params_are_right(const json_t *params)

@@ -6,11 +6,6 @@
 
 #include "base/units.h"
 
-static int64_t after(int64_t since, int64_t ms)
-{
-    return since == INT64_MAX ? INT64_MAX : since + ms;
-}
-
 /* ---- it is idle ------------------------------------------------------------------------------ */
 
 /* An idle association waits so long for an item that is being converted. Otherwise a short
@@ -51,7 +46,9 @@ static void does_not_end(struct x400_assoc *a)
 
 static int64_t turn_until(const struct x400_assoc *a)
 {
-    return a->initiator ? after(x400_turn_withheld_since(a), X400_TURN_TIMEOUT_MS) : INT64_MAX;
+    const int64_t since = a->initiator ? x400_turn_withheld_since(a) : INT64_MAX;
+
+    return since == INT64_MAX ? INT64_MAX : since + X400_TURN_TIMEOUT_MS;
 }
 
 static void turn_withheld(struct x400_assoc *a)

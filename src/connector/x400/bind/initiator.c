@@ -176,8 +176,8 @@ void x400_opened(struct x400_assoc *a, const struct stack_open *open)
     int spent = X4_OK;
 
     buf_init(&space, LIMIT_EVENT_TEXT);
-    if (!open->recover ||
-        a->connector->profile.strong) /* it may have become strong since the call */
+    /* A recovery has no bind result, but the connector may have become strong since the call. */
+    if (!open->recover || a->connector->profile.strong)
         problem = x400_result_problem(a->x, &a->connector->profile, open->bind, &space, &proof);
     if (proof.signer && x400_await_token(a, open, proof.digest, &spent)) {
         tls_bundle_free(&proof.signer);

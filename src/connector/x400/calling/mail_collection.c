@@ -174,9 +174,9 @@ void x400_collect_not_opened(struct x400_connector *c, const struct x400_failure
     refusal = x400_failure_json(failure, &c->profile);
     fail(c, json_incref(json_object_get(refusal, "summary")));
     json_decref(refusal);
+    /* The retry timer does not run in this case, because we can still send in monologue. */
     if (failure->cause == X400_CAUSE_DIALOGUE)
-        start_interval(
-            c); /* the retry timer does not run, because we can still send in monologue */
+        start_interval(c);
 }
 
 void x400_collect_lost(struct x400_assoc *a, const char *why)

@@ -87,15 +87,6 @@ static void plan(struct x400_connector *c)
 
 /* ---- asking ---------------------------------------------------------------------------------- */
 
-static void take_addresses(struct x400_host *h, const struct io_addr *addrs, unsigned count)
-{
-    const unsigned room = sizeof(h->found) / sizeof(h->found[0]);
-
-    h->found_count = 0;
-    for (unsigned i = 0; i < count && h->found_count < room; i++)
-        h->found[h->found_count++] = addrs[i];
-}
-
 static void end_lookup(struct x400_lookup *l)
 {
     l->c->x->io->ops->resolve_end(&l->io);
@@ -127,7 +118,9 @@ static void take_answer(struct x400_connector *c, struct x400_host *h, const str
     h->unanswered = 0;
     h->error = X4_OK;
     note_time(c, h);
-    take_addresses(h, addrs, count);
+    h->found_count = 0;
+    for (unsigned i = 0; i < count && i < CONNECTOR_HOST_ADDRESSES; i++)
+        h->found[h->found_count++] = addrs[i];
 }
 
 static void answered(void *ctx, int error, const struct io_addr *addrs, unsigned count)
@@ -232,7 +225,7 @@ void x400_hosts_refresh(struct x400_connector *c)
     ask_what_is_due(c);
 }
 
-static void x400_hosts_refresh_all(struct x400 *x)
+static void refresh_all(struct x400 *x)
 {
     if (x->refreshed_all_at && x400_now(x) - x->refreshed_all_at < REFRESH_ALL_MS)
         return;
@@ -264,7 +257,7 @@ unsigned x400_call_expected(struct x400 *x, const struct io_addr *remote)
     unsigned expected = 0;
 
     if (!is_known(x, remote)) { /* keeps a flood of unknown callers cheap */
-        x400_hosts_refresh_all(x);
+        refresh_all(x);
         return 0;
     }
     LIST_FOR(const struct x400_connector, c, &x->connectors, link) {

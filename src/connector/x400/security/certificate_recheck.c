@@ -57,7 +57,7 @@ void x400_recheck_next(void *ctx)
 
 /* Checks one association in each turn of the loop. Each check hashes the issuer's revocation list,
  * so with a large list mail has to go on between them. */
-static void x400_recheck_gradually(struct x400 *x)
+static void recheck_gradually(struct x400 *x)
 {
     LIST_FOR(struct x400_assoc, a, &x->associations, link)
         a->recheck_due = true;
@@ -70,7 +70,7 @@ void x400_trust_renewed(void *state, bool gradually)
     struct x400 *x = state;
 
     if (gradually)
-        x400_recheck_gradually(x);
+        recheck_gradually(x);
     else
         x400_recheck_all(x);
     LIST_FOR(struct x400_connector, c, &x->connectors, link) {

@@ -8,8 +8,8 @@
 
 static void tell_connector(struct x400_connector *c)
 {
-    if (!c->open_attempts &&
-        !x400_has_open(c)) /* the peer has only refused a further association */
+    /* A delay without a failed attempt means that the peer only refused a further association. */
+    if (!c->open_attempts && !x400_has_open(c))
         c->retry_at = 0;
     connector_kick(&c->base); /* opens another one if messages remain */
 }

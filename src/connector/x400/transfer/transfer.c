@@ -391,11 +391,6 @@ void x400_receive_data(struct x400_assoc *a, struct slice octets)
     x400_assoc_abort(a, "the disk has no room for what the peer sends");
 }
 
-static bool congested(const struct x400_assoc *a)
-{
-    return a->in && mta_in_congested(a->in);
-}
-
 void x400_receive_checkpoint(struct x400_assoc *a, uint32_t checkpoint)
 {
     a->checkpoint = checkpoint;
@@ -410,7 +405,7 @@ void x400_receive_checkpoint(struct x400_assoc *a, uint32_t checkpoint)
 
 void x400_receive_poll(struct x400_assoc *a)
 {
-    if (!a->owes_checkpoint || congested(a))
+    if (!a->owes_checkpoint || (a->in && mta_in_congested(a->in)))
         return;
     a->owes_checkpoint = false;
     x400_receive_allow(a); /* the time that the peer waited for us does not count */
