@@ -149,14 +149,8 @@ void x400_profile_keep_addresses(struct x400_profile *p, const struct x400_profi
         for (unsigned k = 0; k < before->host_count && !h->is_prefix; k++) {
             const struct x400_host *old = &before->host[k];
 
-            if (strcmp(h->name, old->name) != 0 || before->remote_port != p->remote_port)
-                continue;
-            memcpy(h->found, old->found, sizeof(h->found));
-            h->found_count = old->found_count;
-            h->asked = old->asked;
-            h->asked_at = old->asked_at;
-            h->unanswered = old->unanswered;
-            h->error = old->error;
+            if (strcmp(h->name, old->name) == 0 && before->remote_port == p->remote_port)
+                *h = *old;
         }
     }
 }
