@@ -15,12 +15,6 @@
 
 enum { KEYS_MAX = 64 * 1024 };
 
-static struct slice key_of(const struct guard_ticket *ticket, char space[IO_ADDR_TEXT])
-{
-    guard_source_print(ticket, space);
-    return slice_str(space);
-}
-
 /* If there are too many keys, the oldest is forgotten, and its note is left to expire. */
 static void remember_key(struct guard_blocks *b, struct slice key)
 {
@@ -45,7 +39,8 @@ void guard_blocks_save(struct connectors *all, const struct guard_ticket *ticket
     if (!txn)
         return;
     io_addr_print(peer, false, address);
-    mta_note_put(txn, TOPIC, key_of(ticket, key), until_ms + GUARD_FORGET_FACTOR * block_ms,
+    guard_source_print(ticket, key);
+    mta_note_put(txn, TOPIC, slice_str(key), until_ms + GUARD_FORGET_FACTOR * block_ms,
                  json_pack(FORMAT, "address", address, "until", (json_int_t)until_ms, "length",
                            (json_int_t)block_ms));
     remember_key(&all->blocks, slice_str(key));
@@ -59,7 +54,8 @@ void guard_blocks_delete(struct connectors *all, const struct guard_ticket *tick
 
     if (!txn)
         return;
-    store_delete_note(txn, TOPIC, key_of(ticket, key));
+    guard_source_print(ticket, key);
+    store_delete_note(txn, TOPIC, slice_str(key));
     store_commit(&txn, NULL, NULL);
 }
 

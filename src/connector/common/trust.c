@@ -514,11 +514,6 @@ bool trust_expect(struct connectors *all, const struct conf_object *connector,
     return !verdict->failed;
 }
 
-static bool is_usable(const struct connectors *all, const struct file *f)
-{
-    return f->bundle && connectors_wall(all) < tls_bundle_ends(f->bundle);
-}
-
 /* The connectors with TLS that have no other certificate to show than this one, as callers or when
  * called; NULL if there are none. */
 static json_t *connectors_showing(const struct connectors *all, const struct file *f)
@@ -553,7 +548,7 @@ json_t *trust_files(const struct connectors *all)
         if (!f->user)
             continue;
         file = trust_source_json(f->user, &f->source, f->bundle, problem_of(f));
-        if (is_identity(f) && !is_usable(all, f))
+        if (is_identity(f) && (!f->bundle || connectors_wall(all) >= tls_bundle_ends(f->bundle)))
             json_object_set_new(file, "connectors", connectors_showing(all, f));
         json_array_append_new(list, file);
     }

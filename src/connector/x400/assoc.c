@@ -265,11 +265,6 @@ static void aborted(struct x400_assoc *a, const struct stack_abort *ab)
     x400_collect_lost(a, a->abort_why ? a->abort_why : ab->text);
 }
 
-static void closed(struct x400_assoc *a)
-{
-    tell_closed(a, a->state == X400_CLOSING ? "released here" : "released by the peer");
-}
-
 static void turn_given(struct x400_assoc *a)
 {
     const bool closing = a->state == X400_CLOSING;
@@ -335,7 +330,9 @@ static void handle(void *ctx, const struct stack_event *ev)
             mta_in_suspend(&a->in);
         x400_receive_dropped(a);
         break;
-    case STACK_EV_CLOSED: closed(a); break;
+    case STACK_EV_CLOSED:
+        tell_closed(a, a->state == X400_CLOSING ? "released here" : "released by the peer");
+        break;
     case STACK_EV_ABORTED: aborted(a, &ev->u.abort); break;
     }
 }

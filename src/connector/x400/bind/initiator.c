@@ -65,14 +65,6 @@ static struct x400_failure wrong_name(struct slice name, struct buf *space)
     return f;
 }
 
-static struct x400_failure strong_problem(struct x400 *x, const struct x400_profile *p,
-                                          const struct p1_bind *got, struct x400_proof *proof)
-{
-    if (x400_strong_verify(x, p, got, proof))
-        return (struct x400_failure){.text = NULL};
-    return x400_failure_of_proof(proof);
-}
-
 struct x400_failure x400_result_problem(struct x400 *x, const struct x400_profile *p,
                                         struct slice bind, struct buf *space,
                                         struct x400_proof *proof)
@@ -89,7 +81,7 @@ struct x400_failure x400_result_problem(struct x400 *x, const struct x400_profil
              !p1_name_equal(got.mta_name, slice_str(p->remote_name), false))
         problem = wrong_name(got.mta_name, space);
     else if (p->strong)
-        problem = strong_problem(x, p, &got, proof);
+        problem = x400_strong_verify(x, p, &got, proof) ? problem : x400_failure_of_proof(proof);
     else if (got.credentials == P1_CREDENTIALS_STRONG && p->remote_password)
         problem = x400_failure(
             X400_CAUSE_AUTHENTICATION,

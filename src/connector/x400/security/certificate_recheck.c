@@ -55,24 +55,20 @@ void x400_recheck_next(void *ctx)
     }
 }
 
-/* Checks one association in each turn of the loop. Each check hashes the issuer's revocation list,
- * so with a large list mail has to go on between them. */
-static void recheck_gradually(struct x400 *x)
-{
-    LIST_FOR(struct x400_assoc, a, &x->associations, link)
-        a->recheck_due = true;
-    x->io->ops->timer_set(x->recheck_timer, 0);
-}
-
-/* The new files may also have removed the reason why connectors fail, so those call again. */
+/* Each check hashes the issuer's revocation list, so with a large list one association is checked
+ * in each turn of the loop, and mail goes on between them. The new files may also have removed the
+ * reason why connectors fail, so those call again. */
 void x400_trust_renewed(void *state, bool gradually)
 {
     struct x400 *x = state;
 
-    if (gradually)
-        recheck_gradually(x);
-    else
+    if (gradually) {
+        LIST_FOR(struct x400_assoc, a, &x->associations, link)
+            a->recheck_due = true;
+        x->io->ops->timer_set(x->recheck_timer, 0);
+    } else {
         x400_recheck_all(x);
+    }
     LIST_FOR(struct x400_connector, c, &x->connectors, link) {
         if (c->base.removed || !c->failure || !conf_value(c->profile.stack, "certificate"))
             continue;
