@@ -142,12 +142,12 @@ static void submit(struct desk *d, const json_t *envelope)
 
     if (!s) /* answered */
         return;
-    error = control_backend.submit_data(d->control, s, slice_str(content));
+    error = control_backend.submit_data(s, slice_str(content));
     if (!error) {
-        control_backend.submit_end(d->control, s, reply);
+        control_backend.submit_end(s);
         return;
     }
-    control_backend.submit_abandon(d->control, s);
+    control_backend.submit_abandon(s);
     admin_reply_error(reply, error, "%s", x4_strerror(error));
 }
 

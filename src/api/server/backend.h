@@ -172,12 +172,12 @@ struct admin_backend {
      * encoded-information-types: [X.411's name or object identifier]}.
      * begin returns the backend's handle, or NULL after it finished the reply with an error.
      * data: X4_OK; X4_EAGAIN: nothing was taken, offer it again later; another error ends the
-     * upload with it (abandon follows). end: answer when durable: {mts-id}. After end or abandon
-     * the handle is gone. */
+     * upload with it (abandon follows). end: finish the reply that begin was given, when the
+     * message is durable: {mts-id}. After end or abandon the handle is gone. */
     void *(*submit_begin)(void *ctx, const json_t *envelope, struct admin_reply *reply);
-    int (*submit_data)(void *ctx, void *submission, struct slice octets);
-    void (*submit_end)(void *ctx, void *submission, struct admin_reply *reply);
-    void (*submit_abandon)(void *ctx, void *submission);
+    int (*submit_data)(void *submission, struct slice octets);
+    void (*submit_end)(void *submission);
+    void (*submit_abandon)(void *submission);
     /* envelope as above, with content-length; {mts-id} */
     void (*probe)(void *ctx, const json_t *envelope, struct admin_reply *reply);
 

@@ -106,8 +106,7 @@ json_t *request_json_object(struct request *request)
 
 void admin_request_free(struct request *request)
 {
-    if (request->upload.submission)
-        admin_upload_abandon(request);
+    admin_upload_abandon(request);
     if (request->reply.response)
         MHD_destroy_response(request->reply.response);
     list_remove(&request->link);
@@ -228,8 +227,7 @@ static void refuse_stopping(struct request *request)
 {
     if (request->reply.finished)
         return;
-    if (request->upload.submission)
-        admin_upload_abandon(request);
+    admin_upload_abandon(request);
     admin_reply_error(&request->reply, X4_EBUSY, "the MTA is stopping");
 }
 

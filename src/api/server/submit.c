@@ -44,16 +44,14 @@ static void begin_with_line(struct request *request)
 
 void admin_upload_abandon(struct request *request)
 {
-    void *submission = request->upload.submission;
-
+    if (request->upload.submission)
+        backend(request)->submit_abandon(request->upload.submission);
     request->upload.submission = NULL;
-    backend(request)->submit_abandon(backend_ctx(request), submission);
 }
 
 static void give_content(struct request *request, struct slice octets, size_t *left)
 {
-    int result =
-        backend(request)->submit_data(backend_ctx(request), request->upload.submission, octets);
+    int result = backend(request)->submit_data(request->upload.submission, octets);
 
     *left = 0;
     if (result == X4_EAGAIN) {
@@ -146,7 +144,7 @@ void admin_upload_end(struct request *request)
     submission = request->upload.submission;
     request->upload.submission = NULL;
     if (submission)
-        backend(request)->submit_end(backend_ctx(request), submission, &request->reply);
+        backend(request)->submit_end(submission);
     else
         admin_reply_error(&request->reply, X4_ESYNTAX,
                           "the body must be the envelope as one line of JSON, then the content");

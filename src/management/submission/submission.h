@@ -13,9 +13,9 @@
 /* The MTA stops: answers the clients that have sent everything, and refuses the others. */
 void control_end_submissions(struct control *c);
 
-/* For struct admin_backend, which says what they do. ctx is the struct control. */
+/* For struct admin_backend, which says what they do. ctx is the struct control. A submission is
+ * a task, which task_free() abandons. */
 void *control_submit_begin(void *ctx, const json_t *envelope, struct admin_reply *reply);
-int control_submit_data(void *ctx, void *submission, struct slice octets);
-void control_submit_end(void *ctx, void *submission, struct admin_reply *reply);
-void control_submit_abandon(void *ctx, void *submission);
+int control_submit_data(void *submission, struct slice octets);
+void control_submit_end(void *submission);
 void control_probe(void *ctx, const json_t *envelope, struct admin_reply *reply);

@@ -165,11 +165,10 @@ void *control_submit_begin(void *ctx, const json_t *envelope, struct admin_reply
     return begin_submission(ctx, MTS_MESSAGE, envelope, reply);
 }
 
-int control_submit_data(void *ctx, void *submission, struct slice octets)
+int control_submit_data(void *submission, struct slice octets)
 {
     struct submission *s = submission;
 
-    (void)ctx;
     if (s->error)
         return X4_OK; /* reported at the end */
     if (s->envelope && !s->early.len) {
@@ -182,24 +181,13 @@ int control_submit_data(void *ctx, void *submission, struct slice octets)
     return X4_OK;
 }
 
-static void end_when_read(struct submission *s)
+void control_submit_end(void *submission)
 {
+    struct submission *s = submission;
+
     s->ends = true;
     if (!s->envelope)
         end(s);
-}
-
-void control_submit_end(void *ctx, void *submission, struct admin_reply *reply)
-{
-    (void)ctx;
-    (void)reply; /* the same as at the beginning */
-    end_when_read(submission);
-}
-
-void control_submit_abandon(void *ctx, void *submission)
-{
-    (void)ctx;
-    task_free(submission);
 }
 
 void control_probe(void *ctx, const json_t *envelope, struct admin_reply *reply)
@@ -207,5 +195,5 @@ void control_probe(void *ctx, const json_t *envelope, struct admin_reply *reply)
     struct submission *s = begin_submission(ctx, MTS_PROBE, envelope, reply);
 
     if (s)
-        end_when_read(s);
+        control_submit_end(s);
 }

@@ -350,10 +350,11 @@ static void *fake_submit_begin(void *ctx, const json_t *envelope, struct admin_r
         admin_reply_error(reply, X4_EMISSING, "originator: missing");
         return NULL;
     }
-    return reply;
+    fake->submitting = reply;
+    return fake;
 }
 
-static int fake_submit_data(void *ctx, void *submission, struct slice octets)
+static int fake_submit_data(void *ctx, struct slice octets)
 {
     struct fake *fake = ctx;
 
@@ -361,25 +362,24 @@ static int fake_submit_data(void *ctx, void *submission, struct slice octets)
         return fake->submit_error;
     if (fake->stall > 0) {
         fake->stall--;
-        fake->stalled = fake->silent ? NULL : submission;
+        fake->stalled = fake->silent ? NULL : fake->submitting;
         return X4_EAGAIN;
     }
     buf_slice(&fake->content, octets);
     return X4_OK;
 }
 
-static void fake_submit_end(void *ctx, void *submission, struct admin_reply *reply)
+static void fake_submit_end(void *ctx)
 {
-    if (submission != reply)
-        abort();
+    struct admin_reply *reply = ((struct fake *)ctx)->submitting;
+
     answer(ctx, reply, json_pack("{s:s}", "mts-id", "[/PRMD=ACME/ADMD= /C=GB/;EX1-2]"));
 }
 
-static void fake_submit_abandon(void *ctx, void *submission)
+static void fake_submit_abandon(void *ctx)
 {
     struct fake *fake = ctx;
 
-    (void)submission;
     fake->stalled = NULL;
     fake->abandoned++;
 }

@@ -21,7 +21,7 @@ struct fake {
     struct buf content;  /* of the submission */
     unsigned abandoned, changes;
     struct admin_reply *pending; /* waits for fake_tick() */
-    struct admin_reply *stalled;
+    struct admin_reply *submitting, *stalled;
     json_t *answer;
     struct directory *next;
     char mailbox_content[100000];
