@@ -18,8 +18,6 @@
 
 #include "management/common/common.h"
 
-struct forwarding;
-
 /* NULL: out of memory. */
 struct forwarding *forwarding_new(struct mta *mta, struct control *control, struct admin *admin);
 /* Ends the requests that wait, and takes no more. Call it before any other part is stopped. */

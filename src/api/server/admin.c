@@ -58,20 +58,6 @@ int admin_check_socket(const char *path, bool directory_exists, char *text, size
     return fail_at_path(path, cause, text, size);
 }
 
-/* Returns the listening socket, or -1 after an error. */
-static int open_socket(const struct admin_params *params, int *result, char *text, size_t size)
-{
-    int fd;
-
-    *result = clear_path(params->socket, text, size);
-    if (*result)
-        return -1;
-    fd = io_listen_unix(params->socket, params->mode & 0777, params->group, BACKLOG);
-    if (fd < 0)
-        *result = fail_at_path(params->socket, errno, text, size);
-    return fd;
-}
-
 static struct MHD_Daemon *start_http(struct admin *admin, int fd)
 {
     return MHD_start_daemon(
@@ -94,6 +80,26 @@ static bool join_descriptors(struct admin *admin)
     return admin->wake >= 0 && admin->epoll >= 0 &&
            epoll_ctl(admin->epoll, EPOLL_CTL_ADD, admin->wake, &event) == 0 &&
            epoll_ctl(admin->epoll, EPOLL_CTL_ADD, http, &event) == 0;
+}
+
+static int start_serving(struct admin *admin, char *text, size_t size)
+{
+    const struct admin_params *params = &admin->params;
+    const int error = clear_path(params->socket, text, size);
+    const int fd =
+        error ? -1 : io_listen_unix(params->socket, params->mode & 0777, params->group, BACKLOG);
+
+    if (fd < 0)
+        return error ? error : fail_at_path(params->socket, errno, text, size);
+    admin->daemon = start_http(admin, fd);
+    if (!admin->daemon) {
+        close(fd);
+        unlink(params->socket);
+    }
+    if (admin->daemon && join_descriptors(admin))
+        return X4_OK;
+    snprintf(text, size, "%s: the HTTP server cannot be started", params->socket);
+    return X4_EIO;
 }
 
 static void wake(void *ctx)
@@ -122,7 +128,6 @@ int admin_new(const struct admin_params *params, struct admin **out, char *text,
 {
     struct admin *admin = calloc(1, sizeof(*admin));
     int result = X4_ENOMEM;
-    int fd;
 
     *out = NULL;
     snprintf(text, size, "out of memory");
@@ -139,18 +144,8 @@ int admin_new(const struct admin_params *params, struct admin **out, char *text,
     admin->socket = strdup(params->socket);
     admin->wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     admin->background = background_new(wake, admin, params->threaded);
-    fd = admin->socket && admin->background ? open_socket(params, &result, text, size) : -1;
-    if (fd >= 0) {
-        admin->daemon = start_http(admin, fd);
-        if (!admin->daemon) {
-            close(fd);
-            unlink(params->socket);
-        }
-        if (!admin->daemon || !join_descriptors(admin)) {
-            result = X4_EIO;
-            snprintf(text, size, "%s: the HTTP server cannot be started", params->socket);
-        }
-    }
+    if (admin->socket && admin->background)
+        result = start_serving(admin, text, size);
     if (result != X4_OK) {
         release(admin);
         return result;

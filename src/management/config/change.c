@@ -239,12 +239,8 @@ static void log_stranded(const struct change *ch)
 
 static bool contains(const json_t *array, const json_t *value)
 {
-    size_t i;
-    json_t *item;
-
-    json_array_foreach(array, i, item)
-    {
-        if (json_equal(item, value))
+    for (size_t i = 0; i < json_array_size(array); i++) {
+        if (json_equal(json_array_get(array, i), value))
             return true;
     }
     return false;

@@ -7,8 +7,6 @@
 
 enum { DEAD_LETTERS_MAX = 100 }; /* more are not counted */
 
-struct dead_letters;
-
 /* It is a task, which task_free() ends. NULL: out of memory. */
 struct dead_letters *dead_letters_new(struct control *c);
 /* Returns the last count. If that is some seconds old, a new one begins. */

@@ -6,8 +6,7 @@
 
 json_t *control_entry_id(int64_t id)
 {
-    return json_pack("{s:I, s:o}", "entry", (json_int_t)id, "id",
-                     json_sprintf("%lld", (long long)id));
+    return json_pack("{s:I, s:o}", "entry", (json_int_t)id, "id", control_id(id));
 }
 
 void control_entry_put_times(json_t *out, const struct store_delivery *d)

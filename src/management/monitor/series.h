@@ -64,7 +64,6 @@ struct series_block {
     struct series_row row[SERIES_ROWS];
 };
 
-struct series;
 /* It is a task, which task_free() ends. NULL: out of memory. */
 struct series *series_new(struct control *c);
 /* The directory has changed: a connector may have been made anew. */

@@ -18,16 +18,6 @@
 #include <stdio.h>
 #include <time.h>
 
-static void count_places(const struct mta *mta, json_int_t *queued, json_int_t *held,
-                         json_int_t *waiting)
-{
-    for (struct mta_queue *q = mta_next_queue(mta, NULL); q; q = mta_next_queue(mta, q)) {
-        *queued += (json_int_t)q->count;
-        *held += (json_int_t)q->held_count;
-        *waiting += (json_int_t)q->waiting_count;
-    }
-}
-
 void control_add_problem(json_t *problems, const char *kind, const char *object, json_t *text)
 {
     json_array_append_new(
@@ -179,7 +169,11 @@ json_t *control_counts(const struct control *c)
     json_int_t queued = 0, held = 0, waiting = 0;
     json_t *body = json_object();
 
-    count_places(mta, &queued, &held, &waiting);
+    for (struct mta_queue *q = mta_next_queue(mta, NULL); q; q = mta_next_queue(mta, q)) {
+        queued += (json_int_t)q->count;
+        held += (json_int_t)q->held_count;
+        waiting += (json_int_t)q->waiting_count;
+    }
     const struct {
         const char *name;
         json_int_t value;

@@ -22,28 +22,28 @@ struct download {
     bool is_damaged;
 };
 
-enum part { ENVELOPE, CONTENT, WHOLE };
-
 static void clear(void *ctx)
 {
     buf_free(&((struct download *)ctx)->head);
 }
 
 /* NULL after an error reply. */
-static struct download *download_new(const struct lookup *q, enum part part)
+static struct download *download_new(const struct lookup *q)
 {
     const struct store_object *o = &q->object;
     /* A probe only states a length, and has no content. */
-    const uint64_t content_len = part == ENVELOPE || o->kind == STORE_PROBE ? 0 : o->content_len;
+    const uint64_t content_len =
+        q->part == LOOKUP_ENVELOPE || o->kind == STORE_PROBE ? 0 : o->content_len;
     struct download *r = task_new(q->c, q->reply, sizeof(*r), clear);
 
     if (!r)
         return NULL;
     r->object_id = o->id;
     buf_init(&r->head, CONTROL_ARENA);
-    if (part == ENVELOPE)
+    if (q->part == LOOKUP_ENVELOPE)
         buf_slice(&r->head, o->envelope);
-    if (part == WHOLE ? p1_unedited_prefix(o->envelope, content_len, &r->head) : r->head.error) {
+    if (q->part == LOOKUP_WHOLE ? p1_unedited_prefix(o->envelope, content_len, &r->head)
+                                : r->head.error) {
         task_finish(r, X4_ENOMEM);
         return NULL;
     }
@@ -123,15 +123,15 @@ static void check_and_send(struct download *r)
 
 /* ---- the requests ---------------------------------------------------------------------------- */
 
-static void send_part(const struct lookup *q, enum part part)
+static void send_part(struct lookup *q)
 {
-    static const char *const names[] = {"envelope", "content", "envelope and content"};
+    static const char *const names[] = {"content", "envelope", "envelope and content"};
     struct mta *mta = control_mta(q->c);
-    struct download *r = q->object_error ? NULL : download_new(q, part);
+    struct download *r = q->object_error ? NULL : download_new(q);
 
     if (r) {
         CONTROL_EVENT(q->c, EVENT_CONTENT_READ, EV_SLICE("mts-id", q->object.mts_id),
-                      EV_STR("user", admin_reply_user(q->reply)), EV_STR("part", names[part]),
+                      EV_STR("user", admin_reply_user(q->reply)), EV_STR("part", names[q->part]),
                       EV_STR("where", lookup_place(q)));
         check_and_send(r);
     } else if (q->object_error == X4_EDAMAGED) {
@@ -143,25 +143,10 @@ static void send_part(const struct lookup *q, enum part part)
     }
 }
 
-static void send_envelope(struct lookup *q)
-{
-    send_part(q, ENVELOPE);
-}
-
-static void send_content(struct lookup *q)
-{
-    send_part(q, CONTENT);
-}
-
-static void send_whole(struct lookup *q)
-{
-    send_part(q, WHOLE);
-}
-
 void control_download_entry(struct control *c, const char *dn, int64_t id,
                             struct admin_reply *reply)
 {
-    control_look_up(&(struct lookup){c, reply, send_content, id, dn, LOOKUP_OBJECT});
+    control_look_up(&(struct lookup){c, reply, send_part, id, dn, LOOKUP_OBJECT});
 }
 
 void control_mailbox_content(void *ctx, const struct admin_query *query, struct admin_reply *reply)
@@ -171,16 +156,17 @@ void control_mailbox_content(void *ctx, const struct admin_query *query, struct 
 
 void control_item_content(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    control_look_up(&(struct lookup){ctx, reply, send_content, query->id, NULL, LOOKUP_OBJECT});
+    control_look_up(&(struct lookup){ctx, reply, send_part, query->id, NULL, LOOKUP_OBJECT});
 }
 
 void control_item_envelope(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    control_look_up(&(struct lookup){ctx, reply, send_envelope, query->id, NULL, LOOKUP_OBJECT});
+    control_look_up(&(struct lookup){ctx, reply, send_part, query->id, NULL, LOOKUP_OBJECT,
+                                     .part = LOOKUP_ENVELOPE});
 }
 
 void control_archive_apdu(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    control_look_up(
-        &(struct lookup){ctx, reply, send_whole, query->id, MTA_ARCHIVE, LOOKUP_OBJECT});
+    control_look_up(&(struct lookup){ctx, reply, send_part, query->id, MTA_ARCHIVE, LOOKUP_OBJECT,
+                                     .part = LOOKUP_WHOLE});
 }

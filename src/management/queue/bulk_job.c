@@ -170,9 +170,7 @@ void job_select(struct job *job, const json_t *ids)
         select_named(job, ids);
         return;
     }
-    job->search =
-        queue_select(job->task.c, &job->command.filter,
-                     &(struct queue_selector){select_item, search_ended, job}, job->task.reply);
+    job->search = queue_select(&job->task, &job->command.filter, select_item, search_ended);
     if (!job->search)
         job_drop(job);
 }

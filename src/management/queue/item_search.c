@@ -278,7 +278,8 @@ SEARCH_FIELDS_HANDLER(control_queue_fields, queue_fields)
 
 struct selection {
     struct queue_search queue;
-    struct queue_selector selector;
+    struct task *job;
+    queue_found_fn *found;
     struct buf ids; /* found in this portion */
 };
 
@@ -299,7 +300,7 @@ static void pass_items(struct queue_search *q)
         const struct mta_item *item = mta_find_item(control_mta(q->search.task.c), ids[i]);
 
         if (item)
-            selection->selector.found(selection->selector.ctx, item);
+            selection->found(selection->job, item);
     }
     buf_reset(&selection->ids);
 }
@@ -310,19 +311,20 @@ static void clear_selection(struct search *s)
     queue_search_clear(s);
 }
 
-struct search *queue_select(struct control *c, const struct admin_queue_filter *filter,
-                            const struct queue_selector *selector, struct admin_reply *reply)
+struct search *queue_select(struct task *job, const struct admin_queue_filter *filter,
+                            queue_found_fn *found, task_result_fn *ended)
 {
     static const struct search_source source = {sizeof(struct selection), queue_fields,
                                                 clear_selection};
-    struct selection *selection = queue_search_new(c, &source, filter, reply);
+    struct selection *selection = queue_search_new(job->c, &source, filter, job->reply);
 
     if (!selection)
         return NULL;
-    selection->selector = *selector;
+    selection->job = job;
+    selection->found = found;
     selection->queue.found = note_id;
     selection->queue.collect = pass_items;
     buf_init(&selection->ids, CONTROL_ARENA);
-    search_run(&selection->queue.search, selector->ended, selector->ctx);
+    search_run(&selection->queue.search, ended, job);
     return &selection->queue.search;
 }

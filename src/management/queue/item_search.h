@@ -49,13 +49,9 @@ void *queue_search_new(struct control *c, const struct search_source *source,
                        const struct admin_queue_filter *filter, struct admin_reply *reply);
 void queue_search_clear(struct search *s);
 
-/* Receives the selection for a job. Both functions are called on the event loop. ended() is also
- * called after an error, but not if the search has been abandoned. */
-struct queue_selector {
-    void (*found)(void *ctx, const struct mta_item *item);
-    void (*ended)(void *ctx, int error);
-    void *ctx;
-};
-/* Returns the running search; NULL after an error reply. */
-struct search *queue_select(struct control *c, const struct admin_queue_filter *filter,
-                            const struct queue_selector *selector, struct admin_reply *reply);
+/* Selects the items for a job, and returns the running search; NULL after an error reply. Both
+ * functions are called on the event loop with the job's task. ended() is also called after an
+ * error, but not if the search has been abandoned. */
+typedef void queue_found_fn(void *job, const struct mta_item *item);
+struct search *queue_select(struct task *job, const struct admin_queue_filter *filter,
+                            queue_found_fn *found, task_result_fn *ended);

@@ -103,10 +103,8 @@ static void publish(struct queue_statistics *s)
 
 static void count_list(struct queue_statistics *s, const struct list *items)
 {
-    LIST_EACH(it, items)
-    {
-        count_item(s, LIST_ITEM(it, struct mta_item, in_place));
-    }
+    LIST_FOR(struct mta_item, item, items, in_place)
+        count_item(s, item);
 }
 
 /* Goes through the lists of the queues, because the hash table that a scan goes through stays large

@@ -6,8 +6,6 @@
 
 #include "management/common/common.h"
 
-struct queue_statistics;
-
 /* It is a task, which task_free() ends. NULL: out of memory. */
 struct queue_statistics *queue_statistics_new(struct control *c);
 /* Counts at once if the items are few, and else begins a count in the background. */

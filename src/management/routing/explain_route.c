@@ -86,19 +86,17 @@ static void answer(void *route_request, int error)
     mta_lookups_begin(&q->lookups);
     if (error) {
         control_reply_unread(q->task.reply, error == X4_EBUSY ? X4_EAGAIN : error);
+        task_free(q);
     } else if (mta_route_resolve(&q->lookups, q->question, &q->task.arena, &followed)) {
-        admin_reply_error(q->task.reply, X4_ENOMEM, "out of memory");
+        task_refuse(q, X4_ENOMEM, "out of memory");
     } else if (mta_lookups_are_incomplete(&q->lookups)) {
         mta_lookups_fetch(&q->lookups, answer, q);
-        return;
     } else {
-        admin_reply_json(q->task.reply, answer_json(q->address, &q->parsed, &followed));
+        task_answer(q, answer_json(q->address, &q->parsed, &followed));
     }
-    task_free(q);
 }
 
-/* Returns false after an error reply. */
-static bool read_query(struct route_request *q, const struct admin_query *query, struct buf *why)
+static void begin(struct route_request *q, const struct admin_query *query, struct buf *why)
 {
     const char *from = admin_query_text(query, "originator"),
                *via = admin_query_text(query, "source");
@@ -109,16 +107,15 @@ static bool read_query(struct route_request *q, const struct admin_query *query,
     q->question = (struct mta_route_question){
         &q->parsed, source, (uint64_t)admin_query_int(query, "size", 0), from ? &q->sent_as : NULL};
     if (!q->address || (from && !slice_present(originator)) || (via && !source))
-        admin_reply_error(q->task.reply, X4_ENOMEM, "out of memory");
+        task_refuse(q, X4_ENOMEM, "out of memory");
     else if (or_address_check(slice_str(q->address), &q->task.arena, &q->parsed, why))
-        admin_reply_error(q->task.reply, X4_ESYNTAX, "%.*s", SLICE_ARG(buf_view(why)));
+        task_refuse(q, X4_ESYNTAX, "%.*s", SLICE_ARG(buf_view(why)));
     else if (from && or_name_check(originator, &q->task.arena, &q->sent_as.originator, why))
-        admin_reply_error(q->task.reply, X4_ESYNTAX, "originator: %.*s", SLICE_ARG(buf_view(why)));
+        task_refuse(q, X4_ESYNTAX, "originator: %.*s", SLICE_ARG(buf_view(why)));
     else if (source && !is_connector(q->lookups.mta, source))
-        admin_reply_error(q->task.reply, X4_ENOTFOUND, "source: there is no connector %s", source);
+        task_refuse(q, X4_ENOTFOUND, "source: there is no connector %s", source);
     else
-        return true;
-    return false;
+        answer(q, X4_OK);
 }
 
 void control_route(void *ctx, const struct admin_query *query, struct admin_reply *reply)
@@ -131,9 +128,6 @@ void control_route(void *ctx, const struct admin_query *query, struct admin_repl
     q->sent_as.priority = MTS_NORMAL;
     mta_lookups_init(&q->lookups, control_mta(ctx));
     buf_init(&why, LIMIT_EVENT_TEXT);
-    if (read_query(q, query, &why))
-        answer(q, X4_OK);
-    else
-        task_free(q);
+    begin(q, query, &why);
     buf_free(&why);
 }

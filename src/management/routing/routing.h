@@ -11,8 +11,6 @@
 
 #include "management/common/task.h"
 
-struct reroute_preview;
-
 /* Can this difference alter a route? */
 bool reroute_preview_is_needed(const json_t *diff);
 /* Begins a preview of these prepared settings, which it borrows. It is a task, which task_free()

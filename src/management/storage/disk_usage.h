@@ -6,8 +6,6 @@
 
 #include "management/common/common.h"
 
-struct disk_usage;
-
 /* It is a task, which task_free() ends. NULL: out of memory. */
 struct disk_usage *disk_usage_new(struct control *c);
 /* Begins to count, unless the figures are new enough. */
