@@ -185,14 +185,14 @@ static void feed(void *ctx)
             sim_text_fill(s->letter, s->sent, octets, n);
         else
             sim_ledger_fill(s->letter->serial, s->sent, octets, n);
-        error = control_submit_data(s->node->control, s->handle, slice_make(octets, n));
+        error = control_submit_data(s->handle, slice_make(octets, n));
         if (error == X4_EAGAIN)
             return;
         s->sent += n;
     }
     handle = s->handle;
     s->handle = NULL;
-    control_submit_end(s->node->control, handle, s->reply);
+    control_submit_end(handle);
 }
 
 void sim_ledger_submit(struct sim_world *w, struct sim_node *node, const struct sim_entry *entry)
@@ -234,7 +234,7 @@ void sim_ledger_dying(struct sim_world *w, struct sim_node *node)
 
         if (s->node != node || !s->handle)
             continue;
-        control_submit_abandon(node->control, s->handle);
+        task_free(s->handle);
         s->letter->state = SIM_REFUSED;
         sim_say(w, node, "letter %u abandoned", s->letter->serial);
         list_remove(&s->link);

@@ -127,10 +127,10 @@ static void submit(struct sim_node *n, json_t *envelope, struct slice content,
 {
     void *handle = control_submit_begin(n->control, envelope, reply);
 
-    if (handle && control_submit_data(n->control, handle, content) == X4_OK) {
-        control_submit_end(n->control, handle, reply);
+    if (handle && control_submit_data(handle, content) == X4_OK) {
+        control_submit_end(handle);
     } else if (handle) {
-        control_submit_abandon(n->control, handle);
+        task_free(handle);
         admin_reply_error(reply, X4_EBUSY, "the chief does not wait");
     }
     json_decref(envelope);

@@ -54,7 +54,7 @@ static void a_message_can_be_to_all_whom_x411_allows(void **state)
                       json_sprintf("/G=Somebody/S=Number %d/O=Berlin/PRMD=BIER/ADMD= /C=DE/", i)));
     submission = control_submit_begin(c, envelope, NULL);
     assert_non_null(submission);
-    control_submit_abandon(c, submission);
+    task_free(submission);
     json_decref(envelope);
     control_free(&c);
 }
