@@ -12,18 +12,20 @@
 
 #include <stdio.h>
 
+enum { CONGESTION_POLL_MS = 10 };
+
 /* A submission in progress. An envelope with many recipients is read in portions. If the client
- * sends faster than this, or than the disk can write, it has to wait: the API's server offers its
- * data again every few milliseconds. */
+ * sends faster than this, or than the disk can write, it has to wait. */
 struct submission {
-    struct task task;                  /* its timer reads the next portion of the envelope */
-    struct list link;                  /* in control.submissions */
+    struct task task; /* its timer reads the next portion, or checks the disk again */
+    struct list link; /* in control.submissions */
     struct control_envelope *envelope; /* until the MTA has taken it over */
     struct mta_in *in;
     bool composed;
     bool is_long;        /* read in portions */
     struct slice stored; /* the encoded envelope, when it is complete */
     struct buf early;    /* content that came before the envelope was complete */
+    bool waits;          /* the client has to wait */
     bool ends;           /* the client has sent everything */
     int error;           /* reported at the end */
     char why[CONTROL_TEXT];
@@ -103,10 +105,16 @@ static void go_on(void *ctx)
 
     if (error)
         fail_submission(s, error);
-    if (s->envelope)
+    if (s->envelope) {
         task_wake_in(s, 0);
-    else if (s->ends)
+    } else if (s->ends) {
         end(s);
+    } else if (s->waits && s->in && mta_in_congested(s->in)) {
+        task_wake_in(s, CONGESTION_POLL_MS);
+    } else if (s->waits) {
+        s->waits = false;
+        admin_reply_resume(s->task.reply);
+    }
 }
 
 /* An envelope of a single portion is read at once, so the client gets errors at once. NULL: it has
@@ -175,10 +183,12 @@ int control_submit_data(void *submission, struct slice octets)
         buf_slice(&s->early, octets);
         return s->early.error;
     }
-    if (s->envelope || mta_in_congested(s->in))
-        return X4_EAGAIN;
-    mta_in_content(s->in, octets);
-    return X4_OK;
+    s->waits = s->envelope || mta_in_congested(s->in);
+    if (!s->waits)
+        mta_in_content(s->in, octets);
+    else if (s->in)
+        task_wake_in(s, CONGESTION_POLL_MS);
+    return s->waits ? X4_EAGAIN : X4_OK;
 }
 
 void control_submit_end(void *submission)
