@@ -41,9 +41,7 @@ static void mta_check_queues(struct mta *mta)
 {
     const size_t alarm = mta->settings->queue_alarm;
 
-    LIST_EACH(it, &mta->queues->all)
-    {
-        struct mta_queue *q = LIST_ITEM(it, struct mta_queue, link);
+    LIST_FOR(struct mta_queue, q, &mta->queues->all, link) {
         bool backlog = alarm && q->count >= (q->backlog ? alarm / 2 + 1 : alarm);
 
         if (*q->dn != '/' || backlog == q->backlog)
@@ -76,10 +74,7 @@ void mta_housekeeping(void *ctx)
     mta_envelope_cache_forget(&mta->spool->envelopes, mta_now(mta) - MTA_HOUSEKEEPING_MS);
     mta_row_cache_trim(mta, mta_now(mta) - MTA_HOUSEKEEPING_MS);
     mta_check_room(mta);
-    LIST_EACH(it, &mta->queues->all)
-    {
-        struct mta_queue *q = LIST_ITEM(it, struct mta_queue, link);
-
+    LIST_FOR(struct mta_queue, q, &mta->queues->all, link) {
         mta_prefetch_review(q);
         mta_clearance_review(mta, q);
         if (mta_queue_wake(q, now))

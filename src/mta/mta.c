@@ -125,10 +125,8 @@ void mta_free(struct mta **handle)
     mta_free_confirmed_events(mta);
     mta_partials_free(mta);
     mta_refresh_free(&mta->accept->refresh);
-    LIST_EACH_SAFE(it, &mta->works->failed)
-    {
-        free(LIST_ITEM(it, struct mta_pending, link));
-    }
+    LIST_FOR_SAFE(struct mta_pending, p, &mta->works->failed, link)
+        free(p);
     mta_free_deletes(mta);
     mta_cluster_free(mta);
     mta_sweep_free(&mta->archive_expiry);

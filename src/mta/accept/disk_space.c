@@ -14,10 +14,7 @@ static uint64_t held_for_resumption(const struct mta *mta)
 {
     uint64_t chunks = 0;
 
-    LIST_EACH(it, &mta->accept->partials)
-    {
-        const struct mta_partial *k = LIST_ITEM(it, struct mta_partial, link);
-
+    LIST_FOR(const struct mta_partial, k, &mta->accept->partials, link) {
         chunks += k->owner ? 0 : k->chunks;
     }
     return chunks * LIMIT_CHUNK;

@@ -113,11 +113,6 @@ bool mta_partial_mark(const struct mta_partial_state *state, uint32_t checkpoint
 
 /* ---- the list -------------------------------------------------------------------------------- */
 
-static struct mta_partial *partial_at(struct list *link)
-{
-    return LIST_ITEM(link, struct mta_partial, link);
-}
-
 static const char *connector_of(const struct mta_partial *k)
 {
     return k->state.connector.len ? (const char *)k->state.connector.p : "";
@@ -164,10 +159,7 @@ static void partial_free(struct mta_partial **partial)
 
 void mta_partials_free(struct mta *mta)
 {
-    LIST_EACH_SAFE(it, &mta->accept->partials)
-    {
-        struct mta_partial *k = partial_at(it);
-
+    LIST_FOR_SAFE(struct mta_partial, k, &mta->accept->partials, link) {
         partial_free(&k);
     }
 }
@@ -220,10 +212,7 @@ static bool is_called(const struct mta_partial *k, struct slice connection,
 struct mta_partial *mta_partial_find(const struct mta *mta, const char *connector,
                                      const struct mta_in_key *key, const struct mta_partial *except)
 {
-    LIST_EACH(it, &mta->accept->partials)
-    {
-        struct mta_partial *k = partial_at(it);
-
+    LIST_FOR(struct mta_partial, k, &mta->accept->partials, link) {
         if (k != except && is_called(k, key->connection, &key->activity) &&
             strcmp(connector_of(k), connector) == 0)
             return k;
@@ -235,10 +224,7 @@ void mta_in_scan_partials(const struct mta *mta, struct slice connection,
                           bool (*each)(void *ctx, const char *connector, struct slice note),
                           void *ctx)
 {
-    LIST_EACH(it, &mta->accept->partials)
-    {
-        const struct mta_partial *k = partial_at(it);
-
+    LIST_FOR(const struct mta_partial, k, &mta->accept->partials, link) {
         if ((!slice_present(connection) || is_called(k, connection, NULL)) &&
             !each(ctx, connector_of(k), k->state.note))
             return;
@@ -286,10 +272,7 @@ void mta_partial_lose(struct mta *mta, struct mta_partial **partial)
 {
     if (!*partial)
         return;
-    LIST_EACH(it, &mta->accept->partials)
-    {
-        struct mta_partial *k = partial_at(it);
-
+    LIST_FOR(struct mta_partial, k, &mta->accept->partials, link) {
         if (k != *partial && answers_as_accepted(mta, k) && share_a_connection(k, *partial))
             doubt_completed(mta, k);
     }
@@ -325,10 +308,7 @@ void mta_partial_drop_previous(struct mta *mta, const struct mta_partial *partia
 {
     const struct slice connection = partial->state.keys[MTA_KEY_LAST].connection;
 
-    LIST_EACH(it, &mta->accept->partials)
-    {
-        struct mta_partial *k = partial_at(it);
-
+    LIST_FOR(struct mta_partial, k, &mta->accept->partials, link) {
         if (is_idle(k) && k->state.kind == MTA_PARTIAL_COMPLETE && !k->state.ambiguous &&
             slice_eq(k->state.keys[MTA_KEY_LAST].connection, connection) &&
             slice_eq(k->state.note, partial->state.note) &&
@@ -374,15 +354,14 @@ int64_t mta_partials_trim(struct mta *mta, int64_t lacking)
     int64_t chunks = 0;
     int64_t freed = 0;
 
-    LIST_EACH(it, &mta->accept->partials)
-    {
-        if (!may_give_up(mta, partial_at(it)))
+    LIST_FOR(struct mta_partial, k, &mta->accept->partials, link) {
+        if (!may_give_up(mta, k))
             continue;
-        count[partial_at(it)->state.kind]++;
-        chunks += partial_at(it)->chunks;
+        count[k->state.kind]++;
+        chunks += k->chunks;
     }
     for (struct list *it = mta->accept->partials.prev; it != &mta->accept->partials;) {
-        struct mta_partial *k = partial_at(it);
+        struct mta_partial *k = LIST_ITEM(it, struct mta_partial, link);
         const char *why = NULL;
 
         it = it->prev;
@@ -422,10 +401,7 @@ bool mta_partial_awaits_commit(const struct mta *mta, const struct mta_partial *
 /* Our own partials stand first in the list. */
 static struct mta_partial *find_own(const struct mta *mta, int64_t id)
 {
-    LIST_EACH(it, &mta->accept->partials)
-    {
-        struct mta_partial *k = partial_at(it);
-
+    LIST_FOR(struct mta_partial, k, &mta->accept->partials, link) {
         if (mta_partial_is_foreign(mta, k))
             break;
         if (k->id == id || k->former_id == id)
@@ -471,10 +447,7 @@ static void note_partial(struct refresh *s, const struct store_partial *row)
 
 static void forget_taken(struct mta *mta)
 {
-    LIST_EACH_SAFE(it, &mta->accept->partials)
-    {
-        struct mta_partial *k = partial_at(it);
-
+    LIST_FOR_SAFE(struct mta_partial, k, &mta->accept->partials, link) {
         if (!k->missing || k->ending)
             continue;
         if (k->owner)
@@ -487,10 +460,7 @@ static void forget_taken(struct mta *mta)
 /* The fetch may run before the commits that are under way, so it need not find their partials. */
 void mta_partials_begin_refresh(struct mta *mta)
 {
-    LIST_EACH(it, &mta->accept->partials)
-    {
-        struct mta_partial *k = partial_at(it);
-
+    LIST_FOR(struct mta_partial, k, &mta->accept->partials, link) {
         k->missing = k->saved && !k->ending;
     }
 }
@@ -499,10 +469,7 @@ int mta_partials_end_refresh(struct mta *mta, const struct store_partial *partia
 {
     struct refresh s = {.mta = mta};
 
-    LIST_EACH_SAFE(it, &mta->accept->partials)
-    {
-        struct mta_partial *k = partial_at(it);
-
+    LIST_FOR_SAFE(struct mta_partial, k, &mta->accept->partials, link) {
         if (mta_partial_is_foreign(mta, k))
             partial_free(&k);
     }

@@ -70,10 +70,7 @@ int64_t mta_queue_unload(struct mta *mta, struct mta_queue *q)
 
 void mta_items_announce(struct mta *mta, struct store_txn *txn, struct list *items)
 {
-    LIST_EACH(it, items)
-    {
-        struct mta_item *item = LIST_ITEM(it, struct mta_item, in_place);
-
+    LIST_FOR(struct mta_item, item, items, in_place) {
         mta_table_add(&mta->cluster->unsettled, item);
         item->is_announced = !mta_is_home(item->queue);
         if (item->is_announced)
@@ -85,17 +82,14 @@ void mta_items_announce(struct mta *mta, struct store_txn *txn, struct list *ite
  * changed the item. So it is read from the store like any other. */
 void mta_items_committed(struct mta *mta, struct list *items)
 {
-    LIST_EACH_SAFE(it, items)
-    {
-        struct mta_item *item = LIST_ITEM(it, struct mta_item, in_place);
-
+    LIST_FOR_SAFE(struct mta_item, item, items, in_place) {
         mta_table_remove(&mta->cluster->unsettled, item);
         if (mta_is_home(item->queue) && !item->is_announced)
             continue;
         if (mta_is_home(item->queue))
             mta_items_fetch_by_id(mta, item->queue, item->id);
         item->queue->ownership.needs_row = true;
-        list_remove(it);
+        list_remove(&item->in_place);
         mta_item_free(item);
     }
 }

@@ -322,10 +322,7 @@ static void notified_about_queue(struct mta *mta, const struct store_notificatio
     struct list *bucket =
         &mta->queues->by_dn[(size_t)notification->about & (mta->queues->buckets - 1)];
 
-    LIST_EACH(it, bucket)
-    {
-        struct mta_queue *q = LIST_ITEM(it, struct mta_queue, by_dn);
-
+    LIST_FOR(struct mta_queue, q, bucket, by_dn) {
         if (!mta_notification_concerns(notification, q))
             continue;
         if (notification->kind == STORE_NOTIFY_PEER)

@@ -26,10 +26,8 @@ bool mta_item_scan_step(const struct mta *mta, struct mta_item_scan *walk)
         for (size_t bucket = walk->at; bucket < t->size; bucket += walk->size) {
             ask_for(t->bucket[(bucket + AHEAD) % t->size].next);
             ask_for(t->bucket[(bucket + AHEAD) % t->size].prev);
-            LIST_EACH(it, &t->bucket[bucket])
-            {
-                walk->each(walk->ctx, LIST_ITEM(it, struct mta_item, by_id));
-            }
+            LIST_FOR(struct mta_item, item, &t->bucket[bucket], by_id)
+                walk->each(walk->ctx, item);
         }
     }
     return walk->at < walk->size;

@@ -254,10 +254,7 @@ struct mta_item *mta_table_find(const struct mta_table *t, int64_t id)
 {
     struct list *bucket = bucket_of(t, id);
 
-    LIST_EACH(it, bucket)
-    {
-        struct mta_item *item = LIST_ITEM(it, struct mta_item, by_id);
-
+    LIST_FOR(struct mta_item, item, bucket, by_id) {
         if (item->id == id)
             return item;
     }

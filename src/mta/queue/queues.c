@@ -25,10 +25,7 @@ static int set_buckets(struct mta *mta, size_t count)
     free(mta->queues->by_dn);
     mta->queues->by_dn = buckets;
     mta->queues->buckets = count;
-    LIST_EACH(it, &mta->queues->all)
-    {
-        struct mta_queue *q = LIST_ITEM(it, struct mta_queue, link);
-
+    LIST_FOR(struct mta_queue, q, &mta->queues->all, link) {
         list_push_back(bucket_of(mta, q->dn), &q->by_dn);
     }
     return X4_OK;
@@ -63,10 +60,7 @@ struct mta_queue *mta_find_queue(const struct mta *mta, const char *dn)
 {
     struct list *bucket = bucket_of(mta, dn);
 
-    LIST_EACH(it, bucket)
-    {
-        struct mta_queue *q = LIST_ITEM(it, struct mta_queue, by_dn);
-
+    LIST_FOR(struct mta_queue, q, bucket, by_dn) {
         if (conf_dn_equal(q->dn, dn))
             return q;
     }

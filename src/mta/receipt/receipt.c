@@ -84,10 +84,9 @@ static int put_note_of(struct store_txn *txn, const struct sending *s, int64_t u
 
 static struct sending *sending_of(struct mta *mta, int64_t entry)
 {
-    LIST_EACH(it, &mta->receipts->sendings)
-    {
-        if (LIST_ITEM(it, struct sending, link)->entry == entry)
-            return LIST_ITEM(it, struct sending, link);
+    LIST_FOR(struct sending, s, &mta->receipts->sendings, link) {
+        if (s->entry == entry)
+            return s;
     }
     return NULL;
 }
@@ -268,10 +267,7 @@ static void check_next(struct mta_receipts *r)
 
     if (!c)
         return;
-    LIST_EACH(it, &r->sendings)
-    {
-        struct sending *s = LIST_ITEM(it, struct sending, link);
-
+    LIST_FOR(struct sending, s, &r->sendings, link) {
         if (!s->is_committed)
             continue;
         c->sendings[c->count] = s;
@@ -514,10 +510,8 @@ void mta_receipts_free(struct mta_receipts **receipts)
     *receipts = NULL;
     if (!r)
         return;
-    LIST_EACH_SAFE(it, &r->sendings)
-    {
-        sending_free(LIST_ITEM(it, struct sending, link));
-    }
+    LIST_FOR_SAFE(struct sending, s, &r->sendings, link)
+        sending_free(s);
     if (r->check)
         r->check->receipts = NULL;
     mta_sweep_free(&r->sweep);

@@ -133,10 +133,7 @@ static size_t redecide_orphans(struct mta *mta, size_t most)
 {
     size_t done = 0;
 
-    LIST_EACH(it, &mta->queues->all)
-    {
-        struct mta_queue *q = LIST_ITEM(it, struct mta_queue, link);
-
+    LIST_FOR(struct mta_queue, q, &mta->queues->all, link) {
         if (done >= most || (!q->ready_count && list_empty(&q->waiting)) || !is_orphan(mta, q) ||
             !mta_directory_is_current(mta))
             continue;
@@ -150,10 +147,9 @@ static size_t leave_what_fails(struct mta *mta, size_t most)
 {
     size_t done = 0;
 
-    LIST_EACH(it, &mta->queues->all)
-    {
+    LIST_FOR(struct mta_queue, q, &mta->queues->all, link) {
         if (done < most)
-            done += mta_queue_reroute(mta, LIST_ITEM(it, struct mta_queue, link), most - done);
+            done += mta_queue_reroute(mta, q, most - done);
     }
     return done;
 }

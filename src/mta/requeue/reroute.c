@@ -193,10 +193,7 @@ static bool works(const struct mta_queue *q)
  * the configuration, or when a connector works that it would have taken. */
 static void look_for_routes(struct mta *mta)
 {
-    LIST_EACH(it, &mta->queues->all)
-    {
-        struct mta_queue *q = LIST_ITEM(it, struct mta_queue, link);
-
+    LIST_FOR(struct mta_queue, q, &mta->queues->all, link) {
         if (!q->wanted || !works(q))
             continue;
         q->wanted = false;

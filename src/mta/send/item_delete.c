@@ -73,14 +73,12 @@ void mta_retry_deletes(struct mta *mta)
 {
     if (mta_wall(mta) < mta->send->retry_deletes_at)
         return;
-    LIST_EACH_SAFE(it, &mta->send->unfinished_deletes)
-    {
-        struct gone *g = LIST_ITEM(it, struct gone, link);
+    LIST_FOR_SAFE(struct gone, g, &mta->send->unfinished_deletes, link) {
         struct store_txn *txn = store_begin(mta->store);
 
         if (!txn)
             continue;
-        list_remove(it);
+        list_remove(&g->link);
         mta_discard_keep_copy(mta, txn, g->object_id, slice_make(g->discard_label, g->label_len));
         store_delete_item(txn, g->item_id, g->object_id);
         store_set_lazy(txn);
@@ -90,8 +88,6 @@ void mta_retry_deletes(struct mta *mta)
 
 void mta_free_deletes(struct mta *mta)
 {
-    LIST_EACH_SAFE(it, &mta->send->unfinished_deletes)
-    {
-        gone_free(LIST_ITEM(it, struct gone, link));
-    }
+    LIST_FOR_SAFE(struct gone, g, &mta->send->unfinished_deletes, link)
+        gone_free(g);
 }

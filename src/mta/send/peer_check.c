@@ -235,10 +235,7 @@ static bool decide_passages(struct mta_work *w, const struct mta_command *comman
             mta_enqueue_recipient(w, &t->here, recipient);
     }
     mta_enqueue_groups(w);
-    LIST_EACH(it, &w->items)
-    {
-        struct mta_item *item = LIST_ITEM(it, struct mta_item, in_place);
-
+    LIST_FOR(struct mta_item, item, &w->items, in_place) {
         if (item->object_id == w->object_id)
             item->claimed_copy = t->tag;
     }
@@ -277,10 +274,7 @@ static bool claim_passages(struct mta_work *w, const struct mta_peer *peer, stru
  * be examined again. */
 static void hand_on(struct mta_work *w, struct mta_content **converted)
 {
-    LIST_EACH(it, &w->items)
-    {
-        struct mta_item *item = LIST_ITEM(it, struct mta_item, in_place);
-
+    LIST_FOR(struct mta_item, item, &w->items, in_place) {
         if (item->object_id == w->object_id && item->queue == w->replaced->queue) {
             item->content = *converted;
             *converted = NULL;

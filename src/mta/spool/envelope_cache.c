@@ -105,10 +105,7 @@ void mta_envelope_cache_forget(struct mta_envelope_cache *all, int64_t since_ms)
 struct mta_envelope *mta_envelope_cache_find(const struct mta_envelope_cache *all,
                                              int64_t object_id)
 {
-    LIST_EACH(it, &all->entries)
-    {
-        struct mta_envelope *e = LIST_ITEM(it, struct mta_envelope, link);
-
+    LIST_FOR(struct mta_envelope, e, &all->entries, link) {
         if (e->object->id == object_id)
             return e;
     }

@@ -131,25 +131,19 @@ void mta_item_forget_rows(struct mta_item *item)
 
 static void end_changes(struct mta *mta, bool of_all)
 {
-    LIST_EACH_SAFE(it, &mta->spool->rows.changing)
-    {
-        struct mta_rows *rows = LIST_ITEM(it, struct mta_rows, changing);
-
+    LIST_FOR_SAFE(struct mta_rows, rows, &mta->spool->rows.changing, changing) {
         if (!of_all && !store_has_completed(mta->store, rows->commit))
             return;
-        leave(rows, it);
+        leave(rows, &rows->changing);
     }
 }
 
 static void end_lingering(struct mta *mta, int64_t since_ms)
 {
-    LIST_EACH_SAFE(it, &mta->spool->rows.lingering)
-    {
-        struct mta_rows *rows = LIST_ITEM(it, struct mta_rows, lingering);
-
+    LIST_FOR_SAFE(struct mta_rows, rows, &mta->spool->rows.lingering, lingering) {
         if (rows->lingers_since > since_ms)
             return;
-        leave(rows, it);
+        leave(rows, &rows->lingering);
     }
 }
 

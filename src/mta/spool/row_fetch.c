@@ -347,10 +347,8 @@ void mta_requests_free(struct mta *mta)
 {
     struct mta_row_fetch *f = mta->spool->rows.fetch;
 
-    LIST_EACH_SAFE(it, &mta->spool->rows.requests)
-    {
-        request_free(LIST_ITEM(it, struct mta_request, link));
-    }
+    LIST_FOR_SAFE(struct mta_request, r, &mta->spool->rows.requests, link)
+        request_free(r);
     if (!f)
         return;
     for (size_t i = 0; i < f->count; i++) {

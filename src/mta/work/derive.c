@@ -35,9 +35,8 @@ void mta_derive_put(const struct mta_work *parent, struct mta_work *w, bool with
 
 bool mta_work_is_needed(const struct mta_work *w)
 {
-    LIST_EACH(it, &w->items)
-    {
-        if (LIST_ITEM(it, struct mta_item, in_place)->object_id == w->object_id)
+    LIST_FOR(struct mta_item, item, &w->items, in_place) {
+        if (item->object_id == w->object_id)
             return true;
     }
     return w->deliveries > 0;

@@ -73,10 +73,9 @@ static int read_digests(struct batch *b)
     int error;
 
     buf_init(&keys, WANTED_OCTETS_MAX);
-    LIST_EACH(it, &b->members)
-    {
-        for (size_t n = 0; n < mta_digest_lookups(lookups_at(it)); n++) {
-            const struct mta_digest_lookup *d = mta_digest_lookup(lookups_at(it), n);
+    LIST_FOR(struct mta_lookups, a, &b->members, link) {
+        for (size_t n = 0; n < mta_digest_lookups(a); n++) {
+            const struct mta_digest_lookup *d = mta_digest_lookup(a, n);
             const struct slice key = slice_make(d->key, MTA_DIGEST);
 
             if (d->is_wanted)
@@ -100,12 +99,10 @@ struct wanted_fact {
 
 static void list_facts(struct batch *b, enum mta_fact_kind kind, struct buf *out)
 {
-    LIST_EACH(it, &b->members)
-    {
-        for (struct mta_fact_lookup *f = lookups_at(it)->facts; f; f = f->next) {
+    LIST_FOR(struct mta_lookups, a, &b->members, link) {
+        for (struct mta_fact_lookup *f = a->facts; f; f = f->next) {
             if (f->kind == kind)
-                buf_append(out, &(struct wanted_fact){lookups_at(it), f},
-                           sizeof(struct wanted_fact));
+                buf_append(out, &(struct wanted_fact){a, f}, sizeof(struct wanted_fact));
         }
     }
 }

@@ -24,10 +24,8 @@ size_t mta_serializer_count(const struct mta_serializer *all, const struct mts_a
     const uint64_t key = key_of(apdu);
     size_t length = 0;
 
-    LIST_EACH(it, &all->bucket[key % MTA_SERIALIZER_BUCKETS])
-    {
-        length += LIST_ITEM(it, struct mta_ticket, link)->key == key;
-    }
+    LIST_FOR(struct mta_ticket, t, &all->bucket[key % MTA_SERIALIZER_BUCKETS], link)
+        length += t->key == key;
     return length;
 }
 
@@ -59,9 +57,7 @@ struct mta_decision *mta_serializer_leave(struct mta_ticket *t)
     if (!bucket)
         return NULL;
     take_out(t);
-    LIST_EACH(it, bucket)
-    {
-        struct mta_ticket *next = LIST_ITEM(it, struct mta_ticket, link);
+    LIST_FOR(struct mta_ticket, next, bucket, link) {
         struct mta_decision *decision = next->waiting;
 
         if (next->key == t->key) {
