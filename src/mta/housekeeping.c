@@ -37,7 +37,7 @@ static void clean_up(struct mta *mta, int64_t now)
 
 /* A long queue is reported once, and again only after it has shrunk to half of the alarm. So a
  * queue that varies around the alarm does not fill the log. */
-static void mta_check_queues(struct mta *mta)
+static void check_queues(struct mta *mta)
 {
     const size_t alarm = mta->settings->queue_alarm;
 
@@ -82,7 +82,7 @@ void mta_housekeeping(void *ctx)
         if (mta_queue_next(q) < next)
             next = mta_queue_next(q);
     }
-    mta_check_queues(mta);
+    check_queues(mta);
     mta_run_batch(mta); /* also reroutes items of removed connectors */
     if (now >= mta->next_expire_ms && mta_does_upkeep(mta) && !mta_is_halted(mta))
         clean_up(mta, now);

@@ -54,12 +54,7 @@ static struct mta *allocate(const struct mta_params *params)
     return &r->mta;
 }
 
-static void deferred_ready(void *ctx)
-{
-    mta_run_batch(ctx);
-}
-
-static const struct mta_queue_ops deferred_ops = {.kick = deferred_ready};
+static const struct mta_queue_ops deferred_ops = {.kick = mta_run_batch};
 
 int mta_new(const struct mta_params *params, struct mta **out)
 {
@@ -135,10 +130,8 @@ void mta_free(struct mta **handle)
     mta_loop_cache_free(mta->loop_cache);
     mta_spool_free(mta);
     mta_queues_free(mta);
-    if (mta->housekeeping)
-        mta->io->ops->timer_free(&mta->housekeeping);
-    if (mta->batch->timer)
-        mta->io->ops->timer_free(&mta->batch->timer);
+    mta->io->ops->timer_free(&mta->housekeeping);
+    mta->io->ops->timer_free(&mta->batch->timer);
     mta_settings_free(&mta->settings);
     json_decref(mta->former_names);
     free(mta->server_dn);

@@ -93,8 +93,7 @@ static void stop_confirming(struct mta_in *in)
 {
     in->resumable->secured = NULL;
     in->resumable->on_resumed = NULL;
-    if (in->resumable->timer)
-        in->mta->io->ops->timer_free(&in->resumable->timer);
+    in->mta->io->ops->timer_free(&in->resumable->timer);
 }
 
 /* Setting the error stops all further writing. */

@@ -20,8 +20,7 @@
 static void in_free(struct mta_in *in)
 {
     list_remove(&in->link);
-    if (in->timer)
-        in->mta->io->ops->timer_free(&in->timer);
+    in->mta->io->ops->timer_free(&in->timer);
     mta_resumable_free(in);
     p1_in_free(&in->split);
     buf_free(&in->chunk);

@@ -459,10 +459,8 @@ void mta_cluster_free(struct mta *mta)
 
     if (!c)
         return;
-    if (c->tick)
-        mta->io->ops->timer_free(&c->tick);
-    if (c->reader)
-        mta->io->ops->timer_free(&c->reader);
+    mta->io->ops->timer_free(&c->tick);
+    mta->io->ops->timer_free(&c->reader);
     buf_free(&c->addresses);
     buf_free(&c->json);
     buf_free(&c->notified);

@@ -97,11 +97,9 @@ static bool excuse_revisit(struct mta_work *w, const struct mts_loop_query *quer
 {
     const struct mts_revisit revisit = mts_revisit_of(query, w->arrival_ms);
     const struct ber_list expansions = mta_work_expansions(w);
-    bool *excused = arena_array(w->arena, recipient_count(w), sizeof(*excused));
+    bool *excused = mta_work_array(w, recipient_count(w), sizeof(*excused));
     bool any = false, all = true;
 
-    if (!excused)
-        w->error = X4_ENOMEM;
     for (uint32_t i = 0; excused && i < recipient_count(w); i++) {
         struct ber_list redirections;
         struct arena scratch;
@@ -407,11 +405,9 @@ static bool is_deferred(struct mta_work *w)
 
     if (until == MTS_NO_TIME)
         return false;
-    all.index = arena_array(w->arena, recipient_count(w), sizeof(*all.index));
-    if (!all.index) {
-        w->error = X4_ENOMEM;
+    all.index = mta_work_array(w, recipient_count(w), sizeof(*all.index));
+    if (!all.index)
         return true;
-    }
     for (uint32_t i = 0; i < recipient_count(w); i++) {
         if (mta_work_is_responsible(w, i))
             all.index[all.count++] = i;
@@ -436,12 +432,10 @@ static bool is_settled(struct mta_work *w)
 
     if (is_expired(w, &r) || is_critical(w, &r) || is_looping(w, &r) || is_too_long(w, &r) ||
         has_too_many(w, &r)) {
-        struct mta_refusal *kept = arena_alloc(w->arena, sizeof(*kept));
+        struct mta_refusal *kept = mta_work_array(w, 1, sizeof(*kept));
 
         if (kept)
             *kept = r;
-        else
-            w->error = X4_ENOMEM;
         w->decide.refusal = kept;
         return !kept;
     }

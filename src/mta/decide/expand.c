@@ -283,11 +283,9 @@ static const struct mta_redirectors *redirectors_of(struct mta_work *w, const st
 
     if (!is_redirected(w, x->recipient) || mta_claim_exists(w, named))
         return w->routing.redirectors;
-    last = arena_alloc(w->arena, sizeof(*last));
+    last = mta_work_array(w, 1, sizeof(*last));
     if (last)
         *last = (struct mta_redirectors){mta_work_fields(w, x->recipient), w->routing.redirectors};
-    else
-        w->error = X4_ENOMEM;
     return last;
 }
 

@@ -145,13 +145,13 @@ static int prepare(struct mta_work *w, struct redirection *r)
 /* Is the new name in the history already, or is that too long (R3.3d)? */
 static bool is_loop(const struct redirection *r)
 {
-    bool profile = r->history.count > MTA_REDIRECTIONS;
+    bool loops = r->history.count > MTA_REDIRECTIONS;
 
-    for (size_t i = 0; i < r->history.count && !profile; i++)
-        profile = or_address_equal(
+    for (size_t i = 0; i < r->history.count && !loops; i++)
+        loops = or_address_equal(
             &BER_ITEM(r->history, struct mts_redirection, i)->intended.name.address,
             &r->to.address);
-    return profile;
+    return loops;
 }
 
 static void log_redirection(struct mta_work *w, const struct redirection *r, enum result result)

@@ -297,13 +297,11 @@ bool mta_dedup_filter_report(struct mta_work *w)
 {
     const struct mts_report_content *content = &w->apdu.report.content;
     const size_t count = content->recipients.count;
-    struct mts_reported_recipient *items = arena_array(w->arena, count, sizeof(*items));
+    struct mts_reported_recipient *items = mta_work_array(w, count, sizeof(*items));
     struct ber_list news = {.items = items};
 
-    if (!items) {
-        w->error = X4_ENOMEM;
+    if (!items)
         return false;
-    }
     mta_claim_identity(w); /* before results are removed */
     for (size_t i = 0; i < count; i++) {
         const struct mts_reported_recipient *r =

@@ -41,11 +41,9 @@ static bool make_timeless_digest(struct mta_work *w, uint8_t out[MTA_DIGEST])
 
     if (!is_new_to_our_domain(w, trace, mts_apdu_identifier(&w->apdu)))
         return false;
-    copy = arena_alloc(w->arena, w->stored.len);
-    if (!copy) {
-        w->error = X4_ENOMEM;
+    copy = mta_work_array(w, w->stored.len, 1);
+    if (!copy)
         return false;
-    }
     memcpy(copy, w->stored.p, w->stored.len);
     for (size_t i = 0; i < trace->count; i++)
         blank(copy, w->stored, BER_ITEM(*trace, struct mts_trace_element, i)->info.arrival_time);

@@ -90,13 +90,11 @@ static bool find_unreceived(struct mta_work *w)
 {
     const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
     const size_t count = env ? env->recipients.count : 1;
-    bool *open = arena_array(w->arena, count, sizeof(*open));
+    bool *open = mta_work_array(w, count, sizeof(*open));
     bool any = false;
 
-    if (!open) {
-        w->error = X4_ENOMEM;
+    if (!open)
         return false;
-    }
     for (uint32_t i = 0; i < count; i++) {
         open[i] = (!env || mta_work_is_responsible(w, i)) && has_ended_unreceived(w, i);
         any |= open[i];

@@ -34,12 +34,10 @@ static const struct or_name *way_back(struct mta_work *w, const struct mta_repor
 static struct mts_apdu select_results(struct mta_work *w, bool deliveries, bool failures)
 {
     const struct ber_list *all = &w->apdu.report.content.recipients;
-    struct mts_reported_recipient *some = arena_array(w->arena, all->count, sizeof(*some));
+    struct mts_reported_recipient *some = mta_work_array(w, all->count, sizeof(*some));
     struct mts_apdu copy = w->apdu;
     size_t count = 0;
 
-    if (!some)
-        w->error = X4_ENOMEM;
     for (size_t i = 0; some && i < all->count; i++) {
         const struct mts_reported_recipient *r = BER_ITEM(*all, struct mts_reported_recipient, i);
 

@@ -171,13 +171,8 @@ static int build(const struct mts_report_params *p, enum mts_report_class which,
 
     buf_init(&stored, LIMIT_ENVELOPE);
     error = mts_report_build(p, which, arena, &stored);
-    if (!error) {
-        *out = arena_dup(arena, buf_view(&stored));
-        if (!slice_present(*out))
-            error = X4_ENOMEM;
-    }
-    buf_free(&stored);
-    return error;
+    *out = arena_keep(arena, &stored);
+    return error || slice_present(*out) ? error : X4_ENOMEM;
 }
 
 /* Logs and tracks the report. */

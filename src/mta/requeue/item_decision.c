@@ -37,8 +37,7 @@ struct mta_item_decision {
 static void decision_free(struct mta_item_decision *c)
 {
     list_remove(&c->link);
-    if (c->timer)
-        c->decision.lookups.mta->io->ops->timer_free(&c->timer);
+    c->decision.lookups.mta->io->ops->timer_free(&c->timer);
     mta_decision_free(&c->decision);
     arena_free(&c->arena);
     free(c->pending);
@@ -254,10 +253,11 @@ static const char *copy_text(struct mta_work *w, const char *text)
 
 bool mta_item_decide(struct mta_work *w, mta_decide_fn *decide, struct mta_command command)
 {
-    assert(w->replaced && !w->requeue.decision);
     static const struct mta_decision_ops ops = {decide_again, end, drop};
-    struct mta_item_decision *c = w->requeue.decision = calloc(1, sizeof(*c) + command.detail.len);
+    struct mta_item_decision *c = calloc(1, sizeof(*c) + command.detail.len);
 
+    assert(w->replaced && !w->requeue.decision);
+    w->requeue.decision = c;
     if (!c) {
         w->error = X4_ENOMEM;
         return true;

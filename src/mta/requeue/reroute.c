@@ -41,11 +41,9 @@ static void note_attempt(struct mta_work *w)
     w->next_history.mta = known ? slice_str(hop.mta_name) : SLICE_NONE;
     if (!known || !hop.has_domain)
         return;
-    w->next_history.domain = arena_alloc(w->arena, sizeof(*w->next_history.domain));
+    w->next_history.domain = mta_work_array(w, 1, sizeof(*w->next_history.domain));
     if (w->next_history.domain)
         *w->next_history.domain = hop.domain;
-    else
-        w->error = X4_ENOMEM;
 }
 
 /* Routes each recipient by its own address (R2.12e). Returns how many are moved. */

@@ -247,7 +247,7 @@ void mta_sweep_free(struct mta_sweep **sweep)
     *sweep = NULL;
     if (!s)
         return;
-    if (s->mta && s->timer)
+    if (s->mta)
         s->mta->io->ops->timer_free(&s->timer);
     s->mta = NULL;
     if (s->fetching)

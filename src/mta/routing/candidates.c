@@ -11,9 +11,8 @@
 
 #include <stdlib.h>
 
-enum {
-    MANY_CONNECTORS = 4
-}; /* connectors of one address space, from which on a choice is remembered */
+/* The choice is remembered for an address space that has at least so many connectors. */
+enum { MANY_CONNECTORS = 4 };
 
 bool mta_candidate_works(const struct mta_hop_candidate *c)
 {
@@ -229,7 +228,7 @@ static struct mta_hop_candidate best_in_space(const struct search *s,
 struct ranking {
     struct mta_hop_candidate *candidates;
     size_t count;
-    size_t checked; /* the first ones, see sift() */
+    size_t checked; /* the first ones, see drop_alike() */
 };
 
 /* The remembered result for one address space. obstacle() depends on only two properties of a

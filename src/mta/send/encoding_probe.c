@@ -59,9 +59,7 @@ static int write_envelope(const struct mta_work *copy, struct slice *stored)
         error = new_identifier(copy->mta, copy->arena, &s.identifier);
     if (!error)
         error = mts_submit(&s, &envelope);
-    if (!error)
-        *stored = arena_dup(copy->arena, buf_view(&envelope));
-    buf_free(&envelope);
+    *stored = arena_keep(copy->arena, &envelope);
     return error || slice_present(*stored) ? error : X4_ENOMEM;
 }
 

@@ -205,13 +205,11 @@ static bool decide_passages(struct mta_work *w, const struct mta_command *comman
 {
     const struct transfer *t = (const void *)command->detail.p;
     const size_t count = mta_work_item_count(w);
-    bool *loops = arena_array(w->arena, count + 1, sizeof(*loops));
+    bool *loops = mta_work_array(w, count + 1, sizeof(*loops));
     bool needed = t->is_unclaimed;
 
-    if (!loops) {
-        w->error = X4_ENOMEM;
+    if (!loops)
         return true;
-    }
     for (size_t i = 0; i < count; i++) {
         const uint32_t recipient = w->recipients.index[i];
         const enum mta_copy_passage passage =

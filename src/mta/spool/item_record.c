@@ -143,7 +143,6 @@ bool mta_damage_in_recipients(struct slice octets)
 struct slice mta_recipients_write(struct arena *arena, const struct mta_recipients *r)
 {
     struct mta_history history = r->history;
-    struct slice octets = SLICE_NONE;
     struct buf out;
 
     buf_init(&out, LIMIT_ENVELOPE);
@@ -157,10 +156,8 @@ struct slice mta_recipients_write(struct arena *arena, const struct mta_recipien
     if (!out.error) {
         out.len -= SEAL_OCTETS;
         buf_be32(&out, hash32(buf_view(&out)));
-        octets = arena_dup(arena, buf_view(&out));
     }
-    buf_free(&out);
-    return octets;
+    return arena_keep(arena, &out);
 }
 
 /* NULL: the item has had none, or memory is short. */

@@ -400,8 +400,7 @@ static void free_lane(struct lane *lane)
         free(lane->batch);
     }
     dismiss(&lane->waiting);
-    if (lane->timer)
-        lane->mta->io->ops->timer_free(&lane->timer);
+    lane->mta->io->ops->timer_free(&lane->timer);
 }
 
 void mta_lookup_lanes_free(struct mta_lookup_lanes **all)

@@ -193,6 +193,15 @@ struct mta_delivery mta_work_delivery(const struct mta_work *w, uint32_t recipie
     };
 }
 
+void *mta_work_array(struct mta_work *w, size_t count, size_t size)
+{
+    void *array = arena_array(w->arena, count, size);
+
+    if (!array)
+        w->error = X4_ENOMEM;
+    return array;
+}
+
 void *mta_work_grow(struct mta_work *w, void *array, size_t count, size_t size)
 {
     enum { FIRST = 8 };
@@ -200,10 +209,8 @@ void *mta_work_grow(struct mta_work *w, void *array, size_t count, size_t size)
 
     if (count > 0 && (count < FIRST || count & (count - 1)))
         return array;
-    larger = arena_array(w->arena, count ? 2 * count : FIRST, size);
-    if (!larger)
-        w->error = X4_ENOMEM;
-    else if (count)
+    larger = mta_work_array(w, count ? 2 * count : FIRST, size);
+    if (larger && count)
         memcpy(larger, array, count * size);
     return larger;
 }

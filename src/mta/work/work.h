@@ -92,6 +92,8 @@ struct mta_work *mta_work_new(struct mta *mta, int64_t object_id);
 void mta_work_free(struct mta_work **work);
 /* What the decision upon the work knows of the store. */
 struct mta_lookups *mta_work_lookups(const struct mta_work *work);
+/* Returns a zeroed array in the work's arena. NULL: memory is short, which is the work's error. */
+void *mta_work_array(struct mta_work *work, size_t count, size_t size);
 /* Returns an array in the work's arena that has these elements and a place for one more. The array
  * must be NULL or a result of this function, whose capacity follows from the count. NULL: memory is
  * short, which is the work's error. */
