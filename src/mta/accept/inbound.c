@@ -36,6 +36,8 @@ static void in_free(struct mta_in *in)
     free(in);
 }
 
+static void finish(struct mta_in *in);
+
 /* ---- chunks ---------------------------------------------------------------------------------- */
 
 void mta_in_step_done(void *ctx, int result)
@@ -50,7 +52,7 @@ void mta_in_step_done(void *ctx, int result)
     if (in->dropped)
         in_free(in);
     else if (in->ending)
-        mta_in_finish(in);
+        finish(in);
 }
 
 static void put_chunk(struct mta_in *in)
@@ -96,7 +98,7 @@ static void decide_again(void *ctx, int error)
     struct mta_in *in = ctx;
 
     in->error = error;
-    mta_in_finish(in);
+    finish(in);
 }
 
 static void drop(void *in)
@@ -502,7 +504,8 @@ static bool must_wait(struct mta_in *in)
                                 &in->decision);
 }
 
-void mta_in_finish(struct mta_in *in)
+/* Decides upon a reception that has ended, or lets it wait for another copy of the same message. */
+static void finish(struct mta_in *in)
 {
     int error = in->error;
 
@@ -549,7 +552,7 @@ struct mta_pending *mta_in_end(struct mta_in **handle, mta_done_fn *secured, voi
         in->framing = p1_in_finish(&in->split, &in->framed);
     mta_resumable_end(in);
     if (!in->outstanding)
-        mta_in_finish(in);
+        finish(in);
     return p;
 }
 

@@ -48,8 +48,6 @@ struct mta_in {
 
 /* Ends one of the reception's outstanding transactions and reads. That may free the reception. */
 void mta_in_step_done(void *in, int result);
-/* Decides upon a reception that has ended, or lets it wait for another copy of the same message. */
-void mta_in_finish(struct mta_in *in);
 
 /* ---- checkpoints.c; these do nothing for a reception that is not resumable ------------------- */
 

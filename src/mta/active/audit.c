@@ -5,7 +5,6 @@
  * got until a while after. If it has more, our queues are read again. */
 #include "mta/active/cluster.h"
 
-#include "base/error.h"
 #include "mta/accept/inbound.h"
 
 /* The items that the count has seen may take so long to arrive in memory. */

@@ -4,7 +4,6 @@
  * announced to that node instead. item_fetch.c does the reading. */
 #include "mta/active/cluster.h"
 
-#include "mta/convert/content.h"
 #include "mta/receipt/receipt.h"
 
 #include <assert.h>

@@ -9,7 +9,6 @@
 #include "base/json.h"
 #include "mta/active/active.h"
 #include "mta/send/silent_discard.h"
-#include "mta/work/work.h"
 
 #include <inttypes.h>
 #include <stdio.h>

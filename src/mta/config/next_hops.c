@@ -10,12 +10,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* Makes the routes of new settings. */
-struct maker {
-    const struct mta *mta;
-    struct mta_settings *s;
-};
-
 bool mta_kind_serves(const struct mta_kind *kind, const struct conf_object *connector)
 {
     return kind->class_name && strcmp(kind->class_name, connector->class_->name) == 0;
@@ -49,7 +43,7 @@ static struct mta_next_hop describe(const struct mta *mta, const struct mta_sett
     return hop;
 }
 
-static int add_spaces(const struct maker *m, const struct conf_object *o, uint32_t target,
+static int add_spaces(struct mta_settings *s, const struct conf_object *o, uint32_t target,
                       char *text, size_t size)
 {
     for (size_t i = 0; i < conf_count(o, "address-spaces"); i++) {
@@ -59,7 +53,7 @@ static int add_spaces(const struct maker *m, const struct conf_object *o, uint32
         int error;
 
         buf_init(&why, LIMIT_EVENT_TEXT);
-        error = route_table_add(m->s->routes, slice_str(space), cost, target, &why);
+        error = route_table_add(s->routes, slice_str(space), cost, target, &why);
         if (error)
             snprintf(text, size, "%s: address-spaces: \"%s\": %.*s", o->dn, space,
                      SLICE_ARG(buf_view(&why)));
@@ -80,9 +74,8 @@ static size_t count_connectors(const struct directory *d)
     return n;
 }
 
-static int make_all(const struct maker *m, char *text, size_t size)
+static int make_all(const struct mta *mta, struct mta_settings *s, char *text, size_t size)
 {
-    struct mta_settings *s = m->s;
     const struct directory *d = s->directory;
     int error = route_table_new(&s->routes);
 
@@ -92,9 +85,9 @@ static int make_all(const struct maker *m, char *text, size_t size)
         return X4_ENOMEM;
     for (const struct conf_object *o = directory_next(d, CONF_CONNECTOR, NULL); o && !error;
          o = directory_next(d, CONF_CONNECTOR, o)) {
-        const struct mta_next_hop hop = describe(m->mta, s, o);
+        const struct mta_next_hop hop = describe(mta, s, o);
 
-        if (!kind_of(m->mta, o)) {
+        if (!kind_of(mta, o)) {
             snprintf(text, size, "%s: x400d was built without the code for a %s", o->dn,
                      o->class_->name);
             return X4_ECONFIG;
@@ -102,15 +95,15 @@ static int make_all(const struct maker *m, char *text, size_t size)
         if (hop.server != s->server)
             continue;
         s->next_hops[s->next_hop_count] = hop;
-        error = add_spaces(m, o, (uint32_t)s->next_hop_count++, text, size);
+        error = add_spaces(s, o, (uint32_t)s->next_hop_count++, text, size);
     }
     return error ? error : route_table_seal(s->routes);
 }
 
 /* Updates the routes in force for a changed directory. */
 struct update {
-    struct maker maker;
-    const struct mta_settings *in_force;
+    const struct mta *mta; /* whose settings are still those in force */
+    struct mta_settings *s;
     bool other_rows; /* the table must be made anew */
     bool other_hops; /* all next hops must be described anew */
 };
@@ -118,10 +111,10 @@ struct update {
 static void update_connector(struct update *u, const struct conf_object *before,
                              const struct conf_object *after)
 {
-    const struct mta *mta = u->maker.mta;
-    struct mta_settings *s = u->maker.s;
+    const struct mta *mta = u->mta;
+    struct mta_settings *s = u->s;
     const struct mta_next_hop hop = describe(mta, s, after);
-    const bool was_ours = describe(mta, u->in_force, before).server == u->in_force->server;
+    const bool was_ours = describe(mta, mta->settings, before).server == mta->settings->server;
 
     u->other_rows |=
         was_ours != (hop.server == s->server) || conf_differs(before, after, "address-spaces");
@@ -149,10 +142,10 @@ static void update(void *ctx, enum directory_change change, const struct conf_ob
 static int make_or_update(const struct mta *mta, struct mta_settings *s, char *text, size_t size)
 {
     const struct mta_settings *in_force = mta->settings;
-    struct update u = {.maker = {mta, s}, .in_force = in_force};
+    struct update u = {mta, s};
 
     if (!in_force || in_force->server->dn != s->server->dn)
-        return make_all(&u.maker, text, size);
+        return make_all(mta, s, text, size);
     s->next_hop_count = in_force->next_hop_count;
     s->next_hops = arena_array(&s->arena, s->next_hop_count + 1, sizeof(*s->next_hops));
     if (!s->next_hops)
@@ -161,7 +154,7 @@ static int make_or_update(const struct mta *mta, struct mta_settings *s, char *t
         memcpy(s->next_hops, in_force->next_hops, s->next_hop_count * sizeof(*s->next_hops));
     directory_diff(in_force->directory, s->directory, update, &u);
     if (u.other_rows)
-        return make_all(&u.maker, text, size);
+        return make_all(mta, s, text, size);
     s->routes = route_table_ref(in_force->routes);
     for (size_t i = 0; i < s->next_hop_count && u.other_hops; i++)
         s->next_hops[i] = describe(mta, s, directory_find(s->directory, s->next_hops[i].dn));

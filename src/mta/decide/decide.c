@@ -193,17 +193,10 @@ static bool has_too_many(const struct mta_work *w, struct mta_refusal *r)
 
 static void delivered(struct mta_work *w, uint32_t i, const struct mta_verdict *v, const char *dn)
 {
-    const struct mts_outcome outcome = {
-        .recipient = i,
-        .delivered = true,
-        .delivery_ms = mta_wall(w->mta),
-        .type_of_user = v->type_of_user,
-    };
-
     mta_dedup_note_delivered(w, i);
     mta_redirect_note_end(w, i);
     mta_dedup_note_deputy_copy(w, i);
-    mta_report_add_outcome(w, &outcome);
+    mta_report_add_delivery(w, i, v->type_of_user);
     if (w->kind == STORE_PROBE) {
         MTA_WORK_EVENT(w, EVENT_PROBE_ANSWERED, EV_STR("mts-id", w->mts_id),
                        EV_INT("recipient", mta_work_recipient_number(w, i)), EV_STR("mailbox", dn),
@@ -228,10 +221,7 @@ static bool is_served(struct mta_work *w, uint32_t i, const char *dn)
     mta_dedup_note_delivered(w, i);
     mta_redirect_note_end(w, i);
     if (mta_dedup_spare_copy(w, i, dn))
-        mta_report_add_outcome(w, &(struct mts_outcome){.recipient = i,
-                                                        .delivered = true,
-                                                        .delivery_ms = mta_wall(w->mta),
-                                                        .type_of_user = MTS_USER_PRIVATE});
+        mta_report_add_delivery(w, i, MTS_USER_PRIVATE);
     return true;
 }
 

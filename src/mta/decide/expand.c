@@ -47,16 +47,11 @@ static void refuse(struct mta_work *w, uint32_t i, const struct conf_object *lis
  * list, which is the way that the report must take. */
 static void succeed(struct mta_work *w, uint32_t i, bool reported)
 {
-    const struct mts_outcome outcome = {.recipient = i,
-                                        .delivered = true,
-                                        .delivery_ms = mta_wall(w->mta),
-                                        .type_of_user = MTS_USER_DL};
-
     if (!mta_dedup_may_deliver(w, i))
         return;
     mta_dedup_note_delivered(w, i);
     if (reported)
-        mta_report_add_outcome(w, &outcome);
+        mta_report_add_delivery(w, i, MTS_USER_DL);
 }
 
 static void log_loop(struct mta_work *w, const struct conf_object *list, const char *to)

@@ -61,30 +61,25 @@ static void release_further(struct mta_task *task)
     mta_work_free(&f->work);
 }
 
-static int add_further(struct mta_work *parent, struct slice stored,
-                       const struct mta_redirectors *redirectors)
-{
-    struct further *f = arena_alloc(parent->arena, sizeof(*f));
-
-    if (!f)
-        return parent->error = X4_ENOMEM;
-    *f = (struct further){.task = {.step = decide_further, .release = release_further},
-                          .stored = stored,
-                          .redirectors = redirectors};
-    parent->root->decide.derived_octets += stored.len;
-    mta_work_add_task(parent, &f->task);
-    return X4_OK;
-}
-
 int mta_decide_further(struct mta_work *parent, const struct mts_envelope *envelope,
                        unsigned actions, const struct mta_redirectors *redirectors)
 {
     const struct mts_apdu apdu = {
         .which = parent->apdu.which, .message.envelope = *envelope, .probe = *envelope};
+    struct further *f;
     struct slice stored;
     int error = X4_ELIMIT;
 
     if (parent->root->decide.derived_octets < DERIVED_OCTETS_MAX)
         error = mta_derive_encode(parent, apdu, actions, &stored);
-    return error ? error : add_further(parent, stored, redirectors);
+    if (error)
+        return error;
+    f = mta_work_array(parent, 1, sizeof(*f));
+    if (!f)
+        return X4_ENOMEM;
+    *f =
+        (struct further){{.step = decide_further, .release = release_further}, stored, redirectors};
+    parent->root->decide.derived_octets += stored.len;
+    mta_work_add_task(parent, &f->task);
+    return X4_OK;
 }

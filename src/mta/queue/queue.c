@@ -226,11 +226,8 @@ static void grow(struct mta_table *t)
     if (!bigger.bucket)
         return;
     for (size_t i = 0; i < t->size; i++) {
-        while (!list_empty(&t->bucket[i])) {
-            struct mta_item *item = LIST_ITEM(t->bucket[i].next, struct mta_item, by_id);
-
+        LIST_FOR_SAFE(struct mta_item, item, &t->bucket[i], by_id)
             list_move_back(bucket_of(&bigger, item->id), &item->by_id);
-        }
     }
     free(t->bucket);
     *t = bigger;

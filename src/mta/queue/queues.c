@@ -38,20 +38,15 @@ int mta_queues_init(struct mta *mta)
     return mta_table_init(&mta->queues->items) ? X4_ENOMEM : set_buckets(mta, BUCKETS_MIN);
 }
 
-static void queue_free(struct mta_queue *q)
-{
-    for (int rank = 0; rank < MTA_RANKS; rank++)
-        buf_free(&q->marks[rank]);
-    mta_failed_opens_free(&q->failed_opens);
-    list_remove(&q->link);
-    free(q->dn);
-    free(q);
-}
-
 void mta_queues_free(struct mta *mta)
 {
-    while (!list_empty(&mta->queues->all))
-        queue_free(LIST_ITEM(mta->queues->all.next, struct mta_queue, link));
+    LIST_FOR_SAFE(struct mta_queue, q, &mta->queues->all, link) {
+        for (int rank = 0; rank < MTA_RANKS; rank++)
+            buf_free(&q->marks[rank]);
+        mta_failed_opens_free(&q->failed_opens);
+        free(q->dn);
+        free(q);
+    }
     free(mta->queues->by_dn);
     mta_table_free(&mta->queues->items);
 }

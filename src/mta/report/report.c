@@ -23,6 +23,14 @@ void mta_report_add_outcome(struct mta_work *w, const struct mts_outcome *outcom
     w->report.outcomes = all;
 }
 
+void mta_report_add_delivery(struct mta_work *w, uint32_t recipient, enum mts_type_of_user type)
+{
+    mta_report_add_outcome(w, &(struct mts_outcome){.recipient = recipient,
+                                                    .delivered = true,
+                                                    .delivery_ms = mta_wall(w->mta),
+                                                    .type_of_user = type});
+}
+
 const char *mta_report_subject(struct mta_work *w)
 {
     const char *subject;

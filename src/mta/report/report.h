@@ -11,6 +11,8 @@
 
 /* Notes that a recipient has ended here, so that it gets the report that was requested. */
 void mta_report_add_outcome(struct mta_work *work, const struct mts_outcome *outcome);
+/* The same for a recipient that has got the message just now. */
+void mta_report_add_delivery(struct mta_work *work, uint32_t recipient, enum mts_type_of_user type);
 /* Does the next portion of the tasks (work/derive.h), or after these makes and routes the next of
  * the reports that the outcomes require. True: that was the last. */
 bool mta_report_some(struct mta_work *work);

@@ -46,23 +46,18 @@ static void note_attempt(struct mta_work *w)
         *w->next_history.domain = hop.domain;
 }
 
-/* Routes each recipient by its own address (R2.12e). Returns how many are moved. */
-static size_t route_elsewhere(struct mta_work *w)
+/* Routes each recipient by its own address (R2.12e). False: none can be moved. */
+static bool reroute(struct mta_work *w)
 {
-    size_t moved = 0;
+    bool moved = false;
 
-    for (size_t i = 0; i < w->recipients.count; i++) {
+    for (size_t i = 0; i < mta_work_item_count(w); i++) {
         if (take_working_route(w, w->recipients.index[i]))
-            moved++;
+            moved = true;
         else
             mta_enqueue_staying(w, w->recipients.index[i]);
     }
-    return moved;
-}
-
-static bool reroute(struct mta_work *w)
-{
-    if (w->kind == STORE_REPORT ? !take_working_route(w, 0) : route_elsewhere(w) == 0)
+    if (!moved)
         return false;
     note_attempt(w);
     mta_enqueue_groups(w);

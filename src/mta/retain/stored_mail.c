@@ -3,7 +3,6 @@
  * content than the heading needs. */
 #include "mta/retain/stored_mail.h"
 
-#include "ipm/write/notification.h"
 #include "mta/spool/damage.h"
 #include "store/record.h"
 

@@ -4,7 +4,6 @@
  * crash. */
 #include "mta/retain/track.h"
 
-#include "ipm/write/notification.h"
 #include "mta/retain/compact_json.h"
 #include "text/transfer.h"
 

@@ -6,7 +6,7 @@
 #include "mta/routing/routes.h"
 #include "mta/work/work.h"
 
-#include <stdlib.h>
+#include <stdio.h>
 
 bool mta_item_is_routed(const struct mta *mta, const struct mta_item *item)
 {
@@ -78,16 +78,15 @@ static int preview_stored(struct mta *mta, int64_t id, struct mta_preview *previ
 {
     struct mta_item item = {.id = id, .rows = mta_rows_find(mta, id)};
     int error = item.rows ? item.rows->error : X4_EBUSY;
-    char *dn = error ? NULL : slice_strdup(item.rows->row->queue);
+    char dn[CONF_DN_MAX + 1];
 
-    if (dn) {
+    if (!error) {
+        snprintf(dn, sizeof(dn), "%.*s", SLICE_ARG(item.rows->row->queue));
         item.object_id = item.rows->row->object_id;
         item.queue = mta_find_queue(mta, dn);
-        error = item.queue ? preview_item(mta, &item, preview) : X4_OK;
-    } else if (!error) {
-        error = X4_ENOMEM;
     }
-    free(dn);
+    if (item.queue)
+        error = preview_item(mta, &item, preview);
     return error == X4_ENOTFOUND ? X4_OK : error;
 }
 

@@ -116,8 +116,7 @@ void mta_item_drop(struct mta *mta, struct mta_item **item)
 
 void mta_free_items(struct list *items)
 {
-    while (!list_empty(items)) {
-        struct mta_item *item = LIST_ITEM(items->next, struct mta_item, in_place);
+    LIST_FOR_SAFE(struct mta_item, item, items, in_place) {
 
         list_remove(&item->in_place);
         mta_item_free(item);

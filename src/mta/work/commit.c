@@ -4,22 +4,9 @@
 
 #include "mta/work/commit.h"
 #include "store/bulk.h"
-#include "store/database.h"
 
 #include <assert.h>
 #include <stdlib.h>
-
-static void place_item(struct mta *mta, struct mta_item *item)
-{
-    struct mta_queue *queue = item->queue;
-    enum mta_place place = MTA_PLACE_READY;
-
-    if (queue == mta->quarantine)
-        place = MTA_PLACE_HELD;
-    else if (item->next_ms)
-        place = MTA_PLACE_WAITING;
-    mta_item_add(mta, item, queue, place);
-}
 
 static void place_items(struct mta_pending *p)
 {
@@ -28,7 +15,10 @@ static void place_items(struct mta_pending *p)
         struct mta_queue *queue = item->queue;
 
         list_remove(&item->in_place);
-        place_item(p->mta, item);
+        mta_item_add(p->mta, item, queue,
+                     queue == p->mta->quarantine ? MTA_PLACE_HELD
+                     : item->next_ms             ? MTA_PLACE_WAITING
+                                                 : MTA_PLACE_READY);
         mta_kick(queue);
     }
 }

@@ -76,11 +76,6 @@ static bool log_some(struct mta *mta, struct mta_held_events *events, size_t mos
     return !events->first;
 }
 
-static struct backlog *first_backlog(struct mta *mta)
-{
-    return LIST_ITEM(mta->works->confirmed_events.next, struct backlog, link);
-}
-
 static void free_backlog(struct backlog *b)
 {
     list_remove(&b->link);
@@ -118,14 +113,16 @@ static bool log_later(struct mta *mta, struct mta_held_events *events)
 
 void mta_log_confirmed_events(struct mta *mta)
 {
-    while (!list_empty(&mta->works->confirmed_events))
-        log_portion(first_backlog(mta));
+    LIST_FOR_SAFE(struct backlog, b, &mta->works->confirmed_events, link) {
+        log_some(mta, &b->events, SIZE_MAX);
+        free_backlog(b);
+    }
 }
 
 void mta_free_confirmed_events(struct mta *mta)
 {
-    while (!list_empty(&mta->works->confirmed_events))
-        free_backlog(first_backlog(mta));
+    LIST_FOR_SAFE(struct backlog, b, &mta->works->confirmed_events, link)
+        free_backlog(b);
 }
 
 /* ---- rounds ---------------------------------------------------------------------------------- */
