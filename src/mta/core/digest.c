@@ -15,7 +15,8 @@ enum {
 };
 
 struct mta_digest {
-    /* GMAC: GCM with all octets as additional data. */
+    /* GMAC: GCM with all octets as additional data. Valgrind takes the sums of OpenSSL 3.0's
+     * PCLMULQDQ code for uninitialized; OPENSSL_ia32cap=~0x200000000 turns that code off. */
     EVP_CIPHER_CTX *sum, *content;
     uint64_t len;
     uint8_t beginning[BEGINNING]; /* of the content, to recognize an EXTERNAL */
