@@ -26,7 +26,7 @@ enum {
     NAMES_AT_ONCE = ENTRY_COUNTS_MAX
 };
 _Static_assert((int)STORED_NAME_MAX <= (int)LIMIT_ORADDR_TEXT,
-               "the store takes the name of a shelf");
+               "the store takes the name of a system mailbox");
 
 /* ---- changes of the directory ---------------------------------------------------------------- */
 
