@@ -184,7 +184,7 @@ static bool was_reported_as(struct mta_work *w, struct mta_claim claim, int resu
         return true;
     claim = for_reader(w, claim, &scratch);
     known = mta_claim_exists(w, claim);
-    claim.intended = claim.address; /* see is_news_of_intended() */
+    claim.intended = claim.address; /* see is_unseen_for_intended() */
     known = known || mta_claim_exists(w, claim);
     arena_free(&scratch);
     return known;
@@ -238,12 +238,12 @@ bool mta_dedup_may_give_up(struct mta_work *w, uint32_t recipient, bool looped)
 /* ---- results for an originator --------------------------------------------------------------- */
 
 /* Rewrites the report with only the new results. */
-static void keep_news(struct mta_work *w, const struct ber_list *news)
+static void keep_unseen(struct mta_work *w, const struct ber_list *unseen)
 {
     struct mts_report *report = &w->apdu.report;
 
     w->apdu.raw = report->raw = report->content.raw = SLICE_NONE;
-    report->content.recipients = *news;
+    report->content.recipients = *unseen;
     if (mts_encode(&ber_type_mts_apdu, &w->apdu, w->arena, &w->stored))
         w->error = X4_ENOMEM;
     if (!w->error)
@@ -253,8 +253,8 @@ static void keep_news(struct mta_work *w, const struct ber_list *news)
 /* Of a redirection, 1984 P1 keeps only the intended name. That cannot stand for the recipient,
  * since all members of a list may have the list's. So the result is claimed under both names
  * together, and it is noted that somebody has a result in place of the intended one. */
-static bool is_news_of_intended(struct mta_work *w, const struct mts_reported_recipient *r,
-                                struct mta_claim claim)
+static bool is_unseen_for_intended(struct mta_work *w, const struct mts_reported_recipient *r,
+                                   struct mta_claim claim)
 {
     const struct or_address *intended = &r->originally_intended->address;
 
@@ -271,7 +271,7 @@ static bool is_news_of_intended(struct mta_work *w, const struct mts_reported_re
 }
 
 /* After a delivery report, a non-delivery report is about another copy, and is dropped. */
-static bool is_news(struct mta_work *w, const struct mts_reported_recipient *r)
+static bool is_unseen(struct mta_work *w, const struct mts_reported_recipient *r)
 {
     struct mta_claim claim = {.fact = MTA_FACT_REPORTED,
                               .number = r->number,
@@ -280,7 +280,7 @@ static bool is_news(struct mta_work *w, const struct mts_reported_recipient *r)
                               .result = &w->apdu.report.content,
                               .result_type = r->last_trace.report_type.which};
     struct arena scratch;
-    bool news;
+    bool unseen;
 
     if (mta_claim_is_stored(w, claim) || /* see was_reported_as() */
         (claim.result_type != MTS_REPORT_DELIVERY &&
@@ -288,9 +288,10 @@ static bool is_news(struct mta_work *w, const struct mts_reported_recipient *r)
           was_reported_as(w, claim, claim.result_type))))
         return false;
     claim = for_reader(w, claim, &scratch);
-    news = mta_claim_add(w, claim) && (!r->originally_intended || is_news_of_intended(w, r, claim));
+    unseen =
+        mta_claim_add(w, claim) && (!r->originally_intended || is_unseen_for_intended(w, r, claim));
     arena_free(&scratch);
-    return news;
+    return unseen;
 }
 
 bool mta_dedup_filter_report(struct mta_work *w)
@@ -298,7 +299,7 @@ bool mta_dedup_filter_report(struct mta_work *w)
     const struct mts_report_content *content = &w->apdu.report.content;
     const size_t count = content->recipients.count;
     struct mts_reported_recipient *items = mta_work_array(w, count, sizeof(*items));
-    struct ber_list news = {.items = items};
+    struct ber_list unseen = {.items = items};
 
     if (!items)
         return false;
@@ -307,12 +308,12 @@ bool mta_dedup_filter_report(struct mta_work *w)
         const struct mts_reported_recipient *r =
             BER_ITEM(content->recipients, struct mts_reported_recipient, i);
 
-        if (is_news(w, r))
-            items[news.count++] = *r;
+        if (is_unseen(w, r))
+            items[unseen.count++] = *r;
     }
-    if (news.count == 0) /* nothing was received twice if two lists have one owner */
+    if (unseen.count == 0) /* nothing was received twice if two lists have one owner */
         return !w->report.lists_passed && log_duplicate(w);
-    if (news.count < count)
-        keep_news(w, &news);
+    if (unseen.count < count)
+        keep_unseen(w, &unseen);
     return true;
 }
