@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The hash for tables and for noticing accidents, FNV-1a. It is no protection against somebody who
- * looks for a collision. Its values are stored and compared between nodes, so it cannot change. */
+/* FNV-1a, the hash function for hash tables and for checksums that detect accidental damage. It is
+ * no protection against somebody who looks for a collision. Its values are stored and compared
+ * between nodes, so the function must never change. */
 #pragma once
 
 #include "base/ascii.h"
@@ -21,7 +22,7 @@ static inline uint64_t hash_octets(uint64_t hash, struct slice octets)
     return hash;
 }
 
-/* The same for text in which the case of ASCII letters does not count. */
+/* Like hash_octets(), but ignores the case of ASCII letters. */
 static inline uint64_t hash_caseless(uint64_t hash, struct slice text)
 {
     for (size_t i = 0; i < text.len; i++)
@@ -29,7 +30,7 @@ static inline uint64_t hash_caseless(uint64_t hash, struct slice text)
     return hash;
 }
 
-/* The form with 32 bits, in which no change of a single octet goes unnoticed. */
+/* FNV-1a with 32 bits. A change of any single octet always changes the result. */
 static inline uint32_t hash32(struct slice octets)
 {
     uint32_t hash = UINT32_C(0x811c9dc5);

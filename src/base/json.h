@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The one place where JSON is parsed (tools/check-layers sees to that), so that all programs agree
- * on what can be read. Each function returns NULL for a text that cannot; a caller must take that
+/* Wrappers around jansson that parse JSON, read the members of an object, and print into a buffer.
+ * JSON is parsed nowhere else (tools/check-layers sees to that), so that all programs agree on what
+ * can be read. The parsers return NULL for a text that they cannot read; a caller must take that
  * for an error, never for an empty list. */
 #pragma once
 
@@ -14,26 +15,28 @@
  * tracking record may repeat a member (docs/internals/search.md). */
 #define X4_JSON_OURS (JSON_ALLOW_NUL | JSON_DECODE_ANY)
 
-/* What one of our programs has written: a stored record, an answer of the API. */
+/* Parses what one of our programs has written, such as a stored record or an answer of the API. */
 static inline json_t *x4_json_parse(struct slice text)
 {
     return json_loadb(text.p ? (const char *)text.p : "", text.len, X4_JSON_OURS, NULL);
 }
 
-/* The same for a file. as_reals: integers are read as reals, so that none is too large. */
+/* Like x4_json_parse(), but reads a file. With as_reals, integers are read as reals, so that none
+ * is too large. */
 static inline json_t *x4_json_parse_file(const char *path, bool as_reals)
 {
     return json_load_file(path, X4_JSON_OURS | (as_reals ? JSON_DECODE_INT_AS_REAL : 0), NULL);
 }
 
-/* What a client asks for: an object or an array. A NUL or a repeated member is refused, because
- * two readers could understand it differently. error may be NULL. */
+/* Parses the request of a client, which must be an object or an array. A NUL or a repeated member
+ * is refused, because two readers could understand it differently. error may be NULL. */
 static inline json_t *x4_json_parse_request(struct slice text, json_error_t *error)
 {
     return json_loadb(text.p ? (const char *)text.p : "", text.len, JSON_REJECT_DUPLICATES, error);
 }
 
-/* Members of an object. One that is missing or has another type reads as NULL, 0 or false. */
+/* These read a member of an object. One that is missing or has another type gives NULL, 0 or false.
+ */
 static inline const char *x4_json_text(const json_t *object, const char *name)
 {
     return json_string_value(json_object_get(object, name));
@@ -66,14 +69,15 @@ static inline int x4_json_append(const char *text, size_t len, void *out)
     return ((struct buf *)out)->error;
 }
 
-/* Appends a value in compact form. NULL, as from a constructor that has failed, is X4_ENOMEM. */
+/* Appends a value in compact form. If the value is NULL, as after a constructor has failed, the
+ * buffer gets the error X4_ENOMEM. */
 static inline void x4_json_print(const json_t *value, struct buf *out)
 {
     if (json_dump_callback(value, x4_json_append, out, JSON_COMPACT | JSON_ENCODE_ANY))
         buf_fail(out, X4_ENOMEM);
 }
 
-/* The same, but takes the reference. */
+/* Like x4_json_print(), but also releases the caller's reference to the value. */
 static inline void x4_json_print_new(json_t *value, struct buf *out)
 {
     x4_json_print(value, out);

@@ -47,7 +47,7 @@ static inline bool scan_skip(struct slice *text, const char *prefix)
     return true;
 }
 
-/* Returns the octet for which the first two characters are the hexadecimal digits, or -1. */
+/* Reads the first two characters as hexadecimal digits. Returns their value, or -1. */
 static inline int scan_hex_octet(struct slice text)
 {
     if (text.len < 2 || ascii_hex_value(text.p[0]) < 0 || ascii_hex_value(text.p[1]) < 0)

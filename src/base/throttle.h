@@ -5,8 +5,8 @@
 
 #include <stdint.h>
 
-/* Counts one occurrence. next_ms is the earliest time at which it was allowed, and 0 at first.
- * Returns that time for the next one. */
+/* Counts one occurrence, and returns the earliest time at which the next one is allowed. next_ms is
+ * the result of the previous call, or 0 at first. An occurrence before that time is not counted. */
 static inline int64_t throttle_count(int64_t next_ms, int64_t now_ms, int period_ms, int burst)
 {
     const int64_t earliest_ms = now_ms - (int64_t)burst * period_ms;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Units of size and time. They are of type int, so more than 24 days in milliseconds need a factor
- * of 64 bits. */
+/* Constants for units of size and time. They are of type int, so a product that exceeds 24 days in
+ * milliseconds overflows unless the other factor has 64 bits. */
 #pragma once
 
 enum {

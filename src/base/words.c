@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Looks a typed value up in a list of allowed words, prints such a list for an error message, and
- * finds the word that was probably meant by its edit distance. */
+/* Looks up what a person has typed in a list of allowed words. For error messages it also prints
+ * such a list, and uses the edit distance to find the word that was probably meant. */
 #include "base/words.h"
 
 #include "base/ascii.h"

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Handles the words that an option or attribute allows. They are given in one string, as in
+/* Matches a value against the words that an option or attribute allows, prints those words, and
+ * suggests the nearest one after a typing error. The words are given in one string, as in
  * "low|normal|high". */
 #pragma once
 
@@ -16,9 +17,10 @@ static inline int words_index(const char *words, const char *value)
 /* Appends "low, normal or high". */
 void words_print(const char *words, struct buf *out);
 
-/* Edit distance; two exchanged neighbours count as one error. WORDS_FAR for words longer than that.
- */
+/* Returns the edit distance, in which swapping two adjacent letters counts as one error. If a word
+ * has more than WORDS_FAR octets, the result is WORDS_FAR. */
 enum { WORDS_FAR = 64 };
 unsigned words_distance(struct slice a, struct slice b);
-/* The word that was probably meant: at most a third of the letters are wrong. Absent: none. */
+/* Returns the word that was probably meant, which is the nearest one in which at most a third of
+ * the typed letters are wrong. The slice is absent if there is none. */
 struct slice words_nearest(const char *words, struct slice typed);
