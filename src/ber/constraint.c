@@ -30,7 +30,8 @@ static bool is_visible(uint8_t c)
     return c >= ' ' && c < 0x7f;
 }
 
-/* The other string types may switch to any registered set, so no octet is foreign to them. */
+/* String types that are not listed here may switch to any registered character set, so every octet
+ * is legal in them. */
 static const struct alphabet {
     const char *name;
     bool (*has)(uint8_t c);
@@ -48,7 +49,7 @@ static size_t width_of(uint32_t string_type)
     return string_type == BER_T_UNIVERSAL ? 4 : string_type == BER_T_BMP ? 2 : 1;
 }
 
-/* How many octets at the beginning are characters of the string type. */
+/* Returns how many octets at the beginning are legal characters of the string type. */
 static size_t legal_octets(uint32_t string_type, struct slice s)
 {
     size_t n = 0;
@@ -60,9 +61,10 @@ static size_t legal_octets(uint32_t string_type, struct slice s)
     return n;
 }
 
-/* The bounds of a TeletexString count characters (X.411 annex B). An accent makes one with the
- * letter behind it, and what switches sets is none. Where sets of two octets are designated, each
- * character is taken to be of those, so that the count is never too high. */
+/* The bounds of a TeletexString count characters, not octets (X.411 annex B). An accent and the
+ * letter after it are one character, and escape sequences and shifts do not count. If a character
+ * set with two octets per character is designated anywhere, we assume that all characters have two,
+ * so that the count is never too high. */
 static size_t teletex_characters(struct slice s)
 {
     bool wide = false;
@@ -83,7 +85,8 @@ static size_t teletex_characters(struct slice s)
 
 /* ---- times (X.680 46, 47) -------------------------------------------------------------------- */
 
-/* Takes two digits off *s if they are a number from low to high; else -1. */
+/* If *s begins with two digits that form a number from low to high, this removes them and returns
+ * the number. Otherwise it returns -1. */
 static int take_pair(struct slice *s, int low, int high)
 {
     int n;
@@ -181,7 +184,8 @@ struct ber_measure ber_measure_of(const struct ber_type *type, const void *value
     return m;
 }
 
-/* What min and max of the type are compared with. */
+/* Returns the quantity that the bounds of the type apply to: the value of a number, or the size of
+ * anything else. */
 static int64_t bounded(const struct ber_type *type, struct ber_measure value)
 {
     if (!is_string(type))
@@ -273,7 +277,7 @@ static bool count_items(struct slice in, int64_t *count)
     return true;
 }
 
-/* Adds the bits of a bit string, which may be in segments. */
+/* Adds the length of a bit string, which may be in segments, to *count. */
 static bool add_bits(const struct ber_tlv *tlv, unsigned depth, int64_t *count)
 {
     struct slice in = tlv->value;

@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Does a value keep to the constraints of its type: range, size, named values of an ENUMERATED,
- * alphabet, syntax of a time? The decoder, the strict encoder and the dump all ask here. */
+/* Checks a value against the constraints of its ASN.1 type: range, size, named values of an
+ * ENUMERATED, alphabet, and the syntax of a time. A violation is called a breach, and can be
+ * described in words. The decoder, the strict encoder and the dump all use these checks. */
 #pragma once
 
 #include "ber/walk.h"
 
-/* As much of a value as constraints look at. */
+/* The properties of a value that constraints apply to. */
 struct ber_measure {
-    int64_t number;      /* the integer, or the bits of a bit string, or the items of a list */
+    int64_t number;      /* an integer, or the length of a bit string or list */
     struct slice octets; /* of a string or a time */
 };
 
@@ -20,10 +21,11 @@ enum ber_breach {
     BER_BREACH_TIME,
 };
 
-/* Of the C value of a type (see ber.h). */
+/* Measures a decoded value, which has the C type that ber.h gives for its ASN.1 type. */
 struct ber_measure ber_measure_of(const struct ber_type *type, const void *value);
 
-/* The first constraint that is broken by the value itself; members and items are not looked at. */
+/* Returns the first constraint that the value itself breaks. Its members and items are not checked.
+ */
 enum ber_breach ber_breach_of(const struct ber_type *type, struct ber_measure value);
 
 /* For callers that must not write a value outside its type. */
@@ -32,17 +34,21 @@ static inline bool ber_is_within(const struct ber_type *type, const void *value)
     return ber_breach_of(type, ber_measure_of(type, value)) == BER_WITHIN;
 }
 
-/* "0 items, outside SIZE (1..1024)". It does not repeat a string, which may be a password. */
+/* Appends a text like "0 items, outside SIZE (1..1024)". It never quotes a string, because that may
+ * be a password. */
 void ber_print_breach(const struct ber_type *type, struct ber_measure value, struct buf *out);
 
-/* Is told of a value outside its constraints; value.octets live for the call. */
+/* found() is called for each value that breaks a constraint. value.octets is valid only during the
+ * call. */
 struct ber_inspector {
     void (*found)(void *ctx, const struct ber_node *node, struct ber_measure value);
     void *ctx;
 };
 
-/* Looks at one node of a walk, without its children. What is malformed or cut off is no breach. */
+/* Checks one node of a walk, without its children. A malformed or truncated value is not reported.
+ */
 void ber_inspect_node(const struct ber_node *node, const struct ber_inspector *inspector);
-/* Looks at all values in the octets of a value, whatever its outer tag, as far as tables go. */
+/* Checks an encoded value, and all values within it that the descriptor tables describe. Its outer
+ * tag need not be that of the type. */
 void ber_inspect(const struct ber_type *type, struct slice in,
                  const struct ber_inspector *inspector);

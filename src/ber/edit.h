@@ -20,7 +20,7 @@ struct ber_edit_rule {
     ber_edit edit; /* NULL: the member is left out */
 };
 
-/* Edits a run of TLVs. */
+/* Edits a series of TLVs that has no tag around it. */
 int ber_edit_members(void *ctx, struct slice members, const struct ber_edit_rule *rules,
                      struct buf *out);
 
@@ -28,7 +28,7 @@ int ber_edit_members(void *ctx, struct slice members, const struct ber_edit_rule
 int ber_edit_within(void *ctx, const struct ber_tlv *tlv, const struct ber_edit_rule *rules,
                     struct buf *out);
 
-/* What becomes of a list of which no item is left. */
+/* Says whether a list is written or left out when the edits have removed all its items. */
 enum ber_empty_list { BER_KEEP_EMPTY, BER_DROP_EMPTY };
 
 /* Edits each item of a SET OF or SEQUENCE OF, and puts its tag around them again. */

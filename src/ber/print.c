@@ -108,7 +108,7 @@ static bool mostly_text(struct slice s)
     return s.len > 0;
 }
 
-/* A primitive value, or a constructed string, on the rest of the line. */
+/* Prints a primitive value, or a constructed string, without a line break. */
 static void put_scalar(const struct ber_type *type, const struct ber_tlv *tlv, struct buf *out)
 {
     struct arena arena;

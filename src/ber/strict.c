@@ -14,7 +14,7 @@ enum { READ_OCTETS = 1 << 20, TEXT_MAX = 2048 };
 
 bool ber_strict;
 
-/* No program and no test has to ask for it, so none can forget to. */
+/* The variable is read before main(), so that no program or test can forget to do it. */
 __attribute__((constructor)) static void read_switch(void)
 {
     const char *value = getenv("X400_STRICT_BER");
@@ -24,12 +24,14 @@ __attribute__((constructor)) static void read_switch(void)
 
 /* ---- what others wrote ----------------------------------------------------------------------- */
 
-/* One bit for each breach that was read, chosen by a hash, so that no input can fill the memory. A
- * collision can only let a value pass. Without the switch these pages are never touched. */
+/* For each faulty value that was decoded we set one bit, chosen by a hash, so that no input can
+ * fill the memory. At worst a collision lets a faulty value be encoded. Without X400_STRICT_BER
+ * these pages are never touched. */
 static atomic_uchar breaches_read[READ_OCTETS];
 
-/* A wrong character or time is the same in whichever type it is quoted. An empty string, a count or
- * a number says too little to be recognised without its type. */
+/* A faulty string or time may be quoted in a value of another type, so only its octets are hashed.
+ * An empty string, a count or a number is not distinctive enough for that, so it is hashed together
+ * with the name of its type. */
 static size_t bit_of(const struct ber_type *type, struct ber_measure value)
 {
     uint64_t hash = hash_octets(HASH_START, value.octets);
@@ -96,7 +98,7 @@ static void refuse(const struct ber_type *type, const char *member, struct ber_m
         buf_text(&text, ": ");
         ber_print_text(value.octets, &text);
     }
-    /* What assert() calls, here with a text that is made at run time. */
+    /* This is the function behind assert(). We call it directly to pass a text made at run time. */
     __assert_fail(buf_cstr(&text) ? buf_cstr(&text) : type->name, __FILE__, __LINE__, __func__);
 }
 

@@ -29,7 +29,8 @@ static struct ber_node take_node(struct slice *in)
     return node;
 }
 
-/* Goes inside an explicit tag. The value there may be incomplete only if the node is. */
+/* Moves the node to the value inside its explicit tag. Fails unless there is exactly one value,
+ * which may be truncated only if the node itself is. */
 static bool unwrap(struct ber_node *node)
 {
     struct slice rest = node->tlv.value;
