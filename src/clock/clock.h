@@ -13,7 +13,7 @@ int64_t clock_read_ns(clockid_t clock);
 /* The monotonic clock, which never goes back. All deadlines are on it. */
 int64_t clock_ms(void);
 
-/* Since 1970 UTC. It jumps when the machine's time is set. */
+/* The wall clock, counted from 1970 UTC. It jumps when the machine's time is set. */
 int64_t clock_wall_ms(void);
 
 struct timespec clock_timespec(int64_t ms);
