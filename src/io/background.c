@@ -63,7 +63,7 @@ static void *work(void *ctx)
     return NULL;
 }
 
-/* Returns whether there is a thread. */
+/* Starts the thread if that is allowed and has not been done. Returns whether it runs. */
 static bool start(struct background *a)
 {
     if (!a->started && a->threaded)

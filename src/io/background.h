@@ -15,11 +15,11 @@ struct background *background_new(void (*wake)(void *ctx), void *ctx, bool threa
 /* Waits for all tasks, and calls their done(). */
 void background_free(struct background **background);
 
-/* Calls run(ctx) on the thread, and then done(ctx), which may be NULL, in background_dispatch().
- * Where there can be no thread both are called at once. */
+/* Calls run(ctx) on the thread, and then done(ctx), which may be NULL, in background_dispatch(). If
+ * no thread is available, both are called before this function returns. */
 void background_run(struct background *background, void (*run)(void *ctx), void (*done)(void *ctx),
                     void *ctx);
-/* Like background_run(), but where there can be no thread it returns false, and calls nothing. */
+/* Like background_run(), but if no thread is available it returns false, and calls nothing. */
 bool background_try(struct background *background, void (*run)(void *ctx), void (*done)(void *ctx),
                     void *ctx);
 void background_dispatch(struct background *background);

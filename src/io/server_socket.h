@@ -9,8 +9,9 @@
 #include <sys/types.h>
 
 enum io_tcp_flags {
-    IO_FREEBIND = 1, /* The address may be missing for now, like that of a cluster's other node. */
-    IO_SHARED = 2,   /* It may join listeners that permit this; see listener_share() in io.h. */
+    /* The address need not exist yet, as when another node of the cluster still has it. */
+    IO_FREEBIND = 1,
+    IO_SHARED = 2,     /* It may share the port; see listener_share() in io.h. */
     IO_DUAL_STACK = 4, /* An IPv6 socket also takes connections over IPv4. */
 };
 
@@ -20,7 +21,7 @@ int io_socket_open(int family);
 void io_socket_set(int fd, int level, int name, int value);
 
 int io_listen_tcp(const struct io_addr *address, unsigned flags);
-/* Only binds, so that it takes no connection and is in nobody's way. */
+/* Binds without listening, so that the socket takes no connection and blocks no other listener. */
 int io_bind_tcp(const struct io_addr *address, unsigned flags);
 
 /* Replaces a stale socket, and fails with EADDRINUSE if anything else is at the path. Nobody can

@@ -45,7 +45,8 @@ static const char *read_whole(int fd, struct buf *out)
 
 const char *io_file_read(const char *path, struct buf *out)
 {
-    const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK); /* a FIFO would wait */
+    /* a FIFO must not block */
+    const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
     const char *why = fd < 0 ? strerror(errno) : read_whole(fd, out);
 
     if (fd >= 0)
