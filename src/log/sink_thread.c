@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The thread and buffer that each sink of the log gets, so that a blocked journal, pipe or disk
- * delays neither mail nor the other sinks. */
+/* Gives each sink (destination) of the log its own buffer and a thread that writes it, so that a
+ * blocked journal, pipe or disk delays neither mail nor the other sinks. */
 #include "log/sink_thread.h"
 
 #include "base/buf.h"
@@ -21,13 +21,13 @@ struct sink_thread {
     pthread_cond_t less;  /* wakes whoever waits for the end: a block was written */
     struct buf waiting;
     int64_t waiting_since; /* when its first line came, in monotonic nanoseconds */
-    int64_t writing_since; /* the same of the block that is being written */
+    int64_t writing_since; /* likewise, for the block that is being written */
     uint64_t blocks;       /* written so far */
     bool is_writing;
     bool is_idle; /* the thread sleeps until it is told of more */
     bool ending;
     bool ended;
-    void (*left)(void *ctx); /* called at the end, if nobody waits for it any more */
+    void (*left)(void *ctx); /* set if sink_thread_free() gave up; called when the thread ends */
 };
 
 /* Lets lines collect for a moment, because waking the thread for each would cost more than writing

@@ -26,7 +26,7 @@ struct sink_thread *sink_thread_new(log_write_fn *write, void *ctx);
 bool sink_thread_free(struct sink_thread **thread, void (*done)(void *ctx));
 /* Returns false if the buffer is full. */
 bool sink_thread_put(struct sink_thread *thread, struct slice line);
-/* Has most of the buffer been written since it was full? */
+/* Is the buffer less than half full? */
 bool sink_thread_has_caught_up(struct sink_thread *thread);
 /* Returns for how many seconds the oldest unwritten line has waited. */
 double sink_thread_delay(struct sink_thread *thread);

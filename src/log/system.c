@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The sink for the machine's own log, which is the journal if there is one, and else syslog(3).
- * Each event is buffered in both forms, because the journal may come or go while events wait. */
+/* Writes events to the machine's own log, which is systemd's journal if there is one, and else
+ * syslog(3). Each event is buffered in both forms, because the journal may come or go while events
+ * wait. */
 #include "log/log_internal.h"
 
 #include <string.h>
