@@ -5,7 +5,8 @@
 
 #include "base/limits.h"
 
-/* Frees octets. */
+/* Copies the octets into the arena, unless there has been an error. Frees the buffer in any case.
+ */
 static int keep(int error, struct buf *octets, struct arena *arena, struct slice *out)
 {
     if (!error)

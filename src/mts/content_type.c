@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Names the content types that are known in X.400, such as EDI and P772, so that a person is told
- * what a message is that cannot be shown. */
+/* Describes the known content types of X.400, such as EDI and P772, in words. When a message cannot
+ * be displayed, the reader is at least told what kind of message it is. */
 #include "mts/content_type.h"
 
 #include "base/limits.h"

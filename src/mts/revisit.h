@@ -14,16 +14,17 @@ struct mts_loop_query {
     const struct mts_loop_limits *limits;
 };
 
-/* What the trace says of it; the same for all recipients. */
+/* What the trace says about a message that has come back. It is the same for all recipients. */
 struct mts_revisit {
-    size_t visits;                   /* that nothing in the trace excuses */
-    size_t redirections, expansions; /* steps of the histories that have their marks */
-    int64_t since_ms;                /* our last passage, by the slowest clock from there on */
+    size_t visits;                   /* returns that nothing in the trace explains */
+    size_t redirections, expansions; /* those that are marked in the trace */
+    int64_t since_ms;                /* earliest time in the trace from our last element on */
     int64_t now_ms;
 };
 struct mts_revisit mts_revisit_of(const struct mts_loop_query *query, int64_t now_ms);
 
-/* Do the histories explain it? redirections: of a recipient; expansions: of the message. */
+/* Do the recipient's redirection history and the message's expansion history explain the returns
+ * that the trace does not? */
 bool mts_revisit_is_explained(const struct mts_revisit *revisit,
                               const struct ber_list *redirections,
                               const struct ber_list *expansions);
