@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The countries of ISO 3166-1. An O/R address has a country's two letters or its number, but people
- * also type the three letters or the name, and these tables find the two letters. */
+/* Converts other ways to write a country into its two letters of ISO 3166-1. An O/R address may
+ * have the country's X.121 number instead, and people also type the three letters or the name. */
 #include "oraddr/labels.h"
 
 /* clang-format off */
 static const struct {
     char two[3];
     char three[4];
-    const char *name; /* "": two countries share it */
+    const char *name; /* empty if two countries have the same name */
 } countries[] = {
     {"AD", "AND", "Andorra"}, {"AE", "ARE", "United Arab Emirates"}, {"AF", "AFG", "Afghanistan"},
     {"AG", "ATG", "Antigua and Barbuda"}, {"AI", "AIA", "Anguilla"}, {"AL", "ALB", "Albania"},
@@ -97,9 +97,7 @@ static const struct {
     {"ZM", "ZMB", "Zambia"}, {"ZW", "ZWE", "Zimbabwe"},
 };
 
-/* Data country codes of X.121 Annex J, each with its two letters. The annex is taken as OpenSS7
- * (dcc.h) and Wildboar (or-address) list it; the first has Syria in Jordan's place. Yugoslavia's
- * 220 is Serbia here; 340 and 362 have no single pair of letters. */
+/* Data country codes of X.121 Annex J, each with its two letters. They are taken from the lists of OpenSS7 (dcc.h) and Wildboar (or-address); OpenSS7 has Syria in Jordan's place. Yugoslavia's 220 is Serbia here. 340 and 362 are left out, because no single pair of letters fits them. */
 static const char numbered[][6] = {
     "202GR", "204NL", "205NL", "206BE", "208FR", "209FR", "210FR", "211FR", "212MC", "213AD",
     "214ES", "215ES", "216HU", "218BA", "219HR", "220RS", "222IT", "223IT", "224IT", "225VA",

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Checks an O/R address or an address space that a person has typed, and suggests a correction. The
- * parser accepts nearly anything as a value, so a mistaken separator would otherwise give a valid
- * address with one long attribute, which nobody has. */
+/* Checks an O/R address or an address space (a pattern of addresses) that a person has typed, and
+ * suggests a correction. The parser accepts nearly anything as a value, so a wrong separator would
+ * otherwise give a valid address with one long attribute, which belongs to nobody. */
 #include "oraddr/charset.h"
 #include "oraddr/labels.h"
 #include "oraddr/scan.h"
@@ -17,8 +17,8 @@ static bool is_separator(uint8_t c)
     return c && strchr(OR_SEPARATORS, c);
 }
 
-/* Where an attribute begins inside this value, quoting included: the octet in front of it;
- * SIZE_MAX: nowhere. */
+/* Looks for what seems to be another attribute ("label=") inside a value, whose quoting is still in
+ * place. Returns the offset of the separator in front of it, or SIZE_MAX if there is none. */
 static size_t find_pair(struct slice raw)
 {
     for (size_t i = 0; i < raw.len; i++) {
@@ -51,7 +51,7 @@ static bool is_quoted(struct slice value)
     return value.len > 1 && value.p[0] == QUOTE && value.p[value.len - 1] == QUOTE;
 }
 
-/* X4_ESYNTAX when a value has what was meant to be outside of it. */
+/* Returns X4_ESYNTAX if a value has swallowed another attribute, or stands in quotation marks. */
 static int check_values(struct slice text, enum or_parse_mode mode, struct arena *arena,
                         struct buf *why)
 {
@@ -93,7 +93,7 @@ static size_t separators_at(struct slice text, size_t i)
     return n;
 }
 
-/* The text with ";" in front of every attribute, and without quotation marks around values. */
+/* Copies the text with ";" between all attributes, and without quotation marks around values. */
 static void mend(struct slice text, struct buf *out)
 {
     size_t i = separators_at(text, 0);

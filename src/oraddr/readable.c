@@ -5,7 +5,8 @@
 
 #include "base/ascii.h"
 
-/* The escapes of RFC 2156 3.4 whose characters mean nothing to the parser; 0: none is in front. */
+/* If the text begins with an escape of RFC 2156 3.4, this returns its character, and otherwise 0.
+ * Only characters that have no special meaning to our address parser are restored. */
 static char escaped_at(struct slice text)
 {
     static const char letters[] = "aupb", characters[] = "@_%!";
@@ -15,7 +16,8 @@ static char escaped_at(struct slice text)
     return (char)(letter ? characters[letter - letters] : 0);
 }
 
-/* Of the value in front; 0 if it is cut off, or has quoted characters or a teletex part. */
+/* Returns the length of the value with which the text begins. It is 0 if the value is cut off, or
+ * has quoted characters or a teletex part. */
 static size_t plain_length(struct slice text)
 {
     for (size_t i = 0; i < text.len && ascii_is_printablestring(text.p[i]); i++) {
@@ -25,7 +27,7 @@ static size_t plain_length(struct slice text)
     return 0;
 }
 
-/* Where the next value begins that is an Internet address; 0: there is none. */
+/* Returns the offset of the next value that is an Internet address, or 0 if there is none. */
 static size_t next_value(struct slice text)
 {
     const struct slice labels[] = {SLICE_LIT("/DD.RFC-822="), SLICE_LIT("/DD.SMTP=")};

@@ -43,7 +43,8 @@ static bool is_expressible(const struct or_address *a, const struct or_extension
     }
 }
 
-/* The common name as PrintableString: X4_ENOTFOUND there is none, X4_EUNSUPP not printable. */
+/* Gives the common name as a PrintableString. Returns X4_ENOTFOUND if the address has none, and
+ * X4_EUNSUPP if it has other characters. */
 static int common_name(const struct or_address *a, struct arena *arena, struct slice *out)
 {
     const struct or_extension *ext = find_attribute(a, OR_EXT_COMMON_NAME);
@@ -65,7 +66,7 @@ static int common_name(const struct or_address *a, struct arena *arena, struct s
     return or_text_is_printable(*out) ? X4_OK : X4_EUNSUPP;
 }
 
-/* Appends DDA Common=name (RFC 1328 3.2). */
+/* Appends the domain-defined attribute Common=name (RFC 1328 3.2). */
 static int add_common_dda(struct or_address *a, struct slice name, struct arena *arena)
 {
     struct or_dda *items =
@@ -95,7 +96,7 @@ int or_name_to_1984(struct or_name *name, struct arena *arena)
             return X4_EUNSUPP;
     }
     error = common_name(a, arena, &common);
-    if (!error && common.len == 0) /* it names nobody, and a DDA must have a value */
+    if (!error && common.len == 0) /* a DDA must have a value, so an empty name is dropped */
         error = X4_ENOTFOUND;
     if (!error && a->ddas.count >= DDA_MAX_1984)
         error = X4_EUNSUPP;

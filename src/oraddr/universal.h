@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* X.411's UniversalOrBMPString{ub}, which addresses and X.420's heading extensions share. */
+/* The C structs and BER descriptor tables for X.411's UniversalOrBMPString{ub}, a Unicode string
+ * with an optional language code. Both O/R addresses and X.420's heading extensions use it. */
 #pragma once
 
 #include "ber/define.h"
@@ -19,8 +20,8 @@ struct or_universal_string {
 
 extern const struct ber_type or_type_language_code;
 
-/* The bound is a parameter of the type, so each bound has tables of its own. linkage: static, or
- * nothing. */
+/* Defines the tables for one upper bound. The bound is a parameter of the type, so each needs
+ * tables of its own. linkage is either static or empty. */
 #define OR_UNIVERSAL_TYPE(linkage, ident, nm, ub)                                                  \
     static BER_STRING_TYPE(ident##_two, "BMPString", BER_T_BMP, 1, ub);                            \
     static BER_STRING_TYPE(ident##_four, "UniversalString", BER_T_UNIVERSAL, 1, ub);               \
