@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The events of an association. The RTPM (X.228) reports them, and the stack passes them on to its
- * user. It adds what RTSE does not know: mode, selectors and sizes of an open, bind errors, and
- * texts, where RTSE has a static one or NULL. */
+/* The events by which an OSI association tells its user of opens, transfers, releases and aborts.
+ * The RTSE protocol machine (X.228) makes them, and osi/stack passes them on. On the way the stack
+ * adds what RTSE does not know: the mode, selectors and sizes of an open, bind errors, and a full
+ * text where RTSE gives only a static one or NULL. */
 #pragma once
 
 #include "base/slice.h"
@@ -29,31 +30,34 @@ enum rt_abort_reason {
     RT_ABORT_TRANSFER_COMPLETED = 7, /* not in X.410-1984 itself */
 };
 
-/* Peer's or own selectors; absent = not sent / any. */
+/* The peer's selectors or ours. An absent one was not sent, or stands for any. */
 struct stack_selectors {
     struct slice tsel, ssel, psel;
 };
 
 enum stack_event_type {
     STACK_EV_NONE,
-    STACK_EV_OPEN_IND,      /* responder: u.open; answer with stack_accept() or stack_refuse() */
-    STACK_EV_OPENED,        /* initiator: u.open holds the answer, bind = MTABindResult */
-    STACK_EV_REFUSED,       /* u.refusal; the association is over. Responder: instead of OPEN_IND
-                             * when a layer below the MTA had to refuse (layer LOCAL, or the layer
-                             * of a selector that is not ours) */
-    STACK_EV_TURN_PLEASE,   /* u.priority: the peer would like the turn */
-    STACK_EV_TURN_GIVEN,    /* we have the turn now */
-    STACK_EV_SEND,          /* we are sending: call stack_send_segment() with up to u.want octets */
-    STACK_EV_SENT,          /* RT-TRANSFER confirm: the peer has secured the APDU */
-    STACK_EV_NOT_SENT,      /* RT-TRANSFER confirm negative: u.failure; association still there */
-    STACK_EV_RECEIVE_START, /* an APDU begins, or goes on after u.resumed if that is not NULL: then
-                             * stack_refuse_resume() may be the answer */
-    STACK_EV_RECEIVE_DATA,  /* u.data: the next octets of the APDU, without the EXTERNAL of normal
-                             * mode. When the peer wrote that EXTERNAL with indefinite lengths its
-                             * end-of-contents octets follow the APDU: ignore what follows it */
+    STACK_EV_OPEN_IND, /* responder: u.open; answer with stack_accept() or stack_refuse() */
+    STACK_EV_OPENED,   /* initiator: u.open holds the answer, bind = MTABindResult */
+    /* u.refusal; the association is over. A responder gets this instead of OPEN_IND if a layer
+       below the MTA had to refuse. The layer is then LOCAL, or the one whose selector is not ours
+     */
+    STACK_EV_REFUSED,
+    STACK_EV_TURN_PLEASE, /* u.priority: the peer would like the turn */
+    STACK_EV_TURN_GIVEN,  /* we have the turn now */
+    STACK_EV_SEND,        /* we are sending: call stack_send_segment() with up to u.want octets */
+    STACK_EV_SENT,        /* RT-TRANSFER confirm: the peer has secured the APDU */
+    STACK_EV_NOT_SENT,    /* RT-TRANSFER confirm negative: u.failure; association still there */
+    /* an APDU begins. If u.resumed is not NULL, it continues from that checkpoint, and
+       stack_refuse_resume() may be the answer */
+    STACK_EV_RECEIVE_START,
+    STACK_EV_RECEIVE_DATA, /* u.data: the next octets of the APDU, without the EXTERNAL of normal
+                            * mode. When the peer wrote that EXTERNAL with indefinite lengths its
+                            * end-of-contents octets follow the APDU: ignore what follows it */
     STACK_EV_RECEIVE_CHECKPOINT, /* u.checkpoint: answer stack_checkpoint_secured(), now or later */
-    STACK_EV_RECEIVE_END,     /* whole: answer stack_receive_secured() or stack_receive_failed() */
-    STACK_EV_RECEIVE_DROPPED, /* the peer discarded it, or u.interrupted it */
+    /* the APDU is complete: answer with stack_receive_secured() or stack_receive_failed() */
+    STACK_EV_RECEIVE_END,
+    STACK_EV_RECEIVE_DROPPED, /* the peer discarded the APDU, or interrupted it if u.interrupted */
     STACK_EV_CLOSED,          /* orderly release, by either side; the association is over */
     STACK_EV_ABORTED,         /* u.abort; the association is over */
 };
@@ -92,9 +96,10 @@ enum stack_layer {
 
 struct stack_refusal {
     enum stack_layer layer;
-    int code;       /* the layer's own reason value as received, -1: none */
-    bool aborted;   /* by an abort; code of RTSE is an AbortReason then, else a RefuseReason */
-    bool transient; /* worth trying again soon */
+    int code; /* the layer's own reason value as received, -1: none */
+    /* refused by an abort. At layer RTSE, code is then an AbortReason instead of a RefuseReason */
+    bool aborted;
+    bool transient;                /* worth trying again soon */
     struct slice user_data;        /* TLV of userDataRJ, absent: none */
     const char *text;              /* one clear sentence */
     struct slice called, expected; /* responder: the selector named is not ours; else absent */
@@ -109,9 +114,9 @@ struct stack_abort {
     int reason;              /* RTAB reason or the layer's own, -1 none */
     bool transfer_completed; /* RTAB 7: the peer has secured our APDU */
     const char *text;
-    bool at_end;      /* we had sent all of it */
-    bool unconfirmed; /* and every checkpoint was confirmed, but not the end */
-    bool put_off;     /* we had sent all of it, and the peer said that it cannot take it now */
+    bool at_end;      /* we had sent the whole APDU */
+    bool unconfirmed; /* at_end, and the peer had confirmed every checkpoint, but not the end */
+    bool put_off;     /* we had sent the whole APDU, and the peer said it cannot take it now */
 };
 
 struct stack_failure {

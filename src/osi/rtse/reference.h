@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The names by which a lost association is recovered and an interrupted activity resumed. They are
- * plain values, because they outlive the association. */
+/* The identifiers of session connections and activities, by which RTSE recovers a lost association
+ * and resumes an interrupted transfer. The structs contain no pointers, because they outlive the
+ * association. */
 #pragma once
 
 #include "base/limits.h"
 #include "base/slice.h"
 
-/* A parameter of the session as it is on the wire: for RTSE, a BER item. */
+/* A parameter of the session layer, as it is on the wire. RTSE puts a BER value into it. */
 struct rt_reference {
     uint8_t octets[LIMIT_SESSION_REF];
     uint8_t len;
@@ -27,13 +28,15 @@ struct rt_point {
 
 enum { RT_CONNECTION_KEY = 3 * (1 + LIMIT_SESSION_REF) };
 
-/* Absent if octets are absent or too long. */
+/* Copies received octets. The result is absent if they are absent or too long. */
 struct rt_reference rt_reference_of(struct slice octets);
-/* A string with this universal tag; a long text is cut. */
+/* Encodes the text as a BER string with this universal tag. A text that is too long is cut. */
 struct rt_reference rt_reference_make(uint32_t tag, struct slice text);
 struct slice rt_reference_octets(const struct rt_reference *r);
-/* Without tag and length, since peers mix T61String and OCTET STRING, or send the bare text. */
+/* Returns the text without its BER tag and length, because peers mix T61String and OCTET STRING, or
+ * send the bare text. */
 struct slice rt_reference_text(const struct rt_reference *r);
-/* Octets that are equal for all spellings of one identifier. Empty: it is incomplete. */
+/* Makes a key that is the same for all encodings of one identifier. The key is empty if the calling
+ * or the common reference is missing. */
 struct slice rt_connection_key(const struct rt_connection *c, uint8_t space[RT_CONNECTION_KEY]);
 bool rt_connection_equal(const struct rt_connection *a, const struct rt_connection *b);
