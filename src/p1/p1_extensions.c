@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Rewrites the extensions of an outgoing envelope for a peer that cannot read them as they are.
- * Depending on the connector, their types get explicit or standard tags, or those that are not
- * critical are left out. This is a second pass, after all other edits. */
+ * Depending on the connector, the type field of each extension gets an explicit tag or the
+ * standard's implicit one, or the extensions that are not critical are left out. This is a second
+ * pass, after all other edits. */
 #include "p1/edit.h"
 
-/* type [0] INTEGER or [3] OBJECT IDENTIFIER, the tag taken for explicit */
+/* Writes the type of an extension, [0] INTEGER or [3] OBJECT IDENTIFIER, with an explicit tag. */
 static int put_explicit_type(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
     struct buf inner;
@@ -21,7 +22,8 @@ static int put_explicit_type(void *ctx, const struct ber_tlv *tlv, struct buf *o
     return out->error;
 }
 
-/* The reverse. What has not the form of an explicit tag stays as it came. */
+/* Turns an explicit tag on the type of an extension into the standard's implicit one. Anything else
+ * is copied as it is. */
 int p1_put_standard_type(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
     struct ber_tlv inner;

@@ -12,7 +12,7 @@
 enum { BIND_TOKEN_SIGNED_DATA = 1 };
 enum { FOR_OR_NAME = 1, FOR_MTA };
 
-/* ---- tables: open types have the one type that a bind may have there ------------------------- */
+/* ---- tables; each open type is fixed to the only type that a bind may have there ------------- */
 
 struct algorithm {
     struct slice raw;
@@ -148,7 +148,7 @@ static const struct ber_field certificates_fields[] = {
 static BER_STRUCT_TYPE(certificates_type, "Certificates", BER_SEQUENCE, BER_T_SEQUENCE,
                        struct certificates, certificates_fields);
 
-/* certificate-selector is skipped: it selects from a Directory. */
+/* The member certificate-selector is skipped, because it refers to an X.500 Directory. */
 struct strong {
     struct slice raw;
     struct token *token;
@@ -163,7 +163,8 @@ static const struct ber_field strong_fields[] = {
 BER_STRUCT_TYPE(ber_type_strong_credentials, "StrongCredentials", BER_SET, BER_CONTEXT(0),
                 struct strong, strong_fields);
 
-/* The encoder writes DER for these types, unless it finds received octets to copy. */
+/* A signature covers the DER encoding. The encoder writes DER for these types, but would copy
+ * received octets instead if it found any, so we remove those first. */
 static int put_der(struct to_sign *t, struct buf *out)
 {
     struct mts_gdi *domain = t->name.mta.domain;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* StrongCredentials of a bind, with an asymmetric token (X.411 MTSAbstractService). Only their
- * syntax: nothing is signed or verified here. */
+/* Encodes and decodes the StrongCredentials of a P1 bind, which are a signed asymmetric token and
+ * certificates (X.411 MTSAbstractService). Nothing is signed or verified here. */
 #pragma once
 
 #include "mts/common.h"
@@ -19,18 +19,18 @@ struct p1_token {
 
 struct p1_strong {
     struct p1_token token;
-    struct slice der;     /* of the token, which is what X.509 signs */
-    struct slice as_sent; /* the same as it was received */
+    struct slice der;     /* the token in DER, which is what X.509 signs */
+    struct slice as_sent; /* the token in the encoding in which it was received */
     struct slice signature;
     struct slice certificate[P1_CERTIFICATES]; /* the signer's, then those of issuers */
     size_t certificate_count;
 };
 
-/* With the tag that it has within Credentials. */
+/* This type has the tag that StrongCredentials has within Credentials. */
 extern const struct ber_type ber_type_strong_credentials;
 
-/* in: the member strong of a p1_bind. Slices in *out point into it or the arena. Returns what is
- * wrong, or NULL. */
+/* Decodes the member `strong` of a struct p1_bind. Slices in *out point into the input or the
+ * arena. Returns a text that says what is wrong, or NULL. */
 const char *p1_strong_parse(struct slice in, struct arena *arena, struct p1_strong *out);
 /* Appends the octets to sign. */
 int p1_token_build(const struct p1_token *token, struct buf *out);

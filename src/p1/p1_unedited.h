@@ -4,6 +4,6 @@
 
 #include "base/buf.h"
 
-/* Appends the octets of a message or report up to its content, which follows and completes it.
- * Errors: those of ber_next() and of the buffer. */
+/* Appends the part of the APDU that precedes the content. The caller completes the APDU by adding
+ * the content. Errors are those of ber_next() and of the buffer. */
 int p1_unedited_prefix(struct slice stored, uint64_t content_len, struct buf *out);
