@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The shell commands of x400-admin that make the first account, set a password, or remove a second
- * factor. Each changes the account's object through the API of x400d. */
+/* Carries out the options of x400-admin that make the first account, set a password, or remove a
+ * second factor, for an administrator who cannot sign in to the web console. Accounts are objects
+ * in the configuration of x400d, so each option changes such an object through its API. */
 #include "prog/x400-admin/account_commands.h"
 
 #include "base/error.h"
@@ -13,7 +14,8 @@
 
 enum { LINE_MAX_OCTETS = 1024 };
 
-/* Returns the answer, or NULL after a message on standard error. */
+/* Calls x400d with the rights of the user who runs this program, which a person without a name
+ * stands for. Returns the answer, or NULL after a message on standard error. */
 static json_t *ask(struct console *c, struct call_params params, json_t *body)
 {
     static const struct person caller = {.name = ""};

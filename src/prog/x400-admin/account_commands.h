@@ -5,7 +5,8 @@
 
 #include "prog/x400-admin/common/common.h"
 
-/* These two read the password from the terminal or standard input. All three print the outcome. */
+/* Each prints its outcome. The first two read the new password from the terminal or standard
+ * input. */
 int account_make_first(struct console *console, const char *name);
 int account_set_password(struct console *console, const char *name);
 

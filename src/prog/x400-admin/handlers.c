@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The table of all paths that x400-admin answers, each with the rights that it needs, the limit of
- * its body, and its handler. The first row that fits a request counts. */
+/* The table of all paths that x400-admin answers. A row has the method, the path, the rights that
+ * it needs, the greatest length of the body, and the handler. The first row that fits a request is
+ * used. */
 #include "prog/x400-admin/auth/auth.h"
 #include "prog/x400-admin/http/http.h"
 #include "prog/x400-admin/mail/mail.h"

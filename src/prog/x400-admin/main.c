@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* x400-admin, the web console: serves the Administrator's page over HTTPS, signs people in, and
- * asks x400d on their behalf. This file starts and stops it, and does the housekeeping once a
- * second. */
+ * asks x400d on their behalf. This file reads the command line, starts and stops the server, and
+ * does the housekeeping once a second: it closes slow connections, ends expired sessions and
+ * rereads changed certificates. */
 #include "api/client/client.h"
 #include "base/error.h"
 #include "daemon/daemon.h"
@@ -44,17 +45,19 @@ static const struct sandbox_params sandboxes = {
     .serve = job_serve,
     .at_once = 3,
     .cpu_s = 3,
-    .life_s = 600, /* It lives while x400d takes the copies of a new message. */
+    .life_s = 600, /* A sandbox must live until x400d has taken all copies of a message. */
     .silence_s = 30,
     .memory = 160 << 20, /* Joining segments and forwarding copy a content several times. */
 };
 
-/* The options that mend an account from the shell. Each names that account. */
+/* The options that make or change an account from the shell. The value of each is the name of that
+ * account. */
 struct arguments {
     const char *first_account, *password, *remove_totp;
 };
 
-/* IO_FREEBIND, because the address of a cluster may be on the other node for now. */
+/* IO_FREEBIND lets us listen on an address that this machine does not have, because the address of
+ * a cluster may be on the other node for now. */
 static struct daemon_listener listener_of(const struct console *c, size_t i)
 {
     return (struct daemon_listener){c->conf.listeners[i], .tcp_flags = IO_FREEBIND, .mode = 0660};
@@ -102,7 +105,7 @@ static int serve(struct console *c)
 
     if (!daemon_prepare_threads(OPEN_FILES, &sandboxes))
         return console_fail(X4_ENOMEM, "cannot start a process");
-    error = state_check(c); /* The sandboxes are forked by now, and cannot see its secrets. */
+    error = state_check(c); /* This reads secrets, so it comes after the sandboxes' fork. */
     if (!error)
         error = console_open(c, false);
     if (error)

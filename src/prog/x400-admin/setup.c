@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads the configuration of x400-admin, and makes the parts that its threads share, each with its
- * limits. */
+/* Sets x400-admin up at its start, and frees it at the end. It reads the configuration, opens the
+ * state directory, the log and the certificates, and makes the parts that the threads share. The
+ * limits on how many password hashes, calls, streams and downloads run at once are set here. */
 #include "prog/x400-admin/setup.h"
 
 #include "base/error.h"
@@ -28,7 +29,8 @@ static const struct limiter_params hashing = {.slots = 2, .per_owner = 1, .wait_
 static const struct limiter_params mta_calls = {.slots = 24, .per_owner = 8, .wait_ms = 10000};
 static const struct limiter_params peer_calls = {.slots = 64, .per_owner = 4, .wait_ms = 10000};
 static const struct limiter_params streams = {.slots = 192, .per_owner = SESSIONS_PER_ACCOUNT};
-/* Each download holds up to 32 MiB. Nobody waits for a slot, because a sandbox would wait too. */
+/* Each download holds up to 32 MiB. Nobody waits for a slot, because the sandbox that has the
+ * result would be occupied meanwhile. */
 static const struct limiter_params downloads = {.slots = 8, .per_owner = 4};
 
 static int read_file(struct console *c)

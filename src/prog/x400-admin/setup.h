@@ -10,6 +10,7 @@ extern const struct handler console_handlers[];
 
 /* Reads the configuration. If file is NULL it reads the default one, which need not exist. */
 int console_configure(struct console *console, const char *file);
-/* With only_test it tries the files that the configuration names, and writes nothing. */
+/* Opens the log and the certificates, and makes the shared parts. With only_test it merely tries
+ * the files that the configuration names, and writes nothing. */
 int console_open(struct console *console, bool only_test);
 void console_close(struct console *console);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Holds the list of accounts that x400d sent last, and finds the account of a name or of a client
- * certificate. */
+/* Holds the list of the web console's accounts that x400d sent last, and finds the account that may
+ * sign in with a name or a client certificate. It also derives from an account its rights, and the
+ * digest by which a session notices that the account has changed. */
 #include "prog/x400-admin/accounts/accounts.h"
 
 #include "base/ascii.h"
@@ -15,7 +16,7 @@
 struct accounts {
     pthread_mutex_t lock;
     json_t *list;
-    uint64_t ticket; /* of the list */
+    uint64_t ticket; /* the one that came with the list */
     _Atomic uint64_t drawn;
 };
 

@@ -19,8 +19,9 @@ struct client_certificate {
 
 struct accounts *accounts_new(void);
 void accounts_free(struct accounts **accounts);
-/* Take a ticket before asking x400d and give it with the answer, so that a slow answer does not
- * replace a later one. */
+/* Several threads may ask x400d for the accounts at once, and a slow answer must not replace a
+ * later one. So each takes a ticket (a rising number) before it asks, and passes that to
+ * accounts_set() with the answer. */
 uint64_t accounts_ticket(struct accounts *accounts);
 /* Takes the reference of list. Returns whether anything has changed. */
 bool accounts_set(struct accounts *accounts, json_t *list, uint64_t ticket);
@@ -36,7 +37,9 @@ json_t *accounts_by_certificate(struct accounts *accounts,
                                 const struct client_certificate *certificate, int64_t wall_ms);
 
 void account_person(const json_t *account, struct person *out);
-/* A digest of the credentials and rights of an account. Its sessions end when that changes. */
+/* Makes a digest of the credentials and rights of an account. A session keeps the digest from its
+ * sign-in, and ends when the account's digest no longer matches. */
 void account_stamp(const json_t *account, char stamp[DIGEST_TEXT]);
-/* Is the address that of a wall screen of the account? A session from there does not time out. */
+/* Does the account list this IP address as a wall screen (an unattended display)? A session from
+ * there does not time out. */
 bool account_has_wall_screen(const json_t *account, const char *address);

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Makes session tokens and digests with GnuTLS, and hashes and checks passwords with libcrypt. */
+/* The cryptography of signing in to the web console: makes random session tokens and SHA-256
+ * digests with GnuTLS, checks the length of new passwords, and hashes and verifies passwords with
+ * libcrypt. */
 #include "prog/x400-admin/accounts/secret.h"
 
 #include "text/utf8.h"
@@ -17,8 +19,8 @@ static void print_hex(const uint8_t octets[OCTETS], char text[DIGEST_TEXT])
         snprintf(text + 2 * i, 3, "%02x", octets[i]);
 }
 
-/* This and secret_digest() abort on failure, because going on with a predictable result would let
- * anybody in. */
+/* This function and secret_digest() abort on failure, because going on with a predictable result
+ * would let anybody in. */
 void secret_random(uint8_t *octets, size_t count)
 {
     if (gnutls_rnd(GNUTLS_RND_KEY, octets, count) < 0)

@@ -8,7 +8,8 @@
 enum { PASSWORD_HASH_TEXT = 384 };
 
 void secret_random(uint8_t *octets, size_t count);
-/* Both give 256 bits as hex digits: the first random ones, the second the SHA-256 of the octets. */
+/* Both write 256 bits as hex digits. A token is random, and a digest is the SHA-256 of the
+ * octets. */
 void secret_token(char token[DIGEST_TEXT]);
 void secret_digest(struct slice octets, char digest[DIGEST_TEXT]);
 /* Compares in constant time, so that the duration does not show where the texts differ. */
@@ -18,6 +19,6 @@ bool secret_equal(const char *a, const char *b);
 const char *password_objection(const char *password);
 /* Hashes with yescrypt and a new salt. Returns false if there is no memory. */
 bool password_hash(const char *password, char hash[PASSWORD_HASH_TEXT]);
-/* Takes as long without a usable hash as with one, so that the duration does not show whether an
- * account exists. */
+/* Checks a password against its hash. That takes as long without a usable hash as with one, so that
+ * the duration does not show whether an account exists. */
 bool password_fits(const char *password, const char *hash);

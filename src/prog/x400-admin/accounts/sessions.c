@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The table of sign-in sessions in memory: begins and ends them, and decides when one has timed out
- * or lost its account. */
+/* The table of the web console's sessions in memory. It begins and ends them, and decides whether
+ * one has timed out or its account has changed. It also remembers each account's last sign-in, and
+ * which one-time codes are used up, so that none is accepted twice. */
 #include "prog/x400-admin/accounts/sessions.h"
 
 #include "prog/x400-admin/accounts/secret.h"
@@ -8,7 +9,7 @@
 
 #include <stdlib.h>
 
-enum { SPENT_STEPS_KEPT = 2880 }; /* a day, in case the clock is set back */
+enum { SPENT_STEPS_KEPT = 2880 }; /* a day of 30 s steps, in case the clock is set back */
 
 struct sessions {
     pthread_mutex_t lock;

@@ -24,20 +24,22 @@ struct sign_in {
 bool sessions_begin(struct sessions *sessions, const char *key, const struct sign_in *sign_in);
 /* Returns a copy, or NULL if there is no such session. */
 json_t *sessions_get(struct sessions *sessions, const char *key);
-/* Sets "used-ms" or "confirmed-ms". */
+/* Sets a time in the session: "used-ms" when its user has acted, or "confirmed-ms" when the
+ * password has been given again. */
 void sessions_note(struct sessions *sessions, const char *key, const char *member, int64_t now_ms);
 /* Returns false if there was no such session. */
 bool sessions_end(struct sessions *sessions, const char *key);
-/* Returns why a session is over, or NULL if it is not. account is NULL if it may not sign in. */
+/* Returns why a session is over, or NULL if it is not. Pass NULL as the account if that may no
+ * longer sign in. */
 const char *sessions_why_over(const struct sessions *sessions, const json_t *session,
                               const json_t *account, int64_t now_ms);
 
-/* Forgets the last sign-in of all but these accounts, so that a later one with the name of a
- * removed one does not show it as its own. */
+/* Forgets the last sign-in of every account that is not in this list. Otherwise a new account with
+ * the name of a removed one would show the old sign-in as its own. */
 void sessions_forget_removed(struct sessions *sessions, const json_t *accounts);
 
-/* Uses up the one-time codes of a secret up to this step. Returns false if they were used up
- * already. */
+/* Uses up the one-time codes of a secret up to this time step (see totp.h). Returns false if they
+ * were used up already. */
 bool sessions_spend_code(struct sessions *sessions, const char *secret, int64_t step);
 
 /* Returns a copy of everything: {sessions: {KEY: session}, last-sign-in: {DN: {time-ms, from}},

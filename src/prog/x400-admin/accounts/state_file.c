@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Loads and saves state.json, the accounts, sessions and undelivered events of x400-admin, and
- * leaves alone a file that a later release has written. */
+/* Loads and saves state.json, which carries across a restart of x400-admin the accounts, the
+ * sessions, and the audit events that x400d has not stored yet. A file that a later release has
+ * written is left alone. The function that replaces a file atomically is here too. */
 #include "prog/x400-admin/accounts/state_file.h"
 
 #include "base/error.h"
@@ -44,9 +45,9 @@ static const char *path_of(const struct console *c, char path[PATH_MAX])
     return path;
 }
 
-/* Returns true if the file has a version that we cannot read, so that it must be left alone. A
- * missing or damaged file has none. Numbers are read as reals, so that one which is too large for
- * an integer does not make the file look damaged. */
+/* Returns true if the file has a version that we cannot read, so that it must be left alone. It
+ * returns false for a missing or damaged file. Numbers are read as reals, so that one which is too
+ * large for an integer does not make the file look damaged. */
 static bool is_foreign(const char *path, char why[WHY_MAX])
 {
     json_t *all = x4_json_parse_file(path, true);
@@ -106,7 +107,8 @@ static char *state_text(struct console *c)
 enum saving { SAVED, FAILED, LEFT_ALONE };
 
 /* Consoles of two releases may share the directory, so the version is read before each write. A
- * failure is logged only if the outcome before was a different one. */
+ * failure is logged only if the previous attempt, whose outcome is in before, did not fail in the
+ * same way. */
 static enum saving save(struct console *c, const char *text, enum saving before)
 {
     char path[PATH_MAX], why[WHY_MAX];

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The handlers with which people list and end their sessions, and set their password, second factor
- * and preferences. An administrator may also do that with the sessions and passwords of others. */
+ * and preferences. An administrator may also list and end the sessions of others, and set their
+ * passwords. */
 #include "conf/directory/directory.h"
 #include "prog/x400-admin/accounts/secret.h"
 #include "prog/x400-admin/accounts/sessions.h"
@@ -63,7 +64,8 @@ void auth_end_session(struct request *r)
     json_decref(session);
 }
 
-/* Returns false after it has replied that we are busy. */
+/* Hashing takes much memory, so this waits for one of the few slots for it. Returns false after it
+ * has replied that we are busy. */
 static bool hash_in_turn(struct request *r, const char *password, char hash[PASSWORD_HASH_TEXT])
 {
     struct limiter_slot *slot = limiter_acquire(&r->console->hashing, r->person.account);
@@ -75,8 +77,8 @@ static bool hash_in_turn(struct request *r, const char *password, char hash[PASS
     return good;
 }
 
-/* x400d refuses this unless the person has lately given the password again, as it does with every
- * change of an account. The value must need no escapes in JSON. */
+/* Has x400d set one attribute of an account. As with every change of an account, x400d refuses
+ * unless the person has lately given the password again. The value must need no escapes in JSON. */
 static void store_secret(struct request *r, const char *account, const char *name,
                          const char *value)
 {
@@ -84,7 +86,8 @@ static void store_secret(struct request *r, const char *account, const char *nam
     char body[2 * PASSWORD_HASH_TEXT];
 
     params.length = snprintf(body, sizeof(body), "{\"%s\":\"%s\"}", name, value);
-    /* The role is lent for this one attribute, whose change the caller has allowed. */
+    /* Only an administrator may change an account. The caller has checked that this person may
+     * change this attribute, so the request is made with that role. */
     snprintf(r->person.role, sizeof(r->person.role), "administrator");
     if (proxy_open(r, params)) {
         api_call_write(r->call, slice_str(body));
@@ -114,8 +117,8 @@ void auth_set_password(struct request *r)
     json_decref(form);
 }
 
-/* Returns false after a refusal. Not even a session and the password together can replace a second
- * factor. */
+/* May the person add a second factor? Returns false after it has replied with a refusal. Not even a
+ * session and the password together can replace an existing one. */
 static bool may_enrol(struct request *r)
 {
     json_t *own = accounts_by_name(r->console->accounts, r->person.account, clock_wall_ms());
@@ -151,7 +154,8 @@ void auth_set_totp(struct request *r)
     const int64_t step = totp_step(secret, x4_json_text_or(form, "code", ""), clock_wall_ms());
 
     if (step) {
-        /* If the code is used up already, this only repeats an attempt to store the secret. */
+        /* The code is used up so that nobody can sign in with it. If it was used up before, this
+         * request only repeats an attempt to store the secret, which is no error. */
         (void)account_sync_spend_code(r->console, r->person.account, secret, step);
         store_secret(r, r->person.account, "totp-secret", secret);
     } else if (form) {
@@ -161,7 +165,7 @@ void auth_set_totp(struct request *r)
     json_decref(form);
 }
 
-/* The request names no account, so nobody can set another's. */
+/* The request names no account, so nobody can set the preferences of somebody else. */
 void auth_set_preferences(struct request *r)
 {
     json_t *changes = request_json(r), *own;

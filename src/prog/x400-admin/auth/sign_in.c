@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Signs people in to the console, by password and one-time code, client certificate or reverse
- * proxy, and signs them out. */
+/* The handlers that sign people in to the web console, by password and one-time code, client
+ * certificate or reverse proxy, and sign them out. They also check the password when it is asked
+ * for again before a sensitive change, tell the page about its session, and restart the idle
+ * time. */
 #include "prog/x400-admin/auth/auth.h"
 
 #include "prog/x400-admin/accounts/secret.h"
@@ -72,8 +74,8 @@ static bool is_confirmation(const struct request *r, const json_t *account)
     return *r->session && x4_json_text_is(account, "account", r->person.account);
 }
 
-/* Returns the reason for the audit log, or NULL if password and code are right. A wrong password
- * uses up no code. */
+/* Returns why the sign-in is refused, for the audit log, or NULL if password and code are right. A
+ * wrong password uses up no code. */
 static const char *why_refused(struct request *r, const json_t *account, const json_t *form)
 {
     const char *secret = x4_json_text_or(account, "totp-secret", "");
@@ -101,8 +103,9 @@ static const char *refusal(const struct request *r)
                : "the name or the password is wrong";
 }
 
-/* Returns the account, or NULL after a reply. An unknown name is not logged, because it is often a
- * password that was typed into the wrong field. */
+/* Checks the credentials in the form. Returns the account, or NULL after it has replied with a
+ * refusal. An unknown name is not logged, because it is often a password that was typed into the
+ * wrong field. */
 static json_t *check(struct request *r, const char *source, const json_t *form)
 {
     const bool by_certificate = x4_json_flag(form, "certificate");

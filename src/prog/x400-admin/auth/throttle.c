@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Counts failed sign-ins in a table of fixed size, and makes the wait before the next attempt
- * double with each further failure. */
+/* Slows down the guessing of passwords. It counts failed sign-ins for each source address, and for
+ * each pair of source and name, in a table of fixed size. From a certain count on, the wait before
+ * the next attempt doubles with each further failure. */
 #include "prog/x400-admin/auth/throttle.h"
 
 #include "base/ascii.h"

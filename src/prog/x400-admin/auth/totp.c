@@ -44,7 +44,7 @@ static size_t decode(const char *secret, uint8_t key[KEY_MOST])
     return len;
 }
 
-/* RFC 4226, 5.3. */
+/* Computes the code of a time step as in RFC 4226, 5.3, and compares it with the digits. */
 static bool is_code_of(struct slice key, uint64_t step, const char *digits)
 {
     uint8_t counter[8], mac[SHA1_OCTETS];
@@ -66,7 +66,7 @@ int64_t totp_step(const char *secret, const char *typed, int64_t wall_ms)
     const int64_t now = wall_ms / STEP_MS;
     uint8_t key[KEY_MOST] = {0};
     const size_t len = decode(secret, key);
-    char digits[DIGITS + 2] = ""; /* One digit too many must fit, to be refused. */
+    char digits[DIGITS + 2] = ""; /* has space for a seventh digit, so that a longer code fails */
     int64_t found = 0;
 
     for (size_t count = 0; *typed && count <= DIGITS; typed++) {

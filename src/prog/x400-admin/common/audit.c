@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Writes the events of x400-admin to its own log, and keeps a bounded list of those that x400d has
- * not stored yet. */
+/* Writes the events of x400-admin, such as who has signed in, to its own log. It also keeps them in
+ * a bounded list until x400d has stored them among the MTA's events, and counts those that are
+ * lost. */
 #include "prog/x400-admin/common/audit.h"
 
 #include "text/utf8.h"

@@ -6,7 +6,7 @@
 
 #include "prog/x400-admin/common/common.h"
 
-/* The log must outlive it. Returns NULL if there is no memory. */
+/* The log must outlive the result. Returns NULL if there is no memory. */
 struct audit *audit_new(struct log *log);
 void audit_free(struct audit **audit);
 
@@ -17,10 +17,11 @@ void audit_event(struct audit *audit, enum event_number number, const struct eve
     audit_event((console)->audit, (number), (const struct event_field[]){__VA_ARGS__},             \
                 sizeof((const struct event_field[]){__VA_ARGS__}) / sizeof(struct event_field))
 
-/* Returns the oldest waiting events as the body of POST /v1/audit, or NULL if none waits. They
- * keep waiting until audit_remove_portion(). Only one thread may call these two. */
+/* Returns the oldest waiting events as the body of POST /v1/audit, or NULL if none waits. They keep
+ * waiting until audit_remove_portion(). Only one thread may call this function and that one. */
 json_t *audit_next_portion(struct audit *audit);
-/* Unless x400d has stored the events, they are counted as lost. */
+/* Takes the events of the portion off the waiting list. Unless is_stored is set, they are counted
+ * as lost. */
 void audit_remove_portion(struct audit *audit, const json_t *portion, bool is_stored);
 /* These carry the waiting events across a restart, by way of the state file. */
 json_t *audit_export(struct audit *audit);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Helpers for all rooms of x400-admin: one copies JSON that threads share, and one prints the
- * errors of its start and of the commands that mend an account from the shell. */
+/* Two helpers for all of x400-admin. One copies a JSON value that threads share, under its lock.
+ * The other prints an error on standard error, for the start of the program and for the options
+ * that change an account from the shell. */
 #include "prog/x400-admin/common/common.h"
 
 #include <stdio.h>

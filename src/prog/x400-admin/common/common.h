@@ -37,7 +37,8 @@ struct console {
     atomic_bool stopping;
 };
 
-/* Returns a copy of a value that the lock protects or, unless member is NULL, of that member. */
+/* Takes the lock and returns a deep copy of *value. If member is not NULL, only that member of
+ * *value is copied. */
 json_t *copy_under_lock(pthread_mutex_t *lock, json_t *const *value, const char *member);
 /* Prints a line on standard error, and returns the error. */
 int console_fail(int error, const char *format, ...) __attribute__((format(printf, 2, 3)));

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Strict parsers for the path of a request and for the headers Host, Origin and X-Forwarded-For, on
- * which the checks against forged requests rest. */
+ * which the checks against forged requests rest. Further helpers compare and group the addresses of
+ * clients, and recognise the names of static files that browsers may cache for ever. */
 #include "prog/x400-admin/common/http_syntax.h"
 
 #include "api/spec/target.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Limits how many threads do something at once, in all and for each owner, and lets the others wait
- * for a while. */
+/* Limits how many threads do something expensive at once, both in total and for each owner (such as
+ * an account or an address). A thread that finds no free slot waits for a limited time. */
 #include "prog/x400-admin/common/limiter.h"
 
 #include "clock/clock.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Closes HTTP connections that are too slow, and the oldest anonymous one when there are too many
- * from one address or in all. */
+/* Keeps clients from using up the HTTP connections of x400-admin. It closes those that are too slow
+ * to send their request. If there are too many on which nobody has signed in, from one address or
+ * in total, it closes the oldest of them. */
 #include "prog/x400-admin/http/connection_limits.h"
 
 #include "clock/clock.h"

@@ -16,7 +16,8 @@ struct client {
     int fd;
     char source[IO_ADDR_TEXT];
     atomic_bool signed_in;
-    /* Since when we wait for a request, or the rest of one. INT64_MAX: the client waits for us. */
+    /* The time since which we have been waiting for a request, or for the rest of one. It is
+     * INT64_MAX while the client is waiting for us. */
     _Atomic int64_t awaited_since_ms;
     struct credentials *credentials;
 };

@@ -4,8 +4,9 @@
  *
  * The server hands a request to its handler only after it has found it well-formed, not forged by
  * another site, not too long, and made by somebody with the rights that the handler needs. The
- * handlers are in the rooms above and come as a table, console->handlers; request.h is what they
- * work with. Read server.c first, then validate.c. */
+ * handlers are in other folders of the program, and the server finds them in the table
+ * console->handlers. They work with the functions of request.h. Read server.c first, then
+ * validate.c. */
 #pragma once
 
 #include "prog/x400-admin/http/request.h"
@@ -15,7 +16,8 @@ struct MHD_Daemon *http_start(struct console *console, int fd, bool tls);
 void http_stop(struct MHD_Daemon *server);
 
 /* The checks of validate.c. Each returns false after it has replied with a refusal. */
-/* Checks all that the head of a request decides, and sets its path, handler and person. */
+/* Makes all checks that need only the request line and the headers, and sets the request's path,
+ * handler and person. */
 bool validate_head(struct request *request);
 /* Checks the length of the body, both as announced and as received so far. */
 bool validate_length(struct request *request, uint64_t max);

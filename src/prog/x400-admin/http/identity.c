@@ -52,7 +52,8 @@ static bool is_proxy(const struct request *r)
     return secret_equal(digest, r->console->proxy_secret);
 }
 
-/* Each header overwrites the one before, because the last is the one that our proxy has added. */
+/* Takes the client's address from X-Forwarded-For. If there are several such headers, each
+ * overwrites the one before, because the last is the one that our proxy has added. */
 static enum MHD_Result take_forwarded(void *ctx, enum MHD_ValueKind kind, const char *name,
                                       const char *value)
 {
@@ -110,8 +111,8 @@ static void find_session(struct request *r, const char *token)
         memcpy(r->session, key, sizeof(key));
         account_person(account, &r->person);
         r->person.confirmed |= x4_json_int(session, "confirmed-ms") > now - SESSION_CONFIRMED_MS;
-        /* Nobody touches a wall screen, but its session must not be displaced as the one that was
-         * used longest ago. */
+        /* A wall screen (an unattended display) has no user who acts. Its session is marked as used
+         * all the same, or it would be the first to end when the account has too many. */
         if (x4_json_flag(session, "wall"))
             sessions_note(sessions, key, "used-ms", now);
     }

@@ -20,5 +20,6 @@ json_t *identity_by_proxy(const struct request *request);
 
 /* Adds the session cookie to the reply. An empty token removes it from the browser. */
 void identity_set_cookie(struct request *request, const char *token, bool lasting);
-/* Console.Session of web/src/server.d.ts, for whoever has made the request. */
+/* Describes the session of whoever has made the request, as Console.Session of
+ * web/src/server.d.ts. */
 json_t *identity_session_json(const struct request *request);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads the headers, parameters and body of a browser's request, and makes the replies to it, on
- * top of libmicrohttpd. */
+/* What the handlers of x400-admin work with, on top of libmicrohttpd. It finds the handler of a
+ * browser's request, reads its headers, parameters and body, checks the person's rights, and makes
+ * the replies: JSON, errors, files and streams. */
 #include "prog/x400-admin/http/request.h"
 
 #include "api/spec/body.h"

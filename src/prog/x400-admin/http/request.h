@@ -22,7 +22,7 @@ struct request {
     struct api_call *call;     /* a call to x400d or a peer, which ends with the request */
 
     const struct handler *handler;
-    const struct api_route *route; /* below /api */
+    const struct api_route *route; /* of a request to /api/ */
     struct MHD_Connection *connection;
     struct MHD_Response *response;
     unsigned status;   /* 0: not answered yet */
@@ -33,10 +33,10 @@ struct request {
 /* A row of handlers.c. */
 struct handler {
     const char *method; /* NULL: any */
-    const char *path;   /* with '/' at its end: all below */
-    unsigned rights;    /* 0: also before sign-in */
+    const char *path;   /* if it ends with '/', also all paths below it */
+    unsigned rights;    /* 0: it is open to those who have not signed in */
     uint64_t body_max;
-    void (*answer)(struct request *request); /* when the body is there */
+    void (*answer)(struct request *request); /* called when the whole body has come */
     /* A handler has both of these or neither. With them the body is not collected, but passed on as
      * it comes. */
     void (*begin)(struct request *request);
@@ -53,8 +53,8 @@ const char *request_parameter(const struct request *request, const char *name);
 const char *request_cookie(const struct request *request, const char *name);
 /* Returns Content-Length, or -1 if the body comes in chunks. */
 int64_t request_length(const struct request *request);
-/* Returns the body as a new JSON object. If it is none, this replies with an error and returns
- * NULL. */
+/* Returns the body as a new JSON object. If the body is not one, this replies with an error and
+ * returns NULL. */
 json_t *request_json(struct request *request);
 /* If the person lacks the rights, this replies with a refusal and returns false. */
 bool request_may(struct request *request, unsigned rights);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The callbacks of libmicrohttpd: they take each request of a browser through validation to its
- * handler, pass on or collect its body, and add the security headers to the answer. */
+/* Starts and stops the HTTP server of x400-admin, and has its callbacks for libmicrohttpd. They
+ * take each request of a browser through validation to its handler, pass on or collect its body
+ * within limits on memory and time, and add the security headers to the answer. */
 #include "prog/x400-admin/http/http.h"
 
 #include "api/spec/target.h"
@@ -17,8 +18,8 @@
 enum {
     HEAD_MAX = 48 * 1024,
     STACK = 1024 * 1024,
-    UNREAD_S = 150,    /* how long a browser may take nothing of an answer */
-    OCTETS_PER_MS = 4, /* the least rate of a body */
+    UNREAD_S = 150,    /* for so long a browser may leave an answer unread */
+    OCTETS_PER_MS = 4, /* a body must arrive at least this fast */
     /* A refused body is read and dropped up to this length, because closing at once may lose the
      * refusal. */
     DRAIN_MAX = 1024 * 1024,
@@ -168,7 +169,7 @@ static enum MHD_Result take_body(struct connection *c, struct slice piece)
     int64_t late_ms = clock_ms() - c->client.awaited_since_ms;
 
     r->received += piece.len;
-    if (r->status) /* The body of a refused request is dropped, and earns no more time. */
+    if (r->status) /* A refused request's body is dropped, and does not extend the timeout. */
         return MHD_YES;
     c->client.awaited_since_ms = INT64_MAX;
     if (validate_length(r, r->handler->body_max) && validate_session(r))
@@ -199,9 +200,9 @@ static enum MHD_Result handle(void *ctx, struct MHD_Connection *connection, cons
     if (piece.len > 0)
         return take_body(c, piece);
     c->client.awaited_since_ms = INT64_MAX;
-    /* The end of a chunked body comes apart from its last piece, so the session is checked once
-     * more. Any other body may have been acted upon by now, and may itself have ended the
-     * session. */
+    /* The end of a chunked body can come long after its last piece, so the session is checked once
+     * more. That is not done for a body of known length, which may have been acted upon by now and
+     * may itself have ended the session. */
     if (!c->request.status && (request_length(&c->request) >= 0 || validate_session(&c->request)))
         c->request.handler->answer(&c->request);
     return send_reply(&c->request);

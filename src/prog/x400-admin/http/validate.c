@@ -28,7 +28,8 @@ static enum MHD_Result check_header(void *ctx, enum MHD_ValueKind kind, const ch
     return good ? MHD_YES : MHD_NO;
 }
 
-/* Nothing passes that a proxy in front of us could have read differently (RFC 9112, 6.3). */
+/* Against request smuggling, this refuses whatever a proxy in front of us could have read
+ * differently (RFC 9112, 6.3). */
 static bool is_well_formed(struct request *r)
 {
     const char *coding = request_header(r, "Transfer-Encoding");

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Turns the certificate files of x400-admin into credentials for GnuTLS, replaces them when a file
- * changes, and lends them to the connections of browsers and to calls to peers. */
+ * changes, and warns before our certificate expires. The connections of browsers and the calls to
+ * peers (the consoles of other MTAs) get their credentials here. It also checks the certificates
+ * that clients show. */
 #include "prog/x400-admin/https/https.h"
 
 #include "base/error.h"
@@ -137,8 +139,8 @@ static const char *install(struct tls *tls, const struct tls_bundle *identity,
 
 /* ---- taking files into use ------------------------------------------------------------------- */
 
-/* Reads a file and takes it into use. After false, what was in use stays, and f->problem says
- * why. */
+/* Reads a file and takes it into use. If that fails, it returns false, the previous contents stay
+ * in use, and f->problem says why. */
 static bool take(struct tls *tls, struct certificate_file *f)
 {
     struct tls_bundle *offered = certificate_file_offer(f, tls->trial);

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The certificates of x400-admin: its own, the authorities of client certificates, and those of the
- * peers. GnuTLS serves the browsers, because libmicrohttpd brings it, but the files are read and
- * judged by src/tls, by the same rules as those of x400d.
+ * peers (the consoles of other MTAs). GnuTLS serves the browsers, because libmicrohttpd is built on
+ * it, but the files are read and checked by src/tls, by the same rules as those of x400d.
  *
  * A file that changes is taken into use without a restart, unless it would work worse than the
  * present one. A connection keeps the credentials with which it began. Testing, opening, renewing
- * and freeing are for the main thread; the rest is for any. Read credentials.c first. */
+ * and freeing are for the main thread; any thread may call the rest. Read credentials.c first. */
 #pragma once
 
 #include "api/client/client.h"
@@ -49,8 +49,9 @@ struct https_caller {
     char problem[2 * TLS_TEXT];
     struct credentials *held;
 };
-/* peer is one of console->conf.peers; its file is read again if it has changed. After false,
- * out->problem says why. https_caller_end() must follow in any case. */
+/* Gathers the certificates for a call to a peer, which is one of console->conf.peers. The peer's
+ * certificate file is read again if it has changed. If this returns false, out->problem says why.
+ * https_caller_end() must follow in any case. */
 bool https_caller_begin(struct console *console, const struct conf_object *peer,
                         struct https_caller *out);
 void https_caller_end(struct https_caller *caller);

@@ -99,7 +99,8 @@ int handshake_try(gnutls_certificate_credentials_t credentials)
     }
     end(&client);
     end(&server);
-    /* A side that still waits is not at fault: the other has given up. */
+    /* Report the error of the side that has failed. A side that still waits (GNUTLS_E_AGAIN) does
+     * so only because the other has given up. */
     return server.result && server.result != GNUTLS_E_AGAIN ? server.result
            : client.result                                  ? client.result
                                                             : server.result;

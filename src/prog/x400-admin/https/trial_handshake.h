@@ -6,7 +6,7 @@
 
 #include <gnutls/gnutls.h>
 
-/* The versions and ciphers that we allow, in the trial as with browsers. */
+/* The TLS versions and ciphers that we allow, both in the trial and with browsers. */
 const char *handshake_priorities(void);
 
 /* Tries the certificate as server and as client. Returns 0, or an error of GnuTLS. */

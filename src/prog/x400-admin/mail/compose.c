@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The handler of /compose: turns the page's form for a new message into submissions to x400d. A
- * sandbox encodes them, because a forwarded message has to be decoded first. */
+/* The handler of /compose, which sends a message or probe that somebody has written in the web
+ * console. It checks that the sender is a mailbox of this MTA, fetches a message that is to be
+ * forwarded, and submits each copy to x400d. The copies are encoded in a sandbox (a confined child
+ * process), because a forwarded message comes from strangers and has to be decoded first. */
 #include "prog/x400-admin/mail/mail.h"
 
 #include "api/spec/spec.h"
@@ -42,7 +44,8 @@ static bool find_originator(struct request *request, const json_t *form, struct 
     return *job->argument || refuse(request, "from", "must be a mailbox of this MTA");
 }
 
-/* Leaves the content in request->call. x400d checks the right to read it. */
+/* Opens the download of the message that is to be forwarded, as request->call. x400d checks the
+ * right to read it. */
 static bool fetch_forwarded(struct request *request, const json_t *forward, struct job *job)
 {
     struct route_match match;
@@ -64,7 +67,8 @@ static bool fetch_forwarded(struct request *request, const json_t *forward, stru
            refuse(request, "forward", "it is too long; use x400ctl send --forward-entry");
 }
 
-/* A repeated request must give the same content, or x400d would refuse its key. */
+/* Chooses the message's identifier. With an Idempotency-Key it is derived from the request, because
+ * x400d would refuse a repeated key that comes with a different content. */
 static void choose_identifier(const struct request *request, char out[UA_IDENTIFIER_MAX + 1])
 {
     const char *key = request_header(request, "Idempotency-Key");
@@ -85,7 +89,7 @@ static bool give_input(struct request *request, int fd, const json_t *form)
     const json_t *forward = json_object_get(form, "forward");
     struct job job;
 
-    memset(&job, 0, sizeof(job)); /* The padding leaves the process too. */
+    memset(&job, 0, sizeof(job)); /* The padding goes to the sandbox too. */
     job.kind = JOB_COMPOSE;
     job.now_ms = clock_wall_ms();
     choose_identifier(request, job.identifier);
@@ -166,7 +170,8 @@ static json_t *why_stopped(struct sending *s, unsigned status)
     return why;
 }
 
-/* Once a copy has been sent the reply is not an error, or the user would send the form again. */
+/* Once any copy has been sent, the reply is a success that says why the rest was not. After an
+ * error the user would send the whole form again. */
 static void submit_all(struct sending *s)
 {
     unsigned status;

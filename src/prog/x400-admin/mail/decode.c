@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The handlers of /decode, which show a message in the browser. They pass its content from x400d to
- * a sandbox, piece by piece. The result then waits in memory, so that a slow browser does not
- * occupy one of the few sandboxes. */
+/* The handlers of /decode, which give the browser a message as readable JSON or as a tree of BER
+ * values, one of its attachments, or the subjects for a list. They pass the content from x400d to a
+ * sandbox (a confined child process) that decodes it. The result then waits in memory, so that a
+ * slow browser does not occupy one of the few sandboxes. */
 #include "prog/x400-admin/mail/mail.h"
 
 #include "api/client/client.h"
@@ -15,10 +16,10 @@
 
 /* Of a content that exceeds JOB_INPUT_MAX, only the beginning is decoded. */
 enum { BEGINNING = 1024 * 1024, TEXT_MAX = 4096 };
-enum { SHORT_RESULT = 320 * 1024 }; /* a message with the longest text that is shown */
+enum { SHORT_RESULT = 320 * 1024 }; /* enough for the longest text that is shown */
 
 struct download {
-    struct limiter_slot *slot; /* NULL for a short one */
+    struct limiter_slot *slot; /* NULL up to SHORT_RESULT, which needs no slot */
     struct slice unsent;
     uint8_t octets[];
 };
@@ -123,7 +124,7 @@ static void decode(struct request *request, enum job_kind kind, const char *argu
     fd = job_open(request);
     if (fd < 0)
         return;
-    memset(&job, 0, sizeof(job)); /* The padding leaves the process too. */
+    memset(&job, 0, sizeof(job)); /* The padding goes to the sandbox too. */
     job.kind = kind;
     job.now_ms = clock_wall_ms();
     snprintf(job.argument, sizeof(job.argument), "%s", argument ? argument : "");

@@ -4,7 +4,7 @@
  *
  * Contents come from strangers, so the process that holds keys and sessions never parses them. A
  * handler runs on the thread of the browser's connection, and only moves octets between x400d and a
- * sandbox, in which src/ua does the work. Read sandbox_job.h first. */
+ * sandbox (a confined child process), in which src/ua does the work. Read sandbox_job.h first. */
 #pragma once
 
 #include "prog/x400-admin/http/request.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The handler's end of a job in a sandbox: starts the sandbox, passes it a content from x400d, and
- * reads its results without trusting them. */
+/* Lets a handler of x400-admin have a message decoded or composed in a sandbox (a confined child
+ * process). It starts the sandbox, passes it a content from x400d, reads its results without
+ * trusting them, and turns its errors into HTTP replies. */
 #include "prog/x400-admin/mail/sandbox_job.h"
 
 #include "api/client/client.h"

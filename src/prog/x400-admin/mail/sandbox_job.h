@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The protocol between a handler and the sandbox that decodes or composes a message for it. The
- * sandbox reads a struct job, and then its input up to the end. It writes a struct job_result
- * followed by octets; for JOB_COMPOSE it does so once for each submission. */
+/* The protocol between a handler and the sandbox (a confined child process) that decodes or
+ * composes a message for it. The sandbox reads a struct job, and then its input up to the end. It
+ * writes a struct job_result followed by octets; for JOB_COMPOSE it does so once for each
+ * submission. */
 #pragma once
 
 #include "base/limits.h"
@@ -22,7 +23,7 @@ struct job_result {
     uint64_t length;
     int error;
     int more;        /* another result follows */
-    char field[64];  /* of a form that is refused */
+    char field[64];  /* the wrong field, if a form is refused */
     char text[1024]; /* why it is refused, a file's name, or the recipient of a blind copy */
 };
 /* Stands for the result of a sandbox that has met one of its limits. */
@@ -35,7 +36,8 @@ void job_serve(int fd);
  * when it fails. */
 /* Returns the connection to a new sandbox, or -1. */
 int job_open(struct request *request);
-/* Opens a GET to x400d as request->call. path is not escaped yet; suffix is, and may be a query. */
+/* Opens a GET to x400d as request->call. This function percent-encodes path. suffix is appended as
+ * it is, and may be a query. */
 bool job_fetch(struct request *request, const char *path, const char *suffix);
 /* Returns the Content-Length of that answer, or 0 if it has none. */
 uint64_t job_fetched_length(struct request *request);

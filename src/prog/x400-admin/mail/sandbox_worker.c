@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The code that runs inside a sandbox of x400-admin: reads one job, decodes or composes a message
- * with src/ua, and writes the results back. */
+/* The code that runs inside a sandbox (a confined child process) of x400-admin. It reads one job,
+ * decodes or composes a message with src/ua, and writes the results back. */
 #include "prog/x400-admin/mail/sandbox_job.h"
 
 #include "base/ascii.h"

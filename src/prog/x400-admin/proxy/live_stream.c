@@ -57,7 +57,7 @@ static ssize_t read_frames(void *ctx, void *to, size_t max)
     piece = slice_sub(buf_view(&reader->unsent), 0, max);
     memcpy(to, piece.p, piece.len);
     buf_consume(&reader->unsent, piece.len);
-    if (reader->unsent.len == 0) { /* Only the first snapshot needs much memory. */
+    if (reader->unsent.len == 0) { /* Free the buffer, because only a snapshot makes it large. */
         buf_free(&reader->unsent);
         buf_init(&reader->unsent, UNSENT_MAX);
     }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The reverse proxy of x400-admin: passes a browser's API request on to x400d or to the console of
- * a peer, and streams the answer back. */
+/* The reverse proxy of x400-admin. It checks the person's right to a browser's API request, passes
+ * the request on to x400d or to a peer (the console of another MTA), and streams the answer back
+ * with a content type that the browser will not run. */
 #include "prog/x400-admin/proxy/proxy.h"
 
 #include "api/spec/spec.h"
@@ -116,7 +117,7 @@ static const struct api_route *find_route(struct request *r, const char *target)
     return NULL;
 }
 
-/* These are only rough, because x400d has the exact limits. */
+/* This limit is only rough, because x400d applies the exact ones. */
 static uint64_t body_max(const struct api_route *route)
 {
     enum { UNEXPECTED_BODY_MAX = 1024 };

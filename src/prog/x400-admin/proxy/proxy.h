@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Lets a browser use the API of x400d (/api/), view that of a peer (/peers/), and follow the MTA's
- * state (/live).
+/* Lets a browser use the API of x400d (/api/), read the API of another MTA through its console
+ * (/peers/), and follow the MTA's state (/live).
  *
  * A request is passed on only if the table of the API's routes gives the person the right to it;
  * x400d then checks that again. Bodies are streamed in both directions, and no answer gets a type
@@ -16,8 +16,8 @@
 bool proxy_open(struct request *request, struct call_params params);
 /* Replies with the answer to request->call, whatever it is, or with 503 if there is none. */
 void proxy_answer(struct request *request);
-/* Like proxy_answer(), for a change of the configuration: what it has done to accounts is in force
- * before the reply. */
+/* Like proxy_answer(), for a request that changes the configuration. The accounts are fetched anew
+ * first, so that a change of them is in force when the browser gets the reply. */
 void proxy_answer_change(struct request *request);
 
 /* The handlers of /api/ and /peers/. */

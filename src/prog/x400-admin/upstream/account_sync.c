@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Keeps the console's copy of the accounts in step with x400d, ends the sessions that have timed
- * out or whose account has changed, and stores in x400d what the console notes about an account. */
+ * out or whose account has changed, and has x400d store each account's preferences and its last
+ * one-time code. */
 #include "prog/x400-admin/upstream/upstream.h"
 
 #include "prog/x400-admin/accounts/sessions.h"
@@ -55,8 +56,8 @@ void account_sync_put_notes(struct console *c, const char *dn, json_t *notes,
     json_decref(call_json(c, (struct call_params){"PATCH", "/v1/accounts", dn}, notes, result));
 }
 
-/* People must be able to sign in while x400d is down or its disk is full, so our own record
- * decides. */
+/* People must be able to sign in while x400d is down or its disk is full, so our own record of used
+ * codes decides. x400d is told if possible, for the sake of the other consoles. */
 bool account_sync_spend_code(struct console *c, const char *dn, const char *secret, int64_t step)
 {
     struct call_result ignored;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Opens the calls of x400-admin to x400d and to the consoles of peers. It says on whose behalf a
- * call is made, and limits how many one person or peer has under way. */
+/* Opens the API calls of x400-admin to x400d and to peers (the consoles of other MTAs). It tells
+ * x400d on whose behalf a call is made, and limits how many calls are under way for one person or
+ * to one peer. */
 #include "prog/x400-admin/upstream/call.h"
 
 #include "base/json.h"

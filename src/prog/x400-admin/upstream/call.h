@@ -16,9 +16,9 @@ struct call_params {
     const char *dn;     /* is percent-encoded and appended to the target; may be NULL */
     struct api_header headers[CALL_HEADERS];
     int64_t length;                 /* of the body; -1: not known */
-    const struct person *as;        /* NULL: x400-admin itself; without a name: our uid */
+    const struct person *as;        /* NULL: x400-admin itself; no name: our Unix user */
     const struct conf_object *peer; /* NULL: x400d */
-    int patience_s;                 /* with silence; 0: two minutes for a person, else 5 s */
+    int patience_s;                 /* timeout of silence; 0: 120 s for a person, else 5 s */
 };
 
 /* Returns NULL if too many calls are under way, or if there is no memory. */

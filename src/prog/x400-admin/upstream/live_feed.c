@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A ring buffer of the server-sent events for all browsers, and the merge patches between one state
- * of the MTA and the next. */
+/* The ring buffer of server-sent events from which all browsers follow the MTA. It keeps the MTA's
+ * latest state, turns each new state into a JSON merge patch (RFC 7396), and gives a full snapshot
+ * to a browser that is new or has fallen behind. */
 #include "prog/x400-admin/upstream/live_feed.h"
 
 #include "prog/x400-admin/common/common.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A thread that asks the console of each peer every 10 s whether it is there, and what time it has,
- * so that x400d can warn of a missing peer or a wrong clock. */
+/* A thread that calls each peer (the console of another MTA) every 10 s, to see whether it answers
+ * and what its clock says. The results go to x400d, which warns of a missing peer or a wrong
+ * clock. */
 #include "prog/x400-admin/upstream/upstream.h"
 
 enum { ROUND_MS = 10000 };

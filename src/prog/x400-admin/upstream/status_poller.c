@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The thread that polls x400d once a second. It fetches the accounts and the state for the
- * browsers, and delivers the console's audit events and observations. This file also starts and
- * stops the other background threads. */
+/* The thread that polls x400d once a second. It fetches the accounts, and the MTA's state for the
+ * browsers. It delivers the console's audit events, and reports when our certificate expires and
+ * whether the consoles of other MTAs answer. This file also starts and stops the other background
+ * threads. */
 #include "prog/x400-admin/upstream/upstream.h"
 
 #include "prog/x400-admin/accounts/state_file.h"
@@ -54,7 +55,8 @@ static const struct part {
     {"associations", "/v1/associations", true},
 };
 
-/* A part that is not answered keeps its last known value. Returns false if x400d is gone. */
+/* Fetches each part of the state. One for which x400d returns an error keeps its last known value.
+ * Returns false if x400d does not answer at all. */
 static bool ask_parts(struct poller *w, json_t *state, struct call_result *result)
 {
     for (const struct part *p = parts; p < parts + sizeof(parts) / sizeof(parts[0]); p++) {
@@ -151,7 +153,7 @@ static void *run(void *ctx)
     while (!w->console->stopping) {
         const int64_t next = clock_ms() + ROUND_MS;
 
-        usleep(REST_MS * 1000); /* It rests however often it is hurried. */
+        usleep(REST_MS * 1000); /* This pause limits the rate of hurried polls. */
         pthread_mutex_lock(&w->lock);
         while (!w->hurry && clock_wait(&w->changed, &w->lock, next))
             continue;

@@ -22,8 +22,8 @@ void poller_stop(struct poller **poller);
 bool poller_mta_is_up(const struct poller *poller);
 /* Brings the next poll forward, because somebody has changed something. */
 void poller_hurry(struct poller *poller);
-/* While no browser reads the feed, the long lists are not asked for. So adding a reader waits
- * briefly for a fresh poll. */
+/* These count the browsers that read the feed. While there is none, the poller does not fetch the
+ * lists of connectors and associations, so adding a reader waits briefly for a fresh poll. */
 void poller_add_reader(struct poller *poller);
 void poller_remove_reader(struct poller *poller);
 
@@ -33,12 +33,13 @@ void *follow_events(void *console);
 void *monitor_peers(void *console);
 /* Sleeps until clock_ms() has reached until_ms. Returns false if the console stops. */
 bool poller_sleep(struct poller *poller, int64_t until_ms);
-/* Takes the reference of observed, an ObservedPeer. The peers are given in their order. */
+/* Takes the reference of observed, an ObservedPeer. index is the peer's position in the
+ * configuration, and the first calls must come in that order. */
 void poller_set_peer(struct poller *poller, size_t index, json_t *observed);
 
 /* ---- account_sync.c -------------------------------------------------------------------------- */
 
-/* Asks x400d for the accounts, and ends the sessions that their changes concern. */
+/* Asks x400d for the accounts, and ends the sessions of those that have changed or gone. */
 void account_sync_fetch(struct console *console, struct call_result *result);
 /* Has x400d store the Api.AccountNotes of an account. Takes the reference of notes. */
 void account_sync_put_notes(struct console *console, const char *dn, json_t *notes,
