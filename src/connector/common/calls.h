@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* How a kind that listens uses the guard (guard.h), so that the server's limits hold for all kinds
- * together, and blocks are logged and stored. A kind asks calls_admit() before it accepts a
- * connection, and later reports whether the bind has succeeded. */
+/* The interface to the guard (guard.h) for connector code that accepts incoming connections. The
+ * guard limits connections that have not bound yet, and blocks addresses whose binds keep failing.
+ * These functions make the server's limits hold for all kinds of connector together, and they log
+ * and store the blocks. A kind asks calls_admit() before it accepts a connection, and later reports
+ * whether the bind has succeeded. */
 #pragma once
 
 #include "connector/common/guard.h"
@@ -9,9 +11,11 @@
 struct connectors;
 
 int calls_init(struct connectors *all); /* X4_ENOMEM */
-/* Applies the server's limits. At the start the stored blocks hold again; a change ends all. */
+/* Gives the guard the server's limits. At the start this also restores the stored blocks; after a
+ * change of the configuration it ends all blocks. */
 void calls_configure(struct connectors *all, bool at_start);
-/* Is the connection accepted? Then guard_take() must follow. Another connection may be evicted. */
+/* Returns true if the connection may be accepted, and the caller must then call guard_take().
+ * Another connection may be closed to make way for it. */
 bool calls_admit(struct connectors *all, const struct guard_call *call, const struct io_addr *local,
                  struct guard_verdict *verdict);
 void calls_bound(struct connectors *all, struct guard_ticket *ticket);

@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The connectors of one MTA, whatever their kind, as the daemon and management/ see them.
+/* The interface by which the daemon and management/ start, stop, inspect and command the connectors
+ * of one MTA. A connector is a configured way for mail to enter or leave, and its kind is the code
+ * that serves it, such as P1 or local delivery.
  *
- * This folder has what all kinds share. It creates and removes connectors as the directory says,
- * and keeps their pauses, the listeners with their guard, and the files of TLS. All else it passes
- * on through the table of kinds. It knows no protocol: an association is only something that a kind
- * counts and lists. Whoever writes a kind reads kind.h instead of this file, and then connectors.c.
+ * This folder has what all kinds share. It creates and removes connectors as the configuration (the
+ * directory) says, and keeps their pauses, the listening sockets with their limits on callers, and
+ * the certificate files. It passes everything else on to the connector's kind. It knows no
+ * protocol: an association is only something that a kind counts and lists. To write a new kind,
+ * read kind.h instead of this file, and then connectors.c.
  *
  * Everything runs on the event loop, unless its comment says otherwise. A function that takes the
  * DN of a connector returns X4_ENOTFOUND or NULL if this server has no such connector. */
@@ -25,9 +28,10 @@ struct trust_read_ahead;
 struct connectors *connectors_new(struct mta *mta, const struct connector_kind *const *kinds);
 /* Ends everything at once. Associations are cut, and what they were sending stays queued. */
 void connectors_free(struct connectors **all);
-/* What an MTA needs of the kinds in order to route, even if nothing is ever sent. */
+/* Returns the part of the kinds that an MTA needs for routing, even if it never sends anything. */
 struct mta_kinds connectors_routing(const struct connector_kind *const *kinds);
-/* Follows the directory that the MTA has just adopted. */
+/* Brings connectors, listeners and certificate files in line with the configuration that the MTA
+ * has just adopted. */
 void connectors_configure(struct connectors *all);
 /* Closes the listeners and lets transfers finish, for at most stop-timeout. Calls done once, when
  * no association is left. */
@@ -35,7 +39,8 @@ void connectors_drain(struct connectors *all, void (*done)(void *ctx), void *ctx
 
 /* ---- state and commands (operations.c) ------------------------------------------------------- */
 
-/* The part of a connector's state that is sampled every second, and so must not cost any JSON. */
+/* The part of a connector's state that is sampled every second, and must therefore be available
+ * without building JSON. */
 struct connector_figures {
     uint64_t sent, received;
     unsigned associations;
@@ -44,15 +49,18 @@ struct connector_figures {
     bool sendable;         /* something is ready, and no pause keeps it back */
     const json_t *failure; /* an OpenRefusal of the API; NULL: it is not known to fail */
     int64_t failing_since_ms;
-    int64_t opens_count_from_ms; /* failed opens before this time do not count for the messages */
-    int max_open_retries;        /* so many return a message; MTA_OPENS_UNLIMITED: none do */
-    int64_t open_interval_ms;    /* between those that count */
-    const char *not_collected;   /* why planned collections fail; NULL: they do not */
+    /* Failed calls before this time do not count towards max_open_retries. */
+    int64_t opens_count_from_ms;
+    /* After so many failed calls a message is returned as undeliverable. With MTA_OPENS_UNLIMITED
+     * it never is. */
+    int max_open_retries;
+    int64_t open_interval_ms;  /* between failed calls that count */
+    const char *not_collected; /* why planned collections fail; NULL: they do not */
     int64_t not_collected_since_ms;
 };
 /* Returns false if no connector serves the queue. */
 bool connector_figures(const struct mta_queue *queue, struct connector_figures *out);
-/* A Connector of the API. */
+/* Returns the state of a connector as the API's type Connector. */
 json_t *connectors_show(const struct connectors *all, const char *dn);
 /* This includes connections that have not bound yet. */
 unsigned connectors_association_count(const struct connectors *all);
@@ -61,7 +69,7 @@ json_t *connectors_associations(const struct connectors *all);
 /* Makes the connector try now, whatever its retry timer says. X4_ESTATE: it is disabled, or its
  * schedule forbids it. X4_EBUSY: it may have no more associations. */
 int connectors_open(struct connectors *all, const char *dn);
-/* Ends its associations that are idle. */
+/* Ends the connector's idle associations. */
 int connectors_close(struct connectors *all, const char *dn);
 /* Fetches the mail that waits at the peer. X4_ESTATE: the peer may not be called now. X4_EINVAL:
  * the connector is not configured for that. X4_EUNSUPP: its kind never collects. */
@@ -72,13 +80,15 @@ json_t *connectors_host_names(const struct connectors *all, const char *dn);
 bool connectors_lacks_address(const struct connectors *all, const char *dn,
                               const struct io_addr *caller, struct slice mta_name);
 
-/* Takes the result over. It is not called if the request has returned an error. */
+/* The callback for the answer to a request. It takes ownership of result, and is not called if the
+ * request has returned an error. */
 typedef void connector_answer_fn(void *ctx, json_t *result);
 
 /* A connection test. It changes neither the limits nor the retry state of a connector. */
 struct connector_ping {
-    const json_t *params;      /* {connector}, {host, port}, or all three */
-    struct directory *draft;   /* has the connector, but is not in force; or NULL */
+    const json_t *params; /* {connector}, {host, port}, or all three */
+    /* A configuration that is not in force yet and contains the connector to test, or NULL. */
+    struct directory *draft;
     connector_answer_fn *done; /* gets {ok, steps, refused} */
     void *ctx;
 };
@@ -89,10 +99,12 @@ json_t *connectors_pings(const struct connectors *all);
 
 /* ---- pauses (pause.c) ------------------------------------------------------------------------ */
 
-/* Borrows a Pause of the API; NULL resumes. It takes effect when it is durable, and then done is
- * called, unless this has returned an error. */
+/* Pauses a connector, or resumes it if pause is NULL. pause is a Pause of the API, and stays the
+ * caller's. The change takes effect when it is durable. Then done is called, unless this function
+ * has returned an error. */
 int connectors_pause(struct connectors *all, const char *dn, json_t *pause, struct mta_done done);
-/* Waits for the store. It is for the start, after the first connectors_configure(). */
+/* Restores the stored pauses at the start, after the first connectors_configure(). It waits for the
+ * store. */
 int connectors_load_pauses(struct connectors *all);
 
 /* ---- listeners and their guard (listen.c, calls.c) ------------------------------------------- */
@@ -107,7 +119,7 @@ void connectors_add_problems(const struct connectors *all, json_t *problems);
 bool connector_listen_address(const struct conf_object *stack, unsigned n,
                               struct io_listen_params *out);
 void connectors_count_calls(const struct connectors *all, struct guard_counters *out);
-/* The same as the member "calls" of the API's status. */
+/* Returns the guard's counters as the member "calls" of the API's status. */
 json_t *connectors_calls(const struct connectors *all);
 
 /* ---- host names (host_lookup.c) -------------------------------------------------------------- */
@@ -123,13 +135,15 @@ int connectors_resolve(struct connectors *all, const char *name, connector_answe
 void trust_renew(struct connectors *all);
 /* The files in force, each a CertificateFile of the API. */
 json_t *trust_files(const struct connectors *all);
-/* The same, on any thread, for the files that a directory names and the one before it, which may be
- * NULL, did not. These also have the "effect" that a problem would have, and may have a "remark".
- * Unless ahead is NULL, it keeps the large files as they were parsed. */
+/* Reads and checks the files that directory names and before does not, without putting them into
+ * use. before may be NULL, and any thread may call this. The result is like that of trust_files(),
+ * but each file also has the "effect" that a problem would have, and may have a "remark". Unless
+ * ahead is NULL, *ahead gets the large files in parsed form. */
 json_t *trust_try_files(struct io *io, const struct directory *before,
                         const struct directory *directory, const struct conf_object *server,
                         struct trust_read_ahead **ahead);
-/* Hands those over just before connectors_configure(), so that mail does not wait while they are
- * parsed again. ahead may be NULL, and still has to be freed. */
+/* Takes the large files that trust_try_files() has parsed. Call it just before
+ * connectors_configure(), so that mail does not wait while they are parsed again. ahead may be
+ * NULL, and still has to be freed. */
 void trust_take_files(struct connectors *all, struct trust_read_ahead *ahead);
 void trust_read_ahead_free(struct trust_read_ahead **ahead);

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The life of the kinds and their connectors: starts the kinds, keeps one struct connector for each
- * connector object of this server as the directory changes, and stops them all. */
+/* Starts, reconfigures and stops the connectors of this server, and their kinds (the code that
+ * serves each type of connector). After each change of the configuration it creates, updates,
+ * renames or removes connectors, and has listeners and certificate files updated. It lets a
+ * connector send when its queue has work. At an orderly stop it waits for transfers to finish, for
+ * at most stop-timeout. */
 #include "connector/common/kind.h"
 
 #include "base/error.h"
@@ -68,7 +71,8 @@ static void dispatch(void *ctx)
         c->kind->dispatch(c);
 }
 
-/* The MTA has refused the directory if no kind serves the class. */
+/* There is always a kind for the object's class, because the MTA refuses a configuration
+ * otherwise. */
 static struct connector *connector_new(struct connectors *all, const struct conf_object *o)
 {
     const struct connector_running_kind *k = all->kinds;
@@ -120,7 +124,7 @@ struct following {
     struct connectors *all;
     const struct directory *before;
     bool some, every;         /* connectors may be affected */
-    bool credentials_changed; /* of our server */
+    bool credentials_changed; /* our server's MTA name or password */
 };
 
 /* Returns NULL if the connector runs on another server, or memory is lacking. */
@@ -157,8 +161,8 @@ static void follow_every_connector(const struct following *f)
     }
 }
 
-/* The directory has no renaming. If the change that removes a connector adds one for the same peer,
- * that is taken for the same connector under a new name. */
+/* The configuration has no operation for renaming. So if one change removes a connector and adds
+ * another for the same peer, we take the new one for the old one under a new name. */
 static void follow_rename(const struct following *f, struct connector *c)
 {
     const struct directory *d = mta_directory(f->all->mta);

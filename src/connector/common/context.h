@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The state that the files of this folder share, and that a kind gets as `all`. Kinds use the MTA,
- * the event loop, the log, the stacks and the guard in it, and leave the rest alone. */
+/* Defines struct connectors, the state that all connectors of an MTA share, and helpers such as its
+ * clocks. The code of each kind of connector gets it as `all`. That code may use the MTA, the event
+ * loop, the log, the stacks (where we listen) and the guard (the limits on callers), and leaves the
+ * other members to the files of this folder. */
 #pragma once
 
 #include "connector/common/common.h"
@@ -19,7 +21,8 @@ struct connectors {
     struct io *io;
     struct log *log;
     struct connector_running_kind kinds[MTA_KINDS_MAX + 1];
-    struct directory *followed; /* by stacks and connectors; NULL: none yet */
+    /* The configuration that stacks and connectors were last updated from, or NULL. */
+    struct directory *followed;
     struct list connectors, stacks;
     struct io_timer *listen_timer; /* retries listeners that could not be opened */
     struct guard *guard;
@@ -35,7 +38,8 @@ struct connectors {
     uint64_t membership;
     bool pauses_stale; /* the store may have newer ones than the last fetch finds */
     struct store_note_fetch *pause_fetch;
-    unsigned list_changes; /* counts when the notes of revocation lists may have changed */
+    /* Is incremented whenever the revocation lists in the store may have changed. */
+    unsigned list_changes;
 
     bool draining;
     struct io_timer *drain_timer;
@@ -47,7 +51,7 @@ struct connectors {
 #define CONNECTORS_EACH_KIND(k, all)                                                               \
     for (const struct connector_running_kind *k = (all)->kinds; k->kind; k++)
 
-/* Monotonic milliseconds, and those since 1970. */
+/* These return the monotonic clock and the time since 1970, both in milliseconds. */
 static inline int64_t connectors_now(const struct connectors *all)
 {
     return all->io->ops->now(all->io);

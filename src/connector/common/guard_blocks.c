@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Stores the guard's blocks of callers as notes, and gives them back to the guard after a restart
- * or on another node, so that neither gives anybody new guesses at a password. Nobody waits for
- * these commits. */
+/* The guard (guard.h) blocks addresses whose binds keep failing. This file saves each block as a
+ * note (a small value in the store), restores the blocks after a restart or on another node, and
+ * deletes them when they are lifted. So neither a restart nor a failover gives anybody new guesses
+ * at a password. Nobody waits for these commits. */
 #include "connector/common/kind.h"
 
 #include "base/error.h"
@@ -59,8 +60,9 @@ void guard_blocks_delete(struct connectors *all, const struct guard_ticket *tick
     store_commit(&txn, NULL, NULL);
 }
 
-/* A block that stays because the store has failed ends by itself. Other nodes end theirs when they
- * follow the same change. */
+/* If the store fails to delete a block, the block still expires by itself. Other nodes end their
+ * own blocks when they see the change of configuration or certificates that has led to this
+ * call. */
 void guard_blocks_end(struct connectors *all)
 {
     struct guard_blocks *b = &all->blocks;

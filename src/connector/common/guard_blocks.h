@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps the guard's blocks of callers in the store, so that a restart or a failover gives nobody
- * new guesses at a password. */
+/* The guard (guard.h) blocks addresses whose binds keep failing. These functions keep the blocks in
+ * the store, so that a restart or a failover gives nobody new guesses at a password. */
 #pragma once
 
 #include "connector/common/guard.h"
@@ -13,7 +13,8 @@ struct connectors;
 struct guard_blocks {
     bool stale; /* the store may have blocks that the guard lacks */
     struct store_note_fetch *fetch;
-    json_t *keys; /* has the keys that this node has written or read, oldest first; may be NULL */
+    /* The keys of the stored blocks that this node has written or read, oldest first; or NULL. */
+    json_t *keys;
 };
 
 /* Stores that the source of this connection is blocked from now on. */
@@ -24,6 +25,6 @@ void guard_blocks_delete(struct connectors *all, const struct guard_ticket *tick
 void guard_blocks_end(struct connectors *all);
 /* Gives the guard the blocks of earlier runs and of other nodes. This waits for the store. */
 void guard_blocks_load(struct connectors *all);
-/* Does the same by a fetch, if the blocks are stale. */
+/* Loads the blocks in the background, if the store may have some that the guard lacks. */
 void guard_blocks_refresh(struct connectors *all);
 void guard_blocks_free(struct guard_blocks *blocks);

@@ -70,7 +70,8 @@ static void give_up(void *ctx)
 
 static void ask(struct host_lookup *q)
 {
-    /* As a doubtful one, it cannot delay the names that mail depends on. */
+    /* Other lookups go ahead of a doubtful one, so it cannot delay the names that mail depends
+     * on. */
     const struct io_resolve_params params = {
         .name = q->name, .doubtful = true, .done = answered, .ctx = q};
     struct io *io = q->all->io;

@@ -11,8 +11,8 @@
  *
  * If the way out fails, whatever the message, the mail has to wait and the operator to be told:
  *  - Give the item back with MTA_FAIL_ABANDON and a text. Unless the connector is removed, call
- *    mta_queue_open_failed() too, so that mail can take other routes. With MTA_OPENS_UNLIMITED it
- *    returns no message.
+ *    mta_queue_open_failed() too, so that mail can take other routes. With MTA_OPENS_UNLIMITED
+ *    that call never returns mail to its sender as undeliverable.
  *  - Keep the time of the next attempt. The item is ready again at once, so until then dispatch()
  *    must only set c->timer; afterwards it calls mta_queue_end_open_retry(). open() and configure()
  *    should end the wait.
@@ -38,7 +38,9 @@ struct connector {
     bool enabled;
     bool removed; /* it has left the directory, and is freed as soon as it is not busy */
     bool stale;   /* it has not been found yet in the directory that is being followed */
-    uint64_t sent, received, refused; /* objects, objects and binds, as the kind counts them */
+    /* The kind counts the objects that it has sent and received, and the binds that it has
+     * refused. */
+    uint64_t sent, received, refused;
 };
 
 /* The part of a Connector of the API that is not in struct connector_figures (common.h). The types
@@ -48,7 +50,7 @@ struct connector_view {
     const char *schedule, *conformance, *remote_name, *last_error;
     int64_t next_open_ms;
     unsigned open_attempts;
-    json_t *collecting; /* is taken over */
+    json_t *collecting; /* the caller takes ownership */
 };
 
 /* Every member may be left out. Then nothing is done, unless its comment names another default. */
@@ -58,18 +60,21 @@ struct connector_kind {
 
     /* ---- the kind as a whole ---- */
 
-    size_t state_size; /* of what the following get as state, which begins as all zeros */
+    /* The size of the kind's own state, which begins as all zeros and is passed to the functions
+     * below. */
+    size_t state_size;
     /* Returns an enum x4_error. There is no directory yet. stop() follows even after an error. */
     int (*start)(void *state, struct connectors *all);
     /* Ends all associations at once. The connectors are released afterwards. */
     void (*stop)(void *state);
-    /* A directory has been followed. changed: it may differ for stacks or connectors. */
+    /* Is called after stacks and connectors have been updated to a new configuration. changed is
+     * false if the change cannot have affected them. */
     void (*configured)(void *state, bool changed);
     /* Is called repeatedly during an orderly stop, and ends what can end without harm. With
      * overdue, the time is up and it aborts the rest. */
     void (*drain)(void *state, bool overdue);
-    /* The state of the node has changed, or the home of a queue. By default the connectors are
-     * kicked. */
+    /* Is called when the state of this node has changed, or the node that serves a queue. By
+     * default each connector gets a connector_kick(). */
     void (*node_changed)(void *state);
     unsigned (*association_count)(const void *state);
     /* These append Associations and PingProgresses of the API. */
@@ -86,43 +91,51 @@ struct connector_kind {
                      const struct io_addr *remote, const struct io_addr *local);
     /* The stack is about to be freed. */
     void (*stack_removed)(void *state, const struct connector_stack *stack);
-    /* Files of TLS have been renewed, so other peers may pass than before. gradually: each check is
-     * slow now, so they should be spread over several turns of the loop. */
+    /* Is called when certificates or revocation lists have been renewed, which may change which
+     * peers are trusted. If gradually is set, checking a peer is slow, so the checks should be
+     * spread over several turns of the event loop. */
     void (*trust_renewed)(void *state, bool gradually);
 
     /* ---- one connector ---- */
 
-    size_t connector_size; /* by default that of struct connector; what follows begins as zeros */
-    /* Reads c->object, for a new connector and after each change that may concern it. A kick
-     * follows. credentials_changed: the server has another MTA name or password now. */
+    /* The size of the kind's connector struct, by default that of struct connector. The kind's own
+     * members begin as zeros. */
+    size_t connector_size;
+    /* Reads c->object, for a new connector and after each change that may concern it. dispatch() is
+     * called soon afterwards. credentials_changed: the server has another MTA name or password
+     * now. */
     void (*configure)(struct connector *c, bool credentials_changed);
-    /* Sends what is ready (mta/send/outbound.h). It follows each kick, and so is also called when
-     * the connector is disabled or paused, or has nothing to send. */
+    /* Sends what is ready (mta/send/outbound.h). It is called after each connector_kick(), and so
+     * is also called when the connector is disabled or paused, or has nothing to send. */
     void (*dispatch)(struct connector *c);
-    /* The change that removes c has added the successor, for the same peer. */
+    /* Is called if the change that removes c also adds a successor for the same peer. */
     void (*renamed)(struct connector *c, struct connector *successor);
-    /* It has left the directory, and should abort its transfers. */
+    /* The connector has been removed from the configuration, and should abort its transfers. */
     void (*remove)(struct connector *c);
-    /* Is a removed connector still in use? Then the kind kicks it when that has ended. */
+    /* Is a removed connector still in use? If so, the kind must call connector_kick() when that use
+     * has ended, so that the connector is freed. */
     bool (*is_busy)(const struct connector *c);
-    /* It is about to be freed, also at the stop, and must give back the items that it has taken. */
+    /* The connector is about to be freed, after its removal or at the stop, and must give back the
+     * items that it has taken. */
     void (*release)(struct connector *c);
 
     /* When will it send? By default that depends only on enabled and on the pause. */
     enum mta_activation (*activation)(struct connector *c);
-    /* For choosing the home of a queue among several nodes, as in struct mta_queue_ops: both or
-     * neither. By default any node will do. */
+    /* These help to choose the node of a cluster that serves a queue; see struct mta_queue_ops. Set
+     * both or neither. By default any node will do. */
     bool (*can_call_from)(void *connector, struct slice addresses);
     enum mta_associations (*open_associations)(void *connector);
 
-    /* These complete what has been filled in for any connector. A failure in the figures is what
-     * tells operators that mail is stopped (docs/attention.md). It and the texts of the view stay
-     * the kind's, and are read after the call has returned. */
+    /* These add the kind's values to those that have been filled in for every connector. Setting
+     * figures->failure tells operators that mail is stopped (docs/attention.md). The failure and
+     * the texts of the view remain the kind's property, and must stay valid after the call has
+     * returned. */
     void (*figures)(struct connector *c, struct connector_figures *figures);
     void (*view)(struct connector *c, struct connector_view *view);
 
-    /* For the functions of these names in common.h. By default open kicks the connector, close
-     * succeeds, collect is not supported, and there are no host names. */
+    /* These implement connectors_open(), connectors_close() and the like in common.h. By default
+     * open calls connector_kick(), close succeeds, collect is not supported, and there are no host
+     * names. */
     int (*open)(struct connector *c);
     void (*close)(struct connector *c);
     int (*collect)(struct connector *c);

@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The sockets on which stacks listen. An address may appear later, for example when a cluster moves
- * it here or IPv6 becomes ready after boot, and a port may still be in use. So a socket that cannot
- * be opened is retried, and the status shows the problem meanwhile.
+/* Opens and closes the listening sockets of the stacks (the configured addresses, ports and
+ * selectors at which we can be called), offers each incoming connection to the kinds of connector,
+ * and reports the sockets' state to the API.
+ *
+ * An address may appear later, for example when a cluster moves it here or IPv6 becomes ready after
+ * boot, and a port may still be in use. So a socket that cannot be opened is retried, and the
+ * status shows the problem meanwhile.
  *
  * Several stacks may share an address and port. Then one of them has the socket, and the called
  * T-selector decides which stack answers. */
@@ -94,9 +98,9 @@ static struct listener *who_hears(const struct listener *l)
     return NULL;
 }
 
-/* A socket for all addresses can be opened beside those for single addresses only if these permit
- * it. They permit it only for that moment, so nothing has changed for them if it fails. Returns
- * whether there are such sockets. */
+/* The system opens a socket for all addresses beside sockets for single addresses on the same port
+ * only if those allow sharing. This switches their sharing on or off. It is on only during the
+ * attempt, so a failed attempt leaves them as they were. Returns whether there are such sockets. */
 static bool let_in(const struct listener *l, bool let)
 {
     bool any = false;
@@ -191,8 +195,8 @@ static void tell_listening(const struct listener *l)
               EV_STR("stack", l->stack->dn), EV_STR("local", l->text));
 }
 
-/* Another stack has the socket, so this one is reached through that, unless an earlier stack takes
- * its calls. */
+/* Records that this listener gets its calls through another stack's socket. It counts as failed if
+ * an earlier stack has the same T-selector, and so takes all its calls. */
 static void share(struct listener *l)
 {
     const struct connector_stack *other = who_is_in_front(l);
@@ -353,7 +357,8 @@ void connectors_listen(void *ctx)
 
     if (all->draining || mta_is_inquiry(all->mta))
         return;
-    /* All are closed first, because another stack may need the address. */
+    /* The unwanted sockets of all stacks are closed first, because another stack may need the
+     * address. */
     LIST_FOR(struct connector_stack, s, &all->stacks, link)
         close_unwanted(s);
     LIST_FOR(struct connector_stack, s, &all->stacks, link)
@@ -403,8 +408,8 @@ void connectors_add_problems(const struct connectors *all, json_t *problems)
     }
 }
 
-/* Without freebind the system binds only to addresses that the machine has. The socket is closed
- * before the event loop could accept anything. */
+/* Tests the address by listening on it, because without freebind the system binds only to addresses
+ * that the machine has. The socket is closed before the event loop could accept anything. */
 bool connector_has_address(struct io *io, const struct io_addr *address, bool before)
 {
     struct io_listen_params params = {.freebind = false};

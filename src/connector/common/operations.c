@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Passes the questions and commands of the API on to the kind of the connector concerned, and has
- * the default for each operation that a kind leaves out. */
+/* Carries out the API's queries and commands about connectors, such as show, open, close, collect
+ * and ping. Each is passed on to the connector's kind (the code that serves that type of
+ * connector). This file supplies the default for each operation that a kind leaves out. */
 #include "connector/common/kind.h"
 
 #include "api/spec/columns.h"

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* In an active/active cluster, other nodes change pauses, blocks of callers and revocation lists,
- * which are all notes in the store. This file decides when they are read again: after a
- * notification, and whenever notifications may have been lost. */
+/* In an active/active cluster, other nodes change the pauses of connectors, the blocked callers and
+ * the revocation lists in the shared store. This file has them read again after a notification, or
+ * whenever notifications may have been lost; blocked callers only when a node comes or goes. It
+ * also tells the connectors when the state of this node changes, or a queue moves between nodes. */
 #include "connector/common/kind.h"
 
 #include "connector/common/revocation_notes.h"

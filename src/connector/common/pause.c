@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Stores and restores the pauses of connectors. A pause is a note in the store, so it outlasts a
- * restart and holds on every node.
+/* Lets an operator pause and resume a connector, and says what a paused connector may still send. A
+ * pause is kept as a note (a small value in the store), so it outlasts a restart and holds on every
+ * node.
  *
  * When a connector is renamed, its note is stored under the new name. The old note is marked as
  * moved and stays for a while, because nodes that have not followed the change yet would otherwise
@@ -22,7 +23,7 @@ enum { MOVED_MS = HOUR_MS };
 
 struct pause_move {
     char from[CONF_DN_MAX + 1];
-    struct store_note_fetch *fetch; /* of its note */
+    struct store_note_fetch *fetch; /* reads the note under the old name */
 };
 
 bool connector_is_paused(const struct connector *c)
@@ -277,7 +278,8 @@ static void committed(void *ctx, int result)
 
     if (result == X4_OK) {
         adopt(p->all, p->dn, p->pause);
-        pause_invalidate(p->all); /* and read again, as another node may have come later */
+        /* Read the pauses again, because another node may have changed this one after us. */
+        pause_invalidate(p->all);
     }
     p->done.fn(p->done.ctx, result);
     json_decref(p->pause);
@@ -307,7 +309,8 @@ int connectors_pause(struct connectors *all, const char *dn, json_t *pause, stru
     return X4_OK;
 }
 
-/* A node that follows late must not bring back a pause that has been ended under the new name. */
+/* Moves the note to the new name, unless another node has done so. A node that learns of the rename
+ * late would otherwise bring back a pause that has since been ended under the new name. */
 static void move_unless_moved(void *ctx, int result, struct store_notes notes)
 {
     struct connector *successor = ctx;
@@ -340,7 +343,7 @@ static bool begin_move(struct connector *successor, const char *from)
 
 void pause_inherit(struct connector *successor, struct connector *c)
 {
-    /* If it is renamed twice in a moment, its note still has the first name. */
+    /* If the connector is renamed twice in quick succession, its note still has the first name. */
     const char *from = c->pause.move ? c->pause.move->from : c->dn;
 
     if (!connector_is_paused(c))

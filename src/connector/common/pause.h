@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* An operator can pause a connector of any kind, which then sends nothing, or only what is urgent.
- * A kind obeys the pause by asking connector_sendable() and connector_worst_rank(). */
+ * The code that sends for a connector obeys the pause by asking connector_sendable() and
+ * connector_worst_rank(). */
 #pragma once
 
 #include "mta/mta.h"
@@ -10,17 +11,19 @@ struct connectors;
 
 struct connector_pause {
     json_t *json;     /* as the API shows it; NULL: there is no pause */
-    int64_t until_ms; /* wall; INT64_MAX: until it is resumed */
+    int64_t until_ms; /* wall clock; INT64_MAX: until it is resumed */
     bool urgent_passes;
     bool stale;        /* the pauses are being read, and this one has not been found yet */
     bool is_inherited; /* the connector was renamed, and its successor has the pause now */
-    char *former;      /* the DN before a rename, whose note may still stand for it; or NULL */
-    struct pause_move *move; /* exists until it is known whether that note has been moved */
+    /* The DN before a rename, under which the pause may still be stored; or NULL. */
+    char *former;
+    /* Exists while we ask the store whether another node has moved the pause to the new name. */
+    struct pause_move *move;
 };
 
 bool connector_is_paused(const struct connector *c);
-/* The number of ready items that this node may send now; it does not look at enabled. During a
- * pause all urgent ones count as one. */
+/* The number of ready items that this node may send now, whether or not the connector is enabled.
+ * During a pause that lets urgent mail pass, it is 1 if any urgent item is ready. */
 size_t connector_sendable(const struct connector *c);
 /* The least urgent rank that may be sent. */
 enum mta_rank connector_worst_rank(const struct connector *c);
@@ -31,7 +34,8 @@ int64_t connector_pause_wait_ms(const struct connector *c);
 
 /* Fetches the pauses that other nodes have made or ended, if pauses_stale says so. */
 void pause_refresh(struct connectors *all);
-/* Cancels a fetch that is under way, because it would undo a change that was just made here. */
+/* Marks the pauses as to be read again. A read that is under way is cancelled, because its outdated
+ * result would undo a change that was just made here. */
 void pause_invalidate(struct connectors *all);
 /* Passes the pause of a renamed connector on. pause_forget() follows. */
 void pause_inherit(struct connector *successor, struct connector *c);

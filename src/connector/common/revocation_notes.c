@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads and writes the notes in which the store keeps the revocation lists that are in use. A key
- * is a digest of the file's name followed by one of the note's text. So nodes whose files differ
- * never overwrite each other's notes: each replaces only those that it has taken into account. */
+/* Saves the certificate revocation lists that are in use as notes (small values in the store), and
+ * reads them back, so that an outdated file cannot admit a revoked peer again.
+ *
+ * The key of a note is a digest of the file's name followed by a digest of the note's text. So
+ * nodes whose files differ never overwrite each other's notes: each node replaces only the notes
+ * that it has already taken into account. */
 #include "connector/common/kind.h"
 
 #include "connector/common/revocation_notes.h"
@@ -171,7 +174,7 @@ static void committed(void *ctx, int result)
     if (result == X4_OK) {
         buf_reset(&n->known);
         buf_text(&n->known, n->own);
-        /* Both had to wait for this commit. */
+        /* Writing newer lists and reading those of other nodes both had to wait for this commit. */
         if (n->is_due || n->list_changes != n->all->list_changes)
             n->all->io->ops->timer_set(n->all->files_timer, 0);
     } else {

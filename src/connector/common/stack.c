@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps a struct connector_stack, with its parsed attributes, for each stack object of this server.
- */
+/* A stack is a configured place where this server listens: addresses, a port and OSI selectors.
+ * This file parses the attributes of each stack, and creates, updates and frees its struct
+ * connector_stack as the configuration changes. listen.c opens the sockets. */
 #include "connector/common/stack.h"
 
 #include "connector/common/kind.h"

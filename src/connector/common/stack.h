@@ -12,9 +12,9 @@ struct connectors;
 
 enum {
     CONNECTOR_TEXT = 256,           /* the size of a text that says why something has failed */
-    CONNECTOR_HOST_ADDRESSES = 8,   /* so many addresses of a host name are used */
-    CONNECTOR_STACK_ADDRESSES = 32, /* a stack has at most so many, */
-    CONNECTOR_STACK_SHARERS = 32,   /* and so many stacks can share an address and port */
+    CONNECTOR_HOST_ADDRESSES = 8,   /* the most addresses of a host name that are used */
+    CONNECTOR_STACK_ADDRESSES = 32, /* the most addresses that a stack can have */
+    CONNECTOR_STACK_SHARERS = 32,   /* the most stacks that can share an address and port */
 };
 
 /* The octets of a selector as it is configured. An empty one is not the same as none. */
@@ -29,7 +29,7 @@ struct connector_selectors {
 };
 
 struct slice connector_selector_slice(const struct connector_selector *s);
-/* names: of the attributes with the transport, session and presentation selector. */
+/* Reads the transport, session and presentation selectors from the attributes with these names. */
 void connector_selectors_load(struct connector_selectors *s, const struct conf_object *o,
                               const char *const names[3]);
 
@@ -74,8 +74,9 @@ void connector_stack_close(struct connector_stack *s);
 /* Finds the stacks that listen at a local address, beginning with first. Returns how many. */
 unsigned connector_stacks_at(struct connector_stack *first, const struct io_addr *local,
                              struct connector_stack *out[CONNECTOR_STACK_SHARERS]);
-/* The one of them that answers calls to this T-selector. */
+/* Returns the stack at that local address that answers calls to this T-selector. */
 struct connector_stack *connector_stack_called(struct connector_stack *first,
                                                const struct io_addr *local, struct slice tsel);
-/* Does the machine have this address? If the system cannot tell now, the answer is before. */
+/* Does the machine have this address? If the system cannot tell now, the result is the argument
+ * `before`, the previous answer. */
 bool connector_has_address(struct io *io, const struct io_addr *address, bool before);

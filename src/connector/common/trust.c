@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps the certificates, keys and revocation lists of stacks and connectors loaded, and renews
- * them while the MTA runs. Each file is read once, however many objects name it, and again when it
- * has changed. What is new replaces what is in use only after a trial (tls/renewal.h), so a faulty
- * file does not stop the mail. */
+/* Keeps the certificates, keys and revocation lists of stacks and connectors loaded, hands them out
+ * for TLS and strong binds, and reports their state in events and the API. Each file is read once,
+ * however many objects name it, and again when it has changed. New content replaces what is in use
+ * only after a trial (the checks in tls/renewal.h), so a faulty file does not stop the mail. */
 #include "connector/common/trust.h"
 #include "connector/common/kind.h"
 
@@ -18,7 +18,8 @@ enum {
     TIME_TEXT = 24,
 };
 
-/* A large file is parsed on another thread, which has texts, bundle and why until it is done. */
+/* A large file is parsed on another thread, which owns the members texts, bundle and why until it
+ * is done. */
 struct parsing {
     struct connectors *all;
     struct file *file; /* NULL: nobody wants the result any more */
@@ -30,12 +31,14 @@ struct parsing {
 struct file {
     struct list link; /* in connectors.files */
     struct trust_source source;
-    const struct conf_object *user; /* the first that names it; NULL: only a draft does */
-    char *user_dn;                  /* outlasts user when the configuration changes */
-    struct tls_bundle *offered;     /* what is in the file; NULL: unread says why not */
-    uint64_t stamp;                 /* of what was read last */
+    /* The first object that names the file. It is NULL if only a configuration under test (a draft)
+     * does. */
+    const struct conf_object *user;
+    char *user_dn;              /* outlasts user when the configuration changes */
+    struct tls_bundle *offered; /* what is in the file; NULL: unread says why not */
+    uint64_t stamp;             /* of what was read last */
     char unread[TRUST_TEXT];
-    struct parsing *parsing;   /* of the successor of offered, or NULL */
+    struct parsing *parsing;   /* of newer content of the file, or NULL */
     bool large;                /* it is, or once was, above TRUST_LARGE */
     struct tls_bundle *bundle; /* what is in use; NULL: it has never been usable */
     bool inherited;            /* bundle is from the file that the stack named before */
@@ -117,9 +120,10 @@ static bool parse_aside(struct connectors *all, struct file *f, const struct tls
     return f->parsing != NULL;
 }
 
-/* A file that could not be read is tried each time, because the reason need not lie in the file. A
- * large one is parsed on another thread, except the first time, because its associations would be
- * refused meanwhile. Unless the MTA is starting, it has been parsed ahead then. */
+/* A file that could not be read is tried again each time, because the cause may lie outside the
+ * file. A large file is parsed on another thread. The exception is its first reading, because the
+ * associations that need it would be refused meanwhile. Except at the start, that first parsing has
+ * already been done by trust_try_files(). */
 static void read_if_changed(struct connectors *all, struct file *f)
 {
     const uint64_t stamp = trust_source_stamp(all->io, &f->source);
@@ -166,8 +170,8 @@ static bool is_due(const struct file *f, int64_t now)
     return f->offered && (f->fresh || now >= f->due_ms || now < f->tried_ms);
 }
 
-/* Puts into use what the trial prefers, the new content or the old. Returns true if that may change
- * who passes. */
+/* Puts the file's new content into use or keeps the old, as tls_renew() decides. Returns true if
+ * that may change which peers are accepted. */
 static bool try_file(struct connectors *all, struct file *f, const struct conf_object *user)
 {
     const struct file *lists = find(all, trust_source_of(user, TRUST_LISTS));
@@ -275,7 +279,8 @@ static bool has_large_file(const struct connectors *all)
 }
 
 /* Tries the files of one kind that are due. Our own certificates are also tried when other files or
- * the configuration have changed, since they depend on those. Returns as try_file(). */
+ * the configuration have changed, since they depend on those. Returns true if other peers may be
+ * accepted now. */
 static bool try_kind(struct connectors *all, enum trust_kind kind, bool others_changed)
 {
     bool changed = false;
@@ -320,7 +325,9 @@ static void try_all(struct connectors *all, bool configured)
     all->io->ops->timer_set(all->files_timer, until_next_look(all));
     if (!renewed)
         return;
-    if (!configured) /* a change of the configuration has ended them, and a start must not */
+    /* Blocked callers get a new chance with the new files. But a change of the configuration has
+     * already ended the blocks, and a start must not end them. */
+    if (!configured)
         guard_blocks_end(all);
     CONNECTORS_EACH_KIND(k, all) {
         if (k->kind->trust_renewed)
@@ -400,7 +407,8 @@ static void claim(struct connectors *all, const struct conf_object *o)
 
         if (!f || f->user)
             continue;
-        if (!f->user_dn) /* a draft may have tried it, but not beside what is in use */
+        /* If a draft has tried the file, it did not compare it with what is in use. */
+        if (!f->user_dn)
             f->fresh = f->offered != NULL;
         if (!f->user_dn && is_identity(f))
             inherit(all, f, o->dn);
@@ -514,8 +522,8 @@ bool trust_expect(struct connectors *all, const struct conf_object *connector,
     return !verdict->failed;
 }
 
-/* The connectors with TLS that have no other certificate to show than this one, as callers or when
- * called; NULL if there are none. */
+/* The DNs of the connectors with TLS that depend on this certificate, when they call or when they
+ * are called; NULL if there are none. */
 static json_t *connectors_showing(const struct connectors *all, const struct file *f)
 {
     json_t *names = NULL;

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The certificates, keys and revocation lists that are in use, for every kind that has TLS or signs
- * its binds. Stacks and connectors name the files by the attributes in trust_source.c. Bundles are
- * borrowed, and valid until the event loop goes on. */
+/* Gives connectors the certificates, keys and revocation lists that are in use, for TLS and for
+ * signed binds. trust_source.c lists the attributes by which stacks and connectors name these
+ * files. A bundle (the parsed content of a file) is only lent, and is valid until the caller
+ * returns to the event loop. */
 #pragma once
 
 #include "conf/schema/schema.h"
@@ -11,7 +12,7 @@ struct connectors;
 
 /* Our certificate and key on a stack; NULL if there is none that can be used. */
 const struct tls_bundle *trust_identity(struct connectors *all, const struct conf_object *stack);
-/* What we show when we call with TLS: the stack's client-certificate, else the above. */
+/* What we show when we call with TLS: the stack's client-certificate, or else trust_identity(). */
 const struct tls_bundle *trust_client_identity(struct connectors *all,
                                                const struct conf_object *stack);
 /* The connector's remote-certificates, or NULL. */

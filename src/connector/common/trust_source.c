@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds the files of TLS that the configuration names, and reads them. It also tries them without
- * putting them into use, so that a change of the configuration and `x400d -t` can warn of a bad
- * one. */
+/* Finds the certificate, key and revocation list files that the configuration names, reads them,
+ * and describes them for the API. It also checks them without putting them into use, so that a
+ * change of the configuration and `x400d -t` can warn of a bad one. */
 #include "connector/common/trust_source.h"
 
 #include "connector/common/common.h"

@@ -17,7 +17,7 @@ enum trust_kind { TRUST_OWN, TRUST_CLIENT, TRUST_ANCHORS, TRUST_PINS, TRUST_LIST
 
 struct trust_kind_entry {
     const char *attribute;
-    const char *key_attribute; /* NULL: it is no identity */
+    const char *key_attribute; /* NULL: no private key goes with it */
     enum tls_content content;
     enum tls_check needed_for;
 };
@@ -26,7 +26,7 @@ extern const struct trust_kind_entry trust_kinds[TRUST_KINDS];
 struct trust_source {
     enum trust_kind kind;
     const char *path;             /* NULL: the object names none */
-    const char *key, *passphrase; /* further files of an identity, or "" */
+    const char *key, *passphrase; /* the files that go with our own certificate, or "" */
 };
 
 /* A large file that was parsed while a change of the configuration was prepared. */
@@ -50,7 +50,8 @@ bool trust_source_read(struct io *io, const struct trust_source *s, struct tls_t
 enum conf_tls trust_tls_of(const struct conf_object *connector);
 const struct conf_object *trust_stack_of(const struct directory *d,
                                          const struct conf_object *connector);
-/* Tells the trial what the stack needs an identity of that kind for. */
+/* Sets in the trial what our certificate of this kind must be fit for on the stack: answering
+ * calls, making calls, and which versions of TLS. */
 void trust_set_duties(const struct directory *d, const struct conf_object *stack,
                       enum trust_kind kind, struct tls_trial *trial);
 /* What it means that a file is not in use, for event 20364. */

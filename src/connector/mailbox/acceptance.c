@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Decides whether a mailbox accepts a message now: by its delivery restrictions, and by whether it
- * is disabled, full or its owner away. In those three cases the message may go to a deputy. */
+/* Decides whether a mailbox accepts a message now. It refuses senders that its delivery
+ * restrictions exclude, and all mail while it is disabled or full. If it is disabled or full, or
+ * its owner is away, the message may go to a configured deputy instead. */
 #include "connector/mailbox/mailbox.h"
 
 #include "conf/directory/parties.h"
@@ -17,7 +18,8 @@ static bool is_away(const struct conf_object *o, int64_t now_ms)
            !(conf_time(o, "away-until", true, &until) && now_ms >= until);
 }
 
-/* Sets the verdict if a condition holds; one for which there is a deputy comes first. */
+/* Sets the verdict if the mailbox is disabled or full, or its owner is away. If several of these
+ * hold, one for which there is a deputy takes precedence. */
 static void test_conditions(struct mta_lookups *lookups, const struct conf_object *o,
                             struct mta_verdict *v)
 {

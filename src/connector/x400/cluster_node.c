@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Makes associations follow the state of this node in a cluster. They end when the node drains or
- * loses the database, and when their queue moves to another node. It also acts on what other nodes
- * report of a peer. */
+/* Adapts the X.400 associations to the state of this node in a cluster. They are ended when the
+ * node drains or loses the database, and when their queue moves to another node. This file also
+ * asks for the queue of a peer that has called this node to fetch its mail, and acts when another
+ * node reports that a peer has called there or has reached its limit of associations. */
 #include "connector/x400/x400.h"
 
 #include "base/error.h"
@@ -39,8 +40,8 @@ static void end_by(struct x400_assoc *a, int64_t deadline, const char *why)
         x400_assoc_abort(a, why);
 }
 
-/* Ends an association if the state of the node or of its queue demands that. Returns false if
- * nothing is to be waited for. */
+/* Ends an association if the state of the node or of its queue demands that. Returns true if the
+ * association has to be checked again soon. */
 static bool wind_down(struct x400_assoc *a)
 {
     const struct x400_node *n = &a->x->node;

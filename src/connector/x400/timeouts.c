@@ -8,7 +8,7 @@
 
 /* ---- it is idle ------------------------------------------------------------------------------ */
 
-/* An idle association waits so long for an item that is being converted. Otherwise a short
+/* An idle association waits this long for an item that is being converted. Otherwise a short
  * association-lifetime would mean one call after another. */
 enum { CONVERSION_WAIT_MS = 30 * 1000 };
 

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* RTSE's association recovery (X.228 7.8.3), by which a lost association goes on over a new
- * connection, in both roles. A recovery has no bind. So the identifier of the lost connection
- * stands for name and password, and everything else must be as it was when those were checked. */
+ * connection. As initiator we decide whether a call is to be a recovery; as responder we find the
+ * association that the caller means. A recovery has no bind, so the identifier of the lost
+ * connection takes the place of name and password. Therefore our identifiers are random, and the
+ * peer's address, the modes and TLS must be as they were at the bind. */
 #include "connector/x400/bind/bind.h"
 
 #include "base/error.h"
@@ -11,13 +13,15 @@
 
 enum { GUESSES_MAX = 32 };
 
-/* It is kept short, because old peers may have less space for it than X.225 allows. */
+/* The reference is kept short, because old peers may have less space for it than X.225 allows. */
 void x400_user_reference(const char *mta_name, char out[LIMIT_SESSION_REF])
 {
     unsigned long long chance = 0;
 
     if (getrandom(&chance, sizeof(chance), GRND_NONBLOCK) < 0)
-        chance = (uintptr_t)out; /* early after boot: better than a constant */
+        /* Early after boot there may be no random numbers, and an address is better than a
+         * constant. */
+        chance = (uintptr_t)out;
     snprintf(out, LIMIT_SESSION_REF, "%.9s %012llx", mta_name, chance & 0xffffffffffff);
 }
 
@@ -88,8 +92,8 @@ void x400_recover_plan(struct x400_assoc *a, struct x400_opening *opening)
     }
 }
 
-/* This does not count as a failed attempt, and an ordinary call follows at once. If the peer was
- * only busy or did not answer, the transfer is resumed on that association. */
+/* A failed recovery does not count as a failed attempt, and an ordinary call follows at once. If
+ * the peer was only busy or did not answer, the transfer is resumed on that association. */
 void x400_recover_failed(struct x400_assoc *a, const struct stack_refusal *refusal)
 {
     struct x400_connector *c = a->connector;
@@ -105,9 +109,9 @@ void x400_recover_failed(struct x400_assoc *a, const struct stack_refusal *refus
     if (!b)
         return;
     x400_resume_point_release(c, b);
-    /* Any other refusal means that the peer does not resume. But it may have the octets without a
-     * record of an association that confirmed nothing, and after a failover it may only dislike the
-     * address that we call from. */
+    /* A permanent refusal means that the peer does not resume transfers, with two exceptions. If
+     * the last association confirmed nothing, the peer may have no record of it and yet have the
+     * octets. And after a failover the peer may only object to the address that we call from. */
     if (!refusal->transient && !line_broke && !b->fruitless && !b->restored) {
         x400_peer_refused(c, X400_RESUME);
         x400_resume_point_end(c, b);
@@ -161,8 +165,9 @@ static bool had_connection(struct x400_assoc *a, struct x400_connector *c,
            x400_reception_has_origin(c, e->mode, lost, stamp);
 }
 
-/* Other MTAs make their identifiers from their name and the time. These can be guessed, so only a
- * few wrong ones are allowed. */
+/* Could the caller be this connector's peer, leaving TLS aside? Other MTAs make their connection
+ * identifiers from their name and the time. Those can be guessed, so only a few wrong ones are
+ * allowed. */
 static bool fits_but_for_tls(const struct x400_assoc *a, const struct x400_connector *c,
                              const struct x400_evidence *e)
 {

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* MTABind and RTSE's association recovery, in both roles. As responder this room finds the caller's
- * connector, and accepts or refuses the call; as initiator it makes the request and checks who has
- * answered. No message passes before that, and each refusal is logged once. A bind that needs the
- * store is postponed, so the event loop, on which all this runs, does not wait. Read bind.c first.
- */
+/* Opens associations with other MTAs, by MTABind or by RTSE's association recovery. As responder,
+ * the code in this folder finds the caller's connector, and accepts or refuses the call. As
+ * initiator, it makes the request and checks who has answered. No message passes before that, and
+ * each refusal is logged once. All this runs on the event loop, which must not wait, so a bind that
+ * needs the store is postponed. Read bind.c first. */
 #pragma once
 
 #include "connector/x400/transfer/transfer.h"
@@ -12,7 +12,8 @@ enum { X400_BIND_MEMORY = 64 * 1024 };
 
 /* ---- bind.c ---------------------------------------------------------------------------------- */
 
-/* Appends our argument or result. kind: of a password. roomy: certificates fit into the session. */
+/* Appends our bind argument or result to out. kind says how a password is encoded. roomy says that
+ * the session's user data has space for certificates. */
 int x400_bind_build(struct x400 *x, const struct x400_profile *p, enum p1_credentials kind,
                     bool roomy, struct buf *out);
 /* For OPEN_IND: identifies the caller and responds. */
@@ -28,7 +29,7 @@ struct x400_opening {
     uint32_t number; /* of the session connection */
     bool two_way;
     unsigned window; /* 0: the connector's */
-    bool recovers;   /* the association that began with the connection lost */
+    bool recovers;   /* this call recovers the association that began with `lost` */
     bool turn_there; /* the peer gets the turn, because it was sending */
     struct rt_connection lost;
 };
@@ -38,16 +39,18 @@ int x400_start_open(struct x400 *x, struct link *line, const struct x400_profile
                     const struct x400_opening *opening);
 /* For OPENED: checks that it is the MTA that we wanted, and begins to send. */
 void x400_opened(struct x400_assoc *a, const struct stack_open *open);
-/* Checks the bind result. The failure has no text if it is from the expected MTA. Texts may lie in
- * space or in proof, whose check is NULL unless strong credentials were judged. If the proof has a
- * signer, its token is still to be spent. */
+/* Checks the bind result. The returned failure has no text if the result is from the expected MTA.
+ * Otherwise its texts may point into space or proof. proof->check is NULL unless strong credentials
+ * were checked. If proof->signer is set, the caller must still pass the token to
+ * x400_spend_token(), which detects a replay. */
 struct x400_failure x400_result_problem(struct x400 *x, const struct x400_profile *p,
                                         struct slice bind, struct buf *space,
                                         struct x400_proof *proof);
 
 /* ---- established.c --------------------------------------------------------------------------- */
 
-/* The bind has succeeded: first for the association, then for its connector. */
+/* After a successful bind, the first of these updates the association, and the second its
+ * connector. */
 void x400_bound(struct x400_assoc *a, const struct stack_open *open);
 void x400_connector_opened(struct x400_connector *c, struct x400_assoc *a);
 void x400_peer_has_called(struct x400_connector *c);
@@ -64,7 +67,8 @@ void x400_recover_failed(struct x400_assoc *a, const struct stack_refusal *refus
  * X4_EBUSY: the open has been postponed. */
 int x400_recover_identify(struct x400_assoc *a, const struct x400_evidence *e,
                           const struct stack_open *open, struct x400_connector **out);
-/* The connector whose caller this might be, if only TLS keeps it from being considered; or NULL. */
+/* Returns a connector whose association the caller could recover if it passed the checks of TLS.
+ * Returns NULL if there is none, or if the caller passes them for some connector. */
 const struct x400_connector *x400_recover_barred(const struct x400_assoc *a,
                                                  const struct x400_evidence *e,
                                                  struct tls_verdict *verdict);

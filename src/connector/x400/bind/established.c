@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What follows a successful bind, in either role: the association is recorded and logged, and its
- * connector forgets the failures before it. */
+/* Does what follows a successful bind, in either role. The association is marked as open and
+ * logged. If we can send over it, its connector forgets its earlier failures. If the peer has
+ * called only to send, we take that as a sign that it is up, and may call it before our retry
+ * time. */
 #include "connector/x400/bind/bind.h"
 
 void x400_bound(struct x400_assoc *a, const struct stack_open *open)
@@ -43,9 +45,9 @@ static bool give_up_calls(struct x400_connector *c)
     return any;
 }
 
-/* The peer has called us, so it is up, and we may be able to call it. This allows one early
- * attempt; the next one only after the retry timer has fired or a transfer has succeeded. So a peer
- * that calls often does not use up the attempts. */
+/* The peer has called us, so it is up, and we may be able to call it. We make one early attempt,
+ * and another only after the retry timer has fired or a transfer has succeeded. So a peer that
+ * calls often does not use up the attempts. */
 void x400_peer_has_called(struct x400_connector *c)
 {
     const bool waits = x400_next_attempt(c) > x400_now(c->x);

@@ -118,8 +118,9 @@ static void begin_work(struct x400_assoc *a)
     x400_send_next(a);
 }
 
-/* A full store is no reason to refuse: it is emptied only by sending, and the token was not found
- * in it. */
+/* Goes on when the commit of claim_token() has ended. A full store is no reason to refuse the peer,
+ * because only sending can empty the store, and the earlier lookup has not found the token
+ * there. */
 static void after_claim(struct x400_assoc *a, int result)
 {
     struct x400_proof proof = {.signer = NULL};

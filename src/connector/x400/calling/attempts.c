@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Whether a connector may try to call its peer now, when it has to be woken for that, and what a
- * failed attempt means for the next one and for the queued messages. */
+/* Decides whether a connector may call its peer now, and sets its timer for when it next has to
+ * act. It also handles a failed call: the peer's next address is tried, or else the failure is
+ * logged, a retry is planned, and the failure is counted towards max-open-retries of the queued
+ * messages. */
 #include "connector/x400/calling/calling.h"
 
 #include "base/units.h"
@@ -104,7 +106,8 @@ bool x400_set_wake_up(struct x400_connector *c)
 /* ---- after a failure ------------------------------------------------------------------------- */
 
 /* After a restart or a failover the peer is called at once. But a node that keeps restarting must
- * not use up the attempts faster than one that runs. */
+ * not use up max-open-retries faster than one that keeps running, so the interval since the last
+ * counted failure carries over. */
 static void inherit_interval(struct x400_connector *c, int64_t interval)
 {
     const int64_t last_ms = c->base.queue->failed_opens.inherited_ms;
@@ -115,9 +118,9 @@ static void inherit_interval(struct x400_connector *c, int64_t interval)
 }
 
 /* Counts a failed attempt for the queued messages, unless another association is open and serves
- * them. Attempts before the retry time do not count towards max-open-retries; they are made at
- * first, when the peer has called us, or an association was lost soon after it opened. Nor do calls
- * that are only made to collect. */
+ * them. Attempts before open-interval has passed do not count towards max-open-retries. We make
+ * those as quick first retries, when the peer has called us, and when an association was lost soon
+ * after it opened. Calls that are only made to collect mail do not count either. */
 static void note_failure(struct x400_connector *c, int64_t interval, const char *text)
 {
     const int max = c->profile.max_open_retries;
@@ -136,7 +139,8 @@ static void note_failure(struct x400_connector *c, int64_t interval, const char 
     mta_queue_open_failed(c->x->mta, c->base.queue, max, text);
 }
 
-/* A removed connector has no valid profile; one with an open association passes mail. */
+/* Keeps the failure to show to operators. A removed connector is skipped because its profile is no
+ * longer valid, and one with an open association because its mail still flows. */
 static void keep_failure(struct x400_connector *c, const struct x400_failure *failure)
 {
     if (c->base.removed || x400_has_open(c))

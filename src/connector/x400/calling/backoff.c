@@ -18,9 +18,10 @@ int64_t x400_open_interval(const struct x400_connector *c, bool permanent)
     return c->profile.open_interval_ms * (permanent ? PERMANENT_FACTOR : 1);
 }
 
-/* The early retries of each row add up to the built-in interval, so the attempts that count come
- * when they would without them. The second row is for a permanent refusal. Such a peer is asked
- * less often, because it may block a caller that keeps trying. */
+/* The first retries come sooner than open-interval. The delays in each row add up to the default
+ * interval, so the attempts that count towards max-open-retries come at the same times as without
+ * early retries. The second row is for a permanent refusal. Such a peer is called less often,
+ * because it may block a caller that keeps trying. */
 int64_t x400_retry_delay(struct x400_connector *c, bool permanent)
 {
     static const int early_s[][X400_EARLY_OPENS] = {{2, 4, 8, 16, 30, 60, 120, 360},
@@ -35,8 +36,8 @@ int64_t x400_retry_delay(struct x400_connector *c, bool permanent)
 
 /* ---- after a break --------------------------------------------------------------------------- */
 
-/* The delay doubles with each break, up to the one after a failed open. Associations lost during
- * the delay do not count again. */
+/* The delay doubles with each break, up to open-interval. Associations lost during the delay do not
+ * count again. */
 void x400_connector_broke(struct x400_connector *c)
 {
     const int64_t now = x400_now(c->x), longest = c->profile.open_interval_ms;

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* When, where and from where a connector may call its peer: its schedule, the delays after
  * failures, the addresses of the peer's host names, our own address, and calls that are only made
- * to collect mail. This room opens no connection. ../dispatch.c asks it before each call, and the
- * other rooms tell it how calls and transfers have ended. It all runs on the event loop. Read
- * attempts.c first.
+ * to collect mail. This folder opens no connection. ../dispatch.c asks it before each call, and the
+ * neighbouring folders tell it how calls and transfers have ended. It all runs on the event loop.
+ * Read attempts.c first.
  *
  * Times are monotonic, unless a comment says "wall"; INT64_MAX means never. */
 #pragma once
@@ -12,15 +12,16 @@
 
 /* ---- attempts.c ------------------------------------------------------------------------------ */
 
-/* Do its attributes and the state of the node allow a call now? */
+/* Do the connector's attributes and the state of the node allow a call now? */
 bool x400_may_open(struct x400_connector *c);
 /* Does only the time of day keep us from opening associations? */
 bool x400_off_hours(struct x400_connector *c);
-/* When that changes. */
+/* When the connector's schedule next begins or ceases to allow calls. */
 int64_t x400_hours_change(struct x400_connector *c);
-/* Has it an open association over which we can send? */
+/* Does the connector have an open association over which we can send? */
 bool x400_has_open(const struct x400_connector *c);
-/* The known addresses of all remote hosts that can be connected to. NULL: there are fewer. */
+/* These count the known addresses of all remote hosts that can be called, and return the nth of
+ * them, or NULL if there are not so many. */
 unsigned x400_address_count(const struct x400_profile *p);
 const struct io_addr *x400_address_at(const struct x400_profile *p, unsigned n);
 /* Sets the connector's timer, in place of a pending kick. Returns false if there is nothing to wait
@@ -32,13 +33,15 @@ void x400_connector_failed(struct x400_connector *c, const struct x400_assoc *a,
 
 /* ---- backoff.c ------------------------------------------------------------------------------- */
 
-/* The time between the failed opens that count. permanent: as in struct x400_failure. */
+/* The time between the failed calls that count towards max-open-retries. It is longer if the
+ * failure is permanent (struct x400_failure). */
 int64_t x400_open_interval(const struct x400_connector *c, bool permanent);
 /* The time from an attempt that has just failed to the next one. */
 int64_t x400_retry_delay(struct x400_connector *c, bool permanent);
 /* Delays the next attempt, because an association was lost during a transfer. */
 void x400_connector_broke(struct x400_connector *c);
-/* The same before any transfer, so that no message can be the cause. */
+/* Delays the next attempt, because an association was lost before any transfer. No message can be
+ * the cause, so all messages wait for the whole delay. */
 void x400_connector_hung_up(struct x400_connector *c);
 /* A message was sent, so the next delay is the shortest again. */
 void x400_connector_got_through(struct x400_connector *c);
@@ -57,9 +60,10 @@ void x400_hosts_configure(struct x400_connector *c);
 void x400_hosts_refresh(struct x400_connector *c);
 /* Ends the connector's lookups. */
 void x400_hosts_cancel(struct x400_connector *c);
-/* How many associations may those connectors have that list the address, or another one of its
- * network (io_addr_network())? 0: none lists the address itself. It may be the new address of a
- * peer that is configured by name, so names are looked up again. */
+/* Returns how many associations a caller's address can be expected to open: the sum of the limits
+ * of the connectors that list it, or another address of its network (io_addr_network()). Returns 0
+ * if no connector lists the address itself. Host names are then looked up again, because it may be
+ * the new address of a peer that is configured by name. */
 unsigned x400_call_expected(struct x400 *x, const struct io_addr *remote);
 
 /* ---- source_address.c ------------------------------------------------------------------------ */
@@ -68,7 +72,8 @@ unsigned x400_call_expected(struct x400 *x, const struct io_addr *remote);
  * NULL the system chooses. */
 const struct io_addr *x400_source_address(const struct x400 *x, const struct x400_profile *p,
                                           const struct io_addr *remote);
-/* Finds out which of these addresses this node has now, and tells the other nodes. */
+/* Finds out which of the configured source addresses this node has now, and tells the other
+ * nodes. */
 void x400_sources_update(struct x400 *x);
 /* For struct connector_kind: could a node with these addresses make the connector's calls? */
 bool x400_can_call_from(void *connector, struct slice addresses);
@@ -77,14 +82,15 @@ void x400_follow_address(struct x400_connector *c);
 
 /* ---- mail_collection.c ----------------------------------------------------------------------- */
 
-/* Follows the connector's profile. changed: in a way that may have mended a failure. */
+/* Reads the connector's attributes about collecting. changed says that the configuration has
+ * changed in a way that may have mended a failure. */
 void x400_collect_configure(struct x400_connector *c, bool changed);
 /* For connectors_collect(). */
 int x400_collect_now(struct connector *base);
 bool x400_collect_is_due(struct x400_connector *c);
 /* Begins a collection that is due on an open association. Returns true if one must be opened. */
 bool x400_collect_if_due(struct x400_connector *c);
-/* When to call that again; always in the future. */
+/* When to call x400_collect_if_due() again; always in the future. */
 int64_t x400_collect_next_check(struct x400_connector *c);
 /* When a peer that has the turn and stays silent is asked to give it back. */
 int64_t x400_collect_quiet_until(const struct x400_assoc *a);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Collects the mail of a peer that never calls. At the configured times we open a two-way alternate
- * association, and give the peer the turn although it has not asked for it. A collection is
- * complete when the turn is back. */
+/* Collects the mail of a peer that never calls. At the configured times, or on an operator's
+ * command, we open a two-way alternate association, and give the peer the turn (the right to send)
+ * although it has not asked for it. A collection is complete when the turn is back. */
 #include "connector/x400/calling/calling.h"
 
 #include "base/error.h"
@@ -149,7 +149,8 @@ static void complete(struct x400_connector *c, uint64_t count)
     start_interval(c);
 }
 
-/* Takes why over. The same reason is logged only once. A command to collect is for one attempt. */
+/* Records a failed collection, and takes ownership of why. The same reason is logged only once. A
+ * command to collect is for one attempt. */
 static void fail(struct x400_connector *c, json_t *why)
 {
     struct x400_collection *k = &c->collect;
@@ -225,7 +226,7 @@ bool x400_collect_if_due(struct x400_connector *c)
 
     c->collect.commanded = c->collect.commanded && c->profile.two_way && x400_may_open(c);
     if (!is_within_times(c))
-        c->collect.is_waiting = false; /* each of the times begins with a collection */
+        c->collect.is_waiting = false; /* Each period of the schedule begins with a collection. */
     if (!x400_collect_is_due(c))
         return false;
     LIST_FOR(struct x400_assoc, a, &c->associations, in_connector) {
@@ -260,8 +261,8 @@ void x400_collect_turn_is_back(struct x400_assoc *a)
         c->breaks = 0;
     complete(c, a->received - c->collect.before);
     x400_kick_limited(a->x);
-    /* It is released now, because frequent collections would keep it from ever being idle for long
-     * enough. */
+    /* The association is released now, because frequent collections would keep it from ever being
+     * idle for long enough. */
     if (!c->collect.last_count && !c->base.queue->count)
         x400_assoc_finish(a);
 }

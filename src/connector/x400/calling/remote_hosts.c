@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Resolves the host names in remote-hosts. Their addresses are called, and also identify callers,
- * so they are refreshed regularly, even without outgoing calls. The system's resolver does not
- * report how long an answer is valid; answers that are valid for long come from its cache. */
+/* Resolves the host names in a connector's remote-hosts, and tells the limits on incoming calls how
+ * many associations to expect from an address. We call these addresses and also identify callers by
+ * them, so they are refreshed regularly, even without outgoing calls. The interval is fixed,
+ * because the system's resolver does not report how long an answer is valid; answers that are valid
+ * for longer come from its cache. */
 #include "connector/x400/calling/calling.h"
 
 #include "base/error.h"
@@ -12,7 +14,7 @@
 enum {
     HOLDS_MS = 5 * 60 * 1000, /* a name is resolved again after this time */
     AGAIN_MS = 5 * 1000,      /* after a failure; doubles each time, */
-    DOUBLINGS = 4,            /* up to so many times */
+    DOUBLINGS = 4,            /* limits the doubling of AGAIN_MS */
     REFRESH_MS = 5 * 1000,    /* a younger answer is not refreshed after a failed call */
     REFRESH_ALL_MS = 10 * 1000,
     LOOK_MS = 1000,

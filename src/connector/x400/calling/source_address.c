@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Chooses the local address that a connector calls from, because peers recognize us by it. In a
  * cluster such addresses move from machine to machine, so this file also finds out which of them
- * this node has. A connector's queue then moves to a node that has its address. */
+ * this node has. A connector's queue then moves to a node that has its address, and associations
+ * whose address has left this machine are aborted. */
 #include "connector/x400/calling/calling.h"
 
 #include "base/error.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Turns the failure of a call into advice for the operator. For each cause a table has the layer,
- * the side that refused, a summary, and the attributes to check at both ends. */
+/* Finds the cause of a failed outgoing call from the refusal, abort or TLS error, and turns it into
+ * advice for the operator. For each cause a table has the layer, the side that refused, a summary,
+ * and the attributes to check at both ends. */
 #include "connector/x400/profile/open_failure.h"
 
 #include "p1/p1_bind.h"
@@ -169,7 +170,8 @@ static json_t *names_json(const char *const names[FIELDS])
     return list;
 }
 
-/* The same refusals have other causes after a strong bind, which needs version 2 of the session. */
+/* With strong authentication, a refusal of the credentials or of the session needs other advice.
+ * Such a bind is long, and may need version 2 of the session protocol. */
 static enum x400_cause when_strong(enum x400_cause cause)
 {
     switch (cause) {

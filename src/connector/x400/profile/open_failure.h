@@ -47,8 +47,8 @@ struct x400_failure {
     enum x400_cause cause;
     const char *text;
     bool permanent;    /* the reason will not disappear by itself */
-    const char *layer; /* that reported it; NULL: the usual one of the cause */
-    const char *got;   /* X400_CAUSE_THEIR_NAME: the name */
+    const char *layer; /* the layer that reported it; NULL: the cause's usual one */
+    const char *got;   /* X400_CAUSE_THEIR_NAME: the name that the peer sent */
 };
 
 struct x400_failure x400_failure(enum x400_cause cause, const char *text);

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Checks the certificates of open associations again after files or attributes have changed whom we
  * trust, and aborts those that would be refused now. Otherwise a revoked peer could stay for as
- * long as it keeps its association open. */
+ * long as it keeps its association open. After files have been renewed, failing connectors also
+ * call again at once. */
 #include "connector/x400/security/security.h"
 
 static void withdraw(struct x400_assoc *a, const struct tls_verdict *verdict, const char *why)

@@ -11,7 +11,7 @@
 
 /* ---- tls_policy.c ---------------------------------------------------------------------------- */
 
-/* Is it the certificate of the connector's peer? */
+/* Is the certificate that was shown trusted, and that of the connector's peer? */
 bool x400_check_certificate(struct x400 *x, const struct x400_profile *p,
                             const struct tls_bundle *shown, enum tls_role role,
                             struct tls_verdict *verdict);
@@ -23,11 +23,12 @@ bool x400_tls_check_called(void *ctx, const struct tls_bundle *shown, struct tls
 /* May this connection, with TLS or without, carry an association of the connector? */
 bool x400_tls_admits(const struct x400_assoc *a, const struct x400_profile *p,
                      struct tls_verdict *verdict);
-/* Logs why a caller is refused. connector: the one that it would fit otherwise, or NULL. */
+/* Logs why a caller is refused. connector is the DN of the connector that the caller would match if
+ * TLS were in order, or NULL. */
 void x400_tls_tell_refusal(struct x400_assoc *a, const char *connector,
                            const struct tls_verdict *verdict);
-/* For the stack's last event. Returns true if it is TLS that has kept the association from opening;
- * then the failure has been logged and counted. */
+/* Call this on the last event of the OSI stack. Returns true if a failure of TLS has kept the
+ * association from opening; then the failure has been logged and counted. */
 bool x400_tls_ended(struct x400_assoc *a);
 /* Logs the TLS of an association that has been opened, if it has any. */
 void x400_tls_tell_open(const struct x400_assoc *a);
@@ -38,10 +39,10 @@ json_t *x400_tls_json(const struct link *line);
 
 /* The outcome of checking the strong credentials of a bind argument or result. */
 struct x400_proof {
-    enum x400_cause cause;      /* after a failure: its cause, */
-    const char *check;          /* the name of the check, */
-    struct tls_verdict verdict; /* and its text */
-    uint8_t digest[TLS_DIGEST]; /* after a success: that of the token */
+    enum x400_cause cause;      /* after a failure: its cause */
+    const char *check;          /* after a failure: the name of the check */
+    struct tls_verdict verdict; /* after a failure: its text */
+    uint8_t digest[TLS_DIGEST]; /* after a success: the digest of the token */
     struct tls_bundle *signer;  /* the caller's to free; NULL after a failure */
 };
 
@@ -51,11 +52,12 @@ int x400_strong_sign(struct x400 *x, const struct x400_profile *p, bool with_cer
                      struct buf *out);
 /* Why a bind could not be made or sent, if x400_strong_sign() or the stack returned this error. */
 struct x400_failure x400_failure_to_bind(const struct x400_profile *p, int error);
-/* Has the connector's peer signed this bind, for us and now? That counts only after
+/* Has the connector's peer signed this bind, for us and now? The proof is complete only after
  * x400_spend_token(), which fails for a token that was used before. */
 bool x400_strong_verify(struct x400 *x, const struct x400_profile *p, const struct p1_bind *bind,
                         struct x400_proof *proof);
-/* Completes the proof with the result of that, or of x400_claim_token(). Returns if it holds. */
+/* Completes the proof with the result of x400_spend_token() or x400_claim_token(). Returns true if
+ * the proof still holds. */
 bool x400_strong_spent(struct x400_proof *proof, int error);
 /* Borrows the text. */
 struct x400_failure x400_failure_of_proof(const struct x400_proof *proof);
@@ -71,5 +73,6 @@ void x400_recheck_all(struct x400 *x);
 /* For struct connector_kind, and for x400.recheck_timer. */
 void x400_trust_renewed(void *state, bool gradually);
 void x400_recheck_next(void *state);
-/* Makes a check that is still due, before a transfer. Returns false if it is being aborted. */
+/* Before a transfer, checks the association's certificates again if that is still due. Returns
+ * false if the association is being aborted. */
 bool x400_trust_holds(struct x400_assoc *a);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Strong authentication of a bind (X.411), in place of passwords: each MTA signs a token with the
  * other's name, the time and a random number. This file makes our credentials and checks the
- * peer's. Argument and result are alike. */
+ * peer's. The same code serves the bind argument and the bind result. */
 #include "connector/x400/security/security.h"
 
 #include "base/error.h"
@@ -45,7 +45,8 @@ static int sign(const struct tls_bundle *own, struct arena *arena, struct p1_str
     return slice_present(s->signature) ? X4_OK : X4_ENOMEM;
 }
 
-/* A token for a peer with our own name would pass here too, if it were sent back to us. */
+/* If the peer has the same name as we do, our token could be sent back to us and would be accepted.
+ * So it is recorded as used. */
 static int bar_reflection(struct x400 *x, const struct tls_bundle *own, struct slice der)
 {
     uint8_t digest[TLS_DIGEST];

@@ -55,8 +55,9 @@ void x400_tls_tell_refusal(struct x400_assoc *a, const char *connector,
                   EV_STR("detail", verdict->text));
 }
 
-/* TLS begins before the T-selector is known. So the first of the stacks at the address answers that
- * takes this kind of call. Returns NULL if none does. */
+/* TLS begins before the T-selector is known. So the call is answered by the first stack at the
+ * address that accepts calls with TLS, or without it, as the case may be. Returns NULL if none
+ * does. */
 static const struct connector_stack *who_answers(const struct x400_assoc *a, bool with_tls)
 {
     const enum conf_tls refusing = with_tls ? CONF_TLS_OFF : CONF_TLS_REQUIRED;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Small questions about associations, and the two ways of asking one to end: release and abort.
- * They are here because every room above needs them. */
+/* Small operations on associations that all parts of the X.400 connector need: assigning one to its
+ * connector, checking the server's max-associations, asking whether one can send or must end,
+ * noting the peer's request for the turn, and ending one by release or abort. */
 #include "connector/x400/state/state.h"
 
 #include <assert.h>

@@ -80,7 +80,8 @@ static void answered(void *ctx, int result)
     link_wake(&s->a->line);
 }
 
-/* The bind goes on even if this has failed, because a resumption checks the identifier again. */
+/* The bind goes on even if the list of partly received messages could not be read, because a
+ * resumption checks the identifier again. */
 static void partials_refreshed(void *ctx, int result)
 {
     struct x400_reservation *s = ctx;
@@ -89,8 +90,9 @@ static void partials_refreshed(void *ctx, int result)
     link_wake(&s->a->line);
 }
 
-/* The list of partial receptions is refreshed beside the commit. It shows whether the peer has used
- * this connection identifier at another node (x400_recover_opened()). */
+/* Asks the store for a reservation. While the commit runs, the list of partly received messages is
+ * read again, because it shows whether the peer has used this connection identifier at another node
+ * (x400_recover_opened()). */
 static void ask(struct x400_reservation *s)
 {
     const struct x400_connector *c = s->a->connector;
@@ -130,7 +132,8 @@ int x400_reservation_ask(struct x400_assoc *a, const struct x400_caller *caller)
     s->id = store_new_id(mta_store(a->x->mta));
     s->caller.kind = caller->kind;
     s->caller.open = (struct stack_open){
-        /* The members that the event only lends are left out. */
+        /* Members that point into the stack's event are left out, because they do not outlive
+         * it. */
         .mode = caller->open.mode,
         .two_way_alternate = caller->open.two_way_alternate,
         .offers_version_2 = caller->open.offers_version_2,

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Postpones a bind or a recovery that cannot be judged without reading the store, because the event
- * loop must not wait. The open is kept until the fetch has ended, and is then judged again from the
- * start. So the judgement always uses the configuration and the certificates of the moment. */
+ * loop must not wait. The request or result is kept until the store has answered, and is then
+ * judged again from the start. So the judgement always uses the configuration and the certificates
+ * of the moment. */
 #include "connector/x400/state/state.h"
 
 #include "base/error.h"
@@ -54,8 +55,8 @@ static struct x400_postponed *postponed_new(struct x400_assoc *a, const struct s
     return p;
 }
 
-/* A peer that calls us has to wait for our answer. But a peer that we have called has given its own
- * and may go on, so its events are held back. */
+/* A peer that calls us has to wait for our answer. But a peer that we have called has already
+ * answered and may go on sending, so its events are held back. */
 bool x400_postpone(struct x400_assoc *a, const struct stack_open *open)
 {
     if (!a->postponed)

@@ -13,9 +13,10 @@ struct x400_resume_point {
     struct list link;
     int64_t item; /* the item that we sent; 0: we were receiving */
     struct stack_mark mark;
-    uint8_t copy[MTA_DIGEST];          /* mta_out_fingerprint() */
-    uint8_t stamp[MTA_DIGEST];         /* that of the association that was lost last, */
-    struct rt_connection origin, last; /* and its first and last connection */
+    uint8_t copy[MTA_DIGEST]; /* mta_out_fingerprint() */
+    /* The x400_resuming.stamp of the association that was lost last. */
+    uint8_t stamp[MTA_DIGEST];
+    struct rt_connection origin, last; /* that association's first and last connection */
     enum stack_mode mode;
     bool initiator;
     bool recover;       /* a call of ours is to recover the association */
@@ -29,15 +30,15 @@ struct x400_resume_point {
 /* What we may ask of a peer: to recover an association, and to resume a transfer. */
 enum x400_request { X400_RECOVER, X400_RESUME, X400_REQUESTS };
 
-/* What a connector keeps for that. */
+/* What a connector keeps for recovering associations and resuming transfers. */
 struct x400_recovery {
     struct list breaks;   /* the resume points, oldest first */
     unsigned calls_due;   /* calls to recover, to be made even if nothing is ready */
     unsigned guesses;     /* failed recoveries by the peer since its last bind */
-    int64_t notes_read;   /* ownership_number() when its notes were read; 0: never */
-    int64_t notes_asked;  /* the same, when the last fetch began */
+    int64_t notes_read;   /* ownership_number() when the stored checkpoints were read; 0: never */
+    int64_t notes_asked;  /* ownership_number() when the last read of them began */
     unsigned window;      /* for our calls after breaks without progress; 0: the connector's */
-    int64_t window_until; /* monotonic: the last such break is remembered so long */
+    int64_t window_until; /* monotonic: until when that window applies */
     struct x400_peer_history {
         bool granted;       /* the last request was granted */
         unsigned refusals;  /* in a row */
@@ -51,20 +52,20 @@ struct x400_checkpoint_fetch {
     int64_t not_before; /* the next try, after the store has not answered */
 };
 
-/* What an association keeps for that. */
+/* What an association keeps so that it can be recovered, and its transfer resumed. */
 struct x400_resuming {
     uint8_t stamp[MTA_DIGEST]; /* a digest of what a recovery has to match */
     bool ambiguous;            /* the peer has used its connection identifier twice */
-    bool recovering;           /* we have sent a recover */
+    bool recovering;           /* we have asked the peer to recover */
     int64_t item;              /* to be sent first; 0: none */
     /* The rest is about the present transfer. */
-    bool sends;    /* the stack has begun it */
+    bool sends;    /* the stack has begun to send it */
     bool keeps;    /* the reception can be resumed */
-    bool advanced; /* we have confirmed a checkpoint of it that is kept */
+    bool advanced; /* we have stored and confirmed a checkpoint of the reception */
     bool resumed;
     bool fetching;       /* what the peer resumes is being read from the store */
-    struct rt_point old; /* the name by which the peer has asked for that */
+    struct rt_point old; /* where the peer has asked to resume */
     struct mta_refresh_wait partials;
-    uint64_t noted_offset; /* the offset that the store has been given; 0: none */
-    int64_t next_note_at;  /* monotonic: no further one before */
+    uint64_t noted_offset; /* the offset of the stored checkpoint; 0: none */
+    int64_t next_note_at;  /* monotonic: no checkpoint is stored before then */
 };

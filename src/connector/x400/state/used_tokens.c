@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps a recorded strong bind from being replayed, by remembering each token that has been
- * accepted. Tokens are notes in the store, and the latest are also in a ring in memory. */
+/* Keeps an eavesdropper from replaying a bind with strong authentication, by remembering each
+ * signed token that has been accepted. Each token is a note (a small value in the store), and the
+ * latest are also in a ring in memory. */
 #include "connector/x400/state/used_tokens.h"
 
 #include "base/error.h"

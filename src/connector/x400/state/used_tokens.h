@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The bind tokens that have been used. They are notes in the store, so they outlast a restart and
- * move with the cluster. The latest are in memory too, because a bind does not wait for the commit
- * of its note. */
+/* Remembers the signed tokens of strong binds that have been used, so that none is accepted twice.
+ * They are notes (small values in the store), so they outlast a restart or a failover. The latest
+ * are in memory too, because a bind does not wait for the commit of its note. */
 #pragma once
 
 #include "mta/mta.h"
@@ -29,7 +29,7 @@ void x400_cancel_spending(struct x400_spending *spending);
 /* Uses up a token that we have just made, which therefore need not be looked up. */
 int x400_spend_own_token(struct x400_used_tokens **replay, struct mta *mta,
                          const uint8_t digest[TLS_DIGEST]);
-/* In a cluster another node may be spending the same token. Then this makes one of the two
- * transactions fail with X4_EEXIST. */
+/* Adds a claim on the token to txn. If another node of a cluster is using up the same token, one of
+ * the two transactions then fails with X4_EEXIST. */
 void x400_claim_token(struct store_txn *txn, struct mta *mta, const uint8_t digest[TLS_DIGEST]);
 void x400_used_tokens_free(struct x400_used_tokens **replay);

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a connector remembers of transfers that broke: a resume point for each, a window that suits
- * a connection which keeps breaking, and whether the peer grants or refuses resumptions. */
+/* Keeps what a connector remembers of transfers that broke. For each there is a resume point, the
+ * last confirmed checkpoint from which it can go on. If connections keep breaking, later calls get
+ * a smaller RTSE window, so that checkpoints are confirmed sooner. A peer that keeps refusing to
+ * recover or resume is not asked again for an hour. */
 #include "connector/x400/transfer/transfer.h"
 
 #include "base/units.h"
@@ -11,9 +13,11 @@ enum {
     BREAKS_MAX = 256,
     WINDOW_MIN = 3,
     WINDOWS_PER_BREAK = 10,
-    NARROWING = 3,          /* divides the window with each further break without progress */
-    NARROW_MS = 60 * 1000,  /* how much longer than the next attempt that is remembered */
-    REFUSALS_THAT_TELL = 2, /* one may only mean that the peer has lost this transfer */
+    NARROWING = 3, /* divides the window with each further break without progress */
+    /* A narrowed window is remembered for this long beyond the next attempt. */
+    NARROW_MS = 60 * 1000,
+    /* A single refusal may only mean that the peer has lost this transfer. */
+    REFUSALS_THAT_TELL = 2,
     NOT_ASKED_S = 3600,
 };
 

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Stores the last confirmed checkpoint of each long transfer that we send, as a note. After a
- * restart or a failover the note becomes a resume point, so the transfer need not begin again.
+/* Saves the last confirmed checkpoint of each long transfer that we send, as a note (a small value
+ * in the store). After a restart or a failover the notes are read back, so that the transfers can
+ * be resumed instead of beginning again.
  *
- * Nobody waits for these commits. A note that is behind only means that more is sent again, and one
- * that has outlived its transfer is refused by the peer. */
+ * Nobody waits for these commits. If a note is out of date, we only send more octets again. If it
+ * has outlived its transfer, the peer refuses the resumption. */
 #include "connector/x400/transfer/transfer.h"
 
 #include "base/ascii.h"
@@ -188,7 +189,7 @@ int64_t x400_checkpoint_note_update(struct x400_assoc *a)
 
 /* ---- reading --------------------------------------------------------------------------------- */
 
-/* It changes whenever the queue moves to another node, and is never 0. */
+/* A number that changes whenever the queue moves to another node, and is never 0. */
 static int64_t ownership_number(const struct x400_connector *c)
 {
     return c->base.queue->ownership.moves + 1;
@@ -200,7 +201,8 @@ static bool needs_notes(const struct x400_connector *c)
            mta_may_send(c->x->mta, c->base.queue);
 }
 
-/* If its queue has moved since the fetch began, another home may have written newer ones. */
+/* The result of a read is of no use to a connector whose queue has moved since the read began,
+ * because another node may have written newer notes. */
 static bool is_served_by_fetch(const struct x400_connector *c)
 {
     return needs_notes(c) && c->recovery.notes_asked == ownership_number(c);

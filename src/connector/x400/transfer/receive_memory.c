@@ -14,8 +14,8 @@ enum {
     /* Memory that a transfer may need for data not yet on disk. It is reserved when the transfer
      * begins, because others may begin before it is really in use. */
     RECEPTION = 4 * LIMIT_CHUNK,
-    QUARTERS_FULL = 3, /* of receive-memory are in use: new transfers wait */
-    QUARTERS_FREE = 2, /* until no more than this is in use */
+    QUARTERS_FULL = 3, /* new transfers wait above so many quarters of receive-memory */
+    QUARTERS_FREE = 2, /* they go on when at most so many quarters are in use */
     WAIT_MS = 10 * 1000,
 };
 
@@ -24,7 +24,7 @@ static uint64_t quarters(const struct x400 *x, unsigned count)
     return (uint64_t)conf_int(mta_server(x->mta), "receive-memory") * MIB / 4 * count;
 }
 
-/* Must we stop reading from it until others have finished? */
+/* Must we stop reading from this association until others have finished? */
 static bool must_wait(const struct x400_assoc *a)
 {
     return a->x->room == X400_NO_ROOM && a->state == X400_OPEN && !a->in && !a->unfinished &&

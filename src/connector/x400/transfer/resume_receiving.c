@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Lets a peer resume a transfer to us that broke. The MTA keeps the octets received so far
  * (mta/accept/inbound.h) under the RTSE identifiers of connection and activity. With them it keeps
- * the stamp and the first connection of the association, which a recovery has to match. */
+ * what a recovery has to match: the association's first connection identifier, and its stamp (a
+ * digest of the peer's address, the modes and the credentials). */
 #include "connector/x400/transfer/transfer.h"
 
 #include "base/error.h"
@@ -57,12 +58,14 @@ bool x400_reception_has_origin(const struct x400_connector *c, enum stack_mode m
     uint8_t space[NOTE];
     struct search s = {.connector = c->base.dn, .note = note_of(stamp, mode, id, space)};
 
-    if (s.note.len > MTA_DIGEST + 1) /* an incomplete identifier would be the beginning of any */
+    /* An incomplete identifier gives an empty key, which would match every note. */
+    if (s.note.len > MTA_DIGEST + 1)
         mta_in_scan_partials(c->x->mta, SLICE_NONE, look_at, &s);
     return s.found;
 }
 
-/* Returns NULL if the error is ours, and may pass. */
+/* Says why a resumption is refused. Returns NULL if the error is on our side and may be
+ * temporary. */
 static const char *refusal_text(int error)
 {
     switch (error) {
@@ -140,7 +143,9 @@ static struct mta_in_resumable keeping(struct x400_assoc *a, struct names *names
     };
 
     names->unnamed = a->number;
-    if (a->resuming.ambiguous) /* it is only kept to bar another of this identifier */
+    /* The reception cannot be resumed, and is kept only to bar resumptions under this
+     * identifier. */
+    if (a->resuming.ambiguous)
         how.key.activity = slice_make(&names->unnamed, sizeof(names->unnamed));
     return how;
 }
@@ -169,7 +174,8 @@ static void partials_refreshed(void *a, int result)
         resumed(a, error);
 }
 
-/* The peer sends on without waiting for an answer, so its octets are held back. */
+/* Looks up the partly received APDU that the peer resumes. The peer goes on sending without waiting
+ * for an answer, so its octets are held back meanwhile. */
 static void fetch_old(struct x400_assoc *a, const struct rt_point *old)
 {
     a->resuming.old = *old;

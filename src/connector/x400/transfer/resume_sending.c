@@ -3,17 +3,22 @@
  * anew if the peer refuses that.
  *
  * Neither a break after progress nor a refused resumption counts as an attempt for the message.
- * Still it cannot go on for ever: progress is bounded by the length, and only the first start from
- * octet 0 is not counted. */
+ * Even so a message cannot be retried for ever, because progress is bounded by its length, and
+ * every start from octet 0 but the first does count. */
 #include "connector/x400/transfer/transfer.h"
 
 #include "base/units.h"
 
 enum {
-    HOLD_MS = 5 * 1000, /* other associations leave the item to the one that is being recovered */
-    FRUITLESS_MAX = 2,  /* breaks without progress: some peers refuse by hanging up */
-    FRUITLESS_MAX_GRANTED = 10, /* a peer that has resumed before is less likely the cause */
-    SEQUENCE_ERROR = 3,         /* reason of an exception report */
+    /* For this long, other associations leave the item to the one that is being recovered. */
+    HOLD_MS = 5 * 1000,
+    /* So many breaks without progress count as a refusal, because some peers refuse by hanging
+     * up. */
+    FRUITLESS_MAX = 2,
+    /* The limit is higher for a peer that has resumed before, and so is less likely to be
+     * refusing. */
+    FRUITLESS_MAX_GRANTED = 10,
+    SEQUENCE_ERROR = 3, /* reason of an exception report */
 };
 
 static struct x400_resume_point *own_point(const struct x400_assoc *a)
@@ -209,7 +214,8 @@ bool x400_resume_failed(struct x400_assoc *a, const struct stack_failure *f)
         forget(a);
         return false;
     }
-    /* "Received before" is believed only of a peer that was sent the end before. */
+    /* A sequence error says that the peer already has the whole message. We believe that only if we
+     * have sent the end before. */
     if (f->reason == SEQUENCE_ERROR && b && b->ended)
         x400_send_done(a);
     else
@@ -217,8 +223,8 @@ bool x400_resume_failed(struct x400_assoc *a, const struct stack_failure *f)
     return true;
 }
 
-/* The association ended before the peer had confirmed anything of a resumption. Was that its
- * answer? */
+/* The association ended before the peer had confirmed anything of a resumed transfer. Was that the
+ * peer's way of refusing the resumption? */
 static bool is_refusal(const struct x400_assoc *a, const struct x400_resume_point *b,
                        const struct stack_abort *abort)
 {

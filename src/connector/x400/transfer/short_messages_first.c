@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Chooses the next item to send, so that short messages do not wait behind long transfers. Items of
- * one rank go in their order until long ones hold up the rest. Then much shorter ones overtake:
- * while a transfer is slow, and for a short period after long or broken ones. Only an item that was
- * taken in its turn can cause that, so the first item of the queue never starves.
+ * one priority (rank) normally go in the order of the queue. Much shorter ones may overtake while a
+ * transfer is slow, and for a short period after long or broken transfers. Only a transfer that has
+ * overtaken nothing itself starts such a period, so the first item of the queue never starves.
  *
- * A transfer cannot be put aside, so long ones also leave the last association free. */
+ * A running transfer cannot be put aside for another, so long transfers also leave the connector's
+ * last association free for short ones. */
 #include "connector/x400/transfer/transfer.h"
 
 #include "base/units.h"
@@ -66,8 +67,8 @@ static bool may_overtake(const struct mta_item *item)
            !(item->unoffered && item->queue->clearance.cannot_clear);
 }
 
-/* Goes through the rank from this item on, and changes to each that is much shorter. So items of
- * similar length keep their order. */
+/* Goes through the items of the same rank from best on, and prefers each that is much shorter than
+ * the best so far. So items of similar length keep their order. */
 static struct mta_item *shortest_from(struct mta_item *best)
 {
     struct mta_item *item = best;

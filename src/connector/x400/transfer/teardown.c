@@ -30,7 +30,8 @@ void x400_assoc_free(struct x400_assoc *a)
     x400_reservation_release(a);
     if (a->claim) {
         *a->claim = NULL;
-        x400_connector_hung_up(c); /* or a peer that hangs up at once is called without pause */
+        /* Without a delay, a peer that hangs up at once would be called again and again. */
+        x400_connector_hung_up(c);
     }
     link_free(&a->line);
     tls_bundle_free(&a->signer);
@@ -67,7 +68,7 @@ void x400_assoc_drop(struct x400_assoc *a, const char *why)
         x400_assoc_free(a);
 }
 
-/* An orderly close would keep the socket for seconds. */
+/* The connection is reset, because an orderly close would keep the socket for seconds. */
 void x400_assoc_evict(struct guard_ticket *ticket)
 {
     struct x400_assoc *a = LIST_ITEM(ticket, struct x400_assoc, ticket);

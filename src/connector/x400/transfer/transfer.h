@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Messages on an open association: which one is sent next, who has the turn, how much memory
- * receptions may use, and how a broken transfer is resumed. An item that has been taken from the
- * queue is given back to the MTA exactly once, however the association ends, and a received object
- * is acknowledged only when it is durable. ../assoc.c calls these functions for the events of the
- * OSI stack, on the event loop. Read transfer.c first.
+/* Sends and receives messages on an open association. This folder decides which one is sent next,
+ * who has the turn (the right to send), how much memory receptions may use, and how a broken
+ * transfer is resumed. An item that has been taken from the queue is given back to the MTA exactly
+ * once, however the association ends, and a received object is acknowledged only when it is
+ * durable. ../assoc.c calls these functions for the events of the OSI stack, on the event loop.
+ * Read transfer.c first.
  *
  * Times are monotonic; INT64_MAX means never. */
 #pragma once
@@ -18,8 +19,9 @@ enum x400_loss {
     X400_COMPLETED, /* the peer says that it has received the whole object */
     X400_DROPPED,   /* the peer ended the association after it had received everything, without
                        acknowledging it */
-    X400_HUNG_UP,   /* it may have done that, or the line broke: checkpoints were outstanding */
-    X400_PUT_OFF,   /* the peer has seen all of it, and wants it later */
+    /* Checkpoints were outstanding, so we cannot tell X400_DROPPED from a broken connection. */
+    X400_HUNG_UP,
+    X400_PUT_OFF, /* the peer has seen all of it, and wants it later */
 };
 
 /* Sends the next item of the queue, if there is one. */
@@ -27,7 +29,8 @@ void x400_send_next(struct x400_assoc *a);
 void x400_send_segment(struct x400_assoc *a, size_t want);
 /* Sends a segment that was put off, if the store allows it now. */
 void x400_send_poll(struct x400_assoc *a);
-/* Does what is due when a transfer takes its time. Returns when to call it again, monotonic. */
+/* Saves the transfer's checkpoint when that is due, and lets the connector open another association
+ * once the transfer has become long. Returns when to call it again. */
 int64_t x400_send_check(struct x400_assoc *a);
 void x400_send_done(struct x400_assoc *a);
 void x400_send_failed(struct x400_assoc *a, const struct stack_failure *failure);
@@ -43,7 +46,7 @@ void x400_receive_dropped(struct x400_assoc *a);
 void x400_receive_poll(struct x400_assoc *a);
 /* When the peer must have sent the next KiB; INT64_MAX: we do not expect anything from it. */
 int64_t x400_receive_deadline(const struct x400_assoc *a);
-/* When it must have reached minimum-rate. */
+/* When the peer must have reached minimum-rate. */
 int64_t x400_receive_rate_deadline(const struct x400_assoc *a);
 /* Restarts the time for the next KiB, and the measurement of the rate. */
 void x400_receive_allow(struct x400_assoc *a);
@@ -51,7 +54,7 @@ void x400_receive_allow(struct x400_assoc *a);
 void x400_receive_look(struct x400_assoc *a);
 /* Is receive-memory exceeded, and does this association use more than its share? */
 bool x400_receive_is_too_much(const struct x400_assoc *a);
-/* Aborts the association for that reason. */
+/* Aborts the association because receive-memory is exceeded. */
 void x400_receive_shed(struct x400_assoc *a);
 /* Counts octets of any kind that have been received since the last call. */
 void x400_receive_octets(struct x400_assoc *a);
@@ -66,7 +69,7 @@ bool x400_peer_comes_first(const struct x400_assoc *a);
 /* Gives the turn if we send nothing: as responder at once (R6.3), as initiator when the peer
  * asks. */
 void x400_pass_turn(struct x400_assoc *a);
-/* Asks for it back although nothing waits here, to end a collection. */
+/* Asks for the turn back although nothing waits here, to end a collection. */
 void x400_recall_turn(struct x400_assoc *a);
 /* Since when the peer has kept the turn without sending although we asked for it; INT64_MAX: it has
  * not. */
@@ -89,9 +92,10 @@ struct mta_item *x400_next_item(const struct x400_connector *c, enum mta_rank wo
 bool x400_keeps_one_free(const struct x400_connector *c, enum mta_rank worst);
 /* Would this item take up the association that is kept free for short messages? */
 bool x400_is_one_too_many(const struct x400_connector *c, const struct mta_item *item);
-/* The transfer of a->out begins. in_turn: it has overtaken nothing. */
+/* Call this when the transfer of a->out begins. in_turn says that it has overtaken no other
+ * item. */
 void x400_overtaking_begin(struct x400_assoc *a, bool in_turn);
-/* It is about to end, in whatever way. */
+/* Call this just before the transfer of a->out ends, in whatever way. */
 void x400_overtaking_end(struct x400_assoc *a, bool broke);
 
 /* ---- receive_memory.c ------------------------------------------------------------------------ */
@@ -109,10 +113,12 @@ void x400_assoc_room_changed(struct x400_assoc *a);
 /* Makes a resume point for this association, in place of an earlier one of the item. Returns NULL
  * if memory is lacking. */
 struct x400_resume_point *x400_resume_point_new(struct x400_assoc *a, int64_t item);
-/* The same for one that was read from the store. */
+/* Adds a copy of a resume point, such as one from the store, in place of an earlier one of the
+ * item. Returns NULL if memory is lacking. */
 struct x400_resume_point *x400_resume_point_add(struct x400_connector *c,
                                                 const struct x400_resume_point *from);
-/* What its resume point would be now, without mark and copy. */
+/* Returns the resume point that the association would have now, with the members mark and copy left
+ * empty. */
 struct x400_resume_point x400_resume_point_now(const struct x400_assoc *a, int64_t item);
 /* Makes this association the one that is to be recovered for the point. */
 void x400_resume_point_move(struct x400_resume_point *b, const struct x400_assoc *a);
@@ -121,10 +127,11 @@ struct x400_resume_point *x400_resume_point_of(const struct x400_connector *c, i
 /* Returns NULL if the item has left the connector's queue. */
 struct mta_item *x400_resume_point_item(const struct x400_connector *c,
                                         const struct x400_resume_point *b);
-/* Makes its item ready again, if that only waits for the recovery. */
+/* Makes the point's item ready again, if the item only waits for the recovery. */
 void x400_resume_point_release(struct x400_connector *c, const struct x400_resume_point *b);
 void x400_resume_point_free(struct x400_resume_point *b); /* or NULL */
-/* The same when the transfer will not be resumed, so that its note in the store goes too. */
+/* Frees the resume point of a transfer that will not be resumed, and deletes its stored
+ * checkpoint. */
 void x400_resume_point_end(struct x400_connector *c, struct x400_resume_point *b);
 void x400_resume_points_free(struct x400_connector *c);
 /* Makes the window of later calls smaller, because the association broke before the sender had a
@@ -132,7 +139,8 @@ void x400_resume_points_free(struct x400_connector *c);
 void x400_window_narrow(const struct x400_assoc *a);
 /* The window for a call; 0: the connector's. b: the point that the call is made for, or NULL. */
 unsigned x400_window_for(const struct x400_connector *c, const struct x400_resume_point *b);
-/* A peer that has refused such requests repeatedly is not asked again for an hour. */
+/* May we ask the peer to recover or to resume? After repeated refusals it is not asked again for an
+ * hour. */
 bool x400_may_ask(const struct x400_connector *c, enum x400_request request);
 void x400_peer_granted(struct x400_connector *c, enum x400_request request);
 void x400_peer_refused(struct x400_connector *c, enum x400_request request);
@@ -145,10 +153,9 @@ void x400_checkpoint_note_begin(struct x400_assoc *a);
 int64_t x400_checkpoint_note_update(struct x400_assoc *a);
 void x400_checkpoint_note_put(struct x400_connector *c, const struct x400_resume_point *b);
 void x400_checkpoint_note_delete(struct x400_connector *c, int64_t item);
-/* Makes resume points of what an earlier run or home has stored, unless that has been done. Returns
- * true while they are being fetched: the connector must neither call nor send, and is kicked
- * afterwards.
- */
+/* Makes resume points of the checkpoints that an earlier run or another node has stored, unless
+ * that has been done. Returns true while they are being fetched: the connector must neither call
+ * nor send, and is kicked afterwards. */
 bool x400_await_checkpoints(struct x400_connector *c);
 
 /* ---- resume_sending.c ------------------------------------------------------------------------ */
@@ -175,21 +182,23 @@ void x400_reception_begin(struct x400_assoc *a, const struct rt_point *old);
 void x400_reception_refuse(struct x400_assoc *a, int error);
 /* Keeps what can be resumed, because the association is over. */
 void x400_reception_lost(struct x400_assoc *a);
-/* Is a reception of this connection kept? Unless stamp is NULL, its association must have had it.
- */
+/* Do we keep a partly received APDU from this connection? Unless stamp is NULL, only one from an
+ * association with that stamp counts. */
 bool x400_reception_is_kept(const struct x400_connector *c, enum stack_mode mode,
                             const struct rt_connection *id, const uint8_t *stamp);
-/* Or one of a later connection of the association that began with this one? */
+/* Do we keep a partly received APDU from any connection of the association that began with this
+ * connection? */
 bool x400_reception_has_origin(const struct x400_connector *c, enum stack_mode mode,
                                const struct rt_connection *id, const uint8_t stamp[MTA_DIGEST]);
 
 /* ---- teardown.c ------------------------------------------------------------------------------ */
 
-/* Frees the association at once, without telling the peer. Not from its own callbacks. */
+/* Frees the association at once, without telling the peer. It must not be called from the
+ * association's own callbacks. */
 void x400_assoc_free(struct x400_assoc *a);
-/* The same with an event, if it was open. */
+/* Frees the association like x400_assoc_free(), and logs an abort if it was open. */
 void x400_assoc_cut(struct x400_assoc *a, const char *why);
-/* Aborts it, or frees it if it has no connection yet. */
+/* Aborts the association, or frees it if it has no connection yet. */
 void x400_assoc_drop(struct x400_assoc *a, const char *why);
 /* Resets the connection of a caller that has not bound, and frees its association. */
 void x400_assoc_evict(struct guard_ticket *ticket);
