@@ -1,11 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Drives one OSI association on the event loop. It moves octets between the TCP connection, TLS if
+ * there is any, and the OSI stack, passes the stack's events to the link's user, and runs the
+ * stack's timer. It stops reading when the user asks for that, or when the peer does not read what
+ * we send. link.h describes the interface. */
 #include "link/link.h"
 
 #include "base/error.h"
 
 enum {
     KIB = 1024,
-    BIND_MAX = 4 * KIB,                 /* octets of a bind with a password, and of all around it */
+    /* Input shorter than this may be a bind with a password, and is wiped. */
+    BIND_MAX = 4 * KIB,
     TCP_ENOUGH = 256 * 1024,            /* octets waiting in TCP before we stop writing */
     UNREAD_MAX = 2 * STACK_OUTPUT_HIGH, /* octets waiting for TCP before we stop reading */
 };
@@ -22,7 +27,8 @@ static bool has_tls_ended(const struct link *l)
     return tls_state(l->tls) == TLS_CLOSED || tls_state(l->tls) == TLS_FAILED;
 }
 
-/* plain: room for what TLS makes of them, which the stack's events borrow. */
+/* Passes octets from TCP to the stack. With TLS they are decrypted into plain, which the stack's
+ * events then point into. */
 static void receive_octets(struct link *l, struct slice octets, struct buf *plain)
 {
     l->received += octets.len;
@@ -60,7 +66,7 @@ static bool send_octets(struct link *l)
     return written;
 }
 
-/* What was written is still sent. */
+/* Closes the connection in an orderly way, so that what has been written is still sent. */
 static void close_connection(struct link *l)
 {
     if (l->tls) {
@@ -70,7 +76,8 @@ static void close_connection(struct link *l)
     l->io->ops->close(&l->conn, true);
 }
 
-/* To the stack, the end of TLS is that of the connection. */
+/* If TLS has ended, closes the connection and tells the stack so. Returns true if it has done
+ * that. */
 static bool end_with_tls(struct link *l)
 {
     if (!l->tls || !l->conn || !l->stack || !has_tls_ended(l))
@@ -160,7 +167,9 @@ static void work(struct link *l)
             l->over = stack_event_is_last(event.type);
             l->user->event(l->ctx, &event);
         }
-        if (l->deferring) /* further input makes the stack copy what it has borrowed */
+        /* The deferred events will outlive the input buffer. Giving the stack empty input makes it
+         * copy what it has borrowed from there. */
+        if (l->deferring)
             stack_input(l->stack, SLICE_LIT(""), now(l));
         if (l->stack)
             look_at_reader(l);
@@ -209,7 +218,7 @@ static void on_data(void *ctx, struct slice octets)
     struct link *l = ctx;
     struct buf plain;
 
-    buf_init(&plain, SIZE_MAX); /* at most a record more than the octets */
+    buf_init(&plain, SIZE_MAX); /* It needs at most one TLS record more than the input. */
     if (l->ungreeted && octets.len) {
         l->ungreeted = false;
         l->user->greeted(l->ctx, octets.p[0] == TLS_FIRST_OCTET);

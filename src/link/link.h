@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A TCP connection with the OSI stack above it, and perhaps TLS in between, driven by the event
- * loop. The user handles the stack's events and makes requests to the stack; the link moves octets,
- * runs timers and stops reading when necessary.
+/* A link is a TCP connection with the OSI stack above it, and perhaps TLS in between, driven by the
+ * event loop. Its user (the code that owns it) handles the stack's events and makes requests to the
+ * stack. The link moves octets, runs timers and stops reading when necessary.
  *
- * All work happens in callbacks of the loop. After a request to the stack outside of the link's
- * callbacks, the user calls link_wake(). So a request has no effects before it returns, and a link
- * ends in one place: in ended(). */
+ * All work happens in callbacks of the event loop. After a request to the stack from outside the
+ * link's callbacks, the user calls link_wake(). So a request has no effects before it returns, and
+ * a link ends in only one place, the callback ended(). */
 #pragma once
 
 #include "io/io.h"
@@ -17,13 +17,16 @@ struct link_user {
     void (*connected)(void *ctx);
     /* A caller's first octet has come: link_secure() or link_end() may follow. May be NULL. */
     void (*greeted)(void *ctx, bool with_tls);
-    /* As a TLS client: is it the peer that we want? It has got nothing from the stack yet. */
+    /* When we are the TLS client, checks that the server is the peer that we want. Nothing from the
+     * stack has been sent to it yet. */
     bool (*check)(void *ctx, const struct tls_bundle *shown, struct tls_verdict *verdict);
-    /* The same as a TLS server. NULL: the user judges tls_peer() once it knows who is calling. */
+    /* When we are the TLS server, checks the caller's certificate. If this is NULL, the user judges
+     * tls_peer() once it knows who is calling. */
     bool (*check_caller)(void *ctx, const struct tls_bundle *shown, struct tls_verdict *verdict);
     void (*event)(void *ctx, const struct stack_event *event);
-    /* All events are handled: makes requests that depend on the state or the clock. Returns when it
-     * must be called again at the latest, monotonic. May be NULL. */
+    /* Is called when all events have been handled, so that the user can make requests that depend
+     * on the state or the clock. Returns the monotonic time by which it must be called again. May
+     * be NULL. */
     int64_t (*look)(void *ctx);
     /* The connection has ended, or failed to open. Events that result from this follow. May be
      * NULL. */
@@ -41,42 +44,50 @@ struct link {
     struct stack *stack;     /* NULL: neither opened nor accepted */
     struct tls_session *tls; /* NULL: in the clear */
     struct io_timer *timer;
-    uint64_t received;    /* octets */
-    uint64_t sent, taken; /* given to TCP; of these, taken by the peer when last looked */
-    int64_t unread_since; /* the peer has taken less than a KiB; INT64_MAX: nothing waits for it */
-    bool blocked;         /* TCP has enough for now */
-    bool unheard;         /* the peer does not read, so we do not read from it */
-    bool held;            /* the user has stopped reading */
-    bool deferring;       /* the user takes no events for now */
-    bool ungreeted;       /* accepted, and nothing has come yet */
+    uint64_t received; /* octets */
+    /* The octets given to TCP, and how many of them the peer had taken when unread_since was
+     * set. */
+    uint64_t sent, taken;
+    /* Since this time the peer has taken less than a KiB of our output. INT64_MAX: none is
+     * waiting. */
+    int64_t unread_since;
+    bool blocked;   /* TCP has enough for now */
+    bool unheard;   /* the peer does not read, so we do not read from it */
+    bool held;      /* the user has stopped reading */
+    bool deferring; /* the user takes no events for now */
+    bool ungreeted; /* accepted, and nothing has come yet */
     bool paused;
     bool due; /* work must be done once more */
     bool over;
 };
 
-/* X4_ENOMEM; link_free() is allowed then, as it is for a struct of zeros. */
+/* Fails only with X4_ENOMEM. link_free() may be called after a failure, and on a struct of
+ * zeros. */
 int link_init(struct link *l, struct io *io, const struct link_user *user, void *ctx);
 /* If it returns an error, there are no callbacks. */
 int link_connect(struct link *l, const struct io_connect_params *params);
-/* In connected(): opens an association with the TLV of MTABindArgument. */
+/* Opens an association; call it from connected(). bind is the encoded MTABindArgument. */
 int link_open(struct link *l, const struct stack_params *params, struct slice bind);
-/* In io_listen_params.on_incoming. An initiator that has opened the connection by other means may
- * call it too, and then calls stack_open() itself. X4_ENOMEM. */
+/* Accepts an incoming connection; call it from io_listen_params.on_incoming. An initiator that has
+ * opened the connection by other means may call it too, and then calls stack_open() itself.
+ * X4_ENOMEM. */
 int link_accept(struct link *l, struct io_conn *conn, const struct stack_params *params);
-/* In connected() or greeted(). The handshake counts toward the stack's time to open; if TLS fails,
- * the stack sees the end of the connection. X4_ENOMEM. */
+/* Starts TLS; call it from connected() or greeted(). The handshake counts toward the stack's time
+ * to open; if TLS fails, the stack sees the end of the connection. X4_ENOMEM. */
 int link_secure(struct link *l, const struct tls_bundle *identity, enum tls_role role,
                 bool only_1_3);
 /* Is there TLS whose handshake has not succeeded? */
 bool link_is_shaking(const struct link *l);
-/* At the stack's last event: is TLS the reason? */
+/* Call this at the stack's last event. Returns true, with the verdict, if TLS has caused the
+ * end. */
 bool link_tls_failed(const struct link *l, struct tls_verdict *verdict);
 void link_wake(struct link *l);
 /* Ends the link without telling the peer; ended() follows soon. */
 void link_end(struct link *l);
 /* Closes the connection at once, with a reset; link_free() follows. */
 void link_reset(struct link *l);
-/* Not from its own callbacks, except ended(). Output that was written is still sent. */
+/* Must not be called from the link's own callbacks, except from ended(). Output that was written is
+ * still sent. */
 void link_free(struct link *l);
 
 /* Stops reading from the peer, or resumes. */

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* X.509 certificates, keys and revocation lists, and whether a certificate is that of an MTA.
- * Sans-I/O: the caller reads the files and tells the time, in milliseconds since 1970. */
+/* Parses X.509 certificates, keys and revocation lists into bundles (reference-counted sets,
+ * usually the content of one file), describes them, and checks whether a peer's certificate is
+ * trusted and belongs to the expected MTA. This code does no I/O: the caller reads the files and
+ * supplies the time, in milliseconds since 1970. */
 #pragma once
 
 #include "mts/common.h"
@@ -19,28 +21,29 @@ enum tls_content {
 
 struct tls_bundle;
 
-/* Each of text and key is PEM, DER, PKCS #7 or PKCS #12; what it has of other kinds is skipped. */
+/* The contents of the files to parse. Each of text and key may be PEM, DER, PKCS #7 or PKCS #12.
+ * Whatever in them does not belong to the requested tls_content is skipped. */
 struct tls_files {
     struct slice text;
     struct slice key;       /* of an identity; absent: it is in text */
     const char *passphrase; /* NULL: none */
 };
 
-/* NULL: why has the reason. */
+/* Returns NULL after a failure, with the reason in why. */
 struct tls_bundle *tls_bundle_parse(enum tls_content content, const struct tls_files *files,
                                     char why[TLS_TEXT]);
-/* Appends a certificate; a bundle that is NULL is made. X4_ESYNTAX, X4_ENOMEM. */
+/* Appends a certificate; if *bundle is NULL, a new one is made. X4_ESYNTAX, X4_ENOMEM. */
 int tls_bundle_add(struct tls_bundle **bundle, struct slice der);
 /* Appends all certificates of more, which may be NULL, as far as there is memory. */
 void tls_bundle_join(struct tls_bundle **bundle, const struct tls_bundle *more);
 /* Another reference, for the same thread. */
 struct tls_bundle *tls_bundle_ref(struct tls_bundle *bundle);
 void tls_bundle_free(struct tls_bundle **bundle);
-/* With the only reference a bundle may be handed to another thread. */
+/* Are there other references to the bundle? If not, it may be handed to another thread. */
 bool tls_bundle_is_shared(const struct tls_bundle *bundle);
 /* Is it a single certificate that cannot vouch for others? */
 bool tls_bundle_is_leaf(const struct tls_bundle *bundle);
-/* Both borrow. NULL: there is none. */
+/* The results still belong to the bundle. They are NULL if there is no such certificate or key. */
 X509 *tls_bundle_certificate(const struct tls_bundle *bundle, int n);
 EVP_PKEY *tls_bundle_key(const struct tls_bundle *identity);
 /* Returns the time by which the bundle has to be renewed, or INT64_MAX if it never ends. */
@@ -48,7 +51,7 @@ int64_t tls_bundle_ends(const struct tls_bundle *bundle);
 /* The next time at which anything in it begins or ends; INT64_MAX: none, or bundle is NULL. */
 int64_t tls_bundle_next_date(const struct tls_bundle *bundle, int64_t now_ms);
 
-/* Of the first certificate, in printable ASCII. */
+/* Describes the first certificate of a bundle, in printable ASCII. */
 struct tls_summary {
     char subject[TLS_TEXT], issuer[TLS_TEXT];
     char fingerprint[TLS_TEXT]; /* SHA-256 */
@@ -88,8 +91,8 @@ bool tls_fail(struct tls_verdict *verdict, enum tls_check check, const char *for
 enum tls_role { TLS_CLIENT, TLS_SERVER, TLS_SIGNER };
 
 struct tls_expected {
-    /* If there are any, it must be one of them; it then needs no name, issuer or list, but must
-     * not be revoked. */
+    /* If certificates are pinned, the peer's must be one of them. Then it needs no matching name,
+     * trusted issuer or current revocation list, but it must not be revoked. */
     const struct tls_bundle *pinned;
     const struct tls_bundle *anchors;     /* roots or intermediates; NULL: nobody is trusted */
     const struct tls_bundle *revocations; /* NULL: revocation is not checked */
@@ -98,7 +101,8 @@ struct tls_expected {
     enum tls_role role;           /* of the peer */
     int64_t now_ms;
 };
-/* shown: the peer's certificate, then those of issuers in any order; NULL: none. */
+/* Checks a peer against what is expected of it. shown has the peer's certificate, followed by those
+ * of issuers in any order, and is NULL if the peer has shown none. */
 bool tls_check_peer(const struct tls_bundle *shown, const struct tls_expected *expected,
                     struct tls_verdict *verdict);
 /* Is the first certificate valid at that time? */

@@ -7,7 +7,8 @@
 #include "base/buf.h"
 #include "tls/certificate.h"
 
-/* Both append PEM and a NUL that is not counted. False: there is no room. */
+/* Both append PEM, followed by a NUL that is not counted in the length. They return false if it
+ * does not fit. */
 bool tls_export_certificates(const struct tls_bundle *bundle, struct buf *out);
 bool tls_export_key(const struct tls_bundle *identity, struct buf *out);
 /* Does openssl.cnf rule out TLS 1.2, by its version or by its ciphers? */

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Parses certificates, keys and revocation lists in the forms in which authorities hand them out:
  * PEM, DER, PKCS #7 and PKCS #12. The form is recognised from the octets, because names of files
- * and labels of PEM blocks are often wrong. */
+ * and labels of PEM blocks are often wrong. Encrypted keys are decrypted, and our own certificates
+ * are matched to the key and put into the order that TLS needs. */
 #include "tls/internal.h"
 
 #include "base/error.h"
@@ -41,7 +42,8 @@ static void keep_list(struct reader *r, X509_CRL *list)
 {
     if (!list || r->bundle->content != TLS_REVOCATIONS)
         return;
-    /* Otherwise the first check of a peer would have to do it, on the event loop. */
+    /* The entries are sorted now, because otherwise the first check of a peer would have to sort
+     * them, on the event loop. */
     sk_X509_REVOKED_sort(X509_CRL_get_REVOKED(list));
     if (sk_X509_CRL_num(r->bundle->lists) >= TLS_LISTS_MAX)
         fail(r, "there are too many revocation lists in it");
@@ -105,7 +107,8 @@ static bool read_pkcs12(struct reader *r, const uint8_t **at, long len)
 
     if (!p12)
         return false;
-    /* The stack's passphrase may be meant for its other certificate. */
+    /* The file is also tried without the passphrase, because a stack has one passphrase-file for
+     * its two certificates, and only the other one may need it. */
     if (PKCS12_parse(p12, r->passphrase, &key, &own, &others) ||
         (r->passphrase && PKCS12_parse(p12, NULL, &key, &own, &others))) {
         keep_key(r, key);
@@ -150,7 +153,8 @@ static bool read_key(struct reader *r, const uint8_t **at, long len)
     return found;
 }
 
-/* Moves der on to what follows the value. False: it begins with none that we know. */
+/* Reads one DER value, and moves der past it. Returns false if der begins with no value that we
+ * know. */
 static bool read_der(struct reader *r, struct slice *der)
 {
     static bool (*const forms[])(struct reader *, const uint8_t **, long) = {
@@ -207,8 +211,8 @@ static void read_block(struct reader *r, char *header, uint8_t *octets, long len
         fail(r, "a PEM block cannot be decoded");
 }
 
-/* PEM is ASCII. Without all other octets, UTF-16 becomes that too, and byte order marks are gone,
- * also those in the middle of files that were joined. */
+/* PEM is ASCII, so NUL and all octets outside ASCII are dropped. That turns UTF-16 into ASCII, and
+ * removes byte order marks, even those in the middle of files that were joined. */
 static void keep_ascii(struct slice text, struct buf *out)
 {
     uint8_t *to = buf_grow(out, text.len);
@@ -269,7 +273,7 @@ static void move_to(STACK_OF(X509) * chain, int place, int from)
 }
 
 /* PKCS #7 and #12 have no order, but TLS wants ours first, and each issuer after what it has
- * issued. False: none fits the key. */
+ * issued. Returns false if no certificate fits the key. */
 static bool order_chain(struct tls_bundle *b)
 {
     STACK_OF(X509) *chain = b->certificates;

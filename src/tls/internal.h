@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The members of a bundle, and the helpers around OpenSSL that the files of tls/ share. Private to
- * tls/. */
+/* Defines struct tls_bundle, which holds parsed certificates, revocation lists and a key, and
+ * declares the helpers around OpenSSL that the files of tls/ share. No other folder includes it. */
 #pragma once
 
 #include "base/buf.h"
@@ -22,15 +22,17 @@ struct tls_bundle {
     enum tls_content content;
     STACK_OF(X509) * certificates;
     STACK_OF(X509_CRL) * lists;
-    STACK_OF(X509_CRL) * unsound; /* borrowed: the lists that a trial has found forged or unclear */
-    STACK_OF(X509_CRL) * heads;   /* of lists too large to save; see saved_revocations.h */
+    /* Those members of lists that have a bad signature or an unknown critical extension. They are
+     * only borrowed. */
+    STACK_OF(X509_CRL) * unsound;
+    STACK_OF(X509_CRL) * heads; /* of lists too large to save; see saved_revocations.h */
     EVP_PKEY *key;
     SSL_CTX *context; /* of an identity */
 };
 
 /* certificate.c. NULL, false: out of memory. */
 struct tls_bundle *tls_bundle_new(enum tls_content content);
-/* Both take further references. */
+/* Both take references of their own, so the caller keeps its references. */
 struct tls_bundle *tls_bundle_of(STACK_OF(X509) * certificates);
 bool tls_bundle_add_list(struct tls_bundle *bundle, X509_CRL *list);
 /* Why OpenSSL has failed. Empties its queue of errors. */
@@ -40,7 +42,7 @@ int64_t tls_time_ms(const ASN1_TIME *time);
 void tls_time_print(const ASN1_TIME *time, char text[TLS_TIME_TEXT]);
 void tls_name_print(const X509_NAME *name, char text[TLS_TEXT]);
 
-/* policy.c: the stricter of our demands and the machine's. */
+/* policy.c. These apply our own demands or those of openssl.cnf, whichever are stricter. */
 bool tls_policy_apply(SSL_CTX *context);
 int tls_policy_level(enum tls_role role);
 
@@ -58,16 +60,19 @@ bool tls_check_name_in(const X509 *certificate, const struct tls_expected *expec
 bool tls_append_pem(BIO *pem, bool written, struct buf *out);
 
 /* revocation.c */
-/* Adds those of more that are neither there nor in except, which may be NULL. False: no memory. */
+/* Adds to lists those of more that are neither in lists nor in except, which may be NULL. Returns
+ * false if memory is lacking. */
 bool tls_lists_join(STACK_OF(X509_CRL) * lists, STACK_OF(X509_CRL) * more,
                     STACK_OF(X509_CRL) * except);
 bool tls_list_is_delta(const X509_CRL *list);
-/* Are they from one issuer, and about the same of its certificates? */
+/* Are the two lists from the same issuer, and do they cover the same set of its certificates? */
 bool tls_lists_are_alike(const X509_CRL *a, const X509_CRL *b);
-/* Compares the numbers of two that are alike, as strcmp() does; also 0 if these do not tell. */
+/* Compares the CRL numbers of two lists that are alike, as strcmp() does. It also returns 0 if the
+ * numbers are missing or cannot be compared. */
 int tls_lists_compare_numbers(const X509_CRL *a, const X509_CRL *b);
 int64_t tls_lists_end(const struct tls_bundle *lists);
-/* Does no list revoke the certificate, or an issuer above it? Missing lists do not matter here.
- * issuers: those that are not in doubt besides the anchors, or NULL. */
+/* Returns true if no list revokes the certificate, or an issuer above it. Missing lists do not
+ * matter here. issuers has certificates that may be trusted as issuers besides the anchors, or is
+ * NULL. */
 bool tls_check_not_revoked(X509 *certificate, STACK_OF(X509) * issuers,
                            const struct tls_expected *expected, struct tls_verdict *verdict);

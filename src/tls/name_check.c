@@ -40,7 +40,8 @@ static struct slice octets_of(const ASN1_STRING *s)
     return slice_make(ASN1_STRING_get0_data(s), (size_t)ASN1_STRING_length(s));
 }
 
-/* name: absent if it cannot be read. */
+/* Compares one name of the certificate with the expected one, and records it for the error text.
+ * name is absent if it cannot be read. */
 static void see(struct search *s, struct slice name, const struct mts_gdi *domain)
 {
     const struct mts_gdi *wanted = s->expected->domain;

@@ -36,7 +36,7 @@ bool tls_fail(struct tls_verdict *verdict, enum tls_check check, const char *for
     va_start(args, format);
     vsnprintf(verdict->text, sizeof(verdict->text), format, args);
     va_end(args);
-    for (char *p = verdict->text; *p; p++) { /* parts of it are the peer's */
+    for (char *p = verdict->text; *p; p++) { /* parts of the text come from the peer */
         if (*p < ' ' || *p > '~')
             *p = '?';
     }
@@ -132,9 +132,10 @@ static const struct fault *fault_of(const X509_STORE_CTX *path)
     return f;
 }
 
-/* OpenSSL tells whether each issuer has a current list. It asks for one about the anchor, too, but
- * that needs none (RFC 5280 6.1). Who is revoked is decided by tls_check_not_revoked(), because
- * OpenSSL heeds only one list of each issuer, and none above the anchor. */
+/* The callback by which we overrule some of OpenSSL's findings. We rely on OpenSSL to tell whether
+ * each issuer has a current revocation list. It also demands a list that covers the anchor, which
+ * needs none (RFC 5280 6.1). Whether a certificate is revoked is left to tls_check_not_revoked(),
+ * because OpenSSL heeds only one list of each issuer, and none above the anchor. */
 static int excuse(int ok, X509_STORE_CTX *path)
 {
     return ok || X509_STORE_CTX_get_error(path) == X509_V_ERR_CERT_REVOKED ||
@@ -179,7 +180,8 @@ static void set_rules(X509_STORE_CTX *path, const struct tls_expected *e,
     }
 }
 
-/* A delta list must not pass for all that its issuer has revoked. The stack borrows them. */
+/* Returns the lists that are not deltas, because a delta must not be taken for all that its issuer
+ * has revoked. The result only borrows the lists. */
 static STACK_OF(X509_CRL) * complete_lists(const struct tls_bundle *revocations)
 {
     STACK_OF(X509_CRL) *complete = sk_X509_CRL_new_null();
@@ -215,7 +217,8 @@ static bool check_in_role(const struct tls_bundle *shown, const struct tls_expec
     return passed;
 }
 
-/* An MTA that calls is a server all the same, and public authorities certify it only as that. */
+/* A caller's certificate also passes if it is only meant for TLS servers. An MTA that calls is
+ * still a server, and public authorities certify it only as that. */
 bool tls_check_path(const struct tls_bundle *shown, const struct tls_expected *e,
                     struct tls_verdict *verdict)
 {

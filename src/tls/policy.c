@@ -9,8 +9,9 @@
 
 enum { GROUPS_MAX = 8, CIPHERS_TEXT = 4096 };
 
-/* By their numbers in TLS (RFC 8446 4.2.7). Without the finite fields, whose largest would cost us
- * a hundred times what a curve does. */
+/* The groups for key exchange that we allow, with their numbers in TLS (RFC 8446 4.2.7). The
+ * finite-field groups are left out, because the largest would cost us a hundred times what a curve
+ * does. */
 static const struct {
     unsigned number;
     int nid;
@@ -19,7 +20,7 @@ static const struct {
 
 static struct {
     int level;
-    int groups[GROUPS_MAX]; /* those that we allow too, in its order */
+    int groups[GROUPS_MAX]; /* the machine's groups that we allow too, in its order */
     int group_count;
 } machine;
 
@@ -44,7 +45,8 @@ static int on_hello(SSL *server, int *alert, void *unused)
     return SSL_CLIENT_HELLO_ERROR;
 }
 
-/* OpenSSL 3.0 has no call that tells the groups of a context, but its ClientHello does. */
+/* Finds out the machine's security level and groups. OpenSSL 3.0 has no call that returns the
+ * groups of a context, so we start a handshake in memory and read them from the ClientHello. */
 static void ask_machine(void)
 {
     SSL_CTX *context = SSL_CTX_new(TLS_method());
@@ -72,7 +74,8 @@ static void know_machine(void)
     CRYPTO_THREAD_run_once(&once, ask_machine);
 }
 
-/* The signatures of strong binds are not TLS, so the machine's level is not about them. */
+/* The signatures of strong binds are not TLS, so the machine's security level does not apply to
+ * them. */
 int tls_policy_level(enum tls_role role)
 {
     know_machine();
@@ -80,7 +83,7 @@ int tls_policy_level(enum tls_role role)
                                                                     : TLS_SECURITY_LEVEL;
 }
 
-/* Of TLS 1.2, with forward secrecy and AEAD. */
+/* A good cipher suite of TLS 1.2 has forward secrecy and AEAD. */
 static bool is_good_cipher(const SSL_CIPHER *suite)
 {
     const int cipher = SSL_CIPHER_get_cipher_nid(suite);
@@ -90,7 +93,8 @@ static bool is_good_cipher(const SSL_CIPHER *suite)
             cipher == NID_chacha20_poly1305);
 }
 
-/* TLS 1.3 has a list of its own, all of which are good. */
+/* Keeps only the good cipher suites of TLS 1.2, or demands TLS 1.3 if there is none. TLS 1.3 has
+ * its own list of suites, all of which are good. */
 static bool narrow_ciphers(SSL_CTX *context)
 {
     const STACK_OF(SSL_CIPHER) *allowed = SSL_CTX_get_ciphers(context);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Tries a certificate, a set of trust anchors or revocation lists that were just read from a file,
- * before they replace those in use. A renewal that has gone wrong, such as a certificate that is
- * not valid yet or an older list, is held back, so that it cannot stop the mail or undo a
- * revocation. */
+/* Tests our own certificate, trust anchors, pinned certificates or revocation lists that were just
+ * read from a file, before they replace those in use. A renewal that has gone wrong, such as a
+ * certificate that is not valid yet or an older list, is held back, so that it cannot stop the mail
+ * or undo a revocation. */
 #include "tls/renewal.h"
 
 #include "base/error.h"
@@ -22,9 +22,9 @@ static void note(struct tls_outcome *outcome, enum tls_finding finding, const ch
 
 /* ---- our certificate and key ----------------------------------------------------------------- */
 
-/* The grades of an identity, from worst to best. FOREIGN means that it is sound but does not lead
- * to our own anchors. That is no fault, since peers may have other anchors, but after a TRUSTED one
- * it is most likely the wrong file. */
+/* The grades of an identity (our certificate and key), from worst to best. FOREIGN means that it is
+ * sound but does not lead to our own anchors. That is no fault, since peers may have other anchors.
+ * But if it would replace a TRUSTED one, it is most likely the wrong file. */
 enum grade { OUT_OF_DATE, NO_HANDSHAKE, REFUSED, FOREIGN, TRUSTED };
 
 static void pass_on(struct tls_session *from, struct tls_session *to)
@@ -62,7 +62,8 @@ static bool shakes_hands(const struct tls_bundle *identity, bool only_1_3,
     return !why;
 }
 
-/* Whoever passes as a server passes as a client too. */
+/* Checks the identity's path in the role that it has to fill. If it has both roles, only that of
+ * the server is tested, because a server's certificate is accepted for a client too. */
 static bool passes(const struct tls_bundle *identity, const struct tls_bundle *anchors,
                    const struct tls_trial *t, struct tls_verdict *verdict)
 {
@@ -110,7 +111,8 @@ static enum grade grade_of(const struct tls_bundle *identity, const struct tls_t
                                                                                         : REFUSED;
 }
 
-/* Our own anchors cannot show this fault if they have the intermediate, or not the root. */
+/* Does the new file lack the intermediate certificate that the old one had? A check against our own
+ * anchors would miss this fault if they include the intermediate, or do not include the root. */
 static bool has_lost_issuer(const struct tls_bundle *offered, const struct tls_bundle *in_use)
 {
     X509 *issuer = tls_bundle_certificate(in_use, 1);
@@ -153,7 +155,8 @@ static bool has_valid_one(const struct tls_bundle *b, int64_t now_ms, struct tls
     return false;
 }
 
-/* Only their dates are tried: to trust fewer peers than before is the operator's right. */
+/* Anchors and pins are only tested for their dates, because the operator is free to trust fewer
+ * peers than before. */
 static void try_certificates(const struct tls_bundle *offered, const struct tls_bundle *in_use,
                              int64_t now_ms, struct tls_outcome *outcome)
 {
@@ -168,7 +171,8 @@ static void try_certificates(const struct tls_bundle *offered, const struct tls_
 
 enum flaw { NO_FLAW, EARLY, ENDED, NOT_UNDERSTOOD, BAD_SIGNATURE };
 
-/* False also if its issuer is not known: that may be an intermediate which only peers show. */
+/* Returns false if the list's issuer is not known, because that may be an intermediate which only
+ * peers show. */
 static bool has_bad_signature(X509_CRL *list, const struct tls_bundle *issuers)
 {
     AUTHORITY_KEYID *key = X509_CRL_get_ext_d2i(list, NID_authority_key_identifier, NULL, NULL);
@@ -242,7 +246,7 @@ struct offer {
     enum flaw flaws[TLS_LISTS_MAX];
 };
 
-/* Does it have a complete list of that kind with which peers can be checked now? */
+/* Does the new file have a complete, usable list with the same issuer and scope as kind? */
 static bool covers(const struct offer *offer, const X509_CRL *kind)
 {
     for (int i = 0; i < sk_X509_CRL_num(offer->lists); i++) {
@@ -263,9 +267,10 @@ static bool has_alike(STACK_OF(X509_CRL) * lists, int count, const X509_CRL *kin
     return false;
 }
 
-/* Numbers decide, else dates. An authority's mishap must not bar its lists for good: one that has
- * begun to count anew is followed when the list in use has ended, and a date in the future proves
- * nothing. */
+/* Is the list older than the one in use? CRL numbers decide, or dates if the numbers do not. An
+ * authority's mistake must not bar its later lists for good. So a lower number is accepted once the
+ * list in use has expired, if the new list was issued later. And the date of a list in use proves
+ * nothing while it lies in the future. */
 static bool is_older(const X509_CRL *list, const X509_CRL *in_use, int64_t now_ms)
 {
     const int order = tls_lists_compare_numbers(list, in_use);
@@ -276,8 +281,9 @@ static bool is_older(const X509_CRL *list, const X509_CRL *in_use, int64_t now_m
     return dates != EARLY && issued_ms(list) < issued_ms(in_use);
 }
 
-/* Has the file gone back behind this list? Then it may lack revocations, whether or not the list
- * has ended. A delta can follow only a delta. */
+/* Is this list in use newer than all its counterparts in the file? Then the file may lack
+ * revocations, whether or not the list has expired. A delta in the file counts as a counterpart
+ * only of a delta. */
 static bool is_ahead(const X509_CRL *in_use, const struct offer *offer, const struct tls_trial *t)
 {
     bool has_older = false;
@@ -308,8 +314,8 @@ static void note_ahead(struct tls_outcome *outcome, const X509_CRL *in_use, cons
     note(outcome, TLS_HELD_BACK, text);
 }
 
-/* Adds the lists in use that are newer than the file's, and those that still hold and have no
- * successor. False: out of memory. */
+/* Adds to next the lists in use that are newer than the file's, and those that are still valid and
+ * have no successor in the file. Returns false if memory is lacking. */
 static bool carry_over(struct tls_bundle *next, const struct tls_bundle *in_use,
                        const struct offer *offer, const struct tls_trial *t,
                        struct tls_outcome *outcome)
@@ -334,7 +340,8 @@ static bool carry_over(struct tls_bundle *next, const struct tls_bundle *in_use,
     return true;
 }
 
-/* Likewise the heads, unless a list that was carried over makes up for them. */
+/* Carries the heads of lists that were too large to save (saved_revocations.h) over to next, by the
+ * rules of carry_over(). A head is dropped if a list that was carried over is at least as new. */
 static bool carry_heads(struct tls_bundle *next, const struct tls_bundle *in_use,
                         const struct offer *offer, const struct tls_trial *t)
 {
@@ -355,8 +362,9 @@ static bool carry_heads(struct tls_bundle *next, const struct tls_bundle *in_use
     return true;
 }
 
-/* Tells if a list of the file is behind one that was carried over. It is taken beside that one all
- * the same: its date or number may be wrong, and what it revokes right. */
+/* Reports a list of the file that is older than one that was carried over. The older list is still
+ * used beside the newer one, because its date or number may be wrong while its revocations are
+ * right. */
 static void note_if_older(const X509_CRL *list, const struct tls_bundle *next, int carried,
                           int64_t now_ms, struct tls_outcome *outcome)
 {
@@ -376,9 +384,9 @@ static void note_if_older(const X509_CRL *list, const struct tls_bundle *next, i
     }
 }
 
-/* Each issuer is renewed by itself, so that one authority's bad day does not keep back what the
- * others revoke. A list that is early is there already: it revokes at once, and OpenSSL turns to it
- * when its time has come. */
+/* The lists of each issuer are renewed separately, so that a faulty list of one authority does not
+ * hold back what the others revoke. A list that is not valid yet is taken too: its revocations
+ * count at once, and OpenSSL begins to use it when it becomes valid. */
 static struct tls_bundle *renew_lists(const struct tls_bundle *offered,
                                       const struct tls_bundle *in_use, const struct tls_trial *t,
                                       struct tls_outcome *outcome)
@@ -405,7 +413,8 @@ static struct tls_bundle *renew_lists(const struct tls_bundle *offered,
             note_list(outcome, TLS_REMARKABLE, list, flaw);
         if (flaw < NOT_UNDERSTOOD)
             note_if_older(list, next, carried, t->now_ms, outcome);
-        /* OpenSSL would prefer it to a good one that is older. */
+        /* A list with a bad signature is left out if there is another, because OpenSSL would prefer
+         * it to a good one that is older. */
         if (flaw != BAD_SIGNATURE || !(stands_in || covered))
             ok = tls_bundle_add_list(next, list) &&
                  (flaw < NOT_UNDERSTOOD || sk_X509_CRL_push(next->unsound, list) > 0);

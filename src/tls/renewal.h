@@ -5,14 +5,16 @@
 
 #include "tls/certificate.h"
 
-/* The bundles may be NULL. */
+/* What new certificates or lists are tested against. Each of the bundles may be NULL. */
 struct tls_trial {
     int64_t now_ms;
-    /* For an identity: how a peer with our own settings would judge it, and what it has to do. One
-     * that neither calls nor answers with TLS only signs. */
+    /* For our own certificate: the anchors and lists by which a peer with our settings would judge
+     * it, and what it is used for. If it neither calls nor answers with TLS, it is only used to
+     * sign binds. */
     const struct tls_bundle *anchors, *revocations;
     bool calls, answers, only_1_3;
-    bool is_named_anew; /* the operator has chosen this file, so it may be from anybody */
+    /* The operator has just configured this file, so it may be from any authority. */
+    bool is_named_anew;
     /* For revocation lists: certificates among which their issuers may be. */
     const struct tls_bundle *issuers;
     /* Lists that an earlier run or another node has had in use (saved_revocations.h). */
@@ -28,7 +30,9 @@ enum tls_finding {
 
 struct tls_outcome {
     enum tls_finding finding;
-    bool lacks_newer;    /* it is held back, but of the newer list only the head is left */
+    /* The file is older than a list that was in use, but that list was too large to save. So what
+     * only that list revokes is no longer known. */
+    bool lacks_newer;
     char text[TLS_TEXT]; /* "" if it is sound */
 };
 

@@ -52,7 +52,8 @@ bool tls_lists_are_alike(const X509_CRL *a, const X509_CRL *b)
            !differ_in(a, b, NID_issuing_distribution_point);
 }
 
-/* An issuer counts each scope by itself, complete lists and deltas in one sequence (5.2.3). */
+/* An issuer numbers the lists of each scope separately, but complete lists and deltas in one
+ * sequence (5.2.3). */
 int tls_lists_compare_numbers(const X509_CRL *a, const X509_CRL *b)
 {
     const bool one_scope = !extension_of(a, NID_issuing_distribution_point) ==
@@ -66,7 +67,8 @@ int tls_lists_compare_numbers(const X509_CRL *a, const X509_CRL *b)
     return order;
 }
 
-/* A list that is followed by another of its kind need not be replaced. */
+/* Returns when the last list with this issuer and scope expires, counting deltas and complete lists
+ * apart. A list that has a successor in the bundle need not be replaced. */
 static int64_t end_of_kind(const struct tls_bundle *b, const X509_CRL *list)
 {
     int64_t last = INT64_MIN;

@@ -7,8 +7,9 @@
 
 enum { ED25519_KEY = 32 };
 
-/* A head is itself a list, an empty one, so that it is compared like any other. A list cannot be
- * encoded without a signature; nobody checks this one. */
+/* A head stands for a list that is too large to save. It has the list's issuer, dates and
+ * extensions but no entries, and is itself a list, so that it can be compared like any other. A
+ * list cannot be encoded without a signature, so it gets a dummy one, which nobody checks. */
 static X509_CRL *head_of(const X509_CRL *list)
 {
     static const uint8_t no_secret[ED25519_KEY];

@@ -9,7 +9,9 @@
 
 enum { TLS_KEPT_WHOLE = 256 * 1024 }; /* octets of DER, of all lists together */
 
-/* Appends PEM to both. False: there is no room. */
+/* Appends the lists that fit into TLS_KEPT_WHOLE to whole, and the heads of the others to heads, as
+ * PEM. Returns false if a buffer is too small. */
 bool tls_lists_write(const struct tls_bundle *lists, struct buf *whole, struct buf *heads);
-/* Adds what was written; a bundle that is NULL is made. What cannot be read is left out. */
+/* Adds what tls_lists_write() has written to *lists, which is created if it is NULL. What cannot be
+ * read is left out. */
 void tls_lists_read(struct tls_bundle **lists, struct slice whole, struct slice heads);

@@ -65,7 +65,7 @@ static long wire_control(BIO *wire, int command, long number, void *pointer)
 
 static int on_certificates(X509_STORE_CTX *shown, void *unused)
 {
-    /* These choose the alert for the peer. */
+    /* OpenSSL chooses the alert that it sends to the peer by these errors. */
     static const int errors[TLS_CHECKS] = {
         [TLS_CHECK_CHAIN] = X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT,
         [TLS_CHECK_VALIDITY] = X509_V_ERR_CERT_HAS_EXPIRED,
@@ -243,7 +243,9 @@ void tls_input(struct tls_session *s, struct slice octets, struct buf *plain)
 {
     s->input = octets;
     shake(s);
-    buf_reserve(plain, octets.len + 2 * (size_t)RECORD); /* one was begun before, one is tried */
+    /* There must be space for a record that began in earlier input, and for the whole record that
+     * read_record() asks for. */
+    buf_reserve(plain, octets.len + 2 * (size_t)RECORD);
     while (s->state == TLS_OPEN && s->input.len && read_record(s, plain))
         continue;
     s->input = SLICE_NONE;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* TLS on one connection, always with a certificate of both sides. Sans-I/O: octets of TCP go into
- * tls_input(), those for TCP come from tls_output(). There is no resumption and no renegotiation,
- * so each connection shows its certificates once. */
+/* TLS on one connection, where both sides always show a certificate. This code does no I/O: octets
+ * from TCP go into tls_input(), and those for TCP come from tls_output(). There is no resumption
+ * and no renegotiation, so each connection shows its certificates exactly once. */
 #pragma once
 
 #include "base/buf.h"
@@ -26,9 +26,10 @@ struct tls_params {
 /* NULL: out of memory. */
 struct tls_session *tls_new(const struct tls_params *params);
 void tls_free(struct tls_session **session);
-/* Appends what the peer has said to plain. */
+/* Takes octets from TCP, and appends the decrypted data to plain. */
 void tls_input(struct tls_session *s, struct slice octets, struct buf *plain);
-/* Returns how much it has taken: nothing unless it is open. */
+/* Encrypts data for tls_output(). Returns how many octets it has taken, which is 0 unless the
+ * session is open. */
 size_t tls_write(struct tls_session *s, struct slice plain);
 /* Says that nothing more follows. */
 void tls_close(struct tls_session *s);

@@ -13,7 +13,8 @@ static const struct algorithm {
     const char *digest;
     int strength; /* bits */
 } algorithms[] = {
-    {NID_sha256WithRSAEncryption, EVP_PKEY_RSA, "SHA256", 160}, /* what peers expect of RSA 4096 */
+    /* Peers expect SHA-256 even with RSA 4096. */
+    {NID_sha256WithRSAEncryption, EVP_PKEY_RSA, "SHA256", 160},
     {NID_sha384WithRSAEncryption, EVP_PKEY_RSA, "SHA384", 192},
     {NID_sha512WithRSAEncryption, EVP_PKEY_RSA, "SHA512", INT_MAX},
     {NID_ecdsa_with_SHA256, EVP_PKEY_EC, "SHA256", 128},

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Signatures with the keys of certificates: RSA (PKCS #1 v1.5) and ECDSA with SHA-256, SHA-384 or
- * SHA-512, and Ed25519. An algorithm is the contents of its OID. */
+/* Makes and verifies signatures with the keys of certificates, for strong authentication in a bind.
+ * It supports RSA (PKCS #1 v1.5) and ECDSA with SHA-256, SHA-384 or SHA-512, and Ed25519. An
+ * algorithm is given as the contents octets of its OID. */
 #pragma once
 
 #include "tls/certificate.h"
@@ -11,15 +12,16 @@ struct tls_signed {
     struct slice algorithm, data, signature;
 };
 
-/* The algorithm with which it signs, and the TLV of its parameters; absent: there is none. */
+/* Returns the algorithm with which the identity's key signs, or an absent slice if we have none for
+ * that key. *parameters gets the encoded parameters, if the algorithm has any. */
 struct slice tls_signs_with(const struct tls_bundle *identity, struct slice *parameters);
 bool tls_is_accepted(struct slice algorithm);
-/* Absent: it has failed. */
+/* Returns the signature, or an absent slice after a failure. */
 struct slice tls_sign(const struct tls_bundle *identity, struct slice data, struct arena *arena);
-/* With the key of the bundle's first certificate. */
+/* Verifies a signature with the key of the bundle's first certificate. */
 bool tls_verify(const struct tls_bundle *signer, const struct tls_signed *what);
 /* Computes a digest by which a signed value is recognised when it is replayed. The signature itself
- * would not do, because anybody can turn one of ECDSA into a second valid one. */
+ * would not do, because anybody can turn an ECDSA signature into a second valid one. */
 bool tls_signed_digest(const struct tls_bundle *signer, struct slice data, uint8_t out[TLS_DIGEST]);
 
 /* Certificate n of the bundle. Absent: there is none, or no memory. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads the files of a certificate, its key and its passphrase through the caller's function,
- * within size limits, and wipes them from memory once they are parsed. */
+/* Reads a file of certificates or revocation lists, and the key and passphrase files that go with
+ * it, through the caller's function and within size limits. It has them parsed, and wipes them from
+ * memory once they are parsed. */
 #include "tls/source.h"
 
 enum {

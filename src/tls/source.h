@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* From the names of files to a bundle, in two steps: reading is quick, but parsing can take seconds
- * and may be done on another thread. Sans-I/O: the caller says how a file is read. */
+/* Loads certificates, keys or revocation lists from named files, in two steps: reading is quick,
+ * but parsing can take seconds and may be done on another thread. This code does no I/O itself; the
+ * caller supplies the function that reads a file. */
 #pragma once
 
 #include "base/buf.h"
@@ -20,7 +21,8 @@ struct tls_texts {
     struct buf text, key, passphrase;
 };
 
-/* Returns NULL, and tls_texts_parse() must follow; or why the file *failed cannot be read. */
+/* Returns NULL after a success, and tls_texts_parse() must then follow. Otherwise it returns the
+ * reason, and *failed is the file that cannot be read. */
 const char *tls_texts_read(const struct tls_source *source, struct tls_texts *out,
                            const char **failed);
 /* As tls_bundle_parse(). Wipes the texts. */
