@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Listens to a shared store on behalf of the management. It follows what other nodes change
- * (configuration, events, alerts), and regularly puts this node's figures into its row, where the
- * others read them. */
+/* Keeps this node's management in step with the other nodes of a cluster. When a poll of the shared
+ * database or a notification shows a change, it updates the view of the nodes, has a new
+ * configuration loaded, and has new events and acknowledgements read. It also regularly writes this
+ * node's figures into its row of the database, where the others read them. */
 #include "management/cluster_link.h"
 
 #include "base/error.h"
@@ -32,7 +33,7 @@ static void polled(void *ctx, const struct store_poll *poll)
         return;
     for (size_t i = 0; i < poll->node_count; i++) {
         if (poll->nodes[i].dead && cluster_living_node(c, poll->nodes[i].epoch))
-            control_alerts_invalidate(c); /* its last notifications may be lost */
+            control_alerts_invalidate(c); /* The node's last notifications may be lost. */
     }
     cluster_view_update(c->cluster_view, poll);
     reload_follow(c->reload, poll->directory);

@@ -1,8 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps the list of what needs an operator, and answers the API about it. A matter begins when a
- * rule first holds, and is forgotten a minute after the rule has ceased to. Its owner and comment
- * are a note in the store, so they outlast a restart. In a cluster one node at a time reports a
- * matter, and reads its note when it takes the matter over. */
+/* Keeps the list of what needs an operator, and answers the API about it. Each entry is a "matter":
+ * it begins when a rule of rules.c first holds, and is forgotten a minute after the rule has ceased
+ * to. The file also receives what x400-admin (the console) observes, which some rules test, and
+ * lets an operator take a matter or comment on it.
+ *
+ * The owner and the comment are saved in a note (a small value in the store), so they outlast a
+ * restart. In a cluster one node at a time reports a matter, and reads its note when it takes the
+ * matter over. */
 #include "management/attention/attention.h"
 
 #include "base/error.h"
@@ -21,7 +25,7 @@
 #include <stdlib.h>
 
 enum {
-    EVALUATION_MS = 30 * 1000, /* while nobody asks */
+    EVALUATION_MS = 30 * 1000, /* how often the rules are tested while nobody asks */
     SOLVED_SHOWN_MS = 60 * 1000,
     /* A stored matter is forgotten if no rule finds it this long after a start. */
     RETURN_MS = 5 * 60 * 1000,
@@ -43,9 +47,10 @@ struct matter {
     struct finding finding;
     bool found; /* by the last evaluation */
     int64_t since_ms, solved_ms;
-    int64_t forget_at; /* monotonic; unless it is found again */
+    int64_t forget_at; /* when it is forgotten unless it is found again; monotonic */
     json_t *note;      /* {id, owner, comment}, or NULL */
-    /* In a cluster: the evaluation since which its note has been waiting to be read; or 0. */
+    /* In a cluster, the note of a new matter has to be read first. Until then this is the number of
+     * the evaluation that found the matter; otherwise it is 0. */
     unsigned unread_since;
     bool is_unlogged; /* It is still to be logged as new, unless it turns out to have a note. */
 };
@@ -53,7 +58,7 @@ struct matter {
 struct attention {
     struct task task;
     struct arena arenas[2]; /* the texts of the last evaluation, and of the next */
-    json_t *consoles;       /* their observations, each with a monotonic "until" */
+    json_t *consoles;       /* the consoles' observations, each with a monotonic "until" */
     unsigned evaluations;
     struct list fetches; /* of notes */
     size_t count;
@@ -74,7 +79,8 @@ static struct matter *find_or_add(struct attention *a, const char *id)
 
 /* ---- what consoles observe ------------------------------------------------------------------- */
 
-/* Drops the observations that are too old, and that of this certificate unless it is NULL. */
+/* Drops the observations that are too old. A console is known by its certificate, and if one is
+ * given, that console's observation is dropped too. */
 static void drop_observations(struct attention *a, const json_t *certificate)
 {
     for (size_t i = json_array_size(a->consoles); i-- > 0;) {
@@ -189,8 +195,8 @@ static const char *copy(struct arena *arena, const char *text)
     return text ? arena_str(arena, slice_str(text)) : NULL;
 }
 
-/* A matter that no rule has found is shown as solved for a while, so its texts are copied into the
- * new arena. Returns false if it is to be forgotten now. */
+/* Deals with a matter that the last evaluation has not found. It is shown as solved for a while, so
+ * its texts are copied into the new arena. Returns false if it is to be forgotten now. */
 static bool keep_as_solved(struct attention *a, struct matter *m, struct arena *arena)
 {
     const struct finding last = m->finding;
@@ -218,7 +224,8 @@ static bool keep_as_solved(struct attention *a, struct matter *m, struct arena *
     return now < m->forget_at;
 }
 
-/* The end is logged only now, so that a matter that comes and goes does not fill the log. */
+/* That a matter is solved is logged only when it is forgotten, so that a matter that comes and goes
+ * does not fill the log. */
 static void forget(struct attention *a, struct matter *m)
 {
     struct mta *mta = a->task.c->p.mta;
@@ -339,8 +346,8 @@ static int read_notes(struct store *reader, void *ctx)
     return control_read_notes(reader, TOPIC, ((struct note_fetch *)ctx)->by_id);
 }
 
-/* After a failure the next evaluation tries again. The list is answered all the same, because it is
- * most needed when the store is in trouble. */
+/* If the notes could not be read, the next evaluation tries again. A waiting request still gets the
+ * list, because the list is most needed when the store is in trouble. */
 static void notes_fetched(void *ctx, int result)
 {
     struct note_fetch *f = ctx;
@@ -393,7 +400,8 @@ static void evaluate_on_timer(void *ctx)
 
     evaluate(a);
     fetch_notes(a, NULL);
-    /* The status answers from memory, and its first reader should not get old figures. */
+    /* /v1/status takes these figures from memory. They are refreshed here too, so that the first
+     * request after a long pause does not get old ones. */
     disk_usage_keep_fresh(a->task.c->disk_usage);
     dead_letters_count(a->task.c->dead_letters);
 }
@@ -411,8 +419,8 @@ void control_attention(void *ctx, const struct admin_query *query, struct admin_
 
 /* ---- owners and comments --------------------------------------------------------------------- */
 
-/* The note stays in memory even if the commit fails, because a full disk is itself a matter that
- * people take. */
+/* The note stays in memory even if the commit fails, because operators must be able to take a
+ * matter such as a full disk, which makes commits fail. */
 static void commit_note(struct attention *a, const struct matter *m, struct admin_reply *reply)
 {
     const int64_t until_ms =

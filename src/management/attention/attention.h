@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The list of what needs an operator, which the Administrator and x400ctl top show.
+/* The list of what needs an operator, which the Administrator (the web interface) and x400ctl top
+ * show.
  *
  * A rule tests the present state and yields a finding (rules.c, node_rules.c). attention.c runs all
  * rules for each request and at least every 30 seconds, and follows each finding over time as a
  * matter: since when it holds, who has taken it, and when it was solved.
  *
  * Rules run on the event loop and read only counters, never the store or single items. So the list
- * is cheap, and it is there when the store is in trouble. Read rules.c first;
- * docs/attention.md lists the rules. */
+ * is cheap, and it is there when the store is in trouble. Read rules.c first; docs/attention.md
+ * lists the rules. */
 #pragma once
 
 #include "management/common/common.h"
@@ -27,7 +28,8 @@ struct finding {
     const char *rule;
     enum attention_level level;
     bool alarm;
-    /* The event that it is about, or NULL. With one, the finding logs no event of its own. */
+    /* The kind of event that the finding is about, or NULL. A finding about an event logs no event
+     * of its own. */
     const struct event_entry *event;
     const char *object; /* DN, or NULL */
     const char *part;   /* tells several findings of one rule and object apart; or NULL */
@@ -39,8 +41,9 @@ struct finding {
         const char *action; /* NULL: none */
         const char *with;
     } offers[ATTENTION_OFFERS];
-    const char *owner, *comment; /* of events that have been taken */
-    /* In a cluster, the home of this queue reports the finding. NULL: it is about this node. */
+    const char *owner, *comment; /* set if an operator has taken the events that it is about */
+    /* In a cluster, only the node that serves this queue reports the finding, so that it is listed
+     * once. NULL: the finding is about this node. */
     const struct mta_queue *duty;
 };
 

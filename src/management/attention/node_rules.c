@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The rules that put nodes on the operator's attention list: this node is not ready, it keeps an
- * old configuration, or another node has died. Only the node with the upkeep raises the last, so
- * that it is listed once. */
+/* The rules that put nodes on the list of what needs an operator: this node is not ready, it keeps
+ * an old configuration, or another node has died. A dead node is reported only by the one node that
+ * does the cluster's housekeeping (the "upkeep"), so that it is listed once. */
 #include "management/attention/rules.h"
 #include "management/common/cluster_view.h"
 #include "management/common/context.h"

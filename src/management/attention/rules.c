@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The rules by which something needs an operator: a stopped connector, late mail, a full disk, a
- * certificate that ends and so on. Each rule is a function and a row of the table at the end. They
- * run every second while somebody watches, so they read counters only, never the items. */
+/* The rules that decide what needs an operator, such as a stopped connector, late mail, a full disk
+ * or an expiring certificate, and the loop that tests them all. Each rule is a row of the table at
+ * the end, and a function that words the problem and offers remedies. Rules run every second while
+ * somebody watches, so they read only counters, never the queued items. */
 #include "management/attention/rules.h"
 #include "base/units.h"
 #include "base/words.h"
@@ -139,8 +140,8 @@ static const char *ending(const struct subject *s, int64_t days)
                 : "has ended";
 }
 
-/* Names the connectors that are left without a certificate. It begins the text, because a terminal
- * cuts the end off. */
+/* Names the connectors that are left without a certificate. This goes at the beginning of the
+ * finding's text, because a terminal cuts the end off. */
 static const char *who_lacks_it(const struct subject *s)
 {
     const json_t *connectors = json_object_get(s->file, "connectors");
@@ -213,7 +214,8 @@ static bool clocks_differ(const struct subject *s, struct finding *f)
     return seconds > CLOCK_TOLERANCE_S;
 }
 
-/* Nodes may share one list of peers, which then has the active node too. */
+/* All nodes may use the same list of peer consoles, which then names the active node as a standby
+ * too. So a peer with this node's own name is skipped. */
 static bool standby_missing(const struct subject *s, struct finding *f)
 {
     const char *name = x4_json_text_or(s->peer, "name", ""),
@@ -287,8 +289,9 @@ static bool cannot_collect(const struct subject *s, struct finding *f)
     return true;
 }
 
-/* There is a row "late-PRIORITY" for each priority. Where another rule says why mail waits, only
- * urgent mail is worth a second entry. */
+/* The table has a rule "late-PRIORITY" for each priority, and all use this function. If the
+ * connector is stopped or closed, another rule already says why mail waits, and only urgent mail is
+ * worth a second entry. */
 static bool is_late(const struct subject *s, struct finding *f)
 {
     const enum mta_rank rank =
@@ -391,9 +394,10 @@ static void describe_alert(const struct subject *s, struct finding *f)
     offer(f, "acknowledge", TEXT("%lld", (long long)a->last_seq));
 }
 
-/* Returns what remote-hosts lacks for the last caller, or NULL. Anybody can claim an MTA name, so
- * the suggestion is a prefix and not an address: we would call an address and send it our password,
- * but we never call a prefix. */
+/* Returns what would have to be added to the connector's remote-hosts to admit the last refused
+ * caller, or NULL. Anybody can claim an MTA name, so the suggestion is a prefix (/32 or /128) and
+ * not a plain address: we would call an address and send it our password, but we never call a
+ * prefix. */
 static const char *missing_host(const struct subject *s, const char *connector)
 {
     const struct control_alert *a = s->alert;

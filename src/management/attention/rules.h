@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the rules of attention are written with. rules.c has their table and most of them, and
- * node_rules.c those about nodes. */
+/* The types shared by the rules that decide what needs an operator. rules.c has the table of all
+ * rules and most of their functions, and node_rules.c has those about nodes. */
 #pragma once
 
 #include "management/attention/attention.h"

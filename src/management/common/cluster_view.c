@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps a copy of the last poll of a shared store, and answers the API's questions about the other
- * nodes from it. */
+/* Each node of a cluster regularly polls the shared database for the state of all nodes. This file
+ * keeps a copy of the last result, so that the API can describe the other nodes without waiting for
+ * the database. It also judges whether another node has fallen silent, and whether the database is
+ * in such trouble that a commit would hang. */
 #include "management/common/cluster_view.h"
 
 #include "management/common/context.h"

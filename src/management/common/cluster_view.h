@@ -11,11 +11,13 @@ struct cluster_node {
     const char *name;
     bool dead;
     int flags;
-    int64_t version;      /* of its directory */
-    struct slice figures; /* control_own_node() there; empty while it starts */
+    int64_t version; /* of the configuration that is in force there */
+    /* What control_own_node() gives on that node, as JSON. It is empty while the node starts. */
+    struct slice figures;
 };
 
-/* It is valid until control returns to the event loop. */
+/* A snapshot is valid only until its user returns to the event loop, because the next poll replaces
+ * it. */
 struct cluster_snapshot {
     struct cluster_node *nodes; /* by epoch */
     size_t node_count;
@@ -26,13 +28,14 @@ struct cluster_snapshot {
 
 struct store_poll;
 
-/* Takes over the result of a poll. If memory is short, the last view stays. */
+/* Replaces the view with a copy of a poll's result. If memory is short, the last view stays. */
 void cluster_view_update(struct cluster_snapshot *view, const struct store_poll *poll);
 /* Empty unless the store is shared. */
 const struct cluster_snapshot *cluster_snapshot(const struct control *c);
-/* Would a commit wait for as long as some trouble of the database lasts? Reads may still work. */
+/* Whether the database is in such trouble that a commit would hang until the trouble is over. Reads
+ * may still work. */
 bool control_commits_wait(const struct control *c);
-/* NULL: it is dead or unknown. */
+/* Returns NULL if the node that was started with this epoch is dead or unknown. */
 const struct cluster_node *cluster_living_node(const struct control *c, int64_t epoch);
-/* Is it another node, whose lease has run out? */
+/* Whether the node is not this one, and has shown no heartbeat for longer than its lease lasts. */
 bool cluster_node_is_silent(const struct control *c, const struct cluster_node *node);

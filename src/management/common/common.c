@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Gives access to the parts of the context that code outside of management/ may see, and turns
- * addresses, texts and ids into JSON in the one spelling that all answers of the API use. */
+/* Small helpers for all handlers of the API. They give access to the MTA, the store and the clock
+ * behind the opaque struct control, turn addresses, texts and ids into JSON in the one spelling
+ * that all answers use, and add up the figures of several nodes. */
 #include "base/limits.h"
 #include "management/common/context.h"
 

@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What every room of management/ uses to answer a request of the API.
+/* What every room (sub-folder) of management/ uses to answer a request of the API.
  *
- * A handler gets a reply and finishes it exactly once, at once or later. It runs on the event loop
- * and never waits there: task.h lets it read the store, commit, and print a long answer while the
- * client takes it. cluster_view.h tells it about the other nodes of a cluster.
+ * A handler is given a reply object and must finish it exactly once, immediately or later. It runs
+ * on the event loop and never waits there: task.h lets it read the store, commit, and print a long
+ * answer while the client takes it. cluster_view.h tells it about the other nodes of a cluster.
  *
- * The header that has a room's name may be used from outside of management/, where struct control
- * is opaque. Its members are in context.h, which is for the rooms only. Read that file first. */
+ * Code outside of management/ may include a header that is named after its room, such as this one,
+ * and sees struct control as an opaque type. The struct's members are in context.h, which is for
+ * the rooms only. Read that file first. */
 #pragma once
 
 #include "api/server/admin.h"
@@ -15,7 +16,8 @@
 #include "mta/mta.h"
 
 enum {
-    CONTROL_ARENA = 128 * 1024 * 1024, /* of one request: a decoded envelope */
+    /* the most memory for one request, enough for a decoded envelope */
+    CONTROL_ARENA = 128 * 1024 * 1024,
     CONTROL_TEXT = 512,
 };
 
@@ -53,12 +55,12 @@ json_t *control_address(const struct or_address *address);
 json_t *control_text(struct slice s); /* with control characters escaped */
 /* An id is sent as text, because JavaScript would round a number of 64 bits. */
 json_t *control_id(int64_t id);
-/* Returns 0 if the value is not such a text. */
+/* Reads an id that was sent as text. Returns 0 if the value is not a text of digits. */
 int64_t control_read_id(const json_t *text);
 /* For qsort(): compares ids, or structs that begin with one. */
 int control_compare_ids(const void *first, const void *second);
-/* Adds to a member that is a number, and makes it if it is missing. */
+/* Raises the counter of this name in a JSON object, and creates it if it is missing. */
 void control_count(json_t *counts, const char *name, size_t by);
-/* Adds the figures of one node to those of the same name in sum, at any depth. Of two members
- * "oldest-ms" the earlier one stays. */
+/* Adds the figures of one node to those of the same name in sum, at any depth. Members named
+ * "oldest-ms" are times, so they are not added: the earlier one is kept. */
 void control_add_figures(json_t *sum, const json_t *more);

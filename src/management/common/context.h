@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The context that every handler of the API is given. It holds what all rooms need, and the state
- * of each room, whose types only that room knows. control.c makes and frees it. */
+/* The context that every handler of the API is given. It holds what all rooms (the sub-folders of
+ * management/) need, and a pointer to the private state of each room. control.c makes and frees
+ * it. */
 #pragma once
 
 #include "management/common/common.h"
@@ -26,14 +27,15 @@ struct control {
     struct list submissions;     /* submission/: the uploads in progress */
     struct list keyed;           /* the submissions with an Idempotency-Key that are being stored */
     struct series *series;       /* monitor/; NULL before control_watch() */
-    struct attention *attention; /* attention/; likewise */
+    struct attention *attention; /* attention/; NULL before control_watch() */
     struct change *changing;     /* config/: the change in progress, or NULL */
     int64_t revision_part;       /* see struct revision_head */
     struct reload *reload;       /* NULL unless the store is shared */
-    struct cluster_link *link;   /* cluster_link.c; likewise */
+    struct cluster_link *link;   /* cluster_link.c; NULL unless the store is shared */
 };
 
-/* Why the newest configuration is not in force on this node. NULL: it is, or soon will be. */
+/* Returns why this node has refused the newest configuration, or NULL if that configuration is in
+ * force here or soon will be. */
 static inline const char *control_why_outdated(const struct control *c)
 {
     return c->refused > c->version ? c->refusal : NULL;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads the notes of a topic from the store as JSON values. */
+/* A note is a small value that the store keeps under a topic and a key. This file reads all notes
+ * of one topic and parses them into one JSON object, for callers that need them all at once. */
 #include "management/common/notes.h"
 
 static bool take_note(void *by_key, const struct store_note *note)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Sends stored octets to a client. The API's server asks for small pieces on the event loop, and
- * they are served from one large portion that a reading thread has fetched. */
+/* Streams a large binary answer, such as a content or a backup, from the store to a client. The
+ * API's server asks for small pieces on the event loop, which must not wait for the store. So a
+ * reading thread fetches one large portion at a time, and the pieces are served from that. */
 #include "management/common/octet_stream.h"
 
 struct sending {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds and inserts the elements of an array that is sorted by name. The alerts and the matters
- * that need attention are kept this way. */
+/* Finds and inserts the elements of an array that is sorted by name. events/alerts.c and
+ * attention/attention.c keep their entries this way, to find one quickly and to list all in a
+ * stable order. */
 #include "management/common/sorted_table.h"
 
 #include <stdlib.h>

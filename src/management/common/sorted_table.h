@@ -8,6 +8,6 @@
 
 /* NULL: none has this name. */
 void *sorted_table_find(const void *table, size_t count, const char *name);
-/* Allocates a struct that has only this name, and inserts it. The array must have room, and no
- * element of that name. NULL: out of memory. */
+/* Allocates a struct of this size, filled with zeros except for a copy of the name, and inserts it.
+ * The array must have a free place, and no element of that name. NULL: out of memory. */
 void *sorted_table_add(void *table, size_t *count, const char *name, size_t size);

@@ -231,7 +231,9 @@ static void resume_printing(void *task, int result)
     admin_reply_resume(t->reply);
 }
 
-/* To append nothing tells the API's server to wait for admin_reply_resume(). */
+/* Prints the next portion of an answer, after reading it if necessary. If this function appends
+ * nothing, the API's server waits for admin_reply_resume(). So an empty portion is sent as a
+ * blank. */
 static bool print_portion(void *task, struct buf *out)
 {
     struct task *t = task;

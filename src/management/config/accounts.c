@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Gives x400-admin the accounts with which it signs people in, and logs changes of accounts. An
- * account is an object of the directory. What changes in daily use, its preferences and the last
- * one-time code, is kept in notes of the store instead. Notes reach all nodes as the directory
- * does, but make no revisions. */
+/* Gives x400-admin the accounts with which it signs people in, stores their preferences and the
+ * time step of their last one-time code, and logs changes of accounts. An account is an object of
+ * the configuration. The preferences and the time step change in daily use, so they are kept in
+ * notes (small values in the store) instead. Notes reach all nodes too, but add nothing to the
+ * history of the configuration. */
 #include "base/error.h"
 #include "base/json.h"
 #include "base/limits.h"
@@ -76,8 +77,8 @@ static json_t *account_json(struct control *c, const struct conf_object *o, cons
     return account;
 }
 
-/* A store that fails must not lock out those who come to look at it. So the accounts are listed
- * even if their notes cannot be read. */
+/* A failing store must not lock out the operators who sign in to investigate it. So the accounts
+ * are listed even if their notes cannot be read. */
 static void answer(void *ctx, int result)
 {
     struct task *t = ctx;

@@ -36,7 +36,7 @@ struct prepared {
     struct store_txn *txn; /* NULL: a dry run */
     int error;             /* of the transaction */
     unsigned count[DIRECTORY_REMOVED + 1];
-    int64_t revision_part; /* of struct control, once it is committed */
+    int64_t revision_part; /* the new value of control.revision_part, after the commit */
     bool needs_preview;    /* It is a dry run, and may alter routes. */
     json_t *files;         /* the certificate files that the change names newly */
     struct trust_read_ahead *large_files;
@@ -148,7 +148,7 @@ static void drop_json(void *json)
     json_decref(json);
 }
 
-/* Lets the next change begin. */
+/* Frees what was prepared for this change, and lets the next change begin. */
 static void give_way(struct change *ch)
 {
     if (ch->task.c->changing == ch)
@@ -219,8 +219,8 @@ static void answer(struct change *ch)
 
 /* ---- when it is durable ---------------------------------------------------------------------- */
 
-/* This is logged before the change is in force, because afterwards the messages have been
- * rerouted. */
+/* Logs how many messages were queued for each removed connector. That must happen before the change
+ * is in force, because afterwards the messages have been rerouted. */
 static void log_stranded(const struct change *ch)
 {
     const struct mta *mta = ch->task.c->p.mta;
@@ -290,7 +290,8 @@ static void log_applied(const struct change *ch)
 }
 
 /* The answer waits for the other nodes, so that a client can count on the change being in force
- * everywhere. After a few seconds it warns of the nodes that are behind instead. */
+ * everywhere. After a few seconds it is sent anyway, with a warning about each node that is still
+ * behind. */
 static void wait_for_nodes(struct change *ch)
 {
     const struct control *c = ch->task.c;
@@ -348,9 +349,10 @@ static void warn_of_connector(struct change *ch, const char *dn)
 
 static void continue_change(void *ctx);
 
-/* The numbers are only for the warnings. Mail that arrives before the commit is safe all the same,
- * because the transaction moves whatever the mailbox has then (removed_mailboxes.h). So a damaged
- * mailbox, which cannot be counted, can be removed too. */
+/* Counts the entries of the mailboxes that the change removes. The numbers serve only for the
+ * warnings. Mail that arrives before the commit is safe all the same, because the transaction moves
+ * whatever the mailbox has then (removed_mailboxes.h). So a damaged mailbox, which cannot be
+ * counted, can be removed too. */
 static int count_entries(struct store *reader, void *ctx)
 {
     struct change *ch = ctx;

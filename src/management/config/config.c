@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Writes the objects of a directory into the store, and tells the parts of the MTA when another
- * directory has come into force. */
+/* Helpers for everything that loads or changes the configuration (the "directory"). They put a
+ * directory in force, tell the connectors and the background counters about a new one, write its
+ * objects into the store, and free large data away from the event loop. */
 #include "management/config/config.h"
 
 #include "api/server/server.h"
@@ -13,7 +14,7 @@
 void control_follow_directory(struct control *c)
 {
     connectors_configure(c->p.connectors);
-    if (!c->series) /* nothing is watched yet */
+    if (!c->series) /* control_watch() has not been called yet. */
         return;
     series_follow_names(c->series);
     dead_letters_recount(c->dead_letters);

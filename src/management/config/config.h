@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The configuration: loading and changing the directory, its revisions, and the accounts.
+/* The configuration, which is a directory of objects: loading and changing it, its history (each
+ * change is a "revision"), and the accounts of x400-admin.
  *
  * A change is prepared on the API's thread, committed together with its revision, and only then put
  * in force on the event loop. So a change that has been answered survives a crash, and one that
@@ -13,12 +14,14 @@
 
 /* Puts all objects of a directory into a transaction. X4_OK, X4_ENOMEM: not all are there. */
 int control_put_entries(struct store_txn *txn, const struct directory *directory);
-/* The directory as the store has it. X4_ENOTFOUND: it has none yet; X4_ECONFIG: errors tells;
- * X4_ESYNTAX: an entry is damaged; X4_EIO: it cannot be read. before is the directory in force, or
- * NULL. Objects that have not changed are shared with it, because connectors point into them. */
+/* Loads the directory from the store. X4_ENOTFOUND: the store has none yet; X4_ECONFIG: it is
+ * invalid, and errors says why; X4_ESYNTAX: an entry is damaged; X4_EIO: it cannot be read. before
+ * is the directory in force, or NULL. The new directory shares the unchanged objects with it,
+ * because connectors point into them. */
 int control_load_directory(struct store *store, const struct directory *before,
                            struct directory **out, struct conf_errors *errors);
-/* Puts a directory in force in all parts. X4_ECONFIG with text: nothing changed. */
+/* Puts a directory in force in the MTA, the connectors and management/. After X4_ECONFIG nothing
+ * has changed, and text says why. */
 int control_configure(struct control *control, struct directory *directory, char *text,
                       size_t size);
 
@@ -33,8 +36,8 @@ void control_end_change(struct control *c);
 
 /* Deletes an account's notes, so that a later account of that name does not inherit them. */
 void control_forget_account(struct store_txn *txn, const char *dn);
-/* Logs an event for each account in a difference of directories, at most 100. The revision has all.
- */
+/* Logs an event for each account that a change adds, alters or removes, but at most 100 events. The
+ * revision in the history lists all of them. */
 void control_audit_accounts(const struct control *c, const json_t *diff, const char *user);
 
 /* For struct admin_backend, which says what they do. ctx is the struct control. */

@@ -16,8 +16,8 @@
 #include <stdio.h>
 
 struct reload {
-    /* The step after the read runs from its timer, because the store also completes fetches while
-     * the MTA is being taken apart. */
+    /* The step after the read runs from the task's timer and not from the read's callback, because
+     * the store also calls back while the MTA is being shut down. */
     struct task task;
     enum { IDLE, READING, PREPARING } state;
     bool with_api;
@@ -105,7 +105,8 @@ static void put_in_force(struct reload *r)
     r->large_files = NULL;
 }
 
-/* After an error that may pass, the next poll brings the next attempt. */
+/* Puts the new configuration in force, or logs that this node refuses it. After a temporary error
+ * it does neither, and the next poll leads to a new attempt. */
 static void conclude(void *ctx)
 {
     struct reload *r = ctx;
@@ -154,8 +155,9 @@ void reload_start(struct reload *r)
     struct revision_head head;
     int64_t version;
 
-    /* The version is ours only if nobody has changed the directory since we loaded it. Otherwise it
-     * stays 0, and the first poll makes us load the directory again. */
+    /* The store's version number applies to our directory only if nobody has changed the
+     * configuration since we loaded it. Otherwise our version stays 0, and the first poll makes us
+     * load the directory again. */
     if (store_directory_version(store, &version) == X4_OK &&
         revision_read_head(store, &head) == X4_OK &&
         head.revision == directory_revision(mta_directory(r->task.c->p.mta)))

@@ -11,7 +11,8 @@ struct stored_directory {
     int64_t version;
     struct revision_head head;
 };
-/* Fails like control_load_directory(); X4_ESTALE: it was changed meanwhile. */
+/* Reads the directory and its version from the store. It fails like control_load_directory(), or
+ * with X4_ESTALE if the directory was changed during the read. */
 int control_read_directory(struct store *store, struct stored_directory *out);
 
 /* It is a task, which task_free() ends. NULL: out of memory. */

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Stores the history of the configuration in notes, and reads it back. A revision is written in the
- * transaction of its change. Reading takes a window of many notes at a time, because each read of a
- * database is a round trip. revision.h describes the stored form. */
+/* Stores the history of the configuration in notes (small values in the store), deletes the oldest
+ * ones, and reads the history back for listing or for reverting a change. Each change is a
+ * revision, and is written in the transaction of that change. Reading fetches many notes at a time
+ * (a "window"), because each read of a database is a round trip. revision.h describes the stored
+ * form. */
 #include "management/config/revision.h"
 
 #include "base/error.h"
@@ -56,8 +58,8 @@ static void forget(const struct writer *w, const char *topic, int64_t number)
         store_delete_note(w->txn, slice_str(topic), key_of(number, key));
 }
 
-/* Prints a difference as JSON arrays, one for each part and each on its own line. Returns how many
- * numbers the parts use up. */
+/* Splits the changes of a revision into parts, and prints each part as a JSON array on a line of
+ * its own. Returns how many part numbers they use up. */
 static int64_t print_parts(const json_t *diff, struct buf *out)
 {
     int64_t numbers = 0;
@@ -188,7 +190,8 @@ static void window_init(struct revision_window *w)
     buf_init(&w->notes, CONTROL_ARENA);
 }
 
-/* Unless the window already has that number, fills it with the notes from there on. */
+/* Makes sure that the window covers this number. If it does not, it is filled with the notes from
+ * that number on, forward or backward. */
 static int load_window(struct revision_reader *r, struct revision_window *w, int64_t number,
                        bool backward)
 {

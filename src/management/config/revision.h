@@ -1,22 +1,24 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The history of the configuration. Each change of the directory is a revision, which is stored as
- * notes: a record of who made it, when and why, and its difference in parts that are small enough
- * to be read one at a time. Parts are numbered through all revisions, and each new one removes the
- * oldest, which bounds the size of the history. */
+/* The history of the configuration. Each change is a revision, and is stored in notes (small values
+ * in the store). One note is the record of who made the change, when and why. Further notes hold
+ * its difference, the list of changed objects, in parts that are small enough to be read one at a
+ * time. Parts are numbered consecutively across all revisions, and beyond a fixed count each new
+ * one removes the oldest, which bounds the size of the history. */
 #pragma once
 
 #include "management/common/common.h"
 
-/* The next numbers of the history. This note outlives the revisions, so that no number is used
- * twice. */
+/* The counters of the history. They are kept in a note that never expires, so that no number is
+ * used twice. */
 struct revision_head {
     int64_t revision; /* in force */
     int64_t part;     /* the next free number */
 };
 int revision_read_head(struct store *store, struct revision_head *head);
 
-/* Adds the revision to the transaction of its change, and advances *part. count: of objects, by
- * enum directory_change. Runs on any thread. X4_OK, X4_ENOMEM. */
+/* Adds the revision to the transaction of its change, and advances *part. count says how many
+ * objects were added, changed and removed, indexed by enum directory_change. Runs on any thread.
+ * X4_OK, X4_ENOMEM. */
 int revision_put(struct store_txn *txn, const struct admin_change *change, const unsigned *count,
                  int64_t *part);
 
@@ -34,7 +36,7 @@ struct revision_reader {
     struct revision_head head;
     struct revision_window records, parts;
 };
-enum { REVISION_PORTION = 512 * 1024 }; /* of work */
+enum { REVISION_PORTION = 512 * 1024 }; /* the work of one portion, in octets */
 
 /* Call this on the event loop. The functions that read run on a reading thread. */
 void revision_reader_init(struct revision_reader *r, const struct control *c, bool backward);
@@ -46,7 +48,8 @@ int revision_find(struct revision_reader *r, int64_t revision, json_t **record,
                   struct admin_difference *difference);
 /* Replaces difference->changes by the next part. */
 int revision_read_part(struct revision_reader *r, struct admin_difference *difference);
-/* The same, but first finds the revision if that has not been done. X4_ENOTFOUND: not kept. */
+/* Like revision_read_part(), but first finds the revision if that has not been done. X4_ENOTFOUND:
+ * its difference is not kept. */
 int revision_read_difference(struct revision_reader *r, struct admin_difference *difference);
 /* Says in words why a revision or its difference cannot be read. */
 void revision_explain(const struct revision_reader *r, int64_t revision, int error, char *text,

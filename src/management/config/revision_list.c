@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Answers the API about the history of the configuration: the list of revisions, one revision with
- * its changes, and the comparison of two. Differences can be large, so the reading thread prints
- * the answer in steps of one stored part, and the event loop only passes the text on. */
+ * its changes, and the comparison of two. A revision can change very many objects and is stored in
+ * parts. So the reading thread prints the answer part by part, and the event loop only passes the
+ * text on. */
 #include "base/error.h"
 #include "conf/directory/history.h"
 #include "management/common/handlers.h"
@@ -105,7 +106,8 @@ static json_t *first_changes(const json_t *part, const char *dn)
     return changes;
 }
 
-/* Prints the revision if it is wanted. Returns false if only a further part can tell. */
+/* Prints the revision, unless the request is about an object that the revision has not changed.
+ * Returns false if the next part has to be read to decide that. */
 static bool list_revision(struct reader *r, struct buf *out)
 {
     const char *dn = admin_query_text(&r->query, "object");

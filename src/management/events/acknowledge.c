@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Lets operators acknowledge warnings and errors, or take them to show that somebody is at work. A
- * request names events that the operator has seen. Each stands for the similar events before it,
- * but never for those that have come since. The result is a note for each group (event_group.h). */
+/* Lets operators acknowledge warnings and errors, silence further ones for a time, or "take" them
+ * to show that somebody is at work. A request names events that the operator has seen.
+ * Acknowledging one also covers the earlier events with the same number and connector (its group),
+ * but never those that have come since. The result is logged, and stored as a note (a small value
+ * in the store) for each group; see event_group.h. */
 #include "base/error.h"
 #include "base/units.h"
 #include "management/common/handlers.h"
@@ -16,7 +18,7 @@
 #include <stdlib.h>
 
 enum { EVENTS_MOST = 100, COMMENT_MOST = 1000, QUIET_MOST_S = 7 * 24 * 3600 };
-/* Notes outlive their events, in case event-retention is raised. */
+/* Notes are kept this much longer than their events, in case event-retention is raised. */
 enum { SPARE_DAYS = 365 };
 
 enum { SKIPPED_MOST = 64 }; /* If more events lie between two that are named, a new scan begins. */
@@ -50,7 +52,7 @@ static bool refuse(struct operator_action *o, const char *why)
     return false;
 }
 
-/* Reads quiet-s of an acknowledgement, or take. */
+/* Reads the optional member of the request: "quiet-s" if it acknowledges, and otherwise "take". */
 static bool read_option(struct operator_action *o, const json_t *value)
 {
     if (o->action != ACKNOWLEDGE) {
@@ -119,7 +121,9 @@ static int read_events(struct store *reader, void *ctx)
     return event_batch_read_notes(&o->found, reader);
 }
 
-/* event is the first one that was found from seq on. Returns false after refusing the request. */
+/* Checks that the event with this seq exists and is a warning or an error, and records it for its
+ * group. event is the first that was found at or after seq, or NULL. Returns false after refusing
+ * the request. */
 static bool choose_event(struct operator_action *o, json_int_t seq, const struct store_event *event)
 {
     char group[EVENT_GROUP_MAX];

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Counts the warnings and errors that nobody has acknowledged, for the status and the list of what
- * needs attention.
+ * needs attention. Events with the same number and connector form a group, which is shown as one
+ * alert.
  *
- * One reader follows these events in the store, from the first on, and counts each into its group.
- * When the notes of a group change, the reader goes back and counts that group again, while the
- * other groups skip the events that they have seen. So memory never holds anything that the store
- * does not. */
+ * One reader goes through these events in the store, from the oldest on, and counts each into its
+ * group. Acknowledgements are notes (small values in the store). When the notes of a group change,
+ * the reader goes back and counts that group again, while the other groups skip the events that
+ * they have seen. So the counts in memory always derive from the store. */
 #include "management/events/alerts.h"
 
 #include "management/common/context.h"
@@ -22,8 +23,8 @@ enum {
     GROUPS_MOST = 2048, /* Further groups appear when some have been acknowledged. */
     GROUPS_AT_ONCE = EVENT_BATCH_MAX - CONTROL_ROWS_AT_ONCE,
     EXPIRY_CHECK_MS = 3600 * 1000,
-    /* After a start, the alert about lost commits is awaited this long. It never comes if a node of
-     * release 0.2.0 has acknowledged it. */
+    /* If the store knows at the start that the database has lost commits, we wait this long for the
+     * alert about that. The alert never comes if a node of release 0.2.0 has acknowledged it. */
     LOSS_AWAITED_MS = 30 * 1000,
 };
 
@@ -51,10 +52,10 @@ struct group {
 /* What one fetch reads. */
 struct portion {
     struct event_batch batch;
-    /* The first so many events of the batch only stand for stale groups, whose notes are read
-     * again. */
+    /* This many events at the start of the batch are not to be counted. Each is there only so that
+     * the notes of its group, which may be out of date, are read again. */
     size_t stale;
-    bool follows;  /* The other events come from the log. */
+    bool follows;  /* The fetch also reads further events from the log. */
     int64_t after; /* the event after which they begin */
     bool finds_oldest;
     int64_t oldest; /* the oldest event in the store */
@@ -99,7 +100,8 @@ static void evict_idle_groups(struct alerts *a)
     a->count = kept;
 }
 
-/* Without memory the group keeps an earlier event, which only makes its description older. */
+/* If memory is short, the group keeps an earlier event, and is merely described by that older
+ * one. */
 static void keep_as_last(struct group *g, const struct store_event *event)
 {
     char *json = slice_strdup(event->json);
@@ -158,7 +160,7 @@ static void count_into(struct group *g, const struct store_event *event)
 
 static void count_event(struct alerts *a, const struct store_event *event)
 {
-    if (event_find(event->number)) { /* A later release may have written others. */
+    if (event_find(event->number)) { /* A later release may have logged unknown numbers. */
         struct group *g = group_of(a, event);
 
         if (g)
@@ -250,7 +252,7 @@ static bool take_event(void *ctx, const struct store_event *event)
 static int read_portion(struct store *reader, void *ctx)
 {
     struct portion *p = &((struct alerts *)ctx)->portion;
-    /* To read after 0 would give the newest events, and not the first. */
+    /* With after = 0 the store would give the newest events and not the oldest, so -1 is used. */
     const struct store_event_filter grave = {.after = p->after ? p->after : -1,
                                              .limit = CONTROL_ROWS_AT_ONCE,
                                              .least = SEVERITY_WARNING};
@@ -291,7 +293,8 @@ static void forget_expired(struct alerts *a, int64_t oldest)
     }
 }
 
-/* If the reader has gone back meanwhile, it comes to these events again. */
+/* Counts the events that have been fetched. If the reader was sent back during the fetch, they are
+ * dropped, because it will come to them again. */
 static void count_portion(struct alerts *a)
 {
     const struct portion *p = &a->portion;
@@ -317,7 +320,7 @@ static void portion_fetched(void *ctx, int result)
         forget_expired(a, a->portion.oldest);
     }
     event_batch_clear(&a->portion.batch);
-    if (result) /* The next event or refresh is the next attempt. */
+    if (result) /* The next event or refresh leads to a new attempt. */
         a->is_behind |= a->portion.follows;
     else
         fetch_portion(a);

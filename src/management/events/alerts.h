@@ -29,20 +29,20 @@ int64_t control_count_losses(const struct control *c);
 
 /* Call this when events have been stored, to have them counted. */
 void control_alerts_follow(struct control *c);
-/* What this node has committed about a group (management/events/event_group.h); 0 and NULL: no
- * change. */
+/* A change to the notes of a group (management/events/event_group.h) that this node has just
+ * committed. A member that is 0 or NULL has not changed. */
 struct alert_change {
     const char *group;
     int64_t up_to, quiet_until_ms;
-    json_t *taken; /* the note */
+    json_t *taken; /* the note that says who has taken the group */
     bool is_given_back;
 };
 void control_alert_changed(struct control *c, const struct alert_change *change);
-/* Another node may have changed some notes. control_alerts_invalidate() marks all groups as stale,
- * and control_alerts_refresh() reads their notes again. */
+/* When another node may have changed some notes, control_alerts_invalidate() marks all groups as
+ * out of date, and control_alerts_refresh() reads their notes again. */
 enum { ALERT_NOTIFICATION = 1 }; /* store_notification.about of such a STORE_NOTIFY_NOTE */
 void control_alerts_invalidate(struct control *c);
 void control_alerts_refresh(struct control *c);
-/* If the alert is about a refused caller, returns the attribute to check on the connector that
- * nearly fitted, or "" if there is none. Otherwise NULL. */
+/* If the alert is about a refused caller, returns the attribute to check on the connector that came
+ * closest to matching the caller, or "" if there is none. Otherwise NULL. */
 const char *control_alert_refusal(const struct control_alert *alert);

@@ -20,7 +20,8 @@ static bool is_of_console(json_int_t number)
     return false;
 }
 
-/* Stored events are in the order of time, so one that had to wait keeps its own time in a field. */
+/* The log must stay in the order of time, so the event is logged with the present time. If
+ * x400-admin has handed it in late, its real time goes into the field "happened-ms". */
 static void raise_event(struct mta *mta, const json_t *event)
 {
     static const char *const names[] = {"user", "from",        "role", "method", "path",

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Collects copies of stored events on a reading thread, and reads the notes about all of them at
- * once. A scan's own events are valid only during its callback. */
+/* Collects copies of stored events on a reading thread, because the events that a scan passes are
+ * valid only during its callback. It then reads, in one request to the store, the notes that say
+ * who has acknowledged or taken them. */
 #include "management/events/event_batch.h"
 
 #include "base/error.h"

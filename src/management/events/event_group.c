@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Writes and reads the notes by which groups of similar events are acknowledged, silenced or taken.
- * The notes of many events are read in one request to the store, so that a list needs no round trip
- * for each row. */
+/* Events with the same number and connector form a group, which operators acknowledge, silence or
+ * take as a whole. This file finds an event's group, and writes and reads the notes (small values
+ * in the store) that record those actions. The notes of many events are read in one request to the
+ * store, so that a list needs no round trip for each row. */
 #include "management/events/event_group.h"
 
 #include "base/error.h"
@@ -84,7 +85,8 @@ struct note_request {
     int error;
 };
 
-/* Asks for the first note that reaches up to seq, or for the last one if seq is 0. */
+/* Adds a range of keys to the request. It selects the first note of the group whose "up-to" is at
+ * least seq, or the group's last note if seq is 0. */
 static void ask(struct note_request *r, const char *group, enum event_note kind, int64_t seq,
                 json_t *place)
 {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Events with the same number and connector form a group. Operators acknowledge a group up to one
- * of its events, so an acknowledgement is one note in the store however many events it covers. */
+ * of its events, so an acknowledgement is one note (a small value in the store) however many events
+ * it covers. */
 #pragma once
 
 #include "management/common/common.h"
@@ -16,13 +17,14 @@ enum event_note {
     EVENT_NOTE_TAKEN,        /* {user, time-ms, comment} */
 };
 
-/* Takes the reference. The store keeps the note until that time. */
+/* Adds a note about the group to the transaction, and takes the reference. The store keeps the note
+ * until until_ms. */
 void event_group_put(struct store_txn *txn, const char *group, enum event_note kind, json_t *note,
                      int64_t until_ms);
 void event_group_give_back(struct store_txn *txn, const char *group);
 
-/* Says which events of a group count as acknowledged: those up to a seq, and those before a
- * time. */
+/* Says which events of a group count as acknowledged: those up to the sequence number up_to, and
+ * those that happened before quiet_until_ms. */
 struct event_mark {
     int64_t up_to;
     int64_t quiet_until_ms;

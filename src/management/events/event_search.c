@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The event log as a source of the search (search/search.h). Events are listed newest first, or
- * counted into their groups, or given oldest first as they were logged. An event holds nothing of a
+/* Answers the API's searches of the event log, by supplying its rows to the common search
+ * (search/search.h). Events are listed newest first, or counted in groups of the same number and
+ * connector, or given oldest first as they were logged. An event holds nothing of a message's
  * content, so a filter on the subject looks at the tracking record of the message that the event
  * names. */
 #include "base/error.h"
@@ -69,7 +70,7 @@ struct events {
     int least; /* severity */
     int64_t after, newest;
     struct event_notes notes;
-    struct group *groups; /* NULL: a list */
+    struct group *groups; /* NULL if events are listed, not counted in groups */
     json_t *places;       /* the index in groups of each group's key */
     int64_t next;         /* the cursor after the events that were counted */
 };
@@ -102,7 +103,8 @@ static struct slice text_of(const json_t *string)
     return slice_make(json_string_value(string), json_string_length(string));
 }
 
-/* An event in which the name does not occur need not be parsed. */
+/* Returns a field of the event. If the field's name occurs nowhere in the JSON text, the event need
+ * not be parsed. */
 static struct slice field_of(struct search *s, struct row *row, const char *name)
 {
     if (!slice_find(row->event.json, slice_str(name)))
@@ -118,8 +120,8 @@ static bool fits_whole(const struct filter_term *term, struct slice text)
     return filter_text(&whole, text);
 }
 
-/* A part of the connector's name fits, but of its DN only the whole, because all DNs begin
- * alike. */
+/* A term may match any part of the connector's name. It matches the DN only as a whole, because all
+ * DNs begin alike. */
 static bool fits_connector(const struct filter_term *term, struct slice dn)
 {
     size_t name = dn.len;
@@ -138,7 +140,8 @@ static bool fits_text(struct search *s, struct row *row, const struct filter_ter
            filter_text(term, text_of(json_object_get(parsed(s, row), "text")));
 }
 
-/* Of several recipients an event names the first, as "/S=Smith/C=GB/ and 2 more". */
+/* If a message has several recipients, an event names only the first, as in "/S=Smith/C=GB/ and 2
+ * more". The words after the address are cut off before matching. */
 static bool fits_address(struct search *s, const struct filter_term *term, struct slice text)
 {
     const uint8_t *more = slice_find(text, SLICE_LIT("/ and "));
@@ -150,7 +153,8 @@ static bool fits_address(struct search *s, const struct filter_term *term, struc
     return search_check(s, address ? X4_OK : X4_ENOMEM) && search_address_fits(s, term, address);
 }
 
-/* A mailbox or a list is named by its DN, and stands for the addresses that it has today. */
+/* An event names a mailbox or a list by its DN. The term is matched against the addresses that this
+ * object has now. */
 static bool fits_object(struct search *s, const struct filter_term *term, struct slice dn)
 {
     const struct conf_object *o = dn.len ? directory_find(s->directory, (const char *)dn.p) : NULL;
@@ -165,7 +169,8 @@ static bool fits_object(struct search *s, const struct filter_term *term, struct
     return false;
 }
 
-/* Events that are about no message use some of these names for other things. */
+/* Only events with an mts-id are tested, because events that are not about a message use some of
+ * these field names for other things. */
 static bool fits_recipient(struct search *s, struct row *row, const struct filter_term *term)
 {
     return field_of(s, row, "mts-id").len &&
@@ -231,7 +236,8 @@ static bool test(struct search *s, void *ctx, size_t field, const struct filter_
     }
 }
 
-/* Could any event of severity info match? If not, the index of warnings and errors will do. */
+/* Serves to find out whether any event of severity info could match the filter. If none can, the
+ * search needs to read only the store's index of warnings and errors. */
 static bool test_info(void *ctx, size_t field, const struct filter_term *term)
 {
     (void)ctx;

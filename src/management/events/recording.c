@@ -43,8 +43,8 @@ void control_flush_events(struct control *c)
     store_commit(&c->recorder->txn, events_kept, c);
 }
 
-/* Events about every message are not stored, because tracking has them, too. This saves two rows
- * for each message. */
+/* The routine events that every message causes are normally not stored, because tracking records
+ * the same steps. This saves two rows for each message. */
 static bool is_per_message(int number)
 {
     return number == EVENT_MESSAGE_SENT || number == EVENT_MESSAGE_RECEIVED ||

@@ -13,5 +13,5 @@ struct dead_letters *dead_letters_new(struct control *c);
 size_t dead_letters_count(struct dead_letters *letters);
 /* Counts again, because the mailbox has changed or may be another one now. */
 void dead_letters_recount(struct dead_letters *letters);
-/* The same, if this node has put letters there since the last count. */
+/* Counts again if this node has put letters into the mailbox since the last count. */
 void dead_letters_follow(struct dead_letters *letters);

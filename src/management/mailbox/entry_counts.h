@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Counts the entries of several mailboxes on a reading thread. A mailbox may have millions, so one
- * call counts only so many, and the caller repeats it until all mailboxes are complete. */
+ * call counts only a limited number, and the caller repeats it until all mailboxes are complete. */
 #pragma once
 
 #include "store/batch.h"
@@ -14,7 +14,7 @@ struct entry_counts {
     struct slice mailbox[ENTRY_COUNTS_MAX];
     struct store_tally tally[ENTRY_COUNTS_MAX];
     size_t count;
-    size_t complete; /* the first so many are counted to their end */
+    size_t complete; /* how many mailboxes, from the first on, are fully counted */
 };
 
 static inline void entry_counts_add(struct entry_counts *t, struct slice mailbox)
@@ -23,7 +23,7 @@ static inline void entry_counts_add(struct entry_counts *t, struct slice mailbox
     t->mailbox[t->count++] = mailbox;
 }
 
-/* On a reading thread. */
+/* Counts the next portion of entries. It runs on a reading thread. */
 static inline int entry_counts_read(struct entry_counts *t, struct store *reader)
 {
     const struct store_tallies_wanted rest = {t->mailbox + t->complete, t->tally + t->complete,

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The entries of one mailbox as a source of the search (search/search.h). It gives a filtered page
- * with its total, the plain list of all entries, or the first octets of some contents, from which a
- * client shows subjects. */
+/* Answers the API's requests for the entries of one mailbox, by supplying them to the common search
+ * (search/search.h). The answer is a filtered page with its total, the plain list of all entries,
+ * or the first octets of some contents, from which a client shows subjects. */
 #include "api/spec/columns.h"
 #include "base/ascii.h"
 #include "base/error.h"
@@ -13,7 +13,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* The subject follows the recipients, and this is enough for about 70 of them. */
+/* How much of a content's beginning a client gets. In a heading the subject comes after the
+ * recipients, and this is enough for about 70 of them. */
 enum { HEAD_OCTETS = 8192 };
 
 /* The fields from KIND on need the object to be loaded. */
@@ -35,7 +36,7 @@ static const struct filter_field fields[] = {
 
 struct row {
     struct store_delivery delivery; /* first, for its id */
-    /* While it is offered: */
+    /* These are set only while the loaded row is tested and shown. */
     json_t *summary;
     struct heading heading;
 };
@@ -293,8 +294,9 @@ void control_mailbox_entries(void *ctx, const struct admin_query *query, struct 
 SEARCH_FIELDS_HANDLER(control_entry_fields, fields)
 
 /* ---- beginnings of contents ------------------------------------------------------------------ */
-/* A client takes the subjects for a list from them. It is one request so that the audit can tell
- * looking at a list from reading each of its messages. */
+/* A client takes the subjects for its list of entries from the beginnings of their contents. It
+ * gets them all with one special request, so that the audit trail can tell looking at a list from
+ * reading each of its messages. */
 
 static int scan_ids(struct search *s, struct store *reader)
 {

@@ -2,7 +2,7 @@
 /* Mailboxes and their entries: listing and searching both, showing, marking and deleting an entry,
  * and counting the dead letters.
  *
- * Mailboxes are in the directory and their entries in the store, so every request reads on a
+ * Mailboxes are in the configuration and their entries in the store, so every request reads on a
  * reading thread and answers on the event loop. A recipient sees no more of an envelope than its
  * originator has allowed. An entry whose message is damaged is still listed, so that it can be
  * deleted. Read mailbox_entry.c first. */
@@ -12,7 +12,7 @@
 
 /* Returns the DN in the request's path, or NULL after an error reply if it is no mailbox. */
 const char *control_mailbox_of(const struct admin_query *query, struct admin_reply *reply);
-/* {entry, id} */
+/* Returns the JSON object {entry, id}, by which an answer names an entry. */
 json_t *control_entry_id(int64_t id);
 /* Adds {entry, id}, the time of delivery, and whether the entry has been read. */
 void control_entry_put_times(json_t *out, const struct store_delivery *d);

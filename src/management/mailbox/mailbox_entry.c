@@ -14,7 +14,8 @@
 
 #include <stdio.h>
 
-/* If disclosure of recipients is prohibited, each one sees only itself (R1.3 bit 0). */
+/* If disclosure of recipients is prohibited, each one sees only itself (bit 0 in R1.3 of
+ * docs/internals/procedures.md). */
 static void hide_others(json_t *whole, int64_t recipient)
 {
     json_t *all = json_object_get(whole, "recipients");
@@ -124,8 +125,9 @@ struct entry_change {
     bool deletes_dead_letter;
 };
 
-/* X4_ENOTFOUND comes from a rule for receipts, if another request has just deleted the entry. The
- * outcome is the same as if this change had come first, so it counts as done. */
+/* The commit fails with X4_ENOTFOUND if the change was to cause an automatic receipt and another
+ * request has just deleted the entry. The outcome is the same as if this change had come first, so
+ * it counts as done. */
 static void changed(void *ctx, int result)
 {
     struct entry_change *ch = ctx;

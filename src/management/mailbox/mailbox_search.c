@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The mailboxes of the directory as a source of the search (search/search.h). Counting a mailbox's
- * entries is what takes time, so it is done only for the rows that are shown, unless the filter or
- * the sort order needs the counts. */
+/* Answers the API's requests to list or search the configured mailboxes, by supplying them to the
+ * common search (search/search.h). Counting a mailbox's entries is what takes time, so it is done
+ * only for the rows that are shown, unless the filter or the sort order needs the counts. */
 #include "base/error.h"
 #include "management/common/handlers.h"
 #include "management/search/ranking.h"
@@ -21,7 +21,7 @@ static const struct filter_field fields[] = {
 #define SORTS "dn|name|entries|unread"
 enum sort { BY_DN, BY_NAME, BY_ENTRIES, BY_UNREAD };
 
-/* A row is a struct ranked of a mailbox. */
+/* The state of one search. Each of its rows is a struct ranked that points to a mailbox. */
 struct mailboxes {
     struct search search;
     const struct conf_object *next; /* to be scanned */
@@ -79,8 +79,8 @@ static int scan_directory(struct search *s, struct store *reader)
     return X4_OK;
 }
 
-/* Counts the rows that are not complete. The count of the first may have been begun by an earlier
- * portion. */
+/* Counts the entries of those mailboxes whose count is not complete. An earlier portion may already
+ * have counted a part of the first. */
 static int count_entries(struct search *s, struct store *reader, void **rows, size_t count)
 {
     struct slice names[SEARCH_LOADED_AT_ONCE];
@@ -170,7 +170,8 @@ static const struct search_pass *go_on_to_page(struct search *s)
     return &showing;
 }
 
-/* A cursor is the place of a page's first row: the DN, after the count if that is the order. */
+/* The cursor names the first mailbox of the next page. It is that mailbox's DN, preceded by its
+ * count if the list is sorted by a count. */
 static json_t *end_page(struct search *s)
 {
     const struct mailboxes *m = mailboxes_of(s);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Answers the API about connectors: their state and associations, the operator's commands to open,
- * close, pause and collect, and test binds to a peer. */
+/* Answers the API about connectors: their state, their associations and the lookup of host names.
+ * It also carries out the operator's commands to open, close, pause and resume a connector, to
+ * collect mail from its peer, and to test a peer with a bind. */
 #include "base/error.h"
 #include "management/common/cluster_view.h"
 #include "management/common/handlers.h"
@@ -75,7 +76,8 @@ void control_connector(void *ctx, const struct admin_query *query, struct admin_
         refuse(reply, X4_ENOTFOUND, dn);
 }
 
-/* True after an error reply. */
+/* Refuses a call to a peer if x400d was started with --inquiry, in which mode it moves no mail.
+ * Returns true after that error reply. */
 static bool inquiry_refuses(const struct control *c, const char *dn, struct admin_reply *reply)
 {
     if (!mta_is_inquiry(c->p.mta) || !mta_find_queue(c->p.mta, dn))

@@ -9,24 +9,27 @@
 
 #include "management/common/common.h"
 
-/* In one line: "in order", or the first of its problems and how many there are. */
+/* Describes the state of the MTA in one line: "in order", or the number of its problems and the
+ * first of them. */
 void control_describe(const struct control *control, char *text, size_t size);
 
 /* All present problems of the MTA: [{kind, object, text}]. */
 json_t *control_problems(const struct control *c);
 /* Appends to such a list. Takes the reference of text. */
 void control_add_problem(json_t *problems, const char *kind, const char *object, json_t *text);
-/* The figures of this node that can be added to those of others: Counts of the API. */
+/* Returns the figures of this node that can be added to those of other nodes, as the API's type
+ * Counts. */
 json_t *control_counts(const struct control *c);
 
 /* ---- nodes.c --------------------------------------------------------------------------------- */
 
-const char *control_why_not_ready(const struct mta *mta); /* NULL: it is */
+const char *control_why_not_ready(const struct mta *mta); /* NULL: this node is ready */
 /* This node as a ClusterNode of the API, without its queues. */
 json_t *control_own_node(const struct control *c);
-/* Each name once, by name. */
+/* Lists all nodes, sorted by name. A node that has been started several times appears once. */
 json_t *control_all_nodes(const struct control *c);
-/* Makes the status of this node that of the MTA. */
+/* Adds the figures and states of the other nodes to this node's status, so that it describes the
+ * whole MTA. */
 void control_add_other_nodes(const struct control *c, json_t *status);
 void control_add_node_problems(const struct control *c, json_t *problems);
 void control_node_metrics(const struct control *c, struct admin_metrics *out);

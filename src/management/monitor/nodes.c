@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Describes the nodes of the MTA for operators, in the API, the status and the metrics, and carries
- * out the commands to drain, resume and forget a node. A node with a store of its own is shown as
- * the only one. */
+ * out the commands to drain, resume and forget a node. An x400d that is not part of an
+ * active/active cluster is shown as the only node. */
 #include "base/error.h"
 #include "base/json.h"
 #include "management/common/cluster_view.h"
@@ -38,8 +38,8 @@ void control_add_node_problems(const struct control *c, json_t *problems)
             json_sprintf("keeps an old configuration: %s", control_why_outdated(c)));
 }
 
-/* Returns a fault that a restart or another node may not have, or NULL. A full store is no such
- * fault, because only sending empties it. */
+/* Returns why this node counts as broken, or NULL. Only faults count that a restart or a move to
+ * another node might cure. A full store is not among them, because only sending mail empties it. */
 static const char *why_broken(const struct control *c, const json_t *problems)
 {
     json_t *listeners = connectors_listeners(c->p.connectors);
@@ -107,8 +107,9 @@ static json_t *this_node(const struct control *c)
     return node;
 }
 
-/* Returns the state of another node as we see it, or NULL if its own word counts. A node that was
- * told to stop leaves its row as draining. */
+/* Returns the state of another node as we see it, or NULL if the state that it has published itself
+ * is to be shown. A dead node was stopped on purpose if its row says "draining", and has failed
+ * otherwise. */
 static const char *seen_state(const struct control *c, const struct cluster_node *n)
 {
     if (n->dead)
@@ -134,8 +135,9 @@ static json_t *other_node(const struct control *c, const struct cluster_node *n)
     return node;
 }
 
-/* For each name that the list lacks, adds its last start among the dead, or among the living. The
- * list stays sorted by name. */
+/* The view has one element for each start of a node. For each name that the list lacks, this adds
+ * the latest start among the dead nodes or among the living ones, as dead says. The list stays
+ * sorted by name. */
 static void add_last_starts(const struct control *c, json_t *list, bool dead)
 {
     const struct cluster_snapshot *view = cluster_snapshot(c);
@@ -155,7 +157,8 @@ static void add_last_starts(const struct control *c, json_t *list, bool dead)
     }
 }
 
-/* The living come first, because a second start of a running node may have joined and failed. */
+/* Living nodes take precedence over dead ones of the same name, because somebody may have started a
+ * running node a second time, and that later start may have joined the cluster and failed. */
 json_t *control_all_nodes(const struct control *c)
 {
     json_t *list = json_pack("[o]", this_node(c));
@@ -190,7 +193,7 @@ void control_add_other_nodes(const struct control *c, json_t *status)
             control_add_figures(status, json_object_get(node, "counts"));
     }
     for (struct mta_queue *q = mta_next_queue(c->p.mta, NULL); q; q = mta_next_queue(c->p.mta, q))
-        queued += mta_queue_length(q); /* this counts also while it moves */
+        queued += mta_queue_length(q); /* This is right even while a queue changes nodes. */
     json_object_set_new(status, "queued", json_integer((json_int_t)queued));
     json_object_set_new(status, "nodes", states);
     json_decref(nodes);
@@ -227,8 +230,8 @@ void control_nodes(void *ctx, const struct admin_query *query, struct admin_repl
     admin_reply_json(reply, control_all_nodes(ctx));
 }
 
-/* A request for another node has been forwarded if that node runs, so here it is an error. Returns
- * false after an error reply. */
+/* Checks that the request is meant for this node. A request for another running node would have
+ * been forwarded there, so any other name is an error. Returns false after an error reply. */
 static bool is_meant(const struct control *c, const struct admin_query *query,
                      struct admin_reply *reply)
 {
@@ -274,7 +277,7 @@ void control_resume_node(void *ctx, const struct admin_query *query, struct admi
     drain(ctx, query, false, reply);
 }
 
-/* False after an error reply. */
+/* Checks that the named node is known and is not running. Returns false after an error reply. */
 static bool has_ended(const struct control *c, const char *name, struct admin_reply *reply)
 {
     const struct cluster_snapshot *view = cluster_snapshot(c);
@@ -311,8 +314,9 @@ void control_forget_node(void *ctx, const struct admin_query *query, struct admi
         if (strcmp(view->nodes[i].name, name) == 0)
             store_forget_node(txn, view->nodes[i].epoch);
     }
-    /* A node that has never seen the row cannot notice the death, and must read its queues again
-     * all the same (rule 3 of docs/internals/active.md). */
+    /* Once the dead node's row is deleted, a node that has never seen the row cannot notice the
+     * death. It must read its queues again all the same (rule 3 of docs/internals/active.md), and
+     * this notification makes it do so. */
     store_notify(txn, STORE_NOTIFY_MISSED, 0, 0);
     log_command(c, name, "leave the list", reply);
     task_commit(t, &txn, NULL);

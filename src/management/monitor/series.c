@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Records traffic and queue lengths over time, for the plots of the Administrator. Every 10 seconds
- * it samples the counters of the MTA and of each connector, adds them to the open blocks in memory,
- * and stores a block when something has changed. series.h describes the stored form. */
+/* Records traffic and queue lengths over time, for the plots of the web interface. Every 10 seconds
+ * it samples the counters of the MTA and of each connector, and adds them to blocks in memory, each
+ * of which covers a period such as an hour or a day. It stores a block when something has changed.
+ * series.h describes the stored form. */
 #include "management/monitor/series.h"
 
 #include "base/hash.h"
@@ -20,8 +21,8 @@
 enum {
     SAMPLE_S = 10,
     SAMPLE_MS = SAMPLE_S * SECOND_MS,
-    /* This is more than an hour, because the hour that a client asks for may begin a little
-     * earlier. */
+    /* The blocks of 10-second rows in memory cover more than an hour, because the hour that a
+     * client asks for may begin a little earlier. */
     RECENT_BLOCKS = 8,
     SUBJECTS_AT_ONCE = 16,
     BLOCK_TEXT = 64 * 1024,
@@ -48,10 +49,12 @@ struct subject {
     int64_t last_s;                /* when that was taken */
     int64_t revision;      /* of the directory, when the history of its name was read; or 0 */
     int64_t reassigned_ms; /* when the name was last given to another connector */
-    /* Since the blocks were last stored: a value has changed; a row has been added to. */
+    /* Whether, since the blocks were last stored, a sampled value has changed, and whether anything
+     * has been added to a row. */
     bool changed, unsaved;
-    struct series_block *block[SERIES_STORED];  /* NULL while all is zero */
-    struct series_block *recent[RECENT_BLOCKS]; /* likewise; a ring, indexed by block number */
+    struct series_block *block[SERIES_STORED]; /* NULL while all is zero */
+    /* A ring, indexed by block number. A block is NULL while all its values are zero. */
+    struct series_block *recent[RECENT_BLOCKS];
 };
 
 struct series {
@@ -62,9 +65,10 @@ struct series {
     struct subject *tail;
     struct subject *turn; /* the next to be sampled in this round */
 
-    /* The read of the histories of all queues' names. The reading thread has these and the task's
-     * arena while it runs. */
-    int64_t revision; /* of the directory, before it */
+    /* These serve the read that finds out whether a connector's name has passed to another
+     * connector (storage/name_history.h). While it runs, they and the task's arena belong to the
+     * reading thread. */
+    int64_t revision; /* of the directory when the read began */
     const char **dns;
     size_t count;
     json_t *histories;
@@ -90,7 +94,8 @@ void series_row_add(struct series_row *to, const struct series_row *row)
     to->column[SERIES_SECONDS] += row->column[SERIES_SECONDS];
 }
 
-/* The subject is an FNV-1a hash, because a DN would be longer than many a block. */
+/* The key names the connector by an FNV-1a hash of its DN, because the DN itself would often be
+ * longer than the block's data. */
 void series_key(int scale, const char *dn, int64_t block, int64_t opened_ms, char key[SERIES_KEY])
 {
     const uint64_t hash = hash_caseless(HASH_START, slice_str(dn));
@@ -190,8 +195,10 @@ static struct series_row read_connector(const struct mta_queue *q)
     }};
 }
 
-/* In a cluster, every node records its own counts, but levels and seconds must be recorded only
- * once: a connector's by its home, and those of the MTA by the node that does the upkeep. */
+/* In a cluster, the rows of all nodes are added up. So every node records its own counts, but
+ * levels (such as a queue's length) and the seconds covered must be recorded only once: a
+ * connector's by the node that serves its queue, and those of the MTA by the node that does the
+ * upkeep. */
 static void take_own_share(const struct series *s, const struct mta_queue *q,
                            struct series_row *now, struct series_row *row)
 {
@@ -365,7 +372,8 @@ static bool list_names(struct series *s)
     return s->dns != NULL;
 }
 
-/* The newest subject is the last whose history is read. So if that is up to date, all are. */
+/* New queues are added at the end of the list. So if the history of the last one's name is up to
+ * date, all are, and nothing has to be read. */
 void series_follow_names(struct series *s)
 {
     const int64_t revision = directory_revision(mta_directory(s->mta));

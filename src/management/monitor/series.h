@@ -3,26 +3,30 @@
  * series_read.c answers the API.
  *
  * A row covers a minute or an hour. The rows of an hour or a day are a block, which is stored as
- * one note. Its key is SCALE/SUBJECT/NUMBER OF THE BLOCK/WHEN IT WAS OPENED, and its JSON is
- * [[number of the row, its columns without trailing zeros]...].
+ * one note (a small value in the store). Its subject is a connector or the whole MTA. The note's
+ * key is SCALE/SUBJECT/NUMBER OF THE BLOCK/WHEN IT WAS OPENED, and its JSON is [[number of the row,
+ * its columns without trailing zeros]...].
  *
  * Rows can be added up. So after a restart or a change of the clock we just open another note for
  * the same block, and recording never has to read one. The same happens for a connector that is
  * made anew (storage/name_history.h).
  *
- * In a cluster each node records its own counts, with its epoch after the key. Levels and seconds
- * are recorded by only one node: a connector's by its home, and the MTA's by the node that does the
- * upkeep.
+ * In a cluster each node records its own counts, and appends its epoch (the number of its start) to
+ * the key. Levels, such as a queue's length, and the seconds covered are recorded by only one node:
+ * a connector's by the node that serves its queue, and the MTA's by the node that does the
+ * cluster's housekeeping (the upkeep).
  *
  * The last hour also has rows of 10 seconds, whose blocks are only in memory. */
 #pragma once
 
 #include "management/common/common.h"
 
-/* Each level has these three columns. The area is level times seconds, for the mean. */
+/* A level is a value that rises and falls, such as a queue's length, and has these three columns.
+ * The area is the level multiplied by the seconds that it lasted, from which the mean is
+ * computed. */
 enum { SERIES_MIN, SERIES_MAX, SERIES_AREA, SERIES_LEVEL };
 
-/* The order is stored: add at the end. */
+/* Stored rows have their columns in this order, so add new columns only at the end. */
 enum series_column {
     SERIES_SECONDS, /* that the row covers; for the rest of its time all was zero */
     SERIES_RECEIVED,
@@ -55,7 +59,7 @@ extern const struct series_scale {
 } series_scales[SERIES_SCALES];
 
 #define SERIES_TOPIC SLICE_LIT("series")
-/* dn "": the whole MTA. */
+/* Makes the key of a block's note. dn is that of a connector, or "" for the whole MTA. */
 void series_key(int scale, const char *dn, int64_t block, int64_t opened_ms, char key[SERIES_KEY]);
 
 struct series_block {

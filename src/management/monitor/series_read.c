@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Answers /v1/series: chooses the finest scale that has the wanted period, reads its blocks from
- * the store and from memory, and adds their rows up to the few hundred points of a plot. */
+/* Answers /v1/series with traffic and queue lengths over time, as series.c has recorded them. It
+ * chooses the resolution (10 seconds, minutes or hours) that suits the wanted period, reads those
+ * rows from the store and from memory, and adds them up to the few hundred points of a plot. */
 #include "base/error.h"
 #include "base/json.h"
 #include "base/units.h"
@@ -205,7 +206,9 @@ static bool note_earlier_run(void *ctx, const struct store_note *note)
     return false;
 }
 
-/* Memory lacks what an earlier run, or an earlier connector of that name, has recorded. */
+/* Finds out whether the 10-second rows in memory cover the whole period. They do not if an earlier
+ * run of x400d has recorded something in it, or if the connector's name has changed hands since it
+ * began. */
 static int read_past(struct store *reader, void *ctx)
 {
     struct reading *r = ctx;

@@ -154,7 +154,7 @@ static void add_machine(const struct control *c, json_t *body)
     disk_usage_describe(c->disk_usage, json_object_get(body, "disk"));
 }
 
-/* Takes the reference. */
+/* Adds the list to body unless it is empty, and takes its reference. */
 static void put_unless_empty(json_t *body, const char *name, json_t *list)
 {
     if (json_array_size(list))
@@ -257,8 +257,8 @@ static void reply_after_review(void *ctx, int result)
     task_free(r);
 }
 
-/* The status never waits for a database, which may be away. There the check runs in the background,
- * and the next status shows its result. */
+/* The status never waits for a shared database, which may be unreachable. So in a cluster the check
+ * for damage runs in the background, and the next status shows its result. */
 void control_status(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     struct control *c = ctx;
@@ -271,7 +271,7 @@ void control_status(void *ctx, const struct admin_query *query, struct admin_rep
         reply_status(c, reply);
         return;
     }
-    r->task.reply = reply; /* Without memory the status is still answered, above. */
+    r->task.reply = reply; /* Set only now, so that task_new() cannot send an error reply. */
     mta_damage_begin_review(c->p.mta, &r->review);
     task_try_read(r, review_damage, reply_after_review);
 }

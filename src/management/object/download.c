@@ -78,7 +78,8 @@ static void report_damage(void *ctx)
 
 /* ---- checking first -------------------------------------------------------------------------- */
 
-/* An error other than damage may be temporary. If it is not, it breaks off the answer later. */
+/* Only damage is recorded here, because another error may be temporary. If it persists, it breaks
+ * off the answer later. */
 static int check_portion(struct store *reader, void *ctx)
 {
     struct download *r = ctx;
@@ -107,8 +108,8 @@ static void check_or_send(void *ctx)
 }
 
 /* An answer that has begun can only be broken off, without a reason. So the octets are read and
- * checked once before it begins. With a database that would double the traffic, so only the first
- * portion is checked. */
+ * checked once before it begins. With a shared database that would double the network traffic, so
+ * there only the first portion is checked. */
 static void check_and_send(struct download *r)
 {
     uint64_t end;

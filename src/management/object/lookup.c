@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads the queued item or the mailbox entry that a request names, and as much of its object as the
- * request needs, on a reading thread. It answers "not found" itself, so that each handler deals
- * only with a row that exists. */
+/* Reads the queued item or the mailbox entry that a request names, and as much of its message (the
+ * "object") as the request needs, on a reading thread. It answers "not found" itself, so that each
+ * handler deals only with a row that exists. */
 #include "management/object/lookup.h"
 
 #include "base/error.h"
@@ -52,7 +52,8 @@ struct mta_entry lookup_entry(const struct lookup *q)
 
 /* ---- on the reading thread ------------------------------------------------------------------- */
 
-/* A dangling entry may be listed in one mailbox and name another, so it can be deleted from any. */
+/* An entry with a damaged reference may be listed in one mailbox while its row names another. So a
+ * request to delete it is accepted through any mailbox. */
 static int read_entry(struct store *reader, struct lookup_task *l)
 {
     struct lookup *q = &l->q;
@@ -79,8 +80,9 @@ static int read_item(struct store *reader, struct lookup_task *l)
     return error == X4_ENOTFOUND || (is_in_memory && !control_is_unanswered(error)) ? X4_OK : error;
 }
 
-/* The object is missing. It is deleted together with its last row, so it is lost only if the row is
- * still there. Otherwise it was deleted between the two reads. */
+/* Called when the object was not found. An object is deleted together with the last item or entry
+ * that refers to it. So it is really lost only if that row is still there; otherwise both were
+ * deleted between our two reads. */
 static int check_row_again(struct store *reader, struct lookup_task *l)
 {
     struct store_item item;

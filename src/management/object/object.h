@@ -11,7 +11,8 @@
 
 #include "management/common/common.h"
 
-/* The whole envelope of a message or probe, or a report. X4_EDAMAGED, X4_ENOMEM. */
+/* Describes as JSON the whole envelope of a message or probe, or a whole report. It fails with
+ * X4_EDAMAGED or X4_ENOMEM. */
 int control_object_describe(const struct store_object *object, int64_t now_ms, json_t **json);
 json_t *control_mts_id(const struct mts_identifier *id);
 /* The type in words; NULL for an interpersonal message. */

@@ -25,7 +25,8 @@ enum {
     /* The job pauses while more octets than this wait for the disk. */
     PENDING_MAX = 4 * 1024 * 1024,
     ITEMS_AT_ONCE = 64,
-    /* It also pauses while more commits wait, because the node's heartbeat waits behind them. */
+    /* With a shared store the job also pauses while more than this many of its commits are pending,
+     * because the node's heartbeat has to wait behind them. */
     SHARED_WAITING_MAX = 2 * ITEMS_AT_ONCE,
     BEHIND_MS = 20,
     UNANSWERED_MS = 200,
@@ -73,7 +74,8 @@ static void clear(void *ctx)
     json_decref(job->request);
 }
 
-/* The store may still call back after the MTA has gone, so only the job's own memory is left. */
+/* A callback of the store may keep the job's memory alive until after the MTA has gone. So
+ * everything that refers to the MTA is released here, and not in clear(). */
 void job_drop(struct job *job)
 {
     mta_request_cancel(&job->portion);
@@ -216,8 +218,9 @@ static bool has_moved(const struct job *job, int64_t id)
            control_find_queue_of(job->task.c, id, &queue) && !(queue && mta_queue_is_loaded(queue));
 }
 
-/* A job ends with a restart, and does not follow an item to another home. The reason is stored with
- * the item, so an operator can then still see why it is held. */
+/* Holds an item until its delayed deletion. A job does not survive a restart, and does not follow
+ * an item whose queue moves to another node. So the reason is stored with the item, where an
+ * operator can still see it in those cases. */
 static bool hold(const struct job *job, int64_t id, struct mta_done done)
 {
     char reason[2 * CONTROL_TEXT];
@@ -235,8 +238,8 @@ static bool put_back(struct job *job, int64_t id, struct mta_done done)
     return mta_undo_hold(mta, id, done) == X4_OK;
 }
 
-/* Treats one item. Returns true if a callback follows. If the MTA stalls, nothing is done or
- * counted, and the item is tried again. */
+/* Treats one item. Returns true if a callback follows. If the MTA is stalled because the store does
+ * not answer, nothing is done or counted, and the item is tried again. */
 static bool treat(struct job *job, struct job_item *entry)
 {
     struct mta *mta = control_mta(job->task.c);
@@ -292,7 +295,8 @@ static void treat_portion(struct job *job, size_t count)
     }
 }
 
-/* A job waits for a store that does not answer. When the MTA stops, control_end_jobs() ends it. */
+/* If the store does not answer, the job tries again later. If the MTA is stopping (X4_ESTATE),
+ * nothing is done here, because control_end_jobs() ends the job. */
 static void portion_fetched(void *ctx, int result, size_t count)
 {
     struct job *job = ctx;
@@ -406,7 +410,8 @@ struct job *job_find(const struct control *c, int64_t id)
     return NULL;
 }
 
-/* Drops the oldest job at rest if there are too many. */
+/* Makes room for a new job: if there are too many, it drops the oldest one that has ended or is
+ * only a selection. Returns false if there is no room. */
 static bool evict_oldest_job(struct control *c)
 {
     struct job *oldest = NULL;

@@ -19,7 +19,8 @@ enum job_state {
 
 /* The set of items is fixed before the first one is touched. */
 struct job {
-    struct task task; /* Its reply is NULL once answered. Each command under way holds it. */
+    /* The task's reply is NULL once it has been sent. Each command under way has a task_hold(). */
+    struct task task;
     struct list link; /* in control.jobs */
     int64_t id;
     enum job_state state;
@@ -28,8 +29,8 @@ struct job {
     char user[CONTROL_TEXT];
     int64_t delay_ms, due_ms; /* how long the items are held first, and until when */
 
-    /* Answers when the items are selected. If it is NULL, the job runs at once and answers at its
-     * end. */
+    /* Is called to answer the request when the items have been selected. If it is NULL, the job
+     * runs at once and answers at its end. */
     void (*selected)(struct job *job);
     struct search *search; /* while it selects by a filter */
     const char *filter;    /* as the event shows it; may be NULL */
@@ -49,7 +50,8 @@ struct job *job_new(struct control *c, const struct admin_queue_order *command,
 /* Selects the items that fit the command's filter, or those with these ids, which are texts. */
 void job_select(struct job *job, const json_t *ids);
 void job_run(struct job *job);
-/* What has not been carried out stays as it was. Returns false if the job is not running. */
+/* Stops the job and undoes its holds, so items that it has not yet treated stay as they were.
+ * Returns false if the job is not running. */
 bool job_stop(struct job *job);
 void job_drop(struct job *job);
 struct job *job_find(const struct control *c, int64_t id);

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Answers /v1/queue/orders and /v1/jobs. It reads and checks a command about many items, previews
- * which items it would touch, starts it as a job (bulk_job.c), shows its progress, and stops it. */
+/* Answers /v1/queue/orders and /v1/jobs. It reads and checks an operator's command about many
+ * queued items, previews which items it would touch, starts it as a job (bulk_job.c), shows its
+ * progress, and stops it. It also lists the reason and diagnostic codes with which mail can be
+ * returned. */
 #include "api/spec/columns.h"
 #include "base/error.h"
 #include "base/units.h"
@@ -149,7 +151,8 @@ static void adopt(struct job *job, const struct job_request *w, json_t *body)
     job->delay_ms = w->delay_s * SECOND_MS;
 }
 
-/* A selection runs once: repeating the request only returns its job. */
+/* Runs the command on the items that an earlier preview has selected. That happens only once: a
+ * repeated request just returns the job. */
 static void run_selection(struct control *c, const struct job_request *w, json_t *body,
                           struct admin_reply *reply)
 {

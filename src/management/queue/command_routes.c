@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The routes that have the command in their path or method: POST /v1/queue/{id}/hold, DELETE
- * /v1/queue and the like. They only translate their parameters into a struct admin_queue_order.
- * item_command.c carries it out for one item. For many it becomes a job, as with /v1/queue/orders,
- * but one that is answered only at its end. */
+/* Handles the API's routes that hold, release, return or delete queued items and name that command
+ * in their path or method, such as POST /v1/queue/{id}/hold and DELETE /v1/queue. They only
+ * translate their parameters into a struct admin_queue_order. item_command.c carries it out for one
+ * item. A command about many items becomes a job, as with /v1/queue/orders, but the request is
+ * answered only when the job has ended. */
 #include "base/error.h"
 #include "management/common/handlers.h"
 #include "management/queue/bulk_job.h"
@@ -49,7 +50,8 @@ static void command_many(struct control *c, const struct admin_query *query,
     }
 }
 
-/* Defines the handlers of two rows, for example control_hold_item() and control_hold_items(). */
+/* Defines the handlers of a command's two routes, for example control_hold_item() and
+ * control_hold_items(). */
 #define COMMAND(one, many, action)                                                                 \
     void one(void *ctx, const struct admin_query *query, struct admin_reply *reply)                \
     {                                                                                              \

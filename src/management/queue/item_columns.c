@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Shows one queued item as the API does: what it is, where it is going, what it waits for, and when
- * it will expire. The columns are listed in api/spec/columns.h, and this file has the functions
- * that give their values. */
+/* Describes a queued item for the API, as a row of the queue's list or alone with its envelope:
+ * what it is, where it is going, what it waits for, and when it will expire. The columns are listed
+ * in api/spec/columns.h, and this file has the functions that give their values. */
 #include "base/error.h"
 #include "management/common/handlers.h"
 #include "management/object/lookup.h"
@@ -20,8 +20,8 @@ struct waiting {
     char text[CONTROL_TEXT];
     const char *why; /* details, or "" */
     int64_t until;   /* wall clock, 0: not known */
-    /* If the connector could not be opened, the next attempt that counts against max-open-retries;
-     * else 0. */
+    /* If the connector could not be opened, this is the time of the next attempt that counts
+     * against max-open-retries. Otherwise it is 0. */
     int64_t next_open;
     struct connector_figures figures; /* of that connector */
 };
@@ -144,7 +144,7 @@ static json_t *recipient_at(const json_t *envelope, const struct store_item *row
         return NULL;
     if (!all)
         return n == 0 ? json_object_get(envelope, "destination") : NULL;
-    /* An item in quarantine lists none. */
+    /* An item in quarantine lists no recipients, so the first one of its envelope is shown. */
     return json_object_get(json_array_get(all, n == 0 && index == SIZE_MAX ? 0 : index), "address");
 }
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Carries out an operator's command about one queued item: hold, release, delete, return, reroute
  * or change the priority. It says why a command is refused, and logs each one that has become
- * durable. Jobs use it for each of their items. */
+ * durable. A command about many items (bulk_job.c) uses it for each of them. */
 #include "api/spec/refusals.h"
 #include "base/error.h"
 #include "management/common/task.h"
@@ -11,8 +11,9 @@
 
 #include <stdio.h>
 
-/* A command in progress. What its event says about the message is read first, because the item may
- * be gone afterwards. The event is logged when the result is durable. */
+/* A command in progress. The details of the message that its event will show are read before the
+ * command runs, because the item may be gone afterwards. The event is logged when the result is
+ * durable. */
 struct running_command {
     struct task task;
     mta_done_fn *done; /* called at the end */

@@ -16,8 +16,8 @@
 #define SORTS "number|priority|age|size|expires"
 enum sort { BY_NUMBER, BY_PRIORITY, BY_AGE, BY_SIZE, BY_EXPIRY };
 
-/* What the event loop has to do for a row. Counting it keeps the loop's turns at a few
- * milliseconds. */
+/* The cost of printing one row on the event loop, in the search's units of work. Counting it keeps
+ * each turn of the loop at a few milliseconds. */
 enum { WORK_OF_COLUMNS = 100 };
 
 struct described {
@@ -122,7 +122,7 @@ static void print_described(struct search *s)
         const struct mta_item *item = mta_find_item(control_mta(s->task.c), d->item.id);
         json_t *row = item ? control_item_json(s->task.c, item, &d->item, d->envelope) : NULL;
 
-        if (row && s->task.c->cluster_view) /* The pages of all nodes are merged by it. */
+        if (row && s->task.c->cluster_view) /* Pages of all nodes are merged by this. */
             json_object_set_new(row, "cursor", cursor_json(d->rank));
         if (item)
             search_print(s, row);

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The queued items as a source of the search (search/search.h), for a page of the queue or for the
- * selection of a job.
+/* Finds the queued items that match a filter, for a page of the queue's list or for an operator's
+ * command about many items (a job). It supplies the items to the common search (search/search.h).
  *
- * The first pass decides what it can from copies of the items in memory and from the cache of their
- * texts. The second pass reads the remaining items from the store, in the order of their ids, which
- * is how they lie there. */
+ * The first pass decides what it can from copies of the items in memory, and from a cache of their
+ * addresses and other texts. The second pass reads the remaining items from the store in the order
+ * of their ids, which is the order in which they are stored. */
 #include "management/queue/item_search.h"
 
 #include "api/spec/columns.h"
@@ -43,7 +43,8 @@ enum {
 };
 
 /* Commands act on what matches, so a word without a field must select the same items whatever the
- * user's rights. That is why the contents are searched only by name. */
+ * user's rights. That is why subject and message-id, which only some users may see, are searched
+ * only if a term names the field. */
 const struct filter_field queue_fields[] = {
     [STATE] = {"state", FILTER_WORD, API_ITEM_STATES, "state of the item"},
     [PRIORITY] = {"priority", FILTER_WORD, API_PRIORITIES, "its place in the queue"},
@@ -133,8 +134,8 @@ static const char *keep_connector(struct queue_search *q, const char *dn)
     return q->last_connector;
 }
 
-/* In a cluster, another node may have rewritten the item while it was the home, so the cached
- * reason is never trusted there. */
+/* In a cluster, another node may have changed the item's row while it served the queue. So there
+ * the cache is never trusted for the reason why an item is held or deferred. */
 static void copy_item(void *ctx, const struct mta_item *item)
 {
     struct queue_search *q = ctx;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Searches the queued items. Their state is in the event loop's memory, which a reading thread must
- * not touch, so the loop copies some thousand items for each portion. Items that come or go during
- * a search may be found or not. */
+ * not touch, so the loop copies a few thousand items at a time for that thread to test. Items that
+ * come or go during a search may be found or not. */
 #pragma once
 
 #include "management/queue/queue.h"
@@ -44,13 +44,14 @@ struct queue_search {
 
 extern const struct filter_field queue_fields[];
 
-/* As search_new(). The source has the queue's fields, and its clear() calls this one. */
+/* Like search_new(). The source must have queue_fields as its fields, and its clear() must call
+ * queue_search_clear(). */
 void *queue_search_new(struct control *c, const struct search_source *source,
                        const struct admin_queue_filter *filter, struct admin_reply *reply);
 void queue_search_clear(struct search *s);
 
-/* Selects the items for a job, and returns the running search; NULL after an error reply. Both
- * functions are called on the event loop with the job's task. ended() is also called after an
+/* Selects the items for a job, and returns the running search; NULL after an error reply. found()
+ * and ended() are called on the event loop with the job's task. ended() is also called after an
  * error, but not if the search has been abandoned. */
 typedef void queue_found_fn(void *job, const struct mta_item *item);
 struct search *queue_select(struct task *job, const struct admin_queue_filter *filter,

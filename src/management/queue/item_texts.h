@@ -8,11 +8,13 @@
 #include "management/search/heading.h"
 #include "store/batch.h"
 
-/* Spelled as in the API. NULL: the item has none. */
+/* The texts are spelled as in the API. A text is NULL if the item has none. */
 struct queue_texts {
     struct queue_texts *next; /* in the cache */
     int64_t id;
-    const char *reason; /* in the cache it is out of date if the item is rewritten */
+    /* Why it is held or deferred. The cached copy is out of date once the item's row has
+     * changed. */
+    const char *reason;
     const char *originator, *mts_id, *content_id;
     const struct heading *heading; /* NULL: it has not been read */
     size_t count;
@@ -23,7 +25,7 @@ struct queue_texts {
  * the result is NULL, which works as a cache that keeps nothing. */
 struct queue_cache *queue_cache_hold(struct control *c);
 void queue_cache_release(struct queue_cache **cache);
-/* Searches that begin from now on get a new one. */
+/* Gives up the present cache. Running searches keep it, and later ones get a new one. */
 void queue_cache_forget(struct control *c);
 
 /* Only the thread on which searches run may use the cache's contents. Returns NULL if the item's

@@ -4,8 +4,8 @@
  *
  * The items are in the MTA's memory, which only the event loop may touch, while their envelopes are
  * in the store. So work that grows with a queue alternates between the loop and a reading thread,
- * in portions. A command is answered and logged when its result is durable. In a cluster this room
- * sees only the queues whose home is this node, and api/forwarding/ merges the answers.
+ * in portions. A command is answered and logged when its result is durable. In a cluster this code
+ * sees only the queues that this node serves, and api/forwarding/ merges the answers of all nodes.
  *
  * Read item_columns.c for what is shown, and item_command.c for what can be done. */
 #pragma once

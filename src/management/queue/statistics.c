@@ -107,8 +107,8 @@ static void count_list(struct queue_statistics *s, const struct list *items)
         count_item(s, item);
 }
 
-/* Goes through the lists of the queues, because the hash table that a scan goes through stays large
- * after a backlog. */
+/* Counts a small number of items in one go. It walks the lists of the queues and does not use a
+ * scan, because a scan goes through the hash table of items, which stays large after a backlog. */
 static void count_at_once(struct queue_statistics *s)
 {
     begin(s);

@@ -15,5 +15,5 @@ int64_t queue_statistics_time(const struct queue_statistics *statistics);
 /* The figures of all queues together. */
 const struct mta_census *queue_statistics_total(const struct queue_statistics *statistics);
 
-/* A ByPriority of the API. */
+/* Returns the counts as the API's type ByPriority. */
 json_t *queue_statistics_json(const struct mta_census *counts);

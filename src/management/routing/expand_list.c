@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Answers the API about distribution lists: which lists there are, and whom a message to an address
  * would reach once all nested lists are expanded. Members are taken in the same order as in a real
- * expansion, so each is shown under the list that would serve it. */
+ * expansion, so a member of several lists is shown under the one through which it would get the
+ * message. */
 #include "base/error.h"
 #include "management/common/handlers.h"
 #include "management/common/printing.h"
@@ -27,9 +28,9 @@ struct level {
     struct list link;
     const struct level *above;
     const struct conf_object *list; /* NULL: the address that was asked about */
-    struct mts_envelope envelope;   /* only the members that restrictions look at */
+    struct mts_envelope envelope;   /* only the fields that restrictions look at */
     size_t depth, next;
-    size_t asked; /* The quotas of the members up to this one are known. */
+    size_t asked; /* For the members before this index, the quotas have been looked up. */
 };
 
 struct expansion {
@@ -67,7 +68,7 @@ static int descend(struct expansion *w, struct level *at, const struct conf_obje
         return X4_ENOMEM;
     *below =
         (struct level){.above = at, .list = list, .envelope = at->envelope, .depth = at->depth + 1};
-    /* It is expanded before the rest of the list above. */
+    /* The nested list is expanded before the remaining portions of the list that contains it. */
     list_push_back(at->list ? &at->link : &w->levels, &below->link);
     return mta_list_record(list, mta_wall(w->mta), (struct ber_list){.count = 0}, &below->envelope,
                            &w->task.arena);

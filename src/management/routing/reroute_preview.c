@@ -14,7 +14,7 @@
 #include <assert.h>
 
 enum {
-    EXAMINED = 20000, /* at most so many, because other changes wait meanwhile */
+    EXAMINED = 20000, /* the most items to examine, because other changes wait meanwhile */
     ROUTES_SHOWN = 100,
     SAMPLE = 5,
     PAGE = 1000,
@@ -27,7 +27,7 @@ struct reroute_preview {
     struct mta_settings *settings;
     struct mta_item_scan scan;
     int64_t ids[EXAMINED];
-    size_t count, total; /* of ids; of all routed items */
+    size_t count, total; /* the number of ids, and of all items that depend on a route */
     bool searching;
     json_t *others;              /* DNs of the queues that have another home */
     size_t other;                /* the one of them that is being read from the store */
@@ -102,8 +102,8 @@ static int read_page(struct store *reader, void *ctx)
                             collect_stored, s);
 }
 
-/* If a queue was not read to its end, the rest counts as not examined. Its length is then the one
- * that its home has published. */
+/* Goes on to the next queue of another node. If the present one was not read to its end, the rest
+ * counts as not examined, and the queue's length is taken from what that node has published. */
 static void end_other(struct reroute_preview *s, bool cut_short)
 {
     const struct mta_queue *q = mta_find_queue(control_mta(s->task.c), other_dn(s));

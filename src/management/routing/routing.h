@@ -11,11 +11,12 @@
 
 #include "management/common/task.h"
 
-/* Can this difference alter a route? */
+/* Whether this change of the configuration touches an attribute that can alter a route. */
 bool reroute_preview_is_needed(const json_t *diff);
 /* Begins a preview of these prepared settings, which it borrows. It is a task, which task_free()
  * ends. NULL: out of memory. */
 struct reroute_preview *reroute_preview_new(struct task *owner, struct mta_settings *settings);
-/* Does one portion, and wakes the owner when the next is due. After the last one *result is a
- * borrowed ChangedRoutes of the API; before, it is NULL. X4_OK, X4_ENOMEM. */
+/* Does one portion of the work, and wakes the owner when the next is due. *result is NULL until the
+ * last portion, and is then a borrowed value of the API's type ChangedRoutes. Returns X4_OK or
+ * X4_ENOMEM. */
 int reroute_preview_step(struct reroute_preview *preview, json_t **result);

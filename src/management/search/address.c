@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Decides whether a value of a filter fits an O/R address. All searches use it, so they agree. A
- * value fits if it is a part of one of the address's spellings, or if it means that address: as
- * some of its attributes, as an Internet address, or as the name of a mailbox. What a value means
- * is worked out once for each search. */
+/* Decides whether a value that a user has typed in a search filter matches an O/R address. All
+ * searches use this file, so they agree. A value matches if it is a substring of one of the
+ * address's spellings, or if it denotes that address in another way: by some of its attributes, as
+ * an Internet address, or as the name of a mailbox. These readings of a value are worked out once
+ * for each search. */
 #include "base/ascii.h"
 #include "base/error.h"
 #include "base/limits.h"
@@ -18,8 +19,9 @@
 
 enum { WORK_OF_PARSING = 4 };
 
-/* One meaning of a value. A list of them ends with an empty one, so that a value without any
- * meaning differs from one that has not been examined. */
+/* One reading of a filter's value, as attributes that an address must have. A list of patterns ends
+ * with an empty one, so that a value without any reading differs from one that has not been
+ * examined. */
 struct address_pattern {
     struct address_pattern *next;
     struct or_attributes attributes; /* folded */
@@ -77,7 +79,8 @@ static bool are_variants(const struct or_attribute *a, const struct or_attribute
     return a->attr == b->attr && a->index == b->index;
 }
 
-/* Of the printable, teletex and universal variants of an attribute, one has to be there. */
+/* Whether the address has all the wanted attributes. If one is wanted in several variants
+ * (printable, teletex, universal), it is enough that one of them is there. */
 static bool has_all(const struct or_attributes *address, const struct or_attributes *wanted)
 {
     bool found = false;
@@ -96,8 +99,9 @@ static bool has_all(const struct or_attributes *address, const struct or_attribu
 
 /* ---- what a value means ---------------------------------------------------------------------- */
 
-/* The clue is the first letters of the most specific attribute, which are the same in every
- * spelling in ASCII. */
+/* Returns letters that every matching address must contain, for a quick test without parsing. They
+ * are the first letters of the most specific attribute, because those are the same in every ASCII
+ * spelling of the address. */
 static const char *clue_of(const struct or_attributes *all, struct arena *arena)
 {
     const struct or_attribute *last = &all->items[all->count - 1];
@@ -163,7 +167,7 @@ struct slice search_with_semicolons(struct slice text, struct arena *arena)
     return slice_make(copy, text.len);
 }
 
-/* A comma or a blank may separate attributes, or be part of a value. */
+/* A comma or a blank may separate attributes or be part of a value, so both readings are added. */
 static void add_typed_attributes(struct search *s, struct address_pattern **list, struct slice text)
 {
     const struct slice separated = search_with_semicolons(text, &s->task.arena);
@@ -173,7 +177,8 @@ static void add_typed_attributes(struct search *s, struct address_pattern **list
         add_attributes(s, list, separated, false);
 }
 
-/* "Ann.B.Smith", as in the local part of an Internet address (RFC 2156 4.1.2). */
+/* Reads a personal name such as "Ann.B.Smith", as in the local part of an Internet address (RFC
+ * 2156 4.1.2). */
 static void add_dotted_name(struct search *s, struct address_pattern **list, struct slice name)
 {
     const char *text = arena_printf(&s->task.arena, "PN=%.*s", SLICE_ARG(name));
@@ -182,7 +187,7 @@ static void add_dotted_name(struct search *s, struct address_pattern **list, str
         add_attributes(s, list, slice_str(text), false);
 }
 
-/* Exchange puts the type in front of an address, and a link its scheme. */
+/* Removes the "SMTP:" that Exchange puts in front of an address, or the "mailto:" of a link. */
 static struct slice without_type(struct slice text)
 {
     const struct slice types[] = {SLICE_LIT("SMTP:"), SLICE_LIT("mailto:")};
@@ -320,7 +325,7 @@ static void print_with_semicolons(struct candidate *a, struct buf *out)
         or_address_print(&a->address, OR_TEXT_A, out);
 }
 
-/* As the Administrator's lists show it. */
+/* Prints the address as the lists of the web interface show it. */
 static void print_without_blank_admd(struct candidate *a, struct buf *out)
 {
     const struct slice blank = SLICE_LIT("; A= ;");
@@ -357,7 +362,8 @@ static void print_surname_first(struct candidate *a, struct buf *out)
     buf_slice(out, value_after(a, "/G="));
 }
 
-/* Printing costs time, so a spelling is tried only if a value contains one of its signs. */
+/* Printing costs time, so a spelling is tried only if a value of the filter contains one of the
+ * characters (signs) that are typical of it. */
 static const struct spelling {
     const char *signs;
     void (*print)(struct candidate *a, struct buf *out);
@@ -395,7 +401,8 @@ static bool is_spelled(struct candidate *a, const struct filter_term *term)
     return fits;
 }
 
-/* The directory has addresses as they were typed. */
+/* The configuration keeps addresses as they were typed, so they may first have to be brought into
+ * the form /S=Smith/C=GB/. */
 static void turn_into_slash_form(struct candidate *a)
 {
     const char *slashed = NULL;

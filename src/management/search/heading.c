@@ -108,8 +108,8 @@ struct id_pattern {
     struct or_address *user; /* NULL: it has none */
 };
 
-/* Reads "LOCAL of ADDRESS" as x400ctl prints it, or "LOCAL*ADDRESS@MHS" as any gateway may spell
- * it. */
+/* Reads the identifier of a message that began in X.400: "LOCAL of ADDRESS" as x400ctl prints it,
+ * or "LOCAL*ADDRESS@MHS" as any gateway may spell it. */
 static bool read_x400_born(struct search *s, struct slice text, struct id_pattern *out)
 {
     const uint8_t *of = slice_find(text, SLICE_LIT(" of "));
@@ -155,7 +155,8 @@ static bool is_user(const struct or_address *wanted, const char *user)
     return is;
 }
 
-/* The digest in "x4i.DIGEST@DOMAIN" is the same at every gateway. */
+/* In a Message-ID of the form "x4i.DIGEST@DOMAIN" the digest is the same at every gateway, so the
+ * domain is ignored. */
 static bool has_same_digest(struct slice typed, struct slice ours)
 {
     const uint8_t *at = slice_find(ours, SLICE_LIT("@"));

@@ -14,7 +14,7 @@ struct heading {
     const char *message_id;   /* what a gateway makes of them, with < > */
 };
 
-/* The rows of a table of fields. */
+/* The entries for these two fields in a search's table of filter fields. */
 #define HEADING_SUBJECT_FIELD(reach)                                                               \
     {                                                                                              \
         "subject", FILTER_TEXT, NULL, "subject", reach                                             \
@@ -29,11 +29,12 @@ struct heading {
 struct heading heading_of(struct search *s, const struct ipm_opened *ipm, struct arena *arena);
 /* From the beginning of a content, or an excerpt of it (ipm/open/excerpt.h). */
 struct heading heading_read(struct search *s, struct slice beginning, struct arena *arena);
-/* The same from a tracking record. */
+/* From the excerpt that a tracking record holds. */
 struct heading heading_tracked(struct search *s, const struct store_track *record,
                                struct arena *arena);
 
-/* A subject that is as long as X.420 allows is also found by the text from which it was cut. */
+/* A subject of the greatest length that X.420 allows may have been cut off. So it also matches a
+ * longer value that begins with it. */
 bool heading_subject_fits(const struct filter_term *term, const struct heading *h);
 /* Takes a Message-ID with or without < >, or a part of it; or this-IPM as "LOCAL of ADDRESS", or
  * its local part. */

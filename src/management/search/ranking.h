@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A page of a list whose rows do not come in the wanted order. Of all rows that are added, it keeps
- * the first ones from a cursor on, and one more, which begins the next page. A cursor is a place in
- * the order, so rows that come or go between two pages do not shift the others. */
+/* Builds one sorted page of a list whose rows do not come in the wanted order. Of all rows that are
+ * added, it keeps those that sort first from a cursor on, and one more, which begins the next page.
+ * A cursor holds sort keys and not a row number, so rows that come or go between two pages do not
+ * shift the others. */
 #pragma once
 
 #include "base/arena.h"
@@ -31,5 +32,5 @@ struct ranking {
 /* Returns X4_OK or X4_ENOMEM. */
 int ranking_init(struct ranking *r, size_t limit, struct arena *arena);
 void ranking_add(struct ranking *r, const struct ranked *row);
-/* Afterwards the first count of best are the page. */
+/* Sorts the rows. Afterwards best[0] to best[count - 1] are the page. */
 void ranking_finish(struct ranking *r);

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The driver of every search. It scans, loads, filters and prints the rows of a source in portions
- * on a reading thread, measures the work that it has done, and ends a page when that is full or has
- * taken too long. search.h explains the design. */
+/* The driver of every search of the API, whether of tracking, events, queues, mailboxes or the
+ * archive. It scans, loads, filters and prints rows in portions on a reading thread, so that a long
+ * search holds nothing else up. It measures the work that it has done, and ends a page when that is
+ * full or has taken too long. search.h explains the design. */
 #include "management/search/search.h"
 
 #include "base/error.h"
@@ -15,11 +16,13 @@
 
 enum {
     ROWS_AT_ONCE = 4 * SEARCH_LOADED_AT_ONCE, /* that one scan takes */
-    /* A page ends after about a second of work, even if it is empty; its cursor leads on. With a
-     * database it is round trips that take the time, so every portion counts for something. */
+    /* A page ends after about a second of work even if it is empty, and the client goes on from its
+     * cursor. With a database it is the round trips that take the time, so every portion counts as
+     * a minimum of work. */
     WORK_OF_A_PAGE = 64 * SEARCH_PORTION,
     WORK_OF_A_PORTION_AT_LEAST = SEARCH_PORTION / 4,
-    /* What a load leaves over is read again, and that costs a database a further round trip. */
+    /* With a database, a load may go on beyond the usual end of a portion. Rows that it has read
+     * but not dealt with would have to be read again, which costs a further round trip. */
     WORK_MOST_WITH_A_DATABASE = 3 * SEARCH_PORTION,
     WORK_OF_A_LOAD = SEARCH_PORTION / 16,
     DAMAGE_TEXT = 80,
@@ -57,8 +60,9 @@ struct tested {
     bool is_undecided;
 };
 
-/* Whether a word without a field is looked for in this one. Terms that name a field need no such
- * test: search_read_filter() has refused them if the user may not read contents. */
+/* Whether a bare word of the filter, one that names no field, is looked for in this field. Terms
+ * that name a field need no such test: search_read_filter() has refused them if the user may not
+ * read contents. */
 static bool takes_words(const struct search *s, size_t field)
 {
     const enum filter_reach reach = s->source->fields[field].reach;
@@ -165,8 +169,9 @@ const char *search_keep_string(struct search *s, json_t *string, struct arena *a
     return kept;
 }
 
-/* A row's position includes what the scan passes over after it, because a source may have merged
- * that into the row. The scan stops one row beyond the page, which shows that there is a next. */
+/* The position of a kept row moves on over the rows that the scan skips after it, because a source
+ * may have merged those into it. The scan stops one match beyond the end of the page, which shows
+ * that there is a next page. */
 bool search_take(struct search *s, int64_t position, void *kept)
 {
     struct search_progress *p = s->progress;
@@ -279,7 +284,8 @@ static void load(struct search *s, struct store *reader)
                                   left < SEARCH_LOADED_AT_ONCE ? left : SEARCH_LOADED_AT_ONCE));
 }
 
-/* No load begins late in a portion, because most of what it reads would have to be read again. */
+/* No load begins in the second half of a portion, because the portion would end before most of the
+ * loaded rows were dealt with, and those would have to be read again. */
 static int read_portion(struct store *reader, void *ctx)
 {
     struct search *s = ctx;

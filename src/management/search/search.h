@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The one search. Tracking, events, queue, mailboxes and archive are sources of rows, which lie in
- * the rooms of their subjects. This room filters and pages them on the store's reading thread, one
- * portion after the other, and knows no source.
+/* The search that all filtered lists of the API share. Tracking, events, queue, mailboxes and
+ * archive each supply rows as a "source", whose code lies in the folder of its subject. This folder
+ * filters and pages the rows on one of the store's reading threads, one portion after the other,
+ * and knows no particular source.
  *
  * A search makes one or more passes over rows. In a pass, scan() goes through what is cheap to
  * read, and takes the rows that the filter does not rule out. Then load() reads the rest of many
@@ -13,8 +14,8 @@
  * (ranking.h), and shows them in the next.
  *
  * While a portion is being read, the search belongs to the reading thread, and else to the event
- * loop. Only functions that are said to run on the loop may use the MTA. Read on here;
- * mailbox/mailbox_search.c is a short source. */
+ * loop. Only functions that are said to run on the loop may use the MTA. Read this header first;
+ * mailbox/mailbox_search.c is a short example of a source. */
 #pragma once
 
 #include "filter/term.h"
@@ -42,13 +43,14 @@ struct search_pass {
     /* Calls search_offer() or search_skip() for these rows in their order, until one returns false.
      * It may also stop when the portion is full. NULL: the rows are complete as they are taken. */
     int (*load)(struct search *s, struct store *reader, void **rows, size_t count);
-    /* As filter_test_fn. If the answer is not loaded yet, it returns search_undecided(). NULL: all
-     * rows match. */
+    /* Tests one field of a row, like a filter_test_fn. If the field is not loaded yet, it returns
+     * search_undecided(). NULL: all rows match. */
     bool (*test)(struct search *s, void *row, size_t field, const struct filter_term *term);
     /* Returns false if the page has no space for the row. */
     bool (*found)(struct search *s, void *row);
-    /* These run on the loop, and may be NULL: before a scan; after each portion; and at the end of
-     * the pass, to name the next one or NULL. */
+    /* These run on the event loop, and may be NULL. prepare() is called before a scan, and
+     * collect() after each portion. next() is called at the end of the pass, and returns the next
+     * pass or NULL. */
     void (*prepare)(struct search *s);
     void (*collect)(struct search *s);
     const struct search_pass *(*next)(struct search *s);
@@ -76,13 +78,15 @@ struct search {
     const struct search_pass *pass;
     int64_t cursor;
     int64_t rows_left; /* how many more rows the answer takes */
-    /* The answer has no cursor, so the pass must not end for having taken long. */
+    /* If this is set, the pass does not end early when it has taken long. That is needed if the
+     * answer has no cursor with which the client could go on. */
     bool goes_to_end;
     const char *opening; /* of the answer; by default a page, {"items":[ */
-    /* Gives the members after the list, on the loop. NULL if the opening is just [ or {. */
+    /* Returns the members of the answer that follow the list, and runs on the event loop. It is
+     * NULL if the opening is just [ or {. */
     json_t *(*rest)(struct search *s);
-    /* For search_load_stored(): the table, and whether heads are wanted. offer_stored() completes
-     * a row, and returns the result of search_offer() or search_skip(). */
+    /* For search_load_stored(): the table, and whether the beginnings of contents are wanted.
+     * offer_stored() completes a row, and returns the result of search_offer() or search_skip(). */
     struct store_rows_wanted stored;
     bool (*offer_stored)(struct search *s, void *row, const struct store_row *stored);
 
@@ -104,10 +108,11 @@ struct search {
 /* ---- on the loop ----------------------------------------------------------------------------- */
 
 /* Allocates the source's struct, in which all that follows the struct search is zero. Returns NULL
- * after an error reply. filter may be NULL, and then reply too. */
+ * after an error reply. filter may be NULL, and in that case reply may be NULL too. */
 void *search_new(struct control *c, const struct search_source *source, const char *filter,
                  struct admin_reply *reply);
-/* For search_new(). Returns false after an error reply that points at the wrong term. */
+/* Parses the filter for search_new(), and checks the user's right to it. Returns false after an
+ * error reply that points at the wrong term. */
 bool search_read_filter(struct search *s, const char *text, struct admin_reply *reply);
 /* Takes the parameters cursor and limit. */
 void search_read_page(struct search *s, const struct admin_query *query);
@@ -116,12 +121,12 @@ void search_answer(struct search *s);
 /* Runs a search that has no answer, calls ended(), and frees it. task_free() abandons it: then none
  * of its functions but clear() is called on the loop any more. */
 void search_run(struct search *s, void (*ended)(void *ctx, int error), void *ctx);
-/* The filter as an event may show it to people who may not read contents: without the values of
- * the terms that name a field of the contents. */
+/* Returns the filter in a form that may be logged. People who may not read contents can read
+ * events, so the values of terms that name a field of the contents are withheld. */
 const char *search_redacted_filter(struct search *s);
 /* Answers with the fields that this user can search, as a list of FilterField. */
 void search_answer_fields(const struct filter_field *fields, struct admin_reply *reply);
-/* Defines the handler of a route .../fields, which does just that. */
+/* Defines the handler of a route .../fields, which only calls search_answer_fields(). */
 #define SEARCH_FIELDS_HANDLER(name, fields)                                                        \
     void name(void *ctx, const struct admin_query *query, struct admin_reply *reply)               \
     {                                                                                              \
@@ -129,7 +134,9 @@ void search_answer_fields(const struct filter_field *fields, struct admin_reply 
         (void)query;                                                                               \
         search_answer_fields(fields, reply);                                                       \
     }
-/* The index of "name" or "-name" in "a|b|c"; 0 if text is NULL. Negative after an error reply. */
+/* Reads the parameter sort, which is a name, or "-name" for the reverse order. Returns the index of
+ * the name in sorts, which has the form "a|b|c", or 0 if text is NULL. The result is negative after
+ * an error reply. */
 int search_read_sort(const char *text, const char *sorts, bool *reversed,
                      struct admin_reply *reply);
 
@@ -151,15 +158,18 @@ struct slice search_keep_text(struct search *s, struct slice text);
 const char *search_copy(struct search *s, const char *text, struct arena *arena);
 /* The same for the text of a JSON string. Takes the reference. */
 const char *search_keep_string(struct search *s, json_t *string, struct arena *arena);
-/* kept: from search_keep(), or a row that outlives the scan; NULL only moves the scan on. False:
- * the scan has to stop. */
+/* Tells the driver that the scan has reached a row. kept is the result of search_keep(), or a row
+ * that outlives the scan. If it is NULL, the row is skipped and only the position moves on. Returns
+ * false if the scan has to stop. */
 bool search_take(struct search *s, int64_t position, void *kept);
 /* A whole scan over rows that are in memory already. Returns X4_OK. */
 int search_take_array(struct search *s, void *rows, size_t count, size_t size);
 /* A load() for rows that begin with the id of an item or a delivery. It skips those that have been
  * deleted since the scan. */
 int search_load_stored(struct search *s, struct store *reader, void **rows, size_t count);
-/* The next row that was taken is loaded, or does not exist any more. False: loading has to stop. */
+/* For each row in turn, a load calls search_offer() when the row is complete, or search_skip() if
+ * it no longer exists. search_offer() tests the row, and passes a match to found(). Both return
+ * false if loading has to stop. */
 bool search_offer(struct search *s);
 bool search_skip(struct search *s);
 /* Appends a row to the answer, and takes its reference. Returns true. */
@@ -167,9 +177,9 @@ bool search_print(struct search *s, json_t *row);
 
 /* Counts the work of decoding so many octets. */
 void search_charge(struct search *s, size_t octets);
-/* Notes an error unless it is X4_OK. False: the search has one. */
+/* Records the search's first error, and ignores X4_OK. Returns false if the search has an error. */
 bool search_check(struct search *s, int error);
-/* The loop will call mta_damage_found(). */
+/* Records a damaged object, which the event loop then reports with mta_damage_found(). */
 void search_note_damage(struct search *s, int64_t object_id, const char *what);
 
 /* filter_text() for a text that may be NULL. */
@@ -180,10 +190,11 @@ static inline bool search_text_fits(const struct filter_term *term, const char *
 
 /* ---- address.c ------------------------------------------------------------------------------- */
 
-/* Like filter_text() for an O/R address in text form, or NULL. It knows every way in which people
- * name an address: a part of either text form, some attributes in any order, a person's name, an
- * Internet address, the name of a mailbox. */
+/* Like filter_text(), for an O/R address in text form, which may be NULL. It knows every way in
+ * which people name an address: a part of either text form, some attributes in any order, a
+ * person's name, an Internet address, the name of a mailbox. */
 bool search_address_fits(struct search *s, const struct filter_term *term, const char *address);
-/* "S=Smith, G=Ann" or "G=Ann S=Smith" as the parser of addresses takes it. A text that has its
- * separators stays as it is. Absent if there is no memory. */
+/* Puts semicolons between attributes that were typed as "S=Smith, G=Ann" or "G=Ann S=Smith", so
+ * that the parser of addresses takes them. A text that already has semicolons or slashes stays as
+ * it is. The result is absent if there is no memory. */
 struct slice search_with_semicolons(struct slice text, struct arena *arena);

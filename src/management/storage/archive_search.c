@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The archive of sent and received mail as a source of the search (search/search.h), newest entry
- * first. Time, direction and mailbox are in an entry's label; for the other fields its envelope and
- * heading are loaded. Every search of the archive leaves an event. */
+/* Answers the API's searches of the archive of sent and received mail, newest entry first, by
+ * supplying its entries to the common search (search/search.h). Time, direction and mailbox can be
+ * tested from an entry's own row, which holds a little JSON (its "label"). For the other fields the
+ * message's envelope and heading are loaded. Every search of the archive is logged as an event. */
 #include "api/spec/columns.h"
 #include "base/error.h"
 #include "management/common/handlers.h"
@@ -111,7 +112,8 @@ static int read_mail(struct archive *a, const struct store_row *stored)
     return error;
 }
 
-/* Without the envelope there is little to say, but the search goes on. */
+/* Completes the row's JSON from the message. If the envelope is damaged or missing, the row shows
+ * what little is known, and the search goes on. */
 static int describe(struct archive *a, struct row *row, const struct store_row *stored)
 {
     const struct mts_envelope *env = mts_apdu_envelope(&a->mail.apdu);
@@ -193,7 +195,9 @@ static bool test_recipients(struct search *s, const struct row *row, const struc
     return fits;
 }
 
-/* A name stands for the mailbox that has it today; only if there is none, for those that had it. */
+/* The field "mailbox" matches the mail of the mailbox that has this name now. It matches that of
+ * removed mailboxes only if no mailbox has the name any more. The field "former" matches only that
+ * of removed ones. */
 static bool test_mailbox(struct search *s, struct row *row, size_t field,
                          const struct filter_term *term)
 {
@@ -258,8 +262,9 @@ static int scan(struct search *s, struct store *reader)
                                         s->cursor ? s->cursor : INT64_MAX, take, s);
 }
 
-/* The entries of one message lie side by side, and a list makes thousands of them. Its envelope,
- * which is then long too, is read only with the first entry of such a run. */
+/* The entries of one message lie side by side, and a distribution list can make thousands of them.
+ * Such a message has a long envelope too, so the envelope is read only once, with the first entry
+ * of the run. */
 struct runs {
     struct search *s;
     void **rows;

@@ -12,7 +12,8 @@ struct backup {
     struct store_backup *files;
 };
 
-/* The backup reads its own files, so it needs only the thread and not the reader. */
+/* A backup reads the store's files directly. It uses the reading thread, but not that thread's
+ * connection to the store. */
 static int read_backup(struct store *reader, void *ctx, uint64_t offset, uint8_t *to, size_t len)
 {
     const struct backup *b = ctx;

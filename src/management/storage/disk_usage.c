@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds out what fills the store: queue, mailboxes, archive or records. The status shows that, so
- * that an operator with a full disk knows what to remove. It has to scan all objects, so it runs in
- * the background and rests long between counts of a large store. */
+/* Finds out what fills the store: queue, mailboxes, archive or records (tracking, events and
+ * indexes). The status shows that, so that an operator with a full disk knows what to remove. A
+ * count has to scan all stored messages, so it runs in the background, with long pauses between the
+ * counts of a large store. */
 #include "management/storage/disk_usage.h"
 
 #include "base/units.h"
@@ -49,8 +50,9 @@ struct disk_usage {
     struct count running; /* during a read the reading thread has it */
 };
 
-/* The store gives the first and the last of an object's mailboxes by name. The archive sorts first,
- * and remains and real mailboxes sort last. */
+/* An object may be in several mailboxes, and the store gives only the first and the last of their
+ * names in sorted order. That is enough, because the archive sorts first, and real and removed
+ * mailboxes sort last. */
 static bool count_object(void *ctx, const struct store_object_summary *kept)
 {
     struct count *n = ctx;
@@ -97,8 +99,8 @@ static void end_count(struct disk_usage *u, int error)
     u->counted_ms = mta_wall(control_mta(u->task.c));
 }
 
-/* Only the first portion shows that a store is large. The count of a large store goes on only if
- * somebody has asked for it. */
+/* Whether a store is large is known only after the first portion has been counted. The count of a
+ * large store then goes on only if somebody has asked for it. */
 static void portion_counted(void *ctx, int result)
 {
     struct disk_usage *u = ctx;

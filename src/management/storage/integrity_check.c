@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds damage in the store by comparing envelopes and contents with their checksums, in portions
- * on a reading thread. It checks all objects for /v1/store/check, or the object of one archive
- * entry, which may be deleted early only if it is damaged. It also has the advice of x400d
- * --check. */
+ * on a reading thread. For /v1/store/check it checks all stored messages. It also deletes a single
+ * archive entry at an operator's request, which is allowed only if the check finds it damaged. For
+ * x400d --check it prints the command that removes a damaged entry. */
 #include "base/error.h"
 #include "base/limits.h"
 #include "management/common/handlers.h"
@@ -37,7 +37,8 @@ struct check {
     bool at_end; /* no object is left */
 };
 
-/* The objects that one fetch begins. Only the last can be too long for it. */
+/* The objects whose check begins in one read. Only the last of them can be so long that further
+ * reads are needed. */
 struct portion {
     struct check *k;
     struct store *store;

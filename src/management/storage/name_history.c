@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Records and reads when the name of a mailbox or connector has passed from one object to another.
- * Each such moment is a note with the key "DN|REVISION" and the JSON {"time-ms", "removed" or
- * "reverts": revision}. name_history.h says what this is for. */
+/* Records and reads when a mailbox or connector was removed, or brought back by a revert, so that a
+ * later one of the same name does not inherit its archived mail or its statistics (name_history.h).
+ * Each such moment is a note (a small value in the store) with the key "DN|REVISION" and the JSON
+ * {"time-ms", "removed" or "reverts": revision}. */
 #include "management/storage/name_history.h"
 
 #include "base/ascii.h"

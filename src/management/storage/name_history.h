@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Tells an object from an earlier one of the same name. The archive and the series record under the
- * DN of a mailbox or connector, and a new object must not inherit what was recorded for a removed
- * one. So each removal leaves a note, and so does the revert that brings the object back. */
+/* Tells a mailbox or connector from an earlier one of the same name. The archive and the traffic
+ * statistics record under the DN, and a new object must not inherit what was recorded for a removed
+ * one. So each removal leaves a note (a small value in the store), and so does the revert of the
+ * configuration that brings the object back. */
 #pragma once
 
 #include "management/common/common.h"
@@ -11,8 +12,8 @@
 void name_history_record(struct store_txn *txn, const struct admin_change *change, const char *dn,
                          bool is_removed);
 
-/* Adds the histories of these names to an object, by DN, unless it has them. It is one read, on any
- * thread. */
+/* Adds the history of each of these DNs to the JSON object histories, unless it is already there.
+ * That takes one read of the store, and may run on any thread. */
 int name_history_read(struct store *store, const char *const *dns, size_t count, json_t *histories);
 /* Returns the revision that removed the object which had the name at that time, or 0 if it still
  * has it. */

@@ -24,7 +24,7 @@ struct pruning {
     int64_t before_ms;
     bool dry_run;
     char user[CONTROL_TEXT]; /* a copy for the event, which may outlive the reply */
-    int64_t after;           /* the last row that is settled */
+    int64_t after;           /* the last row that has been deleted or passed over */
     int64_t removed;         /* how many were removed up to that row */
     unsigned rows;           /* that were looked at */
     unsigned portion;
@@ -128,8 +128,8 @@ static int read_portion(struct store *reader, void *ctx)
     return error || *p->stored_name != '/' ? error : store_directory_version(reader, &p->directory);
 }
 
-/* Remains may lie under a plain DN. If a mailbox of that name has been made meanwhile, the rows may
- * be its mail and must stay. */
+/* The entries of a removed mailbox may still be stored under its plain DN. If a mailbox of that
+ * name has been made meanwhile, the rows may be its mail and must stay. */
 static void remove_portion(void *ctx)
 {
     struct pruning *p = ctx;

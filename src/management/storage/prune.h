@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Deletes the entries of a system mailbox that are older than a given time, oldest first. The
- * archive and the remains of removed mailboxes are emptied this way. */
+/* Deletes the entries of a system mailbox (one that belongs to no person) that are older than a
+ * given time, oldest first. The archive and the mail of removed mailboxes are emptied this way. */
 #pragma once
 
 #include "management/common/common.h"
@@ -11,5 +11,5 @@ struct prune_request {
     int64_t after; /* rows up to this one were looked at before */
     bool dry_run;
 };
-/* Deletes some thousand entries, leaves an event, and answers with a Pruned of the API. */
+/* Deletes up to a few thousand entries, logs an event, and answers with the API's type Pruned. */
 void control_prune(struct control *c, const struct prune_request *order, struct admin_reply *reply);

@@ -83,7 +83,8 @@ bool remains_are_under(const struct control *c, const char *name, int64_t direct
     return directory <= c->version && former_dn(mta_directory(control_mta(c)), name);
 }
 
-/* A request that names an entry, which stands for all that its mailbox has left. */
+/* A request about the mail of one removed mailbox. The API identifies that mailbox by the id of any
+ * one of its entries. */
 struct remains_request {
     struct task task;
     void (*run)(struct remains_request *f); /* ends the task */
@@ -303,7 +304,8 @@ static void prune(struct remains_request *f)
     task_free(f);
 }
 
-/* The cursor of the answer is an entry that is left, and so stands for the rest. */
+/* If entries are left, the answer's cursor is the id of one of them. The client repeats the request
+ * with that id to delete the rest. */
 void control_remains_delete(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     find(ctx, query, reply, prune);

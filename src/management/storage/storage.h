@@ -6,8 +6,9 @@
  * answers with a cursor at which the client goes on. Mail is deleted only at an operator's request,
  * and each such request leaves an event.
  *
- * Each file stands by itself; removed_mailboxes.h and name_history.h explain how the MTA tells an
- * object from an earlier one of the same name. The function below serves x400d --check. */
+ * Each file stands by itself; removed_mailboxes.h and name_history.h explain how the MTA tells a
+ * mailbox or connector from an earlier one of the same name. The function below serves x400d
+ * --check. */
 #pragma once
 
 #include "store/store.h"

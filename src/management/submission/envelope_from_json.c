@@ -265,7 +265,7 @@ static int read_information_types(struct control_envelope *r)
     if (eits->extended.count > MTS_UB_INFORMATION_TYPES)
         return beyond(r, "encoded-information-types", MTS_UB_INFORMATION_TYPES,
                       "object identifiers");
-    if (eits->extended.count > 0) /* SET SIZE (1..ub): absent, never empty */
+    if (eits->extended.count > 0) /* SET SIZE (1..ub), so an empty set must be absent */
         eits->extended.items = extended;
     r->s.eits = eits;
     return mts_eits_set_built_in(eits, bits, &r->task.arena);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Makes a submission with an Idempotency-Key safe to repeat. The transaction that accepts the
- * message also claims the key, and stores a note with the request's digest and the MTS identifier.
- * A later request with that key finds the note and gets the same answer, or an error if its
- * envelope or content differs. */
+ * message also claims the key, which only one transaction can do, and stores a note (a small value
+ * in the store) with the request's digest and the MTS identifier. A later request with that key
+ * finds the note and gets the same answer, or an error if its envelope or content differs. */
 #include "management/submission/idempotency.h"
 
 #include "base/error.h"
@@ -19,8 +19,9 @@
 
 enum {
     KEEP_MS = 24 * 3600 * 1000,
-    /* A note outlives its claim by this, because a claim without its note would only make the key
-     * busy. */
+    /* The note is kept this much longer than the claim on the key. If only the claim were left, a
+     * request with that key could neither be accepted nor get the first answer, and would be
+     * refused as busy. */
     GRACE_MS = 3600 * 1000,
     NAME_SIZE = 512 + ADMIN_KEY_MAX,
     NOTE_MAX = 1024,
@@ -28,15 +29,17 @@ enum {
 
 struct keyed_submission {
     struct task task;
-    struct list link;     /* in control.keyed */
-    json_t *note;         /* of this request */
-    char name[NAME_SIZE]; /* of the note and the claim; it has the user, so users cannot collide */
-    struct mta_in *in;    /* until it is handed to the MTA */
-    bool is_submitted;    /* It has been handed to the MTA. */
-    unsigned attempts;    /* to commit it */
-    bool was_under_way;   /* Another request with this key was running when this one came. */
-    bool ended;           /* The MTA has finished with it, or never gets it. */
-    int result;           /* how it has ended */
+    struct list link; /* in control.keyed */
+    json_t *note;     /* of this request */
+    /* The key of the note and of the claim. It includes the user, so the keys of different users
+     * cannot collide. */
+    char name[NAME_SIZE];
+    struct mta_in *in;      /* until it is handed to the MTA */
+    bool is_submitted;      /* It has been handed to the MTA. */
+    unsigned attempts;      /* to commit it */
+    bool was_under_way;     /* Another request with this key was running when this one came. */
+    bool ended;             /* The MTA has finished with it, or never gets it. */
+    int result;             /* how it has ended */
     char why[CONTROL_TEXT]; /* the text of that error, or "" */
 
     json_t *first; /* the note of the first request, once it has been found */
@@ -135,8 +138,9 @@ static void repeat(struct keyed_submission *o)
         answer_as_first(o, store_is_shared(store) ? X4_ENOMEM : X4_OK);
 }
 
-/* Ends a request that has failed. If it is a repetition it succeeds all the same, because that
- * needs neither free space nor an envelope that is still valid. */
+/* Ends a submission that has failed. If it repeats an earlier request that was accepted, it gets
+ * that answer all the same, because a repetition needs neither free space nor an envelope that is
+ * still valid. */
 static void repeat_or_refuse(struct keyed_submission *o, int error)
 {
     if (o->first) {
@@ -173,9 +177,10 @@ static void ended(void *keyed_submission, int result)
     go_on_when_idle(o, X4_OK);
 }
 
-/* Adds the claim and the note to the transaction of the message. The MTA tries again whenever it
- * has lost a claim. If that was the claim on the key, the winner's note is found meanwhile and ends
- * the attempts. */
+/* Adds the claim on the key and the note to the transaction of the message. The MTA tries again,
+ * and calls this again, whenever another transaction has won one of its claims. That may have been
+ * the claim on the key, so from the second attempt on we look for the winner's note, and end the
+ * attempts once it is found. */
 static int record(void *keyed_submission, struct store_txn *txn)
 {
     struct keyed_submission *o = keyed_submission;

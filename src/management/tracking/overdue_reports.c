@@ -29,8 +29,8 @@ struct overdue_watch {
 
 struct round {
     struct tracking_search tracking;
-    json_t *again;   /* those of the last round that are still to be read */
-    json_t *awaited; /* for the next */
+    json_t *again;   /* identifiers from the last round that are still to be read again */
+    json_t *awaited; /* identifiers for the next round */
     int64_t seen, newest;
     /* The message that this scan took last. One with many recipients has several records in a
      * row. */

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Answers /v1/track, which takes parameters instead of a filter. With an MTS identifier it lists
- * the raw tracking records of that message. Otherwise it spells originator and recipient as a
- * filter, and runs the search of tracking.c. */
+/* Answers /v1/track, the form of message tracking that takes separate parameters instead of a
+ * filter. With an MTS identifier it lists the raw tracking records of that message. Otherwise it
+ * turns the parameters originator and recipient into a filter, and runs the search of
+ * tracking.c. */
 #include "base/error.h"
 #include "base/json.h"
 #include "base/limits.h"
@@ -31,8 +32,9 @@ static int scan_records(struct search *s, struct store *reader)
                                   take_record, s);
 }
 
-/* A detail may hold an excerpt of the content under a repeated member. Parsing drops it, so it is
- * never shown (docs/internals/search.md). */
+/* A record's detail may hide an excerpt of the content, such as the subject, in a JSON member whose
+ * name occurs twice. Parsing keeps only the second, so the excerpt is never shown
+ * (docs/internals/search.md). */
 static bool show_record(struct search *s, void *row)
 {
     const struct store_track *t = row;
@@ -83,8 +85,8 @@ static int read_attributes(struct slice text, struct arena *arena, struct or_att
     return or_attributes_parse(text, OR_PARSE_ADDRESS, arena, out, why);
 }
 
-/* The parameter S=Smith must not find Smithson. So it becomes "/S=Smith/", which as a filter does
- * not either. */
+/* The parameter S=Smith must not find Smithson, but a filter matches substrings. So the attributes
+ * are put between slashes, as in "/S=Smith/". */
 static int put_between_slashes(struct slice text, struct buf *out, struct buf *why)
 {
     struct or_attributes all = {.count = 0};

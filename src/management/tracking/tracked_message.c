@@ -28,7 +28,8 @@ bool track_requests_report(const struct store_track *record)
 enum { RANK_HERE, RANK_SENT, RANK_SPARED, RANK_FINAL, RANK_ORDERED };
 
 /* What a tracking record means for its recipients. A later record replaces an earlier one, unless
- * that has a higher rank: a report may be recorded before the transfer of its subject. */
+ * the earlier one has a higher rank. That is needed because a report may be recorded before the
+ * transfer of the message that it is about. */
 static const struct meaning {
     const char *action, *outcome;
     int rank;
@@ -112,7 +113,8 @@ static const char *redirected_to(const json_t *known)
                : NULL;
 }
 
-/* The new recipient takes the place of the intended one, of whom no report will come. */
+/* After a redirection the new recipient takes the place of the intended one, about whom no report
+ * will come. */
 static void add_redirection(struct tracked_message *m, const struct store_track *t,
                             const json_t *detail)
 {
@@ -178,15 +180,15 @@ static void add_arrival(struct tracked_message *m, const struct store_track *t,
                             json_true());
     }
     if (json_object_get(m->json, "time-ms"))
-        return; /* It is a further copy, or has more recipients. */
+        return; /* This is a further copy, or a record that only lists more recipients. */
     json_object_set_new(m->json, "time-ms", json_integer((json_int_t)t->time_ms));
     for (i = 0; i < sizeof(copied) / sizeof(copied[0]); i++)
         json_object_set(m->json, copied[i], json_object_get(detail, copied[i]));
     json_object_set(m->json, "source", json_object_get(detail, "from")); /* name in release 0.1.0 */
 }
 
-/* A report becomes overdue some time after the transfer. A message that is still here awaits none
- * yet, because it is late itself or deferred. */
+/* A report becomes overdue some time after the transfer. While a message is still here, its report
+ * is never overdue: the message itself is then late or deferred. */
 void tracked_message_finish(struct tracked_message *m, const struct conf_object *server,
                             int64_t now_ms)
 {

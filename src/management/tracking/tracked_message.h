@@ -8,7 +8,8 @@
 struct tracked_message {
     json_t *json;       /* NULL: not begun */
     json_t *recipients; /* its member */
-    /* Has [recipient, rank of its outcome] by address, because there may be 32767 to search. */
+    /* Maps each address to [recipient, rank of its outcome]. A message may have 32767 recipients,
+     * which are too many to search one by one. */
     json_t *by_address;
     /* When it is finished: */
     bool awaits_report;
@@ -19,7 +20,8 @@ struct tracked_message {
 int tracked_message_begin(struct tracked_message *m, struct slice mts_id);
 /* Add its records in their order. */
 void tracked_message_add(struct tracked_message *m, const struct store_track *record);
-/* server has the times after which a report is overdue. */
+/* Call this after the last record, to find out whether a report is overdue. server is the
+ * configuration object that has the time limits. */
 void tracked_message_finish(struct tracked_message *m, const struct conf_object *server,
                             int64_t now_ms);
 void tracked_message_end(struct tracked_message *m);

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Tracked messages as a source of the search (search/search.h), newest first.
+/* Answers /v1/track/search, which finds out what has become of messages. It supplies one row for
+ * each tracked message, newest first, to the common search (search/search.h).
  *
  * There is no index by address, because every relayed message would pay for it. So the scan reads
  * the arrival records of the period, and the other records of a message are loaded only if its
- * arrival may match. Any arrival may match a recipient, because lists and redirections add
- * recipients later. */
+ * arrival may match. A term about recipients can never rule an arrival out, because lists and
+ * redirections add recipients later. */
 #include "management/tracking/tracking.h"
 
 #include "api/spec/columns.h"
@@ -74,7 +75,7 @@ static bool test_recipients(struct search *s, const json_t *json, size_t field,
     return false;
 }
 
-/* What an arrival and a whole message have in common. */
+/* Tests the fields that an arrival record and a whole message have in common. */
 static bool test_envelope(struct search *s, const json_t *json, size_t field,
                           const struct filter_term *term)
 {
@@ -108,7 +109,8 @@ static bool test(struct search *s, void *ctx, size_t field, const struct filter_
 {
     struct tracked_row *row = ctx;
 
-    /* A word is not looked for there, or every message would have to be loaded. */
+    /* A bare word is not looked for in these two fields, because every message would have to be
+     * loaded for that. */
     if ((field == OVERDUE || field == OUTCOME) && term->field != field)
         return false;
     if ((field == SUBJECT || field == MESSAGE_ID) && !row->has_heading && row->arrival) {
@@ -167,8 +169,8 @@ struct scan {
     struct tracked_row *previous;
 };
 
-/* The arrival of a message to thousands is hundreds of adjacent records. They become one row, with
- * the number of the earliest that may match. */
+/* The arrival of a message with thousands of recipients is written as hundreds of adjacent records.
+ * They become one row, with the number of the earliest record that may match. */
 static bool take_if_relevant(void *ctx, const struct store_track *record)
 {
     struct scan *scan = ctx;
@@ -215,7 +217,8 @@ struct loading {
 };
 
 /* A message has several arrivals if it came in several copies, or has many recipients. It is listed
- * at the first that may match, so it appears once whatever the pages are. */
+ * only at the earliest that may match, so it appears once however the result is divided into
+ * pages. */
 static bool is_earlier_match(struct search *s, const struct tracked_row *listed,
                              const struct store_track *record)
 {
@@ -376,7 +379,8 @@ bool tracking_read_id(struct tracking_search *t, const char *text, struct admin_
     return !error;
 }
 
-/* Rows show their subjects only if the filter looks at them, and that is logged for the audit. */
+/* Rows show their subjects only if the filter searches subjects or message identifiers. Such a
+ * search is logged for the audit trail. */
 struct tracking_search *tracking_begin(struct control *c, const char *filter,
                                        struct admin_reply *reply)
 {

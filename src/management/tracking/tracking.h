@@ -2,12 +2,12 @@
 /* Message tracking as operators ask for it: what has become of a message, found by its identifier,
  * addresses, subject or time.
  *
- * The MTA writes a tracking record for each step of a message. This room only reads them, on a
- * reading thread, and adds them up to one row for each message (tracked_message.h). A message
- * appears once in a result, whatever the pages are.
+ * The MTA writes a tracking record for each step of a message. The code in this folder only reads
+ * them, on a reading thread, and adds them up to one row for each message (tracked_message.h). A
+ * message appears once in a result, however that is divided into pages.
  *
- * Read tracking.c first. The functions below let the other files of the room find messages in their
- * own way. */
+ * Read tracking.c first. The functions below let the other files of the folder find messages in
+ * their own way. */
 #pragma once
 
 #include "management/search/heading.h"
@@ -27,7 +27,8 @@ struct tracked_row {
     struct heading heading;
 };
 
-/* The first member of the struct of each such source. */
+/* The state of a search of tracked messages. A source that needs more has this as the first member
+ * of its struct. */
 struct tracking_search {
     struct search search;
     const struct conf_object *server;
@@ -56,6 +57,7 @@ bool tracking_read_id(struct tracking_search *t, const char *text, struct admin_
 /* Whether a record is of that message, or of any if there is no such parameter. */
 bool tracking_is_wanted(const struct tracking_search *t, const struct store_track *record);
 
-/* What /v1/track/search and /v1/track have in common: a search that lacks only its page. */
+/* Sets up the search that /v1/track/search and /v1/track share. The caller still has to set the
+ * page and the form of the answer. */
 struct tracking_search *tracking_begin(struct control *c, const char *filter,
                                        struct admin_reply *reply);
