@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reads a file with certificates for x400-admin or a gateway, notices when it is replaced, and
- * keeps what is in use if the new contents would do worse. */
+ * keeps what is in use if the new contents would work less well, such as a certificate that is not
+ * valid yet (tls/renewal.h). */
 #include "daemon/certificate_file.h"
 
 #include "clock/clock.h"
@@ -62,7 +63,8 @@ static struct tls_bundle *read_bundle(struct certificate_file *f)
     if (!why)
         return tls_texts_parse(&texts, f->problem);
     snprintf(f->problem, sizeof(f->problem), "%s", why);
-    /* The cause may pass while the file stays as it is. */
+    /* The file is tried again later, because the cause may go away without any change to the
+     * file. */
     f->due_ms = clock_wall_ms() + READ_AGAIN_MS;
     return NULL;
 }

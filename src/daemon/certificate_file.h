@@ -13,7 +13,7 @@ struct certificate_file {
     uint64_t seen, read;       /* its io_file_stamp() when it was last looked at, and last read */
     int64_t due_ms;            /* when what was held back is tried again */
     const char *blamed;        /* which of its files the problem is in */
-    char problem[TLS_TEXT];    /* what the last offer has found, or "" */
+    char problem[TLS_TEXT];    /* the last fault found in the file, or "" */
 };
 
 /* The names are borrowed, and may be NULL. */
@@ -22,11 +22,11 @@ void certificate_file_init(struct certificate_file *f, enum tls_content content,
 void certificate_file_free(struct certificate_file *f);
 /* Could reading it now give another result than the last time? */
 bool certificate_file_is_due(const struct certificate_file *f);
-/* Is it unchanged since the last call? Certificate and key are replaced one after the other, and
- * must not be read in between. */
+/* Are the files unchanged since the last call? Certificate and key are replaced one after the
+ * other, and must not be read in between. */
 bool certificate_file_has_settled(struct certificate_file *f);
 /* Reads and tries the file; the time of the trial is set here. Returns what should be used from now
  * on, or NULL if what is in use stays. The result may have a problem if there is nothing better. */
 struct tls_bundle *certificate_file_offer(struct certificate_file *f, struct tls_trial trial);
-/* Takes the bundle over. */
+/* Puts the bundle into use, and takes ownership of it. */
 void certificate_file_use(struct certificate_file *f, struct tls_bundle **bundle);

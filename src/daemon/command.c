@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A daemon as a command: reads the options that all daemons have together with its own, and turns
- * its result into an exit status. */
+/* Parses a daemon's command line, both the options that all our daemons have and its own, and turns
+ * the daemon's result into an exit status. */
 #include "base/error.h"
 #include "confine/confine.h"
 #include "daemon/daemon.h"

@@ -48,7 +48,8 @@ _Noreturn void daemon_refuse_usage(const struct daemon_command *command);
 bool daemon_prepare_threads(unsigned long open_files, const struct sandbox_params *sandboxes);
 /* For such a daemon, a descriptor that is readable while daemon_wait_signal() has a signal. */
 int daemon_signal_fd(void);
-/* A daemon with an event loop calls this in place of the two above. */
+/* A daemon with an event loop calls this in place of daemon_prepare_threads() and
+ * daemon_signal_fd(). */
 int daemon_watch_signals(struct io *io, void (*on_signal)(void *ctx, int signum), void *ctx);
 
 /* Makes a log with the sinks that the attribute "log" of the configuration names. After an error

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A socket on which a daemon listens because its configuration says so. There it is one value,
- * which is either an IP address with a port or the path of a Unix socket. */
+/* Opens or tests a socket on which a daemon listens. The daemon's configuration names it by one
+ * value, which is either an IP address with a port or the path of a Unix socket. */
 #pragma once
 
 #include "conf/node/node.h"
@@ -19,5 +19,6 @@ struct daemon_listener {
  * port; for port 0 that is the one which the kernel has chosen. */
 int daemon_listen(const struct daemon_listener *listener, char name[DAEMON_LISTENER_NAME]);
 /* For the option -t: says on standard output what would keep the daemon from listening there. That
- * is no fault, because the test also runs beside the daemon that is about to be restarted. */
+ * does not make the test fail, because it may be run while the daemon that is about to be restarted
+ * still has the socket. */
 void daemon_test_listener(const char *program, const struct daemon_listener *listener);

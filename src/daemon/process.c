@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Sets up the process of a daemon: its limits, its signals, and its filter of system calls. */
+/* Sets up the process of a daemon: its limits, its signals, the fork server for its sandboxes, and
+ * its filter of system calls. It also waits for signals, and warns of each protection that is
+ * missing. */
 #include "base/error.h"
 #include "ber/strict.h"
 #include "clock/clock.h"

@@ -8,8 +8,9 @@
  * it. Each connection has a thread, in which every function waits for its result, so the order of
  * the calls is the order in which responsibility passes.
  *
- * The rooms, from the bottom: core/ has struct gateway and the node file, state/ what is kept on
- * the disk, settings/ what comes from x400d's directory, and p1/ the associations with the MTA. */
+ * The sub-folders, from the bottom: core/ has struct gateway and the node file (the local
+ * configuration), state/ what is kept on the disk, settings/ what comes from x400d's directory, and
+ * p1/ the associations with the MTA. */
 #pragma once
 
 #include "daemon/listener.h"
@@ -27,8 +28,9 @@ struct gateway_listener {
     void (*on_failure)(const struct gateway *g, const char *why);
 };
 
-/* Reads the node file of a gateway of which only the program is set. gateway_free() must follow.
- * Start sandboxes before, so that they do not inherit its passwords. */
+/* Reads the node file into g, of which only the member program is set so far. gateway_free() must
+ * follow. Start any sandboxes before this call, so that they do not inherit the file's
+ * passwords. */
 int gateway_load(struct gateway *g, const char *path, struct why *why);
 /* For the option -t: tries what a start would need, and says the result on standard output. */
 int gateway_test(struct gateway *g, const struct gateway_listener *listeners, struct why *why);

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Runs a gateway: opens its parts, accepts connections on the main thread, and gives each a thread
- * of its own. A further thread renews the settings and certificates, and releases what has been
- * idle. */
+/* Runs a gateway from start to stop. It opens the log, state, settings and listeners, and confines
+ * the process. The main thread then handles signals and accepts connections, each of which gets a
+ * thread of its own. A further thread renews the settings and certificates, releases idle
+ * associations, and deletes expired state. */
 #include "gateway/gateway.h"
 
 #include "daemon/daemon.h"
@@ -228,7 +229,8 @@ int gateway_run(struct gateway *g, const struct gateway_listener *listeners, str
     if (!error)
         error = start(&s, why);
     started = !error;
-    /* A confined process cannot start another one, so that is left to the service manager. */
+    /* SIGCHLD means that the fork server of the sandboxes has ended. A confined process cannot
+     * start a new one, so the gateway stops, and leaves the restart to the service manager. */
     if (started && accept_connections(&s) == SIGCHLD)
         error = why_set(why, X4_EIO, "the process that makes the converters has ended");
     close_listeners(&s);

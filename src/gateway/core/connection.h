@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Connections, Unix or TCP, on which a thread waits until a deadline. A function that makes one
- * returns its descriptor, or an error. */
+/* Unix and TCP connections for a gateway's threads. Opening, reading and writing block the calling
+ * thread until they are done or a deadline has passed. A function that makes a connection returns
+ * its descriptor, or a negative error. */
 #pragma once
 
 #include "conf/node/node.h"
@@ -18,5 +19,6 @@ int connection_read(int fd, int stop, uint8_t to[PIECE], int64_t deadline);
 int connection_write(int fd, struct slice octets, int64_t deadline);
 /* Writes the buffer in the same way, and empties it. */
 int connection_flush(int fd, struct buf *output, int64_t deadline);
-/* Says whether nothing has come by the deadline, not even the end. With 0 it does not wait. */
+/* Returns true if neither data nor the end of the connection has arrived by the deadline. With a
+ * deadline of 0 it does not wait. */
 bool connection_is_quiet(int fd, int64_t deadline);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Helpers that all parts of a gateway use: errors in words, and limits from the node file. */
+/* Small helpers that all parts of a gateway use. They put the reason for an error into words
+ * (struct why), and return the configured timeout and the limit on the size of messages. */
 #include "gateway/core/core.h"
 
 #include <errno.h>

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What all parts of a gateway share: struct gateway, what the program gives to it, errors in words,
- * and the log. The room also has the node file (node.h), and connections on which a thread waits
- * (connection.h). Any thread may call its functions. Read this file first. */
+/* Defines what all parts of a gateway share: struct gateway, the callbacks by which a program such
+ * as x400gw adds its own side (struct gateway_program), reasons for errors in words, and logging.
+ * This folder also reads the gateway's configuration file (node.h), and has the connections on
+ * which a thread waits (connection.h). Any thread may call its functions. Read this file first. */
 #pragma once
 
 #include "base/error.h"
@@ -41,7 +42,7 @@ struct gateway_program {
     const struct node_socket *sockets;  /* its own keys that name a socket; the last has no key */
     const struct p1_receiver *receiver; /* takes the APDUs of the MTA */
     const struct settings_type *settings;
-    /* New settings are about to come into force. After an error they do not. */
+    /* Is called before new settings come into force. If it returns an error, they are not used. */
     int (*adopt)(const struct gateway *g, const struct settings *settings, struct why *why);
     /* These two log the program's events. */
     void (*started)(const struct gateway *g);

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Loads a gateway's node file, and checks what the types of its keys cannot say. */
+/* Loads a gateway's node file (its local configuration file), and makes the checks that go beyond
+ * the types of single keys: that socket addresses are usable, that the keys for TLS fit together,
+ * and that the settings have only one source. */
 #include "gateway/core/node.h"
 
 #include "conf/node/keys.h"
@@ -25,7 +27,8 @@ static void check_sockets(struct conf_spot file, const struct conf_object *node,
     }
 }
 
-/* Somebody who names certificates expects TLS, and must not get the clear for a forgotten line. */
+/* Somebody who names certificates expects TLS, and must not get unencrypted connections because
+ * they forgot the key tls. */
 static void check_tls(struct conf_spot file, const struct conf_object *node)
 {
     const struct conf_spot spot = conf_at_key(file, "tls");

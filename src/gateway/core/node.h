@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads a gateway's node file, which says where its neighbours are and how it binds to the MTA. The
- * file is read once, at the start. Its keys are those of node_keys.inc and the program's own. */
+/* Reads a gateway's node file, the local configuration file that says where its neighbours are and
+ * how it binds to the MTA. The file is read once, at the start. Its keys are those of node_keys.inc
+ * and the program's own. */
 #pragma once
 
 #include "conf/node/node.h"
@@ -10,7 +11,7 @@
  * with a port, or the path of a Unix socket. */
 #define NODE_SOCKET(name, default_) KEY(name, IA5, 1, 107, default_, "")
 
-/* Such a key, and the values that it may have. */
+/* A key whose value names a socket, and the kinds of socket that are allowed there. */
 struct node_socket {
     const char *key;
     enum { NODE_ANY_SOCKET, NODE_LOCAL_SOCKET, NODE_TCP_SOCKET } rule;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The keys that the node file of every gateway has; x400gw.conf(5) describes them. A program
- * includes these rows in its own table of keys, after it has defined two defaults as JSON strings:
- * NODE_MTA_NAME and NODE_STATE. */
+/* The keys that the node file (the local configuration file) of every gateway has; x400gw.conf(5)
+ * describes them. A program includes these rows in its own table of keys, after it has defined two
+ * defaults as JSON strings: NODE_MTA_NAME and NODE_STATE. */
 
 /* clang-format off */
 NODE_SOCKET("p1-listen", "\"127.0.0.1:10102\""),

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Sets up a P1 association of the gateway on link/, with TLS if the node file requires it, binds it
- * with the names and passwords of that file, and waits for its events on the calling thread. */
+/* Sets up a P1 association of the gateway on link/, with TLS if the gateway's configuration (the
+ * node file) requires it. It sends our name and password in the bind, checks those of the MTA, and
+ * lets the calling thread wait for the association's events. */
 #include "gateway/p1/association.h"
 
 #include "gateway/p1/credentials.h"
@@ -134,7 +135,8 @@ void p1_association_free(struct p1_association **association)
     free(a);
 }
 
-/* The reason stays in the log, because what is in why may end up in a report to a stranger. */
+/* The details go only into the log, because the text in a->why may end up in a report to a
+ * stranger. */
 static void log_tls_failure(struct p1_association *a)
 {
     GATEWAY_EVENT(a->gateway, EVENT_GATEWAY_TLS_FAILED,

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The operations of io/io.h on a single socket, for a thread that may wait (see blocking_io.h). */
+/* Implements the operations of io/io.h for one socket and one timer, by blocking the calling
+ * thread. So link/ can drive a gateway's association without an event loop. blocking_io.h describes
+ * it. */
 #include "gateway/p1/blocking_io.h"
 
 #include <assert.h>

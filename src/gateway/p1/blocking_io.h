@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* An io/io.h for a thread that waits, with one open connection and one timer. It lets link/ drive a
- * gateway's associations as it drives those of x400d, but without an event loop.
+/* An implementation of io/io.h that blocks the calling thread, and has one open connection and one
+ * timer. It lets link/ drive a gateway's associations as it drives those of x400d, but without an
+ * event loop.
  *
  * A write waits until the kernel has taken everything. So no output is ever pending, and link/
  * never has a reason to pause the connection. Only the operations that link/ then calls are

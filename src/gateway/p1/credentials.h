@@ -7,13 +7,13 @@
 #include "gateway/core/core.h"
 #include "link/link.h"
 
-/* Sets g->credentials, if the node file requires TLS. A file that cannot be read is X4_ECONFIG. One
- * with a fault that may pass, such as a certificate that is not valid now, is used and logged; but
- * for a test, which has no log, that is an error too. */
+/* Sets g->credentials, if the node file requires TLS. A file that cannot be read is X4_ECONFIG. A
+ * file with a fault that may be temporary, such as a certificate that is not valid now, is used,
+ * and the fault is logged. With is_test there is no log, so such a fault is an error too. */
 int credentials_open(struct gateway *g, bool is_test, struct why *why);
 void credentials_close(struct credentials **credentials);
-/* Reads the files that have changed, or with reload all of them, and takes what does not do worse
- * than what is in use. Only one thread may call it. */
+/* Reads the files that have changed, or with reload all of them, and puts them into use unless they
+ * would work less well than the present ones (tls/renewal.h). Only one thread may call it. */
 void credentials_renew(const struct gateway *g, bool reload);
 /* This number changes whenever a file is taken into use. */
 unsigned credentials_generation(const struct gateway *g);

@@ -3,8 +3,8 @@
  * and a password, and with certificates if the node file requires TLS.
  *
  * An APDU counts as passed in either direction only with its acknowledgement, and a broken transfer
- * is never resumed. pool.c sends and responder.c receives; both stand on association.h, which is
- * the file to read first. Any thread may call these functions, and they wait for their results. */
+ * is never resumed. pool.c sends and responder.c receives; both use association.h, which is the
+ * file to read first. Any thread may call these functions, and they wait for their results. */
 #pragma once
 
 #include "gateway/state/spool.h"
@@ -20,7 +20,7 @@ void p1_pool_free(struct p1_pool **pool);
  * with X4_EBUSY it certainly is not. After any other error the MTA may or may not have taken it. */
 int p1_pool_send(struct p1_pool *pool, struct slice head, struct run rest, int64_t deadline,
                  struct why *why);
-/* Releases the associations that have been unused for so long. */
+/* Releases the associations that have been unused for at least idle_ms. */
 void p1_pool_release(struct p1_pool *pool, int64_t idle_ms);
 
 /* ---- receiving ------------------------------------------------------------------------------- */
@@ -29,8 +29,9 @@ void p1_pool_release(struct p1_pool *pool, int64_t idle_ms);
  * may wait. session is session_size octets for each association, which are zero at first. */
 struct p1_receiver {
     size_t session_size;
-    /* The MTA has authenticated itself. After an error it is refused as busy, which spares it from
-     * offering each message while none can pass. */
+    /* Is called when the MTA has authenticated itself, to ask whether messages can be passed on
+     * now. After an error the bind is refused as busy, so that the MTA does not offer each message
+     * in vain. */
     int (*ready)(const struct gateway *g, void *session, struct why *why);
     /* An APDU has arrived, with up to max-message-size of its content in the spool. Return X4_OK
      * once the other side has it durably, or its originator has a report. After an error the MTA

@@ -67,8 +67,8 @@ static int on_start(struct responder *r)
     return X4_OK;
 }
 
-/* A failure is always temporary, because the program reports and acknowledges what can never
- * pass. */
+/* A failure is always signalled as temporary. If a message can never be passed on, the program
+ * sends a report and returns success. */
 static int on_end(struct responder *r, struct stack *stack)
 {
     const int error = r->receiver->pass(r->gateway, r->session, &r->apdu, &r->content);
@@ -87,7 +87,8 @@ static int handle(struct responder *r, const struct stack_event *event)
     case STACK_EV_TURN_PLEASE: return stack_turn_give(stack, clock_ms());
     case STACK_EV_RECEIVE_START: return on_start(r);
     case STACK_EV_RECEIVE_DATA: p1_in_put(&r->apdu, event->u.data); break;
-    case STACK_EV_RECEIVE_CHECKPOINT: /* This promises nothing, because no transfer is resumed. */
+    /* The checkpoint is confirmed without a flush, because no transfer is ever resumed from it. */
+    case STACK_EV_RECEIVE_CHECKPOINT:
         return stack_checkpoint_secured(stack, event->u.checkpoint, clock_ms());
     case STACK_EV_RECEIVE_END: return on_end(r, stack);
     case STACK_EV_RECEIVE_DROPPED: forget_apdu(r); break;

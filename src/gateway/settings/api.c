@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Asks x400d through its control socket: for objects of the directory, what it would do with a
- * recipient, and whether it has got a message. */
+/* Asks x400d, through the API on its control socket, for configuration objects, whether it could
+ * deliver to a recipient now, and whether it has already received a message. Positive answers about
+ * recipients are cached for a second. */
 #include "gateway/settings/api.h"
 
 #include "api/client/client.h"
@@ -174,7 +175,9 @@ static int preview(struct api *api, struct route_query q, struct why *why)
     int result = get_route(api, q, &answer, why);
     const char *substitute = x4_json_text(answer, "default-recipient");
 
-    if (substitute) /* A redirected message may go back over its connector. */
+    /* The source is left out, because a redirected message may leave by the connector on which it
+     * came. */
+    if (substitute)
         result = get_route(api, (struct route_query){substitute, q.originator, NULL}, &second, why);
     if (!result)
         result = (int)prospect_of(substitute ? second : answer);

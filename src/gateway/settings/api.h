@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A gateway's questions to x400d. All threads share one connection to its control socket, on which
- * the gateway needs the right to view. */
+/* Lets a gateway ask x400d for configuration objects, whether it could deliver to a recipient, and
+ * whether it has received a message. All threads share one connection to x400d's control socket, on
+ * which the gateway needs the right to view. */
 #pragma once
 
 #include "gateway/core/core.h"
@@ -18,7 +19,8 @@ struct api_question {
     const struct or_address *recipient;
     const struct or_address *originator; /* With NULL, delivery restrictions are ignored. */
     const char *connector;               /* over which the message comes, or NULL */
-    bool may_recall;                     /* An API_GOES_ON of the last second is answer enough. */
+    /* An answer API_GOES_ON that is at most a second old may be reused. */
+    bool may_recall;
 };
 
 enum api_prospect {
@@ -31,9 +33,9 @@ enum api_prospect {
     API_EMPTY_LIST,
 };
 
-/* Asks what x400d would do now with a message that allows the default recipient. Returns an enum
- * api_prospect, or an error. */
+/* Asks what x400d would do now with a message for this recipient, assuming that the message may be
+ * redirected to the default recipient. Returns an enum api_prospect, or an error. */
 int api_preview_route(struct api *api, const struct api_question *question, struct why *why);
 /* Asks whether x400d has taken a transfer with this MTS identifier, or with this local part of one.
- * Appends its tracking records of that to an array, or returns X4_ENOTFOUND. */
+ * Appends the tracking records of those arrivals to the array, or returns X4_ENOTFOUND. */
 int api_find_arrival(struct api *api, struct slice id, json_t *arrivals, struct why *why);

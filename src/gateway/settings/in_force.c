@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps the gateway's present settings, and replaces them when x400d's directory or the site file
- * has changed. The last ones are also kept in the state, for a start while x400d is away. */
+/* Keeps the gateway's present settings, and replaces them when their source has changed. The source
+ * is x400d's configuration, which is polled, or a site file (the same objects in a local file). The
+ * last settings are also saved on the disk, so that the gateway can start while x400d is down. */
 #include "gateway/settings/in_force.h"
 
 #include "base/json.h"
@@ -12,7 +13,7 @@
 static const struct state_table settings_table = {"settings", STATE_FOREVER};
 
 struct in_force {
-    pthread_mutex_t lock; /* It guards settings. One thread has the other members. */
+    pthread_mutex_t lock; /* The lock guards settings. Only one thread uses the other members. */
     struct settings *settings;
     json_t *version;   /* of x400d's directory when it was read last */
     struct why logged; /* the present problem, so that it is logged only once */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The settings that are in force. They follow x400d's directory within a second, or the site file
- * at a reload. A message keeps the version that it began with. */
+/* Gives a gateway's threads the settings that are in force. These follow a change of x400d's
+ * configuration within a second. If they come from a local site file instead, they change at a
+ * reload. A message keeps the version that it began with. */
 #pragma once
 
 #include "gateway/settings/settings.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Extracts the objects that concern a gateway from x400d's directory or from a site file, and has
- * the program derive its settings from that extract. */
+/* Makes a gateway's settings. It extracts the configuration objects that concern the gateway from
+ * x400d, or from a local site file with such objects, and has the gateway's program derive its own
+ * form of the settings from that extract. */
 #include "gateway/settings/settings.h"
 
 #include "base/json.h"

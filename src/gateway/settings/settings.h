@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a gateway learns from x400d: its settings, which may also come from a site file, and the
- * answers to the questions of api.h. in_force.h has the present settings; this file is one version
- * of them.
+/* Defines one version of a gateway's settings, which come from x400d's configuration or from a
+ * local site file with such objects. In this folder, in_force.h keeps the version that is in force,
+ * and api.h has the gateway's other questions to x400d.
  *
  * Settings exist in two forms. The extract is JSON without secrets: the objects that concern the
  * gateway, and a few keys of its node file. In that form settings are compared, stored, and passed
@@ -44,7 +44,7 @@ int settings_add_node(const struct gateway *g, json_t *extract);
 /* Makes settings with one reference from an extract. The errors are those of derive(). */
 int settings_make(const struct settings_type *type, json_t *extract, struct settings **out,
                   struct why *why);
-/* Does the same with the text of other settings, and returns NULL after an error. It needs no
- * gateway, so a confined process can call it too. */
+/* Makes settings from the member text of other settings, and returns NULL after an error. It needs
+ * no gateway, so a confined process can call it too. */
 struct settings *settings_parse(const struct settings_type *type, struct slice text);
 void settings_unref(struct settings **settings);

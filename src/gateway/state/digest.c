@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Computes the SHA-256 digests that identify a message when its sender repeats it. */
+/* Computes the SHA-256 digests that identify a message when its sender repeats it, and that
+ * identify a version of the gateway's settings. */
 #include "gateway/state/digest.h"
 
 #include <openssl/evp.h>

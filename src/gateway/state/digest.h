@@ -12,7 +12,7 @@ struct digest {
 
 /* Fails only with X4_ENOMEM. */
 int digest_of(struct slice octets, struct digest *out);
-/* Makes the digest of an envelope and the spooled message together. It ends the spool. */
+/* Makes the digest of an envelope and the spooled message together. It calls spool_end() first. */
 int digest_make(struct slice envelope, struct spool *spool, struct digest *out, struct why *why);
 
 static inline struct slice digest_view(const struct digest *d)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Packs numbers, octets and texts into the binary form that a gateway stores and passes between its
- * processes, and unpacks them with checks. A number has eight octets, the highest first; octets and
- * texts follow their length. */
+ * processes, and unpacks them with checks. A number takes eight octets, big-endian. Octet strings
+ * and texts are preceded by their length. */
 #include "gateway/state/pack.h"
 
 void pack_number(struct buf *out, int64_t number)

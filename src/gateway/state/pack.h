@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A plain binary form of numbers, octets and texts, for rows of the state and for messages between
- * a gateway's processes. Because it is stored, it must not change.
+/* A plain binary form of numbers, octets and texts, for the rows of the gateway's database
+ * (state.h) and for messages between a gateway's processes. Because it is stored, it must not
+ * change.
  *
  * What is unpacked borrows the input and is checked against bounds. Errors stay in the buffer or
  * the cursor, so a caller looks for them once, at the end. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps the outcomes of an APDU's recipients in the state, so that the gateway does only the rest
- * when the MTA repeats the APDU. */
+/* Records in the gateway's database what has become of each recipient of an APDU, so that only the
+ * remaining recipients are served when the MTA repeats the APDU. It also makes a repeated APDU wait
+ * while its first copy is still being passed on. */
 #include "gateway/state/progress.h"
 
 #include "gateway/state/pack.h"
@@ -8,7 +9,7 @@
 
 #include <assert.h>
 
-/* Its rows are kept for longer than an MTA repeats a message. */
+/* The rows of this table are kept for longer than an MTA goes on repeating a message. */
 static const struct state_table done_table = {"done", STATE_DAYS(14)};
 
 /* An MTA that has lost its association repeats the APDU, perhaps while the first copy is still

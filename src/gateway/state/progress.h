@@ -33,6 +33,7 @@ struct progress {
 int progress_begin(struct progress *p, struct slice mts_id, struct arena *arena, struct why *why);
 /* Makes the recipient's present outcome final. */
 void progress_settle(struct progress *p, size_t recipient);
-/* Makes what is settled durable. After an error a repetition would not know of it. */
+/* Makes the final outcomes durable. After an error they may be unknown when the MTA repeats the
+ * APDU. */
 int progress_flush(struct progress *p);
 void progress_end(struct progress *p);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Keeps a copy of a message that the gateway cannot convert, so that the operator can look at it.
- * The copies are files in the directory "quarantine" beside the state. */
+ * The copies are files in the sub-directory "quarantine" of the gateway's state directory. */
 #pragma once
 
 #include "gateway/state/digest.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Holds a message while it passes through the gateway: in memory while it is short, and then in a
- * file without a name, which vanishes with the process. */
+ * file without a name, which vanishes with the process. A long message fails rather than fill the
+ * disk beyond minimum-free-disk. */
 #include "gateway/state/spool.h"
 
 #include <errno.h>

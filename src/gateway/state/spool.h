@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Holds a message on its way through the gateway. It is never flushed to the disk, because the
- * sender has the message until the gateway answers. As with a buffer the first error stays, and
- * spool_end() returns it. */
+ * sender has the message until the gateway answers. Writes return no errors; the first one is
+ * remembered, and spool_end() returns it. */
 #pragma once
 
 #include "gateway/core/core.h"
@@ -33,5 +33,6 @@ struct run {
     const struct ipm_source *source;
     uint64_t offset, len;
 };
-/* Reads up to max octets off its start into the buffer. The slice is absent after an error. */
+/* Takes up to max octets from the start of the run, and reads them into the buffer. The slice is
+ * absent after an error. */
 struct slice run_take(struct run *run, uint8_t *buffer, size_t max);

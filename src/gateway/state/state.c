@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps the gateway's state in one SQLite table, whose column "kind" tells the tables of state.h
- * apart. All threads share one connection under a lock. */
+/* Implements the gateway's persistent store of keys and values (state.h) in the SQLite file
+ * state.db, and refuses a file of an unknown version. All rows are in one SQL table, whose column
+ * "kind" tells the tables of state.h apart. All threads share one connection under a lock. */
 #include "gateway/state/state.h"
 
 #include <errno.h>
@@ -81,8 +82,8 @@ static int read_version(sqlite3 *db, int *version)
     return result ? result : sqlite3_finalize(q);
 }
 
-/* A file that we refuse or only check must stay as it is. But closing it would move into it what a
- * killed gateway has left in the write-ahead log. */
+/* A file that we refuse or only check must stay as it is. Closing it would normally copy in
+ * whatever a killed gateway has left in the write-ahead log, so that is switched off. */
 static void keep_log(sqlite3 *db)
 {
     struct stat wal;

@@ -4,9 +4,10 @@
  * comes again, progress.h remembers who has got it, and quarantine.h keeps what cannot be
  * converted.
  *
- * This file, to be read first, is the memory from one message to the next: keys and values of
- * octets in an SQLite file, state.db, which expire by their table. Any thread may call its
- * functions. A failure is logged here, and returned as X4_EIO. */
+ * This file, to be read first, is the store for what the gateway remembers from one message to the
+ * next. It keeps keys and values in the SQLite file state.db, in tables that each say how long
+ * their rows are kept. Any thread may call its functions. A failure is logged here, and returned as
+ * X4_EIO. */
 #pragma once
 
 #include "base/arena.h"
@@ -54,7 +55,7 @@ void state_withdraw(struct state *s, int64_t entry);
 /* Appends all entries of a list to out, oldest first. */
 int state_list(struct state *s, const struct state_table *table, struct slice key, struct buf *out);
 
-/* Adds to a counter, which starts at 0 and expires as counted from its first addition. Returns the
+/* Adds to a counter, which starts at 0 and expires keep_ms after its first addition. Returns the
  * sum, or an error. */
 int64_t state_add(struct state *s, const struct state_table *table, struct slice key,
                   int64_t amount);
